@@ -12,7 +12,8 @@ export const VERSIONS: readonly StoreVersion[] = [
   { version: 1, release: "0.1.0" },
   // Events are bytes, a commit writes their index, and first attempts that succeed share rows.
   { version: 2, release: "0.2.0" },
-  // An endpoint's `events` may name a family of types, such as `order.*`.
+  // An endpoint's `events` may name a family of types, such as `order.*`. An endpoint may have an order, a filter
+  // and a transformation.
   { version: 3, release: "0.4.0" },
 ];
 

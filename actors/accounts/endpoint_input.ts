@@ -16,8 +16,8 @@ import { getAll } from "../../lib/store/events/event_store.ts";
 import type { Schema } from "../../lib/store/schema.ts";
 import { tenantOf } from "./tenancy.ts";
 
-/** The version of the store from which on `events` may hold families (`migrations/versions.ts`). */
-const FAMILIES_SINCE = 3;
+/** The version of the store from which on an endpoint may have what release 0.3.0 would not obey (`migrations/versions.ts`). */
+const OBEYED_SINCE = 3;
 
 export interface TypeDeps {
   kv: Kv;
@@ -53,6 +53,19 @@ export async function checkInput(
   ]);
   const errors = found.flat();
   if (errors.length > 0) throw invalidRequest(errors);
+}
+
+const hasOlderRelease = (schema: TypeDeps["schema"]): boolean =>
+  schema !== undefined && schema.version < OBEYED_SINCE;
+
+/** U1. @param what is to be set: "a filter". @throws ApiError 409 while a release runs that would deliver without it. */
+export function demandObeyed(schema: TypeDeps["schema"], what: string): void {
+  if (!hasOlderRelease(schema)) return;
+  throw new ApiError(
+    "invalid_state",
+    `Cannot take ${what} yet: a release that does not know it still runs on this store.`,
+    "Try again some minutes after the older release has ended.",
+  );
 }
 
 async function checkUrl(
@@ -109,7 +122,7 @@ async function checkEvents(
     } else if (wider !== undefined) errors.push({ path, message: `is already in "${wider}"` });
     seen.add(name);
   }
-  if (errors.length === 0 && families.length > 0 && schema !== undefined && schema.version < FAMILIES_SINCE) {
+  if (errors.length === 0 && families.length > 0 && hasOlderRelease(schema)) {
     throw new ApiError(
       "invalid_state",
       `Cannot take ${families[0]} yet: a release that does not know families still runs on this store.`,
