@@ -3,7 +3,7 @@
  * Nothing in it reaches for the clock, the network or a file.
  */
 import type { EndpointId, Id, PartnerId, TenantId } from "../lib/ids.ts";
-import { DAY_MS, MINUTE_MS, REPLAY_WINDOW_MS, SECOND_MS } from "../lib/limits.ts";
+import { DAY_MS, MINUTE_MS, REPLAY_WINDOW_MS, TENANT_CACHE_MS } from "../lib/limits.ts";
 import { type GuardedHttp, makeGuardedHttp } from "../lib/http/guarded_http.ts";
 import type { UrlRules } from "../lib/http/ssrf/url.ts";
 import { Cache } from "../lib/runtime/cache.ts";
@@ -27,8 +27,10 @@ import { makeBacklog } from "./delivery/operator/backlog.ts";
 import { cancel, type CancelChoice, previewCancel } from "./delivery/operator/cancel.ts";
 import { Recoveries } from "./delivery/operator/recoveries.ts";
 import { previewReplay, replay, type Selection } from "./delivery/operator/replay.ts";
+import { skip } from "./delivery/operator/skip.ts";
 import { type Example, testDelivery } from "./delivery/operator/test_delivery.ts";
 import { trace } from "./delivery/operator/trace.ts";
+import { Tender } from "./delivery/order/tend.ts";
 import { Heartbeat } from "./delivery/pump/heartbeat.ts";
 import { endDeleted, makeDue } from "./delivery/pump/waiting.ts";
 import { sweep } from "./delivery/pump/sweep.ts";
@@ -66,7 +68,6 @@ export type System = ReturnType<typeof makeSystem>;
 
 /** What is old can wait. While there is something to delete it goes on every minute. */
 const RETENTION_LOOK_MINUTES = 10;
-const TENANT_CACHE_MS = 5 * SECOND_MS;
 const PREFERENCES = keys.notificationPrefs("" as TenantId)[0];
 const SILENT: FlowObserver = { fanned() {}, recorded() {}, disabled() {}, failed() {} };
 
@@ -188,7 +189,8 @@ export function makeSystem(deps: SystemDeps) {
     },
     failed: observer.failed,
   });
-  const pipeline = { ...shared, poke };
+  const betweenRecords = <T>(work: () => Promise<T>) => flow.recorder.between(work);
+  const pipeline = { ...shared, poke, betweenRecords };
   const listeners = new Listeners({ ...shared, instances: () => heartbeat.living });
   const recoveries = new Recoveries({ ...pipeline, failed: observer.failed });
 
@@ -205,6 +207,7 @@ export function makeSystem(deps: SystemDeps) {
   function forget(write: Write): void {
     if (write.op === "enqueue") return;
     if (write.key[0] === keys.endpointsRevision()[0]) directory.invalidate();
+    if (write.key[0] === keys.ordering()[0]) owners.forgetTenants();
     if (write.key[0] === PREFERENCES) notifier.forget(write.key[1] as TenantId);
     if (write.key[0] === keys.tenants()[0]) {
       owners.forgetTenant(write.key[1] as TenantId);
@@ -215,7 +218,10 @@ export function makeSystem(deps: SystemDeps) {
   const ofOwners = Object.fromEntries(
     Object.values(OWNER_KINDS).flatMap((kind) => Object.entries(kind.chores)),
   );
+  const isTimeForOld = () => Math.floor(now() / MINUTE_MS) % RETENTION_LOOK_MINUTES === 0;
+  const tender = new Tender({ ...pipeline, isTime: isTimeForOld });
   const ofDelivery = {
+    lines: (d: ChoreDeps) => tender.run(d.stopping),
     deleted: (d: ChoreDeps) => endDeleted(pipeline, d.stopping),
     recoveries: () => recoveries.goOn(),
   };
@@ -236,8 +242,7 @@ export function makeSystem(deps: SystemDeps) {
     ["schema", async () => await deps.schema?.raise()],
     ["notifications", () => notifier.sweep()],
     ["retention", async () => { // late: it may take long
-      const isTime = Math.floor(now() / MINUTE_MS) % RETENTION_LOOK_MINUTES === 0;
-      if (isTime || retaining) retaining = await retain({ kv, committer, now, storage }) > 0;
+      if (isTimeForOld() || retaining) retaining = await retain({ kv, committer, now, storage }) > 0;
     }],
     ["storage", () => storage.catchUp()],
   ];
@@ -283,6 +288,17 @@ export function makeSystem(deps: SystemDeps) {
       previewCancel: (endpoint: EndpointId, choice: CancelChoice) =>
         previewCancel(endpoint, choice, pipeline),
       trace: (event: StoredEvent, shown: (endpoint: EndpointRow) => boolean) => trace(event, shown, pipeline),
+      skip: (endpoint: EndpointRow, event: StoredEvent, extra?: Write[]) =>
+        skip(endpoint, event, pipeline, extra),
+      tend(endpoint: EndpointId): void {
+        tender.changed(endpoint);
+        chores.begin("lines");
+      },
+      async orderKnown(): Promise<void> {
+        if (heartbeat.living > 1) {
+          await new Promise<void>((resolve) => timers.after(TENANT_CACHE_MS, resolve));
+        }
+      },
       redrive,
     },
     /** Why the store did not take this instance's last sign of life. Null: it did. */

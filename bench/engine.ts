@@ -28,6 +28,8 @@ export interface PhaseOptions {
   instances?: number;
   /** How many owners the events are of. */
   owners?: number;
+  /** The endpoint keeps the order of each owner. */
+  ordered?: boolean;
 }
 
 /** What a phase found, by name; numbers in the unit the name says. */

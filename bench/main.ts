@@ -78,9 +78,11 @@ async function measureRound(index: number): Promise<Round> {
   };
   await yardstick();
   await run("flood");
+  await run("flood_ordered", "flood", { ordered: true });
   await run("flood_spread");
   await yardstick();
   await run("drain");
+  await run("drain_ordered", "drain", { ordered: true });
   await yardstick();
   await run("fan");
   if (wanted("flood_remote")) {

@@ -72,6 +72,12 @@ export const MEASURES: readonly Measure[] = [
     ratio: quotient(of("drain", "perSecond"), bareAround(1)),
     target: { kind: "at least", bound: 0.7 },
   }),
+  ...["flood", "drain"].map((phase) =>
+    rate(`${phase} in the order of 1,000 owners / without order`, `${phase}_ordered`, {
+      ratio: quotient(of(`${phase}_ordered`, "perSecond"), of(phase, "perSecond")),
+      target: { kind: "at least", bound: 0.7 },
+    })
+  ),
   rate("one event to 10 endpoints, deliveries / bare loop", "fan", {
     ratio: quotient(of("fan", "perSecond"), ({ bare }) => bare.at(-1)),
   }),

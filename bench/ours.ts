@@ -14,6 +14,7 @@ export interface PhaseRun {
   seconds?: number | undefined;
   instances?: number | undefined;
   owners?: number | undefined;
+  ordered?: boolean | undefined;
   /** A second store. */
   other?: string | undefined;
   file?: string | undefined;
@@ -26,9 +27,9 @@ export function makeOurs(dir: string, origin: string, root?: string): Ours {
   const newFile = () => `${dir}/${++files}.db`;
   return {
     newFile,
-    async phase(role, { n, seconds = 0, instances, owners, other, file, env }) {
+    async phase(role, { n, seconds = 0, instances, owners, ordered, other, file, env }) {
       const store = file ?? newFile();
-      const options = JSON.stringify({ file: store, origin, seconds, n, instances, owners, other });
+      const options = JSON.stringify({ file: store, origin, seconds, n, instances, owners, ordered, other });
       const found = await answerOf<Found>(deno("bench/engine.ts", [role, options], env, root));
       if (file === undefined) {
         for (const suffix of ["", "-wal", "-shm"]) await Deno.remove(store + suffix).catch(() => {});

@@ -37,6 +37,8 @@ export interface WorldOptions {
   inTurn?: boolean;
   /** False: appends leave due jobs, as on a platform that stops idle instances. Default true. */
   hotHandOff?: boolean;
+  /** The endpoints keep the order of each owner. */
+  ordered?: boolean | undefined;
   /** Added to the clock. */
   shiftMs?: number;
 }
@@ -140,7 +142,7 @@ export const typeOf = (i: number): string => `${EVENT_TYPE}_${i}`;
 
 async function seedEndpoints(
   kv: Kv,
-  { origin, paths, inTurn }: WorldOptions,
+  { origin, paths, inTurn, ordered }: WorldOptions,
   seal: (bytes: Uint8Array<ArrayBuffer>, aad: string) => Promise<string>,
 ): Promise<void> {
   const tenant: TenantRow = {
@@ -174,9 +176,14 @@ async function seedEndpoints(
       created_at: 0,
       updated_at: 0,
       deleted_at: null,
+      ...ordered && { ordering: "owner", order: 1 },
     };
     commit.set(keys.endpoint(id), row);
     commit.set(keys.endpointOfScope({ level: "tenant", tenant: TENANT }, id), true);
+  }
+  if (ordered) {
+    const orders = Object.fromEntries(paths.map((_, i) => [endpointId(i), 1]));
+    commit.set(keys.ordering(), true).set(keys.orders(TENANT), orders);
   }
   await commit.commit();
 }

@@ -28,6 +28,8 @@ export const MAX_GET_MANY_KEYS = 10;
  * (`actors/outbox/turn.ts`). So a command fits every store.
  */
 export const MAX_READS_OF_OTHERS = LEAST_CHECKS_PER_COMMIT - 1;
+/** How long an instance appends by what it has read of a tenant and of the orders that see it. */
+export const TENANT_CACHE_MS = 5 * SECOND_MS;
 
 // --- Jobs --------------------------------------------------------------------------------------------
 /** A claim lasts this long (J3). */

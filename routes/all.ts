@@ -13,6 +13,7 @@ import { keyRoutes } from "./api/api_keys.ts";
 import { listenRoutes } from "./api/listen.ts";
 import { documentOf } from "./api/openapi.ts";
 import { mailRoutes } from "./mail/all.ts";
+import { orderRoutes } from "./api/order.ts";
 import { outboxRoutes } from "./api/outboxes.ts";
 import { ownerRoutes } from "./api/owners.ts";
 import { packageRoutes } from "./packages/packages.ts";
@@ -35,6 +36,7 @@ const rows: readonly Route[] = [
   ...webhookRoutes,
   ...deliveryRoutes,
   ...recoveryRoutes,
+  ...orderRoutes,
   ...sendingRoutes,
   ...eventRoutes,
   ...listenRoutes,

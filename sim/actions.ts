@@ -3,9 +3,10 @@
  * nothing.
  */
 import { encodeEventRow, eventRowOf } from "../lib/store/events/event_row.ts";
+import { loadEvent } from "../lib/store/events/event_store.ts";
 import type { EventKey, IdentityId } from "../lib/ids.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
-import { type EndpointRow, keys, loss, type OwnerRef } from "../lib/store/keys.ts";
+import { type EndpointRow, keys, loss, type OwnerRef, type PlaceRow } from "../lib/store/keys.ts";
 import {
   createEndpoint,
   deleteEndpoint,
@@ -20,7 +21,7 @@ import { MOODS } from "./acts.ts";
 import type { Wanted } from "./producers.ts";
 import { Rng } from "./rng.ts";
 import type { Step, StepKind } from "./script.ts";
-import { anyMood, type Cast, newHost, TYPES, wantedEndpoint } from "./setup.ts";
+import { anyMood, anyOrder, type Cast, newHost, TYPES, wantedEndpoint } from "./setup.ts";
 import type { World } from "./world.ts";
 
 interface Stage {
@@ -51,6 +52,10 @@ const ACTIONS: Record<StepKind, (stage: Stage) => Promise<unknown> | void> = {
     }
   },
   append_twice: appendTwice,
+  append_everywhere(s) {
+    const [owner, wanted] = anyEvents(s, s.rng.between(1, 3));
+    for (const isolate of s.world.serving) s.world.producers.append(isolate, owner, wanted);
+  },
   big(s) {
     const [owner, wanted] = anyEvents(s, 1);
     s.world.producers.append(s.isolate, owner, wanted.map((event) => ({ ...event, padding: 70_000 })));
@@ -68,6 +73,20 @@ const ACTIONS: Record<StepKind, (stage: Stage) => Promise<unknown> | void> = {
       const choice = s.rng.chance(0.5) ? {} : { types: [s.rng.pick(TYPES)] };
       return s.isolate.system.deliveries.cancel(row.id, choice);
     }),
+  reorder: (s) =>
+    onEndpoint(s, async ({ id }) => {
+      await updateEndpoint(
+        s.isolate.system,
+        id,
+        s.rng.chance(0.4) ? { ordering: null } : anyOrder(s.rng),
+        null,
+      );
+      s.isolate.system.deliveries.tend(id);
+    }),
+  skip({ world, rng, isolate }) {
+    const places = [...world.model.jobs.places.values()];
+    return places.length === 0 ? undefined : skip(world, isolate, rng.pick(places));
+  },
   change_endpoint: (s) =>
     onEndpoint(s, (row) => {
       const patch = s.rng.chance(0.5)
@@ -161,6 +180,19 @@ function onEndpoint(
     row.deleted_at === null
   );
   if (there.length > 0) return run(rng.pick(there));
+}
+
+export async function skip(
+  world: World,
+  { system }: Isolate,
+  { endpoint, item, state }: PlaceRow & { endpoint: string },
+): Promise<void> {
+  world.model.order.skipped(endpoint, item.event);
+  await system.deliveries.skip(
+    world.model.endpoints.get(endpoint)!.now,
+    (await loadEvent(system.kv, item.event))!,
+  );
+  world.tally.count(`skipped_${state}`);
 }
 
 function replay({ isolate, world }: Stage, row: EndpointRow, selection: Selection): Promise<unknown> {

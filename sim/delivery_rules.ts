@@ -10,7 +10,7 @@ import type { AttemptRow, DeliveryState } from "../lib/store/keys.ts";
 import { type Changes, type Facts, FAMILY } from "./facts.ts";
 import { type EventRecord, matchedThroughout } from "./history.ts";
 import { deliveryName, JobIndex } from "./job_index.ts";
-import { receives } from "./match.ts";
+import { matches, receives } from "./match.ts";
 
 export class DeliveryRules {
   /** Deliveries that some row must answer for until they have ended (J1). */
@@ -189,7 +189,8 @@ export class DeliveryRules {
     }
     if (
       !history.during(event.asked - (this.facts.d.mono() - this.facts.staleSince()), this.facts.d.mono())
-        .some((row) => receives(event, row))
+        // In a line an event waits while its endpoint is disabled.
+        .some((row) => (row.ordering ? matches : receives)(event, row))
     ) {
       this.facts.violated("S1", `${endpoint} was chosen for ${event.id} and never matched it`);
     }

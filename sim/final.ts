@@ -22,6 +22,9 @@ export function checkEnd(world: World): Account {
   const { model } = world;
   for (const name of model.jobs.due.keys()) model.violated("J1", `${name} never came to an end`);
   for (const id of model.jobs.dead.keys()) model.violated("J1", `${id} is still a dead letter`);
+  for (const { endpoint, item } of standing(world)) {
+    model.violated("J1", `${endpoint} ${item.event} never left its line`);
+  }
   checkRoom(world);
   checkAppends(world);
   checkOwners(world);
@@ -61,6 +64,10 @@ export function unfinished(world: World): RecoveryRow[] {
   const rows = Array.from(world.store.list<RecoveryRow>(keys.recoveries()), ({ value }) => value);
   return rows.filter(({ state, endpoint }) => state === "running" && !waits(world, endpoint));
 }
+
+/** Places in lines that could go on. */
+export const standing = (world: World) =>
+  [...world.model.jobs.places.values()].filter(({ endpoint }) => !waits(world, endpoint));
 
 /** Whether the endpoint is paused, or its partner suspended. */
 function waits({ model, store }: World, endpoint: string): boolean {
@@ -102,6 +109,7 @@ function isParked(world: World, delivery: string): boolean {
   const rows = [...model.jobs.items.get(delivery)?.values() ?? []].map(({ row }) => row);
   // It may lie under its partner and wait for its endpoint, or the other way round.
   const held = waits(world, delivery.split(" ")[0]!);
+  if (held && rows.some((row) => model.jobs.places.has(row))) return true;
   return rows.some((row) => model.jobs.parked.has(row) && (held || isHeld(model, row)));
 }
 

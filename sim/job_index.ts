@@ -1,20 +1,28 @@
-/** The job rows there are, by what they answer for: Fanout jobs by event, Deliver jobs by delivery. */
-import { type DeadLetter, type DeliverItem, type Job, keys } from "../lib/store/keys.ts";
+/** The job rows there are, by what they answer for: Fanout jobs by event, Deliver jobs and places that wait by delivery. */
+import { type DeadLetter, type DeliverItem, type Job, keys, type PlaceRow } from "../lib/store/keys.ts";
 import type { KvKey } from "../lib/store/kv.ts";
 
 const JOB = keys.jobs()[0], PARKED = keys.parkedAll()[0], DEAD = keys.deadLetters()[0];
-const FAMILIES = new Set<unknown>([JOB, PARKED, DEAD]);
+const PLACE = keys.places()[0];
+const FAMILIES = new Set<unknown>([JOB, PARKED, DEAD, PLACE]);
 
 export const deliveryName = (endpoint: string, event: string): string => `${endpoint} ${event}`;
+
+interface Held {
+  row: string;
+  item: DeliverItem;
+  cancelled: boolean;
+}
 
 export class JobIndex {
   /** How many Fanout jobs name an event. */
   readonly fanouts = new Map<string, number>();
   /** What Deliver jobs hold of a delivery. One row may hold two attempts of it. */
-  readonly items = new Map<string, Map<string, { row: string; item: DeliverItem }>>();
+  readonly items = new Map<string, Map<string, Held>>();
   /** Due times of the job rows. Parked rows and dead letters are kept apart. */
   readonly due = new Map<string, { due: number; claimed: boolean }>();
   readonly parked = new Set<string>();
+  readonly places = new Map<string, PlaceRow & { endpoint: string }>();
   readonly dead = new Map<string, DeadLetter>();
 
   /** Whether the family holds job rows. */
@@ -35,9 +43,12 @@ export class JobIndex {
       this.items.get(delivery)?.delete(`${name} ${item.first} ${item.attempt}`);
     }
     for (const event of come.events) this.fanouts.set(event, (this.fanouts.get(event) ?? 0) + 1);
-    for (const { delivery, item } of come.items) {
-      const rows = this.items.get(delivery) ?? new Map<string, { row: string; item: DeliverItem }>();
-      this.items.set(delivery, rows.set(`${name} ${item.first} ${item.attempt}`, { row: name, item }));
+    for (const { delivery, item, cancelled = false } of come.items) {
+      const rows = this.items.get(delivery) ?? new Map<string, Held>();
+      this.items.set(
+        delivery,
+        rows.set(`${name} ${item.first} ${item.attempt}`, { row: name, item, cancelled }),
+      );
     }
     if (key[0] === JOB) {
       if (after === null) this.due.delete(name);
@@ -45,6 +56,9 @@ export class JobIndex {
     } else if (key[0] === PARKED) {
       if (after === null) this.parked.delete(name);
       else this.parked.add(name);
+    } else if (key[0] === PLACE) {
+      if (after === null) this.places.delete(name);
+      else this.places.set(name, { ...after as PlaceRow, endpoint: key[1] as string });
     } else if (after === null) this.dead.delete(name);
     else this.dead.set(name, after as DeadLetter);
     return { gone, come };
@@ -53,10 +67,19 @@ export class JobIndex {
   #names(key: KvKey, value: unknown): Named {
     const named: Named = { events: [], items: [] };
     if (value === null) return named;
+    if (key[0] === PLACE) {
+      const { state, item } = value as PlaceRow;
+      if (state === "waits") named.items.push({ delivery: deliveryName(key[1] as string, item.event), item });
+      return named;
+    }
     const job = key[0] === DEAD ? (value as DeadLetter).job : value as Job;
     if (job.kind === "fanout") named.events.push(...job.events);
     else {for (const item of job.items) {
-        named.items.push({ delivery: deliveryName(job.endpoint, item.event), item });
+        named.items.push({
+          delivery: deliveryName(job.endpoint, item.event),
+          item,
+          cancelled: job.cancelled,
+        });
       }}
     return named;
   }
@@ -70,5 +93,5 @@ export class JobIndex {
 
 export interface Named {
   events: string[];
-  items: { delivery: string; item: DeliverItem }[];
+  items: { delivery: string; item: DeliverItem; cancelled?: boolean }[];
 }

@@ -8,6 +8,7 @@ import { DeliveryRules } from "./delivery_rules.ts";
 import { Facts, type ModelDeps, type Standstill } from "./facts.ts";
 import type { Receipt } from "./net.ts";
 import { IndexRules } from "./index_rules.ts";
+import { OrderRules } from "./order_rules.ts";
 import { RowRules } from "./row_rules.ts";
 import type { Landed } from "./store.ts";
 import { WireRules } from "./wire_rules.ts";
@@ -21,6 +22,7 @@ export class Model extends Facts {
   readonly index = new IndexRules(this);
   readonly wire = new WireRules(this);
   readonly deliveries = new DeliveryRules(this, (delivery, row) => this.wire.charged(delivery, row));
+  readonly order = new OrderRules(this, this.deliveries);
 
   constructor(d: ModelDeps) {
     super(d);
@@ -32,11 +34,13 @@ export class Model extends Facts {
     const created = this.rows.landed(told, underWay);
     this.index.landed(changes);
     this.deliveries.landed(told, created, gone, touched);
+    this.order.landed(told, created);
     for (const { value } of messages) this.rows.rung(value);
   }
 
   sending(host: string, body: Uint8Array, webhookId: string, frozen: Standstill): void {
     this.wire.sending(host, body, webhookId, frozen);
+    this.order.sending(host, webhookId);
   }
 
   received(receipt: Receipt): void {

@@ -23,8 +23,10 @@ export interface Config {
   endpoints: number;
   /** The isolates' wall clocks differ by up to this. */
   skewMs: number;
-  /** One receiver stays broken to the end, so that its deliveries die. */
+  /** One receiver stays broken for days, so that its deliveries die. */
   oneStaysDown: boolean;
+  /** The part of the endpoints that keep an order. */
+  ordered?: number;
   /** A suspended partner stays suspended to the end. */
   staysSuspended: boolean;
 }
@@ -40,6 +42,9 @@ const STEPS = {
   pause: 3,
   go_on: 3,
   cancel: 2,
+  reorder: 2,
+  skip: 3,
+  append_everywhere: 8,
   change_endpoint: 3,
   delete_endpoint: 2,
   rotate: 3,
@@ -96,6 +101,7 @@ export function makeScript(rng: Rng): Script {
     skewMs: rng.pick([0, 0, 40, 2_000]),
     oneStaysDown: rng.chance(0.3),
     staysSuspended: rng.chance(0.3),
+    ordered: rng.pick([0, 0.3, 0.5, 1]),
   };
   // Each seed leaves out some kinds of steps. So the others meet more often (swarm testing).
   const weights = { ...STEPS };

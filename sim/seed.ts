@@ -4,8 +4,8 @@
  */
 import { DEADLINE_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
 import { updatePartner } from "../actors/accounts/tenancy.ts";
-import { act } from "./actions.ts";
-import { type Account, checkEnd, isHeld, unfinished } from "./final.ts";
+import { act, skip } from "./actions.ts";
+import { type Account, checkEnd, isHeld, standing, unfinished } from "./final.ts";
 import type { Violation } from "./model.ts";
 import { MOODS } from "./acts.ts";
 import { Rng } from "./rng.ts";
@@ -98,12 +98,15 @@ async function comeToRest(world: World, cast: Cast, broken: () => boolean): Prom
   for (let round = 0; round < MAX_ROUNDS && !broken() && clock.now() < limit; round++) {
     if (model.jobs.dead.size > 0 || round > POISONED_ROUNDS) world.poisoned.clear();
     await redrive(world);
+    // In a line each event has its 72 hours, one after the other.
+    if (clock.now() > limit - MAX_AHEAD_MS / 2) world.net.mood(cast.hosts[0]!, MOODS.healthy);
     const { due } = model.jobs;
+    if (due.size === 0) await decide(world);
     if (
       due.size === 0 && model.jobs.dead.size === 0 && round > 0 && (round > 9 || !parkedForNothing(world))
     ) {
       await clock.run(DEADLINE_MS + SECOND_MS, broken); // attempts that lost their claims end by themselves
-      if (due.size === 0 && unfinished(world).length === 0) return;
+      if (due.size === 0 && unfinished(world).length + standing(world).length === 0) return;
     }
     const wait = model.jobs.nextDue - clock.now();
     if (wait > 0 && wait < Infinity) clock.jump(Math.ceil(wait * 1.02)); // includes jobs due soon after
@@ -134,6 +137,17 @@ async function reactivateAll(world: World, cast: Cast): Promise<void> {
       if (reactivated) await isolate.system.deliveries.unpark(partner);
     }));
     await world.clock.run(SECOND_MS);
+  }
+}
+
+/** Skips what has stopped an owner, as a person does. And time goes on to the next look at all lines. */
+async function decide(world: World): Promise<void> {
+  const places = standing(world), isolate = world.serving[0];
+  if (places.length === 0 || isolate === undefined) return;
+  for (const place of places) if (place.state === "stopped") world.client(skip(world, isolate, place));
+  await world.clock.run(SECOND_MS);
+  if (world.model.jobs.due.size === 0) {
+    world.clock.jump(10.5 * MINUTE_MS - world.clock.now() % (10 * MINUTE_MS));
   }
 }
 

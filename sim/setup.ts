@@ -5,9 +5,11 @@ import {
   type EndpointRow,
   keys,
   nobody,
+  type OrdersRow,
   type OwnerRef,
   type PartnerRow,
   type Scope,
+  scopeName,
   scopeOfEndpoint,
   type TenantRow,
 } from "../lib/store/keys.ts";
@@ -63,7 +65,7 @@ export async function setUp(world: World): Promise<Cast> {
     ...tenants.map(({ id }): Scope => ({ level: "tenant", tenant: id })),
   ];
   const cast: Cast = { partners, tenants, owners, scopes, hosts: [] };
-  const counts = new Map<Scope, number>();
+  const counts = new Map<Scope, number>(), orders = new Map<Scope, OrdersRow>();
   for (let i = 0; i < world.config.endpoints; i++) {
     const scope = rng.pick(scopes);
     const endpoint = id("whk") as EndpointId;
@@ -75,11 +77,14 @@ export async function setUp(world: World): Promise<Cast> {
       secret_enc: await world.sealer.seal(rng.bytes(32), secretAad("secret_enc", endpoint)),
       ...{ prev_secret_enc: null, prev_secret_expires_at: null, created_at: at, updated_at: at },
     };
+    if (row.ordering) orders.set(scope, { ...orders.get(scope), [endpoint]: row.order = 1 });
     counts.set(scope, (counts.get(scope) ?? 0) + 1);
     rows.push({ key: keys.endpoint(endpoint), value: row });
     rows.push({ key: keys.endpointOfScope(scopeOfEndpoint(row), endpoint), value: true });
   }
   for (const [scope, count] of counts) rows.push({ key: keys.endpointCount(scope), value: count });
+  for (const [scope, value] of orders) rows.push({ key: keys.orders(scopeName(scope)), value });
+  if (orders.size > 0) rows.push({ key: keys.ordering(), value: true });
   world.store.seed(rows);
   return cast;
 }
@@ -94,8 +99,12 @@ export function wantedEndpoint(world: World, cast: Cast, scope: Scope, rng: Rng)
     url: `https://${newHost(world, cast, rng)}/hook`,
     events: rng.chance(0.6) ? ["*"] : TYPES.filter(() => rng.chance(0.5)).concat("webhook.disabled"),
     identity_ids: rng.chance(0.2) ? identities.filter(() => rng.chance(0.6)) : null,
+    ...world.config.ordered && rng.chance(world.config.ordered) ? anyOrder(rng) : {},
   };
 }
+
+export const anyOrder = (rng: Rng) =>
+  ({ ordering: "owner", on_dead: rng.pick(["continue", "stop"] as const) }) as const;
 
 export function newHost(world: World, cast: Cast, rng: Rng): string {
   const host = `h${cast.hosts.length}.hooks.example.com`;

@@ -40,6 +40,14 @@ export const SOMETIMES: readonly string[] = [
   ),
   ...["ended_delivered", "ended_dead", "ended_parked", "ended_dropped", "ended_early"],
   ...["ended_cancelled", "ended_missed", "missed", "cancelled_early"],
+  ...[
+    "sent_in_order",
+    "sent_behind_replay",
+    "seen_out_of_order",
+    "skipped_waits",
+    "skipped_out",
+    "skipped_stopped",
+  ],
   ...["told_failing", "told_recovered", "told_disabled", "told_deliveries_dead"],
   ...["disabled_gone", "disabled_failing", "endpoint_deleted", "handed_over", "recovered", "redriven"],
   ...[

@@ -14,6 +14,13 @@ import { text } from "../../lib/text.ts";
 export const settings = {
   description: text(500).nullable(),
   max_per_second: z.int().min(1).max(MAX_PER_SECOND).nullable(),
+  ordering: z.enum(["owner"]).nullable().meta({
+    description: "`owner`: an owner's next event is sent when the one before has ended. Other owners go on.",
+  }),
+  on_dead: z.enum(["continue", "stop"]).nullable().meta({
+    description:
+      "With `ordering`. `stop`: a dead or missed event stops its owner until it is sent again or skipped. Else the next one goes.",
+  }),
 };
 
 export type SettingName = keyof typeof settings;

@@ -30,6 +30,7 @@ import { platformEvent, platformEventWrites } from "../outbox/platform_event.ts"
 import { auditWrites } from "./audit.ts";
 import { change } from "../../lib/store/change.ts";
 import { checkInput, type TypeDeps } from "./endpoint_input.ts";
+import { withOrder } from "./endpoint_order.ts";
 import { type EndpointSettings, settingsOf } from "./endpoint_settings.ts";
 import {
   type SignatureVersions,
@@ -91,15 +92,18 @@ export async function createEndpoint(
       updated_at: now,
       deleted_at: null,
     };
-    const signed = await withVersions(d, bare, input.signature_versions ?? ["v1"]);
+    const order = await withOrder(d, bare, null);
+    const signed = await withVersions(d, order.row, input.signature_versions ?? ["v1"]);
     const headed = await withHeaders(d, signed, input.headers ?? null);
     const row = await withLegacy(d, headed, input.legacy_signature ?? null);
     const writes: Write[] = [
       { op: "set", key: keys.endpointOfScope(scope, id), value: true },
       { op: "set", key: countKey, value: (count.value ?? 0) + 1 },
+      ...order.writes,
       ...await changed(d, row, "webhook.created", by),
     ];
-    return { unit: { checks: [{ key: countKey, versionstamp: count.versionstamp }], writes }, result: row };
+    const checks = [{ key: countKey, versionstamp: count.versionstamp }, ...order.checks];
+    return { unit: { checks, writes }, result: row };
   });
   return { row, secret };
 }
@@ -146,8 +150,9 @@ export async function updateEndpoint(
     if (patch.headers !== undefined) row = await withHeaders(d, row, patch.headers);
     if (patch.signature_versions !== undefined) row = await withVersions(d, row, patch.signature_versions);
     if (patch.legacy_signature !== undefined) row = await withLegacy(d, row, patch.legacy_signature);
-    const checks: Check[] = [{ key: keys.endpoint(id), versionstamp }];
-    const writes: Write[] = [];
+    const order = await withOrder(d, row, old), { writes } = order;
+    row = order.row;
+    const checks: Check[] = [{ key: keys.endpoint(id), versionstamp }, ...order.checks];
     if (patch.enabled === true) {
       row.disabled_reason = null;
       const health = await d.kv.get<HealthRow>(keys.health(id));
@@ -205,14 +210,17 @@ export async function deleteEndpoint(d: EndpointDeps, id: EndpointId, by: By): P
     const old = live(value), scope = scopeOfEndpoint(old), countKey = keys.endpointCount(scope);
     const count = await d.kv.get<number>(countKey);
     const now = d.now();
+    const order = await withOrder(d, { ...old, deleted_at: now, updated_at: now }, old);
     const checks: Check[] = [
+      ...order.checks,
       { key: keys.endpoint(id), versionstamp },
       { key: countKey, versionstamp: count.versionstamp },
     ];
     const writes: Write[] = [
       { op: "delete", key: keys.endpointOfScope(scope, id) },
       { op: "set", key: countKey, value: Math.max(0, (count.value ?? 1) - 1) },
-      ...await changed(d, { ...old, deleted_at: now, updated_at: now }, "webhook.deleted", by),
+      ...order.writes,
+      ...await changed(d, order.row, "webhook.deleted", by),
     ];
     return { unit: { checks, writes }, result: undefined };
   });

@@ -10,6 +10,7 @@ import type { DeliverItem, Job } from "../../lib/store/keys.ts";
 import type { StateRead } from "./attempts/delivery_state.ts";
 import type { Target } from "./directory.ts";
 import type { Kept } from "./exchanges/exchange.ts";
+import type { OpenLine } from "./order/gate.ts";
 
 /** A claimed job row, and what is still open of it (J1, J2). */
 export interface OpenClaim<J extends Job = Job> extends Claim<J> {
@@ -42,6 +43,10 @@ export interface Delivery {
    */
   state: StateRead | null;
   started: boolean;
+  /** At an ordered endpoint. */
+  line?: OpenLine;
+  /** The endpoint does not receive this event. Only its line has to see it. */
+  unwanted?: true;
 }
 
 /** How an attempt ended, before it is recorded. */
@@ -64,6 +69,8 @@ export type Result =
   | { kind: "missed"; delivery: Delivery }
   /** The endpoint is paused or its partner suspended: parked, nothing recorded. */
   | { kind: "parked"; delivery: Delivery }
+  /** An earlier event of its owner has not ended: it waits in its line (Q1). */
+  | { kind: "behind"; delivery: Delivery }
   /** The same attempt again at `due`: a fault of ours, or no room (D4). `early`: sooner where there is room. */
   | { kind: "later"; delivery: Delivery; due: number; early?: true }
   /** Our processing threw: it goes on alone, and to the dead letters after 13 throws. */

@@ -7,10 +7,12 @@ import { filtered } from "../../lib/match.ts";
 import { getAll, loadEvents, type StoredEvent } from "../../lib/store/events/event_store.ts";
 import { type FanoutJob, keys } from "../../lib/store/keys.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import { orderOf } from "../../lib/store/orders.ts";
 import { fillStates, fillStatesOfNewJob } from "./attempts/delivery_state.ts";
 import type { Delivery, OpenClaim } from "./delivery.ts";
 import type { Directory } from "./directory.ts";
 import { leaveOutDeleted } from "./erased.ts";
+import { inLine } from "./order/line.ts";
 
 export interface FanOutDeps {
   kv: Kv;
@@ -48,10 +50,12 @@ export async function fanOut(
       const ofEvent: Delivery[] = [];
       for (const target of await d.directory.candidates(event)) {
         // An endpoint made after the event occurred gets it through replay only.
-        if (target.row.deleted_at !== null || target.row.created_at > event.at) continue;
-        if (filtered(event, target.row) !== null) continue;
+        const wanted = target.row.deleted_at === null && target.row.created_at <= event.at &&
+          filtered(event, target.row) === null;
+        const line = inLine(event, orderOf(target.row));
+        if (!wanted && line === null) continue;
         const { key, id, type } = event;
-        ofEvent.push({
+        const delivery: Delivery = {
           claim,
           target,
           item: { event: key, id, type, attempt: 1, first: 1, replay: false },
@@ -59,7 +63,10 @@ export async function fanOut(
           generation,
           state: null,
           started: false,
-        });
+        };
+        if (line !== null) delivery.item.line = line;
+        if (!wanted) delivery.unwanted = true;
+        ofEvent.push(delivery);
       }
       if (event.kind === "platform") claim.platform.push(event.key);
       deliveries.push(...ofEvent);

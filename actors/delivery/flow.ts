@@ -5,6 +5,7 @@
  *        │ in memory at once (the hot hand-off); or later, when the pump finds the due job row
  *        ▼
  *   fan_out.ts  which endpoints ─▶ a delivery to each
+ *               at an ordered endpoint it waits for the one before it (order/)
  *   deliver.ts  guard ─▶ sign ─▶ POST, in the endpoint's lane (lanes/lanes.ts)
  *   record.ts   ─▶ ONE COMMIT { attempts + states + health + job rows done + what goes on, or dead }
  *
@@ -33,6 +34,8 @@ import { fanOut, type Hot } from "./fan_out.ts";
 import { HandOff } from "./hand_off.ts";
 import { Lanes } from "./lanes/lanes.ts";
 import { Memory, SEVERAL, whoseEndpoint } from "./lanes/memory.ts";
+import { Gate } from "./order/gate.ts";
+import { heldUntil } from "./order/holds.ts";
 import { giveBack } from "./pump/give_back.ts";
 import { type Admission, Pump } from "./pump/pump.ts";
 import { Recorder, type RecorderDeps } from "./record.ts";
@@ -83,6 +86,7 @@ export class Flow {
   readonly pump: Pump;
   readonly lanes: Lanes;
   readonly memory: Memory;
+  readonly gate: Gate;
   readonly #handOff: HandOff;
   #claims = new Set<OpenClaim>();
   #handover: TimerId | null = null;
@@ -90,7 +94,7 @@ export class Flow {
   /** Tenants whose due rows were left in the store for want of room. */
   #hungry = new Set<string>();
   /** Jobs whose deliveries are being made. */
-  #opening = 0;
+  #opening = new Set<OpenClaim>();
   #emptied: (() => void) | null = null;
 
   constructor(readonly d: FlowDeps) {
@@ -100,6 +104,13 @@ export class Flow {
       memory: this.memory,
       run: (delivery) => this.#deliver(delivery),
       hasRoom: (endpoint) => this.pump.hasRoom(endpoint),
+    });
+    this.gate = new Gate({
+      kv: d.kv,
+      memory: this.memory,
+      pass: (delivery) => this.#enter(delivery),
+      record: (result) => this.recorder.add(result),
+      opening: () => this.#stopping ? [] : [...this.#opening],
     });
     this.#handOff = new HandOff({
       ...d,
@@ -111,6 +122,9 @@ export class Flow {
     this.recorder = new Recorder({
       ...d,
       lanes: this.lanes,
+      gate: this.gate,
+      stopping: () => this.#stopping,
+      open: (claim) => void this.#open(claim, null, () => {}),
       noteDue: (due) => this.pump.noteDue(due),
       adopt: (claim) => void this.#claims.add(claim),
       released: (claim) => void this.#claims.delete(claim),
@@ -144,6 +158,7 @@ export class Flow {
     await this.pump.stop();
     if (this.#handover !== null) this.d.timers.cancel(this.#handover);
     for (const claim of this.#claims) {
+      this.gate.waitNoMore(claim);
       for (const delivery of claim.open) {
         if (!delivery.started && this.lanes.remove(delivery)) {
           this.recorder.add({ kind: "later", delivery, due: this.d.now() });
@@ -165,13 +180,18 @@ export class Flow {
   async #open(claimed: Claim, hot: Hot | null, release: () => void): Promise<void> {
     const claim = openClaim(claimed, this.d.now());
     this.#claims.add(claim);
-    this.#opening++;
+    this.#opening.add(claim);
     const deliveries = await this.#deliveriesOf(claim, hot);
-    this.#opening--;
+    this.#opening.delete(claim);
     for (const delivery of deliveries) claim.open.add(delivery);
     claim.opening = false;
     release();
-    for (const delivery of deliveries) this.#enter(delivery);
+    for (const delivery of deliveries) {
+      if (delivery.unwanted) this.recorder.add({ kind: "nothing", delivery });
+      else if (delivery.line === undefined) this.#enter(delivery);
+      else this.gate.enter(delivery);
+    }
+    this.gate.opened();
     if (deliveries.length === 0) this.recorder.touch(claim); // nothing to do: the row goes
     if (this.#stopping && this.#quiet) this.#emptied?.();
   }
@@ -179,12 +199,15 @@ export class Flow {
   async #deliveriesOf(claim: OpenClaim, hot: Hot | null): Promise<Delivery[]> {
     const { observer } = this.d;
     try {
-      if (claim.job.kind === "deliver") return await openDeliver(claim as OpenClaim<DeliverJob>, this.d);
-      return await fanOut(claim as OpenClaim<FanoutJob>, hot, {
-        ...this.d,
-        fanned: (event) => observer.fanned(event, claim.takenAt),
-        failed: (event_key, error) => observer.failed("fan_out", error, { event_key }),
-      });
+      const deliveries = claim.job.kind === "deliver"
+        ? await openDeliver(claim as OpenClaim<DeliverJob>, this.d)
+        : await fanOut(claim as OpenClaim<FanoutJob>, hot, {
+          ...this.d,
+          fanned: (event) => observer.fanned(event, claim.takenAt),
+          failed: (event_key, error) => observer.failed("fan_out", error, { event_key }),
+        });
+      if (deliveries.some(({ item }) => item.line !== undefined)) await this.gate.read(deliveries);
+      return deliveries;
     } catch (error) {
       observer.failed("open", error, aboutJob(claim.job));
       claim.again = oneByOne(claim.job);
@@ -219,6 +242,11 @@ export class Flow {
       const target = await this.d.directory.current(delivery.target);
       if (target === null) return { kind: "nothing", delivery };
       delivery.target = target;
+      if (delivery.line !== undefined) {
+        const due = heldUntil(target.row, this.d.now());
+        if (due !== null) return { kind: "later", delivery, due };
+        if (!await this.gate.isStillNext(delivery)) return { kind: "behind", delivery };
+      }
       return await resultWithoutRequest(delivery, this.d) ?? await attempt(delivery, this.d);
     } catch (error) {
       const { target, item } = delivery;
@@ -255,7 +283,7 @@ export class Flow {
   }
 
   get #quiet(): boolean {
-    return this.lanes.inFlight === 0 && this.#opening === 0;
+    return this.lanes.inFlight === 0 && this.#opening.size === 0;
   }
 
   /** Fanout jobs whose attempts are open for 2 s give them to Deliver rows (J1). */

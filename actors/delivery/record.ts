@@ -13,6 +13,7 @@ import { HANDOVER_AFTER_MS, MAX_ATTEMPTS, SECOND_MS } from "../../lib/limits.ts"
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { type Committer, CommitTooLargeError, type Unit } from "../../lib/store/committer.ts";
 import { type AttemptRow, type EndpointRow, type HealthRow, keys } from "../../lib/store/keys.ts";
+import type { Claim } from "../../lib/store/jobs.ts";
 import type { Check, Kv, Write } from "../../lib/store/kv.ts";
 import { nothingWritten } from "../../lib/store/store_fault.ts";
 import { attemptRow } from "./attempts/attempt_row.ts";
@@ -26,6 +27,8 @@ import type { Exchanges } from "./exchanges/exchange_store.ts";
 import { judge, observe } from "./health.ts";
 import { HealthBook } from "./health_book.ts";
 import type { Lanes } from "./lanes/lanes.ts";
+import type { Gate } from "./order/gate.ts";
+import { RecordLines } from "./order/record_lines.ts";
 import { type About, aboutJob } from "./about.ts";
 import { checkName, RecordBatch, type Taken } from "./record_batch.ts";
 import { RecordJobs, type RecordJobsDeps } from "./record_jobs.ts";
@@ -39,11 +42,14 @@ export interface RecorderDeps extends RecordJobsDeps {
   /** When the attempt after the k-th failure of a run to the endpoint comes, ms from now; null after the last. */
   nextDelayMs(endpoint: EndpointRow, k: number, retryAfterMs?: number): number | null;
   lanes: Lanes;
+  gate: Gate;
   exchanges: Pick<Exchanges, "count" | "keep">;
   /** A row for later was written. */
   noteDue(due: number): void;
   /** A job of this isolate's was written claimed: it is held from now on. */
   adopt(claim: OpenClaim): void;
+  /** The same for one whose deliveries are still to be made. */
+  open(claim: Claim): void;
   /** A claim left this isolate: closed, lost or given up. */
   released(claim: OpenClaim): void;
   /** A commit changed rows of endpoints. */
@@ -68,6 +74,9 @@ export class Recorder {
   #health: HealthBook;
   #endPause: (() => void) | null = null;
   #stopping = false;
+  /** Lines in one commit. Fewer while others change the same ones: the fewer, the likelier all are as they were read. */
+  #maxLines = Infinity;
+  #between: (() => Promise<void>)[] = [];
 
   constructor(readonly d: RecorderDeps) {
     this.#health = new HealthBook(d.kv);
@@ -87,6 +96,14 @@ export class Recorder {
     this.#running ??= this.#run();
   }
 
+  /** Runs the work while no record is under way. It must not wait for one. */
+  between<T>(work: () => Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.#between.push(() => work().then(resolve, reject));
+      this.#running ??= this.#run();
+    });
+  }
+
   /** Records what has a result, and waits no more for a store that takes nothing. */
   async stop(): Promise<void> {
     this.#stopping = true;
@@ -96,7 +113,10 @@ export class Recorder {
 
   async #run(): Promise<void> {
     await undefined; // whatever ends in this tick shares the commit
-    while (this.#dirty.size > 0) await this.#flush();
+    while (this.#dirty.size + this.#between.length > 0) {
+      if (this.#between.length > 0) await this.#between.shift()!();
+      await this.#flush();
+    }
     this.#running = null;
   }
 
@@ -109,6 +129,7 @@ export class Recorder {
         await this.#health.load(batch.endpoints);
         record = new RecordCommit(this.d, this.#health, batch.spare);
         for (const taken of batch.taken) await record.add(taken);
+        if (!record.lines.isEmpty) await record.lines.end();
         const unit = record.unit();
         asked = true;
         const settled = await this.d.committer.commit(unit);
@@ -117,8 +138,10 @@ export class Recorder {
         record.jobs.undo();
         this.#health.forget(batch.endpoints);
         for (const claim of await batch.reread(this.d.kv)) this.#lose(claim);
+        const outrun = await this.d.gate.reread([...batch.lines]);
+        if (outrun) this.#maxLines = Math.ceil(batch.lines.size / 2);
         if (tries === MAX_TRIES) throw new Error("others keep changing the same rows");
-        if (batch.overfull) return batch.restore().forEach((claim) => this.#dirty.add(claim));
+        if (outrun || batch.overfull) return batch.restore().forEach((claim) => this.#dirty.add(claim));
       }
     } catch (error) {
       this.d.failed("record", error, batch.claims.length === 1 ? aboutJob(batch.claims[0]!.job) : {});
@@ -139,11 +162,13 @@ export class Recorder {
   }
 
   #gather(): RecordBatch {
-    const batch = new RecordBatch(this.d.now, this.d.checksPerCommit);
+    const batch = new RecordBatch(this.d.now, this.d.checksPerCommit, this.#maxLines);
     for (const claim of this.#dirty) {
       const alone = this.#alone.has(claim);
       if (batch.full || (alone && !batch.empty)) break;
-      const left = batch.take(claim, this.#overdue(claim) ? this.d.lanes : null);
+      const overdue = this.#overdue(claim);
+      if (overdue) this.d.gate.waitNoMore(claim);
+      const left = batch.take(claim, overdue ? this.d.lanes : null);
       if (left && batch.taken.at(-1)?.claim !== claim) break; // it finds room in the next one, as the first
       this.#dirty.delete(claim);
       if (left) this.#dirty.add(claim);
@@ -164,6 +189,7 @@ export class Recorder {
     this.#alone.delete(claim);
     claim.open.clear();
     claim.results = [];
+    this.d.gate.lost(claim);
     this.d.released(claim);
   }
 
@@ -202,6 +228,10 @@ export class Recorder {
       this.d.released(claim);
     }
     if (record.endpoints.events.length > 0) this.d.endpointsChanged();
+    record.lines.committed(versionstamp);
+    this.#maxLines++;
+    for (const claim of record.jobs.begun) this.d.open({ ...claim, versionstamp });
+    this.d.gate.recorded(record.lines.done);
     for (const { endpoint, reason } of record.endpoints.disabled) this.d.disabled(endpoint, reason);
     for (const { result, gaveUp, row: { exchange } } of record.recorded) {
       this.d.recorded(result, gaveUp);
@@ -225,6 +255,7 @@ const mayBeCalledMissed = ({ item, state, target }: Delivery): boolean =>
 /** One record commit under construction: what each result becomes. */
 class RecordCommit {
   readonly jobs: RecordJobs;
+  readonly lines: RecordLines;
   readonly closed: OpenClaim[] = [];
   readonly endpoints: EndpointChanges;
   readonly recorded: { result: Result; gaveUp: boolean; row: AttemptRow }[] = [];
@@ -238,17 +269,24 @@ class RecordCommit {
   /** @param spare checks left for changes of endpoints. */
   constructor(readonly d: RecorderDeps, readonly book: HealthBook, spare: number) {
     this.jobs = new RecordJobs(d);
+    this.lines = new RecordLines(d.kv, this.jobs);
     this.endpoints = new EndpointChanges(d, spare);
   }
 
   async add({ claim, results, handover, close }: Taken): Promise<void> {
     this.#check({ key: claim.key, versionstamp: claim.versionstamp });
     for (const result of results) {
+      const counts = result.delivery.line === undefined || this.lines.take(result.delivery);
+      if (counts !== true && !await counts) {
+        this.#unmark(result.delivery);
+        continue;
+      }
       // Most results change no endpoint, and wait for nothing: what is built at once shares the next commit.
       const cause = this.#result(result);
       if (cause !== null) await this.endpoints.add(cause);
     }
     this.jobs.handOver(claim, handover);
+    for (const delivery of handover) this.lines.handOver(delivery);
     if (!close) return;
     this.#writes.push({ op: "delete", key: claim.key });
     for (const event of claim.platform) {
@@ -263,8 +301,14 @@ class RecordCommit {
     for (const [endpoint, firsts] of this.#firsts) this.#writes.push(...firstWrites(endpoint, firsts));
     const health = this.book.write(this.#health), endpoints = this.endpoints.end();
     return {
-      checks: [...this.#checks.values(), ...health.checks, ...endpoints.checks],
-      writes: [...this.#writes, ...this.jobs.writes, ...health.writes, ...endpoints.writes],
+      checks: [...this.#checks.values(), ...this.lines.checks, ...health.checks, ...endpoints.checks],
+      writes: [
+        ...this.#writes,
+        ...this.jobs.writes,
+        ...this.lines.writes,
+        ...health.writes,
+        ...endpoints.writes,
+      ],
       carry: this.endpoints.events,
     };
   }
@@ -282,17 +326,21 @@ class RecordCommit {
       case "dead":
         return this.#attempted(result);
       case "parked":
-        this.jobs.park(delivery);
+        this.jobs.park(this.#goingOn(delivery));
+        return null;
+      case "behind":
+        this.lines.wait(delivery);
         return null;
       case "missed":
+        this.lines.failed(delivery);
         this.#check(...recordChecks(delivery));
         if ((delivery.state?.row ?? null) === null) this.#missed(delivery); // else a replay has opened it, and answers for it
         return null;
       case "later":
-        this.jobs.postpone(delivery.target.row.id, delivery.item, result.due, result.early);
+        this.jobs.postpone(delivery.target.row.id, this.lines.goOn(delivery), result.due, result.early);
         return null;
       case "threw":
-        this.jobs.threw(delivery);
+        this.jobs.threw(this.#goingOn(delivery));
         return null;
       case "nothing":
         this.#dropped(delivery);
@@ -302,9 +350,16 @@ class RecordCommit {
     }
   }
 
+  #goingOn(delivery: Delivery): Delivery {
+    return { ...delivery, item: this.lines.goOn(delivery) };
+  }
+
   /** What is left of a run goes when a replay has begun a newer one. */
-  #dropped({ item, target, state }: Delivery): void {
-    if (item.first >= (state?.row?.first ?? 0)) return;
+  #dropped(delivery: Delivery): void {
+    if (delivery.item.first < (delivery.state?.row?.first ?? 0)) this.#unmark(delivery);
+  }
+
+  #unmark({ item, target }: Delivery): void {
     this.#writes.push({ op: "delete", key: keys.superseded(target.row.id, item.event, item.first) });
   }
 
@@ -345,8 +400,12 @@ class RecordCommit {
     else if (mayBeCalledMissed(delivery)) {
       this.#writes.push({ op: "delete", key: keys.missed(endpoint, item.event) });
     }
-    this.recorded.push({ result, gaveUp: row.status === "dead" && result.kind === "failed", row });
-    if (next !== null) this.jobs.postpone(endpoint, { ...item, attempt: item.attempt + 1 }, next);
+    const gaveUp = row.status === "dead" && result.kind === "failed";
+    this.recorded.push({ result, gaveUp, row });
+    if (gaveUp || row.error === "endpoint_disabled") this.lines.failed(delivery);
+    if (next !== null) {
+      this.jobs.postpone(endpoint, this.lines.goOn(delivery, { ...item, attempt: item.attempt + 1 }), next);
+    }
     if (result.kind === "dead") return null;
     health = observe(health, result);
     this.#health.set(endpoint, health);

@@ -10,12 +10,13 @@ import type { Check, Kv } from "../../lib/store/kv.ts";
 import { fillStates, MAX_STATE_CHECKS, NO_STATE, recordChecks } from "./attempts/delivery_state.ts";
 import { type Delivery, isRecorded, type OpenClaim, type Result } from "./delivery.ts";
 import type { Lanes } from "./lanes/lanes.ts";
+import type { OpenLine } from "./order/gate.ts";
 
 /** Far below the commit's limits, so that a record shares its commit with appends. */
 const MAX_RESULTS = 250;
 const checksToTake = (checksPerCommit: number) => checksPerCommit - Math.floor(checksPerCommit / 5);
-/** What one result needs at the most: its claim, its state, its endpoint and the endpoint's health. */
-const MAX_CHECKS_OF_RESULT = 1 + MAX_STATE_CHECKS + 2;
+/** What one result needs at the most: its claim, its state, its line, its endpoint and the endpoint's health. */
+const MAX_CHECKS_OF_RESULT = 1 + MAX_STATE_CHECKS + 3;
 invariant(MAX_CHECKS_OF_RESULT <= checksToTake(LEAST_CHECKS_PER_COMMIT), "J2 (any result fits a commit)");
 /** So long after its event and its commit the first attempt of the hot path needs no check of its state: `replay` keeps off it. */
 const UNCHECKED_MS = HANDOVER_AFTER_MS + SECOND_MS;
@@ -38,6 +39,7 @@ export const checkName = ({ key, versionstamp }: Check): string => `${key.join("
 
 export class RecordBatch {
   taken: Taken[] = [];
+  readonly lines = new Set<OpenLine>();
   #count = 0;
   #checked = 0;
   /** What the results have to check, by name. */
@@ -46,7 +48,7 @@ export class RecordBatch {
   #closed = false;
   readonly #maxChecked: number;
 
-  constructor(readonly now: () => number, readonly checksPerCommit: number) {
+  constructor(readonly now: () => number, readonly checksPerCommit: number, readonly maxLines: number) {
     this.#maxChecked = checksToTake(checksPerCommit);
   }
 
@@ -91,12 +93,14 @@ export class RecordBatch {
   take(claim: OpenClaim, lanes: Lanes | null): boolean {
     this.#checked++; // its own row
     const results: Result[] = [], left: Result[] = [], handover: Delivery[] = [];
-    for (const result of claim.results) (this.#fits(result) ? results : left).push(result);
+    for (const result of claim.results) {
+      const fits = this.#count < MAX_RESULTS && this.#fits(result.delivery, this.#checksOf(result));
+      (fits ? results : left).push(result);
+    }
     claim.results = left;
     if (lanes !== null && left.length === 0) {
       for (const delivery of claim.open) {
-        if (this.#count >= MAX_RESULTS) break;
-        this.#count++;
+        if (!this.#fits(delivery, [])) break;
         const endpoint = delivery.target.row.id;
         if (delivery.started || !lanes.remove(delivery)) handover.push(delivery);
         else if (claim.open.delete(delivery)) {
@@ -112,14 +116,17 @@ export class RecordBatch {
     return left.length > 0 || (lanes !== null && claim.open.size > handover.length);
   }
 
-  /** Counts a result in. If there is no room for it, the batch takes no further claim. */
-  #fits(result: Result): boolean {
-    if (this.#count < MAX_RESULTS) {
-      const more = this.#checksOf(result).filter((name) => !this.#names.has(name));
+  /** Counts a delivery in, with its line and these checks. If there is no room for it, the batch takes no further claim. */
+  #fits({ line }: Delivery, checks: readonly string[]): boolean {
+    const newLine = line !== undefined && !this.lines.has(line);
+    if (this.#count < MAX_RESULTS && !(newLine && this.lines.size >= this.maxLines)) {
+      const more = checks.filter((name) => !this.#names.has(name));
+      if (newLine) more.push(line.name);
       if (this.#checked + more.length <= this.#maxChecked) {
         for (const name of more) this.#names.add(name);
         this.#checked += more.length;
-        this.#count++;
+        if (newLine) this.lines.add(line);
+        this.#count += line === undefined ? 1 : 2; // its places take as much again
         return true;
       }
     }

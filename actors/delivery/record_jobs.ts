@@ -11,7 +11,7 @@ import {
   MAX_ITEMS_PER_JOB,
   MAX_JOB_THROWS,
 } from "../../lib/limits.ts";
-import { dueOf, type Jobs } from "../../lib/store/jobs.ts";
+import { type Claim, dueOf, type Jobs } from "../../lib/store/jobs.ts";
 import type { Write } from "../../lib/store/kv.ts";
 import { type Delivery, type OpenClaim, openClaim } from "./delivery.ts";
 import { heldBy } from "./directory.ts";
@@ -20,6 +20,9 @@ export interface RecordJobsDeps {
   jobs: Jobs;
   now(): number;
   ids: Ids;
+  /** `Heartbeat.life` */
+  life(): number;
+  stopping(): boolean;
 }
 
 /** Items whose due times lie this close become one job. */
@@ -32,6 +35,9 @@ export class RecordJobs {
   readonly early = new Set<EndpointId>();
   /** Deliveries that go on under a claim of their own, once the commit is made. */
   readonly moved: { from: OpenClaim; to: OpenClaim }[] = [];
+  /** Jobs of deliveries whose turn has come in their lines. They are opened once the commit is made. */
+  readonly begun: Claim[] = [];
+  #next: { endpoint: EndpointId; item: DeliverItem }[] = [];
   #later = new Map<string, { job: DeliverJob; due: number }>();
   #undo: (() => void)[] = [];
 
@@ -51,7 +57,17 @@ export class RecordJobs {
     group.due = Math.max(group.due, due);
   }
 
+  /** The next delivery of a line goes on in this instance, with no look of the pump in between. */
+  begin(endpoint: EndpointId, item: DeliverItem, notBefore = 0): void {
+    const now = this.d.now();
+    if (notBefore > now || this.d.stopping()) this.postpone(endpoint, item, Math.max(now, notBefore));
+    else this.#next.push({ endpoint, item });
+  }
+
   end(): void {
+    for (const [endpoint, some] of inJobs(this.#next, (next) => next.endpoint)) {
+      this.begun.push(this.#claim(endpoint, some, this.d.life()));
+    }
     for (const { job, due } of this.#later.values()) this.#write(job, due);
     this.#later.clear();
   }
@@ -64,23 +80,21 @@ export class RecordJobs {
 
   /** Open attempts get claimed Deliver rows of their own, so that a slow endpoint holds up no Fanout job. */
   handOver(from: OpenClaim, deliveries: readonly Delivery[]): void {
-    const byEndpoint = Map.groupBy(deliveries, (delivery) => delivery.target.row.id);
-    for (const [endpoint, all] of byEndpoint) {
-      for (let i = 0; i < all.length; i += MAX_ITEMS_PER_JOB) {
-        const some = all.slice(i, i + MAX_ITEMS_PER_JOB);
-        const { row, writes, undo } = this.d.jobs.writeClaimed(
-          deliverJob(endpoint, some.map((delivery) => delivery.item)),
-        );
-        this.writes.push(...writes);
-        this.#undo.push(undo);
-        const { key, due: until } = row, { life, takenAt } = from;
-        const claim = { key, versionstamp: "", until, life, job: row.job as DeliverJob };
-        this.moved.push({
-          from,
-          to: { ...openClaim(claim, takenAt), opening: false, open: new Set(some) },
-        });
-      }
+    if (deliveries.length === 0) return;
+    for (const [endpoint, some] of inJobs(deliveries, (delivery) => delivery.target.row.id)) {
+      const claim = openClaim(this.#claim(endpoint, some, from.life), from.takenAt);
+      this.moved.push({ from, to: { ...claim, opening: false, open: new Set(some) } });
     }
+  }
+
+  /** Its versionstamp is that of the commit. */
+  #claim(endpoint: EndpointId, some: readonly { item: DeliverItem }[], life: number): Claim {
+    const { row, writes, undo } = this.d.jobs.writeClaimed(
+      deliverJob(endpoint, some.map(({ item }) => item)),
+    );
+    this.writes.push(...writes);
+    this.#undo.push(undo);
+    return { key: row.key, versionstamp: "", until: row.due, life, job: row.job };
   }
 
   /** A delivery whose processing threw goes on alone. */
@@ -112,6 +126,15 @@ export class RecordJobs {
     this.writes.push(...written.writes);
     this.#undo.push(written.undo);
     this.dues.push(dueOf(written.row.key));
+  }
+}
+
+/** By endpoint, as many together as a job holds. */
+function* inJobs<T>(all: readonly T[], endpointOf: (one: T) => EndpointId): Generator<[EndpointId, T[]]> {
+  for (const [endpoint, some] of Map.groupBy(all, endpointOf)) {
+    for (let i = 0; i < some.length; i += MAX_ITEMS_PER_JOB) {
+      yield [endpoint, some.slice(i, i + MAX_ITEMS_PER_JOB)];
+    }
   }
 }
 

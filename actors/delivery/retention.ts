@@ -27,6 +27,7 @@ import {
 import { DAY_MS, EVENTS_DAYS_DEFAULT, HOUR_MS, SECOND_MS } from "../../lib/limits.ts";
 import type { Committer, Unit } from "../../lib/store/committer.ts";
 import type { Kv, KvKey } from "../../lib/store/kv.ts";
+import { orderOf } from "../../lib/store/orders.ts";
 import { eventsOfRow } from "./attempts/attempt_store.ts";
 import { exchangeId } from "./exchanges/exchange.ts";
 import { BUCKET_MS } from "../../lib/store/events/blocks.ts";
@@ -246,6 +247,7 @@ async function* deliveries(d: RetentionDeps, after: string | null): AsyncGenerat
       windows.set(tenant_id, window = windowOf((await d.kv.get<TenantRow>(keys.tenant(tenant_id!))).value));
     }
     yield* missed(d, id, d.now() - window);
+    yield* endedLines(d, endpoint);
     const until = d.now() - window - STATE_GRACE_MS;
     if (deleted_at !== null && deleted_at < until) yield* everythingOf(d, id);
     else {
@@ -254,6 +256,13 @@ async function* deliveries(d: RetentionDeps, after: string | null): AsyncGenerat
     }
     yield { rows: [], done: id };
   }
+}
+
+/** Lines of orders that have ended, once no instance can append by those any more. */
+async function* endedLines(d: RetentionDeps, endpoint: EndpointRow): AsyncGenerator<Step> {
+  if (endpoint.order === undefined || endpoint.updated_at > d.now() - HOUR_MS) return;
+  const prefix = keys.linesOf(endpoint.id), end = within(prefix, orderOf(endpoint) ?? endpoint.order + 1);
+  for await (const { key } of d.kv.list({ prefix, end }, { batchSize: PAGE })) yield { rows: [key] };
 }
 
 /** What was missed can be delivered as long as its event is there. */

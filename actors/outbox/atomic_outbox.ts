@@ -16,6 +16,7 @@ import { writeAll } from "../../lib/store/commit_batch.ts";
 import { makeCommitter } from "../../lib/store/committer.ts";
 import { type Jobs, makeJobs } from "../../lib/store/jobs.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import { newLines, ordersOf } from "../../lib/store/orders.ts";
 import type { Catalogue } from "./catalogue.ts";
 import { appendCustom, customOwner } from "./custom_owner.ts";
 import { makeEventTypes } from "./event_types.ts";
@@ -114,9 +115,16 @@ export function makeOutbox(deps: OutboxDeps) {
     command: (tx: Tx) => Promise<T> | T,
   ): Promise<T> {
     const name = `${owner.tenant} ${owner.id}`;
-    const meta = await kv.get<number>(keys.ownerMeta(owner));
+    const [meta, ordering] = await kv.getMany<[number, true]>([keys.ownerMeta(owner), keys.ordering()]);
     const before = carried.seqs.get(name) ?? { seq: meta.value ?? 0, versionstamp: meta.versionstamp };
-    const turn = new Turn(deps, owner, tenant, before);
+    const orders = ordering.value && !carried.seqs.has(name) ? await ordersOf(kv, tenant) : null;
+    const turn = new Turn(
+      deps,
+      owner,
+      tenant,
+      before,
+      orders === null ? [] : await newLines(kv, orders, owner, before),
+    );
     const result = await turn.step(command) as T;
     const unit = turn.unit();
     if (unit === null) return result; // appended before under this id

@@ -12,11 +12,24 @@
  */
 import { ApiError, invariant, notFound } from "../../lib/errors.ts";
 import type { EventId, EventKey, GivenId, IdentityId, Ids, TenantId } from "../../lib/ids.ts";
-import { isNobody, keys, type OwnerRef, type TenantRow, type UsageRow } from "../../lib/store/keys.ts";
-import { MAX_MUTATIONS_PER_COMMIT, MAX_READS_OF_OTHERS, SECOND_MS } from "../../lib/limits.ts";
+import {
+  isNobody,
+  keys,
+  type OrdersRow,
+  type OwnerRef,
+  type TenantRow,
+  type UsageRow,
+} from "../../lib/store/keys.ts";
+import {
+  MAX_MUTATIONS_PER_COMMIT,
+  MAX_READS_OF_OTHERS,
+  SECOND_MS,
+  TENANT_CACHE_MS,
+} from "../../lib/limits.ts";
 import { Cache } from "../../lib/runtime/cache.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import type { Check, Kv, KvKey } from "../../lib/store/kv.ts";
+import { newLines, ordersOf } from "../../lib/store/orders.ts";
 import type { Storage } from "./storage/storage.ts";
 import { Turn, TurnFull } from "./turn.ts";
 
@@ -94,6 +107,8 @@ export interface Owners {
   tenantOf(tenant: TenantId): Promise<TenantRow>;
   /** Forgets the cached row of a tenant. Whoever changes that row in this isolate calls it. */
   forgetTenant(tenant: TenantId): void;
+  /** The same for all tenants, when an order begins or ends. */
+  forgetTenants(): void;
 }
 
 export interface OwnerDeps {
@@ -109,7 +124,6 @@ export interface OwnerDeps {
 
 const MAX_ACTORS = 20_000;
 const MAX_CONFLICTS = 32;
-const TENANT_CACHE_MS = 5 * SECOND_MS;
 /** For so long after a conflict other isolates are taken to write to any owner. */
 const SHARED_MS = 10 * SECOND_MS;
 /** Past these a turn takes no further command, so that the last one still fits its commit. */
@@ -127,6 +141,14 @@ interface Meta {
   versionstamp: string | null;
 }
 
+/** What appends know of a tenant. */
+interface Known {
+  tenant: TenantRow;
+  /** The ordered endpoints that see it, and the same as a text. */
+  orders: OrdersRow | null;
+  ordersName: string;
+}
+
 interface Actor {
   owner: OwnerRef;
   waiting: Waiting[];
@@ -135,11 +157,13 @@ interface Actor {
   meta: Meta | null;
   /** The meta row, read before its command came. It may be old: the commit checks it. */
   expected: Promise<Meta> | null;
+  /** The `ordersName` at its last commit: it has a line in each of those. */
+  lined: string;
 }
 
 export function makeOwners(deps: OwnerDeps): Owners {
   const actors = new Map<string, Actor>();
-  const tenants = new Cache<TenantId, TenantRow>(deps.now, TENANT_CACHE_MS);
+  const tenants = new Cache<TenantId, Known>(deps.now, TENANT_CACHE_MS);
   /** Until then no meta row is kept for the next command, Unix ms. One that is old costs a commit. */
   let sharedUntil = -Infinity;
 
@@ -156,7 +180,7 @@ export function makeOwners(deps: OwnerDeps): Owners {
     let actor = actors.get(name);
     if (actor === undefined) {
       if (actors.size >= MAX_ACTORS) forgetIdle();
-      actors.set(name, actor = { owner, waiting: [], busy: false, meta: null, expected: null });
+      actors.set(name, actor = { owner, waiting: [], busy: false, meta: null, expected: null, lined: "" });
     }
     if (!actor.busy && deps.now() < sharedUntil) actor.meta = null;
     return actor;
@@ -183,12 +207,12 @@ export function makeOwners(deps: OwnerDeps): Owners {
     let batch: Waiting[] = [];
     try {
       if (actor.meta === null) expect(actor.owner); // both reads at once
-      const tenant = await tenantOf(actor.owner.tenant);
+      const known = await knownOf(actor.owner.tenant);
       for (let conflicts = 0;; conflicts++) {
         const before = batch;
         batch = [];
         actor.waiting.unshift(...before);
-        const turn = await startTurn(actor, tenant);
+        const turn = await startTurn(actor, known);
         const results: (() => void)[] = [];
         do {
           const waiting = actor.waiting.shift()!;
@@ -205,7 +229,10 @@ export function makeOwners(deps: OwnerDeps): Owners {
         } while (actor.waiting.length > 0 && !turn.exceeds(TURN_MUTATIONS, TURN_BYTES));
         const unit = turn.unit();
         const settled = unit === null ? null : await deps.committer.commit(unit);
-        if (settled?.ok) actor.meta = { seq: turn.seq, versionstamp: settled.versionstamp };
+        if (settled?.ok) {
+          actor.meta = { seq: turn.seq, versionstamp: settled.versionstamp };
+          actor.lined = known.ordersName;
+        }
         if (settled === null || settled.ok) return results.forEach((settle) => settle());
         actor.meta = null;
         sharedUntil = deps.now() + SHARED_MS;
@@ -224,11 +251,12 @@ export function makeOwners(deps: OwnerDeps): Owners {
     }
   }
 
-  async function startTurn(actor: Actor, tenant: TenantRow): Promise<Turn> {
+  async function startTurn(actor: Actor, { tenant, orders, ordersName }: Known): Promise<Turn> {
     actor.meta ??= await (actor.expected ?? metaOf(actor.owner));
     actor.expected = null;
     invariant(Number.isSafeInteger(actor.meta.seq), "O2");
-    return new Turn(deps, actor.owner, tenant, actor.meta);
+    const { owner, meta } = actor, lined = orders === null || actor.lined === ordersName || isNobody(owner);
+    return new Turn(deps, owner, tenant, meta, lined ? [] : await newLines(deps.kv, orders, owner, meta));
   }
 
   async function metaOf(owner: OwnerRef): Promise<Meta> {
@@ -237,29 +265,32 @@ export function makeOwners(deps: OwnerDeps): Owners {
     return { seq: value ?? 0, versionstamp };
   }
 
-  const tenantOf = (tenant: TenantId): Promise<TenantRow> =>
+  const knownOf = (tenant: TenantId): Promise<Known> =>
     tenants.get(tenant, async () => {
-      const [{ value }, usage] = await deps.kv.getMany<[TenantRow, UsageRow]>([
+      const [{ value }, usage, ordering] = await deps.kv.getMany<[TenantRow, UsageRow, true]>([
         keys.tenant(tenant),
         keys.usage(tenant),
+        keys.ordering(),
       ]);
       if (value === null) throw notFound("tenant");
       deps.storage?.met(value, usage.value);
-      return value;
+      const orders = ordering.value && await ordersOf(deps.kv, value);
+      return { tenant: value, orders, ordersName: JSON.stringify(orders) };
     });
 
   function expect(owner: OwnerRef): void {
     const actor = actorOf(owner);
     if (actor.meta === null) actor.expected ??= metaOf(owner);
     // What fails here fails for the command, too.
-    Promise.all([actor.expected, tenantOf(owner.tenant)]).catch(() => actor.expected = null);
+    Promise.all([actor.expected, knownOf(owner.tenant)]).catch(() => actor.expected = null);
   }
 
   return {
     maxReads: deps.maxReads ?? MAX_READS_OF_OTHERS,
     run,
     expect,
-    tenantOf,
+    tenantOf: (tenant) => knownOf(tenant).then((known) => known.tenant),
     forgetTenant: (tenant) => tenants.delete(tenant),
+    forgetTenants: () => tenants.clear(),
   };
 }

@@ -17,6 +17,7 @@ import {
 import type { Unit } from "../../lib/store/committer.ts";
 import type { Check, KvKey, Write } from "../../lib/store/kv.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
+import { measure } from "../../lib/store/measure.ts";
 import { Draft, nameOf, type Written } from "./draft.ts";
 import type { OwnerDeps, Tx } from "./owner.ts";
 
@@ -56,7 +57,10 @@ export class Turn {
     readonly owner: OwnerRef,
     readonly tenant: TenantRow,
     readonly meta: { seq: number; versionstamp: string | null },
+    /** The owner's lines that begin with this turn (Q1). */
+    readonly lines: readonly Write[],
   ) {
+    if (lines.length > 0) ({ bytes: this.#bytes, keyBytes: this.#keyBytes } = measure([], lines));
     this.seq = meta.seq;
     this.counts = !isNobody(owner);
     this.#state = keys.ownerStates(owner);
@@ -77,7 +81,7 @@ export class Turn {
     }
     const mutations = this.#mutations + draft.writes.size + draft.fresh.length + draft.indexRows;
     const bytes = this.#bytes + draft.bytes, keyBytes = this.#keyBytes + draft.keyBytes;
-    const fits = mutations <= MAX_MUTATIONS_PER_COMMIT - RESERVED_MUTATIONS &&
+    const fits = mutations <= MAX_MUTATIONS_PER_COMMIT - RESERVED_MUTATIONS - this.lines.length &&
       bytes <= MAX_COMMIT_BYTES - RESERVED_BYTES && keyBytes <= MAX_COMMIT_KEY_BYTES - RESERVED_KEY_BYTES;
     const checks = this.#checks.size, { maxReads = MAX_READS_OF_OTHERS } = this.deps;
     if (!fits || checks > maxReads) {
@@ -124,7 +128,7 @@ export class Turn {
     if (this.counts) {
       const key = keys.ownerMeta(this.owner);
       checks.unshift({ key, versionstamp: this.meta.versionstamp });
-      writes.push({ op: "set", key, value: this.seq });
+      writes.push({ op: "set", key, value: this.seq }, ...this.lines);
     }
     for (const { write } of this.#writes.values()) writes.push(write);
     for (const write of this.#fresh) writes.push(write);

@@ -52,9 +52,9 @@ export const flood = (options: PhaseOptions): Promise<Found> => floodOver(1, opt
 /** The same, with each event for one endpoint of twenty. */
 export const floodSpread = (options: PhaseOptions): Promise<Found> => floodOver(SPREAD, options);
 
-async function floodOver(endpoints: number, { file, origin, n }: PhaseOptions): Promise<Found> {
+async function floodOver(endpoints: number, { file, origin, n, ordered }: PhaseOptions): Promise<Found> {
   const paths = pathsOf(endpoints);
-  const world = await openWorld({ file, origin, paths, inTurn: endpoints > 1 });
+  const world = await openWorld({ file, origin, paths, inTurn: endpoints > 1, ordered });
   await world.system.start();
   await appendAndDeliver(world, warmUp(n), warmUp(n));
   await forget(origin);
@@ -76,9 +76,9 @@ export async function due({ file, origin, n }: PhaseOptions): Promise<Found> {
  * A backlog that is due, by the clock of the receiver: from the first receipt behind a warm-up to the last one, as the peers are
  * measured. The CPU time is that of the whole backlog.
  */
-export async function drain({ file, origin, n }: PhaseOptions): Promise<Found> {
+export async function drain({ file, origin, n, ordered }: PhaseOptions): Promise<Found> {
   const warm = warmUp(n), all = n + warm;
-  const world = await openWorld({ file, origin, paths: ["/hook/0"], hotHandOff: false });
+  const world = await openWorld({ file, origin, paths: ["/hook/0"], hotHandOff: false, ordered });
   await inParallel(all, CALLERS, world.append);
   await forget(origin);
   const delivered = world.until(all);

@@ -81,6 +81,10 @@ export interface Routes {
     cancel(webhookId: string, body?: WebhookCancel, options?: CallOptions): Promise<WebhookCancelAnswer>;
     /** Send one test now, also to a disabled endpoint, and answer its attempt. */
     test(webhookId: string, body?: WebhookTest, options?: CallOptions): Promise<WebhookTestAnswer>;
+    /** Read which owners wait at an ordered endpoint, and for which events. */
+    order(webhookId: string): Promise<WebhookOrderAnswer>;
+    /** Skip one event at an ordered endpoint, so that its owner goes on. It can be replayed. */
+    skip(webhookId: string, body: WebhookSkip, options?: CallOptions): Promise<WebhookSkipAnswer>;
   };
   readonly deliveries: {
     /** List an endpoint's attempts, newest first, also after it was deleted. */
@@ -425,6 +429,8 @@ export type Webhook = {
   identity_ids: Array<string> | null;
   description: string | null;
   max_per_second: number | null;
+  ordering: "owner" | null;
+  on_dead: "continue" | "stop" | null;
   /** Names only: every value is `***`. */
   headers: Record<string, string>;
   signature_versions: Array<"v1" | "v1a">;
@@ -536,7 +542,7 @@ export type Recovery = {
   reason: string | null;
   /** Events it is to deliver. */
   count: number;
-  /** Events it has queued so far. They go out at the endpoint's pace, behind new events. */
+  /** Events it has queued so far. They go out at the endpoint's pace, behind new events. At an ordered endpoint they go before those of their owner. */
   queued: number;
   /** Queued events that were delivered at the first attempt. */
   delivered: number;
@@ -814,6 +820,8 @@ export type WebhookCreateAnswer = {
   identity_ids: Array<string> | null;
   description: string | null;
   max_per_second: number | null;
+  ordering: "owner" | null;
+  on_dead: "continue" | "stop" | null;
   /** Names only: every value is `***`. */
   headers: Record<string, string>;
   signature_versions: Array<"v1" | "v1a">;
@@ -861,6 +869,10 @@ export type WebhookCreate = {
   identity_ids?: Array<string> | null;
   description?: string | null;
   max_per_second?: number | null;
+  /** `owner`: an owner's next event is sent when the one before has ended. Other owners go on. */
+  ordering?: "owner" | null;
+  /** With `ordering`. `stop`: a dead or missed event stops its owner until it is sent again or skipped. Else the next one goes. */
+  on_dead?: "continue" | "stop" | null;
   headers?: Record<string, string> | null;
   signature_versions?: Array<"v1" | "v1a">;
   /** A second signature, as the system before signed, until all receivers verify `webhook-signature`. */
@@ -891,7 +903,7 @@ export type RecoveryCreateAnswer = {
   reason: string | null;
   /** Events it is to deliver. */
   count: number;
-  /** Events it has queued so far. They go out at the endpoint's pace, behind new events. */
+  /** Events it has queued so far. They go out at the endpoint's pace, behind new events. At an ordered endpoint they go before those of their owner. */
   queued: number;
   /** Queued events that were delivered at the first attempt. */
   delivered: number;
@@ -1408,6 +1420,10 @@ export type WebhookUpdate = {
   identity_ids?: Array<string> | null;
   description?: string | null;
   max_per_second?: number | null;
+  /** `owner`: an owner's next event is sent when the one before has ended. Other owners go on. */
+  ordering?: "owner" | null;
+  /** With `ordering`. `stop`: a dead or missed event stops its owner until it is sent again or skipped. Else the next one goes. */
+  on_dead?: "continue" | "stop" | null;
   enabled?: boolean;
   /** A paused endpoint gets nothing, loses nothing and uses up no attempts. */
   paused?: boolean;
@@ -1506,6 +1522,33 @@ export type WebhookTestAnswer = {
   created_at: string;
   /** What the receiver answered: the first 4 KB as text. Null: it did not answer. */
   answer: string | null;
+};
+
+export type WebhookOrderAnswer = {
+  /** Owners that are stopped, or whose events wait for an earlier one. */
+  waiting_owners: number;
+  stopped_owners: number;
+  /** What those owners wait for: stopped ones first, then the oldest, at most 100. */
+  first_events: Array<{
+    id: string;
+    type: string;
+    /** Null: the key may not read events, or this one is gone. */
+    owner_id: string | null;
+    sequence: number;
+    occurred_at: string;
+    /** It is dead or missed. Its owner waits until it is replayed or skipped. */
+    stopped: boolean;
+    /** Events that wait for it. */
+    behind: number;
+  }>;
+};
+
+export type WebhookSkip = {
+  event_id: string;
+};
+
+export type WebhookSkipAnswer = {
+  id: string;
 };
 
 export type DeliveryListItem = {
@@ -1658,6 +1701,7 @@ export type EventTraceAnswer = {
       | "in_flight"
       | "retrying"
       | "held"
+      | "waiting_in_order"
       | "missed"
       | "succeeded"
       | "dead"
@@ -1723,6 +1767,16 @@ export type EventTraceAnswer = {
         | "cancelled"
         | null;
     } | null;
+    /** At an ordered endpoint: the first event of its owner that has not ended. */
+    waits_for: {
+      /** Null: its first attempt is not on record yet. */
+      id: string | null;
+      sequence: number;
+      /** It is dead or missed, and has stopped its owner. */
+      stopped: boolean;
+    } | null;
+    /** Later events of its owner wait until it has ended, or is skipped. */
+    holds_up: boolean;
     replayable_until: string | null;
   }>;
 };

@@ -38,6 +38,9 @@ export const routesOf = ({ call, list }) => ({
       call("POST", ["v1", "webhooks", webhookId, "cancellations"], { body, ...options }),
     test: (webhookId, body, options) =>
       call("POST", ["v1", "webhooks", webhookId, "test"], { body, ...options }),
+    order: (webhookId) => call("GET", ["v1", "webhooks", webhookId, "order"]),
+    skip: (webhookId, body, options) =>
+      call("POST", ["v1", "webhooks", webhookId, "skip"], { body, ...options }),
   },
   deliveries: {
     list: (webhookId, query) => list(["v1", "webhooks", webhookId, "deliveries"], query),

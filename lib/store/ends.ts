@@ -51,11 +51,13 @@ const ENDS: Record<string, (row: Row, now: number) => number> = {
 
 const request = ([, key, scope, name]: KvKey) =>
   keys.idempotency(key as string, scope as string, name as string);
+const recovery = ([, endpoint, id]: KvKey) => keys.recovery(endpoint as EndpointId, id as Id<"recovery">);
 
 /** Rows that end with another one: its key. */
 const ENDS_WITH: Record<string, (key: KvKey) => KvKey> = {
   exchange_of: ([, , endpoint, id]) => keys.exchange(endpoint as EndpointId, id as ExchangeId),
-  recovering: ([, endpoint, id]) => keys.recovery(endpoint as EndpointId, id as Id<"recovery">),
+  recovering: recovery,
+  recovery_page: recovery,
   idem_chunk: request,
   idem_part: request,
 };

@@ -8,8 +8,8 @@
  * and the due time lies a minute ahead: that is the claim (J3). A job holds pointers, never content (P1).
  */
 import type { EndpointId, JobId } from "../ids.ts";
-import { type Job, keys, within } from "./keys.ts";
-import { MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../limits.ts";
+import { type DeliverJob, type Job, keys, within } from "./keys.ts";
+import { MAX_ITEMS_PER_JOB, MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../limits.ts";
 import type { Kv, KvKey, Write } from "./kv.ts";
 
 /** A job that this instance works on. `versionstamp` proves that the claim is still ours. */
@@ -60,7 +60,7 @@ export function makeJobs(
   /** By shard: a due time before which nothing was found, and when that was last looked for, both Unix ms. */
   const heads = new Map<number, { from: number; lookedAt: number }>();
 
-  /** @param name the endpoint of a Deliver job, or the id of another one */
+  /** @param name the endpoint of a Deliver job. Of a Fanout job whose it is, so that a tenant's are found in order, or else its id. */
   function shardOf(name: string): number {
     let hash = 2166136261;
     for (let i = 0; i < name.length; i++) hash = Math.imul(hash ^ name.charCodeAt(i), 16777619);
@@ -69,7 +69,7 @@ export function makeJobs(
 
   function put(job: Job, due: number) {
     const jobId = deps.ulid() as JobId;
-    const key = keys.job(shardOf(job.kind === "deliver" ? job.endpoint : jobId), due, jobId);
+    const key = keys.job(shardOf(job.kind === "deliver" ? job.endpoint : job.whose ?? jobId), due, jobId);
     const writes: Write[] = [{ op: "set", key, value: job }];
     const bucket = ring(due, writes);
     return { row: { key, due, job }, writes, undo: () => void (bucket !== null && rung.delete(bucket)) };
@@ -118,6 +118,20 @@ export function makeJobs(
       return put({ ...rest, by: deps.instance } as Job, deps.now() + VISIBILITY_MS);
     },
   };
+}
+
+/** As many Deliver rows as the items need. */
+export function deliverWrites(
+  jobs: Jobs,
+  { items, ...rest }: Omit<DeliverJob, "v" | "kind">,
+  due: number,
+): Write[] {
+  const writes: Write[] = [];
+  for (let i = 0; i < items.length; i += MAX_ITEMS_PER_JOB) {
+    const job = { v: 1, kind: "deliver", ...rest, items: items.slice(i, i + MAX_ITEMS_PER_JOB) } as const;
+    writes.push(...jobs.write(job, due).writes);
+  }
+  return writes;
 }
 
 export const dueOf = (key: KvKey): number => key[2] as number;

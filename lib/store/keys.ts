@@ -155,6 +155,17 @@ export const fanoutJob = z.object({
   throws: z.int().optional(),
 });
 
+/** Where a delivery to an ordered endpoint stands (`actors/delivery/order/line.ts`). */
+export const inLine = z.object({
+  /** The endpoint's `order`, and the `ownerName`. */
+  order: z.int().positive(),
+  owner: z.string(),
+  seq: z.int().positive(),
+  /** That of the line when the item was made. 0: its fan-out made it. */
+  turn: z.int().nonnegative(),
+});
+export type InLine = z.infer<typeof inLine>;
+
 export const deliverItem = z.object({
   event: id<EventKey>(),
   id: id<EventId>(),
@@ -162,6 +173,7 @@ export const deliverItem = z.object({
   attempt: z.int().positive(),
   first: z.int().positive(),
   replay: z.boolean(),
+  line: inLine.optional(),
 });
 export type DeliverItem = z.infer<typeof deliverItem>;
 
@@ -210,6 +222,42 @@ const DEAD_AFTER_BEFORE_MS = 5 * SECOND_MS;
 /** For how long an instance may be silent, ms. Each says it itself, for not all have the same pace. */
 export const deadAfterOf = ({ dead_after = DEAD_AFTER_BEFORE_MS }: Heartbeat): number => dead_after;
 
+// --- Order (`orders.ts`, `actors/delivery/order/line.ts`) ----------------------------------------------
+
+/** The ordered endpoints of a scope, each with its `order`. */
+export const ordersRow = z.record(id<EndpointId>(), z.int().positive());
+export type OrdersRow = z.infer<typeof ordersRow>;
+
+export interface LineRef extends Pick<InLine, "order" | "owner"> {
+  endpoint: EndpointId;
+}
+
+/** A delivery that later ones of its line wait for. */
+export const placeRow = z.object({
+  /** `waits`: for those before it. `out`: a job row has it. `stopped`: it is dead or missed, and a person has to decide. */
+  state: z.enum(["waits", "out", "stopped"]),
+  item: deliverItem,
+  /** A replay keeps off a first attempt until then. */
+  not_before: ms.optional(),
+});
+export type PlaceRow = z.infer<typeof placeRow>;
+
+export const lineRow = z.object({
+  /** The first sequence that is in order. */
+  from: z.int().positive(),
+  /** The highest sequence that has left its Fanout job, and the ranges before it that have not. */
+  seen: z.int().nonnegative(),
+  gaps: z.array(z.tuple([z.int(), z.int()])).min(1).optional(),
+  /** Its first place once more, and a sequence behind which it has none. */
+  head: placeRow.optional(),
+  last: z.int().positive().optional(),
+  /** Counts its commits. */
+  turn: z.int().nonnegative(),
+  /** Its order has ended. */
+  ended: z.literal(true).optional(),
+});
+export type LineRow = z.infer<typeof lineRow>;
+
 // --- Endpoints and deliveries ------------------------------------------------------------------------
 
 /** `manual`: somebody disabled it. */
@@ -252,6 +300,14 @@ export const endpointRow = z.object({
   header_names: z.array(z.string()).optional(),
   /** Attempts that may begin in a second. */
   max_per_second: z.int().positive().nullish(),
+  /** `owner`: the events of each owner are sent one after the other. */
+  ordering: z.enum(["owner"]).nullish(),
+  /** Counts how often it was given an order. Each has lines of its own. */
+  order: z.int().positive().optional(),
+  /** `stop`: in an order, a dead or missed event stops its owner. */
+  on_dead: z.enum(["continue", "stop"]).nullish(),
+  /** `actors/delivery/order/holds.ts` */
+  holds: z.record(z.string(), ms).optional(),
   /** Ed25519 key for `v1a`, seed and public half sealed together. Absent: signed with `v1` alone. */
   v1a_enc: z.string().optional(),
   v1a_public: z.string().optional(),
@@ -449,6 +505,11 @@ export const recoveryRow = z.object({
   from: z.string(),
   /** Queued ones without an attempt so far. */
   open: z.array(id<EventKey>()),
+  /**
+   * At an ordered endpoint all events are queued at once. `recovery_page` rows name them until `open` has room: how many of these were
+   * written, and read.
+   */
+  pages: z.object({ written: z.int().nonnegative(), read: z.int().nonnegative() }).optional(),
   /** How many failed in a row. */
   failures: z.int().nonnegative(),
   created_at: ms,
@@ -860,6 +921,17 @@ export const keys = {
   heartbeat: (instance: string) => ["instance", instance],
   heartbeats: () => ["instance"],
 
+  // order
+  /** Some endpoint was given an order at some time. Until then no append asks for `orders`. */
+  ordering: () => ["ordering"],
+  orders: (whose: ScopeName) => ["orders", whose],
+  line: (l: LineRef) => ["line", l.endpoint, l.order, l.owner],
+  linesOf: (endpoint: EndpointId) => ["line", endpoint],
+  place: (l: LineRef, seq: number) => ["place", l.endpoint, l.order, l.owner, seq],
+  placesOfLine: (l: LineRef) => ["place", l.endpoint, l.order, l.owner],
+  placesOf: (endpoint: EndpointId) => ["place", endpoint],
+  places: () => ["place"],
+
   // endpoints
   endpoint: (endpoint: EndpointId) => ["endpoint", endpoint],
   endpoints: () => ["endpoint"],
@@ -910,6 +982,12 @@ export const keys = {
   recovery: (endpoint: EndpointId, recovery: Id<"recovery">) => ["recovery", endpoint, recovery],
   recoveries: () => ["recovery"],
   recoveriesOf: (endpoint: EndpointId) => ["recovery", endpoint],
+  /** Keys of events. */
+  recoveryPage: (
+    endpoint: EndpointId,
+    recovery: Id<"recovery">,
+    page: number,
+  ) => ["recovery_page", endpoint, recovery, page],
   /** Recoveries that are running. */
   running: (endpoint: EndpointId, recovery: Id<"recovery">) => ["recovering", endpoint, recovery],
   allRunning: () => ["recovering"],

@@ -23,7 +23,9 @@ const recoveryShown = z.object({
   state: recoveryState,
   reason: z.string().nullable().meta({ description: "Why it stopped by itself, and what to do." }),
   count: figure("Events it is to deliver."),
-  queued: figure("Events it has queued so far. They go out at the endpoint's pace, behind new events."),
+  queued: figure(
+    "Events it has queued so far. They go out at the endpoint's pace, behind new events. At an ordered endpoint they go before those of their owner.",
+  ),
   delivered: figure("Queued events that were delivered at the first attempt."),
   failed: figure("Queued events whose first attempt failed. They are retried like any other."),
   gone: figure("Events that are not sent: erased, too old, or not wanted by the endpoint any more."),

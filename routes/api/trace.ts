@@ -19,6 +19,7 @@ const STATES = [
   "in_flight",
   "retrying",
   "held",
+  "waiting_in_order",
   "missed",
   "succeeded",
   "dead",
@@ -53,6 +54,16 @@ const endpointTraced = z.object({
     }),
     error: attemptError.nullable().meta({ description: "As things stand it ends dead with this." }),
   }).nullable(),
+  waits_for: z.object({
+    id: idOf("event").nullable().meta({ description: "Null: its first attempt is not on record yet." }),
+    sequence: z.int(),
+    stopped: z.boolean().meta({ description: "It is dead or missed, and has stopped its owner." }),
+  }).nullable().meta({
+    description: "At an ordered endpoint: the first event of its owner that has not ended.",
+  }),
+  holds_up: z.boolean().meta({
+    description: "Later events of its owner wait until it has ended, or is skipped.",
+  }),
   replayable_until: instantShown.nullable(),
 });
 
@@ -70,7 +81,7 @@ const traced = z.object({
 });
 
 const showTrace = (
-  { endpoint, rule, state, attempts, next, replayableUntil }: EndpointTrace,
+  { endpoint, rule, state, attempts, next, waitsFor, holdsUp, replayableUntil }: EndpointTrace,
   given: GivenIds,
 ) => ({
   webhook_id: endpoint.id,
@@ -80,6 +91,8 @@ const showTrace = (
   state,
   attempts: attempts.map((row) => showDelivery(endpoint.id, row, given)),
   next: next === null ? null : { attempt: next.attempt, at: isoOrNull(next.at), error: next.error },
+  waits_for: waitsFor,
+  holds_up: holdsUp,
   replayable_until: isoOrNull(replayableUntil),
 });
 

@@ -150,6 +150,7 @@ interface Create {
 
 async function create({ body, key, budget, services }: Create, scope: Scope) {
   const { row, secret } = await createEndpoint(services, scope, body, key, budget);
+  if (row.ordering) await services.deliveries.orderKnown();
   return { body: { ...showEndpoint(services, row, null, { endpoints: new Map() }), secret } };
 }
 
@@ -262,10 +263,14 @@ export const webhookRoutes: Route[] = [
     }),
     response: endpointShown,
     status: 200,
-    handler: async ({ params, body, key, budget, services }) => {
+    handler: async ({ params, body, endpoint, key, budget, services }) => {
       const row = await updateEndpoint(services, params.webhook_id, body, key, budget);
       // If this fails, the sweep finds what is parked under an endpoint that is not paused.
       if (body.paused === false) await services.deliveries.unpark(row.id);
+      if (endpoint.ordering && (!row.ordering || row.on_dead !== endpoint.on_dead)) {
+        services.deliveries.tend(row.id);
+      }
+      if (row.order !== endpoint.order) await services.deliveries.orderKnown();
       return { body: await shown(services, row) };
     },
   }),

@@ -87,7 +87,7 @@ export function whyOf(incident: Incident, now: number): [what: string, more: str
 const MAX_NAMES = 6;
 
 function whyOne(
-  { cause, row, health, last, missed_since, oldest_waiting_at }: Failing,
+  { cause, row, health, last, missed_since, oldest_waiting_at, stopped }: Failing,
   now: number,
 ): [string, string] {
   const time = (at: number | null = null) => at === null ? "" : ` since ${moment(at, now)}`;
@@ -107,6 +107,11 @@ function whyOne(
         `${time(oldest_waiting_at)}, though others arrive.${
           last === null ? "" : ` For those it ${does(last)}.`
         }`,
+      ];
+    case "stopped":
+      return [
+        `${plural(stopped, "owner is", "owners are")} stopped`,
+        " by an event that did not arrive. Send that one again, or skip it.",
       ];
     case "held":
       return ["Its partner is suspended", ". Events are sent when the partner is active again."];

@@ -18,6 +18,7 @@ import {
   setPaused,
 } from "./pages/endpoint_acts.tsx";
 import { choicePage, runChoice } from "./pages/endpoint/choice.tsx";
+import { decide } from "./pages/endpoint/order.tsx";
 import { settingsPage } from "./pages/endpoint/settings.tsx";
 import { editEndpoint, newEndpoint } from "./pages/endpoint_form.tsx";
 import { endpointList } from "./pages/endpoint_list.tsx";
@@ -77,6 +78,8 @@ export const consoleRows: readonly ConsoleRow[] = [
   get(`${ENDPOINT}/recover`, "webhooks:manage", (c) => choicePage(c, "recover")),
   post(`${ENDPOINT}/recover`, "webhooks:manage", (c) => runChoice(c, "recover")),
   post(`${ENDPOINT}/recoveries/{recovery_id}`, "webhooks:manage", changeRecovery),
+  post(`${ENDPOINT}/skip`, "webhooks:manage", (c) => decide(c, "skip")),
+  post(`${ENDPOINT}/send-again`, "webhooks:manage", (c) => decide(c, "replay")),
   get(`${ENDPOINT}/cancel`, "webhooks:manage", (c) => choicePage(c, "cancel")),
   post(`${ENDPOINT}/cancel`, "webhooks:manage", (c) => runChoice(c, "cancel")),
   get(`${ENDPOINT}/settings`, "webhooks:read", settingsPage),

@@ -159,6 +159,8 @@ export function stateText({ state, word, rule, attempts, next }: Lane, now: numb
       return `${word} after ${tried}`;
     case "held":
       return `${word}: its endpoint is paused, or its partner suspended`;
+    case "waiting_in_order":
+      return `${word}: waits for an earlier event`;
     case "missed":
       return `${word}: the endpoint was off`;
     case "dead_lettered":

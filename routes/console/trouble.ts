@@ -26,12 +26,13 @@ import { FAILING_FROM } from "./status.tsx";
 /**
  * - `failing`: all attempts fail.
  * - `behind`: some events have waited for long, though others arrive.
+ * - `stopped`: lost events have stopped their owners at an ordered endpoint.
  * - `held`: its partner is suspended.
  * - `paused`, `off`: somebody paused or disabled it, or the service disabled it.
  * - `missed`: it is on again, and what it missed was not delivered.
  * - `given_up`: events ran out of attempts within the last day.
  */
-export type Cause = "failing" | "behind" | "held" | "paused" | "off" | "missed" | "given_up";
+export type Cause = "failing" | "behind" | "stopped" | "held" | "paused" | "off" | "missed" | "given_up";
 
 export interface Trouble extends EndpointBacklog {
   row: EndpointRow;
@@ -39,6 +40,8 @@ export interface Trouble extends EndpointBacklog {
   cause: Cause;
   /** Events that were given up within the last day. */
   given_up: number;
+  /** Owners that are stopped. */
+  stopped: number;
 }
 
 export interface Troubles {
@@ -76,6 +79,7 @@ export async function troubleIn(
       id,
       waiting: Math.max(0, has.waiting - (stuck.get(id) ?? 0)),
       given_up: given.get(id) ?? 0,
+      stopped: backlog.lines.get(id)?.stopped ?? 0,
     };
   }).sort((a, b) => eventsOf(b) - eventsOf(a));
   const candidates = own === null ? figures : figures.filter(({ id }) => own.has(id));
@@ -126,6 +130,7 @@ function causeOf(t: Omit<Trouble, "cause">, suspended: boolean, now: number): Ca
   if (suspended && t.waiting > 0) return "held";
   if (t.row.paused_at) return "paused";
   if ((t.health?.consecutive_failures ?? 0) >= FAILING_FROM) return "failing";
+  if (t.stopped > 0) return "stopped";
   if (t.missed > 0) return "missed";
   if (t.waiting > 0 && t.oldest_waiting_at! < now - BEHIND_MS) return "behind";
   return t.given_up > 0 ? "given_up" : null;

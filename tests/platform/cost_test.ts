@@ -49,6 +49,7 @@ Deno.test(`an idle application that only the cron wakes reads ${MAX_IDLE_READ_UN
   platform.idleMs = IDLE_MS;
   await minute();
   const { families } = store.ledger, { readUnits } = store.ledger.total();
-  const tenth = families.retention?.readUnits ?? 0; // what is old is looked for every ten minutes by the clock
+  // What is old, and what waits in a line for nothing, is looked for every ten minutes by the clock.
+  const tenth = (families.retention?.readUnits ?? 0) + (families.place?.readUnits ?? 0);
   assert.ok(readUnits - tenth <= MAX_IDLE_READ_UNITS, `${readUnits}: ${JSON.stringify(families)}`);
 });

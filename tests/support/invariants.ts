@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { entriesOf } from "../../lib/store/events/event_index.ts";
 import { loadEvents } from "../../lib/store/events/event_store.ts";
 import { type EventKey, idOfKey } from "../../lib/ids.ts";
-import { deliverJob, type EventIndex, fanoutJob, keys } from "../../lib/store/keys.ts";
+import { deliverJob, type EventIndex, fanoutJob, keys, type PlaceRow } from "../../lib/store/keys.ts";
 import { inScope } from "../../lib/match.ts";
 import { parseSecret, signV1 } from "../../lib/signing.ts";
 import { allAttempts, deadLetters, endpoints, events, jobs, parked, states } from "./rows.ts";
@@ -74,6 +74,9 @@ async function j1SomeRowAnswers(w: World): Promise<void> {
   for (const job of [...rows, ...(await deadLetters(w)).map((letter) => letter.job)]) {
     if (job.kind === "fanout") { for (const event of job.events) fanouts.add(event); }
     else for (const item of job.items) answered.add(`${job.endpoint} ${item.event} ${item.attempt}`);
+  }
+  for await (const { key, value: { state, item } } of w.store.list<PlaceRow>({ prefix: keys.places() })) {
+    if (state === "waits") answered.add(`${key[1] as string} ${item.event} ${item.attempt}`);
   }
   const gone = new Set(
     (await endpoints(w)).filter((row) => row.value.deleted_at !== null).map((r) => r.key[1]),

@@ -103,7 +103,11 @@ export class World {
     await rest(() => this.time.rounds > 0 || running().some(({ kv }) => kv.busy > 0));
     for (const { system: { flow }, name } of running()) {
       if (this.net.open + this.net.lookUps === 0) {
-        assert.equal(flow.memory.size, flow.lanes.waiting, `${name} leaks room in memory`);
+        assert.equal(
+          flow.memory.size,
+          flow.lanes.waiting + flow.gate.waiting,
+          `${name} leaks room in memory`,
+        );
       }
     }
   }

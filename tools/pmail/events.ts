@@ -111,7 +111,15 @@ function traceText({ event, endpoints }: Json): string {
         `  #${attempt.attempt} ${attempt.created_at} ${attempt.status}: ${what}, ${attempt.duration_ms} ms`,
       );
     }
-    if (endpoint.next !== null) {
+    if (endpoint.holds_up) lines.push("  later events of its owner wait for it");
+    if (endpoint.waits_for) {
+      const { id, sequence, stopped } = endpoint.waits_for;
+      lines.push(
+        `  waits for ${id ?? "an earlier event"} (sequence ${sequence})${
+          stopped ? ", which has stopped its owner" : ""
+        }`,
+      );
+    } else if (endpoint.next !== null) {
       const { attempt, at, error } = endpoint.next;
       lines.push(
         `  #${attempt} next ${at ?? "at any moment"}${error === null ? "" : `, would end dead: ${error}`}`,

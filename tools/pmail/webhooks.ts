@@ -40,6 +40,12 @@ export const webhookCommands: Command[] = [
       identities: { value: "IDN,IDN", about: "only events of these identities" },
       description: { value: "TEXT", about: "for people" },
       header: { value: "'N: V'", about: "a header every delivery carries", many: true },
+      ordered: { about: "send each owner's events one after the other" },
+      "on-dead": {
+        value: "WHAT",
+        about: "what a lost event does to its owner in an order",
+        choices: ["continue", "stop"],
+      },
       v1a: { about: "sign with Ed25519 beside HMAC" },
       secret: SECRET,
     },
@@ -56,6 +62,8 @@ export const webhookCommands: Command[] = [
         description: line.text("description"),
         secret: line.text("secret"),
         ...(Object.keys(headers).length > 0 ? { headers } : {}),
+        ...(line.has("ordered") ? { ordering: "owner" } : {}),
+        on_dead: line.text("on-dead"),
         ...(line.has("v1a") ? { signature_versions: ["v1", "v1a"] } : {}),
       });
       const key = webhook.public_key ? `\npublic key ${webhook.public_key}` : "";
@@ -124,6 +132,18 @@ export const webhookCommands: Command[] = [
       };
       const answer = await openApi().call("POST", `${one(line)}/replay`, body);
       line.answer(answer, `${answer.queued} queued`);
+    },
+  },
+  {
+    name: "webhooks skip",
+    kind: "api",
+    summary: "skip one event at an ordered endpoint, so that its owner goes on",
+    args: ["WEBHOOK_ID", "EVENT_ID"],
+    options: {},
+    examples: ["pmail webhooks skip whk_01K… evt_01K…"],
+    async run(line) {
+      const event = await openApi().call("POST", `${one(line)}/skip`, { event_id: line.args[1] });
+      line.answer(event, `${event.id} is skipped; a replay can still send it`);
     },
   },
   {

@@ -1,7 +1,7 @@
 /**
  * What waits and what was missed, counted from the rows themselves, so that no figure can be wrong for long (T1).
  *
- * - An event waits for an endpoint while a Deliver or a parked row has it, or a dead letter.
+ * - An event waits for an endpoint while a Deliver or a parked row has it, or a dead letter, or while it waits in a line.
  *   A delivery that was replayed while its retry waited has two such items, and a `superseded` row. It counts once.
  * - It was missed when the endpoint was disabled: such events have `missed` rows.
  * - Events of Fanout rows are not fanned out yet: nobody knows their endpoints. They are a number of their own.
@@ -12,8 +12,15 @@ import { type EndpointId, type EventKey, ulidTime } from "../../../lib/ids.ts";
 import { sharedPass, type SharedPassDeps } from "../../../lib/runtime/shared_pass.ts";
 import { dueOf } from "../../../lib/store/jobs.ts";
 import { getAll } from "../../../lib/store/events/event_store.ts";
-import { type DeadLetter, type EndpointRow, type Job, keys } from "../../../lib/store/keys.ts";
+import {
+  type DeadLetter,
+  type DeliverItem,
+  type EndpointRow,
+  type Job,
+  keys,
+} from "../../../lib/store/keys.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import { placesIn } from "../order/changes.ts";
 
 /** Times are those at which the oldest event occurred, Unix ms. Null: there is none. */
 export interface EndpointBacklog {
@@ -23,11 +30,28 @@ export interface EndpointBacklog {
   missed_since: number | null;
 }
 
+/** The first delivery of a line, if others wait for it or it has stopped its owner. */
+export interface Head {
+  item: DeliverItem;
+  stopped: boolean;
+  /** How many wait for it. */
+  behind: number;
+}
+
+/** The owners that wait at an ordered endpoint. */
+export interface Lines {
+  owners: number;
+  stopped: number;
+  /** Those that are stopped first, then the oldest. */
+  heads: Head[];
+}
+
 export interface Backlog {
   /** When it was counted, Unix ms. */
   at: number;
   /** Endpoints with something. */
   endpoints: ReadonlyMap<EndpointId, EndpointBacklog>;
+  lines: ReadonlyMap<EndpointId, Lines>;
   /** Events that are not fanned out yet, though they are due. Dead letters are left out: those wait for an operator. */
   unrouted: { events: number; oldest_at: number | null };
 }
@@ -40,6 +64,7 @@ export const NOTHING: EndpointBacklog = {
 };
 
 const PAGE = 500;
+export const MAX_HEADS = 100;
 /**
  * A claimed row keeps all its deliveries until the last one is done, and those that go on have another row by then. So many are compared, to
  * count none twice. Of more, those under way may be.
@@ -84,6 +109,20 @@ async function count(kv: Kv, at: number): Promise<Backlog> {
   for await (const { value } of rows<DeadLetter>(keys.deadLetters())) {
     if (value.job.kind === "deliver") add(value.job, at);
   }
+  const lines = new Map<EndpointId, Lines>();
+  let head!: Head;
+  for await (const { ref: { endpoint }, place: { item, state }, first } of placesIn(kv, keys.places())) {
+    if (state === "waits") add({ v: 1, kind: "deliver", endpoint, items: [item] }, at);
+    if (first) head = { item, stopped: state === "stopped", behind: 0 };
+    else head.behind++;
+    if (head.behind !== (head.stopped ? 0 : 1)) continue; // each is noted once
+    const found = lines.get(endpoint) ?? { owners: 0, stopped: 0, heads: [] };
+    lines.set(endpoint, found);
+    found.owners++;
+    if (head.stopped) found.stopped++;
+    if (found.heads.push(head) === 2 * MAX_HEADS) keepFirst(found.heads);
+  }
+  for (const { heads } of lines.values()) keepFirst(heads);
   for await (const { key } of rows<true>(keys.allMissed())) {
     const backlog = of(key[1] as EndpointId);
     backlog.missed++;
@@ -94,7 +133,12 @@ async function count(kv: Kv, at: number): Promise<Backlog> {
     // What is left of a deleted endpoint waits for nothing. Nobody will send it.
     if (value === null || value.deleted_at !== null) endpoints.delete(key[1] as EndpointId);
   }
-  return { at, endpoints, unrouted };
+  return { at, endpoints, lines, unrouted };
+}
+
+function keepFirst(heads: Head[]): void {
+  heads.sort((a, b) => Number(b.stopped) - Number(a.stopped) || (a.item.event < b.item.event ? -1 : 1))
+    .splice(MAX_HEADS);
 }
 
 const earlier = (time: number | null, event: EventKey): number => Math.min(time ?? Infinity, ulidTime(event));

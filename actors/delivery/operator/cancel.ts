@@ -7,6 +7,8 @@ import { type DeliverItem, type DeliverJob, type Job, keys } from "../../../lib/
 import { takes } from "../../../lib/match.ts";
 import type { KvKey, Write } from "../../../lib/store/kv.ts";
 import type { Directory } from "../directory.ts";
+import { cancelPlaces, mayLeave } from "../order/cancel_places.ts";
+import { type LineDeps, placesIn } from "../order/changes.ts";
 import { makeDue, mayEnd, type WaitingDeps } from "../pump/waiting.ts";
 
 /** Events of these types that occurred from `since` until before `until`, Unix ms. Absent: all. */
@@ -16,7 +18,7 @@ export interface CancelChoice {
   until?: number | undefined;
 }
 
-export interface CancelDeps extends WaitingDeps {
+export interface CancelDeps extends WaitingDeps, LineDeps {
   directory: Pick<Directory, "endpoint">;
 }
 
@@ -34,15 +36,23 @@ export async function cancel(
   extra: Write[] = [],
 ): Promise<Cancelled> {
   if (extra.length > 0) await d.committer.commit({ checks: [], writes: extra });
-  const fits = chosenBy(endpoint, choice);
-  const waiting = (job: DeliverJob, key: KvKey) => mayEnd(job, key, d.now()) ? fits(job) : [];
-  let count = 0;
-  for (const prefix of await placesOf(endpoint, d)) {
-    count += await makeDue(prefix, d, waiting, { cancelled: true });
-  }
+  const fits = chosenBy(choice);
+  // Those in lines first: they would be sent once the ones before them have ended.
+  const count = await cancelPlaces(endpoint, fits, d) + await cancelJobs(endpoint, fits, d);
   // Also what began while its row was looked at.
   const left = await previewCancel(endpoint, choice, d);
   return { count, under_way: left.count + left.under_way };
+}
+
+/** Those that job rows hold. @returns how many. */
+export async function cancelJobs(endpoint: EndpointId, fits: Fits, d: CancelDeps): Promise<number> {
+  const waiting = (job: DeliverJob, key: KvKey) =>
+    mayEnd(job, key, d.now()) ? itemsOf(endpoint, job).filter(fits) : [];
+  let count = 0;
+  for (const prefix of await prefixesOf(endpoint, d)) {
+    count += await makeDue(prefix, d, waiting, { cancelled: true });
+  }
+  return count;
 }
 
 /** What `cancel` would come to now. */
@@ -52,30 +62,34 @@ export async function previewCancel(
   d: Pick<CancelDeps, "kv" | "now" | "jobs" | "directory">,
 ): Promise<Cancelled> {
   const found: Cancelled = { count: 0, under_way: 0 };
-  const fits = chosenBy(endpoint, choice);
-  for (const prefix of await placesOf(endpoint, d)) {
+  const fits = chosenBy(choice);
+  for await (const { place } of placesIn(d.kv, keys.placesOf(endpoint))) {
+    if (place.state === "waits" && fits(place.item)) {
+      found[mayLeave(place, d.now()) ? "count" : "under_way"]++;
+    }
+  }
+  for (const prefix of await prefixesOf(endpoint, d)) {
     for await (const { key, value: job } of d.kv.list<Job>({ prefix }, { batchSize: 500 })) {
       if (job.kind !== "deliver") continue;
-      found[mayEnd(job, key, d.now()) ? "count" : "under_way"] += fits(job).length;
+      found[mayEnd(job, key, d.now()) ? "count" : "under_way"] += itemsOf(endpoint, job).filter(fits).length;
     }
   }
   return found;
 }
 
 /** Where its rows are. All that waits in the service may be a million rows, and any tenant may ask for a count. */
-async function placesOf(endpoint: EndpointId, d: Pick<CancelDeps, "jobs" | "directory">): Promise<KvKey[]> {
+async function prefixesOf(endpoint: EndpointId, d: Pick<CancelDeps, "jobs" | "directory">): Promise<KvKey[]> {
   const partner = (await d.directory.endpoint(endpoint))?.partner ?? null;
   const held = partner === null ? [] : [keys.parkedOf(partner)];
   return [keys.parkedOf(endpoint), ...held, keys.jobsOfShard(d.jobs.shardOf(endpoint))];
 }
 
-function chosenBy(
-  endpoint: EndpointId,
-  { types, since = 0, until = Infinity }: CancelChoice,
-): (job: DeliverJob) => DeliverItem[] {
-  const fits = ({ type, event }: DeliverItem): boolean => {
-    const at = ulidTime(event);
-    return at >= since && at < until && (types === undefined || takes(types, type));
-  };
-  return (job) => job.endpoint === endpoint && !job.cancelled ? job.items.filter(fits) : [];
-}
+type Fits = (item: DeliverItem) => boolean;
+
+const chosenBy = ({ types, since = 0, until = Infinity }: CancelChoice): Fits => ({ type, event }) => {
+  const at = ulidTime(event);
+  return at >= since && at < until && (types === undefined || takes(types, type));
+};
+
+const itemsOf = (endpoint: EndpointId, job: DeliverJob): DeliverItem[] =>
+  job.endpoint === endpoint && !job.cancelled ? job.items : [];

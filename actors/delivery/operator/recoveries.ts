@@ -10,22 +10,24 @@
  * was paused.
  */
 import { invalidState, notFound } from "../../../lib/errors.ts";
-import type { EndpointId, EventKey, Id, Ids } from "../../../lib/ids.ts";
+import type { EndpointId, EventKey, Id } from "../../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { takes } from "../../../lib/match.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import { inTime } from "../../../lib/runtime/waits.ts";
 import { change } from "../../../lib/store/change.ts";
+import type { Unit } from "../../../lib/store/committer.ts";
 import { keys, type Loss, type RecoveryRow, type RecoveryState } from "../../../lib/store/keys.ts";
 import type { Write } from "../../../lib/store/kv.ts";
+import { orderOf } from "../../../lib/store/orders.ts";
 import type { About } from "../about.ts";
 import type { Target } from "../directory.ts";
+import { withHold } from "../order/holds.ts";
 import { begin, losses } from "./losses.ts";
-import { counted, recoveryWrites, step } from "./recovery_step.ts";
+import { counted, KEPT_MS, recoveryWrites, type Step, step } from "./recovery_step.ts";
 import { receivable, type ReplayDeps } from "./replay.ts";
 
 export interface RecoveriesDeps extends ReplayDeps {
-  ids: Ids;
   timers: Timers;
   failed(what: string, error: unknown, about?: About): void;
 }
@@ -78,7 +80,12 @@ export class Recoveries {
     await this.#demandRoom(endpoint);
     const row = this.#row(endpoint, selection);
     row.count = await this.#count(target, row);
-    await this.d.committer.commit({ checks: [], writes: [...recoveryWrites(row), ...extra] });
+    await change(
+      this.d.committer,
+      row.id,
+      async () => ({ unit: await this.#unit(target, row, { checks: [], writes: extra }), result: null }),
+    );
+    if (row.pages !== undefined) this.d.directory.invalidate();
     this.#drive(row);
     return row;
   }
@@ -104,6 +111,12 @@ export class Recoveries {
       if (!(from as readonly RecoveryState[]).includes(old.state)) {
         throw invalidState(`Cannot ${what} this recovery: it is ${old.state}.`, "Start another one.");
       }
+      if (old.state === "running" && old.pages !== undefined) {
+        throw invalidState(
+          `Cannot ${what} this recovery: at an ordered endpoint all its events are queued at once.`,
+          "Pause the endpoint, or cancel what waits for it.",
+        );
+      }
       const row: RecoveryRow = { ...await counted(old, this.d), state: to, updated_at: this.d.now() };
       if (to === "running") {
         await this.#demandRoom(endpoint);
@@ -111,9 +124,12 @@ export class Recoveries {
         Object.assign(row, { stopped_by: null, failures: 0, from: begin(old) });
         row.count = old.queued + old.gone + await this.#count(target, row);
       }
-      const writes = [...recoveryWrites(row), ...extra];
-      return { unit: { checks: [{ key, versionstamp }], writes }, result: row };
+      return {
+        unit: await this.#unit(target, row, { checks: [{ key, versionstamp }], writes: extra }),
+        result: row,
+      };
     });
+    if (row.pages !== undefined) this.d.directory.invalidate();
     if (to === "running") this.#drive(row);
     return row;
   }
@@ -144,6 +160,14 @@ export class Recoveries {
     await Promise.all(this.#driven.values());
   }
 
+  /** The unit with the recovery's rows. One that begins to run at an ordered endpoint gets its `pages`, and holds the lines. */
+  async #unit(target: Target, row: RecoveryRow, { checks, writes }: Unit): Promise<Unit> {
+    const holds = row.state === "running" && orderOf(target.row) !== null;
+    if (holds) row.pages ??= { written: 0, read: 0 };
+    const unit = { checks, writes: [...recoveryWrites(row), ...writes] };
+    return holds ? await withHold(unit, row.endpoint, row.id, this.d.now() + KEPT_MS, this.d) : unit;
+  }
+
   #drive(ref: Ref): void {
     if (this.#stopping) return;
     if (this.#driven.has(ref.id)) this.#again.add(ref.id);
@@ -162,10 +186,11 @@ export class Recoveries {
   }
 
   async #steps(ref: Ref): Promise<void> {
+    let came = "moved" as Step;
     for (let lookMs = FIRST_LOOK_MS, waited = 0; !this.#stopping && waited < PATIENCE_MS;) {
-      const came = await step(ref, this.d);
+      came = await (came === "outrun" ? this.d.betweenRecords(() => step(ref, this.d)) : step(ref, this.d));
       if (came === "over") return;
-      if (came === "moved") {
+      if (came !== "waits") {
         lookMs = FIRST_LOOK_MS, waited = 0;
         continue;
       }

@@ -4,6 +4,9 @@
  *
  * A step is one commit under a check of the recovery's row and of each delivery's state. So of two instances that do the same step one
  * fails, and two recoveries queue no event twice. Only few events are queued ahead: the rest stays where it is, in order.
+ *
+ * At an ordered endpoint new events wait behind past ones of their owner (Q1). So there it holds the lines and queues everything. After
+ * that it only counts.
  */
 import type { EventKey } from "../../../lib/ids.ts";
 import { REPLAY_WINDOW_MS, SECOND_MS } from "../../../lib/limits.ts";
@@ -11,9 +14,11 @@ import { takes } from "../../../lib/match.ts";
 import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { keys, type Loss, type RecoveryRow } from "../../../lib/store/keys.ts";
 import type { Check, Write } from "../../../lib/store/kv.ts";
+import { orderOf } from "../../../lib/store/orders.ts";
 import type { StopReason } from "../../../lib/stop_reasons.ts";
 import { readStates } from "../attempts/delivery_state.ts";
 import { heldBy, type Target } from "../directory.ts";
+import { setHold } from "../order/holds.ts";
 import { behind, end, losses, lossOf, type Lost } from "./losses.ts";
 import { checkName } from "../record_batch.ts";
 import {
@@ -29,15 +34,17 @@ import {
 
 /** Queued events that may wait for their attempt: a few at first, for the endpoint may still be broken. */
 const FEW_OPEN = 24, MAX_OPEN = 48;
+/** Events of an ordered endpoint that it looks at. Some of them may wait for long. */
+const MAX_WATCHED = 200;
 /** More in one commit would hold up the commits of others. */
 const MAX_QUEUED = 24;
 /** So many failures in a row stop it. */
 const FAILURES_TO_STOP = 10;
 /** Its row stays for so long after the last change: its events are gone by then. */
-const KEPT_MS = REPLAY_WINDOW_MS;
+export const KEPT_MS = REPLAY_WINDOW_MS;
 
-/** `moved`: go on. `waits`: look again later. `over`: there is nothing to do here, or another instance does it. */
-export type Step = "moved" | "waits" | "over";
+/** `moved`: go on. `outrun`: a line has changed, do it again. `waits`: look again later. `over`: there is nothing to do here, or another instance does it. */
+export type Step = "moved" | "outrun" | "waits" | "over";
 
 export async function step(
   { endpoint, id }: Pick<RecoveryRow, "endpoint" | "id">,
@@ -53,9 +60,39 @@ export async function step(
     : target.row.enabled
     ? null
     : "disabled";
+  const allQueued = row.from >= end(row);
+  if (target?.row.holds?.[id] !== undefined && (allQueued || off !== null)) {
+    await setHold(endpoint, id, 0, d);
+    d.poke();
+  }
   if (off !== null) return await commit(ended(row, "stopped", off));
+  if (row.pages !== undefined) {
+    const { written, read } = row.pages;
+    if (!allQueued) {
+      const [after, checks, writes] = await next({ ...row, open: [] }, target!, MAX_QUEUED, d);
+      writes.push({
+        op: "set",
+        key: keys.recoveryPage(endpoint, id, written),
+        value: after.open,
+        expireIn: KEPT_MS,
+      });
+      return await commit(
+        { ...after, open: row.open, pages: { written: written + 1, read } },
+        checks,
+        writes,
+      );
+    }
+    if (read < written && row.open.length < MAX_WATCHED) {
+      const page = await d.kv.get<EventKey[]>(keys.recoveryPage(endpoint, id, read));
+      const after = { ...row, open: [...row.open, ...page.value ?? []], pages: { written, read: read + 1 } };
+      return await commit(after, [], [{ op: "delete", key: page.key }]);
+    }
+    const now = await counted(row, d);
+    if (now.open.length === 0 && read === written) return await commit(done(now));
+    return now.open.length < row.open.length ? await commit(now) : "waits";
+  }
 
-  const room = Math.min(MAX_OPEN, FEW_OPEN + row.delivered), allQueued = row.from >= end(row);
+  const room = Math.min(MAX_OPEN, FEW_OPEN + row.delivered);
   let now = row;
   if (allQueued || row.open.length > room / 2) {
     now = await counted(row, d);
@@ -65,8 +102,7 @@ export async function step(
       if (tells) await commit(now);
       return "waits";
     }
-    // What others have delivered meanwhile was none of its events.
-    if (allQueued) return await commit({ ...ended(now, "done"), count: now.queued + now.gone });
+    if (allQueued) return await commit(done(now));
   }
   if (heldBy(target!) !== null) return "waits";
   return await commit(...await next(now, target!, Math.min(MAX_QUEUED, room - now.open.length), d));
@@ -81,7 +117,8 @@ export async function step(
       return after.state === "running" ? "moved" : "over";
     }
     // A delivery has changed: look again. If it is the recovery itself, somebody else goes on with it.
-    return (await d.kv.get(key)).versionstamp === versionstamp ? "moved" : "over";
+    if ((await d.kv.get(key)).versionstamp !== versionstamp) return "over";
+    return after.pages === undefined ? "moved" : "outrun";
   }
 }
 
@@ -101,6 +138,9 @@ const ended = (
   state,
   stopped_by,
 });
+
+/** What others have delivered meanwhile was none of its events. */
+const done = (row: RecoveryRow): RecoveryRow => ({ ...ended(row, "done"), count: row.queued + row.gone });
 
 /** With what became of its open events. */
 export async function counted(row: RecoveryRow, d: Pick<ReplayDeps, "kv">): Promise<RecoveryRow> {
@@ -142,6 +182,9 @@ async function next(
     if (!isWanted(found, loss, row)) continue;
     if (fits || loss === "missed") { // what was missed needs an end in any case (J1)
       const names = checksOf(row.endpoint, event, found.state).map(checkName);
+      if (orderOf(target.row) !== null) {
+        names.push(`line ${found.event.kind} ${found.event.tenant} ${found.event.owner}`);
+      }
       if (checked.union(new Set(names)).size >= d.checksPerCommit) { // its own row is checked, too
         from = event;
         break;

@@ -1,6 +1,7 @@
 /**
  * Replay and redelivery: past events again, to one endpoint, with a fresh retry schedule. Keeps S1 (the match function of fan-out decides), R1
- * (the window runs from `occurred_at`) and D1 (attempt numbers go on, and an older run is superseded).
+ * (the window runs from `occurred_at`) and D1 (attempt numbers go on, and an older run is superseded). At an ordered endpoint each event gets a
+ * place in its owner's line, by its sequence (Q1).
  */
 import { ApiError, invalidRequest, notFound } from "../../../lib/errors.ts";
 import type { StoredRow } from "../../../lib/store/events/event_row.ts";
@@ -8,17 +9,16 @@ import { type EndpointId, type EventKey, ulidFloor } from "../../../lib/ids.ts";
 import {
   type AttemptStatus,
   type DeliverItem,
-  type DeliverJob,
   type DeliveryState,
   keys,
   scopeOfEndpoint,
 } from "../../../lib/store/keys.ts";
-import { KEEP_OFF_MS, MAX_ITEMS_PER_JOB, MAX_REPLAY_EVENTS, REPLAY_WINDOW_MS } from "../../../lib/limits.ts";
+import { KEEP_OFF_MS, MAX_REPLAY_EVENTS, REPLAY_WINDOW_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
 import { filtered, inScope } from "../../../lib/match.ts";
-import type { Committer } from "../../../lib/store/committer.ts";
-import type { Jobs } from "../../../lib/store/jobs.ts";
-import type { Check, Kv, Write } from "../../../lib/store/kv.ts";
-import type { Directory, Target } from "../directory.ts";
+import { deliverWrites } from "../../../lib/store/jobs.ts";
+import type { Check, Write } from "../../../lib/store/kv.ts";
+import { orderOf } from "../../../lib/store/orders.ts";
+import type { Target } from "../directory.ts";
 import { ofDeletedOwners } from "../erased.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
 import { keysOfScope } from "../../../lib/store/events/event_index.ts";
@@ -30,19 +30,15 @@ import {
   stateChecks,
   type StateRead,
 } from "../attempts/delivery_state.ts";
+import { editsOf, type LineDeps, unitOf } from "../order/changes.ts";
+import { type HoldDeps, setHold } from "../order/holds.ts";
+import { isSeen } from "../order/seen.ts";
 import { checkName } from "../record_batch.ts";
 import { underWay } from "./under_way.ts";
 
-export interface ReplayDeps {
-  kv: Kv;
-  committer: Committer;
-  jobs: Jobs;
-  now(): number;
-  directory: Directory;
+export interface ReplayDeps extends LineDeps, HoldDeps {
   checksPerCommit: number;
   windowOf(event: StoredEvent): Promise<number>;
-  /** Rows due now were written. */
-  poke(): void;
 }
 
 /**
@@ -58,6 +54,9 @@ const MAX_SCANNED = 50_000;
 /** A state row lists its attempts and is one value: past so many the delivery is not replayed any more. */
 export const MAX_ATTEMPTS_OF_DELIVERY = 500;
 
+/** For so long lines stay held when the process dies during a replay. */
+const HOLD_MS = VISIBILITY_MS;
+
 /** Queues what the selection holds and the endpoint would receive. `extra` rows (audit) ride with the first commit. */
 export async function replay(
   endpoint: EndpointId,
@@ -66,9 +65,17 @@ export async function replay(
   extra: Write[] = [],
 ): Promise<{ queued: number }> {
   const { target, queued } = await select(endpoint, selection, d);
-  const perCommit = Math.floor(d.checksPerCommit / MAX_STATE_CHECKS);
-  for (let i = 0; i === 0 || i < queued.length; i += perCommit) {
-    await queue(target, queued.slice(i, i + perCommit), d, i === 0 ? extra : []);
+  const hold = orderOf(target.row) !== null && queued.length > 0 ? d.ids.ulid() : null;
+  const perCommit = Math.floor(d.checksPerCommit / (MAX_STATE_CHECKS + (hold === null ? 0 : 1)));
+  try {
+    for (let i = 0, held = 0; i === 0 || i < queued.length; i += perCommit) {
+      if (hold !== null && held - d.now() < HOLD_MS / 2) {
+        await setHold(endpoint, hold, held = d.now() + HOLD_MS, d);
+      }
+      await queue(target, queued.slice(i, i + perCommit), d, i === 0 ? extra : []);
+    }
+  } finally {
+    if (hold !== null) await setHold(endpoint, hold, 0, d);
   }
   d.poke();
   return { queued: queued.length };
@@ -185,11 +192,17 @@ function isIn(row: DeliveryState, status: AttemptStatus): boolean {
 
 /** Opens a new run of each delivery, and writes the Deliver jobs, in one commit. It is built again when a state changed meanwhile. */
 async function queue(target: Target, batch: Queued[], d: ReplayDeps, extra: Write[]): Promise<void> {
-  for (let tries = 0; tries < 12; tries++) {
+  const ordered = orderOf(target.row) !== null;
+  const commit = async () => {
     const { checks, writes } = await newRuns(target, batch, d);
     writes.push(...extra);
-    if (writes.length === 0 || (await d.committer.commit({ checks, writes })).ok) return;
+    return writes.length === 0 || (await d.committer.commit({ checks, writes })).ok;
+  };
+  for (let tries = 0; tries < 12; tries++) {
+    if (await (ordered && tries > 0 ? d.betweenRecords(commit) : commit())) return;
     batch = await withState(target, batch.map(({ event }) => event), d);
+    // Other instances keep changing some of these lines: fewer are likelier to stay as they were read.
+    if (ordered && tries > 0 && batch.length > 1) await queue(target, batch.splice(batch.length >> 1), d, []);
   }
   throw new ApiError(
     "unavailable",
@@ -198,7 +211,7 @@ async function queue(target: Target, batch: Queued[], d: ReplayDeps, extra: Writ
   );
 }
 
-/** A new run of each delivery, with its Deliver jobs. Each needs up to `MAX_STATE_CHECKS` checks of the commit. */
+/** A new run of each delivery, with its Deliver jobs. Each needs up to `MAX_STATE_CHECKS` checks of the commit, and one for its line. */
 export async function newRuns(
   target: Target,
   batch: readonly Queued[],
@@ -214,7 +227,11 @@ export async function newRuns(
     d,
     batch.filter((one) => mayBeUnderWay(one, target, now)).map(({ event }) => event),
   );
+  const lines = await editsOf(endpoint, orderOf(target.row), batch.map(({ event }) => event), d);
   for (const { event, state, cancelled } of batch) {
+    const { edit, line } = lines.get(event.key) ?? {};
+    if (line && !isSeen(edit!.row, line.seq)) continue; // its fan-out is about to send it
+    const place = line && await edit!.place(line.seq);
     const { row } = state, first = (row?.attempt ?? 0) + 1;
     const opened: DeliveryState = row === null
       ? { status: null, attempt: 0, first, succeeded: false, dead: false, ids: [] }
@@ -222,21 +239,32 @@ export async function newRuns(
     for (const check of checksOf(endpoint, event.key, state)) checks.set(checkName(check), check);
     writes.push({ op: "set", key: keys.deliveryState(endpoint, event.key), value: opened });
     writes.push({ op: "delete", key: keys.missed(endpoint, event.key) });
-    if (row !== null && retryWaits(row)) {
+    if (row !== null && retryWaits(row) && place?.state !== "waits") {
       writes.push({ op: "set", key: keys.superseded(endpoint, event.key, row.first), value: true });
     }
     const item = { event: event.key, id: event.id, type: event.type, attempt: first, first, replay: true };
-    const keepOff = open.has(event.key);
+    const keepOff = open.has(event.key) && !(line && line.seq >= edit!.row.from);
     const since = event.kind === "platform" ? now : event.at;
     if (keepOff) keptUntil = Math.max(keptUntil, since + KEEP_OFF_MS);
+    if (line && !cancelled) {
+      edit!.put({
+        state: "waits",
+        item: edit!.anew({ ...item, line }),
+        ...keepOff && { not_before: keptUntil },
+      });
+      continue;
+    }
+    if (place) edit!.remove(line.seq);
     (cancelled ? ending : keepOff ? kept : items).push(item);
   }
+  const ofLines = await unitOf(endpoint, new Set(lines.values().map(({ edit }) => edit)), d);
   writes.push(
-    ...jobWrites({ endpoint, items }, now, d),
-    ...jobWrites({ endpoint, items: kept }, keptUntil, d),
-    ...jobWrites({ endpoint, items: ending, cancelled: true }, now, d),
+    ...ofLines.writes,
+    ...deliverWrites(d.jobs, { endpoint, items }, now),
+    ...deliverWrites(d.jobs, { endpoint, items: kept }, keptUntil),
+    ...deliverWrites(d.jobs, { endpoint, items: ending, cancelled: true }, now),
   );
-  return { checks: [...checks.values()], writes };
+  return { checks: [...checks.values(), ...ofLines.checks], writes };
 }
 
 /** What the commit checks of a delivery. */
@@ -253,19 +281,6 @@ const retryWaits = ({ status, attempt, first }: DeliveryState): boolean =>
 export function mayBeUnderWay({ event, state }: Queued, { row }: Target, now: number): boolean {
   const recent = event.kind === "platform" || event.at > now - KEEP_OFF_MS;
   return hasNoAttempt(state.row) && row.created_at <= event.at && recent;
-}
-
-function jobWrites(
-  { items, ...rest }: Omit<DeliverJob, "v" | "kind">,
-  due: number,
-  d: ReplayDeps,
-): Write[] {
-  const writes: Write[] = [];
-  for (let i = 0; i < items.length; i += MAX_ITEMS_PER_JOB) {
-    const job = { v: 1, kind: "deliver", ...rest, items: items.slice(i, i + MAX_ITEMS_PER_JOB) } as const;
-    writes.push(...d.jobs.write(job, due).writes);
-  }
-  return writes;
 }
 
 const tooMany = () =>

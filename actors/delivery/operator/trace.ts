@@ -21,6 +21,7 @@ import { type Directory, heldBy, type Target } from "../directory.ts";
 import { readAttempts } from "../attempts/attempt_store.ts";
 import { getAll, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { readState } from "../attempts/delivery_state.ts";
+import { type Awaited, standingOf } from "../order/standing.ts";
 
 export interface TraceDeps {
   kv: Kv;
@@ -35,6 +36,7 @@ export interface TraceDeps {
  * - `not_matched`: the rule says why.
  * - `waiting_for_fan_out`, `queued`, `in_flight`: its first attempt, or that of a replay, is still to be recorded.
  * - `held`: its partner is suspended, or it is paused.
+ * - `waiting_in_order`: an earlier event of its owner has not ended. `waitsFor` names it.
  * - `missed`: the endpoint was disabled. A replay or a recovery sends it.
  * - `dead_lettered`: our processing of it failed again and again; an operator redrives it.
  * - `forgotten`: retention took its rows.
@@ -47,6 +49,7 @@ export type TraceState =
   | "in_flight"
   | "retrying"
   | "held"
+  | "waiting_in_order"
   | "missed"
   | "succeeded"
   | "dead"
@@ -71,6 +74,9 @@ export interface EndpointTrace {
   rule: TraceRule | null;
   attempts: AttemptRow[];
   next: NextAttempt | null;
+  waitsFor: Awaited | null;
+  /** Later events of its owner wait until it has ended, or is skipped. */
+  holdsUp: boolean;
   /** Until when it may be replayed to this endpoint, Unix ms; null when it may not. */
   replayableUntil: number | null;
 }
@@ -105,11 +111,17 @@ export async function trace(
       ? beforeFirst(event, target, found, until, d.now())
       : afterSome(event, target, state, attempts.at(-1) ?? null, found, until);
     const replayable = event.body !== null && until > d.now() && filtered(event, row) === null;
+    const standing = await standingOf(d.kv, row, event);
+    const waits = standing?.place ? standing.place.state !== "stopped" : place.state !== "not_matched";
+    const waitsFor = waits ? standing?.awaits ?? null : null;
+    const next = { attempt: standing?.place?.item.attempt ?? 1, at: null, error: null };
     return {
       endpoint: row,
       rule: null,
       next: null,
-      ...place,
+      ...waitsFor === null ? place : { state: "waiting_in_order", next },
+      waitsFor,
+      holdsUp: Boolean(standing?.place) && standing!.awaits === null,
       attempts,
       replayableUntil: replayable ? until : null,
     };

@@ -160,7 +160,13 @@ export class Pump {
   /** Takes what is due in a page of a shard. Where tenants without room have rows there, the rows of others are looked for behind it (F1). */
   async #look(shard: number): Promise<Look> {
     const rows = await this.d.jobs.head(this.d.kv, shard, PAGE);
-    const look: Look = { claims: [], next: Infinity, more: rows.length === PAGE, full: false };
+    const look: Look = {
+      claims: [],
+      next: Infinity,
+      more: rows.length === PAGE,
+      full: false,
+      passed: new Set(),
+    };
     const passed = this.#take(rows, look);
     if (look.more && passed) await this.#lookFar(shard, rows.at(-1)!.key, look);
     else this.#far.delete(shard);
@@ -226,7 +232,7 @@ export class Pump {
     let passed = false;
     for (const row of rows) {
       const due = dueOf(row.key);
-      const admission = due > this.d.now() ? null : this.d.admit(row.value);
+      const admission = due > this.d.now() ? null : this.#admit(row.value, look);
       if (admission === null) look.next = Math.min(look.next, due);
       if (admission === null || admission === "full") { // whoever frees room pokes
         look.more = false;
@@ -240,6 +246,14 @@ export class Pump {
     look.claims.push(...this.#claimAll(begin));
     for (const group of together(moves, this.d.checksPerCommit)) look.claims.push(this.#postpone(group));
     return passed;
+  }
+
+  /** A tenant's events do not overtake those that were passed over: at an ordered endpoint each would have to wait in the store. */
+  #admit(job: Job, { passed }: Look): Admission {
+    if (job.kind !== "fanout" || job.whose === undefined) return this.d.admit(job);
+    const admission = passed.has(job.whose) ? "pass" : this.d.admit(job);
+    if (admission === "pass") passed.add(job.whose);
+    return admission;
   }
 
   /** Neighbours go on as one. In a shard among others the events of two rows do not lie side by side, and would be found one by one. */
@@ -320,6 +334,8 @@ interface Look {
   more: boolean;
   /** Nothing more is taken now. */
   full: boolean;
+  /** Whose Fanout rows were passed over. */
+  passed: Set<string>;
 }
 
 /** How far a shard was looked through. */

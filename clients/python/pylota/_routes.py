@@ -184,6 +184,19 @@ class Webhooks(Group):
             idempotency_key=idempotency_key,
         )
 
+    def order(self, webhook_id: str) -> Any:
+        """Read which owners wait at an ordered endpoint, and for which events."""
+        return self._call("GET", ("v1", "webhooks", webhook_id, "order"))
+
+    def skip(self, webhook_id: str, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
+        """Skip one event at an ordered endpoint, so that its owner goes on. It can be replayed."""
+        return self._call(
+            "POST",
+            ("v1", "webhooks", webhook_id, "skip"),
+            body=body,
+            idempotency_key=idempotency_key,
+        )
+
 
 class Deliveries(Group):
     def list(

@@ -14,6 +14,7 @@ import type { ConsoleContext, PageView } from "../table.ts";
 import { Card, Note } from "../ui.tsx";
 import { mayManage } from "./endpoint_acts.tsx";
 import { endpointFrame } from "./endpoint/frame.tsx";
+import { waitingOwners } from "./endpoint/order.tsx";
 import { isUnderWay, Recovery } from "./endpoint/recovery.tsx";
 import { type Standing, Trouble } from "./endpoint/trouble.tsx";
 import { coverage, Figure } from "./overview.tsx";
@@ -24,6 +25,8 @@ const DONE: Record<string, string> = {
   paused: "Paused. Nothing is sent, and nothing is lost.",
   resumed: "It goes on, in order.",
   saved: "Saved. The next attempt already uses the new settings.",
+  skip: "Skipped. Its owner goes on. A replay can still send it.",
+  replay: "It is sent again now. Its owner goes on when it has arrived.",
   recover: "Under way. It goes on whether this page is open or not.",
 };
 
@@ -31,12 +34,13 @@ export async function endpointPage(c: ConsoleContext): Promise<PageView> {
   const { kv, backlog, exchanges, recoveries } = c.services;
   const found = await endpointOf({ kv, key: c.visitor.key }, c.params.webhook_id!);
   const { row, health } = found, manage = mayManage(c.visitor, found);
-  const [hours, waiting, last, exchange, [recovery]] = await Promise.all([
+  const [hours, waiting, last, exchange, [recovery], owners] = await Promise.all([
     readHours(kv, row.id, c.now),
     backlog.read(),
     newestFailure(c, row),
     readsAnswers(c.visitor.key) ? exchanges.latest(row.id) : null,
     recoveries.of(row.id),
+    waitingOwners(c, row, manage),
   ]);
   const total = totalOf(hours), attempts = total.succeeded + total.failed;
   const standing: Standing = {
@@ -48,7 +52,7 @@ export async function endpointPage(c: ConsoleContext): Promise<PageView> {
     exchange,
     recovering: recovery !== undefined && isUnderWay(recovery),
   };
-  const done = doneText(c), renewed = standing.recovering || standing.backlog.waiting > 0;
+  const done = doneText(c), renewed = standing.recovering || standing.backlog.waiting > 0 || owners !== null;
   return endpointFrame(
     c,
     found,
@@ -58,6 +62,7 @@ export async function endpointPage(c: ConsoleContext): Promise<PageView> {
       {done === undefined ? null : <Note tone="ok" title={done} />}
       <div class="stack" id="standing" {...(renewed ? { "data-live": "2000" } : {})}>
         <Trouble c={c} s={standing} manage={manage} />
+        {owners}
         {recovery !== undefined && c.now - recovery.updated_at < DAY_MS
           ? <Recovery c={c} row={recovery} manage={manage} />
           : null}

@@ -4,11 +4,27 @@ import { type SettingName, settingNames, settings } from "../../../actors/accoun
 import type { EndpointRow } from "../../../lib/store/keys.ts";
 import { described, Field } from "../ui.tsx";
 
-export const SETTING_WORDS: Record<SettingName, { label: string; hint: string }> = {
+/** `choices`: the words for each value. The empty one is "not set". */
+export const SETTING_WORDS: Record<
+  SettingName,
+  { label: string; hint: string; choices?: Record<string, string> }
+> = {
   description: { label: "Description", hint: "For people: what receives here." },
   max_per_second: {
     label: "Requests a second",
     hint: "At most so many, retries and replays included. Empty: as many as it answers quickly.",
+  },
+  ordering: {
+    label: "Order",
+    hint:
+      "An owner is what events are about, such as one invoice. While one of its events fails, its later ones wait. Other owners go on.",
+    choices: { "": "None: events may overtake each other", owner: "One after the other for each owner" },
+  },
+  on_dead: {
+    label: "After a lost event",
+    hint:
+      "Only with an order. An event is lost when its last attempt has failed, or when the endpoint was off.",
+    choices: { "": "The next one goes", stop: "Its owner stops until somebody decides" },
   },
 };
 
@@ -38,13 +54,23 @@ export function SettingFields(
     <>
       {settingNames.map((name) => (
         <Field id={name} {...SETTING_WORDS[name]} error={error(name)}>
-          <input
-            id={name}
-            name={name}
-            {...inputOf(name)}
-            value={texts[name]}
-            {...described(name, error(name))}
-          />
+          {SETTING_WORDS[name].choices
+            ? (
+              <select id={name} name={name} {...described(name, error(name))}>
+                {Object.entries(SETTING_WORDS[name].choices).map(([value, text]) => (
+                  <option value={value} selected={value === texts[name]}>{text}</option>
+                ))}
+              </select>
+            )
+            : (
+              <input
+                id={name}
+                name={name}
+                {...inputOf(name)}
+                value={texts[name]}
+                {...described(name, error(name))}
+              />
+            )}
         </Field>
       ))}
     </>
@@ -54,13 +80,18 @@ export function SettingFields(
 /** The description has no row: it stands under the page's title. */
 const IN_ROWS: SettingName[] = settingNames.filter((name) => name !== "description");
 
+function wordsFor(name: SettingName, value: string | number): string | number {
+  const { choices } = SETTING_WORDS[name];
+  return choices === undefined ? value || "Not set" : choices[value] ?? choices[""]!;
+}
+
 export function SettingRows({ row }: { row: EndpointRow }) {
   return (
     <>
-      {IN_ROWS.map((name) => (
+      {IN_ROWS.filter((name) => name !== "on_dead" || row.ordering).map((name) => (
         <>
           <dt>{SETTING_WORDS[name].label}</dt>
-          <dd>{row[name] ?? "Not set"}</dd>
+          <dd>{wordsFor(name, row[name] ?? "")}</dd>
         </>
       ))}
     </>

@@ -14,6 +14,7 @@ import { outcomeText } from "../status.tsx";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
 import { TracePicture } from "../trace_picture.tsx";
 import { Card, Code, Empty, Head, Pill, Table, Th, Time, type Tone } from "../ui.tsx";
+import { Act } from "./endpoint/frame.tsx";
 
 interface Traced {
   event: {
@@ -33,6 +34,8 @@ interface Traced {
     state: TraceState;
     attempts: Delivery[];
     next: { attempt: number; at: string | null; error: string | null } | null;
+    waits_for: EndpointTrace["waitsFor"];
+    holds_up: boolean;
     replayable_until: string | null;
   }[];
 }
@@ -44,6 +47,7 @@ const STATES: Record<TraceState, { tone: Tone; word: string }> = {
   in_flight: { tone: "idle", word: "In flight" },
   retrying: { tone: "warn", word: "Retrying" },
   held: { tone: "warn", word: "Held" },
+  waiting_in_order: { tone: "warn", word: "In line" },
   missed: { tone: "bad", word: "Missed" },
   succeeded: { tone: "ok", word: "Delivered" },
   dead: { tone: "bad", word: "Dead" },
@@ -170,7 +174,7 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
                         manage={manage}
                         portal={portal}
                         url={urls[i]!}
-                        now={c.now}
+                        c={c}
                       />
                     ))}
                   </Table>
@@ -206,14 +210,24 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
 
 const OVER = new Set<TraceState>(["not_matched", "succeeded", "dead", "dead_lettered", "forgotten"]);
 
+function WaitsFor({ id, sequence, stopped }: NonNullable<EndpointTrace["waitsFor"]>) {
+  return (
+    <div>
+      Waits for{" "}
+      {id === null ? "an earlier event" : <a class="mono wrap" href={`/console/events/${id}`}>{id}</a>}
+      <span class="sub">That is number {sequence} of its owner{stopped ? ", and has stopped it" : ""}.</span>
+    </div>
+  );
+}
+
 function TraceRow(
-  { one, event, url, manage, portal, now }: {
+  { one, event, url, manage, portal, c }: {
     one: Traced["endpoints"][number];
     event: string;
     url: string;
     manage: boolean;
     portal: boolean;
-    now: number;
+    c: ConsoleContext;
   },
 ) {
   const { tone, word } = STATES[one.state], base = `/console/endpoints/${one.webhook_id}`;
@@ -231,16 +245,28 @@ function TraceRow(
         {one.rule !== null
           ? RULES[one.rule]
           : STATE_TEXT[one.state] ?? (last === undefined ? "" : outcomeText(last))}
-        {one.next === null ? null : (
-          <span class="sub">
-            Attempt {one.next.attempt} {one.next.at === null ? "comes at any moment" : (
-              <>
-                is due <Time at={Date.parse(one.next.at)} now={now} />
-              </>
-            )}
-            {one.next.error === null ? "" : `, which ends dead with ${one.next.error} as things stand`}
-          </span>
-        )}
+        {one.waits_for !== null
+          ? <WaitsFor {...one.waits_for} />
+          : one.next === null
+          ? null
+          : (
+            <span class="sub">
+              Attempt {one.next.attempt} {one.next.at === null ? "comes at any moment" : (
+                <>
+                  is due <Time at={Date.parse(one.next.at)} now={c.now} />
+                </>
+              )}
+              {one.next.error === null ? "" : `, which ends dead with ${one.next.error} as things stand`}
+            </span>
+          )}
+        {one.holds_up ? <span class="sub">Later events of its owner wait for it.</span> : null}
+        {one.holds_up && manage
+          ? (
+            <Act c={c} action={`${base}/skip`} fields={{ event_id: event }}>
+              Skip<span class="sr">{` it at ${url}`}</span>
+            </Act>
+          )
+          : null}
       </td>
       <td class="nowrap">
         {last === undefined ? <span class="muted">none</span> : (

@@ -15,6 +15,7 @@ const TONES: Record<Incident["cause"], Tone> = {
   failing: "bad",
   given_up: "bad",
   stuck: "bad",
+  stopped: "bad",
   unrouted: "bad",
   outbox_stopped: "bad",
   outbox_refused: "bad",

@@ -168,6 +168,7 @@ export const coverage = (): string =>
 const IN_WORDS: Record<Cause, string> = {
   failing: "failing",
   behind: "behind",
+  stopped: "with stopped owners",
   held: "held",
   paused: "paused",
   off: "off",

@@ -35,6 +35,15 @@ const ACTS = {
 } as const;
 export type ActName = keyof typeof ACTS;
 
+const ORDERED_RECOVERY = {
+  lead: "In the order of each owner, before its new events, as fast as the endpoint answers.",
+  after: "All of them are queued at once. To stop, pause the endpoint or cancel what waits.",
+};
+const actOf = (name: ActName, { ordering }: EndpointRow) => ({
+  ...ACTS[name],
+  ...name === "recover" && ordering && ORDERED_RECOVERY,
+});
+
 const LOSSES = {
   missed: "Missed while the endpoint was off",
   failing: "Failed, and waits for its next attempt",
@@ -65,7 +74,7 @@ async function changeable(c: ConsoleContext): Promise<{ row: EndpointRow; place:
 }
 
 export async function choicePage(c: ConsoleContext, name: ActName): Promise<PageView> {
-  const { row, place } = await changeable(c), act = ACTS[name];
+  const { row, place } = await changeable(c), act = actOf(name, row);
   const choice = c.query.size > 0 ? c.query : new URLSearchParams(name === "recover" ? LOST : []);
   const given = (field: string) => choice.get(field) ?? "";
   const now = iso(c.services.now());
@@ -155,7 +164,7 @@ function Confirm(
       </Note>
     );
   }
-  const act = ACTS[name], does = act.does(plural(events, "event"));
+  const act = actOf(name, row), does = act.does(plural(events, "event"));
   return (
     <Card title={`${plural(events, "event")} ${events === 1 ? "fits" : "fit"}`}>
       <PostForm action={`${baseOf(row)}/${name}`} csrf={c.csrf} once={newOnce(c)} label={does}>

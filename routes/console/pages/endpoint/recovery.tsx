@@ -45,7 +45,7 @@ export function Recovery({ c, row, manage }: { c: ConsoleContext; row: RecoveryR
         </p>
         {row.stopped_by === null ? null : <p>{STOP_REASONS[row.stopped_by]}</p>}
       </div>
-      {manage
+      {manage && !(row.state === "running" && row.pages !== undefined)
         ? (
           <div class="actions">
             {(ACTS[row.state] ?? []).map(([state, text]) => (

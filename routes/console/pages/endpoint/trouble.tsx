@@ -123,14 +123,14 @@ function since(
 }
 
 /** What waits for less is on its way. */
-const LATE_MS = 10 * SECOND_MS;
+export const LATE_MS = 10 * SECOND_MS;
 
 /** One line for each number of events that have not arrived, with the act that delivers them. */
 function costsOf(c: ConsoleContext, s: Standing, manage: boolean): Html[] {
   const { row, backlog, dead, recovering } = s, lines: Html[] = [], base = baseOf(row);
-  const open = manage && row.enabled && !row.paused_at && !recovering;
+  const open = manage && row.enabled && (!row.paused_at || row.ordering) && !recovering;
   const failing = (s.health?.consecutive_failures ?? 0) > 0, held = failing || row.paused_at;
-  const catchUp = held ? null : c.services.lanes.catchUpMs(row.id, backlog.waiting);
+  const catchUp = held || row.ordering ? null : c.services.lanes.catchUpMs(row.id, backlog.waiting);
   if (backlog.waiting > 0 && (held || backlog.oldest_waiting_at! < c.now - LATE_MS)) {
     lines.push(
       <Cost

@@ -1,0 +1,34 @@
+/** An endpoint's order begins and ends with a change of the endpoint. Its scope's `orders` row tells appends of it (`lib/store/orders.ts`). */
+import type { Unit } from "../../lib/store/committer.ts";
+import { type EndpointRow, keys, type OrdersRow, scopeName, scopeOfEndpoint } from "../../lib/store/keys.ts";
+import { orderOf } from "../../lib/store/orders.ts";
+import { demandObeyed, type TypeDeps } from "./endpoint_input.ts";
+
+/**
+ * The row with the number of its order, and what its commit needs beside it.
+ * @param old null for a new endpoint @throws ApiError 409 beside an older release
+ */
+export async function withOrder(
+  d: Pick<TypeDeps, "kv" | "schema">,
+  row: EndpointRow,
+  old: EndpointRow | null,
+): Promise<Unit & { row: EndpointRow }> {
+  if (row.ordering && !old?.ordering) {
+    demandObeyed(d.schema, "an order");
+    row = { ...row, order: (row.order ?? 0) + 1 };
+  }
+  const order = orderOf(row);
+  if (order === (old && orderOf(old))) return { row, checks: [], writes: [] };
+  const { key, value, versionstamp } = await d.kv.get<OrdersRow>(
+    keys.orders(scopeName(scopeOfEndpoint(row))),
+  );
+  const { [row.id]: _, ...others } = value ?? {};
+  return {
+    row,
+    checks: [{ key, versionstamp }],
+    writes: [
+      { op: "set", key, value: order === null ? others : { ...others, [row.id]: order } },
+      { op: "set", key: keys.ordering(), value: true },
+    ],
+  };
+}

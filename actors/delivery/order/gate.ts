@@ -1,0 +1,185 @@
+/**
+ * The gate before the lanes of ordered endpoints: a delivery passes when it is the next of its line (Q1).
+ *
+ *   read ─▶ passes ─▶ recorded ─▶ the line is as that commit left it, and the next one passes
+ *     ├───▶ waits here, while this instance works on what is before it
+ *     └───▶ `behind`: it gets a place in the store, where the commit before it finds it, in whichever instance
+ *
+ * A line is in memory as long as one of its deliveries is. A row that has become old here lets nothing pass too early: what was seen stays
+ * seen, and only a replay adds a place before it. Replays change the endpoint's row (holds.ts), so `isStillNext` knows when to read again.
+ */
+import { getAll } from "../../../lib/store/events/event_store.ts";
+import { keys, type LineRow } from "../../../lib/store/keys.ts";
+import type { Kv } from "../../../lib/store/kv.ts";
+import { orderOf } from "../../../lib/store/orders.ts";
+import type { Delivery, OpenClaim, Result } from "../delivery.ts";
+import type { Memory } from "../lanes/memory.ts";
+import { isLive, isOut, lineName, lineOf, type LineRead, outOfLine, seqOf } from "./line.ts";
+import { firstUnseen } from "./seen.ts";
+
+export interface GateDeps {
+  kv: Kv;
+  memory: Memory;
+  pass(delivery: Delivery): void;
+  record(result: Result): void;
+  /** Claims whose deliveries are being made. */
+  opening(): OpenClaim[];
+}
+
+/** A line with deliveries in this instance. */
+export interface OpenLine extends LineRead {
+  name: string;
+  /** The directory's, from before the row was read. */
+  generation: number;
+  /** All of them until their results are recorded, and those that wait at the gate, by sequence. */
+  members: Set<Delivery>;
+  waiting: Delivery[];
+}
+
+/** More of one owner would take the memory of others. */
+const MAX_WAITING = 32;
+
+export class Gate {
+  readonly #lines = new Map<string, OpenLine>();
+  /** Lines whose deliveries all wait, and the claims that may yet bring what they wait for. */
+  readonly #idle = new Map<OpenLine, OpenClaim[]>();
+
+  constructor(readonly d: GateDeps) {}
+
+  /** Deliveries that wait here. */
+  get waiting(): number {
+    return this.#lines.values().reduce((sum, line) => sum + line.waiting.length, 0);
+  }
+
+  /** Gives each delivery of a job its line, if it stands in one. */
+  async read(deliveries: readonly Delivery[]): Promise<void> {
+    const lines = new Set<OpenLine>();
+    for (const delivery of deliveries) {
+      const { item, target } = delivery;
+      if (item.line?.order === orderOf(target.row)) lines.add(this.#join(delivery));
+      else if (item.line !== undefined) delivery.item = outOfLine(item); // that order has ended
+    }
+    try {
+      await this.reread([...lines]);
+    } catch (error) {
+      this.recorded(deliveries);
+      throw error;
+    }
+  }
+
+  /** @returns whether one of them has changed. */
+  async reread(lines: readonly OpenLine[]): Promise<boolean> {
+    const before = lines.map(({ versionstamp }) => versionstamp);
+    const found = await getAll<LineRow>(this.d.kv, lines.map(({ ref }) => keys.line(ref)));
+    found.forEach(({ value, versionstamp }, i) => learn(lines[i]!, value, versionstamp));
+    return lines.some(({ versionstamp }, i) => versionstamp !== before[i]);
+  }
+
+  enter(delivery: Delivery): void {
+    const line = delivery.line!, { job } = delivery.claim;
+    if (job.kind === "deliver" && job.cancelled || isNext(delivery)) return this.d.pass(delivery);
+    const { waiting } = line;
+    if (job.kind === "deliver" || seqOf(delivery) < firstUnseen(line.row!)) {
+      return this.d.record({ kind: "behind", delivery });
+    }
+    waiting.splice(waiting.findLastIndex((other) => seqOf(other) < seqOf(delivery)) + 1, 0, delivery);
+    this.d.memory.enter(delivery);
+    if (waiting.length > MAX_WAITING) this.#putBehind(waiting.splice(MAX_WAITING));
+    this.#look(line);
+  }
+
+  /** Asked just before an attempt, with the endpoint as it is then. */
+  async isStillNext(delivery: Delivery): Promise<boolean> {
+    const line = delivery.line!, { generation } = delivery.target;
+    if (line.generation !== generation) {
+      await this.reread([line]);
+      line.generation = generation;
+    }
+    return isNext(delivery);
+  }
+
+  /** They are done here, and their lines are as their commit left them. */
+  recorded(deliveries: readonly Delivery[]): void {
+    for (const delivery of deliveries) delivery.line?.members.delete(delivery);
+    for (const { line } of deliveries) if (line !== undefined) this.#look(line);
+  }
+
+  /** Somebody else answers for its deliveries now. */
+  lost(claim: OpenClaim): void {
+    const lost = [...this.#lines.values()].flatMap(({ members }) =>
+      [...members].filter((one) => one.claim === claim)
+    );
+    for (const delivery of lost) if (withdraw(delivery)) this.d.memory.leave(delivery);
+    this.recorded(lost);
+  }
+
+  /** What waits of a claim gets its place in the store. */
+  waitNoMore(claim: OpenClaim): void {
+    this.#putBehind([...claim.open].filter(withdraw));
+  }
+
+  /** All deliveries of some claim have entered. */
+  opened(): void {
+    for (const line of this.#idle.keys()) this.#look(line);
+  }
+
+  #join(delivery: Delivery): OpenLine {
+    const { row: { id }, generation } = delivery.target;
+    const ref = lineOf(id, delivery.item.line!), name = lineName(ref);
+    let line = this.#lines.get(name);
+    if (line === undefined) {
+      line = { ref, name, row: null, versionstamp: null, generation, members: new Set(), waiting: [] };
+      this.#lines.set(name, line);
+    }
+    line.members.add(delivery);
+    return delivery.line = line;
+  }
+
+  #look(line: OpenLine): void {
+    const { members, waiting } = line;
+    while (waiting.length > 0 && isNext(waiting[0]!)) {
+      const next = waiting.shift()!;
+      this.d.memory.leave(next);
+      this.d.pass(next);
+    }
+    if (members.size === 0) this.#lines.delete(line.name);
+    if (waiting.length > 0 && waiting.length === members.size) {
+      const claims = this.#idle.get(line) ?? this.d.opening();
+      if (claims.some(({ opening }) => opening)) return void this.#idle.set(line, claims);
+      this.#putBehind(waiting.splice(0));
+    }
+    this.#idle.delete(line);
+  }
+
+  #putBehind(deliveries: readonly Delivery[]): void {
+    for (const delivery of deliveries) {
+      this.d.record({ kind: "behind", delivery });
+      this.d.memory.leave(delivery);
+    }
+  }
+}
+
+/** Takes a row that was read or written, unless a later one is known. */
+export function learn(line: OpenLine, row: LineRow | null, versionstamp: string | null): void {
+  if (row !== null && line.row !== null && row.turn < line.row.turn) return;
+  line.row = row;
+  line.versionstamp = versionstamp;
+}
+
+/** Whether the order counts for it. It does not for an event from before its line began, unless that is replayed. */
+export const isOrdered = (row: LineRow | null, delivery: Delivery): row is LineRow =>
+  isLive(row) && (delivery.item.line!.turn > 0 || seqOf(delivery) >= row.from);
+
+function isNext(delivery: Delivery): boolean {
+  const { row } = delivery.line!, seq = seqOf(delivery);
+  if (!isOrdered(row, delivery)) return true;
+  if (delivery.claim.job.kind === "deliver") return isOut(row.head, delivery.item.line!);
+  return seq === firstUnseen(row) && (row.head === undefined || seq < seqOf(row.head));
+}
+
+/** @returns whether it waited at the gate. */
+function withdraw(delivery: Delivery): boolean {
+  const index = delivery.line?.waiting.indexOf(delivery) ?? -1;
+  if (index >= 0) delivery.line!.waiting.splice(index, 1);
+  return index >= 0;
+}

@@ -1,0 +1,123 @@
+/**
+ * Lets go what waits in a line for nothing (J1):
+ *
+ * - The order has ended: it was switched off, or its endpoint deleted. All that waited goes on without one.
+ * - An owner is stopped, and its endpoint stops none any more, or the event that stopped it is gone.
+ * - An event is waited for that no job has: retention took it before it was fanned out.
+ */
+import { type EndpointId, type EventKey, ulidTime } from "../../../lib/ids.ts";
+import { HOUR_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
+import { readRows } from "../../../lib/store/events/event_store.ts";
+import { deliverWrites } from "../../../lib/store/jobs.ts";
+import { type DeadLetter, type Job, keys, type LineRef, type PlaceRow } from "../../../lib/store/keys.ts";
+import type { KvKey, Write } from "../../../lib/store/kv.ts";
+import { orderOf, ownerName } from "../../../lib/store/orders.ts";
+import type { Directory } from "../directory.ts";
+import { changeLine, type LineDeps, type Listed, placesIn } from "./changes.ts";
+import { outOfLine, ownerOf, readLine, seqOf } from "./line.ts";
+
+export interface TendDeps extends LineDeps {
+  directory: Directory;
+}
+
+/** Lines that are changed at once, and places of one line in a commit. */
+const LINES_AT_ONCE = 20, PLACES_AT_ONCE = 200;
+/** An event is waited for so long before anybody asks whether it will come. */
+const PATIENCE_MS = HOUR_MS;
+/** With more old events that are not fanned out, the service is behind, and every one may yet come. */
+const MAX_UNROUTED = 1_000;
+
+/** Looks at all lines now and then, and at those of a changed endpoint for as long as deliveries under way may go by its old row. */
+export class Tender {
+  /** Until when, Unix ms. */
+  readonly #changed = new Map<EndpointId, number>();
+
+  constructor(readonly d: TendDeps & { isTime(): boolean }) {}
+
+  changed(endpoint: EndpointId): void {
+    this.#changed.set(endpoint, this.d.now() + VISIBILITY_MS);
+  }
+
+  async run(stopping: () => boolean): Promise<void> {
+    for (const [endpoint, until] of [...this.#changed]) {
+      if (until < this.d.now()) this.#changed.delete(endpoint);
+      await tendLines(keys.placesOf(endpoint), this.d, stopping);
+    }
+    if (this.d.isTime()) await tendLines(keys.places(), this.d, stopping);
+  }
+}
+
+async function tendLines(prefix: KvKey, d: TendDeps, stopping: () => boolean): Promise<void> {
+  let heads: Listed[] = [], coming: Promise<Set<string> | null> | null = null;
+  const tend = async ({ ref, place }: Listed): Promise<unknown> => {
+    const row = (await d.directory.endpoint(ref.endpoint))?.row, { event } = place.item;
+    if (row === undefined || orderOf(row) !== ref.order) return await dissolve(ref, d, stopping);
+    if (place.state === "stopped") {
+      if (row.on_dead === "stop" && (await readRows(d.kv, [event])).get(event)?.erased === false) return;
+      return await endStop(ref, seqOf(place), d);
+    }
+    if (place.state === "out" || d.now() - ulidTime(event) < PATIENCE_MS) return;
+    if ((await (coming ??= ownersToCome(d)))?.has(ref.owner) !== false) return;
+    return await changeLine(ref, d, async (line) => {
+      if (line.row.head?.state !== "waits" || seqOf(line.row.head) !== seqOf(place)) return null;
+      line.beginAt(seqOf(place));
+      return [];
+    });
+  };
+  const tendAll = async () => {
+    await d.directory.refresh(); // after the places were read, so that it knows their order
+    await Promise.all(heads.map(tend));
+    heads = [];
+  };
+  for await (const listed of placesIn(d.kv, prefix)) {
+    if (stopping()) return;
+    if (listed.first && heads.push(listed) === LINES_AT_ONCE) await tendAll();
+  }
+  if (heads.length > 0) await tendAll();
+}
+
+/** Lets an owner go on that this event has stopped. @returns false: it has stopped none. */
+export const endStop = (ref: LineRef, seq: number, d: LineDeps): Promise<boolean> =>
+  changeLine(ref, d, async (line) => {
+    if ((await line.place(seq))?.state !== "stopped") return null;
+    line.remove(seq);
+    return [];
+  });
+
+/** The line's row stays, and says that it has ended: an instance may still work on it. */
+async function dissolve(ref: LineRef, d: TendDeps, stopping: () => boolean): Promise<void> {
+  while (!stopping()) {
+    const { row, versionstamp } = await readLine(d.kv, ref), key = keys.line(ref);
+    const places = await Array.fromAsync(
+      d.kv.list<PlaceRow>({ prefix: keys.placesOfLine(ref) }, { limit: PLACES_AT_ONCE }),
+    );
+    if (places.length === 0) return d.poke();
+    const waiting = places.flatMap(({ value }) => value.state === "waits" ? value : []);
+    const due = Math.max(d.now(), ...waiting.map(({ not_before = 0 }) => not_before));
+    const writes: Write[] = [
+      { op: "set", key, value: { from: 1, seen: 0, turn: (row?.turn ?? 0) + 1, ended: true } },
+      ...places.map(({ key }): Write => ({ op: "delete", key })),
+      ...deliverWrites(
+        d.jobs,
+        { endpoint: ref.endpoint, items: waiting.map(({ item }) => outOfLine(item)) },
+        due,
+      ),
+    ];
+    await d.committer.commit({ checks: [{ key, versionstamp }], writes });
+  }
+}
+
+/** The owners of old events that some Fanout job still has. Null: too many to tell. */
+async function ownersToCome(d: TendDeps): Promise<Set<string> | null> {
+  const events = new Set<EventKey>(), until = d.now() - PATIENCE_MS / 2;
+  // Twice, for a row that moves meanwhile may be passed by.
+  for (const prefix of [keys.jobs(), keys.deadLetters(), keys.jobs()]) {
+    for await (const { value } of d.kv.list<Job | DeadLetter>({ prefix }, { batchSize: 500 })) {
+      const job = "job" in value ? value.job : value;
+      if (job.kind !== "fanout") continue;
+      for (const event of job.events) if (ulidTime(event) < until) events.add(event);
+      if (events.size > MAX_UNROUTED) return null;
+    }
+  }
+  return new Set((await readRows(d.kv, [...events])).values().map((row) => ownerName(ownerOf(row))));
+}

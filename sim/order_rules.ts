@@ -1,0 +1,99 @@
+/**
+ * Q1, judged without the rows of lines: when an event is sent to an ordered endpoint,
+ *
+ * - every earlier event of its owner that is owed there has its end on record,
+ * - none of those has stopped the owner,
+ * - no replay of an earlier one is open that began before this event was appended,
+ * - and no later one has been sent, unless this one is replayed.
+ */
+import { TENANT_CACHE_MS } from "../lib/limits.ts";
+import { type AttemptRow, type DeliveryState, keys, type LineRow } from "../lib/store/keys.ts";
+import type { DeliveryRules } from "./delivery_rules.ts";
+import { type Changes, type Facts, FAMILY } from "./facts.ts";
+import { type EndpointHistory, type EventRecord, matchedThroughout } from "./history.ts";
+import { deliveryName } from "./job_index.ts";
+
+const LINE = keys.linesOf("" as never)[0];
+
+export class OrderRules {
+  readonly #ofOwner = new Map<string, EventRecord[]>();
+  /** By delivery: when it was last replayed, monotonic ms. */
+  readonly #replayed = new Map<string, number>();
+  readonly #sent = new Set<string>();
+  readonly #ended = new Set<string>();
+  readonly #skipped = new Set<string>();
+
+  constructor(readonly facts: Facts, readonly deliveries: DeliveryRules) {}
+
+  skipped(endpoint: string, event: string): void {
+    this.#skipped.add(deliveryName(endpoint, event));
+  }
+
+  landed(changes: Changes, created: readonly EventRecord[]): void {
+    for (const event of created) {
+      if (event.seq !== null) {
+        this.#ofOwner.set(ownerOf(event), [...this.#ofOwner.get(ownerOf(event)) ?? [], event]);
+      }
+    }
+    for (const { key, after } of changes) {
+      if (after === null) continue;
+      const name = deliveryName(key[1] as string, key[2] as string),
+        { attempt, first } = after as DeliveryState;
+      if (key[0] === LINE && (after as LineRow).gaps) this.facts.d.tally.count("seen_out_of_order");
+      if (key[0] === FAMILY.deliveryState && attempt < first) this.#replayed.set(name, this.facts.d.mono());
+      if (key[0] === FAMILY.missed) this.#ended.add(name);
+      if (key[0] === FAMILY.attempt && (after as AttemptRow).status !== "failed") {
+        this.#ended.add(deliveryName(key[1] as string, (after as AttemptRow).event));
+      }
+    }
+  }
+
+  sending(host: string, webhookId: string): void {
+    const { facts } = this, endpoint = facts.endpointAt(host), event = facts.eventsById.get(webhookId);
+    if (endpoint === undefined || event === undefined || event.seq === null) return;
+    const since = this.#orderedSince(endpoint), { id } = endpoint.now, own = deliveryName(id, event.key);
+    if (event.asked < since) return;
+    this.#sent.add(own);
+    for (const other of this.#ofOwner.get(ownerOf(event))!) {
+      const name = deliveryName(id, other.key), replayed = this.#replayed.get(name);
+      const broken = (how: string) =>
+        facts.violated("Q1", `${event.id} (#${event.seq}) was sent to ${id} ${how} #${other.seq}`);
+      if (other.asked < since || other === event) continue;
+      if (other.seq! > event.seq) {
+        if (this.#sent.has(name) && !this.#replayed.has(own)) broken("after");
+        continue;
+      }
+      if (replayed !== undefined && replayed < event.asked) {
+        facts.d.tally.count("sent_behind_replay");
+        if (!this.deliveries.settled(name) && !this.#isCancelled(name)) broken("before the replay of");
+      }
+      if (!matchedThroughout(other, endpoint, facts.d.mono())) continue;
+      facts.d.tally.count("sent_in_order");
+      if (!this.#ended.has(name) && !this.#isCancelled(name)) broken("before the end of");
+      if (replayed === undefined && this.#stops(endpoint, other)) broken("though its owner is stopped by");
+    }
+  }
+
+  /** From when on appends are in its present order, monotonic ms. */
+  #orderedSince({ now, versions }: EndpointHistory): number {
+    if (!now.ordering || now.deleted_at !== null) return Infinity;
+    const { from } = versions.find(({ row }) => row.order === now.order)!, { facts } = this;
+    if (from === 0) return 0;
+    const stood = facts.standstills.reduce((sum, { from, until }) => sum + until - from, 0);
+    return from + TENANT_CACHE_MS + facts.d.discord() + facts.slowestRead + stood;
+  }
+
+  /** A job row is about to end it without a request. */
+  #isCancelled(delivery: string): boolean {
+    return this.facts.jobs.items.get(delivery)?.values().some(({ cancelled }) => cancelled) ?? false;
+  }
+
+  #stops(endpoint: EndpointHistory, event: EventRecord): boolean {
+    const { facts } = this, name = deliveryName(endpoint.now.id, event.key), state = facts.states.get(name);
+    if (this.#skipped.has(name) || event.erased || facts.deletions.has(event.owner)) return false;
+    const lost = facts.missed.has(name) || state?.status === "dead" && !state.final;
+    return lost && endpoint.versions.every(({ row }) => row.on_dead === "stop");
+  }
+}
+
+const ownerOf = ({ kind, tenant, owner }: EventRecord): string => `${kind} ${tenant} ${owner}`;
