@@ -295,6 +295,7 @@ export function makeSystem(deps: SystemDeps) {
         chores.begin("lines");
       },
       async orderKnown(): Promise<void> {
+        await heartbeat.recover(); // counts them anew
         if (heartbeat.living > 1) {
           await new Promise<void>((resolve) => timers.after(TENANT_CACHE_MS, resolve));
         }

@@ -59,9 +59,9 @@ const STEPS: StepKind[] = [
 ];
 const STEP_EVERY_MS = 130;
 
-/** @param seed chooses owners, endpoints and moods */
-export function scenario(seed: number): Script {
+/** @param seed chooses owners, endpoints and moods @param ordered the part of the endpoints that keep an order */
+export function scenario(seed: number, ordered = 0): Script {
   const rng = new Rng(seed);
   const steps = STEPS.map((kind, i): Step => ({ at: 40 + i * STEP_EVERY_MS, kind, seed: rng.int(2 ** 31) }));
-  return { seed, config: CONFIG, steps };
+  return { seed, config: { ...CONFIG, ordered }, steps };
 }

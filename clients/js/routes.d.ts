@@ -1549,6 +1549,8 @@ export type WebhookSkip = {
 
 export type WebhookSkipAnswer = {
   id: string;
+  /** False: it has ended, or is in no order. Nothing was changed. */
+  skipped: boolean;
 };
 
 export type DeliveryListItem = {

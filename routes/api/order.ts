@@ -69,17 +69,22 @@ export const orderRoutes: Route[] = [
     summary: "Skip one event at an ordered endpoint, so that its owner goes on. It can be replayed.",
     params,
     body: z.strictObject({ event_id: givenId }),
-    response: z.object({ id: idOf("event") }),
+    response: z.object({
+      id: idOf("event"),
+      skipped: z.boolean().meta({
+        description: "False: it has ended, or is in no order. Nothing was changed.",
+      }),
+    }),
     status: 202,
     handler: async ({ body, endpoint, key, services }) => {
       live(endpoint);
       const { event } = await eventNamed(services.kv, body.event_id, key);
-      await services.deliveries.skip(
+      const skipped = await services.deliveries.skip(
         endpoint,
         event,
         await audit(services, "webhook.event_skipped", endpoint, key),
       );
-      return { body: { id: event.id } };
+      return { body: { id: event.id, skipped } };
     },
   }),
 ];

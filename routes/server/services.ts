@@ -96,8 +96,8 @@ export interface Deliveries {
   cancel(endpoint: EndpointId, choice: CancelChoice, extra: Write[]): Promise<Cancelled>;
   /** What `cancel` would end now. Changes nothing. */
   previewCancel(endpoint: EndpointId, choice: CancelChoice): Promise<Cancelled>;
-  /** Lets the owner of an event go on without it. Throws `invalid_state`. `extra` as above. */
-  skip(endpoint: EndpointRow, event: StoredEvent, extra: Write[]): Promise<void>;
+  /** Lets the owner of an event go on without it. False: it holds up nothing. Throws `invalid_state`. `extra` as above. */
+  skip(endpoint: EndpointRow, event: StoredEvent, extra: Write[]): Promise<boolean>;
   /** Called after a change of an endpoint that may let go what waits in its lines. */
   tend(endpoint: EndpointId): void;
   /** Resolves when every instance appends by an order that has just begun. */

@@ -194,6 +194,7 @@ const TABLE: Record<string, Case[]> = {
       until: "2026-10-01T00:00:00Z",
     }, { until: "must be after since" }],
   ],
+  "POST /v1/webhooks/{webhook_id}/skip": [["no event", { event_id: undefined }, { event_id: "is required" }]],
   "POST /v1/webhooks/{webhook_id}/recoveries": [
     ["nothing to deliver", { what: [] }, { what: "must not be empty" }],
     ["a loss that is none", { what: ["late"] }, { "what.0": "must be one of: missed, dead, failing" }],

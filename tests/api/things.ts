@@ -201,6 +201,7 @@ const PARTICULARS: Record<string, Particular> = {
   "POST /v1/tenants/{tenant_id}/webhooks": { body: endpointBody },
   "PATCH /v1/webhooks/{webhook_id}": { body: () => ({ description: "New" }) },
   "POST /v1/webhooks/{webhook_id}/replay": { body: ({ event_id }) => ({ event_ids: [event_id] }) },
+  "POST /v1/webhooks/{webhook_id}/skip": { body: ({ event_id }) => ({ event_id }) },
   "PATCH /v1/webhooks/{webhook_id}/recoveries/{recovery_id}": { body: () => ({ state: "cancelled" }) },
   "PUT /v1/tenants/{tenant_id}/notification-preferences/{user_id}": {
     body: () => ({ kind: "new_mail", mode: "on" }),

@@ -39,6 +39,8 @@ Deno.test(
       identity_ids: null,
       description: "main",
       max_per_second: null,
+      ordering: null,
+      on_dead: null,
       enabled: true,
       disabled_reason: null,
       consecutive_failures: 0,
@@ -93,6 +95,7 @@ Deno.test(
       ["not an identity's id", { ...good, identity_ids: [p.tenant] }, ["identity_ids.0"]],
       ["an identity twice", { ...good, identity_ids: [own, own] }, ["identity_ids.1"]],
       ["control characters", { ...good, description: "a\u0000b" }, ["description"]],
+      ["an order that there is not", { ...good, ordering: "fifo" }, ["ordering"]],
       ["a limit of nothing", { ...good, max_per_second: 0 }, ["max_per_second"]],
       ["a limit that is no whole number", { ...good, max_per_second: 1.5 }, ["max_per_second"]],
       ["three faults at once", { url: "x", events: ["a.b"], identity_ids: [foreign] }, [

@@ -143,7 +143,12 @@ export const webhookCommands: Command[] = [
     examples: ["pmail webhooks skip whk_01K… evt_01K…"],
     async run(line) {
       const event = await openApi().call("POST", `${one(line)}/skip`, { event_id: line.args[1] });
-      line.answer(event, `${event.id} is skipped; a replay can still send it`);
+      line.answer(
+        event,
+        event.skipped
+          ? `${event.id} is skipped; a replay can still send it`
+          : `${event.id} holds up nothing there`,
+      );
     },
   },
   {

@@ -9,20 +9,18 @@ import { standingOf } from "../order/standing.ts";
 import { endStop } from "../order/tend.ts";
 import { type CancelDeps, cancelJobs } from "./cancel.ts";
 
-/** `extra` rows (audit) are written once it is done. @throws ApiError 409 when it holds up nothing, or is being sent. */
+/**
+ * `extra` rows (audit) are written once it is done.
+ * @returns false: it has ended, or is in no order. @throws ApiError 409 while it is being sent.
+ */
 export async function skip(
   endpoint: EndpointRow,
   event: StoredEvent,
   d: CancelDeps,
   extra: Write[] = [],
-): Promise<void> {
+): Promise<boolean> {
   const standing = await standingOf(d.kv, endpoint, event), seq = event.seq!;
-  if (standing === null) {
-    throw invalidState(
-      "Cannot skip this event: no other one has to wait for it at this endpoint.",
-      "Its trace says what became of it. What waits without an order is ended by a cancellation.",
-    );
-  }
+  if (standing === null) return false;
   const { ref, place } = standing;
   const done = place?.state === "out"
     ? await cancelJobs(
@@ -38,4 +36,5 @@ export async function skip(
     );
   }
   if (extra.length > 0) await d.committer.commit({ checks: [], writes: extra });
+  return true;
 }

@@ -13,7 +13,7 @@ type Gap = [first: number, last: number];
 export const MAX_GAPS = 200;
 invariant(MAX_GAPS * storedBytes([0, 0]) < MAX_VALUE_BYTES / 8, "Q1 (the lines of a record fit its commit)");
 
-export const firstUnseen = ({ seen, gaps }: LineRow): number => gaps?.[0]![0] ?? seen + 1;
+export const firstUnseen = ({ seen, gaps }: LineRow): number => gaps?.[0]?.[0] ?? seen + 1;
 
 export const isSeen = ({ seen, gaps }: LineRow, seq: number): boolean =>
   seq <= seen && !gaps?.some(([first, last]) => first <= seq && seq <= last);

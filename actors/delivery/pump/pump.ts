@@ -151,8 +151,10 @@ export class Pump {
         answered = await Promise.all(looks.flatMap((look) => look.claims));
       }
       const next = Math.min(this.d.now() + MINUTE_MS, ...looks.map((look) => look.next));
-      // Not at once: the store may be down.
-      if (answered.includes(false)) return this.noteDue(Math.min(next, this.d.now() + REFUSED_MS));
+      if (answered.includes(false)) {
+        this.#again = false; // not at once, though the room of those claims is free again: the store may be down
+        return this.noteDue(Math.min(next, this.d.now() + REFUSED_MS));
+      }
       if (this.#stopped || !looks.some((look) => look.more)) return this.noteDue(next);
     }
   }

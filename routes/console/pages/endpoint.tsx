@@ -26,6 +26,7 @@ const DONE: Record<string, string> = {
   resumed: "It goes on, in order.",
   saved: "Saved. The next attempt already uses the new settings.",
   skip: "Skipped. Its owner goes on. A replay can still send it.",
+  ended: "Nothing to skip: that event has ended meanwhile.",
   replay: "It is sent again now. Its owner goes on when it has arrived.",
   recover: "Under way. It goes on whether this page is open or not.",
 };

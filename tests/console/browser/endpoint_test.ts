@@ -141,6 +141,56 @@ inBrowser(
   },
 );
 
+inBrowser(
+  "endpoint in Chromium: an order is chosen in the form, a stopped owner is an incident, and one click lets it go on",
+  async (browser, served) => {
+    const endpoint = await endpointAt(served, "/ledger", "Ledger"),
+      own = `${served.origin}/console/endpoints/${endpoint}`;
+    await withPage(browser, { javaScriptEnabled: false }, async (page) => {
+      const look = async (name: string) => {
+        for (const width of [360, 1280]) {
+          await page.setViewportSize({ width, height: 900 });
+          await shoot(page, `order-${name}-${width}`);
+          assert.ok(await page.evaluate("document.documentElement.scrollWidth") as number <= width, name);
+        }
+      };
+      await signIn(page, served.origin, served.key);
+      await page.goto(`${own}/edit`);
+      await page.getByLabel("Order", { exact: true }).selectOption("owner");
+      await page.getByLabel("After a lost event").selectOption("stop");
+      await look("form");
+      await page.getByRole("button", { name: "Save" }).click();
+      await page.getByText("Saved.").waitFor();
+
+      await call(served, "PATCH", `/webhooks/${endpoint}`, { enabled: false });
+      for (let i = 0; i < 3; i++) await pay(served, 2);
+      await eventually("they wait", async () => (await backlogOf(served, endpoint)).waiting === 4);
+      await call(served, "PATCH", `/webhooks/${endpoint}`, { enabled: true });
+      const { data: [last] } = await call(
+        served,
+        "GET",
+        `/tenants/${served.seeded.acme.id}/events?type=order.paid`,
+        undefined,
+      );
+      await page.goto(`${served.origin}/console/events/${last.id}`);
+      await page.getByText(/Waits for evt_/).waitFor();
+      await look("trace");
+      await eventually("it is an incident", async () => {
+        await page.goto(`${served.origin}/console`);
+        return await page.getByText("2 owners are stopped").isVisible();
+      });
+      await linkTo(page, endpoint).click();
+      await look("owners");
+      const act = (owner: string, name: string) =>
+        page.locator(".incident", { hasText: owner }).getByRole("button", { name }).click();
+      await act("order-0", "Skip");
+      await eventually("the later ones arrive", () => arrived(served, "/ledger") === 2);
+      await act("order-1", "Send again");
+      await eventually("all of the other owner arrive", () => arrived(served, "/ledger") === 5);
+    });
+  },
+);
+
 for (const colorScheme of ["light", "dark"] as const) {
   inBrowser(
     `endpoint in Chromium: its pages in ${colorScheme} are without an axe violation on a phone and on a wide screen`,

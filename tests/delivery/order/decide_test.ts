@@ -71,7 +71,7 @@ Deno.test("order: a skipped event ends as cancelled, and its owner goes on at on
     await o.skip("a1");
     assert.deepEqual(o.arrived(), ["a1", "a3"]);
     assert.equal((await attempts(w, o.id)).filter(({ error }) => error === "cancelled").length, 2);
-    await assert.rejects(o.skip("a3"), /no other one has to wait/);
+    assert.equal(await o.skip("a3"), false);
     o.answers.set("a4", w.later(SECOND_MS, 204));
     await o.append("a");
     await assert.rejects(o.skip("a4"), /being sent/);

@@ -83,13 +83,13 @@ Deno.test("Q1: events that the endpoint does not take are not waited for", () =>
 Deno.test("Q1: endpoints of a partner and of the platform keep the order, each by itself and for each tenant", () =>
   world(async (w) => {
     const partner = await w.partner(), tenants = [await w.tenant(partner), await w.tenant(partner)];
-    for (const  of of[partner, null]) {
-      await w.endpoint(of, `${URL}/${of}`, { ordering: "owner" });
-      w.net.at(`${URL}/${of}`, (_, nth) => nth === (of === null ? 1 : 2) ? 500 : 204);
+    for (const whose of [partner, null]) {
+      await w.endpoint(whose, `${URL}/${whose}`, { ordering: "owner" });
+      w.net.at(`${URL}/${whose}`, (_, nth) => nth === (whose === null ? 1 : 2) ? 500 : 204);
     }
     for (const tenant of tenants) await w.done(w.append(tenant, 3));
-    const sequences = (of: string | null) =>
-      w.net.to(`${URL}/${of}`).map(({ body }) => JSON.parse(body).sequence);
+    const sequences = (whose: string | null) =>
+      w.net.to(`${URL}/${whose}`).map(({ body }) => JSON.parse(body).sequence);
     assert.deepEqual([sequences(null), sequences(partner)], [[1, 1, 2, 3], [1, 2, 1, 2, 3]]);
   }));
 

@@ -1,7 +1,7 @@
 /** A world with one ordered endpoint. Events are called by their owner and sequence: `a1`, `b2`. */
 import { type EndpointPatch, updateEndpoint } from "../../../actors/accounts/endpoints.ts";
 import type { Appended } from "../../../actors/outbox/owner.ts";
-import { DAY_MS, MAX_ATTEMPTS, MINUTE_MS } from "../../../lib/limits.ts";
+import { DAY_MS, MAX_ATTEMPTS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";
 import { keys } from "../../../lib/store/keys.ts";
 import type { Answer } from "../../support/network.ts";
@@ -44,6 +44,7 @@ export async function ordered(
     /** Days pass, until the last attempt of what fails now is made. */
     async giveUp(): Promise<void> {
       for (let i = 1; i < MAX_ATTEMPTS; i++) await w.jump(DAY_MS);
+      await w.advance(SECOND_MS); // the pause of an endpoint that is down
     },
     /** The next sweep that looks at all lines. */
     async tend(): Promise<void> {

@@ -85,16 +85,19 @@ function Owner(
 export async function decide(c: ConsoleContext, act: "skip" | "replay"): Promise<View> {
   const params = { webhook_id: c.params.webhook_id! }, event_id = c.form.get("event_id");
   const body = act === "skip" ? { event_id } : { event_ids: [event_id] };
-  const { queued } = await c.api.call<{ queued?: number }>(`POST /v1/webhooks/{webhook_id}/${act}`, {
-    params,
-    body,
-    once: c.form.get("once"),
-  });
+  const { queued, skipped } = await c.api.call<{ queued?: number; skipped?: boolean }>(
+    `POST /v1/webhooks/{webhook_id}/${act}`,
+    {
+      params,
+      body,
+      once: c.form.get("once"),
+    },
+  );
   if (queued === 0) {
     throw invalidState(
       "Cannot send it again: it is gone, or the endpoint does not take it any more.",
       "Skip it.",
     );
   }
-  return redirect(`/console/endpoints/${params.webhook_id}?done=${act}`);
+  return redirect(`/console/endpoints/${params.webhook_id}?done=${skipped === false ? "ended" : act}`);
 }
