@@ -3,7 +3,7 @@ import { ApiError, type FieldError, invalidRequest } from "../../lib/errors.ts";
 import { type Catalogue, unknownType } from "../outbox/catalogue.ts";
 import { familiesOf, nameProblem } from "../outbox/custom_types.ts";
 import type { EventTypes } from "../outbox/event_types.ts";
-import { checkHeaders, type EndpointHeaders } from "./endpoint_headers.ts";
+import { checkHeaders, type EndpointHeaders } from "../../lib/http/endpoint_headers.ts";
 import type { IdentityId, TenantId } from "../../lib/ids.ts";
 import { keys, type OwnerRef, type Scope } from "../../lib/store/keys.ts";
 import type { GuardedHttp } from "../../lib/http/guarded_http.ts";

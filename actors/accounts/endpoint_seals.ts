@@ -5,7 +5,7 @@
  */
 import type { EndpointId } from "../../lib/ids.ts";
 import type { EndpointRow } from "../../lib/store/keys.ts";
-import { type EndpointHeaders, normalHeaders } from "./endpoint_headers.ts";
+import { type EndpointHeaders, normalHeaders } from "../../lib/http/endpoint_headers.ts";
 import type { LegacySignature } from "../../lib/legacy_signing.ts";
 import { v1aKeyPair } from "../../lib/signing.ts";
 import type { Random } from "../../lib/runtime/ports.ts";

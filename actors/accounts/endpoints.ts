@@ -3,7 +3,7 @@
  * with a stale copy (D2), and its audit row, in the same commit.
  */
 import { ApiError, invariant, notFound } from "../../lib/errors.ts";
-import type { EndpointHeaders } from "./endpoint_headers.ts";
+import type { EndpointHeaders } from "../../lib/http/endpoint_headers.ts";
 import type { EndpointId, IdentityId, Ids, PartnerId } from "../../lib/ids.ts";
 import {
   type EndpointRow,

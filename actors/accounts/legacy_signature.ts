@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { LEGACY_ALGORITHMS } from "../../lib/legacy_signing.ts";
 import { text } from "../../lib/text.ts";
-import { nameFault } from "./endpoint_headers.ts";
+import { nameFault } from "../../lib/http/endpoint_headers.ts";
 
 /** Visible ASCII and spaces, without braces, or the timestamp's place. */
 const AROUND = "(?:[ -z|~]|\\{timestamp\\})*";

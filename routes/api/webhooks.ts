@@ -1,6 +1,6 @@
 /** Endpoints: the rows of `/v1/webhooks` and `/v1/tenants/{tenant_id}/webhooks`. A secret is shown once. */
 import * as z from "zod";
-import { maskedHeaders } from "../../actors/accounts/endpoint_headers.ts";
+import { maskedHeaders } from "../../lib/http/endpoint_headers.ts";
 import { legacyGiven } from "../../actors/accounts/legacy_signature.ts";
 import type { Backlog } from "../../actors/delivery/operator/backlog.ts";
 import type { EndpointId } from "../../lib/ids.ts";
@@ -44,7 +44,7 @@ const events = z.array(z.string().min(1).max(128)).min(1).max(200).meta({
 const identityIds = z.array(idOf("identity")).min(1).max(100);
 const settingsGiven = z.object(settings).partial().shape;
 
-/** Names and values are judged by `actors/accounts/endpoint_headers.ts`, each refused at its own path. */
+/** Names and values are judged by `lib/http/endpoint_headers.ts`, each refused at its own path. */
 const headers = z.record(z.string(), z.string()).nullish();
 const signatureVersions = z.array(z.enum(["v1", "v1a"])).min(1).max(2)
   .refine((versions) => versions.includes("v1"), "must hold v1")

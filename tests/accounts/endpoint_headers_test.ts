@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { updateEndpoint } from "../../actors/accounts/endpoints.ts";
-import { checkHeaders, maskedHeaders, MAX_ENDPOINT_HEADERS } from "../../actors/accounts/endpoint_headers.ts";
+import { checkHeaders, maskedHeaders, MAX_ENDPOINT_HEADERS } from "../../lib/http/endpoint_headers.ts";
 import { withHeaders } from "../../actors/accounts/endpoint_seals.ts";
 import { isDenied } from "../../lib/http/denied_headers.ts";
 import { keys } from "../../lib/store/keys.ts";

@@ -5,8 +5,8 @@
  * No header may frame the request, name another host, pass for a signature, for a proxy's word or carry
  * cookies (`lib/http/denied_headers.ts`). All of them together stay small. Names are kept in lower case. Values are secrets.
  */
-import type { FieldError } from "../../lib/errors.ts";
-import { isDenied } from "../../lib/http/denied_headers.ts";
+import type { FieldError } from "../errors.ts";
+import { isDenied } from "./denied_headers.ts";
 
 export const MAX_ENDPOINT_HEADERS = 20;
 export const MAX_HEADER_NAME_CHARS = 64;
