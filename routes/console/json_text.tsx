@@ -15,7 +15,8 @@ const MAX_MARKED = 20_000;
 
 export function JsonText({ text }: { text: string }) {
   if (text.length > MAX_MARKED) return <>{text}</>;
-  const parts = text.split(/("(?:[^"\\\n]|\\.)*"(?:\s*:)?)/); // every second part is a text or a name
+  // A text without its last quote counts, too. Else each quote inside it would begin the search again (L1).
+  const parts = text.split(/("(?:[^"\\\n]|\\.)*"?(?:\s*:)?)/); // every second part is a text or a name
   return (
     <>
       {parts.map((part, i) =>
