@@ -234,6 +234,23 @@ export const SIDE_WORK_WAIT_MS = 15 * SECOND_MS;
 /** Work that takes less at the worst is not worth the way to the thread. */
 export const SIDE_WORK_WORTH_MS = 5;
 
+// --- An endpoint's own code --------------------------------------------------------------------------
+export const MAX_CODE_CHARS = 20_000;
+export const CODE_VERSIONS_KEPT = 25;
+export const CODE_MEMORY_BYTES = 32 * 2 ** 20;
+/** Code has failed once it has had `processorMs`. After `clockMs` and 10 more it is ended, however little it had. */
+export interface CodeTime {
+  processorMs: number;
+  clockMs: number;
+}
+export const CODE_IN_THREAD: CodeTime = { processorMs: 250, clockMs: 750 };
+export const CODE_ON_LOOP: CodeTime = { processorMs: 30, clockMs: PIECE_MS - 10 };
+/** Who waits longer for the sandbox comes again later. */
+export const CODE_WAIT_MS = 4 * SECOND_MS;
+/** A body may have twice the size of its event, and this. So a small event cannot fill the store. */
+export const OUTPUT_MORE_BYTES = 16_384;
+export const MAX_CODE_ERROR_CHARS = 200;
+
 // --- Content -----------------------------------------------------------------------------------------
 export const TEXT_BYTES_DEFAULT = 16_384;
 export const TEXT_BYTES_MAX = 65_536;

@@ -92,6 +92,29 @@ export interface DiskRoom {
   size: number;
 }
 
+/** One run of an endpoint's own code. */
+export interface CodeOrder {
+  code: string;
+  /** The envelope. Null: the code is only loaded. */
+  event: string | null;
+  /** Of the body. */
+  maxBytes: number;
+}
+
+export type CodeResult =
+  /** Both as JSON. */
+  | { kind: "made"; headers: string; body: string }
+  /** By its own fault. */
+  | { kind: "failed"; error: string }
+  /** It did not get its time, or the fault is ours (D4). */
+  | { kind: "busy" };
+
+/** Never rejects. */
+export interface Sandbox {
+  /** @param whose a tenant @param line what takes turns among the tenant's own */
+  run(order: CodeOrder, whose: string, line: string): Promise<CodeResult>;
+}
+
 export interface Ports {
   /** The wall clock, Unix ms. It may jump. All instances of a store go by the same. */
   now(): number;
@@ -104,6 +127,8 @@ export interface Ports {
   ids: Ids;
   resolver: Resolver;
   dialer: Dialer;
+  /** Absent where no endpoint has code. */
+  sandbox?: Sandbox | undefined;
   /** Absent where the store is no file, and where the process may not ask. */
   disk?: () => Promise<DiskRoom>;
 }

@@ -1,0 +1,155 @@
+/**
+ * Runs a stranger's `export default (event) => ({ body, headers })` in QuickJS, a JavaScript engine inside WebAssembly.
+ *
+ * - The code gets the language and one event. It has no function of ours.
+ * - All that it can touch is one WebAssembly memory. That has a largest size, and is wiped after every run.
+ * - QuickJS ends it when it has had its time. A built-in function does not ask, so `runWithin` ends that from outside.
+ *
+ * Only the sandbox's thread imports this file at its start. On the event loop it is loaded with the first run.
+ */
+import { Buffer } from "node:buffer";
+import variant from "@jitl/quickjs-singlefile-mjs-release-sync";
+import {
+  newQuickJSWASMModuleFromVariant,
+  newVariant,
+  type QuickJSSyncVariant,
+  type QuickJSWASMModule,
+} from "quickjs-emscripten-core";
+import { CODE_MEMORY_BYTES, type CodeTime, MAX_CODE_ERROR_CHARS } from "../../limits.ts";
+import { type CodeOrder, type CodeResult, processorTime, realClock } from "../ports.ts";
+import { LATE, runWithin } from "../run_within.ts";
+import type { Ran } from "./sandbox.ts";
+
+const PAGE_BYTES = 65_536;
+/** The build of QuickJS starts with no less. */
+const FIRST_MEMORY_BYTES = 16 * 2 ** 20;
+const STACK_BYTES = 128 * 1_024;
+/** Its own data lie at the start of the memory, and the first of its heap behind 5 MB of stack. All else is zero. */
+const OWN_BYTES = 6 * 2 ** 20;
+
+/**
+ * Runs inside, before the code, and so holds the built-in functions as they were. Each function answers with one text:
+ * `!` and an error, or the headers as JSON, a line break and the body as JSON.
+ */
+const CALLER = `(() => {
+  const { parse, stringify } = JSON, text = String, cut = Function.prototype.call.bind("".slice);
+  const thrown = (error) => "!" + cut(text(error), 0, ${MAX_CODE_ERROR_CHARS}) + "\\n" + cut(text(error?.stack), 0, 999);
+  const call = ({ default: transform }, event, maxBytes) => {
+    if (typeof transform !== "function") return "!The code must export a function as its default.";
+    if (event === null) return "{}\\nnull";
+    const made = transform(parse(event));
+    if (typeof made?.then === "function") return "!The function must not be async.";
+    const body = stringify(made?.body), headers = stringify(made?.headers ?? { __proto__: null }) ?? "null";
+    if (body === undefined) return "!The function must return { body }.";
+    if (headers.length > 10000) return "!The headers are too large.";
+    if (body.length > maxBytes) return "!The body is over " + maxBytes + " bytes.";
+    return headers + "\\n" + body;
+  };
+  return { call, thrown };
+})()`;
+
+/** Run before any stranger's code. WebAssembly is compiled when it is first used, and that time is ours (D4). */
+const WARM_UP = [
+  "1",
+  "[...Object.entries(e)].sort().map(([k, v]) => `${k} ${v}`.replace(/\\w+/gu, '$&').slice(1)).join()",
+  "[new Date(0).toISOString(), (1.5).toFixed(2), new Map([[1, 2]]).get(1), e.a.b.c]",
+];
+
+interface Instance {
+  quickjs: QuickJSWASMModule;
+  memory: WebAssembly.Memory;
+  /** The start of its memory before any run. */
+  clean: Uint8Array;
+  /** It was ended in the middle. The next run gets a new one. */
+  spent: boolean;
+}
+
+/** @param breathe lets others have the thread between two pieces of work. @returns what runs one order at a time */
+export async function openEngine(
+  time: CodeTime,
+  breathe: () => Promise<void> | void = () => {},
+): Promise<(order: CodeOrder) => Promise<Ran>> {
+  await breathe();
+  // QuickJS's own limit of memory does not count right in WebAssembly. This one is a wall.
+  const pages = { initial: FIRST_MEMORY_BYTES / PAGE_BYTES, maximum: CODE_MEMORY_BYTES / PAGE_BYTES };
+  let instance = await newInstance(new WebAssembly.Memory(pages));
+  for (const body of WARM_UP) {
+    await breathe();
+    const code = `export default (e) => ({ body: ${body} })`;
+    evaluate(instance, { code, event: '{"a":[1.5,"é"]}', maxBytes: 99 }, () => false);
+    wipe(instance);
+  }
+  return async (order) => {
+    if (instance.spent) instance = await newInstance(instance.memory);
+    await breathe();
+    const before = processorTime(), tookMs = () => processorTime() - before;
+    const result = run(instance, order, time, () => tookMs() >= time.processorMs);
+    wipe(instance);
+    return { result, tookMs: tookMs() };
+  };
+}
+
+/** All instances use one memory. New ones would pile up until the garbage is collected. */
+async function newInstance(memory: WebAssembly.Memory): Promise<Instance> {
+  new Uint8Array(memory.buffer).fill(0);
+  const build = newVariant(variant as unknown as QuickJSSyncVariant, { wasmMemory: memory });
+  const quickjs = await newQuickJSWASMModuleFromVariant(build);
+  return { quickjs, memory, clean: new Uint8Array(memory.buffer).slice(0, OWN_BYTES), spent: false };
+}
+
+/** Nothing of a run is left, also for code that found a fault in QuickJS. So nothing has to be freed. */
+function wipe({ memory, clean }: Instance): void {
+  new Uint8Array(memory.buffer).fill(0, clean.length).set(clean);
+}
+
+function run(instance: Instance, order: CodeOrder, time: CodeTime, isOver: () => boolean): CodeResult {
+  const tooLong = failed(`The code runs for more than ${time.processorMs} ms.`);
+  let ended = false;
+  try {
+    const work = () => evaluate(instance, order, () => ended ||= isOver());
+    const answer = runWithin(time.clockMs, work, realClock);
+    return ended ? tooLong : resultOf(answer, instance);
+  } catch (error) {
+    instance.spent = true;
+    // On a busy machine the code may have had little of that time (D4).
+    if (error === LATE) return isOver() ? tooLong : { kind: "busy" };
+    if (isFull(instance)) return NO_MEMORY;
+    if (error instanceof RangeError) return failed("The code nests too deep.");
+    if (error instanceof WebAssembly.RuntimeError) return failed("The code broke its sandbox.");
+    throw error;
+  }
+}
+
+function evaluate(
+  { quickjs }: Instance,
+  { code, event, maxBytes }: CodeOrder,
+  isOver: () => boolean,
+): string {
+  const runtime = quickjs.newRuntime({ maxStackSizeBytes: STACK_BYTES }), inside = runtime.newContext();
+  const caller = inside.unwrapResult(inside.evalCode(CALLER, "caller"));
+  const call = inside.getProp(caller, "call"), thrown = inside.getProp(caller, "thrown");
+  const given = [event === null ? inside.null : inside.newString(event), inside.newNumber(maxBytes)];
+  runtime.setInterruptHandler(isOver);
+  let step = inside.evalCode(code, "code.js", { type: "module" });
+  if (!step.error) step = inside.callFunction(call, inside.undefined, step.value, ...given);
+  if (step.error) step = inside.callFunction(thrown, inside.undefined, step.error);
+  return step.error ? "!The code threw something that is no error." : inside.getString(step.value);
+}
+
+function resultOf(answer: string, instance: Instance): CodeResult {
+  const [first = "", body] = answer.split("\n", 2);
+  if (body !== undefined && !first.startsWith("!")) return { kind: "made", headers: first, body };
+  // Without memory QuickJS may be unable to make the error that says so.
+  if (isFull(instance) || first.endsWith("InternalError: out of memory")) return NO_MEMORY;
+  const line = /\bcode\.js:(\d{1,5})/.exec(answer)?.[1];
+  return failed((first.slice(1) || "The code threw.") + (line === undefined ? "" : ` (line ${line})`));
+}
+
+/** Whether the run has written to the last megabyte: some byte there differs from the next. */
+function isFull({ memory }: Instance): boolean {
+  const last = Buffer.from(memory.buffer).subarray(CODE_MEMORY_BYTES - 2 ** 20);
+  return !last.subarray(0, -1).equals(last.subarray(1));
+}
+
+const failed = (error: string): CodeResult => ({ kind: "failed", error });
+const NO_MEMORY = failed(`The code needs more than ${CODE_MEMORY_BYTES / 2 ** 20} MB of memory.`);
