@@ -37,6 +37,8 @@ import { makeResolver } from "./lib/http/resolver.ts";
 import { telling } from "./lib/http/telling.ts";
 import { SideThread } from "./lib/runtime/workers/side_thread.ts";
 import { makeSideWork } from "./lib/runtime/workers/side_work.ts";
+import { inThread, onEventLoop } from "./lib/runtime/sandbox/runners.ts";
+import { FairSandbox } from "./lib/runtime/sandbox/sandbox.ts";
 import { makeSealer } from "./lib/runtime/seal.ts";
 import { makeTelemetry, type Telemetry } from "./lib/runtime/telemetry.ts";
 import { askedOnce, inTime, untilIdle } from "./lib/runtime/waits.ts";
@@ -110,7 +112,7 @@ export async function startServer(parsed: ParsedConfig, options: ServerOptions =
   if (secretsInStore(parsed)) {
     log.warn("secrets_in_store", { reason: "production_wants_them_in_the_environment" });
   }
-  const { system, stats, dialer } = wireSystem(config, opened, schema, telemetry);
+  const { system, stats, dialer, sandbox } = wireSystem(config, opened, schema, telemetry);
   const away = new Away({ silence: opened.silence, timers: realTimers, clock: realClock, log });
   const { hashKey, keyPepper, firstKey } = config.secrets;
   // Deno Deploy has no threads.
@@ -184,6 +186,7 @@ export async function startServer(parsed: ParsedConfig, options: ServerOptions =
     failed: (error) => log.error("http_failed", faultOf(error)),
   }).catch(async (error) => {
     await system.stop(0);
+    sandbox.close();
     await dialer.close();
     away.stop();
     kv.close();
@@ -233,6 +236,7 @@ export async function startServer(parsed: ParsedConfig, options: ServerOptions =
       // What was asked for a moment ago is answered and delivered; a client that dawdles holds nothing up.
       await inTime(answered, times.requestsMs, undefined, realTimers);
       await system.stop(deliveriesMs(times));
+      sandbox.close();
       await inTime(answered, times.requestsMs, undefined, realTimers);
       server.end();
       await stats.stop();
@@ -264,6 +268,8 @@ function wireSystem(config: Config, opened: OpenedStore, schema: Schema, telemet
   const observer = makeObserver({ metrics, log, now, spans, successesLogged });
   const disk = can.file ? diskOf(config.store) : undefined;
   if (can.file && disk === undefined) log.warn("disk_unknown", { reason: "deno_needs_allow_sys_statfs" });
+  const runner = config.onDeploy ? onEventLoop(realTimers) : inThread(realTimers);
+  const sandbox = new FairSandbox(runner, realTimers, (error) => observer.failed("sandbox", error));
   const system = makeSystem({
     kv,
     schema,
@@ -276,6 +282,7 @@ function wireSystem(config: Config, opened: OpenedStore, schema: Schema, telemet
       ids,
       resolver: makeResolver({ resolveDns: Deno.resolveDns, timers: realTimers }),
       dialer,
+      sandbox,
       disk,
     },
     rules: config,
@@ -301,7 +308,7 @@ function wireSystem(config: Config, opened: OpenedStore, schema: Schema, telemet
     now,
     instance: ids.ulid(),
   });
-  return { system, stats, dialer };
+  return { system, stats, dialer, sandbox };
 }
 
 if (import.meta.main) {

@@ -7,7 +7,7 @@ import { DAY_MS, MINUTE_MS, REPLAY_WINDOW_MS, SECOND_MS } from "../lib/limits.ts
 import { type GuardedHttp, makeGuardedHttp } from "../lib/http/guarded_http.ts";
 import type { UrlRules } from "../lib/http/ssrf/url.ts";
 import { Cache } from "../lib/runtime/cache.ts";
-import type { Ports } from "../lib/runtime/ports.ts";
+import type { Ports, Sandbox } from "../lib/runtime/ports.ts";
 import type { Sealer } from "../lib/runtime/seal.ts";
 import { PIPELINE_DEFAULTS, type PipelineSettings } from "../lib/settings/pipeline.ts";
 import { type Committer, makeCommitter } from "../lib/store/committer.ts";
@@ -35,6 +35,8 @@ import { sweep } from "./delivery/pump/sweep.ts";
 import { retain } from "./delivery/retention.ts";
 import { delaysOf, nextDelayMs } from "./delivery/schedule.ts";
 import { makeSecrets } from "./delivery/secrets.ts";
+import { makeTransformer } from "./delivery/transform/transformer.ts";
+import { tryOut } from "./delivery/transform/try_out.ts";
 import { makeMail } from "./mail/types.ts";
 import { makeNotifier } from "./mail/notifier/notifier.ts";
 import { Chores } from "./outbox/chores.ts";
@@ -68,11 +70,13 @@ export type System = ReturnType<typeof makeSystem>;
 const RETENTION_LOOK_MINUTES = 10;
 const TENANT_CACHE_MS = 5 * SECOND_MS;
 const PREFERENCES = keys.notificationPrefs("" as TenantId)[0];
+const NO_SANDBOX: Sandbox = { run: async () => ({ kind: "busy" }) };
 const SILENT: FlowObserver = { fanned() {}, recorded() {}, disabled() {}, failed() {} };
 
 export function makeSystem(deps: SystemDeps) {
   const { kv, sealer, hashKey } = deps;
   const { now, signingTime = now, clock, timers, ids, random, resolver, dialer } = deps.ports;
+  const { sandbox = NO_SANDBOX } = deps.ports;
   const settings: PipelineSettings = { ...PIPELINE_DEFAULTS, ...deps.settings };
   const guarded = makeGuardedHttp({ rules: deps.rules, resolver, dialer, timers, now, clock });
   const http = deps.around?.(guarded) ?? guarded;
@@ -165,6 +169,8 @@ export function makeSystem(deps: SystemDeps) {
     ids,
     directory,
     secrets,
+    sandbox,
+    transformer: makeTransformer({ kv, committer, now, sandbox, directory, windowOf }),
     http,
     hashKey,
     windowOf,
@@ -252,6 +258,7 @@ export function makeSystem(deps: SystemDeps) {
     random,
     sealer,
     guard: http,
+    sandbox,
     jobs,
     catalogue,
 
@@ -273,6 +280,7 @@ export function makeSystem(deps: SystemDeps) {
     deliveries: {
       test: (endpoint: EndpointId, extra?: Write[], example?: Example) =>
         testDelivery(endpoint, pipeline, extra, example),
+      tryOut: (endpoint: EndpointId, code: string) => tryOut(endpoint, code, pipeline),
       replay: (endpoint: EndpointId, selection: Selection, extra?: Write[]) =>
         replay(endpoint, selection, pipeline, extra),
       previewReplay: (endpoint: EndpointId, selection: Selection) =>

@@ -26,6 +26,7 @@ import type { Route } from "./server/table.ts";
 import { tenantRoutes } from "./api/tenants.ts";
 import { sendingRoutes } from "./api/send_events.ts";
 import { traceRoutes } from "./api/trace.ts";
+import { transformationRoutes } from "./api/transformations.ts";
 import { webhookRoutes } from "./api/webhooks.ts";
 
 const rows: readonly Route[] = [
@@ -35,6 +36,7 @@ const rows: readonly Route[] = [
   ...webhookRoutes,
   ...deliveryRoutes,
   ...recoveryRoutes,
+  ...transformationRoutes,
   ...sendingRoutes,
   ...eventRoutes,
   ...listenRoutes,

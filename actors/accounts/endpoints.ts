@@ -247,7 +247,7 @@ async function disabledByHand(d: EndpointDeps, row: EndpointRow): Promise<Stored
 }
 
 /** The rows every change writes. */
-async function changed(d: EndpointDeps, row: EndpointRow, action: string, by: By): Promise<Write[]> {
+export async function changed(d: EndpointDeps, row: EndpointRow, action: string, by: By): Promise<Write[]> {
   const partner = await partnerOfEndpoint(d.kv, row);
   return [
     { op: "set", key: keys.endpoint(row.id), value: row },

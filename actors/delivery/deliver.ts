@@ -14,6 +14,8 @@ import { type Directory, heldBy, type Target } from "./directory.ts";
 import { isErased, isOutdated, leaveOutDeleted } from "./erased.ts";
 import { type Kept, keptOf } from "./exchanges/exchange.ts";
 import { SEALED_COLUMNS, type Secrets } from "./secrets.ts";
+import type { Output } from "./transform/output.ts";
+import { mayBeTransformed, type Transformer } from "./transform/transformer.ts";
 
 export interface DeliverDeps {
   kv: Kv;
@@ -23,6 +25,7 @@ export interface DeliverDeps {
   life(): number;
   directory: Directory;
   secrets: Secrets;
+  transformer: Transformer;
   /** The guarded client: it judges, resolves, judges again and dials the judged address. */
   http: Pick<GuardedHttp, "send">;
   userAgent: string;
@@ -93,8 +96,11 @@ export async function resultWithoutRequest(delivery: Delivery, d: DeliverDeps): 
   return null;
 }
 
-/** Makes the attempt: opens the secret, signs, POSTs. Rejects only when the store cannot say whether it is still wanted. */
+/** Makes the attempt: transforms, opens the secret, signs, POSTs. Rejects only for a fault of the store. */
 export async function attempt(delivery: Delivery, d: DeliverDeps): Promise<Result> {
+  const hasCode = mayBeTransformed(delivery.target.row, delivery.event!);
+  const output = hasCode ? await d.transformer.outputFor(delivery) : null;
+  if (output !== null && "kind" in output) return output;
   const at = d.now();
   const mayBeLost = () => delivery.claim.life !== d.life();
   // A claim that could run out under way is left to whoever takes it next, and so is one that others may have freed (J3).
@@ -105,7 +111,7 @@ export async function attempt(delivery: Delivery, d: DeliverDeps): Promise<Resul
     if (mayBeLost() || !now.row.enabled || heldBy(now) !== null) return false;
     return !isOutdated(delivery, now) || !await isErased(delivery, now, d.kv);
   };
-  const sent = await request(delivery.target, delivery.event!, at, d, { wanted });
+  const sent = await request(delivery.target, delivery.event!, at, d, { wanted, output });
   if (sent === "secret_unavailable") {
     return { kind: "failed", delivery, error: "secret_unavailable", httpStatus: null, durationMs: 0, at };
   }
@@ -129,6 +135,8 @@ interface How {
   wanted?: (now: Target) => Promise<boolean> | boolean;
   /** A test says so in a header, and its success has an `exchange`, too. */
   test?: boolean;
+  /** What is sent in place of the envelope. */
+  output?: Output | null;
 }
 
 /** `exchange` is there of a failure, and of a test. */
@@ -143,18 +151,18 @@ export async function request(
   event: Pick<StoredEvent, "id" | "body">,
   at: number,
   d: Pick<DeliverDeps, "directory" | "secrets" | "http" | "userAgent" | "signingTime">,
-  { wanted = () => true, test = false }: How = {},
+  { wanted = () => true, test = false, output = null }: How = {},
 ): Promise<Requested | "secret_unavailable"> {
   const secrets = await d.secrets.of(target.row, at);
   if (secrets === null) return "secret_unavailable";
-  const body = event.body!;
+  const body = output?.body ?? event.body!;
   const signedAt = d.signingTime();
   const own = secrets.legacy === null
     ? secrets.headers
     : { ...secrets.headers, ...secrets.legacy(Math.floor(signedAt / 1_000), body) };
   const headers = {
     ...own, // first: none of ours can be overwritten
-    ...headersOf(event, secrets.signers, signedAt, d.userAgent),
+    ...headersOf({ id: event.id, body }, secrets.signers, signedAt, d.userAgent),
     ...(test ? { "webhook-test": "true" } : {}),
   };
   const { url, id: endpoint } = target.row;
@@ -166,7 +174,8 @@ export async function request(
   const sent = await d.http.send({
     url,
     trusted,
-    headers,
+    // The code's own are kept with its output, and not with an exchange: attempts of other events share that.
+    headers: output === null ? headers : { ...output.headers, ...headers },
     body,
     endpoint,
     inspect: test,

@@ -62,8 +62,8 @@ export type Result =
   | { kind: "dead"; delivery: Delivery; error: AttemptError; at: number }
   /** The endpoint was disabled when the event was fanned out: no attempt, and a row that says so (T1). */
   | { kind: "missed"; delivery: Delivery }
-  /** The endpoint is paused or its partner suspended: parked, nothing recorded. */
-  | { kind: "parked"; delivery: Delivery }
+  /** The endpoint is paused or its partner suspended: parked, nothing recorded. With `code`: that version of its code has failed. */
+  | { kind: "parked"; delivery: Delivery; code?: number }
   /** The same attempt again at `due`: a fault of ours, or no room (D4). `early`: sooner where there is room. */
   | { kind: "later"; delivery: Delivery; due: number; early?: true }
   /** Our processing threw: it goes on alone, and to the dead letters after 13 throws. */

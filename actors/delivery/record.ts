@@ -282,7 +282,7 @@ class RecordCommit {
       case "dead":
         return this.#attempted(result);
       case "parked":
-        this.jobs.park(delivery);
+        this.jobs.park(delivery, result.code);
         return null;
       case "missed":
         this.#check(...recordChecks(delivery));

@@ -56,9 +56,12 @@ export class RecordJobs {
     this.#later.clear();
   }
 
-  /** Its key begins with the event's, so that deliveries go on in the order of their events. */
-  park({ target, item }: Delivery): void {
-    const key = keys.parked(heldBy(target)!, item.event + this.d.ids.ulid() as JobId);
+  /** Its key begins with the event's, so that deliveries go on in the order of their events. @param code the version that failed on it */
+  park({ target, item }: Delivery, code?: number): void {
+    const id = item.event + this.d.ids.ulid() as JobId;
+    const key = code === undefined
+      ? keys.parked(heldBy(target)!, id)
+      : keys.parkedForCode(target.row.id, id, code);
     this.writes.push({ op: "set", key, value: deliverJob(target.row.id, [item]) });
   }
 

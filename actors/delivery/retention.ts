@@ -1,7 +1,7 @@
 /**
  * Retention: what is old leaves the store. Events leave `retention.events_days` after they occurred, with all their index rows. Platform
  * events without a tenant leave after 30 days. Attempts and states leave a day after their event. With an attempt
- * goes what was sent and what came back. What was missed leaves with its event.
+ * goes what was sent and what came back. What was missed leaves with its event, and so does what code made of it.
  *
  * A pass over all tenants and endpoints starts every hour. It reads only the oldest end of each time-ordered family. It deletes in bounded
  * commits, and each also writes how far the pass is. So a pass goes on where it stopped, and two instances never run the same one.
@@ -29,6 +29,7 @@ import type { Committer, Unit } from "../../lib/store/committer.ts";
 import type { Kv, KvKey } from "../../lib/store/kv.ts";
 import { eventsOfRow } from "./attempts/attempt_store.ts";
 import { exchangeId } from "./exchanges/exchange.ts";
+import { hasOutputs } from "./transform/output_store.ts";
 import { BUCKET_MS } from "../../lib/store/events/blocks.ts";
 import { entriesOf } from "../../lib/store/events/event_index.ts";
 import { givenIdsOf } from "../../lib/store/events/event_ids.ts";
@@ -152,15 +153,26 @@ const windowOf = (tenant: TenantRow | null): number =>
   (tenant?.policy.retention.events_days ?? EVENTS_DAYS_DEFAULT) * DAY_MS;
 
 async function* tenantEvents(d: RetentionDeps, after: string | null): AsyncGenerator<Step> {
+  const transformed = await hasOutputs(d.kv, keys.outputs());
   for await (const { value: tenant } of rowsAfter<TenantRow>(d.kv, keys.tenants(), after)) {
-    yield* events(d, keys.eventsOfTenant(tenant.id), d.now() - windowOf(tenant));
+    const until = d.now() - windowOf(tenant);
+    yield* events(d, keys.eventsOfTenant(tenant.id), until);
+    if (transformed) yield* outputs(d, tenant.id, until);
     await d.storage?.renew(tenant);
     yield { rows: [], done: tenant.id };
   }
 }
 
 async function* platformEvents(d: RetentionDeps): AsyncGenerator<Step> {
-  yield* events(d, keys.platformEvents(), d.now() - PLATFORM_WINDOW_MS);
+  const until = d.now() - PLATFORM_WINDOW_MS;
+  yield* events(d, keys.platformEvents(), until);
+  yield* outputs(d, null, until);
+}
+
+/** What code made of events that have left. Those of the last bucket may still be there. */
+async function* outputs(d: RetentionDeps, tenant: TenantId | null, until: number): AsyncGenerator<Step> {
+  const old = olderThan(keys.outputsOf(tenant), ulidFloor(until - BUCKET_MS));
+  for await (const { key } of d.kv.list(old, { batchSize: PAGE })) yield { rows: [key] };
 }
 
 /** An event with the index row that names it. */
@@ -312,6 +324,7 @@ async function withoutStateRow(kv: Kv, endpoint: EndpointId, page: readonly Shar
 
 async function* everythingOf(d: RetentionDeps, endpoint: EndpointId): AsyncGenerator<Step> {
   const families = [
+    keys.transformationsOf,
     keys.attemptsOf,
     keys.deliveryStatesOf,
     keys.missedOf,

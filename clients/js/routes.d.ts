@@ -111,6 +111,20 @@ export interface Routes {
     /** Pause, resume (`running`) or cancel a recovery. What it has queued is still sent. */
     update(webhookId: string, recoveryId: string, body: RecoveryUpdate): Promise<Recovery>;
   };
+  readonly transformations: {
+    /** Read an endpoint's transformation: its versions, who made each, and what waits for it. */
+    get(webhookId: string): Promise<Transformation>;
+    /** Give an endpoint a transformation, as a new version. Events that waited for it go on. */
+    put(webhookId: string, body: TransformationPut): Promise<TransformationPutAnswer>;
+    /** Take an endpoint's transformation away. Events that waited for it are sent as they are. */
+    delete(webhookId: string): Promise<void>;
+    /** Run code on an endpoint's last events, and send nothing. The key needs events:read, too. */
+    tryOut(
+      webhookId: string,
+      body: TransformationPut,
+      options?: CallOptions,
+    ): Promise<TransformationTryOutAnswer>;
+  };
   readonly events: {
     /** Send an event. */
     create(body: EventCreate, options?: CallOptions): Promise<EventCreateAnswer>;
@@ -515,6 +529,12 @@ export type Delivery = {
       since: string;
     } | null;
   } | null;
+  /** What the endpoint's transformation made, and was sent in place of the envelope. Null: the envelope was sent, its payload is gone, or the key may not read events, or is of one identity. */
+  transformed: {
+    headers: Record<string, string>;
+    body: string;
+    version: number;
+  } | null;
   /** Milliseconds of each step. Null: there was none, or it did not end. */
   timing: {
     lookup_ms: number | null;
@@ -546,6 +566,26 @@ export type Recovery = {
   gone: number;
   created_at: string;
   updated_at: string;
+};
+
+export type Transformation = {
+  /** The version in use. Null: the envelope is sent. */
+  version: number | null;
+  /** Events that wait because the code has failed on them. */
+  waiting: number;
+  /** How it failed on the oldest of them. Null: none waits, or the key may not read events. */
+  error: string | null;
+  /** The last 25, newest first. */
+  versions: Array<{
+    version: number;
+    /** Null: this change took the code away. */
+    code: string | null;
+    /** The key or portal link that made the change. */
+    key_id: string | null;
+    /** Null: not for the caller to know. */
+    key_name: string | null;
+    created_at: string;
+  }>;
 };
 
 export type Event = {
@@ -1554,6 +1594,41 @@ export type RecoveryUpdate = {
   state: "paused" | "running" | "cancelled";
 };
 
+export type TransformationPut = {
+  /** A module of JavaScript, such as `export default (event) => ({ body, headers })`. */
+  code?: string;
+  /** In place of `code`: a ready one. */
+  ready?: "slack" | "teams" | "discord";
+  /** In place of `code`: that of this version. */
+  version?: number;
+};
+
+export type TransformationPutAnswer = {
+  version: number;
+  /** Null: this change took the code away. */
+  code: string | null;
+  /** The key or portal link that made the change. */
+  key_id: string | null;
+  /** Null: not for the caller to know. */
+  key_name: string | null;
+  created_at: string;
+};
+
+export type TransformationTryOutAnswer = {
+  results: Array<{
+    /** Null: there is no event yet, so a test's was taken. */
+    event_id: string | null;
+    event_type: string;
+    /** The code in use has failed on this event. */
+    waiting: boolean;
+    output: {
+      headers: Record<string, string>;
+      body: string;
+    } | null;
+    error: string | null;
+  }>;
+};
+
 export type EventCreateBatch = {
   events: Array<{
     type: string;
@@ -1659,6 +1734,7 @@ export type EventTraceAnswer = {
       | "retrying"
       | "held"
       | "missed"
+      | "waiting_for_code"
       | "succeeded"
       | "dead"
       | "dead_lettered"
@@ -1724,6 +1800,8 @@ export type EventTraceAnswer = {
         | null;
     } | null;
     replayable_until: string | null;
+    /** Of `waiting_for_code`: how the transformation failed. */
+    code_error?: string;
   }>;
 };
 

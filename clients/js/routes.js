@@ -53,6 +53,13 @@ export const routesOf = ({ call, list }) => ({
     update: (webhookId, recoveryId, body) =>
       call("PATCH", ["v1", "webhooks", webhookId, "recoveries", recoveryId], { body }),
   },
+  transformations: {
+    get: (webhookId) => call("GET", ["v1", "webhooks", webhookId, "transformation"]),
+    put: (webhookId, body) => call("PUT", ["v1", "webhooks", webhookId, "transformation"], { body }),
+    delete: (webhookId) => call("DELETE", ["v1", "webhooks", webhookId, "transformation"]),
+    tryOut: (webhookId, body, options) =>
+      call("POST", ["v1", "webhooks", webhookId, "transformation", "try"], { body, ...options }),
+  },
   events: {
     create: (body, options) => call("POST", ["v1", "events"], { body, ...options }),
     createBatch: (body, options) => call("POST", ["v1", "events", "batch"], { body, ...options }),

@@ -14,8 +14,8 @@
  *   ["job", 3, 1790000060000, "01K6…J"]     { kind: "fanout", events: ["01K6…E"], … }
  *
  * All keys are in `keys`, at the end of this file. On the hot path they end in a ULID: inserts land side by
- * side, and the key is the time index itself. Content is in events and in owners' state alone. All other rows
- * hold pointers and codes (P1).
+ * side, and the key is the time index itself. Content is in events, what code made of them, and owners' state.
+ * All other rows hold pointers and codes (P1).
  */
 import * as z from "zod";
 import { ATTEMPT_ERRORS, type AttemptError } from "../attempt_errors.ts";
@@ -247,6 +247,8 @@ export const endpointRow = z.object({
   deleted_at: ms.nullable(),
   /** Since when somebody has paused it. What is due for it is parked until it goes on. */
   paused_at: ms.nullish(),
+  /** The newest version of its code. `removed_at`: that one took the code away. Absent: it never had any. */
+  transformation: z.object({ version: z.int().positive(), removed_at: ms.nullable() }).optional(),
   /** Static headers: JSON of name → value, sealed. `header_names` may be shown. Absent: none. */
   headers_enc: z.string().optional(),
   header_names: z.array(z.string()).optional(),
@@ -737,6 +739,36 @@ export const outboxRow = z.object({
 });
 export type OutboxRow = z.infer<typeof outboxRow>;
 
+// --- Transformations ---------------------------------------------------------------------------------
+
+/** A version of an endpoint's code. `code` null: it was taken away. */
+export const transformationRow = z.object({
+  version: z.int().positive(),
+  code: z.string().nullable(),
+  by: keyRow.pick({ id: true, name: true, level: true }).nullable(),
+  created_at: ms,
+});
+export type TransformationRow = z.infer<typeof transformationRow>;
+
+/** The version in use. Null: the endpoint has no code. */
+export const codeVersionOf = ({ transformation }: EndpointRow): number | null =>
+  transformation?.removed_at === null ? transformation.version : null;
+
+/** What a version made of an event (`actors/delivery/transform/output_store.ts`). Its body is in the rows below it. */
+export const outputRow = z.union([
+  z.object({ headers: z.record(z.string(), z.string()), chunks: z.int().nonnegative() }),
+  z.object({ error: z.string() }),
+]);
+export type OutputRow = z.infer<typeof outputRow>;
+
+/** `tenant` is the event's. */
+export interface OutputRef {
+  tenant: TenantId | null;
+  event: EventKey;
+  endpoint: EndpointId;
+}
+const outputsAt = (o: OutputRef) => ["output", o.tenant ?? "platform", o.event, o.endpoint];
+
 // --- Store -------------------------------------------------------------------------------------------
 
 /** `schema.ts` explains it. Release 0.2.0 wrote the version alone. */
@@ -953,6 +985,21 @@ export const keys = {
   /** An owner that waits for a time, by when to look at it next (Unix ms). The value is its `OwnerRef`. */
   ownerDue: (kind: OwnerKind, due: number, id: string) => [`${kind}_due`, due, id],
   ownersDue: (kind: OwnerKind) => [`${kind}_due`],
+
+  // transformations
+  transformation: (endpoint: EndpointId, version: number) => ["transformation", endpoint, version],
+  transformationsOf: (endpoint: EndpointId) => ["transformation", endpoint],
+  output: (o: OutputRef, version: number) => [...outputsAt(o), version],
+  /** The version whose output a run sends. `first`: the attempt that it began with. */
+  outputOfRun: (o: OutputRef, first: number) => [...outputsAt(o), "run", first],
+  outputsOf: (tenant: TenantId | null) => ["output", tenant ?? "platform"],
+  outputs: () => ["output"],
+  /** A job that waits until its endpoint has another version than this one. */
+  parkedForCode: (
+    endpoint: EndpointId,
+    jobId: JobId,
+    version: number,
+  ) => ["parked", endpoint, jobId, version],
 
   // control plane
   apiKey: (lookup: string) => ["key", lookup],

@@ -29,6 +29,7 @@ import { givenId, instant, instantShown, iso, isoOrNull, listOf, listQuery } fro
 import type { Services } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 import { bothIds } from "./event_named.ts";
+import { showTransformed, transformedShown } from "./transformations.ts";
 
 export const deliveryShown = z.object({
   id: idOf("delivery"),
@@ -88,6 +89,7 @@ const exchangeShown = deliveryShown.extend({
   }).nullable().meta({
     description: "What the endpoint answered. Null: nothing, or there is no `request` either.",
   }),
+  transformed: transformedShown,
   timing: timing.nullable().meta({
     description: "Milliseconds of each step. Null: there was none, or it did not end.",
   }),
@@ -219,9 +221,10 @@ export const deliveryRoutes: Route[] = [
     params: { ...params, delivery_id: idOf("delivery") },
     response: exchangeShown,
     status: 200,
-    handler: async ({ params: { webhook_id, delivery_id }, key, services }) => {
+    handler: async ({ params: { webhook_id, delivery_id }, endpoint, key, services }) => {
       const row = await attemptOf(services.kv, webhook_id, delivery_id);
-      return { body: await showWithExchange(services, webhook_id, row, key) };
+      const transformed = await showTransformed(services.kv, endpoint, row, key);
+      return { body: { ...await showWithExchange(services, webhook_id, row, key), transformed } };
     },
   }),
   route({

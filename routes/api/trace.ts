@@ -20,6 +20,7 @@ const STATES = [
   "retrying",
   "held",
   "missed",
+  "waiting_for_code",
   "succeeded",
   "dead",
   "dead_lettered",
@@ -54,6 +55,9 @@ const endpointTraced = z.object({
     error: attemptError.nullable().meta({ description: "As things stand it ends dead with this." }),
   }).nullable(),
   replayable_until: instantShown.nullable(),
+  code_error: z.string().optional().meta({
+    description: "Of `waiting_for_code`: how the transformation failed.",
+  }),
 });
 
 const traced = z.object({
@@ -70,7 +74,7 @@ const traced = z.object({
 });
 
 const showTrace = (
-  { endpoint, rule, state, attempts, next, replayableUntil }: EndpointTrace,
+  { endpoint, rule, state, attempts, next, replayableUntil, codeError }: EndpointTrace,
   given: GivenIds,
 ) => ({
   webhook_id: endpoint.id,
@@ -81,6 +85,7 @@ const showTrace = (
   attempts: attempts.map((row) => showDelivery(endpoint.id, row, given)),
   next: next === null ? null : { attempt: next.attempt, at: isoOrNull(next.at), error: next.error },
   replayable_until: isoOrNull(replayableUntil),
+  ...codeError !== undefined && { code_error: codeError },
 });
 
 export const traceRoutes: Route[] = [

@@ -50,6 +50,10 @@ const BODIES: Readonly<Record<string, unknown>> = {
       { type: "order.paid", data: { order_id: "ord_1001", amount: 7 } },
     ],
   },
+  put_webhooks_by_webhook_id_transformation: { ready: "slack" },
+  post_webhooks_by_webhook_id_transformation_try: {
+    code: "export default (event) => ({ body: event.data })",
+  },
   post_tenants_by_tenant_id_portal_links: { mode: "manage" },
   post_events: { tenant: "customer_42", type: "order.paid", data: { order_id: "ord_1001", amount: 42.5 } },
   post_events_batch: {

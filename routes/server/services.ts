@@ -11,7 +11,7 @@ import type { Budget } from "../../lib/runtime/budget.ts";
 import type { Rates } from "../../lib/settings/rates.ts";
 import type { Log } from "../../lib/runtime/log.ts";
 import type { Metrics } from "../../lib/runtime/metrics.ts";
-import type { Random, Timers } from "../../lib/runtime/ports.ts";
+import type { Random, Sandbox, Timers } from "../../lib/runtime/ports.ts";
 import type { SideWork } from "../../lib/runtime/workers/side_work.ts";
 import type { EndpointId, EventKey, Id, Ids, PartnerId } from "../../lib/ids.ts";
 import type { DeadLetter, EndpointRow } from "../../lib/store/keys.ts";
@@ -34,6 +34,7 @@ import type { Backlog } from "../../actors/delivery/operator/backlog.ts";
 import type { CancelChoice, Cancelled } from "../../actors/delivery/operator/cancel.ts";
 import type { Example, Tested } from "../../actors/delivery/operator/test_delivery.ts";
 import type { EndpointTrace } from "../../actors/delivery/operator/trace.ts";
+import type { Tried } from "../../actors/delivery/transform/try_out.ts";
 import type { System } from "../../actors/system.ts";
 import type { Roster } from "../../actors/accounts/roster.ts";
 import type { TypeDeps } from "../../actors/accounts/endpoint_input.ts";
@@ -76,6 +77,8 @@ export interface Deliveries {
    * join its commit.
    */
   test(endpoint: EndpointId, extra: Write[], example?: Example): Promise<Tested>;
+  /** Runs code on the endpoint's last events. Changes nothing. */
+  tryOut(endpoint: EndpointId, code: string): Promise<Tried[]>;
   /** Queues a replay. Throws `invalid_request` over 1,000 events. `extra` as above. */
   replay(endpoint: EndpointId, selection: Selection, extra: Write[]): Promise<{ queued: number }>;
   /** What a replay would queue now: each event with the number of its first attempt. Changes nothing. */
@@ -158,6 +161,8 @@ export interface Services {
   budgetOf(stranger: string): Budget;
   /** For work that may take longer than the event loop may stand still. */
   sideWork: SideWork;
+  /** Runs endpoints' own code. */
+  sandbox: Sandbox;
   /** What callers are told while a remote store does not answer. */
   away: Pick<Away, "unless">;
 }

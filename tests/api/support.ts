@@ -32,6 +32,7 @@ import { allRoutes } from "../../routes/all.ts";
 import { createApp } from "../../routes/app.ts";
 import { type Services, servicesOf } from "../../routes/server/services.ts";
 import type { Route } from "../../routes/server/table.ts";
+import { patientSandbox } from "../support/sandbox.ts";
 
 export const ALL = permission.options;
 
@@ -134,6 +135,7 @@ function makeApi(store: Deno.Kv, options: ApiOptions): Api {
         ...options.dialer,
       },
       disk: options.disk,
+      sandbox: patientSandbox,
     },
     rules: {
       apiHost: "api.pylota.dev",

@@ -47,7 +47,8 @@ Deno.test(
         const inBody = row.scope.by === "tenant" && row.scope.in === "body";
         assert.ok(inBody ? row.body !== null : Object.hasOwn(row.params, row.scope.param), what);
       }
-      assert.equal(row.idempotent, row.method === "POST", what);
+      // A try-out changes nothing, and its answer must not be kept.
+      assert.equal(row.idempotent, row.method === "POST" && !row.path.endsWith("/try"), what);
       if (row.permission === "public") assert.equal(row.scope, "any", what);
     }
     return Promise.resolve();

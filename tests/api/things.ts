@@ -186,6 +186,12 @@ const event = { type: "order.paid", data: 1 };
 
 /** Every row that takes more than its path and any body that fits its schema. */
 const PARTICULARS: Record<string, Particular> = {
+  "PUT /v1/webhooks/{webhook_id}/transformation": {
+    body: () => ({ code: "export default () => ({ body: 1 })" }),
+  },
+  "POST /v1/webhooks/{webhook_id}/transformation/try": {
+    body: () => ({ code: "export default () => ({ body: 1 })" }),
+  },
   "POST /v1/tenants": { body: () => ({ slug: "new", name: "New" }) },
   "PUT /v1/tenants/{tenant_id}": { body: () => ({ name: "New" }) },
   "PATCH /v1/tenants/{tenant_id}": { body: () => ({ name: "New" }) },

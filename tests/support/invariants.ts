@@ -94,11 +94,17 @@ async function j1SomeRowAnswers(w: World): Promise<void> {
 /** Every request carries the stored bytes, under a signature of its own moment. */
 async function o3SameBytesAndSigned(w: World): Promise<void> {
   const urls = new Map((await endpoints(w)).map((row) => [row.value.url, row.value.id]));
+  const transformed = new Set(
+    (await endpoints(w)).flatMap(({ value }) => value.transformation ? value.url : []),
+  );
   const bodies = new Map<string, string>();
   for (const request of w.net.received) {
+    // Tests of transformations say themselves what is sent.
     const name = request.id;
-    assert.equal(bodies.get(name) ?? request.body, request.body, `O3: ${name} was sent with other bytes`);
-    bodies.set(name, request.body);
+    if (!transformed.has(request.url)) {
+      assert.equal(bodies.get(name) ?? request.body, request.body, `O3: ${name} was sent with other bytes`);
+      bodies.set(name, request.body);
+    }
     assert.equal(request.timestamp, Math.floor(request.at / 1_000), "signed at the attempt");
     const secret = w.secrets.get(urls.get(request.url) ?? "");
     if (secret === undefined) continue;

@@ -10,6 +10,7 @@ import type { Ids } from "../../lib/ids.ts";
 import type { PipelineSettings } from "../../lib/settings/pipeline.ts";
 import type { UrlRules } from "../../lib/http/ssrf/url.ts";
 import { telling } from "../../lib/http/telling.ts";
+import { patientSandbox } from "./sandbox.ts";
 import { watch, type WatchedKv } from "./watched_kv.ts";
 import type { World } from "./world.ts";
 
@@ -19,6 +20,8 @@ export interface IsolateOptions extends Partial<PipelineSettings> {
   schema?: Schema;
   /** The disk of its store. */
   disk?: Ports["disk"];
+  /** The real engine unless a test says else. */
+  sandbox?: Ports["sandbox"];
   /** `PM_LOG_SUCCESSES`; every one unless a test says else. */
   successesLogged?: number;
 }
@@ -58,7 +61,7 @@ const RULES: UrlRules = {
 };
 
 export function makeIsolate(w: World, name: string, options: IsolateOptions): Isolate {
-  const { schema, disk, successesLogged = Infinity, ...settings } = options;
+  const { schema, disk, sandbox, successesLogged = Infinity, ...settings } = options;
   const { timers, drop, freeze } = w.time.group();
   const kv = watch(w.store);
   const ids = w.makeIds(w.now, w.unit);
@@ -86,6 +89,7 @@ export function makeIsolate(w: World, name: string, options: IsolateOptions): Is
       resolver: w.net.resolver,
       dialer: w.net.dialer(name, timers),
       disk,
+      sandbox: sandbox ?? { run: (...order) => during(kv, patientSandbox.run(...order)) },
     },
     rules: RULES,
     sealer: {

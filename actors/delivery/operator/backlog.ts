@@ -14,10 +14,13 @@ import { dueOf } from "../../../lib/store/jobs.ts";
 import { getAll } from "../../../lib/store/events/event_store.ts";
 import { type DeadLetter, type EndpointRow, type Job, keys } from "../../../lib/store/keys.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import { failedVersionOf } from "../transform/waiting_for_code.ts";
 
 /** Times are those at which the oldest event occurred, Unix ms. Null: there is none. */
 export interface EndpointBacklog {
   waiting: number;
+  /** Of those, the ones on which the endpoint's code has failed. Absent: none. */
+  for_code?: number;
   oldest_waiting_at: number | null;
   missed: number;
   missed_since: number | null;
@@ -64,7 +67,7 @@ async function count(kv: Kv, at: number): Promise<Backlog> {
     if (superseded.add(name.join(" ")).size === MAX_COMPARED) break;
   }
   const seen = new Set<string>();
-  const add = (job: Job, due: number) => {
+  const add = (job: Job, due: number, forCode = false) => {
     if (job.kind === "deliver") {
       const backlog = of(job.endpoint);
       for (const { event, first } of job.items) {
@@ -72,6 +75,7 @@ async function count(kv: Kv, at: number): Promise<Backlog> {
         if (seen.has(name) || superseded.has(`${job.endpoint} ${event} ${first}`)) continue;
         if (seen.size < MAX_COMPARED) seen.add(name);
         backlog.waiting++;
+        if (forCode) backlog.for_code = (backlog.for_code ?? 0) + 1;
         backlog.oldest_waiting_at = earlier(backlog.oldest_waiting_at, event);
       }
     } else if (due <= at) {
@@ -80,7 +84,9 @@ async function count(kv: Kv, at: number): Promise<Backlog> {
     }
   };
   for await (const { key, value } of rows<Job>(keys.jobs())) add(value, dueOf(key));
-  for await (const { value } of rows<Job>(keys.parkedAll())) add(value, at);
+  for await (const { key, value } of rows<Job>(keys.parkedAll())) {
+    add(value, at, failedVersionOf(key) !== undefined);
+  }
   for await (const { value } of rows<DeadLetter>(keys.deadLetters())) {
     if (value.job.kind === "deliver") add(value.job, at);
   }

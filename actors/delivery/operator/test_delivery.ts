@@ -24,6 +24,7 @@ import { eventWrites } from "../../../lib/store/events/event_store.ts";
 export interface TestDeps
   extends Pick<DeliverDeps, "directory" | "secrets" | "http" | "userAgent" | "now" | "signingTime"> {
   committer: Committer;
+  transformer: DeliverDeps["transformer"];
   ids: Ids;
   exchanges: Pick<Exchanges, "keep">;
   observer: Pick<FlowObserver, "tested">;
@@ -41,9 +42,9 @@ export interface Example {
   type: string;
   data: unknown;
 }
-const HELLO: Example = { type: "webhook.test", data: { message: "hello" } };
+export const HELLO: Example = { type: "webhook.test", data: { message: "hello" } };
 
-/** One attempt now. Waits for the answer's text, too. @throws ApiError 404, or 503 when the fault is ours. */
+/** One attempt now. Waits for the answer's text, too. @throws ApiError 404, 409 when the endpoint's code fails, or 503 when the fault is ours. */
 export async function testDelivery(
   endpoint: EndpointId,
   d: TestDeps,
@@ -62,8 +63,9 @@ export async function testDelivery(
   });
   const head = { id: event.id, occurredAt: event.at, tenant: tenant_id, identity: null, sequence: null };
   event.body = buildEnvelope({ ...head, ...example });
+  const output = await d.transformer.outputForTest(target.row, event);
   const started = d.now();
-  const sent = await request(target, event, started, d, { test: true });
+  const sent = await request(target, event, started, d, { test: true, output });
   const outcome = sent === "secret_unavailable"
     ? { kind: "failed" as const, error: sent, httpStatus: null }
     : sent.outcome;
@@ -101,6 +103,7 @@ export async function testDelivery(
       ...indexWrites([event]),
       attemptWrite(endpoint, row),
       stateWrite(endpoint, event.key, null, row),
+      ...output?.writes ?? [],
       ...extra,
     ],
   });

@@ -18,6 +18,7 @@ import { filtered, type Mismatch, mismatch } from "../../../lib/match.ts";
 import type { Jobs } from "../../../lib/store/jobs.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { type Directory, heldBy, type Target } from "../directory.ts";
+import { codeErrorOf } from "../transform/waiting_for_code.ts";
 import { readAttempts } from "../attempts/attempt_store.ts";
 import { getAll, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { readState } from "../attempts/delivery_state.ts";
@@ -36,6 +37,7 @@ export interface TraceDeps {
  * - `waiting_for_fan_out`, `queued`, `in_flight`: its first attempt, or that of a replay, is still to be recorded.
  * - `held`: its partner is suspended, or it is paused.
  * - `missed`: the endpoint was disabled. A replay or a recovery sends it.
+ * - `waiting_for_code`: the endpoint's transformation has failed on it.
  * - `dead_lettered`: our processing of it failed again and again; an operator redrives it.
  * - `forgotten`: retention took its rows.
  * - `unknown`: too many jobs are waiting to look through.
@@ -48,6 +50,7 @@ export type TraceState =
   | "retrying"
   | "held"
   | "missed"
+  | "waiting_for_code"
   | "succeeded"
   | "dead"
   | "dead_lettered"
@@ -73,6 +76,8 @@ export interface EndpointTrace {
   next: NextAttempt | null;
   /** Until when it may be replayed to this endpoint, Unix ms; null when it may not. */
   replayableUntil: number | null;
+  /** Of `waiting_for_code`: how it failed. */
+  codeError?: string;
 }
 
 /** Job rows looked through for one trace. */
@@ -105,11 +110,13 @@ export async function trace(
       ? beforeFirst(event, target, found, until, d.now())
       : afterSome(event, target, state, attempts.at(-1) ?? null, found, until);
     const replayable = event.body !== null && until > d.now() && filtered(event, row) === null;
+    const codeError = isOpen(state) ? await codeErrorOf(d.kv, row, event) : null;
     return {
       endpoint: row,
       rule: null,
       next: null,
       ...place,
+      ...codeError !== null && { state: "waiting_for_code", rule: null, next: null, codeError },
       attempts,
       replayableUntil: replayable ? until : null,
     };

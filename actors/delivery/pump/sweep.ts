@@ -7,6 +7,7 @@ import { type FanoutJob, keys } from "../../../lib/store/keys.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { type Directory, heldBy } from "../directory.ts";
 import { loadEvent, type StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { waitsForCode } from "../transform/waiting_for_code.ts";
 import { makeDue, type WaitingDeps } from "./waiting.ts";
 
 export interface SweepDeps extends WaitingDeps {
@@ -24,10 +25,11 @@ export async function sweep(d: SweepDeps): Promise<void> {
   await d.recover();
   await refanPlatformEvents(d);
   let refreshed: Promise<void> | null = null; // there is hardly ever anything parked
-  await makeDue(keys.parkedAll(), d, async ({ endpoint, items }) => {
+  await makeDue(keys.parkedAll(), d, async ({ endpoint, items }, parked) => {
     await (refreshed ??= d.directory.refresh());
     const target = await d.directory.endpoint(endpoint);
-    if (target === null || heldBy(target) === null || target.row.deleted_at !== null) return items;
+    if (target === null || target.row.deleted_at !== null) return items;
+    if (heldBy(target) === null && !waitsForCode(parked, target.row)) return items;
     const key = items[0]!.event;
     if (d.now() - ulidTime(key) < DAY_MS) return []; // no retention is shorter: nothing to read
     const event = await loadEvent(d.kv, key);

@@ -15,6 +15,7 @@ import { behind, eventsIn } from "../../../lib/store/events/event_index.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
 import { eventsAreErased, ownerIsErased } from "../../delivery/erased.ts";
 import { exchangeRowsOf } from "../../delivery/exchanges/exchange_store.ts";
+import { outputRowsOf } from "../../delivery/transform/output_store.ts";
 import type { Tx } from "../../outbox/owner.ts";
 import { ending, eraseEvents, eventsPerCommit, type RequestDeps, step, tell } from "./store.ts";
 
@@ -26,6 +27,7 @@ const SCANNED_PER_STEP = 2_000;
 const READ_PER_STEP = 100;
 
 export async function eraseStep(d: RequestDeps, owner: OwnerRef, row: ErasureRow): Promise<void> {
+  if (await eraseOutputs(d, owner, row)) return;
   switch (row.step) {
     case "find":
       return await find(d, owner, row);
@@ -113,8 +115,10 @@ async function messageEvents(d: RequestDeps, owner: OwnerRef, row: ErasureRow): 
   });
   await move(d, owner, row, async (tx) => {
     for (const key of taken) tx.delete(key);
+    const erased = taken.map((key) => key[2] as EventKey);
     return {
-      events: row.events + await eraseEvents(tx, taken.map((key) => key[2] as EventKey)),
+      erased,
+      events: row.events + await eraseEvents(tx, erased),
       messages: row.messages + ended,
       current: row.current.slice(ended),
     };
@@ -136,10 +140,10 @@ async function identityEvents(d: RequestDeps, owner: OwnerRef, row: ErasureRow):
   const left = mine.filter((key) => stored.get(key)?.erased === false);
   const taken = left.slice(0, eventsPerCommit(d));
   await move(d, owner, row, async (tx) => {
-    const events = row.events + await eraseEvents(tx, taken);
-    if (taken.length < left.length) return { events, cursor: taken.at(-1)! };
-    if (mine.length === READ_PER_STEP || scanned === SCANNED_PER_STEP) return { events, cursor: last };
-    return { events, cursor: null, step: "finish" };
+    const done = { erased: taken, events: row.events + await eraseEvents(tx, taken) };
+    if (taken.length < left.length) return { ...done, cursor: taken.at(-1)! };
+    if (mine.length === READ_PER_STEP || scanned === SCANNED_PER_STEP) return { ...done, cursor: last };
+    return { ...done, cursor: null, step: "finish" };
   });
 }
 
@@ -149,6 +153,13 @@ async function identityEvents(d: RequestDeps, owner: OwnerRef, row: ErasureRow):
  */
 async function eraseExchanges(d: RequestDeps, owner: OwnerRef, row: ErasureRow): Promise<boolean> {
   const rows = await exchangeRowsOf(d.kv, row.identity_id as IdentityId);
+  if (rows.length > 0) await d.owners.run(owner, (tx) => rows.forEach((key) => tx.delete(key)));
+  return rows.length > 0;
+}
+
+/** What endpoints' code made of the events that were erased last. No more can be made of them. @returns whether there was some. */
+async function eraseOutputs(d: RequestDeps, owner: OwnerRef, row: ErasureRow): Promise<boolean> {
+  const rows = await outputRowsOf(d.kv, owner.tenant, (row.erased ?? []) as EventKey[]);
   if (rows.length > 0) await d.owners.run(owner, (tx) => rows.forEach((key) => tx.delete(key)));
   return rows.length > 0;
 }

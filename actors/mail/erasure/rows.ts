@@ -46,6 +46,8 @@ export const erasureRow = z.object({
   step: erasureStep,
   /** Messages under way: their rows go first, then the events that carry them. */
   current: z.array(z.string()),
+  /** Keys of the events that were erased last. What code made of them goes before the next step. */
+  erased: z.array(z.string()).optional(),
   /** Messages erased. */
   messages: z.int().nonnegative(),
   /** The `identity.deleted` that it sent before the event it ended with. */

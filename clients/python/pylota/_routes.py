@@ -257,6 +257,35 @@ class Recoveries(Group):
         return self._call("PATCH", ("v1", "webhooks", webhook_id, "recoveries", recovery_id), body=body)
 
 
+class Transformations(Group):
+    def get(self, webhook_id: str) -> Any:
+        """Read an endpoint's transformation: its versions, who made each, and what waits for it."""
+        return self._call("GET", ("v1", "webhooks", webhook_id, "transformation"))
+
+    def put(self, webhook_id: str, body: Mapping[str, Any]) -> Any:
+        """Give an endpoint a transformation, as a new version. Events that waited for it go on."""
+        return self._call("PUT", ("v1", "webhooks", webhook_id, "transformation"), body=body)
+
+    def delete(self, webhook_id: str) -> None:
+        """Take an endpoint's transformation away. Events that waited for it are sent as they are."""
+        self._call("DELETE", ("v1", "webhooks", webhook_id, "transformation"))
+
+    def try_out(
+        self,
+        webhook_id: str,
+        body: Mapping[str, Any],
+        *,
+        idempotency_key: Optional[str] = None,
+    ) -> Any:
+        """Run code on an endpoint's last events, and send nothing. The key needs events:read, too."""
+        return self._call(
+            "POST",
+            ("v1", "webhooks", webhook_id, "transformation", "try"),
+            body=body,
+            idempotency_key=idempotency_key,
+        )
+
+
 class Events(Group):
     def create(self, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
         """Send an event."""
@@ -806,6 +835,7 @@ class Routes:
         self.webhooks = Webhooks(call)
         self.deliveries = Deliveries(call)
         self.recoveries = Recoveries(call)
+        self.transformations = Transformations(call)
         self.events = Events(call)
         self.event_types = EventTypes(call)
         self.owners = Owners(call)

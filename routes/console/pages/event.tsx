@@ -34,6 +34,7 @@ interface Traced {
     attempts: Delivery[];
     next: { attempt: number; at: string | null; error: string | null } | null;
     replayable_until: string | null;
+    code_error?: string;
   }[];
 }
 
@@ -45,6 +46,7 @@ const STATES: Record<TraceState, { tone: Tone; word: string }> = {
   retrying: { tone: "warn", word: "Retrying" },
   held: { tone: "warn", word: "Held" },
   missed: { tone: "bad", word: "Missed" },
+  waiting_for_code: { tone: "warn", word: "Waits for code" },
   succeeded: { tone: "ok", word: "Delivered" },
   dead: { tone: "bad", word: "Dead" },
   dead_lettered: { tone: "bad", word: "Dead letter" },
@@ -55,6 +57,7 @@ const STATES: Record<TraceState, { tone: Tone; word: string }> = {
 const STATE_TEXT: Partial<Record<TraceState, string>> = {
   held: "Its endpoint is paused, or its partner suspended. It is delivered when that is over.",
   missed: "The endpoint was off. Deliver what it missed on the endpoint's page.",
+  waiting_for_code: "It waits for the next version of the endpoint's transformation.",
   dead_lettered: "Our own processing of it failed again and again. An operator redrives it.",
   forgotten: "Retention took its rows.",
   unknown: "Too many jobs are waiting to look through. Try again in a moment.",
@@ -231,6 +234,7 @@ function TraceRow(
         {one.rule !== null
           ? RULES[one.rule]
           : STATE_TEXT[one.state] ?? (last === undefined ? "" : outcomeText(last))}
+        {one.code_error ? <a class="sub wrap" href={`${base}/transformation`}>{one.code_error}</a> : null}
         {one.next === null ? null : (
           <span class="sub">
             Attempt {one.next.attempt} {one.next.at === null ? "comes at any moment" : (

@@ -1,0 +1,66 @@
+/** An endpoint's code. Every change is a new version, which says who made it. Going back is a new version, too. */
+import { invalidRequest } from "../../lib/errors.ts";
+import type { EndpointId } from "../../lib/ids.ts";
+import { CODE_VERSIONS_KEPT } from "../../lib/limits.ts";
+import type { Sandbox } from "../../lib/runtime/ports.ts";
+import { change } from "../../lib/store/change.ts";
+import {
+  codeVersionOf,
+  type EndpointRow,
+  type KeyRow,
+  keys,
+  type TransformationRow,
+} from "../../lib/store/keys.ts";
+import type { Kv, Write } from "../../lib/store/kv.ts";
+import { runCodeNow } from "../delivery/transform/output.ts";
+import { demandObeyed } from "./endpoint_input.ts";
+import { changed, type EndpointDeps, live } from "./endpoints.ts";
+
+/**
+ * The caller then lets go on what waits for the endpoint. Else the next sweep does.
+ * @param code null takes it away
+ * @returns the new version; null when there was no code to take away
+ * @throws ApiError 400 for code that does not load, 404, 409 beside an older release, 503
+ */
+export async function setTransformation(
+  d: EndpointDeps & { sandbox: Sandbox },
+  id: EndpointId,
+  code: string | null,
+  by: Pick<KeyRow, "id" | "name" | "level"> | null,
+): Promise<TransformationRow | null> {
+  const key = keys.endpoint(id);
+  if (code !== null) {
+    demandObeyed(d.schema, "a transformation");
+    const endpoint = live((await d.kv.get<EndpointRow>(key)).value);
+    const loaded = await runCodeNow(d.sandbox, { endpoint, code, envelope: null });
+    if ("error" in loaded) {
+      throw invalidRequest([{ path: "code", message: `does not load: ${loaded.error}` }]);
+    }
+  }
+  return await change(d.committer, id, async () => {
+    const { value, versionstamp } = await d.kv.get<EndpointRow>(key);
+    const old = live(value), now = d.now(), version = (old.transformation?.version ?? 0) + 1;
+    if (code === null && codeVersionOf(old) === null) return { unit: null, result: null };
+    const author = by && { id: by.id, name: by.name, level: by.level };
+    const made: TransformationRow = { version, code, by: author, created_at: now };
+    const row = {
+      ...old,
+      transformation: { version, removed_at: code === null ? now : null },
+      updated_at: now,
+    };
+    const writes: Write[] = [
+      { op: "set", key: keys.transformation(id, version), value: made },
+      ...await changed(d, row, `webhook.transformation_${code === null ? "removed" : "changed"}`, by),
+    ];
+    const oldest = version - CODE_VERSIONS_KEPT;
+    if (oldest > 0) writes.push({ op: "delete", key: keys.transformation(id, oldest) });
+    return { unit: { checks: [{ key, versionstamp }], writes }, result: made };
+  });
+}
+
+/** All that are kept, the newest first. */
+export const versionsOf = (kv: Kv, id: EndpointId): Promise<TransformationRow[]> =>
+  Array.fromAsync(
+    kv.list<TransformationRow>({ prefix: keys.transformationsOf(id) }, { reverse: true }),
+    ({ value }) => value,
+  );

@@ -1,0 +1,32 @@
+// For an incoming webhook of Slack. A section takes 10 fields.
+export default (event) => {
+  const fields = fieldsOf(event.data)
+    .map(([name, value]) => plain(`${short(name, 40)}:\n${short(value, 250)}`));
+  return {
+    body: {
+      text: event.type,
+      blocks: [
+        { type: "header", text: plain(short(event.type, 150)) },
+        ...(fields.length > 0 ? [{ type: "section", fields }] : []),
+        { type: "context", elements: [plain(`${event.id} · ${event.occurred_at}`)] },
+      ],
+    },
+  };
+};
+
+// Plain text, so that an event cannot mention anybody or hide a link.
+function plain(text) {
+  const safe = text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+  return { type: "plain_text", text: safe, emoji: false };
+}
+
+function fieldsOf(data) {
+  const named = data !== null && typeof data === "object" && !Array.isArray(data);
+  return Object.entries(named ? data : { data }).slice(0, 10);
+}
+
+// Never empty, and never longer than `max`.
+function short(value, max) {
+  const text = (typeof value === "string" ? value : JSON.stringify(value)).trim() || "-";
+  return text.length <= max ? text : text.slice(0, max - 1).toWellFormed() + "…";
+}

@@ -1,0 +1,116 @@
+/**
+ * What an attempt sends to an endpoint that has code, or had some. Keeps O3:
+ *
+ * - A version of the code has one result for an event, an output or an error. It is committed before anything is sent.
+ * - A run of attempts sends what its first one sent, whatever becomes of the code.
+ * - A replay is a new run. It takes the version that the endpoint has then.
+ *
+ * An error of the code uses no attempt: the delivery is parked (`waiting_for_code.ts`). Nor does a busy sandbox (D4).
+ */
+import { ApiError, invariant } from "../../../lib/errors.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { Cache } from "../../../lib/runtime/cache.ts";
+import type { Sandbox } from "../../../lib/runtime/ports.ts";
+import type { Committer } from "../../../lib/store/committer.ts";
+import { eventRowOf } from "../../../lib/store/events/event_row.ts";
+import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { codeVersionOf, type EndpointRow, keys, type TransformationRow } from "../../../lib/store/keys.ts";
+import type { Kv, Write } from "../../../lib/store/kv.ts";
+import type { Delivery, Result } from "../delivery.ts";
+import type { Directory } from "../directory.ts";
+import { type Output, type Run, runCode, runCodeNow } from "./output.ts";
+import { outputWrites, readOutput } from "./output_store.ts";
+
+export interface TransformerDeps {
+  kv: Kv;
+  committer: Committer;
+  now(): number;
+  sandbox: Sandbox;
+  directory: Pick<Directory, "current">;
+  windowOf(event: StoredEvent): Promise<number>;
+}
+
+export interface Transformer {
+  /** What to send; null: the envelope. Or how the attempt ends without a request. Rejects when the store does. */
+  outputFor(delivery: Delivery): Promise<Output | Result | null>;
+  /** The same for a test, with the rows that keep it. @throws ApiError 409 for an error of the code, 503 */
+  outputForTest(endpoint: EndpointRow, event: StoredEvent): Promise<Output & { writes: Write[] } | null>;
+}
+
+/** Clocks of instances differ by far less. */
+const REMOVED_FOR_SURE_MS = MINUTE_MS;
+const BUSY_AGAIN_MS = 5 * SECOND_MS;
+const CODES_CACHED = 500;
+
+/** Whether there may be an output of the event. Else nothing is read or waited for. */
+export const mayBeTransformed = ({ transformation }: EndpointRow, event: StoredEvent): boolean =>
+  transformation !== undefined && event.at < (transformation.removed_at ?? Infinity) + REMOVED_FOR_SURE_MS;
+
+export function makeTransformer(d: TransformerDeps): Transformer {
+  const codes = new Cache<string, string>(d.now, HOUR_MS, CODES_CACHED);
+
+  async function runOf(endpoint: EndpointRow, version: number, event: StoredEvent): Promise<Run> {
+    const code = await codes.get(`${endpoint.id} ${version}`, async () => {
+      const { value } = await d.kv.get<TransformationRow>(keys.transformation(endpoint.id, version));
+      invariant(typeof value?.code === "string", "an endpoint's version is written with its code");
+      return value.code;
+    });
+    return { endpoint, code, envelope: event.body };
+  }
+
+  async function outputFor(delivery: Delivery): Promise<Output | Result | null> {
+    const { target: { row }, item } = delivery, event = delivery.event!;
+    const ref = { tenant: event.tenant, event: event.key, endpoint: row.id };
+    const gone = (): Result => ({ kind: "dead", delivery, error: "event_unavailable", at: d.now() });
+    const found = await d.kv.getMany<[unknown, number, unknown]>([
+      keys.event(event.key),
+      keys.outputOfRun(ref, item.first),
+      keys.output(ref, row.transformation!.version),
+    ]);
+    const [source, ofRun, ofVersion] = found;
+    if (eventRowOf(event.key, source.value)?.erased ?? true) return gone();
+    // A run that has an attempt and no output began with the envelope.
+    const version = ofRun.value ?? (item.attempt === item.first ? codeVersionOf(row) : null);
+    if (version === null) return null;
+
+    const isKept = ofRun.value !== null || ofVersion.value !== null;
+    const made = isKept
+      ? await readOutput(d.kv, ref, version)
+      : await runCode(d.sandbox, await runOf(row, version, event));
+    if (made === null) return isKept ? gone() : { kind: "later", delivery, due: d.now() + BUSY_AGAIN_MS };
+
+    const writes = isKept ? [] : outputWrites(ref, version, made);
+    if (ofRun.value === null && "body" in made) writes.push({ op: "set", key: ofRun.key, value: version });
+    if (writes.length > 0) {
+      const checks = found.map(({ key, versionstamp }) => ({ key, versionstamp }));
+      const { ok } = await d.committer.commit({ checks, writes, tenant: row.tenant_id ?? undefined });
+      // Another instance was first, or the event is erased. The next look finds out which.
+      if (!ok) return { kind: "later", delivery, due: d.now() };
+    }
+    if ("body" in made) return made;
+    // A version that came meanwhile has let go on what was parked before.
+    const now = await d.directory.current(delivery.target);
+    if (now === null || codeVersionOf(now.row) !== version) return { kind: "later", delivery, due: d.now() };
+    return d.now() > event.at + await d.windowOf(event)
+      ? gone()
+      : { kind: "parked", delivery, code: version }; // R1
+  }
+
+  async function outputForTest(endpoint: EndpointRow, event: StoredEvent) {
+    const version = codeVersionOf(endpoint);
+    if (version === null) return null;
+    const made = await runCodeNow(d.sandbox, await runOf(endpoint, version, event));
+    if ("error" in made) {
+      throw new ApiError(
+        "invalid_state",
+        `Cannot send the test: the endpoint's transformation fails on it. ${made.error}`,
+        "Correct the code, or test with a type that it takes.",
+      );
+    }
+    const ref = { tenant: event.tenant, event: event.key, endpoint: endpoint.id };
+    const ofRun: Write = { op: "set", key: keys.outputOfRun(ref, 1), value: version };
+    return { ...made, writes: [...outputWrites(ref, version, made), ofRun] };
+  }
+
+  return { outputFor, outputForTest };
+}

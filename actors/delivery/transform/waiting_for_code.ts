@@ -1,0 +1,56 @@
+/**
+ * Deliveries on whose event the code has failed. They are parked under their endpoint, and the key ends in the version that failed:
+ *
+ *   ["parked", "whk_1", "01K6…E01K6…J", 3]   { kind: "deliver", items: [{ event: "01K6…E", attempt: 1, … }], … }
+ *
+ * So they are counted (T1), cancelled and ended with their replay window as all that is parked. They go on with the next version.
+ */
+import type { EventKey } from "../../../lib/ids.ts";
+import { readRows, type StoredEvent } from "../../../lib/store/events/event_store.ts";
+import {
+  codeVersionOf,
+  type DeliverJob,
+  type EndpointRow,
+  keys,
+  type OutputRow,
+  within,
+} from "../../../lib/store/keys.ts";
+import type { Kv, KvKey } from "../../../lib/store/kv.ts";
+
+/** The version that failed. Undefined: the row is parked for another reason. */
+export const failedVersionOf = (parked: KvKey): number | undefined => parked[3] as number | undefined;
+
+export const waitsForCode = (parked: KvKey, endpoint: EndpointRow): boolean =>
+  failedVersionOf(parked) === codeVersionOf(endpoint);
+
+/** Parked rows that are looked through. Those of a pause may lie between. */
+const MAX_ROWS = 20;
+
+/** The oldest events that wait for the endpoint's code. @param from none before this one */
+export async function eventsWaiting(kv: Kv, endpoint: EndpointRow, from = ""): Promise<EventKey[]> {
+  if (codeVersionOf(endpoint) === null) return [];
+  const prefix = keys.parkedOf(endpoint.id), found = new Set<EventKey>();
+  const rows = kv.list<DeliverJob>({ prefix, start: within(prefix, from) }, { limit: MAX_ROWS });
+  for await (const { key, value } of rows) if (waitsForCode(key, endpoint)) found.add(value.items[0]!.event);
+  return [...found];
+}
+
+/** Why an event waits for the endpoint's code. Null: it does not. */
+export async function codeErrorOf(
+  kv: Kv,
+  endpoint: EndpointRow,
+  { key: event, tenant }: Pick<StoredEvent, "key" | "tenant">,
+): Promise<string | null> {
+  if ((await eventsWaiting(kv, endpoint, event))[0] !== event) return null;
+  const key = keys.output({ tenant, event, endpoint: endpoint.id }, codeVersionOf(endpoint)!);
+  const { value } = await kv.get<OutputRow>(key);
+  return value !== null && "error" in value ? value.error : "The error has left with the event's payload.";
+}
+
+/** The same of the oldest event that waits. */
+export async function firstCodeError(kv: Kv, endpoint: EndpointRow): Promise<string | null> {
+  const [first] = await readRows(kv, (await eventsWaiting(kv, endpoint)).slice(0, 1));
+  return first === undefined
+    ? null
+    : await codeErrorOf(kv, endpoint, { key: first[0], tenant: first[1].tenant });
+}

@@ -1,0 +1,193 @@
+/** An endpoint's own code: set it, try it out, read its versions, take it away. */
+import * as z from "zod";
+import { isOfPortal } from "../../actors/accounts/portal.ts";
+import { readsAnswers, wider } from "../../actors/accounts/reach.ts";
+import { setTransformation, versionsOf } from "../../actors/accounts/transformations.ts";
+import type { Output } from "../../actors/delivery/transform/output.ts";
+import { outputOfAttempt } from "../../actors/delivery/transform/output_store.ts";
+import { READY, READY_NAMES } from "../../actors/delivery/transform/ready.ts";
+import { firstCodeError } from "../../actors/delivery/transform/waiting_for_code.ts";
+import { invalidRequest } from "../../lib/errors.ts";
+import { CODE_VERSIONS_KEPT, MAX_CODE_CHARS } from "../../lib/limits.ts";
+import {
+  type AttemptRow,
+  codeVersionOf,
+  type EndpointRow,
+  type KeyRow,
+  keys,
+  type TransformationRow,
+} from "../../lib/store/keys.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import { demand } from "../server/auth.ts";
+import { instantShown, iso } from "../server/schemas.ts";
+import { idOf, type Route, route } from "../server/table.ts";
+
+const codeGiven = z.strictObject({
+  code: z.string().min(1).max(MAX_CODE_CHARS).optional().meta({
+    description: "A module of JavaScript, such as `export default (event) => ({ body, headers })`.",
+  }),
+  ready: z.enum(READY_NAMES).optional().meta({ description: "In place of `code`: a ready one." }),
+  version: z.int().positive().optional().meta({ description: "In place of `code`: that of this version." }),
+}).refine((given) => Object.keys(given).length === 1, {
+  path: ["code"],
+  message: "or else `ready` or `version` must be given, and only one of them",
+});
+
+/** @throws ApiError 400 */
+async function codeOf(kv: Kv, { id }: EndpointRow, given: z.output<typeof codeGiven>): Promise<string> {
+  if (given.version === undefined) return given.code ?? READY[given.ready!].code;
+  const { value } = await kv.get<TransformationRow>(keys.transformation(id, given.version));
+  if (value?.code) return value.code;
+  throw invalidRequest([{ path: "version", message: "is not kept, or has no code" }]);
+}
+
+const versionShown = z.object({
+  version: z.int(),
+  code: z.string().nullable().meta({ description: "Null: this change took the code away." }),
+  key_id: z.string().nullable().meta({ description: "The key or portal link that made the change." }),
+  key_name: z.string().nullable().meta({ description: "Null: not for the caller to know." }),
+  created_at: instantShown,
+});
+export type VersionShown = z.output<typeof versionShown>;
+
+function showVersion({ version, code, by, created_at }: TransformationRow, key: KeyRow): VersionShown {
+  const named = by !== null && (isOfPortal(key) ? isOfPortal(by) : !wider(by.level, key.level));
+  return {
+    version,
+    code,
+    key_id: by?.id ?? null,
+    key_name: named ? by.name : null,
+    created_at: iso(created_at),
+  };
+}
+
+const transformationShown = z.object({
+  version: z.int().nullable().meta({ description: "The version in use. Null: the envelope is sent." }),
+  waiting: z.int().meta({ description: "Events that wait because the code has failed on them." }),
+  error: z.string().nullable().meta({
+    description: "How it failed on the oldest of them. Null: none waits, or the key may not read events.",
+  }),
+  versions: z.array(versionShown).meta({ description: `The last ${CODE_VERSIONS_KEPT}, newest first.` }),
+});
+export type TransformationShown = z.output<typeof transformationShown>;
+
+const outputShown = z.object({ headers: z.record(z.string(), z.string()), body: z.string() });
+
+/** An endpoint's own header is sent in place of the code's of that name. */
+const showOutput = ({ headers, body }: Output, { header_names = [] }: EndpointRow) => ({
+  headers: Object.fromEntries(Object.entries(headers).filter(([name]) => !header_names.includes(name))),
+  body: new TextDecoder("utf-8", { ignoreBOM: true }).decode(body),
+});
+
+export const transformedShown = outputShown.extend({ version: z.int() }).nullable().meta({
+  description: "What the endpoint's transformation made, and was sent in place of the envelope. Null: the " +
+    "envelope was sent, its payload is gone, or the key may not read events, or is of one identity.",
+});
+
+export async function showTransformed(kv: Kv, endpoint: EndpointRow, attempt: AttemptRow, key: KeyRow) {
+  if (endpoint.transformation === undefined || !readsAnswers(key)) return null;
+  const output = await outputOfAttempt(kv, endpoint.id, attempt);
+  return output && { ...showOutput(output, endpoint), version: output.version };
+}
+
+const triedShown = z.object({
+  event_id: idOf("event").nullable().meta({
+    description: "Null: there is no event yet, so a test's was taken.",
+  }),
+  event_type: z.string(),
+  waiting: z.boolean().meta({ description: "The code in use has failed on this event." }),
+  output: outputShown.nullable(),
+  error: z.string().nullable(),
+});
+export type TriedShown = z.output<typeof triedShown>;
+
+const path = "/v1/webhooks/{webhook_id}/transformation";
+const params = { webhook_id: idOf("endpoint") };
+const scope = { by: "endpoint", param: "webhook_id" } as const;
+
+export const transformationRoutes: Route[] = [
+  route({
+    method: "GET",
+    path,
+    permission: "webhooks:read",
+    scope,
+    summary: "Read an endpoint's transformation: its versions, who made each, and what waits for it.",
+    params,
+    response: transformationShown,
+    status: 200,
+    handler: async ({ endpoint, key, services: { kv, backlog } }) => {
+      const [versions, { endpoints }, error] = await Promise.all([
+        versionsOf(kv, endpoint.id),
+        backlog.read(),
+        firstCodeError(kv, endpoint),
+      ]);
+      const body: TransformationShown = {
+        version: codeVersionOf(endpoint),
+        // The count may be some seconds old.
+        waiting: error === null ? 0 : endpoints.get(endpoint.id)?.for_code ?? 1,
+        error: readsAnswers(key) ? error : null,
+        versions: versions.map((row) => showVersion(row, key)),
+      };
+      return { body };
+    },
+  }),
+  route({
+    method: "PUT",
+    path,
+    permission: "webhooks:manage",
+    scope,
+    summary: "Give an endpoint a transformation, as a new version. Events that waited for it go on.",
+    params,
+    body: codeGiven,
+    response: versionShown,
+    status: 200,
+    handler: async ({ endpoint, body, key, services }) => {
+      const made = await setTransformation(
+        services,
+        endpoint.id,
+        await codeOf(services.kv, endpoint, body),
+        key,
+      );
+      if (!endpoint.paused_at) await services.deliveries.unpark(endpoint.id);
+      return { body: showVersion(made!, key) };
+    },
+  }),
+  route({
+    method: "DELETE",
+    path,
+    permission: "webhooks:manage",
+    scope,
+    summary: "Take an endpoint's transformation away. Events that waited for it are sent as they are.",
+    params,
+    status: 204,
+    handler: async ({ endpoint, key, services }) => {
+      await setTransformation(services, endpoint.id, null, key);
+      if (!endpoint.paused_at) await services.deliveries.unpark(endpoint.id);
+      return {};
+    },
+  }),
+  route({
+    method: "POST",
+    path: `${path}/try`,
+    permission: "webhooks:manage",
+    scope,
+    summary: "Run code on an endpoint's last events, and send nothing. The key needs events:read, too.",
+    params,
+    body: codeGiven,
+    response: z.object({ results: z.array(triedShown) }),
+    status: 200,
+    idempotent: false, // a kept answer would be content that no erasure finds
+    handler: async ({ endpoint, body, key, services }) => {
+      demand(key, "events:read");
+      const tried = await services.deliveries.tryOut(endpoint.id, await codeOf(services.kv, endpoint, body));
+      const results = tried.map(({ id, type, waiting, made }): TriedShown => ({
+        event_id: id,
+        event_type: type,
+        waiting,
+        output: "body" in made ? showOutput(made, endpoint) : null,
+        error: "error" in made ? made.error : null,
+      }));
+      return { body: { results } };
+    },
+  }),
+];
