@@ -8,6 +8,7 @@ import icon from "./assets/icon.svg" with { type: "text" };
 import now from "./assets/now.css" with { type: "text" };
 import portal from "./assets/portal.css" with { type: "text" };
 import parts from "./assets/parts.css" with { type: "text" };
+import transformation from "./assets/transformation.css" with { type: "text" };
 import { notFound } from "../../lib/errors.ts";
 import { keep, type Kept } from "../server/kept.ts";
 import { CONSOLE_HEADERS } from "./headers.ts";
@@ -25,7 +26,10 @@ const file = (type: string, text: string): () => Promise<Kept> => {
 const FILES: ReadonlyMap<string, () => Promise<Kept>> = new Map([
   [
     "console.css",
-    file("text/css; charset=utf-8", [base, frame, controls, now, parts, endpoint, portal].join("\n")),
+    file(
+      "text/css; charset=utf-8",
+      [base, frame, controls, now, parts, endpoint, transformation, portal].join("\n"),
+    ),
   ],
   ["console.js", file("text/javascript; charset=utf-8", script)],
   ["icon.svg", file("image/svg+xml", icon)],

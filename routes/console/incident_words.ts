@@ -101,6 +101,8 @@ function whyOne(
         capital(last === null ? "all attempts fail" : does(last)),
         `${time(health?.failing_since)}. ${good}`,
       ];
+    case "code":
+      return ["Its transformation fails", ". Those events wait for the next version of the code."];
     case "behind":
       return [
         "Some events keep failing",

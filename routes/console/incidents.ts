@@ -4,6 +4,7 @@
  */
 import type { Backlog } from "../../actors/delivery/operator/backlog.ts";
 import { newestAttempts } from "../../actors/delivery/attempts/attempt_store.ts";
+import { firstCodeError } from "../../actors/delivery/transform/waiting_for_code.ts";
 import type { EndpointId, TenantId } from "../../lib/ids.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import type { AttemptRow } from "../../lib/store/keys.ts";
@@ -143,8 +144,9 @@ async function lastFailure(kv: Kv, endpoint: EndpointId): Promise<AttemptRow | n
   return null;
 }
 
-/** What an endpoint that fails answered last. */
+/** What an endpoint that fails answered last, or how its code failed. */
 async function said(s: Services, { cause, row }: Failing): Promise<string | null> {
+  if (cause === "code") return await firstCodeError(s.kv, row);
   if (cause !== "failing" && cause !== "behind") return null;
   const words = wordsOf((await s.exchanges.latest(row.id))?.answer?.body ?? "");
   return words === "" ? null : words;

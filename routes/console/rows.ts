@@ -33,6 +33,7 @@ import { replayProgress } from "./pages/replay_progress.tsx";
 import { scopesPage } from "./pages/scopes.tsx";
 import { signInRows, signOutRows } from "./pages/sign_in.tsx";
 import { firstPage, startPage } from "./pages/start.tsx";
+import { changeTransformation, transformationPage } from "./pages/transformation/page.tsx";
 import { homeOf } from "./reach.ts";
 import type { ConsoleRow, OpenRow } from "./table.ts";
 
@@ -80,6 +81,8 @@ export const consoleRows: readonly ConsoleRow[] = [
   get(`${ENDPOINT}/cancel`, "webhooks:manage", (c) => choicePage(c, "cancel")),
   post(`${ENDPOINT}/cancel`, "webhooks:manage", (c) => runChoice(c, "cancel")),
   get(`${ENDPOINT}/settings`, "webhooks:read", settingsPage),
+  get(`${ENDPOINT}/transformation`, "webhooks:read", transformationPage),
+  post(`${ENDPOINT}/transformation`, "webhooks:manage", changeTransformation),
   post(`${ENDPOINT}/test`, "webhooks:manage", sendTest),
   post(`${ENDPOINT}/rotate-secret`, "webhooks:manage", rotate),
   post(`${ENDPOINT}/delete`, "webhooks:manage", removeEndpoint),

@@ -25,13 +25,14 @@ import { FAILING_FROM } from "./status.tsx";
 
 /**
  * - `failing`: all attempts fail.
+ * - `code`: its transformation has failed on events.
  * - `behind`: some events have waited for long, though others arrive.
  * - `held`: its partner is suspended.
  * - `paused`, `off`: somebody paused or disabled it, or the service disabled it.
  * - `missed`: it is on again, and what it missed was not delivered.
  * - `given_up`: events ran out of attempts within the last day.
  */
-export type Cause = "failing" | "behind" | "held" | "paused" | "off" | "missed" | "given_up";
+export type Cause = "failing" | "code" | "behind" | "held" | "paused" | "off" | "missed" | "given_up";
 
 export interface Trouble extends EndpointBacklog {
   row: EndpointRow;
@@ -126,6 +127,7 @@ function causeOf(t: Omit<Trouble, "cause">, suspended: boolean, now: number): Ca
   if (suspended && t.waiting > 0) return "held";
   if (t.row.paused_at) return "paused";
   if ((t.health?.consecutive_failures ?? 0) >= FAILING_FROM) return "failing";
+  if (t.for_code !== undefined) return "code";
   if (t.missed > 0) return "missed";
   if (t.waiting > 0 && t.oldest_waiting_at! < now - BEHIND_MS) return "behind";
   return t.given_up > 0 ? "given_up" : null;

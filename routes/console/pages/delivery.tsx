@@ -2,12 +2,13 @@
 import { ApiError } from "../../../lib/errors.ts";
 import { diagnose } from "../../../lib/diagnosis.ts";
 import type { AttemptId } from "../../../lib/ids.ts";
-import type { AttemptRow, DeliveryState } from "../../../lib/store/keys.ts";
+import type { AttemptRow, DeliveryState, EndpointRow } from "../../../lib/store/keys.ts";
 import { readsAnswers } from "../../../actors/accounts/reach.ts";
 import { attemptOf, readAttempts } from "../../../actors/delivery/attempts/attempt_store.ts";
 import { readState } from "../../../actors/delivery/attempts/delivery_state.ts";
 import type { Exchange } from "../../../actors/delivery/exchanges/exchange.ts";
 import { givenOfAttempts } from "../../api/deliveries.ts";
+import { showTransformed } from "../../api/transformations.ts";
 import { asCurl } from "../curl.ts";
 import { evidenceOf } from "../evidence.ts";
 import { clock, relative, span } from "../format.ts";
@@ -31,9 +32,9 @@ export async function openDelivery(
 ): Promise<{ attempt: AttemptRow; body: Html }> {
   const { kv, exchanges } = c.services, { row } = endpoint;
   const attempt = await attemptOf(kv, row.id, id as AttemptId);
-  const [{ row: state }, sent, exchange, names] = await Promise.all([
+  const [{ row: state }, { body: sent, ...made }, exchange, names] = await Promise.all([
     readState(kv, row.id, attempt.event),
-    bodyOf(c, attempt),
+    sentBy(c, row, attempt),
     exchanges.of(row.id, attempt),
     givenOfAttempts(kv, [attempt]),
   ]);
@@ -42,7 +43,10 @@ export async function openDelivery(
   // Who may not read the event sees nothing of the request and its answer, which may repeat it.
   const seen = sent === null || !readable ? null : exchange;
   const url = seen?.url ?? (row.updated_at <= attempt.created_at ? row.url : null);
-  const headers = headersFor(c.visitor, seen?.request.headers ?? plainHeaders(attempt));
+  const headers = headersFor(c.visitor, {
+    ...made.headers,
+    ...seen?.request.headers ?? plainHeaders(attempt),
+  });
   const curl = sent === null || url === null ? null : asCurl({ url, headers, body: sent });
   const again = mayManage(c.visitor, endpoint) && attempt.event_type !== "webhook.test";
   const body = (
@@ -76,7 +80,7 @@ export async function openDelivery(
       />
       <Tries c={c} endpoint={endpoint} attempts={attempts} state={state} here={attempt} />
       <div class="exchange">
-        <Request url={url} present={row.url} headers={headers} body={sent} />
+        <Request url={url} present={row.url} headers={headers} body={sent} version={made.version} />
         <Answer attempt={attempt} exchange={seen} readable={readable} />
       </div>
       {curl === null ? null : (
@@ -105,8 +109,19 @@ const DONE: Record<string, Html> = {
   ),
 };
 
-/** The event as it is sent. Null when it is erased, or out of the visitor's reach. */
-export async function bodyOf(c: ConsoleContext, { event_id }: AttemptRow): Promise<string | null> {
+/** What an attempt sent: the envelope, or what the endpoint's code made of it. `body` null: not to be seen. */
+export async function sentBy(
+  c: ConsoleContext,
+  row: EndpointRow,
+  attempt: AttemptRow,
+): Promise<{ body: string | null; headers?: Record<string, string>; version?: number }> {
+  if (row.transformation !== undefined && !readsAnswers(c.visitor.key)) return { body: null };
+  return await showTransformed(c.services.kv, row, attempt, c.visitor.key) ??
+    { body: await bodyOf(c, attempt) };
+}
+
+/** The event's envelope. Null when it is erased, or out of the visitor's reach. */
+export async function bodyOf(c: ConsoleContext, { event_id }: { event_id: string }): Promise<string | null> {
   try {
     return await c.api.text("GET /v1/events/{event_id}", { params: { event_id } });
   } catch (error) {

@@ -13,6 +13,7 @@ import { RegisterType } from "./outboxes.tsx";
 
 const TONES: Record<Incident["cause"], Tone> = {
   failing: "bad",
+  code: "bad",
   given_up: "bad",
   stuck: "bad",
   unrouted: "bad",
@@ -170,6 +171,8 @@ function Act({ c, incident, place }: { c: ConsoleContext; incident: Incident; pl
       return [form("enable", "Enable"), open("Open", false)];
     case "paused":
       return [form("resume", "Resume"), open("Open", false)];
+    case "code":
+      return <a class="button primary" href={`${base}/transformation`}>Correct the code{which}</a>;
     case "missed":
     case "given_up":
       return <a class="button primary" href={`${base}/recover`}>Deliver them{which}</a>;

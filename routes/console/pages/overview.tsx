@@ -167,6 +167,7 @@ export const coverage = (): string =>
 
 const IN_WORDS: Record<Cause, string> = {
   failing: "failing",
+  code: "with code that fails",
   behind: "behind",
   held: "held",
   paused: "paused",

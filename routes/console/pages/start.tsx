@@ -24,7 +24,7 @@ import { type Endpoint, endpointsOf, type Place, placeOf } from "../reach.ts";
 import type { EndpointCreated } from "../shapes.ts";
 import { type ConsoleContext, type Html, page, redirect, type View } from "../table.ts";
 import { Code, described, Field, Head, Note, PostForm, Secret } from "../ui.tsx";
-import { bodyOf, headersFor } from "./delivery.tsx";
+import { headersFor, sentBy } from "./delivery.tsx";
 import { mayManage, newOnce } from "./endpoint_acts.tsx";
 import { refusedBy } from "./endpoint_form.tsx";
 import { Answer, Request } from "./endpoint/exchange.tsx";
@@ -358,9 +358,9 @@ function ReceiverCode({ fill }: { fill: ReceiverFill }) {
 
 async function resultOf(c: ConsoleContext, row: EndpointRow, attempt: AttemptRow, look: Look): Promise<Html> {
   const readable = readsAnswers(c.visitor.key), found = diagnose(attempt);
-  const [exchange, body] = await Promise.all([
+  const [exchange, { body, headers }] = await Promise.all([
     readable ? c.services.exchanges.of(row.id, attempt) : null,
-    bodyOf(c, attempt),
+    sentBy(c, row, attempt),
   ]);
   return (
     <div class="stack result">
@@ -388,7 +388,7 @@ async function resultOf(c: ConsoleContext, row: EndpointRow, attempt: AttemptRow
         <Request
           url={exchange?.url ?? row.url}
           present={row.url}
-          headers={headersFor(c.visitor, exchange?.request.headers ?? {})}
+          headers={headersFor(c.visitor, { ...headers, ...exchange?.request.headers })}
           body={body}
         />
         <Answer attempt={attempt} exchange={exchange} readable={readable} />

@@ -26,12 +26,14 @@ export async function portalBanner(s: Services, { key }: Visitor, place: Place, 
     return said === null || path.startsWith(baseOf(endpoint.row)) ? [] : [{ endpoint, said }];
   });
   if (found.length === 0) return null;
+  const toneOf = ({ row, health }: Endpoint) =>
+    backlogs.get(row.id)?.for_code ? "bad" : healthOf(row, health).tone;
   return (
     <section class="banner" aria-label="Your endpoints">
       <ul>
         {found.slice(0, MAX_NAMED).map(({ endpoint: { row, health }, said }) => (
-          <li class={healthOf(row, health).tone}>
-            <Mark tone={healthOf(row, health).tone} />
+          <li class={toneOf({ row, health })}>
+            <Mark tone={toneOf({ row, health })} />
             <span>
               <b>{nameOf(row)}</b> {said}
             </span>
@@ -54,12 +56,13 @@ export async function portalBanner(s: Services, { key }: Visitor, place: Place, 
 }
 
 /** What follows the endpoint's name; null when it is well. */
-function trouble({ row, health }: Endpoint, { waiting, missed }: EndpointBacklog): string | null {
+function trouble({ row, health }: Endpoint, { waiting, missed, for_code }: EndpointBacklog): string | null {
   const wait = waiting === 0 ? "" : ` ${plural(waiting, "event waits", "events wait")}.`;
   const lost = missed === 0 ? "" : ` ${plural(missed, "event")} missed so far.`;
   if (row.deleted_at !== null) return null;
   if (!row.enabled) return `is off and receives nothing.${lost}`;
   if (row.paused_at) return `is paused.${wait}`;
   if (healthOf(row, health).tone === "bad") return `is failing.${wait}`;
+  if (for_code !== undefined) return `has a transformation that fails.${wait}`;
   return missed === 0 ? null : `is on again.${lost.replace(" so far", "")} They can be delivered now.`;
 }

@@ -8,11 +8,13 @@ import type { Html } from "../../table.ts";
 
 /** @param url what was dialled; null: not known any more @param present the endpoint's address now */
 export function Request(
-  { url, present, headers, body }: {
+  { url, present, headers, body, version }: {
     url: string | null;
     present: string;
     headers: Record<string, string>;
     body: string | null;
+    /** Of the transformation that made the body. */
+    version?: number | undefined;
   },
 ) {
   return (
@@ -25,6 +27,7 @@ export function Request(
       {url === null || url === present
         ? null
         : <p class="hint">This was the endpoint's address then. It is another one now.</p>}
+      {version === undefined ? null : <p class="hint">Made by version {version} of the transformation.</p>}
       {body === null
         ? <p class="muted">The event's payload is erased, or your key does not read events.</p>
         : <Message label="Request" headers={headers} body={body} />}
@@ -60,11 +63,14 @@ function withoutAnswer(attempt: AttemptRow, exchange: Exchange | null, readable:
     : "Your key does not read every event, and an answer may repeat one.";
 }
 
-function Message({ label, headers, body }: { label: string; headers: Record<string, string>; body: string }) {
+export function Message(
+  { label, headers, body }: { label: string; headers: Record<string, string>; body: string },
+) {
+  const gap = Object.keys(headers).length === 0 ? "" : "\n";
   return (
     <pre class="message" tabindex={0} role="region" aria-label={label}>
       {Object.entries(headers).map(([name, value]) => <><span class="muted">{name}:</span>{` ${value}\n`}</>)}
-      {body === "" ? <span class="muted">{NO_BODY}</span> : <JsonText text={`\n${pretty(body)}`} />}
+      {body === "" ? <span class="muted">{NO_BODY}</span> : <JsonText text={gap + pretty(body)} />}
     </pre>
   );
 }

@@ -7,7 +7,12 @@ import { type ConsoleContext, type Html, page, type PageView } from "../../table
 import { Head, PostForm } from "../../ui.tsx";
 import { mayManage, newOnce } from "../endpoint_acts.tsx";
 
-const TABS = { "": "Overview", "/deliveries": "Deliveries", "/settings": "Settings" } as const;
+const TABS = {
+  "": "Overview",
+  "/deliveries": "Deliveries",
+  "/transformation": "Transformation",
+  "/settings": "Settings",
+} as const;
 
 export const baseOf = ({ id }: Pick<EndpointRow, "id">): string => `/console/endpoints/${id}`;
 
@@ -26,6 +31,9 @@ export function endpointFrame(
   body: Html,
 ): PageView {
   const { row, health } = endpoint, base = baseOf(row);
+  const tabs = Object.entries(TABS).filter(([path]) =>
+    path !== "/transformation" || c.visitor.key.level !== "identity"
+  );
   return page(
     title,
     <>
@@ -41,7 +49,7 @@ export function endpointFrame(
         {mayManage(c.visitor, endpoint) ? <Actions c={c} row={row} /> : null}
       </Head>
       <nav class="tabs" aria-label="Endpoint">
-        {Object.entries(TABS).map(([path, text]) => (
+        {tabs.map(([path, text]) => (
           <a href={base + path} {...(path === tab ? { "aria-current": "page" } : {})}>{text}</a>
         ))}
       </nav>

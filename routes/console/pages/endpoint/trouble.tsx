@@ -10,6 +10,7 @@ import type { EndpointBacklog } from "../../../../actors/delivery/operator/backl
 import type { Exchange } from "../../../../actors/delivery/exchanges/exchange.ts";
 import { count, moment, plural, span } from "../../format.ts";
 import type { Endpoint } from "../../reach.ts";
+import { FAILING_FROM } from "../../status.tsx";
 import type { ConsoleContext, Html } from "../../table.ts";
 import { Mark, Moment, type Tone } from "../../ui.tsx";
 import { Act, baseOf } from "./frame.tsx";
@@ -47,6 +48,7 @@ export function Trouble({ c, s, manage }: { c: ConsoleContext; s: Standing; mana
             {said.answer && s.last !== null
               ? <a class="button" href={`${base}/deliveries/${s.last.id}`}>See the attempt</a>
               : null}
+            {said.link ? <a class="button primary" href={`${base}/${said.link[0]}`}>{said.link[1]}</a> : null}
             {manage && said.act
               ? <Act c={c} primary action={`${base}/${said.act[0]}`}>{said.act[1]}</Act>
               : null}
@@ -67,11 +69,13 @@ interface Verdict {
   more: Html;
   /** Path and text of the act that mends it. */
   act?: [path: string, text: string];
+  /** The same of a page. */
+  link?: [path: string, text: string];
   /** Whether the last attempt shows why. */
   answer?: true;
 }
 
-function verdict({ row, health, last }: Standing, now: number): Verdict | null {
+function verdict({ row, health, last, backlog }: Standing, now: number): Verdict | null {
   if (row.deleted_at !== null) {
     return {
       tone: "idle",
@@ -94,6 +98,15 @@ function verdict({ row, health, last }: Standing, now: number): Verdict | null {
       what: `Paused since ${moment(row.paused_at, now)}.`,
       more: "Nothing is sent and nothing is lost. Going on delivers in order what waits.",
       act: ["resume", "Go on"],
+    };
+  }
+  // One event that waits for the code must not hide a receiver that is down.
+  if (backlog.for_code !== undefined && (health?.consecutive_failures ?? 0) < FAILING_FROM) {
+    return {
+      tone: "bad",
+      what: `Its transformation has failed on ${plural(backlog.for_code, "event")}.`,
+      more: "No attempt is used up. What waits is sent with the next version of the code.",
+      link: ["transformation", "See the error"],
     };
   }
   const failures = health?.consecutive_failures ?? 0, found = last === null ? null : diagnose(last);
@@ -129,7 +142,8 @@ const LATE_MS = 10 * SECOND_MS;
 function costsOf(c: ConsoleContext, s: Standing, manage: boolean): Html[] {
   const { row, backlog, dead, recovering } = s, lines: Html[] = [], base = baseOf(row);
   const open = manage && row.enabled && !row.paused_at && !recovering;
-  const failing = (s.health?.consecutive_failures ?? 0) > 0, held = failing || row.paused_at;
+  const failing = (s.health?.consecutive_failures ?? 0) > 0,
+    held = failing || row.paused_at || backlog.for_code;
   const catchUp = held ? null : c.services.lanes.catchUpMs(row.id, backlog.waiting);
   if (backlog.waiting > 0 && (held || backlog.oldest_waiting_at! < c.now - LATE_MS)) {
     lines.push(

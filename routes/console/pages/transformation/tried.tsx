@@ -1,0 +1,50 @@
+/** A try-out: each of the last events beside what the code makes of it. The first that fails is open, or else the first. */
+import type { TriedShown } from "../../../api/transformations.ts";
+import type { ConsoleContext, Html } from "../../table.ts";
+import { Card, Pill } from "../../ui.tsx";
+import { bodyOf } from "../delivery.tsx";
+import { Message } from "../endpoint/exchange.tsx";
+
+/** Ten texts are on the page, and each may be a stranger's worst (L1). */
+const MAX_SHOWN_CHARS = 6_000;
+const cut = (text: string): string =>
+  text.length > MAX_SHOWN_CHARS ? `${text.slice(0, MAX_SHOWN_CHARS)} …` : text;
+
+/** @throws ApiError as the API answers */
+export async function tried(c: ConsoleContext, code: string): Promise<Html> {
+  const { results } = await c.api.call<{ results: TriedShown[] }>(
+    "POST /v1/webhooks/{webhook_id}/transformation/try",
+    {
+      params: { webhook_id: c.params.webhook_id! },
+      body: { code },
+    },
+  );
+  const events = await Promise.all(results.map(({ event_id }) => event_id && bodyOf(c, { event_id })));
+  const open = Math.max(0, results.findIndex(({ error }) => error !== null));
+  return (
+    <Card id="tried" title="Try-out" hint="Nothing was sent or saved" flush>
+      {results.map(({ event_id, event_type, waiting, output, error }, i) => (
+        <details class="tried" open={i === open}>
+          <summary>
+            <Pill tone={output ? "ok" : "bad"}>{output ? "Works" : "Fails"}</Pill> {event_type}{" "}
+            <small>{event_id}{waiting ? " · waits for the code" : ""}</small>
+          </summary>
+          <div class="exchange">
+            <div>
+              <h3>Event</h3>
+              {events[i]
+                ? <Message label={`Event ${i + 1}`} headers={{}} body={cut(events[i])} />
+                : <p class="muted">No recent event is for this endpoint. So this is the one of a test.</p>}
+            </div>
+            <div>
+              <h3>{output ? "Would be sent" : "Error"}</h3>
+              {output
+                ? <Message label={`Output ${i + 1}`} headers={output.headers} body={cut(output.body)} />
+                : <p class="message mono error">{error}</p>}
+            </div>
+          </div>
+        </details>
+      ))}
+    </Card>
+  );
+}
