@@ -13,10 +13,12 @@ import {
   updateEndpoint,
 } from "../actors/accounts/endpoints.ts";
 import { updatePartner } from "../actors/accounts/tenancy.ts";
+import { setTransformation } from "../actors/accounts/transformations.ts";
 import { deleteEvents } from "../actors/delivery/erased.ts";
 import type { Selection } from "../actors/delivery/operator/replay.ts";
 import type { Isolate } from "./isolate.ts";
 import { MOODS } from "./acts.ts";
+import { NEVER_FAILS } from "./code.ts";
 import type { Wanted } from "./producers.ts";
 import { Rng } from "./rng.ts";
 import type { Step, StepKind } from "./script.ts";
@@ -80,6 +82,16 @@ const ACTIONS: Record<StepKind, (stage: Stage) => Promise<unknown> | void> = {
     onEndpoint(s, (row) => {
       if (s.rng.chance(0.15)) return void breakSecret(s, row);
       return rotateSecret(s.isolate.system, row.id, s.rng.pick([0, 1, 24]), null);
+    }),
+  transform: (s) =>
+    onEndpoint(s, async ({ id }) => {
+      await setTransformation(
+        s.isolate.system,
+        id,
+        s.rng.pick([null, NEVER_FAILS, s.rng.pick(TYPES), s.rng.pick(TYPES)]),
+        null,
+      );
+      if (s.rng.chance(0.7)) await s.isolate.system.deliveries.unpark(id);
     }),
   suspend: (s) => updatePartner(s.isolate.system, s.rng.pick(s.cast.partners), { status: "suspended" }, null),
   reactivate: (s) => reactivate(s, s.rng.pick(s.cast.partners)),

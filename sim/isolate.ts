@@ -10,6 +10,7 @@ import { overNetwork } from "../lib/store/drivers/over_network.ts";
 import type { Kv } from "../lib/store/kv.ts";
 import { storeFault } from "../lib/store/store_fault.ts";
 import { makeIds } from "../lib/ids.ts";
+import { simSandbox } from "./code.ts";
 import type { Standstill } from "./facts.ts";
 import { SimKv, StoreError } from "./kv.ts";
 import type { Rng } from "./rng.ts";
@@ -62,6 +63,7 @@ export class Isolate {
         timers,
         random: rng.fork("random"),
         ids,
+        sandbox: simSandbox(rng.fork("sandbox"), timers, world.tally, () => weather.calm),
         resolver: { resolve: (host) => this.#mortal(() => net.resolver.resolve(host)) },
         dialer: {
           dial: (request) =>

@@ -4,6 +4,7 @@
  */
 import type { AttemptError } from "../lib/attempt_errors.ts";
 import { AttemptBlocks } from "./attempt_blocks.ts";
+import { CodeRules } from "./code.ts";
 import { DeliveryRules } from "./delivery_rules.ts";
 import { Facts, type ModelDeps, type Standstill } from "./facts.ts";
 import type { Receipt } from "./net.ts";
@@ -19,7 +20,8 @@ export class Model extends Facts {
   readonly rows = new RowRules(this);
   readonly blocks = new AttemptBlocks(this);
   readonly index = new IndexRules(this);
-  readonly wire = new WireRules(this);
+  readonly code = new CodeRules(this);
+  readonly wire = new WireRules(this, this.code);
   readonly deliveries = new DeliveryRules(this, (delivery, row) => this.wire.charged(delivery, row));
 
   constructor(d: ModelDeps) {
@@ -31,6 +33,7 @@ export class Model extends Facts {
     const told = this.blocks.told(changes);
     const created = this.rows.landed(told, underWay);
     this.index.landed(changes);
+    this.code.landed(changes);
     this.deliveries.landed(told, created, gone, touched);
     for (const { value } of messages) this.rows.rung(value);
   }

@@ -12,12 +12,13 @@ import { eventRowOf } from "../lib/store/events/event_row.ts";
 import type { EventKey } from "../lib/ids.ts";
 import type { AttemptRow, EndpointRow, Job, PartnerRow } from "../lib/store/keys.ts";
 import type { KvKey } from "../lib/store/kv.ts";
+import { OUTPUT } from "./code.ts";
 import { CANARY, type Changes, type Facts, FAMILY } from "./facts.ts";
 import { type EndpointHistory, type EventRecord, History, type PartnerHistory } from "./history.ts";
 
 /** Deliveries that ended without an attempt. */
 const UNSENT = new Set<AttemptRow["error"]>(["endpoint_disabled", "event_unavailable", "cancelled"]);
-const CONTENT = new Set<unknown>([FAMILY.event, FAMILY.chunk, FAMILY.state]);
+const CONTENT = new Set<unknown>([FAMILY.event, FAMILY.chunk, FAMILY.state, OUTPUT]);
 
 export class RowRules {
   /** When others were last told of an endpoint, by endpoint and type. */

@@ -43,6 +43,7 @@ const STEPS = {
   change_endpoint: 3,
   delete_endpoint: 2,
   rotate: 3,
+  transform: 8,
   suspend: 3,
   reactivate: 4,
   replay_ids: 4,

@@ -4,7 +4,10 @@
  */
 import { DEADLINE_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
 import { updatePartner } from "../actors/accounts/tenancy.ts";
+import { setTransformation } from "../actors/accounts/transformations.ts";
+import { codeVersionOf } from "../lib/store/keys.ts";
 import { act } from "./actions.ts";
+import { NEVER_FAILS } from "./code.ts";
 import { type Account, checkEnd, isHeld, unfinished } from "./final.ts";
 import type { Violation } from "./model.ts";
 import { MOODS } from "./acts.ts";
@@ -94,6 +97,7 @@ async function comeToRest(world: World, cast: Cast, broken: () => boolean): Prom
   );
   await clock.run(45 * SECOND_MS, broken); // dead isolates start again, stopping ones have stopped
   if (!config.staysSuspended) await reactivateAll(world, cast);
+  await correctCode(world);
   const limit = clock.now() + MAX_AHEAD_MS;
   for (let round = 0; round < MAX_ROUNDS && !broken() && clock.now() < limit; round++) {
     if (model.jobs.dead.size > 0 || round > POISONED_ROUNDS) world.poisoned.clear();
@@ -133,6 +137,16 @@ async function reactivateAll(world: World, cast: Cast): Promise<void> {
     world.client(done.then(async ({ reactivated }) => {
       if (reactivated) await isolate.system.deliveries.unpark(partner);
     }));
+    await world.clock.run(SECOND_MS);
+  }
+}
+
+/** Every endpoint with code gets a version that works. It is left to the sweep to free what waited for it. */
+async function correctCode(world: World): Promise<void> {
+  for (const { now: row } of world.model.endpoints.values()) {
+    if (row.deleted_at !== null || codeVersionOf(row) === null) continue;
+    await world.clock.run(MINUTE_MS, () => world.serving.length > 0);
+    world.client(setTransformation(world.serving[0]!.system, row.id, NEVER_FAILS, null));
     await world.clock.run(SECOND_MS);
   }
 }

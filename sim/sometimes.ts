@@ -18,6 +18,7 @@ export const SOMETIMES: readonly string[] = [
     "overtaken",
     "unanswered",
   ],
+  ...["code_made", "code_failed", "code_busy", "received_transformed"],
   ...["bell_dropped", "bell_repeated", "doorbell", "cron_missed", "swept"],
   ...["killed", "stopped", "start_failed", "poisoned"],
   ...acts.map((act) => `net_${act}`),

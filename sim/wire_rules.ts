@@ -10,8 +10,8 @@
 import type { AttemptError } from "../lib/attempt_errors.ts";
 import { SECOND_MS } from "../lib/limits.ts";
 import type { AttemptRow } from "../lib/store/keys.ts";
+import type { CodeRules } from "./code.ts";
 import type { Facts, Standstill } from "./facts.ts";
-import { sameBytes } from "./history.ts";
 import { deliveryName } from "./job_index.ts";
 import { mayEverSee, passes } from "./match.ts";
 import type { Receipt } from "./net.ts";
@@ -34,7 +34,7 @@ export class WireRules {
   /** The shortest pause that was asked for, in seconds, by endpoint and event id. */
   #asked = new Map<string, number>();
 
-  constructor(readonly facts: Facts) {}
+  constructor(readonly facts: Facts, readonly code: CodeRules) {}
 
   /** Checks a recorded attempt (D4): the receiver gave that answer. */
   charged(name: string, row: AttemptRow): void {
@@ -145,7 +145,7 @@ export class WireRules {
     if (event === undefined) {
       return this.facts.violated("O1", `${receipt.webhookId} arrived and was never committed`);
     }
-    if (!sameBytes(event.body, receipt.body)) {
+    if (!this.code.mayArrive(receipt.body, event, endpoint.during(event.asked - UNDER_WAY_MS, mono))) {
       this.facts.violated("O3", `${receipt.webhookId} arrived with other bytes`);
     }
     if (!mayEverSee(event, endpoint.now)) {
