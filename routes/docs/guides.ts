@@ -14,6 +14,7 @@ import secure from "../../docs/secure.md" with { type: "text" };
 import startDeno from "../../docs/start-deno.md" with { type: "text" };
 import startNode from "../../docs/start-node.md" with { type: "text" };
 import startPython from "../../docs/start-python.md" with { type: "text" };
+import transformations from "../../docs/transformations.md" with { type: "text" };
 import upgrade from "../../docs/upgrade.md" with { type: "text" };
 import type { MetricShape } from "../../lib/runtime/instruments.ts";
 import { METRICS } from "../../lib/runtime/metrics.ts";
@@ -25,7 +26,7 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
     heading: "Start",
     guides: { README: home, "start-node": startNode, "start-python": startPython, "start-deno": startDeno },
   },
-  { heading: "Build", guides: { "produce-events": produce, postgres, "move-in": moveIn } },
+  { heading: "Build", guides: { "produce-events": produce, postgres, transformations, "move-in": moveIn } },
   { heading: "Run", guides: { deploy, operate: withMetrics(operate, METRICS), secure, scale, upgrade } },
   { heading: "Mail", mail: true, guides: { mail } },
 ];

@@ -1,5 +1,6 @@
 /** What the attacker has: a tenant's key, like any customer, and a receiver that behaves as it likes. */
 import { expecting, makeApi } from "../process/support/api.ts";
+import { eventually } from "../support/within.ts";
 import type { World } from "./world.ts";
 
 /** A receiver on a bare socket. */
@@ -67,6 +68,19 @@ export async function endpointFor(world: World, type: string, path = "/hostile")
     JSON.stringify({ url, events: [type] }),
   );
   if (status !== 201) throw new Error(`the attack did not begin: its endpoint was answered ${status}`);
+}
+
+/** An endpoint of the attacker's for `hostile.code`, with this code. @returns the path of its transformation */
+export async function endpointWithCode(world: World, code: string): Promise<string> {
+  await endpointFor(world, "hostile.code");
+  const call = makeApi(world.victim.port, world.attacker.key);
+  const { id } = await eventually("the endpoint is made", async () => {
+    const { data } = await expecting(200, call("GET", ownPath(world, "/webhooks")));
+    return data.find(({ events }: { events: string[] }) => events[0] === "hostile.code");
+  });
+  const path = `/v1/webhooks/${id}/transformation`;
+  await ask(world, "PUT", path, JSON.stringify({ code }));
+  return path;
 }
 
 /** Appends so many events of that type. */

@@ -3,7 +3,7 @@
  * up.
  */
 import { pause } from "../support/within.ts";
-import { appendTo, ask, endpointFor, ownPath, writeAll } from "./attacker.ts";
+import { appendTo, ask, endpointFor, endpointWithCode, ownPath, writeAll } from "./attacker.ts";
 import type { World } from "./world.ts";
 
 export interface Case {
@@ -88,6 +88,15 @@ export const CASES: readonly Case[] = [
       world.receiver.behave = () => Promise.resolve();
       let left = 1_000;
       await callers(16, () => over() || left <= 0, () => (left--, appendTo(world, "hostile.dead", 100)));
+      await rest(over);
+    },
+  },
+  {
+    name: "1,000 events to a transformation that never ends",
+    seconds: 10,
+    prepare: (world) => endpointWithCode(world, "export default () => { for (;;); }"),
+    async run(world, over) {
+      for (let i = 0; i < 10; i++) await appendTo(world, "hostile.code", 100);
       await rest(over);
     },
   },

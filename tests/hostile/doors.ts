@@ -4,7 +4,7 @@
  */
 import { consoleRows, openRows } from "../../routes/console/rows.ts";
 import type { Route } from "../../routes/server/table.ts";
-import { appendTo, ask, endpointFor, ownPath, writeAll } from "./attacker.ts";
+import { appendTo, ask, endpointFor, endpointWithCode, ownPath, writeAll } from "./attacker.ts";
 import { goodRequest } from "../api/things.ts";
 import { type TextField, textFieldsOf, withValue } from "./texts.ts";
 import type { World } from "./world.ts";
@@ -30,6 +30,12 @@ const PARTICULAR: Record<string, Door["send"]> = {
     await ask(world, "PUT", ownPath(world, "/event-types/hostile.pattern"), type);
     const events = Array(100).fill({ type: "hostile.pattern", data });
     return await ask(world, "POST", ownPath(world, "/owners/o/events/batch"), JSON.stringify({ events }));
+  },
+  /** The text is the inside of an endpoint's function. It is run for an event, and tried out. */
+  async transformation(text, world) {
+    const code = `export default (event) => { ${text} }`, path = await endpointWithCode(world, code);
+    await appendTo(world, "hostile.code", 1);
+    return await ask(world, "POST", `${path}/try`, JSON.stringify({ code }));
   },
   /** The text is a mail. */
   mail: (text, world) =>
@@ -126,6 +132,7 @@ async function inForm(path: string, text: string, world: World): Promise<void> {
   const names = [
     "key",
     "token",
+    "code",
     "url",
     "events",
     "headers",

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import config from "../../deno.json" with { type: "json" };
-import { expecting, makeApi, makeTenant } from "./support/api.ts";
+import { expecting, makeApi, makeEndpoint, makeTenant } from "./support/api.ts";
 import { makePlace, platformKey, Process, statusOf } from "./support/process.ts";
 import { eventually, runProgram } from "../support/within.ts";
 
@@ -50,5 +50,8 @@ Deno.test("compile: the binary starts, answers /ready and the documentation, rea
   const mail = `From: b@x.example\r\n\r\n${"An ordinary line.\r\n".repeat(10_000)}`;
   const path = `/v1/identities/${made.identity.id}/messages`;
   await expecting(201, call("POST", path, mail, { "content-type": "message/rfc822" }));
+  // And so is the sandbox.
+  const { id } = await makeEndpoint(call, tenant, "https://hooks.acme.dev/in");
+  await expecting(200, call("PUT", `/v1/webhooks/${id}/transformation`, { ready: "slack" }));
   assert.equal((await process.end("SIGTERM")).code, 0, process.output);
 });

@@ -54,7 +54,7 @@ export const BREAKS: readonly Break[] = [
   },
   {
     promise: "envelope bytes are made once; every attempt and replay sends them (O3)",
-    was: "const body = event.body!;",
+    was: "const body = output?.body ?? event.body!;",
     is:
       "const body = new TextEncoder().encode(JSON.stringify(JSON.parse(new TextDecoder().decode(event.body!))));",
   },

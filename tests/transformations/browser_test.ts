@@ -1,0 +1,83 @@
+/** In Chromium: from code that fails, over the incident and a try-out, to the request that was sent. */
+import assert from "node:assert/strict";
+import { violations, withPage } from "../console/browser/page.ts";
+import { inBrowser, shoot, signIn } from "../console/browser/support.ts";
+import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../process/support/api.ts";
+import { eventually } from "../support/within.ts";
+
+const CODE = `export default ({ data }) => ({
+  body: { order: data.n, buyer: data.customer.name },
+  headers: { "x-shop": "north" },
+});`;
+
+inBrowser(
+  "transformation: code that fails is an incident, and is corrected in the console",
+  (browser, served) =>
+    withPage(browser, {}, async (page) => {
+      const { origin, key, server } = served,
+        call = makeApi(server.port, key),
+        tenant = await makeTenant(call, "north");
+      const { id } = await makeEndpoint(call, tenant, `${served.receiver}/erp`),
+        base = `${origin}/console/endpoints/${id}`;
+      const press = (name: string) => page.getByRole("button", { name }).click(),
+        editor = page.getByLabel("JavaScript");
+      const shows = async (text: string, picture: string) => {
+        await page.getByText(text).first().waitFor();
+        await page.waitForLoadState();
+        for (const width of [390, 1280]) {
+          await page.setViewportSize({ width, height: 800 });
+          await shoot(page, `transformation-${picture}-${width}`);
+          assert.equal(await page.evaluate("document.documentElement.scrollWidth"), width, picture);
+        }
+        assert.deepEqual(await violations(page), [], picture);
+      };
+      await signIn(page, origin, key);
+      await page.goto(`${base}/transformation?ready=slack`);
+      await press("Try on the last events");
+      await shows("Would be sent", "ready");
+      await editor.fill("export default (</textarea>");
+      await press("Save");
+      await shows("does not load: SyntaxError", "refused");
+      assert.equal(await editor.inputValue(), "export default (</textarea>");
+      await editor.fill(CODE);
+      await press("Save");
+      await page.getByText("Version 1 is in use").waitFor();
+
+      const append = (data: unknown) =>
+        expecting(201, call("POST", `/v1/tenants/${tenant}/owners/o/events`, { type: TYPE, data }));
+      await append({ n: "1", customer: { name: "Ann" } });
+      const { event } = await append({ n: "2" });
+      await eventually(
+        "it waits",
+        async () => (await server.services.backlog.read()).endpoints.get(id)?.for_code,
+      );
+      await page.goto(`${origin}/console/events/${event.id}`);
+      await shows("TypeError", "event");
+      await page.goto(base);
+      await shows("has failed on 1 event", "endpoint");
+      await page.goto(`${origin}/console/${tenant}`);
+      await shows("TypeError", "incident");
+      await page.getByRole("link", { name: "Correct the code" }).click();
+      await press("Try on the last events");
+      await shows("waits for the code", "fails");
+      await editor.fill(CODE.replace(".name", '?.name ?? "a guest"'));
+      await press("Save");
+      await shows("Version 2 is in use", "saved");
+      assert.match(await page.locator("ins").innerText(), /a guest/);
+      await page.getByRole("link", { name: "Go back to it" }).click();
+      await page.getByText("Not saved").waitFor();
+      assert.equal(await editor.inputValue(), CODE);
+
+      const attempt = await eventually(
+        "it is sent",
+        async () =>
+          (await expecting(200, call("GET", `/v1/webhooks/${id}/deliveries?event_id=${event.id}`))).data[0],
+      );
+      await page.goto(`${base}/deliveries/${attempt.id}`);
+      await shows("Made by version 2", "delivery");
+      assert.match(
+        await page.getByRole("region", { name: "Request" }).innerText(),
+        /x-shop: north[^]*"a guest"/,
+      );
+    }),
+);
