@@ -46,7 +46,7 @@ const STATES: Record<TraceState, { tone: Tone; word: string }> = {
   retrying: { tone: "warn", word: "Retrying" },
   held: { tone: "warn", word: "Held" },
   missed: { tone: "bad", word: "Missed" },
-  waiting_for_code: { tone: "warn", word: "Waits for code" },
+  waiting_for_code: { tone: "warn", word: "Code fails" },
   succeeded: { tone: "ok", word: "Delivered" },
   dead: { tone: "bad", word: "Dead" },
   dead_lettered: { tone: "bad", word: "Dead letter" },
