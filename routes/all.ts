@@ -27,6 +27,7 @@ import type { Route } from "./server/table.ts";
 import { tenantRoutes } from "./api/tenants.ts";
 import { sendingRoutes } from "./api/send_events.ts";
 import { traceRoutes } from "./api/trace.ts";
+import { transformationRoutes } from "./api/transformations.ts";
 import { webhookRoutes } from "./api/webhooks.ts";
 
 const rows: readonly Route[] = [
@@ -37,6 +38,7 @@ const rows: readonly Route[] = [
   ...deliveryRoutes,
   ...recoveryRoutes,
   ...orderRoutes,
+  ...transformationRoutes,
   ...sendingRoutes,
   ...eventRoutes,
   ...listenRoutes,

@@ -3,7 +3,7 @@
  * with a stale copy (D2), and its audit row, in the same commit.
  */
 import { ApiError, invariant, notFound } from "../../lib/errors.ts";
-import type { EndpointHeaders } from "./endpoint_headers.ts";
+import type { EndpointHeaders } from "../../lib/http/endpoint_headers.ts";
 import type { EndpointId, IdentityId, Ids, PartnerId } from "../../lib/ids.ts";
 import {
   type EndpointRow,
@@ -255,7 +255,7 @@ async function disabledByHand(d: EndpointDeps, row: EndpointRow): Promise<Stored
 }
 
 /** The rows every change writes. */
-async function changed(d: EndpointDeps, row: EndpointRow, action: string, by: By): Promise<Write[]> {
+export async function changed(d: EndpointDeps, row: EndpointRow, action: string, by: By): Promise<Write[]> {
   const partner = await partnerOfEndpoint(d.kv, row);
   return [
     { op: "set", key: keys.endpoint(row.id), value: row },

@@ -326,7 +326,7 @@ class RecordCommit {
       case "dead":
         return this.#attempted(result);
       case "parked":
-        this.jobs.park(this.#goingOn(delivery));
+        this.jobs.park(this.#goingOn(delivery), result.code);
         return null;
       case "behind":
         this.lines.wait(delivery);

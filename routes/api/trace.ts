@@ -21,6 +21,7 @@ const STATES = [
   "held",
   "waiting_in_order",
   "missed",
+  "waiting_for_code",
   "succeeded",
   "dead",
   "dead_lettered",
@@ -65,6 +66,9 @@ const endpointTraced = z.object({
     description: "Later events of its owner wait until it has ended, or is skipped.",
   }),
   replayable_until: instantShown.nullable(),
+  code_error: z.string().optional().meta({
+    description: "Of `waiting_for_code`: how the transformation failed.",
+  }),
 });
 
 const traced = z.object({
@@ -81,7 +85,7 @@ const traced = z.object({
 });
 
 const showTrace = (
-  { endpoint, rule, state, attempts, next, waitsFor, holdsUp, replayableUntil }: EndpointTrace,
+  { endpoint, rule, state, attempts, next, waitsFor, holdsUp, replayableUntil, codeError }: EndpointTrace,
   given: GivenIds,
 ) => ({
   webhook_id: endpoint.id,
@@ -94,6 +98,7 @@ const showTrace = (
   waits_for: waitsFor,
   holds_up: holdsUp,
   replayable_until: isoOrNull(replayableUntil),
+  ...codeError !== undefined && { code_error: codeError },
 });
 
 export const traceRoutes: Route[] = [

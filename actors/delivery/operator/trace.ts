@@ -18,6 +18,7 @@ import { filtered, type Mismatch, mismatch } from "../../../lib/match.ts";
 import type { Jobs } from "../../../lib/store/jobs.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { type Directory, heldBy, type Target } from "../directory.ts";
+import { codeErrorOf } from "../transform/waiting_for_code.ts";
 import { readAttempts } from "../attempts/attempt_store.ts";
 import { getAll, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { readState } from "../attempts/delivery_state.ts";
@@ -38,6 +39,7 @@ export interface TraceDeps {
  * - `held`: its partner is suspended, or it is paused.
  * - `waiting_in_order`: an earlier event of its owner has not ended. `waitsFor` names it.
  * - `missed`: the endpoint was disabled. A replay or a recovery sends it.
+ * - `waiting_for_code`: the endpoint's transformation has failed on it.
  * - `dead_lettered`: our processing of it failed again and again; an operator redrives it.
  * - `forgotten`: retention took its rows.
  * - `unknown`: too many jobs are waiting to look through.
@@ -51,6 +53,7 @@ export type TraceState =
   | "held"
   | "waiting_in_order"
   | "missed"
+  | "waiting_for_code"
   | "succeeded"
   | "dead"
   | "dead_lettered"
@@ -79,6 +82,8 @@ export interface EndpointTrace {
   holdsUp: boolean;
   /** Until when it may be replayed to this endpoint, Unix ms; null when it may not. */
   replayableUntil: number | null;
+  /** Of `waiting_for_code`: how it failed. */
+  codeError?: string;
 }
 
 /** Job rows looked through for one trace. */
@@ -115,6 +120,7 @@ export async function trace(
     const waits = standing?.place ? standing.place.state !== "stopped" : place.state !== "not_matched";
     const waitsFor = waits ? standing?.awaits ?? null : null;
     const next = { attempt: standing?.place?.item.attempt ?? 1, at: null, error: null };
+    const codeError = isOpen(state) ? await codeErrorOf(d.kv, row, event) : null;
     return {
       endpoint: row,
       rule: null,
@@ -122,6 +128,7 @@ export async function trace(
       ...waitsFor === null ? place : { state: "waiting_in_order", next },
       waitsFor,
       holdsUp: Boolean(standing?.place) && standing!.awaits === null,
+      ...codeError !== null && { state: "waiting_for_code", rule: null, next: null, codeError },
       attempts,
       replayableUntil: replayable ? until : null,
     };

@@ -37,6 +37,7 @@ interface Traced {
     waits_for: EndpointTrace["waitsFor"];
     holds_up: boolean;
     replayable_until: string | null;
+    code_error?: string;
   }[];
 }
 
@@ -49,6 +50,7 @@ const STATES: Record<TraceState, { tone: Tone; word: string }> = {
   held: { tone: "warn", word: "Held" },
   waiting_in_order: { tone: "warn", word: "In line" },
   missed: { tone: "bad", word: "Missed" },
+  waiting_for_code: { tone: "warn", word: "Code fails" },
   succeeded: { tone: "ok", word: "Delivered" },
   dead: { tone: "bad", word: "Dead" },
   dead_lettered: { tone: "bad", word: "Dead letter" },
@@ -59,6 +61,7 @@ const STATES: Record<TraceState, { tone: Tone; word: string }> = {
 const STATE_TEXT: Partial<Record<TraceState, string>> = {
   held: "Its endpoint is paused, or its partner suspended. It is delivered when that is over.",
   missed: "The endpoint was off. Deliver what it missed on the endpoint's page.",
+  waiting_for_code: "It waits for the next version of the endpoint's transformation.",
   dead_lettered: "Our own processing of it failed again and again. An operator redrives it.",
   forgotten: "Retention took its rows.",
   unknown: "Too many jobs are waiting to look through. Try again in a moment.",
@@ -245,6 +248,7 @@ function TraceRow(
         {one.rule !== null
           ? RULES[one.rule]
           : STATE_TEXT[one.state] ?? (last === undefined ? "" : outcomeText(last))}
+        {one.code_error ? <a class="sub wrap" href={`${base}/transformation`}>{one.code_error}</a> : null}
         {one.waits_for !== null
           ? <WaitsFor {...one.waits_for} />
           : one.next === null
