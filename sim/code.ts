@@ -31,33 +31,26 @@ export function simSandbox(rng: Rng, timers: Timers, tally: Tally, isCalm: () =>
 }
 
 export class CodeRules {
-  /** Bodies by delivery and version. */
+  /** By delivery. */
   #bodies = new Map<string, Uint8Array>();
-  /** By delivery: the versions that its runs send. */
-  #runs = new Map<string, Set<unknown>>();
 
   constructor(readonly facts: Facts) {}
 
   landed(changes: Changes): void {
     for (const { key, before, after } of changes) {
       if (key[0] !== OUTPUT || after === null) continue;
-      const [, , event, endpoint, part] = key as string[], delivery = deliveryName(endpoint!, event!);
+      const [, , event, endpoint] = key as string[], delivery = deliveryName(endpoint!, event!);
       if (before !== null) this.facts.violated("O3", `an output of ${delivery} was written again`);
-      if (part === "run") this.#runs.set(delivery, (this.#runs.get(delivery) ?? new Set()).add(after));
-      else if (after instanceof Uint8Array) {
-        const name = `${delivery} ${part}`;
-        this.#bodies.set(name, Uint8Array.from([...this.#bodies.get(name) ?? [], ...after]));
-      }
+      if (!(after instanceof Uint8Array)) continue;
+      this.#bodies.set(delivery, Uint8Array.from([...this.#bodies.get(delivery) ?? [], ...after]));
     }
   }
 
-  /** O3: a body is one that was kept for a run. Or it is the envelope, and the endpoint was without code at some time since. */
+  /** O3: a body is the one that was kept. Or it is the envelope, and the endpoint was without code at some time since. */
   mayArrive(body: Uint8Array, event: EventRecord, since: readonly EndpointRow[]): boolean {
     if (sameBytes(event.body, body)) return since.some((row) => codeVersionOf(row) === null);
     const delivery = deliveryName(since[0]!.id, event.key);
     this.facts.d.tally.count("received_transformed");
-    return [...this.#runs.get(delivery) ?? []].some((version) =>
-      sameBytes(this.#bodies.get(`${delivery} ${version}`)!, body)
-    );
+    return sameBytes(this.#bodies.get(delivery) ?? new Uint8Array(), body);
   }
 }

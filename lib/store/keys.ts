@@ -822,6 +822,10 @@ export const outputRow = z.union([
 ]);
 export type OutputRow = z.infer<typeof outputRow>;
 
+/** The version whose output is sent, and from which attempt on. Those before it sent the envelope. */
+export const outputSent = z.object({ version: z.int().positive(), since: z.int().positive() });
+export type OutputSent = z.infer<typeof outputSent>;
+
 /** `tenant` is the event's. */
 export interface OutputRef {
   tenant: TenantId | null;
@@ -1068,8 +1072,7 @@ export const keys = {
   transformation: (endpoint: EndpointId, version: number) => ["transformation", endpoint, version],
   transformationsOf: (endpoint: EndpointId) => ["transformation", endpoint],
   output: (o: OutputRef, version: number) => [...outputsAt(o), version],
-  /** The version whose output a run sends. `first`: the attempt that it began with. */
-  outputOfRun: (o: OutputRef, first: number) => [...outputsAt(o), "run", first],
+  outputSent: (o: OutputRef) => [...outputsAt(o), "sent"],
   outputsOf: (tenant: TenantId | null) => ["output", tenant ?? "platform"],
   outputs: () => ["output"],
   /** A job that waits until its endpoint has another version than this one. */

@@ -44,7 +44,7 @@ Deno.test(
 );
 
 Deno.test(
-  "O3: a replay sends the same bytes, and others only after the code has changed",
+  "O3: a replay sends the same bytes, also after the code was changed or removed",
   scene(async ({ w, tenant, base, path, call, set, bodies }) => {
     await set(RANDOM);
     const [event] = await w.done(w.append(tenant));
@@ -52,13 +52,12 @@ Deno.test(
       await change();
       await call("POST", `${base}/replay`, { event_ids: [event!.id] });
     }
-    const [first, same, changed, envelope] = bodies();
-    assert.deepEqual([same, changed, JSON.parse(envelope!).id], [first, "2", event!.id]);
+    assert.deepEqual(bodies(), Array(4).fill(bodies()[0]));
     const shown = [];
     for (const { id } of (await call("GET", `${base}/deliveries`)).data) {
       shown.unshift((await call("GET", `${base}/deliveries/${id}`)).transformed?.body);
     }
-    assert.deepEqual(shown, [first, first, "2", undefined]);
+    assert.deepEqual(shown, bodies());
   }),
 );
 

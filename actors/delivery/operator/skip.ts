@@ -1,13 +1,13 @@
-/** Skips one event at an ordered endpoint, so that its owner goes on. One that waits ends as `cancelled`. It can be replayed. */
+/** Skips one event at an ordered endpoint, so that its owner goes on. It ends as `cancelled`: no recovery sends it, but a replay does. */
 import { invalidState } from "../../../lib/errors.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import type { EndpointRow } from "../../../lib/store/keys.ts";
+import type { DeliverItem, EndpointRow } from "../../../lib/store/keys.ts";
 import type { Write } from "../../../lib/store/kv.ts";
 import { cancelIn } from "../order/cancel_places.ts";
 import { isOut } from "../order/line.ts";
-import { standingOf } from "../order/standing.ts";
-import { endStop } from "../order/tend.ts";
-import { type CancelDeps, cancelJobs } from "./cancel.ts";
+import { type Standing, standingOf } from "../order/standing.ts";
+import { cancelJobs } from "./cancel.ts";
+import { newRuns, type ReplayDeps, withState } from "./replay.ts";
 
 /**
  * `extra` rows (audit) are written once it is done.
@@ -16,20 +16,12 @@ import { type CancelDeps, cancelJobs } from "./cancel.ts";
 export async function skip(
   endpoint: EndpointRow,
   event: StoredEvent,
-  d: CancelDeps,
+  d: ReplayDeps,
   extra: Write[] = [],
 ): Promise<boolean> {
-  const standing = await standingOf(d.kv, endpoint, event), seq = event.seq!;
+  const standing = await standingOf(d.kv, endpoint, event);
   if (standing === null) return false;
-  const { ref, place } = standing;
-  const done = place?.state === "out"
-    ? await cancelJobs(
-      endpoint.id,
-      (item) => item.event === event.key && !!item.line && isOut(place, item.line),
-      d,
-    ) > 0
-    : await endStop(ref, seq, d) || await cancelIn(ref, [seq], d) > 0;
-  if (!done) {
+  if (!await end(standing, event, d)) {
     throw invalidState(
       "Cannot skip this event now: it is being sent.",
       "Try again in some seconds, when this attempt has ended.",
@@ -37,4 +29,27 @@ export async function skip(
   }
   if (extra.length > 0) await d.committer.commit({ checks: [], writes: extra });
   return true;
+}
+
+async function end({ ref, place }: Standing, event: StoredEvent, d: ReplayDeps): Promise<boolean> {
+  switch (place?.state) {
+    case undefined:
+      return false;
+    case "waits":
+      return await cancelIn(ref, [event.seq!], d) > 0;
+    case "out": {
+      const isIt = ({ event: key, line }: DeliverItem) =>
+        key === event.key && line !== undefined && isOut(place, line);
+      return await cancelJobs(ref.endpoint, isIt, d) > 0;
+    }
+    case "stopped":
+      return await d.betweenRecords(async () => {
+        await d.directory.refresh();
+        const target = (await d.directory.endpoint(ref.endpoint))!,
+          [lost] = await withState(target, [event], d);
+        const { ok } = await d.committer.commit(await newRuns(target, [{ ...lost!, cancelled: true }], d));
+        d.poke();
+        return ok;
+      });
+  }
 }

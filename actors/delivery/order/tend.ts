@@ -77,7 +77,7 @@ async function tendLines(prefix: KvKey, d: TendDeps, stopping: () => boolean): P
 }
 
 /** Lets an owner go on that this event has stopped. @returns false: it has stopped none. */
-export const endStop = (ref: LineRef, seq: number, d: LineDeps): Promise<boolean> =>
+const endStop = (ref: LineRef, seq: number, d: LineDeps): Promise<boolean> =>
   changeLine(ref, d, async (line) => {
     if ((await line.place(seq))?.state !== "stopped") return null;
     line.remove(seq);

@@ -1,9 +1,9 @@
 /**
- * Where outputs are kept. Version 3 of an endpoint's code has made one, and the run that began with attempt 1 sends it:
+ * Where outputs are kept. Version 3 of an endpoint's code has made one, and every attempt sends it:
  *
  *   ["output", "ten_1", "01K6…E", "whk_1", 3]          { headers: {}, chunks: 1 }    or { error: "TypeError: …" }
  *   ["output", "ten_1", "01K6…E", "whk_1", 3, 0]       bytes
- *   ["output", "ten_1", "01K6…E", "whk_1", "run", 1]   3
+ *   ["output", "ten_1", "01K6…E", "whk_1", "sent"]     { version: 3, since: 1 }
  *
  * No row is ever changed (O3). They are content, and lie under their event. They are written under a check of the event's row, and
  * deleted after its payload is gone. So none is left behind, and none is missing while the event can be sent.
@@ -12,19 +12,30 @@ import { Buffer } from "node:buffer";
 import type { EndpointId, EventKey, TenantId } from "../../../lib/ids.ts";
 import { MAX_CHUNK_BYTES } from "../../../lib/limits.ts";
 import { getAll } from "../../../lib/store/events/event_store.ts";
-import { type AttemptRow, keys, type OutputRef, type OutputRow, within } from "../../../lib/store/keys.ts";
+import {
+  type AttemptRow,
+  keys,
+  type OutputRef,
+  type OutputRow,
+  type OutputSent,
+  within,
+} from "../../../lib/store/keys.ts";
 import type { Kv, KvKey, Write } from "../../../lib/store/kv.ts";
 import type { Made, Output } from "./output.ts";
 
-export function outputWrites(ref: OutputRef, version: number, made: Made): Write[] {
-  const key = keys.output(ref, version);
+export function outputWrites(ref: OutputRef, sent: OutputSent, made: Made): Write[] {
+  const key = keys.output(ref, sent.version);
   if ("error" in made) return [{ op: "set", key, value: made satisfies OutputRow }];
   const { headers, body } = made, chunks = Math.ceil(body.length / MAX_CHUNK_BYTES);
   const parts = Array.from({ length: chunks }, (_, i): Write => {
     const value = body.slice(i * MAX_CHUNK_BYTES, (i + 1) * MAX_CHUNK_BYTES);
     return { op: "set", key: within(key, i), value };
   });
-  return [{ op: "set", key, value: { headers, chunks } satisfies OutputRow }, ...parts];
+  return [{ op: "set", key, value: { headers, chunks } satisfies OutputRow }, ...parts, {
+    op: "set",
+    key: keys.outputSent(ref),
+    value: sent,
+  }];
 }
 
 /** Null: it was not made, or has left with its event. */
@@ -45,9 +56,9 @@ export async function outputOfAttempt(
   { tenant_id: tenant, event, first_attempt }: AttemptRow,
 ): Promise<Output & { version: number } | null> {
   const ref = { tenant, event, endpoint };
-  const { value: version } = await kv.get<number>(keys.outputOfRun(ref, first_attempt));
-  if (version === null) return null;
-  const made = await readOutput(kv, ref, version);
+  const { value: sent } = await kv.get<OutputSent>(keys.outputSent(ref));
+  if (sent === null || first_attempt < sent.since) return null;
+  const { version } = sent, made = await readOutput(kv, ref, version);
   return made === null || "error" in made ? null : { ...made, version };
 }
 

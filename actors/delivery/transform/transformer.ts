@@ -1,9 +1,9 @@
 /**
  * What an attempt sends to an endpoint that has code, or had some. Keeps O3:
  *
- * - A version of the code has one result for an event, an output or an error. It is committed before anything is sent.
- * - A run of attempts sends what its first one sent, whatever becomes of the code.
- * - A replay is a new run. It takes the version that the endpoint has then.
+ * - An event has one output for an endpoint. It is committed before it is sent.
+ * - Every retry and replay sends it, whatever becomes of the code.
+ * - An event that was tried before the endpoint had code keeps its envelope for its retries. A replay gives it its output.
  *
  * An error of the code uses no attempt: the delivery is parked (`waiting_for_code.ts`). Nor does a busy sandbox (D4).
  */
@@ -14,7 +14,13 @@ import type { Sandbox } from "../../../lib/runtime/ports.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { codeVersionOf, type EndpointRow, keys, type TransformationRow } from "../../../lib/store/keys.ts";
+import {
+  codeVersionOf,
+  type EndpointRow,
+  keys,
+  type OutputSent,
+  type TransformationRow,
+} from "../../../lib/store/keys.ts";
 import type { Kv, Write } from "../../../lib/store/kv.ts";
 import type { Delivery, Result } from "../delivery.ts";
 import type { Directory } from "../directory.ts";
@@ -62,26 +68,25 @@ export function makeTransformer(d: TransformerDeps): Transformer {
     const { target: { row }, item } = delivery, event = delivery.event!;
     const ref = { tenant: event.tenant, event: event.key, endpoint: row.id };
     const gone = (): Result => ({ kind: "dead", delivery, error: "event_unavailable", at: d.now() });
-    const found = await d.kv.getMany<[unknown, number, unknown]>([
+    const found = await d.kv.getMany<[unknown, OutputSent, unknown]>([
       keys.event(event.key),
-      keys.outputOfRun(ref, item.first),
+      keys.outputSent(ref),
       keys.output(ref, row.transformation!.version),
     ]);
-    const [source, ofRun, ofVersion] = found;
+    const [source, sent, ofVersion] = found;
     if (eventRowOf(event.key, source.value)?.erased ?? true) return gone();
     // A run that has an attempt and no output began with the envelope.
-    const version = ofRun.value ?? (item.attempt === item.first ? codeVersionOf(row) : null);
+    const version = sent.value?.version ?? (item.attempt === item.first ? codeVersionOf(row) : null);
     if (version === null) return null;
 
-    const isKept = ofRun.value !== null || ofVersion.value !== null;
+    const isKept = sent.value !== null || ofVersion.value !== null;
     const made = isKept
       ? await readOutput(d.kv, ref, version)
       : await runCode(d.sandbox, await runOf(row, version, event));
     if (made === null) return isKept ? gone() : { kind: "later", delivery, due: d.now() + BUSY_AGAIN_MS };
 
-    const writes = isKept ? [] : outputWrites(ref, version, made);
-    if (ofRun.value === null && "body" in made) writes.push({ op: "set", key: ofRun.key, value: version });
-    if (writes.length > 0) {
+    if (!isKept) {
+      const writes = outputWrites(ref, { version, since: item.first }, made);
       const checks = found.map(({ key, versionstamp }) => ({ key, versionstamp }));
       const { ok } = await d.committer.commit({ checks, writes, tenant: row.tenant_id ?? undefined });
       // Another instance was first, or the event is erased. The next look finds out which.
@@ -108,8 +113,7 @@ export function makeTransformer(d: TransformerDeps): Transformer {
       );
     }
     const ref = { tenant: event.tenant, event: event.key, endpoint: endpoint.id };
-    const ofRun: Write = { op: "set", key: keys.outputOfRun(ref, 1), value: version };
-    return { ...made, writes: [...outputWrites(ref, version, made), ofRun] };
+    return { ...made, writes: outputWrites(ref, { version, since: 1 }, made) };
   }
 
   return { outputFor, outputForTest };

@@ -18,13 +18,13 @@ export const SETTING_WORDS: Record<
     label: "Order",
     hint:
       "An owner is what events are about, such as one invoice. While one of its events fails, its later ones wait. Other owners go on.",
-    choices: { "": "None: events may overtake each other", owner: "One after the other for each owner" },
+    choices: { "": "None", owner: "One by one for each owner" },
   },
   on_dead: {
     label: "After a lost event",
     hint:
-      "Only with an order. An event is lost when its last attempt has failed, or when the endpoint was off.",
-    choices: { "": "The next one goes", stop: "Its owner stops until somebody decides" },
+      "Only with an order. Lost: its last attempt failed, or the endpoint was off. A stopped owner waits until somebody sends that event again or skips it.",
+    choices: { "": "The next one goes", stop: "Its owner stops" },
   },
 };
 

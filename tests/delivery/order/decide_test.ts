@@ -22,12 +22,12 @@ Deno.test("order: a dead event lets the next one through", () =>
   }));
 
 type Ordered = Awaited<ReturnType<typeof ordered>>;
-const DECISIONS: [why: string, decide: (o: Ordered) => Promise<unknown>, sent: string[]][] = [
-  ["it is skipped", (o) => o.skip("a1"), ["a2", "a3"]],
-  ["it is replayed", (o) => o.replay("a1"), ["a1", "a2", "a3"]],
-  ["the endpoint stops nobody any more", (o) => o.change({ on_dead: "continue" }), ["a2", "a3"]],
+const DECISIONS: [why: string, decide: (o: Ordered) => Promise<unknown>, sent: string[], lost: number][] = [
+  ["it is skipped", (o) => o.skip("a1"), ["a2", "a3"], 0],
+  ["it is replayed", (o) => o.replay("a1"), ["a1", "a2", "a3"], 0],
+  ["the endpoint stops nobody any more", (o) => o.change({ on_dead: "continue" }), ["a2", "a3"], 1],
 ];
-for (const [why, decide, sent] of DECISIONS) {
+for (const [why, decide, sent, lost] of DECISIONS) {
   Deno.test(`order: a dead event stops its owner until ${why}`, () =>
     world(async (w) => {
       const o = await failing(w, "stop");
@@ -37,6 +37,11 @@ for (const [why, decide, sent] of DECISIONS) {
       o.answers.clear();
       await decide(o);
       assert.deepEqual([o.arrived(), await o.places()], [sent, 0]);
+      assert.equal(
+        (await w.first.system.recoveries.preview(o.id, { what: ["dead"] })).count,
+        lost,
+        "left to a recovery",
+      );
     }));
 }
 

@@ -18,18 +18,18 @@ export const BREAKS: readonly Break[] = [
   },
   {
     promise: "a retry sends the same output, whatever becomes of the code (O3)",
-    was: "ofRun.value ?? (item.attempt === item.first ? codeVersionOf(row) : null)",
+    was: "sent.value?.version ?? (item.attempt === item.first ? codeVersionOf(row) : null)",
     is: "codeVersionOf(row)",
   },
   {
-    promise: "a version makes one output of an event, also for replays",
-    was: " || ofVersion.value !== null",
-    is: "",
+    promise: "… and so does a replay",
+    was: "sent.value?.version ??",
+    is: "(item.replay ? null : sent.value?.version) ??",
   },
   {
     promise: "… and across a crash",
-    was: "writes.length > 0",
-    is: "false",
+    was: "if (!isKept)",
+    is: "if (false)",
   },
   {
     promise: "… and when two instances run it",
