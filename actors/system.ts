@@ -20,6 +20,8 @@ import { makeTenantNames } from "./accounts/tenant_names.ts";
 import { makeRoster } from "./accounts/roster.ts";
 import { makeDirectory } from "./delivery/directory.ts";
 import { makeExchanges } from "./delivery/exchanges/exchange_store.ts";
+import { Matcher, type Receiver } from "./delivery/filter/matcher.ts";
+import { tryFilter } from "./delivery/filter/try_filter.ts";
 import { Flow, type FlowObserver } from "./delivery/flow.ts";
 import { roomOf } from "./delivery/hand_off.ts";
 import { Listeners } from "./delivery/listeners/listeners.ts";
@@ -169,6 +171,7 @@ export function makeSystem(deps: SystemDeps) {
     timers,
     ids,
     directory,
+    matcher: new Matcher({ timers, clock }),
     secrets,
     sandbox,
     transformer: makeTransformer({ kv, committer, now, sandbox, directory, windowOf }),
@@ -285,6 +288,7 @@ export function makeSystem(deps: SystemDeps) {
     deliveries: {
       test: (endpoint: EndpointId, extra?: Write[], example?: Example) =>
         testDelivery(endpoint, pipeline, extra, example),
+      tryFilter: (endpoint: Receiver) => tryFilter(endpoint, pipeline),
       tryOut: (endpoint: EndpointId, code: string) => tryOut(endpoint, code, pipeline),
       replay: (endpoint: EndpointId, selection: Selection, extra?: Write[]) =>
         replay(endpoint, selection, pipeline, extra),

@@ -21,6 +21,8 @@ export const ATTEMPT_ERRORS = {
     "The signing secret could not be opened. Whoever runs the service has to look at the master key.",
   event_unavailable: "The event's payload is gone, by retention or erasure. It can no longer be sent.",
   endpoint_disabled: "The endpoint was disabled when this delivery was due. Enable it and replay.",
+  filter_too_costly:
+    "The endpoint's filter takes too many steps for this event. Simplify the filter and replay.",
   cancelled: "Somebody cancelled this delivery while it waited. It can be replayed.",
 } as const;
 

@@ -236,6 +236,15 @@ export const SIDE_WORK_WAIT_MS = 15 * SECOND_MS;
 /** Work that takes less at the worst is not worth the way to the thread. */
 export const SIDE_WORK_WORTH_MS = 5;
 
+// --- An endpoint's filter ----------------------------------------------------------------------------
+export const MAX_FILTER_CHARS = 4_096;
+/** Of one filter for one event: some milliseconds. */
+export const MAX_FILTER_STEPS = 100_000;
+/** As `ROUND_MS`. It is shorter, for filters may have work all the time, and a delivery takes many rounds. */
+export const FILTER_ROUND_MS = 1;
+/** An event that has waited longer for its tenant's filters goes back to the store. */
+export const FILTER_WAIT_MS = SECOND_MS;
+
 // --- An endpoint's own code --------------------------------------------------------------------------
 export const MAX_CODE_CHARS = 20_000;
 export const CODE_VERSIONS_KEPT = 25;
@@ -278,6 +287,7 @@ invariant(
   CONNECTION_LIMITS.requestMs > CONNECTION_LIMITS.headMs + BODY_DEADLINE_MS,
   "a slow body is told why it is refused",
 );
+invariant(FILTER_WAIT_MS < HANDOVER_AFTER_MS, "J3 (a job is opened long before its claim ends)");
 invariant(HANDOVER_AFTER_MS < VISIBILITY_MS, "J1");
 invariant(CONNECT_TIMEOUT_MS < DEADLINE_MS, "D4");
 invariant(JOB_RETRY_MS + DEADLINE_MS < TLS_LOOK_EVERY_MS, "D4"); // a fault of ours comes again before it is no news

@@ -2,6 +2,7 @@
  * The steps of a script, done with the system's own functions. A step that finds nothing to act on does
  * nothing.
  */
+import { FILTERS } from "./match.ts";
 import { encodeEventRow, eventRowOf } from "../lib/store/events/event_row.ts";
 import { loadEvent } from "../lib/store/events/event_store.ts";
 import type { EventKey, IdentityId } from "../lib/ids.ts";
@@ -93,6 +94,8 @@ const ACTIONS: Record<StepKind, (stage: Stage) => Promise<unknown> | void> = {
     onEndpoint(s, (row) => {
       const patch = s.rng.chance(0.5)
         ? { url: `https://${newHost(s.world, s.cast, s.rng)}/moved` }
+        : s.rng.chance(0.5)
+        ? { filter: JSON.parse(s.rng.pick(["null", ...FILTERS.keys()])) }
         : { events: s.rng.chance(0.5) ? ["*"] : [s.rng.pick([...TYPES, "message.*"])] };
       return updateEndpoint(s.isolate.system, row.id, patch, null);
     }),
@@ -212,12 +215,14 @@ function replay({ isolate, world }: Stage, row: EndpointRow, selection: Selectio
     .then(({ queued }) => world.tally.count("replayed", queued));
 }
 
-async function recover({ isolate, world, rng }: Stage, { id }: EndpointRow): Promise<void> {
+async function recover(s: Stage, row: EndpointRow): Promise<void> {
+  const { isolate, world, rng } = s;
   const since = rng.chance(0.3) ? world.clock.now() - rng.pick([SECOND_MS, MINUTE_MS, DAY_MS]) : null;
   const types = rng.chance(0.2) ? [rng.pick(TYPES)] : null;
   const what = loss.options.filter(() => rng.chance(0.8));
-  const { count } = await isolate.system.recoveries.start(id, { what, types, since });
+  const { count } = await isolate.system.recoveries.start(row.id, { what, types, since });
   world.tally.count("to_recover", count);
+  if (rng.chance(0.3)) await changeRecovery(s, row);
 }
 
 async function changeRecovery({ isolate, rng }: Stage, { id }: EndpointRow): Promise<void> {

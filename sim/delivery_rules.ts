@@ -189,6 +189,7 @@ export class DeliveryRules {
     }
     if (
       !history.during(event.asked - (this.facts.d.mono() - this.facts.staleSince()), this.facts.d.mono())
+        .map((row) => event.erased ? { ...row, filter: null } : row) // without a payload no filter can say no
         // In a line an event waits while its endpoint is disabled.
         .some((row) => (row.ordering ? matches : receives)(event, row))
     ) {

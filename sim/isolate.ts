@@ -88,6 +88,19 @@ export class Isolate {
       },
       observer: { failed: (what, error) => this.#failed(what, error) },
     });
+    this.#slowFilters(rng.fork("filters"));
+  }
+
+  /** Virtual time stands still while code computes. So the time that filters may take is added here. */
+  #slowFilters(rng: Rng): void {
+    const { matcher } = this.system.flow.d, verdicts = matcher.verdicts.bind(matcher);
+    matcher.verdicts = async (event, endpoints) => {
+      if (!this.world.weather.calm && endpoints.some(({ filter }) => filter) && rng.chance(0.1)) {
+        this.world.tally.count("filter_slow");
+        await new Promise<void>((done) => this.#timers.after(rng.pick([5, 300, 1_100]), done));
+      }
+      return await verdicts(event, endpoints);
+    };
   }
 
   async start(): Promise<void> {

@@ -11,7 +11,17 @@ export interface Seen {
   identity: string | null;
   /** The endpoint that an event about one is about. */
   about: string | null;
+  /** `data.n`: producers number their events. */
+  n: number | undefined;
 }
+
+const EVEN = Array.from({ length: 200 }, (_, i) => 2 * i);
+/** The filters that endpoints have here, each with what it means. */
+export const FILTERS = new Map<string, (n: number | undefined) => boolean>([
+  [`{"n":{"$in":[${EVEN}]}}`, (n) => EVEN.includes(n!)],
+  [`{"$not":{"n":{"$in":[${EVEN}]}}}`, (n) => !EVEN.includes(n!)],
+  ['{"$or":[{"n":{"$gte":5}},{"n":{"$exists":false}}]}', (n) => n === undefined || n >= 5],
+]);
 
 /** S1: whether this endpoint may ever see the event. */
 export function mayEverSee(event: Seen, endpoint: EndpointRow): boolean {
@@ -39,6 +49,7 @@ export function passes(event: Seen, endpoint: EndpointRow): boolean {
   const words = event.type.split(".");
   const names = [event.type, ...words.map((_, i) => [...words.slice(0, i), "*"].join("."))]; // `a.b`, `*`, `a.*`
   if (!names.some((name) => endpoint.events.includes(name))) return false;
+  if (endpoint.filter && !FILTERS.get(endpoint.filter)!(event.n)) return false;
   if (endpoint.identity_ids === null) return true;
   return event.identity !== null && new Set<string>(endpoint.identity_ids).has(event.identity);
 }

@@ -175,12 +175,12 @@ export class RowRules {
     if (row === null || row.body === null) return;
     const body = typeof row.body === "number" ? joined(key, row.body, changes) : row.body;
     const id = row.id ?? `evt_${key}`;
-    const about = /^(webhook\.disabled|endpoint\.\w+)$/.test(row.type)
-      ? JSON.parse(new TextDecoder().decode(body)).data.webhook_id as string
-      : null;
+    const { data } = JSON.parse(new TextDecoder().decode(body));
+    const about = /^(webhook\.disabled|endpoint\.\w+)$/.test(row.type) ? data.webhook_id as string : null;
     const { type, tenant, partner, identity, kind, owner, seq, at } = row;
     const event: EventRecord = {
       ...{ key, id, type, tenant, partner, identity, kind, owner, seq, at, body, about },
+      n: data.n,
       committed: this.facts.d.mono(),
       asked: this.facts.d.mono() - underWay,
       erased: false,

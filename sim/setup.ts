@@ -1,4 +1,5 @@
 /** What a world begins with: partners, tenants, identities, owners to append to, and the first endpoints. */
+import { FILTERS } from "./match.ts";
 import type { EndpointId, IdentityId, PartnerId, TenantId } from "../lib/ids.ts";
 import { ulidFrom } from "../lib/ids.ts";
 import {
@@ -73,6 +74,7 @@ export async function setUp(world: World): Promise<Cast> {
       ...{ id: endpoint, tenant_id: null, partner_id: null, ...wantedEndpoint(world, cast, scope, rng) },
       ...(scope.level === "tenant" ? { tenant_id: scope.tenant } : {}),
       ...(scope.level === "partner" ? { partner_id: scope.partner } : {}),
+      filter: rng.chance(0.15) ? rng.pick([...FILTERS.keys()]) : null,
       ...{ description: null, enabled: true, disabled_reason: null, deleted_at: null },
       secret_enc: await world.sealer.seal(rng.bytes(32), secretAad("secret_enc", endpoint)),
       ...{ prev_secret_enc: null, prev_secret_expires_at: null, created_at: at, updated_at: at },

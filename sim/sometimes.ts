@@ -63,6 +63,7 @@ export const SOMETIMES: readonly string[] = [
     "recovery_stopped",
     "recovery_paused",
     "recovery_cancelled",
+    "filter_slow",
     "replay_after_attempts",
   ],
   ...[

@@ -1,15 +1,16 @@
-/** What an endpoint may be given: a URL, event types, identities and headers. Each is refused at its own path. */
+/** What an endpoint may be given: a URL, event types, identities, a filter and headers. Each is refused at its own path. */
 import { ApiError, type FieldError, invalidRequest } from "../../lib/errors.ts";
 import { type Catalogue, unknownType } from "../outbox/catalogue.ts";
 import { familiesOf, nameProblem } from "../outbox/custom_types.ts";
 import type { EventTypes } from "../outbox/event_types.ts";
+import { filterText } from "../../lib/filter/compile.ts";
 import { checkHeaders, type EndpointHeaders } from "../../lib/http/endpoint_headers.ts";
 import type { IdentityId, TenantId } from "../../lib/ids.ts";
 import { keys, type OwnerRef, type Scope } from "../../lib/store/keys.ts";
 import type { GuardedHttp } from "../../lib/http/guarded_http.ts";
 import { type Budget, UNBOUNDED } from "../../lib/runtime/budget.ts";
 import type { Kv } from "../../lib/store/kv.ts";
-import { QUICK_MS } from "../../lib/limits.ts";
+import { PIECE_MS, QUICK_MS } from "../../lib/limits.ts";
 import { isFamily, isOf } from "../../lib/match.ts";
 import { misspells } from "../../lib/nearest.ts";
 import { getAll } from "../../lib/store/events/event_store.ts";
@@ -66,6 +67,17 @@ export function demandObeyed(schema: TypeDeps["schema"], what: string): void {
     `Cannot take ${what} yet: a release that does not know it still runs on this store.`,
     "Try again some minutes after the older release has ended.",
   );
+}
+
+/** The filter as a row holds it. @throws ApiError 400, 409 */
+export async function filterOf(
+  d: Pick<TypeDeps, "schema">,
+  given: unknown,
+  budget = UNBOUNDED,
+): Promise<string | null> {
+  const text = given === null ? null : await budget.run(PIECE_MS, () => filterText(given));
+  if (text !== null) demandObeyed(d.schema, "a filter");
+  return text;
 }
 
 async function checkUrl(

@@ -29,7 +29,7 @@ import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import { platformEvent, platformEventWrites } from "../outbox/platform_event.ts";
 import { auditWrites } from "./audit.ts";
 import { change } from "../../lib/store/change.ts";
-import { checkInput, type TypeDeps } from "./endpoint_input.ts";
+import { checkInput, filterOf, type TypeDeps } from "./endpoint_input.ts";
 import { withOrder } from "./endpoint_order.ts";
 import { type EndpointSettings, settingsOf } from "./endpoint_settings.ts";
 import {
@@ -67,6 +67,7 @@ export async function createEndpoint(
 ): Promise<{ row: EndpointRow; secret: string }> {
   const platform_url = platformUrl(input.url, by);
   await checkInput(d, scope, { ...input, trusted: platform_url !== null }, budget);
+  const filter = await filterOf(d, input.filter ?? null, budget);
   const id = d.ids.next("endpoint");
   const { secret, sealed } = await newSecret(d, id, input.secret);
   const row = await change(d.committer, scopeName(scope), async () => {
@@ -82,6 +83,7 @@ export async function createEndpoint(
       platform_url,
       events: input.events,
       identity_ids: input.identity_ids ?? null,
+      filter,
       ...settingsOf(input),
       enabled: true,
       disabled_reason: null,
@@ -112,6 +114,8 @@ export interface EndpointPatch extends Partial<EndpointSettings> {
   url?: string | undefined;
   events?: string[] | undefined;
   identity_ids?: IdentityId[] | null | undefined;
+  /** JSON. Null and `{}` take it away. */
+  filter?: unknown;
   enabled?: boolean | undefined;
   /** What is due waits until it goes on. Nothing is lost. */
   paused?: boolean | undefined;
@@ -133,6 +137,7 @@ export async function updateEndpoint(
   const before = await d.kv.get<EndpointRow>(keys.endpoint(id));
   const found = live(before.value), trusted = platformUrl(patch.url ?? found.url, by, found) !== null;
   await checkInput(d, scopeOfEndpoint(found), { ...patch, trusted }, budget);
+  const filter = await filterOf(d, patch.filter ?? null, budget);
   return await change(d.committer, id, async () => {
     const { value, versionstamp } = await d.kv.get<EndpointRow>(keys.endpoint(id));
     const old = live(value), url = patch.url ?? old.url;
@@ -142,6 +147,7 @@ export async function updateEndpoint(
       platform_url: platformUrl(url, by, old),
       events: patch.events ?? old.events,
       identity_ids: patch.identity_ids === undefined ? old.identity_ids : patch.identity_ids,
+      ...patch.filter !== undefined && { filter },
       ...settingsOf(patch, old),
       enabled: patch.enabled ?? old.enabled,
       paused_at: patch.paused === undefined ? old.paused_at : patch.paused ? old.paused_at ?? d.now() : null,

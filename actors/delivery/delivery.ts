@@ -26,6 +26,8 @@ export interface OpenClaim<J extends Job = Job> extends Claim<J> {
   platform: EventKey[];
   /** What threw and goes on alone, each as a job of its own. */
   again: Job[];
+  /** Events whose filters had no turn in time. They are due again when it closes. */
+  putOff: Job[];
 }
 
 /** One event on its way to one endpoint. `item` is the attempt to make now. */
@@ -45,8 +47,8 @@ export interface Delivery {
   started: boolean;
   /** At an ordered endpoint. */
   line?: OpenLine;
-  /** The endpoint does not receive this event. Only its line has to see it. */
-  unwanted?: true;
+  /** Why no request is made. `unwanted`: the endpoint does not receive this event, and only its line has to see it. */
+  unsent?: "unwanted" | "filter_too_costly";
 }
 
 /** How an attempt ended, before it is recorded. */
@@ -85,5 +87,14 @@ export const isRecorded = (result: Result): result is Recorded =>
   result.kind === "succeeded" || result.kind === "failed" || result.kind === "dead";
 
 export function openClaim<J extends Job>(claim: Claim<J>, takenAt: number): OpenClaim<J> {
-  return { ...claim, takenAt, open: new Set(), results: [], opening: true, platform: [], again: [] };
+  return {
+    ...claim,
+    takenAt,
+    open: new Set(),
+    results: [],
+    opening: true,
+    platform: [],
+    again: [],
+    putOff: [],
+  };
 }

@@ -3,20 +3,22 @@
  * it), S1 (one match function) and O3 (the stored bytes go on).
  */
 import type { EventKey } from "../../lib/ids.ts";
-import { filtered } from "../../lib/match.ts";
 import { getAll, loadEvents, type StoredEvent } from "../../lib/store/events/event_store.ts";
-import { type FanoutJob, keys } from "../../lib/store/keys.ts";
+import { type FanoutJob, type Job, keys } from "../../lib/store/keys.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { orderOf } from "../../lib/store/orders.ts";
 import { fillStates, fillStatesOfNewJob } from "./attempts/delivery_state.ts";
 import type { Delivery, OpenClaim } from "./delivery.ts";
-import type { Directory } from "./directory.ts";
+import type { Directory, Target } from "./directory.ts";
 import { leaveOutDeleted } from "./erased.ts";
+import type { Matcher, Verdict } from "./filter/matcher.ts";
+import { whoseEvent } from "./lanes/memory.ts";
 import { inLine } from "./order/line.ts";
 
 export interface FanOutDeps {
   kv: Kv;
   directory: Directory;
+  matcher: Matcher;
   /** Told of every event that was fanned out, once all of its deliveries are made. */
   fanned(event: StoredEvent): void;
   /** Told of an event whose fan-out threw. */
@@ -31,55 +33,101 @@ export interface Hot {
   refreshed: Promise<void>;
 }
 
+/** Some of a job's work. Its deliveries go on when they are made, and wait for no other part. */
+export interface Part {
+  job: Job;
+  deliveries(): Promise<Delivery[]>;
+}
+
+/** An event, and the endpoints that could see it. */
+interface Offered {
+  event: StoredEvent;
+  targets: Target[];
+}
+
 /**
  * Makes the deliveries of a Fanout job. A disabled endpoint gets one, too: it is recorded as missed. On the hot path the events come in
  * memory and nothing can have been tried yet. Else they are read, and so is what became of them. An event that throws goes on alone, so it
- * holds up no neighbour.
+ * holds up no neighbour. Nor do filters (F1): the events of each tenant that has some are a part of their own.
  */
-export async function fanOut(
-  claim: OpenClaim<FanoutJob>,
-  hot: Hot | null,
-  d: FanOutDeps,
-): Promise<Delivery[]> {
+export async function fanOut(claim: OpenClaim<FanoutJob>, hot: Hot | null, d: FanOutDeps): Promise<Part[]> {
   await (hot?.refreshed ?? d.directory.refresh());
   const { generation } = hot ?? d.directory;
   const events = hot?.events ?? [...(await loadEvents(d.kv, claim.job.events)).values()];
-  const deliveries: Delivery[] = [];
+  const plain: Offered[] = [], withFilters: Offered[] = [];
   for (const event of events) {
     try {
-      const ofEvent: Delivery[] = [];
-      for (const target of await d.directory.candidates(event)) {
-        // An endpoint made after the event occurred gets it through replay only.
-        const wanted = target.row.deleted_at === null && target.row.created_at <= event.at &&
-          filtered(event, target.row) === null;
-        const line = inLine(event, orderOf(target.row));
-        if (!wanted && line === null) continue;
-        const { key, id, type } = event;
-        const delivery: Delivery = {
-          claim,
-          target,
-          item: { event: key, id, type, attempt: 1, first: 1, replay: false },
-          event: event.body === null ? null : event,
-          generation,
-          state: null,
-          started: false,
-        };
-        if (line !== null) delivery.item.line = line;
-        if (!wanted) delivery.unwanted = true;
-        ofEvent.push(delivery);
-      }
-      if (event.kind === "platform") claim.platform.push(event.key);
-      deliveries.push(...ofEvent);
-      d.fanned(event);
+      const targets = await d.directory.candidates(event);
+      (targets.some(({ row }) => row.filter) ? withFilters : plain).push({ event, targets });
     } catch (error) {
-      claim.again.push({ v: 1, kind: "fanout", events: [event.key], throws: (claim.job.throws ?? 0) + 1 });
-      d.failed(event.key, error);
+      goOnAlone(event, error);
     }
   }
-  if (hot !== null) return deliveries;
-  const left = claim.untouched ? deliveries : await withoutMissed(d.kv, deliveries);
+  const parts = plain.length === 0 ? [] : [partOf(plain, () => make(plain))];
+  for (const [whose, some] of Map.groupBy(withFilters, ({ event }) => whoseEvent(event))) {
+    parts.push(partOf(some, () => d.matcher.inTurn(whose, (isLate) => make(some, isLate))));
+  }
+  return parts;
+
+  function partOf(some: readonly Offered[], made: () => Promise<Delivery[]>): Part {
+    const deliveries = hot === null ? async () => await withStates(d.kv, claim, await made()) : made;
+    return { job: { ...claim.job, events: keysOf(some) }, deliveries };
+  }
+
+  async function make(some: readonly Offered[], isLate = () => false): Promise<Delivery[]> {
+    const deliveries: Delivery[] = [];
+    for (const [i, { event, targets }] of some.entries()) {
+      if (isLate()) {
+        claim.putOff.push({ v: 1, kind: "fanout", events: keysOf(some.slice(i)), whose: whoseEvent(event) });
+        break;
+      }
+      try {
+        const verdicts = await d.matcher.verdicts(event, targets.map(({ row }) => row));
+        const ofEvent = targets.map((target, i) => deliveryOf(event, target, verdicts[i] ?? null));
+        if (event.kind === "platform") claim.platform.push(event.key);
+        for (const delivery of ofEvent) if (delivery !== null) deliveries.push(delivery);
+        d.fanned(event);
+      } catch (error) {
+        goOnAlone(event, error);
+      }
+    }
+    return deliveries;
+  }
+
+  function deliveryOf(event: StoredEvent, target: Target, verdict: Verdict): Delivery | null {
+    // An endpoint made after the event occurred gets it through replay only.
+    const wanted = target.row.deleted_at === null && target.row.created_at <= event.at &&
+      (verdict === null || verdict.rule === "filter_too_costly");
+    const line = inLine(event, orderOf(target.row));
+    if (!wanted && line === null) return null;
+    const { key, id, type } = event;
+    const delivery: Delivery = {
+      claim,
+      target,
+      item: { event: key, id, type, attempt: 1, first: 1, replay: false },
+      event: event.body === null ? null : event,
+      generation,
+      state: null,
+      started: false,
+    };
+    if (line !== null) delivery.item.line = line;
+    if (!wanted) delivery.unsent = "unwanted";
+    else if (verdict !== null) delivery.unsent = "filter_too_costly";
+    return delivery;
+  }
+
+  function goOnAlone(event: StoredEvent, error: unknown): void {
+    claim.again.push({ v: 1, kind: "fanout", events: [event.key], throws: (claim.job.throws ?? 0) + 1 });
+    d.failed(event.key, error);
+  }
+}
+
+const keysOf = (some: readonly Offered[]): EventKey[] => some.map(({ event }) => event.key);
+
+async function withStates(kv: Kv, claim: OpenClaim, deliveries: Delivery[]): Promise<Delivery[]> {
+  const left = claim.untouched ? deliveries : await withoutMissed(kv, deliveries);
   const fill = claim.untouched ? fillStatesOfNewJob : fillStates;
-  await Promise.all([fill(d.kv, left), leaveOutDeleted(d.kv, left)]);
+  await Promise.all([fill(kv, left), leaveOutDeleted(kv, left)]);
   return left;
 }
 

@@ -30,7 +30,8 @@ import {
 } from "./deliver.ts";
 import { type Delivery, type OpenClaim, openClaim, type Result } from "./delivery.ts";
 import type { Directory } from "./directory.ts";
-import { fanOut, type Hot } from "./fan_out.ts";
+import { fanOut, type Hot, type Part } from "./fan_out.ts";
+import type { Matcher } from "./filter/matcher.ts";
 import { HandOff } from "./hand_off.ts";
 import { Lanes } from "./lanes/lanes.ts";
 import { Memory, SEVERAL, whoseEndpoint } from "./lanes/memory.ts";
@@ -48,6 +49,7 @@ export interface FlowDeps extends Omit<DeliverDeps, "directory"> {
   timers: Timers;
   ids: Ids;
   directory: Directory;
+  matcher: Matcher;
   hashKey: Uint8Array;
   nextDelayMs(endpoint: EndpointRow, k: number, retryAfterMs?: number): number | null;
   maxInFlight: number;
@@ -68,7 +70,7 @@ export interface FlowObserver {
   appended?(events: readonly StoredEvent[]): void;
   /** @param since when its fan-out began, Unix ms. */
   fanned(event: StoredEvent, since: number): void;
-  /** @param gaveUp the last attempt of a run failed. */
+  /** @param gaveUp the last attempt of a run failed, or the filter did. */
   recorded(result: Result, gaveUp: boolean): void;
   /** The one attempt of a test delivery. */
   tested?(endpoint: EndpointId, attempt: AttemptRow): void;
@@ -181,38 +183,66 @@ export class Flow {
     const claim = openClaim(claimed, this.d.now());
     this.#claims.add(claim);
     this.#opening.add(claim);
-    const deliveries = await this.#deliveriesOf(claim, hot);
-    this.#opening.delete(claim);
+    const parts = await this.#partsOf(claim, hot).catch((error) => this.#threw(claim, claim.job, error));
+    let left = parts.length;
+    if (left === 0) this.#goOn(claim, [], release);
+    await Promise.all(parts.map(async (part) => {
+      const deliveries = await this.#deliveriesOf(claim, part);
+      this.#goOn(claim, deliveries, --left === 0 ? release : null);
+    }));
+  }
+
+  async #partsOf(claim: OpenClaim, hot: Hot | null): Promise<Part[]> {
+    const { job } = claim, { observer } = this.d;
+    if (job.kind === "deliver") {
+      return [{
+        job,
+        deliveries: () => openDeliver(claim as OpenClaim<DeliverJob>, this.d),
+      }];
+    }
+    return await fanOut(claim as OpenClaim<FanoutJob>, hot, {
+      ...this.d,
+      fanned: (event) => observer.fanned(event, claim.takenAt),
+      failed: (event_key, error) => observer.failed("fan_out", error, { event_key }),
+    });
+  }
+
+  async #deliveriesOf(claim: OpenClaim, part: Part): Promise<Delivery[]> {
+    try {
+      const deliveries = await part.deliveries();
+      if (deliveries.some(({ item }) => item.line !== undefined)) await this.gate.read(deliveries);
+      return deliveries;
+    } catch (error) {
+      return this.#threw(claim, part.job, error);
+    }
+  }
+
+  #threw(claim: OpenClaim, job: Job, error: unknown): [] {
+    this.d.observer.failed("open", error, aboutJob(job));
+    claim.again.push(...oneByOne(job, [...claim.again, ...claim.putOff]));
+    return [];
+  }
+
+  /** @param release given with the last part of the job */
+  #goOn(claim: OpenClaim, made: readonly Delivery[], release: (() => void) | null): void {
+    const lost = !this.#claims.has(claim), deliveries = lost ? [] : made; // by the record of an earlier part
+    if (lost) this.gate.lost(claim);
     for (const delivery of deliveries) claim.open.add(delivery);
-    claim.opening = false;
-    release();
+    if (release !== null) {
+      this.#opening.delete(claim);
+      claim.opening = false;
+      release();
+    }
     for (const delivery of deliveries) {
-      if (delivery.unwanted) this.recorder.add({ kind: "nothing", delivery });
+      const { unsent } = delivery;
+      if (unsent === "unwanted") this.recorder.add({ kind: "nothing", delivery });
+      else if (unsent) this.recorder.add({ kind: "dead", delivery, error: unsent, at: this.d.now() });
       else if (delivery.line === undefined) this.#enter(delivery);
       else this.gate.enter(delivery);
     }
     this.gate.opened();
-    if (deliveries.length === 0) this.recorder.touch(claim); // nothing to do: the row goes
+    if (!lost && deliveries.length === 0) this.recorder.touch(claim); // with nothing to do the row goes
     if (this.#stopping && this.#quiet) this.#emptied?.();
-  }
-
-  async #deliveriesOf(claim: OpenClaim, hot: Hot | null): Promise<Delivery[]> {
-    const { observer } = this.d;
-    try {
-      const deliveries = claim.job.kind === "deliver"
-        ? await openDeliver(claim as OpenClaim<DeliverJob>, this.d)
-        : await fanOut(claim as OpenClaim<FanoutJob>, hot, {
-          ...this.d,
-          fanned: (event) => observer.fanned(event, claim.takenAt),
-          failed: (event_key, error) => observer.failed("fan_out", error, { event_key }),
-        });
-      if (deliveries.some(({ item }) => item.line !== undefined)) await this.gate.read(deliveries);
-      return deliveries;
-    } catch (error) {
-      observer.failed("open", error, aboutJob(claim.job));
-      claim.again = oneByOne(claim.job);
-      return [];
-    }
   }
 
   #enter(delivery: Delivery): void {
@@ -303,10 +333,19 @@ export class Flow {
   }
 }
 
-/** A job that could not be opened: each of its items goes on alone, so that a poisoned one holds up no neighbour. */
-function oneByOne({ by: _, ...job }: Job): Job[] {
+/**
+ * A job that could not be opened: each of its items goes on alone, so that a poisoned one holds up no neighbour.
+ * @param others jobs that go on with some of its events already
+ */
+function oneByOne({ by: _, ...job }: Job, others: readonly Job[]): Job[] {
   const throws = (job.throws ?? 0) + 1;
+  const taken = new Set(others.flatMap((other) => other.kind === "fanout" ? other.events : []));
   return job.kind === "fanout"
-    ? job.events.map((event: EventKey) => ({ v: 1, kind: "fanout", events: [event], throws }))
+    ? job.events.filter((event) => !taken.has(event)).map((event: EventKey) => ({
+      v: 1,
+      kind: "fanout",
+      events: [event],
+      throws,
+    }))
     : job.items.map((item) => ({ ...job, items: [item], throws }));
 }

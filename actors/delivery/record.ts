@@ -56,7 +56,7 @@ export interface RecorderDeps extends RecordJobsDeps {
   endpointsChanged(): void;
   /** An endpoint was disabled. */
   disabled(endpoint: EndpointId, reason: DisabledReason): void;
-  /** Called for each recorded result, after its commit. @param gaveUp the last attempt of a run failed. */
+  /** Called for each recorded result, after its commit. @param gaveUp the last attempt of a run failed, or the filter did. */
   recorded(result: Result, gaveUp: boolean): void;
   failed(what: string, error: unknown, about?: About): void;
 }
@@ -293,6 +293,7 @@ class RecordCommit {
       this.#writes.push({ op: "delete", key: keys.platformPending(event) });
     }
     for (const job of claim.again) this.jobs.again(job);
+    for (const job of claim.putOff) this.jobs.putOff(job);
     this.closed.push(claim);
   }
 
@@ -400,16 +401,15 @@ class RecordCommit {
     else if (mayBeCalledMissed(delivery)) {
       this.#writes.push({ op: "delete", key: keys.missed(endpoint, item.event) });
     }
-    const gaveUp = row.status === "dead" && result.kind === "failed";
+    const gaveUp = row.status === "dead" && (result.kind === "failed" || row.error === "filter_too_costly");
     this.recorded.push({ result, gaveUp, row });
     if (gaveUp || row.error === "endpoint_disabled") this.lines.failed(delivery);
     if (next !== null) {
       this.jobs.postpone(endpoint, this.lines.goOn(delivery, { ...item, attempt: item.attempt + 1 }), next);
     }
-    if (result.kind === "dead") return null;
-    health = observe(health, result);
-    this.#health.set(endpoint, health);
-    const now = this.d.now(), reason = judge(health, result, now);
+    if (result.kind !== "dead") this.#health.set(endpoint, health = observe(health, result));
+    else if (!gaveUp) return null;
+    const now = this.d.now(), reason = result.kind === "dead" ? null : judge(health, result, now);
     const changes = reason !== null || newsOf(target.row, health, row, now).length > 0;
     return changes ? { target, attempt: row, health, reason } : null;
   }

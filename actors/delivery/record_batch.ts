@@ -110,7 +110,7 @@ export class RecordBatch {
     }
     const close = !claim.opening && left.length === 0 && claim.open.size === handover.length;
     if (results.length > 0 || handover.length > 0 || close) {
-      if (close) this.#count += claim.again.length;
+      if (close) this.#count += claim.again.length + claim.putOff.length;
       this.taken.push({ claim, results, handover, close });
     } else this.#checked--;
     return left.length > 0 || (lanes !== null && claim.open.size > handover.length);
@@ -147,6 +147,7 @@ export class RecordBatch {
       names.push(`health ${endpoint}`);
       if (result.error === "status_410" || isLastAttempt(delivery)) names.push(`endpoint ${endpoint}`);
     }
+    if (delivery.unsent === "filter_too_costly") names.push(`endpoint ${endpoint}`);
     return names;
   }
 

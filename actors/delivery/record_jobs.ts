@@ -100,6 +100,10 @@ export class RecordJobs {
     return { key: row.key, versionstamp: "", until: row.due, life, job: row.job };
   }
 
+  putOff(job: Job): void {
+    this.#write(job, this.d.now());
+  }
+
   /** A delivery whose processing threw goes on alone. */
   threw({ claim, target, item }: Delivery): void {
     const throws = (claim.job.throws ?? 0) + 1;

@@ -441,6 +441,7 @@ export type Webhook = {
   url: string;
   events: Array<string>;
   identity_ids: Array<string> | null;
+  filter: Record<string, unknown> | null;
   description: string | null;
   max_per_second: number | null;
   ordering: "owner" | null;
@@ -512,6 +513,7 @@ export type Delivery = {
     | "secret_unavailable"
     | "event_unavailable"
     | "endpoint_disabled"
+    | "filter_too_costly"
     | "cancelled"
     | null;
   duration_ms: number;
@@ -858,6 +860,7 @@ export type WebhookCreateAnswer = {
   url: string;
   events: Array<string>;
   identity_ids: Array<string> | null;
+  filter: Record<string, unknown> | null;
   description: string | null;
   max_per_second: number | null;
   ordering: "owner" | null;
@@ -907,6 +910,8 @@ export type WebhookCreate = {
   /** A secret that the receiver has already: `whsec_` and 24 to 64 bytes in base64. Without it one is made. */
   secret?: string;
   identity_ids?: Array<string> | null;
+  /** Only events whose `data` passes it are sent: `{ "amount": { "$gte": 100 } }`. Null and `{}`: all. */
+  filter?: Record<string, unknown> | null;
   description?: string | null;
   max_per_second?: number | null;
   /** `owner`: an owner's next event is sent when the one before has ended. Other owners go on. */
@@ -1458,6 +1463,8 @@ export type WebhookUpdate = {
   /** `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too. An endpoint of a partner or the platform may also name types that tenants register later. */
   events?: Array<string>;
   identity_ids?: Array<string> | null;
+  /** Only events whose `data` passes it are sent: `{ "amount": { "$gte": 100 } }`. Null and `{}`: all. */
+  filter?: Record<string, unknown> | null;
   description?: string | null;
   max_per_second?: number | null;
   /** `owner`: an owner's next event is sent when the one before has ended. Other owners go on. */
@@ -1555,6 +1562,7 @@ export type WebhookTestAnswer = {
     | "secret_unavailable"
     | "event_unavailable"
     | "endpoint_disabled"
+    | "filter_too_costly"
     | "cancelled"
     | null;
   duration_ms: number;
@@ -1624,6 +1632,7 @@ export type DeliveryListItem = {
     | "secret_unavailable"
     | "event_unavailable"
     | "endpoint_disabled"
+    | "filter_too_costly"
     | "cancelled"
     | null;
   duration_ms: number;
@@ -1768,9 +1777,12 @@ export type EventTraceAnswer = {
       | "about_itself"
       | "event_type"
       | "identity_filter"
+      | "filter"
       | "created_after_event"
       | "changed_since"
       | null;
+    /** Of the rule `filter`: the JSON of its part that says no. */
+    clause?: string;
     state:
       | "not_matched"
       | "waiting_for_fan_out"
@@ -1817,6 +1829,7 @@ export type EventTraceAnswer = {
         | "secret_unavailable"
         | "event_unavailable"
         | "endpoint_disabled"
+        | "filter_too_costly"
         | "cancelled"
         | null;
       duration_ms: number;
@@ -1842,6 +1855,7 @@ export type EventTraceAnswer = {
         | "secret_unavailable"
         | "event_unavailable"
         | "endpoint_disabled"
+        | "filter_too_costly"
         | "cancelled"
         | null;
     } | null;

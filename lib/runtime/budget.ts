@@ -76,20 +76,20 @@ const tooLong = () =>
   );
 
 /**
- * Lets pieces of work run one after another, up to `ROUND_MS` in a round of the event loop.
+ * Lets pieces of work run one after another, up to `roundMs` in a round of the event loop.
  *
  * - open: there is room in this round. Work enters at once.
  * - handed over: a piece that waited may begin, and does so in a moment. Others wait.
  * - closed: this round is used up. A timer opens the gate again.
  */
-class Gate {
+export class Gate {
   #state: "open" | "handed over" | "closed" = "open";
   /** Since it last opened, which may be rounds ago. */
   #spentMs = 0;
   /** By stranger. */
   #waiting = new Turns<() => void>();
 
-  constructor(readonly timers: Timers) {}
+  constructor(readonly timers: Timers, readonly roundMs = ROUND_MS) {}
 
   /** Null: begin at once. `leave` must follow, whatever happens. */
   enter(stranger: string): Promise<void> | null {
@@ -99,9 +99,9 @@ class Gate {
 
   leave(tookMs: number): void {
     this.#spentMs += tookMs;
-    if (this.#spentMs < ROUND_MS) return this.#handOver();
+    if (this.#spentMs < this.roundMs) return this.#handOver();
     this.#state = "closed";
-    this.timers.after(this.#spentMs - ROUND_MS, () => {
+    this.timers.after(this.#spentMs - this.roundMs, () => {
       this.#spentMs = 0;
       this.#handOver();
     });

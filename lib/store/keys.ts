@@ -283,6 +283,8 @@ export const endpointRow = z.object({
   platform_url: z.string().nullish(),
   events: z.array(z.string()),
   identity_ids: z.array(id<IdentityId>()).nullable(),
+  /** JSON (`lib/filter/compile.ts`). */
+  filter: z.string().nullish(),
   description: z.string().nullable(),
   enabled: z.boolean(),
   disabled_reason: disabledReason.nullable(),

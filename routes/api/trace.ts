@@ -37,6 +37,7 @@ const RULES = [
   "about_itself",
   "event_type",
   "identity_filter",
+  "filter",
   "created_after_event",
   "changed_since",
 ] as const satisfies readonly EndpointTrace["rule"][];
@@ -46,6 +47,9 @@ const endpointTraced = z.object({
   scope: z.enum(["tenant", "partner", "platform"]),
   matched: z.boolean(),
   rule: z.enum(RULES).nullable().meta({ description: "The rule that says no." }),
+  clause: z.string().optional().meta({
+    description: "Of the rule `filter`: the JSON of its part that says no.",
+  }),
   state: z.enum(STATES),
   attempts: z.array(deliveryShown),
   next: z.object({
@@ -85,13 +89,15 @@ const traced = z.object({
 });
 
 const showTrace = (
-  { endpoint, rule, state, attempts, next, waitsFor, holdsUp, replayableUntil, codeError }: EndpointTrace,
+  { endpoint, rule, clause, state, attempts, next, waitsFor, holdsUp, replayableUntil, codeError }:
+    EndpointTrace,
   given: GivenIds,
 ) => ({
   webhook_id: endpoint.id,
   scope: scopeOfEndpoint(endpoint).level,
   matched: state !== "not_matched",
   rule,
+  ...clause !== undefined && { clause },
   state,
   attempts: attempts.map((row) => showDelivery(endpoint.id, row, given)),
   next: next === null ? null : { attempt: next.attempt, at: isoOrNull(next.at), error: next.error },

@@ -42,6 +42,11 @@ const events = z.array(z.string().min(1).max(128)).min(1).max(200).meta({
     "register later.",
 });
 const identityIds = z.array(idOf("identity")).min(1).max(100);
+/** Judged by `lib/filter/compile.ts`. A record of zod's would drop a field named `__proto__`. */
+const filter = z.unknown().meta({ type: "object", additionalProperties: {} }).nullish().meta({
+  description:
+    'Only events whose `data` passes it are sent: `{ "amount": { "$gte": 100 } }`. Null and `{}`: all.',
+});
 const settingsGiven = z.object(settings).partial().shape;
 
 /** Names and values are judged by `lib/http/endpoint_headers.ts`, each refused at its own path. */
@@ -67,6 +72,7 @@ const createBody = z.strictObject({
   events,
   secret: ownSecret,
   identity_ids: identityIds.nullish(),
+  filter,
   ...settingsGiven,
   headers,
   signature_versions: signatureVersions.optional(),
@@ -81,6 +87,7 @@ const endpointFields = {
   url: z.string(),
   events: z.array(z.string()),
   identity_ids: z.array(idOf("identity")).nullable(),
+  filter: z.record(z.string(), z.unknown()).nullable(),
   ...settingsShown,
   headers: z.record(z.string(), z.string()).meta({ description: "Names only: every value is `***`." }),
   signature_versions: z.array(z.enum(["v1", "v1a"])),
@@ -114,6 +121,7 @@ const showEndpoint = (
   url: row.url,
   events: row.events,
   identity_ids: row.identity_ids,
+  filter: JSON.parse(row.filter ?? "null"),
   ...settingsOf(row),
   headers: maskedHeaders(row.header_names ?? []),
   signature_versions: row.v1a_enc === undefined ? ["v1"] : ["v1", "v1a"],
@@ -252,6 +260,7 @@ export const webhookRoutes: Route[] = [
       url: url.optional(),
       events: events.optional(),
       identity_ids: identityIds.nullish(),
+      filter,
       ...settingsGiven,
       enabled: z.boolean().optional(),
       paused: z.boolean().optional().meta({

@@ -6,6 +6,7 @@ import deploy from "../../docs/deploy.md" with { type: "text" };
 import mail from "../../docs/mail.md" with { type: "text" };
 import moveIn from "../../docs/move-in.md" with { type: "text" };
 import operate from "../../docs/operate.md" with { type: "text" };
+import filters from "../../docs/filters.md" with { type: "text" };
 import order from "../../docs/order.md" with { type: "text" };
 import postgres from "../../docs/postgres.md" with { type: "text" };
 import produce from "../../docs/produce-events.md" with { type: "text" };
@@ -29,7 +30,7 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
   },
   {
     heading: "Build",
-    guides: { "produce-events": produce, postgres, order, transformations, "move-in": moveIn },
+    guides: { "produce-events": produce, postgres, order, filters, transformations, "move-in": moveIn },
   },
   { heading: "Run", guides: { deploy, operate: withMetrics(operate, METRICS), secure, scale, upgrade } },
   { heading: "Mail", mail: true, guides: { mail } },

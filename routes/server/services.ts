@@ -3,6 +3,8 @@
  * the process; a test builds its own. All members are interfaces, so a route knows no implementation
  * but the actors it calls.
  */
+import type { Receiver } from "../../actors/delivery/filter/matcher.ts";
+import type { FilterTried } from "../../actors/delivery/filter/try_filter.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import type { Away } from "../../lib/store/away.ts";
 import type { Kv, Write } from "../../lib/store/kv.ts";
@@ -79,6 +81,8 @@ export interface Deliveries {
   test(endpoint: EndpointId, extra: Write[], example?: Example): Promise<Tested>;
   /** Runs code on the endpoint's last events. Changes nothing. */
   tryOut(endpoint: EndpointId, code: string): Promise<Tried[]>;
+  /** Counts which of its scope's last events such an endpoint would receive. */
+  tryFilter(endpoint: Receiver): Promise<FilterTried>;
   /** Queues a replay. Throws `invalid_request` over 1,000 events. `extra` as above. */
   replay(endpoint: EndpointId, selection: Selection, extra: Write[]): Promise<{ queued: number }>;
   /** What a replay would queue now: each event with the number of its first attempt. Changes nothing. */

@@ -194,6 +194,12 @@ const TABLE: Record<string, Case[]> = {
       until: "2026-10-01T00:00:00Z",
     }, { until: "must be after since" }],
   ],
+  "PUT /v1/webhooks/{webhook_id}/transformation": [["code that is no text", { code: 1 }, {
+    code: "must be a string",
+  }]],
+  "POST /v1/webhooks/{webhook_id}/transformation/try": [["code that is no text", { code: 1 }, {
+    code: "must be a string",
+  }]],
   "POST /v1/webhooks/{webhook_id}/skip": [["no event", { event_id: undefined }, { event_id: "is required" }]],
   "POST /v1/webhooks/{webhook_id}/recoveries": [
     ["nothing to deliver", { what: [] }, { what: "must not be empty" }],

@@ -55,7 +55,12 @@ export async function becomeNew(world: World): Promise<void> {
 }
 
 /** An endpoint of the attacker's at its receiver, for one event type. Made once. */
-export async function endpointFor(world: World, type: string, path = "/hostile"): Promise<void> {
+export async function endpointFor(
+  world: World,
+  type: string,
+  path = "/hostile",
+  filter?: unknown,
+): Promise<void> {
   const name = `${world.attacker.tenant} ${type} ${path}`;
   if (world.made.has(name)) return;
   world.made.add(name);
@@ -65,20 +70,25 @@ export async function endpointFor(world: World, type: string, path = "/hostile")
     world,
     "POST",
     ownPath(world, "/webhooks"),
-    JSON.stringify({ url, events: [type] }),
+    JSON.stringify({ url, events: [type], filter }),
   );
   if (status !== 201) throw new Error(`the attack did not begin: its endpoint was answered ${status}`);
 }
 
-/** An endpoint of the attacker's for `hostile.code`, with this code. @returns the path of its transformation */
-export async function endpointWithCode(world: World, code: string): Promise<string> {
-  await endpointFor(world, "hostile.code");
+/** The same. @returns its path in the API */
+export async function pathOfEndpoint(world: World, type: string): Promise<string> {
+  await endpointFor(world, type);
   const call = makeApi(world.victim.port, world.attacker.key);
   const { id } = await eventually("the endpoint is made", async () => {
     const { data } = await expecting(200, call("GET", ownPath(world, "/webhooks")));
-    return data.find(({ events }: { events: string[] }) => events[0] === "hostile.code");
+    return data.find(({ events }: { events: string[] }) => events[0] === type);
   });
-  const path = `/v1/webhooks/${id}/transformation`;
+  return `/v1/webhooks/${id}`;
+}
+
+/** An endpoint of the attacker's for `hostile.code`, with this code. @returns the path of its transformation */
+export async function endpointWithCode(world: World, code: string): Promise<string> {
+  const path = `${await pathOfEndpoint(world, "hostile.code")}/transformation`;
   await ask(world, "PUT", path, JSON.stringify({ code }));
   return path;
 }

@@ -36,8 +36,8 @@ const EARLY_HINTS = bytesOf("HTTP/1.1 103 Early Hints\r\n\r\n".repeat(2_000));
 const UNFINISHED = bytesOf("HTTP/1.1 200 OK\r\ncontent-length: 1000\r\n\r\n.");
 
 /** Twenty endpoints, as many as a tenant may have. */
-async function twenty(world: World, type: string): Promise<void> {
-  for (let i = 0; i < 20; i++) await endpointFor(world, type, `/${i}`);
+async function twenty(world: World, type: string, filter?: unknown): Promise<void> {
+  for (let i = 0; i < 20; i++) await endpointFor(world, type, `/${i}`, filter);
 }
 
 export const CASES: readonly Case[] = [
@@ -97,6 +97,15 @@ export const CASES: readonly Case[] = [
     prepare: (world) => endpointWithCode(world, "export default () => { for (;;); }"),
     async run(world, over) {
       for (let i = 0; i < 10; i++) await appendTo(world, "hostile.code", 100);
+      await rest(over);
+    },
+  },
+  {
+    name: "1,000 events to twenty filters that take all their steps",
+    seconds: 10,
+    prepare: (world) => twenty(world, "hostile.filter", { $or: Array(2_000).fill(1) }),
+    async run(world, over) {
+      for (let i = 0; i < 10; i++) await appendTo(world, "hostile.filter", 100, Array(500).fill(0));
       await rest(over);
     },
   },

@@ -4,7 +4,15 @@
  */
 import { consoleRows, openRows } from "../../routes/console/rows.ts";
 import type { Route } from "../../routes/server/table.ts";
-import { appendTo, ask, endpointFor, endpointWithCode, ownPath, writeAll } from "./attacker.ts";
+import {
+  appendTo,
+  ask,
+  endpointFor,
+  endpointWithCode,
+  ownPath,
+  pathOfEndpoint,
+  writeAll,
+} from "./attacker.ts";
 import { goodRequest } from "../api/things.ts";
 import { type TextField, textFieldsOf, withValue } from "./texts.ts";
 import type { World } from "./world.ts";
@@ -30,6 +38,19 @@ const PARTICULAR: Record<string, Door["send"]> = {
     await ask(world, "PUT", ownPath(world, "/event-types/hostile.pattern"), type);
     const events = Array(100).fill({ type: "hostile.pattern", data });
     return await ask(world, "POST", ownPath(world, "/owners/o/events/batch"), JSON.stringify({ events }));
+  },
+  /** The first line is the JSON of a filter, the second that of an event's data. The trace answers once it is judged. */
+  async filter(text, world) {
+    const [filter, data] = text.split("\n"), type = "hostile.filter";
+    await ask(world, "PATCH", await pathOfEndpoint(world, type), `{"filter":${filter}}`);
+    const id = `e${Math.random().toString(36).slice(2)}`;
+    await ask(
+      world,
+      "POST",
+      ownPath(world, "/owners/o/events"),
+      `{"type":"${type}","event_id":"${id}","data":${data}}`,
+    );
+    return await ask(world, "GET", `/v1/events/${id}/trace`);
   },
   /** The text is the inside of an endpoint's function. It is run for an event, and tried out. */
   async transformation(text, world) {
@@ -135,6 +156,7 @@ async function inForm(path: string, text: string, world: World): Promise<void> {
     "code",
     "url",
     "events",
+    "filter",
     "headers",
     "description",
     "since",

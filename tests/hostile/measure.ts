@@ -23,7 +23,7 @@ export interface Measured {
   answers: string;
 }
 
-async function beside(
+export async function beside(
   name: string,
   world: World,
   calmSeconds: number,

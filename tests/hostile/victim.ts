@@ -1,7 +1,10 @@
 /**
  * The service under attack, as a program: the real server with its settings from the environment, and one of everything in it. Prints one
  * line of JSON (`Victim`). `GET /stall` answers how long its event loop stood still at the longest since the last time.
+ * `GET /more-endpoints?TENANT` lets a tenant make as many endpoints as if it had none.
  */
+import type { TenantId } from "../../lib/ids.ts";
+import { keys } from "../../lib/store/keys.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
 import { loadConfig } from "../../lib/settings/config.ts";
 import { stopOnSignal } from "../../lib/runtime/process_end.ts";
@@ -26,7 +29,14 @@ if (import.meta.main) {
   endWithParent();
   const timer = new LateTimer();
   const server = await startServer(loadConfig(), {
-    before: (request) => new URL(request.url).pathname === "/stall" ? Response.json(timer.take()) : null,
+    before(request): Response | Promise<Response> | null {
+      const { pathname, search } = new URL(request.url);
+      if (pathname === "/stall") return Response.json(timer.take());
+      if (pathname !== "/more-endpoints") return null;
+      return set(keys.endpointCount({ level: "tenant", tenant: search.slice(1) as TenantId }), 0).then(() =>
+        new Response()
+      );
+    },
     write: (line) => console.error(line),
   });
   stopOnSignal(server);

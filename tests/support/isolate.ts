@@ -22,6 +22,8 @@ export interface IsolateOptions extends Partial<PipelineSettings> {
   disk?: Ports["disk"];
   /** The real engine unless a test says else. */
   sandbox?: Ports["sandbox"];
+  /** Added to its monotonic clock, which else stands still while it computes. */
+  workedMs?: () => number;
   /** `PM_LOG_SUCCESSES`; every one unless a test says else. */
   successesLogged?: number;
 }
@@ -82,7 +84,7 @@ export function makeIsolate(w: World, name: string, options: IsolateOptions): Is
     schema,
     ports: {
       now: w.now,
-      clock: () => w.time.now,
+      clock: () => w.time.now + (options.workedMs?.() ?? 0),
       timers,
       random,
       ids,

@@ -102,7 +102,7 @@ export class World {
     const running = () => this.isolates.filter(({ crashed, frozen }) => !crashed && !frozen);
     await rest(() => this.time.rounds > 0 || running().some(({ kv }) => kv.busy > 0));
     for (const { system: { flow }, name } of running()) {
-      if (this.net.open + this.net.lookUps === 0) {
+      if (this.net.open + this.net.lookUps === 0 && !flow.d.matcher.busy) {
         assert.equal(
           flow.memory.size,
           flow.lanes.waiting + flow.gate.waiting,

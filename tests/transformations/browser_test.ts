@@ -1,7 +1,7 @@
 /** In Chromium: from code that fails, over the incident and a try-out, to the request that was sent. */
 import assert from "node:assert/strict";
-import { violations, withPage } from "../console/browser/page.ts";
-import { inBrowser, shoot, signIn } from "../console/browser/support.ts";
+import { showing, withPage } from "../console/browser/page.ts";
+import { inBrowser, signIn } from "../console/browser/support.ts";
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../process/support/api.ts";
 import { eventually } from "../support/within.ts";
 
@@ -21,16 +21,7 @@ inBrowser(
         base = `${origin}/console/endpoints/${id}`;
       const press = (name: string) => page.getByRole("button", { name }).click(),
         editor = page.getByLabel("JavaScript");
-      const shows = async (text: string, picture: string) => {
-        await page.getByText(text).first().waitFor();
-        await page.waitForLoadState();
-        for (const width of [390, 1280]) {
-          await page.setViewportSize({ width, height: 800 });
-          await shoot(page, `transformation-${picture}-${width}`);
-          assert.equal(await page.evaluate("document.documentElement.scrollWidth"), width, picture);
-        }
-        assert.deepEqual(await violations(page), [], picture);
-      };
+      const shows = showing(page, "transformation");
       await signIn(page, origin, key);
       await page.goto(`${base}/transformation?ready=slack`);
       await press("Try on the last events");

@@ -103,7 +103,7 @@ function traceText({ event, endpoints }: Json): string {
   const lines = [`${event.id} ${event.type}, ${event.occurred_at}${event.erased ? ", payload erased" : ""}`];
   if (event.event_id !== null) lines.push(`its producer calls it ${event.event_id}`);
   for (const endpoint of endpoints) {
-    const why = endpoint.rule === null ? "" : `: ${endpoint.rule}`;
+    const why = endpoint.rule === null ? "" : `: ${endpoint.rule} ${endpoint.clause ?? ""}`.trimEnd();
     lines.push(`${endpoint.webhook_id} (${endpoint.scope}) ${endpoint.state}${why}`);
     for (const attempt of endpoint.attempts) {
       const what = attempt.error ?? attempt.http_status;

@@ -25,6 +25,14 @@ function headerOf(text: string): [string, string] {
   return [name, value!];
 }
 
+function filterOf(text: string | undefined): unknown {
+  try {
+    return text === undefined ? undefined : JSON.parse(text);
+  } catch {
+    throw new CommandLineError(`--filter must be JSON, in single quotes: '{"amount":{"$gte":100}}'`);
+  }
+}
+
 const stateOf = (webhook: Json): string =>
   webhook.enabled ? "enabled" : `disabled (${webhook.disabled_reason})`;
 
@@ -38,6 +46,7 @@ export const webhookCommands: Command[] = [
       tenant: TENANT,
       events: { value: "A,B", about: "event types (default *: all of them)" },
       identities: { value: "IDN,IDN", about: "only events of these identities" },
+      filter: { value: "JSON", about: "only events whose data passes it" },
       description: { value: "TEXT", about: "for people" },
       header: { value: "'N: V'", about: "a header every delivery carries", many: true },
       ordered: { about: "send each owner's events one after the other" },
@@ -59,6 +68,7 @@ export const webhookCommands: Command[] = [
         url: line.need("url"),
         events: line.list("events") ?? ["*"],
         identity_ids: line.list("identities"),
+        filter: filterOf(line.text("filter")),
         description: line.text("description"),
         secret: line.text("secret"),
         ...(Object.keys(headers).length > 0 ? { headers } : {}),

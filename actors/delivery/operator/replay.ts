@@ -14,12 +14,13 @@ import {
   scopeOfEndpoint,
 } from "../../../lib/store/keys.ts";
 import { KEEP_OFF_MS, MAX_REPLAY_EVENTS, REPLAY_WINDOW_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
-import { filtered, inScope } from "../../../lib/match.ts";
+import { inScope } from "../../../lib/match.ts";
 import { deliverWrites } from "../../../lib/store/jobs.ts";
 import type { Check, Write } from "../../../lib/store/kv.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
 import type { Target } from "../directory.ts";
 import { ofDeletedOwners } from "../erased.ts";
+import type { Matcher } from "../filter/matcher.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
 import { keysOfScope } from "../../../lib/store/events/event_index.ts";
 import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
@@ -38,6 +39,7 @@ import { underWay } from "./under_way.ts";
 
 export interface ReplayDeps extends LineDeps, HoldDeps {
   checksPerCommit: number;
+  matcher: Matcher;
   windowOf(event: StoredEvent): Promise<number>;
 }
 
@@ -148,7 +150,8 @@ export async function fit(
 ): Promise<StoredEvent[]> {
   const events: StoredEvent[] = [], deleted = await ofDeletedOwners(d.kv, page);
   for (const event of page) {
-    if (event.body === null || deleted.has(event.key) || filtered(event, target.row) !== null) continue;
+    if (event.body === null || deleted.has(event.key)) continue;
+    if (await d.matcher.verdict(event, target.row) !== null) continue;
     if (event.at >= d.now() - await d.windowOf(event)) events.push({ ...event, body: null });
   }
   return events;

@@ -47,7 +47,7 @@ export class Stats {
   recorded: FlowObserver["recorded"] = (result, gaveUp) => {
     const { kind, delivery } = result;
     // What was missed or cancelled has figures of its own, and nobody can send what was erased.
-    if (kind !== "succeeded" && kind !== "failed") return;
+    if (kind !== "succeeded" && kind !== "failed" && !gaveUp) return;
     const { row, partner } = delivery.target;
     const now = this.d.now(), hour = hourOf(now), minute = Math.floor((now - hour) / MINUTE_MS);
     for (const subject of partner === null ? [row.id, ALL_ENDPOINTS] : [row.id, partner, ALL_ENDPOINTS]) {
@@ -56,6 +56,7 @@ export class Stats {
         counted.dead++;
         countGivenUp(counted, row.id);
       }
+      if (kind !== "succeeded" && kind !== "failed") continue;
       counted[kind]++;
       countMinute(counted, 2 * minute + (kind === "succeeded" ? 0 : 1));
       countDuration(counted.took, result.durationMs);

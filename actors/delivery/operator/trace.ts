@@ -14,10 +14,11 @@ import {
   within,
 } from "../../../lib/store/keys.ts";
 import { DAY_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { filtered, type Mismatch, mismatch } from "../../../lib/match.ts";
+import { type Mismatch, mismatch } from "../../../lib/match.ts";
 import type { Jobs } from "../../../lib/store/jobs.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { type Directory, heldBy, type Target } from "../directory.ts";
+import type { Matcher, Verdict } from "../filter/matcher.ts";
 import { codeErrorOf } from "../transform/waiting_for_code.ts";
 import { readAttempts } from "../attempts/attempt_store.ts";
 import { getAll, type StoredEvent } from "../../../lib/store/events/event_store.ts";
@@ -28,6 +29,7 @@ export interface TraceDeps {
   kv: Kv;
   now(): number;
   directory: Directory;
+  matcher: Matcher;
   jobs: Pick<Jobs, "shards">;
   windowOf(event: StoredEvent): Promise<number>;
 }
@@ -61,7 +63,7 @@ export type TraceState =
   | "unknown";
 
 /** `changed_since`: it matches now, and did not when the event was fanned out. */
-export type TraceRule = Mismatch | "created_after_event" | "changed_since";
+export type TraceRule = Mismatch | "filter" | "created_after_event" | "changed_since";
 
 /** The attempt to come. `error`: as things stand it ends dead with this, without a request. */
 export interface NextAttempt {
@@ -75,6 +77,8 @@ export interface EndpointTrace {
   endpoint: EndpointRow;
   state: TraceState;
   rule: TraceRule | null;
+  /** Of `filter`: the part of it that says no. Absent when the payload is gone. */
+  clause?: string;
   attempts: AttemptRow[];
   next: NextAttempt | null;
   waitsFor: Awaited | null;
@@ -100,22 +104,23 @@ export async function trace(
 ): Promise<EndpointTrace[]> {
   await d.directory.refresh();
   const targets = (await d.directory.candidates(event)).filter(({ row }) => shown(row));
-  const [states, missed] = await Promise.all([
+  const [states, missed, verdicts] = await Promise.all([
     Promise.all(targets.map(({ row }) => readState(d.kv, row.id, event.key))),
     getAll<true>(d.kv, targets.map(({ row }) => keys.missed(row.id, event.key))),
+    d.matcher.verdicts(event, targets.map(({ row }) => row)),
   ]);
   const open = states.some((state) => isOpen(state.row));
   const found = open ? await lookThroughJobs(event, d) : nothingFound;
   const until = event.at + await d.windowOf(event);
   return await Promise.all(targets.map(async (target, i): Promise<EndpointTrace> => {
-    const state = states[i]!.row, { row } = target;
+    const state = states[i]!.row, { row } = target, verdict = verdicts[i] ?? null;
     const attempts = await attemptsOf(d.kv, row.id, state);
     const place: Place = missed[i]!.value
       ? { state: "missed" }
       : state === null
-      ? beforeFirst(event, target, found, until, d.now())
+      ? beforeFirst(event, target, verdict, found, until, d.now())
       : afterSome(event, target, state, attempts.at(-1) ?? null, found, until);
-    const replayable = event.body !== null && until > d.now() && filtered(event, row) === null;
+    const replayable = event.body !== null && until > d.now() && verdict === null;
     const standing = await standingOf(d.kv, row, event);
     const waits = standing?.place ? standing.place.state !== "stopped" : place.state !== "not_matched";
     const waitsFor = waits ? standing?.awaits ?? null : null;
@@ -135,7 +140,7 @@ export async function trace(
   }));
 }
 
-type Place = Pick<EndpointTrace, "state"> & Partial<Pick<EndpointTrace, "rule" | "next">>;
+type Place = Pick<EndpointTrace, "state"> & Partial<Pick<EndpointTrace, "rule" | "clause" | "next">>;
 
 /** Whether a job row may answer for it whose time the state does not tell. */
 const isOpen = (state: DeliveryState | null): boolean => state === null || state.attempt < state.first;
@@ -146,17 +151,26 @@ async function attemptsOf(kv: Kv, endpoint: EndpointId, state: DeliveryState | n
 }
 
 /** Nothing was recorded yet: was it for this endpoint at all, and who answers for it (J1)? */
-function beforeFirst(event: StoredEvent, target: Target, found: Found, until: number, now: number): Place {
+function beforeFirst(
+  event: StoredEvent,
+  target: Target,
+  verdict: Verdict,
+  found: Found,
+  until: number,
+  now: number,
+): Place {
   const { row } = target;
   const rule = mismatch(event, row);
   const job = found.deliver.get(row.id);
   if (job === undefined) {
     if (rule !== null) return { state: "not_matched", rule };
+    if (verdict?.rule === "filter") return { state: "not_matched", ...verdict };
     if (row.created_at > event.at) return { state: "not_matched", rule: "created_after_event" };
     if (now > until + DAY_MS) return { state: "forgotten" };
     if (found.fanout === null && heldBy(target) === null) {
       if (found.dead) return { state: "dead_lettered" };
       if (!found.all) return { state: "unknown" };
+      if (row.filter && event.body === null) return { state: "not_matched", rule: "filter" };
       // Nobody answers for it and nothing was tried: fan-out passed it by under an older version of the endpoint.
       return row.updated_at > event.at
         ? { state: "not_matched", rule: "changed_since" }

@@ -101,10 +101,12 @@ addEventListener("keydown", (event) => {
 
 /** A second click does not send a form again. */
 function sendOnce(form) {
-  form.addEventListener("submit", () => {
+  form.addEventListener("submit", ({ submitter }) => {
     const buttons = form.querySelectorAll("button");
     setTimeout(() => buttons.forEach((button) => (button.disabled = true)));
-    const busy = form.querySelector("button[data-busy]");
+    const busy = submitter?.dataset.busy
+      ? submitter
+      : form.querySelector("button[data-busy]:not([formaction])");
     if (busy) busy.textContent = busy.dataset.busy;
   });
 }

@@ -1,6 +1,10 @@
 /** An endpoint as the fields of a form, and back to what the API takes. */
 import { ApiError, type FieldError } from "../../../lib/errors.ts";
+import { filterText } from "../../../lib/filter/compile.ts";
+import { malformed, readJson } from "../../../lib/json.ts";
+import { MAX_FILTER_CHARS } from "../../../lib/limits.ts";
 import type { EndpointRow } from "../../../lib/store/keys.ts";
+import { pretty } from "../json_text.tsx";
 import { familyOf } from "./types.ts";
 import { type LegacyTexts, legacyTexts, NO_LEGACY } from "./endpoint_legacy.tsx";
 import { settingsBody, type SettingTexts, settingTexts } from "./endpoint_settings.tsx";
@@ -12,6 +16,7 @@ export interface Draft {
   all: boolean;
   events: string[];
   identities: string;
+  filter: string;
   headers: string;
   v1a: boolean;
   /** One that the receiver has already. Only of a new endpoint. */
@@ -25,6 +30,7 @@ export const EMPTY_DRAFT: Draft = {
   all: true,
   events: [],
   identities: "",
+  filter: "",
   headers: "",
   v1a: false,
   secret: "",
@@ -37,6 +43,7 @@ export const draftOf = (row: EndpointRow): Draft => ({
   all: row.events[0] === "*",
   events: row.events.filter((type) => type !== "*"),
   identities: (row.identity_ids ?? []).join("\n"),
+  filter: row.filter ? indented(row.filter) : "",
   headers: "",
   v1a: row.v1a_public !== undefined,
   secret: "",
@@ -51,6 +58,7 @@ export function draftFrom(form: URLSearchParams): Draft {
     all: form.get("all") === "1",
     events: withoutCovered([...new Set(form.getAll("events").flatMap(linesOf))]),
     identities: text("identities"),
+    filter: text("filter"),
     headers: text("headers"),
     v1a: form.get("v1a") === "1",
     secret: text("secret"),
@@ -85,10 +93,25 @@ export function headersOf(text: string): Record<string, string> {
   return headers;
 }
 
+/** With white space. A longer text is not read (L1). */
+const MAX_TYPED_CHARS = 4 * MAX_FILTER_CHARS;
+
+/** As a row would hold it. @throws ApiError 400 */
+export function filterOf({ filter }: Draft): string | null {
+  if (filter.length > MAX_TYPED_CHARS) throw malformed("is too long", "filter");
+  return filterText(readJson(filter || "null", "filter").value);
+}
+
+function indented(filter: string): string {
+  const text = pretty(filter);
+  return text.length > MAX_FILTER_CHARS ? filter : text;
+}
+
 export const bodyOf = (draft: Draft) => ({
   url: draft.url,
   events: draft.all ? ["*"] : draft.events,
   identity_ids: linesOf(draft.identities).length === 0 ? null : linesOf(draft.identities),
+  filter: JSON.parse(filterOf(draft) ?? "null"),
   ...settingsBody(draft.settings),
   signature_versions: draft.v1a ? ["v1", "v1a"] : ["v1"],
 });

@@ -3,6 +3,8 @@ import { ApiError, type FieldError } from "../../../lib/errors.ts";
 import { MAX_URL_BYTES } from "../../../lib/limits.ts";
 import type { EndpointRow } from "../../../lib/store/keys.ts";
 import { live } from "../../../actors/accounts/endpoints.ts";
+import type { FilterTried } from "../../../actors/delivery/filter/try_filter.ts";
+import { holds } from "../../../actors/accounts/reach.ts";
 import { scopeDenied } from "../../server/scope.ts";
 import { endpointOf, type Place, placeOf } from "../reach.ts";
 import type { EndpointCreated } from "../shapes.ts";
@@ -13,8 +15,9 @@ import { mayManage, newOnce, ownSecret, SecretField, secretPage } from "./endpoi
 import { mayCreate } from "./endpoint_list.tsx";
 import { LEGACY_FIELDS, LEGACY_LABELS, legacyBody, LegacyFields } from "./endpoint_legacy.tsx";
 import { SETTING_WORDS, SettingFields } from "./endpoint_settings.tsx";
-import { MailGroup } from "./mail_group.tsx";
-import { type Family, familyOf, typesFor, type TypesOfPlace } from "./types.ts";
+import { FilterField, tryDraft } from "./endpoint/filter.tsx";
+import { TypesField } from "./endpoint/types_field.tsx";
+import { typesFor } from "./types.ts";
 
 export async function newEndpoint(c: ConsoleContext): Promise<View> {
   const place = await placeOf({ kv: c.services.kv, key: c.visitor.key }, c.params.scope!);
@@ -28,6 +31,9 @@ export async function newEndpoint(c: ConsoleContext): Promise<View> {
   if (c.form.size === 0) return await formPage(c, place, EMPTY_DRAFT, null);
   const draft = draftFrom(c.form);
   try {
+    if (c.form.has("try")) {
+      return await formPage(c, place, draft, null, { tried: await tryDraft(c, place, draft) });
+    }
     const headers = headersOf(draft.headers);
     const call = {
       body: {
@@ -46,7 +52,7 @@ export async function newEndpoint(c: ConsoleContext): Promise<View> {
       });
     return secretPage("Endpoint created", "The endpoint takes events from now on.", made, draft.url, place);
   } catch (thrown) {
-    return await formPage(c, place, draft, null, thrown);
+    return await formPage(c, place, draft, null, { thrown });
   }
 }
 
@@ -57,6 +63,9 @@ export async function editEndpoint(c: ConsoleContext): Promise<View> {
   if (c.form.size === 0) return await formPage(c, place, draftOf(row), row);
   const draft = draftFrom(c.form);
   try {
+    if (c.form.has("try")) {
+      return await formPage(c, place, draft, row, { tried: await tryDraft(c, place, draft, row.id) });
+    }
     const headers = draft.headers === "" ? {} : { headers: headersOf(draft.headers) };
     const removed = c.form.get("no_headers") === "1" ? { headers: null } : {};
     const noLegacy = c.form.get("no_legacy") === "1" ? { legacy_signature: null } : {};
@@ -66,7 +75,7 @@ export async function editEndpoint(c: ConsoleContext): Promise<View> {
     });
     return redirect(`/console/endpoints/${row.id}?done=saved`);
   } catch (thrown) {
-    return await formPage(c, place, draft, row, thrown);
+    return await formPage(c, place, draft, row, { thrown });
   }
 }
 
@@ -97,6 +106,7 @@ const LABELS: Record<string, string> = {
   url: "Address",
   events: "Event types",
   identities: "Identities",
+  filter: "Filter",
   headers: "Own headers",
   v1a: "Signatures",
   secret: "Own secret",
@@ -109,7 +119,7 @@ async function formPage(
   place: Place,
   draft: Draft,
   row: EndpointRow | null,
-  thrown?: unknown,
+  { thrown, tried }: { thrown?: unknown; tried?: FilterTried } = {},
 ): Promise<PageView> {
   const refused = thrown === undefined ? null : refusedBy(thrown);
   const error = (id: string) => refused?.errors.get(id);
@@ -139,6 +149,8 @@ async function formPage(
         <div class="card">
           <div class="body">
             <PostForm action={action} csrf={c.csrf} once={newOnce(c)} label={title}>
+              {/* Enter presses the first button of a form, and is to save. */}
+              <input type="submit" hidden />
               <Field
                 id="url"
                 label="Address"
@@ -183,6 +195,12 @@ async function formPage(
                   </Field>
                 )
                 : null}
+              <FilterField
+                text={draft.filter}
+                error={error("filter")}
+                action={holds(c.visitor.key, "events:read") ? action : null}
+                tried={tried}
+              />
               <details
                 class="group"
                 open={error("headers") !== undefined || draft.v1a || draft.headers !== "" ||
@@ -213,7 +231,13 @@ async function formPage(
                   {row !== null && (row.header_names ?? []).length > 0
                     ? (
                       <label class="check">
-                        <input type="checkbox" name="no_headers" value="1" /> Take all own headers away
+                        <input
+                          type="checkbox"
+                          name="no_headers"
+                          value="1"
+                          checked={c.form.has("no_headers")}
+                        />{" "}
+                        Take all own headers away
                       </label>
                     )
                     : null}
@@ -227,7 +251,12 @@ async function formPage(
                   {row === null ? <SecretField text={draft.secret} error={error("secret")} /> : null}
                 </div>
               </details>
-              <LegacyFields texts={draft.legacy} set={row?.legacy_signature} error={error} />
+              <LegacyFields
+                texts={draft.legacy}
+                set={row?.legacy_signature}
+                removed={c.form.has("no_legacy")}
+                error={error}
+              />
               <div class="actions">
                 <button type="submit" class="primary" data-busy="Saving …">
                   {row === null ? "Create the endpoint" : "Save"}
@@ -247,88 +276,3 @@ async function formPage(
     { place, nav: "endpoints", ...(refused === null ? {} : { status: 400 }) },
   );
 }
-
-/** @param custom names of tenants' own types can be written: the endpoint is for many tenants. */
-function TypesField({ draft, types, custom, error }: {
-  draft: Draft;
-  types: TypesOfPlace;
-  custom: boolean;
-  error: string | undefined;
-}) {
-  const all = [...types.own, ...types.service, ...types.mail];
-  const listed = new Set(all.flatMap(({ name, types }) => [name, ...types.map(({ name }) => name)]));
-  const others = draft.events.filter((name) => !listed.has(name));
-  const choices = (families: readonly Family[]) =>
-    families.map((family) => <FamilyField family={family} chosen={draft.events} />);
-  const chosenOf = (families: readonly Family[]): boolean =>
-    draft.events.some((name) => families.some((family) => family.name === familyOf(name)));
-  return (
-    <fieldset id="events" aria-describedby={error ? "events-error" : undefined}>
-      <legend>Event types</legend>
-      <label class="check">
-        <input type="checkbox" name="all" value="1" checked={draft.all} data-all="events" />
-        <span>All, also those that are added later</span>
-      </label>
-      {error ? <div class="error" id="events-error">{error}</div> : null}
-      <details class="group" open={!draft.all}>
-        <summary>Choose types</summary>
-        <div class="form">
-          <p class="hint">
-            A family, such as{" "}
-            <code>{types.own[0]?.name ?? "order.*"}</code>, takes all of its types, also those that are added
-            later.
-          </p>
-          {choices(types.own)}
-          {custom || others.length > 0
-            ? (
-              <Field
-                id="custom_events"
-                label={custom ? "Your tenants' own types" : "Others"}
-                hint="Names or families, one a line. A tenant may register the type later."
-              >
-                <textarea
-                  id="custom_events"
-                  name="events"
-                  rows={2}
-                  placeholder="order.paid"
-                  {...described("custom_events", undefined)}
-                >
-                  {others.join("\n")}
-                </textarea>
-              </Field>
-            )
-            : null}
-          <details class="group" open={types.own.length === 0 || chosenOf(types.service)}>
-            <summary>This service</summary>
-            <div class="form">{choices(types.service)}</div>
-          </details>
-          {types.mail.length === 0 ? null : (
-            <MailGroup open={types.mailInUse || chosenOf(types.mail)}>
-              <div class="form">{choices(types.mail)}</div>
-            </MailGroup>
-          )}
-        </div>
-      </details>
-    </fieldset>
-  );
-}
-
-/** One family: all of it, with what comes later, or some of its types. */
-const FamilyField = ({ family: { name, types }, chosen }: { family: Family; chosen: readonly string[] }) => (
-  <fieldset class="family">
-    <legend>
-      <label class="check">
-        <input type="checkbox" name="events" value={name} checked={chosen.includes(name)} />
-        {name}
-      </label>
-    </legend>
-    <div class="checks">
-      {types.map(({ name }) => (
-        <label class="check">
-          <input type="checkbox" name="events" value={name} checked={chosen.includes(name)} />
-          {name}
-        </label>
-      ))}
-    </div>
-  </fieldset>
-);

@@ -52,10 +52,12 @@ export const LEGACY_LABELS = Object.fromEntries(NAMES.map((name) => [idOf(name),
 export const legacyShown = ({ header, value, signs, algorithm }: LegacyFormat): string =>
   `${header}: ${value}, ${algorithm} of ${signs}`;
 
-export function LegacyFields({ texts, set, error }: {
+export function LegacyFields({ texts, set, removed, error }: {
   texts: LegacyTexts;
   /** What the endpoint has now. */
   set: LegacyFormat | undefined;
+  /** The box that takes it away is ticked. */
+  removed: boolean;
   error: (id: string) => string | undefined;
 }) {
   return (
@@ -101,7 +103,7 @@ export function LegacyFields({ texts, set, error }: {
         })}
         {set === undefined ? null : (
           <label class="check">
-            <input type="checkbox" name="no_legacy" value="1" /> Take the old signature away
+            <input type="checkbox" name="no_legacy" value="1" checked={removed} /> Take the old signature away
           </label>
         )}
       </div>

@@ -37,6 +37,7 @@ interface Traced {
     waits_for: EndpointTrace["waitsFor"];
     holds_up: boolean;
     replayable_until: string | null;
+    clause?: string;
     code_error?: string;
   }[];
 }
@@ -75,6 +76,7 @@ const RULES: Record<TraceRule, string> = {
   about_itself: "An endpoint is not told of itself.",
   event_type: "Its event types leave this one out.",
   identity_filter: "Its identities leave this one out.",
+  filter: "Its filter leaves this one out.",
   created_after_event: "It was created after the event. A replay delivers it.",
   changed_since: "It did not match when the event occurred, and was changed since. A replay delivers it.",
 };
@@ -248,6 +250,7 @@ function TraceRow(
         {one.rule !== null
           ? RULES[one.rule]
           : STATE_TEXT[one.state] ?? (last === undefined ? "" : outcomeText(last))}
+        {one.clause ? <span class="sub mono wrap">{one.clause}</span> : null}
         {one.code_error ? <a class="sub wrap" href={`${base}/transformation`}>{one.code_error}</a> : null}
         {one.waits_for !== null
           ? <WaitsFor {...one.waits_for} />

@@ -34,7 +34,13 @@ Deno.test(
     await api.call("PATCH", `/v1/tenants/${ids.tenant_id}`, { key, body: { policy } });
     const full: string[] = [];
     // What ends something comes after all that needs it.
-    const ends = [/retire$/, /erasure/, /^DELETE/, /^DELETE .v1.identities/];
+    const ends = [
+      /retire$/,
+      /erasure/,
+      /^DELETE/,
+      /^DELETE .v1.webhooks.{webhook_id}$/,
+      /^DELETE .v1.identities/,
+    ];
     const last = (name: string) => ends.findLastIndex((end) => end.test(name));
     const rows = api.rows.filter((row) => row.method !== "GET" && row.path.startsWith("/v1/"))
       .sort((a, b) => last(nameOf(a)) - last(nameOf(b)));

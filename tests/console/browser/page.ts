@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import type { Browser, BrowserContext, Page } from "playwright-core";
-import { newPage } from "./support.ts";
+import { newPage, shoot } from "./support.ts";
 
 const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
 
@@ -49,3 +49,15 @@ export async function violations(page: Page): Promise<string[]> {
     `${id}: ${help}: ${nodes.map(({ html }) => html.slice(0, 160)).join(" | ")}`
   );
 }
+
+/** Waits for a text, and looks at the page on a phone and on a desk. */
+export const showing = (page: Page, name: string) => async (text: string, picture: string) => {
+  await page.getByText(text).first().waitFor();
+  await page.waitForLoadState();
+  for (const width of [390, 1280]) {
+    await page.setViewportSize({ width, height: 800 });
+    await shoot(page, `${name}-${picture}-${width}`);
+    assert.equal(await page.evaluate("document.documentElement.scrollWidth"), width, picture);
+  }
+  assert.deepEqual(await violations(page), [], picture);
+};

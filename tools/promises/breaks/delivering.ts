@@ -499,7 +499,7 @@ export const BREAKS: readonly Break[] = [
   },
   {
     promise: "a replay sends what the endpoint would receive, and nothing else",
-    was: " || filtered(event, target.row) !== null",
+    was: "if (await d.matcher.verdict(event, target.row) !== null) continue;",
     is: "",
   },
   {

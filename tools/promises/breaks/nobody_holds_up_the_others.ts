@@ -8,7 +8,7 @@ export const BREAKS: readonly Break[] = [
   },
   {
     promise: "… pieces of many requests do not add up to a stall",
-    was: "if (this.#spentMs < ROUND_MS) return",
+    was: "if (this.#spentMs < this.roundMs) return",
     is: "return",
   },
   {

@@ -28,7 +28,7 @@ export const BREAKS: readonly Break[] = [
   },
   {
     promise: "one event can be skipped",
-    was: 'place?.state === "out"',
+    was: "await cancelJobs(ref.endpoint, isIt, d) > 0",
     is: "false",
   },
   {

@@ -58,7 +58,7 @@ export const BREAKS: readonly Break[] = [
   },
   {
     promise: "an endpoint made after the event gets it through replay only",
-    was: " || target.row.created_at > event.at",
+    was: " && target.row.created_at <= event.at",
     is: "",
   },
   {

@@ -56,6 +56,8 @@ function Settings(
             </dd>
           </>
         )}
+        <dt>Filter</dt>
+        <dd>{row.filter ? <code class="wrap">{row.filter}</code> : "None"}</dd>
         <dt>Own headers</dt>
         <dd>
           {(row.header_names ?? []).length === 0

@@ -1,0 +1,93 @@
+/**
+ * Whether endpoints receive an event, by the rules of `lib/match.ts` and then by their filters. Fan-out, replay, recovery and trace ask here
+ * (S1). An event's data is read once for all endpoints, and only if a filter needs it. The work is done in short pieces (L1), and tenants
+ * take turns (F1).
+ */
+import { compileFilter } from "../../../lib/filter/compile.ts";
+import { type Clause, type FilterVerdict, judge } from "../../../lib/filter/judge.ts";
+import { readLargeJson } from "../../../lib/json/large.ts";
+import { FILTER_ROUND_MS, FILTER_WAIT_MS } from "../../../lib/limits.ts";
+import { filtered, type MatchEndpoint, type Mismatch } from "../../../lib/match.ts";
+import { type BudgetDeps, Gate } from "../../../lib/runtime/budget.ts";
+import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
+import type { EndpointRow } from "../../../lib/store/keys.ts";
+import { whoseEvent } from "../lanes/memory.ts";
+
+/** What says no. Null: the endpoint receives the event. No filter says no to an event whose payload is gone. */
+export type Verdict = FilterVerdict | { rule: Mismatch };
+export type Receiver = MatchEndpoint & Pick<EndpointRow, "filter">;
+
+const decoder = new TextDecoder();
+
+export class Matcher {
+  readonly #gate: Gate;
+  /** Each lives as long as the directory keeps its endpoint. */
+  readonly #compiled = new WeakMap<Receiver, Clause>();
+  /** By tenant: the last work that `inTurn` was given. */
+  readonly #last = new Map<string, Promise<unknown>>();
+
+  constructor(readonly d: BudgetDeps) {
+    this.#gate = new Gate(d.timers, FILTER_ROUND_MS);
+  }
+
+  /** Whether some fan-out has or awaits its turn. */
+  get busy(): boolean {
+    return this.#last.size > 0;
+  }
+
+  /** One for each endpoint. */
+  async verdicts(event: StoredEvent, endpoints: readonly Receiver[]): Promise<Verdict[]> {
+    const open: number[] = [], whose = whoseEvent(event), { body } = event;
+    const verdicts = endpoints.map((endpoint, i): Verdict => {
+      const rule = filtered(event, endpoint);
+      if (rule === null && endpoint.filter) open.push(i);
+      return rule && { rule };
+    });
+    if (open.length === 0 || body === null) return verdicts;
+    const { value } = await readLargeJson(decoder.decode(body), (_, work) => this.#piece(whose, work));
+    const { data } = value as { data: unknown };
+    while (open.length > 0) {
+      await this.#piece(whose, () => {
+        const until = this.d.clock() + FILTER_ROUND_MS;
+        do {
+          const i = open.pop()!;
+          verdicts[i] = judge(this.#filterOf(endpoints[i]!), data);
+        } while (open.length > 0 && this.d.clock() < until);
+      });
+    }
+    return verdicts;
+  }
+
+  async verdict(event: StoredEvent, endpoint: Receiver): Promise<Verdict> {
+    return (await this.verdicts(event, [endpoint]))[0] ?? null;
+  }
+
+  /** Runs a tenant's fan-outs one after the other, so that the first ones end, however many there are. */
+  async inTurn<T>(whose: string, work: (isLate: () => boolean) => Promise<T>): Promise<T> {
+    const until = this.d.clock() + FILTER_WAIT_MS, begin = () => work(() => this.d.clock() > until);
+    const done = this.#last.get(whose)?.then(begin, begin) ?? begin();
+    this.#last.set(whose, done);
+    try {
+      return await done;
+    } finally {
+      if (this.#last.get(whose) === done) this.#last.delete(whose);
+    }
+  }
+
+  async #piece<T>(whose: string, work: () => T): Promise<T> {
+    const opened = this.#gate.enter(whose);
+    if (opened !== null) await opened;
+    const began = this.d.clock();
+    try {
+      return work();
+    } finally {
+      this.#gate.leave(this.d.clock() - began);
+    }
+  }
+
+  #filterOf(endpoint: Receiver): Clause {
+    let filter = this.#compiled.get(endpoint);
+    if (filter === undefined) this.#compiled.set(endpoint, filter = compileFilter(endpoint.filter!));
+    return filter;
+  }
+}

@@ -1,0 +1,74 @@
+/** A filter from its JSON to clauses, or to the error that says what is wrong with it. Pure. */
+import { invalidRequest } from "../errors.ts";
+import { MAX_FILTER_CHARS } from "../limits.ts";
+import { nearest } from "../nearest.ts";
+import { type Clause, holdsEach, passesNot, passesOne, type Source } from "./judge.ts";
+import { isObject, isOrHolds, isPlain, OPERATORS } from "./operators.ts";
+
+/** The text of a filter, as it is stored. Null: it asks for nothing. @throws ApiError 400 at `filter` or a path in it. */
+export function filterText(given: unknown): string | null {
+  if (given === null) return null;
+  if (!isObject(given)) throw refused(null, "must be an object");
+  const tooLong = () => refused(null, `must be at most ${MAX_FILTER_CHARS} characters, without white space`);
+  let values = 0;
+  const text = JSON.stringify(given, (_, value) => {
+    if (++values > MAX_FILTER_CHARS) throw tooLong();
+    if (typeof value === "number" && Math.abs(value) > Number.MAX_SAFE_INTEGER) {
+      throw refused(null, "holds a number beyond 2^53, which cannot be compared exactly");
+    }
+    return value;
+  });
+  if (text.length > MAX_FILTER_CHARS) throw tooLong();
+  if (text === "{}") return null;
+  compileFilter(text);
+  return text;
+}
+
+export const compileFilter = (text: string): Clause =>
+  clauseOf({ within: null, name: "filter", json: JSON.parse(text) });
+
+function clauseOf(source: Source): Clause {
+  if (isPlain(source.json)) return clause(source, isOrHolds, source.json);
+  const parts = partsOf(source);
+  if (Array.isArray(source.json)) return clause(source, holdsEach, parts.map(clauseOf));
+  const fields = parts.filter((part) => !isOperator(part))
+    .map((part) => Object.assign(clauseOf(part), { field: part.name }));
+  const all = parts.filter(isOperator).map(operatorOf);
+  if (fields.length > 0) all.unshift(clause(source, "fields", fields));
+  return all.length === 1 ? all[0]! : clause(source, "all", all);
+}
+
+function operatorOf(source: Source): Clause {
+  const { name, json } = source;
+  if (name === "$not") return clause(source, passesNot, clauseOf(source));
+  if (name === "$or" || name === "$and") {
+    if (!Array.isArray(json)) throw refused(source, "must be a list of filters");
+    return clause(source, name === "$or" ? passesOne : "all", partsOf(source).map(clauseOf));
+  }
+  const made = OPERATORS.get(name)?.(json) ?? unknownOperator(name);
+  if (typeof made === "string") throw refused(source, made);
+  return clause(source, ...made);
+}
+
+function unknownOperator(name: string): string {
+  const known = [...OPERATORS.keys(), "$or", "$and", "$not"], meant = nearest(name, known);
+  return `is no operator. ${meant === null ? `There are ${known.join(", ")}` : `Did you mean ${meant}?`}`;
+}
+
+function partsOf(within: Source): Source[] {
+  const parts = Object.entries(within.json as object);
+  if (parts.length === 0) throw refused(within, "must not be empty");
+  return parts.map(([name, json]) => ({ within, name, json }));
+}
+
+const clause = (source: Source, test: Clause["test"], operand: unknown): Clause => ({
+  field: "",
+  test,
+  operand,
+  source,
+  verdict: null,
+});
+const isOperator = ({ name }: Source): boolean => name.startsWith("$");
+const pathOf = ({ within, name }: Source): string => within === null ? name : `${pathOf(within)}.${name}`;
+const refused = (source: Source | null, message: string) =>
+  invalidRequest([{ path: source === null ? "filter" : pathOf(source), message }]);

@@ -1,0 +1,124 @@
+/** The operators of a filter that compare a value with their operand. Pure. */
+
+/** Counts work, about one step for each value that is looked at. @throws when a filter has taken too many. */
+export type Spend = (steps: number) => void;
+/** `value` is undefined where the field is missing. */
+export type Test<T = unknown> = (operand: T, value: unknown, spend: Spend) => boolean;
+/** A test, and the operand in the form that it takes. Or what the operand must be. */
+type Operator = (operand: unknown) => [Test<never>, unknown] | string;
+
+/** V8 finds a longer text in another one only in quadratic time. */
+const MAX_SOUGHT_CHARS = 250;
+const SEARCHED_CHARS_PER_STEP = 6, COMPARED_CHARS_PER_STEP = 32, STEPS_PER_KEY = 10;
+
+export const isPlain = (value: unknown): boolean => typeof value !== "object" || value === null;
+export const isObject = (value: unknown): value is Record<string, unknown> =>
+  !isPlain(value) && !Array.isArray(value);
+
+/** Of a list, one element has to pass. */
+export function orAnElement<T>(test: Test<T>): Test<T> {
+  return function passes(operand, value, spend): boolean {
+    if (!Array.isArray(value)) return test(operand, value, spend);
+    for (const element of value) {
+      spend(1);
+      if (passes(operand, element, spend)) return true;
+    }
+    return false;
+  };
+}
+
+function spendOn(compared: unknown, spend: Spend): void {
+  if (typeof compared === "string") spend(Math.floor(compared.length / COMPARED_CHARS_PER_STEP));
+}
+
+const isSame: Test = (operand, value, spend) => {
+  spendOn(operand, spend);
+  if (isPlain(operand) || isPlain(value)) return operand === value;
+  if (Array.isArray(operand) && Array.isArray(value)) {
+    return operand.length === value.length &&
+      operand.every((one, i) => (spend(1), isSame(one, value[i], spend)));
+  }
+  if (!isObject(operand) || !isObject(value)) return false;
+  const names = Object.keys(operand), { length } = Object.keys(value);
+  spend(STEPS_PER_KEY * (names.length + length));
+  return names.length === length &&
+    names.every((name) => Object.hasOwn(value, name) && isSame(operand[name], value[name], spend));
+};
+export const isOrHolds = orAnElement(isSame);
+const equals: Operator = (operand) => [isSame, operand];
+
+function ranks(holds: <T>(value: T, operand: T) => boolean): Operator {
+  const test = orAnElement((operand, value, spend) => {
+    spendOn(operand, spend);
+    return typeof value === typeof operand && holds(value, operand);
+  });
+  return (operand) =>
+    typeof operand === "number" || typeof operand === "string"
+      ? [test, operand]
+      : "must be a number or a string";
+}
+
+function edge(holds: (value: string, text: string) => boolean): Operator {
+  const test = orAnElement<string[]>((texts, value, spend) =>
+    typeof value === "string" && texts.some((text) => {
+      spend(1 + Math.floor(text.length / SEARCHED_CHARS_PER_STEP));
+      return holds(value, text);
+    })
+  );
+  return (operand) => {
+    const texts = [operand].flat();
+    return texts.every((text) => typeof text === "string")
+      ? [test, texts]
+      : "must be a string or a list of strings";
+  };
+}
+
+const isOneOf = orAnElement<Set<unknown>>((
+  wanted,
+  value,
+  spend,
+) => (spendOn(value, spend), wanted.has(value)));
+
+const contains: Test = (operand, value, spend) => {
+  if (Array.isArray(value)) return isOrHolds(operand, value, spend);
+  if (typeof value !== "string" || typeof operand !== "string") return false;
+  spend(Math.ceil(value.length / SEARCHED_CHARS_PER_STEP));
+  return value.includes(operand);
+};
+
+const isIn: Operator = (operand) => {
+  if (![operand].flat().every(isPlain)) {
+    return "must be a list of strings, numbers, booleans or null, or one of them";
+  }
+  if (Array.isArray(operand)) return [isOneOf, new Set(operand)];
+  return String(operand).length > MAX_SOUGHT_CHARS
+    ? `must be at most ${MAX_SOUGHT_CHARS} characters`
+    : [contains, operand];
+};
+
+const isThere: Test = (operand, value) => (value !== undefined) === operand;
+const exists: Operator = (operand) =>
+  typeof operand === "boolean" ? [isThere, operand] : "must be true or false";
+
+/** A field that is missing passes neither an operator nor its opposite. */
+const fails: Test<[Test, unknown]> = ([test, operand], value, spend) =>
+  value !== undefined && !test(operand, value, spend);
+const opposite = (operator: Operator): Operator => (operand) => {
+  const made = operator(operand);
+  return typeof made === "string" ? made : [fails, made];
+};
+
+export const OPERATORS: ReadonlyMap<string, Operator> = new Map([
+  ["$eq", equals],
+  ["$neq", opposite(equals)],
+  ["$gt", ranks((value, operand) => value > operand)],
+  ["$gte", ranks((value, operand) => value >= operand)],
+  ["$lt", ranks((value, operand) => value < operand)],
+  ["$lte", ranks((value, operand) => value <= operand)],
+  ["$in", isIn],
+  ["$nin", opposite(isIn)],
+  ["$startsWith", edge((value, text) => value.startsWith(text))],
+  ["$endsWith", edge((value, text) => value.endsWith(text))],
+  ["$exists", exists],
+  ["$exist", exists], // as Outpost spells it
+]);

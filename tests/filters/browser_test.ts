@@ -1,0 +1,49 @@
+/** In Chromium: a filter is tried in the form, saved, and named by a trace. */
+import assert from "node:assert/strict";
+import { showing, withPage } from "../console/browser/page.ts";
+import { inBrowser, signIn } from "../console/browser/support.ts";
+import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../process/support/api.ts";
+
+inBrowser(
+  "filter: the form counts which of the last 1,000 events would have passed",
+  (browser, { origin, key, server, receiver }) =>
+    withPage(browser, {}, async (page) => {
+      const call = makeApi(server.port, key),
+        tenant = await makeTenant(call, "north"),
+        path = `/v1/tenants/${tenant}/owners/o/events`;
+      const order = (amount: number) => ({
+        type: TYPE,
+        data: { n: "1", amount, country: amount % 2 ? "de" : "us" },
+      });
+      for (let from = 0; from < 1_100; from += 100) {
+        await expecting(
+          201,
+          call("POST", `${path}/batch`, { events: Array.from({ length: 100 }, (_, i) => order(from + i)) }),
+        );
+      }
+      const { id } = await makeEndpoint(call, tenant, `${receiver}/erp`), shows = showing(page, "filter");
+      const saved = async () => (await expecting(200, call("GET", `/v1/webhooks/${id}`))).filter;
+      const filter = { amount: { $gte: 300 }, country: { $in: ["de", "fr"] } };
+      async function tryOut(text: string): Promise<void> {
+        await page.getByLabel("Filter", { exact: true }).fill(text);
+        await page.getByRole("button", { name: "Try on the last" }).click();
+      }
+      await signIn(page, origin, key);
+      for (const form of [`${tenant}/endpoints/new`, `endpoints/${id}/edit`]) {
+        await page.goto(`${origin}/console/${form}`);
+        await page.getByText("Filter by content").click();
+        await tryOut('{ "amount": { "$gtee": 1 } }');
+        await shows("Did you mean $gte?", "refused");
+        await tryOut(JSON.stringify(filter));
+        await shows("400 of the last 1,000 events would have passed", "tried");
+        await page.getByText('200 left out by {"amount":{"$gte":300}}').waitFor();
+      }
+      assert.equal(await saved(), null);
+      await page.getByLabel("Address", { exact: true }).press("Enter");
+      await page.waitForURL(/done=saved/);
+      assert.deepEqual(await saved(), filter);
+      const { event } = await expecting(201, call("POST", path, order(500)));
+      await page.goto(`${origin}/console/events/${event.id}`);
+      await shows('{"country":{"$in":["de","fr"]}}', "trace");
+    }),
+);

@@ -1,0 +1,130 @@
+/** Filters through the API: in fan-out, replay, recovery and trace. */
+import assert from "node:assert/strict";
+import { updateEndpoint } from "../../actors/accounts/endpoints.ts";
+import { refused } from "../api/support.ts";
+import { FAILS_ON_FIRST, scene, URL } from "../transformations/support.ts";
+
+const numbers = (bodies: string[]): number[] => bodies.map((body) => JSON.parse(body).data.n);
+
+for (const hotHandOff of [true, false]) {
+  Deno.test(
+    `filter: only what passes is sent, and the trace names the clause (hot: ${hotHandOff})`,
+    scene(async ({ w, tenant, base, call, bodies }) => {
+      const filter = { n: { $gte: 1, $lt: 3 } };
+      await w.endpoint(tenant, `${URL}/other`);
+      assert.deepEqual((await call("PATCH", base, { filter })).filter, filter);
+      assert.deepEqual((await call("PATCH", base, { description: "a" })).filter, filter);
+      const events = await w.done(w.append(tenant, 4));
+      assert.deepEqual([numbers(bodies()), w.net.to(`${URL}/other`).length], [[1, 2], 4]);
+      const [{ state, rule, clause, replayable_until }] =
+        (await call("GET", `/v1/events/${events[3]!.id}/trace`)).endpoints;
+      assert.deepEqual([state, rule, clause, replayable_until], [
+        "not_matched",
+        "filter",
+        '{"n":{"$lt":3}}',
+        null,
+      ]);
+      assert.equal((await call("PATCH", base, { filter: {} })).filter, null);
+      await w.done(w.append(tenant));
+      assert.deepEqual(numbers(bodies()), [1, 2, 0]);
+    }, { hotHandOff }),
+  );
+}
+
+Deno.test(
+  "filter: replay and recovery go by the filter as it is then",
+  scene(async ({ w, tenant, id, base, call, bodies }) => {
+    await call("PATCH", base, { filter: { n: { $gte: 2 } }, enabled: false });
+    const events = await w.done(w.append(tenant, 4));
+    await w.advance(60_000);
+    await call("PATCH", base, { filter: { n: { $in: [0, 3] } }, enabled: true });
+    assert.equal((await w.done(w.first.system.recoveries.start(id, { what: ["missed"] }))).count, 2);
+    await w.advance(10_000);
+    assert.deepEqual(numbers(bodies()), [3]);
+    await call("POST", `${base}/replay`, { event_ids: events.map(({ id }) => id) });
+    assert.deepEqual(numbers(bodies()), [3, 0, 3]);
+  }),
+);
+
+Deno.test(
+  "filter: a wrong one is refused at its path and changes nothing",
+  scene(async ({ w, api, key, id, base, call }) => {
+    const kept = JSON.parse('{"__proto__":1}');
+    await call("PATCH", base, { filter: kept });
+    const WRONG: [unknown, path: string, says: RegExp][] = [
+      [[1], "", /must be an object/],
+      [{ a: { $startswith: "a" } }, ".a.$startswith", /Did you mean .startsWith/],
+      [{ $or: [{ a: { $gt: null } }] }, ".$or.0.a.$gt", /a number or a string/],
+      [{ $or: [] }, ".$or", /not be empty/],
+      [{ $and: { a: 1 } }, ".$and", /a list of filters/],
+      [{ a: { $exists: "no" } }, ".a.$exists", /true or false/],
+      [{ a: { $in: [{}] } }, ".a.$in", /a list of strings/],
+      [{ a: { $in: "a".repeat(251) } }, ".a.$in", /at most 250/],
+      [{ a: 2 ** 60 }, "", /cannot be compared exactly/],
+      [{ a: "a".repeat(4_096) }, "", /at most 4096/],
+    ];
+    for (const [filter, path, says] of WRONG) {
+      const answer = await api.call("PATCH", base, { key, body: { filter } });
+      refused(answer, 400, "invalid_request", [`filter${path}`]);
+      assert.match(answer.text, says);
+    }
+    for (const patch of [{ filter: { a: 1 } }, { ordering: "owner" as const }]) {
+      await assert.rejects(updateEndpoint({ ...w.first.system, schema: { version: 2 } }, id, patch, null), {
+        status: 409,
+      });
+    }
+    assert.deepEqual((await call("GET", base)).filter, kept);
+  }),
+);
+
+Deno.test(
+  "filter: an event that takes too many steps is dead, and others are told (T1)",
+  scene(async ({ w, tenant, id, base, call, bodies }) => {
+    await w.endpoint(tenant, `${URL}/alarm`, { events: ["endpoint.deliveries_dead"] });
+    await call("PATCH", base, { filter: { list: { $or: Array(1_000).fill(1) } } });
+    await w.done(w.append(tenant, [{ data: { n: 7, list: Array(1_000).fill(0) } }]));
+    const [{ status, error }] = (await call("GET", `${base}/deliveries`)).data;
+    assert.deepEqual([status, error, bodies(), w.net.to(`${URL}/alarm`).length], [
+      "dead",
+      "filter_too_costly",
+      [],
+      1,
+    ]);
+    assert.equal((await call("PATCH", base, { filter: { n: 7 } })).consecutive_failures, 0);
+    await w.done(w.first.system.recoveries.start(id, { what: ["dead"] }));
+    await w.advance(10_000);
+    assert.deepEqual(numbers(bodies()), [7]);
+  }),
+);
+
+Deno.test(
+  "filter: an order waits for an event whose code fails, and not for one that is left out",
+  scene(async ({ w, tenant, base, call, set, bodies }) => {
+    await call("PATCH", base, { filter: { n: { $neq: 2 } }, ordering: "owner" });
+    await set(FAILS_ON_FIRST);
+    const [first] = await w.done(w.append(tenant, 4));
+    await w.advance(5_000);
+    assert.deepEqual(bodies(), []);
+    await call("POST", `${base}/skip`, { event_id: first!.id });
+    await w.advance(1_000);
+    assert.deepEqual(bodies(), ["1", "3"]);
+  }),
+);
+
+let workedMs = 0;
+Deno.test(
+  "F1: slow filters hold up no other tenant of their commit, and outlast no claim",
+  scene(async ({ w, tenant, base, call, bodies }) => {
+    await call("PATCH", base, { filter: { n: { $gte: 0 } }, ordering: "owner" });
+    const other = await w.tenant();
+    await w.endpoint(other, `${URL}/other`);
+    for (const one of [tenant, other]) await w.done(w.append(one, [{ data: {} }]));
+    await w.advance(1_000);
+    await w.done(Promise.all([w.append(tenant, 60), w.append(other)]));
+    assert.deepEqual([bodies().length, w.net.to(`${URL}/other`).length], [0, 2]);
+    await w.advance(1_000);
+    assert.ok(bodies().length > 0 && bodies().length < 60, "the first go on, the rest is put off");
+    await w.advance(10_000);
+    assert.deepEqual(numbers(bodies()), [...Array(60).keys()]);
+  }, { workedMs: () => workedMs += 10 }),
+);
