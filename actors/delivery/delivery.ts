@@ -28,6 +28,8 @@ export interface OpenClaim<J extends Job = Job> extends Claim<J> {
   again: Job[];
   /** Events whose filters had no turn in time. They are due again when it closes. */
   putOff: Job[];
+  /** Events that a line cannot take yet. They get a job when this one closes, for two at once could both send them (Q1). */
+  refused: Set<EventKey>;
 }
 
 /** One event on its way to one endpoint. `item` is the attempt to make now. */
@@ -96,5 +98,6 @@ export function openClaim<J extends Job>(claim: Claim<J>, takenAt: number): Open
     platform: [],
     again: [],
     putOff: [],
+    refused: new Set(),
   };
 }

@@ -294,6 +294,7 @@ class RecordCommit {
     }
     for (const job of claim.again) this.jobs.again(job);
     for (const job of claim.putOff) this.jobs.putOff(job);
+    if (claim.refused.size > 0) this.jobs.again({ v: 1, kind: "fanout", events: [...claim.refused] });
     this.closed.push(claim);
   }
 

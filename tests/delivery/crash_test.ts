@@ -109,6 +109,18 @@ for (const [when, clockJumps] of [["", 0], [" and after the clock jumped", HOUR_
     }));
 }
 
+Deno.test("J3: what an instance claims after a silence is not taken from it before its next sign of life", () =>
+  world(async (w) => {
+    const tenant = await w.tenant();
+    await w.endpoint(tenant, URL);
+    w.net.at(URL, () => w.later(500, 200));
+    w.skewMs += HOUR_MS;
+    await w.done(w.append(tenant));
+    await w.isolate();
+    await w.advance(10_000);
+    assert.equal(w.net.to(URL).length, 1);
+  }));
+
 Deno.test("J3: a claim lasts while its holder shows signs of life, and 5 s after the last one", () =>
   world(async (w) => {
     const tenant = await w.tenant();

@@ -2,7 +2,6 @@
  * The lines of one record commit. A result takes its delivery out of its line. What goes on, waits or stops its owner gets a place again.
  * Whose turn has come by that gets a job in the same commit (Q1, J1).
  */
-import type { EventKey } from "../../../lib/ids.ts";
 import type { DeliverItem, LineRow, PlaceRow } from "../../../lib/store/keys.ts";
 import type { Check, Kv, Write } from "../../../lib/store/kv.ts";
 import type { Delivery } from "../delivery.ts";
@@ -18,8 +17,6 @@ export class RecordLines {
   readonly done: Delivery[] = [];
   readonly #edits = new Map<OpenLine, LineEdit>();
   readonly #rows = new Map<OpenLine, LineRow>();
-  /** Events that their line cannot take yet. */
-  readonly #refused = new Set<EventKey>();
 
   constructor(readonly kv: Kv, readonly jobs: RecordJobs) {}
 
@@ -75,7 +72,6 @@ export class RecordLines {
       this.#rows.set(line, row);
       if (next !== null) this.jobs.begin(line.ref.endpoint, next.item, next.not_before);
     }
-    if (this.#refused.size > 0) this.jobs.again({ v: 1, kind: "fanout", events: [...this.#refused] });
   }
 
   committed(versionstamp: string): void {
@@ -85,7 +81,7 @@ export class RecordLines {
   #see(edit: LineEdit, delivery: Delivery): boolean {
     if (isSeen(edit.row, seqOf(delivery))) return false;
     if (edit.see(seqOf(delivery))) return true;
-    this.#refused.add(delivery.item.event);
+    delivery.claim.refused.add(delivery.item.event);
     return false;
   }
 

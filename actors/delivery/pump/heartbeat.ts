@@ -9,7 +9,7 @@
 import { deadAfterOf, type Heartbeat as Beat, type Job, keys, within } from "../../../lib/store/keys.ts";
 import { VISIBILITY_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
-import type { Jobs } from "../../../lib/store/jobs.ts";
+import { dueOf, type Jobs } from "../../../lib/store/jobs.ts";
 import type { Heartbeats } from "../../../lib/store/drivers/driver.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { type StoreFault, storeFault } from "../../../lib/store/store_fault.ts";
@@ -91,7 +91,7 @@ export class Heartbeat {
 
   /** Frees the claims of instances that show no sign of life. */
   async recover(): Promise<void> {
-    this.#lookedAt = this.d.now();
+    const lookedAt = this.#lookedAt = this.d.now();
     const beats: Deno.KvEntry<Beat>[] = [];
     for await (const row of this.d.kv.list<Beat>({ prefix: keys.heartbeats() })) beats.push(row);
     this.living = Math.max(1, beats.length);
@@ -100,7 +100,11 @@ export class Heartbeat {
     for (const beat of beats) {
       const instance = beat.key[1] as string;
       if (instance === this.d.jobs.instance || !this.#isDead(instance, beat)) continue;
-      const freed = await this.#free(instance, beat.value);
+      const { freed, spared } = await this.#free(instance, beat.value, lookedAt);
+      if (spared) { // its row stays, for the next look
+        this.d.freed(freed);
+        continue;
+      }
       await this.d.committer.commit({
         checks: [{ key: beat.key, versionstamp: beat.versionstamp }],
         writes: [{ op: "delete", key: beat.key }],
@@ -124,15 +128,23 @@ export class Heartbeat {
     return false;
   }
 
-  async #free(instance: string, beat: Beat): Promise<number> {
+  /**
+   * A claim is a sign of life, too. An instance that stood still may claim before it has written its row again, and it will send what
+   * it claims. So a recent claim of a new life is spared. Else a second copy of an event could arrive behind the next one (Q1).
+   */
+  async #free(instance: string, beat: Beat, lookedAt: number): Promise<{ freed: number; spared: boolean }> {
     const now = this.d.now(), { at, latest = at } = beat;
     const last = Math.max(now, latest, at + deadAfterOf(beat)) + VISIBILITY_MS + 1;
-    let freed = 0;
+    const lifeEnded = Math.max(latest, at + deadAfterOf(beat) - this.d.heartbeats.everyMs);
+    const recent = Math.max(lifeEnded, lookedAt - deadAfterOf(beat));
+    let freed = 0, spared = false;
     for (let shard = 0; shard < this.d.jobs.shards; shard++) {
       const [start, end] = [now, last].map((due) => within(keys.jobsOfShard(shard), due));
       const claimed: Deno.KvEntry<Job>[] = [];
       for await (const row of this.d.kv.list<Job>({ start: start!, end: end! })) {
-        if (row.value.by === instance) claimed.push(row);
+        if (row.value.by !== instance) continue;
+        if (dueOf(row.key) - VISIBILITY_MS > recent) spared = true;
+        else claimed.push(row);
       }
       // Only now, not while a read is awaited: a commit that fails then would be a rejection nobody holds.
       const commits = claimed.map((row) => {
@@ -143,7 +155,7 @@ export class Heartbeat {
       freed += claimed.length;
       await Promise.all(commits);
     }
-    return freed;
+    return { freed, spared };
   }
 
   /** Does this now, and gives the next sign of life a while later. */
