@@ -258,7 +258,7 @@ export const CODE_IN_THREAD: CodeTime = { processorMs: 250, clockMs: 750 };
 export const CODE_ON_LOOP: CodeTime = { processorMs: 30, clockMs: PIECE_MS - 10 };
 /** Who waits longer for the sandbox comes again later. */
 export const CODE_WAIT_MS = 4 * SECOND_MS;
-/** A body may have twice the size of its event, and this. So a small event cannot fill the store. */
+/** A body may have twice the size of its event, and this. */
 export const OUTPUT_MORE_BYTES = 16_384;
 export const MAX_CODE_ERROR_CHARS = 200;
 

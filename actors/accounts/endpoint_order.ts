@@ -1,4 +1,5 @@
 /** An endpoint's order begins and ends with a change of the endpoint. Its scope's `orders` row tells appends of it (`lib/store/orders.ts`). */
+import { invalidState } from "../../lib/errors.ts";
 import type { Unit } from "../../lib/store/committer.ts";
 import { type EndpointRow, keys, type OrdersRow, scopeName, scopeOfEndpoint } from "../../lib/store/keys.ts";
 import { orderOf } from "../../lib/store/orders.ts";
@@ -6,7 +7,7 @@ import { demandObeyed, type TypeDeps } from "./endpoint_input.ts";
 
 /**
  * The row with the number of its order, and what its commit needs beside it.
- * @param old null for a new endpoint @throws ApiError 409 beside an older release
+ * @param old null for a new endpoint @throws ApiError 409 beside an older release or a recovery
  */
 export async function withOrder(
   d: Pick<TypeDeps, "kv" | "schema">,
@@ -15,6 +16,12 @@ export async function withOrder(
 ): Promise<Unit & { row: EndpointRow }> {
   if (row.ordering && !old?.ordering) {
     demandObeyed(d.schema, "an order");
+    if ((await Array.fromAsync(d.kv.list({ prefix: keys.runningOf(row.id) }, { limit: 1 }))).length > 0) {
+      throw invalidState(
+        "Cannot begin an order now: a recovery runs at this endpoint, and new events would overtake it.",
+        "Pause the recovery, and resume it once the order is set.",
+      );
+    }
     row = { ...row, order: (row.order ?? 0) + 1 };
   }
   const order = orderOf(row);

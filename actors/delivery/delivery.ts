@@ -49,7 +49,7 @@ export interface Delivery {
   started: boolean;
   /** At an ordered endpoint. */
   line?: OpenLine;
-  /** Why no request is made. `unwanted`: the endpoint does not receive this event, and only its line has to see it. */
+  /** Why no request is made. `unwanted`: only its line has to see the event, or another row sends it. */
   unsent?: "unwanted" | "filter_too_costly";
 }
 

@@ -210,7 +210,7 @@ export class Flow {
   async #deliveriesOf(claim: OpenClaim, part: Part): Promise<Delivery[]> {
     try {
       const deliveries = await part.deliveries();
-      if (deliveries.some(({ item }) => item.line !== undefined)) await this.gate.read(deliveries);
+      if (deliveries.some(({ target }) => target.row.order !== undefined)) await this.gate.read(deliveries);
       return deliveries;
     } catch (error) {
       return this.#threw(claim, part.job, error);

@@ -7,9 +7,8 @@ export type Test<T = unknown> = (operand: T, value: unknown, spend: Spend) => bo
 /** A test, and the operand in the form that it takes. Or what the operand must be. */
 type Operator = (operand: unknown) => [Test<never>, unknown] | string;
 
-/** V8 finds a longer text in another one only in quadratic time. */
-const MAX_SOUGHT_CHARS = 250;
-const SEARCHED_CHARS_PER_STEP = 6, COMPARED_CHARS_PER_STEP = 32, STEPS_PER_KEY = 10;
+/** `startsWith` and `endsWith` go through a text more slowly than `===` and `indexOf`. */
+const EDGE_CHARS_PER_STEP = 12, COMPARED_CHARS_PER_STEP = 32, STEPS_PER_KEY = 10;
 
 export const isPlain = (value: unknown): boolean => typeof value !== "object" || value === null;
 export const isObject = (value: unknown): value is Record<string, unknown> =>
@@ -58,10 +57,12 @@ function ranks(holds: <T>(value: T, operand: T) => boolean): Operator {
       : "must be a number or a string";
 }
 
+const stepsOfEdge = (text: string): number => 1 + Math.floor(text.length / EDGE_CHARS_PER_STEP);
+
 function edge(holds: (value: string, text: string) => boolean): Operator {
   const test = orAnElement<string[]>((texts, value, spend) =>
     typeof value === "string" && texts.some((text) => {
-      spend(1 + Math.floor(text.length / SEARCHED_CHARS_PER_STEP));
+      spend(stepsOfEdge(text));
       return holds(value, text);
     })
   );
@@ -82,18 +83,21 @@ const isOneOf = orAnElement<Set<unknown>>((
 const contains: Test = (operand, value, spend) => {
   if (Array.isArray(value)) return isOrHolds(operand, value, spend);
   if (typeof value !== "string" || typeof operand !== "string") return false;
-  spend(Math.ceil(value.length / SEARCHED_CHARS_PER_STEP));
-  return value.includes(operand);
+  if (operand === "") return true;
+  spendOn(value, spend);
+  // Not `includes`: it may take quadratic time, and does not tell.
+  for (let at = -1; (at = value.indexOf(operand[0]!, at + 1)) >= 0;) {
+    spend(stepsOfEdge(operand));
+    if (value.startsWith(operand, at)) return true;
+  }
+  return false;
 };
 
 const isIn: Operator = (operand) => {
   if (![operand].flat().every(isPlain)) {
     return "must be a list of strings, numbers, booleans or null, or one of them";
   }
-  if (Array.isArray(operand)) return [isOneOf, new Set(operand)];
-  return String(operand).length > MAX_SOUGHT_CHARS
-    ? `must be at most ${MAX_SOUGHT_CHARS} characters`
-    : [contains, operand];
+  return Array.isArray(operand) ? [isOneOf, new Set(operand)] : [contains, operand];
 };
 
 const isThere: Test = (operand, value) => (value !== undefined) === operand;

@@ -59,7 +59,6 @@ Deno.test(
       [{ $and: { a: 1 } }, ".$and", /a list of filters/],
       [{ a: { $exists: "no" } }, ".a.$exists", /true or false/],
       [{ a: { $in: [{}] } }, ".a.$in", /a list of strings/],
-      [{ a: { $in: "a".repeat(251) } }, ".a.$in", /at most 250/],
       [{ a: 2 ** 60 }, "", /cannot be compared exactly/],
       [{ a: "a".repeat(4_096) }, "", /at most 4096/],
     ];
@@ -108,6 +107,50 @@ Deno.test(
     await call("POST", `${base}/skip`, { event_id: first!.id });
     await w.advance(1_000);
     assert.deepEqual(bodies(), ["1", "3"]);
+  }),
+);
+
+Deno.test(
+  "filter: a missed event that takes too many steps stays missed",
+  scene(async ({ w, tenant, id, base, call, bodies }) => {
+    await call("PATCH", base, { enabled: false });
+    await w.done(w.append(tenant, [{ data: { n: 7, list: Array(1_000).fill(0) } }]));
+    for (const filter of [{ list: { $or: Array(1_000).fill(1) } }, { n: 7 }]) {
+      await call("PATCH", base, { filter, enabled: true });
+      await w.done(w.first.system.recoveries.start(id, { what: ["missed"] }));
+      await w.advance(20_000);
+    }
+    assert.deepEqual(numbers(bodies()), [7]);
+  }),
+);
+
+Deno.test(
+  "filter: whatever is stored can be judged: deep data, half a character, a long text",
+  scene(async ({ w, tenant, base, call, bodies }) => {
+    const words = "alarm error failure incident outage refund security theft urgent warning".split(" ");
+    await call("PATCH", base, { filter: { text: { $or: words.map((word) => ({ $in: word })) } } });
+    const texts = [
+      JSON.parse(`${"[".repeat(63)}"alarm"${"]".repeat(63)}`),
+      "\ud83d alarm",
+      `${"as it was said before, ".repeat(2_800)}warning`,
+    ];
+    await w.done(w.append(tenant, texts.map((text, n) => ({ data: { n, text } }))));
+    assert.deepEqual(numbers(bodies()).sort(), [0, 1, 2]);
+  }),
+);
+
+Deno.test(
+  "filter: changed during a pause, the trace says what will be sent",
+  scene(async ({ w, tenant, base, call, bodies }) => {
+    await call("PATCH", base, { filter: { n: 0 }, paused: true });
+    const events = await w.done(w.append(tenant, 2)), states = [];
+    await w.advance(1_000);
+    await call("PATCH", base, { filter: { n: 1 } });
+    for (const { id } of events) {
+      states.push((await call("GET", `/v1/events/${id}/trace`)).endpoints[0].state);
+    }
+    await call("PATCH", base, { paused: false });
+    assert.deepEqual([states, numbers(bodies())], [["held", "not_matched"], [0]]);
   }),
 );
 

@@ -44,8 +44,7 @@ export class Matcher {
       return rule && { rule };
     });
     if (open.length === 0 || body === null) return verdicts;
-    const { value } = await readLargeJson(decoder.decode(body), (_, work) => this.#piece(whose, work));
-    const { data } = value as { data: unknown };
+    const { data } = await this.#read(whose, decoder.decode(body)) as { data: unknown };
     while (open.length > 0) {
       await this.#piece(whose, () => {
         const until = this.d.clock() + FILTER_ROUND_MS;
@@ -71,6 +70,15 @@ export class Matcher {
       return await done;
     } finally {
       if (this.#last.get(whose) === done) this.#last.delete(whose);
+    }
+  }
+
+  async #read(whose: string, envelope: string): Promise<unknown> {
+    try {
+      return (await readLargeJson(envelope, (_, work) => this.#piece(whose, work))).value;
+    } catch {
+      // Code that appends without a request may store what no request could hold, such as one more level.
+      return await this.#piece(whose, () => JSON.parse(envelope));
     }
   }
 

@@ -116,11 +116,13 @@ async function count(kv: Kv, at: number): Promise<Backlog> {
     if (value.job.kind === "deliver") add(value.job, at);
   }
   const lines = new Map<EndpointId, Lines>();
-  let head!: Head;
+  let head: Head | null = null;
   for await (const { ref: { endpoint }, place: { item, state }, first } of placesIn(kv, keys.places())) {
     if (state === "waits") add({ v: 1, kind: "deliver", endpoint, items: [item] }, at);
-    if (first) head = { item, stopped: state === "stopped", behind: 0 };
-    else head.behind++;
+    // A first place that waits does so for a Fanout job, and is not what holds up its owner.
+    if (first) head = state === "waits" ? null : { item, stopped: state === "stopped", behind: 0 };
+    if (head === null) continue;
+    if (!first) head.behind++;
     if (head.behind !== (head.stopped ? 0 : 1)) continue; // each is noted once
     const found = lines.get(endpoint) ?? { owners: 0, stopped: 0, heads: [] };
     lines.set(endpoint, found);

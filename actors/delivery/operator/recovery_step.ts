@@ -8,6 +8,7 @@
  * At an ordered endpoint new events wait behind past ones of their owner (Q1). So there it holds the lines and queues everything. After
  * that it only counts.
  */
+import { ApiError } from "../../../lib/errors.ts";
 import type { EventKey } from "../../../lib/ids.ts";
 import { REPLAY_WINDOW_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { takes } from "../../../lib/match.ts";
@@ -15,10 +16,11 @@ import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_st
 import { keys, type Loss, type RecoveryRow } from "../../../lib/store/keys.ts";
 import type { Check, Write } from "../../../lib/store/kv.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
+import { storeFault } from "../../../lib/store/store_fault.ts";
 import type { StopReason } from "../../../lib/stop_reasons.ts";
 import { readStates } from "../attempts/delivery_state.ts";
 import { heldBy, type Target } from "../directory.ts";
-import { setHold } from "../order/holds.ts";
+import { setHold, withHold } from "../order/holds.ts";
 import { behind, end, losses, lossOf, type Lost } from "./losses.ts";
 import { checkName } from "../record_batch.ts";
 import {
@@ -69,7 +71,17 @@ export async function step(
   if (row.pages !== undefined) {
     const { written, read } = row.pages;
     if (!allQueued) {
-      const [after, checks, writes] = await next({ ...row, open: [] }, target!, MAX_QUEUED, d);
+      if (target!.row.holds?.[id] === undefined) {
+        const { checks, writes } = await withHold(
+          { checks: [], writes: [] },
+          endpoint,
+          id,
+          d.now() + KEPT_MS,
+          d,
+        );
+        return await commit(row, checks, writes).finally(d.directory.invalidate);
+      }
+      const [after, checks, writes] = await next({ ...row, open: [] }, target!, MAX_QUEUED, d).catch(letGo);
       writes.push({
         op: "set",
         key: keys.recoveryPage(endpoint, id, written),
@@ -106,6 +118,12 @@ export async function step(
   }
   if (heldBy(target!) !== null) return "waits";
   return await commit(...await next(now, target!, Math.min(MAX_QUEUED, room - now.open.length), d));
+
+  /** A fault of ours that may never pass does not hold up a whole endpoint. The next step holds the lines again. */
+  async function letGo(error: unknown): Promise<never> {
+    if (storeFault(error) === null && !(error instanceof ApiError)) await setHold(endpoint, id, 0, d);
+    throw error;
+  }
 
   async function commit(after: RecoveryRow, checks: Check[] = [], writes: Write[] = []): Promise<Step> {
     const settled = await d.committer.commit({
@@ -180,7 +198,9 @@ async function next(
       continue;
     }
     if (!isWanted(found, loss, row)) continue;
-    if (fits || loss === "missed") { // what was missed needs an end in any case (J1)
+    // What the filter cannot judge stays lost, until the filter is simpler.
+    const stays = !fits && (await d.matcher.verdict(found.event, target.row))?.rule === "filter_too_costly";
+    if (fits || loss === "missed" && !stays) { // what was missed needs an end in any case (J1)
       const names = checksOf(row.endpoint, event, found.state).map(checkName);
       if (orderOf(target.row) !== null) {
         names.push(`line ${found.event.kind} ${found.event.tenant} ${found.event.owner}`);

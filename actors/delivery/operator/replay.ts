@@ -11,9 +11,16 @@ import {
   type DeliverItem,
   type DeliveryState,
   keys,
+  type PlaceRow,
   scopeOfEndpoint,
 } from "../../../lib/store/keys.ts";
-import { KEEP_OFF_MS, MAX_REPLAY_EVENTS, REPLAY_WINDOW_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
+import {
+  DEADLINE_MS,
+  KEEP_OFF_MS,
+  MAX_REPLAY_EVENTS,
+  REPLAY_WINDOW_MS,
+  VISIBILITY_MS,
+} from "../../../lib/limits.ts";
 import { inScope } from "../../../lib/match.ts";
 import { deliverWrites } from "../../../lib/store/jobs.ts";
 import type { Check, Write } from "../../../lib/store/kv.ts";
@@ -32,6 +39,7 @@ import {
   type StateRead,
 } from "../attempts/delivery_state.ts";
 import { editsOf, type LineDeps, unitOf } from "../order/changes.ts";
+import { beingSent } from "../order/holders.ts";
 import { type HoldDeps, setHold } from "../order/holds.ts";
 import { isSeen } from "../order/seen.ts";
 import { checkName } from "../record_batch.ts";
@@ -225,7 +233,7 @@ export async function newRuns(
   const checks = new Map<string, Check>();
   const writes: Write[] = [{ op: "set", key: keys.replays(endpoint), value: true }];
   const items: DeliverItem[] = [], kept: DeliverItem[] = [], ending: DeliverItem[] = [];
-  let keptUntil = now;
+  let keptUntil = now, isBeingSent: ((place: PlaceRow) => boolean) | undefined;
   const open = await underWay(
     d,
     batch.filter((one) => mayBeUnderWay(one, target, now)).map(({ event }) => event),
@@ -233,7 +241,9 @@ export async function newRuns(
   const lines = await editsOf(endpoint, orderOf(target.row), batch.map(({ event }) => event), d);
   for (const { event, state, cancelled } of batch) {
     const { edit, line } = lines.get(event.key) ?? {};
-    if (line && !isSeen(edit!.row, line.seq)) continue; // its fan-out is about to send it
+    // What is still with its Fanout job is taken from it, for it may have been sent before the events that are replayed with it.
+    const unseen = line !== undefined && !isSeen(edit!.row, line.seq);
+    if (unseen && !edit!.see(line.seq)) continue; // far from its turn: its fan-out will send it
     const place = line && await edit!.place(line.seq);
     const { row } = state, first = (row?.attempt ?? 0) + 1;
     const opened: DeliveryState = row === null
@@ -250,10 +260,18 @@ export async function newRuns(
     const since = event.kind === "platform" ? now : event.at;
     if (keepOff) keptUntil = Math.max(keptUntil, since + KEEP_OFF_MS);
     if (line && !cancelled) {
+      // Nothing may overtake a request that is still open (Q1).
+      const isOpen = unseen ||
+        place?.state === "out" && (isBeingSent ??= await beingSent(endpoint, d))(place);
+      const not_before = Math.max(
+        isOpen ? now + DEADLINE_MS : 0,
+        keepOff ? keptUntil : 0,
+        place?.not_before ?? 0,
+      );
       edit!.put({
         state: "waits",
         item: edit!.anew({ ...item, line }),
-        ...keepOff && { not_before: keptUntil },
+        ...not_before > now && { not_before },
       });
       continue;
     }

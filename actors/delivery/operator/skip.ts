@@ -1,10 +1,10 @@
 /** Skips one event at an ordered endpoint, so that its owner goes on. It ends as `cancelled`: no recovery sends it, but a replay does. */
 import { invalidState } from "../../../lib/errors.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import type { DeliverItem, EndpointRow } from "../../../lib/store/keys.ts";
+import type { EndpointRow } from "../../../lib/store/keys.ts";
 import type { Write } from "../../../lib/store/kv.ts";
 import { cancelIn } from "../order/cancel_places.ts";
-import { isOut } from "../order/line.ts";
+import { isDeadLetter, isItemOf } from "../order/holders.ts";
 import { type Standing, standingOf } from "../order/standing.ts";
 import { cancelJobs } from "./cancel.ts";
 import { newRuns, type ReplayDeps, withState } from "./replay.ts";
@@ -32,24 +32,17 @@ export async function skip(
 }
 
 async function end({ ref, place }: Standing, event: StoredEvent, d: ReplayDeps): Promise<boolean> {
-  switch (place?.state) {
-    case undefined:
-      return false;
-    case "waits":
-      return await cancelIn(ref, [event.seq!], d) > 0;
-    case "out": {
-      const isIt = ({ event: key, line }: DeliverItem) =>
-        key === event.key && line !== undefined && isOut(place, line);
-      return await cancelJobs(ref.endpoint, isIt, d) > 0;
-    }
-    case "stopped":
-      return await d.betweenRecords(async () => {
-        await d.directory.refresh();
-        const target = (await d.directory.endpoint(ref.endpoint))!,
-          [lost] = await withState(target, [event], d);
-        const { ok } = await d.committer.commit(await newRuns(target, [{ ...lost!, cancelled: true }], d));
-        d.poke();
-        return ok;
-      });
+  if (place?.state === "waits") return await cancelIn(ref, [event.seq!], d) > 0;
+  if (place?.state !== "stopped" && !await isDeadLetter(d.kv, ref.endpoint, event.key, place)) {
+    return place !== null && await cancelJobs(ref.endpoint, isItemOf(place), d) > 0;
   }
+  // No job row goes on with it. So it gets a new run, which is cancelled.
+  return await d.betweenRecords(async () => {
+    await d.directory.refresh();
+    const target = (await d.directory.endpoint(ref.endpoint))!,
+      [lost] = await withState(target, [event], d);
+    const { ok } = await d.committer.commit(await newRuns(target, [{ ...lost!, cancelled: true }], d));
+    d.poke();
+    return ok;
+  });
 }

@@ -7,6 +7,7 @@ import type { AttemptError } from "../../../lib/attempt_errors.ts";
 import {
   type AttemptRow,
   type DeadLetter,
+  type DeliverJob,
   type DeliveryState,
   type EndpointRow,
   type Job,
@@ -118,7 +119,8 @@ export async function trace(
     const place: Place = missed[i]!.value
       ? { state: "missed" }
       : state === null
-      ? beforeFirst(event, target, verdict, found, until, d.now())
+      ? await whileHeld(d.kv, event, target, verdict, found) ??
+        beforeFirst(event, target, verdict, found, until, d.now())
       : afterSome(event, target, state, attempts.at(-1) ?? null, found, until);
     const replayable = event.body !== null && until > d.now() && verdict === null;
     const standing = await standingOf(d.kv, row, event);
@@ -148,6 +150,27 @@ const isOpen = (state: DeliveryState | null): boolean => state === null || state
 async function attemptsOf(kv: Kv, endpoint: EndpointId, state: DeliveryState | null): Promise<AttemptRow[]> {
   const ids = (state?.ids ?? []).slice(-MAX_ATTEMPTS_SHOWN);
   return (await readAttempts(kv, endpoint, ids)).filter((row) => row !== null);
+}
+
+/** A held endpoint whose filter may have changed since the event: its parked row tells what fan-out has decided. */
+async function whileHeld(
+  kv: Kv,
+  event: StoredEvent,
+  target: Target,
+  verdict: Verdict,
+  found: Found,
+): Promise<Place | null> {
+  const { row } = target, holder = heldBy(target);
+  if (holder === null || !row.filter || !row.enabled || row.created_at > event.at) return null;
+  const [start, end] = ["", "~"].map((rest) => within(keys.parkedOf(holder), event.key + rest));
+  for await (const { value } of kv.list<DeliverJob>({ start: start!, end: end! })) {
+    if (value.endpoint !== row.id) continue;
+    return verdict && { state: "held", next: { attempt: 1, at: null, error: null } };
+  }
+  const isLeftOut = found.all && !found.dead && found.fanout === null && !found.deliver.has(row.id);
+  return isLeftOut && verdict === null && row.updated_at > event.at
+    ? { state: "not_matched", rule: "changed_since" }
+    : null;
 }
 
 /** Nothing was recorded yet: was it for this endpoint at all, and who answers for it (J1)? */

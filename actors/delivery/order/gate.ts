@@ -14,7 +14,7 @@ import type { Kv } from "../../../lib/store/kv.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
 import type { Delivery, OpenClaim, Result } from "../delivery.ts";
 import type { Memory } from "../lanes/memory.ts";
-import { isLive, isOut, lineName, lineOf, type LineRead, outOfLine, seqOf } from "./line.ts";
+import { inLine, isLive, isOut, lineName, lineOf, type LineRead, outOfLine, seqOf } from "./line.ts";
 import { firstUnseen } from "./seen.ts";
 
 export interface GateDeps {
@@ -60,7 +60,7 @@ export class Gate {
       else if (item.line !== undefined) delivery.item = outOfLine(item); // that order has ended
     }
     try {
-      await this.reread([...lines]);
+      await Promise.all([this.reread([...lines]), dropReplayed(this.d.kv, deliveries)]);
     } catch (error) {
       this.recorded(deliveries);
       throw error;
@@ -156,6 +156,20 @@ export class Gate {
       this.d.record({ kind: "behind", delivery });
       this.d.memory.leave(delivery);
     }
+  }
+}
+
+/** A delivery from before the order stands in no line. If a replay has given its event a place, it would overtake from outside. */
+async function dropReplayed(kv: Kv, deliveries: readonly Delivery[]): Promise<void> {
+  const outside = deliveries.flatMap((delivery) => {
+    const { claim: { job }, target: { row }, event } = delivery;
+    if (delivery.line !== undefined || job.kind === "fanout" || job.cancelled) return [];
+    const line = event && inLine(event, orderOf(row));
+    return line === null ? [] : { delivery, key: keys.place(lineOf(row.id, line), line.seq) };
+  });
+  const places = await getAll(kv, outside.map(({ key }) => key));
+  for (const [i, { delivery }] of outside.entries()) {
+    if (places[i]!.value !== null) delivery.unsent = "unwanted";
   }
 }
 

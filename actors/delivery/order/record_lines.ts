@@ -56,9 +56,11 @@ export class RecordLines {
     }
   }
 
-  /** It is dead or missed. Where its endpoint says so, its owner stops, as long as the event can be sent again. */
+  /** It is dead or missed. Where its endpoint says so, its owner stops, as long as the event can be sent again and has never arrived. */
   failed(delivery: Delivery): void {
-    if (delivery.target.row.on_dead === "stop" && delivery.event !== null) {
+    if (
+      delivery.target.row.on_dead === "stop" && delivery.event !== null && !delivery.state?.row?.succeeded
+    ) {
       this.#put(delivery, "stopped", delivery.item);
     }
   }

@@ -3,6 +3,7 @@
  *
  * - The order has ended: it was switched off, or its endpoint deleted. All that waited goes on without one.
  * - An owner is stopped, and its endpoint stops none any more, or the event that stopped it is gone.
+ * - A dead letter is waited for, and its event is gone.
  * - An event is waited for that no job has: retention took it before it was fanned out.
  */
 import { type EndpointId, type EventKey, ulidTime } from "../../../lib/ids.ts";
@@ -14,6 +15,7 @@ import type { KvKey, Write } from "../../../lib/store/kv.ts";
 import { orderOf, ownerName } from "../../../lib/store/orders.ts";
 import type { Directory } from "../directory.ts";
 import { changeLine, type LineDeps, type Listed, placesIn } from "./changes.ts";
+import { isDeadLetter } from "./holders.ts";
 import { outOfLine, ownerOf, readLine, seqOf } from "./line.ts";
 
 export interface TendDeps extends LineDeps {
@@ -52,11 +54,16 @@ async function tendLines(prefix: KvKey, d: TendDeps, stopping: () => boolean): P
   const tend = async ({ ref, place }: Listed): Promise<unknown> => {
     const row = (await d.directory.endpoint(ref.endpoint))?.row, { event } = place.item;
     if (row === undefined || orderOf(row) !== ref.order) return await dissolve(ref, d, stopping);
+    const isGone = async () => (await readRows(d.kv, [event])).get(event)?.erased ?? true;
     if (place.state === "stopped") {
-      if (row.on_dead === "stop" && (await readRows(d.kv, [event])).get(event)?.erased === false) return;
-      return await endStop(ref, seqOf(place), d);
+      if (row.on_dead === "stop" && !await isGone()) return;
+      return await remove(ref, place, d);
     }
-    if (place.state === "out" || d.now() - ulidTime(event) < PATIENCE_MS) return;
+    if (d.now() - ulidTime(event) < PATIENCE_MS) return;
+    if (place.state === "out") {
+      return await isGone() && await isDeadLetter(d.kv, ref.endpoint, event, place) &&
+        await remove(ref, place, d);
+    }
     if ((await (coming ??= ownersToCome(d)))?.has(ref.owner) !== false) return;
     return await changeLine(ref, d, async (line) => {
       if (line.row.head?.state !== "waits" || seqOf(line.row.head) !== seqOf(place)) return null;
@@ -76,11 +83,11 @@ async function tendLines(prefix: KvKey, d: TendDeps, stopping: () => boolean): P
   if (heads.length > 0) await tendAll();
 }
 
-/** Lets an owner go on that this event has stopped. @returns false: it has stopped none. */
-const endStop = (ref: LineRef, seq: number, d: LineDeps): Promise<boolean> =>
+/** Unless the place has changed meanwhile. */
+const remove = (ref: LineRef, place: PlaceRow, d: LineDeps): Promise<boolean> =>
   changeLine(ref, d, async (line) => {
-    if ((await line.place(seq))?.state !== "stopped") return null;
-    line.remove(seq);
+    if ((await line.place(seqOf(place)))?.item.line?.turn !== place.item.line!.turn) return null;
+    line.remove(seqOf(place));
     return [];
   });
 

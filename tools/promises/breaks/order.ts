@@ -28,7 +28,7 @@ export const BREAKS: readonly Break[] = [
   },
   {
     promise: "one event can be skipped",
-    was: "await cancelJobs(ref.endpoint, isIt, d) > 0",
+    was: "await cancelJobs(ref.endpoint, isItemOf(place), d) > 0",
     is: "false",
   },
   {

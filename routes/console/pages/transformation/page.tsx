@@ -150,7 +150,10 @@ function Removal({ c }: { c: ConsoleContext }) {
       <details>
         <summary>Remove the transformation …</summary>
         <PostForm action={c.url.pathname} csrf={c.csrf} once={newOnce(c)}>
-          <p>Events are then sent whole, also those that wait for the code. Its versions stay.</p>
+          <p>
+            Events are then sent whole, also those that wait for the code. Retries and replays keep what it
+            has made. Its versions stay.
+          </p>
           <div>
             <button type="submit" name="act" value="remove" class="danger">Remove</button>
           </div>

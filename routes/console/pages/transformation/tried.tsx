@@ -22,7 +22,12 @@ export async function tried(c: ConsoleContext, code: string): Promise<Html> {
   const events = await Promise.all(results.map(({ event_id }) => event_id && bodyOf(c, { event_id })));
   const open = Math.max(0, results.findIndex(({ error }) => error !== null));
   return (
-    <Card id="tried" title="Try-out" hint="Nothing was sent or saved" flush>
+    <Card
+      id="tried"
+      title="Try-out"
+      hint="Nothing was sent or saved. Events that have an output keep it"
+      flush
+    >
       {results.map(({ event_id, event_type, waiting, output, error }, i) => (
         <details class="tried" open={i === open}>
           <summary>
@@ -37,7 +42,7 @@ export async function tried(c: ConsoleContext, code: string): Promise<Html> {
                 : <p class="muted">No recent event is for this endpoint. So this is the one of a test.</p>}
             </div>
             <div>
-              <h3>{output ? "Would be sent" : "Error"}</h3>
+              <h3>{output ? "What the code makes" : "Error"}</h3>
               {output
                 ? <Message label={`Output ${i + 1}`} headers={output.headers} body={cut(output.body)} />
                 : <p class="message mono error">{error}</p>}
