@@ -28,10 +28,19 @@ export const orderOf = (row: EndpointRow): number | null =>
 
 /** 132 bits. */
 const NAME_CHARS = 22;
+/** The last ones that were made. A hash for each event would be 3 % of its cost. */
+const names = new Map<string, string>(), MAX_NAMES = 10_000;
 
 /** What lines call an owner. Its own key may be long, and job rows hold no text of an application (P1). */
-export const ownerName = ({ kind, tenant, id }: OwnerRef): string =>
-  hash("sha256", `${kind} ${tenant} ${id}`, "base64url").slice(0, NAME_CHARS);
+export function ownerName({ kind, tenant, id }: OwnerRef): string {
+  const owner = `${kind} ${tenant} ${id}`;
+  let name = names.get(owner);
+  if (name === undefined) {
+    if (names.size === MAX_NAMES) names.clear();
+    names.set(owner, name = hash("sha256", owner, "base64url").slice(0, NAME_CHARS));
+  }
+  return name;
+}
 
 /** The ordered endpoints that see a tenant: its own, its partner's and the platform's. Null: none. */
 export async function ordersOf(kv: Kv, { id, partner_id }: TenantRow): Promise<OrdersRow | null> {

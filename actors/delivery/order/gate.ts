@@ -5,7 +5,7 @@
  *     ├───▶ waits here, while this instance works on what is before it
  *     └───▶ `behind`: it gets a place in the store, where the commit before it finds it, in whichever instance
  *
- * A line is in memory as long as one of its deliveries is. A row that has become old here lets nothing pass too early: what was seen stays
+ * A line is in memory as long as one of its deliveries is, and the last ones for longer. A row that has become old here lets nothing pass too early: what was seen stays
  * seen, and only a replay adds a place before it. Replays change the endpoint's row (holds.ts), so `isStillNext` knows when to read again.
  */
 import { getAll } from "../../../lib/store/events/event_store.ts";
@@ -39,7 +39,11 @@ export interface OpenLine extends LineRead {
 /** More of one owner would take the memory of others. */
 const MAX_WAITING = 32;
 
+/** Lines without deliveries that are kept, so that their next event costs no read. */
+const MAX_RESTING = 10_000;
+
 export class Gate {
+  readonly #resting = new Map<string, OpenLine>();
   readonly #lines = new Map<string, OpenLine>();
   /** Lines whose deliveries all wait, and the claims that may yet bring what they wait for. */
   readonly #idle = new Map<OpenLine, OpenClaim[]>();
@@ -56,8 +60,10 @@ export class Gate {
     const lines = new Set<OpenLine>();
     for (const delivery of deliveries) {
       const { item, target } = delivery;
-      if (item.line?.order === orderOf(target.row)) lines.add(this.#join(delivery));
-      else if (item.line !== undefined) delivery.item = outOfLine(item); // that order has ended
+      if (item.line?.order === orderOf(target.row)) {
+        const line = this.#join(delivery);
+        if (!isExpected(line, delivery)) lines.add(line);
+      } else if (item.line !== undefined) delivery.item = outOfLine(item); // that order has ended
     }
     try {
       await Promise.all([this.reread([...lines]), dropReplayed(this.d.kv, deliveries)]);
@@ -126,11 +132,11 @@ export class Gate {
   #join(delivery: Delivery): OpenLine {
     const { row: { id }, generation } = delivery.target;
     const ref = lineOf(id, delivery.item.line!), name = lineName(ref);
-    let line = this.#lines.get(name);
+    let line = this.#lines.get(name) ?? this.#resting.get(name);
     if (line === undefined) {
       line = { ref, name, row: null, versionstamp: null, generation, members: new Set(), waiting: [] };
-      this.#lines.set(name, line);
     }
+    this.#lines.set(name, line);
     line.members.add(delivery);
     return delivery.line = line;
   }
@@ -142,7 +148,7 @@ export class Gate {
       this.d.memory.leave(next);
       this.d.pass(next);
     }
-    if (members.size === 0) this.#lines.delete(line.name);
+    if (members.size === 0) this.#rest(line);
     if (waiting.length > 0 && waiting.length === members.size) {
       const claims = this.#idle.get(line) ?? this.d.opening();
       if (claims.some(({ opening }) => opening)) return void this.#idle.set(line, claims);
@@ -151,12 +157,25 @@ export class Gate {
     this.#idle.delete(line);
   }
 
+  #rest(line: OpenLine): void {
+    this.#lines.delete(line.name);
+    if (this.#resting.size === MAX_RESTING) this.#resting.clear();
+    this.#resting.set(line.name, line);
+  }
+
   #putBehind(deliveries: readonly Delivery[]): void {
     for (const delivery of deliveries) {
       this.d.record({ kind: "behind", delivery });
       this.d.memory.leave(delivery);
     }
   }
+}
+
+/** Whether the row in memory will do: the event follows those that this instance has had, and nobody else has had its job. */
+function isExpected({ row, members }: OpenLine, delivery: Delivery): boolean {
+  const isNew = delivery.state === null || delivery.claim.untouched === true;
+  return isNew && isLive(row) && row.head === undefined &&
+    seqOf(delivery) === firstUnseen(row) + members.size - 1;
 }
 
 /** A delivery from before the order stands in no line. If a replay has given its event a place, it would overtake from outside. */
