@@ -37,6 +37,7 @@ import { Lanes } from "./lanes/lanes.ts";
 import { Memory, SEVERAL, whoseEndpoint } from "./lanes/memory.ts";
 import { Gate } from "./order/gate.ts";
 import { heldUntil } from "./order/holds.ts";
+import { LinesRevision } from "./order/revision.ts";
 import { giveBack } from "./pump/give_back.ts";
 import { type Admission, Pump } from "./pump/pump.ts";
 import { Recorder, type RecorderDeps } from "./record.ts";
@@ -125,6 +126,7 @@ export class Flow {
       ...d,
       lanes: this.lanes,
       gate: this.gate,
+      linesRevision: new LinesRevision(d.instances),
       stopping: () => this.#stopping,
       open: (claim) => void this.#open(claim, null, () => {}),
       noteDue: (due) => this.pump.noteDue(due),

@@ -29,6 +29,7 @@ import { HealthBook } from "./health_book.ts";
 import type { Lanes } from "./lanes/lanes.ts";
 import type { Gate } from "./order/gate.ts";
 import { RecordLines } from "./order/record_lines.ts";
+import type { LinesRevision } from "./order/revision.ts";
 import { type About, aboutJob } from "./about.ts";
 import { checkName, RecordBatch, type Taken } from "./record_batch.ts";
 import { RecordJobs, type RecordJobsDeps } from "./record_jobs.ts";
@@ -43,6 +44,7 @@ export interface RecorderDeps extends RecordJobsDeps {
   nextDelayMs(endpoint: EndpointRow, k: number, retryAfterMs?: number): number | null;
   lanes: Lanes;
   gate: Gate;
+  linesRevision: LinesRevision;
   exchanges: Pick<Exchanges, "count" | "keep">;
   /** A row for later was written. */
   noteDue(due: number): void;
@@ -141,7 +143,10 @@ export class Recorder {
         const outrun = await this.d.gate.reread([...batch.lines]);
         if (outrun) this.#maxLines = Math.ceil(batch.lines.size / 2);
         if (tries === MAX_TRIES) throw new Error("others keep changing the same rows");
-        if (outrun || batch.overfull) return batch.restore().forEach((claim) => this.#dirty.add(claim));
+        const uncovered = batch.lines.size > 0 && this.d.linesRevision.forget();
+        if (outrun || uncovered || batch.overfull) {
+          return batch.restore().forEach((claim) => this.#dirty.add(claim));
+        }
       }
     } catch (error) {
       this.d.failed("record", error, batch.claims.length === 1 ? aboutJob(batch.claims[0]!.job) : {});
@@ -162,7 +167,7 @@ export class Recorder {
   }
 
   #gather(): RecordBatch {
-    const batch = new RecordBatch(this.d.now, this.d.checksPerCommit, this.#maxLines);
+    const batch = new RecordBatch(this.d.now, this.d.checksPerCommit, this.#maxLines, this.d.linesRevision);
     for (const claim of this.#dirty) {
       const alone = this.#alone.has(claim);
       if (batch.full || (alone && !batch.empty)) break;
@@ -269,7 +274,7 @@ class RecordCommit {
   /** @param spare checks left for changes of endpoints. */
   constructor(readonly d: RecorderDeps, readonly book: HealthBook, spare: number) {
     this.jobs = new RecordJobs(d);
-    this.lines = new RecordLines(d.kv, this.jobs);
+    this.lines = new RecordLines(d.kv, this.jobs, d.linesRevision);
     this.endpoints = new EndpointChanges(d, spare);
   }
 

@@ -11,12 +11,13 @@ import { fillStates, MAX_STATE_CHECKS, NO_STATE, recordChecks } from "./attempts
 import { type Delivery, isRecorded, type OpenClaim, type Result } from "./delivery.ts";
 import type { Lanes } from "./lanes/lanes.ts";
 import type { OpenLine } from "./order/gate.ts";
+import type { LinesRevision } from "./order/revision.ts";
 
 /** Far below the commit's limits, so that a record shares its commit with appends. */
 const MAX_RESULTS = 250;
 const checksToTake = (checksPerCommit: number) => checksPerCommit - Math.floor(checksPerCommit / 5);
-/** What one result needs at the most: its claim, its state, its line, its endpoint and the endpoint's health. */
-const MAX_CHECKS_OF_RESULT = 1 + MAX_STATE_CHECKS + 3;
+/** What one result needs at the most: its claim, its state, its line, the lines' revision, its endpoint and the endpoint's health. */
+const MAX_CHECKS_OF_RESULT = 1 + MAX_STATE_CHECKS + 4;
 invariant(MAX_CHECKS_OF_RESULT <= checksToTake(LEAST_CHECKS_PER_COMMIT), "J2 (any result fits a commit)");
 /** So long after its event and its commit the first attempt of the hot path needs no check of its state: `replay` keeps off it. */
 const UNCHECKED_MS = HANDOVER_AFTER_MS + SECOND_MS;
@@ -48,7 +49,12 @@ export class RecordBatch {
   #closed = false;
   readonly #maxChecked: number;
 
-  constructor(readonly now: () => number, readonly checksPerCommit: number, readonly maxLines: number) {
+  constructor(
+    readonly now: () => number,
+    readonly checksPerCommit: number,
+    readonly maxLines: number,
+    readonly revision: LinesRevision,
+  ) {
     this.#maxChecked = checksToTake(checksPerCommit);
   }
 
@@ -121,7 +127,8 @@ export class RecordBatch {
     const newLine = line !== undefined && !this.lines.has(line);
     if (this.#count < MAX_RESULTS && !(newLine && this.lines.size >= this.maxLines)) {
       const more = checks.filter((name) => !this.#names.has(name));
-      if (newLine) more.push(line.name);
+      if (newLine && !this.revision.covers(line)) more.push(line.name);
+      if (newLine && this.lines.size === 0 && this.revision.check !== null) more.push("lines");
       if (this.#checked + more.length <= this.#maxChecked) {
         for (const name of more) this.#names.add(name);
         this.#checked += more.length;

@@ -964,6 +964,7 @@ export const keys = {
   ordering: () => ["ordering"],
   orders: (whose: ScopeName) => ["orders", whose],
   line: (l: LineRef) => ["line", l.endpoint, l.order, l.owner],
+  linesRevision: () => ["lines_revision"],
   linesOf: (endpoint: EndpointId) => ["line", endpoint],
   place: (l: LineRef, seq: number) => ["place", l.endpoint, l.order, l.owner, seq],
   placesOfLine: (l: LineRef) => ["place", l.endpoint, l.order, l.owner],

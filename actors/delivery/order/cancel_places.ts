@@ -7,6 +7,8 @@ import { lineName, outOfLine, seqOf } from "./line.ts";
 
 /** Places that are changed at once. */
 const AT_ONCE = 100;
+/** Each line takes a commit, and records wait behind those. */
+const LINES_AT_ONCE = 5;
 
 /** Whether it may end now. A replay that keeps off a first attempt may not (D1). */
 export const mayLeave = ({ state, not_before = 0 }: PlaceRow, now: number): boolean =>
@@ -21,10 +23,12 @@ export async function cancelPlaces(
   let count = 0, found: Listed[] = [];
   const cancelFound = async () => {
     const lines = [...Map.groupBy(found, ({ ref }) => lineName(ref)).values()];
-    const counts = await Promise.all(
-      lines.map((of) => cancelIn(of[0]!.ref, of.map(({ place }) => seqOf(place)), d)),
-    );
-    for (const more of counts) count += more;
+    while (lines.length > 0) {
+      const some = lines.splice(0, LINES_AT_ONCE).map((of) =>
+        cancelIn(of[0]!.ref, of.map(({ place }) => seqOf(place)), d)
+      );
+      for (const more of await Promise.all(some)) count += more;
+    }
     found = [];
   };
   for await (const listed of placesIn(d.kv, keys.placesOf(endpoint))) {

@@ -8,6 +8,7 @@ import { type InLine, keys, type LineRef, type OwnerRef, type PlaceRow } from ".
 import type { Kv, KvKey, Write } from "../../../lib/store/kv.ts";
 import { newLine } from "../../../lib/store/orders.ts";
 import { inLine, isLive, LineEdit, lineName, lineOf, type LineRead, ownerOf, readLine } from "./line.ts";
+import { LINES_CHANGED } from "./revision.ts";
 
 export interface LineDeps {
   kv: Kv;
@@ -27,6 +28,7 @@ export async function unitOf(endpoint: EndpointId, edits: Iterable<LineEdit>, d:
   for (const [due, places] of Map.groupBy(next, ({ not_before = 0 }) => Math.max(now, not_before))) {
     writes.push(...deliverWrites(d.jobs, { endpoint, items: places.map(({ item }) => item) }, due));
   }
+  if (ended.length > 0) writes.push(LINES_CHANGED);
   return { checks: ended.map(({ check }) => check), writes };
 }
 

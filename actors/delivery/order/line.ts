@@ -11,7 +11,8 @@
  * takes it from its Fanout job. One that is next and succeeds at once never has a place. The commit that makes a waiting place the next one
  * also writes its Deliver job (J1).
  *
- * Each commit checks and writes the line's row, which so stands for its places. After a crash or a replay two job rows may hold one
+ * Each commit writes the line's row and checks it (or revision.ts does), so it stands for its places.
+ * After a crash or a replay two job rows may hold one
  * delivery. Only the item with the `turn` of its place counts.
  */
 import type { EndpointId } from "../../../lib/ids.ts";

@@ -8,6 +8,7 @@ import type { Delivery } from "../delivery.ts";
 import type { RecordJobs } from "../record_jobs.ts";
 import { isOrdered, learn, type OpenLine } from "./gate.ts";
 import { isOut, LineEdit, outOfLine, seqOf } from "./line.ts";
+import { LINES_CHANGED, type LinesRevision } from "./revision.ts";
 import { isSeen } from "./seen.ts";
 
 export class RecordLines {
@@ -18,7 +19,7 @@ export class RecordLines {
   readonly #edits = new Map<OpenLine, LineEdit>();
   readonly #rows = new Map<OpenLine, LineRow>();
 
-  constructor(readonly kv: Kv, readonly jobs: RecordJobs) {}
+  constructor(readonly kv: Kv, readonly jobs: RecordJobs, readonly revision: LinesRevision) {}
 
   get isEmpty(): boolean {
     return this.#edits.size === 0;
@@ -66,10 +67,12 @@ export class RecordLines {
   }
 
   async end(): Promise<void> {
+    if (this.revision.check !== null) this.checks.push(this.revision.check);
+    this.writes.push(LINES_CHANGED);
     const edits = [...this.#edits], ended = await Promise.all(edits.map(([, edit]) => edit.end()));
     for (const [i, { check, writes, row, next }] of ended.entries()) {
       const [line] = edits[i]!;
-      this.checks.push(check);
+      if (!this.revision.covers(line)) this.checks.push(check);
       this.writes.push(...writes);
       this.#rows.set(line, row);
       if (next !== null) this.jobs.begin(line.ref.endpoint, next.item, next.not_before);
@@ -78,6 +81,7 @@ export class RecordLines {
 
   committed(versionstamp: string): void {
     for (const [line, row] of this.#rows) learn(line, row, versionstamp);
+    if (!this.isEmpty) this.revision.written(this.#rows.keys(), versionstamp);
   }
 
   #see(edit: LineEdit, delivery: Delivery): boolean {

@@ -17,6 +17,7 @@ import type { Directory } from "../directory.ts";
 import { changeLine, type LineDeps, type Listed, placesIn } from "./changes.ts";
 import { isDeadLetter } from "./holders.ts";
 import { outOfLine, ownerOf, readLine, seqOf } from "./line.ts";
+import { LINES_CHANGED } from "./revision.ts";
 
 export interface TendDeps extends LineDeps {
   directory: Directory;
@@ -103,6 +104,7 @@ async function dissolve(ref: LineRef, d: TendDeps, stopping: () => boolean): Pro
     const due = Math.max(d.now(), ...waiting.map(({ not_before = 0 }) => not_before));
     const writes: Write[] = [
       { op: "set", key, value: { from: 1, seen: 0, turn: (row?.turn ?? 0) + 1, ended: true } },
+      LINES_CHANGED,
       ...places.map(({ key }): Write => ({ op: "delete", key })),
       ...deliverWrites(
         d.jobs,
