@@ -32,6 +32,7 @@ function clauseOf(source: Source): Clause {
   const parts = partsOf(source);
   if (Array.isArray(source.json)) return clause(source, holdsEach, parts.map(clauseOf));
   const fields = parts.filter((part) => !isOperator(part))
+    .sort((a, b) => Number(isPlain(b.json)) - Number(isPlain(a.json))) // a plain value is the likeliest to say no
     .map((part) => Object.assign(clauseOf(part), { field: part.name }));
   const all = parts.filter(isOperator).map(operatorOf);
   if (fields.length > 0) all.unshift(clause(source, "fields", fields));

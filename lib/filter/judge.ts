@@ -31,16 +31,23 @@ export interface Clause {
 
 const TOO_COSTLY = { rule: "filter_too_costly" } as const;
 
-export function judge(filter: Clause, data: unknown): FilterVerdict {
-  let left = MAX_FILTER_STEPS;
-  try {
-    const no = refusal(filter, data, (steps) => {
-      if ((left -= steps) < 0) throw TOO_COSTLY;
-    });
-    return no && (no.verdict ??= { rule: "filter", clause: textOf(no.source, no.source.json) });
-  } catch (error) {
-    if (error !== TOO_COSTLY) throw error;
-    return TOO_COSTLY;
+export class Judge {
+  /** Of all its verdicts. */
+  steps = 0;
+  #limit = 0;
+  readonly #spend: Spend = (steps) => {
+    if ((this.steps += steps) > this.#limit) throw TOO_COSTLY;
+  };
+
+  verdict(filter: Clause, data: unknown): FilterVerdict {
+    this.#limit = this.steps + MAX_FILTER_STEPS;
+    try {
+      const no = refusal(filter, data, this.#spend);
+      return no && (no.verdict ??= { rule: "filter", clause: textOf(no.source, no.source.json) });
+    } catch (error) {
+      if (error !== TOO_COSTLY) throw error;
+      return TOO_COSTLY;
+    }
   }
 }
 

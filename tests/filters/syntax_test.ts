@@ -3,10 +3,11 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { ApiError } from "../../lib/errors.ts";
 import { compileFilter, filterText } from "../../lib/filter/compile.ts";
-import { judge } from "../../lib/filter/judge.ts";
+import { Judge } from "../../lib/filter/judge.ts";
 import { OPERATORS } from "../../lib/filter/operators.ts";
 
-const verdict = (filter: unknown, data: unknown) => judge(compileFilter(filterText(filter)!), data);
+const verdict = (filter: unknown, data: unknown) =>
+  new Judge().verdict(compileFilter(filterText(filter)!), data);
 const MISSING = undefined;
 
 const MEANINGS: [clause: unknown, pass: unknown[], fail: unknown[]][] = [
@@ -76,7 +77,7 @@ Deno.test("filter: any JSON is refused or judges any data, and $not says the opp
       }
       const no = verdict(filter, data);
       assert.equal(verdict({ $not: filter }, data) === null, no !== null);
-      if (no?.rule === "filter") assert.notEqual(judge(compileFilter(no.clause), data), null);
+      if (no?.rule === "filter") assert.notEqual(new Judge().verdict(compileFilter(no.clause), data), null);
     }),
     { numRuns: 3_000 },
   );

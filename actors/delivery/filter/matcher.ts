@@ -4,7 +4,7 @@
  * take turns (F1).
  */
 import { compileFilter } from "../../../lib/filter/compile.ts";
-import { type Clause, type FilterVerdict, judge } from "../../../lib/filter/judge.ts";
+import { type Clause, type FilterVerdict, Judge } from "../../../lib/filter/judge.ts";
 import { readLargeJson } from "../../../lib/json/large.ts";
 import { FILTER_ROUND_MS, FILTER_WAIT_MS } from "../../../lib/limits.ts";
 import { filtered, type MatchEndpoint, type Mismatch } from "../../../lib/match.ts";
@@ -17,6 +17,8 @@ import { whoseEvent } from "../lanes/memory.ts";
 export type Verdict = FilterVerdict | { rule: Mismatch };
 export type Receiver = MatchEndpoint & Pick<EndpointRow, "filter">;
 
+/** A piece of work ends after so many steps, or when it has compiled a filter. */
+const PIECE_STEPS = 300;
 const decoder = new TextDecoder();
 
 export class Matcher {
@@ -47,11 +49,11 @@ export class Matcher {
     const { data } = await this.#read(whose, decoder.decode(body)) as { data: unknown };
     while (open.length > 0) {
       await this.#piece(whose, () => {
-        const until = this.d.clock() + FILTER_ROUND_MS;
-        do {
-          const i = open.pop()!;
-          verdicts[i] = judge(this.#filterOf(endpoints[i]!), data);
-        } while (open.length > 0 && this.d.clock() < until);
+        for (const judge = new Judge(); open.length > 0 && judge.steps < PIECE_STEPS;) {
+          const endpoint = endpoints[open.at(-1)!]!, filter = this.#compiled.get(endpoint);
+          if (filter === undefined) return void this.#compiled.set(endpoint, compileFilter(endpoint.filter!));
+          verdicts[open.pop()!] = judge.verdict(filter, data);
+        }
       });
     }
     return verdicts;
@@ -91,11 +93,5 @@ export class Matcher {
     } finally {
       this.#gate.leave(this.d.clock() - began);
     }
-  }
-
-  #filterOf(endpoint: Receiver): Clause {
-    let filter = this.#compiled.get(endpoint);
-    if (filter === undefined) this.#compiled.set(endpoint, filter = compileFilter(endpoint.filter!));
-    return filter;
   }
 }

@@ -14,7 +14,8 @@ import type { FlowObserver } from "../flow.ts";
 
 /** How late the figures are at the most. */
 export const STATS_FLUSH_MS = 5 * SECOND_MS;
-const ROWS_PER_UNIT = 200;
+/** Events wait behind a commit of many rows (F1). At a stop none do, and time is short. */
+const ROWS_PER_UNIT = 20, ROWS_AT_STOP = 500;
 /** An hour's row names so many endpoints at the most whose deliveries were given up. */
 const MAX_NAMED = 100;
 
@@ -89,9 +90,11 @@ export class Stats {
   /** Writes what changed. A failed write is made up for by the next, because rows hold totals. Never rejects. */
   async flush(): Promise<void> {
     const dirty = [...this.#entries.values()].filter((entry) => entry.dirty);
-    const commits: Promise<unknown>[] = [];
-    for (let i = 0; i < dirty.length; i += ROWS_PER_UNIT) {
-      const part = dirty.slice(i, i + ROWS_PER_UNIT);
+    while (dirty.length > 0) {
+      const part = dirty.splice(0, this.#stopped ? ROWS_AT_STOP : ROWS_PER_UNIT).filter((entry) =>
+        entry.dirty
+      );
+      if (part.length === 0) continue; // another flush was faster
       const writes = part.map(({ subject, hour, row }): Write => ({
         op: "set",
         key: keys.hour(subject, hour, this.d.instance),
@@ -99,14 +102,13 @@ export class Stats {
         expireIn: HOUR_KEPT_MS,
       }));
       for (const entry of part) entry.dirty = false;
-      commits.push(
-        this.d.committer.commit({ checks: [], writes }).catch(() => {
-          for (const entry of part) entry.dirty = true;
-          this.#arm();
-        }),
-      );
+      try {
+        await this.d.committer.commit({ checks: [], writes });
+      } catch {
+        for (const entry of part) entry.dirty = true;
+        return this.#arm();
+      }
     }
-    await Promise.all(commits);
     const current = hourOf(this.d.now());
     for (const [name, entry] of this.#entries) {
       if (!entry.dirty && entry.hour < current) this.#entries.delete(name);

@@ -18,8 +18,8 @@ export const BREAKS: readonly Break[] = [
   },
   {
     promise: "a filter has a bounded number of steps (L1)",
-    was: "left = MAX_FILTER_STEPS",
-    is: "left = Infinity",
+    was: "+ MAX_FILTER_STEPS",
+    is: "+ Infinity",
   },
   {
     promise: "… and an event that needs more is dead, not left out (T1)",
