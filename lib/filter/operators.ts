@@ -18,9 +18,9 @@ export const isObject = (value: unknown): value is Record<string, unknown> =>
 export function orAnElement<T>(test: Test<T>): Test<T> {
   return function passes(operand, value, spend): boolean {
     if (!Array.isArray(value)) return test(operand, value, spend);
-    for (const element of value) {
+    for (let i = 0; i < value.length; i++) {
       spend(1);
-      if (passes(operand, element, spend)) return true;
+      if (passes(operand, value[i], spend)) return true;
     }
     return false;
   };

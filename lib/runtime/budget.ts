@@ -89,7 +89,8 @@ export class Gate {
   /** By stranger. */
   #waiting = new Turns<() => void>();
 
-  constructor(readonly timers: Timers, readonly roundMs = ROUND_MS) {}
+  /** @param rest it stays closed so many times as long as a round was overrun. */
+  constructor(readonly timers: Timers, readonly roundMs = ROUND_MS, readonly rest = 1) {}
 
   /** Null: begin at once. `leave` must follow, whatever happens. */
   enter(stranger: string): Promise<void> | null {
@@ -101,7 +102,7 @@ export class Gate {
     this.#spentMs += tookMs;
     if (this.#spentMs < this.roundMs) return this.#handOver();
     this.#state = "closed";
-    this.timers.after(this.#spentMs - this.roundMs, () => {
+    this.timers.after(this.rest * (this.#spentMs - this.roundMs), () => {
       this.#spentMs = 0;
       this.#handOver();
     });

@@ -169,5 +169,5 @@ Deno.test(
     assert.ok(bodies().length > 0 && bodies().length < 60, "the first go on, the rest is put off");
     await w.advance(10_000);
     assert.deepEqual(numbers(bodies()), [...Array(60).keys()]);
-  }, { workedMs: () => workedMs += 10 }),
+  }, { workedMs: () => workedMs += 4 }),
 );

@@ -19,6 +19,8 @@ export type Receiver = MatchEndpoint & Pick<EndpointRow, "filter">;
 
 /** A piece of work ends after so many steps, or when it has compiled a filter. */
 const PIECE_STEPS = 300;
+/** Costly filters get a fifth of the time. */
+const REST = 4;
 const decoder = new TextDecoder();
 
 export class Matcher {
@@ -29,7 +31,7 @@ export class Matcher {
   readonly #last = new Map<string, Promise<unknown>>();
 
   constructor(readonly d: BudgetDeps) {
-    this.#gate = new Gate(d.timers, FILTER_ROUND_MS);
+    this.#gate = new Gate(d.timers, FILTER_ROUND_MS, REST);
   }
 
   /** Whether some fan-out has or awaits its turn. */
