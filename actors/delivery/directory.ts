@@ -28,6 +28,7 @@ export const heldBy = ({ row, partner, suspended }: Target): EndpointId | Partne
 const FRESH_MS = 50;
 /** Asked again in the background this long before that, so that no attempt waits for that read. */
 const RENEW_MS = 35;
+const MAX_KEPT = 10_000;
 
 export interface Directory {
   /** Counts the changes that this isolate has learned of. */
@@ -54,6 +55,7 @@ export function makeDirectory(deps: { kv: Kv; now(): number; clock(): number }):
   let waiting: Promise<void> | null = null;
   let renewing = false;
   const lists = new Cache<string, Target[]>(now, ENDPOINT_CACHE_MS);
+  const withFilters = new Map<EndpointId, { versionstamp: string; row: WeakRef<EndpointRow> }>();
   const single = new Cache<EndpointId, Target | null>(now, ENDPOINT_CACHE_MS);
 
   /** Callers share a read that begins after all of them asked, so that each sees every change made before it asked. */
@@ -118,9 +120,20 @@ export function makeDirectory(deps: { kv: Kv; now(): number; clock(): number }):
     const rows = await getAll<EndpointRow>(kv, ids.map(keys.endpoint));
     const holder = scope.level === "platform" ? null : partner;
     const suspended = await isSuspended(holder);
-    return rows.flatMap(({ value }) =>
-      value === null ? [] : [{ row: value, partner: holder, suspended, generation: loaded }]
+    return rows.flatMap((found) =>
+      found.value === null ? [] : [{ row: kept(found), partner: holder, suspended, generation: loaded }]
     );
+  }
+
+  /** A row with a filter stays one object while it is in use and unchanged, so that its filter is compiled once. */
+  function kept(found: Deno.KvEntry<EndpointRow>): EndpointRow {
+    if (!found.value.filter) return found.value;
+    const before = withFilters.get(found.value.id);
+    const same = before?.versionstamp === found.versionstamp && before.row.deref();
+    if (same) return same;
+    if (withFilters.size === MAX_KEPT) withFilters.clear();
+    withFilters.set(found.value.id, { versionstamp: found.versionstamp, row: new WeakRef(found.value) });
+    return found.value;
   }
 
   function endpoint(id: EndpointId): Promise<Target | null> {

@@ -96,8 +96,8 @@ export async function fanOut(claim: OpenClaim<FanoutJob>, hot: Hot | null, d: Fa
 
   function deliveryOf(event: StoredEvent, target: Target, verdict: Verdict): Delivery | null {
     // An endpoint made after the event occurred gets it through replay only.
-    const wanted = target.row.deleted_at === null && target.row.created_at <= event.at &&
-      (verdict === null || verdict.rule === "filter_too_costly");
+    const wanted = (verdict === null || verdict.rule === "filter_too_costly") &&
+      target.row.deleted_at === null && target.row.created_at <= event.at;
     const line = inLine(event, orderOf(target.row));
     if (!wanted && line === null) return null;
     const { key, id, type } = event;
