@@ -95,7 +95,7 @@ export class Isolate {
   #slowFilters(rng: Rng): void {
     const { matcher } = this.system.flow.d, verdicts = matcher.verdicts.bind(matcher);
     matcher.verdicts = async (event, endpoints) => {
-      if (!this.world.weather.calm && endpoints.some(({ filter }) => filter) && rng.chance(0.1)) {
+      if (!this.world.weather.calm && endpoints.some(({ row }) => row.filter) && rng.chance(0.1)) {
         this.world.tally.count("filter_slow");
         await new Promise<void>((done) => this.#timers.after(rng.pick([5, 300, 1_100]), done));
       }

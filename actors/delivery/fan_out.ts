@@ -82,7 +82,7 @@ export async function fanOut(claim: OpenClaim<FanoutJob>, hot: Hot | null, d: Fa
         break;
       }
       try {
-        const verdicts = await d.matcher.verdicts(event, targets.map(({ row }) => row));
+        const verdicts = await d.matcher.verdicts(event, targets);
         const ofEvent = targets.map((target, i) => deliveryOf(event, target, verdicts[i] ?? null));
         if (event.kind === "platform") claim.platform.push(event.key);
         for (const delivery of ofEvent) if (delivery !== null) deliveries.push(delivery);

@@ -40,29 +40,30 @@ export class Matcher {
   }
 
   /** One for each endpoint. */
-  async verdicts(event: StoredEvent, endpoints: readonly Receiver[]): Promise<Verdict[]> {
-    const open: number[] = [], whose = whoseEvent(event), { body } = event;
-    const verdicts = endpoints.map((endpoint, i): Verdict => {
-      const rule = filtered(event, endpoint);
-      if (rule === null && endpoint.filter) open.push(i);
-      return rule && { rule };
-    });
-    if (open.length === 0 || body === null) return verdicts;
-    const { data } = await this.#read(whose, decoder.decode(body)) as { data: unknown };
-    while (open.length > 0) {
-      await this.#piece(whose, () => {
-        for (const judge = new Judge(); open.length > 0 && judge.steps < PIECE_STEPS;) {
-          const endpoint = endpoints[open.at(-1)!]!, filter = this.#compiled.get(endpoint);
-          if (filter === undefined) return void this.#compiled.set(endpoint, compileFilter(endpoint.filter!));
-          verdicts[open.pop()!] = judge.verdict(filter, data);
-        }
-      });
+  async verdicts(event: StoredEvent, targets: readonly { row: Receiver }[]): Promise<Verdict[]> {
+    const whose = whoseEvent(event), { body } = event;
+    if (body === null || !targets.some(({ row }) => row.filter && filtered(event, row) === null)) {
+      return targets.map(({ row }) => byRules(event, row));
     }
+    const { data } = await this.#read(whose, decoder.decode(body)) as { data: unknown };
+    const verdicts = new Array<Verdict>(targets.length);
+    let i = 0;
+    const judgeSome = () => {
+      for (const judge = new Judge(); i < targets.length && judge.steps < PIECE_STEPS; i++) {
+        const { row } = targets[i]!;
+        verdicts[i] = byRules(event, row);
+        if (verdicts[i] !== null || !row.filter) continue;
+        const filter = this.#compiled.get(row);
+        if (filter === undefined) return void this.#compiled.set(row, compileFilter(row.filter));
+        verdicts[i] = judge.verdict(filter, data);
+      }
+    };
+    while (i < targets.length) await this.#piece(whose, judgeSome);
     return verdicts;
   }
 
   async verdict(event: StoredEvent, endpoint: Receiver): Promise<Verdict> {
-    return (await this.verdicts(event, [endpoint]))[0] ?? null;
+    return (await this.verdicts(event, [{ row: endpoint }]))[0] ?? null;
   }
 
   /** Runs a tenant's fan-outs one after the other, so that the first ones end, however many there are. */
@@ -96,4 +97,9 @@ export class Matcher {
       this.#gate.leave(this.d.clock() - began);
     }
   }
+}
+
+function byRules(event: StoredEvent, endpoint: Receiver): Verdict {
+  const rule = filtered(event, endpoint);
+  return rule && { rule };
 }

@@ -108,7 +108,7 @@ export async function trace(
   const [states, missed, verdicts] = await Promise.all([
     Promise.all(targets.map(({ row }) => readState(d.kv, row.id, event.key))),
     getAll<true>(d.kv, targets.map(({ row }) => keys.missed(row.id, event.key))),
-    d.matcher.verdicts(event, targets.map(({ row }) => row)),
+    d.matcher.verdicts(event, targets),
   ]);
   const open = states.some((state) => isOpen(state.row));
   const found = open ? await lookThroughJobs(event, d) : nothingFound;

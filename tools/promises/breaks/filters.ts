@@ -3,8 +3,8 @@ import type { Break } from "../page.ts";
 export const BREAKS: readonly Break[] = [
   {
     promise: "only what passes an endpoint's filter is sent",
-    was: " && endpoint.filter)",
-    is: " && false)",
+    was: "judge.verdict(filter, data)",
+    is: "null",
   },
   {
     promise: "the trace names the clause that says no",
