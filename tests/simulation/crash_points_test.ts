@@ -9,7 +9,7 @@ import { Rng } from "../../sim/rng.ts";
 import { type Result, runScript } from "../../sim/seed.ts";
 import type { StoreFault } from "../../sim/weather.ts";
 
-const SEEDS = [27, 61];
+const SCRIPTS = [scenario(36), scenario(82), scenario(92, 1)];
 /** What the scenarios have to go through between them. */
 const TURNS = [
   "acknowledged",
@@ -18,6 +18,7 @@ const TURNS = [
   "replayed",
   "attempt_failed",
   "attempt_dead",
+  "sent_in_order",
 ];
 
 type Plan = Map<number, StoreFault>;
@@ -33,8 +34,7 @@ async function survives(script: Script, plan: Plan): Promise<void> {
 
 Deno.test("outbox_at_least_once: a crash before or after any commit of a scenario loses and leaks nothing", async () => {
   const met = new Set<string>();
-  for (const seed of SEEDS) {
-    const script = scenario(seed);
+  for (const script of SCRIPTS) {
     const smooth = await runScript(script);
     assert.equal(smooth.violation, null);
     for (const [what] of smooth.counts) met.add(what);
@@ -58,8 +58,7 @@ Deno.test("J1: lost and late answers of the store and several crashes in one sce
     "throw_late",
     "conflict",
   ] as const;
-  for (const seed of SEEDS) {
-    const script = scenario(seed);
+  for (const script of SCRIPTS) {
     const { commitsBeforeCalm } = await runScript(script);
     for (let i = 0; i < 40; i++) {
       const plan: Plan = new Map();

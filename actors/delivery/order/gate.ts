@@ -77,7 +77,11 @@ export class Gate {
   async reread(lines: readonly OpenLine[]): Promise<boolean> {
     const before = lines.map(({ versionstamp }) => versionstamp);
     const found = await getAll<LineRow>(this.d.kv, lines.map(({ ref }) => keys.line(ref)));
-    found.forEach(({ value, versionstamp }, i) => learn(lines[i]!, value, versionstamp));
+    for (const [i, line] of lines.entries()) {
+      // What was known before the read is never later, though after a fail-over its turn may be higher.
+      if (line.versionstamp === before[i]) line.row = null;
+      learn(line, found[i]!.value, found[i]!.versionstamp);
+    }
     return lines.some(({ versionstamp }, i) => versionstamp !== before[i]);
   }
 

@@ -81,6 +81,32 @@ Deno.test("order: an event that has arrived once stops nobody", () =>
     assert.equal(await o.places(), 0);
   }));
 
+Deno.test("order: a line goes on after the store has lost its last commits", () =>
+  world(async (w) => {
+    const o = await ordered(w), rows = () => Array.fromAsync(w.store.list({ prefix: [] }));
+    await o.append("a");
+    const before = await rows();
+    await o.append("a", 2);
+    for (const { key } of await rows()) await w.store.delete(key);
+    for (const { key, value } of before) await w.store.set(key, value);
+    o.arrived();
+    await o.append("a");
+    assert.deepEqual(o.arrived(), ["a2"]);
+  }));
+
+Deno.test("order: the record of an open request keeps what a replay has put in its line", () =>
+  world(async (w) => {
+    const o = await ordered(w);
+    o.answers.set("a2", w.later(1_000, 204));
+    await o.append("a", 3);
+    await w.first.system.flow.pump.stop(); // the replay's job is not looked at before that record
+    await o.replay("a1");
+    await w.advance(1_500);
+    w.first.system.flow.pump.start();
+    await w.advance(MINUTE_MS);
+    assert.deepEqual(o.arrived(), ["a1", "a2", "a1", "a3"]);
+  }));
+
 const WAYS_ON: [why: string, act: (o: Ordered, w: World) => Promise<unknown>, sent: string[]][] = [
   ["it is skipped", (o) => o.skip("a1"), ["a2", "a3"]],
   ["it is replayed", (o) => o.replay("a1"), ["a1", "a2", "a3"]],

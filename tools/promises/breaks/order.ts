@@ -46,4 +46,19 @@ export const BREAKS: readonly Break[] = [
     was: "orderOf(row) !== ref.order",
     is: "false",
   },
+  {
+    promise: "a replay lets nothing overtake a request that is open",
+    was: "isOpen ? now + DEADLINE_MS : 0",
+    is: "0",
+  },
+  {
+    promise: "a line outlasts a fail-over of the store",
+    was: "line.row = null",
+    is: "void 0",
+  },
+  {
+    promise: "a record notices what others have changed in a line",
+    was: "writes.push(LINES_CHANGED)",
+    is: "void 0",
+  },
 ];
