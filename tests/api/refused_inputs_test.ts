@@ -668,7 +668,7 @@ Deno.test(
 );
 
 /** Fields that may hold anything: what stands there is the caller's own. */
-const FREE = ["schema", "example", "data", "headers", "metrics"];
+const FREE = ["schema", "example", "data", "headers", "metrics", "filter"];
 
 Deno.test(
   "refused inputs: no object of any body takes a field it does not name",

@@ -37,6 +37,7 @@ Deno.test(
       url: URL_OK,
       events: ["message.received", "domain.verified"],
       identity_ids: null,
+      filter: null,
       description: "main",
       max_per_second: null,
       ordering: null,
