@@ -11,7 +11,7 @@ import { fillStates, fillStatesOfNewJob } from "./attempts/delivery_state.ts";
 import type { Delivery, OpenClaim } from "./delivery.ts";
 import type { Directory, Target } from "./directory.ts";
 import { leaveOutDeleted } from "./erased.ts";
-import type { Matcher, Verdict } from "./filter/matcher.ts";
+import { byRules, type Matcher, type Verdict } from "./filter/matcher.ts";
 import { whoseEvent } from "./lanes/memory.ts";
 import { inLine } from "./order/line.ts";
 
@@ -82,7 +82,9 @@ export async function fanOut(claim: OpenClaim<FanoutJob>, hot: Hot | null, d: Fa
         break;
       }
       try {
-        const verdicts = await d.matcher.verdicts(event, targets);
+        const verdicts = some === plain
+          ? targets.map(({ row }) => byRules(event, row))
+          : await d.matcher.verdicts(event, targets);
         const ofEvent = targets.map((target, i) => deliveryOf(event, target, verdicts[i] ?? null));
         if (event.kind === "platform") claim.platform.push(event.key);
         for (const delivery of ofEvent) if (delivery !== null) deliveries.push(delivery);

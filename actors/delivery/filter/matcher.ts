@@ -99,7 +99,8 @@ export class Matcher {
   }
 }
 
-function byRules(event: StoredEvent, endpoint: Receiver): Verdict {
+/** All that there is to say of an endpoint without a filter. */
+export function byRules(event: StoredEvent, endpoint: Receiver): Verdict {
   const rule = filtered(event, endpoint);
   return rule && { rule };
 }
