@@ -4,7 +4,9 @@ import { updateEndpoint } from "../../actors/accounts/endpoints.ts";
 import { refused } from "../api/support.ts";
 import { FAILS_ON_FIRST, scene, URL } from "../transformations/support.ts";
 
-const numbers = (bodies: string[]): number[] => bodies.map((body) => JSON.parse(body).data.n);
+const inOrder = (bodies: string[]): number[] => bodies.map((body) => JSON.parse(body).data.n);
+/** Sorted: an endpoint without `ordering` gets its events in any order. */
+const numbers = (bodies: string[]): number[] => inOrder(bodies).sort((a, b) => a - b);
 
 for (const hotHandOff of [true, false]) {
   Deno.test(
@@ -26,7 +28,7 @@ for (const hotHandOff of [true, false]) {
       ]);
       assert.equal((await call("PATCH", base, { filter: {} })).filter, null);
       await w.done(w.append(tenant));
-      assert.deepEqual(numbers(bodies()), [1, 2, 0]);
+      assert.deepEqual(numbers(bodies()), [0, 1, 2]);
     }, { hotHandOff }),
   );
 }
@@ -42,7 +44,7 @@ Deno.test(
     await w.advance(10_000);
     assert.deepEqual(numbers(bodies()), [3]);
     await call("POST", `${base}/replay`, { event_ids: events.map(({ id }) => id) });
-    assert.deepEqual(numbers(bodies()), [3, 0, 3]);
+    assert.deepEqual(numbers(bodies()), [0, 3, 3]);
   }),
 );
 
@@ -135,7 +137,7 @@ Deno.test(
       `${"as it was said before, ".repeat(2_800)}warning`,
     ];
     await w.done(w.append(tenant, texts.map((text, n) => ({ data: { n, text } }))));
-    assert.deepEqual(numbers(bodies()).sort(), [0, 1, 2]);
+    assert.deepEqual(numbers(bodies()), [0, 1, 2]);
   }),
 );
 
@@ -168,6 +170,6 @@ Deno.test(
     await w.advance(1_000);
     assert.ok(bodies().length > 0 && bodies().length < 60, "the first go on, the rest is put off");
     await w.advance(10_000);
-    assert.deepEqual(numbers(bodies()), [...Array(60).keys()]);
+    assert.deepEqual(inOrder(bodies()), [...Array(60).keys()]);
   }, { workedMs: () => workedMs += 4 }),
 );
