@@ -10,7 +10,7 @@ import { within } from "../support/within.ts";
 import { ATTACKS, hostileMail } from "./hostile_mails.ts";
 
 /** The same work takes up to twice the time of the processor while others use its caches. */
-const BUSY = 2;
+const ALLOWED_MS = 2 * MAX_STALL_MS;
 
 /** One of each kind. The other test has them all. */
 const DEAREST = [
@@ -53,7 +53,10 @@ Deno.test("L1: no mail of 1 MB holds the event loop while the thread reads it", 
 Deno.test("L1: a mail of 1 MB is read in time also where there is no thread", async () => {
   for (const [name, attack] of Object.entries(ATTACKS)) {
     const raw = hostileMail(attack);
-    const ms = await longestStall(async () => accepted(name, await parseMail(raw).catch(refusal)));
-    assert.ok(ms <= MAX_STALL_MS * BUSY, `${name}: ${ms} ms`);
+    const ms = await longestStall(
+      async () => accepted(name, await parseMail(raw).catch(refusal)),
+      ALLOWED_MS,
+    );
+    assert.ok(ms <= ALLOWED_MS, `${name}: ${ms} ms`);
   }
 });
