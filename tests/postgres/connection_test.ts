@@ -59,7 +59,8 @@ test("a session that the server ends fails what is under way as perhaps done", a
   await using server = await PgServer.start();
   const connection = await open(server.url()), other = await open(server.url());
   const [row] = await connection.rows("select pg_backend_pid() as pid");
-  const sleeping = connection.run("select pg_sleep(600)");
+  // It may fail before the other session has its answer.
+  const failed = assert.rejects(connection.run("select pg_sleep(600)"), (e: ConnectionEnded) => e.sent);
   // A session that dies with a question unread is reset, and says nothing more.
   const asked = "select 1 from pg_stat_activity where pid = $1::int and query like '%pg_sleep%'";
   await eventually(
@@ -67,7 +68,7 @@ test("a session that the server ends fails what is under way as perhaps done", a
     async () => (await other.rows(asked, [row!.pid!])).length > 0,
   );
   await other.rows("select pg_terminate_backend($1::int)", [row!.pid!]);
-  await assert.rejects(within("the call fails", sleeping), (error: ConnectionEnded) => error.sent);
+  await within("the call fails", failed);
   assert.match((await within("the session is over", connection.ended)).message, /terminat|closed/);
   assert.equal(connection.isOpen, false);
   other.close();
