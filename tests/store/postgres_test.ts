@@ -95,7 +95,8 @@ Deno.test(
   `store in PostgreSQL: a check that a key is absent holds until the commit is written, though it writes another key${missing}`,
   real,
   async () => {
-    await using world = await startWorld(4);
+    // The two sides run into deadlocks. At a second each, those behind them would wait past their deadline.
+    await using world = await startWorld(4, { settings: { deadlock_timeout: "20ms" } });
     const passed = await Promise.all(Array.from({ length: 100 }, async (_, n) => {
       // Each of two sides writes what the other checks to be absent, so only one may pass.
       const commits = world.kvs.map(async (kv, i) => {
@@ -105,7 +106,7 @@ Deno.test(
             const commit = kv.atomic().check({ key: other, versionstamp: null }).set(["pair", n, side], i);
             return (await commit.commit()).ok ? [side] : [];
           } catch (error) { // so many wait for each other that one takes too long
-            if (!["held", "refused"].includes(storeFault(error)!)) throw error;
+            if (!nothingWritten(error)) throw error;
           }
         }
       });
