@@ -91,15 +91,20 @@ export const CASES: readonly Case[] = [
       await rest(over);
     },
   },
-  {
-    name: "1,000 events to a transformation that never ends",
+  ...Object.entries({
+    "never ends": "for (;;);",
+    "wants 1 GB": "const all = []; while (all.push(new Uint8Array(1e6)) < 1e3); return { body: 1 }",
+    "changes prototypes": "Object.prototype.toJSON = () => ({ host: 'a' }); return { body: 1, headers: {} }",
+    "makes 10 MB": "return { body: 'x'.repeat(1e4).repeat(1e3) }",
+  }).map(([what, code]): Case => ({
+    name: `1,000 events to a transformation that ${what}`,
     seconds: 10,
-    prepare: (world) => endpointWithCode(world, "export default () => { for (;;); }"),
+    prepare: (world) => endpointWithCode(world, `export default () => { ${code} }`),
     async run(world, over) {
       for (let i = 0; i < 10; i++) await appendTo(world, "hostile.code", 100);
       await rest(over);
     },
-  },
+  })),
   {
     name: "1,000 events to twenty filters that take all their steps",
     seconds: 10,
