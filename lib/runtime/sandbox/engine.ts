@@ -24,8 +24,7 @@ const PAGE_BYTES = 65_536;
 /** The build of QuickJS starts with no less. */
 const FIRST_MEMORY_BYTES = 16 * 2 ** 20;
 const STACK_BYTES = 128 * 1_024;
-/** Its own data lie at the start of the memory, and the first of its heap behind 5 MB of stack. All else is zero. */
-const OWN_BYTES = 6 * 2 ** 20;
+const ZEROS = Buffer.alloc(PAGE_BYTES);
 
 /**
  * Runs inside, before the code, and so holds the built-in functions as they were. Each function answers with one text:
@@ -58,8 +57,8 @@ const WARM_UP = [
 interface Instance {
   quickjs: QuickJSWASMModule;
   memory: WebAssembly.Memory;
-  /** The start of its memory before any run. */
-  clean: Uint8Array;
+  /** The pages of its memory before any run. */
+  clean: Buffer[];
   /** It was ended in the middle. The next run gets a new one. */
   spent: boolean;
 }
@@ -91,15 +90,25 @@ export async function openEngine(
 
 /** All instances use one memory. New ones would pile up until the garbage is collected. */
 async function newInstance(memory: WebAssembly.Memory): Promise<Instance> {
-  new Uint8Array(memory.buffer).fill(0);
+  wipe({ memory, clean: [] });
   const build = newVariant(variant as unknown as QuickJSSyncVariant, { wasmMemory: memory });
   const quickjs = await newQuickJSWASMModuleFromVariant(build);
-  return { quickjs, memory, clean: new Uint8Array(memory.buffer).slice(0, OWN_BYTES), spent: false };
+  const clean = pagesOf(memory).map((page) => page.equals(ZEROS) ? ZEROS : Buffer.from(page));
+  return { quickjs, memory, clean, spent: false };
 }
 
+const pagesOf = ({ buffer }: WebAssembly.Memory): Buffer[] =>
+  Array.from(
+    { length: buffer.byteLength / PAGE_BYTES },
+    (_, i) => Buffer.from(buffer, i * PAGE_BYTES, PAGE_BYTES),
+  );
+
 /** Nothing of a run is left, also for code that found a fault in QuickJS. So nothing has to be freed. */
-function wipe({ memory, clean }: Instance): void {
-  new Uint8Array(memory.buffer).fill(0, clean.length).set(clean);
+function wipe({ memory, clean }: Pick<Instance, "memory" | "clean">): void {
+  for (const [i, page] of pagesOf(memory).entries()) {
+    const before = clean[i] ?? ZEROS;
+    if (!page.equals(before)) page.set(before); // a run changes few pages, and to compare is quicker than to write
+  }
 }
 
 function run(instance: Instance, order: CodeOrder, time: CodeTime, isOver: () => boolean): CodeResult {

@@ -68,8 +68,8 @@ export const BREAKS: readonly Break[] = [
   },
   {
     promise: "nothing of a run is left in the sandbox",
-    was: ".fill(0, clean.length).set(clean)",
-    is: "",
+    was: "!page.equals(before)",
+    is: "false",
   },
   {
     promise: "tenants share the sandbox by time (F1)",
