@@ -293,10 +293,14 @@ Deno.test(
   outbox(async (w) => {
     await using pooler = await PgBouncer.start(w.server);
     const app = await w.open(pooler.url);
-    w.relay({ url: pooler.url });
-    w.relay({ url: pooler.url });
+    const relays = [w.relay({ url: pooler.url }), w.relay({ url: pooler.url })];
     for (let n = 0; n < 50; n++) await emit(app, `order-${n % 3}`, { n });
     assert.equal((await w.all(50)).length, 50);
+    // A relay holds a lock in each turn. The pooler's sessions stay when the relays are gone, and so would their locks.
+    for (const relay of relays) {
+      await eventually("it finds nothing to do", () => !relay.busy);
+      await relay.stop();
+    }
     const direct = await w.open();
     const [row] = await direct.rows("select count(*) as locks from pg_locks where locktype = 'advisory'");
     assert.equal(row!.locks, "0", "no lock outlives its transaction");
