@@ -16,6 +16,7 @@ import {
 } from "../../lib/store/keys.ts";
 import { MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../../lib/limits.ts";
 import { scopeOf } from "../../actors/accounts/reach.ts";
+import { eventsWaiting } from "../../actors/delivery/transform/waiting_for_code.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { getAll } from "../../lib/store/events/event_store.ts";
 import { demand } from "../server/auth.ts";
@@ -82,6 +83,23 @@ export const homeOf = (key: KeyRow): string => {
 export interface Endpoint {
   row: EndpointRow;
   health: HealthRow | null;
+  /** Events wait because its transformation has failed on them. That costs no attempt, so `health` does not show it. */
+  codeFails: boolean;
+}
+
+const codeFails = async (kv: Kv, row: EndpointRow): Promise<boolean> =>
+  (await eventsWaiting(kv, row)).length > 0;
+
+/** Those of `ids` that exist. The caller has checked that they are in reach. */
+export async function readEndpoints(kv: Kv, ids: EndpointId[]): Promise<Endpoint[]> {
+  const [rows, health] = await Promise.all([
+    getAll<EndpointRow>(kv, ids.map(keys.endpoint)),
+    getAll<HealthRow>(kv, ids.map(keys.health)),
+  ]);
+  const found = rows.flatMap(({ value }, i) =>
+    value === null ? [] : [{ row: value, health: health[i]!.value }]
+  );
+  return await Promise.all(found.map(async (one) => ({ ...one, codeFails: await codeFails(kv, one.row) })));
 }
 
 /** One endpoint, deleted ones included. @throws ApiError 403, 404 */
@@ -90,11 +108,12 @@ export async function endpointOf(r: Reach, id: string): Promise<Endpoint & { pla
   const rule = { by: "endpoint", param: "id", identityKeys: true } as const;
   const { context } = await resolveScope(r.kv, rule, { id }, r.key);
   const row = context.endpoint as EndpointRow;
-  const [health, place] = await Promise.all([
+  const [health, fails, place] = await Promise.all([
     r.kv.get<HealthRow>(keys.health(row.id)),
+    codeFails(r.kv, row),
     placeOfScope(r, scopeOfEndpoint(row)),
   ]);
-  return { row, health: health.value, place };
+  return { row, health: health.value, codeFails: fails, place };
 }
 
 /** The endpoints of a place, newest first. @throws ApiError 403 */
@@ -105,11 +124,7 @@ export async function endpointsOf(r: Reach, place: Place): Promise<Endpoint[]> {
   for await (const entry of r.kv.list({ prefix: keys.endpointsOfScope(place.scope) }, options)) {
     ids.push(entry.key.at(-1) as EndpointId);
   }
-  const [rows, health] = await Promise.all([
-    getAll<EndpointRow>(r.kv, ids.map(keys.endpoint)),
-    getAll<HealthRow>(r.kv, ids.map(keys.health)),
-  ]);
-  return rows.flatMap(({ value }, i) => value === null ? [] : [{ row: value, health: health[i]!.value }]);
+  return await readEndpoints(r.kv, ids);
 }
 
 /** What the tenants of things in reach are called. */

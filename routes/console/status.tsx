@@ -1,6 +1,7 @@
 /** What states are called, and how bad they are. */
-import type { EndpointRow, HealthRow } from "../../lib/store/keys.ts";
+import type { EndpointRow } from "../../lib/store/keys.ts";
 import { delaysOf } from "../../actors/delivery/schedule.ts";
+import type { Endpoint } from "./reach.ts";
 import type { Delivery } from "./shapes.ts";
 import { Pill, type Tone } from "./ui.tsx";
 
@@ -12,12 +13,13 @@ export interface Health {
   word: string;
 }
 
-export function healthOf(row: EndpointRow, health: HealthRow | null): Health {
+export function healthOf({ row, health, codeFails }: Endpoint): Health {
   if (row.deleted_at !== null) return { tone: "idle", word: "Deleted" };
   if (!row.enabled) return disabled(row);
   if (row.paused_at) return { tone: "warn", word: "Paused" };
   const streak = health?.consecutive_failures ?? 0;
   if (streak >= FAILING_FROM) return { tone: "bad", word: "Failing" };
+  if (codeFails) return { tone: "bad", word: "Code fails" };
   if (streak > 0) return { tone: "warn", word: "Unsteady" };
   if (health === null || health.last_success_at === null) return { tone: "idle", word: "No deliveries" };
   return { tone: "ok", word: "Healthy" };
@@ -28,8 +30,8 @@ const disabled = ({ disabled_reason: reason }: EndpointRow): Health =>
     ? { tone: "idle", word: "Disabled" }
     : { tone: "bad", word: `Disabled: ${reason}` };
 
-export function HealthPill({ row, health }: { row: EndpointRow; health: HealthRow | null }) {
-  const { tone, word } = healthOf(row, health);
+export function HealthPill({ endpoint }: { endpoint: Endpoint }) {
+  const { tone, word } = healthOf(endpoint);
   return <Pill tone={tone}>{word}</Pill>;
 }
 

@@ -46,6 +46,9 @@ inBrowser(
       await shows("TypeError", "event");
       await page.goto(base);
       await shows("has failed on 1 event", "endpoint");
+      assert.equal(await page.getByText("Code fails", { exact: true }).count(), 1, "its state says so");
+      await page.goto(`${origin}/console/${tenant}/endpoints`);
+      await shows("Code fails", "list");
       await page.goto(`${origin}/console/${tenant}`);
       await shows("TypeError", "incident");
       await page.getByRole("link", { name: "Correct the code" }).click();

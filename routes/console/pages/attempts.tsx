@@ -13,7 +13,7 @@ const MAX_ENDPOINTS = 50, OF_EACH = 10;
 export async function attemptsPage(c: ConsoleContext): Promise<PageView> {
   const reach = { kv: c.services.kv, key: c.visitor.key };
   const place = await placeOf(reach, c.params.scope!), wide = place.tenant === null;
-  const endpoints: Endpoint[] = wide
+  const endpoints: Pick<Endpoint, "row">[] = wide
     ? (await nowOf(c.services, place)).found
     : await endpointsOf(reach, place);
   const looked = endpoints.slice(0, MAX_ENDPOINTS);

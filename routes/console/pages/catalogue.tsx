@@ -137,14 +137,14 @@ export async function typePage(c: ConsoleContext): Promise<PageView> {
                   </>
                 }
               >
-                {listening.map(({ row, health }) => (
+                {listening.map((endpoint) => (
                   <tr>
                     <th scope="row" class="wrap">
-                      <a href={`/console/endpoints/${row.id}`}>{row.url}</a>
+                      <a href={`/console/endpoints/${endpoint.row.id}`}>{endpoint.row.url}</a>
                     </th>
-                    <td>{takenBy(row.events, name)}</td>
+                    <td>{takenBy(endpoint.row.events, name)}</td>
                     <td>
-                      <HealthPill row={row} health={health} />
+                      <HealthPill endpoint={endpoint} />
                     </td>
                   </tr>
                 ))}

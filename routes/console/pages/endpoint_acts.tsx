@@ -7,7 +7,7 @@ import { type ConsoleContext, page, type PageView, redirect, type View, type Vis
 import { described, Field, Head, Note, Secret } from "../ui.tsx";
 
 /** Whether the forms of an endpoint are shown. The API's rows check again what the key may do. */
-export const mayManage = ({ key }: Visitor, { row }: Endpoint): boolean =>
+export const mayManage = ({ key }: Visitor, { row }: Pick<Endpoint, "row">): boolean =>
   holds(key, "webhooks:manage") && key.level !== "identity" && row.deleted_at === null;
 
 /** An id that a form carries, so that sending it twice runs it once. */

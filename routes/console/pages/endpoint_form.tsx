@@ -59,7 +59,7 @@ export async function newEndpoint(c: ConsoleContext): Promise<View> {
 export async function editEndpoint(c: ConsoleContext): Promise<View> {
   const { place, row } = await endpointOf({ kv: c.services.kv, key: c.visitor.key }, c.params.webhook_id!);
   live(row);
-  if (!mayManage(c.visitor, { row, health: null })) throw scopeDenied("it cannot change this endpoint");
+  if (!mayManage(c.visitor, { row })) throw scopeDenied("it cannot change this endpoint");
   if (c.form.size === 0) return await formPage(c, place, draftOf(row), row);
   const draft = draftFrom(c.form);
   try {

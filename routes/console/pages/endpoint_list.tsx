@@ -1,7 +1,6 @@
 /** The endpoints of a place and below it, each with its health and its last 24 hours. */
-import type { EndpointId, TenantId } from "../../../lib/ids.ts";
-import { type EndpointRow, type HealthRow, keys } from "../../../lib/store/keys.ts";
-import { getAll } from "../../../lib/store/events/event_store.ts";
+import type { TenantId } from "../../../lib/ids.ts";
+import type { EndpointRow } from "../../../lib/store/keys.ts";
 import { type Hour, readHours, totalOf } from "../../../actors/delivery/operator/stats.ts";
 import { holds } from "../../../actors/accounts/reach.ts";
 import { Spark } from "../charts.tsx";
@@ -9,7 +8,7 @@ import { count, plural } from "../format.ts";
 import { nameOf } from "../incident_words.ts";
 import { nowOf } from "../incidents.ts";
 import { listedIn, named, textsOf } from "../listing.ts";
-import { type Endpoint, type Place, placeOf, tenantNames } from "../reach.ts";
+import { type Endpoint, type Place, placeOf, readEndpoints, tenantNames } from "../reach.ts";
 import { HealthPill } from "../status.tsx";
 import { type ConsoleContext, page, type PageView, type Visitor } from "../table.ts";
 import { Card, Empty, Head, Note, pager, Table, Th, Time } from "../ui.tsx";
@@ -42,7 +41,7 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
     : all.filter(({ id }) => state === "failing" ? worst.get(id) === "failing" : worst.has(id));
   const fits = words === "" ? inState : named(inState, words, textsOf);
   const from = Math.max(0, Number(c.query.get("cursor")) || 0);
-  const shown = await read(c, fits.slice(from, from + PAGE).map(({ id }) => id));
+  const shown = await readEndpoints(kv, fits.slice(from, from + PAGE).map(({ id }) => id));
   const lists = await Promise.all(shown.map(({ row }) => readHours(kv, row.id, c.now)));
   const owners = wide ? await tenantNames(kv, shown.map(({ row }) => row.tenant_id)) : null;
   const create = mayCreate(place, c.visitor)
@@ -107,14 +106,6 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
   );
 }
 
-async function read({ services: { kv } }: ConsoleContext, ids: EndpointId[]): Promise<Endpoint[]> {
-  const [rows, health] = await Promise.all([
-    getAll<EndpointRow>(kv, ids.map(keys.endpoint)),
-    getAll<HealthRow>(kv, ids.map(keys.health)),
-  ]);
-  return rows.flatMap(({ value }, i) => value === null ? [] : [{ row: value, health: health[i]!.value }]);
-}
-
 /** The API makes an endpoint in a tenant, or in the calling key's own scope. */
 export const mayCreate = (place: Place, { key }: Visitor): boolean =>
   holds(key, "webhooks:manage") && key.level !== "identity" &&
@@ -150,8 +141,8 @@ export function EndpointRows(
         </>
       }
     >
-      {endpoints.map(({ row, health }, i) => {
-        const total = totalOf(lists[i]!);
+      {endpoints.map((endpoint, i) => {
+        const { row, health } = endpoint, total = totalOf(lists[i]!);
         return (
           <tr>
             <th scope="row" class="wrap">
@@ -159,7 +150,7 @@ export function EndpointRows(
               <span class="sub">{belowName(row, owners)}</span>
             </th>
             <td>
-              <HealthPill row={row} health={health} />
+              <HealthPill endpoint={endpoint} />
             </td>
             <td>
               <Spark hours={lists[i]!} />

@@ -83,7 +83,7 @@ async function newestEvents(reach: Reach, place: Place): Promise<EventIndex[]> {
 
 interface Tailed {
   attempt: AttemptRow;
-  endpoint: Endpoint;
+  endpoint: Pick<Endpoint, "row">;
 }
 
 /** Attempts are looked through as far back as this, at each endpoint. */
@@ -92,7 +92,7 @@ const MAX_READ = 200;
 /** The newest attempts at endpoints that `fits` lets through, so many of each at the most. */
 export async function newestOf(
   kv: Kv,
-  endpoints: readonly Endpoint[],
+  endpoints: readonly Pick<Endpoint, "row">[],
   ofEach: number,
   fits: (attempt: AttemptRow) => boolean = () => true,
 ): Promise<Tailed[]> {

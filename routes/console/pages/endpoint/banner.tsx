@@ -7,7 +7,7 @@ import type { Services } from "../../../server/services.ts";
 import { plural } from "../../format.ts";
 import { nameOf } from "../../incident_words.ts";
 import { type Endpoint, endpointsOf, type Place } from "../../reach.ts";
-import { healthOf } from "../../status.tsx";
+import { FAILING_FROM, healthOf } from "../../status.tsx";
 import type { Html, Visitor } from "../../table.ts";
 import { Mark } from "../../ui.tsx";
 import { baseOf } from "./frame.tsx";
@@ -23,17 +23,17 @@ export async function portalBanner(s: Services, { key }: Visitor, place: Place, 
   ]);
   const found = endpoints.flatMap((endpoint) => {
     const said = trouble(endpoint, backlogs.get(endpoint.row.id) ?? NOTHING);
-    return said === null || path.startsWith(baseOf(endpoint.row)) ? [] : [{ endpoint, said }];
+    return said === null || path.startsWith(baseOf(endpoint.row))
+      ? []
+      : [{ row: endpoint.row, tone: healthOf(endpoint).tone, said }];
   });
   if (found.length === 0) return null;
-  const toneOf = ({ row, health }: Endpoint) =>
-    backlogs.get(row.id)?.for_code ? "bad" : healthOf(row, health).tone;
   return (
     <section class="banner" aria-label="Your endpoints">
       <ul>
-        {found.slice(0, MAX_NAMED).map(({ endpoint: { row, health }, said }) => (
-          <li class={toneOf({ row, health })}>
-            <Mark tone={toneOf({ row, health })} />
+        {found.slice(0, MAX_NAMED).map(({ row, tone, said }) => (
+          <li class={tone}>
+            <Mark tone={tone} />
             <span>
               <b>{nameOf(row)}</b> {said}
             </span>
@@ -56,13 +56,13 @@ export async function portalBanner(s: Services, { key }: Visitor, place: Place, 
 }
 
 /** What follows the endpoint's name; null when it is well. */
-function trouble({ row, health }: Endpoint, { waiting, missed, for_code }: EndpointBacklog): string | null {
+function trouble({ row, health, codeFails }: Endpoint, { waiting, missed }: EndpointBacklog): string | null {
   const wait = waiting === 0 ? "" : ` ${plural(waiting, "event waits", "events wait")}.`;
   const lost = missed === 0 ? "" : ` ${plural(missed, "event")} missed so far.`;
   if (row.deleted_at !== null) return null;
   if (!row.enabled) return `is off and receives nothing.${lost}`;
   if (row.paused_at) return `is paused.${wait}`;
-  if (healthOf(row, health).tone === "bad") return `is failing.${wait}`;
-  if (for_code !== undefined) return `has a transformation that fails.${wait}`;
+  if ((health?.consecutive_failures ?? 0) >= FAILING_FROM) return `is failing.${wait}`;
+  if (codeFails) return `has a transformation that fails.${wait}`;
   return missed === 0 ? null : `is on again.${lost.replace(" so far", "")} They can be delivered now.`;
 }

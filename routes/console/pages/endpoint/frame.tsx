@@ -30,7 +30,7 @@ export function endpointFrame(
   title: string,
   body: Html,
 ): PageView {
-  const { row, health } = endpoint, base = baseOf(row);
+  const { row } = endpoint, base = baseOf(row);
   const tabs = Object.entries(TABS).filter(([path]) =>
     path !== "/transformation" || c.visitor.key.level !== "identity"
   );
@@ -41,7 +41,7 @@ export function endpointFrame(
         title={nameOf(row)}
         lead={
           <>
-            <HealthPill row={row} health={health} /> <span class="wrap">{row.url}</span>
+            <HealthPill endpoint={endpoint} /> <span class="wrap">{row.url}</span>
           </>
         }
         crumbs={crumbsOf(place)}

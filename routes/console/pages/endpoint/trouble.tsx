@@ -15,7 +15,7 @@ import type { ConsoleContext, Html } from "../../table.ts";
 import { Mark, Moment, type Tone } from "../../ui.tsx";
 import { Act, baseOf } from "./frame.tsx";
 
-export interface Standing extends Endpoint {
+export interface Standing extends Pick<Endpoint, "row" | "health"> {
   backlog: EndpointBacklog;
   /** Deliveries given up in the last 24 hours. */
   dead: number;
