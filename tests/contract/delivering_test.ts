@@ -10,7 +10,7 @@ import {
   makeTenant,
   TYPE,
 } from "../process/support/api.ts";
-import { freePort } from "../process/support/process.ts";
+import { freePort } from "../support/free_port.ts";
 import { listen, made, received, running } from "./service.ts";
 
 const CLOSED = `127.0.0.1:${freePort()}`;

@@ -4,7 +4,8 @@
  */
 import assert from "node:assert/strict";
 import config from "../../deno.json" with { type: "json" };
-import { freePort, makePlace } from "../process/support/process.ts";
+import { makePlace } from "../process/support/process.ts";
+import { freePort } from "../support/free_port.ts";
 import { eventually } from "../support/within.ts";
 import { blocksOf, program, ROOT } from "./blocks.ts";
 import { end, NPX, shell, startClone } from "./terminal.ts";

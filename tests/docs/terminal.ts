@@ -1,6 +1,7 @@
 /** Follows a guide as a person does: terminals, and a service that runs in one of them. */
 import assert from "node:assert/strict";
-import { freePort, type Place, Process } from "../process/support/process.ts";
+import { type Place, Process } from "../process/support/process.ts";
+import { freePort } from "../support/free_port.ts";
 import { eventually, type Ran } from "../support/within.ts";
 import { program, ROOT } from "./blocks.ts";
 

@@ -3,7 +3,8 @@ import { type HostileReceiver, hostileReceiver } from "./attacker.ts";
 import type { Beside } from "./beside.ts";
 import type { Victim } from "./victim.ts";
 import { eventually, within } from "../support/within.ts";
-import { type Env, freePort, makePlace, type Process, spawnDeno } from "../process/support/process.ts";
+import { type Env, makePlace, type Process, spawnDeno } from "../process/support/process.ts";
+import { freePort } from "../support/free_port.ts";
 
 export interface World extends AsyncDisposable {
   victim: Victim;

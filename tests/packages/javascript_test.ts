@@ -4,7 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { makeApi } from "../process/support/api.ts";
-import { freePort, makePlace, platformKey, Process, startService } from "../process/support/process.ts";
+import { makePlace, platformKey, Process, startService } from "../process/support/process.ts";
+import { freePort } from "../support/free_port.ts";
 import { eventually, runProgram } from "../support/within.ts";
 
 const PROJECT = new URL("./javascript/", import.meta.url);

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { RELEASE } from "../../lib/release.ts";
-import { freePort, makePlace, platformKey, startService } from "../process/support/process.ts";
+import { makePlace, platformKey, startService } from "../process/support/process.ts";
+import { freePort } from "../support/free_port.ts";
 import { python, typeCheck } from "../support/python.ts";
 import { runProgram } from "../support/within.ts";
 

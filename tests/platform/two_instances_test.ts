@@ -1,6 +1,7 @@
 /** Two instances share a store behind a URL. One is killed under load, and everything acknowledged arrives. */
 import { makeApi } from "../process/support/api.ts";
-import { freePort, platformKey, startService } from "../process/support/process.ts";
+import { platformKey, startService } from "../process/support/process.ts";
+import { freePort } from "../support/free_port.ts";
 import { checkAll, makeTenants, startPublishers, undelivered } from "../process/support/publishers.ts";
 import { startReceiver } from "../process/support/receiver.ts";
 import { makeRemotePlace } from "../process/support/remote_place.ts";

@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
 import { eventually, pause } from "../support/within.ts";
 import { makeApi, makeEndpoint, makeTenant, TYPE } from "./support/api.ts";
-import { freePort, platformKey, spawnDeno, startService, statusOf, wordsOf } from "./support/process.ts";
+import { platformKey, spawnDeno, startService, statusOf, wordsOf } from "./support/process.ts";
+import { freePort } from "../support/free_port.ts";
 import { startReceiver } from "./support/receiver.ts";
 import { SECRETS } from "./support/remote_place.ts";
 

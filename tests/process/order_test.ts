@@ -6,7 +6,8 @@ import assert from "node:assert/strict";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
 import { eventually } from "../support/within.ts";
 import { expecting, makeApi, makeTenant, TYPE } from "./support/api.ts";
-import { type Env, freePort, makePlace, platformKey, startService } from "./support/process.ts";
+import { type Env, makePlace, platformKey, startService } from "./support/process.ts";
+import { freePort } from "../support/free_port.ts";
 import { startReceiver } from "./support/receiver.ts";
 import { makeRemotePlace, SECRETS } from "./support/remote_place.ts";
 

@@ -8,7 +8,8 @@ import { PgServer, whyNoPostgres } from "../support/postgres.ts";
 import { eventually, pause } from "../support/within.ts";
 import { expecting, makeApi, makeEndpoint } from "./support/api.ts";
 import { type Change, Emitter, TYPE } from "./support/emitter.ts";
-import { type Env, freePort, makePlace, platformKey, startService } from "./support/process.ts";
+import { type Env, makePlace, platformKey, startService } from "./support/process.ts";
+import { freePort } from "../support/free_port.ts";
 import { type Receiver, startReceiver } from "./support/receiver.ts";
 import { SECRETS } from "./support/remote_place.ts";
 

@@ -1,7 +1,8 @@
 /** Two processes on one store file: both serve, both deliver, and each takes over what the other leaves behind. */
 import assert from "node:assert/strict";
 import { attemptsOf, expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "./support/api.ts";
-import { freePort, makePlace, platformKey, type Process, startService } from "./support/process.ts";
+import { makePlace, platformKey, type Process, startService } from "./support/process.ts";
+import { freePort } from "../support/free_port.ts";
 import { eventually } from "../support/within.ts";
 import { checkAll, makeTenants, startPublishers, undelivered } from "./support/publishers.ts";
 import { type Receiver, startReceiver } from "./support/receiver.ts";

@@ -11,7 +11,8 @@ import { realIds } from "../../lib/runtime/ports.ts";
 import { keys } from "../../lib/store/keys.ts";
 import { JOB_SHARDS_BEFORE } from "../../lib/store/schema.ts";
 import { attemptsOf, type Call, expecting, makeApi, TYPE } from "./support/api.ts";
-import { freePort, makePlace, platformKey, startService } from "./support/process.ts";
+import { makePlace, platformKey, startService } from "./support/process.ts";
+import { freePort } from "../support/free_port.ts";
 import {
   type Acknowledged,
   checkAll,

@@ -1,6 +1,7 @@
 /** PgBouncer in front of a test's server, with the pool mode that gives each transaction another session. */
 import { eventually, within } from "./within.ts";
-import { freePort, ids, type PgServer } from "./postgres.ts";
+import { ids, type PgServer } from "./postgres.ts";
+import { freePort } from "./free_port.ts";
 
 const BINARY = ["/usr/sbin/pgbouncer", "/usr/bin/pgbouncer", "/opt/homebrew/bin/pgbouncer"].find((path) => {
   try {

@@ -4,6 +4,7 @@
  */
 import { join } from "node:path";
 import { eventually, runProgram, within } from "./within.ts";
+import { freePort } from "./free_port.ts";
 
 const SUPERUSER = "pylota";
 /** The user "nobody". */
@@ -177,9 +178,4 @@ async function makeFolder(): Promise<string> {
   if (ids.uid !== undefined) await Deno.chown(folder, ids.uid, ids.gid);
   await Deno.chmod(folder, 0o700);
   return folder;
-}
-
-export function freePort(): number {
-  using listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  return listener.addr.port;
 }

@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import config from "../../../deno.json" with { type: "json" };
 import { ended, eventually, type Ran } from "../../support/within.ts";
+import { freePort } from "../../support/free_port.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 
@@ -137,22 +138,6 @@ export async function statusOf(url: string): Promise<number | null> {
     return response.status;
   } catch {
     return null;
-  }
-}
-
-/**
- * A port to start on again and again. It lies outside the range that the system hands out by itself.
- * Otherwise a client that keeps trying to connect could get it while the service is down.
- */
-export function freePort(): number {
-  for (;;) {
-    const port = 20_000 + Math.floor(Math.random() * 10_000);
-    try {
-      Deno.listen({ hostname: "127.0.0.1", port }).close();
-      return port;
-    } catch (error) {
-      if (!(error instanceof Deno.errors.AddrInUse)) throw error;
-    }
   }
 }
 

@@ -1,6 +1,7 @@
 /** Where a service runs whose store is behind a URL. */
 import { type KvConnect, type KvConnectOptions, startKvConnect } from "../../support/kv_connect/server.ts";
-import { type Env, freePort } from "./process.ts";
+import type { Env } from "./process.ts";
+import { freePort } from "../../support/free_port.ts";
 
 const secret = (fill: number) => btoa(String.fromCharCode(...new Uint8Array(32).fill(fill)));
 
