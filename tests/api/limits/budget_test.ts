@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { eventTypeRoutes } from "../../../routes/api/event_types.ts";
 import { ownerRoutes } from "../../../routes/api/owners.ts";
+import { MINUTE_MS } from "../../../lib/limits.ts";
 import { keys } from "../../../lib/store/keys.ts";
 import { longestStall, MAX_STALL_MS } from "../../support/stall.ts";
 import { type Answer, withApi, world } from "../support.ts";
@@ -104,6 +105,7 @@ Deno.test(
     );
     const body = JSON.stringify({ events }), answers: Answer[] = [];
     const stallMs = await longestStall(async () => {
+      api.now += MINUTE_MS; // each try has the tenant's whole allowance
       const send = () => api.call("POST", "/v1/events/batch", { key, body });
       answers.push(...await Promise.all(Array.from({ length: CALLERS }, send)));
     });
