@@ -4,6 +4,7 @@
  *
  * The neighbour gets the service's port, its own tenant and key, and the port it listens on as arguments.
  */
+import { CONNECTION_LIMITS } from "../../lib/limits.ts";
 import { makeApi, makeEndpoint, makeTenantType, TYPE } from "../process/support/api.ts";
 import { endWithParent } from "./end_with_parent.ts";
 import { LateTimer } from "./late_timer.ts";
@@ -23,6 +24,8 @@ export interface Spread {
 }
 
 const EVENT_EVERY_MS = 25, HEALTH_EVERY_MS = 20;
+/** Of each kind. A service that gets little of a busy machine falls behind, and cuts off a client with too many connections. */
+const MAX_UNDER_WAY = CONNECTION_LIMITS.connectionsPerClient / 4;
 
 function spread(values: number[]): Spread {
   const sorted = values.splice(0).sort((a, b) => a - b);
@@ -59,15 +62,19 @@ if (import.meta.main) {
     const call = makeApi(port!, key!);
     await makeTenantType(call, tenant!);
     await makeEndpoint(call, tenant!, `http://127.0.0.1:${own}/in`);
-    let turn = 0;
+    let turn = 0, appending = 0;
     setInterval(async () => {
+      if (appending >= MAX_UNDER_WAY) return;
+      appending++;
       const n = `${turn++}`;
       sentAt.set(n, performance.now());
       const body = { type: TYPE, data: { n } };
       const { status } = await call("POST", `/v1/tenants/${tenant}/owners/o${turn % 50}/events`, body);
+      appending--;
       if (status !== 201) console.error(`the neighbour's event was answered ${status}`);
     }, EVENT_EVERY_MS);
     setInterval(async () => {
+      if (asked.size >= MAX_UNDER_WAY) return;
       const id = turn++, began = performance.now();
       asked.set(id, began);
       await makeApi(port!, null)("GET", "/health");

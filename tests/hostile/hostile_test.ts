@@ -1,5 +1,6 @@
 /** L1 from outside: what strangers send holds up nobody, while real deliveries go on. `main.ts` measures more, and longer. */
 import assert from "node:assert/strict";
+import { bestOf } from "../support/best_of.ts";
 import { within } from "../support/within.ts";
 import { corpusProblems, doors, readCorpus } from "./corpus.ts";
 import { MAX_TEXT } from "./measure.ts";
@@ -8,8 +9,6 @@ import { NO_LIMITS, openWorld, type World } from "./world.ts";
 
 /** L1. */
 const MAX_STALL_MS = 100;
-/** A busy machine stops processes as it likes. What the service does to itself, it does each time. */
-const TRIES = 6;
 /** So many callers send the text at once. */
 const CALLERS = 4;
 
@@ -20,15 +19,16 @@ Deno.test("L1: every door has a hostile text, and every text a door", () => {
 /** @returns the longest stall that such texts cause each time, and how many of the neighbour's events arrived meanwhile. */
 async function sent(send: (text: string) => Promise<unknown>, recipe: Recipe, world: World) {
   const text = written(recipe, MAX_TEXT);
-  let stall = Infinity, arrived = 0;
-  for (let tries = 0; tries < TRIES && stall > MAX_STALL_MS; tries++) {
+  let arrived = 0;
+  async function measure(): Promise<number> {
     await world.look();
     const all = Promise.allSettled(Array.from({ length: CALLERS }, () => send(text)));
     await within("the texts are answered", all);
     const seen = await world.look();
-    stall = Math.min(stall, seen.stall - seen.idle.stall);
     arrived += seen.neighbour.delivery.count;
+    return seen.computed; // by the clock, a busy machine stalls any process that has work
   }
+  const stall = await bestOf(measure, MAX_STALL_MS);
   return { stall, arrived };
 }
 

@@ -6,14 +6,16 @@ const TICK_MS = 4;
 
 export class LateTimer {
   #longestMs = 0;
-  #last = performance.now();
+  #last: number;
 
-  constructor() {
+  /** @param clock with `processorTime`, others on the machine do not count */
+  constructor(readonly clock = () => performance.now()) {
+    this.#last = clock();
     setInterval(() => this.#look(), TICK_MS);
   }
 
   #look(): void {
-    const now = performance.now();
+    const now = this.clock();
     this.#longestMs = Math.max(this.#longestMs, now - this.#last - TICK_MS);
     this.#last = now;
   }

@@ -1,12 +1,14 @@
 /**
  * The service under attack, as a program: the real server with its settings from the environment, and one of everything in it. Prints one
- * line of JSON (`Victim`). `GET /stall` answers how long its event loop stood still at the longest since the last time.
+ * line of JSON (`Victim`). `GET /stall` answers how long its event loop stood still at the longest since the last time,
+ * by the clock and in time of the processor.
  * `GET /more-endpoints?TENANT` lets a tenant make as many endpoints as if it had none.
  */
 import type { TenantId } from "../../lib/ids.ts";
 import { keys } from "../../lib/store/keys.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
 import { loadConfig } from "../../lib/settings/config.ts";
+import { processorTime } from "../../lib/runtime/ports.ts";
 import { stopOnSignal } from "../../lib/runtime/process_end.ts";
 import { startServer } from "../../main.ts";
 import { type Api, callsOf } from "../api/support.ts";
@@ -27,11 +29,11 @@ export interface Victim extends Things {
 
 if (import.meta.main) {
   endWithParent();
-  const timer = new LateTimer();
+  const timer = new LateTimer(), computing = new LateTimer(processorTime);
   const server = await startServer(loadConfig(), {
     before(request): Response | Promise<Response> | null {
       const { pathname, search } = new URL(request.url);
-      if (pathname === "/stall") return Response.json(timer.take());
+      if (pathname === "/stall") return Response.json({ stall: timer.take(), computed: computing.take() });
       if (pathname !== "/more-endpoints") return null;
       return set(keys.endpointCount({ level: "tenant", tenant: search.slice(1) as TenantId }), 0).then(() =>
         new Response()

@@ -17,8 +17,8 @@ export interface World extends AsyncDisposable {
   answers: Map<number, number>;
   /** The attacker's. */
   receiver: HostileReceiver;
-  /** What the neighbour, the idle process and the victim's own event loop saw since it was asked last. */
-  look(): Promise<{ neighbour: Beside; idle: Beside; stall: number }>;
+  /** What the neighbour, the idle process and the victim's own event loop saw since it was asked last. `computed`: see `victim.ts`. */
+  look(): Promise<{ neighbour: Beside; idle: Beside; stall: number; computed: number }>;
   /** Of the victim, MB. */
   memory(): Promise<number>;
   /** The victim's process, to see whether it still ends. */
@@ -55,7 +55,13 @@ export async function openWorld(env: Env = {}): Promise<World> {
     [idle, beside].map((process) => firstLine<{ port: number }>("a process beside it is ready", process)),
   );
   const ask = async (port: number, path = "/") => {
-    const answer = await within("a measure is answered", fetch(`http://127.0.0.1:${port}${path}`), 120_000);
+    const asked = fetch(`http://127.0.0.1:${port}${path}`);
+    const answer = await within("a measure is answered", asked, 120_000).catch((cause) => {
+      const gone = [process, idle, beside].filter(({ ended }) => ended).map(({ output }) =>
+        output.slice(-2_000)
+      );
+      throw new Error(`a measure is not answered\n${gone.join("\n")}`, { cause });
+    });
     return await answer.json();
   };
   return {
@@ -71,7 +77,7 @@ export async function openWorld(env: Env = {}): Promise<World> {
         ask(victim.port, "/stall"),
         ...ports.map(({ port }) => ask(port)),
       ]);
-      return { stall, idle: quiet, neighbour: other };
+      return { ...stall, idle: quiet, neighbour: other };
     },
     memory: async () => {
       const status = await Deno.readTextFile(`/proc/${process.child.pid}/status`);

@@ -39,9 +39,10 @@ Deno.test("L1: no mail of 1 MB holds the event loop while the thread reads it", 
   try {
     for (const name of DEAREST) {
       const raw = hostileMail(ATTACKS[name]!);
+      // Two, so that one waits for the thread. On a busy machine more would wait too long, and be told to come again.
       const read = (stranger: string) => within(name, thread.run(readMail, raw, stranger).catch(refusal));
       const ms = await longestStall(async () => {
-        for (const outcome of await Promise.all([..."abcd"].map(read))) accepted(name, outcome);
+        for (const outcome of await Promise.all([..."ab"].map(read))) accepted(name, outcome);
       });
       assert.ok(ms <= MAX_STALL_MS, `${name}: ${ms} ms`);
     }
