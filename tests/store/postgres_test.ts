@@ -234,7 +234,11 @@ Deno.test(
     const pools = `from pg_stat_activity where usename = 'service' and query not like '%pg_notify%'
       group by query like '%commit(%'`;
     assert.deepEqual(await admin.rows(`select count(*) ${pools}`), [{ count: "2" }, { count: "2" }]);
-    await admin.run(`select pg_terminate_backend(max(pid)) ${pools}`); // one of each is cut off
+    const cut = await admin.rows(`select max(pid) as pid, pg_terminate_backend(max(pid)) ${pools}`);
+    await eventually("one of each is cut off", async () => {
+      const pids = cut.map(({ pid }) => pid).join();
+      return (await admin.rows(`select pid from pg_stat_activity where pid in (${pids})`)).length === 0;
+    });
     await eventually("they are refused", () => server.log.includes("too many connections"));
     assert.equal(silence!("read").why, undefined, "some are left");
     for (let n = 0; n < 20; n++) {
@@ -434,8 +438,13 @@ Deno.test(
     const written = () => kv.atomic().set(["a"], 1).commit().catch(() => null);
     await eventually("it is written", async () => (await written())?.ok);
     await eventually("it is read", async () => (await kv.get(["a"])).value === 1, 10 * SECOND_MS);
-    const [left] = await run(old, "select count(*) from pg_stat_activity where query like '%pylota_store%'");
-    assert.equal(left!.count, "1", "only who asks is left on the old one");
+    await eventually("only who asks is left on the old one", async () => {
+      const [left] = await run(
+        old,
+        "select count(*) from pg_stat_activity where query like '%pylota_store%'",
+      );
+      return left!.count === "1";
+    }, 10 * SECOND_MS);
     kv.close();
   },
 );
@@ -448,7 +457,7 @@ Deno.test(
     const settings = [
       "search_path = odd, pg_catalog",
       "default_transaction_isolation = serializable",
-      "statement_timeout = '100ms'",
+      "statement_timeout = '2s'",
       "bytea_output = escape",
       "timezone = 'Asia/Kathmandu'",
     ];

@@ -66,7 +66,8 @@ Deno.test(
     w.relay();
     for (let n = 0; n < 60; n++) await emit(app, "order-1", { n });
     await w.all(60);
-    await app.run(`begin; drop schema pylota cascade; ${sql}; commit`);
+    // A turn reads this table first. To lock the others before it could be a deadlock.
+    await app.run(`begin; lock table pylota.service; drop schema pylota cascade; ${sql}; commit`);
     await emit(app, "order-1", { n: 60 });
     await w.all(61);
     assert.deepEqual(w.failures, []);

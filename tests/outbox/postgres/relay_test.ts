@@ -5,11 +5,13 @@ import { PgBouncer, whyNoPgBouncer } from "../../support/pgbouncer.ts";
 import { eventually, within } from "../../support/within.ts";
 import { emit, outbox, postgres, type World } from "./outbox_world.ts";
 
-const isEmpty = (w: World) =>
-  eventually("what was taken is gone", async () => {
-    const app = await w.open(), [row] = await app.rows("select count(*) as rows from pylota.outbox");
+async function isEmpty(w: World): Promise<void> {
+  const app = await w.open();
+  await eventually("what was taken is gone", async () => {
+    const [row] = await app.rows("select count(*) as rows from pylota.outbox");
     return row!.rows === "0";
   });
+}
 
 Deno.test(
   "outbox in PostgreSQL: an event exists if and only if its transaction commits, and its data travels as written",
@@ -200,6 +202,7 @@ Deno.test(
     w.relay();
     await emit(await w.open(), "order-1", { n: 1 });
     await w.all(1);
+    await eventually("its first turn is over", () => w.works.length > 0);
     await w.server.stop("immediate");
     await eventually("people are told", () => w.told()?.fault === "connection_refused");
     await w.server.go();

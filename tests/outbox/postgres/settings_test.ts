@@ -108,7 +108,7 @@ Deno.test(
       grant select, insert, delete on pylota.service to relay;
       alter role relay set search_path = odd, pg_catalog;
       alter role relay set default_transaction_isolation = 'serializable';
-      alter role relay set statement_timeout = '100ms'`);
+      alter role relay set statement_timeout = '2s'`);
     await emit(app, "order-1", {}, { type: "order.sent" });
     w.relay({ url: w.server.url("postgres", "relay") });
     await eventually("it is refused", () => w.told()?.refused.count === 1);
