@@ -23,7 +23,7 @@ import { PIPELINE_DEFAULTS } from "../../../lib/settings/pipeline.ts";
 import { allAttemptsOf } from "../../support/rows.ts";
 import { watch } from "../../support/watched_kv.ts";
 
-export const { maxInFlight: MAX_IN_FLIGHT, maxPerEndpoint: MAX_PER_ENDPOINT } = PIPELINE_DEFAULTS;
+export const { maxInFlight: MAX_IN_FLIGHT } = PIPELINE_DEFAULTS;
 const TENANT = "ten_01J00000000000000000000000" as TenantId;
 const ROWS_PER_COMMIT = 300;
 

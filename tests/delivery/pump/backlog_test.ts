@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { eventually, PATIENCE_MS } from "../../support/within.ts";
 import { DELAYS_MS } from "../../../actors/delivery/schedule.ts";
-import { type Backlog, MAX_IN_FLIGHT, MAX_PER_ENDPOINT, openBacklog } from "./backlog.ts";
+import { type Backlog, MAX_IN_FLIGHT, openBacklog } from "./backlog.ts";
 
 const FULL = Deno.env.get("STORM") === "full";
 const DRAIN_MS = 2 * PATIENCE_MS;
@@ -69,7 +69,7 @@ Deno.test(`fair: behind ${DEAD} due rows of a dead endpoint in its own shard, a 
   assert.ok(b.jobWrites <= 1.5 * DEAD, `${b.jobWrites} writes`);
   // Measured against writing the rows, so that a busy machine passes, too. An idle one needs 1 s.
   assert.ok(ms < 10 * seedMs, `${ms} ms, and ${seedMs} ms to write them`);
-  assert.ok(b.maxOpen <= MAX_PER_ENDPOINT + 1, `${b.maxOpen} in flight`);
+  assert.ok(b.maxOpen <= MAX_IN_FLIGHT, `${b.maxOpen} in flight`);
   assert.deepEqual(b.failures, []);
 });
 
