@@ -56,7 +56,11 @@ Deno.test(
     assert.deepEqual(rows.map((row) => row.title), ["Ledger", "Analytics", "Edge gateway"]);
     assert.equal(rows[0]!.events, waiting.ledger);
     assert.ok(!/Acme|Globex|Fulfilment|stuck/i.test(text));
-    assert.match((await own.get(`/console/${hooli}/events`)).text, /class="badge">3</);
+    const badge = await eventually( // a page leaves it out when counting takes long
+      "another page has the badge",
+      async () => /class="badge">(\d+)</.exec((await own.get(`/console/${hooli}/events`)).text),
+    );
+    assert.equal(badge[1], "3");
     for (const [key, path] of [[w.p.key, w.p.id], [w.p.tenantKey, w.p.tenant]] as const) {
       const other = await incidents(await signedIn(api, key), `/console/${path}`);
       assert.deepEqual([other.title, other.rows], ["Nothing needs you", []]);

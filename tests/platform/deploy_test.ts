@@ -7,21 +7,30 @@ import assert from "node:assert/strict";
 import { startReceiver } from "../process/support/receiver.ts";
 import { checkAttempts, jobRows } from "../process/support/store.ts";
 import type { Platform } from "../support/platform/platform.ts";
-import { eventually, pause, within } from "../support/within.ts";
-import { deploy } from "./deployed.ts";
+import { eventually, PATIENCE_MS, pause, within } from "../support/within.ts";
+import { deploy, type Deployed } from "./deployed.ts";
 import { ARRIVES_MS, checkEvents, eventOf } from "./world.ts";
 
 /** Runs the cron until `done`, three seconds between two runs, and nothing else. */
 const cronUntil = (platform: Platform, what: string, done: () => boolean) =>
   eventually(what, async () => (await platform.cron(), done()), ARRIVES_MS, () => pause(3_000));
 
+/** Appends an event, and keeps the instance that takes it until the test ends it. */
+async function appendAndStay({ platform, tenant }: Deployed): Promise<string> {
+  const { idleMs } = platform;
+  platform.idleMs = PATIENCE_MS;
+  const event = await eventOf(tenant.append("1"));
+  platform.idleMs = idleMs;
+  return event;
+}
+
 Deno.test("deploy: retries come when the cron alone wakes the application", async () => {
   let tries = 0;
   await using receiver = startReceiver(() => ++tries <= 2 ? 503 : 204);
   await using app = await deploy(receiver, { PM_ALLOWED_TARGETS: receiver.target, PM_RETRY_SCALE: "0.05" });
-  const event = await eventOf(app.tenant.append("1"));
-  await eventually("the first attempt fails", () => tries === 1);
-  await eventually("the application is ended", () => !app.platform.awake);
+  const event = await appendAndStay(app);
+  await eventually("the first attempt fails", () => tries > 0);
+  await app.platform.instances.at(-1)!.stop();
   assert.ok(tries < 3, "work is left");
   await cronUntil(app.platform, "the third attempt succeeds", () => tries === 3);
   await checkEvents(app.tenant, new Map([["1", event]]));
@@ -50,9 +59,10 @@ Deno.test("deploy: an instance that is told to end while a receiver hangs ends i
   let asked = false, answers = false;
   await using receiver = startReceiver(() => (asked = true, answers ? 204 : hanging.promise));
   await using app = await deploy(receiver, { PM_ALLOWED_TARGETS: receiver.target });
-  const event = await eventOf(app.tenant.append("1"));
+  const event = await appendAndStay(app), instance = app.platform.instances.at(-1)!;
   await eventually("the receiver is asked", () => asked);
-  const { code } = await app.platform.instances.at(-1)!.process.done();
+  await instance.stop();
+  const { code } = await instance.process.done();
   assert.equal(code, 0, "it ended by itself, before the platform's patience did");
   answers = true;
   hanging.resolve(503);
@@ -65,7 +75,7 @@ Deno.test("deploy: a run of the cron lasts until what is under way is recorded",
   let asked = false;
   await using receiver = startReceiver(() => (asked = true, slow.promise));
   await using app = await deploy(receiver, { PM_ALLOWED_TARGETS: receiver.target });
-  await eventOf(app.tenant.append("1"));
+  await appendAndStay(app);
   await eventually("the receiver is asked", () => asked);
   let over = false;
   const run = app.platform.cron().then((success) => (over = true, success));

@@ -75,7 +75,7 @@ Deno.test("rotate_master: killed half-way beside a running service, run again, a
   await manyEndpoints(
     place.env.PM_STORE!,
     JSON.parse(await Deno.readTextFile(secrets)).PM_MASTER_KEY,
-    1_500,
+    5_000, // so many that it is still at work when the kill comes late
   );
   {
     await using _service = await startService(during);
@@ -85,7 +85,7 @@ Deno.test("rotate_master: killed half-way beside a running service, run again, a
     await test();
     const done = await json(during, ["secrets", "rotate-master"]);
     assert.notEqual(done.resumedAfter, null);
-    assert.deepEqual([done.endpoints, done.finished], [1_501, true]);
+    assert.deepEqual([done.endpoints, done.finished], [5_001, true]);
     await test();
   }
   const shape = JSON.parse(await Deno.readTextFile(secrets));

@@ -88,7 +88,7 @@ Deno.test("config_refusal: another PM_JOB_SHARDS than the store was made with is
   await using place = await makePlace();
   await platformKey({ ...place.env, PM_JOB_SHARDS: "3" });
   await using service = await startService({ ...place.env, PM_JOB_SHARDS: "5" });
-  assert.match(service.output, /"level":"warn","event":"job_shards_ignored","count":3\}/);
+  await service.says(/"level":"warn","event":"job_shards_ignored","count":3\}/);
 });
 
 Deno.test("config_refusal: damaged development secrets stop the start and name the file", async () => {

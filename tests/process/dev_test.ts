@@ -63,8 +63,7 @@ Deno.test("dev: the printed curl causes a delivery that the receiver shows verif
     const row = await receivedAt(first.receiver, await runCurl(first.curl));
     assert.deepEqual([row.verified, row.error], [true, null]);
     assert.match(row.body, /"amount":42\.50/, "numbers keep their text");
-    assert.match(
-      first.process.output,
+    await first.process.says(
       /^✓ verified {2}order\.paid {2}\{"order_id":"ord_1001","amount":42\.50/m,
     );
     assert.doesNotMatch(first.process.output, /"code":"ok"|"succeeded"/, "nothing buries that line");

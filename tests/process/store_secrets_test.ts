@@ -27,6 +27,7 @@ Deno.test("store secrets: a key and an endpoint's secret outlive the process tha
     const { id, secret } = await makeEndpoint(call, null, receiver.url("/in"));
     receiver.secrets.set("/in", secret);
     hook = id;
+    await service.says(/"secrets_in_store"/);
     assert.equal(service.output.match(/"secrets_in_store"/g)?.length, 1, service.output);
   }
   await using _next = await startService(env);

@@ -75,9 +75,13 @@ async function withoutOwner(now: Call, earlier: Call, { id: tenant, path }: Tena
     const event = await expecting(200, earlier("GET", `/v1/events/${id}`));
     assert.deepEqual([event.sequence, event.data], [null, { n: token }]);
   }
-  const listed = await expecting(200, earlier("GET", `/v1/tenants/${tenant}/events?limit=100`));
-  assert.ok(listed.data.some((event: { sequence: number | null }) => event.sequence === null));
-  return made;
+  // Newer events keep coming, so these may be on any page.
+  for (let cursor = "";;) {
+    const page = await expecting(200, earlier("GET", `/v1/tenants/${tenant}/events?limit=100${cursor}`));
+    if (page.data.some((event: { sequence: number | null }) => event.sequence === null)) return made;
+    assert.ok(page.next_cursor, "an event without an owner is listed");
+    cursor = `&cursor=${encodeURIComponent(page.next_cursor)}`;
+  }
 }
 
 for (const [release, commit] of Object.entries(RELEASES)) {

@@ -44,11 +44,11 @@ Deno.test("L1: small pieces of many requests do not add up to a stall", async ()
 });
 
 Deno.test("L1: strangers take turns: many pieces of one do not hold up another's", async () => {
-  const budgetOf = budgets(), order: string[] = [];
-  const piece = (stranger: string) =>
-    budgetOf(stranger).run(PIECE_MS, busy(15)).then(() => void order.push(stranger));
-  await Promise.all([..."aaaaaaaab"].map(piece));
-  assert.ok(order.indexOf("b") <= 2, order.join(""));
+  // By their first beginning: a piece that lost the processor to another process is run again later.
+  const budgetOf = budgets(), strangers = [..."aaaaaaaab"], begun = new Set<number>();
+  await Promise.all(strangers.map((who, i) => budgetOf(who).run(PIECE_MS, () => (begun.add(i), busy(15)()))));
+  const order = [...begun].map((i) => strangers[i]).join("");
+  assert.ok(order.indexOf("b") <= 2, order);
 });
 
 Deno.test("a budget hands on what the work throws", async () => {

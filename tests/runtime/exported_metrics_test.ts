@@ -83,7 +83,7 @@ Deno.test("metrics: the exporter sends the names, labels and values of a scrape,
     call("POST", "/v1/keys", { name: "poor", level: "platform", permissions: ["events:read"] }),
   );
   const poorly = makeApi(place.env.PM_PORT!, poor);
-  for (let i = 0; i < 51; i++) await poorly("GET", "/v1/keys");
+  await eventually("a request is refused", async () => (await poorly("GET", "/v1/keys")).status === 429);
   const said = await eventually("the delivery is counted", async () => {
     const { text } = await call("GET", "/metrics");
     return seriesOf(

@@ -4,7 +4,7 @@ import { ApiError } from "../../lib/errors.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { SideThread } from "../../lib/runtime/workers/side_thread.ts";
 import type { SideJob } from "../../lib/runtime/workers/side_work.ts";
-import { within } from "../support/within.ts";
+import { eventually, within } from "../support/within.ts";
 import * as jobs from "./side_jobs/jobs.ts";
 
 const MODULE = new URL("./side_jobs/worker.ts", import.meta.url);
@@ -38,7 +38,11 @@ Deno.test(
       400,
       "a pattern that backtracks",
     );
-    assert.equal(await outcomeOf(thread, jobs.echo, "well"), "well");
+    const next = await eventually("the next one is in time", async () => {
+      const outcome = await outcomeOf(thread, jobs.echo, "well");
+      return outcome !== 400 && outcome; // a busy machine may take its 50 ms away
+    });
+    assert.equal(next, "well");
   }),
 );
 

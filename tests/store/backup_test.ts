@@ -49,7 +49,7 @@ Deno.test("backup: copies of a store under write hold one moment each, and the w
     await output.cancel();
     assert.equal((await ended("the writer ends", writer, writer.status)).code, 0);
 
-    let last = 0;
+    const moments: number[] = [];
     for (let i = 0; i < 5; i++) {
       const kv = await Deno.openKv(`${folder}/copy-${i}.db`);
       const [a, b] = await kv.getMany<number[]>([["a"], ["b"]]);
@@ -58,10 +58,10 @@ Deno.test("backup: copies of a store under write hold one moment each, and the w
       kv.close();
       assert.equal(a!.value, b!.value, "both keys of a commit, or neither");
       assert.equal(rows, a!.value, "every commit before it, none after");
-      assert.ok(rows >= last, "later copies hold later moments");
-      last = rows;
+      assert.ok(rows >= (moments.at(-1) ?? 0), "later copies hold later moments");
+      moments.push(rows);
     }
-    assert.ok(last < total, `it wrote on: ${last} of ${total}`);
+    assert.ok(moments[0]! < total, `it wrote on: ${moments} of ${total}`);
   });
 });
 

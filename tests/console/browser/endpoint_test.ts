@@ -75,11 +75,12 @@ inBrowser(
       assert.equal(await figure(page, /events wait/), 12);
       await shoot(page, "story-failing-light");
 
+      const refused = arrived(served, "/broken"); // more than 12 if their first retry was due by now
       Object.assign(served.answer, { status: 204, body: null });
       await page.getByRole("button", { name: "Try them now" }).click();
       await page.getByRole("heading", { name: "Delivered what had not arrived" }).waitFor();
       await page.getByText("12 of 12 events delivered").waitFor();
-      assert.equal(arrived(served, "/broken"), 24);
+      assert.equal(arrived(served, "/broken"), refused + 12);
       await eventually("none waits", async () => (await backlogOf(served, endpoint)).waiting === 0);
       await shoot(page, "story-recovered-light");
     });

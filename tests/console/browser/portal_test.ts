@@ -85,6 +85,7 @@ for (const [colorScheme, width] of LOOKS) {
         await page.getByRole("button", { name: "Make the endpoint" }).click();
         const secret = page.locator("#secret");
         assert.match(await secret.innerText(), /^NORTHWIND_WEBHOOK_SECRET=whsec_/);
+        await page.waitForLoadState(); // the script that sends without leaving the page
         await page.getByText("Flask", { exact: true }).click();
         assert.ok(await page.getByText("from flask import").isVisible());
         served.answer.status = 401;

@@ -34,7 +34,7 @@ Deno.test("it ends: a stuck event loop is noticed, said on stderr, and the proce
   await using _process = process;
   const at = performance.now();
   void statusOf(`${origin}/loop`);
-  await pause(500); // until it loops
+  await process.says(/looping/);
   const { code, stderr } = await process.end("SIGTERM");
   assert.equal(code, 137, "killed");
   assert.match(stderr, /^\{"time":.*"level":"error","event":"event_loop_stuck","ms":10000\}$/m);

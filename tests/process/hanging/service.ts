@@ -11,7 +11,10 @@ let hangs = false;
 const server = await startServer(loadConfig(), {
   before(request) {
     const { pathname } = new URL(request.url);
-    if (pathname === "/loop") { for (;;); }
+    if (pathname === "/loop") {
+      console.log("looping");
+      for (;;);
+    }
     if (pathname !== "/hang") return null;
     hangs = true;
     return new Response();

@@ -51,6 +51,13 @@ export class Process implements AsyncDisposable {
     return text;
   }
 
+  /** Waits until it has written that. An answer of the process may arrive before a line that it wrote earlier. */
+  async says(words: RegExp): Promise<void> {
+    await eventually(`the process says ${words}`, () => words.test(this.output)).catch((error) => {
+      throw new Error(`${error.message}\n${this.output}`);
+    });
+  }
+
   /** Waits for the end it comes to by itself. */
   async done(what = "the process ends"): Promise<Ran> {
     const all = Promise.all([this.#status, this.#stdout, this.#stderr]);

@@ -7,7 +7,7 @@ import { Platform } from "./platform.ts";
 
 Deno.test("platform: an instance starts with a request or the cron, and ends when nothing comes or it is killed", async () => {
   await using store = startKvConnect();
-  await using platform = new Platform({ store, env: {}, idleMs: 200 });
+  await using platform = new Platform({ store, env: {}, idleMs: 2_000 });
   const call = makeApi(platform.port, null);
   const started = () => platform.instances.length;
   assert.deepEqual([started(), platform.awake], [0, false]);
@@ -25,8 +25,8 @@ Deno.test("platform: an instance starts with a request or the cron, and ends whe
   await platform.kill();
   assert.equal(platform.awake, false);
 
-  const cut = platform.cron(); // does not end before the kill
+  const cut = platform.cron().catch(() => false); // does not end before the kill
   await eventually("the next one starts", () => started() === 3);
   await platform.kill();
-  assert.equal(await cut.catch(() => false), false);
+  assert.equal(await cut, false);
 });
