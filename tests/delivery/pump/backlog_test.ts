@@ -13,19 +13,23 @@ const MEBIBYTE = 1024 * 1024;
 /** The most deliveries in memory: four for each one in flight, and what the last jobs taken may add. */
 const MAX_IN_MEMORY = 4 * MAX_IN_FLIGHT + 64;
 
-const resident = () => Deno.memoryUsage().rss;
+/** Of this thread. Other test files run in the same process. */
+function memory(): number {
+  const { heapUsed, external } = Deno.memoryUsage();
+  return heapUsed + external;
+}
 
 /**
  * Waits until `count` attempts are recorded and no job row is left. Answers the most deliveries that were in
  * memory, and by how many MiB memory grew.
  */
 async function drain(b: Backlog, count: number): Promise<{ inMemory: number; grown: number; ms: number }> {
-  const before = resident(), at = performance.now();
+  const before = memory(), at = performance.now();
   const { flow } = await b.start();
   let inMemory = 0, most = before;
   await eventually(`${count} attempts are recorded`, () => {
     inMemory = Math.max(inMemory, flow.memory.size);
-    most = Math.max(most, resident());
+    most = Math.max(most, memory());
     return b.recorded() >= count;
   }, DRAIN_MS);
   await eventually("J2: no job row is left", async () => await b.jobs() === 0, DRAIN_MS);
