@@ -31,7 +31,7 @@ Deno.test("limits: one tenant key and 32 callers are taken 1,000 events a second
     await produce(EVENTS);
     return (cpuMs(service.child.pid) - before) / EVENTS;
   }, MAX_CPU_MS);
-  assert.ok(each <= MAX_CPU_MS, `an event takes ${each.toFixed(2)} ms of the event loop's thread`);
+  assert.ok(each < MAX_CPU_MS, `an event takes ${each.toFixed(2)} ms of the event loop's thread`);
 });
 
 /** What the main thread of a process has computed. Time in which others had the processor does not count. */
