@@ -99,7 +99,7 @@ follow("an event of a transaction arrives, through the service and through a rel
     await addEndpoint(env, key, receiver.url("/in"));
     await run(emit, { sql: shop });
     assert.ok((await arrived(1)).body.endsWith(`"data":${PAID}}`));
-    await eventually("the log says that it works", () => service.output.includes('"outbox_connected"'));
+    await service.says(/"outbox_connected"/);
     await run(emit.replace("order.paid", "order.lost"), { sql: shop });
     const status = await block("outbox status", addresses), SHOP = server.url("shop", "owner");
     const said = await eventually("it is refused", async () => {

@@ -116,7 +116,7 @@ Deno.test("cli: each event comes once, also over a kill of the service", async (
     assert.deepEqual([receiver.ids, [...receiver.paths]], [sent, ["/hook"]]);
     await receiver.stop();
     await send();
-    await eventually("it says that nobody listens", () => cli.process.output.includes("Nobody listens at"));
+    await cli.process.says(/Nobody listens at/);
     assert.match(cli.process.output, /thank \\u001b\[2Jyou/, "control characters are made visible");
     // deno-lint-ignore no-control-regex -- that there is none is the point
     assert.doesNotMatch(cli.process.output, /\u001b/, "no colours where there is no terminal");

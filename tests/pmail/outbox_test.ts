@@ -127,7 +127,7 @@ Deno.test(
     await t.step("what is refused is named, and can be dropped", async () => {
       await emit("order.refunded", "{}");
       await emit("order.paid", "{}");
-      await eventually("it says so", () => /order\.refunded was refused/.test(relay.output));
+      await relay.says(/order\.refunded was refused/);
       const { refused } = await eventually("its status says so", async () => {
         const status = await json(env, ["outbox", "status"]);
         return status.refused.count > 0 && status;
@@ -153,10 +153,10 @@ Deno.test(
     await t.step("while the service is away events wait", async () => {
       await service.end("SIGTERM");
       await emit("order.paid", "{}");
-      await eventually("it says so", () => relay.output.includes("Cannot reach"));
+      await relay.says(/Cannot reach/);
       await using _service = await startService(place.env);
       await eventually("the event arrives", async () => (await sent()).length === 4);
-      await eventually("it says so", () => relay.output.includes("the service answers again"));
+      await relay.says(/the service answers again/);
       const { code, stdout } = await relay.end("SIGTERM");
       assert.equal(code, 0);
       assert.match(stdout, /4 events went out\n$/);

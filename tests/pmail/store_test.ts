@@ -80,7 +80,7 @@ Deno.test("rotate_master: killed half-way beside a running service, run again, a
   {
     await using _service = await startService(during);
     await using killed = spawn("pmail", during, ["secrets", "rotate-master"]);
-    await eventually("it is under way", () => /endpoints, \d+ values/.test(killed.output));
+    await killed.says(/endpoints, \d+ values/);
     await killed.end("SIGKILL");
     await test();
     const done = await json(during, ["secrets", "rotate-master"]);
