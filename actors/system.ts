@@ -13,8 +13,12 @@ import { PIPELINE_DEFAULTS, type PipelineSettings } from "../lib/settings/pipeli
 import { type Committer, makeCommitter } from "../lib/store/committer.ts";
 import type { StoredEvent } from "../lib/store/events/event_store.ts";
 import { makeJobs } from "../lib/store/jobs.ts";
-import { type DeadLetter, type EndpointRow, keys, type Policy, type TenantRow } from "../lib/store/keys.ts";
 import type { Kv, Write } from "../lib/store/kv.ts";
+import { endpointKeys, type EndpointRow } from "../lib/store/rows/endpoints.ts";
+import { type DeadLetter, jobKeys } from "../lib/store/rows/jobs.ts";
+import { mailKeys } from "../lib/store/rows/mail.ts";
+import { orderKeys } from "../lib/store/rows/order.ts";
+import { type Policy, tenantKeys } from "../lib/store/rows/tenants.ts";
 import type { Schema } from "../lib/store/schema.ts";
 import { makeTenantNames } from "./accounts/tenant_names.ts";
 import { makeRoster } from "./accounts/roster.ts";
@@ -72,7 +76,7 @@ export type System = ReturnType<typeof makeSystem>;
 
 /** What is old can wait. While there is something to delete it goes on every minute. */
 const RETENTION_LOOK_MINUTES = 10;
-const PREFERENCES = keys.notificationPrefs("" as TenantId)[0];
+const PREFERENCES = mailKeys.notificationPrefs("" as TenantId)[0];
 const NO_SANDBOX: Sandbox = { run: async () => ({ kind: "busy" }) };
 const SILENT: FlowObserver = { fanned() {}, recorded() {}, disabled() {}, failed() {} };
 
@@ -142,7 +146,7 @@ export function makeSystem(deps: SystemDeps) {
   const policyOf = ({ tenant }: StoredEvent): Promise<Policy | undefined> =>
     tenant === null
       ? Promise.resolve(undefined)
-      : policies.get(tenant, async () => (await kv.get<TenantRow>(keys.tenant(tenant))).value?.policy);
+      : policies.get(tenant, async () => (await kv.get(tenantKeys.tenant(tenant))).value?.policy);
 
   /** How long an event stays replayable, from `occurred_at` (R1). */
   async function windowOf(event: StoredEvent): Promise<number> {
@@ -215,10 +219,10 @@ export function makeSystem(deps: SystemDeps) {
 
   function forget(write: Write): void {
     if (write.op === "enqueue") return;
-    if (write.key[0] === keys.endpointsRevision()[0]) directory.invalidate();
-    if (write.key[0] === keys.ordering()[0]) owners.forgetTenants();
+    if (write.key[0] === endpointKeys.endpointsRevision()[0]) directory.invalidate();
+    if (write.key[0] === orderKeys.ordering()[0]) owners.forgetTenants();
     if (write.key[0] === PREFERENCES) notifier.forget(write.key[1] as TenantId);
-    if (write.key[0] === keys.tenants()[0]) {
+    if (write.key[0] === tenantKeys.tenants()[0]) {
       owners.forgetTenant(write.key[1] as TenantId);
       policies.clear();
     }
@@ -294,7 +298,7 @@ export function makeSystem(deps: SystemDeps) {
         replay(endpoint, selection, pipeline, extra),
       previewReplay: (endpoint: EndpointId, selection: Selection) =>
         previewReplay(endpoint, selection, pipeline),
-      unpark: (whose: PartnerId | EndpointId) => makeDue(keys.parkedOf(whose), pipeline),
+      unpark: (whose: PartnerId | EndpointId) => makeDue(jobKeys.parkedOf(whose), pipeline),
       cancel: (endpoint: EndpointId, choice: CancelChoice, extra?: Write[]) =>
         cancel(endpoint, choice, pipeline, extra),
       previewCancel: (endpoint: EndpointId, choice: CancelChoice) =>
@@ -344,14 +348,14 @@ export function makeSystem(deps: SystemDeps) {
 
   /** Puts a dead letter's job back, with a clean count; null when there is no such item. `extra` rows (audit) ride along. */
   async function redrive(id: Id<"deadLetter">, extra: Write[] = []): Promise<DeadLetter | null> {
-    const { value, versionstamp } = await kv.get<DeadLetter>(keys.deadLetter(id));
+    const { value, versionstamp } = await kv.get(jobKeys.deadLetter(id));
     if (value === null) return null;
     const { throws: _, ...job } = value.job;
     const { writes } = jobs.write(job as DeadLetter["job"], now());
-    const checks = [{ key: keys.deadLetter(id), versionstamp }];
+    const checks = [{ key: jobKeys.deadLetter(id), versionstamp }];
     const settled = await committer.commit({
       checks,
-      writes: [{ op: "delete", key: keys.deadLetter(id) }, ...writes, ...extra],
+      writes: [{ op: "delete", key: jobKeys.deadLetter(id) }, ...writes, ...extra],
     });
     poke();
     return settled.ok ? value : null;

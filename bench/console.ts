@@ -11,6 +11,13 @@ import { eventWrites, type StoredEvent } from "../lib/store/events/event_store.t
 import { writeAll } from "../lib/store/commit_batch.ts";
 import { parseConfig } from "../lib/settings/config.ts";
 import type { Write } from "../lib/store/kv.ts";
+import type { AttemptRow } from "../lib/store/rows/attempts.ts";
+import { consoleKeys, type HourRow } from "../lib/store/rows/console.ts";
+import { permission } from "../lib/store/rows/control.ts";
+import { endpointKeys } from "../lib/store/rows/endpoints.ts";
+import { jobKeys } from "../lib/store/rows/jobs.ts";
+import { recoveryKeys } from "../lib/store/rows/recoveries.ts";
+import { tenantKeys } from "../lib/store/rows/tenants.ts";
 import { realIds, realNow, realRandom } from "../lib/runtime/ports.ts";
 import { buildEnvelope } from "../lib/envelope.ts";
 import { countDuration } from "../lib/histogram.ts";
@@ -23,7 +30,6 @@ import {
   type TenantId,
   ulidFrom,
 } from "../lib/ids.ts";
-import { type AttemptRow, type HourRow, keys, permission } from "../lib/store/keys.ts";
 import { DAY_MS, HOUR_MS } from "../lib/limits.ts";
 import { type Server, startServer } from "../main.ts";
 import { Visitor } from "../tests/console/support.ts";
@@ -114,7 +120,7 @@ async function crowd({ kv, ids }: Server["services"]): Promise<void> {
   const now = realNow();
   for (let t = 0; t < TENANTS; t++) {
     const commit = kv.atomic(), tenant = ids.next("tenant");
-    commit.set(keys.tenant(tenant), {
+    commit.set(tenantKeys.tenant(tenant), {
       ...TENANT,
       id: tenant,
       slug: `t${t}`,
@@ -125,9 +131,9 @@ async function crowd({ kv, ids }: Server["services"]): Promise<void> {
       const id = ids.next("endpoint"), number = t * OF_EACH + i, troubled = number % TROUBLED === 0;
       const row = { ...ENDPOINT, id, tenant_id: tenant, url: `https://hooks${number}.example.com/in` };
       const off = troubled && number % 3 === 0;
-      commit.set(keys.endpoint(id), { ...row, enabled: !off, created_at: now, updated_at: now });
-      commit.set(keys.endpointOfScope({ level: "tenant", tenant }, id), true);
-      commit.set(keys.health(id), {
+      commit.set(endpointKeys.endpoint(id), { ...row, enabled: !off, created_at: now, updated_at: now });
+      commit.set(endpointKeys.endpointOfScope({ level: "tenant", tenant }, id), true);
+      commit.set(endpointKeys.health(id), {
         consecutive_failures: troubled ? 40 : 0,
         failing_since: troubled ? now - HOUR_MS : null,
         last_success_at: now - HOUR_MS,
@@ -148,7 +154,7 @@ function trouble(
 ) {
   const events = Array.from({ length: WAITING }, (_, i) => eventOf(tenant, realNow() - HOUR_MS + i, i));
   writeAll(commit, recorded(id, events.slice(0, 10).map((event) => attemptOf(event, id, true))));
-  if (off) { for (const { key } of events) commit.set(keys.missed(id, key), true); }
+  if (off) { for (const { key } of events) commit.set(recoveryKeys.missed(id, key), true); }
   else {
     const items = events.map(({ key, id, type }) => ({
       event: key,
@@ -158,8 +164,8 @@ function trouble(
       first: 1,
       replay: false,
     }));
-    const job = { v: 1, kind: "deliver", endpoint: id, items };
-    commit.set(keys.job(0, realNow() + HOUR_MS, ulidFrom(realNow(), realRandom.bytes(10)) as JobId), job);
+    const job = { v: 1, kind: "deliver", endpoint: id, items } as const;
+    commit.set(jobKeys.job(0, realNow() + HOUR_MS, ulidFrom(realNow(), realRandom.bytes(10)) as JobId), job);
   }
 }
 
@@ -188,7 +194,7 @@ async function fill(server: Server, tenant: TenantId, endpoints: EndpointId[]): 
   }
   for (const [name, row] of hours) {
     const [subject, hour] = name.split(" ");
-    await kv.atomic().set(keys.hour(subject!, Number(hour), "bench"), row).commit();
+    await kv.atomic().set(consoleKeys.hour(subject!, Number(hour), "bench"), row).commit();
   }
   return last;
 }

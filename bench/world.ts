@@ -8,6 +8,9 @@ import { secretAad } from "../actors/delivery/secrets.ts";
 import { makeDialer } from "../lib/http/dialer.ts";
 import { permits } from "../lib/http/guarded_http.ts";
 import type { Kv } from "../lib/store/kv.ts";
+import { endpointKeys, type EndpointRow } from "../lib/store/rows/endpoints.ts";
+import { orderKeys } from "../lib/store/rows/order.ts";
+import { tenantKeys, type TenantRow } from "../lib/store/rows/tenants.ts";
 import { settingsOfStore } from "../lib/settings/pipeline.ts";
 import { openStore } from "../lib/store/open_store.ts";
 import { realClock, realIds, realNow, realRandom, realTimers } from "../lib/runtime/ports.ts";
@@ -16,7 +19,6 @@ import { makeSealer } from "../lib/runtime/seal.ts";
 import { makeTelemetry } from "../lib/runtime/telemetry.ts";
 import type { EndpointId, TenantId } from "../lib/ids.ts";
 import { SUCCESSES_LOGGED } from "../lib/limits.ts";
-import { type EndpointRow, keys, type TenantRow } from "../lib/store/keys.ts";
 import { EVENT_TYPE, invoice, SECRET } from "./payload.ts";
 
 export const TENANT = "ten_01BENCH0000000000000000000" as TenantId;
@@ -154,8 +156,8 @@ async function seedEndpoints(
     created_at: 0,
     updated_at: 0,
   };
-  const commit = kv.atomic().set(keys.tenant(TENANT), tenant).set(
-    keys.endpointsRevision(),
+  const commit = kv.atomic().set(tenantKeys.tenant(TENANT), tenant).set(
+    endpointKeys.endpointsRevision(),
     crypto.randomUUID(),
   );
   for (const [i, path] of paths.entries()) {
@@ -178,12 +180,12 @@ async function seedEndpoints(
       deleted_at: null,
       ...ordered && { ordering: "owner", order: 1 },
     };
-    commit.set(keys.endpoint(id), row);
-    commit.set(keys.endpointOfScope({ level: "tenant", tenant: TENANT }, id), true);
+    commit.set(endpointKeys.endpoint(id), row);
+    commit.set(endpointKeys.endpointOfScope({ level: "tenant", tenant: TENANT }, id), true);
   }
   if (ordered) {
     const orders = Object.fromEntries(paths.map((_, i) => [endpointId(i), 1]));
-    commit.set(keys.ordering(), true).set(keys.orders(TENANT), orders);
+    commit.set(orderKeys.ordering(), true).set(orderKeys.orders(TENANT), orders);
   }
   await commit.commit();
 }

@@ -1,6 +1,6 @@
 /**
  * Lint rules: the clock, randomness, timers and the network are touched in the ports alone (`lib/runtime/ports.ts` and the dialler), and
- * keys of the store are built in `lib/store/keys.ts` alone.
+ * keys of the store are built in `lib/store/rows/` alone.
  */
 
 /** Path inside the project → may it touch this kind of effect? */
@@ -9,7 +9,7 @@ const TOOLS =
 /** The files that listen, dial and resolve, by design. */
 const NETWORK =
   /(^|\/)lib\/(listen\/(listen|http_server)|http\/(dialer\w*|resolver|pools)|postgres\/connection)\.ts$/;
-const KEYS = /(^|\/)lib\/store\/keys\.ts$|(^|\/)(tests|tools|lint|bench)\//;
+const KEYS = /(^|\/)lib\/store\/(key|rows\/\w+)\.ts$|(^|\/)(tests|tools|lint|bench)\//;
 
 type Effect = "the clock" | "randomness" | "timers" | "the network";
 
@@ -131,8 +131,9 @@ const keys: Deno.lint.Rule = {
     const refuse = (node: Deno.lint.Node): void =>
       context.report({
         node,
-        message: "A key of the store is built outside lib/store/keys.ts",
-        hint: "Add a function to `keys` in lib/store/keys.ts, with the schema of its value beside it.",
+        message: "A key of the store is built outside lib/store/rows/",
+        hint:
+          "Add a function to the feature's file in lib/store/rows/, with the schema of its value beside it.",
       });
     return {
       CallExpression(node) {

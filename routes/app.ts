@@ -9,7 +9,7 @@ import type { Id } from "../lib/ids.ts";
 import type { Client } from "../lib/listen/client.ts";
 import { RATE_LIMITED_PAUSE_MS } from "../lib/limits.ts";
 import { Entrance } from "../lib/runtime/fair/entrance.ts";
-import type { KeyRow } from "../lib/store/keys.ts";
+import type { KeyRow } from "../lib/store/rows/control.ts";
 import { bringsEvents } from "./server/limits/admission.ts";
 import { callerOf, demand } from "./server/auth.ts";
 import { mountConsole } from "./console/console.tsx";

@@ -7,7 +7,11 @@ import { encodeEventRow, eventRowOf } from "../lib/store/events/event_row.ts";
 import { loadEvent } from "../lib/store/events/event_store.ts";
 import type { EventKey, IdentityId } from "../lib/ids.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
-import { type EndpointRow, keys, loss, type OwnerRef, type PlaceRow } from "../lib/store/keys.ts";
+import type { EndpointRow } from "../lib/store/rows/endpoints.ts";
+import { eventKeys } from "../lib/store/rows/events.ts";
+import type { PlaceRow } from "../lib/store/rows/order.ts";
+import type { OwnerRef } from "../lib/store/rows/owners.ts";
+import { loss } from "../lib/store/rows/recoveries.ts";
 import {
   createEndpoint,
   deleteEndpoint,
@@ -251,7 +255,7 @@ async function replayAtOnce(s: Stage): Promise<void> {
 /** An event's row cannot be read. That lasts until its jobs have become dead letters. */
 function poison({ world, rng }: Stage): void {
   const keysOf = [...world.model.events.keys()];
-  if (keysOf.length > 0) world.poison(keys.event(rng.pick(keysOf) as never));
+  if (keysOf.length > 0) world.poison(eventKeys.event(rng.pick(keysOf) as never));
 }
 
 async function reactivate(
@@ -274,10 +278,10 @@ function erase({ world, rng, isolate }: Stage): Promise<unknown> | void {
   const event = rng.pick(events);
   const owner = { kind: event.kind, tenant: event.tenant, id: event.owner } as OwnerRef;
   return isolate.system.owners.run(owner, async (tx) => {
-    const key = event.key as EventKey, row = eventRowOf(key, await tx.get(keys.event(key)));
+    const key = event.key as EventKey, row = eventRowOf(key, await tx.get(eventKeys.event(key)));
     if (row === null || row.erased) return;
-    for (let i = 0; i < row.chunks; i++) tx.delete(keys.eventChunk(key, i));
-    tx.set(keys.event(key), encodeEventRow(key, { ...row, body: null }));
+    for (let i = 0; i < row.chunks; i++) tx.delete(eventKeys.eventChunk(key, i));
+    tx.set(eventKeys.event(key), encodeEventRow(key, { ...row, body: null }));
   });
 }
 

@@ -1,5 +1,6 @@
 /** `kv.atomic()` of the simulated store. */
-import type { Check, KvKey } from "../lib/store/kv.ts";
+import type { KvKey } from "../lib/store/key.ts";
+import type { Check } from "../lib/store/kv.ts";
 import { encodeKey } from "../lib/store/drivers/key_bytes.ts";
 import { refuseDelay, refuseExpiry } from "../lib/store/drivers/refusals.ts";
 import { copy, valueBytes } from "./codec.ts";

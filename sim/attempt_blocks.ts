@@ -4,8 +4,8 @@
  * tests.
  */
 import { type EndpointId, type EventKey, firstAttemptId, ulidTime } from "../lib/ids.ts";
-import type { AttemptBlock, AttemptRow } from "../lib/store/keys.ts";
-import type { KvKey } from "../lib/store/kv.ts";
+import type { KvKey } from "../lib/store/key.ts";
+import type { AttemptBlock, AttemptRow } from "../lib/store/rows/attempts.ts";
 import { type Changes, type Facts, FAMILY } from "./facts.ts";
 
 const MAX_BYTES = 60_000;

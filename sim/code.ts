@@ -5,14 +5,15 @@
  */
 import { CODE_WAIT_MS } from "../lib/limits.ts";
 import type { CodeResult, Sandbox, Timers } from "../lib/runtime/ports.ts";
-import { codeVersionOf, type EndpointRow, keys } from "../lib/store/keys.ts";
+import type { EndpointRow } from "../lib/store/rows/endpoints.ts";
+import { codeVersionOf, transformationKeys } from "../lib/store/rows/transformations.ts";
 import type { Changes, Facts } from "./facts.ts";
 import { type EventRecord, sameBytes } from "./history.ts";
 import { deliveryName } from "./job_index.ts";
 import type { Rng } from "./rng.ts";
 import type { Tally } from "./tally.ts";
 
-export const OUTPUT = keys.outputs()[0];
+export const OUTPUT = transformationKeys.outputs()[0];
 export const NEVER_FAILS = "nothing";
 
 export function simSandbox(rng: Rng, timers: Timers, tally: Tally, isCalm: () => boolean): Sandbox {

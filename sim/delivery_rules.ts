@@ -6,7 +6,7 @@
  * - D1: each attempt has one row. Attempts come in order, on time and within their run.
  */
 import { type EndpointId, type EventKey, firstAttemptId } from "../lib/ids.ts";
-import type { AttemptRow, DeliveryState } from "../lib/store/keys.ts";
+import type { AttemptRow, DeliveryState } from "../lib/store/rows/attempts.ts";
 import { type Changes, type Facts, FAMILY } from "./facts.ts";
 import { type EventRecord, matchedThroughout } from "./history.ts";
 import { deliveryName, JobIndex } from "./job_index.ts";

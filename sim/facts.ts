@@ -1,6 +1,11 @@
 /** What the model knows from the commits it saw. Its rules share no other state. */
-import type { AttemptRow, DeliveryState, EndpointRow } from "../lib/store/keys.ts";
-import { keys } from "../lib/store/keys.ts";
+import { attemptKeys, type AttemptRow, type DeliveryState } from "../lib/store/rows/attempts.ts";
+import { endpointKeys, type EndpointRow } from "../lib/store/rows/endpoints.ts";
+import { eventKeys } from "../lib/store/rows/events.ts";
+import { jobKeys } from "../lib/store/rows/jobs.ts";
+import { ownerKeys } from "../lib/store/rows/owners.ts";
+import { recoveryKeys } from "../lib/store/rows/recoveries.ts";
+import { tenantKeys } from "../lib/store/rows/tenants.ts";
 import type { EndpointHistory, EventRecord, PartnerHistory } from "./history.ts";
 import { JobIndex } from "./job_index.ts";
 import type { Landed } from "./store.ts";
@@ -38,19 +43,19 @@ export type Changes = Landed["changes"];
 
 /** The first part of each family's keys. */
 export const FAMILY = {
-  event: keys.events()[0],
-  tenantIndex: keys.eventsOfTenant("" as never)[0],
-  partnerIndex: keys.eventsOfPartner("" as never)[0],
-  chunk: keys.eventChunk("" as never, 0)[0],
-  deletion: keys.eventsDeleted({ kind: "mailbox", tenant: "" as never, id: "" })[0],
-  state: keys.ownerState({ kind: "custom", tenant: "" as never, id: "" }, "")[0],
-  meta: keys.ownerMeta({ kind: "custom", tenant: "" as never, id: "" })[0],
-  endpoint: keys.endpoints()[0],
-  partner: keys.partners()[0],
-  attempt: keys.attemptsOf("" as never)[0],
-  job: keys.jobs()[0],
-  missed: keys.allMissed()[0],
-  deliveryState: keys.deliveryStatesOf("" as never)[0],
+  event: eventKeys.events()[0],
+  tenantIndex: eventKeys.eventsOfTenant("" as never)[0],
+  partnerIndex: eventKeys.eventsOfPartner("" as never)[0],
+  chunk: eventKeys.eventChunk("" as never, 0)[0],
+  deletion: eventKeys.eventsDeleted({ kind: "mailbox", tenant: "" as never, id: "" })[0],
+  state: ownerKeys.ownerState({ kind: "custom", tenant: "" as never, id: "" }, "")[0],
+  meta: ownerKeys.ownerMeta({ kind: "custom", tenant: "" as never, id: "" })[0],
+  endpoint: endpointKeys.endpoints()[0],
+  partner: tenantKeys.partners()[0],
+  attempt: attemptKeys.attemptsOf("" as never)[0],
+  job: jobKeys.jobs()[0],
+  missed: recoveryKeys.allMissed()[0],
+  deliveryState: attemptKeys.deliveryStatesOf("" as never)[0],
 };
 
 export class Facts {

@@ -1,8 +1,11 @@
 /** What must hold at the end of a run: nothing that was accepted is lost. */
-import { isNobody, keys } from "../lib/store/keys.ts";
+import type { DeliveryState } from "../lib/store/rows/attempts.ts";
+import { eventKeys } from "../lib/store/rows/events.ts";
+import { isNobody, ownerKeys } from "../lib/store/rows/owners.ts";
+import { recoveryKeys, type RecoveryRow } from "../lib/store/rows/recoveries.ts";
+import { tenantKeys, type TenantRow } from "../lib/store/rows/tenants.ts";
 import { FAMILY } from "./facts.ts";
 import { checkIndex } from "./index_rules.ts";
-import type { DeliveryState, RecoveryRow, TenantRow } from "../lib/store/keys.ts";
 import { isTerminal, type Model } from "./model.ts";
 import type { World } from "./world.ts";
 
@@ -61,7 +64,7 @@ function checkRoom({ serving, model }: World): void {
 
 /** Recoveries that still have something to do. While its endpoint is held, one waits. */
 export function unfinished(world: World): RecoveryRow[] {
-  const rows = Array.from(world.store.list<RecoveryRow>(keys.recoveries()), ({ value }) => value);
+  const rows = Array.from(world.store.list<RecoveryRow>(recoveryKeys.recoveries()), ({ value }) => value);
   return rows.filter(({ state, endpoint }) => state === "running" && !waits(world, endpoint));
 }
 
@@ -72,7 +75,7 @@ export const standing = (world: World) =>
 /** Whether the endpoint is paused, or its partner suspended. */
 function waits({ model, store }: World, endpoint: string): boolean {
   const { now } = model.endpoints.get(endpoint)!;
-  const tenant = now.tenant_id === null ? null : store.value<TenantRow>(keys.tenant(now.tenant_id));
+  const tenant = now.tenant_id === null ? null : store.value<TenantRow>(tenantKeys.tenant(now.tenant_id));
   const partner = now.partner_id ?? tenant?.partner_id;
   return Boolean(now.paused_at) || model.partners.get(partner!)?.now.status === "suspended";
 }
@@ -81,11 +84,11 @@ function waits({ model, store }: World, endpoint: string): boolean {
 function checkRecoveries(world: World): void {
   const { model, store, tally } = world;
   for (const { id } of unfinished(world)) model.violated("recovery", `${id} never came to an end`);
-  for (const { value: { state, delivered } } of store.list<RecoveryRow>(keys.recoveries())) {
+  for (const { value: { state, delivered } } of store.list<RecoveryRow>(recoveryKeys.recoveries())) {
     tally.count(`recovery_${state}`);
     tally.count("recovered_by_one", delivered);
   }
-  for (const { key } of store.list(keys.allSuperseded())) {
+  for (const { key } of store.list(recoveryKeys.allSuperseded())) {
     const [, endpoint, event] = key as string[];
     const delivery = `${endpoint} ${event}`, waits = (model.jobs.items.get(delivery)?.size ?? 0) > 1;
     if (!waits && !model.deleted(endpoint!)) {
@@ -125,7 +128,7 @@ function checkAppends({ model, producers, store }: World): void {
   const decoder = new TextDecoder();
   for (const event of model.events.values()) {
     if (event.kind === "platform") continue;
-    if (store.value(keys.event(event.key as never)) === null) {
+    if (store.value(eventKeys.event(event.key as never)) === null) {
       model.violated("O1", `${event.id} was committed and is gone`);
     }
     const { n } = JSON.parse(decoder.decode(event.body)).data;
@@ -165,12 +168,12 @@ function checkOwners({ model, producers, store }: World): void {
       event.kind === owner.kind && event.tenant === owner.tenant && event.owner === owner.id
     );
     if (isNobody(owner)) {
-      if (store.value(keys.ownerMeta(owner)) !== null) model.violated("O2", `${name} has a counter`);
+      if (store.value(ownerKeys.ownerMeta(owner)) !== null) model.violated("O2", `${name} has a counter`);
       continue;
     }
-    const count = store.value<number>(keys.ownerState(owner, "count")) ?? 0;
+    const count = store.value<number>(ownerKeys.ownerState(owner, "count")) ?? 0;
     if (count !== events.length) model.violated("O1", `${name} counts ${count} events of ${events.length}`);
-    const meta = store.value<number>(keys.ownerMeta(owner)) ?? 0;
+    const meta = store.value<number>(ownerKeys.ownerMeta(owner)) ?? 0;
     if (meta !== (model.sequences.get(name) ?? 0)) model.violated("O2", `the counter of ${name} is ${meta}`);
     if (new Set(events.map(({ seq }) => seq)).size !== events.length) {
       model.violated("O2", `${name} gave out a sequence twice`);

@@ -1,5 +1,7 @@
 /** What endpoints, partners and events looked like at which time, from their commits. The model's memory. */
-import type { EndpointRow, EventRow, PartnerRow } from "../lib/store/keys.ts";
+import type { EndpointRow } from "../lib/store/rows/endpoints.ts";
+import type { EventRow } from "../lib/store/rows/events.ts";
+import type { PartnerRow } from "../lib/store/rows/tenants.ts";
 import { matches, type Seen } from "./match.ts";
 
 export interface Version<T> {

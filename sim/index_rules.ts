@@ -5,8 +5,8 @@
  */
 import { eventRowOf } from "../lib/store/events/event_row.ts";
 import type { EventKey } from "../lib/ids.ts";
-import type { EventBlock, EventRow } from "../lib/store/keys.ts";
-import type { KvKey } from "../lib/store/kv.ts";
+import type { KvKey } from "../lib/store/key.ts";
+import type { EventBlock, EventRow } from "../lib/store/rows/events.ts";
 import { type Changes, type Facts, FAMILY } from "./facts.ts";
 
 const MAX_BYTES = 60_000;
@@ -30,7 +30,7 @@ export class IndexRules {
     for (const [key, { tenant, partner }] of made) {
       for (const [family, owner] of [[FAMILY.tenantIndex, tenant], [FAMILY.partnerIndex, partner]]) {
         if (owner !== null && !named.has(`${String(family)} ${key}`)) {
-          this.facts.violated("O1", `event ${key} is in no block of ${owner}`);
+          this.facts.violated("O1", `event ${key} is in no block of ${String(owner)}`);
         }
       }
     }
@@ -78,7 +78,7 @@ export function checkIndex(facts: Facts, rows: Iterable<{ key: KvKey; value: unk
   for (const { key, tenant, partner } of facts.events.values()) {
     for (const [family, owner] of [[FAMILY.tenantIndex, tenant], [FAMILY.partnerIndex, partner]]) {
       if (owner === null) continue;
-      const name = `${String(family)} ${owner} ${key}`, count = counts.get(name) ?? 0;
+      const name = `${String(family)} ${String(owner)} ${key}`, count = counts.get(name) ?? 0;
       counts.delete(name);
       if (count !== 1) facts.violated("O1", `${name} is named ${count} times`);
     }

@@ -1,9 +1,10 @@
 /** The job rows there are, by what they answer for: Fanout jobs by event, Deliver jobs and places that wait by delivery. */
-import { type DeadLetter, type DeliverItem, type Job, keys, type PlaceRow } from "../lib/store/keys.ts";
-import type { KvKey } from "../lib/store/kv.ts";
+import type { KvKey } from "../lib/store/key.ts";
+import { type DeadLetter, type DeliverItem, type Job, jobKeys } from "../lib/store/rows/jobs.ts";
+import { orderKeys, type PlaceRow } from "../lib/store/rows/order.ts";
 
-const JOB = keys.jobs()[0], PARKED = keys.parkedAll()[0], DEAD = keys.deadLetters()[0];
-const PLACE = keys.places()[0];
+const JOB = jobKeys.jobs()[0], PARKED = jobKeys.parkedAll()[0], DEAD = jobKeys.deadLetters()[0];
+const PLACE = orderKeys.places()[0];
 const FAMILIES = new Set<unknown>([JOB, PARKED, DEAD, PLACE]);
 
 export const deliveryName = (endpoint: string, event: string): string => `${endpoint} ${event}`;

@@ -4,8 +4,9 @@
  */
 import { boundsOf, encodeKey } from "../lib/store/drivers/key_bytes.ts";
 import { refuseKey, refuseKeys } from "../lib/store/drivers/refusals.ts";
-import { keys } from "../lib/store/keys.ts";
-import type { Kv, KvKey } from "../lib/store/kv.ts";
+import type { KvKey } from "../lib/store/key.ts";
+import type { Kv, KvListSelector } from "../lib/store/kv.ts";
+import { storeKeys } from "../lib/store/rows/store.ts";
 import type { Timers } from "../lib/runtime/ports.ts";
 import { SimAtomic } from "./atomic.ts";
 import { copy } from "./codec.ts";
@@ -38,7 +39,7 @@ export class StoreError extends Error {
   override name = "StoreError";
 }
 
-const WITNESS = keys.witness("", 0)[0];
+const WITNESS = storeKeys.witness("", 0)[0];
 const SLOW_MS = 400;
 /** A client that got no answer sends a call again after so long. */
 const AGAIN_MS = 250;
@@ -79,7 +80,7 @@ export class SimKv {
   }
 
   /** Reads pages of `batchSize`. Rows may change between two pages. */
-  list(selector: Deno.KvListSelector, options: ListOptions = {}): AsyncIterableIterator<unknown> {
+  list(selector: KvListSelector, options: ListOptions = {}): AsyncIterableIterator<unknown> {
     const { start, end } = boundsOf(selector);
     let left = options.limit ?? Infinity;
     if (left < 1) throw new Error(`Limit must be a positive integer: received ${options.limit}`);

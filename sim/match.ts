@@ -2,7 +2,7 @@
  * Which endpoints receive an event, written a second time. It does not use lib/match.ts on purpose: the model
  * must not share the mistakes of what it judges.
  */
-import type { EndpointRow } from "../lib/store/keys.ts";
+import type { EndpointRow } from "../lib/store/rows/endpoints.ts";
 
 export interface Seen {
   type: string;

@@ -7,13 +7,14 @@
  * - and no later one has been sent, unless this one is replayed.
  */
 import { TENANT_CACHE_MS } from "../lib/limits.ts";
-import { type AttemptRow, type DeliveryState, keys, type LineRow } from "../lib/store/keys.ts";
+import type { AttemptRow, DeliveryState } from "../lib/store/rows/attempts.ts";
+import { type LineRow, orderKeys } from "../lib/store/rows/order.ts";
 import type { DeliveryRules } from "./delivery_rules.ts";
 import { type Changes, type Facts, FAMILY } from "./facts.ts";
 import { type EndpointHistory, type EventRecord, matchedThroughout } from "./history.ts";
 import { deliveryName } from "./job_index.ts";
 
-const LINE = keys.linesOf("" as never)[0];
+const LINE = orderKeys.linesOf("" as never)[0];
 
 export class OrderRules {
   readonly #ofOwner = new Map<string, EventRecord[]>();

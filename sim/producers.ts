@@ -5,11 +5,12 @@
  */
 import { ApiError } from "../lib/errors.ts";
 import type { GivenId, IdentityId } from "../lib/ids.ts";
-import { isNobody, keys, type OwnerRef } from "../lib/store/keys.ts";
+import { isNobody, ownerKeys, type OwnerRef } from "../lib/store/rows/owners.ts";
 import type { Appended, NewEvent } from "../actors/outbox/owner.ts";
 import type { Isolate } from "./isolate.ts";
 import { CANARY } from "./model.ts";
 import type { World } from "./world.ts";
+import type { Key } from "../lib/store/key.ts";
 
 export interface Append {
   owner: OwnerRef;
@@ -82,8 +83,8 @@ export class Producers {
       for (const event of events) appended.push(await tx.append(event));
       const fresh = appended.filter(({ duplicate }) => !duplicate).length;
       if (fresh === 0 || isNobody(append.owner)) return appended;
-      const count = keys.ownerState(append.owner, "count");
-      tx.set(count, (await tx.get<number>(count) ?? 0) + fresh);
+      const count: Key<number> = ownerKeys.ownerState(append.owner, "count");
+      tx.set(count, (await tx.get(count) ?? 0) + fresh);
       return appended;
     }).then(
       (appended) => {

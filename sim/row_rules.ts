@@ -10,8 +10,11 @@
  */
 import { eventRowOf } from "../lib/store/events/event_row.ts";
 import type { EventKey } from "../lib/ids.ts";
-import type { AttemptRow, EndpointRow, Job, PartnerRow } from "../lib/store/keys.ts";
-import type { KvKey } from "../lib/store/kv.ts";
+import type { KvKey } from "../lib/store/key.ts";
+import type { AttemptRow } from "../lib/store/rows/attempts.ts";
+import type { EndpointRow } from "../lib/store/rows/endpoints.ts";
+import type { Job } from "../lib/store/rows/jobs.ts";
+import type { PartnerRow } from "../lib/store/rows/tenants.ts";
 import { OUTPUT } from "./code.ts";
 import { CANARY, type Changes, type Facts, FAMILY } from "./facts.ts";
 import { type EndpointHistory, type EventRecord, History, type PartnerHistory } from "./history.ts";

@@ -5,7 +5,7 @@
 import { DEADLINE_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
 import { updatePartner } from "../actors/accounts/tenancy.ts";
 import { setTransformation } from "../actors/accounts/transformations.ts";
-import { codeVersionOf } from "../lib/store/keys.ts";
+import { codeVersionOf } from "../lib/store/rows/transformations.ts";
 import { act, skip } from "./actions.ts";
 import { NEVER_FAILS } from "./code.ts";
 import { type Account, checkEnd, isHeld, standing, unfinished } from "./final.ts";

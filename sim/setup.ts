@@ -2,19 +2,17 @@
 import { FILTERS } from "./match.ts";
 import type { EndpointId, IdentityId, PartnerId, TenantId } from "../lib/ids.ts";
 import { ulidFrom } from "../lib/ids.ts";
+import type { KvKey } from "../lib/store/key.ts";
+import { endpointKeys, type EndpointRow, scopeOfEndpoint } from "../lib/store/rows/endpoints.ts";
+import { orderKeys, type OrdersRow } from "../lib/store/rows/order.ts";
+import { nobody, ownerKeys, type OwnerRef } from "../lib/store/rows/owners.ts";
 import {
-  type EndpointRow,
-  keys,
-  nobody,
-  type OrdersRow,
-  type OwnerRef,
   type PartnerRow,
   type Scope,
   scopeName,
-  scopeOfEndpoint,
+  tenantKeys,
   type TenantRow,
-} from "../lib/store/keys.ts";
-import type { KvKey } from "../lib/store/kv.ts";
+} from "../lib/store/rows/tenants.ts";
 import { secretAad } from "../actors/delivery/secrets.ts";
 import { type MoodName, MOODS } from "./acts.ts";
 import type { Rng } from "./rng.ts";
@@ -39,7 +37,7 @@ export async function setUp(world: World): Promise<Cast> {
   const partners = [id("ptn"), id("ptn")] as PartnerId[];
   for (const partner of partners) {
     const row: PartnerRow = { id: partner, name: "p", status: "active", created_at: at, updated_at: at };
-    rows.push({ key: keys.partner(partner), value: row });
+    rows.push({ key: tenantKeys.partner(partner), value: row });
   }
   const tenants = [partners[0]!, partners[1]!, null].map((partner) => {
     const tenant = id("ten") as TenantId;
@@ -47,11 +45,11 @@ export async function setUp(world: World): Promise<Cast> {
       ...{ id: tenant, partner_id: partner, slug: tenant, name: "t", created_at: at, updated_at: at },
       policy: { webhook_text_bytes: 1_024, retention: { events_days: 30 } },
     };
-    rows.push({ key: keys.tenant(tenant), value: row });
+    rows.push({ key: tenantKeys.tenant(tenant), value: row });
     const identities = [id("idn"), id("idn")] as IdentityId[];
     for (const identity of identities) {
       const owner: OwnerRef = { kind: "mailbox", tenant, id: identity };
-      rows.push({ key: keys.ownerOf(identity), value: owner });
+      rows.push({ key: ownerKeys.ownerOf(identity), value: owner });
     }
     return { id: tenant, partner, identities };
   });
@@ -81,12 +79,12 @@ export async function setUp(world: World): Promise<Cast> {
     };
     if (row.ordering) orders.set(scope, { ...orders.get(scope), [endpoint]: row.order = 1 });
     counts.set(scope, (counts.get(scope) ?? 0) + 1);
-    rows.push({ key: keys.endpoint(endpoint), value: row });
-    rows.push({ key: keys.endpointOfScope(scopeOfEndpoint(row), endpoint), value: true });
+    rows.push({ key: endpointKeys.endpoint(endpoint), value: row });
+    rows.push({ key: endpointKeys.endpointOfScope(scopeOfEndpoint(row), endpoint), value: true });
   }
-  for (const [scope, count] of counts) rows.push({ key: keys.endpointCount(scope), value: count });
-  for (const [scope, value] of orders) rows.push({ key: keys.orders(scopeName(scope)), value });
-  if (orders.size > 0) rows.push({ key: keys.ordering(), value: true });
+  for (const [scope, count] of counts) rows.push({ key: endpointKeys.endpointCount(scope), value: count });
+  for (const [scope, value] of orders) rows.push({ key: orderKeys.orders(scopeName(scope)), value });
+  if (orders.size > 0) rows.push({ key: orderKeys.ordering(), value: true });
   world.store.seed(rows);
   return cast;
 }

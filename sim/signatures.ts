@@ -4,7 +4,7 @@
  */
 import { Buffer } from "node:buffer";
 import { createHmac } from "node:crypto";
-import type { EndpointRow } from "../lib/store/keys.ts";
+import type { EndpointRow } from "../lib/store/rows/endpoints.ts";
 import type { Sealer } from "../lib/runtime/seal.ts";
 import type { Receipt } from "./net.ts";
 

@@ -6,7 +6,8 @@
 import { MAX_CHECKS_PER_COMMIT } from "../lib/limits.ts";
 import { encodeKey } from "../lib/store/drivers/key_bytes.ts";
 import { type Mutated, refuse } from "../lib/store/drivers/refusals.ts";
-import type { Check, KvKey } from "../lib/store/kv.ts";
+import type { KvKey } from "../lib/store/key.ts";
+import type { Check } from "../lib/store/kv.ts";
 import { valueBytes } from "./codec.ts";
 import { OrderedRows } from "./ordered_rows.ts";
 

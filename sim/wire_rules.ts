@@ -9,7 +9,7 @@
  */
 import type { AttemptError } from "../lib/attempt_errors.ts";
 import { SECOND_MS } from "../lib/limits.ts";
-import type { AttemptRow } from "../lib/store/keys.ts";
+import type { AttemptRow } from "../lib/store/rows/attempts.ts";
 import type { CodeRules } from "./code.ts";
 import type { Facts, Standstill } from "./facts.ts";
 import { deliveryName } from "./job_index.ts";

@@ -7,7 +7,7 @@
  * and counts of what happened. `seed.ts` runs a world from beginning to end; `run.ts` is the command.
  */
 import { MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
-import type { KvKey } from "../lib/store/kv.ts";
+import type { KvKey } from "../lib/store/key.ts";
 import { Bells } from "./bells.ts";
 import { SimClock } from "./clock.ts";
 import { encodeKey } from "../lib/store/drivers/key_bytes.ts";

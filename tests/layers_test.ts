@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import plugin from "../lint/layers.ts";
+import { DELIVERY_LAYERS } from "./delivery_layers.ts";
 import { runProgram } from "./support/within.ts";
 
 const ROOT = new URL("../", import.meta.url);
@@ -15,7 +16,7 @@ const ROOMS: [name: string, files: RegExp][] = [
   ["lib/settings", /^lib\/settings\//],
   ["lib/http", /^lib\/http\//],
   ["actors/outbox", /^actors\/outbox\//],
-  ["actors/delivery", /^actors\/delivery\//],
+  ...DELIVERY_LAYERS,
   ["actors/accounts", /^actors\/accounts\//],
   ["kinds of owners", /^actors\/[^/]+\//], // every further folder
   ["actors", /^actors\/[^/]+$/],
@@ -183,7 +184,7 @@ Deno.test("lint layers: what takes a port, or is pure, is fine; dialling is for 
   }
 });
 
-Deno.test("lint layers: keys of the store are built in lib/store/keys.ts alone", () => {
+Deno.test("lint layers: keys of the store are built in lib/store/rows/ alone", () => {
   const refused = [
     "kv.get(['ev', id])",
     "kv.atomic().set(['ev', id], 1)",
@@ -195,7 +196,7 @@ Deno.test("lint layers: keys of the store are built in lib/store/keys.ts alone",
   ];
   for (const source of refused) {
     assert.ok(lint("actors/x.ts", source).includes("keys"), source);
-    assert.deepEqual(lint("lib/store/keys.ts", source), [], source);
+    assert.deepEqual(lint("lib/store/rows/events.ts", source), [], source);
     assert.deepEqual(lint("tests/x_test.ts", source), [], source);
   }
   const fine = [

@@ -9,7 +9,7 @@ import { createKey } from "../actors/accounts/api_keys.ts";
 import { parseConfig } from "../lib/settings/config.ts";
 import { realIds, realNow } from "../lib/runtime/ports.ts";
 import { endProcess, refuseStart } from "../lib/runtime/process_end.ts";
-import { permission } from "../lib/store/keys.ts";
+import { permission } from "../lib/store/rows/control.ts";
 import { MAX_BATCH_EVENTS, MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
 import { type Server, startServer } from "../main.ts";
 import { aligned, type Endpoint, report, type StoredEvent } from "./demo/report.ts";

@@ -9,7 +9,7 @@ import { driverOf } from "../lib/store/open_store.ts";
 import { realNow } from "../lib/runtime/ports.ts";
 import { ending, endProcess, refuseStart, stopOnSignal } from "../lib/runtime/process_end.ts";
 import { inWords } from "../lib/store/store_fault.ts";
-import { permission } from "../lib/store/keys.ts";
+import { permission } from "../lib/store/rows/control.ts";
 import { type Server, startServer } from "../main.ts";
 import { makeReceiver, RECEIVER_PATH } from "./dev/receiver.ts";
 

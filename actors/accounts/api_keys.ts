@@ -5,22 +5,20 @@
  */
 import { ApiError, invalidRequest, notFound } from "../../lib/errors.ts";
 import type { Id, IdentityId, Ids, PartnerId, TenantId } from "../../lib/ids.ts";
+import { type Kv, setRow, type Write } from "../../lib/store/kv.ts";
 import {
+  controlKeys,
   type KeyLevel,
   type KeyRow,
-  keys,
   type Permission,
   permission,
-  type Scope,
-  scopeName,
-  type TenantRow,
-} from "../../lib/store/keys.ts";
+} from "../../lib/store/rows/control.ts";
+import { type Scope, scopeName, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
 import { exceeded, refuseStronger, refuseWider, subjectOf } from "./key_rules.ts";
 import { reachesKey, wider } from "./reach.ts";
 import { hashKey, type KeyMode, mintKey, type ParsedKey } from "../../lib/api_key_text.ts";
 import type { Committer } from "../../lib/store/committer.ts";
-import type { Kv, Write } from "../../lib/store/kv.ts";
 import type { Random } from "../../lib/runtime/ports.ts";
 import { auditWrites } from "./audit.ts";
 import { change } from "../../lib/store/change.ts";
@@ -73,7 +71,7 @@ export async function createKey(d: KeyDeps, spec: KeySpec, by: KeyRow | null): P
   };
   if (by !== null) refuseWider("make", draft, by);
   const { row, secret, writes, lookup } = minted(d, draft);
-  const checks = [{ key: keys.apiKey(lookup), versionstamp: null }];
+  const checks = [{ key: controlKeys.apiKey(lookup), versionstamp: null }];
   writes.push(...auditOf(d, "key.created", row, by, tenant));
   const made = { unit: { checks, writes }, result: { row, secret } };
   return await change(d.committer, row.id, () => Promise.resolve(made));
@@ -95,11 +93,11 @@ export async function revokeKey(
     if (old.revoked_at !== null) return { unit: null, result: { row: old, lookup } };
     const row: KeyRow = { ...old, revoked_at: d.now() };
     const writes: Write[] = [
-      { op: "set", key: keys.apiKey(lookup), value: row },
+      setRow(controlKeys.apiKey(lookup), row),
       ...auditOf(d, "key.revoked", row, by, tenant),
     ];
     return {
-      unit: { checks: [{ key: keys.apiKey(lookup), versionstamp }], writes },
+      unit: { checks: [{ key: controlKeys.apiKey(lookup), versionstamp }], writes },
       result: { row, lookup },
     };
   });
@@ -133,12 +131,12 @@ export async function rotateKey(
       ? { ...old, revoked_at: now }
       : { ...old, expires_at: Math.min(old.expires_at ?? until, until) };
     writes.push(
-      { op: "set", key: keys.apiKey(lookup), value: ended },
+      setRow(controlKeys.apiKey(lookup), ended),
       ...auditOf(d, "key.rotated", old, by, tenant),
     );
     const checks = [
-      { key: keys.apiKey(lookup), versionstamp },
-      { key: keys.apiKey(fresh), versionstamp: null },
+      { key: controlKeys.apiKey(lookup), versionstamp },
+      { key: controlKeys.apiKey(fresh), versionstamp: null },
     ];
     return { unit: { checks, writes }, result: { row, secret, replaced: lookup } };
   });
@@ -150,7 +148,7 @@ export async function rotateKey(
  */
 export async function firstKey(d: KeyDeps, key: ParsedKey): Promise<KeyRow> {
   return await change(d.committer, key.lookup, async () => {
-    const { value } = await d.kv.get<KeyRow>(keys.apiKey(key.lookup));
+    const { value } = await d.kv.get(controlKeys.apiKey(key.lookup));
     if (value !== null) return { unit: null, result: value };
     const { row, writes } = stored(d, key, {
       name: "first key",
@@ -163,7 +161,7 @@ export async function firstKey(d: KeyDeps, key: ParsedKey): Promise<KeyRow> {
     });
     writes.push(...auditOf(d, "key.created", row, null, null));
     return {
-      unit: { checks: [{ key: keys.apiKey(key.lookup), versionstamp: null }], writes },
+      unit: { checks: [{ key: controlKeys.apiKey(key.lookup), versionstamp: null }], writes },
       result: row,
     };
   });
@@ -172,8 +170,8 @@ export async function firstKey(d: KeyDeps, key: ParsedKey): Promise<KeyRow> {
 /** A key by its id, within reach. @throws ApiError 404 `key_not_found` */
 export async function readKey(kv: Kv, id: Id<"key">, by: KeyRow | null) {
   // The reads are the same whether the key is there or not: see `tenantOf`.
-  const { value: lookup } = await kv.get<string>(keys.apiKeyById(id));
-  const { value: row, versionstamp } = await kv.get<KeyRow>(keys.apiKey(lookup ?? ""));
+  const { value: lookup } = await kv.get(controlKeys.apiKeyById(id));
+  const { value: row, versionstamp } = await kv.get(controlKeys.apiKey(lookup ?? ""));
   const tenant = await tenantOf(kv, row?.tenant_id);
   if (lookup === null || row === null) throw notFound("key");
   if (by !== null && !reachesKey(by, row, tenant)) throw notFound("key");
@@ -213,9 +211,9 @@ function stored(d: KeyDeps, { text, lookup }: ParsedKey, draft: Draft): { row: K
     created_at: d.now(),
   };
   const writes: Write[] = [
-    { op: "set", key: keys.apiKey(lookup), value: row },
-    { op: "set", key: keys.apiKeyById(row.id), value: lookup },
-    { op: "set", key: keys.apiKeyOfScope(scopeName(scopeOfKey(row)), row.id), value: lookup },
+    setRow(controlKeys.apiKey(lookup), row),
+    setRow(controlKeys.apiKeyById(row.id), lookup),
+    setRow(controlKeys.apiKeyOfScope(scopeName(scopeOfKey(row)), row.id), lookup),
   ];
   return { row, writes };
 }

@@ -3,8 +3,9 @@
  * of actions, never content.
  */
 import type { Ids, PartnerId, TenantId } from "../../lib/ids.ts";
-import { type AuditRow, type KeyRow, keys, type Scope } from "../../lib/store/keys.ts";
-import type { Write } from "../../lib/store/kv.ts";
+import { setRow, type Write } from "../../lib/store/kv.ts";
+import { type AuditRow, controlKeys, type KeyRow } from "../../lib/store/rows/control.ts";
+import type { Scope } from "../../lib/store/rows/tenants.ts";
 
 /** Who acts: a key, or null for a command on the machine itself. */
 export type By = Pick<KeyRow, "id"> | null;
@@ -35,5 +36,5 @@ export function auditWrites(d: { now(): number; ids: Ids }, entry: AuditEntry): 
   const scopes: Scope[] = [{ level: "platform" }];
   if (tenant !== null) scopes.push({ level: "tenant", tenant });
   if (partner !== null) scopes.push({ level: "partner", partner });
-  return scopes.map((scope) => ({ op: "set", key: keys.audit(scope, id), value }));
+  return scopes.map((scope) => (setRow(controlKeys.audit(scope, id), value)));
 }

@@ -3,9 +3,10 @@
  * own. A partner without one has the platform's.
  */
 import type { PartnerId } from "../../lib/ids.ts";
-import { type BrandingRow, type KeyRow, keys } from "../../lib/store/keys.ts";
+import { type Kv, setRow } from "../../lib/store/kv.ts";
+import { type BrandingRow, consoleKeys } from "../../lib/store/rows/console.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
 import type { Committer } from "../../lib/store/committer.ts";
-import type { Kv } from "../../lib/store/kv.ts";
 import type { Ids } from "../../lib/ids.ts";
 import { auditWrites } from "./audit.ts";
 
@@ -17,8 +18,8 @@ export interface Branding {
 /** What the customers of a partner see; with null, those of the platform itself. Null: nobody has set any. */
 export async function brandingOf(kv: Kv, partner: PartnerId | null): Promise<Branding | null> {
   const [own, platform] = await Promise.all([
-    partner === null ? null : kv.get<BrandingRow>(keys.branding(partner)),
-    kv.get<BrandingRow>(keys.branding("platform")),
+    partner === null ? null : kv.get(consoleKeys.branding(partner)),
+    kv.get(consoleKeys.branding("platform")),
   ]);
   if (own?.value) return { row: own.value, whose: "partner" };
   return platform.value === null ? null : { row: platform.value, whose: "platform" };
@@ -37,12 +38,12 @@ export async function setBranding(
   given: Omit<BrandingRow, "updated_at"> | null,
   by: KeyRow,
 ): Promise<void> {
-  const key = keys.branding(partner ?? "platform");
+  const key = consoleKeys.branding(partner ?? "platform");
   const action = given === null ? "branding.removed" : "branding.set";
   await d.committer.commit({
     checks: [],
     writes: [
-      given === null ? { op: "delete", key } : { op: "set", key, value: { ...given, updated_at: d.now() } },
+      given === null ? { op: "delete", key } : setRow(key, { ...given, updated_at: d.now() }),
       ...auditWrites(d, { action, by, tenant: null, partner, subject: partner ?? "platform" }),
     ],
   });

@@ -6,14 +6,14 @@ import type { EventTypes } from "../outbox/event_types.ts";
 import { filterText } from "../../lib/filter/compile.ts";
 import { checkHeaders, type EndpointHeaders } from "../../lib/http/endpoint_headers.ts";
 import type { IdentityId, TenantId } from "../../lib/ids.ts";
-import { keys, type OwnerRef, type Scope } from "../../lib/store/keys.ts";
+import { getAll, type Kv } from "../../lib/store/kv.ts";
+import { ownerKeys } from "../../lib/store/rows/owners.ts";
+import type { Scope } from "../../lib/store/rows/tenants.ts";
 import type { GuardedHttp } from "../../lib/http/guarded_http.ts";
 import { type Budget, UNBOUNDED } from "../../lib/runtime/budget.ts";
-import type { Kv } from "../../lib/store/kv.ts";
 import { PIECE_MS, QUICK_MS } from "../../lib/limits.ts";
 import { isFamily, isOf } from "../../lib/match.ts";
 import { misspells } from "../../lib/nearest.ts";
-import { getAll } from "../../lib/store/events/event_store.ts";
 import type { Schema } from "../../lib/store/schema.ts";
 import { tenantOf } from "./tenancy.ts";
 
@@ -152,7 +152,7 @@ function mayBeCustom(name: string, catalogue: Catalogue): boolean {
 
 /** Each must be an identity of the scope: what is out of it answers as what is not there. */
 async function checkIdentities(kv: Kv, scope: Scope, ids: readonly IdentityId[]): Promise<FieldError[]> {
-  const owners = await getAll<OwnerRef>(kv, ids.map(keys.ownerOf));
+  const owners = await getAll(kv, ids.map(ownerKeys.ownerOf));
   const errors: FieldError[] = [];
   for (const [i, { value: owner }] of owners.entries()) {
     const path = `identity_ids.${i}`;

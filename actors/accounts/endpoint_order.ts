@@ -1,7 +1,11 @@
 /** An endpoint's order begins and ends with a change of the endpoint. Its scope's `orders` row tells appends of it (`lib/store/orders.ts`). */
 import { invalidState } from "../../lib/errors.ts";
 import type { Unit } from "../../lib/store/committer.ts";
-import { type EndpointRow, keys, type OrdersRow, scopeName, scopeOfEndpoint } from "../../lib/store/keys.ts";
+import { setRow } from "../../lib/store/kv.ts";
+import { type EndpointRow, scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
+import { orderKeys } from "../../lib/store/rows/order.ts";
+import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
+import { scopeName } from "../../lib/store/rows/tenants.ts";
 import { orderOf } from "../../lib/store/orders.ts";
 import { demandObeyed, type TypeDeps } from "./endpoint_input.ts";
 
@@ -16,7 +20,9 @@ export async function withOrder(
 ): Promise<Unit & { row: EndpointRow }> {
   if (row.ordering && !old?.ordering) {
     demandObeyed(d.schema, "an order");
-    if ((await Array.fromAsync(d.kv.list({ prefix: keys.runningOf(row.id) }, { limit: 1 }))).length > 0) {
+    if (
+      (await Array.fromAsync(d.kv.list({ prefix: recoveryKeys.runningOf(row.id) }, { limit: 1 }))).length > 0
+    ) {
       throw invalidState(
         "Cannot begin an order now: a recovery runs at this endpoint, and new events would overtake it.",
         "Pause the recovery, and resume it once the order is set.",
@@ -26,16 +32,16 @@ export async function withOrder(
   }
   const order = orderOf(row);
   if (order === (old && orderOf(old))) return { row, checks: [], writes: [] };
-  const { key, value, versionstamp } = await d.kv.get<OrdersRow>(
-    keys.orders(scopeName(scopeOfEndpoint(row))),
+  const { key, value, versionstamp } = await d.kv.get(
+    orderKeys.orders(scopeName(scopeOfEndpoint(row))),
   );
   const { [row.id]: _, ...others } = value ?? {};
   return {
     row,
     checks: [{ key, versionstamp }],
     writes: [
-      { op: "set", key, value: order === null ? others : { ...others, [row.id]: order } },
-      { op: "set", key: keys.ordering(), value: true },
+      setRow(key, order === null ? others : { ...others, [row.id]: order }),
+      setRow(orderKeys.ordering(), true),
     ],
   };
 }

@@ -4,7 +4,7 @@
  * "none", so a row that uses none of them stays as it was.
  */
 import type { EndpointId } from "../../lib/ids.ts";
-import type { EndpointRow } from "../../lib/store/keys.ts";
+import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { type EndpointHeaders, normalHeaders } from "../../lib/http/endpoint_headers.ts";
 import type { LegacySignature } from "../../lib/legacy_signing.ts";
 import { v1aKeyPair } from "../../lib/signing.ts";

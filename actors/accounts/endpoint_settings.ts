@@ -2,11 +2,11 @@
  * The plain settings of an endpoint: those that are stored as they are given. Each is a column of its row under the same name, and
  * null where it is not set. The API's bodies and answers, creating and changing go by this list.
  *
- * A new setting needs three things: its column (`endpointRow` in `lib/store/keys.ts`, `.nullish()` because older rows lack it), its
+ * A new setting needs three things: its column (`endpointRow` in `lib/store/rows/endpoints.ts`, `.nullish()` because older rows lack it), its
  * bounds here, and its words for people (`routes/console/pages/endpoint_settings.tsx`).
  */
 import * as z from "zod";
-import { endpointRow } from "../../lib/store/keys.ts";
+import { endpointRow } from "../../lib/store/rows/endpoints.ts";
 import { MAX_PER_SECOND } from "../../lib/limits.ts";
 import { text } from "../../lib/text.ts";
 

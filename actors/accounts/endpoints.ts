@@ -5,21 +5,18 @@
 import { ApiError, invariant, notFound } from "../../lib/errors.ts";
 import type { EndpointHeaders } from "../../lib/http/endpoint_headers.ts";
 import type { EndpointId, IdentityId, Ids, PartnerId } from "../../lib/ids.ts";
+import { type Check, type Kv, setRow, type Write } from "../../lib/store/kv.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
 import {
+  endpointKeys,
   type EndpointRow,
-  type HealthRow,
   isTrustedUrl,
-  type KeyRow,
-  keys,
-  type Scope,
-  scopeName,
   scopeOfEndpoint,
-  type TenantRow,
-} from "../../lib/store/keys.ts";
+} from "../../lib/store/rows/endpoints.ts";
+import { type Scope, scopeName, tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { HOUR_MS, MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../../lib/limits.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import type { GuardedHttp } from "../../lib/http/guarded_http.ts";
-import type { Check, Kv, Write } from "../../lib/store/kv.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import type { Random } from "../../lib/runtime/ports.ts";
 import type { Sealer } from "../../lib/runtime/seal.ts";
@@ -71,8 +68,8 @@ export async function createEndpoint(
   const id = d.ids.next("endpoint");
   const { secret, sealed } = await newSecret(d, id, input.secret);
   const row = await change(d.committer, scopeName(scope), async () => {
-    const countKey = keys.endpointCount(scope);
-    const count = await d.kv.get<number>(countKey);
+    const countKey = endpointKeys.endpointCount(scope);
+    const count = await d.kv.get(countKey);
     if ((count.value ?? 0) >= MAX_ENDPOINTS_PER_SCOPE_OWNER) throw limitReached();
     const now = d.now();
     const bare: EndpointRow = {
@@ -99,8 +96,8 @@ export async function createEndpoint(
     const headed = await withHeaders(d, signed, input.headers ?? null);
     const row = await withLegacy(d, headed, input.legacy_signature ?? null);
     const writes: Write[] = [
-      { op: "set", key: keys.endpointOfScope(scope, id), value: true },
-      { op: "set", key: countKey, value: (count.value ?? 0) + 1 },
+      setRow(endpointKeys.endpointOfScope(scope, id), true),
+      setRow(countKey, (count.value ?? 0) + 1),
       ...order.writes,
       ...await changed(d, row, "webhook.created", by),
     ];
@@ -134,12 +131,12 @@ export async function updateEndpoint(
   by: By,
   budget?: Budget,
 ): Promise<EndpointRow> {
-  const before = await d.kv.get<EndpointRow>(keys.endpoint(id));
+  const before = await d.kv.get(endpointKeys.endpoint(id));
   const found = live(before.value), trusted = platformUrl(patch.url ?? found.url, by, found) !== null;
   await checkInput(d, scopeOfEndpoint(found), { ...patch, trusted }, budget);
   const filter = await filterOf(d, patch.filter ?? null, budget);
   return await change(d.committer, id, async () => {
-    const { value, versionstamp } = await d.kv.get<EndpointRow>(keys.endpoint(id));
+    const { value, versionstamp } = await d.kv.get(endpointKeys.endpoint(id));
     const old = live(value), url = patch.url ?? old.url;
     let row: EndpointRow = {
       ...old,
@@ -158,13 +155,13 @@ export async function updateEndpoint(
     if (patch.legacy_signature !== undefined) row = await withLegacy(d, row, patch.legacy_signature);
     const order = await withOrder(d, row, old), { writes } = order;
     row = order.row;
-    const checks: Check[] = [{ key: keys.endpoint(id), versionstamp }, ...order.checks];
+    const checks: Check[] = [{ key: endpointKeys.endpoint(id), versionstamp }, ...order.checks];
     if (patch.enabled === true) {
       row.disabled_reason = null;
-      const health = await d.kv.get<HealthRow>(keys.health(id));
+      const health = await d.kv.get(endpointKeys.health(id));
       if (health.value !== null && health.value.consecutive_failures > 0) {
-        checks.push({ key: keys.health(id), versionstamp: health.versionstamp });
-        writes.push({ op: "set", key: keys.health(id), value: withoutStreak(health.value) });
+        checks.push({ key: endpointKeys.health(id), versionstamp: health.versionstamp });
+        writes.push(setRow(endpointKeys.health(id), withoutStreak(health.value)));
       }
     }
     if (patch.enabled === false) row.disabled_reason = "manual";
@@ -192,7 +189,7 @@ export async function rotateSecret(
 ): Promise<{ row: EndpointRow; secret: string }> {
   const { secret, sealed } = await newSecret(d, id, given);
   const row = await change(d.committer, id, async () => {
-    const { value, versionstamp } = await d.kv.get<EndpointRow>(keys.endpoint(id));
+    const { value, versionstamp } = await d.kv.get(endpointKeys.endpoint(id));
     const old = live(value);
     const now = d.now();
     const row: EndpointRow = {
@@ -203,28 +200,28 @@ export async function rotateSecret(
       updated_at: now,
     };
     const writes = await changed(d, row, "webhook.secret_rotated", by);
-    return { unit: { checks: [{ key: keys.endpoint(id), versionstamp }], writes }, result: row };
+    return { unit: { checks: [{ key: endpointKeys.endpoint(id), versionstamp }], writes }, result: row };
   });
   return { row, secret };
 }
 
 /** What is pending for it is dropped by the delivery stages; its log stays readable. */
 export async function deleteEndpoint(d: EndpointDeps, id: EndpointId, by: By): Promise<void> {
-  const { value } = await d.kv.get<EndpointRow>(keys.endpoint(id));
+  const { value } = await d.kv.get(endpointKeys.endpoint(id));
   await change(d.committer, scopeName(scopeOfEndpoint(live(value))), async () => {
-    const { value, versionstamp } = await d.kv.get<EndpointRow>(keys.endpoint(id));
-    const old = live(value), scope = scopeOfEndpoint(old), countKey = keys.endpointCount(scope);
-    const count = await d.kv.get<number>(countKey);
+    const { value, versionstamp } = await d.kv.get(endpointKeys.endpoint(id));
+    const old = live(value), scope = scopeOfEndpoint(old), countKey = endpointKeys.endpointCount(scope);
+    const count = await d.kv.get(countKey);
     const now = d.now();
     const order = await withOrder(d, { ...old, deleted_at: now, updated_at: now }, old);
     const checks: Check[] = [
       ...order.checks,
-      { key: keys.endpoint(id), versionstamp },
+      { key: endpointKeys.endpoint(id), versionstamp },
       { key: countKey, versionstamp: count.versionstamp },
     ];
     const writes: Write[] = [
-      { op: "delete", key: keys.endpointOfScope(scope, id) },
-      { op: "set", key: countKey, value: Math.max(0, (count.value ?? 1) - 1) },
+      { op: "delete", key: endpointKeys.endpointOfScope(scope, id) },
+      setRow(countKey, Math.max(0, (count.value ?? 1) - 1)),
       ...order.writes,
       ...await changed(d, order.row, "webhook.deleted", by),
     ];
@@ -247,7 +244,7 @@ function platformUrl(url: string, by: By, old?: EndpointRow): string | null {
 /** The partner an endpoint counts under: its own, or its tenant's. */
 export async function partnerOfEndpoint(kv: Kv, row: EndpointRow): Promise<PartnerId | null> {
   if (row.tenant_id === null) return row.partner_id;
-  return (await kv.get<TenantRow>(keys.tenant(row.tenant_id))).value?.partner_id ?? null;
+  return (await kv.get(tenantKeys.tenant(row.tenant_id))).value?.partner_id ?? null;
 }
 
 async function disabledByHand(d: EndpointDeps, row: EndpointRow): Promise<StoredEvent> {
@@ -264,8 +261,8 @@ async function disabledByHand(d: EndpointDeps, row: EndpointRow): Promise<Stored
 export async function changed(d: EndpointDeps, row: EndpointRow, action: string, by: By): Promise<Write[]> {
   const partner = await partnerOfEndpoint(d.kv, row);
   return [
-    { op: "set", key: keys.endpoint(row.id), value: row },
-    { op: "set", key: keys.endpointsRevision(), value: d.ids.ulid() },
+    setRow(endpointKeys.endpoint(row.id), row),
+    setRow(endpointKeys.endpointsRevision(), d.ids.ulid()),
     ...auditWrites(d, { action, by, tenant: row.tenant_id, partner, subject: row.id }),
   ];
 }

@@ -3,8 +3,10 @@
  * keys a key may end.
  */
 import { ApiError, invalidRequest, notFound } from "../../lib/errors.ts";
-import { type KeyRow, keys, type OwnerRef, type PartnerRow, type TenantRow } from "../../lib/store/keys.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
+import { ownerKeys } from "../../lib/store/rows/owners.ts";
+import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import type { KeySpec } from "./api_keys.ts";
 import { holds, reachesTenant } from "./reach.ts";
 import { tenantOf } from "./tenancy.ts";
@@ -27,7 +29,7 @@ export async function subjectOf(kv: Kv, spec: KeySpec, by: KeyRow | null) {
       return none;
     case "partner": {
       const id = wanted(spec.partner_id ?? by?.partner_id, "partner_id");
-      const partner = await kv.get<PartnerRow>(keys.partner(id));
+      const partner = await kv.get(tenantKeys.partner(id));
       if (partner.value === null || by?.level === "partner" && by.partner_id !== id) {
         throw notFound("partner");
       }
@@ -35,13 +37,13 @@ export async function subjectOf(kv: Kv, spec: KeySpec, by: KeyRow | null) {
     }
     case "tenant": {
       const id = wanted(spec.tenant_id ?? by?.tenant_id, "tenant_id");
-      const { value: tenant } = await kv.get<TenantRow>(keys.tenant(id));
+      const { value: tenant } = await kv.get(tenantKeys.tenant(id));
       if (tenant === null || by !== null && !reachesTenant(by, tenant)) throw notFound("tenant");
       return { ...none, tenant_id: id, tenant };
     }
     case "identity": {
       const id = wanted(spec.identity_id ?? by?.identity_id, "identity_id");
-      const { value: owner } = await kv.get<OwnerRef>(keys.ownerOf(id));
+      const { value: owner } = await kv.get(ownerKeys.ownerOf(id));
       const tenant = await tenantOf(kv, owner?.tenant);
       if (owner === null || owner.kind !== "mailbox") throw notFound("identity");
       if (tenant === null || by !== null && !reachesTenant(by, tenant)) throw notFound("identity");

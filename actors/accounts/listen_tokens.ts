@@ -6,8 +6,9 @@
  */
 import { ApiError } from "../../lib/errors.ts";
 import type { TenantId } from "../../lib/ids.ts";
-import { type KeyRow, keys, type SessionRow } from "../../lib/store/keys.ts";
-import type { Kv } from "../../lib/store/kv.ts";
+import { type Kv, setRow } from "../../lib/store/kv.ts";
+import { consoleKeys, type SessionRow } from "../../lib/store/rows/console.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { isGood, newToken, PORTAL_SESSION_MS, type PortalDeps, portalKey, tokenHash } from "./portal.ts";
 import { holds } from "./reach.ts";
 
@@ -38,10 +39,10 @@ export async function createListenToken(
     created_at: now,
     expires_at: now + PORTAL_SESSION_MS,
   };
-  const key = keys.session(tokenHash("listen", token, d.pepper));
+  const key = consoleKeys.session(tokenHash("listen", token, d.pepper));
   await d.committer.commit({
     checks: [],
-    writes: [{ op: "set", key, value: row, expireIn: PORTAL_SESSION_MS }],
+    writes: [setRow(key, row, { expireIn: PORTAL_SESSION_MS })],
   });
   return { token, expires_at: row.expires_at };
 }
@@ -56,7 +57,7 @@ export interface ListenTokenDeps {
 
 /** The key that a token acts as. Null when it has expired, never was, or when the key behind it has ended. */
 export async function keyOfListenToken(d: ListenTokenDeps, token: string): Promise<KeyRow | null> {
-  const { value: session } = await d.kv.get<SessionRow>(keys.session(tokenHash("listen", token, d.pepper)));
+  const { value: session } = await d.kv.get(consoleKeys.session(tokenHash("listen", token, d.pepper)));
   const now = d.now();
   if (!session?.portal || session.expires_at <= now) return null;
   const maker = await d.keyCache.get(session.lookup);

@@ -8,18 +8,13 @@ import { Buffer } from "node:buffer";
 import { createHmac } from "node:crypto";
 import { ApiError } from "../../lib/errors.ts";
 import { type Ids, parseId } from "../../lib/ids.ts";
-import {
-  type KeyRow,
-  keys,
-  type Permission,
-  type PortalLinkRow,
-  type SessionRow,
-  type TenantRow,
-} from "../../lib/store/keys.ts";
+import { type Kv, setRow, type Write } from "../../lib/store/kv.ts";
+import { consoleKeys, type PortalLinkRow, type SessionRow } from "../../lib/store/rows/console.ts";
+import { controlKeys, type KeyRow, type Permission } from "../../lib/store/rows/control.ts";
+import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { HOUR_MS, PORTAL_REMEMBERED_MS } from "../../lib/limits.ts";
 import { holds } from "./reach.ts";
 import type { Committer } from "../../lib/store/committer.ts";
-import type { Kv, Write } from "../../lib/store/kv.ts";
 import type { Random } from "../../lib/runtime/ports.ts";
 import { auditWrites } from "./audit.ts";
 import { change } from "../../lib/store/change.ts";
@@ -64,7 +59,7 @@ export async function createPortalLink(
 ): Promise<{ row: PortalLinkRow; token: string }> {
   const token = newToken(d.random), id = d.ids.next("portalLink");
   const made = await change(d.committer, id, async () => {
-    const { value: lookup } = await d.kv.get<string>(keys.apiKeyById(by.id));
+    const { value: lookup } = await d.kv.get(controlKeys.apiKeyById(by.id));
     if (lookup === null) throw noKey();
     const now = d.now();
     const row: PortalLinkRow = {
@@ -75,9 +70,9 @@ export async function createPortalLink(
       created_at: now,
       expires_at: now + input.ttlMs,
     };
-    const key = keys.portalLink(tokenHash("portal", token, d.pepper));
+    const key = consoleKeys.portalLink(tokenHash("portal", token, d.pepper));
     const writes: Write[] = [
-      { op: "set", key, value: row, expireIn: input.ttlMs },
+      setRow(key, row, { expireIn: input.ttlMs }),
       ...auditOf(d, "portal_link.created", row, input.tenant, by),
     ];
     return { unit: { checks: [{ key, versionstamp: null }], writes }, result: row };
@@ -90,7 +85,7 @@ export async function findPortalLink(
   d: Pick<PortalDeps, "kv" | "now" | "pepper">,
   token: string,
 ): Promise<PortalLinkRow | null> {
-  const { value } = await d.kv.get<PortalLinkRow>(keys.portalLink(tokenHash("portal", token, d.pepper)));
+  const { value } = await d.kv.get(consoleKeys.portalLink(tokenHash("portal", token, d.pepper)));
   return value !== null && value.expires_at > d.now() ? value : null;
 }
 
@@ -102,13 +97,13 @@ export async function redeemPortalLink(
   d: PortalDeps,
   token: string,
 ): Promise<{ session: SessionRow; sessionToken: string } | null> {
-  const key = keys.portalLink(tokenHash("portal", token, d.pepper));
-  const { value: row, versionstamp } = await d.kv.get<PortalLinkRow>(key);
+  const key = consoleKeys.portalLink(tokenHash("portal", token, d.pepper));
+  const { value: row, versionstamp } = await d.kv.get(key);
   const now = d.now();
   if (row === null || row.expires_at <= now) return null;
   const [{ value: maker }, { value: tenant }] = await Promise.all([
-    d.kv.get<KeyRow>(keys.apiKey(row.lookup)),
-    d.kv.get<TenantRow>(keys.tenant(row.tenant_id)),
+    d.kv.get(controlKeys.apiKey(row.lookup)),
+    d.kv.get(tenantKeys.tenant(row.tenant_id)),
   ]);
   if (maker === null || !isGood(maker, now) || tenant === null) return null;
   const session: SessionRow = {
@@ -122,12 +117,9 @@ export async function redeemPortalLink(
     checks: [{ key, versionstamp }],
     writes: [
       { op: "delete", key },
-      {
-        op: "set",
-        key: keys.session(tokenHash("session", sessionToken, d.pepper)),
-        value: session,
+      setRow(consoleKeys.session(tokenHash("session", sessionToken, d.pepper)), session, {
         expireIn: PORTAL_REMEMBERED_MS,
-      },
+      }),
       ...auditOf(d, "portal_link.used", row, tenant, { id: row.id as unknown as KeyRow["id"] }),
     ],
   });

@@ -6,7 +6,10 @@
  * - `tenant`: its tenant
  * - `identity`: its own identity
  */
-import type { EndpointRow, EventRow, KeyLevel, KeyRow, Scope, TenantRow } from "../../lib/store/keys.ts";
+import type { KeyLevel, KeyRow } from "../../lib/store/rows/control.ts";
+import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import type { EventRow } from "../../lib/store/rows/events.ts";
+import type { Scope, TenantRow } from "../../lib/store/rows/tenants.ts";
 
 /** Widest first. */
 const WIDTH: Record<KeyLevel, number> = { platform: 3, partner: 2, tenant: 1, identity: 0 };

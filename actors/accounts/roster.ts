@@ -4,8 +4,9 @@
  */
 import type { EndpointId, PartnerId, TenantId } from "../../lib/ids.ts";
 import { sharedPass, type SharedPassDeps } from "../../lib/runtime/shared_pass.ts";
-import { type EndpointRow, keys, type TenantRow } from "../../lib/store/keys.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
+import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 
 export interface Roster {
   tenants: readonly ListedTenant[];
@@ -45,13 +46,13 @@ async function readRoster(kv: Kv): Promise<Roster> {
   const newest = { reverse: true, limit: MAX_LISTED, batchSize: PAGE };
   const partners = new Map<TenantId, PartnerId | null>();
   const tenants: ListedTenant[] = [], endpoints: ListedEndpoint[] = [];
-  for await (const { value } of kv.list<TenantRow>({ prefix: keys.tenants() }, newest)) {
+  for await (const { value } of kv.list({ prefix: tenantKeys.tenants() }, newest)) {
     const { id, partner_id: partner, name, slug, external_id: external = null } = value;
     partners.set(id, partner);
     tenants.push({ id, partner, name, slug, external });
   }
   let read = 0;
-  for await (const { value } of kv.list<EndpointRow>({ prefix: keys.endpoints() }, newest)) {
+  for await (const { value } of kv.list({ prefix: endpointKeys.endpoints() }, newest)) {
     read++;
     if (value.deleted_at !== null) continue;
     const { id, tenant_id: tenant, partner_id, url, description, enabled } = value;

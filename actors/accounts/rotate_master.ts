@@ -10,14 +10,15 @@
  */
 import { ApiError } from "../../lib/errors.ts";
 import type { EndpointId, Ids } from "../../lib/ids.ts";
-import { after, type EndpointRow, keys, type MasterRotationRow, within } from "../../lib/store/keys.ts";
+import { after, within } from "../../lib/store/key.ts";
+import { getAll, type Kv, setRow, type Write } from "../../lib/store/kv.ts";
+import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import { type MasterRotationRow, storeKeys } from "../../lib/store/rows/store.ts";
 import { LEAST_CHECKS_PER_COMMIT } from "../../lib/limits.ts";
 import type { Committer } from "../../lib/store/committer.ts";
-import type { Kv, Write } from "../../lib/store/kv.ts";
 import { type Sealer, SealError } from "../../lib/runtime/seal.ts";
 import { auditWrites } from "./audit.ts";
 import { change } from "../../lib/store/change.ts";
-import { getAll } from "../../lib/store/events/event_store.ts";
 import { SEALED_COLUMNS, type SealedColumn, secretAad } from "../delivery/secrets.ts";
 
 export interface RotateDeps {
@@ -59,7 +60,7 @@ const MAX_PASSES = 5;
 
 /** @throws ApiError 409 `invalid_state` when values under another key keep appearing. */
 export async function rotateMaster(d: RotateDeps): Promise<Rotated> {
-  const found = (await d.kv.get<MasterRotationRow>(keys.masterRotation())).value;
+  const found = (await d.kv.get(storeKeys.masterRotation())).value;
   const resumedAfter = found?.kid === d.sealer.kid ? found.after : null;
   const done: Rotated = { endpoints: 0, resealed: 0, resumedAfter, unopenable: [] };
   for (let pass = 0, from = resumedAfter;; pass++, from = null) {
@@ -71,7 +72,7 @@ export async function rotateMaster(d: RotateDeps): Promise<Rotated> {
     if (from === null && done.resealed === before) break;
     if (pass === MAX_PASSES) throw keepsAppearing();
   }
-  const writes: Write[] = [{ op: "delete", key: keys.masterRotation() }];
+  const writes: Write[] = [{ op: "delete", key: storeKeys.masterRotation() }];
   if (done.resealed > 0 || resumedAfter !== null) {
     const entry = { action: "master_key.rotated", by: null, tenant: null, partner: null };
     writes.push(...auditWrites(d, { ...entry, subject: d.sealer.kid }));
@@ -82,9 +83,9 @@ export async function rotateMaster(d: RotateDeps): Promise<Rotated> {
 
 async function onePass(d: RotateDeps, from: EndpointId | null, done: Rotated): Promise<void> {
   for (let at = from;;) {
-    const start = at === null ? within(keys.endpoints(), "") : after(keys.endpoint(at));
+    const start = at === null ? within(endpointKeys.endpoints(), "") : after(endpointKeys.endpoint(at));
     const ids: EndpointId[] = [];
-    const rows = d.kv.list<EndpointRow>({ prefix: keys.endpoints(), start }, { limit: BATCH });
+    const rows = d.kv.list({ prefix: endpointKeys.endpoints(), start }, { limit: BATCH });
     for await (const entry of rows) ids.push(entry.key[1] as EndpointId);
     if (ids.length === 0) return;
     at = ids.at(-1)!;
@@ -104,20 +105,20 @@ async function resealBatch(d: RotateDeps, ids: readonly EndpointId[], at: Endpoi
   return await change(d.committer, "master rotation", async () => {
     const result = { resealed: 0, unopenable: [] as Unopenable[] };
     const checks = [], writes: Write[] = [];
-    for (const { key, value, versionstamp } of await getAll<EndpointRow>(d.kv, ids.map(keys.endpoint))) {
+    for (const { key, value, versionstamp } of await getAll(d.kv, ids.map(endpointKeys.endpoint))) {
       if (value === null) continue;
       const row = { ...value };
       const resealed = await resealRow(d, row, result.unopenable);
       if (resealed === 0) continue;
       result.resealed += resealed;
       checks.push({ key, versionstamp });
-      writes.push({ op: "set", key, value: row });
+      writes.push(setRow(key, row));
     }
     if (writes.length === 0) return { unit: null, result };
     const cursor: MasterRotationRow = { kid: d.sealer.kid, after: at };
     writes.push(
-      { op: "set", key: keys.endpointsRevision(), value: d.ids.ulid() },
-      { op: "set", key: keys.masterRotation(), value: cursor },
+      setRow(endpointKeys.endpointsRevision(), d.ids.ulid()),
+      setRow(storeKeys.masterRotation(), cursor),
     );
     return { unit: { checks, writes }, result };
   });

@@ -9,19 +9,20 @@
  */
 import { ApiError, invalidState, notFound } from "../../lib/errors.ts";
 import type { ExternalId, Ids, PartnerId, TenantId } from "../../lib/ids.ts";
+import { type Check, type Kv, setRow, type Write } from "../../lib/store/kv.ts";
+import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import {
-  keys,
   type PartnerRow,
   type Policy,
   type Scope,
   scopeName,
   scopeNamed,
+  tenantKeys,
   type TenantRow,
-} from "../../lib/store/keys.ts";
+} from "../../lib/store/rows/tenants.ts";
 import { EVENTS_DAYS_DEFAULT, TEXT_BYTES_DEFAULT } from "../../lib/limits.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
-import type { Check, Kv, Write } from "../../lib/store/kv.ts";
 import { auditWrites, type By } from "./audit.ts";
 import { change } from "../../lib/store/change.ts";
 import { passIsDue } from "../delivery/retention.ts";
@@ -63,7 +64,7 @@ const NOBODY = `ten_${"0".repeat(26)}` as TenantId;
  * must not tell whether the thing is somebody else's or does not exist.
  */
 export async function tenantOf(kv: Kv, id: TenantId | null | undefined): Promise<TenantRow | null> {
-  return (await kv.get<TenantRow>(keys.tenant(id ?? NOBODY))).value;
+  return (await kv.get(tenantKeys.tenant(id ?? NOBODY))).value;
 }
 
 export async function createPartner(d: TenancyDeps, name: string, by: By): Promise<PartnerRow> {
@@ -78,9 +79,9 @@ export async function createPartner(d: TenancyDeps, name: string, by: By): Promi
   return await change(d.committer, row.id, () =>
     Promise.resolve({
       unit: {
-        checks: [{ key: keys.partner(row.id), versionstamp: null }],
+        checks: [{ key: tenantKeys.partner(row.id), versionstamp: null }],
         writes: [
-          { op: "set", key: keys.partner(row.id), value: row },
+          setRow(tenantKeys.partner(row.id), row),
           ...auditWrites(d, {
             action: "partner.created",
             by,
@@ -105,7 +106,7 @@ export async function updatePartner(
   by: By,
 ): Promise<{ row: PartnerRow; reactivated: boolean }> {
   return await change(d.committer, id, async () => {
-    const { value: old, versionstamp } = await d.kv.get<PartnerRow>(keys.partner(id));
+    const { value: old, versionstamp } = await d.kv.get(tenantKeys.partner(id));
     if (old === null) throw notFound("partner");
     const row: PartnerRow = {
       ...old,
@@ -118,13 +119,13 @@ export async function updatePartner(
     }
     const action = row.status === old.status ? "partner.updated" : `partner.${row.status}`;
     const writes: Write[] = [
-      { op: "set", key: keys.partner(id), value: row },
-      { op: "set", key: keys.endpointsRevision(), value: d.ids.ulid() },
+      setRow(tenantKeys.partner(id), row),
+      setRow(endpointKeys.endpointsRevision(), d.ids.ulid()),
       ...auditWrites(d, { action, by, tenant: null, partner: id, subject: id }),
     ];
     const reactivated = old.status === "suspended" && row.status === "active";
     return {
-      unit: { checks: [{ key: keys.partner(id), versionstamp }], writes },
+      unit: { checks: [{ key: tenantKeys.partner(id), versionstamp }], writes },
       result: { row, reactivated },
     };
   });
@@ -161,14 +162,14 @@ export async function createTenant(d: TenancyDeps, input: NewTenant, by: By): Pr
   const namesakes = namesakesOf(partner);
   const given = input.slug ?? slugOf(external!);
   return await change(d.committer, `${scopeName(namesakes)} ${external ?? given}`, async () => {
-    const externalKey = external === undefined ? null : keys.tenantExternal(namesakes, external);
+    const externalKey = external === undefined ? null : tenantKeys.tenantExternal(namesakes, external);
     if (externalKey !== null && (await d.kv.get(externalKey)).value !== null) throw taken("external_id");
     let slug = given;
-    if ((await d.kv.get(keys.tenantSlug(namesakes, slug))).value !== null) {
+    if ((await d.kv.get(tenantKeys.tenantSlug(namesakes, slug))).value !== null) {
       if (input.slug !== undefined) throw taken("slug");
       slug = `${given}-${id.slice(-8).toLowerCase()}`; // nobody chose it, so another one will do
     }
-    const slugKey = keys.tenantSlug(namesakes, slug);
+    const slugKey = tenantKeys.tenantSlug(namesakes, slug);
     const now = d.now();
     const row: TenantRow = {
       id,
@@ -182,19 +183,19 @@ export async function createTenant(d: TenancyDeps, input: NewTenant, by: By): Pr
     };
     const checks: Check[] = [{ key: slugKey, versionstamp: null }];
     const writes: Write[] = [
-      { op: "set", key: keys.tenant(id), value: row },
-      { op: "set", key: slugKey, value: id },
+      setRow(tenantKeys.tenant(id), row),
+      setRow(slugKey, id),
       ...auditWrites(d, { action: "tenant.created", by, tenant: id, partner, subject: id }),
     ];
     if (externalKey !== null) {
       checks.push({ key: externalKey, versionstamp: null });
-      writes.push({ op: "set", key: externalKey, value: id });
+      writes.push(setRow(externalKey, id));
     }
     if (partner !== null) {
-      const { key, value, versionstamp } = await d.kv.get<PartnerRow>(keys.partner(partner));
+      const { key, value, versionstamp } = await d.kv.get(tenantKeys.partner(partner));
       if (value === null) throw notFound("partner");
       checks.push({ key, versionstamp });
-      writes.push({ op: "set", key: keys.tenantOfPartner(partner, id), value: true });
+      writes.push(setRow(tenantKeys.tenantOfPartner(partner, id), true));
     }
     return { unit: { checks, writes }, result: row };
   });
@@ -212,7 +213,7 @@ export async function updateTenant(
   by: By,
 ): Promise<{ row: TenantRow; event: PlatformAppended | null }> {
   return await change(d.committer, id, async () => {
-    const { value: old, versionstamp } = await d.kv.get<TenantRow>(keys.tenant(id));
+    const { value: old, versionstamp } = await d.kv.get(tenantKeys.tenant(id));
     if (old === null) throw notFound("tenant");
     const row: TenantRow = {
       ...old,
@@ -228,7 +229,7 @@ export async function updateTenant(
     }
     if (fields.length > 0) row.policy_version = (old.policy_version ?? 1) + 1;
     const writes: Write[] = [
-      { op: "set", key: keys.tenant(id), value: row },
+      setRow(tenantKeys.tenant(id), row),
       ...auditWrites(d, { action: "tenant.updated", by, tenant: id, partner: row.partner_id, subject: id }),
       ...called.writes,
     ];
@@ -236,7 +237,7 @@ export async function updateTenant(
     if (event !== null) writes.push(...platformEventWrites(event));
     const shorter = row.policy.retention.events_days < old.policy.retention.events_days;
     const also = shorter ? await passIsDue(d) : { checks: [], writes: [] };
-    const checks = [{ key: keys.tenant(id), versionstamp }, ...also.checks, ...called.checks];
+    const checks = [{ key: tenantKeys.tenant(id), versionstamp }, ...also.checks, ...called.checks];
     return {
       unit: { checks, writes: [...writes, ...also.writes], carry: event === null ? [] : [event] },
       result: { row, event: event && asAppended(event) },
@@ -253,9 +254,9 @@ async function calledAnew(
   const { external_id: external } = row;
   if (external === undefined || external === old.external_id) return { checks: [], writes: [] };
   if (old.external_id !== undefined) throw keepsItsId();
-  const key = keys.tenantExternal(namesakesOf(row.partner_id), external);
+  const key = tenantKeys.tenantExternal(namesakesOf(row.partner_id), external);
   if ((await kv.get(key)).value !== null) throw taken("external_id");
-  return { checks: [{ key, versionstamp: null }], writes: [{ op: "set", key, value: row.id }] };
+  return { checks: [{ key, versionstamp: null }], writes: [setRow(key, row.id)] };
 }
 
 const LIMITS = ["events_per_second", "event_bytes_per_second", "storage_quota_bytes"] as const;

@@ -7,7 +7,8 @@
  */
 import { ApiError, notFound } from "../../lib/errors.ts";
 import { parseExternalId, type TenantId } from "../../lib/ids.ts";
-import { type KeyRow, keys, type TenantRow } from "../../lib/store/keys.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
+import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import type { Owners } from "../outbox/owner.ts";
 import { holds, scopeOf } from "./reach.ts";
 import { createTenant, type NewTenant, type TenancyDeps } from "./tenancy.ts";
@@ -39,10 +40,10 @@ export function makeTenantNames(d: TenancyDeps & { owners: Pick<Owners, "tenantO
       const own = await d.owners.tenantOf(scope.tenant);
       return own.external_id === external ? own.id : named as TenantId;
     }
-    const row = keys.tenantExternal(scope, external), name = row.join(" ");
+    const row = tenantKeys.tenantExternal(scope, external), name = row.join(" ");
     const known = kept.get(name);
     if (known !== undefined) return known;
-    const { value } = await d.kv.get<TenantId>(row);
+    const { value } = await d.kv.get(row);
     if (value === null) return named as TenantId;
     if (kept.size >= MAX_KEPT) kept.clear();
     kept.set(name, value);

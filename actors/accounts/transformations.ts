@@ -4,14 +4,14 @@ import type { EndpointId } from "../../lib/ids.ts";
 import { CODE_VERSIONS_KEPT } from "../../lib/limits.ts";
 import type { Sandbox } from "../../lib/runtime/ports.ts";
 import { change } from "../../lib/store/change.ts";
+import { type Kv, setRow, type Write } from "../../lib/store/kv.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
+import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import {
   codeVersionOf,
-  type EndpointRow,
-  type KeyRow,
-  keys,
+  transformationKeys,
   type TransformationRow,
-} from "../../lib/store/keys.ts";
-import type { Kv, Write } from "../../lib/store/kv.ts";
+} from "../../lib/store/rows/transformations.ts";
 import { runCodeNow } from "../delivery/transform/output.ts";
 import { demandObeyed } from "./endpoint_input.ts";
 import { changed, type EndpointDeps, live } from "./endpoints.ts";
@@ -28,17 +28,17 @@ export async function setTransformation(
   code: string | null,
   by: Pick<KeyRow, "id" | "name" | "level"> | null,
 ): Promise<TransformationRow | null> {
-  const key = keys.endpoint(id);
+  const key = endpointKeys.endpoint(id);
   if (code !== null) {
     demandObeyed(d.schema, "a transformation");
-    const endpoint = live((await d.kv.get<EndpointRow>(key)).value);
+    const endpoint = live((await d.kv.get(key)).value);
     const loaded = await runCodeNow(d.sandbox, { endpoint, code, envelope: null });
     if ("error" in loaded) {
       throw invalidRequest([{ path: "code", message: `does not load: ${loaded.error}` }]);
     }
   }
   return await change(d.committer, id, async () => {
-    const { value, versionstamp } = await d.kv.get<EndpointRow>(key);
+    const { value, versionstamp } = await d.kv.get(key);
     const old = live(value), now = d.now(), version = (old.transformation?.version ?? 0) + 1;
     if (code === null && codeVersionOf(old) === null) return { unit: null, result: null };
     const author = by && { id: by.id, name: by.name, level: by.level };
@@ -49,11 +49,11 @@ export async function setTransformation(
       updated_at: now,
     };
     const writes: Write[] = [
-      { op: "set", key: keys.transformation(id, version), value: made },
+      setRow(transformationKeys.transformation(id, version), made),
       ...await changed(d, row, `webhook.transformation_${code === null ? "removed" : "changed"}`, by),
     ];
     const oldest = version - CODE_VERSIONS_KEPT;
-    if (oldest > 0) writes.push({ op: "delete", key: keys.transformation(id, oldest) });
+    if (oldest > 0) writes.push({ op: "delete", key: transformationKeys.transformation(id, oldest) });
     return { unit: { checks: [{ key, versionstamp }], writes }, result: made };
   });
 }
@@ -61,6 +61,6 @@ export async function setTransformation(
 /** All that are kept, the newest first. */
 export const versionsOf = (kv: Kv, id: EndpointId): Promise<TransformationRow[]> =>
   Array.fromAsync(
-    kv.list<TransformationRow>({ prefix: keys.transformationsOf(id) }, { reverse: true }),
+    kv.list({ prefix: transformationKeys.transformationsOf(id) }, { reverse: true }),
     ({ value }) => value,
   );

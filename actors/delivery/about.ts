@@ -1,6 +1,6 @@
 /** What a fault is about, for its log line: the ids of an endpoint and an event, as far as it is one alone (P1). */
 import type { LogFields } from "../../lib/runtime/log.ts";
-import type { Job } from "../../lib/store/keys.ts";
+import type { Job } from "../../lib/store/rows/jobs.ts";
 
 export type About = Pick<LogFields, "endpoint_id" | "event_id" | "event_key">;
 

@@ -6,8 +6,9 @@ import { type GuardedHttp, type Sent, WITHDRAWN } from "../../lib/http/guarded_h
 import { COMMIT_SLACK_MS, DEADLINE_MS, JOB_RETRY_MS } from "../../lib/limits.ts";
 import { signatureHeader, type Signer } from "../../lib/signing.ts";
 import { loadEvents, type StoredEvent } from "../../lib/store/events/event_store.ts";
-import { type DeliverJob, type EndpointRow, isTrustedUrl } from "../../lib/store/keys.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import { type EndpointRow, isTrustedUrl } from "../../lib/store/rows/endpoints.ts";
+import type { DeliverJob } from "../../lib/store/rows/jobs.ts";
 import { fillStates, isSuperseded } from "./attempts/delivery_state.ts";
 import type { Delivery, OpenClaim, Result } from "./delivery.ts";
 import { type Directory, heldBy, type Target } from "./directory.ts";

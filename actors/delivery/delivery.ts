@@ -6,7 +6,7 @@ import type { EventKey } from "../../lib/ids.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import type { Claim } from "../../lib/store/jobs.ts";
 import type { AttemptError } from "../../lib/attempt_errors.ts";
-import type { DeliverItem, Job } from "../../lib/store/keys.ts";
+import type { DeliverItem, Job } from "../../lib/store/rows/jobs.ts";
 import type { StateRead } from "./attempts/delivery_state.ts";
 import type { Target } from "./directory.ts";
 import type { Kept } from "./exchanges/exchange.ts";

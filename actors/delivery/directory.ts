@@ -3,12 +3,12 @@
  * once and learns whether anything changed, in any isolate. So no cached endpoint is dialled after it was disabled or deleted (D2).
  */
 import type { EndpointId, PartnerId, TenantId } from "../../lib/ids.ts";
-import { type EndpointRow, keys, type PartnerRow, type Scope, type TenantRow } from "../../lib/store/keys.ts";
+import { getAll, type Kv, type KvEntry } from "../../lib/store/kv.ts";
+import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import { type Scope, tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { ENDPOINT_CACHE_MS } from "../../lib/limits.ts";
 import type { MatchEvent } from "../../lib/match.ts";
-import type { Kv } from "../../lib/store/kv.ts";
 import { Cache } from "../../lib/runtime/cache.ts";
-import { getAll } from "../../lib/store/events/event_store.ts";
 
 /** An endpoint as the pipeline sees it. */
 export interface Target {
@@ -70,7 +70,7 @@ export function makeDirectory(deps: { kv: Kv; now(): number; clock(): number }):
 
   async function readRevision() {
     const asked = generation, asking = clock();
-    const { versionstamp } = await kv.get(keys.endpointsRevision());
+    const { versionstamp } = await kv.get(endpointKeys.endpointsRevision());
     if (asked === generation) freshUntil = asking + FRESH_MS;
     if (versionstamp === revision) return;
     revision = versionstamp;
@@ -114,10 +114,10 @@ export function makeDirectory(deps: { kv: Kv; now(): number; clock(): number }):
   async function load(scope: Scope, partner: PartnerId | null): Promise<Target[]> {
     const loaded = generation;
     const ids: EndpointId[] = [];
-    for await (const entry of kv.list({ prefix: keys.endpointsOfScope(scope) })) {
+    for await (const entry of kv.list({ prefix: endpointKeys.endpointsOfScope(scope) })) {
       ids.push(entry.key[2] as EndpointId);
     }
-    const rows = await getAll<EndpointRow>(kv, ids.map(keys.endpoint));
+    const rows = await getAll(kv, ids.map(endpointKeys.endpoint));
     const holder = scope.level === "platform" ? null : partner;
     const suspended = await isSuspended(holder);
     return rows.flatMap((found) =>
@@ -126,7 +126,7 @@ export function makeDirectory(deps: { kv: Kv; now(): number; clock(): number }):
   }
 
   /** A row with a filter stays one object while it is in use and unchanged, so that its filter is compiled once. */
-  function kept(found: Deno.KvEntry<EndpointRow>): EndpointRow {
+  function kept(found: KvEntry<EndpointRow>): EndpointRow {
     if (!found.value.filter) return found.value;
     const before = withFilters.get(found.value.id);
     const same = before?.versionstamp === found.versionstamp && before.row.deref();
@@ -139,7 +139,7 @@ export function makeDirectory(deps: { kv: Kv; now(): number; clock(): number }):
   function endpoint(id: EndpointId): Promise<Target | null> {
     return single.get(id, async () => {
       const loaded = generation;
-      const { value: row } = await kv.get<EndpointRow>(keys.endpoint(id));
+      const { value: row } = await kv.get(endpointKeys.endpoint(id));
       if (row === null) return null;
       const partner = row.partner_id ?? await partnerOf(row.tenant_id);
       return { row, partner, suspended: await isSuspended(partner), generation: loaded };
@@ -148,12 +148,12 @@ export function makeDirectory(deps: { kv: Kv; now(): number; clock(): number }):
 
   async function partnerOf(tenant: TenantId | null): Promise<PartnerId | null> {
     if (tenant === null) return null;
-    return (await kv.get<TenantRow>(keys.tenant(tenant))).value?.partner_id ?? null;
+    return (await kv.get(tenantKeys.tenant(tenant))).value?.partner_id ?? null;
   }
 
   async function isSuspended(partner: PartnerId | null): Promise<boolean> {
     if (partner === null) return false;
-    return (await kv.get<PartnerRow>(keys.partner(partner))).value?.status === "suspended";
+    return (await kv.get(tenantKeys.partner(partner))).value?.status === "suspended";
   }
 
   return {

@@ -11,35 +11,37 @@
 import type { EventKey } from "../../lib/ids.ts";
 import { VISIBILITY_MS } from "../../lib/limits.ts";
 import { eventRowOf } from "../../lib/store/events/event_row.ts";
-import { getAll, type StoredEvent } from "../../lib/store/events/event_store.ts";
-import { keys, type OwnerRef } from "../../lib/store/keys.ts";
-import type { Kv } from "../../lib/store/kv.ts";
+import type { StoredEvent } from "../../lib/store/events/event_store.ts";
+import { getAll, type Kv } from "../../lib/store/kv.ts";
+import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
+import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import type { Tx } from "../outbox/owner.ts";
 import type { Delivery } from "./delivery.ts";
 import type { Target } from "./directory.ts";
 
 /** Part of the command that deletes an owner. */
 export function deleteEvents(tx: Tx, owner = tx.owner): void {
-  tx.set(keys.eventsDeleted(owner), true);
+  tx.set(eventKeys.eventsDeleted(owner), true);
   eventsAreErased(tx);
 }
 
 /** Part of the command that goes on with the erasure of an owner: an earlier release may have deleted it without this row. */
 export async function keepDeleted(tx: Tx, owner: OwnerRef): Promise<void> {
-  if (await tx.get(keys.eventsDeleted(owner)) === null) deleteEvents(tx, owner);
+  if (await tx.get(eventKeys.eventsDeleted(owner)) === null) deleteEvents(tx, owner);
 }
 
 /** Part of the command that ends an erasure of single events. */
-export const eventsAreErased = (tx: Tx): void => tx.set(keys.endpointsRevision(), tx.ids.ulid());
+export const eventsAreErased = (tx: Tx): void => tx.set(endpointKeys.endpointsRevision(), tx.ids.ulid());
 
 /** Part of the command that ends the erasure of an owner. What was read before it is sent within its claim, or not at all. */
 export const ownerIsErased = (tx: Tx, owner: OwnerRef): void =>
-  tx.set(keys.eventsDeleted(owner), true, VISIBILITY_MS);
+  tx.set(eventKeys.eventsDeleted(owner), true, VISIBILITY_MS);
 
 const mayBeErased = ({ kind }: StoredEvent): boolean => kind === "mailbox";
 
 const deletionOf = ({ tenant, owner }: StoredEvent) =>
-  keys.eventsDeleted({ kind: "mailbox", tenant, id: owner } as OwnerRef);
+  eventKeys.eventsDeleted({ kind: "mailbox", tenant, id: owner } as OwnerRef);
 
 /** Those of the events whose owner is deleted. */
 export async function ofDeletedOwners(kv: Kv, events: Iterable<StoredEvent>): Promise<Set<EventKey>> {
@@ -63,7 +65,7 @@ export const isOutdated = ({ event, generation }: Delivery, target: Target): boo
 /** Looks it up. */
 export async function isErased(delivery: Delivery, target: Target, kv: Kv): Promise<boolean> {
   const event = delivery.event!;
-  const [stored, deletion] = await kv.getMany([keys.event(event.key), deletionOf(event)]);
+  const [stored, deletion] = await kv.getMany([eventKeys.event(event.key), deletionOf(event)]);
   if (deletion!.value !== null || (eventRowOf(event.key, stored!.value)?.erased ?? true)) return true;
   delivery.generation = target.generation;
   return false;

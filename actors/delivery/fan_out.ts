@@ -3,9 +3,10 @@
  * it), S1 (one match function) and O3 (the stored bytes go on).
  */
 import type { EventKey } from "../../lib/ids.ts";
-import { getAll, loadEvents, type StoredEvent } from "../../lib/store/events/event_store.ts";
-import { type FanoutJob, type Job, keys } from "../../lib/store/keys.ts";
-import type { Kv } from "../../lib/store/kv.ts";
+import { loadEvents, type StoredEvent } from "../../lib/store/events/event_store.ts";
+import { getAll, type Kv } from "../../lib/store/kv.ts";
+import type { FanoutJob, Job } from "../../lib/store/rows/jobs.ts";
+import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
 import { orderOf } from "../../lib/store/orders.ts";
 import { fillStates, fillStatesOfNewJob } from "./attempts/delivery_state.ts";
 import type { Delivery, OpenClaim } from "./delivery.ts";
@@ -137,7 +138,7 @@ async function withStates(kv: Kv, claim: OpenClaim, deliveries: Delivery[]): Pro
 async function withoutMissed(kv: Kv, deliveries: readonly Delivery[]): Promise<Delivery[]> {
   const missed = await getAll(
     kv,
-    deliveries.map(({ target, item }) => keys.missed(target.row.id, item.event)),
+    deliveries.map(({ target, item }) => recoveryKeys.missed(target.row.id, item.event)),
   );
   return deliveries.filter((_, i) => missed[i]!.value === null);
 }

@@ -18,8 +18,10 @@ import type { TimerId, Timers } from "../../lib/runtime/ports.ts";
 import type { Combined, Committer } from "../../lib/store/committer.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import type { Claim, Jobs } from "../../lib/store/jobs.ts";
-import type { AttemptRow, DeliverJob, EndpointRow, FanoutJob, Job } from "../../lib/store/keys.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
+import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import type { DeliverJob, FanoutJob, Job } from "../../lib/store/rows/jobs.ts";
 import { type About, aboutJob } from "./about.ts";
 import {
   attempt,

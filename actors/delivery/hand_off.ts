@@ -7,7 +7,7 @@ import type { Combined } from "../../lib/store/committer.ts";
 import { indexRoom, indexWrites } from "../../lib/store/events/event_index.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import type { Claim, Jobs } from "../../lib/store/jobs.ts";
-import type { FanoutJob } from "../../lib/store/keys.ts";
+import type { FanoutJob } from "../../lib/store/rows/jobs.ts";
 import type { Directory } from "./directory.ts";
 import type { Hot } from "./fan_out.ts";
 import { type Memory, SEVERAL, whoseEvent } from "./lanes/memory.ts";

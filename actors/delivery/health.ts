@@ -1,6 +1,6 @@
 /** An endpoint's health: its streak of failures, and when that disables it. Pure. */
 import type { DisabledReason } from "../../lib/disabled_reasons.ts";
-import type { HealthRow } from "../../lib/store/keys.ts";
+import type { HealthRow } from "../../lib/store/rows/endpoints.ts";
 import { FAILING_SPAN_MS, FAILURES_TO_DISABLE, SECOND_MS } from "../../lib/limits.ts";
 import type { Result } from "./delivery.ts";
 

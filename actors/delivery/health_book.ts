@@ -1,8 +1,7 @@
 /** Health rows of the endpoints this isolate delivers to, with the version each was read or written at. */
 import type { EndpointId } from "../../lib/ids.ts";
-import { type HealthRow, keys } from "../../lib/store/keys.ts";
-import type { Check, Kv, Write } from "../../lib/store/kv.ts";
-import { getAll } from "../../lib/store/events/event_store.ts";
+import { type Check, getAll, type Kv, setRow, type Write } from "../../lib/store/kv.ts";
+import { endpointKeys, type HealthRow } from "../../lib/store/rows/endpoints.ts";
 import { healthy, worthWriting } from "./health.ts";
 
 const MAX_ROWS = 50_000;
@@ -23,7 +22,7 @@ export class HealthBook {
     if (this.#pages.size > MAX_ROWS) this.#pages.clear();
     const missing = [...endpoints].filter((endpoint) => !this.#pages.has(endpoint));
     if (missing.length === 0) return;
-    const rows = await getAll<HealthRow>(this.kv, missing.map(keys.health));
+    const rows = await getAll(this.kv, missing.map(endpointKeys.health));
     missing.forEach((endpoint, i) => {
       const { value, versionstamp } = rows[i]!;
       this.#pages.set(endpoint, { row: value ?? healthy, versionstamp });
@@ -45,9 +44,9 @@ export class HealthBook {
       const page = this.#pages.get(endpoint);
       if (page === undefined || !worthWriting(page.row, row)) continue;
       if (row.consecutive_failures > 0) {
-        checks.push({ key: keys.health(endpoint), versionstamp: page.versionstamp });
+        checks.push({ key: endpointKeys.health(endpoint), versionstamp: page.versionstamp });
       }
-      writes.push({ op: "set", key: keys.health(endpoint), value: row });
+      writes.push(setRow(endpointKeys.health(endpoint), row));
       this.#written.set(endpoint, row);
     }
     return { checks, writes };

@@ -12,9 +12,12 @@ import { type EndpointId, firstAttemptId, idAt, ulidTime } from "../../lib/ids.t
 import { HANDOVER_AFTER_MS, MAX_ATTEMPTS, SECOND_MS } from "../../lib/limits.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { type Committer, CommitTooLargeError, type Unit } from "../../lib/store/committer.ts";
-import { type AttemptRow, type EndpointRow, type HealthRow, keys } from "../../lib/store/keys.ts";
+import { type Check, type Kv, setRow, type Write } from "../../lib/store/kv.ts";
+import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
+import type { EndpointRow, HealthRow } from "../../lib/store/rows/endpoints.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
+import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
 import type { Claim } from "../../lib/store/jobs.ts";
-import type { Check, Kv, Write } from "../../lib/store/kv.ts";
 import { nothingWritten } from "../../lib/store/store_fault.ts";
 import { attemptRow } from "./attempts/attempt_row.ts";
 import { attemptWrite, stateWrite } from "./attempts/attempt_store.ts";
@@ -295,7 +298,7 @@ class RecordCommit {
     if (!close) return;
     this.#writes.push({ op: "delete", key: claim.key });
     for (const event of claim.platform) {
-      this.#writes.push({ op: "delete", key: keys.platformPending(event) });
+      this.#writes.push({ op: "delete", key: eventKeys.platformPending(event) });
     }
     for (const job of claim.again) this.jobs.again(job);
     for (const job of claim.putOff) this.jobs.putOff(job);
@@ -367,7 +370,7 @@ class RecordCommit {
   }
 
   #unmark({ item, target }: Delivery): void {
-    this.#writes.push({ op: "delete", key: keys.superseded(target.row.id, item.event, item.first) });
+    this.#writes.push({ op: "delete", key: recoveryKeys.superseded(target.row.id, item.event, item.first) });
   }
 
   /** The attempt's row, the delivery's new state, the next attempt's job, and what it says of the endpoint's health. */
@@ -405,7 +408,7 @@ class RecordCommit {
     }
     if (row.error === "endpoint_disabled" && !delivery.state?.row?.succeeded) this.#missed(delivery);
     else if (mayBeCalledMissed(delivery)) {
-      this.#writes.push({ op: "delete", key: keys.missed(endpoint, item.event) });
+      this.#writes.push({ op: "delete", key: recoveryKeys.missed(endpoint, item.event) });
     }
     const gaveUp = row.status === "dead" && (result.kind === "failed" || row.error === "filter_too_costly");
     this.recorded.push({ result, gaveUp, row });
@@ -421,6 +424,6 @@ class RecordCommit {
   }
 
   #missed({ target, item }: Delivery): void {
-    this.#writes.push({ op: "set", key: keys.missed(target.row.id, item.event), value: true });
+    this.#writes.push(setRow(recoveryKeys.missed(target.row.id, item.event), true));
   }
 }

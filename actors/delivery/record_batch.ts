@@ -5,8 +5,7 @@
 import { invariant } from "../../lib/errors.ts";
 import type { EndpointId } from "../../lib/ids.ts";
 import { HANDOVER_AFTER_MS, LEAST_CHECKS_PER_COMMIT, MAX_ATTEMPTS, SECOND_MS } from "../../lib/limits.ts";
-import { getAll } from "../../lib/store/events/event_store.ts";
-import type { Check, Kv } from "../../lib/store/kv.ts";
+import { type Check, getAll, type Kv } from "../../lib/store/kv.ts";
 import { fillStates, MAX_STATE_CHECKS, NO_STATE, recordChecks } from "./attempts/delivery_state.ts";
 import { type Delivery, isRecorded, type OpenClaim, type Result } from "./delivery.ts";
 import type { Lanes } from "./lanes/lanes.ts";

@@ -3,7 +3,8 @@
  * the commit that lets the old row go (J1, J2).
  */
 import type { EndpointId, Ids, JobId } from "../../lib/ids.ts";
-import { type DeliverItem, type DeliverJob, type Job, keys } from "../../lib/store/keys.ts";
+import { setRow, type Write } from "../../lib/store/kv.ts";
+import { type DeliverItem, type DeliverJob, type Job, jobKeys } from "../../lib/store/rows/jobs.ts";
 import {
   FANOUT_BACKOFF_MAX_MS,
   FANOUT_BACKOFF_MIN_MS,
@@ -12,7 +13,6 @@ import {
   MAX_JOB_THROWS,
 } from "../../lib/limits.ts";
 import { type Claim, dueOf, type Jobs } from "../../lib/store/jobs.ts";
-import type { Write } from "../../lib/store/kv.ts";
 import { type Delivery, type OpenClaim, openClaim } from "./delivery.ts";
 import { heldBy } from "./directory.ts";
 
@@ -76,9 +76,9 @@ export class RecordJobs {
   park({ target, item }: Delivery, code?: number): void {
     const id = item.event + this.d.ids.ulid() as JobId;
     const key = code === undefined
-      ? keys.parked(heldBy(target)!, id)
-      : keys.parkedForCode(target.row.id, id, code);
-    this.writes.push({ op: "set", key, value: deliverJob(target.row.id, [item]) });
+      ? jobKeys.parked(heldBy(target)!, id)
+      : jobKeys.parkedForCode(target.row.id, id, code);
+    this.writes.push(setRow(key, deliverJob(target.row.id, [item])));
   }
 
   /** Open attempts get claimed Deliver rows of their own, so that a slow endpoint holds up no Fanout job. */
@@ -116,11 +116,7 @@ export class RecordJobs {
     if (throws < MAX_JOB_THROWS) return this.#write(job, this.d.now() + backoffMs(job.kind, throws));
     const id = this.d.ids.next("deadLetter");
     const error = job.kind === "fanout" ? "fan_out_failed" : "deliver_failed";
-    this.writes.push({
-      op: "set",
-      key: keys.deadLetter(id),
-      value: { id, job, error, created_at: this.d.now() },
-    });
+    this.writes.push(setRow(jobKeys.deadLetter(id), { id, job, error, created_at: this.d.now() }));
   }
 
   /** Takes back the doorbells of a build that was not committed. */

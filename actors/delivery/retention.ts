@@ -13,20 +13,19 @@
 import { eventRowOf, type StoredRow } from "../../lib/store/events/event_row.ts";
 import type { AttemptId, EndpointId, EventKey, TenantId } from "../../lib/ids.ts";
 import { PREFIX, ulidFloor, ulidTime } from "../../lib/ids.ts";
-import {
-  after as behind,
-  type DeliveryState,
-  type EndpointRow,
-  type EventIndex,
-  keys,
-  type RetentionRow,
-  type StoredAttempt,
-  type TenantRow,
-  within,
-} from "../../lib/store/keys.ts";
+import { loadEvent } from "../../lib/store/events/event_store.ts";
+import { after as behind, type KvKey, type Prefix, within } from "../../lib/store/key.ts";
+import { getAll, type Kv, type KvEntry, type KvListSelector, setRow } from "../../lib/store/kv.ts";
+import { attemptKeys } from "../../lib/store/rows/attempts.ts";
+import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import { type EventIndex, eventKeys } from "../../lib/store/rows/events.ts";
+import { orderKeys } from "../../lib/store/rows/order.ts";
+import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
+import { type RetentionRow, storeKeys } from "../../lib/store/rows/store.ts";
+import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
+import { transformationKeys } from "../../lib/store/rows/transformations.ts";
 import { DAY_MS, EVENTS_DAYS_DEFAULT, HOUR_MS, SECOND_MS } from "../../lib/limits.ts";
 import type { Committer, Unit } from "../../lib/store/committer.ts";
-import type { Kv, KvKey } from "../../lib/store/kv.ts";
 import { orderOf } from "../../lib/store/orders.ts";
 import { eventsOfRow } from "./attempts/attempt_store.ts";
 import { exchangeId } from "./exchanges/exchange.ts";
@@ -34,7 +33,6 @@ import { hasOutputs } from "./transform/output_store.ts";
 import { BUCKET_MS } from "../../lib/store/events/blocks.ts";
 import { entriesOf } from "../../lib/store/events/event_index.ts";
 import { givenIdsOf } from "../../lib/store/events/event_ids.ts";
-import { getAll, loadEvent } from "../../lib/store/events/event_store.ts";
 
 export interface RetentionDeps {
   kv: Kv;
@@ -78,7 +76,7 @@ const PHASES = {
 
 /** Goes on with the pass that is due, within the limits of one call. @returns rows deleted. */
 export async function retain(d: RetentionDeps, limits: RetentionLimits = LIMITS): Promise<number> {
-  const found = await d.kv.get<RetentionRow>(keys.retention());
+  const found = await d.kv.get(storeKeys.retention());
   const started = d.now();
   let state: RetentionRow = found.value ?? { phase: "tenants", after: null, due: 0 };
   if (state.due > started) return 0;
@@ -106,11 +104,11 @@ export async function retain(d: RetentionDeps, limits: RetentionLimits = LIMITS)
 
 /** For the commit that shortens what a tenant keeps: the next pass begins with the next look, not within the hour. */
 export async function passIsDue(d: Pick<RetentionDeps, "kv" | "now">): Promise<Unit> {
-  const { key, value, versionstamp } = await d.kv.get<RetentionRow>(keys.retention());
+  const { key, value, versionstamp } = await d.kv.get(storeKeys.retention());
   if (value === null || value.due <= d.now()) return { checks: [], writes: [] };
   return {
     checks: [{ key, versionstamp }],
-    writes: [{ op: "set", key, value: { ...value, due: d.now() } }],
+    writes: [setRow(key, { ...value, due: d.now() })],
   };
 }
 
@@ -136,10 +134,10 @@ class Pass {
 
   async flush(state: RetentionRow): Promise<boolean> {
     const settled = await this.d.committer.commit({
-      checks: [{ key: keys.retention(), versionstamp: this.versionstamp }],
+      checks: [{ key: storeKeys.retention(), versionstamp: this.versionstamp }],
       writes: [
         ...this.#rows.map((key) => ({ op: "delete" as const, key })),
-        { op: "set", key: keys.retention(), value: state },
+        setRow(storeKeys.retention(), state),
       ],
     });
     if (!settled.ok) return false;
@@ -154,10 +152,10 @@ const windowOf = (tenant: TenantRow | null): number =>
   (tenant?.policy.retention.events_days ?? EVENTS_DAYS_DEFAULT) * DAY_MS;
 
 async function* tenantEvents(d: RetentionDeps, after: string | null): AsyncGenerator<Step> {
-  const transformed = await hasOutputs(d.kv, keys.outputs());
-  for await (const { value: tenant } of rowsAfter<TenantRow>(d.kv, keys.tenants(), after)) {
+  const transformed = await hasOutputs(d.kv, transformationKeys.outputs());
+  for await (const { value: tenant } of rowsAfter(d.kv, tenantKeys.tenants(), after)) {
     const until = d.now() - windowOf(tenant);
-    yield* events(d, keys.eventsOfTenant(tenant.id), until);
+    yield* events(d, eventKeys.eventsOfTenant(tenant.id), until);
     if (transformed) yield* outputs(d, tenant.id, until);
     await d.storage?.renew(tenant);
     yield { rows: [], done: tenant.id };
@@ -166,13 +164,13 @@ async function* tenantEvents(d: RetentionDeps, after: string | null): AsyncGener
 
 async function* platformEvents(d: RetentionDeps): AsyncGenerator<Step> {
   const until = d.now() - PLATFORM_WINDOW_MS;
-  yield* events(d, keys.platformEvents(), until);
+  yield* events(d, eventKeys.platformEvents(), until);
   yield* outputs(d, null, until);
 }
 
 /** What code made of events that have left. Those of the last bucket may still be there. */
 async function* outputs(d: RetentionDeps, tenant: TenantId | null, until: number): AsyncGenerator<Step> {
-  const old = olderThan(keys.outputsOf(tenant), ulidFloor(until - BUCKET_MS));
+  const old = olderThan(transformationKeys.outputsOf(tenant), ulidFloor(until - BUCKET_MS));
   for await (const { key } of d.kv.list(old, { batchSize: PAGE })) yield { rows: [key] };
 }
 
@@ -186,10 +184,10 @@ interface Indexed {
 }
 
 /** The events of an index family that occurred before `until`, by whole rows: an event may stay until its block's last one is old. */
-async function* events(d: RetentionDeps, family: KvKey, until: number): AsyncGenerator<Step> {
+async function* events(d: RetentionDeps, family: Prefix<EventIndex>, until: number): AsyncGenerator<Step> {
   let page: Indexed[] = [];
   const floor = ulidFloor(until);
-  for await (const { key, value } of d.kv.list<EventIndex>(olderThan(family, floor), { batchSize: PAGE })) {
+  for await (const { key, value } of d.kv.list(olderThan(family, floor), { batchSize: PAGE })) {
     const first = key.at(-1) as EventKey, named = entriesOf(first, value), last = named.at(-1)!.key;
     if (last >= floor) continue;
     for (const { key } of named) {
@@ -206,25 +204,25 @@ async function* events(d: RetentionDeps, family: KvKey, until: number): AsyncGen
  * goes after it. A partner's block has the key and the events of the tenant's; old index rows are blocks of one in this.
  */
 async function rowsOfEvents(kv: Kv, family: KvKey, page: readonly Indexed[]): Promise<KvKey[]> {
-  const found = await getAll(kv, page.map(({ key }) => keys.event(key)));
+  const found = await getAll(kv, page.map(({ key }) => eventKeys.event(key)));
   const stored = page.map(({ key }, i) => eventRowOf(key, found[i]!.value));
   const there = page.flatMap(({ key }, i): [EventKey, StoredRow][] => stored[i] ? [[key, stored[i]]] : []);
   const given = await givenIdsOf(kv, there), messages = await messagesOf(kv, there);
   return page.flatMap(({ key, first, last }, i) => {
     const row = stored[i]!, mine: KvKey[] = [];
     if (row !== null) {
-      if (row.partner !== null && key === first) mine.push(keys.eventOfPartner(row.partner, first));
-      if (row.kind === "platform") mine.push(keys.platformPending(key));
+      if (row.partner !== null && key === first) mine.push(eventKeys.eventOfPartner(row.partner, first));
+      if (row.kind === "platform") mine.push(eventKeys.platformPending(key));
       const alias = given.get(key);
       if (alias !== undefined && row.tenant !== null) {
         const owner = { kind: row.kind, tenant: row.tenant, id: row.owner };
-        mine.push(keys.eventAlias(alias, owner));
-        if (row.given) mine.push(keys.eventGiven(key));
+        mine.push(eventKeys.eventAlias(alias, owner));
+        if (row.given) mine.push(eventKeys.eventGiven(key));
       }
       const message = messages.get(key);
-      if (message !== undefined) mine.push(keys.eventOfMessage(message, key));
-      for (let index = 0; index < row.chunks; index++) mine.push(keys.eventChunk(key, index));
-      mine.push(keys.event(key));
+      if (message !== undefined) mine.push(eventKeys.eventOfMessage(message, key));
+      for (let index = 0; index < row.chunks; index++) mine.push(eventKeys.eventChunk(key, index));
+      mine.push(eventKeys.event(key));
     }
     if (last) mine.push(within(family, first));
     return mine;
@@ -251,12 +249,12 @@ async function messagesOf(kv: Kv, events: Iterable<[EventKey, StoredRow]>): Prom
 /** States and attempts of every endpoint. Of a deleted one its whole log, and at last itself. */
 async function* deliveries(d: RetentionDeps, after: string | null): AsyncGenerator<Step> {
   const windows = new Map<TenantId | null, number>([[null, PLATFORM_WINDOW_MS]]);
-  for await (const { value: endpoint } of rowsAfter<EndpointRow>(d.kv, keys.endpoints(), after)) {
+  for await (const { value: endpoint } of rowsAfter(d.kv, endpointKeys.endpoints(), after)) {
     const { id, tenant_id, deleted_at } = endpoint;
     let window = windows.get(tenant_id);
     if (window === undefined) {
       if (windows.size > 1_000) windows.clear();
-      windows.set(tenant_id, window = windowOf((await d.kv.get<TenantRow>(keys.tenant(tenant_id!))).value));
+      windows.set(tenant_id, window = windowOf((await d.kv.get(tenantKeys.tenant(tenant_id!))).value));
     }
     yield* missed(d, id, d.now() - window);
     yield* endedLines(d, endpoint);
@@ -273,27 +271,28 @@ async function* deliveries(d: RetentionDeps, after: string | null): AsyncGenerat
 /** Lines of orders that have ended, once no instance can append by those any more. */
 async function* endedLines(d: RetentionDeps, endpoint: EndpointRow): AsyncGenerator<Step> {
   if (endpoint.order === undefined || endpoint.updated_at > d.now() - HOUR_MS) return;
-  const prefix = keys.linesOf(endpoint.id), end = within(prefix, orderOf(endpoint) ?? endpoint.order + 1);
+  const prefix = orderKeys.linesOf(endpoint.id),
+    end = within(prefix, orderOf(endpoint) ?? endpoint.order + 1);
   for await (const { key } of d.kv.list({ prefix, end }, { batchSize: PAGE })) yield { rows: [key] };
 }
 
 /** What was missed can be delivered as long as its event is there. */
 async function* missed(d: RetentionDeps, endpoint: EndpointId, until: number): AsyncGenerator<Step> {
-  const old = d.kv.list(olderThan(keys.missedOf(endpoint), ulidFloor(until)), { batchSize: PAGE });
+  const old = d.kv.list(olderThan(recoveryKeys.missedOf(endpoint), ulidFloor(until)), { batchSize: PAGE });
   for await (const { key } of old) yield { rows: [key] };
 }
 
 async function* withState(d: RetentionDeps, endpoint: EndpointRow, until: number): AsyncGenerator<Step> {
-  const family = keys.deliveryStatesOf(endpoint.id);
-  const old = d.kv.list<DeliveryState>(olderThan(family, ulidFloor(until)), { batchSize: PAGE });
+  const family = attemptKeys.deliveryStatesOf(endpoint.id);
+  const old = d.kv.list(olderThan(family, ulidFloor(until)), { batchSize: PAGE });
   for await (const { key, value } of old) {
     const open = value.status === null || value.status === "failed" || value.attempt < value.first;
     const waits = endpoint.deleted_at === null && ulidTime(key[2] as string) > until - OPEN_DELIVERY_MS;
     if (open && waits) continue;
     const event = key[2] as EventKey;
     const attempts = value.ids.flatMap((attempt: AttemptId, i) => [
-      keys.attempt(endpoint.id, attempt),
-      keys.exchange(endpoint.id, exchangeId(event, i + 1)),
+      attemptKeys.attempt(endpoint.id, attempt),
+      attemptKeys.exchange(endpoint.id, exchangeId(event, i + 1)),
     ]);
     yield { rows: [...attempts, key] };
   }
@@ -306,8 +305,11 @@ async function* withState(d: RetentionDeps, endpoint: EndpointRow, until: number
 async function* withoutState(d: RetentionDeps, endpoint: EndpointId, until: number): AsyncGenerator<Step> {
   let page: Shared[] = [], attempts = 0;
   // The last bucket is left alone: a block in it may tell of younger ones, too.
-  const old = olderThan(keys.attemptsOf(endpoint), `${PREFIX.delivery}_${ulidFloor(until - BUCKET_MS)}`);
-  for await (const row of d.kv.list<StoredAttempt>(old, { batchSize: PAGE })) {
+  const old = olderThan(
+    attemptKeys.attemptsOf(endpoint),
+    `${PREFIX.delivery}_${ulidFloor(until - BUCKET_MS)}`,
+  );
+  for await (const row of d.kv.list(old, { batchSize: PAGE })) {
     const events = eventsOfRow(endpoint, row.key.at(-1) as string, row.value);
     page.push({ key: row.key, events });
     attempts += events.length;
@@ -326,34 +328,36 @@ interface Shared {
 
 async function withoutStateRow(kv: Kv, endpoint: EndpointId, page: readonly Shared[]): Promise<KvKey[]> {
   const events = page.flatMap((row) => row.events);
-  const states = await getAll(kv, events.map((event) => keys.deliveryState(endpoint, event)));
+  const states = await getAll(kv, events.map((event) => attemptKeys.deliveryState(endpoint, event)));
   const kept = new Set(events.filter((_, i) => states[i]!.value !== null));
   return page.filter((row) => !row.events.some((event) => kept.has(event))).map(({ key }) => key);
 }
 
 async function* everythingOf(d: RetentionDeps, endpoint: EndpointId): AsyncGenerator<Step> {
   const families = [
-    keys.transformationsOf,
-    keys.attemptsOf,
-    keys.deliveryStatesOf,
-    keys.missedOf,
-    keys.supersededOf,
-    keys.recoveriesOf,
-    keys.exchangesOf,
+    transformationKeys.transformationsOf,
+    attemptKeys.attemptsOf,
+    attemptKeys.deliveryStatesOf,
+    recoveryKeys.missedOf,
+    recoveryKeys.supersededOf,
+    recoveryKeys.recoveriesOf,
+    attemptKeys.exchangesOf,
   ];
-  for (const prefix of families.map((of) => of(endpoint))) {
+  for (const prefix of families.map((of): KvKey => of(endpoint))) {
     for await (const { key } of d.kv.list({ prefix }, { batchSize: PAGE })) yield { rows: [key] };
   }
-  yield { rows: [keys.health(endpoint), keys.replays(endpoint), keys.endpoint(endpoint)] };
+  yield {
+    rows: [endpointKeys.health(endpoint), recoveryKeys.replays(endpoint), endpointKeys.endpoint(endpoint)],
+  };
 }
 
 /** A family's rows behind the one named `after`. */
-function rowsAfter<T>(kv: Kv, prefix: KvKey, after: string | null): AsyncIterableIterator<Deno.KvEntry<T>> {
+function rowsAfter<T>(kv: Kv, prefix: Prefix<T>, after: string | null): AsyncIterableIterator<KvEntry<T>> {
   const selector = after === null ? { prefix } : { prefix, start: behind(within(prefix, after)) };
-  return kv.list<T>(selector, { batchSize: PAGE });
+  return kv.list(selector, { batchSize: PAGE });
 }
 
-const olderThan = (prefix: KvKey, floor: string): Deno.KvListSelector => ({
+const olderThan = <T>(prefix: Prefix<T>, floor: string): KvListSelector<T> => ({
   prefix,
   end: within(prefix, floor),
 });

@@ -8,7 +8,7 @@ import {
   SECOND_MS,
 } from "../../lib/limits.ts";
 import { invariant } from "../../lib/errors.ts";
-import type { EndpointRow } from "../../lib/store/keys.ts";
+import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 
 /** After attempt k fails: `DELAYS_MS[k - 1]`, before jitter. About 72 hours in all. */
 export const DELAYS_MS: readonly number[] = [

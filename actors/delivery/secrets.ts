@@ -3,7 +3,7 @@
  * open, the attempt fails with `secret_unavailable`.
  */
 import { isDenied } from "../../lib/http/denied_headers.ts";
-import type { EndpointRow } from "../../lib/store/keys.ts";
+import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { SECRET_CACHE_MS } from "../../lib/limits.ts";
 import { type LegacySignature, type LegacySigner, legacySigner } from "../../lib/legacy_signing.ts";
 import { type Signer, v1aSigner, v1Signer } from "../../lib/signing.ts";

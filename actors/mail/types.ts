@@ -2,8 +2,8 @@
  * The mail product's event types, and whether this platform has mail at all. Until it has, pages keep all that is
  * about mail in one closed group.
  */
-import { keys } from "../../lib/store/keys.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import { ownerKeys } from "../../lib/store/rows/owners.ts";
 import type { EventType } from "../outbox/catalogue.ts";
 import { domainKind } from "./domains/kind.ts";
 import { requestKind } from "./erasure/kind.ts";
@@ -21,7 +21,7 @@ export const isMailType = (name: string): boolean => NAMES.has(name);
 export function makeMail(kv: Kv): { inUse(): Promise<boolean>; isType(name: string): boolean } {
   let used = false;
   const any = async (kind: "mailbox" | "domain"): Promise<boolean> =>
-    !(await kv.list({ prefix: keys.ownerMetas(kind) }, { limit: 1 }).next()).done;
+    !(await kv.list({ prefix: ownerKeys.ownerMetas(kind) }, { limit: 1 }).next()).done;
   return {
     isType: isMailType,
     async inUse() {

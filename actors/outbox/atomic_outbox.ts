@@ -7,7 +7,12 @@
  * A service on the same store takes the job (J1).
  */
 import type { EventKey, GivenId, Ids, TenantId } from "../../lib/ids.ts";
-import { type FanoutJob, keys, type OwnerRef, type TenantRow } from "../../lib/store/keys.ts";
+import { type Kv, setRow } from "../../lib/store/kv.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
+import { type FanoutJob, jobKeys } from "../../lib/store/rows/jobs.ts";
+import { orderKeys } from "../../lib/store/rows/order.ts";
+import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
+import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { invariant, notFound } from "../../lib/errors.ts";
 import { readJson } from "../../lib/json.ts";
@@ -15,7 +20,6 @@ import { RELEASE } from "../../lib/release.ts";
 import { writeAll } from "../../lib/store/commit_batch.ts";
 import { makeCommitter } from "../../lib/store/committer.ts";
 import { type Jobs, makeJobs } from "../../lib/store/jobs.ts";
-import type { Kv } from "../../lib/store/kv.ts";
 import { newLines, ordersOf } from "../../lib/store/orders.ts";
 import type { Catalogue } from "./catalogue.ts";
 import { appendCustom, customOwner } from "./custom_owner.ts";
@@ -88,7 +92,7 @@ export function makeOutbox(deps: OutboxDeps) {
       const name = `${tenant} ${owner} ${event_id}`;
       const seen = event_id === undefined ? undefined : carried.seen.get(name);
       if (seen !== undefined) return { ...seen, duplicate: true };
-      const { value: row } = await kv.get<TenantRow>(keys.tenant(tenant));
+      const { value: row } = await kv.get(tenantKeys.tenant(tenant));
       if (row === null) throw notFound("tenant"); // else the error would be about the type
       // The data as JSON has it: dates are text, undefined members are gone.
       const data = readJson(JSON.stringify(event.data) ?? "", "data");
@@ -115,7 +119,7 @@ export function makeOutbox(deps: OutboxDeps) {
     command: (tx: Tx) => Promise<T> | T,
   ): Promise<T> {
     const name = `${owner.tenant} ${owner.id}`;
-    const [meta, ordering] = await kv.getMany<[number, true]>([keys.ownerMeta(owner), keys.ordering()]);
+    const [meta, ordering] = await kv.getMany([ownerKeys.ownerMeta(owner), orderKeys.ordering()]);
     const before = carried.seqs.get(name) ?? { seq: meta.value ?? 0, versionstamp: meta.versionstamp };
     const orders = ordering.value && !carried.seqs.has(name) ? await ordersOf(kv, tenant) : null;
     const turn = new Turn(
@@ -150,11 +154,7 @@ export function makeOutbox(deps: OutboxDeps) {
       whose: events[0]!.tenant!, // one owner's events
     };
     const { writes } = jobs.write(job, now());
-    writes.push({
-      op: "set",
-      key: keys.heartbeat(WRITER),
-      value: { at: 0, started_at: 0, release: RELEASE },
-    });
+    writes.push(setRow(jobKeys.heartbeat(WRITER), { at: 0, started_at: 0, release: RELEASE }));
     // The queue gets slow under many messages, so it gets one a second. The row above covers the rest.
     if (deps.doorbell && now() >= rungUntil) {
       rungUntil = now() + SECOND_MS;
@@ -171,7 +171,7 @@ export function makeOutbox(deps: OutboxDeps) {
     const witness = operations.get(operation)?.witness ?? null;
     const result = await operation.commit().catch((error: unknown) => error as Error);
     if (witness === null || "ok" in result && result.ok) return orThrow(result);
-    const { versionstamp } = await kv.get(keys.event(witness));
+    const { versionstamp } = await kv.get(eventKeys.event(witness));
     return versionstamp === null ? orThrow(result) : { ok: true, versionstamp };
   }
 

@@ -7,7 +7,7 @@ import { invalidRequest } from "../../lib/errors.ts";
 import type { GivenId, TenantId } from "../../lib/ids.ts";
 import type { JsonText } from "../../lib/json.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
-import type { OwnerRef } from "../../lib/store/keys.ts";
+import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import { MAX_BATCH_EVENTS, MAX_OWNER_KEY_BYTES } from "../../lib/limits.ts";
 import type { EventTypes } from "./event_types.ts";
 import type { Appended, Owners } from "./owner.ts";

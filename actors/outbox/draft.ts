@@ -8,8 +8,11 @@ import { type EventKey, type GivenId, idOfKey, type Ids, ulidTime } from "../../
 import { indexRoom } from "../../lib/store/events/event_index.ts";
 import { eventRowOf } from "../../lib/store/events/event_row.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
-import { type EventAlias, keys, type OwnerRef, type TenantRow } from "../../lib/store/keys.ts";
-import type { Check, KvKey, Write } from "../../lib/store/kv.ts";
+import type { Key, KvKey } from "../../lib/store/key.ts";
+import { type Check, setRow, type Write } from "../../lib/store/kv.ts";
+import { type EventAlias, eventKeys } from "../../lib/store/rows/events.ts";
+import type { OwnerRef } from "../../lib/store/rows/owners.ts";
+import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { keyBytes } from "../../lib/store/measure.ts";
 import type { Appended, NewEvent, Tx } from "./owner.ts";
 import type { Turn } from "./turn.ts";
@@ -52,7 +55,7 @@ export class Draft implements Tx {
     return this.turn.deps.ids;
   }
 
-  async get<T>(key: KvKey): Promise<T | null> {
+  async get<T>(key: Key<T>): Promise<T | null> {
     const name = nameOf(key);
     const written = this.writes.get(name) ?? this.turn.written(name);
     if (written !== undefined) {
@@ -62,8 +65,8 @@ export class Draft implements Tx {
     return structuredClone(await this.turn.read(key, name)) as T | null;
   }
 
-  set(key: KvKey, value: unknown, expireIn?: number): void {
-    this.#put({ op: "set", key, value, ...expireIn !== undefined && { expireIn } }, sizeOf(value));
+  set<T>(key: Key<T>, value: T, expireIn?: number): void {
+    this.#put(setRow(key, value, { ...expireIn !== undefined && { expireIn } }), sizeOf(value));
   }
 
   check(check: Check): void {
@@ -133,11 +136,11 @@ export class Draft implements Tx {
    * none, and the commit checks the alias.
    */
   async #aliasOf(id: GivenId): Promise<EventAlias | null> {
-    const key = keys.eventAlias(id, this.owner);
+    const key = eventKeys.eventAlias(id, this.owner);
     if (!this.turn.counts) return await this.get<EventAlias>(key);
     const written = this.writes.get(nameOf(key)) ?? this.turn.written(nameOf(key));
     if (written?.write.op === "set") return written.write.value as EventAlias;
-    return (await this.turn.deps.kv.get<EventAlias>(key)).value;
+    return (await this.turn.deps.kv.get(key)).value;
   }
 
   async appendedAs(alias: GivenId): Promise<Appended | null> {
@@ -146,7 +149,7 @@ export class Draft implements Tx {
     const { key } = seen;
     const here = this.events.find((event) => event.key === key) ?? this.turn.eventOf(key);
     if (here !== undefined) return appended(here, alias, true);
-    const row = eventRowOf(key, (await this.turn.deps.kv.get(keys.event(key))).value);
+    const row = eventRowOf(key, (await this.turn.deps.kv.get(eventKeys.event(key))).value);
     const gone = { type: "", seq: 0, at: ulidTime(key) }; // pruned by retention; the alias still holds the id
     return appended({ id: idOfKey(key), ...(row ?? gone), key }, alias, true);
   }

@@ -12,10 +12,10 @@ import { type Catalogue, unknownType } from "./catalogue.ts";
 import { defineType, familiesOf, MAX_CUSTOM_TYPES } from "./custom_types.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import { Cache } from "../../lib/runtime/cache.ts";
-import type { Kv, Write } from "../../lib/store/kv.ts";
+import { getAll, type Kv, setRow, type Write } from "../../lib/store/kv.ts";
+import { eventKeys, type EventTypeRow } from "../../lib/store/rows/events.ts";
+import { type ScopeName, scopeNamed } from "../../lib/store/rows/tenants.ts";
 import type { TenantId } from "../../lib/ids.ts";
-import { type EventTypeRow, keys, type ScopeName, scopeNamed } from "../../lib/store/keys.ts";
-import { getAll } from "../../lib/store/events/event_store.ts";
 import { sourcesOf } from "./seen_types.ts";
 import { type CompiledSchema, compileSchema } from "../../lib/json_schema/compile.ts";
 import { JsonText, plainOf } from "../../lib/json.ts";
@@ -84,7 +84,7 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
   const sources = new Cache<ScopeName, ScopeName[]>(now, ENDPOINT_CACHE_MS);
 
   const findSources = async (whose: ScopeName): Promise<ScopeName[]> => {
-    const own = kv.list({ prefix: keys.eventTypes(whose) }, { limit: 1 }).next();
+    const own = kv.list({ prefix: eventKeys.eventTypes(whose) }, { limit: 1 }).next();
     const [all, { done }] = await Promise.all([sourcesOf(kv, scopeNamed(whose)), own]);
     return done ? all.slice(1) : all;
   };
@@ -109,7 +109,7 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
     const id = nameOf(whose, name), hit = loaded.get(id);
     if (hit !== undefined && hit.until > now()) return hit;
     if (hit === undefined && (absent.get(id) ?? 0) > now()) return null;
-    const entry = await kv.get<EventTypeRow>(keys.eventType(whose, name));
+    const entry = await kv.get(eventKeys.eventType(whose, name));
     if (entry.value === null) {
       if (absent.size >= MAX_ABSENT) absent.clear();
       absent.set(id, now() + ENDPOINT_CACHE_MS);
@@ -153,7 +153,10 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
   const namesOf = (whose: ScopeName): Promise<Set<string>> =>
     listed.get(whose, async () => {
       const found = new Set<string>();
-      const rows = kv.list({ prefix: keys.eventTypes(whose) }, { limit: MAX_CUSTOM_TYPES, batchSize: 50 });
+      const rows = kv.list({ prefix: eventKeys.eventTypes(whose) }, {
+        limit: MAX_CUSTOM_TYPES,
+        batchSize: 50,
+      });
       for await (const entry of rows) found.add(String(entry.key.at(-1)));
       return found;
     });
@@ -168,7 +171,7 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
     const found = new Set(wanted.filter((name) => families.has(name)));
     for (const whose of await sourcesOf(kv, { level: "tenant", tenant })) {
       const open = wanted.filter((name) => !found.has(name));
-      const rows = await getAll(kv, open.map((name) => keys.eventType(whose, name)));
+      const rows = await getAll(kv, open.map((name) => eventKeys.eventType(whose, name)));
       for (const [i, { value }] of rows.entries()) if (value !== null) found.add(open[i]!);
     }
     return found;
@@ -203,14 +206,14 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
     budget = UNBOUNDED,
   ) {
     const { name, description, schema, example } = definition;
-    const key = keys.eventType(whose, name);
-    const before = (await kv.get<EventTypeRow>(key)).value;
+    const key = eventKeys.eventType(whose, name);
+    const before = (await kv.get(key)).value;
     const compiled = await budget.run(PIECE_MS, () => {
       const again = before !== null && JSON.stringify(before.schema) === JSON.stringify(schema);
       return defineType(definition, catalogue, again);
     }, () => tooSlow("schema", name));
     for (;;) {
-      const entry = await kv.get<EventTypeRow>(key);
+      const entry = await kv.get(key);
       const others = entry.value === null ? await namesOf(whose) : null;
       if (others !== null && others.size >= MAX_CUSTOM_TYPES) {
         throw invalidRequest([{
@@ -228,7 +231,7 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
       };
       const settled = await committer.commit({
         checks: [{ key, versionstamp: entry.versionstamp }],
-        writes: [{ op: "set", key, value: row }, ...extra],
+        writes: [setRow(key, row), ...extra],
       });
       if (!settled.ok) continue; // another change of the same type came first
       keep(whose, name, compiled, settled.versionstamp);
@@ -243,7 +246,7 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
     check,
     names,
     registered,
-    get: async (whose, name) => (await kv.get<EventTypeRow>(keys.eventType(whose, name))).value,
+    get: async (whose, name) => (await kv.get(eventKeys.eventType(whose, name))).value,
   };
 }
 

@@ -7,7 +7,7 @@ import type { EventId, GivenId, TenantId } from "../../lib/ids.ts";
 import { JsonText } from "../../lib/json.ts";
 import { MAX_BATCH_EVENTS } from "../../lib/limits.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
-import { isNobody, nobody, type OwnerRef } from "../../lib/store/keys.ts";
+import { isNobody, nobody, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { type CustomEvent, customOwner } from "./custom_owner.ts";
 import type { EventTypes } from "./event_types.ts";
 import type { Owners, Tx } from "./owner.ts";

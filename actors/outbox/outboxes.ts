@@ -7,8 +7,8 @@ import { MAX_VALUE_BYTES, MINUTE_MS } from "../../lib/limits.ts";
 import { invariant } from "../../lib/errors.ts";
 import { PG_FAULTS, type PgFault } from "../../lib/postgres/faults.ts";
 import type { Committer } from "../../lib/store/committer.ts";
-import { keys, type OutboxRow } from "../../lib/store/keys.ts";
-import type { Kv } from "../../lib/store/kv.ts";
+import { type Kv, setRow } from "../../lib/store/kv.ts";
+import { outboxKeys, type OutboxRow } from "../../lib/store/rows/outboxes.ts";
 import { capUtf8 } from "../../lib/text.ts";
 
 /** An outbox as its relay sees it. */
@@ -62,7 +62,7 @@ export function wordsOf(stopped: string): { what: string; fix: string } {
 
 /** All that are known, by name. */
 export const outboxesIn = (kv: Kv): Promise<OutboxRow[]> =>
-  Array.fromAsync(kv.list<OutboxRow>({ prefix: keys.outboxes() }), ({ value }) => value);
+  Array.fromAsync(kv.list({ prefix: outboxKeys.outboxes() }), ({ value }) => value);
 
 export function makeOutboxes(
   d: { kv: Kv; committer: Committer; now(): number; hashKey: Uint8Array },
@@ -71,7 +71,7 @@ export function makeOutboxes(
   async function seenOf(state: OutboxState): Promise<Seen> {
     if (state.fault === "other_service") return UNSEEN; // it is no business of this one
     if (state.fault === null || state.waiting > 0 || state.refused.count > 0) return state;
-    return (await d.kv.get<OutboxRow>(keys.outbox(state.name))).value ?? UNSEEN;
+    return (await d.kv.get(outboxKeys.outbox(state.name))).value ?? UNSEEN;
   }
 
   return {
@@ -99,12 +99,12 @@ export function makeOutboxes(
       };
       await d.committer.commit({
         checks: [],
-        writes: [{ op: "set", key: keys.outbox(state.name), value }],
+        writes: [setRow(outboxKeys.outbox(state.name), value)],
       });
     },
     list: () => outboxesIn(d.kv),
     async forget(name) {
-      await d.committer.commit({ checks: [], writes: [{ op: "delete", key: keys.outbox(name) }] });
+      await d.committer.commit({ checks: [], writes: [{ op: "delete", key: outboxKeys.outbox(name) }] });
     },
   };
 }

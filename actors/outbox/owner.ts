@@ -12,14 +12,11 @@
  */
 import { ApiError, invariant, notFound } from "../../lib/errors.ts";
 import type { EventId, EventKey, GivenId, IdentityId, Ids, TenantId } from "../../lib/ids.ts";
-import {
-  isNobody,
-  keys,
-  type OrdersRow,
-  type OwnerRef,
-  type TenantRow,
-  type UsageRow,
-} from "../../lib/store/keys.ts";
+import type { Key, KvKey } from "../../lib/store/key.ts";
+import type { Check, Kv } from "../../lib/store/kv.ts";
+import { orderKeys, type OrdersRow } from "../../lib/store/rows/order.ts";
+import { isNobody, ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
+import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import {
   MAX_MUTATIONS_PER_COMMIT,
   MAX_READS_OF_OTHERS,
@@ -28,7 +25,6 @@ import {
 } from "../../lib/limits.ts";
 import { Cache } from "../../lib/runtime/cache.ts";
 import type { Committer } from "../../lib/store/committer.ts";
-import type { Check, Kv, KvKey } from "../../lib/store/kv.ts";
 import { newLines, ordersOf } from "../../lib/store/orders.ts";
 import type { Storage } from "./storage/storage.ts";
 import { Turn, TurnFull } from "./turn.ts";
@@ -81,9 +77,9 @@ export interface Tx {
   readonly now: number;
   readonly ids: Ids;
   /** Reads any number of the owner's own rows, and up to `MAX_READS_OF_OTHERS` others. */
-  get<T>(key: KvKey): Promise<T | null>;
+  get<T = unknown>(key: Key<T>): Promise<T | null>;
   /** @param expireIn ms after which the store removes the row */
-  set(key: KvKey, value: unknown, expireIn?: number): void;
+  set<T = never>(key: Key<T>, value: NoInfer<T>, expireIn?: number): void;
   delete(key: KvKey): void;
   /** For a row of others that was read before: the commit checks it. */
   check(check: Check): void;
@@ -261,16 +257,16 @@ export function makeOwners(deps: OwnerDeps): Owners {
 
   async function metaOf(owner: OwnerRef): Promise<Meta> {
     if (isNobody(owner)) return { seq: 0, versionstamp: null };
-    const { value, versionstamp } = await deps.kv.get<number>(keys.ownerMeta(owner));
+    const { value, versionstamp } = await deps.kv.get(ownerKeys.ownerMeta(owner));
     return { seq: value ?? 0, versionstamp };
   }
 
   const knownOf = (tenant: TenantId): Promise<Known> =>
     tenants.get(tenant, async () => {
-      const [{ value }, usage, ordering] = await deps.kv.getMany<[TenantRow, UsageRow, true]>([
-        keys.tenant(tenant),
-        keys.usage(tenant),
-        keys.ordering(),
+      const [{ value }, usage, ordering] = await deps.kv.getMany([
+        tenantKeys.tenant(tenant),
+        tenantKeys.usage(tenant),
+        orderKeys.ordering(),
       ]);
       if (value === null) throw notFound("tenant");
       deps.storage?.met(value, usage.value);

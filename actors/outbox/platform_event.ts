@@ -17,8 +17,8 @@ import { change } from "../../lib/store/change.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import { eventRowOf } from "../../lib/store/events/event_row.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
-import { type EventAlias, keys } from "../../lib/store/keys.ts";
-import type { Kv, Write } from "../../lib/store/kv.ts";
+import { type Kv, setRow, type Write } from "../../lib/store/kv.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
 import type { Appended, NewEvent, Owners } from "./owner.ts";
 import type { Storage } from "./storage/storage.ts";
 
@@ -56,7 +56,7 @@ export function platformEvent(
 /** The event's rows, for the commit of the change it tells of (O1). That unit carries the event, too (J1). */
 export const platformEventWrites = (event: StoredEvent, given?: GivenId): Write[] => [
   ...eventWrites(event, { given }),
-  { op: "set", key: keys.platformPending(event.key), value: event.at },
+  setRow(eventKeys.platformPending(event.key), event.at),
 ];
 
 /** What a caller is told of one, as `Appended` of an owner's event. */
@@ -89,10 +89,10 @@ export async function appendPlatformEvent(
   { type, data, event_id: given }: Pick<NewEvent, "type" | "data" | "event_id">,
 ): Promise<PlatformAppended> {
   const { partner_id: partner } = await d.owners.tenantOf(tenant);
-  const alias = given && keys.eventAlias(given, { kind: "platform", tenant, id: "platform" });
+  const alias = given && eventKeys.eventAlias(given, { kind: "platform", tenant, id: "platform" });
   return await change(d.committer, alias?.join(" ") ?? d.ids.ulid(), async () => {
-    const seen = alias && await d.kv.get<EventAlias>(alias), first = seen?.value?.key;
-    const row = first && eventRowOf(first, (await d.kv.get(keys.event(first))).value);
+    const seen = alias && await d.kv.get(alias), first = seen?.value?.key;
+    const row = first && eventRowOf(first, (await d.kv.get(eventKeys.event(first))).value);
     if (row) return { unit: null, result: asAppended({ key: first, type: row.type }, given, true) };
     const full = d.storage.refusal({ id: tenant });
     if (full !== null) throw full;

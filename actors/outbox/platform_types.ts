@@ -1,6 +1,7 @@
 /** The types of platform events. These have no owner, and their `sequence` is null. */
 import * as z from "zod";
-import { attemptError, disabledReason } from "../../lib/store/keys.ts";
+import { attemptError } from "../../lib/store/rows/attempts.ts";
+import { disabledReason } from "../../lib/store/rows/endpoints.ts";
 import type { EventType } from "./catalogue.ts";
 
 const ulid = "[0-7][0-9A-HJKMNP-TV-Z]{25}";

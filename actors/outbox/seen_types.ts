@@ -2,9 +2,9 @@
  * Which event types a scope sees: its own, its partner's and the platform's. Of one name the nearest counts: a
  * tenant's own type hides the partner's, and that one the platform's.
  */
-import { type EventTypeRow, keys, type Scope, type ScopeName, type TenantRow } from "../../lib/store/keys.ts";
-import { getAll } from "../../lib/store/events/event_store.ts";
-import type { Kv } from "../../lib/store/kv.ts";
+import { getAll, type Kv } from "../../lib/store/kv.ts";
+import { eventKeys, type EventTypeRow } from "../../lib/store/rows/events.ts";
+import { type Scope, type ScopeName, tenantKeys } from "../../lib/store/rows/tenants.ts";
 
 export interface SeenType {
   row: EventTypeRow;
@@ -15,14 +15,14 @@ export interface SeenType {
 export async function sourcesOf(kv: Kv, scope: Scope): Promise<ScopeName[]> {
   if (scope.level === "platform") return ["platform"];
   if (scope.level === "partner") return [scope.partner, "platform"];
-  const { value } = await kv.get<TenantRow>(keys.tenant(scope.tenant));
+  const { value } = await kv.get(tenantKeys.tenant(scope.tenant));
   return [scope.tenant, ...value?.partner_id ? [value.partner_id] : [], "platform"];
 }
 
 /** The type of a name, as a scope sees it. */
 export async function typeSeen(kv: Kv, scope: Scope, name: string): Promise<SeenType | null> {
   const sources = await sourcesOf(kv, scope);
-  const rows = await getAll<EventTypeRow>(kv, sources.map((whose) => keys.eventType(whose, name)));
+  const rows = await getAll(kv, sources.map((whose) => eventKeys.eventType(whose, name)));
   const nearest = rows.findIndex(({ value }) => value !== null);
   return nearest === -1 ? null : { row: rows[nearest]!.value!, whose: sources[nearest]! };
 }
@@ -34,9 +34,9 @@ export async function* typesSeen(
   to?: string,
 ): AsyncGenerator<{ id: string; value: SeenType }> {
   const lists = (await sourcesOf(kv, scope)).map((whose) => {
-    const prefix = keys.eventTypes(whose);
-    const selector = to === undefined ? { prefix } : { prefix, end: keys.eventType(whose, to) };
-    return { whose, rows: kv.list<EventTypeRow>(selector, { reverse: true, batchSize: 50 }) };
+    const prefix = eventKeys.eventTypes(whose);
+    const selector = to === undefined ? { prefix } : { prefix, end: eventKeys.eventType(whose, to) };
+    return { whose, rows: kv.list(selector, { reverse: true, batchSize: 50 }) };
   });
   const heads = await Promise.all(lists.map(({ rows }) => rows.next()));
   const nameAt = (i: number): string => heads[i]!.done ? "" : heads[i]!.value.value.name;

@@ -7,7 +7,10 @@
  */
 import { ApiError, invariant } from "../../lib/errors.ts";
 import type { EventKey } from "../../lib/ids.ts";
-import { isNobody, keys, type OwnerRef, type TenantRow } from "../../lib/store/keys.ts";
+import type { KvKey } from "../../lib/store/key.ts";
+import { type Check, setRow, type Write } from "../../lib/store/kv.ts";
+import { isNobody, ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
+import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import {
   MAX_COMMIT_BYTES,
   MAX_COMMIT_KEY_BYTES,
@@ -15,7 +18,6 @@ import {
   MAX_READS_OF_OTHERS,
 } from "../../lib/limits.ts";
 import type { Unit } from "../../lib/store/committer.ts";
-import type { Check, KvKey, Write } from "../../lib/store/kv.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import { measure } from "../../lib/store/measure.ts";
 import { Draft, nameOf, type Written } from "./draft.ts";
@@ -63,7 +65,7 @@ export class Turn {
     if (lines.length > 0) ({ bytes: this.#bytes, keyBytes: this.#keyBytes } = measure([], lines));
     this.seq = meta.seq;
     this.counts = !isNobody(owner);
-    this.#state = keys.ownerStates(owner);
+    this.#state = ownerKeys.ownerStates(owner);
   }
 
   /**
@@ -126,9 +128,9 @@ export class Turn {
     if (this.#mutations === 0) return null;
     const checks = [...this.#checks.values()], writes: Write[] = [];
     if (this.counts) {
-      const key = keys.ownerMeta(this.owner);
+      const key = ownerKeys.ownerMeta(this.owner);
       checks.unshift({ key, versionstamp: this.meta.versionstamp });
-      writes.push({ op: "set", key, value: this.seq }, ...this.lines);
+      writes.push(setRow(key, this.seq), ...this.lines);
     }
     for (const { write } of this.#writes.values()) writes.push(write);
     for (const write of this.#fresh) writes.push(write);

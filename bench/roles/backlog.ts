@@ -7,10 +7,11 @@ import { firstWrites } from "../../actors/delivery/attempts/first_attempts.ts";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
 import { writeAll } from "../../lib/store/commit_batch.ts";
-import type { Write } from "../../lib/store/kv.ts";
+import { setRow, type Write } from "../../lib/store/kv.ts";
+import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
+import { type DeliverJob, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { buildEnvelope } from "../../lib/envelope.ts";
 import { type EventId, type EventKey, firstAttemptId, type Ids, type JobId } from "../../lib/ids.ts";
-import { type AttemptRow, type DeliverJob, keys } from "../../lib/store/keys.ts";
 import { DAY_MS } from "../../lib/limits.ts";
 import { realIds } from "../../lib/runtime/ports.ts";
 import { EVENT_TYPE, invoice } from "../payload.ts";
@@ -87,5 +88,5 @@ function deliveredOf(event: StoredEvent): AttemptRow {
 function pendingWrite(event: StoredEvent, i: number, due: number, ids: Ids): Write {
   const item = { event: event.key, id: event.id, type: event.type, attempt: 1, first: 1, replay: false };
   const value: DeliverJob = { v: 1, kind: "deliver", endpoint: PENDING, items: [item] };
-  return { op: "set", key: keys.job(i % SHARDS, due + i, ids.ulid() as JobId), value };
+  return setRow(jobKeys.job(i % SHARDS, due + i, ids.ulid() as JobId), value);
 }

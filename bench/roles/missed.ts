@@ -5,7 +5,7 @@
 import { writeAll } from "../../lib/store/commit_batch.ts";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
 import { eventWrites } from "../../lib/store/events/event_store.ts";
-import { keys, type RecoveryRow } from "../../lib/store/keys.ts";
+import { recoveryKeys, type RecoveryRow } from "../../lib/store/rows/recoveries.ts";
 import { realIds } from "../../lib/runtime/ports.ts";
 import type { Found, PhaseOptions } from "../engine.ts";
 import { atRate, invoice } from "../payload.ts";
@@ -42,7 +42,7 @@ export async function missed({ file, origin, n, seconds }: PhaseOptions): Promis
   let row: RecoveryRow;
   do {
     await toNeighbour(1);
-    row = (await world.kv.get<RecoveryRow>(keys.recovery(endpoint, id))).value!;
+    row = (await world.kv.get(recoveryKeys.recovery(endpoint, id))).value!;
   } while (row.state === "running");
   const tookS = (performance.now() - began) / 1_000;
   const { latency, repeats } = await confirm(origin, n + sent);
@@ -72,7 +72,7 @@ async function miss({ kv }: World, n: number): Promise<void> {
     });
     const commit = kv.atomic();
     writeAll(commit, [...events.flatMap((event) => eventWrites(event)), ...indexWrites(events)]);
-    for (const { key } of events) commit.set(keys.missed(endpointId(RECOVERING), key), true);
+    for (const { key } of events) commit.set(recoveryKeys.missed(endpointId(RECOVERING), key), true);
     await commit.commit();
   }
 }

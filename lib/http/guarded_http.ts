@@ -7,7 +7,7 @@
  */
 import { classifyResponse, failed, isOurCode, type Outcome } from "./outcome.ts";
 import type { EndpointId } from "../ids.ts";
-import type { Timing } from "../store/keys.ts";
+import type { Timing } from "../store/rows/attempts.ts";
 import { COMMIT_SLACK_MS, DEADLINE_MS, DNS_CHECK_MS, SECOND_MS } from "../limits.ts";
 import { judgeAddress, judgeAnswers } from "./ssrf/address.ts";
 import type { Network } from "../private_networks.ts";

@@ -8,8 +8,8 @@ import { dirname } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { OperatorError } from "../errors.ts";
 import { Secret, SECRET_BYTES } from "./config_vars.ts";
-import { keys, type LocalSecretsRow, localSecretsRow } from "../store/keys.ts";
 import type { Kv } from "../store/kv.ts";
+import { type LocalSecretsRow, localSecretsRow, storeKeys } from "../store/rows/store.ts";
 import { driverOf } from "../store/open_store.ts";
 import { makePrivate, PRIVATE_MODE } from "../store/drivers/private_file.ts";
 import type { Random } from "../runtime/ports.ts";
@@ -61,7 +61,7 @@ export async function localSecrets(
 /** Those that are there, for another store to get. Null: the service has its secrets from the environment. */
 export async function keptSecrets(store: string, kv: Kv): Promise<LocalSecretsRow | null> {
   if (!driverOf(store).can.file) {
-    return localSecretsRow.safeParse((await kv.get(keys.localSecrets())).value).data ?? null;
+    return localSecretsRow.safeParse((await kv.get(storeKeys.localSecrets())).value).data ?? null;
   }
   const path = secretsPath(store);
   return await read(path).catch((error) => {
@@ -83,8 +83,8 @@ export async function keepBeside(
  * make keys that the service does not know.
  */
 async function fromStore(kv: Kv, place: string, random: Pick<Random, "bytes">): Promise<LocalSecrets> {
-  const key = keys.localSecrets();
-  let [kept, schema] = await kv.getMany([key, keys.schema()]);
+  const key = storeKeys.localSecrets();
+  let [kept, schema] = await kv.getMany([key, storeKeys.schema()]);
   if (kept.value === null && schema.value === null) {
     await kv.atomic().check(kept, schema).set(key, generate(random)).commit();
     kept = await kv.get(key); // of several processes, those of the first

@@ -10,12 +10,13 @@ import { isDeepStrictEqual } from "node:util";
 import { MAX_COMMIT_BYTES, MAX_COMMIT_KEY_BYTES, MAX_MUTATIONS_PER_COMMIT } from "../limits.ts";
 import { writeAll } from "./commit_batch.ts";
 import { endOf, endsByItself } from "./ends.ts";
-import { keys, type LocalSecretsRow, type SchemaRow } from "./keys.ts";
-import type { Kv, Write } from "./kv.ts";
+import { type Kv, type KvEntry, setRow, type Write } from "./kv.ts";
+import { jobKeys } from "./rows/jobs.ts";
+import { type LocalSecretsRow, type SchemaRow, storeKeys } from "./rows/store.ts";
 import { keyBytes, storedBytes } from "./measure.ts";
 import type { OpenedStore } from "./open_store.ts";
 
-type Row = Deno.KvEntry<unknown>;
+type Row = KvEntry<unknown>;
 
 export interface Copied {
   rows: number;
@@ -39,7 +40,13 @@ export class CopyDiffersError extends Error {
 }
 
 /** Rows about the store itself, and about the processes on it. */
-const OWN = [keys.schema(), keys.localSecrets(), keys.heartbeats(), keys.probe(), keys.witness("", 0)]
+const OWN = [
+  storeKeys.schema(),
+  storeKeys.localSecrets(),
+  jobKeys.heartbeats(),
+  storeKeys.probe(),
+  storeKeys.witness("", 0),
+]
   .map(([family]) => family);
 /** Releases that do not know `unfinished` refuse this version. */
 const NO_VERSION = 1_000_000;
@@ -54,15 +61,15 @@ async function* rowsOf(kv: Kv): AsyncGenerator<Row> {
 
 /** Whether no service has worked on it yet. */
 export async function isUnused(kv: Kv): Promise<boolean> {
-  const retention = keys.retention()[0]; // a service writes it in its first minute
+  const retention = storeKeys.retention()[0]; // a service writes it in its first minute
   for await (const { key } of rowsOf(kv)) if (key[0] !== retention) return false;
   return true;
 }
 
 /** Empties the target, copies every row and compares them. @throws CopyDiffersError */
 export async function copyRows(from: Kv, to: OpenedStore, d: CopyDeps): Promise<Copied> {
-  const unfinished: SchemaRow = { version: NO_VERSION, unfinished: true }, secrets = keys.localSecrets();
-  const begin = to.kv.atomic().set(keys.schema(), unfinished);
+  const unfinished: SchemaRow = { version: NO_VERSION, unfinished: true }, secrets = storeKeys.localSecrets();
+  const begin = to.kv.atomic().set(storeKeys.schema(), unfinished);
   await (d.secrets === null ? begin.delete(secrets) : begin.set(secrets, d.secrets)).commit();
   await write(to, removals(to.kv), (rows) => d.progress("removed", rows));
   const copied = await write(to, copies(from, d.now), (rows) => d.progress("copied", rows));
@@ -72,7 +79,7 @@ export async function copyRows(from: Kv, to: OpenedStore, d: CopyDeps): Promise<
 
 /** From now on services start on the target. */
 export async function finishCopy(from: Kv, to: Kv): Promise<void> {
-  await to.atomic().set(keys.schema(), (await from.get(keys.schema())).value).commit();
+  await to.atomic().set(storeKeys.schema(), (await from.get(storeKeys.schema())).value!).commit();
 }
 
 async function* removals(kv: Kv): AsyncGenerator<Write> {
@@ -83,10 +90,10 @@ async function* removals(kv: Kv): AsyncGenerator<Write> {
 async function* copies(kv: Kv, now: () => number): AsyncGenerator<Write> {
   for await (const row of rowsOf(kv)) {
     const { key, value } = row;
-    if (!endsByItself(key)) yield { op: "set", key, value };
+    if (!endsByItself(key)) yield setRow(key, value);
     else {
       const expireIn = await endOf(row, kv, now()) - now();
-      if (expireIn > 0) yield { op: "set", key, value, expireIn };
+      if (expireIn > 0) yield setRow(key, value, { expireIn });
     }
   }
 }

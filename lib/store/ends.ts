@@ -16,17 +16,13 @@ import {
   REPLAY_WINDOW_MS,
   VISIBILITY_MS,
 } from "../limits.ts";
-import {
-  type ExchangeRow,
-  type IdempotencyRow,
-  keys,
-  type NotificationRow,
-  type PortalLinkRow,
-  type RecoveryRow,
-  type ReplayRunRow,
-  type SessionRow,
-} from "./keys.ts";
-import type { Kv, KvKey } from "./kv.ts";
+import type { KvKey } from "./key.ts";
+import type { Kv } from "./kv.ts";
+import { attemptKeys, type ExchangeRow } from "./rows/attempts.ts";
+import type { PortalLinkRow, ReplayRunRow, SessionRow } from "./rows/console.ts";
+import { controlKeys, type IdempotencyRow } from "./rows/control.ts";
+import type { NotificationRow } from "./rows/mail.ts";
+import { recoveryKeys, type RecoveryRow } from "./rows/recoveries.ts";
 
 interface Row {
   key: KvKey;
@@ -50,12 +46,13 @@ const ENDS: Record<string, (row: Row, now: number) => number> = {
 };
 
 const request = ([, key, scope, name]: KvKey) =>
-  keys.idempotency(key as string, scope as string, name as string);
-const recovery = ([, endpoint, id]: KvKey) => keys.recovery(endpoint as EndpointId, id as Id<"recovery">);
+  controlKeys.idempotency(key as string, scope as string, name as string);
+const recovery = ([, endpoint, id]: KvKey) =>
+  recoveryKeys.recovery(endpoint as EndpointId, id as Id<"recovery">);
 
 /** Rows that end with another one: its key. */
 const ENDS_WITH: Record<string, (key: KvKey) => KvKey> = {
-  exchange_of: ([, , endpoint, id]) => keys.exchange(endpoint as EndpointId, id as ExchangeId),
+  exchange_of: ([, , endpoint, id]) => attemptKeys.exchange(endpoint as EndpointId, id as ExchangeId),
   recovering: recovery,
   recovery_page: recovery,
   idem_chunk: request,

@@ -8,9 +8,10 @@
  * and the due time lies a minute ahead: that is the claim (J3). A job holds pointers, never content (P1).
  */
 import type { EndpointId, JobId } from "../ids.ts";
-import { type DeliverJob, type Job, keys, within } from "./keys.ts";
+import { type KvKey, within } from "./key.ts";
+import { type Kv, type KvEntry, setRow, type Write } from "./kv.ts";
+import { type DeliverJob, type Job, jobKeys } from "./rows/jobs.ts";
 import { MAX_ITEMS_PER_JOB, MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../limits.ts";
-import type { Kv, KvKey, Write } from "./kv.ts";
 
 /** A job that this instance works on. `versionstamp` proves that the claim is still ours. */
 export interface Claim<J extends Job = Job> {
@@ -47,7 +48,7 @@ export interface Jobs {
    */
   writeClaimed<J extends Job>(job: J): { row: JobRow; writes: Write[]; undo(): void };
   /** The first rows of a shard in due order. One that came out of order may be missing for a minute. */
-  head(kv: Kv, shard: number, limit: number): Promise<Deno.KvEntry<Job>[]>;
+  head(kv: Kv, shard: number, limit: number): Promise<KvEntry<Job>[]>;
 }
 
 /** A row may become visible so much later than it is due. */
@@ -69,8 +70,8 @@ export function makeJobs(
 
   function put(job: Job, due: number) {
     const jobId = deps.ulid() as JobId;
-    const key = keys.job(shardOf(job.kind === "deliver" ? job.endpoint : job.whose ?? jobId), due, jobId);
-    const writes: Write[] = [{ op: "set", key, value: job }];
+    const key = jobKeys.job(shardOf(job.kind === "deliver" ? job.endpoint : job.whose ?? jobId), due, jobId);
+    const writes: Write[] = [setRow(key, job)];
     const bucket = ring(due, writes);
     return { row: { key, due, job }, writes, undo: () => void (bucket !== null && rung.delete(bucket)) };
   }
@@ -97,12 +98,12 @@ export function makeJobs(
    * time. So a look begins where the first row was, and only once a minute at the very beginning: an instance whose
    * clock is behind writes rows there.
    */
-  async function head(kv: Kv, shard: number, limit: number): Promise<Deno.KvEntry<Job>[]> {
+  async function head(kv: Kv, shard: number, limit: number): Promise<KvEntry<Job>[]> {
     const now = deps.now(), last = heads.get(shard);
     const goesOn = last !== undefined && now >= last.lookedAt && now < last.lookedAt + MINUTE_MS;
     const known = goesOn ? last : { from: 0, lookedAt: now };
     heads.set(shard, known);
-    const rows = await headOfShard(kv, shard, limit, within(keys.jobsOfShard(shard), known.from));
+    const rows = await headOfShard(kv, shard, limit, within(jobKeys.jobsOfShard(shard), known.from));
     known.from = Math.min(now - LATE_MS, rows.length > 0 ? dueOf(rows[0]!.key) : now);
     return rows;
   }
@@ -142,10 +143,10 @@ export async function headOfShard(
   shard: number,
   limit: number,
   start?: KvKey,
-): Promise<Deno.KvEntry<Job>[]> {
-  const rows: Deno.KvEntry<Job>[] = [];
-  const batchSize = Math.min(limit, 500), prefix = keys.jobsOfShard(shard);
+): Promise<KvEntry<Job>[]> {
+  const rows: KvEntry<Job>[] = [];
+  const batchSize = Math.min(limit, 500), prefix = jobKeys.jobsOfShard(shard);
   const selector = start === undefined ? { prefix } : { prefix, start };
-  for await (const row of kv.list<Job>(selector, { limit, batchSize })) rows.push(row);
+  for await (const row of kv.list(selector, { limit, batchSize })) rows.push(row);
   return rows;
 }

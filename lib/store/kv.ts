@@ -1,33 +1,62 @@
 /**
- * The store's port: what the system asks of a store. `Deno.Kv` fits it, and so do the driver of
- * stores behind a network and the simulator's store. `tests/store/kv_conformance_test.ts` holds all of them to the
- * same answers.
+ * The store's port: an ordered key-value store with optimistic transactions. Every driver implements it, and
+ * `tests/store/kv_conformance_test.ts` holds all of them to the same results.
  */
-export type KvKey = Deno.KvKey;
-export type KvEntry<T> = Deno.KvEntryMaybe<T>;
+import { MAX_GET_MANY_KEYS } from "../limits.ts";
+import type { Bound, Key, KvKey, Prefix } from "./key.ts";
 
 export type CallKind = "read" | "write";
 
-export type Kv = Pick<Deno.Kv, "get" | "getMany" | "listenQueue" | "close"> & {
-  list<T = unknown>(
-    selector: Deno.KvListSelector,
-    options?: Deno.KvListOptions,
-  ): AsyncIterableIterator<Deno.KvEntry<T>>;
+export interface KvEntry<T> {
+  key: Key<T>;
+  value: T;
+  /** Changes with every write of the row. */
+  versionstamp: string;
+}
+export type KvEntryMaybe<T> = KvEntry<T> | { key: KvKey; value: null; versionstamp: null };
+
+/** A range of keys. `start` is part of it; `end` and the prefix itself are not. */
+export type KvListSelector<T = unknown> =
+  | { prefix: Prefix<T> }
+  | { prefix: Prefix<T>; start: Bound<T> }
+  | { prefix: Prefix<T>; end: Bound<T> }
+  | { start: Bound<T>; end: Bound<T> };
+
+export interface KvListOptions {
+  limit?: number;
+  reverse?: boolean;
+  /** Rows read in one request. */
+  batchSize?: number;
+}
+
+export interface Kv {
+  get<T = unknown>(key: Key<T>): Promise<KvEntryMaybe<T>>;
+  /** One snapshot of at most `MAX_GET_MANY_KEYS` rows, in the order of the keys. */
+  getMany<T extends readonly unknown[]>(
+    keys: readonly [...{ [K in keyof T]: Key<T[K]> }],
+  ): Promise<{ [K in keyof T]: KvEntryMaybe<T[K]> }>;
+  list<T = unknown>(selector: KvListSelector<T>, options?: KvListOptions): AsyncIterableIterator<KvEntry<T>>;
   atomic(): Atomic;
-};
+  /** Only where the store has a queue. Settles when the store is closed. */
+  listenQueue(handler: (message: unknown) => Promise<void> | void): Promise<void>;
+  close(): void;
+}
+
+/** `ok: false`: a check failed, and nothing was written. */
+export type CommitResult = { ok: true; versionstamp: string } | { ok: false };
 
 /** One operation: all of it is written, or nothing. */
 export interface Atomic {
   check(...checks: Check[]): this;
-  set(key: KvKey, value: unknown, options?: { expireIn?: number }): this;
+  set<T = never>(key: Key<T>, value: NoInfer<T>, options?: { expireIn?: number }): this;
   delete(key: KvKey): this;
   /** Throws at the commit where the store has no queue. */
   enqueue(value: unknown, options?: { delay?: number }): this;
   /**
-   * `ok: false`: a check failed. A `TypeError` means that the operation was refused and nothing was written.
-   * After another error `nothingWritten` (`store_fault.ts`) tells whether that is known.
+   * A `TypeError` means that the operation was refused and nothing was written. After another error
+   * `nothingWritten` (`store_fault.ts`) tells whether that is known.
    */
-  commit(): Promise<Deno.KvCommitResult | Deno.KvCommitError>;
+  commit(): Promise<CommitResult>;
 }
 
 /** A condition of a commit: the version the key must have, null for "not there". */
@@ -36,9 +65,49 @@ export interface Check {
   versionstamp: string | null;
 }
 
+export interface SetOptions {
+  /** Milliseconds after which the store removes the row. */
+  expireIn?: number;
+  /** The key was made for this write, so no other unit can name it. */
+  fresh?: true;
+}
+
+declare const TYPE_CHECKED: unique symbol;
+
+/** Only `setRow` creates one, so its value always has the type of its key. */
+export interface SetWrite extends SetOptions {
+  op: "set";
+  key: Key<unknown>;
+  value: unknown;
+  readonly [TYPE_CHECKED]: true;
+}
+
 export type Write =
-  /** `fresh`: the key was made for this write, so no other unit can name it. */
-  | { op: "set"; key: KvKey; value: unknown; expireIn?: number; fresh?: true }
+  | SetWrite
   | { op: "delete"; key: KvKey }
   /** A doorbell: rung in the same commit as the job it is for. */
   | { op: "enqueue"; value: unknown; delay: number };
+
+/** The write that stores `value` under `key`. */
+export function setRow<T = never>(key: Key<T>, value: NoInfer<T>, options?: SetOptions): SetWrite {
+  const write = { op: "set", key, value } as SetWrite;
+  if (options?.expireIn !== undefined) write.expireIn = options.expireIn;
+  if (options?.fresh) write.fresh = true;
+  return write;
+}
+
+/** Reads that one caller has under way. A file does one after the other, and others wait behind them (F1). */
+const READS_AT_ONCE = 4;
+
+/** `getMany` without its limit on the number of keys, and without its snapshot. */
+export async function getAll<T>(kv: Kv, wanted: readonly Key<T>[]): Promise<KvEntryMaybe<T>[]> {
+  const found: KvEntryMaybe<T>[] = [];
+  while (found.length < wanted.length) {
+    const reads: Promise<KvEntryMaybe<T>[]>[] = [];
+    for (let i = found.length; i < wanted.length && reads.length < READS_AT_ONCE; i += MAX_GET_MANY_KEYS) {
+      reads.push(kv.getMany(wanted.slice(i, i + MAX_GET_MANY_KEYS)));
+    }
+    found.push(...(await Promise.all(reads)).flat());
+  }
+  return found;
+}

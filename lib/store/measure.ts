@@ -3,7 +3,8 @@
  * (lib/limits.ts). It is cheap, and never below the truth for the values the system stores.
  */
 import { Buffer } from "node:buffer";
-import type { Check, KvKey, Write } from "./kv.ts";
+import type { KvKey } from "./key.ts";
+import type { Check, Write } from "./kv.ts";
 
 /** Sizes of what goes into one `atomic()`. `bytes` counts keys and values, `keyBytes` keys alone. */
 export interface Size {

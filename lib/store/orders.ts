@@ -10,17 +10,11 @@
  */
 import { hash } from "node:crypto";
 import type { EndpointId } from "../ids.ts";
-import { getAll } from "./events/event_store.ts";
-import {
-  type EndpointRow,
-  keys,
-  type LineRef,
-  type LineRow,
-  type OrdersRow,
-  type OwnerRef,
-  type TenantRow,
-} from "./keys.ts";
-import type { Kv, Write } from "./kv.ts";
+import { getAll, type Kv, setRow, type Write } from "./kv.ts";
+import type { EndpointRow } from "./rows/endpoints.ts";
+import { type LineRef, orderKeys, type OrdersRow } from "./rows/order.ts";
+import type { OwnerRef } from "./rows/owners.ts";
+import type { TenantRow } from "./rows/tenants.ts";
 
 /** The number of the order that an endpoint keeps now. Null: none. */
 export const orderOf = (row: EndpointRow): number | null =>
@@ -45,14 +39,14 @@ export function ownerName({ kind, tenant, id }: OwnerRef): string {
 /** The ordered endpoints that see a tenant: its own, its partner's and the platform's. Null: none. */
 export async function ordersOf(kv: Kv, { id, partner_id }: TenantRow): Promise<OrdersRow | null> {
   const scopes = [id, "platform" as const, ...partner_id === null ? [] : [partner_id]];
-  const rows = await getAll<OrdersRow>(kv, scopes.map(keys.orders));
+  const rows = await getAll(kv, scopes.map(orderKeys.orders));
   const orders: OrdersRow = Object.assign({}, ...rows.map(({ value }) => value));
   return Object.keys(orders).length === 0 ? null : orders;
 }
 
 /** A line that begins behind the owner's event `seq`. */
 export function newLine(line: LineRef, seq: number): Write {
-  return { op: "set", key: keys.line(line), value: { from: seq + 1, seen: seq, turn: 0 } satisfies LineRow };
+  return setRow(orderKeys.line(line), { from: seq + 1, seen: seq, turn: 0 });
 }
 
 /**
@@ -67,6 +61,6 @@ export async function newLines(
 ): Promise<Write[]> {
   const owner = ownerName(of);
   const lines = Object.entries(orders).map(([id, order]) => ({ endpoint: id as EndpointId, order, owner }));
-  const found = meta.versionstamp === null ? [] : await getAll(kv, lines.map(keys.line));
+  const found = meta.versionstamp === null ? [] : await getAll(kv, lines.map(orderKeys.line));
   return lines.filter((_, i) => !found[i]?.value).map((line) => newLine(line, meta.seq));
 }

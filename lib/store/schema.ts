@@ -12,8 +12,9 @@
  */
 import { invariant, OperatorError } from "../errors.ts";
 import { GRACEFUL_STOP_MS, MAX_HEARTBEAT_MS, MINUTE_MS } from "../limits.ts";
-import { type Heartbeat, keys, type SchemaRow, schemaRow } from "./keys.ts";
 import type { Check, Kv } from "./kv.ts";
+import { jobKeys } from "./rows/jobs.ts";
+import { type SchemaRow, schemaRow, storeKeys } from "./rows/store.ts";
 
 export interface StoreVersion {
   /** 1, 2, 3 … */
@@ -81,7 +82,7 @@ export class Schema {
   static async open(d: SchemaDeps): Promise<Schema> {
     const newest = d.versions.length;
     for (;;) {
-      const { value, versionstamp } = await d.kv.get(keys.schema());
+      const { value, versionstamp } = await d.kv.get(storeKeys.schema());
       const row = value === null ? null : schemaRow.parse(value);
       if (row?.unfinished) throw new UnfinishedStoreError();
       if (row !== null && row.version > newest) throw new SchemaTooNewError(row.version, newest);
@@ -93,7 +94,8 @@ export class Schema {
         job_shards: row.job_shards ?? Math.max(d.jobShards, JOB_SHARDS_BEFORE),
       };
       // Another process may be faster. What is there then is read.
-      await d.kv.atomic().check({ key: keys.schema(), versionstamp }).set(keys.schema(), made).commit();
+      await d.kv.atomic().check({ key: storeKeys.schema(), versionstamp }).set(storeKeys.schema(), made)
+        .commit();
     }
   }
 
@@ -118,11 +120,11 @@ export class Schema {
 
   /** A commit with this check fails once the row has changed. `refresh` is due then. */
   check(): Check {
-    return { key: keys.schema(), versionstamp: this.#versionstamp };
+    return { key: storeKeys.schema(), versionstamp: this.#versionstamp };
   }
 
   async refresh(): Promise<void> {
-    const { value, versionstamp } = await this.d.kv.get(keys.schema());
+    const { value, versionstamp } = await this.d.kv.get(storeKeys.schema());
     this.#row = schemaRow.parse(value);
     this.#versionstamp = versionstamp;
     const { version } = this.#row, newest = this.d.versions.length;
@@ -133,11 +135,11 @@ export class Schema {
   async raise(): Promise<void> {
     const next = this.d.versions[this.#row.version];
     if (next === undefined || this.version < this.#row.version) return;
-    for await (const { value } of this.d.kv.list<Heartbeat>({ prefix: keys.heartbeats() })) {
+    for await (const { value } of this.d.kv.list({ prefix: jobKeys.heartbeats() })) {
       if (isBefore(value.release ?? UNNAMED_RELEASE, next.release)) return;
     }
     const raised: SchemaRow = { ...this.#row, version: next.version, raised_at: this.d.now() };
-    await this.d.kv.atomic().check(this.check()).set(keys.schema(), raised).commit();
+    await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), raised).commit();
     await this.refresh();
   }
 }

@@ -2,10 +2,11 @@
 import * as z from "zod";
 import { invalidRequest } from "../../lib/errors.ts";
 import type { Id } from "../../lib/ids.ts";
-import { keyLevel, type KeyRow, keys, permission, type Scope, scopeName } from "../../lib/store/keys.ts";
+import { getAll } from "../../lib/store/kv.ts";
+import { controlKeys, keyLevel, type KeyRow, permission } from "../../lib/store/rows/control.ts";
+import { type Scope, scopeName } from "../../lib/store/rows/tenants.ts";
 import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../lib/limits.ts";
 import { reachesKey, scopeOf } from "../../actors/accounts/reach.ts";
-import { getAll } from "../../lib/store/events/event_store.ts";
 import { createKey, type KeyDeps, readKey, revokeKey, rotateKey } from "../../actors/accounts/api_keys.ts";
 import { page } from "../server/cursor.ts";
 import { instant, instantShown, iso, isoOrNull, listOf, listQuery, text } from "../server/schemas.ts";
@@ -91,10 +92,10 @@ export const keyRoutes: Route[] = [
       const name = scopeName(scope);
       return {
         body: await page<string>(ctx, {
-          prefix: keys.apiKeysOfScope(name),
-          at: (id) => keys.apiKeyOfScope(name, id as Id<"key">),
+          prefix: controlKeys.apiKeysOfScope(name),
+          at: (id) => controlKeys.apiKeyOfScope(name, id as Id<"key">),
           show: async (rows) => {
-            const found = await getAll<KeyRow>(services.kv, rows.map(({ value }) => keys.apiKey(value)));
+            const found = await getAll(services.kv, rows.map(({ value }) => controlKeys.apiKey(value)));
             return found.map(({ value }) =>
               value === null || !reachesKey(key, value, tenant) ? null : showKey(value)
             );

@@ -1,7 +1,7 @@
 /** The audit trail: the row of `/v1/audit-events`. */
 import * as z from "zod";
 import type { Id } from "../../lib/ids.ts";
-import { type AuditRow, keys } from "../../lib/store/keys.ts";
+import { type AuditRow, controlKeys } from "../../lib/store/rows/control.ts";
 import { ulidFloor } from "../../lib/ids.ts";
 import { page } from "../server/cursor.ts";
 import { namedScope } from "./api_keys.ts";
@@ -45,8 +45,8 @@ export const auditRoutes: Route[] = [
       const { scope } = await namedScope(services, key, query);
       return {
         body: await page<AuditRow>(ctx, {
-          prefix: keys.auditOf(scope),
-          at: (id) => keys.audit(scope, id as Id<"audit">),
+          prefix: controlKeys.auditOf(scope),
+          at: (id) => controlKeys.audit(scope, id as Id<"audit">),
           from: query.since === undefined ? undefined : `aud_${ulidFloor(query.since)}`,
           to: query.until === undefined ? undefined : `aud_${ulidFloor(query.until)}`,
           show: (rows) =>

@@ -5,8 +5,9 @@ import { type Branding, brandingOf, setBranding } from "../../actors/accounts/br
 import { scopeOf } from "../../actors/accounts/reach.ts";
 import { HEX } from "../../lib/colour.ts";
 import type { PartnerId } from "../../lib/ids.ts";
-import { type KeyRow, keys, type TenantRow } from "../../lib/store/keys.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
+import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { instantShown, isoOrNull, text } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
 import { type Route, route } from "../server/table.ts";
@@ -93,7 +94,7 @@ function setterOf(key: KeyRow): PartnerId | null {
 
 async function partnerOf(kv: Kv, key: KeyRow): Promise<PartnerId | null> {
   if (key.tenant_id === null) return key.partner_id;
-  return (await kv.get<TenantRow>(keys.tenant(key.tenant_id))).value?.partner_id ?? null;
+  return (await kv.get(tenantKeys.tenant(key.tenant_id))).value?.partner_id ?? null;
 }
 
 const common = { path: "/v1/branding", scope: { by: "caller" } } as const;

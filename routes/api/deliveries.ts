@@ -2,16 +2,11 @@
 import * as z from "zod";
 import { invalidRequest } from "../../lib/errors.ts";
 import { type EndpointId, ulidFloor } from "../../lib/ids.ts";
-import {
-  attemptError,
-  type AttemptRow,
-  attemptStatus,
-  type EndpointRow,
-  type KeyRow,
-  type Scope,
-  scopeOfEndpoint,
-  timing,
-} from "../../lib/store/keys.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import { attemptError, type AttemptRow, attemptStatus, timing } from "../../lib/store/rows/attempts.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
+import { type EndpointRow, scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
+import type { Scope } from "../../lib/store/rows/tenants.ts";
 import { MAX_FIRST_LAG_MS, MAX_REPLAY_IDS } from "../../lib/limits.ts";
 import { attemptOf, newestAttempts } from "../../actors/delivery/attempts/attempt_store.ts";
 import type { Example } from "../../actors/delivery/operator/test_delivery.ts";
@@ -23,7 +18,6 @@ import { readsAnswers } from "../../actors/accounts/reach.ts";
 import { type GivenIds, givenIds, keysOfIds } from "../../lib/store/events/event_ids.ts";
 import type { StoredRow } from "../../lib/store/events/event_row.ts";
 import { inScope, takes } from "../../lib/match.ts";
-import type { Kv } from "../../lib/store/kv.ts";
 import { page } from "../server/cursor.ts";
 import { givenId, instant, instantShown, iso, isoOrNull, listOf, listQuery } from "../server/schemas.ts";
 import type { Services } from "../server/services.ts";

@@ -3,7 +3,7 @@ import * as z from "zod";
 import { type Backlog, NOTHING } from "../../actors/delivery/operator/backlog.ts";
 import type { EndpointId } from "../../lib/ids.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
-import type { HealthRow } from "../../lib/store/keys.ts";
+import type { HealthRow } from "../../lib/store/rows/endpoints.ts";
 import { instantShown, isoOrNull } from "../server/schemas.ts";
 import type { Services } from "../server/services.ts";
 

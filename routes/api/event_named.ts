@@ -4,8 +4,8 @@ import { type EventKey, type GivenId, idOfKey, SOURCE_NAMES } from "../../lib/id
 import { type GivenIds, givenIdsOf, keysOfIds } from "../../lib/store/events/event_ids.ts";
 import type { StoredRow } from "../../lib/store/events/event_row.ts";
 import { loadEvent, readRows, type StoredEvent } from "../../lib/store/events/event_store.ts";
-import type { KeyRow } from "../../lib/store/keys.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { reachesEvent, scopeOf } from "../../actors/accounts/reach.ts";
 import * as z from "zod";
 import { instantShown, iso } from "../server/schemas.ts";

@@ -8,7 +8,9 @@ import { MAX_TYPE_NAME_CHARS } from "../../actors/outbox/custom_types.ts";
 import { type SeenType, typeSeen, typesSeen } from "../../actors/outbox/seen_types.ts";
 import type { PartnerId, TenantId } from "../../lib/ids.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
-import { type EventTypeRow, type KeyRow, keys, scopeNamed } from "../../lib/store/keys.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
+import { eventKeys, type EventTypeRow } from "../../lib/store/rows/events.ts";
+import { scopeNamed } from "../../lib/store/rows/tenants.ts";
 import { auditWrites } from "../../actors/accounts/audit.ts";
 import { scopeOf } from "../../actors/accounts/reach.ts";
 import { page } from "../server/cursor.ts";
@@ -169,8 +171,8 @@ export const eventTypeRoutes: Route[] = [
     status: 200,
     handler: async (ctx) => ({
       body: await page<EventTypeRow>(ctx, {
-        prefix: keys.eventTypes(ctx.tenant.id),
-        at: (name) => keys.eventType(ctx.tenant.id, name),
+        prefix: eventKeys.eventTypes(ctx.tenant.id),
+        at: (name) => eventKeys.eventType(ctx.tenant.id, name),
         show: (rows) => rows.map(({ value }) => showType({ row: value, whose: ctx.tenant.id })),
       }),
     }),

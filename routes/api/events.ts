@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { notFound } from "../../lib/errors.ts";
 import { type EventKey, type TenantId, ulidFloor } from "../../lib/ids.ts";
-import type { EventIndexRow } from "../../lib/store/keys.ts";
+import type { EventIndexRow } from "../../lib/store/rows/events.ts";
 import { MAX_OWNER_KEY_BYTES } from "../../lib/limits.ts";
 import { takes } from "../../lib/match.ts";
 import { reachesEvent } from "../../actors/accounts/reach.ts";

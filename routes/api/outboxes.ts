@@ -1,7 +1,7 @@
 /** The outboxes in applications' databases. `pmail relay` says how each is doing, and the console shows it. */
 import * as z from "zod";
 import { MAX_REFUSED_SHOWN, showOutbox } from "../../actors/outbox/outboxes.ts";
-import { keys, type OutboxRow } from "../../lib/store/keys.ts";
+import { outboxKeys, type OutboxRow } from "../../lib/store/rows/outboxes.ts";
 import { page } from "../server/cursor.ts";
 import { instant, instantShown, iso, listOf, listQuery, text } from "../server/schemas.ts";
 import { type Route, route } from "../server/table.ts";
@@ -70,8 +70,8 @@ export const outboxRoutes: Route[] = [
     status: 200,
     handler: async (ctx) => ({
       body: await page<OutboxRow>(ctx, {
-        prefix: keys.outboxes(),
-        at: keys.outbox,
+        prefix: outboxKeys.outboxes(),
+        at: outboxKeys.outbox,
         show: (found) =>
           found.map(({ value }) => ({
             name: value.name,

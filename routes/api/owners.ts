@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { invalidRequest } from "../../lib/errors.ts";
 import type { TenantId } from "../../lib/ids.ts";
-import type { KeyRow } from "../../lib/store/keys.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { elementsOf, type JsonText, membersOf } from "../../lib/json.ts";
 import { cuttingMs } from "../../lib/json/large.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";

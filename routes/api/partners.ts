@@ -4,7 +4,7 @@
  */
 import * as z from "zod";
 import type { PartnerId } from "../../lib/ids.ts";
-import { keys, type PartnerRow } from "../../lib/store/keys.ts";
+import { type PartnerRow, tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { createPartner, updatePartner } from "../../actors/accounts/tenancy.ts";
 import { page } from "../server/cursor.ts";
 import { instantShown, iso, listOf, listQuery, text } from "../server/schemas.ts";
@@ -53,8 +53,8 @@ export const partnerRoutes: Route[] = [
     status: 200,
     handler: async (ctx) => ({
       body: await page<PartnerRow>(ctx, {
-        prefix: keys.partners(),
-        at: (id) => keys.partner(id as PartnerId),
+        prefix: tenantKeys.partners(),
+        at: (id) => tenantKeys.partner(id as PartnerId),
         show: (rows) => rows.map(({ value }) => showPartner(value)),
       }),
     }),

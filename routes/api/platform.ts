@@ -6,7 +6,8 @@ import { askedOnce } from "../../lib/runtime/waits.ts";
 import { TLS_FAILS_NOTE } from "../../lib/http/own_tls.ts";
 import type { Id } from "../../lib/ids.ts";
 import type { Metrics } from "../../lib/runtime/metrics.ts";
-import { type DeadLetter, keys, type OutboxRow } from "../../lib/store/keys.ts";
+import { type DeadLetter, jobKeys } from "../../lib/store/rows/jobs.ts";
+import type { OutboxRow } from "../../lib/store/rows/outboxes.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { dueOf } from "../../lib/store/jobs.ts";
 import { storeFault } from "../../lib/store/store_fault.ts";
@@ -56,7 +57,7 @@ export async function measure(services: Services): Promise<void> {
 async function measureStore(services: Services): Promise<void> {
   const { kv, metrics, jobs, now, backlog } = services;
   let items = 0, oldest = Infinity;
-  for await (const _ of kv.list({ prefix: keys.deadLetters() }, { limit: MAX_COUNTED })) items++;
+  for await (const _ of kv.list({ prefix: jobKeys.deadLetters() }, { limit: MAX_COUNTED })) items++;
   for (let shard = 0; shard < jobs.shards; shard++) {
     for (const { key } of await jobs.head(kv, shard, 1)) oldest = Math.min(oldest, dueOf(key));
   }
@@ -193,8 +194,8 @@ export function platformRoutes(config: RouteConfig, document: Document): Route[]
       status: 200,
       handler: async (ctx) => ({
         body: await page<DeadLetter>(ctx, {
-          prefix: keys.deadLetters(),
-          at: (id) => keys.deadLetter(id as Id<"deadLetter">),
+          prefix: jobKeys.deadLetters(),
+          at: (id) => jobKeys.deadLetter(id as Id<"deadLetter">),
           show: (found) => found.map(({ value }) => showDeadLetter(value)),
         }),
       }),

@@ -5,7 +5,7 @@ import type { RecoveryChange } from "../../actors/delivery/operator/recoveries.t
 import { notFound } from "../../lib/errors.ts";
 import type { Id } from "../../lib/ids.ts";
 import { STOP_REASONS } from "../../lib/stop_reasons.ts";
-import { keys, loss, type RecoveryRow, recoveryState } from "../../lib/store/keys.ts";
+import { loss, recoveryKeys, type RecoveryRow, recoveryState } from "../../lib/store/rows/recoveries.ts";
 import { page } from "../server/cursor.ts";
 import { instant, instantShown, iso, isoOrNull, listOf, listQuery } from "../server/schemas.ts";
 import { idOf, type Route, route } from "../server/table.ts";
@@ -111,8 +111,8 @@ export const recoveryRoutes: Route[] = [
       const { webhook_id } = ctx.params;
       return {
         body: await page<RecoveryRow>(ctx, {
-          prefix: keys.recoveriesOf(webhook_id),
-          at: (id) => keys.recovery(webhook_id, id as Id<"recovery">),
+          prefix: recoveryKeys.recoveriesOf(webhook_id),
+          at: (id) => recoveryKeys.recovery(webhook_id, id as Id<"recovery">),
           show: (rows) => rows.map(({ value }) => show(value)),
         }),
       };
@@ -128,7 +128,7 @@ export const recoveryRoutes: Route[] = [
     response: recoveryShown,
     status: 200,
     handler: async ({ params: { webhook_id, recovery_id }, services }) => {
-      const { value } = await services.kv.get<RecoveryRow>(keys.recovery(webhook_id, recovery_id));
+      const { value } = await services.kv.get(recoveryKeys.recovery(webhook_id, recovery_id));
       if (value === null) throw notFound("recovery");
       return { body: show(value) };
     },

@@ -10,7 +10,7 @@ import type { Id } from "../../lib/ids.ts";
 import { readJson } from "../../lib/json.ts";
 import { readLargeJson } from "../../lib/json/large.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
-import type { KeyRow } from "../../lib/store/keys.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { Admission } from "../server/limits/admission.ts";
 import type { RateLimiter } from "../server/limits/rate_limit.ts";
 import type { Services } from "../server/services.ts";

@@ -1,12 +1,13 @@
 /** Tenants: the rows of `/v1/tenants`. */
 import * as z from "zod";
-import { type KeyRow, keys, type TenantRow } from "../../lib/store/keys.ts";
+import { getAll } from "../../lib/store/kv.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
+import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { EXTERNAL_ID_RULE, type ExternalId, parseExternalId, type TenantId } from "../../lib/ids.ts";
 import { DAY_MS, MAX_GIVEN_ID_BYTES, REPLAY_WINDOW_MS, TEXT_BYTES_MAX } from "../../lib/limits.ts";
 import { MAX_RATE } from "../../lib/settings/rates.ts";
 import { scopeOf } from "../../actors/accounts/reach.ts";
 import type { Usage } from "../../actors/outbox/storage/storage.ts";
-import { getAll } from "../../lib/store/events/event_store.ts";
 import { createTenant, updateTenant } from "../../actors/accounts/tenancy.ts";
 import { page } from "../server/cursor.ts";
 import { showEventOrNull } from "./owners.ts";
@@ -174,19 +175,22 @@ export const tenantRoutes: Route[] = [
       const { kv, storage } = ctx.services, scope = scopeOf(ctx.key);
       if (scope.level === "tenant") throw scopeDenied("it needs a platform or partner key");
       if (scope.level === "platform") {
-        const source = { prefix: keys.tenants(), at: (id: string) => keys.tenant(id as TenantRow["id"]) };
+        const source = {
+          prefix: tenantKeys.tenants(),
+          at: (id: string) => tenantKeys.tenant(id as TenantRow["id"]),
+        };
         const show = (rows: { value: TenantRow }[]) => shown(storage, rows.map(({ value }) => value));
         return { body: await page<TenantRow>(ctx, { ...source, show }) };
       }
       const { partner } = scope;
       return {
         body: await page<true>(ctx, {
-          prefix: keys.tenantsOfPartner(partner),
-          at: (id) => keys.tenantOfPartner(partner, id as TenantRow["id"]),
+          prefix: tenantKeys.tenantsOfPartner(partner),
+          at: (id) => tenantKeys.tenantOfPartner(partner, id as TenantRow["id"]),
           show: async (rows) => {
-            const found = await getAll<TenantRow>(
+            const found = await getAll(
               kv,
-              rows.map(({ id }) => keys.tenant(id as TenantRow["id"])),
+              rows.map(({ id }) => tenantKeys.tenant(id as TenantRow["id"])),
             );
             return await shown(storage, found.map(({ value }) => value));
           },

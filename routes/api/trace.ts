@@ -3,7 +3,9 @@
  * reaches, and what comes next.
  */
 import * as z from "zod";
-import { attemptError, keys, scopeOfEndpoint, type TenantRow } from "../../lib/store/keys.ts";
+import { attemptError } from "../../lib/store/rows/attempts.ts";
+import { scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
+import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { reachesEndpoint } from "../../actors/accounts/reach.ts";
 import type { GivenIds } from "../../lib/store/events/event_ids.ts";
 import type { EndpointTrace } from "../../actors/delivery/operator/trace.ts";
@@ -122,7 +124,7 @@ export const traceRoutes: Route[] = [
       const { event, event_id } = await eventNamed(services.kv, params.event_id, key);
       const tenant = event.tenant === null
         ? null
-        : (await services.kv.get<TenantRow>(keys.tenant(event.tenant))).value;
+        : (await services.kv.get(tenantKeys.tenant(event.tenant))).value;
       const endpoints = await services.deliveries.trace(event, (row) => reachesEndpoint(key, row, tenant));
       const given: GivenIds = new Map(event_id === null ? [] : [[event.key, event_id]]);
       return {

@@ -9,15 +9,15 @@ import { READY, READY_NAMES } from "../../actors/delivery/transform/ready.ts";
 import { firstCodeError } from "../../actors/delivery/transform/waiting_for_code.ts";
 import { invalidRequest } from "../../lib/errors.ts";
 import { CODE_VERSIONS_KEPT, MAX_CODE_CHARS } from "../../lib/limits.ts";
-import {
-  type AttemptRow,
-  codeVersionOf,
-  type EndpointRow,
-  type KeyRow,
-  keys,
-  type TransformationRow,
-} from "../../lib/store/keys.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
+import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import {
+  codeVersionOf,
+  transformationKeys,
+  type TransformationRow,
+} from "../../lib/store/rows/transformations.ts";
 import { demand } from "../server/auth.ts";
 import { instantShown, iso } from "../server/schemas.ts";
 import { idOf, type Route, route } from "../server/table.ts";
@@ -36,7 +36,7 @@ const codeGiven = z.strictObject({
 /** @throws ApiError 400 */
 async function codeOf(kv: Kv, { id }: EndpointRow, given: z.output<typeof codeGiven>): Promise<string> {
   if (given.version === undefined) return given.code ?? READY[given.ready!].code;
-  const { value } = await kv.get<TransformationRow>(keys.transformation(id, given.version));
+  const { value } = await kv.get(transformationKeys.transformation(id, given.version));
   if (value?.code) return value.code;
   throw invalidRequest([{ path: "version", message: "is not kept, or has no code" }]);
 }

@@ -4,15 +4,16 @@ import { maskedHeaders } from "../../lib/http/endpoint_headers.ts";
 import { legacyGiven } from "../../actors/accounts/legacy_signature.ts";
 import type { Backlog } from "../../actors/delivery/operator/backlog.ts";
 import type { EndpointId } from "../../lib/ids.ts";
+import { getAll } from "../../lib/store/kv.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
 import {
   disabledReason,
+  endpointKeys,
   type EndpointRow,
   type HealthRow,
-  type KeyRow,
-  keys,
-  type Scope,
   scopeOfEndpoint,
-} from "../../lib/store/keys.ts";
+} from "../../lib/store/rows/endpoints.ts";
+import type { Scope } from "../../lib/store/rows/tenants.ts";
 import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS, MAX_URL_BYTES } from "../../lib/limits.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import { scopeOf } from "../../actors/accounts/reach.ts";
@@ -26,7 +27,6 @@ import {
 import { settings, settingsOf, settingsShown } from "../../actors/accounts/endpoint_settings.ts";
 import { legacyFormat } from "../../lib/legacy_signing.ts";
 import { MAX_SECRET_CHARS, parseSecret } from "../../lib/signing.ts";
-import { getAll } from "../../lib/store/events/event_store.ts";
 import { backlogShown, showBacklog } from "./endpoint_backlog.ts";
 import { page, type PageContext } from "../server/cursor.ts";
 import { instantShown, iso, isoOrNull, listOf, listQuery } from "../server/schemas.ts";
@@ -143,7 +143,7 @@ const showEndpoint = (
 
 async function shown(services: Services, row: EndpointRow) {
   const [health, backlog] = await Promise.all([
-    services.kv.get<HealthRow>(keys.health(row.id)),
+    services.kv.get(endpointKeys.health(row.id)),
     services.backlog.read(),
   ]);
   return showEndpoint(services, row, health.value, backlog);
@@ -166,13 +166,13 @@ async function list(ctx: PageContext & { services: Services }, scope: Scope) {
   const { services } = ctx, { kv } = services;
   return {
     body: await page<true>(ctx, {
-      prefix: keys.endpointsOfScope(scope),
-      at: (id) => keys.endpointOfScope(scope, id as EndpointId),
+      prefix: endpointKeys.endpointsOfScope(scope),
+      at: (id) => endpointKeys.endpointOfScope(scope, id as EndpointId),
       show: async (rows) => {
         const ids = rows.map(({ id }) => id as EndpointId);
         const [found, health, backlog] = await Promise.all([
-          getAll<EndpointRow>(kv, ids.map(keys.endpoint)),
-          getAll<HealthRow>(kv, ids.map(keys.health)),
+          getAll(kv, ids.map(endpointKeys.endpoint)),
+          getAll(kv, ids.map(endpointKeys.health)),
           services.backlog.read(),
         ]);
         return found.map(({ value }, i) =>

@@ -4,7 +4,7 @@
  * idempotency, audit) as a request over HTTP.
  */
 import type { Id } from "../../lib/ids.ts";
-import type { KeyRow } from "../../lib/store/keys.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { demand } from "../server/auth.ts";
 import { serve } from "../server/pipeline.ts";
 import type { RateLimiter } from "../server/limits/rate_limit.ts";

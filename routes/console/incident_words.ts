@@ -1,7 +1,8 @@
 /** How an incident reads: its title, what happens, and what it costs. Pure. */
 import type { AttemptError } from "../../lib/attempt_errors.ts";
 import { DEADLINE_MS, SECOND_MS } from "../../lib/limits.ts";
-import type { AttemptRow, EndpointRow } from "../../lib/store/keys.ts";
+import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
+import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { count, moment, plural, span } from "./format.ts";
 import type { Failing, Incident } from "./incidents.ts";
 import { outboxCost, outboxTitle, outboxWhy } from "./outbox_words.ts";

@@ -7,8 +7,8 @@ import { newestAttempts } from "../../actors/delivery/attempts/attempt_store.ts"
 import { firstCodeError } from "../../actors/delivery/transform/waiting_for_code.ts";
 import type { EndpointId, TenantId } from "../../lib/ids.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
-import type { AttemptRow } from "../../lib/store/keys.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import type { Services } from "../server/services.ts";
 import { wordsOf } from "./incident_words.ts";
 import { type OutboxCause, outboxesInTrouble, type OutboxTrouble } from "./outbox_trouble.ts";

@@ -1,8 +1,9 @@
 /** How the portal looks to whoever came through one of its links: as the application says, and never like the operators' console. */
 import { brandingOf } from "../../actors/accounts/branding.ts";
 import type { TenantId } from "../../lib/ids.ts";
-import { type BrandingRow, keys, type TenantRow } from "../../lib/store/keys.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import type { BrandingRow } from "../../lib/store/rows/console.ts";
+import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 
 export type Look = Omit<BrandingRow, "updated_at">;
 
@@ -17,7 +18,7 @@ export const PLAIN: Look = {
 };
 
 export async function lookOf(kv: Kv, tenant: TenantId): Promise<Look> {
-  const { value } = await kv.get<TenantRow>(keys.tenant(tenant));
+  const { value } = await kv.get(tenantKeys.tenant(tenant));
   return (await brandingOf(kv, value?.partner_id ?? null))?.row ?? PLAIN;
 }
 

@@ -2,7 +2,7 @@
 import { whyStopped } from "../../actors/outbox/outboxes.ts";
 import { isForUnknownType } from "../../actors/outbox/catalogue.ts";
 import { typeSeen } from "../../actors/outbox/seen_types.ts";
-import type { OutboxRow } from "../../lib/store/keys.ts";
+import type { OutboxRow } from "../../lib/store/rows/outboxes.ts";
 import type { Services } from "../server/services.ts";
 
 export type OutboxCause = "outbox_stopped" | "outbox_refused";

@@ -1,6 +1,6 @@
 /** How an outbox that needs a person reads. Pure. */
 import { wordsOf } from "../../actors/outbox/outboxes.ts";
-import type { OutboxRow } from "../../lib/store/keys.ts";
+import type { OutboxRow } from "../../lib/store/rows/outboxes.ts";
 import { count, moment, plural, span } from "./format.ts";
 import type { OutboxTrouble } from "./outbox_trouble.ts";
 

@@ -4,21 +4,18 @@
  */
 import { notFound } from "../../lib/errors.ts";
 import type { EndpointId, PartnerId, TenantId } from "../../lib/ids.ts";
+import { getAll, type Kv } from "../../lib/store/kv.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
 import {
+  endpointKeys,
   type EndpointRow,
   type HealthRow,
-  type KeyRow,
-  keys,
-  type PartnerRow,
-  type Scope,
   scopeOfEndpoint,
-  type TenantRow,
-} from "../../lib/store/keys.ts";
+} from "../../lib/store/rows/endpoints.ts";
+import { type PartnerRow, type Scope, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../../lib/limits.ts";
 import { scopeOf } from "../../actors/accounts/reach.ts";
 import { eventsWaiting } from "../../actors/delivery/transform/waiting_for_code.ts";
-import type { Kv } from "../../lib/store/kv.ts";
-import { getAll } from "../../lib/store/events/event_store.ts";
 import { demand } from "../server/auth.ts";
 import { partnerInReach, resolveScope, tenantInReach } from "../server/scope.ts";
 
@@ -93,8 +90,8 @@ const codeFails = async (kv: Kv, row: EndpointRow): Promise<boolean> =>
 /** Those of `ids` that exist. The caller has checked that they are in reach. */
 export async function readEndpoints(kv: Kv, ids: EndpointId[]): Promise<Endpoint[]> {
   const [rows, health] = await Promise.all([
-    getAll<EndpointRow>(kv, ids.map(keys.endpoint)),
-    getAll<HealthRow>(kv, ids.map(keys.health)),
+    getAll(kv, ids.map(endpointKeys.endpoint)),
+    getAll(kv, ids.map(endpointKeys.health)),
   ]);
   const found = rows.flatMap(({ value }, i) =>
     value === null ? [] : [{ row: value, health: health[i]!.value }]
@@ -109,7 +106,7 @@ export async function endpointOf(r: Reach, id: string): Promise<Endpoint & { pla
   const { context } = await resolveScope(r.kv, rule, { id }, r.key);
   const row = context.endpoint as EndpointRow;
   const [health, fails, place] = await Promise.all([
-    r.kv.get<HealthRow>(keys.health(row.id)),
+    r.kv.get(endpointKeys.health(row.id)),
     codeFails(r.kv, row),
     placeOfScope(r, scopeOfEndpoint(row)),
   ]);
@@ -121,7 +118,7 @@ export async function endpointsOf(r: Reach, place: Place): Promise<Endpoint[]> {
   demand(r.key, "webhooks:read");
   const ids: EndpointId[] = [];
   const options = { reverse: true, limit: 2 * MAX_ENDPOINTS_PER_SCOPE_OWNER };
-  for await (const entry of r.kv.list({ prefix: keys.endpointsOfScope(place.scope) }, options)) {
+  for await (const entry of r.kv.list({ prefix: endpointKeys.endpointsOfScope(place.scope) }, options)) {
     ids.push(entry.key.at(-1) as EndpointId);
   }
   return await readEndpoints(r.kv, ids);
@@ -133,6 +130,6 @@ export async function tenantNames(
   tenants: Iterable<TenantId | null>,
 ): Promise<ReadonlyMap<TenantId, string>> {
   const ids = [...new Set(tenants)].filter((id) => id !== null);
-  const rows = await getAll<TenantRow>(kv, ids.map(keys.tenant));
+  const rows = await getAll(kv, ids.map(tenantKeys.tenant));
   return new Map(ids.map((id, i) => [id, rows[i]!.value?.name ?? id]));
 }

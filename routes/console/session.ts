@@ -5,8 +5,9 @@
  * Each request reads that row and the API key behind it. So signing out, an expiry or a revoked key ends the
  * session at once. A key revoked in another isolate ends it within the 5 s of the key cache.
  */
-import type { KeyRow, SessionRow } from "../../lib/store/keys.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { setRow } from "../../lib/store/kv.ts";
+import { consoleKeys, type SessionRow } from "../../lib/store/rows/console.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { HOUR_MS, PORTAL_REMEMBERED_MS } from "../../lib/limits.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import { isGood, newToken, portalKey, tokenHash } from "../../actors/accounts/portal.ts";
@@ -56,18 +57,18 @@ export function setCookie(
 export async function openSession(services: Services, lookup: string): Promise<string> {
   const token = newToken(services.random), now = services.now();
   const row: SessionRow = { lookup, portal: null, created_at: now, expires_at: now + SESSION_MS };
-  const key = keys.session(tokenHash("session", token, services.config.keyPepper));
+  const key = consoleKeys.session(tokenHash("session", token, services.config.keyPepper));
   await services.committer.commit({
     checks: [],
-    writes: [{ op: "set", key, value: row, expireIn: SESSION_MS }],
+    writes: [setRow(key, row, { expireIn: SESSION_MS })],
   });
   return token;
 }
 
 /** Who holds this token, or null when the session is over. */
 export async function visitorOf(services: Services, token: string): Promise<Visitor | null> {
-  const key = keys.session(tokenHash("session", token, services.config.keyPepper));
-  const { value: session } = await services.kv.get<SessionRow>(key);
+  const key = consoleKeys.session(tokenHash("session", token, services.config.keyPepper));
+  const { value: session } = await services.kv.get(key);
   const now = services.now();
   if (session === null || session.expires_at <= now) return null;
   const row: KeyRow | null = await services.keyCache.get(session.lookup);
@@ -82,19 +83,17 @@ export async function visitorOf(services: Services, token: string): Promise<Visi
  * the page behind it still has the application's name, and the way back to it.
  */
 export async function portalOf(services: Services, token: string): Promise<TenantId | null> {
-  const key = keys.session(tokenHash("session", token, services.config.keyPepper));
-  return (await services.kv.get<SessionRow>(key)).value?.portal?.tenant_id ?? null;
+  const key = consoleKeys.session(tokenHash("session", token, services.config.keyPepper));
+  return (await services.kv.get(key)).value?.portal?.tenant_id ?? null;
 }
 
 export async function closeSession(services: Services, token: string, session: SessionRow): Promise<void> {
-  const key = keys.session(tokenHash("session", token, services.config.keyPepper));
+  const key = consoleKeys.session(tokenHash("session", token, services.config.keyPepper));
   const over = { ...session, expires_at: services.now() };
   await services.committer.commit({
     checks: [],
     writes: [
-      session.portal === null
-        ? { op: "delete", key }
-        : { op: "set", key, value: over, expireIn: PORTAL_REMEMBERED_MS },
+      session.portal === null ? { op: "delete", key } : setRow(key, over, { expireIn: PORTAL_REMEMBERED_MS }),
     ],
   });
 }

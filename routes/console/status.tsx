@@ -1,5 +1,5 @@
 /** What states are called, and how bad they are. */
-import type { EndpointRow } from "../../lib/store/keys.ts";
+import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { delaysOf } from "../../actors/delivery/schedule.ts";
 import type { Endpoint } from "./reach.ts";
 import type { Delivery } from "./shapes.ts";

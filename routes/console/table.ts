@@ -4,7 +4,8 @@
  * the API's own rows (`api.ts`). So permissions and reach are those of the API.
  */
 import type { Id } from "../../lib/ids.ts";
-import type { KeyRow, Permission, SessionRow } from "../../lib/store/keys.ts";
+import type { SessionRow } from "../../lib/store/rows/console.ts";
+import type { KeyRow, Permission } from "../../lib/store/rows/control.ts";
 import type { Kept } from "../server/kept.ts";
 import type { Services } from "../server/services.ts";
 import type { ApiClient } from "./api.ts";

@@ -9,16 +9,10 @@ import { ALL_ENDPOINTS, readHours, totalOf } from "../../actors/delivery/operato
 import type { AttemptError } from "../../lib/attempt_errors.ts";
 import type { EndpointId, EventKey } from "../../lib/ids.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
-import { getAll } from "../../lib/store/events/event_store.ts";
-import {
-  type AttemptRow,
-  type DeadLetter,
-  type DeliveryState,
-  type EndpointRow,
-  type HealthRow,
-  keys,
-} from "../../lib/store/keys.ts";
-import type { Kv } from "../../lib/store/kv.ts";
+import { getAll, type Kv } from "../../lib/store/kv.ts";
+import { attemptKeys, type AttemptRow } from "../../lib/store/rows/attempts.ts";
+import { endpointKeys, type EndpointRow, type HealthRow } from "../../lib/store/rows/endpoints.ts";
+import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import type { Services } from "../server/services.ts";
 import type { Place } from "./reach.ts";
 import { FAILING_FROM } from "./status.tsx";
@@ -100,7 +94,7 @@ export async function troubleIn(
     const target = targets[i];
     return target && target.row.deleted_at === null && isIn(place, target) ? [{ ...has, target }] : [];
   });
-  const health = await getAll<HealthRow>(s.kv, here.map(({ id }) => keys.health(id)));
+  const health = await getAll(s.kv, here.map(({ id }) => endpointKeys.health(id)));
   const caused = here.flatMap(({ target, id: _, ...has }, i): Trouble[] => {
     const one = { ...has, row: target.row, health: health[i]!.value };
     const cause = causeOf(one, target.suspended, backlog.at);
@@ -148,7 +142,7 @@ function causeOf(t: Omit<Trouble, "cause">, suspended: boolean, now: number): Ca
 }
 
 async function idsOf(kv: Kv, { scope }: Place): Promise<ReadonlySet<EndpointId>> {
-  const rows = kv.list({ prefix: keys.endpointsOfScope(scope) });
+  const rows = kv.list({ prefix: endpointKeys.endpointsOfScope(scope) });
   return new Set(await Array.fromAsync(rows, ({ key }) => key.at(-1) as EndpointId));
 }
 
@@ -189,9 +183,9 @@ async function notSince(kv: Kv, endpoint: EndpointId, events: number): Promise<n
     if (value.status === "dead" && hasFailed(value)) dead.add(value.event);
     if (dead.size === events || ++read === MAX_ATTEMPTS_READ) break;
   }
-  const states = await getAll<DeliveryState>(
+  const states = await getAll(
     kv,
-    [...dead].map((event) => keys.deliveryState(endpoint, event)),
+    [...dead].map((event) => attemptKeys.deliveryState(endpoint, event)),
   );
   const again = states.filter(({ value }) => value?.status !== "dead").length;
   return again > 0 && again === dead.size ? 0 : events - again;
@@ -215,7 +209,7 @@ export async function stuckJobs(kv: Kv): Promise<Stuck> {
   const of = new Map<EndpointId, number>();
   const stuck = { jobs: 0, events: 0, since: null as number | null, of, error: null as string | null };
   const options = { limit: MAX_STUCK, batchSize: 200 };
-  for await (const { value } of kv.list<DeadLetter>({ prefix: keys.deadLetters() }, options)) {
+  for await (const { value } of kv.list({ prefix: jobKeys.deadLetters() }, options)) {
     const { job } = value, events = job.kind === "deliver" ? job.items.length : job.events.length;
     stuck.jobs++;
     stuck.events += events;

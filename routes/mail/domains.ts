@@ -1,12 +1,13 @@
 /** Routes of domains: add one, report what a check found, remove it. */
 import * as z from "zod";
 import { checkResult, type DomainRow } from "../../actors/mail/domains/states.ts";
-import { keys, type OwnerRef } from "../../lib/store/keys.ts";
+import { getAll } from "../../lib/store/kv.ts";
+import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { domainIssue, domainState, removeReason, suspendReason } from "../../actors/mail/domains/types.ts";
-import { getAll } from "../../lib/store/events/event_store.ts";
 import {
   addDomain,
   type DomainChange,
+  domainKey,
   readDomain,
   recordDomainCheck,
   removeDomain,
@@ -87,11 +88,11 @@ export const domainRoutes: Route[] = [
       const owner = (id: string): OwnerRef => ({ kind: "domain", tenant, id });
       return {
         body: await page(ctx, {
-          prefix: keys.ownersOfTenant(tenant, "domain"),
-          at: (id) => keys.ownerOfTenant(owner(id)),
+          prefix: ownerKeys.ownersOfTenant(tenant, "domain"),
+          at: (id) => ownerKeys.ownerOfTenant(owner(id)),
           show: async (rows) => {
-            const wanted = rows.map(({ id }) => keys.ownerState(owner(id), "domain"));
-            const found = await getAll<DomainRow>(ctx.services.kv, wanted);
+            const wanted = rows.map(({ id }) => domainKey(owner(id)));
+            const found = await getAll(ctx.services.kv, wanted);
             return found.map(({ value }) => value === null ? null : showDomain(tenant, value));
           },
         }),

@@ -1,6 +1,6 @@
 /** Routes of identities. Their messages are in `messages.ts`, their suppressions in `mailbox_events.ts`. */
 import * as z from "zod";
-import { keys, type OwnerRef } from "../../lib/store/keys.ts";
+import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import {
   abuseMetrics,
   addressShape,
@@ -81,8 +81,8 @@ export const identityRoutes: Route[] = [
       const ownerOf = (id: string): OwnerRef => ({ kind: "mailbox", tenant, id });
       return {
         body: await page<unknown>(ctx, {
-          prefix: keys.ownersOfTenant(tenant, "mailbox"),
-          at: (id) => keys.ownerOfTenant(ownerOf(id)),
+          prefix: ownerKeys.ownersOfTenant(tenant, "mailbox"),
+          at: (id) => ownerKeys.ownerOfTenant(ownerOf(id)),
           show: (rows) => viewIdentities(ctx.services.kv, rows.map(({ id }) => ownerOf(id))),
         }),
       };

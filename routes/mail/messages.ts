@@ -1,7 +1,6 @@
 /** Routes of an identity's messages: take mail in, raw or parsed, and record what becomes of it. */
 import * as z from "zod";
 import { readMail, readText } from "../../actors/mail/message/jobs.ts";
-import { keys } from "../../lib/store/keys.ts";
 import type { MessageRow } from "../../actors/mail/mailbox/payloads/rows.ts";
 import { recipientState } from "../../actors/mail/mailbox/payloads/rows.ts";
 import {
@@ -26,6 +25,7 @@ import { messageInput, parsedOf } from "./message_input.ts";
 import { answer, answerAll, withEvent, withEvents } from "../api/owner_answer.ts";
 import { listOf, listQuery, text } from "../server/schemas.ts";
 import { idOf, type Route, route } from "../server/table.ts";
+import { stateKey } from "../../actors/mail/mailbox/store.ts";
 
 const scope = { by: "owner", param: "identity_id", thing: "identity" } as const;
 const ofIdentity = { scope, params: { identity_id: idOf("identity") }, tag: "messages" } as const;
@@ -89,8 +89,8 @@ export const messageRoutes: Route[] = [
       const { owner, services } = ctx;
       return {
         body: await page<MessageRow>(ctx, {
-          prefix: keys.ownerState(owner, "message"),
-          at: (id) => keys.ownerState(owner, "message", id),
+          prefix: stateKey(owner, "message"),
+          at: (id) => stateKey(owner, "message", id),
           show: (rows) => viewSummaries(services.kv, owner, rows.map(({ value }) => value)),
         }),
       };

@@ -1,7 +1,12 @@
 /** Routes of notifications: what a user wants to be told of, and the notifications as they would be sent. */
 import * as z from "zod";
 import type { Id } from "../../lib/ids.ts";
-import { keys, type NotificationPref, notificationPref, type NotificationRow } from "../../lib/store/keys.ts";
+import {
+  mailKeys,
+  type NotificationPref,
+  notificationPref,
+  type NotificationRow,
+} from "../../lib/store/rows/mail.ts";
 import { NOTIFICATION_SHOWN_MS } from "../../lib/limits.ts";
 import { setPreference } from "../../actors/mail/notifier/notifier.ts";
 import { page } from "../server/cursor.ts";
@@ -76,8 +81,8 @@ export const notificationRoutes: Route[] = [
     status: 200,
     handler: async (ctx) => ({
       body: await page<NotificationPref>(ctx, {
-        prefix: keys.notificationPrefs(ctx.tenant.id),
-        at: (user) => keys.notificationPref(ctx.tenant.id, user as Id<"user">),
+        prefix: mailKeys.notificationPrefs(ctx.tenant.id),
+        at: (user) => mailKeys.notificationPref(ctx.tenant.id, user as Id<"user">),
         show: (rows) => rows.map(({ id, value }) => showPreference(id, value)),
       }),
     }),
@@ -95,8 +100,8 @@ export const notificationRoutes: Route[] = [
     status: 200,
     handler: async (ctx) => ({
       body: await page<NotificationRow>(ctx, {
-        prefix: keys.notificationsOf(ctx.tenant.id),
-        at: (id) => keys.notification(ctx.tenant.id, id as Id<"notification">),
+        prefix: mailKeys.notificationsOf(ctx.tenant.id),
+        at: (id) => mailKeys.notification(ctx.tenant.id, id as Id<"notification">),
         show: (rows) =>
           rows.map(({ value }) =>
             value.created_at + NOTIFICATION_SHOWN_MS > ctx.services.now() ? showNotification(value) : null

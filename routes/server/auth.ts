@@ -8,7 +8,7 @@ import { ApiError } from "../../lib/errors.ts";
 import { keyMatches, parseKey } from "../../lib/api_key_text.ts";
 import { networkOf } from "../../lib/listen/client.ts";
 import type { Kv } from "../../lib/store/kv.ts";
-import { type KeyRow, keys, type Permission } from "../../lib/store/keys.ts";
+import { controlKeys, type KeyRow, type Permission } from "../../lib/store/rows/control.ts";
 import { KEY_CACHE_MS } from "../../lib/limits.ts";
 import { isListenToken, keyOfListenToken } from "../../actors/accounts/listen_tokens.ts";
 import { holds } from "../../actors/accounts/reach.ts";
@@ -41,7 +41,7 @@ export function makeKeyCache(deps: KeyCacheDeps): KeyCache {
 
   async function load(lookup: string): Promise<KeyRow | null> {
     const seen = writes;
-    let { value } = await deps.kv.get<KeyRow>(keys.apiKey(lookup));
+    let { value } = await deps.kv.get(controlKeys.apiKey(lookup));
     if (value === null && lookup === deps.first?.lookup) value = await deps.first.make();
     if (value === null) return null; // not kept: guesses would push real keys out
     if (seen === writes) {

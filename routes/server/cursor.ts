@@ -8,7 +8,8 @@
 import { Buffer } from "node:buffer";
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
-import type { Kv, KvKey } from "../../lib/store/kv.ts";
+import type { Key, Prefix } from "../../lib/store/key.ts";
+import type { Kv, KvListSelector } from "../../lib/store/kv.ts";
 import { CURSOR_TTL_MS } from "../../lib/limits.ts";
 
 /**
@@ -72,16 +73,16 @@ interface Listed<T> {
   value: T;
 }
 
-export type PageSource<T> = Bounds & (RowSource | ScanSource<T>) & {
+export type PageSource<T> = Bounds & (RowSource<T> | ScanSource<T>) & {
   /** Turns one batch of rows into what is shown, in the same order. Null leaves a row out. */
   show: (rows: Listed<T>[]) => Promise<(unknown | null)[]> | (unknown | null)[];
 };
 
 /** A list whose items are the rows under one prefix. */
-interface RowSource {
-  prefix: KvKey;
+interface RowSource<T> {
+  prefix: Prefix<T>;
   /** The key of the row at a position. A position is the last part of such a key. */
-  at: (position: string) => KvKey;
+  at: (position: string) => Key<T>;
 }
 
 /** A list whose items share rows. A generator takes them out. */
@@ -129,11 +130,11 @@ export async function page<T>(
 /** Up to `wanted` rows older than `before`, and whether more follow. */
 type Read<T> = (before: string | undefined, wanted: number) => Promise<{ rows: Listed<T>[]; more: boolean }>;
 
-function rowReader<T>(kv: Kv, { prefix, at, from }: RowSource & Bounds): Read<T> {
+function rowReader<T>(kv: Kv, { prefix, at, from }: RowSource<T> & Bounds): Read<T> {
   return async (before, wanted) => {
     if (from !== undefined && before !== undefined && from >= before) return { rows: [], more: false };
     const start = from === undefined ? null : at(from), end = before === undefined ? null : at(before);
-    const selector: Deno.KvListSelector = start !== null && end !== null
+    const selector: KvListSelector<T> = start !== null && end !== null
       ? { start, end }
       : start !== null
       ? { prefix, start }
@@ -142,7 +143,7 @@ function rowReader<T>(kv: Kv, { prefix, at, from }: RowSource & Bounds): Read<T>
       : { prefix };
     const rows: Listed<T>[] = [];
     const options = { reverse: true, limit: wanted + 1, batchSize: wanted + 1 };
-    for await (const entry of kv.list<T>(selector, options)) {
+    for await (const entry of kv.list(selector, options)) {
       rows.push({ id: String(entry.key.at(-1)), value: entry.value });
     }
     return { rows: rows.slice(0, wanted), more: rows.length > wanted };

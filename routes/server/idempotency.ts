@@ -17,11 +17,13 @@
  */
 import { createHmac } from "node:crypto";
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
-import { type IdempotencyRow, keys, type OwnerRef } from "../../lib/store/keys.ts";
+import type { KvKey } from "../../lib/store/key.ts";
+import { setRow } from "../../lib/store/kv.ts";
+import { controlKeys, type IdempotencyRow } from "../../lib/store/rows/control.ts";
+import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import { storedBytes } from "../../lib/store/measure.ts";
 import type { Owners, Tx } from "../../actors/outbox/owner.ts";
 import { IDEMPOTENCY_RUNNING_MS, IDEMPOTENCY_TTL_MS } from "../../lib/limits.ts";
-import type { KvKey } from "../../lib/store/kv.ts";
 import type { Services } from "./services.ts";
 
 /** A larger result is not kept beside its command. */
@@ -81,7 +83,7 @@ export function fingerprintOf(
 export async function begin(deps: Deps, id: Claimed["id"], fingerprint: string): Promise<Begun> {
   for (;;) {
     const now = deps.now();
-    const { value: row, versionstamp } = await deps.kv.get<IdempotencyRow>(keys.idempotency(...id));
+    const { value: row, versionstamp } = await deps.kv.get(controlKeys.idempotency(...id));
     if (row !== null && row.expires_at > now) {
       if (row.fingerprint !== fingerprint) throw conflict();
       if (row.response !== null) return await replay(deps, id, row.response);
@@ -97,8 +99,8 @@ export async function begin(deps: Deps, id: Claimed["id"], fingerprint: string):
     const value = running(fingerprint, now);
     const settled = await deps.committer.commit({
       tenant: id[1],
-      checks: [{ key: keys.idempotency(...id), versionstamp }],
-      writes: [{ op: "set", key: keys.idempotency(...id), value, expireIn: IDEMPOTENCY_TTL_MS }],
+      checks: [{ key: controlKeys.idempotency(...id), versionstamp }],
+      writes: [setRow(controlKeys.idempotency(...id), value, { expireIn: IDEMPOTENCY_TTL_MS })],
     });
     if (settled.ok) {
       const { versionstamp } = settled;
@@ -127,7 +129,7 @@ export function ownersUnder(claim: Claimed, { owners, now }: Pick<Services, "own
         const result = await command(tx);
         if (storedBytes(result) > MAX_RESULT_BYTES) return { result, kept: false };
         tx.set(
-          keys.idempotency(...claim.id),
+          controlKeys.idempotency(...claim.id),
           { ...running(claim.fingerprint, now()), ran: { result } },
           IDEMPOTENCY_TTL_MS,
         );
@@ -146,9 +148,9 @@ export function ownersUnder(claim: Claimed, { owners, now }: Pick<Services, "own
  *   the key once.
  */
 export async function holdKey(tx: Tx, claim: Claimed, again: boolean): Promise<void> {
-  const key = keys.idempotency(...claim.id);
+  const key = controlKeys.idempotency(...claim.id);
   if (again || tx.now >= claim.startedAt + IDEMPOTENCY_RUNNING_MS) {
-    const row = await tx.get<IdempotencyRow>(key);
+    const row = await tx.get(key);
     if (row?.started_at !== claim.startedAt) throw inProgress();
   }
   tx.check({ key, versionstamp: claim.versionstamp });
@@ -184,16 +186,21 @@ export async function finish(
     tenant: claim.id[1],
     // Where the command ran, whoever else answers from its result writes the same.
     checks: claim.ran === null
-      ? [{ key: keys.idempotency(...claim.id), versionstamp: claim.versionstamp }]
+      ? [{ key: controlKeys.idempotency(...claim.id), versionstamp: claim.versionstamp }]
       : [],
     writes: [
-      { op: "set", key: keys.idempotency(...claim.id), value, expireIn },
-      ...Array.from({ length: chunks ?? 0 }, (_, i) => ({
-        op: "set" as const,
-        key: keys.idempotencyChunk(...claim.id, i),
-        value: kept.slice(i * CHUNK_CHARS, (i + 1) * CHUNK_CHARS),
-        expireIn,
-      })),
+      setRow(controlKeys.idempotency(...claim.id), value, { expireIn }),
+      ...Array.from(
+        { length: chunks ?? 0 },
+        (
+          _,
+          i,
+        ) => (setRow(
+          controlKeys.idempotencyChunk(...claim.id, i),
+          kept.slice(i * CHUNK_CHARS, (i + 1) * CHUNK_CHARS),
+          { expireIn },
+        )),
+      ),
       ...Array.from(claim.parts, (key) => ({ op: "delete" as const, key })),
     ],
   });
@@ -204,15 +211,15 @@ export async function abandon(deps: Deps, claim: Claimed): Promise<void> {
   if (claim.ran !== null) return;
   await deps.committer.commit({
     tenant: claim.id[1],
-    checks: [{ key: keys.idempotency(...claim.id), versionstamp: claim.versionstamp }],
-    writes: [{ op: "delete", key: keys.idempotency(...claim.id) }],
+    checks: [{ key: controlKeys.idempotency(...claim.id), versionstamp: claim.versionstamp }],
+    writes: [{ op: "delete", key: controlKeys.idempotency(...claim.id) }],
   });
 }
 
 async function replay(deps: Deps, id: Claimed["id"], response: NonNullable<IdempotencyRow["response"]>) {
   let body = response.body;
   for (let i = 0; i < (response.chunks ?? 0); i++) {
-    body += (await deps.kv.get<string>(keys.idempotencyChunk(...id, i))).value ?? "";
+    body += (await deps.kv.get(controlKeys.idempotencyChunk(...id, i))).value ?? "";
   }
   return { kind: "replay" as const, status: response.status, body };
 }

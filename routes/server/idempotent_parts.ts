@@ -6,7 +6,8 @@
  *
  * When the process or the store fails in between, a repeat finds these rows and goes on with the other events.
  */
-import { type IdempotencyPart, keys, type OwnerRef } from "../../lib/store/keys.ts";
+import { controlKeys, type IdempotencyPart } from "../../lib/store/rows/control.ts";
+import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import { IDEMPOTENCY_TTL_MS } from "../../lib/limits.ts";
 import type { Tx } from "../../actors/outbox/owner.ts";
 import { type Claimed, holdKey } from "./idempotency.ts";
@@ -19,7 +20,7 @@ export class Parts {
   async earlier<T>(): Promise<{ places: number[]; result: T }[]> {
     const found: { places: number[]; result: T }[] = [], { id, fingerprint, parts } = this.claim;
     for await (
-      const { key, value } of this.d.kv.list<IdempotencyPart>({ prefix: keys.idempotencyParts(...id) })
+      const { key, value } of this.d.kv.list({ prefix: controlKeys.idempotencyParts(...id) })
     ) {
       parts.add(key);
       if (value.fingerprint === fingerprint) found.push({ places: value.places, result: value.result as T });
@@ -29,7 +30,7 @@ export class Parts {
 
   /** Runs a command on an owner, as `Owners.run`. @param places of its events in the request */
   run<T>(owner: OwnerRef, command: (tx: Tx) => Promise<T>, places: number[]): Promise<T> {
-    const { id, fingerprint, parts } = this.claim, key = keys.idempotencyPart(...id, places[0]!);
+    const { id, fingerprint, parts } = this.claim, key = controlKeys.idempotencyPart(...id, places[0]!);
     let runs = 0;
     return this.d.owners.run(owner, async (tx) => {
       await holdKey(tx, this.claim, runs++ > 0);

@@ -4,7 +4,8 @@
  */
 import { type Id, parseId } from "../../lib/ids.ts";
 import { storeFault } from "../../lib/store/store_fault.ts";
-import type { KeyRow, TenantRow } from "../../lib/store/keys.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
+import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { stringify } from "../../lib/json.ts";
 import { Admission, bringsEvents } from "./limits/admission.ts";
 import { readBody } from "./body.ts";

@@ -11,15 +11,11 @@ import {
   type TenantId,
 } from "../../lib/ids.ts";
 import { tenantOf } from "../../actors/accounts/tenancy.ts";
-import {
-  type EndpointRow,
-  type KeyRow,
-  keys,
-  type OwnerRef,
-  type PartnerRow,
-  type TenantRow,
-} from "../../lib/store/keys.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
+import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import { ownerKeys } from "../../lib/store/rows/owners.ts";
+import { type PartnerRow, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { reachesEndpoint, reachesTenant } from "../../actors/accounts/reach.ts";
 import type { ScopeRule } from "./table.ts";
 
@@ -82,20 +78,20 @@ export async function resolveScope(
 }
 
 export async function tenantInReach(kv: Kv, id: TenantId, key: KeyRow): Promise<TenantRow> {
-  const { value } = await kv.get<TenantRow>(keys.tenant(id));
+  const { value } = await kv.get(tenantKeys.tenant(id));
   if (value === null || !reachesTenant(key, value)) throw notFound("tenant");
   return value;
 }
 
 export async function partnerInReach(kv: Kv, id: PartnerId, key: KeyRow): Promise<PartnerRow> {
-  const { value } = await kv.get<PartnerRow>(keys.partner(id));
+  const { value } = await kv.get(tenantKeys.partner(id));
   const reached = key.level === "platform" || key.level === "partner" && key.partner_id === id;
   if (value === null || !reached) throw notFound("partner");
   return value;
 }
 
 async function endpointInReach(kv: Kv, id: EndpointId, key: KeyRow): Promise<EndpointRow> {
-  const { value } = await kv.get<EndpointRow>(keys.endpoint(id));
+  const { value } = await kv.get(endpointKeys.endpoint(id));
   const tenant = await tenantOf(kv, value?.tenant_id);
   if (value === null || !reachesEndpoint(key, value, tenant)) throw notFound("webhook");
   return value;
@@ -103,7 +99,7 @@ async function endpointInReach(kv: Kv, id: EndpointId, key: KeyRow): Promise<End
 
 async function resolveOwner(kv: Kv, thing: OwnedThing, id: string, key: KeyRow): Promise<Found> {
   const missing: NotFoundThing = thing;
-  const { value: owner } = await kv.get<OwnerRef>(keys.ownerOf(id));
+  const { value: owner } = await kv.get(ownerKeys.ownerOf(id));
   const tenant = await tenantOf(kv, owner?.tenant);
   if (owner === null || EVENT_SOURCES[owner.kind] !== thing) throw notFound(missing);
   if (tenant === null || !reachesTenant(key, tenant)) throw notFound(missing);

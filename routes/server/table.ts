@@ -32,14 +32,10 @@ import {
 import { MAX_GIVEN_ID_BYTES } from "../../lib/limits.ts";
 import type { JsonText } from "../../lib/json.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
-import type {
-  EndpointRow,
-  KeyRow,
-  OwnerRef,
-  PartnerRow,
-  Permission,
-  TenantRow,
-} from "../../lib/store/keys.ts";
+import type { KeyRow, Permission } from "../../lib/store/rows/control.ts";
+import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import type { OwnerRef } from "../../lib/store/rows/owners.ts";
+import type { PartnerRow, TenantRow } from "../../lib/store/rows/tenants.ts";
 import type { Parts } from "./idempotent_parts.ts";
 import type { Kept } from "./kept.ts";
 import type { Admission } from "./limits/admission.ts";
@@ -52,7 +48,7 @@ export type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
  * as if it were not there.
  *
  * - `tenant`: a tenant's id in the path, or (`in: "body"`) a top-level field of a JSON body.
- * - `owner`: an owner's id in the path: an identity, a domain, an erasure or an export. `keys.ownerOf(id)`
+ * - `owner`: an owner's id in the path: an identity, a domain, an erasure or an export. `ownerKeys.ownerOf(id)`
  *   holds its `OwnerRef`. An identity-level key reaches its own identity only.
  * - `endpoint`: a `whk_` id in the path. Deleted endpoints are found too: the handler sees `deleted_at`.
  * - `partner`: a `ptn_` id in the path.

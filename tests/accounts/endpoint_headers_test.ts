@@ -6,7 +6,7 @@ import { updateEndpoint } from "../../actors/accounts/endpoints.ts";
 import { checkHeaders, maskedHeaders, MAX_ENDPOINT_HEADERS } from "../../lib/http/endpoint_headers.ts";
 import { withHeaders } from "../../actors/accounts/endpoint_seals.ts";
 import { isDenied } from "../../lib/http/denied_headers.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { SECRET_CACHE_MS } from "../../lib/limits.ts";
 import { refused, URL_OK, withApi } from "../api/support.ts";
 import { attempts, endpointRow } from "../support/rows.ts";
@@ -47,7 +47,7 @@ Deno.test("headers: one that was stored before its name was refused is neither s
       "x-forwarded-for": "10.0.0.1",
       "webhook_id": "evt_other",
     });
-    await w.store.set(keys.endpoint(id), stored);
+    await w.store.set(endpointKeys.endpoint(id), stored);
     w.first.system.directory.invalidate();
     await w.append(tenant);
     await w.settle();
@@ -131,7 +131,7 @@ Deno.test("headers: the row holds them sealed; moved to another row they do not 
     const two = await w.endpoint(tenant, "https://two.example.com/", { headers: { "x-key": "other" } });
     assert.ok(!JSON.stringify(one).includes("tell-nobody"));
     assert.match(one.headers_enc!, /^pm1\./);
-    await w.store.set(keys.endpoint(two.id), {
+    await w.store.set(endpointKeys.endpoint(two.id), {
       ...await endpointRow(w, two.id),
       headers_enc: one.headers_enc,
     });

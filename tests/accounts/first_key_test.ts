@@ -5,7 +5,7 @@ import { mintKey } from "../../lib/api_key_text.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
 import { makeCommitter } from "../../lib/store/committer.ts";
-import { type KeyRow, keys } from "../../lib/store/keys.ts";
+import { controlKeys, type KeyRow } from "../../lib/store/rows/control.ts";
 import { ALL, type Api, refused, withApi } from "../api/support.ts";
 
 const INSTANCES = 12;
@@ -13,7 +13,7 @@ const KEY = mintKey("test", realRandom), FIRST = { firstKey: KEY };
 const ask = (api: Api, key: string) => api.call("GET", "/v1/keys", { key });
 
 async function keyRows(kv: Deno.Kv): Promise<KeyRow[]> {
-  return (await Array.fromAsync(kv.list<KeyRow>({ prefix: [keys.apiKey("")[0]!] })))
+  return (await Array.fromAsync(kv.list<KeyRow>({ prefix: [controlKeys.apiKey("")[0]!] })))
     .map(({ value }) => value);
 }
 

@@ -1,7 +1,8 @@
 /** What a key reaches: the rule of each level, over every combination. */
 import assert from "node:assert/strict";
 import type { IdentityId, TenantId } from "../../lib/ids.ts";
-import { type EndpointRow, type KeyLevel, type KeyRow, permission } from "../../lib/store/keys.ts";
+import { type KeyLevel, type KeyRow, permission } from "../../lib/store/rows/control.ts";
+import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import {
   holds,
   reachesEndpoint,

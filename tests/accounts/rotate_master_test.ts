@@ -15,7 +15,8 @@ import { catalogue } from "../../actors/owner_kinds.ts";
 import { makeCommitter } from "../../lib/store/committer.ts";
 import { realIds, realRandom } from "../../lib/runtime/ports.ts";
 import { kidOf, makeSealer, type Sealer } from "../../lib/runtime/seal.ts";
-import { type EndpointRow, keys } from "../../lib/store/keys.ts";
+import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import { storeKeys } from "../../lib/store/rows/store.ts";
 import { watch } from "../support/watched_kv.ts";
 
 const OLD = new Uint8Array(32).fill(1), NEXT = new Uint8Array(32).fill(2);
@@ -83,7 +84,7 @@ async function setting(body: (s: Setting) => Promise<void>): Promise<void> {
 
 /** Every sealed value of a row, opened. */
 async function opened(kv: Deno.Kv, id: EndpointRow["id"], sealer: Sealer): Promise<Record<string, string>> {
-  const row = (await kv.get<EndpointRow>(keys.endpoint(id))).value!;
+  const row = (await kv.get<EndpointRow>(endpointKeys.endpoint(id))).value!;
   const values: Record<string, string> = {};
   for (const column of SEALED_COLUMNS) {
     const sealed = row[column];
@@ -98,12 +99,12 @@ Deno.test("rotate_master: every sealed column of every endpoint opens under the 
   await setting(async ({ kv, make, rotate }) => {
     const rows = await make(23), plain = await Promise.all(rows.map((row) => opened(kv, row.id, before())));
     assert.deepEqual(Object.keys(plain[0]!).sort(), [...SEALED_COLUMNS].sort(), "all of them are in use");
-    const revision = (await kv.get(keys.endpointsRevision())).versionstamp!;
+    const revision = (await kv.get(endpointKeys.endpointsRevision())).versionstamp!;
     const done = await rotate();
     assert.deepEqual([done.endpoints, done.resealed, done.unopenable], [23, 23 * SEALED_COLUMNS.length, []]);
     for (const [i, row] of rows.entries()) assert.deepEqual(await opened(kv, row.id, afterwards()), plain[i]);
-    assert.ok((await kv.get(keys.endpointsRevision())).versionstamp! > revision, "caches hear of it");
-    assert.equal((await kv.get(keys.masterRotation())).value, null, "nothing is left to resume");
+    assert.ok((await kv.get(endpointKeys.endpointsRevision())).versionstamp! > revision, "caches hear of it");
+    assert.equal((await kv.get(storeKeys.masterRotation())).value, null, "nothing is left to resume");
     assert.equal((await rotate()).resealed, 0, "again, there is nothing to do");
   });
 });
@@ -121,14 +122,14 @@ Deno.test("rotate_master: a run that was killed half-way goes on where it was", 
     for (const row of rows) {
       assert.ok(await opened(kv, row.id, during()), "half done, all of it opens under both keys");
     }
-    const stamps = (await kv.getMany(rows.slice(0, 9).map((row) => keys.endpoint(row.id)))).map((entry) =>
-      entry.versionstamp
-    );
+    const stamps = (await kv.getMany(rows.slice(0, 9).map((row) => endpointKeys.endpoint(row.id)))).map((
+      entry,
+    ) => entry.versionstamp);
 
     const done = await rotate();
     assert.equal(done.resumedAfter, rows[17]!.id);
     assert.equal(resealed + done.resealed, 30 * SEALED_COLUMNS.length, "nothing was sealed twice");
-    const again = await kv.getMany(rows.slice(0, 9).map((row) => keys.endpoint(row.id)));
+    const again = await kv.getMany(rows.slice(0, 9).map((row) => endpointKeys.endpoint(row.id)));
     assert.deepEqual(again.map((entry) => entry.versionstamp), stamps);
     for (const row of rows) await opened(kv, row.id, afterwards());
   });
@@ -137,7 +138,7 @@ Deno.test("rotate_master: a run that was killed half-way goes on where it was", 
 Deno.test("rotate_master: a cursor of another key's rotation is none of this one's", async () => {
   await setting(async ({ kv, make, rotate }) => {
     const rows = await make(3);
-    await kv.set(keys.masterRotation(), { kid: kidOf(new Uint8Array(32)), after: rows[2]!.id });
+    await kv.set(storeKeys.masterRotation(), { kid: kidOf(new Uint8Array(32)), after: rows[2]!.id });
     const done = await rotate();
     assert.deepEqual([done.resumedAfter, done.endpoints], [null, 3]);
     for (const row of rows) await opened(kv, row.id, afterwards());
@@ -159,10 +160,10 @@ Deno.test("rotate_master: what a service changes meanwhile is neither lost nor l
     const done = await rotate({ kv: watched, committer });
     assert.ok(meddled > 1);
     assert.equal(done.endpoints, 13, "the new one was caught");
-    for await (const { key } of kv.list<EndpointRow>({ prefix: keys.endpoints() })) {
+    for await (const { key } of kv.list<EndpointRow>({ prefix: endpointKeys.endpoints() })) {
       await opened(kv, key[1] as EndpointRow["id"], afterwards());
     }
-    const row = (await kv.get<EndpointRow>(keys.endpoint(rows[0]!.id))).value!;
+    const row = (await kv.get<EndpointRow>(endpointKeys.endpoint(rows[0]!.id))).value!;
     assert.equal(row.prev_secret_enc, null, "the service's own change stands");
   });
 });
@@ -173,7 +174,7 @@ Deno.test("rotate_master: a value that nobody can open is named and holds up no 
     const foreign = makeSealer(new Uint8Array(32).fill(9), null, realRandom);
     for (const row of rows.slice(0, 2)) {
       const secret_enc = await foreign.seal(new Uint8Array(32), secretAad("secret_enc", row.id));
-      await kv.set(keys.endpoint(row.id), { ...row, secret_enc });
+      await kv.set(endpointKeys.endpoint(row.id), { ...row, secret_enc });
     }
     await deleteEndpoint(endpoints(before()), rows[1]!.id, null);
     const done = await rotate();

@@ -1,6 +1,6 @@
 /** Keys, permissions, rates. */
 import assert from "node:assert/strict";
-import { keys } from "../../lib/store/keys.ts";
+import { controlKeys } from "../../lib/store/rows/control.ts";
 import { HOUR_MS, KEY_CACHE_MS, MINUTE_MS } from "../../lib/limits.ts";
 import { refused, sameBytes, withApi } from "./support.ts";
 
@@ -62,7 +62,7 @@ Deno.test(
   withApi(async (api) => {
     const { secret, row } = await api.key();
     assert.equal((await api.call("GET", PATH, { key: secret })).status, 200);
-    await api.kv.set(keys.apiKey(secret.split("_")[2]!), { ...row, revoked_at: api.now });
+    await api.kv.set(controlKeys.apiKey(secret.split("_")[2]!), { ...row, revoked_at: api.now });
     api.now += KEY_CACHE_MS - 1;
     assert.equal((await api.call("GET", PATH, { key: secret })).status, 200);
     api.now += 1;

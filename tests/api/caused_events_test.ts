@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type EventKey, idOfKey } from "../../lib/ids.ts";
 import { eventRowOf } from "../../lib/store/events/event_row.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
 import { type Api, type Json, withApi } from "./support.ts";
 import { goodRequest, nameOf, type Things, things } from "./things.ts";
 
@@ -18,7 +18,7 @@ const MORE: [row: string, body: (ids: Things["ids"]) => Json][] = [
 ];
 
 async function eventsOf({ kv }: Api): Promise<Map<string, string>> {
-  const rows = await Array.fromAsync(kv.list({ prefix: keys.events() }));
+  const rows = await Array.fromAsync(kv.list({ prefix: eventKeys.events() }));
   return new Map(rows.map(({ key: [, part], value }) => {
     const key = part as EventKey, row = eventRowOf(key, value)!;
     return [row.id ?? idOfKey(key), row.type];

@@ -1,7 +1,7 @@
 /** The two ids of an event in the API: what receivers know it by, and what its producer calls it (O4). */
 import assert from "node:assert/strict";
 import type { EndpointId } from "../../lib/ids.ts";
-import { type AttemptRow, keys } from "../../lib/store/keys.ts";
+import { attemptKeys, type AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { type Answer, type Api, type Json, refused, URL_OK, withApi, world } from "./support.ts";
 
 const PAID = { type: "order.paid", data: { amount: 1 } };
@@ -24,7 +24,7 @@ async function recorded(api: Api, endpoint: EndpointId, event: Json): Promise<vo
     next_attempt_at: null,
     created_at: api.now,
   };
-  await api.kv.set(keys.attempt(endpoint, row.id), row);
+  await api.kv.set(attemptKeys.attempt(endpoint, row.id), row);
 }
 
 async function ready(api: Api) {

@@ -1,6 +1,6 @@
 /** API keys over HTTP: no key makes a wider one. */
 import assert from "node:assert/strict";
-import { keys as kvKeys } from "../../lib/store/keys.ts";
+import { controlKeys } from "../../lib/store/rows/control.ts";
 import { DAY_MS, HOUR_MS } from "../../lib/limits.ts";
 import { ALL, type Json, refused, withApi, world } from "./support.ts";
 
@@ -39,7 +39,7 @@ Deno.test(
     let stored = "";
     for await (const entry of api.kv.list({ prefix: [] })) stored += JSON.stringify([entry.key, entry.value]);
     assert.ok(!stored.includes(secret.split("_")[3]!));
-    assert.ok(kvKeys.apiKeyById(shown.id).length === 2);
+    assert.ok(controlKeys.apiKeyById(shown.id).length === 2);
   }),
 );
 

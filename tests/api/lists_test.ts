@@ -4,7 +4,8 @@ import { indexWrites } from "../../lib/store/events/event_index.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
 import { writeAll } from "../../lib/store/commit_batch.ts";
 import { type EndpointId, type EventKey, firstAttemptId, type TenantId, ulidFrom } from "../../lib/ids.ts";
-import { type AttemptRow, keys } from "../../lib/store/keys.ts";
+import { attemptKeys, type AttemptRow } from "../../lib/store/rows/attempts.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
 import { HOUR_MS, MAX_FIRST_LAG_MS, SECOND_MS } from "../../lib/limits.ts";
 import { changeEvent } from "../support/rows.ts";
 import { type Api, type Json, refused, URL_OK, withApi, world } from "./support.ts";
@@ -41,7 +42,7 @@ async function attempts(api: Api, endpoint: EndpointId, count: number): Promise<
       next_attempt_at: null,
       created_at: api.now,
     };
-    await api.kv.set(keys.attempt(endpoint, row.id), row);
+    await api.kv.set(attemptKeys.attempt(endpoint, row.id), row);
     rows.push(row);
   }
   return rows;
@@ -114,7 +115,7 @@ Deno.test(
     const path = `/v1/webhooks/${id}/deliveries?limit=2`;
     const one = await api.call("GET", path, { key });
     await attempts(api, id, 1);
-    await api.kv.delete(keys.attempt(id, rows[4]!.id)); // the very row the cursor names
+    await api.kv.delete(attemptKeys.attempt(id, rows[4]!.id)); // the very row the cursor names
     const two = await api.call("GET", `${path}&cursor=${one.body.next_cursor}`, { key });
     assert.deepEqual(two.body.data.map((row: Json) => row.id), [rows[3]!.id, rows[2]!.id]);
   }),
@@ -172,9 +173,9 @@ Deno.test(
       id,
       ulidFrom(rows[4]!.created_at - MAX_FIRST_LAG_MS, new Uint8Array(10)) as EventKey,
     );
-    await api.kv.delete(keys.attempt(id, rows[4]!.id));
+    await api.kv.delete(attemptKeys.attempt(id, rows[4]!.id));
     rows[4] = { ...rows[4]!, id: early };
-    await api.kv.set(keys.attempt(id, early), rows[4]);
+    await api.kv.set(attemptKeys.attempt(id, early), rows[4]);
     const time = (i: number) => encodeURIComponent(new Date(rows[i]!.created_at).toISOString());
     const table: [query: string, wanted: (row: AttemptRow, i: number) => boolean][] = [
       ["status=dead", (row) => row.status === "dead"],
@@ -228,7 +229,7 @@ Deno.test(
       if (i % 4 < 3) commits[i % 4]!.push(event);
       else {
         const { type, identity, owner } = event;
-        await api.kv.set(keys.eventOfTenant(lone, event.key), { type, identity, owner });
+        await api.kv.set(eventKeys.eventOfTenant(lone, event.key), { type, identity, owner });
       }
     }
     for (const events of commits) {
@@ -369,7 +370,11 @@ Deno.test(
     ];
     for (const [body, paths] of table) refused(await replay(body), 400, "invalid_request", paths);
     const [row] = await attempts(api, id, 1);
-    await api.kv.set(keys.attempt(id, row!.id), { ...row, event: made[1]!.key, event_id: made[1]!.id });
+    await api.kv.set(attemptKeys.attempt(id, row!.id), {
+      ...row,
+      event: made[1]!.key,
+      event_id: made[1]!.id,
+    });
     const again = await api.call("POST", `/v1/webhooks/${id}/deliveries/${row!.id}/redeliver`, { key });
     assert.deepEqual([again.status, again.body], [202, { queued: 1 }], again.text);
     const audit = await api.call("GET", "/v1/audit-events?action=webhook.replayed", { key });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { JobId } from "../../lib/ids.ts";
 import { EVENT_BURST_S, FAILED_AUTH_PER_MINUTE } from "../../lib/limits.ts";
 import { ratesOf } from "../../lib/settings/rates.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { route } from "../../routes/server/table.ts";
 import { seriesOf } from "../support/scrape.ts";
 import { type Answer, type Api, URL_OK, withApi } from "./support.ts";
@@ -129,7 +129,7 @@ Deno.test(
     const letters = Array.from({ length: 3 }, () => ids.next("deadLetter"));
     for (const id of letters) {
       const job = { v: 1, kind: "fanout", events: [] } as const;
-      await api.kv.set(keys.deadLetter(id), { id, job, error: "fan_out_failed", created_at: api.now });
+      await api.kv.set(jobKeys.deadLetter(id), { id, job, error: "fan_out_failed", created_at: api.now });
     }
     assert.deepEqual(await counted(api, "dlq_items"), { "": 3 });
     await api.call("POST", `/v1/platform/dlq/${letters[0]}/redrive`, { key });
@@ -142,7 +142,7 @@ Deno.test(
   withApi(async (api) => {
     const table = [[60_000, 0], [-5_000, 5_000], [-9_000, 9_000], [-1_000, 9_000]] as const;
     for (const [shard, [due, age]] of table.entries()) {
-      const key = keys.job(shard, api.now + due, api.services.ids.ulid() as JobId);
+      const key = jobKeys.job(shard, api.now + due, api.services.ids.ulid() as JobId);
       await api.kv.set(key, { v: 1, kind: "fanout", events: [] });
       assert.deepEqual(await counted(api, "jobs_oldest_due_age_ms"), { "": age });
     }

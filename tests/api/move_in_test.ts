@@ -1,7 +1,7 @@
 /** What an application brings from the system that it had: its secrets, its signatures, its receivers. */
 import assert from "node:assert/strict";
 import { Webhook } from "standardwebhooks";
-import { type EndpointRow, keys } from "../../lib/store/keys.ts";
+import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { type Api, type Json, refused, URL_OK, withApi, world } from "./support.ts";
 
 const SECRET = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw", OTHER = "whsec_C2FVsBQIhrscChlQIMV+b5sSYspob7oD";
@@ -186,9 +186,9 @@ Deno.test(
   withApi(async (api) => {
     const { platform } = await world(api);
     const { body: made } = await api.call("POST", "/v1/webhooks", { key: platform, body: good });
-    const key = keys.endpoint(made.id), { value: row } = await api.kv.get<EndpointRow>(key);
+    const key = endpointKeys.endpoint(made.id), { value: row } = await api.kv.get<EndpointRow>(key);
     await api.kv.set(key, { ...row!, url: "https://hooks.evil.dev/in" });
-    await api.kv.set(keys.endpointsRevision(), "01K6");
+    await api.kv.set(endpointKeys.endpointsRevision(), "01K6");
     api.dns.set("hooks.evil.dev", { a: ["10.20.0.7"], aaaa: [] });
     const tested = await api.call("POST", `/v1/webhooks/${made.id}/test`, { key: platform });
     assert.deepEqual([tested.body.status, tested.body.error], ["failed", "ssrf_blocked"]);

@@ -1,7 +1,7 @@
 /** T1: an endpoint times out, and every place that people or machines look at says how much waits for it and since when. */
 import assert from "node:assert/strict";
 import type { EndpointId } from "../../lib/ids.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { showBacklog } from "../../routes/api/endpoint_backlog.ts";
 import { iso } from "../../routes/server/schemas.ts";
@@ -85,7 +85,7 @@ Deno.test("T1: an endpoint that times out shows in the metrics, in the alert and
       missed_since: null,
     });
 
-    const missed = (await w.append(tenant, MISSED)).map(({ key }) => keys.missed(hangs.id, key));
+    const missed = (await w.append(tenant, MISSED)).map(({ key }) => recoveryKeys.missed(hangs.id, key));
     for (const key of missed) await w.store.set(key, true);
     await w.done(measure(services));
     assert.equal(gauge("webhook_missed_events"), MISSED);

@@ -1,9 +1,9 @@
 /** Health, readiness, metrics, dead letters, and the OpenAPI document. */
 import assert from "node:assert/strict";
 import { catalogue } from "../../actors/owner_kinds.ts";
-import { type DeadLetter, keys } from "../../lib/store/keys.ts";
-import type { JobId } from "../../lib/ids.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import { type DeadLetter, jobKeys } from "../../lib/store/rows/jobs.ts";
+import type { JobId } from "../../lib/ids.ts";
 import { unavailable } from "../../routes/server/errors.ts";
 import { within } from "../support/within.ts";
 import { type Json, refused, URL_OK, withApi, world } from "./support.ts";
@@ -59,13 +59,13 @@ Deno.test(
       error: "TypeError",
       created_at: api.now,
     };
-    await api.kv.set(keys.deadLetter(letter.id), letter);
+    await api.kv.set(jobKeys.deadLetter(letter.id), letter);
     await api.call("GET", `/v1/webhooks/whk_7ZZZZZZZZZZZZZZZZZZZZZZZZZ`, { key: w.platform });
     const { text, headers } = await api.call("GET", "/metrics", { key: w.platform });
     assert.match(headers.get("content-type")!, /^text\/plain; version=0\.0\.4/);
     assert.match(text, /^dlq_items 1$/m);
     assert.match(text, /^jobs_oldest_due_age_ms 0$/m);
-    await api.kv.set(keys.job(0, api.now - 5_000, api.services.ids.ulid() as JobId), letter.job);
+    await api.kv.set(jobKeys.job(0, api.now - 5_000, api.services.ids.ulid() as JobId), letter.job);
     assert.match(
       (await api.call("GET", "/metrics", { key: w.platform })).text,
       /^jobs_oldest_due_age_ms 5000$/m,
@@ -111,7 +111,7 @@ Deno.test(
         error,
         created_at: api.now,
       };
-      await api.kv.set(keys.deadLetter(id), letter);
+      await api.kv.set(jobKeys.deadLetter(id), letter);
       made.push(letter);
     }
     const list = await api.call("GET", "/v1/platform/dlq", { key });
@@ -120,7 +120,7 @@ Deno.test(
     const redriven = await api.call("POST", path, { key });
     assert.deepEqual([redriven.status, redriven.body.id], [202, made[0]!.id]);
     refused(await api.call("POST", path, { key }), 404, "dead_letter_not_found");
-    assert.equal((await Array.fromAsync(api.kv.list({ prefix: keys.jobs() }))).length, 1);
+    assert.equal((await Array.fromAsync(api.kv.list({ prefix: jobKeys.jobs() }))).length, 1);
   }),
 );
 

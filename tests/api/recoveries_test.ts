@@ -1,7 +1,7 @@
 /** Recoveries over the API: counted first, started, watched, paused and cancelled. */
 import assert from "node:assert/strict";
 import type { EndpointId } from "../../lib/ids.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
 import { eventually } from "../support/within.ts";
 import { type Json, refused, URL_OK, withApi, world } from "./support.ts";
 
@@ -19,7 +19,7 @@ Deno.test(
     const owner = { kind: "custom", tenant: lone, id: "o" } as const;
     for (const type of ["order.paid", "order.paid", "order.sent"]) {
       const event = await api.services.owners.run(owner, (tx) => tx.append({ type, data: {} }));
-      await api.kv.set(keys.missed(id as EndpointId, event.key), true);
+      await api.kv.set(recoveryKeys.missed(id as EndpointId, event.key), true);
       api.now += 1;
     }
     const count = async (body: Json) => {

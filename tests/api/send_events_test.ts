@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { ratesOf } from "../../lib/settings/rates.ts";
 import type { ExternalId } from "../../lib/ids.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
+import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { watch, type WatchedKv } from "../support/watched_kv.ts";
 import { type Api, type Json, refused, withApi, world } from "./support.ts";
 
@@ -154,7 +155,7 @@ Deno.test(
     const answer = await sendBatch(events, loneKey);
     assert.equal(answer.status, 200, answer.text.slice(0, 500));
     assert.deepEqual(codesOf(answer.body.data), events.map((_, n) => n % 2 ? (n + 1) / 2 : null));
-    const rows = await Array.fromAsync(api.kv.list({ prefix: keys.events() }));
+    const rows = await Array.fromAsync(api.kv.list({ prefix: eventKeys.events() }));
     const versions = new Set(rows.map(({ versionstamp }) => versionstamp));
     assert.ok(versions.size < 20, `${versions.size} commits`);
     assert.equal(
@@ -184,7 +185,7 @@ Deno.test(
     owners.run = (owner, command) =>
       owner.tenant === lone ? run(owner, command) : Promise.reject(new Error("died"));
     assert.equal((await sendBatch(events, platform, headers)).status, 500);
-    const stored = async () => (await Array.fromAsync(api.kv.list({ prefix: keys.events() }))).length;
+    const stored = async () => (await Array.fromAsync(api.kv.list({ prefix: eventKeys.events() }))).length;
     const before = await stored();
     owners.run = run;
     const answer = await sendBatch(events, platform, headers);
@@ -249,7 +250,7 @@ Deno.test("send: a customer that is new is looked for once, however many events 
     const { platform, sendBatch } = await ready(api);
     const put = await api.call("PUT", "/v1/event-types/order.paid", { key: platform, body: ORDER });
     assert.equal(put.status, 201, put.text);
-    const family = keys.tenantExternal({ level: "platform" }, "" as ExternalId)[0];
+    const family = tenantKeys.tenantExternal({ level: "platform" }, "" as ExternalId)[0];
     let reads = 0;
     kv.beforeRead = ([first]) => void (first === family && reads++);
     const events = Array.from({ length: 60 }, (_, i) => paid({ tenant: `new-${i % 20}` }));

@@ -14,6 +14,8 @@ import { realClock, realTimers } from "../../lib/runtime/ports.ts";
 import { makeBudgets } from "../../lib/runtime/budget.ts";
 import { makeSideWork } from "../../lib/runtime/workers/side_work.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import { type KeyRow, permission } from "../../lib/store/rows/control.ts";
+import { ownerKeys } from "../../lib/store/rows/owners.ts";
 import { makeSealer } from "../../lib/runtime/seal.ts";
 import { parseConfig } from "../../lib/settings/config.ts";
 import { type Rates, ratesOf } from "../../lib/settings/rates.ts";
@@ -27,7 +29,6 @@ import {
   type OwnerKind,
   type TenantId,
 } from "../../lib/ids.ts";
-import { type KeyRow, keys, permission } from "../../lib/store/keys.ts";
 import { allRoutes } from "../../routes/all.ts";
 import { createApp } from "../../routes/app.ts";
 import { type Services, servicesOf } from "../../routes/server/services.ts";
@@ -229,7 +230,7 @@ export function callsOf(
     },
     async identity(tenant: TenantId): Promise<IdentityId> {
       const id = services.ids.next("identity");
-      await kv.atomic().set(keys.ownerOf(id), { kind: "mailbox", tenant, id }).commit();
+      await kv.atomic().set(ownerKeys.ownerOf(id), { kind: "mailbox", tenant, id }).commit();
       return id;
     },
   };

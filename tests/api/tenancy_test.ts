@@ -1,6 +1,7 @@
 /** Partners and tenants over HTTP. */
 import assert from "node:assert/strict";
-import { type Job, keys } from "../../lib/store/keys.ts";
+import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
+import { type Job, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { type Json, refused, URL_OK, withApi, world } from "./support.ts";
 
 Deno.test(
@@ -98,7 +99,7 @@ Deno.test(
     assert.deepEqual(body.data.fields, ["webhook_text_bytes", "retention.events_days", "keep_answers"]);
     assert.deepEqual([body.data.by, body.data.policy_version], ["key", 2]);
     const jobs: Job[] = [];
-    for await (const { value } of api.kv.list<Job>({ prefix: keys.jobs() })) jobs.push(value);
+    for await (const { value } of api.kv.list<Job>({ prefix: jobKeys.jobs() })) jobs.push(value);
     assert.deepEqual(jobs.flatMap((job) => job.kind === "fanout" ? job.events : []), [event.id.slice(4)]);
   }),
 );
@@ -108,7 +109,7 @@ Deno.test(
   withApi(async (api) => {
     const { p, platform: key } = await world(api);
     const path = `/v1/partners/${p.id}`;
-    const revision = async () => (await api.kv.get(keys.endpointsRevision())).value;
+    const revision = async () => (await api.kv.get(endpointKeys.endpointsRevision())).value;
     const before = await revision();
     const suspended = await api.call("PATCH", path, { key, body: { status: "suspended" } });
     assert.equal(suspended.body.status, "suspended");
@@ -122,12 +123,12 @@ Deno.test(
       replay: false,
     };
     const parked: Job = { v: 1, kind: "deliver", endpoint: "whk_x" as never, items: [item] };
-    await api.kv.set(keys.parked(p.id, "01JD8T4Y0Z3M5Q7R9S1V2W4X6Y" as never), parked);
+    await api.kv.set(jobKeys.parked(p.id, "01JD8T4Y0Z3M5Q7R9S1V2W4X6Y" as never), parked);
     await api.call("PATCH", path, { key, body: { name: "Still suspended" } });
     const count = async (prefix: Deno.KvKey) => (await Array.fromAsync(api.kv.list({ prefix }))).length;
-    assert.deepEqual([await count(keys.parkedAll()), await count(keys.jobs())], [1, 0]);
+    assert.deepEqual([await count(jobKeys.parkedAll()), await count(jobKeys.jobs())], [1, 0]);
     await api.call("PATCH", path, { key, body: { status: "active" } });
-    assert.deepEqual([await count(keys.parkedAll()), await count(keys.jobs())], [0, 1]);
+    assert.deepEqual([await count(jobKeys.parkedAll()), await count(jobKeys.jobs())], [0, 1]);
   }),
 );
 

@@ -6,7 +6,8 @@
 import fc from "fast-check";
 import assert from "node:assert/strict";
 import * as z from "zod";
-import { keys, type RecoveryRow } from "../../lib/store/keys.ts";
+import { jobKeys } from "../../lib/store/rows/jobs.ts";
+import { recoveryKeys, type RecoveryRow } from "../../lib/store/rows/recoveries.ts";
 import type { Route } from "../../routes/server/table.ts";
 import { fromSchema } from "./requests/from_schema.ts";
 import { eventually } from "../support/within.ts";
@@ -85,14 +86,14 @@ export async function things(api: Api): Promise<Things> {
     permissions: ["audit:read"],
   });
   const letter = api.services.ids.next("deadLetter");
-  await api.kv.set(keys.deadLetter(letter), {
+  await api.kv.set(jobKeys.deadLetter(letter), {
     id: letter,
     job: { v: 1, kind: "fanout", events: [] },
     error: "fan_out_failed",
     created_at: api.now,
   });
   const recovery = await made("POST", `/v1/webhooks/${endpoint.id}/recoveries`);
-  const recoveryKey = keys.recovery(endpoint.id, recovery.id);
+  const recoveryKey = recoveryKeys.recovery(endpoint.id, recovery.id);
   await eventually(
     "the recovery is done",
     async () => (await api.kv.get<RecoveryRow>(recoveryKey)).value?.state === "done",

@@ -1,14 +1,15 @@
 /** Event types that are registered once, for all tenants or a partner's, and what a tenant sees of them. */
 import assert from "node:assert/strict";
 import { createTenant } from "../../actors/accounts/tenancy.ts";
-import { keys, type TenantRow } from "../../lib/store/keys.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
+import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import { watch, type WatchedKv } from "../support/watched_kv.ts";
 import { type Api, type Json, refused, URL_OK, withApi, world } from "./support.ts";
 
 const TYPES = Array.from({ length: 30 }, (_, i) => `order.step_${String(i).padStart(2, "0")}`);
 const TENANTS = 1_000;
-const FAMILY = keys.eventTypes("platform")[0];
+const FAMILY = eventKeys.eventTypes("platform")[0];
 
 /** A type whose data is one number, `n`, not below `least`. */
 const numbered = (least: number) => ({
@@ -119,7 +120,7 @@ Deno.test(
     refused(await append(api, platform, p.tenant, "order.paid", 1), 400, "invalid_request", ["type"]);
 
     // As another isolate registers it: nothing here is told.
-    await api.kv.set(keys.eventType("platform", "order.paid"), { name: "order.paid", ...numbered(1) });
+    await api.kv.set(eventKeys.eventType("platform", "order.paid"), { name: "order.paid", ...numbered(1) });
     assert.equal((await append(api, platform, p.tenant, "order.paid", 1)).status, 201);
     assert.equal((await create(["order.paid"])).status, 201);
 

@@ -3,7 +3,9 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { secretAad } from "../../actors/delivery/secrets.ts";
 import { type EndpointId, type EventId, type EventKey, type JobId, ulidFloor } from "../../lib/ids.ts";
-import { type EndpointRow, type HealthRow, keys } from "../../lib/store/keys.ts";
+import { endpointKeys, type EndpointRow, type HealthRow } from "../../lib/store/rows/endpoints.ts";
+import { jobKeys } from "../../lib/store/rows/jobs.ts";
+import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
 import type { DialRequest } from "../../lib/runtime/ports.ts";
 import { iso } from "../../routes/server/schemas.ts";
@@ -12,7 +14,7 @@ import { type Api, type Json, refused, URL_OK, withApi, world } from "./support.
 const good = { url: URL_OK, events: ["*"] };
 
 async function rowOf(api: Api, id: EndpointId): Promise<EndpointRow> {
-  return (await api.kv.get<EndpointRow>(keys.endpoint(id))).value!;
+  return (await api.kv.get<EndpointRow>(endpointKeys.endpoint(id))).value!;
 }
 
 const open = async (api: Api, sealed: string, column: "secret_enc" | "prev_secret_enc", id: string) =>
@@ -260,9 +262,9 @@ Deno.test(
       last_success_at: 2,
       last_failure_at: 3,
     };
-    await api.kv.set(keys.health(made.id), health);
+    await api.kv.set(endpointKeys.health(made.id), health);
     const row = await rowOf(api, made.id);
-    await api.kv.set(keys.endpoint(made.id), { ...row, enabled: false, disabled_reason: "failing" });
+    await api.kv.set(endpointKeys.endpoint(made.id), { ...row, enabled: false, disabled_reason: "failing" });
     const shown = await api.call("GET", path, { key: p.key });
     assert.deepEqual(
       [shown.body.consecutive_failures, shown.body.disabled_reason, shown.body.last_failure_at],
@@ -273,7 +275,7 @@ Deno.test(
       [enabled.body.enabled, enabled.body.disabled_reason, enabled.body.consecutive_failures],
       [true, null, 0],
     );
-    assert.deepEqual((await api.kv.get(keys.health(made.id))).value, {
+    assert.deepEqual((await api.kv.get(endpointKeys.health(made.id))).value, {
       ...health,
       consecutive_failures: 0,
       failing_since: null,
@@ -324,7 +326,7 @@ Deno.test(
   "webhooks: every change writes the revision and an audit row in the same commit",
   withApi(async (api) => {
     const { p } = await world(api);
-    const revision = async () => (await api.kv.get(keys.endpointsRevision())).value;
+    const revision = async () => (await api.kv.get(endpointKeys.endpointsRevision())).value;
     const seen = [await revision()];
     const { body: made } = await api.call("POST", `/v1/tenants/${p.tenant}/webhooks`, {
       key: p.key,
@@ -452,8 +454,10 @@ Deno.test(
       return { event: key, id, type: "order.paid", attempt: 2, first: 1, replay: false };
     };
     const job = { v: 1, kind: "deliver", endpoint: behind.id, items: [item(-5), item(-20)] } as const;
-    await api.kv.set(keys.job(0, api.now + 60_000, ids.ulid() as JobId), job);
-    for (const minutes of [-30, -10, -40]) await api.kv.set(keys.missed(behind.id, event(minutes)), true);
+    await api.kv.set(jobKeys.job(0, api.now + 60_000, ids.ulid() as JobId), job);
+    for (const minutes of [-30, -10, -40]) {
+      await api.kv.set(recoveryKeys.missed(behind.id, event(minutes)), true);
+    }
     const backlog = {
       waiting: 2,
       oldest_waiting_at: at(-20),

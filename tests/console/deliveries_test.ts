@@ -1,7 +1,8 @@
 /** The page of a delivery: what was sent and what came back, beside each other. */
 import assert from "node:assert/strict";
 import type { EventKey } from "../../lib/ids.ts";
-import { type AttemptRow, type EventRow, keys } from "../../lib/store/keys.ts";
+import { attemptKeys, type AttemptRow } from "../../lib/store/rows/attempts.ts";
+import { eventKeys, type EventRow } from "../../lib/store/rows/events.ts";
 import { type ApiOptions, URL_OK, withApi, world } from "../api/support.ts";
 import { signedIn } from "./support.ts";
 
@@ -63,16 +64,16 @@ Deno.test(
       body: { url: URL_OK, events: ["*"] },
     });
     const { body: test } = await api.call("POST", `/v1/webhooks/${made.id}/test`, { key: p.tenantKey });
-    const { value: attempt } = await api.kv.get<AttemptRow>(keys.attempt(made.id, test.id));
+    const { value: attempt } = await api.kv.get<AttemptRow>(attemptKeys.attempt(made.id, test.id));
     // An attempt with an event of its identity got the same answer.
     const event = api.services.ids.ulid() as EventKey, id = `dlv_${event}` as AttemptRow["id"];
     const own: EventRow = {
       ...{ type: "message.received", tenant: p.tenant, partner: p.id, identity, kind: "mailbox" },
       ...{ owner: identity, seq: 1, at: api.now, body: new TextEncoder().encode('{"own":true}') },
     };
-    await api.kv.set(keys.event(event), own);
+    await api.kv.set(eventKeys.event(event), own);
     const row = { ...attempt!, id, event, event_id: `evt_${event}`, event_type: own.type };
-    await api.kv.set(keys.attempt(made.id, id), row);
+    await api.kv.set(attemptKeys.attempt(made.id, id), row);
     const see = async (key: string) =>
       (await (await signedIn(api, key)).get(`/console/endpoints/${made.id}/deliveries/${id}`)).text;
     assert.match(await see(p.tenantKey), /alert\(1\)/);

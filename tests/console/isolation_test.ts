@@ -3,7 +3,7 @@
  * requests are made from the console's rows.
  */
 import assert from "node:assert/strict";
-import { keys } from "../../lib/store/keys.ts";
+import { consoleKeys } from "../../lib/store/rows/console.ts";
 import { consoleRows } from "../../routes/console/rows.ts";
 import { type Api, withApi, world } from "../api/support.ts";
 import { seed } from "./seed.ts";
@@ -19,7 +19,7 @@ async function things(api: Api, q: { key: string; tenant: string }) {
     body: { url: "https://hooks.acme.dev/q", events: ["*"] },
   });
   const { body: sent } = await api.call("POST", `/v1/webhooks/${made.body.id}/test`, { key: q.key });
-  await api.kv.set(keys.replayRun(made.body.id, ULID), {
+  await api.kv.set(consoleKeys.replayRun(made.body.id, ULID), {
     endpoint: made.body.id,
     events: [],
     created_at: api.now,

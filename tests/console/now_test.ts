@@ -2,7 +2,10 @@
 import assert from "node:assert/strict";
 import { hourOf } from "../../actors/delivery/operator/stats.ts";
 import { type EventKey, idAt } from "../../lib/ids.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { attemptKeys } from "../../lib/store/rows/attempts.ts";
+import { consoleKeys } from "../../lib/store/rows/console.ts";
+import { jobKeys } from "../../lib/store/rows/jobs.ts";
+import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
 import { wordsOf } from "../../routes/console/incident_words.ts";
 import { nowOf } from "../../routes/console/incidents.ts";
 import { type Place, placeOf } from "../../routes/console/reach.ts";
@@ -33,7 +36,7 @@ Deno.test(
       ["Analytics", o.missedBefore],
       ["1 job is stuck", o.stuck],
     ]);
-    assert.equal(await count(api, keys.allMissed()), o.missed + o.missedBefore);
+    assert.equal(await count(api, recoveryKeys.allMissed()), o.missed + o.missedBefore);
     const [ledger, off, fulfilment, analytics] = rows;
     assert.match(
       ledger!.text,
@@ -100,22 +103,22 @@ Deno.test(
   withApi(async (api) => {
     const { endpoints: { healthy }, attempts } = await seed(api.services);
     const dead = { ...attempts.at(-1)!, status: "dead", attempt: 13 } as const;
-    await api.kv.set(keys.attempt(healthy.id, dead.id), dead);
+    await api.kv.set(attemptKeys.attempt(healthy.id, dead.id), dead);
     const erased = {
       ...dead,
       id: idAt(api.services.ids, "delivery", api.now + 1),
       event: api.services.ids.ulid() as EventKey,
     };
-    await api.kv.set(keys.attempt(healthy.id, erased.id), { ...erased, error: "event_unavailable" });
+    await api.kv.set(attemptKeys.attempt(healthy.id, erased.id), { ...erased, error: "event_unavailable" });
     const state = { attempt: 13, first: 1, succeeded: false, dead: true, ids: [dead.id] };
-    await api.kv.set(keys.deliveryState(healthy.id, dead.event), { ...state, status: "dead" });
+    await api.kv.set(attemptKeys.deliveryState(healthy.id, dead.event), { ...state, status: "dead" });
     const hour = { succeeded: 0, failed: 1, dead: 1, took: [], latency: [], given_up: { [healthy.id]: 1 } };
-    await api.kv.set(keys.hour("all", hourOf(api.now), "dead"), hour);
+    await api.kv.set(consoleKeys.hour("all", hourOf(api.now), "dead"), hour);
     const visitor = await signedIn(api, (await api.key()).secret);
     const { title, rows } = await incidents(visitor, "/console/platform");
     assert.equal(title, "1 thing needs you");
     assert.match(rows[0]!.text, /Event lake.*All 13 attempts failed.*1 event given up/);
-    await api.kv.set(keys.deliveryState(healthy.id, dead.event), { ...state, status: "succeeded" });
+    await api.kv.set(attemptKeys.deliveryState(healthy.id, dead.event), { ...state, status: "succeeded" });
     await eventually("the page knows", async () => {
       return (await incidents(visitor, "/console/platform")).rows.length === 0;
     });
@@ -127,7 +130,7 @@ Deno.test(
   withApi(async (api) => {
     const { analytics, globex, missedBefore } = await seedOutage(api.services);
     const row = { id: api.services.ids.next("recovery"), endpoint: analytics.id, state: "running" };
-    await api.kv.set(keys.recovery(analytics.id, row.id), row);
+    await api.kv.set(recoveryKeys.recovery(analytics.id, row.id), row);
     const backlog = await api.services.backlog.read();
     const of = (place: Place) => troubleIn(api.services, place, backlog, new Map());
     const places = { kv: api.kv, key: (await api.key()).row };
@@ -155,7 +158,7 @@ Deno.test(
     const visitor = await signedIn(api, (await api.key()).secret);
     const { location } = await visitor.post("/console/dead-letters/redrive");
     assert.equal(location, "/console/dead-letters?done=redriven");
-    assert.equal(await count(api, keys.deadLetters()), 0);
+    assert.equal(await count(api, jobKeys.deadLetters()), 0);
   }),
 );
 

@@ -16,13 +16,11 @@ import {
   ulidFrom,
 } from "../../lib/ids.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
-import {
-  type AttemptRow,
-  type DeliverJob,
-  type EndpointRow,
-  type HourRow,
-  keys,
-} from "../../lib/store/keys.ts";
+import { attemptKeys, type AttemptRow } from "../../lib/store/rows/attempts.ts";
+import { consoleKeys, type HourRow } from "../../lib/store/rows/console.ts";
+import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import { type DeliverJob, jobKeys } from "../../lib/store/rows/jobs.ts";
+import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
 import { sealAad } from "../../lib/runtime/seal.ts";
 import type { Services } from "../../routes/server/services.ts";
 
@@ -67,7 +65,7 @@ export async function seedOutage(services: Services): Promise<Outage> {
       events: ["*"],
       description,
     }, null);
-    await put(keys.endpoint(row.id), { ...row, ...more });
+    await put(endpointKeys.endpoint(row.id), { ...row, ...more });
     return { ...row, ...more };
   };
   /** Retries that are due later, ten events a job. */
@@ -87,11 +85,13 @@ export async function seedOutage(services: Services): Promise<Outage> {
         };
       });
       const job: DeliverJob = { v: 1, kind: "deliver", endpoint, items };
-      await put(keys.job(0, due, ids.ulid() as JobId), job);
+      await put(jobKeys.job(0, due, ids.ulid() as JobId), job);
     }
   };
   const miss = async (endpoint: EndpointId, events: number, since: number) => {
-    for (let i = 0; i < events; i++) await put(keys.missed(endpoint, eventAt(since + i * SECOND_MS)), true);
+    for (let i = 0; i < events; i++) {
+      await put(recoveryKeys.missed(endpoint, eventAt(since + i * SECOND_MS)), true);
+    }
   };
   /** The last attempt, and the streak that it belongs to. */
   const fail = async (
@@ -117,15 +117,15 @@ export async function seedOutage(services: Services): Promise<Outage> {
       next_attempt_at: now + HOUR_MS,
       created_at: at,
     };
-    await put(keys.attempt(id, attempt.id), attempt);
+    await put(attemptKeys.attempt(id, attempt.id), attempt);
     const exchange = `${event}.4` as ExchangeId;
     if (words !== undefined) {
       const kept = { url: "", request: { headers: {} }, answer: { status: http, headers: {}, body: words } };
       const bytes = new TextEncoder().encode(JSON.stringify(kept));
       const sealed = await services.sealer.seal(bytes, sealAad("exchanges", "sealed", `${id}/${exchange}`));
-      await put(keys.exchange(id, exchange), { sealed });
+      await put(attemptKeys.exchange(id, exchange), { sealed });
     }
-    await put(keys.health(id), {
+    await put(endpointKeys.health(id), {
       ...(words === undefined ? {} : { answers: [{ print: "", exchange, count: 566, since }] }),
       consecutive_failures: 566,
       failing_since: since,
@@ -160,7 +160,7 @@ export async function seedOutage(services: Services): Promise<Outage> {
   await miss(analytics.id, 61, now - 5 * DAY_MS);
   const letter = ids.next("deadLetter");
   const job = { v: 1, kind: "fanout", events: [eventAt(now - HOUR_MS), eventAt(now - HOUR_MS)], throws: 13 };
-  await put(keys.deadLetter(letter), { id: letter, job, error: "TypeError", created_at: now - HOUR_MS });
+  await put(jobKeys.deadLetter(letter), { id: letter, job, error: "TypeError", created_at: now - HOUR_MS });
 
   for (const hour of [hourOf(now) - HOUR_MS, hourOf(now)]) {
     const minutes = Array.from({ length: 120 }, (_, i) => {
@@ -174,8 +174,8 @@ export async function seedOutage(services: Services): Promise<Outage> {
     });
     const of = (part: number) => minutes.filter((_, i) => i % 2 === part).reduce((a, b) => a + b);
     const row: HourRow = { succeeded: of(0), failed: of(1), dead: 0, took: [], latency: [], minutes };
-    await put(keys.hour("all", hour, "outage"), row);
-    await put(keys.hour(ledger.id, hour, "outage"), row);
+    await put(consoleKeys.hour("all", hour, "outage"), row);
+    await put(consoleKeys.hour(ledger.id, hour, "outage"), row);
   }
   return {
     ledger,

@@ -1,7 +1,8 @@
 /** What pages show and what their forms do. */
 import assert from "node:assert/strict";
 import type { GivenId } from "../../lib/ids.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { consoleKeys } from "../../lib/store/rows/console.ts";
+import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { consoleRows, openRows } from "../../routes/console/rows.ts";
 import { type Api, URL_OK, withApi, world } from "../api/support.ts";
 import { seed, type Seeded } from "./seed.ts";
@@ -30,7 +31,7 @@ Deno.test(
   "console pages: every answer carries the policy, and no page has a script, a style or an address from outside",
   withApi(async (api) => {
     const seeded = await seed(api.services), { healthy } = seeded.endpoints;
-    await api.kv.set(keys.replayRun(healthy.id, "7ZZZZZZZZZZZZZZZZZZZZZZZZZ"), {
+    await api.kv.set(consoleKeys.replayRun(healthy.id, "7ZZZZZZZZZZZZZZZZZZZZZZZZZ"), {
       endpoint: healthy.id,
       events: [],
       created_at: api.now,
@@ -267,7 +268,7 @@ Deno.test(
     assert.match(progress.text, /<progress max="40" value="0"/);
     assert.equal((await visitor.post(`${base}/replay`, fields)).location, run.location, "sent twice");
     let items = 0;
-    for await (const { value } of api.kv.list<{ items?: unknown[] }>({ prefix: keys.jobs() })) {
+    for await (const { value } of api.kv.list<{ items?: unknown[] }>({ prefix: jobKeys.jobs() })) {
       items += value.items?.length ?? 0;
     }
     assert.equal(items, 40);
@@ -342,7 +343,7 @@ Deno.test(
     await seed(api.services);
     const visitor = await signedIn(api, (await api.key()).secret);
     const id = api.services.ids.next("deadLetter"), event = api.services.ids.ulid();
-    await api.kv.set(keys.deadLetter(id), {
+    await api.kv.set(jobKeys.deadLetter(id), {
       id,
       job: { v: 1, kind: "fanout", events: [event], throws: 13 },
       error: "TypeError",

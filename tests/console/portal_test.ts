@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { revokeKey } from "../../actors/accounts/api_keys.ts";
 import { PORTAL_SESSION_MS } from "../../actors/accounts/portal.ts";
 import type { EventKey } from "../../lib/ids.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
 import { type Api, refused, URL_OK, withApi, world } from "../api/support.ts";
 import { eventually } from "../support/within.ts";
 import { ORIGIN, signedIn, Visitor } from "./support.ts";
@@ -155,7 +155,7 @@ Deno.test(
     await change({ paused: true });
     assert.match((await said(`/console/${lone}`))!, /^Order desk is paused\./);
     await change({ paused: false, enabled: false });
-    await api.kv.set(keys.missed(made.body.id, api.services.ids.ulid() as EventKey), true);
+    await api.kv.set(recoveryKeys.missed(made.body.id, api.services.ids.ulid() as EventKey), true);
     for (const path of [`/console/${lone}`, `/console/${lone}/events`]) {
       const off = "Order desk is off and receives nothing. 1 event missed so far.";
       await eventually(`${path} says it`, async () => (await said(path))?.startsWith(off));

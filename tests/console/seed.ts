@@ -11,16 +11,10 @@ import { buildEnvelope } from "../../lib/envelope.ts";
 import { countDuration } from "../../lib/histogram.ts";
 import { type EventKey, firstAttemptId } from "../../lib/ids.ts";
 import type { AttemptError } from "../../lib/attempt_errors.ts";
-import {
-  type AttemptRow,
-  type DeliveryState,
-  type EndpointRow,
-  type HealthRow,
-  type HourRow,
-  keys,
-  type Scope,
-  type TenantRow,
-} from "../../lib/store/keys.ts";
+import { attemptKeys, type AttemptRow, type DeliveryState } from "../../lib/store/rows/attempts.ts";
+import { consoleKeys, type HourRow } from "../../lib/store/rows/console.ts";
+import { endpointKeys, type EndpointRow, type HealthRow } from "../../lib/store/rows/endpoints.ts";
+import type { Scope, TenantRow } from "../../lib/store/rows/tenants.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { nextDelayMs } from "../../actors/delivery/schedule.ts";
 import type { Services } from "../../routes/server/services.ts";
@@ -115,9 +109,9 @@ export async function seed(services: Services, random = 11): Promise<Seeded> {
   await endpoint({ level: "platform" }, "https://siem.pylota.dev/ingest", ["*"], "Security events");
 
   const put = (key: Deno.KvKey, value: unknown) => services.kv.atomic().set(key, value).commit();
-  await put(keys.endpoint(gone.id), { ...gone, enabled: false, disabled_reason: "gone" });
+  await put(endpointKeys.endpoint(gone.id), { ...gone, enabled: false, disabled_reason: "gone" });
   const health = (row: EndpointRow, value: Partial<HealthRow>) =>
-    put(keys.health(row.id), {
+    put(endpointKeys.health(row.id), {
       consecutive_failures: 0,
       failing_since: null,
       last_success_at: null,
@@ -152,7 +146,7 @@ export async function seed(services: Services, random = 11): Promise<Seeded> {
         countDuration(row.took, 20 + 300 * unit() ** 4);
         countDuration(row.latency, 40 + 900 * unit() ** 5);
       }
-      await put(keys.hour(subject, hour, "seed"), row);
+      await put(consoleKeys.hour(subject, hour, "seed"), row);
       all[i] ??= { succeeded: 0, failed: 0, dead: 0, took: row.took, latency: row.latency };
       all[i]!.succeeded += row.succeeded;
       all[i]!.failed += row.failed;
@@ -161,7 +155,9 @@ export async function seed(services: Services, random = 11): Promise<Seeded> {
   await hours(healthy.id, 1400, (i) => i === 3 ? 120 : 2);
   await hours(unsteady.id, 210, (i) => i === 0 ? 14 : 4);
   await hours(failing.id, 0, (i) => i < 9 ? 40 : 0);
-  for (const [i, row] of all.entries()) await put(keys.hour("all", hourOf(now) - i * HOUR_MS, "seed"), row);
+  for (const [i, row] of all.entries()) {
+    await put(consoleKeys.hour("all", hourOf(now) - i * HOUR_MS, "seed"), row);
+  }
 
   const events: StoredEvent[] = [], attempts: AttemptRow[] = [];
   for (let i = 0; i < 40; i++) {
@@ -239,7 +235,7 @@ async function deliver(
     });
     at = next ?? at;
   }
-  for (const row of rows) await put(keys.attempt(endpoint.id, row.id), row);
+  for (const row of rows) await put(attemptKeys.attempt(endpoint.id, row.id), row);
   const last = rows.at(-1)!;
   if (last.attempt === 1 && last.status === "succeeded") return rows; // its attempt row is enough: no state row
   const state: DeliveryState = {
@@ -250,6 +246,6 @@ async function deliver(
     dead: false,
     ids: rows.map(({ id }) => id),
   };
-  await put(keys.deliveryState(endpoint.id, event.key), state);
+  await put(attemptKeys.deliveryState(endpoint.id, event.key), state);
   return rows;
 }

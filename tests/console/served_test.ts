@@ -7,7 +7,7 @@ import { ALL_ENDPOINTS, readHours, totalOf } from "../../actors/delivery/operato
 import { createKey } from "../../actors/accounts/api_keys.ts";
 import { type Config, parseConfig } from "../../lib/settings/config.ts";
 import { realIds, realNow, realRandom } from "../../lib/runtime/ports.ts";
-import { permission } from "../../lib/store/keys.ts";
+import { permission } from "../../lib/store/rows/control.ts";
 import { startServer } from "../../main.ts";
 import { within } from "../support/within.ts";
 

@@ -1,6 +1,6 @@
 /** Sessions: how to sign in, what the cookie looks like, and everything that ends a session. */
 import assert from "node:assert/strict";
-import { keys } from "../../lib/store/keys.ts";
+import { consoleKeys } from "../../lib/store/rows/console.ts";
 import { FAILED_AUTH_PER_MINUTE } from "../../lib/limits.ts";
 import { SESSION_MS } from "../../routes/console/session.ts";
 import { revokeKey } from "../../actors/accounts/api_keys.ts";
@@ -149,7 +149,7 @@ Deno.test(
     for await (const entry of api.kv.list({ prefix: [] })) {
       const shown = Deno.inspect(entry, { depth: 9 });
       assert.ok(!shown.includes(token) && !shown.includes(loneKey), String(entry.key));
-      if (entry.key[0] === keys.session("")[0]) rows++;
+      if (entry.key[0] === consoleKeys.session("")[0]) rows++;
     }
     assert.equal(rows, 1);
   }),

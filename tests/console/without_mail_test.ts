@@ -3,7 +3,7 @@
  * looks. Once there is an identity, the group stands open.
  */
 import assert from "node:assert/strict";
-import { keys } from "../../lib/store/keys.ts";
+import { consoleKeys } from "../../lib/store/rows/console.ts";
 import { consoleRows } from "../../routes/console/rows.ts";
 import { type Api, type Json, URL_OK, withApi } from "../api/support.ts";
 import { mailWordsOutsideGroup } from "../support/mail_words.ts";
@@ -33,7 +33,11 @@ async function shop(api: Api) {
   const { event } = await made("POST", `${at}/owners/order-1/events`, { type: "order.paid", data: {} });
   const { id: delivery } = await made("POST", `/v1/webhooks/${webhook}/test`);
   const { url: link } = await made("POST", `${at}/portal-links`, { mode: "manage" });
-  await api.kv.set(keys.replayRun(webhook, RUN), { endpoint: webhook, events: [], created_at: api.now });
+  await api.kv.set(consoleKeys.replayRun(webhook, RUN), {
+    endpoint: webhook,
+    events: [],
+    created_at: api.now,
+  });
   const customer = new Visitor(api);
   await customer.enter(link);
   const things: Record<string, string> = {

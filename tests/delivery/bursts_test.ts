@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { jobs } from "../support/rows.ts";
 import { type World, world } from "../support/world.ts";
-import type { TenantRow } from "../../lib/store/keys.ts";
+import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 
 const url = (n: number) => `https://hooks${n}.example.com/in`;
 

@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { deleteEndpoint, rotateSecret, updateEndpoint } from "../../actors/accounts/endpoints.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
 import type { EndpointId } from "../../lib/ids.ts";
-import { keys, type TenantRow } from "../../lib/store/keys.ts";
+import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
+import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { attempts, endpointRow, health, jobs, pendingPlatform } from "../support/rows.ts";
 import { type World, world } from "../support/world.ts";
 
@@ -61,7 +62,7 @@ async function failFor(w: World, count: number, hours: number): Promise<Endpoint
   const endpoint = await w.endpoint(tenant, URL, { events: ["domain.created"] });
   await w.endpoint(null, OPS, { events: ["webhook.disabled"] });
   w.net.at(URL, 500);
-  await w.store.set(keys.health(endpoint.id), {
+  await w.store.set(endpointKeys.health(endpoint.id), {
     consecutive_failures: count - 1,
     failing_since: w.now() - hours * HOUR_MS,
     last_success_at: null,
@@ -94,7 +95,11 @@ Deno.test("disable_after_100_failures_24h: one success starts the streak anew, e
     assert.deepEqual([streak.consecutive_failures, streak.failing_since], [0, null]);
     assert.equal(streak.last_success_at! >= w.now() - 40_000, true);
     const again = await health(w, endpoint);
-    await w.store.set(keys.health(endpoint), { ...again, consecutive_failures: 150, failing_since: 1 });
+    await w.store.set(endpointKeys.health(endpoint), {
+      ...again,
+      consecutive_failures: 150,
+      failing_since: 1,
+    });
     await w.done(updateEndpoint(w.first.system, endpoint, { enabled: true }, null));
     assert.equal((await health(w, endpoint))!.consecutive_failures, 0);
   }));

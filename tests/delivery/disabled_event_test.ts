@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { loadEvents } from "../../lib/store/events/event_store.ts";
 import { endpointEventId } from "../../lib/envelope.ts";
 import type { EventKey } from "../../lib/ids.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
 import { VISIBILITY_MS } from "../../lib/limits.ts";
 import { attempts, pendingPlatform } from "../support/rows.ts";
 import { type World, world } from "../support/world.ts";
@@ -16,7 +16,7 @@ const HASH_KEY = new Uint8Array(32).fill(7);
 
 async function disabledEvents(w: World) {
   const found: EventKey[] = [];
-  for await (const { key } of w.store.list({ prefix: keys.events() })) found.push(key[1] as EventKey);
+  for await (const { key } of w.store.list({ prefix: eventKeys.events() })) found.push(key[1] as EventKey);
   return [...(await loadEvents(w.store, found)).values()].filter(({ type }) => type === "webhook.disabled");
 }
 

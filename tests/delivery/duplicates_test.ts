@@ -1,6 +1,6 @@
 /** Several jobs for one endpoint and event at once: never two rows for an attempt (D1). */
 import assert from "node:assert/strict";
-import { type DeliverJob, type FanoutJob, keys } from "../../lib/store/keys.ts";
+import { type DeliverJob, type FanoutJob, jobKeys } from "../../lib/store/rows/jobs.ts";
 import type { JobId } from "../../lib/ids.ts";
 import { readJson } from "../../lib/json.ts";
 import { attempts, jobs, stateOf } from "../support/rows.ts";
@@ -12,7 +12,7 @@ const URL = "https://hooks.example.com/in";
 async function fanOutAgain(w: World, event: string, times: number): Promise<void> {
   const job = { v: 1, kind: "fanout", events: [event] } as unknown as FanoutJob;
   for (let i = 0; i < times; i++) {
-    await w.store.set(keys.job(i % 4, w.now(), w.first.ids.ulid() as JobId), job);
+    await w.store.set(jobKeys.job(i % 4, w.now(), w.first.ids.ulid() as JobId), job);
   }
   w.first.system.flow.pump.poke();
 }
@@ -129,7 +129,7 @@ Deno.test("D1: what has succeeded is not sent again, whichever attempt a job ask
     const again = async (attempt: number, replay: boolean) => {
       const item = { event: event!.key, id: event!.id, type: event!.type, attempt, first: 1, replay };
       const job: DeliverJob = { v: 1, kind: "deliver", endpoint: endpoint.id, items: [item] };
-      await w.store.set(keys.job(0, w.now(), w.first.ids.ulid() as JobId), job);
+      await w.store.set(jobKeys.job(0, w.now(), w.first.ids.ulid() as JobId), job);
       w.first.system.flow.pump.poke();
       await w.settle();
       assert.deepEqual(await jobs(w), []);

@@ -1,7 +1,8 @@
 /** A store that takes nine checks a commit: everything is recorded as on any other, in more commits. */
 import assert from "node:assert/strict";
 import { HOUR_MS, LEAST_CHECKS_PER_COMMIT, MINUTE_MS } from "../../lib/limits.ts";
-import { type EndpointRow, keys, type TenantRow } from "../../lib/store/keys.ts";
+import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { attempts, endpointRow, health, jobs } from "../support/rows.ts";
 import { type World, world } from "../support/world.ts";
 
@@ -59,7 +60,7 @@ Deno.test(
         last_success_at: null,
         last_failure_at: w.now(),
       };
-      await w.store.set(keys.health(id), { consecutive_failures: 99, ...failing });
+      await w.store.set(endpointKeys.health(id), { consecutive_failures: 99, ...failing });
     }
     for (let i = 0; i < ENDPOINTS; i++) w.net.at(url(i), 500);
     await w.append(tenant, events(1));

@@ -1,7 +1,8 @@
 /** What a first attempt leaves in the store (D1, J1): its own row, and a state row only where one is needed. */
 import assert from "node:assert/strict";
 import { type EndpointId, type EventKey, firstAttemptId, type JobId } from "../../lib/ids.ts";
-import { type FanoutJob, keys } from "../../lib/store/keys.ts";
+import { attemptKeys } from "../../lib/store/rows/attempts.ts";
+import { type FanoutJob, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { HANDOVER_AFTER_MS, MAX_FIRST_LAG_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { allAttempts, attempts, jobs, stateOf, stateRows } from "../support/rows.ts";
 import { type Isolate, type World, world } from "../support/world.ts";
@@ -30,7 +31,7 @@ Deno.test("record: a first success writes one row, under the id its event gives;
     await w.settle();
     assert.deepEqual(await counts(w), [1, 0]);
     const id = firstAttemptId(endpoint.id, good!.key);
-    assert.equal((await w.store.get(keys.attempt(endpoint.id, id))).versionstamp === null, false);
+    assert.equal((await w.store.get(attemptKeys.attempt(endpoint.id, id))).versionstamp === null, false);
     const state = { status: "succeeded", attempt: 1, first: 1, succeeded: true, dead: false, ids: [id] };
     assert.deepEqual(await stateOf(w, endpoint.id, good!.key), state);
     w.net.at(URL, 500);
@@ -95,17 +96,20 @@ Deno.test("D1: a repeated fan-out sends nothing again that succeeded at once, fe
           `${events[0]!.slice(0, 10)}${w.first.ids.ulid().slice(10)}` as EventKey,
         );
         if (n === 11) {
-          await w.store.set(keys.attempt(endpoint.id, id), { ...(await attempts(w, endpoint.id))[0], id });
+          await w.store.set(attemptKeys.attempt(endpoint.id, id), {
+            ...(await attempts(w, endpoint.id))[0],
+            id,
+          });
         }
       }
       const strangers = (await allAttempts(w)).filter(({ value }) =>
         value.id !== firstAttemptId(endpoint.id, value.event)
       );
       const job = { v: 1, kind: "fanout", events } satisfies FanoutJob;
-      await w.store.set(keys.job(0, w.now(), w.first.ids.ulid() as JobId), job);
+      await w.store.set(jobKeys.job(0, w.now(), w.first.ids.ulid() as JobId), job);
       w.first.system.flow.pump.poke();
       await w.advance(SECOND_MS);
-      for (const { value } of strangers) await w.store.delete(keys.attempt(endpoint.id, value.id));
+      for (const { value } of strangers) await w.store.delete(attemptKeys.attempt(endpoint.id, value.id));
       assert.deepEqual([w.net.received.length, ...await counts(w)], [n, n, 0], `${n} events`);
       assert.deepEqual(await jobs(w), []);
     });
@@ -146,7 +150,7 @@ for (const n of [1, 3]) { // a row of its own, or a block
   Deno.test(`D1: a replay notices a first attempt that is recorded between its read and its commit, one of ${n}`, () =>
     underReplay(n, async (w, endpoint, event, recordFirst) => {
       const other = await w.isolate();
-      const replay = stopBefore(other, keys.deliveryState(endpoint, event.key));
+      const replay = stopBefore(other, attemptKeys.deliveryState(endpoint, event.key));
       const asked = other.system.deliveries.replay(endpoint, { event_ids: [event.id] });
       await replay.reached;
       await recordFirst();
@@ -179,8 +183,8 @@ for (const n of [1, 3]) { // a row of its own, or a block
       // As when the clocks of two isolates disagree: the replay does not wait for the first attempt.
       const item = { event: event.key, id: event.id, type: event.type, attempt: 1, first: 1, replay: true };
       const opened = { status: null, attempt: 0, first: 1, succeeded: false, dead: false, ids: [] };
-      await w.store.set(keys.deliveryState(endpoint, event.key), opened);
-      await w.store.set(keys.job(0, w.now(), w.first.ids.ulid() as JobId), {
+      await w.store.set(attemptKeys.deliveryState(endpoint, event.key), opened);
+      await w.store.set(jobKeys.job(0, w.now(), w.first.ids.ulid() as JobId), {
         v: 1,
         kind: "deliver",
         endpoint,
@@ -223,7 +227,7 @@ function underReplay(
       const id = firstAttemptId(endpoint.id, event.key);
       assert.deepEqual((await attemptsOf(w, endpoint.id, event)).map((row) => row.id), [id]);
       assert.equal(
-        (await w.store.get(keys.attempt(endpoint.id, id))).value === null,
+        (await w.store.get(attemptKeys.attempt(endpoint.id, id))).value === null,
         n > 1,
         "a block or a row",
       );

@@ -2,8 +2,7 @@
 import assert from "node:assert/strict";
 import { updateEndpoint } from "../../actors/accounts/endpoints.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
-import type { EndpointRow } from "../../lib/store/keys.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { attempts, changeEvent } from "../support/rows.ts";
 import type { Line } from "../support/isolate.ts";
 import { type World, world } from "../support/world.ts";
@@ -78,7 +77,7 @@ Deno.test("log: what does not open of an endpoint, a secret or its headers, is t
       const tenant = await w.tenant();
       const row = await w.endpoint(tenant, URL, { headers: { "x-token": "1" } });
       const sealed = row[column]!.slice(0, -4) + "AAAA";
-      await w.store.set(keys.endpoint(row.id), { ...row, [column]: sealed } satisfies EndpointRow);
+      await w.store.set(endpointKeys.endpoint(row.id), { ...row, [column]: sealed } satisfies EndpointRow);
       await w.append(tenant);
       await w.settle();
       assert.deepEqual(linesOf(w, "pipeline_fault"), [

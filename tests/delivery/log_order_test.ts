@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { ulidTime } from "../../lib/ids.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { attemptKeys } from "../../lib/store/rows/attempts.ts";
 import { MAX_FIRST_LAG_MS } from "../../lib/limits.ts";
 import { allAttempts, stateRows } from "../support/rows.ts";
 import { world } from "../support/world.ts";
@@ -54,6 +54,6 @@ Deno.test("lists: the first attempt for an event whose cause is long ago stands 
     const told = rows.filter(({ event_type }) => event_type === "webhook.disabled");
     assert.deepEqual(told.map((row) => [row.attempt, row.status]), [[1, "succeeded"]]);
     assert.equal(ulidTime(told[0]!.id), told[0]!.created_at);
-    const key = keys.deliveryState(ops.id, told[0]!.event);
+    const key = attemptKeys.deliveryState(ops.id, told[0]!.event);
     assert.ok((await stateRows(w)).some((row) => row.key.join(" ") === key.join(" ")));
   }));

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { updateEndpoint } from "../../actors/accounts/endpoints.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
-import type { OwnerRef } from "../../lib/store/keys.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
+import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import { refused, response } from "../support/network.ts";
 import { changeEvent, jobs } from "../support/rows.ts";
 import { seriesOf } from "../support/scrape.ts";
@@ -103,7 +103,7 @@ Deno.test("webhook_disabled_total: endpoints that the service disabled, by reaso
     }
     const failing = await w.endpoint(tenant, "https://failing.example.com/in");
     w.net.at(failing.url, 500);
-    await w.store.set(keys.health(failing.id), {
+    await w.store.set(endpointKeys.health(failing.id), {
       consecutive_failures: 99,
       failing_since: w.now() - 25 * HOUR_MS,
       last_success_at: null,

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import type { EventKey, Id } from "../../lib/ids.ts";
-import { type DeliveryState, keys } from "../../lib/store/keys.ts";
+import { attemptKeys, type DeliveryState } from "../../lib/store/rows/attempts.ts";
 import { attempts, changeEvent, deadLetters, jobs, stateOf } from "../support/rows.ts";
 import { type World, world } from "../support/world.ts";
 
@@ -99,7 +99,7 @@ Deno.test("a result that cannot be recorded holds up no other that ended with it
     for (const { id } of events) {
       await w.done(w.first.system.deliveries.replay(endpoint.id, { event_ids: [id] }));
     }
-    const key = keys.deliveryState(endpoint.id, events[1]!.key),
+    const key = attemptKeys.deliveryState(endpoint.id, events[1]!.key),
       { value } = await w.store.get<DeliveryState>(key);
     assert.equal(w.net.open, 5);
     await w.store.set(key, { ...value, ids: 5 }); // a row that breaks whoever reads it
@@ -117,7 +117,7 @@ Deno.test("a delivery is replayed up to its 500th attempt, so that its state fit
     const tenant = await w.tenant(), endpoint = await w.endpoint(tenant, URL);
     const [event] = await w.append(tenant);
     await w.settle();
-    const key = keys.deliveryState(endpoint.id, event!.key),
+    const key = attemptKeys.deliveryState(endpoint.id, event!.key),
       value = await stateOf(w, endpoint.id, event!.key);
     const ids = Array.from(
       { length: 499 },
@@ -129,7 +129,7 @@ Deno.test("a delivery is replayed up to its 500th attempt, so that its state fit
     assert.equal((await w.done(replay(endpoint.id, { event_ids: [event!.id] }))).queued, 0);
     assert.equal((await attempts(w, endpoint.id)).at(-1)!.attempt, 500);
     await w.store.delete(key); // as it was, for what is checked at the end
-    await w.store.delete(keys.attempt(endpoint.id, (await attempts(w, endpoint.id)).at(-1)!.id));
+    await w.store.delete(attemptKeys.attempt(endpoint.id, (await attempts(w, endpoint.id)).at(-1)!.id));
   }));
 
 Deno.test("D4: a store that fails reads for a while delays deliveries and charges nobody", () =>

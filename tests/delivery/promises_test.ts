@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { deleteEndpoint, updateEndpoint } from "../../actors/accounts/endpoints.ts";
 import type { Appended } from "../../actors/outbox/owner.ts";
 import type { EventId } from "../../lib/ids.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
 import { attempts, endpointRow, health, jobs, stateOf } from "../support/rows.ts";
 import { type World, world } from "../support/world.ts";
@@ -22,7 +22,7 @@ async function toNext(w: World): Promise<void> {
 Deno.test("enabling an endpoint clears its failures: one more does not disable it again", () =>
   world(async (w) => {
     const tenant = await w.tenant(), endpoint = await w.endpoint(tenant, URL);
-    await w.store.set(keys.health(endpoint.id), {
+    await w.store.set(endpointKeys.health(endpoint.id), {
       consecutive_failures: 99,
       failing_since: w.now() - 30 * HOUR_MS,
       last_success_at: null,

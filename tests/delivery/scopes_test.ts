@@ -4,7 +4,7 @@ import { updateEndpoint } from "../../actors/accounts/endpoints.ts";
 import { appendPlatformEvent } from "../../actors/outbox/platform_event.ts";
 import type { Id, IdentityId, PartnerId, TenantId } from "../../lib/ids.ts";
 import { type MatchEndpoint, type MatchEvent, mismatch } from "../../lib/match.ts";
-import type { EndpointRow } from "../../lib/store/keys.ts";
+import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { jobs } from "../support/rows.ts";
 import { world } from "../support/world.ts";
 

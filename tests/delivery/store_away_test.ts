@@ -4,7 +4,7 @@ import { attemptWrite, stateWrite } from "../../actors/delivery/attempts/attempt
 import { makeCommitter } from "../../lib/store/committer.ts";
 import { nothingWritten, storeFault } from "../../lib/store/store_fault.ts";
 import { SECOND_MS, VISIBILITY_MS } from "../../lib/limits.ts";
-import type { AttemptRow } from "../../lib/store/keys.ts";
+import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { errorAnswer } from "../../routes/server/errors.ts";
 import { attempts, jobs } from "../support/rows.ts";
 import { watch } from "../support/watched_kv.ts";

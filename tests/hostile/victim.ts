@@ -5,7 +5,7 @@
  * `GET /more-endpoints?TENANT` lets a tenant make as many endpoints as if it had none.
  */
 import type { TenantId } from "../../lib/ids.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
 import { loadConfig } from "../../lib/settings/config.ts";
 import { processorTime } from "../../lib/runtime/ports.ts";
@@ -35,9 +35,8 @@ if (import.meta.main) {
       const { pathname, search } = new URL(request.url);
       if (pathname === "/stall") return Response.json({ stall: timer.take(), computed: computing.take() });
       if (pathname !== "/more-endpoints") return null;
-      return set(keys.endpointCount({ level: "tenant", tenant: search.slice(1) as TenantId }), 0).then(() =>
-        new Response()
-      );
+      return set(endpointKeys.endpointCount({ level: "tenant", tenant: search.slice(1) as TenantId }), 0)
+        .then(() => new Response());
     },
     write: (line) => console.error(line),
   });

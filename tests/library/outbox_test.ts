@@ -8,7 +8,10 @@ import { loadEvent } from "../../lib/store/events/event_store.ts";
 import { makeOutbox } from "../../actors/outbox/atomic_outbox.ts";
 import { eventRowOf } from "../../lib/store/events/event_row.ts";
 import type { EventKey, GivenId } from "../../lib/ids.ts";
-import { keys, type TenantRow } from "../../lib/store/keys.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
+import { jobKeys } from "../../lib/store/rows/jobs.ts";
+import { ownerKeys } from "../../lib/store/rows/owners.ts";
+import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { makeIds } from "../../lib/ids.ts";
 import { makeOutbox as makePublic, OutboxError } from "../../mod.ts";
@@ -56,7 +59,7 @@ Deno.test("O1: the event is there exactly when the application's commit is", asy
     const { key } = await outbox.append(kept, event);
     assert.ok((await kept.commit()).ok);
     assert.equal((await w.store.get(order(1))).value, "paid");
-    assert.notEqual((await w.store.get(keys.event(key))).value, null);
+    assert.notEqual((await w.store.get(eventKeys.event(key))).value, null);
   });
 });
 
@@ -135,7 +138,7 @@ Deno.test("O2: an id appended before is answered and spends no number, in the sa
     assert.ok((await later.commit()).ok);
     for (const repeat of [again, third]) assert.deepEqual(repeat, { ...first, duplicate: true });
     assert.equal(
-      (await w.store.get(keys.ownerMeta({ kind: "custom", tenant: tenant.id, id: "o" }))).value,
+      (await w.store.get(ownerKeys.ownerMeta({ kind: "custom", tenant: tenant.id, id: "o" }))).value,
       1,
     );
   });
@@ -155,7 +158,7 @@ Deno.test("J1: a running system in another process delivers what the library app
     }
     await w.advance(2 * SECOND_MS);
     assert.deepEqual(w.net.to(URL_ONE).map((request) => request.id).sort(), ids.sort());
-    assert.equal((await w.store.get(keys.heartbeat("outbox"))).value, null, "the note is taken away");
+    assert.equal((await w.store.get(jobKeys.heartbeat("outbox"))).value, null, "the note is taken away");
   });
 });
 
@@ -241,8 +244,8 @@ Deno.test("W1: a commit whose answer was lost on the way is known to be written,
   await using store = startKvConnect();
   using kv = await Deno.openKv(store.url);
   const tenant = { id: "ten_01K0000000000000000000000A", partner_id: null } as TenantRow;
-  await kv.set(keys.tenant(tenant.id), tenant);
-  await kv.set(keys.eventType(tenant.id, "order.paid"), { name: "order.paid", schema: {} });
+  await kv.set(tenantKeys.tenant(tenant.id), tenant);
+  await kv.set(eventKeys.eventType(tenant.id, "order.paid"), { name: "order.paid", schema: {} });
   const outbox = makePublic(kv);
   const pay = async () => {
     const order = await kv.get<string>(["order", 1]);
@@ -259,5 +262,5 @@ Deno.test("W1: a commit whose answer was lost on the way is known to be written,
   const late = await pay();
   await kv.set(["order", 1], "open");
   assert.deepEqual(await outbox.commit(late.operation), { ok: false }, "somebody else was faster");
-  assert.equal((await Array.fromAsync(kv.list({ prefix: keys.events() }))).length, 1);
+  assert.equal((await Array.fromAsync(kv.list({ prefix: eventKeys.events() }))).length, 1);
 });

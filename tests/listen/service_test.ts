@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createKey } from "../../actors/accounts/api_keys.ts";
 import { parseConfig } from "../../lib/settings/config.ts";
-import { permission } from "../../lib/store/keys.ts";
+import { permission } from "../../lib/store/rows/control.ts";
 import { type Server, startServer } from "../../main.ts";
 import { within } from "../support/within.ts";
 import { Line } from "./server.ts";

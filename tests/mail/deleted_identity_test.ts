@@ -16,7 +16,7 @@ import { takeFirstSteps } from "../../routes/mail/requests.ts";
 import type { IdentityId, PartnerId } from "../../lib/ids.ts";
 import type { DialResult } from "../../lib/runtime/ports.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
-import { keys, type OwnerRef } from "../../lib/store/keys.ts";
+import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { response } from "../support/network.ts";
 import { attempts, deadLetters, jobs, parked } from "../support/rows.ts";
 import { type Isolate, type IsolateOptions, type World, world } from "../support/world.ts";
@@ -321,7 +321,9 @@ Deno.test(
     const received = receive(10);
     await w.settle();
     await received;
-    const { system } = w.first, id = w.first.ids.next("erasure"), at = keys.ownerState(owner, "identity");
+    const { system } = w.first,
+      id = w.first.ids.next("erasure"),
+      at = ownerKeys.ownerState(owner, "identity");
     await w.done(system.owners.run(owner, async (tx) => {
       tx.set(at, { ...await tx.get<object>(at), status: "deleting", erasure_request_id: id });
     }));

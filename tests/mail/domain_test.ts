@@ -18,7 +18,7 @@ import {
   newDomain,
 } from "../../actors/mail/domains/states.ts";
 import { ApiError } from "../../lib/errors.ts";
-import { keys, type OwnerRef } from "../../lib/store/keys.ts";
+import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { DAY_MS, HOUR_MS } from "../../lib/limits.ts";
 import { START, type World, world } from "../support/owner_world.ts";
 
@@ -133,7 +133,7 @@ async function added(w: World, name = "acme.dev") {
 const told = async (w: World) => (await w.envelopes()).map((e) => [e!.type, e!.sequence]);
 const dueRows = async (w: World) => {
   const found = [];
-  for await (const entry of w.kv.list({ prefix: keys.ownersDue("domain") })) found.push(entry.key[1]);
+  for await (const entry of w.kv.list({ prefix: ownerKeys.ownersDue("domain") })) found.push(entry.key[1]);
   return found;
 };
 const refused = (code: string) => (error: unknown) => error instanceof ApiError && error.code === code;

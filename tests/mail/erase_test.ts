@@ -6,7 +6,7 @@ import { eraseIdentity, eraseMessage, holds, messagesOf } from "../../actors/mai
 import { createIdentity, deleteIdentity } from "../../actors/mail/mailbox/identity.ts";
 import { createSuppression } from "../../actors/mail/mailbox/suppressions.ts";
 import type { Id } from "../../lib/ids.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { ownerKeys } from "../../lib/store/rows/owners.ts";
 import { type Box, HASH_KEY, MARTA, NOOR, withBox } from "./support.ts";
 
 /** Keys that name the mailbox or its address, but for its sequence and its events. */
@@ -68,12 +68,12 @@ Deno.test(
     >;
     await box.run((tx) => activateAddress(tx, second));
     await box.run((tx) => promoteAddress(tx, second));
-    const seq = (await w.kv.get<number>(keys.ownerMeta(owner))).value;
+    const seq = (await w.kv.get<number>(ownerKeys.ownerMeta(owner))).value;
     await box.run((tx) => deleteIdentity(tx, "asked"));
     assert.equal(await eraseIdentity(w, owner), true, "so many rows take more than one commit");
     while (await eraseIdentity(w, owner));
     assert.deepEqual(await traces(box), []);
-    assert.equal((await w.kv.get<number>(keys.ownerMeta(owner))).value, seq);
+    assert.equal((await w.kv.get<number>(ownerKeys.ownerMeta(owner))).value, seq);
     assert.equal(await eraseIdentity(w, owner), false, "again finds nothing");
     const other = { kind: "mailbox" as const, tenant: w.tenant.id, id: w.ids.next("identity") };
     const done = await w.owners.run(

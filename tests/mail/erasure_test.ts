@@ -14,10 +14,12 @@ import { createIdentity } from "../../actors/mail/mailbox/identity.ts";
 import { receiveMessage, triageMessage } from "../../actors/mail/mailbox/receive.ts";
 import { ApiError } from "../../lib/errors.ts";
 import type { Id, IdentityId } from "../../lib/ids.ts";
-import { keys, type OwnerRef } from "../../lib/store/keys.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
+import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
+import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { JOB_RETRY_MS, MAX_JOB_THROWS, VISIBILITY_MS } from "../../lib/limits.ts";
 import type { ParsedMessage } from "../../actors/mail/message/parse.ts";
-import type { Kv } from "../../lib/store/kv.ts";
 import type { ErasureRow } from "../../actors/mail/erasure/rows.ts";
 import { events } from "../support/rows.ts";
 import { type World, world } from "../support/owner_world.ts";
@@ -102,24 +104,26 @@ Deno.test("erasure of a message takes its state and its events' payloads, and no
     assert.deepEqual(request.receipt, { messages: 1, events: 2, completed_at: told.occurred_at });
     assert.equal(JSON.stringify(told).includes("asked"), false);
     for (const part of ["message", "header", "text"]) {
-      assert.equal(await under(w.kv, keys.ownerState(owner, part, gone.id)), 0, part);
+      assert.equal(await under(w.kv, ownerKeys.ownerState(owner, part, gone.id)), 0, part);
     }
-    assert.equal(await under(w.kv, keys.eventsOfMessage(gone.id)), 0);
-    assert.notEqual(await under(w.kv, keys.eventsOfMessage(kept.id)), 0);
-    assert.equal(await under(w.kv, keys.ownersDue("job")), 0);
+    assert.equal(await under(w.kv, eventKeys.eventsOfMessage(gone.id)), 0);
+    assert.notEqual(await under(w.kv, eventKeys.eventsOfMessage(kept.id)), 0);
+    assert.equal(await under(w.kv, ownerKeys.ownersDue("job")), 0);
     await assert.rejects(triage(w, owner, gone.id), code("message_not_found"));
   }));
 
 Deno.test("erasure takes the chunks of a large payload", () =>
   world(async (w) => {
     w.tenant.policy.webhook_text_bytes = 65_536;
-    await w.kv.set(keys.tenant(w.tenant.id), w.tenant);
+    await w.kv.set(tenantKeys.tenant(w.tenant.id), w.tenant);
     const owner = await identity(w);
     const gone = await receive(w, owner, 1, { text: "x".repeat(65_536) });
     const chunks = async () => {
       let found = 0;
-      for await (const { key } of eventsIn(w.kv, keys.eventsOfTenant(w.tenant.id))) {
-        for (let i = 0; i < 5; i++) if ((await w.kv.get(keys.eventChunk(key, i))).value !== null) found++;
+      for await (const { key } of eventsIn(w.kv, eventKeys.eventsOfTenant(w.tenant.id))) {
+        for (let i = 0; i < 5; i++) {
+          if ((await w.kv.get(eventKeys.eventChunk(key, i))).value !== null) found++;
+        }
       }
       return found;
     };
@@ -150,7 +154,7 @@ Deno.test("erasure of a thread takes all its messages", () =>
     });
     const row = await advanceRequest(w, job) as ErasureRow;
     assert.deepEqual([row.status, row.messages, row.events], ["completed", 45, 45]);
-    assert.equal(await under(w.kv, keys.ownerState(owner, "message")), 1);
+    assert.equal(await under(w.kv, ownerKeys.ownerState(owner, "message")), 1);
     assert.equal(await holdsText(w, "canary 45"), false);
     assert.equal(await holdsText(w, "canary 100"), true);
   }));
@@ -164,10 +168,14 @@ async function busyIdentity(w: World, messages = 25) {
 
 async function assertGone(w: World, owner: OwnerRef, other: OwnerRef, row: ErasureRow, messages = 25) {
   assert.deepEqual([row.status, row.messages, row.events], ["completed", messages, 2 * messages + 1]);
-  assert.equal(await under(w.kv, keys.ownerStates(owner)), 0);
-  assert.equal((await w.kv.get(keys.ownerOf(owner.id))).value, null);
-  assert.equal((await w.kv.get(keys.ownerMeta(owner))).value, 2 * messages + 1, "O2: the sequence stays");
-  assert.notEqual(await under(w.kv, keys.ownerStates(other)), 0);
+  assert.equal(await under(w.kv, ownerKeys.ownerStates(owner)), 0);
+  assert.equal((await w.kv.get(ownerKeys.ownerOf(owner.id))).value, null);
+  assert.equal(
+    (await w.kv.get(ownerKeys.ownerMeta(owner))).value,
+    2 * messages + 1,
+    "O2: the sequence stays",
+  );
+  assert.notEqual(await under(w.kv, ownerKeys.ownerStates(other)), 0);
   const envelopes = await w.envelopes();
   const mine = envelopes.filter((e) => e?.identity_id === owner.id);
   assert.deepEqual(mine.map((e) => e!.type), ["identity.deleted"]);
@@ -252,7 +260,7 @@ Deno.test("erasure: requests take turns of two seconds", () =>
     for (const [i, { began }] of turns.slice(1).entries()) {
       assert.ok(began - turns[i]!.began <= 4_000, `turn ${i} took ${began - turns[i]!.began} ms`);
     }
-    assert.equal(await under(w.kv, keys.ownersDue("job")), 0);
+    assert.equal(await under(w.kv, ownerKeys.ownersDue("job")), 0);
   }));
 
 Deno.test("erasure: at a stop it ends its step, and the next start goes on at once", () =>
@@ -336,7 +344,7 @@ Deno.test("an erasure request's ids fit its scope", () =>
       code("identity_not_found"),
     );
     const stranger = { ...w.tenant, id: w.ids.next("tenant") };
-    await w.kv.set(keys.tenant(stranger.id), stranger);
+    await w.kv.set(tenantKeys.tenant(stranger.id), stranger);
     await assert.rejects(
       requestErasure(w, stranger, {
         scope: "message",
@@ -345,7 +353,7 @@ Deno.test("an erasure request's ids fit its scope", () =>
       }, null),
       code("message_not_found"),
     );
-    assert.equal(await under(w.kv, keys.ownersDue("job")), 0);
+    assert.equal(await under(w.kv, ownerKeys.ownersDue("job")), 0);
   }));
 
 Deno.test("an export counts the events up to its request and says when it expires", () =>

@@ -17,7 +17,7 @@ import {
   updateIdentity,
 } from "../../actors/mail/mailbox/identity.ts";
 import type { GivenId, Id } from "../../lib/ids.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { ownerKeys } from "../../lib/store/rows/owners.ts";
 import { DAY_MS } from "../../lib/limits.ts";
 import { type Box, NOOR, paths, refuses, withBox } from "./support.ts";
 
@@ -34,12 +34,12 @@ Deno.test(
       1,
     ]);
     assert.equal((created.data.identity as { primary_address: string }).primary_address, NOOR);
-    assert.deepEqual((await w.kv.get(keys.ownerOf(owner.id))).value, owner);
+    assert.deepEqual((await w.kv.get(ownerKeys.ownerOf(owner.id))).value, owner);
     const entries = await Promise.all([
-      w.kv.get(keys.ownerState(owner, "identity")),
-      w.kv.get(keys.ownerOf(owner.id)),
-      w.kv.get(keys.ownerOfTenant(owner)),
-      w.kv.get(keys.ownerMeta(owner)),
+      w.kv.get(ownerKeys.ownerState(owner, "identity")),
+      w.kv.get(ownerKeys.ownerOf(owner.id)),
+      w.kv.get(ownerKeys.ownerOfTenant(owner)),
+      w.kv.get(ownerKeys.ownerMeta(owner)),
     ]);
     assert.equal(new Set(entries.map(({ versionstamp }) => versionstamp)).size, 1);
   }),

@@ -3,7 +3,9 @@ import assert from "node:assert/strict";
 import { releaseMessage, reprocessMessage, triageMessage } from "../../actors/mail/mailbox/receive.ts";
 import { viewMessage } from "../../actors/mail/mailbox/views.ts";
 import { messageReceived } from "../../actors/mail/mailbox/payloads/message.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
+import { ownerKeys } from "../../lib/store/rows/owners.ts";
+import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { MAX_VALUE_BYTES, TEXT_BYTES_MAX } from "../../lib/limits.ts";
 import { parseMail } from "../../actors/mail/message/parse.ts";
 import { type Box, MARTA, type MessageId, NOOR, paths, refuses, withBox } from "./support.ts";
@@ -14,7 +16,7 @@ const demo = async (name: string) =>
 /** Sets the tenant's `webhook_text_bytes`, as a change of its policy would. */
 async function capAt(box: Box, webhook_text_bytes: number) {
   const tenant = { ...box.w.tenant, policy: { ...box.w.tenant.policy, webhook_text_bytes } };
-  await box.w.kv.set(keys.tenant(tenant.id), tenant);
+  await box.w.kv.set(tenantKeys.tenant(tenant.id), tenant);
   box.w.owners.forgetTenant(tenant.id);
 }
 
@@ -27,9 +29,9 @@ Deno.test(
     assert.equal(messageReceived.data.safeParse(data).success, true);
     assert.deepEqual([data.extracted_text, data.extracted_text_truncated], ["Hello 🌱", false]);
     const rows = await Promise.all([
-      box.w.kv.get(keys.ownerState(box.owner, "message", state.id)),
-      box.w.kv.get(keys.event(event!.key)),
-      box.w.kv.get(keys.eventOfMessage(state.id, event!.key)),
+      box.w.kv.get(ownerKeys.ownerState(box.owner, "message", state.id)),
+      box.w.kv.get(eventKeys.event(event!.key)),
+      box.w.kv.get(eventKeys.eventOfMessage(state.id, event!.key)),
     ]);
     assert.equal(new Set(rows.map(({ versionstamp }) => versionstamp)).size, 1);
     assert.notEqual(rows[0].versionstamp, null);
@@ -65,7 +67,7 @@ Deno.test(
     assert.equal(new TextEncoder().encode(data.extracted_text as string).length, TEXT_BYTES_MAX);
     assert.equal(data.extracted_text_truncated, true);
     for await (
-      const entry of box.w.kv.list<Uint8Array>({ prefix: keys.ownerState(box.owner, "text", state.id) })
+      const entry of box.w.kv.list<Uint8Array>({ prefix: ownerKeys.ownerState(box.owner, "text", state.id) })
     ) {
       assert.ok(entry.value.length < MAX_VALUE_BYTES - 1_024);
     }

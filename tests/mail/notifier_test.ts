@@ -10,13 +10,9 @@ import {
 } from "../../actors/mail/mailbox/receive.ts";
 import { setPreference } from "../../actors/mail/notifier/notifier.ts";
 import type { Id } from "../../lib/ids.ts";
-import {
-  keys,
-  type NotificationPref,
-  type NotificationRow,
-  type OwnerRef,
-  type TenantRow,
-} from "../../lib/store/keys.ts";
+import { mailKeys, type NotificationPref, type NotificationRow } from "../../lib/store/rows/mail.ts";
+import type { OwnerRef } from "../../lib/store/rows/owners.ts";
+import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { LONGEST_WAIT_MS, TRIAGE_HOLD_MS } from "../../actors/mail/notifier/notify.ts";
 import type { ParsedMessage } from "../../actors/mail/message/parse.ts";
@@ -67,7 +63,9 @@ async function pass(w: World, ms: number, at: Isolate = w.first): Promise<void> 
 
 async function told(w: World, tenant: TenantRow): Promise<NotificationRow[]> {
   const rows: NotificationRow[] = [];
-  for await (const { value } of w.store.list<NotificationRow>({ prefix: keys.notificationsOf(tenant.id) })) {
+  for await (
+    const { value } of w.store.list<NotificationRow>({ prefix: mailKeys.notificationsOf(tenant.id) })
+  ) {
     rows.push(value);
   }
   return rows;
@@ -298,7 +296,7 @@ Deno.test(
       messages: [{ identity, message }],
       created_at: api.now,
     };
-    await api.kv.set(keys.notification(p.tenant, id), row);
+    await api.kv.set(mailKeys.notification(p.tenant, id), row);
     const path = `/v1/tenants/${p.tenant}/notifications`;
     const shown = await api.call("GET", path, { key: p.tenantKey });
     assert.deepEqual(shown.body.data.map((one: { id: string; count: number }) => [one.id, one.count]), [[

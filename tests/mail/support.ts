@@ -9,7 +9,7 @@ import type { Done } from "../../actors/mail/mailbox/store.ts";
 import type { Tx } from "../../actors/outbox/owner.ts";
 import { ApiError } from "../../lib/errors.ts";
 import type { Id, IdentityId } from "../../lib/ids.ts";
-import type { OwnerRef } from "../../lib/store/keys.ts";
+import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import type { ParsedMessage } from "../../actors/mail/message/parse.ts";
 import type { MessageSummary } from "../../actors/mail/mailbox/payloads/shapes.ts";
 import { type Envelope, type World, world } from "../support/owner_world.ts";

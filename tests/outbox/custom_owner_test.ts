@@ -12,7 +12,7 @@ import { defineType } from "../../actors/outbox/custom_types.ts";
 import { ENDPOINT_CACHE_MS } from "../../lib/limits.ts";
 import { makeBudgets } from "../../lib/runtime/budget.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
 import { type World, world } from "../support/owner_world.ts";
 
 const ORDER = {
@@ -216,7 +216,7 @@ Deno.test("L1: a pattern that is too dear is refused when it is new, and goes on
     await refused(types.put(w.tenant.id, dear), /^schema\.pattern: .*add "maxLength": 200 beside it/);
     // As the release before left it.
     const row = { ...dear, created_at: 0, updated_at: 0 };
-    await w.kv.set(keys.eventType(w.tenant.id, dear.name), row);
+    await w.kv.set(eventKeys.eventType(w.tenant.id, dear.name), row);
     await types.check(w.tenant.id, dear.name, "ja!");
     await refused(types.check(w.tenant.id, dear.name, "nein"), /does not match/);
     assert.equal((await types.put(w.tenant.id, dear)).created, false);
@@ -233,7 +233,7 @@ Deno.test("L1: what spends the budget of a request is named: the event and its t
       created_at: 0,
       updated_at: 0,
     };
-    await w.kv.set(keys.eventType(w.tenant.id, row.name), row);
+    await w.kv.set(eventKeys.eventType(w.tenant.id, row.name), row);
     const budget = makeBudgets({ timers: realTimers, clock: realClock })(w.tenant.id);
     // Letters without a rule: each makes RE2 think anew.
     const letters = Array.from({ length: 160_000 }, (_, i) => "ab"[Math.imul(i ^ i >> 3, 0x9e3779b1) >>> 31]);

@@ -5,7 +5,9 @@ import { makeOwners, type Owners } from "../../actors/outbox/owner.ts";
 import { makeCommitter, type Settled } from "../../lib/store/committer.ts";
 import { ApiError } from "../../lib/errors.ts";
 import { type EventId, makeIds, type TenantId, ulidFrom } from "../../lib/ids.ts";
-import { type EventRow, keys, type OwnerRef, type TenantRow } from "../../lib/store/keys.ts";
+import type { EventRow } from "../../lib/store/rows/events.ts";
+import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
+import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { seeded, START } from "../support/manual_time.ts";
 import { events } from "../support/rows.ts";
 import { runs } from "../support/runs.ts";
@@ -57,7 +59,7 @@ interface Log {
 async function run(owners: Owners, name: string, c: Command): Promise<number[]> {
   const owner = ownerOf(c.owner);
   return await owners.run(owner, async (tx) => {
-    const at = keys.ownerState(owner, "log");
+    const at = ownerKeys.ownerState(owner, "log");
     const log = await tx.get<Log>(at) ?? { done: [] };
     tx.set(at, { done: [...log.done, name] });
     const sequences: number[] = [];
@@ -86,7 +88,7 @@ Deno.test("O1, O2: whatever order a store answers in, and whatever commits it lo
       async (s, commands, fates) => {
         const kv = await Deno.openKv(":memory:");
         try {
-          await kv.set(keys.tenant(TENANT), ROW);
+          await kv.set(tenantKeys.tenant(TENANT), ROW);
           let commits = 0;
           const fate = () => fates[commits++] ?? "made";
           const isolates = [0, 1].map((n) => {
@@ -123,10 +125,10 @@ async function check(
 ): Promise<void> {
   for (const n of [0, 1]) {
     const owner = ownerOf(n), events = await eventsOf(kv, owner);
-    const done = (await kv.get<Log>(keys.ownerState(owner, "log"))).value?.done ?? [];
+    const done = (await kv.get<Log>(ownerKeys.ownerState(owner, "log"))).value?.done ?? [];
     // O2: every number is given out once and in order. None is spent on an event that was not written.
     assert.deepEqual(events.map((row) => row.seq), events.map((_, i) => i + 1));
-    assert.equal((await kv.get<number>(keys.ownerMeta(owner))).value ?? 0, events.length);
+    assert.equal((await kv.get<number>(ownerKeys.ownerMeta(owner))).value ?? 0, events.length);
     assert.equal(new Set(done).size, done.length, "a command was written twice");
     // O1: every change in the state has its events, every event has its change, and both are in one order.
     const twins = new Set<number>();

@@ -6,7 +6,7 @@ import { makeOwners, type Owners } from "../../actors/outbox/owner.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";
 import type { GivenId } from "../../lib/ids.ts";
 import { UNBOUNDED } from "../../lib/runtime/budget.ts";
-import { keys, nobody, type OwnerRef } from "../../lib/store/keys.ts";
+import { nobody, ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { type World, world } from "../support/owner_world.ts";
 
 const append = (owners: Owners, owner: OwnerRef, event_id?: string) =>
@@ -24,7 +24,7 @@ Deno.test("ownerless: an event without an owner has no number, and nothing count
     assert.deepEqual((await w.envelopes()).map((event) => event!.sequence), [null, null, null]);
     assert.equal(await countersOf(w), 0);
     await assert.rejects(
-      w.owners.run(free, (tx) => tx.set(keys.ownerState(free, "count"), 1)),
+      w.owners.run(free, (tx) => tx.set(ownerKeys.ownerState(free, "count"), 1)),
       /O2/,
     );
   }));

@@ -7,7 +7,9 @@ import { type Committer, makeCommitter } from "../../lib/store/committer.ts";
 import { ApiError } from "../../lib/errors.ts";
 import type { EventId } from "../../lib/ids.ts";
 import { LEAST_CHECKS_PER_COMMIT } from "../../lib/limits.ts";
-import { keys, type OwnerRef } from "../../lib/store/keys.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
+import { mailKeys } from "../../lib/store/rows/mail.ts";
+import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { world as ownerWorld } from "../support/owner_world.ts";
 import { events, jobs } from "../support/rows.ts";
 import { type World, world } from "../support/world.ts";
@@ -19,7 +21,7 @@ Deno.test("sequence_strictly_increases: per owner across types, and never again 
     const tenant = await w.tenant();
     const first = await w.append(tenant, [{ type: "order.paid" }, { type: "order.sent" }]);
     assert.deepEqual(first.map((event) => event.sequence), [1, 2]);
-    for (const event of first) await w.store.delete(keys.event(event.key));
+    for (const event of first) await w.store.delete(eventKeys.event(event.key));
     const again = await w.append(tenant, 2);
     assert.deepEqual(again.map((event) => event.sequence), [3, 4]);
     const [elsewhere] = await w.append(tenant, 1, "owner", await w.isolate());
@@ -42,7 +44,7 @@ Deno.test("sequence_strictly_increases: whatever commands two isolates run at on
         await w.isolate();
         const tenant = await w.tenant();
         const owner: OwnerRef = { kind: "custom", tenant: tenant.id, id: "shared" };
-        const state = keys.ownerState(owner, "count");
+        const state = ownerKeys.ownerState(owner, "count");
         const ids = Array.from({ length: 4 }, () => w.first.ids.next("event"));
         let committed = 0;
         const running = steps.map(async ({ isolate, events, throws, id, rest }) => {
@@ -139,8 +141,8 @@ Deno.test("O1: where a store takes few checks a command may read all of its owne
     const owner: OwnerRef = { kind: "custom", tenant: tenant.id, id: "owner" };
     const reader = (name: string, others: number) =>
       w.first.system.owners.run(owner, async (tx) => {
-        for (let i = 0; i < 150; i++) await tx.get(keys.ownerState(owner, name, String(i)));
-        for (let i = 0; i < others; i++) await tx.get(keys.domainName(tenant.id, `${name}${i}.example`));
+        for (let i = 0; i < 150; i++) await tx.get(ownerKeys.ownerState(owner, name, String(i)));
+        for (let i = 0; i < others; i++) await tx.get(mailKeys.domainName(tenant.id, `${name}${i}.example`));
         return (await tx.append({ type: "order.paid", data: {} })).sequence;
       });
     const running = [reader("a", 2), reader("b", 8), reader("c", 8)];
@@ -153,7 +155,7 @@ Deno.test("O2: no command writes the state of another owner, for that one's coun
   world(async (w) => {
     const tenant = await w.tenant();
     const owner: OwnerRef = { kind: "custom", tenant: tenant.id, id: "owner" };
-    const other = keys.ownerState({ ...owner, id: "other" }, "count");
+    const other = ownerKeys.ownerState({ ...owner, id: "other" }, "count");
     await assert.rejects(w.first.system.owners.run(owner, (tx) => tx.set(other, 1)), /by its own turns/);
     await assert.rejects(w.first.system.owners.run(owner, (tx) => tx.delete(other)), /by its own turns/);
   }));
@@ -192,7 +194,7 @@ Deno.test("O1: events of one commit share a Fanout job row for each tenant", () 
 Deno.test("O1: a commit that fails leaves neither state, event nor job, and rejects the command", () =>
   world(async (w) => {
     const owner: OwnerRef = { kind: "custom", tenant: (await w.tenant()).id, id: "owner" };
-    const count = keys.ownerState(owner, "count");
+    const count = ownerKeys.ownerState(owner, "count");
     const change = (value: number) =>
       w.done(w.first.system.owners.run(owner, (tx) => {
         tx.set(count, value);

@@ -7,7 +7,8 @@ import { ApiError } from "../../lib/errors.ts";
 import { DAY_MS, EVENT_OVERHEAD_BYTES, HOUR_MS, MINUTE_MS } from "../../lib/limits.ts";
 import type { DiskRoom } from "../../lib/runtime/ports.ts";
 import { eventRowOf } from "../../lib/store/events/event_row.ts";
-import { keys, type TenantRow } from "../../lib/store/keys.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
+import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { type Isolate, type World, world } from "../support/world.ts";
 
 const TEXT = { data: { text: "x".repeat(1_000) } };
@@ -16,7 +17,7 @@ const GB = 1_000 ** 3;
 /** What the tenant's events take, by their own rows. */
 async function truth(w: World, tenant: TenantRow): Promise<number> {
   let bytes = 0;
-  for await (const { key, value } of w.store.list({ prefix: keys.events() })) {
+  for await (const { key, value } of w.store.list({ prefix: eventKeys.events() })) {
     const row = eventRowOf(key[1] as never, value)!;
     if (row.tenant === tenant.id) {
       bytes += EVENT_OVERHEAD_BYTES + ((row.body as Uint8Array | null)?.length ?? 0);
@@ -66,7 +67,9 @@ Deno.test("storage: events that nobody counted are added up: a store of the rele
     const tenant = await w.tenant();
     await w.append(tenant, Array.from({ length: 30 }, () => TEXT));
     for (let i = 0; i < 10; i++) await w.append(tenant, [TEXT], `owner-${i}`);
-    for await (const { key, value } of w.store.list<string>({ prefix: keys.eventsOfTenant(tenant.id) })) {
+    for await (
+      const { key, value } of w.store.list<string>({ prefix: eventKeys.eventsOfTenant(tenant.id) })
+    ) {
       const { bytes, ...before } = JSON.parse(value);
       assert.ok(bytes > 0);
       await w.store.set(key, JSON.stringify(before));

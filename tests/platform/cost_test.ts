@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { HOUR_MS } from "../../lib/limits.ts";
-import { keys, type RetentionRow } from "../../lib/store/keys.ts";
+import { type RetentionRow, storeKeys } from "../../lib/store/rows/store.ts";
 import { startService } from "../process/support/process.ts";
 import { startReceiver } from "../process/support/receiver.ts";
 import { bestOf } from "../support/best_of.ts";
@@ -58,7 +58,7 @@ Deno.test(`an idle application that only the cron wakes reads ${MAX_IDLE_READ_UN
   // The hourly pass over what is old is no part of a minute. On a new store it is due at once.
   using kv = await Deno.openKv(store.url);
   const pass: RetentionRow = { phase: "tenants", after: null, due: Date.now() + HOUR_MS };
-  await kv.set(keys.retention(), pass);
+  await kv.set(storeKeys.retention(), pass);
   await minute(); // may find something left to do
   platform.idleMs = IDLE_MS;
   await minute();

@@ -5,7 +5,9 @@ import { decodeKey } from "../../lib/store/drivers/key_bytes.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
 import { keepBeside, keptSecrets } from "../../lib/settings/local_secrets.ts";
 import { copyRows } from "../../lib/store/copy.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { attemptKeys } from "../../lib/store/rows/attempts.ts";
+import { storeKeys } from "../../lib/store/rows/store.ts";
+import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { openStore } from "../../lib/store/open_store.ts";
 import { DAY_MS, MINUTE_MS } from "../../lib/limits.ts";
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../process/support/api.ts";
@@ -120,7 +122,7 @@ Deno.test("store copy: a store that somebody uses is refused, and so is one that
   await refused(/it is in use, and nothing is ever overwritten/, "--to", to);
   {
     using kv = await Deno.openKv(from);
-    await kv.set(keys.schema(), { version: 9_999 });
+    await kv.set(storeKeys.schema(), { version: 9_999 });
   }
   await refused(/it has version 9999/, "--to", `${place.folder}/newer.db`);
 });
@@ -144,9 +146,9 @@ Deno.test("store copy: no service starts on what an interrupted copy left, and t
   const key = await platformKey(place.env);
   {
     using kv = await Deno.openKv(place.env.PM_STORE);
-    await kv.set(keys.usage("ten_gone" as never), { upto: "", parts: [] });
+    await kv.set(tenantKeys.usage("ten_gone" as never), { upto: "", parts: [] });
     await interrupt(place, to);
-    await kv.delete(keys.usage("ten_gone" as never));
+    await kv.delete(tenantKeys.usage("ten_gone" as never));
   }
   const { code, stderr } = await run("start", env);
   assert.equal(code, 1);
@@ -156,12 +158,12 @@ Deno.test("store copy: no service starts on what an interrupted copy left, and t
   await using _service = await startService(env);
   await expecting(200, makeApi(env.PM_PORT!, key)("GET", "/v1/tenants"));
   using kv = await Deno.openKv(to);
-  assert.equal((await kv.get(keys.usage("ten_gone" as never))).value, null);
+  assert.equal((await kv.get(tenantKeys.usage("ten_gone" as never))).value, null);
 });
 
 Deno.test("store copy: a row of an earlier release, which does not tell when it ends, is copied, too", async () => {
   const from = await openStore(":memory:"), to = await openStore(":memory:");
-  const key = keys.exchange("whk_1" as never, "01K6F5CYZG0000000000000000.1" as never);
+  const key = attemptKeys.exchange("whk_1" as never, "01K6F5CYZG0000000000000000.1" as never);
   await from.kv.atomic().set(key, { sealed: "pm1.x" }).commit();
   const copied = await copyRows(from.kv, to, { now: Date.now, secrets: null, progress() {} });
   assert.equal(copied.rows, 1);

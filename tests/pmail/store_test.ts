@@ -5,7 +5,9 @@ import { secretAad } from "../../actors/delivery/secrets.ts";
 import { secretsPath } from "../../lib/settings/local_secrets.ts";
 import { realIds, realRandom } from "../../lib/runtime/ports.ts";
 import { makeSealer } from "../../lib/runtime/seal.ts";
-import { type EndpointRow, keys } from "../../lib/store/keys.ts";
+import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import { jobKeys } from "../../lib/store/rows/jobs.ts";
+import { storeKeys } from "../../lib/store/rows/store.ts";
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../process/support/api.ts";
 import { makePlace, platformKey, spawn, startService } from "../process/support/process.ts";
 import { eventually } from "../support/within.ts";
@@ -119,7 +121,7 @@ async function manyEndpoints(path: string, masterKey: string, count: number): Pr
         updated_at: 1,
         deleted_at: null,
       };
-      operation.set(keys.endpoint(id), row);
+      operation.set(endpointKeys.endpoint(id), row);
     }
     await operation.commit();
   }
@@ -144,24 +146,26 @@ Deno.test("doctor: each fault is found, with its mend, and makes it exit 1", asy
   kv.close();
   await manyEndpoints(PM_STORE!, Buffer.from(new Uint8Array(32).fill(7)).toString("base64"), 100);
   const store = await Deno.openKv(PM_STORE);
-  for await (const { key, value } of store.list<EndpointRow>({ prefix: keys.endpoints() }, { limit: 99 })) {
+  for await (
+    const { key, value } of store.list<EndpointRow>({ prefix: endpointKeys.endpoints() }, { limit: 99 })
+  ) {
     await store.set(key, { ...value, deleted_at: 1 });
   }
   const [row] = await Array.fromAsync(
-    store.list<EndpointRow>({ prefix: keys.endpoints() }, { limit: 1, reverse: true }),
+    store.list<EndpointRow>({ prefix: endpointKeys.endpoints() }, { limit: 1, reverse: true }),
   );
   await store.set(row!.key, { ...row!.value, enabled: true, url: "https://10.0.0.1/in" });
   const job = { v: 1, kind: "fanout", events: [] } as const;
-  await store.set(keys.job(0, now - 600_000, ids.ulid() as never), job);
-  await store.set(keys.job(40, now + 600_000, ids.ulid() as never), job);
-  await store.set(keys.deadLetter(ids.next("deadLetter")), {
+  await store.set(jobKeys.job(0, now - 600_000, ids.ulid() as never), job);
+  await store.set(jobKeys.job(40, now + 600_000, ids.ulid() as never), job);
+  await store.set(jobKeys.deadLetter(ids.next("deadLetter")), {
     id: ids.next("deadLetter"),
     job,
     error: "open",
     created_at: 1,
   });
-  await store.set(keys.heartbeat("x"), { at: now + 3_600_000, started_at: 1 });
-  await store.set(keys.schema(), { version: 9_999 });
+  await store.set(jobKeys.heartbeat("x"), { at: now + 3_600_000, started_at: 1 });
+  await store.set(storeKeys.schema(), { version: 9_999 });
   store.close();
   const faults = await found();
   const wanted = [

@@ -1,6 +1,6 @@
 /** With wrong settings the service stops before it listens or touches the store, and says what to change. */
 import assert from "node:assert/strict";
-import { keys } from "../../lib/store/keys.ts";
+import { storeKeys } from "../../lib/store/rows/store.ts";
 import { type Env, makePlace, platformKey, run, startService } from "./support/process.ts";
 
 const REFUSED: { env: Env; says: RegExp; reason: string }[] = [
@@ -65,20 +65,20 @@ Deno.test("config_refusal: a store of a newer release is left alone", async () =
   const newer = { version: 9_999 };
   {
     using kv = await Deno.openKv(place.env.PM_STORE);
-    await kv.set(keys.schema(), newer);
+    await kv.set(storeKeys.schema(), newer);
   }
   const { code, stderr } = await run("start", place.env);
   assert.equal(code, 1);
   assert.match(stderr, /^Cannot run on this store: it has version 9999/);
   using kv = await Deno.openKv(place.env.PM_STORE);
-  assert.deepEqual((await kv.get(keys.schema())).value, newer);
+  assert.deepEqual((await kv.get(storeKeys.schema())).value, newer);
 });
 
 Deno.test("config_refusal: a service ends when a newer release takes over the store it runs on", async () => {
   await using place = await makePlace();
   await using service = await startService(place.env);
   using kv = await Deno.openKv(place.env.PM_STORE);
-  await kv.set(keys.schema(), { version: 9_999 });
+  await kv.set(storeKeys.schema(), { version: 9_999 });
   const { code, stderr } = await service.done("the service ends by itself");
   assert.equal(code, 1);
   assert.match(stderr, /^Cannot run on this store: it has version 9999.*\n$/);

@@ -8,7 +8,8 @@ import { checkShapes } from "../support/row_shapes.ts";
 import { eventually } from "../support/within.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { realIds } from "../../lib/runtime/ports.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { jobKeys } from "../../lib/store/rows/jobs.ts";
+import { storeKeys } from "../../lib/store/rows/store.ts";
 import { JOB_SHARDS_BEFORE } from "../../lib/store/schema.ts";
 import { attemptsOf, type Call, expecting, makeApi, TYPE } from "./support/api.ts";
 import { makePlace, platformKey, startService } from "./support/process.ts";
@@ -48,8 +49,8 @@ const LOAD = 100;
 async function storeOfEarlier(path: string, release: string): Promise<void> {
   using kv = await Deno.openKv(path);
   const at = Date.now();
-  await kv.set(keys.schema(), { version: 2, job_shards: JOB_SHARDS_BEFORE });
-  await kv.set(keys.heartbeat("stopped"), { at, started_at: at, release, dead_after: MINUTE_MS });
+  await kv.set(storeKeys.schema(), { version: 2, job_shards: JOB_SHARDS_BEFORE });
+  await kv.set(jobKeys.heartbeat("stopped"), { at, started_at: at, release, dead_after: MINUTE_MS });
 }
 
 /** O4: gives an event with an id of its producer's own to one release, and then to the other. It is one event. */

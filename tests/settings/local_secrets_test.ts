@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { completeConfig, notesOf, parseConfig } from "../../lib/settings/config.ts";
 import { localSecrets, LocalSecretsError, secretsPath } from "../../lib/settings/local_secrets.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { storeKeys } from "../../lib/store/rows/store.ts";
 
 const STARTS = 12;
 
@@ -30,7 +30,7 @@ Deno.test("local_secrets: made once, kept beside the file for this user alone, a
     assert.ok(first.masterKey.equals(again.masterKey) && first.hashKey.equals(again.hashKey));
     assert.ok(!first.masterKey.equals(first.keyPepper));
     assert.equal((await Deno.stat(secretsPath(path))).mode! & 0o777, 0o600);
-    assert.equal((await kv.get(keys.localSecrets())).value, null, "the file itself holds none");
+    assert.equal((await kv.get(storeKeys.localSecrets())).value, null, "the file itself holds none");
   }));
 
 Deno.test("local_secrets: starts at the same time agree, and leave nothing else behind", () =>
@@ -59,18 +59,18 @@ Deno.test("local_secrets: a store that is no file keeps them itself, and starts 
   withStore(async (_, kv) => {
     const all = await atOnce("platform", kv);
     for (const one of all) assert.ok(one.keyPepper.equals(all[0]!.keyPepper));
-    await kv.set(keys.schema(), { version: 2 });
+    await kv.set(storeKeys.schema(), { version: 2 });
     const later = await localSecrets("platform", kv, realRandom);
     assert.ok(later.masterKey.equals(all[0]!.masterKey) && later.hashKey.equals(all[0]!.hashKey));
   }));
 
 Deno.test("local_secrets: a store in use gets no new ones: its service has others", () =>
   withStore(async (_, kv) => {
-    await kv.set(keys.schema(), { version: 2 });
+    await kv.set(storeKeys.schema(), { version: 2 });
     const refused = (error: Error) =>
       error instanceof LocalSecretsError && /store kv\.example\.com.*PM_KEY_PEPPER/.test(error.message);
     await assert.rejects(localSecrets("https://kv.example.com/connect", kv, realRandom), refused);
-    assert.equal((await kv.get(keys.localSecrets())).value, null);
+    assert.equal((await kv.get(storeKeys.localSecrets())).value, null);
   }));
 
 Deno.test("local_secrets: given ones are not replaced, and where all are given none are made", () =>
@@ -84,7 +84,7 @@ Deno.test("local_secrets: given ones are not replaced, and where all are given n
       PM_HASH_KEY: c!,
     });
     assert.deepEqual((await completeConfig(all, kv, realRandom)).secrets, all.secrets);
-    assert.equal((await kv.get(keys.localSecrets())).value, null);
+    assert.equal((await kv.get(storeKeys.localSecrets())).value, null);
     assert.deepEqual(notesOf(all), []);
 
     const config = await completeConfig(some, kv, realRandom);

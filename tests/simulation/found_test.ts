@@ -6,7 +6,8 @@ import type { Committer } from "../../lib/store/committer.ts";
 import { makeGuardedHttp } from "../../lib/http/guarded_http.ts";
 import { makeJobs } from "../../lib/store/jobs.ts";
 import type { EndpointId, EventId, EventKey, JobId, PartnerId } from "../../lib/ids.ts";
-import { type DeliverJob, keys } from "../../lib/store/keys.ts";
+import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
+import { type DeliverJob, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { attempts } from "../support/rows.ts";
 import { world } from "../support/world.ts";
 import { DAY_MS, DEADLINE_MS, SECOND_MS } from "../../lib/limits.ts";
@@ -75,7 +76,7 @@ Deno.test("J1: a store that goes away while parked deliveries are moved kills no
     replay: false,
   };
   const job: DeliverJob = { v: 1, kind: "deliver", endpoint: "whk_01" as EndpointId, items: [item] };
-  for (const id of ["a", "b"]) await kv.set(keys.parked(partner, id as JobId), job);
+  for (const id of ["a", "b"]) await kv.set(jobKeys.parked(partner, id as JobId), job);
   const jobs = makeJobs({ now: () => 0, ulid: () => "x", instance: "i", shards: 1, doorbell: false });
   let asked = 0;
   const wanted = async ({ items }: DeliverJob) => {
@@ -84,7 +85,7 @@ Deno.test("J1: a store that goes away while parked deliveries are moved kills no
     return items;
   };
   const d = { checksPerCommit: 100, kv, committer: failing, jobs, now: () => 0, poke() {} };
-  await assert.rejects(makeDue(keys.parkedOf(partner), d, wanted), /a read failed/); // and nothing else is left rejecting
+  await assert.rejects(makeDue(jobKeys.parkedOf(partner), d, wanted), /a read failed/); // and nothing else is left rejecting
   kv.close();
 });
 
@@ -112,12 +113,12 @@ Deno.test("D2: an endpoint disabled in another isolate is noticed, also after th
   const directory = makeDirectory({ kv, now: () => wall, clock: () => mono });
   const id = "whk_01" as EndpointId;
   const row = { id, tenant_id: null, partner_id: null, enabled: true, deleted_at: null };
-  await kv.set(keys.endpoint(id), row);
+  await kv.set(endpointKeys.endpoint(id), row);
   await directory.refresh();
   const target = (await directory.endpoint(id))!;
   wall -= 5_000;
-  await kv.set(keys.endpoint(id), { ...row, enabled: false }); // by another isolate
-  await kv.set(keys.endpointsRevision(), "1");
+  await kv.set(endpointKeys.endpoint(id), { ...row, enabled: false }); // by another isolate
+  await kv.set(endpointKeys.endpointsRevision(), "1");
   wall += 100, mono += 100;
   assert.equal((await directory.current(target))?.row.enabled, false);
   kv.close();

@@ -3,8 +3,8 @@ import fc from "fast-check";
 import assert from "node:assert/strict";
 import { dueOf, headOfShard, makeJobs } from "../../lib/store/jobs.ts";
 import type { Write } from "../../lib/store/kv.ts";
+import { type DeliverJob, type FanoutJob, jobKeys } from "../../lib/store/rows/jobs.ts";
 import type { EndpointId, EventId, EventKey } from "../../lib/ids.ts";
-import { type DeliverJob, type FanoutJob, keys } from "../../lib/store/keys.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../lib/limits.ts";
 import { runs } from "../support/runs.ts";
 
@@ -154,16 +154,16 @@ Deno.test("doorbell: buckets that have passed are forgotten, those to come are n
 Deno.test("jobs: the head of a shard is its earliest rows in due order, of that shard alone, as many as asked for", async () => {
   const kv = await Deno.openKv(":memory:");
   try {
-    const id = (n: number) => `J${n}` as Parameters<typeof keys.job>[2];
+    const id = (n: number) => `J${n}` as Parameters<typeof jobKeys.job>[2];
     for (const [n, due] of [30, 10, 20].entries()) {
-      await kv.set(keys.job(1, due, id(n)), fanout);
-      await kv.set(keys.job(2, due - 5, id(n)), fanout);
+      await kv.set(jobKeys.job(1, due, id(n)), fanout);
+      await kv.set(jobKeys.job(2, due - 5, id(n)), fanout);
     }
     const dues = async (limit: number) => (await headOfShard(kv, 1, limit)).map((row) => dueOf(row.key));
     assert.deepEqual(await dues(10), [10, 20, 30]);
     assert.deepEqual(await dues(2), [10, 20]);
     assert.deepEqual((await headOfShard(kv, 1, 1))[0]!.value, fanout);
-    const later = await headOfShard(kv, 1, 10, keys.job(1, 20, id(2)));
+    const later = await headOfShard(kv, 1, 10, jobKeys.job(1, 20, id(2)));
     assert.deepEqual(later.map((row) => dueOf(row.key)), [20, 30], "from a key on");
   } finally {
     kv.close();
@@ -174,20 +174,20 @@ Deno.test("jobs: a look begins where the last one found a row; a row before it i
   const kv = await Deno.openKv(":memory:");
   try {
     const { jobs, clock } = jobsOf({ shards: 1 });
-    const id = (n: number) => `J${n}` as Parameters<typeof keys.job>[2];
+    const id = (n: number) => `J${n}` as Parameters<typeof jobKeys.job>[2];
     const dues = async () => (await jobs.head(kv, 0, 10)).map((row) => dueOf(row.key) - NOW);
-    const put = (after: number, n: number) => kv.set(keys.job(0, NOW + after, id(n)), fanout);
+    const put = (after: number, n: number) => kv.set(jobKeys.job(0, NOW + after, id(n)), fanout);
     await put(-HOUR_MS, 1);
     await put(0, 2);
     assert.deepEqual(await dues(), [-HOUR_MS, 0]);
-    await kv.delete(keys.job(0, NOW - HOUR_MS, id(1)));
+    await kv.delete(jobKeys.job(0, NOW - HOUR_MS, id(1)));
     assert.deepEqual(await dues(), [0]);
     await put(-HOUR_MS - 1, 3);
     await put(-5 * SECOND_MS, 4);
     assert.deepEqual(await dues(), [-5 * SECOND_MS, 0], "what a slow commit wrote is seen at once");
     clock.now += MINUTE_MS;
     assert.deepEqual(await dues(), [-HOUR_MS - 1, -5 * SECOND_MS, 0]);
-    await kv.delete(keys.job(0, NOW - HOUR_MS - 1, id(3)));
+    await kv.delete(jobKeys.job(0, NOW - HOUR_MS - 1, id(3)));
     assert.deepEqual(await dues(), [-5 * SECOND_MS, 0]);
     await put(-HOUR_MS, 5);
     assert.deepEqual(await dues(), [-5 * SECOND_MS, 0]);
@@ -202,15 +202,15 @@ Deno.test("jobs: a row that becomes visible ten seconds after it was due is seen
   const kv = await Deno.openKv(":memory:");
   try {
     const { jobs, clock } = jobsOf({ shards: 1 });
-    const id = (n: number) => `J${n}` as Parameters<typeof keys.job>[2];
+    const id = (n: number) => `J${n}` as Parameters<typeof jobKeys.job>[2];
     const dues = async () => (await jobs.head(kv, 0, 10)).map((row) => dueOf(row.key) - NOW);
-    await kv.set(keys.job(0, 0, id(0)), fanout);
+    await kv.set(jobKeys.job(0, 0, id(0)), fanout);
     assert.deepEqual(await dues(), [-NOW], "the first look misses nothing");
     assert.deepEqual(await dues(), [-NOW], "nor does the next");
-    await kv.delete(keys.job(0, 0, id(0)));
+    await kv.delete(jobKeys.job(0, 0, id(0)));
     assert.deepEqual(await dues(), []);
-    await kv.set(keys.job(0, NOW - 10 * SECOND_MS, id(1)), fanout);
-    await kv.set(keys.job(0, NOW - 10 * SECOND_MS - 1, id(2)), fanout);
+    await kv.set(jobKeys.job(0, NOW - 10 * SECOND_MS, id(1)), fanout);
+    await kv.set(jobKeys.job(0, NOW - 10 * SECOND_MS - 1, id(2)), fanout);
     assert.deepEqual(await dues(), [-10 * SECOND_MS]);
     clock.now += MINUTE_MS;
     assert.deepEqual(await dues(), [-10 * SECOND_MS - 1, -10 * SECOND_MS]);

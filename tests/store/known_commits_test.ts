@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { DAY_MS } from "../../lib/limits.ts";
 import { overNetwork } from "../../lib/store/drivers/over_network.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { consoleKeys } from "../../lib/store/rows/console.ts";
+import { storeKeys } from "../../lib/store/rows/store.ts";
 import { openStore } from "../../lib/store/open_store.ts";
 import { SimStore } from "../../sim/store.ts";
 import { calmKv } from "../support/sim_kv.ts";
@@ -16,7 +17,7 @@ Deno.test("W1: many commits at once are written after days with few, though the 
   const { kv } = overNetwork(calmKv(store, timers), { timers, now, clock: now, ids: { ulid: () => "01K6" } });
   const write = async (count: number) => {
     const results = Promise.all(
-      Array.from({ length: count }, (_, i) => kv.atomic().set(keys.hour("x", i, "y"), 1).commit()),
+      Array.from({ length: count }, (_, i) => kv.atomic().set(consoleKeys.hour("x", i, "y"), 1).commit()),
     );
     while (time.step(time.now)) await undefined;
     return (await results).filter(({ ok }) => ok).length;
@@ -35,7 +36,7 @@ Deno.test("W1: a commit that was written is told so, whatever came instead of th
   await using store = startKvConnect();
   const { kv } = await openStore(store.url);
   for (const answer of [400, 401, 429, 503]) {
-    const key = keys.hour("x", answer, "y");
+    const key = consoleKeys.hour("x", answer, "y");
     store.conditions.fault = { on: "write", when: "after", answer, count: 2 };
     const written = await kv.atomic().check({ key, versionstamp: null }).set(key, answer).commit();
     const { value, versionstamp } = await kv.get(key);
@@ -56,7 +57,7 @@ Deno.test("W1: no witness is written more than 500 times: PostgreSQL may have to
     while (!ended) (time.step(time.now), await undefined);
     return await work;
   };
-  for (let n = 0; n < 1_200; n++) await done(kv.atomic().set(keys.hour("x", 1, "y"), n).commit());
-  const values = await done(Promise.all([0, 1, 2, 3].map((slot) => kv.get(keys.witness("01K6", slot)))));
+  for (let n = 0; n < 1_200; n++) await done(kv.atomic().set(consoleKeys.hour("x", 1, "y"), n).commit());
+  const values = await done(Promise.all([0, 1, 2, 3].map((slot) => kv.get(storeKeys.witness("01K6", slot)))));
   assert.deepEqual(values.map(({ value }) => value), [500, 500, 200, null]);
 });

@@ -1,6 +1,6 @@
 /** The store's row about itself: made, read and refused at a start. `tests/upgrade/releases_test.ts` has the rest. */
 import assert from "node:assert/strict";
-import { keys, type SchemaRow } from "../../lib/store/keys.ts";
+import { type SchemaRow, storeKeys } from "../../lib/store/rows/store.ts";
 import { SchemaTooNewError } from "../../lib/store/schema.ts";
 import { openSchema, VERSIONS } from "../../migrations/versions.ts";
 import { watch } from "../support/watched_kv.ts";
@@ -23,9 +23,9 @@ const STORES: [found: SchemaRow | null, asked: number, becomes: SchemaRow, why: 
 for (const [found, asked, becomes, why] of STORES) {
   Deno.test(`schema: ${why}; the next start makes one read and no commit`, async () => {
     using store = await Deno.openKv(":memory:");
-    if (found !== null) await store.set(keys.schema(), found);
+    if (found !== null) await store.set(storeKeys.schema(), found);
     const first = await openSchema({ kv: store, now, jobShards: asked });
-    assert.deepEqual((await store.get(keys.schema())).value, becomes);
+    assert.deepEqual((await store.get(storeKeys.schema())).value, becomes);
     assert.deepEqual([first.version, first.jobShards], [becomes.version, becomes.job_shards]);
 
     const kv = watch(store);
@@ -43,7 +43,7 @@ Deno.test("schema: processes that start at once on a new store have one number o
 
 Deno.test("schema: a store of a newer release is refused with the way out", async () => {
   using kv = await Deno.openKv(":memory:");
-  await kv.set(keys.schema(), { version: 99, job_shards: 1 });
+  await kv.set(storeKeys.schema(), { version: 99, job_shards: 1 });
   await assert.rejects(
     openSchema({ kv, now, jobShards: 1 }),
     (error) =>

@@ -1,6 +1,7 @@
 /** Keys of every level, and the tenants and partners they belong to. */
 import type { Id, PartnerId } from "../../lib/ids.ts";
-import type { KeyLevel, KeyRow, TenantRow } from "../../lib/store/keys.ts";
+import type { KeyLevel, KeyRow } from "../../lib/store/rows/control.ts";
+import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 
 export const PARTNERS = ["ptn_1", "ptn_2"] as PartnerId[];
 /** A tenant of each partner, and one of nobody. */

@@ -3,7 +3,9 @@ import assert from "node:assert/strict";
 import { entriesOf } from "../../lib/store/events/event_index.ts";
 import { loadEvents } from "../../lib/store/events/event_store.ts";
 import { type EventKey, idOfKey } from "../../lib/ids.ts";
-import { deliverJob, type EventIndex, fanoutJob, keys, type PlaceRow } from "../../lib/store/keys.ts";
+import { type EventIndex, eventKeys } from "../../lib/store/rows/events.ts";
+import { deliverJob, fanoutJob, jobKeys } from "../../lib/store/rows/jobs.ts";
+import { orderKeys, type PlaceRow } from "../../lib/store/rows/order.ts";
 import { inScope } from "../../lib/match.ts";
 import { parseSecret, signV1 } from "../../lib/signing.ts";
 import { allAttempts, deadLetters, endpoints, events, jobs, parked, states } from "./rows.ts";
@@ -28,7 +30,7 @@ async function o4OneIdAnEvent(w: World): Promise<void> {
 /** Each event is named once by the index of its tenant and of its partner, as its row has it. */
 async function o1IndexedOnce(w: World): Promise<void> {
   const named = new Set<string>();
-  for (const family of [keys.eventsOfTenant, keys.eventsOfPartner]) {
+  for (const family of [eventKeys.eventsOfTenant, eventKeys.eventsOfPartner]) {
     const prefix = family("" as never).slice(0, 1);
     for await (const { key: row, value } of w.store.list<EventIndex>({ prefix })) {
       for (const entry of entriesOf(row[2] as EventKey, value)) {
@@ -40,7 +42,7 @@ async function o1IndexedOnce(w: World): Promise<void> {
   }
   for (const { key, row: { type, identity, owner, tenant, partner } } of await events(w.store)) {
     const entry = JSON.stringify({ key, type, identity, owner });
-    for (const family of [keys.eventsOfTenant(tenant!), keys.eventsOfPartner(partner!)]) {
+    for (const family of [eventKeys.eventsOfTenant(tenant!), eventKeys.eventsOfPartner(partner!)]) {
       if (family[1] === null) continue;
       assert.ok(named.delete(`${family.join(" ")} ${entry}`), `O1: ${family.join(" ")} misses ${entry}`);
     }
@@ -75,7 +77,9 @@ async function j1SomeRowAnswers(w: World): Promise<void> {
     if (job.kind === "fanout") { for (const event of job.events) fanouts.add(event); }
     else for (const item of job.items) answered.add(`${job.endpoint} ${item.event} ${item.attempt}`);
   }
-  for await (const { key, value: { state, item } } of w.store.list<PlaceRow>({ prefix: keys.places() })) {
+  for await (
+    const { key, value: { state, item } } of w.store.list<PlaceRow>({ prefix: orderKeys.places() })
+  ) {
     if (state === "waits") answered.add(`${key[1] as string} ${item.event} ${item.attempt}`);
   }
   const gone = new Set(
@@ -133,5 +137,5 @@ async function s1Scope(w: World): Promise<void> {
 /** Job rows hold pointers of the known shape and nothing else. */
 async function p1PointersOnly(w: World): Promise<void> {
   for (const { job } of await jobs(w)) (job.kind === "fanout" ? fanoutJob : deliverJob).strict().parse(job);
-  for await (const row of w.store.list({ prefix: keys.parkedAll() })) deliverJob.strict().parse(row.value);
+  for await (const row of w.store.list({ prefix: jobKeys.parkedAll() })) deliverJob.strict().parse(row.value);
 }

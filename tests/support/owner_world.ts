@@ -6,7 +6,9 @@ import assert from "node:assert/strict";
 import { makeCommitter } from "../../lib/store/committer.ts";
 import { type EventId, type EventKey, makeIds, type OwnerKind, type TenantId } from "../../lib/ids.ts";
 import { LEAST_CHECKS_PER_COMMIT } from "../../lib/limits.ts";
-import { keys, type TenantRow } from "../../lib/store/keys.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
+import { ownerKeys } from "../../lib/store/rows/owners.ts";
+import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { eventsIn, indexWrites } from "../../lib/store/events/event_index.ts";
 import { loadEvents, type StoredEvent } from "../../lib/store/events/event_store.ts";
 import { makeOwners } from "../../actors/outbox/owner.ts";
@@ -57,10 +59,10 @@ export async function world(body: (w: World) => Promise<void>): Promise<void> {
       created_at: START,
       updated_at: START,
     };
-    await kv.set(keys.tenant(tenant.id), tenant);
+    await kv.set(tenantKeys.tenant(tenant.id), tenant);
     const texts = async () => {
       const found: EventKey[] = [];
-      for await (const { key } of eventsIn(kv, keys.eventsOfTenant(tenant.id))) found.push(key);
+      for await (const { key } of eventsIn(kv, eventKeys.eventsOfTenant(tenant.id))) found.push(key);
       const events = await loadEvents(kv, found);
       return found.map((key) => {
         const bytes = events.get(key)!.body;
@@ -79,10 +81,10 @@ export async function world(body: (w: World) => Promise<void>): Promise<void> {
 
 /** O2: no state of an owner was written without its counter. So a commit that checks the counter checks all. */
 async function checkCounters(kv: Deno.Kv): Promise<void> {
-  const family = keys.ownerStates({ kind: "custom", tenant: "" as TenantId, id: "" }).slice(0, 1);
+  const family = ownerKeys.ownerStates({ kind: "custom", tenant: "" as TenantId, id: "" }).slice(0, 1);
   for await (const { key, versionstamp } of kv.list({ prefix: family })) {
     const [, kind, tenant, id] = key as [string, OwnerKind, TenantId, string];
-    const counter = await kv.get(keys.ownerMeta({ kind, tenant, id }));
+    const counter = await kv.get(ownerKeys.ownerMeta({ kind, tenant, id }));
     assert.ok(versionstamp <= counter.versionstamp!, `O2: ${key.join(" ")} is newer than its counter`);
   }
 }

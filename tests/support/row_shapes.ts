@@ -1,32 +1,39 @@
-/** What a store holds has the shapes that `lib/store/keys.ts` declares. */
+/** What a store holds has the shapes that `lib/store/rows/` declares. */
 import assert from "node:assert/strict";
 import type { EventKey } from "../../lib/ids.ts";
 import { eventRowOf } from "../../lib/store/events/event_row.ts";
-import * as rows from "../../lib/store/keys.ts";
+import { eventAlias, eventGiven, eventIndex, eventRow, eventTypeRow } from "../../lib/store/rows/events.ts";
+import { deadLetter, deliverJob, heartbeat, job } from "../../lib/store/rows/jobs.ts";
+import { auditRow, keyRow } from "../../lib/store/rows/control.ts";
+import { deliveryState, exchangeRow, storedAttempt } from "../../lib/store/rows/attempts.ts";
+import { partnerRow, tenantRow } from "../../lib/store/rows/tenants.ts";
+import { schemaRow } from "../../lib/store/rows/store.ts";
+import { endpointRow, healthRow } from "../../lib/store/rows/endpoints.ts";
+import { ownerMeta } from "../../lib/store/rows/owners.ts";
 
 /** By the first part of the key. */
 const SHAPES = {
-  seq: rows.ownerMeta,
-  ev: rows.eventRow,
-  ev_alias: rows.eventAlias,
-  ev_given: rows.eventGiven,
-  ev_tenant: rows.eventIndex,
-  ev_partner: rows.eventIndex,
-  job: rows.job,
-  parked: rows.deliverJob,
-  dlq: rows.deadLetter,
-  instance: rows.heartbeat,
-  endpoint: rows.endpointRow,
-  health: rows.healthRow,
-  attempt: rows.storedAttempt,
-  exchange: rows.exchangeRow,
-  pair: rows.deliveryState,
-  partner: rows.partnerRow,
-  tenant: rows.tenantRow,
-  event_type: rows.eventTypeRow,
-  key: rows.keyRow,
-  audit: rows.auditRow,
-  schema: rows.schemaRow,
+  seq: ownerMeta,
+  ev: eventRow,
+  ev_alias: eventAlias,
+  ev_given: eventGiven,
+  ev_tenant: eventIndex,
+  ev_partner: eventIndex,
+  job: job,
+  parked: deliverJob,
+  dlq: deadLetter,
+  instance: heartbeat,
+  endpoint: endpointRow,
+  health: healthRow,
+  attempt: storedAttempt,
+  exchange: exchangeRow,
+  pair: deliveryState,
+  partner: partnerRow,
+  tenant: tenantRow,
+  event_type: eventTypeRow,
+  key: keyRow,
+  audit: auditRow,
+  schema: schemaRow,
 };
 
 export const FAMILIES = Object.keys(SHAPES);

@@ -3,20 +3,12 @@ import { attemptsIn } from "../../actors/delivery/attempts/attempt_store.ts";
 import { readState, readStates } from "../../actors/delivery/attempts/delivery_state.ts";
 import { attemptsOfRow } from "../../actors/delivery/attempts/first_attempts.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import type { AttemptRow, DeliveryState, StoredAttempt } from "../../lib/store/rows/attempts.ts";
+import { endpointKeys, type EndpointRow, type HealthRow } from "../../lib/store/rows/endpoints.ts";
+import { eventKeys, type EventRow } from "../../lib/store/rows/events.ts";
+import { type DeadLetter, type DeliverJob, type Job, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { encodeEventRow, eventRowOf, type StoredRow } from "../../lib/store/events/event_row.ts";
 import type { EndpointId, EventKey } from "../../lib/ids.ts";
-import {
-  type AttemptRow,
-  type DeadLetter,
-  type DeliverJob,
-  type DeliveryState,
-  type EndpointRow,
-  type EventRow,
-  type HealthRow,
-  type Job,
-  keys,
-  type StoredAttempt,
-} from "../../lib/store/keys.ts";
 import type { World } from "./world.ts";
 
 async function all<T = unknown>(kv: Kv, prefix: Deno.KvKey): Promise<Deno.KvEntry<T>[]> {
@@ -32,7 +24,7 @@ export const attempts = async (w: World, endpoint: EndpointId): Promise<AttemptR
 
 /** The rows of all events, by key. */
 export async function events(kv: Deno.Kv): Promise<{ key: EventKey; row: StoredRow }[]> {
-  const rows = await all(kv, keys.events());
+  const rows = await all(kv, eventKeys.events());
   return rows.map(({ key: [, key], value }) => ({
     key: key as EventKey,
     row: eventRowOf(key as EventKey, value)!,
@@ -45,7 +37,7 @@ export async function changeEvent(
   event: EventKey,
   change: Partial<EventRow>,
 ): Promise<() => Promise<unknown>> {
-  const key = keys.event(event), { value } = await kv.get(key), row = eventRowOf(event, value)!;
+  const key = eventKeys.event(event), { value } = await kv.get(key), row = eventRowOf(event, value)!;
   await kv.set(key, encodeEventRow(event, { ...row, body: row.body, ...change }));
   return () => kv.set(key, value);
 }
@@ -57,10 +49,10 @@ export const stateOf = async (
 ): Promise<DeliveryState | null> => (await readState(w.store, endpoint, event)).row;
 
 export const health = async (w: World, endpoint: EndpointId): Promise<HealthRow | null> =>
-  (await w.store.get<HealthRow>(keys.health(endpoint))).value;
+  (await w.store.get<HealthRow>(endpointKeys.health(endpoint))).value;
 
 export const endpointRow = async (w: World, endpoint: EndpointId): Promise<EndpointRow> =>
-  (await w.store.get<EndpointRow>(keys.endpoint(endpoint))).value!;
+  (await w.store.get<EndpointRow>(endpointKeys.endpoint(endpoint))).value!;
 
 export interface JobEntry {
   key: Deno.KvKey;
@@ -70,14 +62,18 @@ export interface JobEntry {
 
 /** Job rows by due time. */
 export const jobs = async (w: World): Promise<JobEntry[]> =>
-  (await all<Job>(w.store, keys.jobs())).map(({ key, value }) => ({ key, due: key[2] as number, job: value }))
+  (await all<Job>(w.store, jobKeys.jobs())).map(({ key, value }) => ({
+    key,
+    due: key[2] as number,
+    job: value,
+  }))
     .sort((a, b) => a.due - b.due);
 
 export const parked = async (w: World): Promise<DeliverJob[]> =>
-  (await all<DeliverJob>(w.store, keys.parkedAll())).map((row) => row.value);
+  (await all<DeliverJob>(w.store, jobKeys.parkedAll())).map((row) => row.value);
 
 export const deadLetters = async (w: World): Promise<DeadLetter[]> =>
-  (await all<DeadLetter>(w.store, keys.deadLetters())).map((row) => row.value);
+  (await all<DeadLetter>(w.store, jobKeys.deadLetters())).map((row) => row.value);
 
 /** The state rows there are: a delivery whose first attempt succeeded at once has none. */
 export const stateRows = (w: World): Promise<Deno.KvEntry<DeliveryState>[]> => all(w.store, ["pair"]);
@@ -103,8 +99,9 @@ export const allAttemptsOf = async (kv: Kv): Promise<{ endpoint: EndpointId; val
     const endpoint = key[1] as EndpointId;
     return attemptsOfRow(endpoint, key[2] as string, value).map((value) => ({ endpoint, value }));
   });
-export const endpoints = (w: World): Promise<Deno.KvEntry<EndpointRow>[]> => all(w.store, keys.endpoints());
+export const endpoints = (w: World): Promise<Deno.KvEntry<EndpointRow>[]> =>
+  all(w.store, endpointKeys.endpoints());
 export const heartbeats = (w: World): Promise<Deno.KvEntry<{ at: number }>[]> =>
-  all(w.store, keys.heartbeats());
+  all(w.store, jobKeys.heartbeats());
 export const pendingPlatform = (w: World): Promise<Deno.KvEntry<number>[]> =>
-  all(w.store, keys.platformPendings());
+  all(w.store, eventKeys.platformPendings());

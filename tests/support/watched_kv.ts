@@ -93,8 +93,7 @@ export function watch(kv: Kv): WatchedKv {
   return Object.assign(state, {
     atomic,
     list,
-    get: (key: Deno.KvKey, options?: { consistency?: Deno.KvConsistencyLevel }) =>
-      read(key, () => kv.get(key, options)),
+    get: (key: Deno.KvKey) => read(key, () => kv.get(key)),
     getMany: (keys: Deno.KvKey[]) => read(keys[0] ?? [], () => kv.getMany(keys)),
     listenQueue: () => Promise.resolve(),
     close: () => kv.close(),

@@ -4,7 +4,8 @@ import { setTransformation } from "../../actors/accounts/transformations.ts";
 import { retain } from "../../actors/delivery/retention.ts";
 import { DAY_MS, MINUTE_MS } from "../../lib/limits.ts";
 import type { CodeResult } from "../../lib/runtime/ports.ts";
-import { keys } from "../../lib/store/keys.ts";
+import { jobKeys } from "../../lib/store/rows/jobs.ts";
+import { transformationKeys } from "../../lib/store/rows/transformations.ts";
 import { attempts, changeEvent, events, health, parked } from "../support/rows.ts";
 import { FAILS_ON_FIRST, RANDOM, returning, scene, URL } from "./support.ts";
 
@@ -96,7 +97,7 @@ Deno.test(
   scene(async ({ w, tenant, id, base, path, call, set, bodies }) => {
     await set(FAILS_ON_FIRST);
     const [event] = await w.done(w.append(tenant, 2));
-    const rows = () => Array.fromAsync(w.store.list({ prefix: keys.parkedAll() })), before = await rows();
+    const rows = () => Array.fromAsync(w.store.list({ prefix: jobKeys.parkedAll() })), before = await rows();
     await w.jump(4 * DAY_MS);
     await w.done(w.first.system.sweep());
     assert.deepEqual(await rows(), before, "the sweep leaves it alone");
@@ -155,7 +156,7 @@ Deno.test(
       await w.done(retain(w.first.system));
       assert.equal((await outputs()).length, rows);
     }
-    assert.equal((await w.store.get(keys.transformation(id, 1))).value, null);
+    assert.equal((await w.store.get(transformationKeys.transformation(id, 1))).value, null);
   }),
 );
 

@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { type Made, runCode } from "../../actors/delivery/transform/output.ts";
 import type { Sandbox } from "../../lib/runtime/ports.ts";
 import { makeTelemetry } from "../../lib/runtime/telemetry.ts";
-import { type EndpointRow, keys } from "../../lib/store/keys.ts";
+import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import { transformationKeys } from "../../lib/store/rows/transformations.ts";
 import { callsOf, type Json, serve } from "../api/support.ts";
 import { HASH_KEY } from "../support/isolate.ts";
 import { patientSandbox } from "../support/sandbox.ts";
@@ -33,7 +34,7 @@ async function sceneOf(w: World) {
     path: `${base}/transformation`,
     set: (code: string) => call("PUT", `${base}/transformation`, { code }),
     bodies: () => w.net.to(URL).map(({ body }) => body),
-    outputs: () => Array.fromAsync(w.store.list({ prefix: keys.outputs() }), ({ key }) => key),
+    outputs: () => Array.fromAsync(w.store.list({ prefix: transformationKeys.outputs() }), ({ key }) => key),
   };
 }
 

@@ -4,7 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { SECOND_MS } from "../../lib/limits.ts";
-import { keys, type SchemaRow } from "../../lib/store/keys.ts";
+import { jobKeys } from "../../lib/store/rows/jobs.ts";
+import { type SchemaRow, storeKeys } from "../../lib/store/rows/store.ts";
 import { Schema, SchemaTooNewError, type StoreVersion } from "../../lib/store/schema.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
 import { heartbeats } from "../support/rows.ts";
@@ -29,7 +30,7 @@ type Start = (release: { release: string; versions: readonly StoreVersion[] }) =
 
 async function store(body: (w: World, start: Start) => Promise<void>): Promise<void> {
   using kv = await Deno.openKv(":memory:");
-  await kv.set(keys.schema(), { version: BEFORE, job_shards: 1 });
+  await kv.set(storeKeys.schema(), { version: BEFORE, job_shards: 1 });
   const w = new World(kv, 1);
   await body(w, async (release) => {
     const schema = await Schema.open({ kv, now: w.now, jobShards: 1, ...release });
@@ -38,7 +39,7 @@ async function store(body: (w: World, start: Start) => Promise<void>): Promise<v
   for (const { failures } of w.isolates) assert.deepEqual(failures, []);
 }
 
-const stored = async (w: World) => (await w.store.get<SchemaRow>(keys.schema())).value!.version;
+const stored = async (w: World) => (await w.store.get<SchemaRow>(storeKeys.schema())).value!.version;
 
 for (const end of ["stops", "is killed"]) {
   Deno.test(`U1: the version rises once the older instance ${end}, and a minute later new forms are written`, () =>
@@ -70,7 +71,7 @@ Deno.test("U1: release 0.2.0, whose signs of life name none, is an older one", (
   store(async (w, start) => {
     const newer = await start(NEW);
     const row = { at: w.now(), started_at: w.now() };
-    await w.store.set(keys.heartbeat("0.2.0"), row);
+    await w.store.set(jobKeys.heartbeat("0.2.0"), row);
     await w.done(newer.system.sweep());
     assert.equal(await stored(w), BEFORE);
   }));
@@ -79,7 +80,7 @@ Deno.test("U1: an older instance that starts while the version rises, or was tak
   store(async (w, start) => {
     const newer = await start(NEW), hung = await start(OLD);
     const late = await Schema.open({ kv: w.store, now: w.now, jobShards: 1, ...OLD });
-    await w.store.delete(keys.heartbeat(hung.system.jobs.instance));
+    await w.store.delete(jobKeys.heartbeat(hung.system.jobs.instance));
     await w.done(newer.system.sweep());
     assert.equal(await stored(w), BEFORE + 1);
 

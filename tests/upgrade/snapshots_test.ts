@@ -5,8 +5,7 @@
 import assert from "node:assert/strict";
 import { updatePartner } from "../../actors/accounts/tenancy.ts";
 import { keyMatches, parseKey } from "../../lib/api_key_text.ts";
-import type { EndpointId, EventId, Id, PartnerId } from "../../lib/ids.ts";
-import * as rows from "../../lib/store/keys.ts";
+import type { EndpointId, EventId, Id, PartnerId, TenantId } from "../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { parseSecret, signV1 } from "../../lib/signing.ts";
 import { openSchema } from "../../migrations/versions.ts";
@@ -17,6 +16,8 @@ import { load } from "../support/snapshots/dump.ts";
 import type { Facts } from "../support/snapshots/facts.ts";
 import { World } from "../support/world.ts";
 import type { Received } from "../support/network.ts";
+import { tenantKeys } from "../../lib/store/rows/tenants.ts";
+import { controlKeys } from "../../lib/store/rows/control.ts";
 
 const HERE = new URL("../support/snapshots/", import.meta.url);
 const RELEASES = [...Deno.readDirSync(HERE)].flatMap(({ name }) => /^(.+)\.jsonl$/.exec(name)?.[1] ?? [])
@@ -51,7 +52,7 @@ for (const release of RELEASES) {
       w.time.now = facts.now + MINUTE_MS;
       await w.isolate();
       const { tenant, id, sequence } = facts.owner;
-      const { value } = await kv.get<rows.TenantRow>(rows.keys.tenant(tenant as rows.TenantRow["id"]));
+      const { value } = await kv.get(tenantKeys.tenant(tenant as TenantId));
       const again = await w.done(w.append(value!, [{ event_id: facts.seen.id as EventId }, {}], id));
       assert.deepEqual(again.map((event) => [event.duplicate, event.sequence]), [
         [true, facts.seen.sequence],
@@ -60,7 +61,7 @@ for (const release of RELEASES) {
       assert.equal(again[0]!.id, facts.seen.id);
 
       const { lookup } = parseKey(facts.apiKey.text)!;
-      const { value: key } = await kv.get<rows.KeyRow>(rows.keys.apiKey(lookup));
+      const { value: key } = await kv.get(controlKeys.apiKey(lookup));
       const pepper = Uint8Array.fromBase64(facts.apiKey.pepper);
       assert.ok(keyMatches(facts.apiKey.text, key!.hash, pepper));
     }));
@@ -70,8 +71,8 @@ for (const release of RELEASES) {
       const w = new World(kv, 1);
       w.time.now = facts.now + MINUTE_MS;
       await w.isolate();
-      const { value } = await kv.get<rows.TenantRow>(
-        rows.keys.tenant(facts.owner.tenant as rows.TenantRow["id"]),
+      const { value } = await kv.get(
+        tenantKeys.tenant(facts.owner.tenant as TenantId),
       );
       const seen = facts.seen.id as EventId;
       const [other] = await w.done(w.append(value!, [{ event_id: seen }], "another owner"));

@@ -71,14 +71,14 @@ export const JUSTIFIED: readonly Justified[] = [
   },
   {
     file: "lib/store/jobs.ts",
-    was: "const batchSize = Math.min(limit, 500), prefix = keys.jobsOfShard(shard);",
-    is: "const batchSize = Math.max(limit, 500), prefix = keys.jobsOfShard(shard);",
+    was: "const batchSize = Math.min(limit, 500), prefix = jobKeys.jobsOfShard(shard);",
+    is: "const batchSize = Math.max(limit, 500), prefix = jobKeys.jobsOfShard(shard);",
     reason: BATCH,
   },
   {
     file: "lib/store/jobs.ts",
-    was: "const batchSize = Math.min(limit, 500), prefix = keys.jobsOfShard(shard);",
-    is: "const batchSize = Math.min(limit, 501), prefix = keys.jobsOfShard(shard);",
+    was: "const batchSize = Math.min(limit, 500), prefix = jobKeys.jobsOfShard(shard);",
+    is: "const batchSize = Math.min(limit, 501), prefix = jobKeys.jobsOfShard(shard);",
     reason: BATCH,
   },
   {
@@ -125,8 +125,8 @@ export const JUSTIFIED: readonly Justified[] = [
   },
   {
     file: "actors/delivery/pump/pump.ts",
-    was: "if (dueOf(far.from) < now - LATE_MS) far.from = within(keys.jobsOfShard(shard), now - LATE_MS);",
-    is: "if (dueOf(far.from) <= now - LATE_MS) far.from = within(keys.jobsOfShard(shard), now - LATE_MS);",
+    was: "if (dueOf(far.from) < now - LATE_MS) far.from = within(jobKeys.jobsOfShard(shard), now - LATE_MS);",
+    is: "if (dueOf(far.from) <= now - LATE_MS) far.from = within(jobKeys.jobsOfShard(shard), now - LATE_MS);",
     reason: "it may read the rows of one millisecond again",
   },
   {

@@ -9,7 +9,7 @@ import { secretsPath } from "../../lib/settings/local_secrets.ts";
 import { openStore } from "../../lib/store/open_store.ts";
 import { PRIVATE_MODE } from "../../lib/store/drivers/private_file.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
-import { keys, schemaRow } from "../../lib/store/keys.ts";
+import { schemaRow, storeKeys } from "../../lib/store/rows/store.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
 import { type Command, Refused } from "./command.ts";
 
@@ -119,7 +119,7 @@ const keepSecrets = (): string =>
 async function schemaOf(path: string): Promise<number> {
   const { kv } = await openStore(path);
   try {
-    return schemaRow.safeParse((await kv.get(keys.schema())).value).data?.version ?? 0;
+    return schemaRow.safeParse((await kv.get(storeKeys.schema())).value).data?.version ?? 0;
   } finally {
     kv.close();
   }

@@ -2,8 +2,9 @@
 import { configuredStore } from "../../lib/settings/config.ts";
 import { keepBeside, keptSecrets } from "../../lib/settings/local_secrets.ts";
 import { type CopyDeps, CopyDiffersError, copyRows, finishCopy, isUnused } from "../../lib/store/copy.ts";
-import { deadAfterOf, keys, type SchemaRow } from "../../lib/store/keys.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import { deadAfterOf } from "../../lib/store/rows/jobs.ts";
+import { type SchemaRow, storeKeys } from "../../lib/store/rows/store.ts";
 import { driverOf, type OpenedStore, openStore } from "../../lib/store/open_store.ts";
 import { SchemaTooNewError, UnfinishedStoreError } from "../../lib/store/schema.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
@@ -131,7 +132,7 @@ async function mustBeStopped({ kv, store }: Place): Promise<void> {
   }
 }
 
-const schemaOf = async (kv: Kv): Promise<SchemaRow | null> => (await kv.get<SchemaRow>(keys.schema())).value;
+const schemaOf = async (kv: Kv): Promise<SchemaRow | null> => (await kv.get(storeKeys.schema())).value;
 
 async function mustBeWhole({ kv, store }: Place): Promise<void> {
   const schema = await schemaOf(kv);

@@ -1,7 +1,7 @@
 /** The row of an attempt, as its result tells it: what the delivery log shows. */
 import { type AttemptId, type EventKey, idOfKey } from "../../../lib/ids.ts";
 import { inColumn } from "../../../lib/store/events/blocks.ts";
-import type { AttemptBlock, AttemptRow } from "../../../lib/store/keys.ts";
+import type { AttemptBlock, AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { Recorded } from "../delivery.ts";
 
 /** @param next when the next attempt comes, Unix ms; null: never. A failure without one is dead. */

@@ -9,18 +9,21 @@
  */
 import { notFound } from "../../../lib/errors.ts";
 import { type AttemptId, type EndpointId, type EventKey, PREFIX } from "../../../lib/ids.ts";
-import { type AttemptRow, type DeliveryState, keys, type StoredAttempt } from "../../../lib/store/keys.ts";
-import type { Kv, Write } from "../../../lib/store/kv.ts";
+import { getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import {
+  attemptKeys,
+  type AttemptRow,
+  type DeliveryState,
+  type StoredAttempt,
+} from "../../../lib/store/rows/attempts.ts";
 import { type Blocks, entriesIn, type Range } from "../../../lib/store/events/blocks.ts";
-import { getAll } from "../../../lib/store/events/event_store.ts";
 import { pointersOf } from "./earlier_attempts.ts";
 import { attemptsOfRow } from "./first_attempts.ts";
 
-export const attemptWrite = (endpoint: EndpointId, row: AttemptRow): Write => ({
-  op: "set",
-  key: keys.attempt(endpoint, row.id),
-  value: row,
-});
+export const attemptWrite = (
+  endpoint: EndpointId,
+  row: AttemptRow,
+): Write => (setRow(attemptKeys.attempt(endpoint, row.id), row));
 
 /** The state row once the attempt is on record. @param before the state until then. */
 export const stateWrite = (
@@ -28,7 +31,7 @@ export const stateWrite = (
   event: EventKey,
   before: DeliveryState | null,
   attempt: AttemptSummary,
-): Write => ({ op: "set", key: keys.deliveryState(endpoint, event), value: stateAfter(before, attempt) });
+): Write => (setRow(attemptKeys.deliveryState(endpoint, event), stateAfter(before, attempt)));
 
 export const stateAfter = (
   before: DeliveryState | null,
@@ -57,7 +60,7 @@ export const eventsOfRow = (endpoint: EndpointId, position: string, value: Store
 /** An endpoint's attempts in the order of their ids, read as far as they are asked for. */
 export function attemptsIn(kv: Kv, endpoint: EndpointId, range: Range = {}): AsyncGenerator<AttemptRow> {
   const blocks: Blocks<StoredAttempt, AttemptRow> = {
-    family: keys.attemptsOf(endpoint),
+    family: attemptKeys.attemptsOf(endpoint),
     prefix: PREFIX.delivery.length + 1,
     entries: (position, value) => attemptsOfRow(endpoint, position, value),
     at: (row) => row.id,
@@ -77,7 +80,7 @@ export async function readAttempts(
   endpoint: EndpointId,
   ids: readonly AttemptId[],
 ): Promise<(AttemptRow | null)[]> {
-  const found = await getAll<AttemptRow>(kv, ids.map((id) => keys.attempt(endpoint, id)));
+  const found = await getAll(kv, ids.map((id) => attemptKeys.attempt(endpoint, id)));
   return await Promise.all(ids.map(async (id, i) => {
     const { value } = found[i]!;
     if (value !== null) return value;

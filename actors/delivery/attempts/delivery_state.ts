@@ -6,9 +6,10 @@
  */
 import { type EndpointId, type EventKey, firstAttemptId, ulidTime } from "../../../lib/ids.ts";
 import { MAX_FIRST_LAG_MS, MAX_GET_MANY_KEYS } from "../../../lib/limits.ts";
-import { getAll } from "../../../lib/store/events/event_store.ts";
-import { after, type DeliveryState, keys } from "../../../lib/store/keys.ts";
-import type { Check, Kv, KvKey } from "../../../lib/store/kv.ts";
+import { after, type Key } from "../../../lib/store/key.ts";
+import { type Check, getAll, type Kv, type KvEntryMaybe } from "../../../lib/store/kv.ts";
+import { attemptKeys, type DeliveryState } from "../../../lib/store/rows/attempts.ts";
+import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import type { Delivery, Recorded } from "../delivery.ts";
 import { stateAfter } from "./attempt_store.ts";
 import { markOf, readFirsts } from "./first_attempts.ts";
@@ -34,7 +35,7 @@ export async function readStates(
   endpoint: EndpointId,
   events: readonly EventKey[],
 ): Promise<StateRead[]> {
-  const rows = await rowsOf<DeliveryState>(kv, events.map((event) => keys.deliveryState(endpoint, event)));
+  const rows = await rowsOf(kv, events.map((event) => attemptKeys.deliveryState(endpoint, event)));
   const open = events.filter((_, i) => hasNoAttempt(rows[i]!.value));
   const { ids, marks } = await readFirsts(kv, endpoint, open);
   return events.map((event, i) => {
@@ -66,7 +67,7 @@ export async function fillStates(kv: Kv, deliveries: readonly Delivery[]): Promi
  */
 export async function fillStatesOfNewJob(kv: Kv, deliveries: readonly Delivery[]): Promise<void> {
   const endpoints = [...new Set(deliveries.map((delivery) => delivery.target.row.id))];
-  const found = await getAll(kv, endpoints.map(keys.replays)); // before the states
+  const found = await getAll(kv, endpoints.map(recoveryKeys.replays)); // before the states
   const replays = new Map(endpoints.map((endpoint, i) => [endpoint, found[i]!.versionstamp]));
   const replaysOf = (delivery: Delivery) => replays.get(delivery.target.row.id)!;
   const isPlatform = (delivery: Delivery) => delivery.claim.platform.includes(delivery.item.event);
@@ -111,10 +112,10 @@ export function stateChecks(
   event: EventKey,
   { row, versionstamp, mark }: StateRead,
 ): Check[] {
-  const checks: Check[] = [{ key: keys.deliveryState(endpoint, event), versionstamp }];
+  const checks: Check[] = [{ key: attemptKeys.deliveryState(endpoint, event), versionstamp }];
   if (hasNoAttempt(row)) {
-    checks.push({ key: keys.attempt(endpoint, firstAttemptId(endpoint, event)), versionstamp: null });
-    checks.push({ key: keys.attemptsAt(endpoint, markOf(event)), versionstamp: mark });
+    checks.push({ key: attemptKeys.attempt(endpoint, firstAttemptId(endpoint, event)), versionstamp: null });
+    checks.push({ key: attemptKeys.attemptsAt(endpoint, markOf(event)), versionstamp: mark });
   }
   return checks;
 }
@@ -123,22 +124,24 @@ export function stateChecks(
 export function recordChecks({ item, target, state }: Delivery): Check[] {
   if (state === null) return [];
   const endpoint = target.row.id;
-  if (state.replays !== undefined) return [{ key: keys.replays(endpoint), versionstamp: state.replays }];
+  if (state.replays !== undefined) {
+    return [{ key: recoveryKeys.replays(endpoint), versionstamp: state.replays }];
+  }
   if (item.replay) return stateChecks(endpoint, item.event, state);
-  return [{ key: keys.deliveryState(endpoint, item.event), versionstamp: state.versionstamp }];
+  return [{ key: attemptKeys.deliveryState(endpoint, item.event), versionstamp: state.versionstamp }];
 }
 
-type Found<T> = Pick<Deno.KvEntryMaybe<T>, "value" | "versionstamp">;
+type Found<T> = Pick<KvEntryMaybe<T>, "value" | "versionstamp">;
 
 /** Rows of one family, in order. The events of one job lie side by side, and so do these: one range read, nearly always of nothing. */
-async function rowsOf<T>(kv: Kv, wanted: readonly KvKey[]): Promise<Found<T>[]> {
-  if (wanted.length <= MAX_GET_MANY_KEYS) return await getAll<T>(kv, wanted);
+async function rowsOf<T>(kv: Kv, wanted: readonly Key<T>[]): Promise<Found<T>[]> {
+  if (wanted.length <= MAX_GET_MANY_KEYS) return await getAll(kv, wanted);
   const sorted = wanted.toSorted((a, b) => String(a[2]) < String(b[2]) ? -1 : 1), limit = 2 * wanted.length;
   const start = sorted[0]!, end = after(sorted.at(-1)!);
   const rows = new Map<string, Found<T>>();
-  for await (const row of kv.list<T>({ start, end }, { limit, batchSize: Math.min(limit, 500) })) {
+  for await (const row of kv.list({ start, end }, { limit, batchSize: Math.min(limit, 500) })) {
     rows.set(row.key[2] as string, row);
   }
-  if (rows.size === limit) return await getAll<T>(kv, wanted); // others lie between, and maybe more of them
+  if (rows.size === limit) return await getAll(kv, wanted); // others lie between, and maybe more of them
   return wanted.map((key) => rows.get(key[2] as string) ?? { value: null, versionstamp: null });
 }

@@ -5,7 +5,12 @@
  *   ["attempt", "whk_1", "dlv_01K6G0Q2VE5F…-"]   '{"of":"E5F…G9H…","at":"01K6H…01K6H…"}'           pointers: which attempt is whose
  */
 import { type AttemptId, type EventKey, PREFIX, ulidTime } from "../../../lib/ids.ts";
-import type { AttemptBlock, AttemptPointers, AttemptRow, StoredAttempt } from "../../../lib/store/keys.ts";
+import type {
+  AttemptBlock,
+  AttemptPointers,
+  AttemptRow,
+  StoredAttempt,
+} from "../../../lib/store/rows/attempts.ts";
 import { BUCKET_CHARS, parts, TAIL_CHARS } from "../../../lib/store/events/blocks.ts";
 import { attemptAt } from "./attempt_row.ts";
 

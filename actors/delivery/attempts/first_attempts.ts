@@ -29,9 +29,13 @@ import {
   rowsIn,
   TAIL_CHARS,
 } from "../../../lib/store/events/blocks.ts";
-import { type AttemptBlock, type AttemptRow, keys, type StoredAttempt } from "../../../lib/store/keys.ts";
-import type { Kv, Write } from "../../../lib/store/kv.ts";
-import { getAll } from "../../../lib/store/events/event_store.ts";
+import { getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import {
+  type AttemptBlock,
+  attemptKeys,
+  type AttemptRow,
+  type StoredAttempt,
+} from "../../../lib/store/rows/attempts.ts";
 import { attemptAt } from "./attempt_row.ts";
 import { lateAttempts, pointersOf } from "./earlier_attempts.ts";
 
@@ -44,11 +48,10 @@ export const markOf = (event: EventKey): string => DELIVERY + event.slice(0, BUC
 
 /** The rows of such attempts at one endpoint. */
 export function firstWrites(endpoint: EndpointId, attempts: readonly AttemptRow[]): Write[] {
-  const set = (position: string, value: AttemptRow | string | true): Write => ({
-    op: "set",
-    key: keys.attemptsAt(endpoint, position),
-    value,
-  });
+  const set = (
+    position: string,
+    value: AttemptRow | string | true,
+  ): Write => (setRow(attemptKeys.attemptsAt(endpoint, position), value));
   const inOrder = attempts.toSorted((a, b) => a.id < b.id ? -1 : 1);
   return [...Map.groupBy(inOrder, ({ event }) => markOf(event))].flatMap(([mark, group]) => {
     if (group.length < WORTH_A_BLOCK) return group.map((row) => set(row.id, row));
@@ -103,14 +106,14 @@ export async function readFirsts(
   const firsts: Firsts = { ids: new Map(), marks: new Map() };
   const alone = events.map((event) => firstAttemptId(endpoint, event));
   const marks = [...new Set(events.map(markOf))];
-  const found = await getAll(kv, [...alone, ...marks].map((at) => keys.attemptsAt(endpoint, at)));
+  const found = await getAll(kv, [...alone, ...marks].map((at) => attemptKeys.attemptsAt(endpoint, at)));
   alone.forEach((id, i) => found[i]!.value === null || firsts.ids.set(events[i]!, id));
   for (const [i, mark] of marks.entries()) {
     const { versionstamp } = found[alone.length + i]!;
     if (versionstamp === null) continue;
     firsts.marks.set(mark, versionstamp);
     const range = { from: mark, to: mark + "~" }; // letters of a ULID sort before it
-    for await (const { position, value } of rowsIn<StoredAttempt>(kv, keys.attemptsOf(endpoint), range)) {
+    for await (const { position, value } of rowsIn(kv, attemptKeys.attemptsOf(endpoint), range)) {
       if (typeof value !== "string") continue;
       const told = [...attemptsOfRow(endpoint, position, value), ...pointersOf(position, value)];
       for (const { event, id } of told) firsts.ids.set(event, id);

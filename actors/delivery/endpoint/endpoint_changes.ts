@@ -7,8 +7,9 @@ import { endpointEventId } from "../../../lib/envelope.ts";
 import type { EndpointId, Ids } from "../../../lib/ids.ts";
 import { ENDPOINT_EVENTS } from "../../../lib/match.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { type AttemptRow, type EndpointRow, type HealthRow, keys } from "../../../lib/store/keys.ts";
-import type { Check, Kv, Write } from "../../../lib/store/kv.ts";
+import { type Check, type Kv, type KvEntryMaybe, setRow, type Write } from "../../../lib/store/kv.ts";
+import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
+import { endpointKeys, type EndpointRow, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { platformEvent, platformEventWrites } from "../../outbox/platform_event.ts";
 import type { Target } from "../directory.ts";
 import { endpointData, newsOf } from "./news.ts";
@@ -35,7 +36,7 @@ export class EndpointChanges {
   /** The commit also writes their index and Fanout job. */
   readonly events: StoredEvent[] = [];
   /** The rows as they were found, and as they are to be. */
-  #found = new Map<EndpointId, Deno.KvEntryMaybe<EndpointRow>>();
+  #found = new Map<EndpointId, KvEntryMaybe<EndpointRow>>();
   #changed = new Map<EndpointId, EndpointRow>();
 
   /** @param spare checks left for endpoints; one for each 410 and each death is counted already. */
@@ -46,7 +47,7 @@ export class EndpointChanges {
     const { target, attempt, health, reason } = cause, { id } = target.row;
     const counted = reason === "gone" || attempt.status === "dead" || this.#changed.has(id);
     if (!counted && this.spare <= 0) return;
-    const found = this.#found.get(id) ?? await this.d.kv.get<EndpointRow>(keys.endpoint(id));
+    const found = this.#found.get(id) ?? await this.d.kv.get(endpointKeys.endpoint(id));
     this.#found.set(id, found);
     const row = this.#changed.get(id) ?? found.value;
     if (row === null || !row.enabled || row.deleted_at !== null) return;
@@ -83,10 +84,10 @@ export class EndpointChanges {
     for (const [id, value] of this.#changed) {
       const { key, versionstamp } = this.#found.get(id)!;
       checks.push({ key, versionstamp });
-      writes.push({ op: "set", key, value });
+      writes.push(setRow(key, value));
     }
     if (writes.length > 0) {
-      writes.push({ op: "set", key: keys.endpointsRevision(), value: this.d.ids.ulid() });
+      writes.push(setRow(endpointKeys.endpointsRevision(), this.d.ids.ulid()));
     }
     for (const event of this.events) writes.push(...platformEventWrites(event));
     return { checks, writes };

@@ -12,7 +12,8 @@ import {
   TELL_FAILING_EVERY_MS,
 } from "../../../lib/limits.ts";
 import { ENDPOINT_EVENTS } from "../../../lib/match.ts";
-import type { AttemptRow, EndpointRow, EndpointTold, HealthRow } from "../../../lib/store/keys.ts";
+import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
+import type { EndpointRow, EndpointTold, HealthRow } from "../../../lib/store/rows/endpoints.ts";
 
 /** An event about an endpoint, without what all of them say. */
 export interface News {

@@ -4,7 +4,8 @@ import type { AttemptError } from "../../../lib/attempt_errors.ts";
 import type { Seen, Sent } from "../../../lib/http/guarded_http.ts";
 import { type EventKey, type ExchangeId, ulidTime } from "../../../lib/ids.ts";
 import { HOUR_MS, KEPT_BODY_BYTES } from "../../../lib/limits.ts";
-import type { AnswerSeen, HealthRow, Timing } from "../../../lib/store/keys.ts";
+import type { Timing } from "../../../lib/store/rows/attempts.ts";
+import type { AnswerSeen, HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { cleanText } from "../../../lib/text.ts";
 
 export interface Exchange {

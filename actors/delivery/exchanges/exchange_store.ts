@@ -18,8 +18,11 @@ import { sealAad, type Sealer, SealError } from "../../../lib/runtime/seal.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { type AttemptRow, type ExchangeRow, type HealthRow, keys } from "../../../lib/store/keys.ts";
-import type { Kv, KvKey, Write } from "../../../lib/store/kv.ts";
+import type { KvKey } from "../../../lib/store/key.ts";
+import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { attemptKeys, type AttemptRow, type ExchangeRow } from "../../../lib/store/rows/attempts.ts";
+import { endpointKeys, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
 import type { About } from "../about.ts";
 import { countAnswer, type Exchange, exchangeId, type Kept, printOf } from "./exchange.ts";
 
@@ -56,10 +59,10 @@ const GRACE_MS = DAY_MS;
 
 /** Rows of exchanges with events of an identity, some hundred at once. Its erasure deletes them, and asks again. */
 export async function exchangeRowsOf(kv: Kv, identity: IdentityId): Promise<KvKey[]> {
-  const found = kv.list({ prefix: keys.exchangesOfIdentity(identity) }, { limit: 100 });
+  const found = kv.list({ prefix: attemptKeys.exchangesOfIdentity(identity) }, { limit: 100 });
   const rows = await Array.fromAsync(found, ({ key }) => {
     const [endpoint, id] = key.slice(-2) as [EndpointId, ExchangeId];
-    return [keys.exchange(endpoint, id), key];
+    return [attemptKeys.exchange(endpoint, id), key];
   });
   return rows.flat();
 }
@@ -86,28 +89,23 @@ export function makeExchanges(d: ExchangeDeps): Exchanges {
   }
 
   async function store(endpoint: EndpointId, id: ExchangeId, event: StoredEvent, kept: Kept): Promise<void> {
-    const key = keys.exchange(endpoint, id), { identity } = event;
-    const [there, source] = await kv.getMany([key, keys.event(event.key)]);
+    const key = attemptKeys.exchange(endpoint, id), { identity } = event;
+    const [there, source] = await kv.getMany([key, eventKeys.event(event.key)]);
     if (there!.value !== null || !await d.keepsAnswers(event)) return;
     const expires_at = event.at + await d.windowOf(event) + GRACE_MS, expireIn = expires_at - now();
     if (expireIn <= 0) return;
     const sealed = await sealer.seal(new TextEncoder().encode(JSON.stringify(kept)), aadOf(endpoint, id));
-    const writes: Write[] = [{
-      op: "set",
-      key,
-      value: { sealed, expires_at } satisfies ExchangeRow,
-      expireIn,
-    }];
+    const writes: Write[] = [setRow(key, { sealed, expires_at } satisfies ExchangeRow, { expireIn })];
     if (identity === null) return void await d.committer.commit({ checks: [], writes });
     // An erasure looks for exchanges once it has erased the events. The check keeps it from missing one.
     if (eventRowOf(event.key, source!.value)?.erased ?? true) return;
-    writes.push({ op: "set", key: keys.exchangeOfIdentity(identity, endpoint, id), value: true, expireIn });
+    writes.push(setRow(attemptKeys.exchangeOfIdentity(identity, endpoint, id), true, { expireIn }));
     const { versionstamp } = source!;
-    await d.committer.commit({ checks: [{ key: keys.event(event.key), versionstamp }], writes });
+    await d.committer.commit({ checks: [{ key: eventKeys.event(event.key), versionstamp }], writes });
   }
 
   async function read(endpoint: EndpointId, id: ExchangeId): Promise<Kept | null> {
-    const { value } = await kv.get<ExchangeRow>(keys.exchange(endpoint, id));
+    const { value } = await kv.get(attemptKeys.exchange(endpoint, id));
     if (value === null) return null;
     try {
       return JSON.parse(new TextDecoder().decode(await sealer.open(value.sealed, aadOf(endpoint, id))));
@@ -150,7 +148,7 @@ export function makeExchanges(d: ExchangeDeps): Exchanges {
       return { ...kept, request: { headers }, address, timing, same };
     },
     async latest(endpoint) {
-      const last = (await kv.get<HealthRow>(keys.health(endpoint))).value?.answers?.[0];
+      const last = (await kv.get(endpointKeys.health(endpoint))).value?.answers?.[0];
       if (last === undefined) return null;
       const kept = await read(endpoint, last.exchange);
       return kept && { ...kept, same: { count: last.count, since: last.since } };

@@ -10,7 +10,7 @@ import { FILTER_ROUND_MS, FILTER_WAIT_MS } from "../../../lib/limits.ts";
 import { filtered, type MatchEndpoint, type Mismatch } from "../../../lib/match.ts";
 import { type BudgetDeps, Gate } from "../../../lib/runtime/budget.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import type { EndpointRow } from "../../../lib/store/keys.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { whoseEvent } from "../lanes/memory.ts";
 
 /** What says no. Null: the endpoint receives the event. No filter says no to an event whose payload is gone. */

@@ -3,8 +3,8 @@ import type { EventKey } from "../../../lib/ids.ts";
 import { MAX_GET_MANY_KEYS, SECOND_MS } from "../../../lib/limits.ts";
 import { keysOfScope } from "../../../lib/store/events/event_index.ts";
 import { loadEvents } from "../../../lib/store/events/event_store.ts";
-import { scopeOfEndpoint } from "../../../lib/store/keys.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { ofDeletedOwners } from "../erased.ts";
 import type { Matcher, Receiver } from "./matcher.ts";
 

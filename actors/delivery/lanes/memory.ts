@@ -5,7 +5,9 @@
 import { MAX_COMMIT_BYTES, MAX_ENVELOPE_BYTES } from "../../../lib/limits.ts";
 import { Shares } from "../../../lib/runtime/fair/shares.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { type EndpointRow, type Job, scopeName, scopeOfEndpoint } from "../../../lib/store/keys.ts";
+import { type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
+import type { Job } from "../../../lib/store/rows/jobs.ts";
+import { scopeName } from "../../../lib/store/rows/tenants.ts";
 import type { Delivery } from "../delivery.ts";
 
 /** Deliveries that a tenant alone keeps in memory for each one that may be under way. */

@@ -14,8 +14,8 @@ import type { Timers } from "../../../lib/runtime/ports.ts";
 import { formatSecret, type Signer, v1Signer } from "../../../lib/signing.ts";
 import { behind, eventsIn, type IndexEntry } from "../../../lib/store/events/event_index.ts";
 import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { keys } from "../../../lib/store/keys.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { headersOf } from "../deliver.ts";
 import { ofDeletedOwners } from "../erased.ts";
 import { advance, parsePlace, type Place, placeNow, placeText } from "./place.ts";
@@ -123,7 +123,7 @@ export class Listeners {
     place: Place,
     sign: Signer,
   ): Promise<{ requests: ListenedRequest[]; place: Place; all: boolean }> {
-    const { kv, now } = this.d, family = keys.eventsOfTenant(listener.tenant);
+    const { kv, now } = this.d, family = eventKeys.eventsOfTenant(listener.tenant);
     let passed: EventKey[] = [], all = true;
     const wanted: EventKey[] = [];
     for await (const entry of eventsIn(kv, family, { from: behind(place.upTo) })) {

@@ -11,15 +11,12 @@
 import { type EndpointId, type EventKey, ulidTime } from "../../../lib/ids.ts";
 import { sharedPass, type SharedPassDeps } from "../../../lib/runtime/shared_pass.ts";
 import { dueOf } from "../../../lib/store/jobs.ts";
-import { getAll } from "../../../lib/store/events/event_store.ts";
-import {
-  type DeadLetter,
-  type DeliverItem,
-  type EndpointRow,
-  type Job,
-  keys,
-} from "../../../lib/store/keys.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
+import type { Prefix } from "../../../lib/store/key.ts";
+import { getAll, type Kv } from "../../../lib/store/kv.ts";
+import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
+import { type DeliverItem, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { orderKeys } from "../../../lib/store/rows/order.ts";
+import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { placesIn } from "../order/changes.ts";
 import { failedVersionOf } from "../transform/waiting_for_code.ts";
 
@@ -86,9 +83,9 @@ async function count(kv: Kv, at: number): Promise<Backlog> {
     return found;
   };
   const unrouted: Backlog["unrouted"] = { events: 0, oldest_at: null };
-  const rows = <T>(prefix: Deno.KvKey) => kv.list<T>({ prefix }, { batchSize: PAGE });
+  const rows = <T>(prefix: Prefix<T>) => kv.list({ prefix }, { batchSize: PAGE });
   const superseded = new Set<string>();
-  for await (const { key: [, ...name] } of rows<true>(keys.allSuperseded())) {
+  for await (const { key: [, ...name] } of rows(recoveryKeys.allSuperseded())) {
     if (superseded.add(name.join(" ")).size === MAX_COMPARED) break;
   }
   const seen = new Set<string>();
@@ -108,16 +105,16 @@ async function count(kv: Kv, at: number): Promise<Backlog> {
       for (const event of job.events) unrouted.oldest_at = earlier(unrouted.oldest_at, event);
     }
   };
-  for await (const { key, value } of rows<Job>(keys.jobs())) add(value, dueOf(key));
-  for await (const { key, value } of rows<Job>(keys.parkedAll())) {
+  for await (const { key, value } of rows(jobKeys.jobs())) add(value, dueOf(key));
+  for await (const { key, value } of rows(jobKeys.parkedAll())) {
     add(value, at, failedVersionOf(key) !== undefined);
   }
-  for await (const { value } of rows<DeadLetter>(keys.deadLetters())) {
+  for await (const { value } of rows(jobKeys.deadLetters())) {
     if (value.job.kind === "deliver") add(value.job, at);
   }
   const lines = new Map<EndpointId, Lines>();
   let head: Head | null = null;
-  for await (const { ref: { endpoint }, place: { item, state }, first } of placesIn(kv, keys.places())) {
+  for await (const { ref: { endpoint }, place: { item, state }, first } of placesIn(kv, orderKeys.places())) {
     if (state === "waits") add({ v: 1, kind: "deliver", endpoint, items: [item] }, at);
     // A first place that waits does so for a Fanout job, and is not what holds up its owner.
     if (first) head = state === "waits" ? null : { item, stopped: state === "stopped", behind: 0 };
@@ -131,12 +128,12 @@ async function count(kv: Kv, at: number): Promise<Backlog> {
     if (found.heads.push(head) === 2 * MAX_HEADS) keepFirst(found.heads);
   }
   for (const { heads } of lines.values()) keepFirst(heads);
-  for await (const { key } of rows<true>(keys.allMissed())) {
+  for await (const { key } of rows(recoveryKeys.allMissed())) {
     const backlog = of(key[1] as EndpointId);
     backlog.missed++;
     backlog.missed_since ??= ulidTime(key[2] as EventKey); // the first row of an endpoint has its oldest event
   }
-  const stored = await getAll<EndpointRow>(kv, [...endpoints.keys()].map(keys.endpoint));
+  const stored = await getAll(kv, [...endpoints.keys()].map(endpointKeys.endpoint));
   for (const { key, value } of stored) {
     // What is left of a deleted endpoint waits for nothing. Nobody will send it.
     if (value === null || value.deleted_at !== null) endpoints.delete(key[1] as EndpointId);

@@ -3,9 +3,11 @@
  * `cancelled`, without a request (J1). So a retry that was hours away ends now, and can be replayed.
  */
 import { type EndpointId, ulidTime } from "../../../lib/ids.ts";
-import { type DeliverItem, type DeliverJob, type Job, keys } from "../../../lib/store/keys.ts";
+import type { KvKey, Prefix } from "../../../lib/store/key.ts";
+import type { Write } from "../../../lib/store/kv.ts";
+import { type DeliverItem, type DeliverJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { orderKeys } from "../../../lib/store/rows/order.ts";
 import { takes } from "../../../lib/match.ts";
-import type { KvKey, Write } from "../../../lib/store/kv.ts";
 import type { Directory } from "../directory.ts";
 import { cancelPlaces, mayLeave } from "../order/cancel_places.ts";
 import { type LineDeps, placesIn } from "../order/changes.ts";
@@ -63,13 +65,13 @@ export async function previewCancel(
 ): Promise<Cancelled> {
   const found: Cancelled = { count: 0, under_way: 0 };
   const fits = chosenBy(choice);
-  for await (const { place } of placesIn(d.kv, keys.placesOf(endpoint))) {
+  for await (const { place } of placesIn(d.kv, orderKeys.placesOf(endpoint))) {
     if (place.state === "waits" && fits(place.item)) {
       found[mayLeave(place, d.now()) ? "count" : "under_way"]++;
     }
   }
   for (const prefix of await prefixesOf(endpoint, d)) {
-    for await (const { key, value: job } of d.kv.list<Job>({ prefix }, { batchSize: 500 })) {
+    for await (const { key, value: job } of d.kv.list({ prefix }, { batchSize: 500 })) {
       if (job.kind !== "deliver") continue;
       found[mayEnd(job, key, d.now()) ? "count" : "under_way"] += itemsOf(endpoint, job).filter(fits).length;
     }
@@ -78,10 +80,13 @@ export async function previewCancel(
 }
 
 /** Where its rows are. All that waits in the service may be a million rows, and any tenant may ask for a count. */
-async function prefixesOf(endpoint: EndpointId, d: Pick<CancelDeps, "jobs" | "directory">): Promise<KvKey[]> {
+async function prefixesOf(
+  endpoint: EndpointId,
+  d: Pick<CancelDeps, "jobs" | "directory">,
+): Promise<Prefix<Job>[]> {
   const partner = (await d.directory.endpoint(endpoint))?.partner ?? null;
-  const held = partner === null ? [] : [keys.parkedOf(partner)];
-  return [keys.parkedOf(endpoint), ...held, keys.jobsOfShard(d.jobs.shardOf(endpoint))];
+  const held = partner === null ? [] : [jobKeys.parkedOf(partner)];
+  return [jobKeys.parkedOf(endpoint), ...held, jobKeys.jobsOfShard(d.jobs.shardOf(endpoint))];
 }
 
 type Fits = (item: DeliverItem) => boolean;

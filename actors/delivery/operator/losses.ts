@@ -7,8 +7,10 @@
  * What is on its way already is no loss: it was queued by a replay or another recovery, and has no attempt since.
  */
 import { type EndpointId, type EventKey, ulidFloor, ulidTime } from "../../../lib/ids.ts";
-import { type DeliveryState, keys, type Loss, type RecoveryRow, within } from "../../../lib/store/keys.ts";
-import type { Kv, KvKey } from "../../../lib/store/kv.ts";
+import { type Prefix, within } from "../../../lib/store/key.ts";
+import type { Kv, KvEntry } from "../../../lib/store/kv.ts";
+import { attemptKeys, type DeliveryState } from "../../../lib/store/rows/attempts.ts";
+import { type Loss, recoveryKeys, type RecoveryRow } from "../../../lib/store/rows/recoveries.ts";
 
 /** Which losses. `created_at`: what was tried after it is left to its own retries. */
 export type Losses = Pick<RecoveryRow, "what" | "since" | "until" | "created_at">;
@@ -33,17 +35,17 @@ export async function* losses(
   batchSize = PAGE,
 ): AsyncGenerator<Lost> {
   if (from >= end(wanted)) return;
-  const rowsOf = <T>(family: KvKey): AsyncIterator<Deno.KvEntry<T>> => {
+  const rowsOf = <T>(family: Prefix<T>): AsyncIterator<KvEntry<T>> => {
     const range = { start: within(family, from), end: within(family, end(wanted)) };
-    return kv.list<T>(range, { batchSize });
+    return kv.list(range, { batchSize });
   };
-  const missed = rowsOf<true>(keys.missedOf(endpoint));
-  const states = rowsOf<DeliveryState>(keys.deliveryStatesOf(endpoint));
+  const missed = rowsOf(recoveryKeys.missedOf(endpoint));
+  const states = rowsOf(attemptKeys.deliveryStatesOf(endpoint));
   let [one, other] = await Promise.all([missed.next(), states.next()]);
   while (!one.done || !other.done) {
     const a = one.done ? null : eventOf(one.value), b = other.done ? null : eventOf(other.value);
     const event = b === null || a !== null && a <= b ? a! : b;
-    const state = b === event ? other.value!.value as DeliveryState : null;
+    const state = b === event ? other.value!.value : null;
     const loss = lossOf(state, a === event, wanted);
     if (loss !== null && wanted.what.includes(loss)) yield { event, loss };
     if (a === event) one = await missed.next();
@@ -65,4 +67,4 @@ export const end = ({ until }: Losses): string => ulidFloor(until);
 /** Sorts right behind the event. */
 export const behind = (event: EventKey): string => `${event}0`;
 
-const eventOf = ({ key }: Deno.KvEntry<unknown>): EventKey => key[2] as EventKey;
+const eventOf = ({ key }: KvEntry<unknown>): EventKey => key[2] as EventKey;

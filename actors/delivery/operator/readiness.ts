@@ -1,9 +1,9 @@
 /** `GET /ready`: whether this instance can take work, each thing it needs with what is wrong in words. */
-import { deadAfterOf, type Heartbeat, keys } from "../../../lib/store/keys.ts";
+import type { CallKind, Kv } from "../../../lib/store/kv.ts";
+import { deadAfterOf, type Heartbeat, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { codeOf, sentencesOf, type StoreFault, storeFault } from "../../../lib/store/store_fault.ts";
 import type { Silence } from "../../../lib/store/drivers/driver.ts";
-import type { CallKind, Kv } from "../../../lib/store/kv.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import { inTime } from "../../../lib/runtime/waits.ts";
 
@@ -44,7 +44,7 @@ async function read({ kv, silence, timers, instance }: ReadinessDeps): Promise<B
   };
   // Another read waits already. One more for each question would be hundreds in an hour.
   if (silence !== undefined && silence("read").ms > ANSWER_WITHIN_MS) return silent();
-  const row = kv.get<Heartbeat>(keys.heartbeat(instance)).then(
+  const row = kv.get(jobKeys.heartbeat(instance)).then(
     ({ value }): Beat => ({ row: value }),
     (error): Beat => {
       const fault = storeFault(error);

@@ -17,8 +17,13 @@ import type { Timers } from "../../../lib/runtime/ports.ts";
 import { inTime } from "../../../lib/runtime/waits.ts";
 import { change } from "../../../lib/store/change.ts";
 import type { Unit } from "../../../lib/store/committer.ts";
-import { keys, type Loss, type RecoveryRow, type RecoveryState } from "../../../lib/store/keys.ts";
 import type { Write } from "../../../lib/store/kv.ts";
+import {
+  type Loss,
+  recoveryKeys,
+  type RecoveryRow,
+  type RecoveryState,
+} from "../../../lib/store/rows/recoveries.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
 import type { About } from "../about.ts";
 import type { Target } from "../directory.ts";
@@ -105,7 +110,7 @@ export class Recoveries {
   ): Promise<RecoveryRow> {
     const target = await this.#target(endpoint), { from, to } = CHANGES[what];
     const row = await change(this.d.committer, id, async () => {
-      const { key, value: old, versionstamp } = await this.d.kv.get<RecoveryRow>(keys.recovery(endpoint, id));
+      const { key, value: old, versionstamp } = await this.d.kv.get(recoveryKeys.recovery(endpoint, id));
       if (old === null) throw notFound("recovery");
       if (old.state === to) return { unit: null, result: old };
       if (!(from as readonly RecoveryState[]).includes(old.state)) {
@@ -136,7 +141,7 @@ export class Recoveries {
 
   /** Newest first. */
   async of(endpoint: EndpointId): Promise<RecoveryRow[]> {
-    const rows = this.d.kv.list<RecoveryRow>({ prefix: keys.recoveriesOf(endpoint) }, {
+    const rows = this.d.kv.list({ prefix: recoveryKeys.recoveriesOf(endpoint) }, {
       reverse: true,
       limit: MAX_SHOWN,
     });
@@ -145,7 +150,7 @@ export class Recoveries {
 
   /** Goes on with all that are running. */
   async goOn(): Promise<void> {
-    for await (const { key } of this.d.kv.list({ prefix: keys.allRunning() })) {
+    for await (const { key } of this.d.kv.list({ prefix: recoveryKeys.allRunning() })) {
       this.#drive({ endpoint: key[1] as EndpointId, id: key[2] as Id<"recovery"> });
     }
   }
@@ -202,7 +207,7 @@ export class Recoveries {
 
   /** @throws ApiError 409. Of some that are started in the same moment a few more may run. */
   async #demandRoom(endpoint: EndpointId): Promise<void> {
-    const running = this.d.kv.list({ prefix: keys.runningOf(endpoint) }, { limit: MAX_RUNNING });
+    const running = this.d.kv.list({ prefix: recoveryKeys.runningOf(endpoint) }, { limit: MAX_RUNNING });
     if ((await Array.fromAsync(running)).length < MAX_RUNNING) return;
     throw invalidState(
       `Cannot start it: ${MAX_RUNNING} recoveries run at this endpoint.`,

@@ -13,8 +13,8 @@ import type { EventKey } from "../../../lib/ids.ts";
 import { REPLAY_WINDOW_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { takes } from "../../../lib/match.ts";
 import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { keys, type Loss, type RecoveryRow } from "../../../lib/store/keys.ts";
-import type { Check, Write } from "../../../lib/store/kv.ts";
+import { type Check, setRow, type Write } from "../../../lib/store/kv.ts";
+import { type Loss, recoveryKeys, type RecoveryRow } from "../../../lib/store/rows/recoveries.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
 import { storeFault } from "../../../lib/store/store_fault.ts";
 import type { StopReason } from "../../../lib/stop_reasons.ts";
@@ -52,8 +52,8 @@ export async function step(
   { endpoint, id }: Pick<RecoveryRow, "endpoint" | "id">,
   d: ReplayDeps,
 ): Promise<Step> {
-  const key = keys.recovery(endpoint, id);
-  const { value: row, versionstamp } = await d.kv.get<RecoveryRow>(key);
+  const key = recoveryKeys.recovery(endpoint, id);
+  const { value: row, versionstamp } = await d.kv.get(key);
   if (row?.state !== "running") return "over";
   await d.directory.refresh();
   const target = await d.directory.endpoint(endpoint);
@@ -82,12 +82,9 @@ export async function step(
         return await commit(row, checks, writes).finally(d.directory.invalidate);
       }
       const [after, checks, writes] = await next({ ...row, open: [] }, target!, MAX_QUEUED, d).catch(letGo);
-      writes.push({
-        op: "set",
-        key: keys.recoveryPage(endpoint, id, written),
-        value: after.open,
-        expireIn: KEPT_MS,
-      });
+      writes.push(
+        setRow(recoveryKeys.recoveryPage(endpoint, id, written), after.open, { expireIn: KEPT_MS }),
+      );
       return await commit(
         { ...after, open: row.open, pages: { written: written + 1, read } },
         checks,
@@ -95,7 +92,7 @@ export async function step(
       );
     }
     if (read < written && row.open.length < MAX_WATCHED) {
-      const page = await d.kv.get<EventKey[]>(keys.recoveryPage(endpoint, id, read));
+      const page = await d.kv.get(recoveryKeys.recoveryPage(endpoint, id, read));
       const after = { ...row, open: [...row.open, ...page.value ?? []], pages: { written, read: read + 1 } };
       return await commit(after, [], [{ op: "delete", key: page.key }]);
     }
@@ -141,10 +138,10 @@ export async function step(
 }
 
 export const recoveryWrites = (row: RecoveryRow): Write[] => [
-  { op: "set", key: keys.recovery(row.endpoint, row.id), value: row, expireIn: KEPT_MS },
+  setRow(recoveryKeys.recovery(row.endpoint, row.id), row, { expireIn: KEPT_MS }),
   row.state === "running"
-    ? { op: "set", key: keys.running(row.endpoint, row.id), value: true, expireIn: KEPT_MS }
-    : { op: "delete", key: keys.running(row.endpoint, row.id) },
+    ? setRow(recoveryKeys.running(row.endpoint, row.id), true, { expireIn: KEPT_MS })
+    : { op: "delete", key: recoveryKeys.running(row.endpoint, row.id) },
 ];
 
 const ended = (
@@ -216,7 +213,7 @@ async function next(
     if (!fits) gone++;
   }
   const { checks, writes } = await newRuns(target, queued, d);
-  for (const event of missing) writes.push({ op: "delete", key: keys.missed(row.endpoint, event) });
+  for (const event of missing) writes.push({ op: "delete", key: recoveryKeys.missed(row.endpoint, event) });
   const opened = queued.flatMap(({ event }) => fitting.has(event.key) ? event.key : []);
   const after = {
     ...row,
@@ -239,7 +236,7 @@ const isWanted = ({ event, state }: Queued, loss: Loss, row: RecoveryRow): boole
  * check of the endpoint's `replays` row.
  */
 async function statesOf(target: Target, events: readonly StoredEvent[], d: ReplayDeps): Promise<Queued[]> {
-  const { versionstamp: replays } = await d.kv.get(keys.replays(target.row.id)); // before the states
+  const { versionstamp: replays } = await d.kv.get(recoveryKeys.replays(target.row.id)); // before the states
   const now = d.now();
   return (await withState(target, events, d)).map((one) =>
     one.state.row !== null || mayBeUnderWay(one, target, now)

@@ -6,14 +6,12 @@
 import { ApiError, invalidRequest, notFound } from "../../../lib/errors.ts";
 import type { StoredRow } from "../../../lib/store/events/event_row.ts";
 import { type EndpointId, type EventKey, ulidFloor } from "../../../lib/ids.ts";
-import {
-  type AttemptStatus,
-  type DeliverItem,
-  type DeliveryState,
-  keys,
-  type PlaceRow,
-  scopeOfEndpoint,
-} from "../../../lib/store/keys.ts";
+import { type Check, setRow, type Write } from "../../../lib/store/kv.ts";
+import { attemptKeys, type AttemptStatus, type DeliveryState } from "../../../lib/store/rows/attempts.ts";
+import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
+import type { DeliverItem } from "../../../lib/store/rows/jobs.ts";
+import type { PlaceRow } from "../../../lib/store/rows/order.ts";
+import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import {
   DEADLINE_MS,
   KEEP_OFF_MS,
@@ -23,7 +21,6 @@ import {
 } from "../../../lib/limits.ts";
 import { inScope } from "../../../lib/match.ts";
 import { deliverWrites } from "../../../lib/store/jobs.ts";
-import type { Check, Write } from "../../../lib/store/kv.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
 import type { Target } from "../directory.ts";
 import { ofDeletedOwners } from "../erased.ts";
@@ -231,7 +228,7 @@ export async function newRuns(
   if (batch.length === 0) return { checks: [], writes: [] };
   const endpoint = target.row.id, now = d.now();
   const checks = new Map<string, Check>();
-  const writes: Write[] = [{ op: "set", key: keys.replays(endpoint), value: true }];
+  const writes: Write[] = [setRow(recoveryKeys.replays(endpoint), true)];
   const items: DeliverItem[] = [], kept: DeliverItem[] = [], ending: DeliverItem[] = [];
   let keptUntil = now, isBeingSent: ((place: PlaceRow) => boolean) | undefined;
   const open = await underWay(
@@ -250,10 +247,10 @@ export async function newRuns(
       ? { status: null, attempt: 0, first, succeeded: false, dead: false, ids: [] }
       : { ...row, first };
     for (const check of checksOf(endpoint, event.key, state)) checks.set(checkName(check), check);
-    writes.push({ op: "set", key: keys.deliveryState(endpoint, event.key), value: opened });
-    writes.push({ op: "delete", key: keys.missed(endpoint, event.key) });
+    writes.push(setRow(attemptKeys.deliveryState(endpoint, event.key), opened));
+    writes.push({ op: "delete", key: recoveryKeys.missed(endpoint, event.key) });
     if (row !== null && retryWaits(row) && place?.state !== "waits") {
-      writes.push({ op: "set", key: keys.superseded(endpoint, event.key, row.first), value: true });
+      writes.push(setRow(recoveryKeys.superseded(endpoint, event.key, row.first), true));
     }
     const item = { event: event.key, id: event.id, type: event.type, attempt: first, first, replay: true };
     const keepOff = open.has(event.key) && !(line && line.seq >= edit!.row.from);
@@ -292,7 +289,7 @@ export async function newRuns(
 export const checksOf = (endpoint: EndpointId, event: EventKey, state: StateRead): Check[] =>
   state.replays === undefined
     ? stateChecks(endpoint, event, state)
-    : [{ key: keys.replays(endpoint), versionstamp: state.replays }];
+    : [{ key: recoveryKeys.replays(endpoint), versionstamp: state.replays }];
 
 /** Whether the latest attempt failed and the next one has a job row. */
 const retryWaits = ({ status, attempt, first }: DeliveryState): boolean =>

@@ -1,8 +1,8 @@
 /** Skips one event at an ordered endpoint, so that its owner goes on. It ends as `cancelled`: no recovery sends it, but a replay does. */
 import { invalidState } from "../../../lib/errors.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import type { EndpointRow } from "../../../lib/store/keys.ts";
 import type { Write } from "../../../lib/store/kv.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { cancelIn } from "../order/cancel_places.ts";
 import { isDeadLetter, isItemOf } from "../order/holders.ts";
 import { type Standing, standingOf } from "../order/standing.ts";

@@ -4,11 +4,12 @@
  * crash loses what was counted since the last write. The attempts themselves are in the log.
  */
 import { addHistogram, countDuration } from "../../../lib/histogram.ts";
-import { type HourRow, keys, within } from "../../../lib/store/keys.ts";
+import { within } from "../../../lib/store/key.ts";
+import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { consoleKeys, type HourRow } from "../../../lib/store/rows/console.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { HOUR_KEPT_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
-import type { Kv, Write } from "../../../lib/store/kv.ts";
 import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
 import type { FlowObserver } from "../flow.ts";
 
@@ -95,12 +96,11 @@ export class Stats {
         entry.dirty
       );
       if (part.length === 0) continue; // another flush was faster
-      const writes = part.map(({ subject, hour, row }): Write => ({
-        op: "set",
-        key: keys.hour(subject, hour, this.d.instance),
-        value: structuredClone(row),
+      const writes = part.map((
+        { subject, hour, row },
+      ): Write => (setRow(consoleKeys.hour(subject, hour, this.d.instance), structuredClone(row), {
         expireIn: HOUR_KEPT_MS,
-      }));
+      })));
       for (const entry of part) entry.dirty = false;
       try {
         await this.d.committer.commit({ checks: [], writes });
@@ -147,9 +147,9 @@ export interface Hour extends HourRow {
 export async function readHours(kv: Kv, subject: string, now: number, count = 24): Promise<Hour[]> {
   const last = hourOf(now);
   const hours = Array.from({ length: count }, (_, i) => emptyHour(last - (count - 1 - i) * HOUR_MS));
-  const family = keys.hoursOf(subject);
+  const family = consoleKeys.hoursOf(subject);
   const start = within(family, hours[0]!.hour), end = within(family, last + HOUR_MS);
-  for await (const { key, value } of kv.list<HourRow>({ start, end }, { batchSize: 100 })) {
+  for await (const { key, value } of kv.list({ start, end }, { batchSize: 100 })) {
     const hour = hours[((key[2] as number) - hours[0]!.hour) / HOUR_MS];
     if (hour !== undefined) addHour(hour, value);
   }

@@ -4,25 +4,20 @@
  */
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
 import type { AttemptError } from "../../../lib/attempt_errors.ts";
-import {
-  type AttemptRow,
-  type DeadLetter,
-  type DeliverJob,
-  type DeliveryState,
-  type EndpointRow,
-  type Job,
-  keys,
-  within,
-} from "../../../lib/store/keys.ts";
+import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { within } from "../../../lib/store/key.ts";
+import { getAll, type Kv } from "../../../lib/store/kv.ts";
+import type { AttemptRow, DeliveryState } from "../../../lib/store/rows/attempts.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { DAY_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { type Mismatch, mismatch } from "../../../lib/match.ts";
 import type { Jobs } from "../../../lib/store/jobs.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
 import { type Directory, heldBy, type Target } from "../directory.ts";
 import type { Matcher, Verdict } from "../filter/matcher.ts";
 import { codeErrorOf } from "../transform/waiting_for_code.ts";
 import { readAttempts } from "../attempts/attempt_store.ts";
-import { getAll, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { readState } from "../attempts/delivery_state.ts";
 import { type Awaited, standingOf } from "../order/standing.ts";
 
@@ -107,7 +102,7 @@ export async function trace(
   const targets = (await d.directory.candidates(event)).filter(({ row }) => shown(row));
   const [states, missed, verdicts] = await Promise.all([
     Promise.all(targets.map(({ row }) => readState(d.kv, row.id, event.key))),
-    getAll<true>(d.kv, targets.map(({ row }) => keys.missed(row.id, event.key))),
+    getAll(d.kv, targets.map(({ row }) => recoveryKeys.missed(row.id, event.key))),
     d.matcher.verdicts(event, targets),
   ]);
   const open = states.some((state) => isOpen(state.row));
@@ -162,8 +157,8 @@ async function whileHeld(
 ): Promise<Place | null> {
   const { row } = target, holder = heldBy(target);
   if (holder === null || !row.filter || !row.enabled || row.created_at > event.at) return null;
-  const [start, end] = ["", "~"].map((rest) => within(keys.parkedOf(holder), event.key + rest));
-  for await (const { value } of kv.list<DeliverJob>({ start: start!, end: end! })) {
+  const [start, end] = ["", "~"].map((rest) => within(jobKeys.parkedOf(holder), event.key + rest));
+  for await (const { value } of kv.list({ start: start!, end: end! })) {
     if (value.endpoint !== row.id) continue;
     return verdict && { state: "held", next: { attempt: 1, at: null, error: null } };
   }
@@ -260,9 +255,9 @@ async function lookThroughJobs(event: StoredEvent, d: TraceDeps): Promise<Found>
     else if (holds(job, event.key)) found.deliver.set(job.endpoint, mine);
   };
   for (let shard = 0, left = MAX_JOBS; shard < d.jobs.shards; shard++) {
-    const family = keys.jobsOfShard(shard);
-    const start = within(family, event.at - SECOND_MS), end = keys.jobsOfShard(shard + 1);
-    for await (const { key, value } of d.kv.list<Job>({ start, end }, { limit: left, batchSize: 500 })) {
+    const family = jobKeys.jobsOfShard(shard);
+    const start = within(family, event.at - SECOND_MS), end = jobKeys.jobsOfShard(shard + 1);
+    for await (const { key, value } of d.kv.list({ start, end }, { limit: left, batchSize: 500 })) {
       note(value, key[2] as number);
       left--;
     }
@@ -271,7 +266,7 @@ async function lookThroughJobs(event: StoredEvent, d: TraceDeps): Promise<Found>
       break;
     }
   }
-  const letters = d.kv.list<DeadLetter>({ prefix: keys.deadLetters() }, { limit: MAX_DEAD_LETTERS });
+  const letters = d.kv.list({ prefix: jobKeys.deadLetters() }, { limit: MAX_DEAD_LETTERS });
   for await (const { value: { job } } of letters) if (holds(job, event.key)) found.dead = true;
   return found;
 }

@@ -3,11 +3,13 @@
  * that row. So where there is no row, no such record is to come (J2, D1).
  */
 import type { EventKey } from "../../../lib/ids.ts";
-import { type Job, keys, within } from "../../../lib/store/keys.ts";
+import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { within } from "../../../lib/store/key.ts";
+import { getAll, type Kv } from "../../../lib/store/kv.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import type { Jobs } from "../../../lib/store/jobs.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
-import { getAll, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 
 /** Job rows looked through before it is left at "may be". */
 const MAX_JOBS = 2_000;
@@ -20,7 +22,7 @@ export async function underWay(
   const found = new Set<EventKey>();
   // A platform event says when its cause was, which may be long before its commit; what is pending of it says more.
   const platform = events.filter((event) => event.kind === "platform");
-  const pending = await getAll(d.kv, platform.map((event) => keys.platformPending(event.key)));
+  const pending = await getAll(d.kv, platform.map((event) => eventKeys.platformPending(event.key)));
   platform.forEach((event, i) => pending[i]!.value !== null && found.add(event.key));
   events = events.filter((event) => event.kind !== "platform");
   const asked = new Set(events.map((event) => event.key));
@@ -30,8 +32,8 @@ export async function underWay(
   if (Math.max(...events.map((event) => event.at)) > d.now()) return found.union(asked);
   let left = MAX_JOBS;
   for (let shard = 0; shard < d.jobs.shards; shard++) {
-    const start = within(keys.jobsOfShard(shard), since - SECOND_MS), end = keys.jobsOfShard(shard + 1);
-    for await (const { value: job } of d.kv.list<Job>({ start, end }, { limit: left, batchSize: 500 })) {
+    const start = within(jobKeys.jobsOfShard(shard), since - SECOND_MS), end = jobKeys.jobsOfShard(shard + 1);
+    for await (const { value: job } of d.kv.list({ start, end }, { limit: left, batchSize: 500 })) {
       left--;
       if (job.kind === "fanout") { for (const key of job.events) if (asked.has(key)) found.add(key); }
     }

@@ -1,7 +1,8 @@
 /** Cancels deliveries that wait in lines. Each leaves its line for a job row that ends it without a request, as any cancelled one (J1). */
 import type { EndpointId } from "../../../lib/ids.ts";
 import { deliverWrites } from "../../../lib/store/jobs.ts";
-import { type DeliverItem, keys, type LineRef, type PlaceRow } from "../../../lib/store/keys.ts";
+import type { DeliverItem } from "../../../lib/store/rows/jobs.ts";
+import { type LineRef, orderKeys, type PlaceRow } from "../../../lib/store/rows/order.ts";
 import { changeLine, type LineDeps, type Listed, placesIn } from "./changes.ts";
 import { lineName, outOfLine, seqOf } from "./line.ts";
 
@@ -31,7 +32,7 @@ export async function cancelPlaces(
     }
     found = [];
   };
-  for await (const listed of placesIn(d.kv, keys.placesOf(endpoint))) {
+  for await (const listed of placesIn(d.kv, orderKeys.placesOf(endpoint))) {
     if (mayLeave(listed.place, d.now()) && fits(listed.place.item) && found.push(listed) === AT_ONCE) {
       await cancelFound();
     }

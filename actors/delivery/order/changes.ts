@@ -4,8 +4,11 @@ import { change } from "../../../lib/store/change.ts";
 import type { Committer, Unit } from "../../../lib/store/committer.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { deliverWrites, type Jobs } from "../../../lib/store/jobs.ts";
-import { type InLine, keys, type LineRef, type OwnerRef, type PlaceRow } from "../../../lib/store/keys.ts";
-import type { Kv, KvKey, Write } from "../../../lib/store/kv.ts";
+import type { Prefix } from "../../../lib/store/key.ts";
+import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import type { InLine } from "../../../lib/store/rows/jobs.ts";
+import type { LineRef, PlaceRow } from "../../../lib/store/rows/order.ts";
+import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
 import { newLine } from "../../../lib/store/orders.ts";
 import { inLine, isLive, LineEdit, lineName, lineOf, type LineRead, ownerOf, readLine } from "./line.ts";
 import { LINES_CHANGED } from "./revision.ts";
@@ -83,9 +86,9 @@ async function begun(ref: LineRef, owner: OwnerRef, d: LineDeps): Promise<LineRe
   if (read.row !== null) return read;
   await change(d.committer, `begin ${lineName(ref)}`, async () => {
     // The counter is written as it is. So an append under way finds the line, and begins no other one.
-    const { key, value, versionstamp } = await d.kv.get<number>(keys.ownerMeta(owner)), seq = value ?? 0;
+    const { key, value, versionstamp } = await d.kv.get(ownerKeys.ownerMeta(owner)), seq = value ?? 0;
     if ((await readLine(d.kv, ref)).row !== null) return { unit: null, result: null };
-    const writes: Write[] = [{ op: "set", key, value: seq }, newLine(ref, seq)];
+    const writes: Write[] = [setRow(key, seq), newLine(ref, seq)];
     return { unit: { checks: [{ key, versionstamp }], writes }, result: null };
   });
   return await readLine(d.kv, ref);
@@ -99,9 +102,9 @@ export interface Listed {
 }
 
 /** Places, line by line and in their order. */
-export async function* placesIn(kv: Kv, prefix: KvKey): AsyncGenerator<Listed> {
+export async function* placesIn(kv: Kv, prefix: Prefix<PlaceRow>): AsyncGenerator<Listed> {
   let before = "";
-  for await (const { key, value: place } of kv.list<PlaceRow>({ prefix }, { batchSize: 500 })) {
+  for await (const { key, value: place } of kv.list({ prefix }, { batchSize: 500 })) {
     const ref = lineOf(key[1] as EndpointId, place.item.line!), name = lineName(ref);
     yield { ref, place, first: name !== before };
     before = name;

@@ -8,9 +8,8 @@
  * A line is in memory as long as one of its deliveries is, and the last ones for longer. A row that has become old here lets nothing pass too early: what was seen stays
  * seen, and only a replay adds a place before it. Replays change the endpoint's row (holds.ts), so `isStillNext` knows when to read again.
  */
-import { getAll } from "../../../lib/store/events/event_store.ts";
-import { keys, type LineRow } from "../../../lib/store/keys.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
+import { getAll, type Kv } from "../../../lib/store/kv.ts";
+import { type LineRow, orderKeys } from "../../../lib/store/rows/order.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
 import type { Delivery, OpenClaim, Result } from "../delivery.ts";
 import type { Memory } from "../lanes/memory.ts";
@@ -76,7 +75,7 @@ export class Gate {
   /** @returns whether one of them has changed. */
   async reread(lines: readonly OpenLine[]): Promise<boolean> {
     const before = lines.map(({ versionstamp }) => versionstamp);
-    const found = await getAll<LineRow>(this.d.kv, lines.map(({ ref }) => keys.line(ref)));
+    const found = await getAll(this.d.kv, lines.map(({ ref }) => orderKeys.line(ref)));
     for (const [i, line] of lines.entries()) {
       // What was known before the read is never later, though after a fail-over its turn may be higher.
       if (line.versionstamp === before[i]) line.row = null;
@@ -188,7 +187,7 @@ async function dropReplayed(kv: Kv, deliveries: readonly Delivery[]): Promise<vo
     const { claim: { job }, target: { row }, event } = delivery;
     if (delivery.line !== undefined || job.kind === "fanout" || job.cancelled) return [];
     const line = event && inLine(event, orderOf(row));
-    return line === null ? [] : { delivery, key: keys.place(lineOf(row.id, line), line.seq) };
+    return line === null ? [] : { delivery, key: orderKeys.place(lineOf(row.id, line), line.seq) };
   });
   const places = await getAll(kv, outside.map(({ key }) => key));
   for (const [i, { delivery }] of outside.entries()) {

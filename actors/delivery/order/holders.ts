@@ -2,15 +2,10 @@
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
 import { VISIBILITY_MS } from "../../../lib/limits.ts";
 import type { Jobs } from "../../../lib/store/jobs.ts";
-import {
-  type DeadLetter,
-  type DeliverItem,
-  type Job,
-  keys,
-  type PlaceRow,
-  within,
-} from "../../../lib/store/keys.ts";
+import { within } from "../../../lib/store/key.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import { type DeliverItem, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import type { PlaceRow } from "../../../lib/store/rows/order.ts";
 import { isOut } from "./line.ts";
 
 const MAX_ROWS = 5_000, SOME = { limit: MAX_ROWS, batchSize: 500 };
@@ -24,9 +19,9 @@ export async function beingSent(
   endpoint: EndpointId,
   d: { kv: Kv; jobs: Jobs; now(): number },
 ): Promise<(place: PlaceRow) => boolean> {
-  const shard = keys.jobsOfShard(d.jobs.shardOf(endpoint));
+  const shard = jobKeys.jobsOfShard(d.jobs.shardOf(endpoint));
   const range = { start: within(shard, d.now()), end: within(shard, d.now() + 2 * VISIBILITY_MS) }; // clocks differ
-  const jobs = await Array.fromAsync(d.kv.list<Job>(range, SOME), ({ value }) => value);
+  const jobs = await Array.fromAsync(d.kv.list(range, SOME), ({ value }) => value);
   const claimed = jobs.flatMap((job) =>
     job.kind === "deliver" && job.endpoint === endpoint && job.by ? job.items : []
   );
@@ -40,7 +35,7 @@ export async function isDeadLetter(
   event: EventKey,
   place: PlaceRow | null,
 ): Promise<boolean> {
-  for await (const { value: { job } } of kv.list<DeadLetter>({ prefix: keys.deadLetters() }, SOME)) {
+  for await (const { value: { job } } of kv.list({ prefix: jobKeys.deadLetters() }, SOME)) {
     const has = job.kind === "fanout"
       ? place === null && job.events.includes(event)
       : place !== null && job.endpoint === endpoint && job.items.some(isItemOf(place));

@@ -8,8 +8,8 @@ import { type EndpointId, type Ids, ulidTime } from "../../../lib/ids.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { change } from "../../../lib/store/change.ts";
 import type { Committer, Unit } from "../../../lib/store/committer.ts";
-import { type EndpointRow, keys } from "../../../lib/store/keys.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
+import { type Kv, setRow } from "../../../lib/store/kv.ts";
+import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Directory } from "../directory.ts";
 
 export interface HoldDeps {
@@ -45,14 +45,14 @@ export async function withHold(
   until: number,
   d: HoldDeps,
 ): Promise<Unit> {
-  const { key, value, versionstamp } = await d.kv.get<EndpointRow>(keys.endpoint(endpoint));
+  const { key, value, versionstamp } = await d.kv.get(endpointKeys.endpoint(endpoint));
   const { holds, ...row } = value!, left = lasting({ ...row, holds: { ...holds, [by]: until } }, d.now());
   return {
     checks: [...unit.checks, { key, versionstamp }],
     writes: [
       ...unit.writes,
-      { op: "set", key, value: left.length === 0 ? row : { ...row, holds: Object.fromEntries(left) } },
-      { op: "set", key: keys.endpointsRevision(), value: d.ids.ulid() },
+      setRow(key, left.length === 0 ? row : { ...row, holds: Object.fromEntries(left) }),
+      setRow(endpointKeys.endpointsRevision(), d.ids.ulid()),
     ],
   };
 }

@@ -17,16 +17,10 @@
  */
 import type { EndpointId } from "../../../lib/ids.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import {
-  type DeliverItem,
-  type InLine,
-  keys,
-  type LineRef,
-  type LineRow,
-  type OwnerRef,
-  type PlaceRow,
-} from "../../../lib/store/keys.ts";
-import type { Check, Kv, Write } from "../../../lib/store/kv.ts";
+import { type Check, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import type { DeliverItem, InLine } from "../../../lib/store/rows/jobs.ts";
+import { type LineRef, type LineRow, orderKeys, type PlaceRow } from "../../../lib/store/rows/order.ts";
+import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import { ownerName } from "../../../lib/store/orders.ts";
 import { firstUnseen, seenUpTo, withSeen } from "./seen.ts";
 
@@ -66,7 +60,7 @@ export const seqOf = ({ item }: { item: DeliverItem }): number => item.line!.seq
 export const outOfLine = ({ line: _, ...item }: DeliverItem): DeliverItem => item;
 
 export async function readLine(kv: Kv, ref: LineRef): Promise<LineRead> {
-  const { value, versionstamp } = await kv.get<LineRow>(keys.line(ref));
+  const { value, versionstamp } = await kv.get(orderKeys.line(ref));
   return { ref, row: value, versionstamp };
 }
 
@@ -88,7 +82,7 @@ export class LineEdit {
   constructor(readonly kv: Kv, { ref, row, versionstamp }: LineRead) {
     this.ref = ref;
     this.row = { ...row!, turn: row!.turn + 1 };
-    this.#check = { key: keys.line(ref), versionstamp };
+    this.#check = { key: orderKeys.line(ref), versionstamp };
   }
 
   /** @returns false: the line cannot keep one more gap. Nothing has changed. */
@@ -107,7 +101,7 @@ export class LineEdit {
     const { head, last = 0 } = this.row;
     if (this.#changed.has(seq)) return this.#changed.get(seq)!;
     if (head === undefined || seq < seqOf(head) || seq > last) return null;
-    return seq === seqOf(head) ? head : (await this.kv.get<PlaceRow>(keys.place(this.ref, seq))).value;
+    return seq === seqOf(head) ? head : (await this.kv.get(orderKeys.place(this.ref, seq))).value;
   }
 
   /** The item with this commit's turn: once it has a place, no earlier copy of it counts. */
@@ -137,10 +131,10 @@ export class LineEdit {
       : null;
     if (next !== null) this.put(head = next);
     const row = head === null ? rest : { ...rest, head, last };
-    const writes: Write[] = [{ op: "set", key: this.#check.key, value: row }];
+    const writes: Write[] = [setRow(orderKeys.line(this.ref), row)];
     for (const [seq, value] of this.#changed) {
-      const key = keys.place(this.ref, seq);
-      writes.push(value === null ? { op: "delete", key } : { op: "set", key, value });
+      const key = orderKeys.place(this.ref, seq);
+      writes.push(value === null ? { op: "delete", key } : setRow(key, value));
     }
     return { check: this.#check, writes, row, next };
   }
@@ -148,8 +142,11 @@ export class LineEdit {
   async #firstUnchanged(head: PlaceRow, last: number): Promise<PlaceRow | null> {
     if (!this.#changed.has(seqOf(head))) return head;
     if (seqOf(head) === last) return null;
-    const range = { start: keys.place(this.ref, seqOf(head) + 1), end: keys.place(this.ref, last + 1) };
-    for await (const { value } of this.kv.list<PlaceRow>(range, { limit: this.#changed.size })) {
+    const range = {
+      start: orderKeys.place(this.ref, seqOf(head) + 1),
+      end: orderKeys.place(this.ref, last + 1),
+    };
+    for await (const { value } of this.kv.list(range, { limit: this.#changed.size })) {
       if (!this.#changed.has(seqOf(value))) return value;
     }
     return null;

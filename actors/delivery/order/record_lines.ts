@@ -2,8 +2,9 @@
  * The lines of one record commit. A result takes its delivery out of its line. What goes on, waits or stops its owner gets a place again.
  * Whose turn has come by that gets a job in the same commit (Q1, J1).
  */
-import type { DeliverItem, LineRow, PlaceRow } from "../../../lib/store/keys.ts";
 import type { Check, Kv, Write } from "../../../lib/store/kv.ts";
+import type { DeliverItem } from "../../../lib/store/rows/jobs.ts";
+import type { LineRow, PlaceRow } from "../../../lib/store/rows/order.ts";
 import type { Delivery } from "../delivery.ts";
 import type { RecordJobs } from "../record_jobs.ts";
 import { isOrdered, learn, type OpenLine } from "./gate.ts";

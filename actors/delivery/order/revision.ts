@@ -6,11 +6,11 @@
  * An instance that is alone on its store checks this row in each record. While nobody else has written it, the lines that this instance
  * wrote are as it left them, and need no check of their own. Once that check fails, each line is checked again.
  */
-import { keys } from "../../../lib/store/keys.ts";
-import type { Check, Write } from "../../../lib/store/kv.ts";
+import { type Check, setRow, type Write } from "../../../lib/store/kv.ts";
+import { orderKeys } from "../../../lib/store/rows/order.ts";
 import type { OpenLine } from "./gate.ts";
 
-export const LINES_CHANGED: Write = { op: "set", key: keys.linesRevision(), value: true };
+export const LINES_CHANGED: Write = setRow(orderKeys.linesRevision(), true);
 
 export class LinesRevision {
   /** For the next record with lines. Null: it needs none. */
@@ -27,7 +27,7 @@ export class LinesRevision {
   /** A record has written these lines, under `check`. */
   written(lines: Iterable<OpenLine>, versionstamp: string): void {
     if (this.instances() > 1) return void this.forget();
-    this.check = { key: keys.linesRevision(), versionstamp };
+    this.check = { key: orderKeys.linesRevision(), versionstamp };
     for (const line of lines) this.#covered.add(line);
   }
 

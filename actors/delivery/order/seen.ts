@@ -5,7 +5,7 @@
  */
 import { invariant } from "../../../lib/errors.ts";
 import { MAX_VALUE_BYTES } from "../../../lib/limits.ts";
-import type { LineRow } from "../../../lib/store/keys.ts";
+import type { LineRow } from "../../../lib/store/rows/order.ts";
 import { storedBytes } from "../../../lib/store/measure.ts";
 
 type Gap = [first: number, last: number];

@@ -1,14 +1,9 @@
 /** Where an event stands in its line at an endpoint, for people. It only reads. */
 import type { EventId } from "../../../lib/ids.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import {
-  type EndpointRow,
-  keys,
-  type LineRef,
-  type LineRow,
-  type PlaceRow,
-} from "../../../lib/store/keys.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { type LineRef, orderKeys, type PlaceRow } from "../../../lib/store/rows/order.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
 import { inLine, isLive, lineOf, seqOf } from "./line.ts";
 import { firstUnseen, isSeen } from "./seen.ts";
@@ -39,9 +34,9 @@ export async function standingOf(
   const line = inLine(event, orderOf(endpoint));
   if (line === null) return null;
   const ref = lineOf(endpoint.id, line);
-  const [{ value: row }, { value: place }] = await kv.getMany<[LineRow, PlaceRow]>([
-    keys.line(ref),
-    keys.place(ref, line.seq),
+  const [{ value: row }, { value: place }] = await kv.getMany([
+    orderKeys.line(ref),
+    orderKeys.place(ref, line.seq),
   ]);
   if (!isLive(row) || place === null && isSeen(row, line.seq)) return null;
   const { head } = row;

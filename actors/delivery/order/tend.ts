@@ -10,8 +10,10 @@ import { type EndpointId, type EventKey, ulidTime } from "../../../lib/ids.ts";
 import { HOUR_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
 import { deliverWrites } from "../../../lib/store/jobs.ts";
-import { type DeadLetter, type Job, keys, type LineRef, type PlaceRow } from "../../../lib/store/keys.ts";
-import type { KvKey, Write } from "../../../lib/store/kv.ts";
+import type { Prefix } from "../../../lib/store/key.ts";
+import { setRow, type Write } from "../../../lib/store/kv.ts";
+import { type DeadLetter, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { type LineRef, orderKeys, type PlaceRow } from "../../../lib/store/rows/order.ts";
 import { orderOf, ownerName } from "../../../lib/store/orders.ts";
 import type { Directory } from "../directory.ts";
 import { changeLine, type LineDeps, type Listed, placesIn } from "./changes.ts";
@@ -44,13 +46,13 @@ export class Tender {
   async run(stopping: () => boolean): Promise<void> {
     for (const [endpoint, until] of [...this.#changed]) {
       if (until < this.d.now()) this.#changed.delete(endpoint);
-      await tendLines(keys.placesOf(endpoint), this.d, stopping);
+      await tendLines(orderKeys.placesOf(endpoint), this.d, stopping);
     }
-    if (this.d.isTime()) await tendLines(keys.places(), this.d, stopping);
+    if (this.d.isTime()) await tendLines(orderKeys.places(), this.d, stopping);
   }
 }
 
-async function tendLines(prefix: KvKey, d: TendDeps, stopping: () => boolean): Promise<void> {
+async function tendLines(prefix: Prefix<PlaceRow>, d: TendDeps, stopping: () => boolean): Promise<void> {
   let heads: Listed[] = [], coming: Promise<Set<string> | null> | null = null;
   const tend = async ({ ref, place }: Listed): Promise<unknown> => {
     const row = (await d.directory.endpoint(ref.endpoint))?.row, { event } = place.item;
@@ -95,15 +97,15 @@ const remove = (ref: LineRef, place: PlaceRow, d: LineDeps): Promise<boolean> =>
 /** The line's row stays, and says that it has ended: an instance may still work on it. */
 async function dissolve(ref: LineRef, d: TendDeps, stopping: () => boolean): Promise<void> {
   while (!stopping()) {
-    const { row, versionstamp } = await readLine(d.kv, ref), key = keys.line(ref);
+    const { row, versionstamp } = await readLine(d.kv, ref), key = orderKeys.line(ref);
     const places = await Array.fromAsync(
-      d.kv.list<PlaceRow>({ prefix: keys.placesOfLine(ref) }, { limit: PLACES_AT_ONCE }),
+      d.kv.list({ prefix: orderKeys.placesOfLine(ref) }, { limit: PLACES_AT_ONCE }),
     );
     if (places.length === 0) return d.poke();
     const waiting = places.flatMap(({ value }) => value.state === "waits" ? value : []);
     const due = Math.max(d.now(), ...waiting.map(({ not_before = 0 }) => not_before));
     const writes: Write[] = [
-      { op: "set", key, value: { from: 1, seen: 0, turn: (row?.turn ?? 0) + 1, ended: true } },
+      setRow(key, { from: 1, seen: 0, turn: (row?.turn ?? 0) + 1, ended: true }),
       LINES_CHANGED,
       ...places.map(({ key }): Write => ({ op: "delete", key })),
       ...deliverWrites(
@@ -120,8 +122,9 @@ async function dissolve(ref: LineRef, d: TendDeps, stopping: () => boolean): Pro
 async function ownersToCome(d: TendDeps): Promise<Set<string> | null> {
   const events = new Set<EventKey>(), until = d.now() - PATIENCE_MS / 2;
   // Twice, for a row that moves meanwhile may be passed by.
-  for (const prefix of [keys.jobs(), keys.deadLetters(), keys.jobs()]) {
-    for await (const { value } of d.kv.list<Job | DeadLetter>({ prefix }, { batchSize: 500 })) {
+  const prefixes: Prefix<Job | DeadLetter>[] = [jobKeys.jobs(), jobKeys.deadLetters(), jobKeys.jobs()];
+  for (const prefix of prefixes) {
+    for await (const { value } of d.kv.list({ prefix }, { batchSize: 500 })) {
       const job = "job" in value ? value.job : value;
       if (job.kind !== "fanout") continue;
       for (const event of job.events) if (ulidTime(event) < until) events.add(event);

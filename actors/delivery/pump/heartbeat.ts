@@ -6,12 +6,13 @@
  * Clocks may jump. A sign of life from a time to come counts as long as it keeps changing. Claims are looked for
  * wherever the instance's clock has been.
  */
-import { deadAfterOf, type Heartbeat as Beat, type Job, keys, within } from "../../../lib/store/keys.ts";
+import { within } from "../../../lib/store/key.ts";
+import { type Kv, type KvEntry, setRow } from "../../../lib/store/kv.ts";
+import { deadAfterOf, type Heartbeat as Beat, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { VISIBILITY_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import { dueOf, type Jobs } from "../../../lib/store/jobs.ts";
 import type { Heartbeats } from "../../../lib/store/drivers/driver.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
 import { type StoreFault, storeFault } from "../../../lib/store/store_fault.ts";
 import type { Schema } from "../../../lib/store/schema.ts";
 import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
@@ -79,7 +80,7 @@ export class Heartbeat {
     this.#stopped = true;
     if (this.#timer !== null) this.d.timers.cancel(this.#timer);
     await this.#beating;
-    const key = keys.heartbeat(this.d.jobs.instance);
+    const key = jobKeys.heartbeat(this.d.jobs.instance);
     await this.d.committer.commit({ checks: [], writes: [{ op: "delete", key }] })
       .catch((error) => this.d.failed("heartbeat", error));
   }
@@ -92,8 +93,8 @@ export class Heartbeat {
   /** Frees the claims of instances that show no sign of life. */
   async recover(): Promise<void> {
     const lookedAt = this.#lookedAt = this.d.now();
-    const beats: Deno.KvEntry<Beat>[] = [];
-    for await (const row of this.d.kv.list<Beat>({ prefix: keys.heartbeats() })) beats.push(row);
+    const beats: KvEntry<Beat>[] = [];
+    for await (const row of this.d.kv.list({ prefix: jobKeys.heartbeats() })) beats.push(row);
     this.living = Math.max(1, beats.length);
     // While the store was away nobody could give a sign of life. The others get until this instance's next one.
     if (this.d.now() - this.#writtenAt > 2 * this.d.heartbeats.everyMs) return;
@@ -114,7 +115,7 @@ export class Heartbeat {
     }
   }
 
-  #isDead(instance: string, { value, versionstamp }: Deno.KvEntry<Beat>): boolean {
+  #isDead(instance: string, { value, versionstamp }: KvEntry<Beat>): boolean {
     const now = this.d.now(), age = now - value.at, deadAfterMs = deadAfterOf(value);
     const seen = this.#ahead.get(instance);
     if (age >= -deadAfterMs) {
@@ -139,9 +140,9 @@ export class Heartbeat {
     const recent = Math.max(lifeEnded, lookedAt - deadAfterOf(beat));
     let freed = 0, spared = false;
     for (let shard = 0; shard < this.d.jobs.shards; shard++) {
-      const [start, end] = [now, last].map((due) => within(keys.jobsOfShard(shard), due));
-      const claimed: Deno.KvEntry<Job>[] = [];
-      for await (const row of this.d.kv.list<Job>({ start: start!, end: end! })) {
+      const [start, end] = [now, last].map((due) => within(jobKeys.jobsOfShard(shard), due));
+      const claimed: KvEntry<Job>[] = [];
+      for await (const row of this.d.kv.list({ start: start!, end: end! })) {
         if (row.value.by !== instance) continue;
         if (dueOf(row.key) - VISIBILITY_MS > recent) spared = true;
         else claimed.push(row);
@@ -181,10 +182,10 @@ export class Heartbeat {
       dead_after: this.d.heartbeats.deadAfterMs,
       ...(wentBack ? { latest: this.#latest } : {}),
     };
-    const key = keys.heartbeat(this.d.jobs.instance), { schema } = this.d;
+    const key = jobKeys.heartbeat(this.d.jobs.instance), { schema } = this.d;
     if (schema !== undefined) value.release = schema.release;
     const checks = schema === undefined ? [] : [schema.check()];
-    const settled = await this.d.committer.commit({ checks, writes: [{ op: "set", key, value }] })
+    const settled = await this.d.committer.commit({ checks, writes: [setRow(key, value)] })
       .catch((error) => {
         this.fault = storeFault(error);
         throw error;

@@ -1,10 +1,11 @@
 /** Due rows that are claimed or moved at once, and go on as fewer rows. Pure. */
 import { MAX_ITEMS_PER_JOB } from "../../../lib/limits.ts";
-import type { DeliverJob, FanoutJob, Job } from "../../../lib/store/keys.ts";
+import type { KvEntry } from "../../../lib/store/kv.ts";
+import type { DeliverJob, FanoutJob, Job } from "../../../lib/store/rows/jobs.ts";
 
 /** A due row without room, and when it is to be looked at again. */
 export interface Move {
-  row: Deno.KvEntry<Job>;
+  row: KvEntry<Job>;
   due: number;
 }
 

@@ -5,12 +5,13 @@
  * The pump reads the job rows shard by shard, claims as many as can start, and sleeps until the next one is due or somebody pokes it. It does
  * not know what a job does. A claim is a moved due time (J3). A row that somebody else claimed first is skipped.
  */
-import { after, type Job, keys, within } from "../../../lib/store/keys.ts";
+import { after, type KvKey, within } from "../../../lib/store/key.ts";
+import type { Kv, KvEntry, Write } from "../../../lib/store/kv.ts";
+import { type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import type { Committer, Settled } from "../../../lib/store/committer.ts";
 import { type Claim, dueOf, headOfShard, type Jobs } from "../../../lib/store/jobs.ts";
-import type { Kv, KvKey, Write } from "../../../lib/store/kv.ts";
 import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
 import { type About, aboutJob } from "../about.ts";
 import { merged, type Move, together } from "./moves.ts";
@@ -191,7 +192,7 @@ export class Pump {
     if (look.full) this.#far.delete(shard);
     else if (look.more) far.from = after(rows.at(-1)!.key);
     else {
-      if (dueOf(far.from) < now - LATE_MS) far.from = within(keys.jobsOfShard(shard), now - LATE_MS);
+      if (dueOf(far.from) < now - LATE_MS) far.from = within(jobKeys.jobsOfShard(shard), now - LATE_MS);
       far.again = Math.min(far.again, now + FAR_PAUSE_MS + (now - far.began) / FAR_PART);
       look.next = Math.min(look.next, far.again);
     }
@@ -210,10 +211,10 @@ export class Pump {
 
   /** @returns false: the endpoint has room, but its tenant or this instance has none. */
   async #takeEarly(endpoint: EndpointId): Promise<boolean> {
-    const shard = keys.jobsOfShard(this.d.jobs.shardOf(endpoint));
+    const shard = jobKeys.jobsOfShard(this.d.jobs.shardOf(endpoint));
     const at = this.d.now(), selector = { prefix: shard, start: within(shard, at) }, begin: Begin[] = [];
     try {
-      for await (const row of this.d.kv.list<Job>(selector, { limit: EARLY_ROWS, batchSize: FAR_PAGE })) {
+      for await (const row of this.d.kv.list(selector, { limit: EARLY_ROWS, batchSize: FAR_PAGE })) {
         const job = row.value;
         if (job.kind !== "deliver" || job.endpoint !== endpoint || !job.early) continue;
         const admission = this.#stopped ? "full" : this.d.admit(job);
@@ -229,7 +230,7 @@ export class Pump {
   }
 
   /** @returns whether rows were passed over. */
-  #take(rows: readonly Deno.KvEntry<Job>[], look: Look): boolean {
+  #take(rows: readonly KvEntry<Job>[], look: Look): boolean {
     const moves: Move[] = [], begin: Begin[] = [];
     let passed = false;
     for (const row of rows) {
@@ -321,7 +322,7 @@ export class Pump {
 
 /** A due row that has room. */
 interface Begin {
-  row: Deno.KvEntry<Job>;
+  row: KvEntry<Job>;
   /** Gives the room back. */
   release(): void;
 }

@@ -3,7 +3,8 @@
  * parked deliveries that may go on or have left their replay window.
  */
 import { type EventKey, ulidTime } from "../../../lib/ids.ts";
-import { type FanoutJob, keys } from "../../../lib/store/keys.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { type FanoutJob, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { type Directory, heldBy } from "../directory.ts";
 import { loadEvent, type StoredEvent } from "../../../lib/store/events/event_store.ts";
@@ -25,7 +26,7 @@ export async function sweep(d: SweepDeps): Promise<void> {
   await d.recover();
   await refanPlatformEvents(d);
   let refreshed: Promise<void> | null = null; // there is hardly ever anything parked
-  await makeDue(keys.parkedAll(), d, async ({ endpoint, items }, parked) => {
+  await makeDue(jobKeys.parkedAll(), d, async ({ endpoint, items }, parked) => {
     await (refreshed ??= d.directory.refresh());
     const target = await d.directory.endpoint(endpoint);
     if (target === null || target.row.deleted_at !== null) return items;
@@ -42,7 +43,7 @@ export async function sweep(d: SweepDeps): Promise<void> {
 /** Platform events of the last hour that nobody fanned out get a Fanout job; a repeat is absorbed by the deliveries' states. */
 async function refanPlatformEvents(d: SweepDeps): Promise<void> {
   const stuck: EventKey[] = [];
-  for await (const row of d.kv.list({ prefix: keys.platformPendings() }, { limit: MAX_PENDING })) {
+  for await (const row of d.kv.list({ prefix: eventKeys.platformPendings() }, { limit: MAX_PENDING })) {
     const key = row.key[1] as EventKey;
     const age = d.now() - ulidTime(key);
     if (age > MINUTE_MS && age < HOUR_MS) stuck.push(key);

@@ -9,8 +9,10 @@ import { KEEP_OFF_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import { eventsIn } from "../../../lib/store/events/event_index.ts";
 import { dueOf, type Jobs } from "../../../lib/store/jobs.ts";
-import { type DeliverItem, type DeliverJob, type Job, keys } from "../../../lib/store/keys.ts";
-import type { Kv, KvKey, Write } from "../../../lib/store/kv.ts";
+import type { KvKey, Prefix } from "../../../lib/store/key.ts";
+import { type Kv, type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { type DeliverItem, type DeliverJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { merged, together } from "./moves.ts";
 
 export interface WaitingDeps {
@@ -36,13 +38,13 @@ const EVENTS_AT_ONCE = 50_000;
  * @returns how many became due.
  */
 export async function makeDue(
-  prefix: KvKey,
+  prefix: Prefix<Job>,
   d: WaitingDeps,
   chosen: (job: DeliverJob, key: KvKey) => DeliverItem[] | null | Promise<DeliverItem[]> = ({ items }) =>
     items,
   mark: Pick<DeliverJob, "cancelled"> = {},
 ): Promise<number> {
-  let moved = 0, found: { row: Deno.KvEntry<Job>; rest: Write }[] = [];
+  let moved = 0, found: { row: KvEntry<Job>; rest: Write }[] = [];
   const moveAs = async (group: typeof found): Promise<void> => {
     const job = merged(group) as DeliverJob;
     const { writes } = d.jobs.write({ ...job, ...mark }, d.now());
@@ -60,16 +62,14 @@ export async function makeDue(
     found = [];
     d.poke();
   };
-  for await (const row of d.kv.list<Job>({ prefix }, { batchSize: 500 })) {
+  for await (const row of d.kv.list({ prefix }, { batchSize: 500 })) {
     const { key, value: job } = row;
     if (job.kind !== "deliver") continue;
     const items = await chosen(job, key);
     if (items === null) break;
     if (items.length === 0) continue;
     const left = job.items.filter((item) => !items.includes(item));
-    const rest: Write = left.length === 0
-      ? { op: "delete", key }
-      : { op: "set", key, value: { ...job, items: left } };
+    const rest: Write = left.length === 0 ? { op: "delete", key } : setRow(key, { ...job, items: left });
     // No commit is under way while a read is awaited: its failure would be a rejection nobody holds.
     found.push({ row: { ...row, value: { ...job, items } }, rest });
     if (found.length === ROWS_AT_ONCE) await move();
@@ -85,7 +85,7 @@ export async function makeDue(
 export function mayEnd(job: DeliverJob, key: KvKey, now: number): boolean {
   if (job.by !== undefined) return false;
   const keepsOff = job.items.some(({ replay, attempt }) => replay && attempt === 1);
-  const parked = key[0] === keys.parkedAll()[0];
+  const parked = key[0] === jobKeys.parkedAll()[0];
   return parked || !keepsOff || dueOf(key) <= now || dueOf(key) > now + KEEP_OFF_MS;
 }
 
@@ -95,7 +95,10 @@ export function mayEnd(job: DeliverJob, key: KvKey, now: number): boolean {
  * next sweep finds its retry.
  */
 export async function endDeleted(d: WaitingDeps, stopping: () => boolean): Promise<void> {
-  const deleted = await Array.fromAsync(d.kv.list({ prefix: keys.allEventsDeleted() }), ({ key }) => key);
+  const deleted = await Array.fromAsync(
+    d.kv.list({ prefix: eventKeys.allEventsDeleted() }),
+    ({ key }) => key,
+  );
   let events = new Set<EventKey>();
   const end = async () => {
     const ofDeleted = (job: DeliverJob, key: KvKey) => {
@@ -104,13 +107,13 @@ export async function endDeleted(d: WaitingDeps, stopping: () => boolean): Promi
         ? []
         : job.items.filter(({ event }) => events.has(event));
     };
-    await makeDue(keys.parkedAll(), d, ofDeleted, { cancelled: true });
-    await makeDue(keys.jobs(), d, ofDeleted, { cancelled: true });
+    await makeDue(jobKeys.parkedAll(), d, ofDeleted, { cancelled: true });
+    await makeDue(jobKeys.jobs(), d, ofDeleted, { cancelled: true });
     events = new Set();
   };
   for (const [tenant, rows] of Map.groupBy(deleted, (key) => key[2] as TenantId)) {
     const mailboxes = new Set<string | null>(rows.map((key) => key[3] as string));
-    for await (const { key, owner, identity } of eventsIn(d.kv, keys.eventsOfTenant(tenant))) {
+    for await (const { key, owner, identity } of eventsIn(d.kv, eventKeys.eventsOfTenant(tenant))) {
       if (stopping()) return;
       if (owner !== identity || !mailboxes.has(owner)) continue; // `identity.deleted` is the erasure's own, and is sent
       if (events.add(key).size === EVENTS_AT_ONCE) await end();

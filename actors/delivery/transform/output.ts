@@ -3,7 +3,7 @@ import { ApiError } from "../../../lib/errors.ts";
 import { checkHeaders, type EndpointHeaders, normalHeaders } from "../../../lib/http/endpoint_headers.ts";
 import { MAX_CODE_ERROR_CHARS, MAX_ENVELOPE_BYTES, OUTPUT_MORE_BYTES } from "../../../lib/limits.ts";
 import type { Sandbox } from "../../../lib/runtime/ports.ts";
-import type { EndpointRow } from "../../../lib/store/keys.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { cleanLine } from "../../../lib/text.ts";
 import { whoseEndpoint } from "../lanes/memory.ts";
 

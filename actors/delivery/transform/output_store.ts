@@ -11,38 +11,39 @@
 import { Buffer } from "node:buffer";
 import type { EndpointId, EventKey, TenantId } from "../../../lib/ids.ts";
 import { MAX_CHUNK_BYTES } from "../../../lib/limits.ts";
-import { getAll } from "../../../lib/store/events/event_store.ts";
+import { type KvKey, within } from "../../../lib/store/key.ts";
+import { getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import {
-  type AttemptRow,
-  keys,
   type OutputRef,
-  type OutputRow,
   type OutputSent,
-  within,
-} from "../../../lib/store/keys.ts";
-import type { Kv, KvKey, Write } from "../../../lib/store/kv.ts";
+  transformationKeys,
+} from "../../../lib/store/rows/transformations.ts";
 import type { Made, Output } from "./output.ts";
 
 export function outputWrites(ref: OutputRef, sent: OutputSent, made: Made): Write[] {
-  const key = keys.output(ref, sent.version);
-  if ("error" in made) return [{ op: "set", key, value: made satisfies OutputRow }];
+  const key = transformationKeys.output(ref, sent.version);
+  if ("error" in made) return [setRow(key, made)];
   const { headers, body } = made, chunks = Math.ceil(body.length / MAX_CHUNK_BYTES);
   const parts = Array.from({ length: chunks }, (_, i): Write => {
     const value = body.slice(i * MAX_CHUNK_BYTES, (i + 1) * MAX_CHUNK_BYTES);
-    return { op: "set", key: within(key, i), value };
+    return setRow(transformationKeys.outputChunk(ref, sent.version, i), value);
   });
-  return [{ op: "set", key, value: { headers, chunks } satisfies OutputRow }, ...parts, {
-    op: "set",
-    key: keys.outputSent(ref),
-    value: sent,
-  }];
+  return [
+    setRow(key, { headers, chunks }),
+    ...parts,
+    setRow(transformationKeys.outputSent(ref), sent),
+  ];
 }
 
 /** Null: it was not made, or has left with its event. */
 export async function readOutput(kv: Kv, ref: OutputRef, version: number): Promise<Made | null> {
-  const key = keys.output(ref, version), { value: row } = await kv.get<OutputRow>(key);
+  const key = transformationKeys.output(ref, version), { value: row } = await kv.get(key);
   if (row === null || "error" in row) return row;
-  const found = await getAll<Uint8Array>(kv, Array.from({ length: row.chunks }, (_, i) => within(key, i)));
+  const found = await getAll(
+    kv,
+    Array.from({ length: row.chunks }, (_, i) => transformationKeys.outputChunk(ref, version, i)),
+  );
   const parts = found.map(({ value }) => value).filter((part) => part !== null);
   return parts.length < row.chunks
     ? null
@@ -56,7 +57,7 @@ export async function outputOfAttempt(
   { tenant_id: tenant, event, first_attempt }: AttemptRow,
 ): Promise<Output & { version: number } | null> {
   const ref = { tenant, event, endpoint };
-  const { value: sent } = await kv.get<OutputSent>(keys.outputSent(ref));
+  const { value: sent } = await kv.get(transformationKeys.outputSent(ref));
   if (sent === null || first_attempt < sent.since) return null;
   const { version } = sent, made = await readOutput(kv, ref, version);
   return made === null || "error" in made ? null : { ...made, version };
@@ -71,9 +72,9 @@ export const hasOutputs = async (kv: Kv, prefix: KvKey): Promise<boolean> =>
 /** Some hundred rows of what was made of these events. An erasure deletes them, and asks again. */
 export async function outputRowsOf(kv: Kv, tenant: TenantId, events: readonly EventKey[]): Promise<KvKey[]> {
   const rows: KvKey[] = [];
-  if (events.length === 0 || !await hasOutputs(kv, keys.outputsOf(tenant))) return rows;
+  if (events.length === 0 || !await hasOutputs(kv, transformationKeys.outputsOf(tenant))) return rows;
   for (const event of events) {
-    const prefix = within(keys.outputsOf(tenant), event);
+    const prefix = within(transformationKeys.outputsOf(tenant), event);
     for await (const { key } of kv.list({ prefix }, { limit: PAGE })) rows.push(key);
     if (rows.length >= 3 * PAGE) break;
   }

@@ -14,14 +14,10 @@ import type { Sandbox } from "../../../lib/runtime/ports.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import {
-  codeVersionOf,
-  type EndpointRow,
-  keys,
-  type OutputSent,
-  type TransformationRow,
-} from "../../../lib/store/keys.ts";
 import type { Kv, Write } from "../../../lib/store/kv.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { codeVersionOf, transformationKeys } from "../../../lib/store/rows/transformations.ts";
 import type { Delivery, Result } from "../delivery.ts";
 import type { Directory } from "../directory.ts";
 import { type Output, type Run, runCode, runCodeNow } from "./output.ts";
@@ -57,7 +53,7 @@ export function makeTransformer(d: TransformerDeps): Transformer {
 
   async function runOf(endpoint: EndpointRow, version: number, event: StoredEvent): Promise<Run> {
     const code = await codes.get(`${endpoint.id} ${version}`, async () => {
-      const { value } = await d.kv.get<TransformationRow>(keys.transformation(endpoint.id, version));
+      const { value } = await d.kv.get(transformationKeys.transformation(endpoint.id, version));
       invariant(typeof value?.code === "string", "an endpoint's version is written with its code");
       return value.code;
     });
@@ -68,10 +64,10 @@ export function makeTransformer(d: TransformerDeps): Transformer {
     const { target: { row }, item } = delivery, event = delivery.event!;
     const ref = { tenant: event.tenant, event: event.key, endpoint: row.id };
     const gone = (): Result => ({ kind: "dead", delivery, error: "event_unavailable", at: d.now() });
-    const found = await d.kv.getMany<[unknown, OutputSent, unknown]>([
-      keys.event(event.key),
-      keys.outputSent(ref),
-      keys.output(ref, row.transformation!.version),
+    const found = await d.kv.getMany([
+      eventKeys.event(event.key),
+      transformationKeys.outputSent(ref),
+      transformationKeys.output(ref, row.transformation!.version),
     ]);
     const [source, sent, ofVersion] = found;
     if (eventRowOf(event.key, source.value)?.erased ?? true) return gone();

@@ -6,7 +6,7 @@ import { takes } from "../../../lib/match.ts";
 import type { Sandbox } from "../../../lib/runtime/ports.ts";
 import { keysOfScope } from "../../../lib/store/events/event_index.ts";
 import { loadEvent, readRows } from "../../../lib/store/events/event_store.ts";
-import { scopeOfEndpoint } from "../../../lib/store/keys.ts";
+import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import type { Target } from "../directory.ts";
 import { receivable, type ReplayDeps } from "../operator/replay.ts";
 import { HELLO } from "../operator/test_delivery.ts";

@@ -7,15 +7,11 @@
  */
 import type { EventKey } from "../../../lib/ids.ts";
 import { readRows, type StoredEvent } from "../../../lib/store/events/event_store.ts";
-import {
-  codeVersionOf,
-  type DeliverJob,
-  type EndpointRow,
-  keys,
-  type OutputRow,
-  within,
-} from "../../../lib/store/keys.ts";
-import type { Kv, KvKey } from "../../../lib/store/kv.ts";
+import { type KvKey, within } from "../../../lib/store/key.ts";
+import type { Kv } from "../../../lib/store/kv.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { codeVersionOf, transformationKeys } from "../../../lib/store/rows/transformations.ts";
 
 /** The version that failed. Undefined: the row is parked for another reason. */
 export const failedVersionOf = (parked: KvKey): number | undefined => parked[3] as number | undefined;
@@ -29,8 +25,8 @@ const MAX_ROWS = 20;
 /** The oldest events that wait for the endpoint's code. @param from none before this one */
 export async function eventsWaiting(kv: Kv, endpoint: EndpointRow, from = ""): Promise<EventKey[]> {
   if (codeVersionOf(endpoint) === null) return [];
-  const prefix = keys.parkedOf(endpoint.id), found = new Set<EventKey>();
-  const rows = kv.list<DeliverJob>({ prefix, start: within(prefix, from) }, { limit: MAX_ROWS });
+  const prefix = jobKeys.parkedOf(endpoint.id), found = new Set<EventKey>();
+  const rows = kv.list({ prefix, start: within(prefix, from) }, { limit: MAX_ROWS });
   for await (const { key, value } of rows) if (waitsForCode(key, endpoint)) found.add(value.items[0]!.event);
   return [...found];
 }
@@ -42,8 +38,8 @@ export async function codeErrorOf(
   { key: event, tenant }: Pick<StoredEvent, "key" | "tenant">,
 ): Promise<string | null> {
   if ((await eventsWaiting(kv, endpoint, event))[0] !== event) return null;
-  const key = keys.output({ tenant, event, endpoint: endpoint.id }, codeVersionOf(endpoint)!);
-  const { value } = await kv.get<OutputRow>(key);
+  const key = transformationKeys.output({ tenant, event, endpoint: endpoint.id }, codeVersionOf(endpoint)!);
+  const { value } = await kv.get(key);
   return value !== null && "error" in value ? value.error : "The error has left with the event's payload.";
 }
 

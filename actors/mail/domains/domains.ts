@@ -17,9 +17,11 @@ import {
   removed,
   type Step,
 } from "./states.ts";
+import type { Key, KvKey } from "../../../lib/store/key.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import { mailKeys } from "../../../lib/store/rows/mail.ts";
+import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
 import type { Ids, TenantId } from "../../../lib/ids.ts";
-import { keys, type OwnerRef } from "../../../lib/store/keys.ts";
 import { domainTypes, type RemoveReason } from "./types.ts";
 import type { Appended, Owners, Tx } from "../../outbox/owner.ts";
 
@@ -46,7 +48,7 @@ export async function addDomain(d: DomainDeps, tenant: TenantId, name: string): 
   }
   const owner: OwnerRef = { kind: "domain", tenant, id: d.ids.next("domain") };
   return await d.owners.run(owner, async (tx) => {
-    const nameKey = keys.domainName(tenant, ascii);
+    const nameKey = mailKeys.domainName(tenant, ascii);
     if (await tx.get(nameKey) !== null) {
       throw new ApiError(
         "already_exists",
@@ -55,8 +57,8 @@ export async function addDomain(d: DomainDeps, tenant: TenantId, name: string): 
       );
     }
     tx.set(nameKey, owner.id);
-    tx.set(keys.ownerOf(owner.id), owner);
-    tx.set(keys.ownerOfTenant(owner), { created_at: tx.now });
+    tx.set(ownerKeys.ownerOf(owner.id), owner);
+    tx.set(ownerKeys.ownerOfTenant(owner), { created_at: tx.now });
     return await save(tx, null, newDomain(owner.id, ascii, tx.now));
   });
 }
@@ -103,7 +105,7 @@ export async function removeDomain(
 
 /** The domain as it is stored. @throws ApiError 404. */
 export async function readDomain(kv: Kv, owner: OwnerRef): Promise<DomainRow> {
-  const { value } = await kv.get<DomainRow>(stateKey(owner));
+  const { value } = await kv.get(domainKey(owner));
   if (value === null) throw notFound("domain");
   return value;
 }
@@ -115,16 +117,16 @@ export async function readDomain(kv: Kv, owner: OwnerRef): Promise<DomainRow> {
  * @returns how many were due; a full 500 means there may be more.
  */
 export async function advanceDueDomains(d: Omit<DomainDeps, "ids">): Promise<number> {
-  const due: { key: Deno.KvKey; owner: OwnerRef }[] = [];
-  const until = keys.ownerDue("domain", d.now() + 1, "");
-  const rows = d.kv.list<OwnerRef>(
-    { prefix: keys.ownersDue("domain"), end: until },
+  const due: { key: KvKey; owner: OwnerRef }[] = [];
+  const until = ownerKeys.ownerDue("domain", d.now() + 1, "");
+  const rows = d.kv.list(
+    { prefix: ownerKeys.ownersDue("domain"), end: until },
     { limit: MAX_DUE_PER_SWEEP, batchSize: MAX_DUE_PER_SWEEP },
   );
   for await (const entry of rows) due.push({ key: entry.key, owner: entry.value });
   const settled = await Promise.allSettled(due.map(({ key, owner }) =>
     d.owners.run(owner, async (tx) => {
-      const row = await tx.get<DomainRow>(stateKey(owner));
+      const row = await tx.get(domainKey(owner));
       const step = row === null ? null : elapsed(row, tx.now);
       if (step !== null) await save(tx, row, step);
       // Another isolate was faster, and this due row is left over.
@@ -137,22 +139,24 @@ export async function advanceDueDomains(d: Omit<DomainDeps, "ids">): Promise<num
   return due.length;
 }
 
-const stateKey = (owner: OwnerRef) => keys.ownerState(owner, "domain");
+export const domainKey = (owner: OwnerRef): Key<DomainRow> => ownerKeys.ownerState(owner, "domain");
 
 async function load(tx: Tx): Promise<DomainRow> {
-  const row = await tx.get<DomainRow>(stateKey(tx.owner));
+  const row = await tx.get(domainKey(tx.owner));
   if (row === null) throw notFound("domain");
   return row;
 }
 
 async function save(tx: Tx, before: DomainRow | null, { row, event }: Step): Promise<DomainChange> {
   if (row === before) return { row, event: null };
-  tx.set(stateKey(tx.owner), row);
+  tx.set(domainKey(tx.owner), row);
   if (before !== null && before.due !== null && before.due !== row.due) {
-    tx.delete(keys.ownerDue("domain", before.due, row.id));
+    tx.delete(ownerKeys.ownerDue("domain", before.due, row.id));
   }
-  if (row.due !== null && row.due !== before?.due) tx.set(keys.ownerDue("domain", row.due, row.id), tx.owner);
-  if (row.state === "removed") tx.delete(keys.domainName(tx.owner.tenant, row.name));
+  if (row.due !== null && row.due !== before?.due) {
+    tx.set(ownerKeys.ownerDue("domain", row.due, row.id), tx.owner);
+  }
+  if (row.state === "removed") tx.delete(mailKeys.domainName(tx.owner.tenant, row.name));
   if (event === null) return { row, event: null };
   const type = typeNamed(domainTypes, `domain.${event.type}`);
   return { row, event: await emit(tx, type, event.data, before === null ? {} : { always: true }) };

@@ -7,7 +7,8 @@
 import { unreachable } from "../../../lib/errors.ts";
 import { rfc3339 } from "../../../lib/envelope.ts";
 import type { EventKey, Id, IdentityId } from "../../../lib/ids.ts";
-import { keys, type OwnerRef } from "../../../lib/store/keys.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import type { ErasureRow } from "./rows.ts";
 import type { ErasedRequest } from "./types.ts";
 import { eraseIdentity, eraseMessage, messagesOf, unlistMessages } from "../mailbox/erase.ts";
@@ -102,7 +103,7 @@ async function messageEvents(d: RequestDeps, owner: OwnerRef, row: ErasureRow): 
   const limit = eventsPerCommit(d);
   const found = await Promise.all(
     row.current.slice(0, limit).map((message) => {
-      const rows = d.kv.list({ prefix: keys.eventsOfMessage(message) }, { limit });
+      const rows = d.kv.list({ prefix: eventKeys.eventsOfMessage(message) }, { limit });
       return Array.fromAsync(rows, ({ key }) => key);
     }),
   );
@@ -130,7 +131,7 @@ async function identityEvents(d: RequestDeps, owner: OwnerRef, row: ErasureRow):
   const mine: EventKey[] = [];
   let last = row.cursor, scanned = 0;
   const from = last === null ? "" : behind(last);
-  for await (const { key, identity } of eventsIn(d.kv, keys.eventsOfTenant(owner.tenant), { from })) {
+  for await (const { key, identity } of eventsIn(d.kv, eventKeys.eventsOfTenant(owner.tenant), { from })) {
     scanned++;
     last = key;
     if (identity === row.identity_id) mine.push(key);

@@ -5,7 +5,8 @@
  * So what was erased since is not in it.
  */
 import { rfc3339 } from "../../../lib/envelope.ts";
-import { type EventIndexRow, keys, type OwnerRef } from "../../../lib/store/keys.ts";
+import { type EventIndexRow, eventKeys } from "../../../lib/store/rows/events.ts";
+import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
 import type { ExportRow } from "./rows.ts";
 import { behind, eventsIn } from "../../../lib/store/events/event_index.ts";
@@ -21,7 +22,7 @@ export const inExport = (row: ExportRow, event: EventIndexRow): boolean =>
 export async function exportStep(d: RequestDeps, owner: OwnerRef, row: ExportRow): Promise<void> {
   const from = row.cursor === null ? "" : behind(row.cursor);
   let scanned = 0, events = row.events, cursor = row.cursor;
-  for await (const event of eventsIn(d.kv, keys.eventsOfTenant(owner.tenant), { from, to: row.until })) {
+  for await (const event of eventsIn(d.kv, eventKeys.eventsOfTenant(owner.tenant), { from, to: row.until })) {
     scanned++;
     cursor = event.key;
     if (inExport(row, event)) events++;

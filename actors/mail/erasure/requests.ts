@@ -10,8 +10,11 @@
 import { ApiError, invalidRequest, invariant, notFound } from "../../../lib/errors.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
+import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import type { EventKey, Id, IdentityId, Ids, PartnerId, TenantId } from "../../../lib/ids.ts";
-import { keys, type OwnerRef, type TenantRow } from "../../../lib/store/keys.ts";
 import { JOB_RETRY_MS, MAX_JOB_THROWS, MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
 import type { ErasureScope } from "./types.ts";
 import type { ErasureRow, ExportRow, RequestRow } from "./rows.ts";
@@ -103,7 +106,7 @@ export async function requestErasure(
  */
 export const startErasure: StartErasure = async (owners, { id, tenant, scope, identity, reason }) => {
   await owners.run(requestOwner(tenant, id), async (tx) => {
-    const row = await tx.get<RequestRow>(requestKey(tx.owner));
+    const row = await tx.get(requestKey(tx.owner));
     if (row === null) create(tx, newErasure(tx, id, scope, identity, { reason }));
     else if (row.status === "failed") {
       saveRequest(tx, row, { ...row, status: "queued", throws: 0, due: tx.now, version: row.version + 1 });
@@ -144,14 +147,14 @@ export async function advanceRequest(
   goesOn: (taken: number) => boolean = () => true,
 ): Promise<RequestRow> {
   for (let taken = 0;; taken++) {
-    const { value: row } = await d.kv.get<RequestRow>(requestKey(owner));
+    const { value: row } = await d.kv.get(requestKey(owner));
     if (row === null) throw notFound("job");
     if (row.due === null || !goesOn(taken)) return row;
     try {
       await (row.kind === "erasure" ? eraseStep(d, owner, row) : exportStep(d, owner, row));
     } catch (error) {
       await countThrow(d, owner, row, error);
-      return (await d.kv.get<RequestRow>(requestKey(owner))).value ?? row;
+      return (await d.kv.get(requestKey(owner))).value ?? row;
     }
   }
 }
@@ -176,7 +179,7 @@ export async function runDueRequests(d: TurnDeps): Promise<number> {
 
 /** Those that are due, then those that are claimed or wait after an error. */
 async function dueRequests(d: RequestDeps): Promise<OwnerRef[]> {
-  const rows = d.kv.list<OwnerRef>({ prefix: keys.ownersDue("job") }, { limit: MAX_TAKING_TURNS });
+  const rows = d.kv.list({ prefix: ownerKeys.ownersDue("job") }, { limit: MAX_TAKING_TURNS });
   return await Array.fromAsync(rows, ({ value }) => value);
 }
 
@@ -186,7 +189,7 @@ async function dueRequests(d: RequestDeps): Promise<OwnerRef[]> {
  */
 function claim(d: TurnDeps, owner: OwnerRef): Promise<boolean> {
   return d.owners.run(owner, async (tx) => {
-    const row = await tx.get<RequestRow>(requestKey(owner));
+    const row = await tx.get(requestKey(owner));
     if (row === null || row.due === null) return false;
     const waits = row.due > tx.now && row.due <= tx.now + MAX_AHEAD_MS;
     if (waits && (row.by === undefined || await lives(d, row.by))) return false;
@@ -203,13 +206,13 @@ function claim(d: TurnDeps, owner: OwnerRef): Promise<boolean> {
 }
 
 const lives = async ({ kv, jobs }: TurnDeps, instance: string): Promise<boolean> =>
-  instance === jobs.instance || (await kv.get(keys.heartbeat(instance))).value !== null;
+  instance === jobs.instance || (await kv.get(jobKeys.heartbeat(instance))).value !== null;
 
 /** Makes a request due again at once if its turn ended before it was finished. */
 async function release(d: RequestDeps, owner: OwnerRef, seen: RequestRow): Promise<void> {
   if (seen.due === null || seen.throws > 0) return;
   await d.owners.run(owner, async (tx) => {
-    const row = await tx.get<RequestRow>(requestKey(owner));
+    const row = await tx.get(requestKey(owner));
     if (row?.version === seen.version) {
       saveRequest(tx, row, { ...row, due: tx.now, version: row.version + 1 });
     }
@@ -220,7 +223,7 @@ async function release(d: RequestDeps, owner: OwnerRef, seen: RequestRow): Promi
 async function countThrow(d: RequestDeps, owner: OwnerRef, seen: RequestRow, error: unknown): Promise<void> {
   const code = error instanceof ApiError ? error.code : "store_failed";
   await d.owners.run(owner, async (tx) => {
-    const row = await tx.get<RequestRow>(requestKey(owner));
+    const row = await tx.get(requestKey(owner));
     if (row === null || row.version !== seen.version) return;
     const throws = row.throws + 1;
     const failed = throws >= MAX_JOB_THROWS;
@@ -242,9 +245,9 @@ async function countThrow(d: RequestDeps, owner: OwnerRef, seen: RequestRow, err
 
 function create(tx: Tx, row: RequestRow): void {
   saveRequest(tx, null, row);
-  tx.set(keys.ownerOf(tx.owner.id), tx.owner);
-  tx.set(keys.ownerOf(row.id), tx.owner);
-  tx.set(keys.ownerOfTenant(tx.owner), { created_at: tx.now });
+  tx.set(ownerKeys.ownerOf(tx.owner.id), tx.owner);
+  tx.set(ownerKeys.ownerOf(row.id), tx.owner);
+  tx.set(ownerKeys.ownerOfTenant(tx.owner), { created_at: tx.now });
 }
 
 function audit(tx: Tx, action: string, by: By, partner: PartnerId | null, subject: string): void {
@@ -302,9 +305,9 @@ async function mailboxHolding(
   tenant: TenantId,
   message: Id<"message">,
 ): Promise<IdentityId | null> {
-  for await (const entry of kv.list({ prefix: keys.eventsOfMessage(message) }, { limit: 1 })) {
+  for await (const entry of kv.list({ prefix: eventKeys.eventsOfMessage(message) }, { limit: 1 })) {
     const key = entry.key[2] as EventKey;
-    const row = eventRowOf(key, (await kv.get(keys.event(key))).value);
+    const row = eventRowOf(key, (await kv.get(eventKeys.event(key))).value);
     if (row !== null && row.tenant === tenant) return row.identity;
   }
   return null;

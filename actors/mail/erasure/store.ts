@@ -5,13 +5,16 @@
 import { notFound } from "../../../lib/errors.ts";
 import { emit, typeNamed } from "../../outbox/built_in_event.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
+import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { encodeEventRow, eventRowOf } from "../../../lib/store/events/event_row.ts";
 import type { EventKey, IdentityId } from "../../../lib/ids.ts";
-import { keys, type OwnerRef, type UsageRow } from "../../../lib/store/keys.ts";
 import { bodyBytesOf, without } from "../../../lib/store/events/usage.ts";
 import type { RequestRow } from "./rows.ts";
 import { requestTypes } from "./types.ts";
 import type { Appended, Owners, Tx } from "../../outbox/owner.ts";
+import type { Key } from "../../../lib/store/key.ts";
 
 export interface RequestDeps {
   kv: Kv;
@@ -25,11 +28,11 @@ const MAX_EVENTS_PER_COMMIT = 40;
 export const eventsPerCommit = ({ owners }: RequestDeps): number =>
   Math.min(MAX_EVENTS_PER_COMMIT, owners.maxReads - 1);
 
-export const requestKey = (owner: OwnerRef) => keys.ownerState(owner, "job");
+export const requestKey = (owner: OwnerRef): Key<RequestRow> => ownerKeys.ownerState(owner, "job");
 
 /** @throws ApiError 404. */
 export async function readRequest(kv: Kv, owner: OwnerRef): Promise<RequestRow> {
-  const { value } = await kv.get<RequestRow>(requestKey(owner));
+  const { value } = await kv.get(requestKey(owner));
   if (value === null) throw notFound("job");
   return value;
 }
@@ -38,10 +41,10 @@ export async function readRequest(kv: Kv, owner: OwnerRef): Promise<RequestRow> 
 export function saveRequest(tx: Tx, before: RequestRow | null, next: RequestRow): void {
   tx.set(requestKey(tx.owner), next);
   if (before !== null && before.due !== null && before.due !== next.due) {
-    tx.delete(keys.ownerDue("job", before.due, tx.owner.id));
+    tx.delete(ownerKeys.ownerDue("job", before.due, tx.owner.id));
   }
   if (next.due !== null && next.due !== before?.due) {
-    tx.set(keys.ownerDue("job", next.due, tx.owner.id), tx.owner);
+    tx.set(ownerKeys.ownerDue("job", next.due, tx.owner.id), tx.owner);
   }
 }
 
@@ -56,7 +59,7 @@ export async function step<R extends RequestRow>(
   act: (tx: Tx) => Promise<Partial<R>> | Partial<R>,
 ): Promise<void> {
   await d.owners.run(owner, async (tx) => {
-    const row = await tx.get<RequestRow>(requestKey(owner));
+    const row = await tx.get(requestKey(owner));
     if (row === null || row.version !== seen.version) return;
     const changed = await act(tx);
     saveRequest(tx, row, { ...row, throws: 0, ...changed, version: row.version + 1 } as RequestRow);
@@ -80,20 +83,20 @@ export const ending = ({ id, type, sequence }: Appended): RequestRow["event"] =>
  * @returns how many still had one.
  */
 export async function eraseEvents(tx: Tx, events: readonly EventKey[]): Promise<number> {
-  const usageKey = keys.usage(tx.owner.tenant);
+  const usageKey = tenantKeys.usage(tx.owner.tenant);
   const [before, ...values] = await Promise.all([
-    tx.get<UsageRow>(usageKey),
-    ...events.map((key) => tx.get(keys.event(key))),
+    tx.get(usageKey),
+    ...events.map((key) => tx.get(eventKeys.event(key))),
   ]);
   let usage = before, erased = 0;
   for (const [i, key] of events.entries()) {
     const row = eventRowOf(key, values[i]);
     if (row === null || row.erased) continue;
-    for (let chunk = 0; chunk < row.chunks; chunk++) tx.delete(keys.eventChunk(key, chunk));
-    tx.set(keys.event(key), encodeEventRow(key, { ...row, body: null }));
+    for (let chunk = 0; chunk < row.chunks; chunk++) tx.delete(eventKeys.eventChunk(key, chunk));
+    tx.set(eventKeys.event(key), encodeEventRow(key, { ...row, body: null }));
     usage &&= without(usage, key, bodyBytesOf(row)) ?? usage;
     erased++;
   }
-  if (usage !== before) tx.set(usageKey, usage);
+  if (usage !== null && usage !== before) tx.set(usageKey, usage);
   return erased;
 }

@@ -5,7 +5,9 @@
  */
 import { ApiError, invalidState, notFound } from "../../../lib/errors.ts";
 import type { Id } from "../../../lib/ids.ts";
-import { keys, type OwnerRef } from "../../../lib/store/keys.ts";
+import type { Kv } from "../../../lib/store/kv.ts";
+import { mailKeys } from "../../../lib/store/rows/mail.ts";
+import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
 import {
   addressActivated,
@@ -14,10 +16,9 @@ import {
   addressPromoted,
   addressRetired,
 } from "./payloads/identity.ts";
-import type { AddressRow, IdentityRow, MailAddressRow } from "./payloads/rows.ts";
+import type { AddressRow, IdentityRow } from "./payloads/rows.ts";
 import type { AddressShape } from "./payloads/shapes.ts";
 import { normalAddress } from "./payloads/suppression.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
 import type { Appended, Owners, Tx } from "../../outbox/owner.ts";
 import { type Done, done, emit, loadAddresses, loadIdentity, saveAddresses, saveIdentity } from "./store.ts";
 
@@ -31,8 +32,8 @@ export const RETIRE_AFTER_DAYS_MAX = 365;
  */
 export async function claimAddress(tx: Tx, text: string): Promise<AddressRow> {
   const address = normalAddress(text);
-  const index = keys.mailAddress(tx.owner.tenant, address);
-  if (await tx.get<MailAddressRow>(index) !== null) {
+  const index = mailKeys.mailAddress(tx.owner.tenant, address);
+  if (await tx.get(index) !== null) {
     throw new ApiError(
       "already_exists",
       "Cannot add the address: an identity of this tenant has it.",
@@ -40,7 +41,7 @@ export async function claimAddress(tx: Tx, text: string): Promise<AddressRow> {
     );
   }
   const id = tx.ids.next("address");
-  tx.set(index, { identity: tx.owner.id, address: id } satisfies MailAddressRow);
+  tx.set(index, { identity: tx.owner.id, address: id });
   return { id, address, status: "pending", is_primary: false, retire_at: null, created_at: tx.now };
 }
 
@@ -94,10 +95,10 @@ export async function retireAddress(tx: Tx, id: Id<"address">): Promise<Done<Add
 
 /** Retires an address. Another identity of the tenant may take it from here on. */
 function retire(tx: Tx, row: AddressRow): Promise<Appended> {
-  if (row.retire_at !== null) tx.delete(keys.retireDue(row.retire_at, row.id, tx.owner));
+  if (row.retire_at !== null) tx.delete(mailKeys.retireDue(row.retire_at, row.id, tx.owner));
   row.status = "retired";
   row.retire_at = null;
-  tx.delete(keys.mailAddress(tx.owner.tenant, row.address));
+  tx.delete(mailKeys.mailAddress(tx.owner.tenant, row.address));
   return emit(tx, addressRetired, { address: addressOf(row) }, { always: true });
 }
 
@@ -118,7 +119,7 @@ export async function promoteAddress(
   if (previous !== null) {
     previous.is_primary = false;
     previous.retire_at = tx.now + retireAfterDays * DAY_MS;
-    tx.set(keys.retireDue(previous.retire_at, previous.id, tx.owner), tx.owner);
+    tx.set(mailKeys.retireDue(previous.retire_at, previous.id, tx.owner), tx.owner);
   }
   // A former primary address may be promoted again before it retires.
   // Then a due row may be left over, which finds nothing to do.
@@ -143,7 +144,7 @@ export async function promoteAddress(
 export async function retireDue(tx: Tx, due: { at: number; address: string }): Promise<boolean> {
   const rows = await loadAddresses(tx);
   const row = rows.find(({ id }) => id === due.address);
-  tx.delete(keys.retireDue(due.at, due.address, tx.owner));
+  tx.delete(mailKeys.retireDue(due.at, due.address, tx.owner));
   if (row === undefined || row.status === "retired" || row.retire_at !== due.at) return false;
   await retire(tx, row);
   saveAddresses(tx, rows);
@@ -159,7 +160,7 @@ export async function retireDueAddresses(
   limit = 100,
 ): Promise<number> {
   const due: { at: number; address: string; owner: OwnerRef }[] = [];
-  for await (const { key, value: owner } of d.kv.list<OwnerRef>({ prefix: keys.retireDues() }, { limit })) {
+  for await (const { key, value: owner } of d.kv.list({ prefix: mailKeys.retireDues() }, { limit })) {
     const [, at, address] = key;
     if (Number(at) > d.now()) break;
     due.push({ at: Number(at), address: String(address), owner });

@@ -99,5 +99,5 @@ const unknownKey = () =>
     "Emit its identity.key_created first.",
   );
 
-const loadKey = (tx: Tx, kid: string) => tx.get<SigningKeyRow>(stateKey(tx.owner, "key", kid));
+const loadKey = (tx: Tx, kid: string) => tx.get(stateKey(tx.owner, "key", kid));
 const saveKey = (tx: Tx, kid: string, row: SigningKeyRow) => tx.set(stateKey(tx.owner, "key", kid), row);

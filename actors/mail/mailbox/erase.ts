@@ -3,12 +3,14 @@
  * The events that carry them are erased by the request (`erasure/erasure.ts`).
  * The row of the sequence stays, so that no number is given out twice (O2).
  */
-import type { Kv, KvKey } from "../../../lib/store/kv.ts";
+import type { KvKey } from "../../../lib/store/key.ts";
+import type { Kv } from "../../../lib/store/kv.ts";
+import { mailKeys } from "../../../lib/store/rows/mail.ts";
+import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
 import type { Id } from "../../../lib/ids.ts";
 import { MAX_COMMIT_KEY_BYTES } from "../../../lib/limits.ts";
-import { keys, type OwnerRef } from "../../../lib/store/keys.ts";
 import { keyBytes } from "../../../lib/store/measure.ts";
-import type { AddressRow, MessageRow } from "./payloads/rows.ts";
+import type { AddressRow } from "./payloads/rows.ts";
 import type { Owners, Tx } from "../../outbox/owner.ts";
 import { headerKeys, loadHeader, PARTS, stateKey, textKeys } from "./store.ts";
 import { leaveThread } from "./threads.ts";
@@ -20,7 +22,7 @@ const KEY_BYTES_PER_COMMIT = MAX_COMMIT_KEY_BYTES / 2;
 
 /** Deletes all rows of a message. @returns false if it is not there. */
 export async function eraseMessage(tx: Tx, message: string): Promise<boolean> {
-  const row = await tx.get<MessageRow>(stateKey(tx.owner, "message", message));
+  const row = await tx.get(stateKey(tx.owner, "message", message));
   if (row === null) return false;
   const header = await loadHeader(tx, row);
   for (const key of [...headerKeys(tx.owner, row), ...textKeys(tx.owner, row)]) tx.delete(key);
@@ -36,7 +38,7 @@ export async function* messagesOf(
   owner: OwnerRef,
   thread?: Id<"thread">,
 ): AsyncGenerator<Id<"message">> {
-  const prefix = thread === undefined
+  const prefix: KvKey = thread === undefined
     ? stateKey(owner, "message")
     : stateKey(owner, "thread_message", thread);
   for await (const { key } of kv.list({ prefix })) yield key.at(-1) as Id<"message">;
@@ -74,8 +76,8 @@ export async function eraseIdentity(d: { kv: Kv; owners: Owners }, owner: OwnerR
   await d.owners.run(owner, async (tx) => {
     await erasePage(tx, page);
     if (left) return;
-    tx.delete(keys.ownerOf(owner.id));
-    tx.delete(keys.ownerOfTenant(owner));
+    tx.delete(ownerKeys.ownerOf(owner.id));
+    tx.delete(ownerKeys.ownerOfTenant(owner));
   });
   return left;
 }
@@ -94,13 +96,13 @@ async function erasePage(tx: Tx, page: KvKey[]): Promise<void> {
   const addresses = stateKey(tx.owner, "addresses");
   for (const key of page) {
     if (key.length === addresses.length && key.at(-1) === addresses.at(-1)) {
-      for (const row of await tx.get<AddressRow[]>(addresses) ?? []) freeAddress(tx, row);
+      for (const row of await tx.get(addresses) ?? []) freeAddress(tx, row);
     }
     tx.delete(key);
   }
 }
 
 function freeAddress(tx: Tx, row: AddressRow): void {
-  if (row.status !== "retired") tx.delete(keys.mailAddress(tx.owner.tenant, row.address));
-  if (row.retire_at !== null) tx.delete(keys.retireDue(row.retire_at, row.id, tx.owner));
+  if (row.status !== "retired") tx.delete(mailKeys.mailAddress(tx.owner.tenant, row.address));
+  if (row.retire_at !== null) tx.delete(mailKeys.retireDue(row.retire_at, row.id, tx.owner));
 }

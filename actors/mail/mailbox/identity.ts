@@ -4,7 +4,7 @@
  */
 import { invalidState, notFound } from "../../../lib/errors.ts";
 import type { Id, IdentityId, TenantId } from "../../../lib/ids.ts";
-import { keys } from "../../../lib/store/keys.ts";
+import { ownerKeys } from "../../../lib/store/rows/owners.ts";
 import {
   type Changeable,
   changeable,
@@ -64,8 +64,8 @@ export async function createIdentity(tx: Tx, input: NewIdentity): Promise<Done<I
     row.primary_address = address.address;
   }
   saveIdentity(tx, row);
-  tx.set(keys.ownerOf(tx.owner.id), tx.owner);
-  tx.set(keys.ownerOfTenant(tx.owner), { created_at: tx.now });
+  tx.set(ownerKeys.ownerOf(tx.owner.id), tx.owner);
+  tx.set(ownerKeys.ownerOfTenant(tx.owner), { created_at: tx.now });
   const identity = identityOf(row);
   return done(identity, await emit(tx, identityCreated, { identity }));
 }
@@ -138,7 +138,7 @@ export async function deleteIdentity(
   tx: Tx,
   reason: string,
 ): Promise<{ identity: IdentityShape; erasure: ErasureStart }> {
-  const row = await tx.get<IdentityRow>(stateKey(tx.owner, "identity"));
+  const row = await tx.get(stateKey(tx.owner, "identity"));
   if (row === null) throw notFound("identity");
   const id = (row.erasure_request_id ?? tx.ids.next("erasure")) as Id<"erasure">;
   const next: IdentityRow = row.status === "deleting"

@@ -73,6 +73,6 @@ export async function queueMessage(
 
 const recipientsKey = (tx: Tx, message: string) => stateKey(tx.owner, "recipients", message);
 export const loadRecipients = async (tx: Tx, message: string): Promise<RecipientsRow> =>
-  await tx.get<RecipientsRow>(recipientsKey(tx, message)) ?? {};
+  await tx.get(recipientsKey(tx, message)) ?? {};
 export const saveRecipients = (tx: Tx, message: string, row: RecipientsRow): void =>
   tx.set(recipientsKey(tx, message), row);

@@ -4,10 +4,11 @@ import { emit as emitBuiltIn } from "../../outbox/built_in_event.ts";
 import type { EventType } from "../../outbox/catalogue.ts";
 import { invalidRequest, invalidState, invariant, notFound } from "../../../lib/errors.ts";
 import type { Id, IdentityId } from "../../../lib/ids.ts";
-import { keys, type OwnerRef } from "../../../lib/store/keys.ts";
+import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
 import { MAX_CHUNK_BYTES } from "../../../lib/limits.ts";
-import type { AddressRow, IdentityRow, MessageHeader, MessageRow } from "./payloads/rows.ts";
+import type { AddressRow, IdentityRow, MailboxRows, MessageHeader, MessageRow } from "./payloads/rows.ts";
 import type { Appended, NewEvent, Tx } from "../../outbox/owner.ts";
+import type { Bound } from "../../../lib/store/key.ts";
 
 /** The groups of a mailbox's rows. An erasure of the identity empties them from the last to the first. */
 export const PARTS = [
@@ -39,8 +40,12 @@ export const done = <T>(state: T, ...events: Appended[]): Done<T> => ({
   events,
 });
 
-export const stateKey = (owner: OwnerRef, part: Part, ...rest: string[]) =>
-  keys.ownerState(owner, part, ...rest);
+/** The key of one row of a part or, with less of `rest`, the prefix of several. */
+export const stateKey = <P extends Part>(
+  owner: OwnerRef,
+  part: P,
+  ...rest: string[]
+): Bound<MailboxRows[P]> => ownerKeys.ownerState(owner, part, ...rest);
 
 export const identityId = (tx: Tx): IdentityId => tx.owner.id as IdentityId;
 
@@ -56,7 +61,7 @@ export function emit<S extends z.ZodType>(
 
 /** @throws `identity_not_found`; 409 while it is being deleted, because nothing may happen to it any more. */
 export async function loadIdentity(tx: Tx): Promise<IdentityRow> {
-  const row = await tx.get<IdentityRow>(stateKey(tx.owner, "identity"));
+  const row = await tx.get(stateKey(tx.owner, "identity"));
   if (row === null) throw notFound("identity");
   if (row.status === "deleting") {
     throw invalidState("Cannot change this identity: it is being deleted.", "Use another identity.");
@@ -67,14 +72,14 @@ export async function loadIdentity(tx: Tx): Promise<IdentityRow> {
 export const saveIdentity = (tx: Tx, row: IdentityRow): void => tx.set(stateKey(tx.owner, "identity"), row);
 
 export const loadAddresses = async (tx: Tx): Promise<AddressRow[]> =>
-  await tx.get<AddressRow[]>(stateKey(tx.owner, "addresses")) ?? [];
+  await tx.get(stateKey(tx.owner, "addresses")) ?? [];
 
 export const saveAddresses = (tx: Tx, rows: AddressRow[]): void =>
   tx.set(stateKey(tx.owner, "addresses"), rows);
 
 /** @throws `message_not_found`. */
 export async function loadMessage(tx: Tx, message: Id<"message">): Promise<MessageRow> {
-  const row = await tx.get<MessageRow>(stateKey(tx.owner, "message", message));
+  const row = await tx.get(stateKey(tx.owner, "message", message));
   if (row === null) throw notFound("message");
   return row;
 }
@@ -84,19 +89,19 @@ export const saveMessage = (tx: Tx, row: MessageRow): void =>
 
 export async function loadHeader(tx: Tx, row: MessageRow): Promise<MessageHeader> {
   return JSON.parse(
-    joinChunks(await Promise.all(headerKeys(tx.owner, row).map((key) => tx.get<Uint8Array>(key)))),
+    joinChunks(await Promise.all(headerKeys(tx.owner, row).map((key) => tx.get(key)))),
   );
 }
 
 export const loadText = async (tx: Tx, row: MessageRow): Promise<string> =>
-  joinChunks(await Promise.all(textKeys(tx.owner, row).map((key) => tx.get<Uint8Array>(key))));
+  joinChunks(await Promise.all(textKeys(tx.owner, row).map((key) => tx.get(key))));
 
 export const headerKeys = (owner: OwnerRef, row: MessageRow) =>
   chunkKeys(owner, "header", row.id, row.header_chunks);
 export const textKeys = (owner: OwnerRef, row: MessageRow) =>
   chunkKeys(owner, "text", row.id, row.text_chunks);
 
-const chunkKeys = (owner: OwnerRef, part: Part, id: string, count: number) =>
+const chunkKeys = (owner: OwnerRef, part: "header" | "text", id: string, count: number) =>
   Array.from({ length: count }, (_, index) => stateKey(owner, part, id, chunkName(index)));
 
 /**

@@ -32,7 +32,7 @@ export async function suppress(
   input: NewSuppression,
 ): Promise<Done<SuppressionRow>> {
   const key = stateKey(tx.owner, "suppression", suppressionHash(hashKey, input.address));
-  const before = await tx.get<SuppressionRow>(key);
+  const before = await tx.get(key);
   const row: SuppressionRow = before ?? {
     address_hint: maskAddress(input.address),
     reason: input.reason,

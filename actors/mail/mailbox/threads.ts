@@ -18,7 +18,7 @@ export async function findThread(
   const answered = new Set([mail.in_reply_to, ...mail.references.toReversed()]);
   for (const rfcId of [...answered].slice(0, MAX_LOOKED_UP)) {
     if (rfcId === null) continue;
-    const known = await tx.get<RfcIdRow>(stateKey(tx.owner, "rfc_id", rfcId));
+    const known = await tx.get(stateKey(tx.owner, "rfc_id", rfcId));
     if (known !== null) return known.thread as Id<"thread">;
   }
   return null;
@@ -33,7 +33,7 @@ export async function enterThread(
   entry: { thread: Id<"thread">; message: string; rfcId: string | null; mustExist: Id<"thread"> | undefined },
 ): Promise<void> {
   const key = stateKey(tx.owner, "thread", entry.thread);
-  const thread = await tx.get<ThreadRow>(key);
+  const thread = await tx.get(key);
   if (thread === null && entry.mustExist !== undefined) {
     throw badField("thread_id", "is no thread of this identity");
   }
@@ -42,7 +42,7 @@ export async function enterThread(
   if (entry.rfcId === null) return;
   const rfc = stateKey(tx.owner, "rfc_id", entry.rfcId);
   // Two mails may carry the same Message-ID. Replies then belong to the first one's thread.
-  if (await tx.get<RfcIdRow>(rfc) !== null) return;
+  if (await tx.get(rfc) !== null) return;
   tx.set(rfc, { message: entry.message, thread: entry.thread } satisfies RfcIdRow);
 }
 
@@ -52,11 +52,11 @@ export async function leaveThread(
   entry: { thread: string; message: string; rfcId: string | null },
 ): Promise<void> {
   const key = stateKey(tx.owner, "thread", entry.thread);
-  const thread = await tx.get<ThreadRow>(key);
+  const thread = await tx.get(key);
   if (thread !== null && thread.messages > 1) tx.set(key, { ...thread, messages: thread.messages - 1 });
   else tx.delete(key);
   tx.delete(stateKey(tx.owner, "thread_message", entry.thread, entry.message));
   if (entry.rfcId === null) return;
   const rfc = stateKey(tx.owner, "rfc_id", entry.rfcId);
-  if ((await tx.get<RfcIdRow>(rfc))?.message === entry.message) tx.delete(rfc);
+  if ((await tx.get(rfc))?.message === entry.message) tx.delete(rfc);
 }

@@ -3,11 +3,13 @@
  * There is no transaction, but an identity or a message is read in one snapshot.
  */
 import { invariant, notFound } from "../../../lib/errors.ts";
-import type { OwnerRef, TenantRow } from "../../../lib/store/keys.ts";
+import { getAll, type Kv } from "../../../lib/store/kv.ts";
+import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
+import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { MAX_GET_MANY_KEYS } from "../../../lib/limits.ts";
 import { addressOf, identityOf } from "./payloads/identity.ts";
 import { summarize } from "./payloads/message.ts";
-import type { AddressRow, IdentityRow, MessageHeader, MessageRow, RecipientsRow } from "./payloads/rows.ts";
+import type { MessageHeader, MessageRow, RecipientsRow } from "./payloads/rows.ts";
 import type {
   AddressShape,
   Attachment,
@@ -18,8 +20,6 @@ import type {
   Trust,
 } from "./payloads/shapes.ts";
 import { capUtf8, textBytes } from "../../../lib/text.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
-import { getAll } from "../../../lib/store/events/event_store.ts";
 import { headerKeys, joinChunks, stateKey, textKeys } from "./store.ts";
 
 /** An identity with its addresses. */
@@ -27,7 +27,7 @@ export type IdentityView = IdentityShape & { addresses: AddressShape[] };
 
 /** @throws `identity_not_found`. */
 export async function viewIdentity(kv: Kv, owner: OwnerRef): Promise<IdentityView> {
-  const [row, addresses] = await kv.getMany<[IdentityRow, AddressRow[]]>([
+  const [row, addresses] = await kv.getMany([
     stateKey(owner, "identity"),
     stateKey(owner, "addresses"),
   ]);
@@ -37,7 +37,7 @@ export async function viewIdentity(kv: Kv, owner: OwnerRef): Promise<IdentityVie
 
 /** Identities of a tenant in the order asked for; null where one is gone. */
 export async function viewIdentities(kv: Kv, owners: OwnerRef[]): Promise<(IdentityShape | null)[]> {
-  const rows = await getAll<IdentityRow>(kv, owners.map((owner) => stateKey(owner, "identity")));
+  const rows = await getAll(kv, owners.map((owner) => stateKey(owner, "identity")));
   return rows.map(({ value }) => value === null ? null : identityOf(value));
 }
 
@@ -61,20 +61,20 @@ export async function viewMessage(
   message: string,
 ): Promise<MessageView> {
   const rowKey = stateKey(owner, "message", message);
-  const { value: first } = await kv.get<MessageRow>(rowKey);
+  const { value: first } = await kv.get(rowKey);
   if (first === null) throw notFound("message");
   const header = headerKeys(owner, first), text = textKeys(owner, first);
-  const wanted = [rowKey, stateKey(owner, "recipients", message), ...header, ...text];
+  const wanted = [rowKey, stateKey(owner, "recipients", message), ...header, ...text] as const;
   // One commit wrote the header and an event that holds it, too. So a header has six chunks at most.
   invariant(wanted.length <= MAX_GET_MANY_KEYS, "O1");
-  const [row, recipients, ...chunks] = (await kv.getMany<unknown[]>(wanted)).map(({ value }) => value);
+  const [{ value: row }, { value: recipients }, ...chunks] = await kv.getMany(wanted);
   if (row === null) throw notFound("message");
-  const parts = chunks as (Uint8Array | null)[];
+  const parts = chunks.map(({ value }) => value);
   return shown(
-    row as MessageRow,
+    row,
     JSON.parse(joinChunks(parts.slice(0, header.length))),
     joinChunks(parts.slice(header.length)),
-    recipients as RecipientsRow | null,
+    recipients,
     textBytes(tenant.policy.webhook_text_bytes),
   );
 }
@@ -107,7 +107,7 @@ export async function viewSummaries(
   rows: MessageRow[],
 ): Promise<(MessageSummary | null)[]> {
   const wanted = rows.map((row) => headerKeys(owner, row));
-  const chunks = await getAll<Uint8Array>(kv, wanted.flat());
+  const chunks = await getAll(kv, wanted.flat());
   let at = 0;
   return rows.map((row, i) => {
     const parts = chunks.slice(at, at += wanted[i]!.length).map(({ value }) => value);

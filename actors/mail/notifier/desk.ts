@@ -4,20 +4,19 @@
  * A notification is made from the mailbox as it is then. So mail that was erased meanwhile is not in it.
  */
 import type { Id, Ids, TenantId } from "../../../lib/ids.ts";
+import { getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import {
-  keys,
+  mailKeys,
   type NotificationPref,
   type NotificationRow,
   type NotifyRow,
-  type OwnerRef,
-} from "../../../lib/store/keys.ts";
+} from "../../../lib/store/rows/mail.ts";
+import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import { NOTIFICATION_SHOWN_MS } from "../../../lib/limits.ts";
 import { expired, type MailNews, needsReply, noted, NOTHING, ripe, told, visible } from "./notify.ts";
-import type { MessageRow } from "../mailbox/payloads/rows.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
-import type { Kv, Write } from "../../../lib/store/kv.ts";
 import { change } from "../../../lib/store/change.ts";
-import { getAll } from "../../../lib/store/events/event_store.ts";
+import { stateKey } from "../mailbox/store.ts";
 
 export interface DeskDeps {
   kv: Kv;
@@ -38,11 +37,11 @@ export async function updateNotifications(
   user: Id<"user">,
   news: readonly MailNews[],
 ): Promise<void> {
-  const key = keys.notify(tenant, user);
+  const key = mailKeys.notify(tenant, user);
   await change(d.committer, `notify ${tenant} ${user}`, async () => {
-    const [found, pref] = await getAll<unknown>(d.kv, [key, keys.notificationPref(tenant, user)]);
-    const before = found!.value as NotifyRow | null ?? NOTHING;
-    const wanted = pref!.value as NotificationPref | null;
+    const [found, pref] = await d.kv.getMany([key, mailKeys.notificationPref(tenant, user)]);
+    const before = found.value ?? NOTHING;
+    const wanted = pref.value;
     const now = d.now();
     const writes: Write[] = [];
     let row = before;
@@ -53,15 +52,15 @@ export async function updateNotifications(
       if (ripe(row, now)) {
         const notification = await compose(d, tenant, user, row, wanted);
         if (notification !== null) {
-          const at = keys.notification(tenant, notification.id);
-          writes.push({ op: "set", key: at, value: notification, expireIn: NOTIFICATION_SHOWN_MS });
+          const at = mailKeys.notification(tenant, notification.id);
+          writes.push(setRow(at, notification, { expireIn: NOTIFICATION_SHOWN_MS }));
         }
         row = told(row);
       }
     }
     if (row === before) return { unit: null, result: undefined };
     writes.push(...moved(tenant, user, before.due, row.due));
-    writes.push(row.due === null ? { op: "delete", key } : { op: "set", key, value: row });
+    writes.push(row.due === null ? { op: "delete", key } : setRow(key, row));
     return { unit: { checks: [{ key, versionstamp: found!.versionstamp }], writes }, result: undefined };
   });
 }
@@ -69,8 +68,8 @@ export async function updateNotifications(
 function moved(tenant: TenantId, user: Id<"user">, from: number | null, to: number | null): Write[] {
   if (from === to) return [];
   const writes: Write[] = [];
-  if (from !== null) writes.push({ op: "delete", key: keys.notifyDue(from, tenant, user) });
-  if (to !== null) writes.push({ op: "set", key: keys.notifyDue(to, tenant, user), value: true });
+  if (from !== null) writes.push({ op: "delete", key: mailKeys.notifyDue(from, tenant, user) });
+  if (to !== null) writes.push(setRow(mailKeys.notifyDue(to, tenant, user), true));
   return writes;
 }
 
@@ -82,11 +81,11 @@ async function compose(
   { counted }: NotifyRow,
   { filter }: NotificationPref,
 ): Promise<NotificationRow | null> {
-  const rows = await getAll<MessageRow>(
+  const rows = await getAll(
     d.kv,
     counted.map(({ identity, message }) => {
       const mailbox: OwnerRef = { kind: "mailbox", tenant, id: identity };
-      return keys.ownerState(mailbox, "message", message);
+      return stateKey(mailbox, "message", message);
     }),
   );
   const seen = counted.flatMap((mail, i) => {

@@ -10,9 +10,12 @@
  */
 import { type ApiError, invalidRequest } from "../../../lib/errors.ts";
 import type { Id, TenantId } from "../../../lib/ids.ts";
-import { type KeyRow, keys, type NotificationPref, type TenantRow, within } from "../../../lib/store/keys.ts";
+import { within } from "../../../lib/store/key.ts";
+import { setRow, type Write } from "../../../lib/store/kv.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import { mailKeys, type NotificationPref } from "../../../lib/store/rows/mail.ts";
+import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import type { Write } from "../../../lib/store/kv.ts";
 import { auditWrites } from "../../accounts/audit.ts";
 import { change } from "../../../lib/store/change.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
@@ -103,7 +106,7 @@ export function makeNotifier(d: NotifierDeps): Notifier {
     const { revision } = inbox;
     const followers: Id<"user">[] = [];
     for await (
-      const { key, value } of d.kv.list<NotificationPref>({ prefix: keys.notificationPrefs(tenant) })
+      const { key, value } of d.kv.list({ prefix: mailKeys.notificationPrefs(tenant) })
     ) {
       if (value.mode !== "off") followers.push(key[2] as Id<"user">);
     }
@@ -123,7 +126,7 @@ export function makeNotifier(d: NotifierDeps): Notifier {
 
   async function sweep(): Promise<void> {
     const due: [TenantId, Id<"user">][] = [];
-    const dues = keys.notifyDues();
+    const dues = mailKeys.notifyDues();
     const rows = d.kv.list({ prefix: dues, end: within(dues, d.now() + 1) }, { limit: DUE_PER_SWEEP });
     for await (const { key } of rows) due.push([key[2] as TenantId, key[3] as Id<"user">]);
     for (const [tenant, user] of due) await updateNotifications(d, tenant, user, []);
@@ -146,13 +149,13 @@ export async function setPreference(
 ): Promise<NotificationPref> {
   const value: NotificationPref = { ...pref, updated_at: d.now() };
   return await change(d.committer, `notification-preferences ${tenant.id}`, async () => {
-    const key = keys.notificationPref(tenant.id, user);
-    const prefix = keys.notificationPrefs(tenant.id);
+    const key = mailKeys.notificationPref(tenant.id, user);
+    const prefix = mailKeys.notificationPrefs(tenant.id);
     const rows = await Array.fromAsync(d.kv.list({ prefix }, { limit: MAX_FOLLOWERS + 1 }));
     const mine = await d.kv.get(key);
     if (mine.value === null && rows.length >= MAX_FOLLOWERS) throw tooMany();
     const writes: Write[] = [
-      { op: "set", key, value },
+      setRow(key, value),
       ...auditWrites(d, {
         action: "notification_preference.set",
         by,

@@ -8,7 +8,7 @@
  * - A mail counts once. Whether it is visible is decided when the notification is made (`desk.ts`), not here.
  */
 import type { Id, IdentityId } from "../../../lib/ids.ts";
-import type { NotificationPref, NotifyRow } from "../../../lib/store/keys.ts";
+import type { NotificationPref, NotifyRow } from "../../../lib/store/rows/mail.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import type { MessageRow } from "../mailbox/payloads/rows.ts";
 

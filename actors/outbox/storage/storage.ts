@@ -14,10 +14,10 @@ import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { Ports, Timers } from "../../../lib/runtime/ports.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import { bytesOf } from "../../../lib/store/events/event_index.ts";
-import { getAll, type StoredEvent } from "../../../lib/store/events/event_store.ts";
+import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { tenantKeys, type TenantRow, type UsageRow } from "../../../lib/store/rows/tenants.ts";
 import { addUp, totalOf } from "../../../lib/store/events/usage.ts";
-import { keys, type TenantRow, type UsageRow } from "../../../lib/store/keys.ts";
-import type { Kv, Write } from "../../../lib/store/kv.ts";
 import { DiskWatch } from "./disk_watch.ts";
 import { diskLow, quotaReached } from "./refusals.ts";
 
@@ -99,7 +99,7 @@ export class Storage {
 
   /** How full tenants are. One alone is added up first, as far as that is quick. */
   async usageOf(tenants: readonly TenantRow[]): Promise<Usage[]> {
-    const rows = await getAll<UsageRow>(this.d.kv, tenants.map(({ id }) => keys.usage(id)));
+    const rows = await getAll(this.d.kv, tenants.map(({ id }) => tenantKeys.usage(id)));
     const known = tenants.map((tenant, i) => this.#take(tenant, rows[i]!.value));
     if (tenants.length === 1 && this.d.now() - known[0]!.until > STALE_MS) {
       await this.#add(tenants[0]!, known[0]!);
@@ -174,15 +174,15 @@ export class Storage {
   }
 
   async #addNow(tenant: TenantRow): Promise<void> {
-    const { kv, committer, now } = this.d, key = keys.usage(tenant.id);
-    const { value, versionstamp } = await kv.get<UsageRow>(key);
+    const { kv, committer, now } = this.d, key = tenantKeys.usage(tenant.id);
+    const { value, versionstamp } = await kv.get(key);
     const windowMs = tenant.policy.retention.events_days * DAY_MS;
     const { row, complete } = await addUp(kv, tenant.id, value, windowMs, now());
     if (complete) this.#behind.delete(tenant.id);
     else this.#behind.set(tenant.id, tenant);
     // Most tenants are idle. Their rows stay as they are.
     const same = complete && JSON.stringify(row.parts) === JSON.stringify(value?.parts ?? []);
-    const writes: Write[] = same ? [] : [{ op: "set", key, value: row }];
+    const writes: Write[] = same ? [] : [setRow(key, row)];
     const written = same || (await committer.commit({ checks: [{ key, versionstamp }], writes })).ok;
     if (written) this.#take(tenant, row); // else another instance was faster, and its row is read soon
   }

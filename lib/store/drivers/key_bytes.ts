@@ -7,7 +7,8 @@
  * `tests/store/kv_conformance_test.ts` holds it to the real store.
  */
 import { Buffer } from "node:buffer";
-import type { KvKey } from "../kv.ts";
+import type { KvKey, KvKeyPart } from "../key.ts";
+import type { KvListSelector } from "../kv.ts";
 
 /** First byte of a part. Bytes < strings < bigints < numbers < booleans. */
 const BYTES = 0x01, STRING = 0x02, ZERO = 0x14, NUMBER = 0x21, FALSE = 0x26, TRUE = 0x27;
@@ -64,7 +65,7 @@ function bigint(value: bigint): string {
 
 /** The key that was encoded. */
 export function decodeKey(bytes: Buffer): KvKey {
-  const key: Deno.KvKeyPart[] = [];
+  const key: KvKeyPart[] = [];
   for (let at = 0; at < bytes.length;) {
     const type = bytes[at++]!;
     if (type === STRING || type === BYTES) {
@@ -101,7 +102,7 @@ function numberAt(bytes: Buffer, at: number): number {
 }
 
 /** What a list goes over: start ≤ key < end, encoded. @throws TypeError for a selector that Deno KV refuses. */
-export function boundsOf(selector: Deno.KvListSelector): { start: string; end: string } {
+export function boundsOf(selector: KvListSelector): { start: string; end: string } {
   const { prefix, start, end } = selector as { prefix?: KvKey; start?: KvKey; end?: KvKey };
   if (prefix !== undefined && start !== undefined && end !== undefined) {
     throw new TypeError("Selector can not specify both 'start' and 'end' key when specifying 'prefix'");

@@ -17,8 +17,9 @@
 import { DAY_MS, SECOND_MS } from "../../limits.ts";
 import type { Timers } from "../../runtime/ports.ts";
 import { pause } from "../../runtime/waits.ts";
-import { keys } from "../keys.ts";
-import type { Atomic, Check, Kv, KvKey } from "../kv.ts";
+import type { Key } from "../key.ts";
+import type { Atomic, Check, Kv } from "../kv.ts";
+import { storeKeys } from "../rows/store.ts";
 import { StoreError } from "../store_fault.ts";
 import type { Answers } from "./answers.ts";
 
@@ -36,7 +37,7 @@ const MAX_WRITES = 500;
 const AGAIN_MS = SECOND_MS;
 
 interface Slot {
-  key: KvKey;
+  key: Key<number>;
   /** Version of its witness after the last write. Null: it was never written. */
   versionstamp: string | null;
   /** Number of the last write. */
@@ -133,7 +134,7 @@ export class KnownCommits {
         }
         const { value, versionstamp } = await this.d.answers.once(
           "read",
-          () => this.kv.get<number>(slot.key),
+          () => this.kv.get(slot.key),
         );
         if (versionstamp === slot.versionstamp) continue;
         slot.versionstamp = versionstamp;
@@ -165,7 +166,12 @@ export class KnownCommits {
   }
 
   #newSlot(): Slot {
-    return { key: keys.witness(this.d.instance, this.#slots++), versionstamp: null, writes: 0, usedAt: 0 };
+    return {
+      key: storeKeys.witness(this.d.instance, this.#slots++),
+      versionstamp: null,
+      writes: 0,
+      usedAt: 0,
+    };
   }
 }
 

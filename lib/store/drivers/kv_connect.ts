@@ -1,7 +1,7 @@
 /** What the stores have in common that Deno's client reaches over the protocol KV Connect. */
 import { MAX_CHECKS_PER_COMMIT, SECOND_MS } from "../../limits.ts";
-import { keys } from "../keys.ts";
 import type { Kv } from "../kv.ts";
+import { storeKeys } from "../rows/store.ts";
 import { isMalformed } from "./answers.ts";
 import type { Abilities, Opened, StorePorts } from "./driver.ts";
 import { overNetwork } from "./over_network.ts";
@@ -30,7 +30,7 @@ export async function connect(client: Kv, ports: StorePorts): Promise<Opened> {
 }
 
 async function checksOf(client: Kv): Promise<number> {
-  const operation = client.atomic(), nothing = { key: keys.witness("", 0), versionstamp: null };
+  const operation = client.atomic(), nothing = { key: storeKeys.witness("", 0), versionstamp: null };
   for (let i = 0; i < MAX_CHECKS_PER_COMMIT; i++) operation.check(nothing);
   try {
     await operation.commit();

@@ -2,7 +2,8 @@
  * A store behind a network, as the rest of the system may use it: the result of every commit is known, and no
  * read waits for ever.
  */
-import type { Kv } from "../kv.ts";
+import type { KvKey } from "../key.ts";
+import type { Kv, KvEntry, KvListOptions, KvListSelector } from "../kv.ts";
 import { Answers } from "./answers.ts";
 import type { StorePorts } from "./driver.ts";
 import { KnownCommits } from "./known_commits.ts";
@@ -19,8 +20,8 @@ export function overNetwork(
   const answers = new Answers(ports.timers, ports.clock);
   const commits = new KnownCommits(kv, { ...ports, instance: ports.ids.ulid(), answers, truthful });
   const port: Kv = {
-    get: (key, options) => answers.read(() => kv.get(key, options)),
-    getMany: (keys, options) => answers.read(() => kv.getMany(keys, options)),
+    get: (key) => answers.read(() => kv.get(key)),
+    getMany: (keys) => answers.read(() => kv.getMany(keys)),
     list: (selector, options) => inPages(kv, answers, selector, options),
     listenQueue: (handler) => kv.listenQueue(handler),
     atomic: () => commits.atomic(),
@@ -38,14 +39,14 @@ const PAGE = 100;
 async function* inPages<T>(
   kv: Kv,
   answers: Answers,
-  selector: Deno.KvListSelector,
-  options: Deno.KvListOptions = {},
-): AsyncGenerator<Deno.KvEntry<T>> {
+  selector: KvListSelector<T>,
+  options: KvListOptions = {},
+): AsyncGenerator<KvEntry<T>> {
   let left = options.limit ?? Infinity, rest = selector;
   while (left > 0) {
     const limit = Math.min(left, options.batchSize ?? PAGE), from = rest;
     const page = await answers.read(() =>
-      Array.fromAsync(kv.list<T>(from, { ...options, limit, batchSize: limit }))
+      Array.fromAsync(kv.list(from, { ...options, limit, batchSize: limit }))
     );
     yield* page;
     if (page.length < limit) return;
@@ -55,11 +56,11 @@ async function* inPages<T>(
   }
 }
 
-function beyond(last: Deno.KvKey, selector: Deno.KvListSelector): Deno.KvListSelector {
+function beyond<T>(last: KvKey, selector: KvListSelector<T>): KvListSelector<T> {
   const start = [...last, new Uint8Array()]; // no key lies between the two
   return "end" in selector ? { start, end: selector.end } : { prefix: selector.prefix, start };
 }
 
-function upTo(end: Deno.KvKey, selector: Deno.KvListSelector): Deno.KvListSelector {
+function upTo<T>(end: KvKey, selector: KvListSelector<T>): KvListSelector<T> {
   return "start" in selector ? { start: selector.start, end } : { prefix: selector.prefix, end };
 }

@@ -7,9 +7,9 @@
  * The block's key ends in the first of their ids. Blocks of several commits and isolates may overlap inside a
  * bucket, never across two, so a reader merges bucket by bucket.
  */
-import { after, within } from "../keys.ts";
+import { after, type KvKey, type Prefix, within } from "../key.ts";
+import type { Kv } from "../kv.ts";
 import { MAX_BLOCK_BYTES } from "../../limits.ts";
-import type { Kv, KvKey } from "../kv.ts";
 
 /** The first characters of a ULID name its bucket: all of its time but the last five bits. */
 export const BUCKET_CHARS = 9;
@@ -62,7 +62,7 @@ export interface Range {
 
 /** How a family is read. */
 export interface Blocks<V, E> {
-  family: KvKey;
+  family: Prefix<V>;
   /** Characters in front of the ULID in a position. */
   prefix: number;
   /** What a row holds, in any order. */
@@ -79,7 +79,7 @@ export async function* entriesIn<V, E>(kv: Kv, blocks: Blocks<V, E>, range: Rang
     entries.sort((a, b) => (blocks.at(a) < blocks.at(b)) === reverse ? 1 : -1);
   let bucket = "", entries: E[] = [];
   // A block that begins before `from` may reach beyond it, but not out of its bucket.
-  for await (const row of rowsIn<V>(kv, blocks.family, { from: bucketOf(from), to, reverse })) {
+  for await (const row of rowsIn(kv, blocks.family, { from: bucketOf(from), to, reverse })) {
     if (bucketOf(row.position) !== bucket) {
       yield* inOrder(entries);
       bucket = bucketOf(row.position);
@@ -97,14 +97,14 @@ export async function* entriesIn<V, E>(kv: Kv, blocks: Blocks<V, E>, range: Rang
 const FIRST_READ = 16, LARGEST_READ = 256;
 
 /** Rows of a family whose keys end in positions, in reads that grow. */
-export async function* rowsIn<V>(kv: Kv, family: KvKey, { from = "", to, reverse = false }: Range) {
+export async function* rowsIn<V>(kv: Kv, family: Prefix<V>, { from = "", to, reverse = false }: Range) {
   if (to !== undefined && from >= to) return;
   // Positions are texts. A number sorts behind them all.
   let start = within(family, from), end = within(family, to ?? 0);
   for (let size = FIRST_READ;; size = Math.min(2 * size, LARGEST_READ)) {
     let read = 0, last: KvKey = start;
     const options = { reverse, limit: size, batchSize: size };
-    for await (const { key, value, versionstamp } of kv.list<V>({ start, end }, options)) {
+    for await (const { key, value, versionstamp } of kv.list({ start, end }, options)) {
       read++;
       last = key;
       yield { position: key.at(-1) as string, key, value, versionstamp };

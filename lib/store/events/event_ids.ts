@@ -20,10 +20,12 @@ import {
   type TenantId,
 } from "../../ids.ts";
 import { MAX_EVENTS_OF_ID } from "../../limits.ts";
-import { after, type EventAlias, type EventIndexRow, keys, type Scope } from "../keys.ts";
-import type { Kv } from "../kv.ts";
+import { readRows } from "./event_store.ts";
+import { after } from "../key.ts";
+import { getAll, type Kv, type KvEntry } from "../kv.ts";
+import { type EventAlias, type EventIndexRow, eventKeys } from "../rows/events.ts";
+import { type Scope, tenantKeys } from "../rows/tenants.ts";
 import { eventRowOf, type StoredRow } from "./event_row.ts";
-import { getAll, readRows } from "./event_store.ts";
 import type { Range } from "./blocks.ts";
 
 /** What the API shows as `event_id` of events: for each that has one, what a repeat of it is known by. */
@@ -39,7 +41,7 @@ export async function givenIds(
     if (id !== idOfKey(key)) found.set(key, id);
     else if (given) asked.add(key);
   }
-  for (const { key, value } of await getAll<GivenId>(kv, [...asked].map(keys.eventGiven))) {
+  for (const { key, value } of await getAll(kv, [...asked].map(eventKeys.eventGiven))) {
     if (value !== null) found.set(key[1] as EventKey, value);
   }
   return found;
@@ -70,7 +72,7 @@ export async function keysOfIds(
   const found = await Promise.all(ids.map(async (id) => {
     const key = parseId("event", id)?.slice(4) as EventKey | undefined;
     const [row, given] = await Promise.all([
-      key === undefined ? null : kv.get(keys.event(key)).then(({ value }) => eventRowOf(key, value)),
+      key === undefined ? null : kv.get(eventKeys.event(key)).then(({ value }) => eventRowOf(key, value)),
       keysOfGiven(kv, id as GivenId, tenants),
     ]);
     if (row !== null && row.id === undefined && sees(row)) return [key!];
@@ -100,17 +102,17 @@ export async function* newestNamed(
 async function tenantsOf(kv: Kv, scope: Scope): Promise<TenantId[] | null> {
   if (scope.level === "platform") return null;
   if (scope.level === "tenant") return [scope.tenant];
-  const rows = kv.list({ prefix: keys.tenantsOfPartner(scope.partner) }, { batchSize: 500 });
+  const rows = kv.list({ prefix: tenantKeys.tenantsOfPartner(scope.partner) }, { batchSize: 500 });
   return await Array.fromAsync(rows, ({ key }) => key.at(-1) as TenantId);
 }
 
 async function keysOfGiven(kv: Kv, id: GivenId, tenants: readonly TenantId[] | null): Promise<EventKey[]> {
-  if (tenants === null) return await someOf(kv.list<EventAlias>({ prefix: keys.eventAliases(id) }));
+  if (tenants === null) return await someOf(kv.list({ prefix: eventKeys.eventAliases(id) }));
   return (await Promise.all(SOURCE_NAMES.map((kind) => someOf(aliasesOf(kv, id, kind, tenants))))).flat();
 }
 
 /** One more than an id may name, at most. */
-async function someOf(aliases: AsyncIterable<Deno.KvEntry<EventAlias>>): Promise<EventKey[]> {
+async function someOf(aliases: AsyncIterable<KvEntry<EventAlias>>): Promise<EventKey[]> {
   const found: EventKey[] = [];
   for await (const { value } of aliases) if (found.push(value.key) > MAX_EVENTS_OF_ID) break;
   return found;
@@ -120,10 +122,10 @@ async function someOf(aliases: AsyncIterable<Deno.KvEntry<EventAlias>>): Promise
 async function* aliasesOf(kv: Kv, id: GivenId, kind: EventSource, tenants: readonly TenantId[]) {
   const mine = new Set(tenants);
   for (let next = 0; next !== -1 && next < tenants.length;) {
-    const start = keys.eventAliasesOf(id, kind, tenants[next]!);
-    const end = after(keys.eventAliasesOf(id, kind, tenants.at(-1)!));
+    const start = eventKeys.eventAliasesOf(id, kind, tenants[next]!);
+    const end = after(eventKeys.eventAliasesOf(id, kind, tenants.at(-1)!));
     next = -1;
-    for await (const entry of kv.list<EventAlias>({ start, end })) {
+    for await (const entry of kv.list({ start, end })) {
       const tenant = entry.key[3] as TenantId;
       if (mine.has(tenant)) yield entry;
       else {

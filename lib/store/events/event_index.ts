@@ -10,9 +10,11 @@
  */
 import type { EventKey, TenantId } from "../../ids.ts";
 import { EVENT_OVERHEAD_BYTES } from "../../limits.ts";
-import { type EventBlock, type EventIndex, type EventIndexRow, keys, type Scope } from "../keys.ts";
+import type { Prefix } from "../key.ts";
+import { type Kv, setRow, type Write } from "../kv.ts";
+import { type EventBlock, type EventIndex, type EventIndexRow, eventKeys } from "../rows/events.ts";
+import type { Scope } from "../rows/tenants.ts";
 import type { Room } from "../commit_batch.ts";
-import type { Kv, KvKey, Write } from "../kv.ts";
 import {
   type Blocks,
   BUCKET_CHARS,
@@ -59,8 +61,8 @@ const sharesBlock = (event: StoredEvent, other: StoredEvent | undefined): boolea
 
 function pushBlocks(writes: Write[], events: readonly StoredEvent[]): void {
   for (const { first: { key, tenant, partner }, text } of inBlocks(events, textOf)) {
-    if (tenant !== null) writes.push({ op: "set", key: keys.eventOfTenant(tenant, key), value: text });
-    if (partner !== null) writes.push({ op: "set", key: keys.eventOfPartner(partner, key), value: text });
+    if (tenant !== null) writes.push(setRow(eventKeys.eventOfTenant(tenant, key), text));
+    if (partner !== null) writes.push(setRow(eventKeys.eventOfPartner(partner, key), text));
   }
 }
 
@@ -104,7 +106,7 @@ export interface IndexEntry extends EventIndexRow {
 }
 
 /** The events of an index in the order of their keys. It reads only as far as the caller asks. */
-export function eventsIn(kv: Kv, family: KvKey, range: Range = {}): AsyncGenerator<IndexEntry> {
+export function eventsIn(kv: Kv, family: Prefix<EventIndex>, range: Range = {}): AsyncGenerator<IndexEntry> {
   const blocks: Blocks<EventIndex, IndexEntry> = {
     family,
     prefix: 0,
@@ -120,19 +122,21 @@ export function eventsIn(kv: Kv, family: KvKey, range: Range = {}): AsyncGenerat
  */
 export async function* keysOfScope(kv: Kv, scope: Scope, range: Range): AsyncGenerator<EventKey> {
   if (scope.level === "platform") {
-    for await (const { position } of rowsIn(kv, keys.events(), range)) yield position as EventKey;
+    for await (const { position } of rowsIn(kv, eventKeys.events(), range)) yield position as EventKey;
     return;
   }
   const family = scope.level === "tenant"
-    ? keys.eventsOfTenant(scope.tenant)
-    : keys.eventsOfPartner(scope.partner);
+    ? eventKeys.eventsOfTenant(scope.tenant)
+    : eventKeys.eventsOfPartner(scope.partner);
   for await (const { key } of eventsIn(kv, family, range)) yield key;
 }
 
 /** The source of a list of a tenant's events, newest first (`routes/server/cursor.ts`). */
 export async function* newestOf(kv: Kv, tenant: TenantId, bounds: Range) {
   const range = { ...bounds, reverse: true };
-  for await (const value of eventsIn(kv, keys.eventsOfTenant(tenant), range)) yield { id: value.key, value };
+  for await (const value of eventsIn(kv, eventKeys.eventsOfTenant(tenant), range)) {
+    yield { id: value.key, value };
+  }
 }
 
 /** The position right behind a key. A scan that has seen the key goes on there. */

@@ -29,7 +29,7 @@ import { Buffer } from "node:buffer";
 import { API_VERSIONS, envelopeHead } from "../../envelope.ts";
 import { invariant } from "../../errors.ts";
 import { type EventId, type EventKey, idOfKey, PREFIX, SOURCE_NAMES, ulidTime } from "../../ids.ts";
-import type { EventRow } from "../keys.ts";
+import type { EventRow } from "../rows/events.ts";
 
 /** A row as readers see it. `body` is put together when it is first asked for. */
 export interface StoredRow extends EventRow {

@@ -7,9 +7,10 @@
 import { invariant } from "../../errors.ts";
 import { encodeEventRow, eventRowOf, type StoredRow } from "./event_row.ts";
 import { type EndpointId, type EventId, type EventKey, type GivenId, idOfKey } from "../../ids.ts";
-import { after, type EventIndexRow, type EventRow, keys } from "../keys.ts";
+import { after } from "../key.ts";
+import { getAll, type Kv, setRow, type Write } from "../kv.ts";
+import { type EventIndexRow, eventKeys, type EventRow } from "../rows/events.ts";
 import { MAX_CHUNK_BYTES, MAX_GET_MANY_KEYS } from "../../limits.ts";
-import type { Kv, KvKey, Write } from "../kv.ts";
 import { ENDPOINT_EVENTS, type MatchEvent } from "../../match.ts";
 
 /** An event as the pipeline carries it. `body` is the envelope bytes, null when the payload was erased. */
@@ -53,28 +54,23 @@ export function eventWrites(event: StoredEvent, { given, message }: EventAbout =
   };
   if (event.id.slice(4) !== key) row.id = event.id;
   if (given !== undefined) row.given = true;
-  const writes: Write[] = [{
-    op: "set",
-    key: keys.event(key),
-    value: encodeEventRow(key, row),
-    fresh: true,
-  }];
+  const writes: Write[] = [setRow(eventKeys.event(key), encodeEventRow(key, row), { fresh: true })];
   for (let i = 0; i < chunks; i++) {
     const part = body.slice(i * MAX_CHUNK_BYTES, (i + 1) * MAX_CHUNK_BYTES);
-    writes.push({ op: "set", key: keys.eventChunk(key, i), value: part, fresh: true });
+    writes.push(setRow(eventKeys.eventChunk(key, i), part, { fresh: true }));
   }
   if (event.tenant === null) {
     const index: EventIndexRow = { type: event.type, identity: event.identity, owner: event.owner };
-    writes.push({ op: "set", key: keys.platformEvent(key), value: index });
+    writes.push(setRow(eventKeys.platformEvent(key), index));
   }
-  if (message !== undefined) writes.push({ op: "set", key: keys.eventOfMessage(message, key), value: true });
+  if (message !== undefined) writes.push(setRow(eventKeys.eventOfMessage(message, key), true));
   if (given !== undefined) {
-    writes.push({ op: "set", key: keys.eventGiven(key), value: given, fresh: true });
+    writes.push(setRow(eventKeys.eventGiven(key), given, { fresh: true }));
   }
   const alias = given ?? row.id;
   if (alias !== undefined && event.tenant !== null) {
     const producer = { kind: event.kind, tenant: event.tenant, id: event.owner };
-    writes.push({ op: "set", key: keys.eventAlias(alias, producer), value: { key } });
+    writes.push(setRow(eventKeys.eventAlias(alias, producer), { key }));
   }
   return writes;
 }
@@ -95,13 +91,13 @@ export async function loadEvents(
     // Events of one commit lie side by side, so one range read finds them. It gives up when too many others
     // lie between.
     const sorted = [...missing].sort();
-    const start = keys.event(sorted[0]!), end = after(keys.event(sorted.at(-1)!));
+    const start = eventKeys.event(sorted[0]!), end = after(eventKeys.event(sorted.at(-1)!));
     for await (const entry of kv.list({ start, end }, { limit: missing.size * 2, batchSize: 500 })) {
       const key = entry.key[1] as EventKey;
       if (missing.delete(key)) await take(key, entry.value);
     }
   }
-  for (const { key, value } of await getAll(kv, [...missing].map(keys.event))) {
+  for (const { key, value } of await getAll(kv, [...missing].map(eventKeys.event))) {
     await take(key[1] as EventKey, value);
   }
   return found;
@@ -115,7 +111,7 @@ export async function loadEvents(
 /** The rows of the events that are still stored, without the chunks of large ones. */
 export async function readRows(kv: Kv, wanted: readonly EventKey[]): Promise<Map<EventKey, StoredRow>> {
   const found = new Map<EventKey, StoredRow>();
-  for (const { key: [, key], value } of await getAll(kv, wanted.map(keys.event))) {
+  for (const { key: [, key], value } of await getAll(kv, wanted.map(eventKeys.event))) {
     const row = eventRowOf(key as EventKey, value);
     if (row !== null) found.set(key as EventKey, row);
   }
@@ -124,22 +120,6 @@ export async function readRows(kv: Kv, wanted: readonly EventKey[]): Promise<Map
 
 export async function loadEvent(kv: Kv, key: EventKey): Promise<StoredEvent | null> {
   return (await loadEvents(kv, [key])).get(key) ?? null;
-}
-
-/** Reads that one caller has under way. A file does one after the other, and others wait behind them (F1). */
-const READS_AT_ONCE = 4;
-
-/** `getMany` without its limit of ten keys, in their order. */
-export async function getAll<T>(kv: Kv, wanted: readonly KvKey[]): Promise<Deno.KvEntryMaybe<T>[]> {
-  const found: Deno.KvEntryMaybe<T>[] = [];
-  while (found.length < wanted.length) {
-    const reads: Promise<Deno.KvEntryMaybe<T>[]>[] = [];
-    for (let i = found.length; i < wanted.length && reads.length < READS_AT_ONCE; i += MAX_GET_MANY_KEYS) {
-      reads.push(kv.getMany<T[]>(wanted.slice(i, i + MAX_GET_MANY_KEYS)));
-    }
-    found.push(...(await Promise.all(reads)).flat());
-  }
-  return found;
 }
 
 async function unpack(kv: Kv, key: EventKey, row: StoredRow): Promise<StoredEvent> {
@@ -161,8 +141,8 @@ async function unpack(kv: Kv, key: EventKey, row: StoredRow): Promise<StoredEven
 }
 
 async function joinChunks(kv: Kv, key: EventKey, count: number): Promise<Uint8Array<ArrayBuffer> | null> {
-  const wanted = Array.from({ length: count }, (_, i) => keys.eventChunk(key, i));
-  const parts = (await getAll<Uint8Array>(kv, wanted)).map((entry) => entry.value);
+  const wanted = Array.from({ length: count }, (_, i) => eventKeys.eventChunk(key, i));
+  const parts = (await getAll(kv, wanted)).map((entry) => entry.value);
   if (parts.some((part) => part === null)) return null; // erased between the two reads
   const body = new Uint8Array(parts.reduce((sum, part) => sum + part!.length, 0));
   let at = 0;

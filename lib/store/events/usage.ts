@@ -11,8 +11,9 @@
  */
 import { type EventKey, type TenantId, ulidFloor, ulidTime } from "../../ids.ts";
 import { EVENT_OVERHEAD_BYTES, MAX_CHUNK_BYTES, MAX_GET_MANY_KEYS, MINUTE_MS } from "../../limits.ts";
-import { type EventIndex, keys, type UsageRow } from "../keys.ts";
 import type { Kv } from "../kv.ts";
+import { type EventIndex, eventKeys } from "../rows/events.ts";
+import type { UsageRow } from "../rows/tenants.ts";
 import { rowsIn } from "./blocks.ts";
 import { entriesOf } from "./event_index.ts";
 import { eventRowOf, type StoredRow } from "./event_row.ts";
@@ -41,7 +42,7 @@ export async function addUp(
   now: number,
   rows = ROWS,
 ): Promise<AddedUp> {
-  const family = keys.eventsOfTenant(tenant), from = row?.upto ?? "";
+  const family = eventKeys.eventsOfTenant(tenant), from = row?.upto ?? "";
   const settled = ulidFloor(Math.floor((now - SETTLED_MS) / MINUTE_MS) * MINUTE_MS);
   let oldest = Infinity;
   for await (const { key } of kv.list({ prefix: family }, { limit: 1 })) {
@@ -51,7 +52,7 @@ export async function addUp(
     .map(([start, bytes]): [number, number] => [start, bytes]);
   const partMs = Math.max(windowMs, now - (parts[0]?.[0] ?? now)) / PARTS;
   let read = 0;
-  for await (const { position, value } of rowsIn<EventIndex>(kv, family, { from, to: settled })) {
+  for await (const { position, value } of rowsIn(kv, family, { from, to: settled })) {
     if (read++ === rows) return { row: { upto: position, parts }, complete: false };
     const at = ulidTime(position),
       bytes = await bytesIn(kv, position as EventKey, value),
@@ -79,7 +80,7 @@ async function bytesIn(kv: Kv, position: EventKey, value: EventIndex): Promise<n
   if (said !== undefined) return said;
   const events = entriesOf(position, value), step = Math.ceil(events.length / MAX_GET_MANY_KEYS);
   const some = events.filter((_, i) => i % step === 0);
-  const found = await kv.getMany(some.map(({ key }) => keys.event(key)));
+  const found = await kv.getMany(some.map(({ key }) => eventKeys.event(key)));
   const bytes = found.reduce((sum, { value }, i) => sum + sizeOf(some[i]!.key, value), 0);
   return Math.round(bytes * events.length / some.length);
 }

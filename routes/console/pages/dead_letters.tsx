@@ -1,8 +1,8 @@
 /** Dead letters: jobs that kept failing on our side, each with a button that puts it back in line. */
 import { ApiError } from "../../../lib/errors.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
-import { getAll } from "../../../lib/store/events/event_store.ts";
-import { type EndpointRow, keys } from "../../../lib/store/keys.ts";
+import { getAll } from "../../../lib/store/kv.ts";
+import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { count } from "../format.ts";
 import { nameOf } from "../incident_words.ts";
 import type { DeadLetterShown, List } from "../shapes.ts";
@@ -15,7 +15,7 @@ export async function deadLetters(c: ConsoleContext): Promise<PageView> {
     query: { cursor: c.query.get("cursor") ?? undefined },
   });
   const ids = list.data.flatMap(({ webhook_id }) => webhook_id === null ? [] : [webhook_id as EndpointId]);
-  const rows = await getAll<EndpointRow>(c.services.kv, ids.map(keys.endpoint));
+  const rows = await getAll(c.services.kv, ids.map(endpointKeys.endpoint));
   const names = new Map<string, string>(
     ids.map((id, i) => [id, rows[i]!.value ? nameOf(rows[i]!.value!) : id]),
   );

@@ -1,6 +1,7 @@
 /** An endpoint's deliveries: the list beside the one that is open, with filters, pages, and a part that renews itself. */
 import { ApiError } from "../../../lib/errors.ts";
-import type { AttemptRow, EndpointRow } from "../../../lib/store/keys.ts";
+import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { RefusedFilter, TimeRange } from "../filters.tsx";
 import { fromInputTime, span } from "../format.ts";
 import { type Endpoint, endpointOf, type Place } from "../reach.ts";

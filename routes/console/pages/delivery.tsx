@@ -2,7 +2,8 @@
 import { ApiError } from "../../../lib/errors.ts";
 import { diagnose } from "../../../lib/diagnosis.ts";
 import type { AttemptId } from "../../../lib/ids.ts";
-import type { AttemptRow, DeliveryState, EndpointRow } from "../../../lib/store/keys.ts";
+import type { AttemptRow, DeliveryState } from "../../../lib/store/rows/attempts.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { readsAnswers } from "../../../actors/accounts/reach.ts";
 import { attemptOf, readAttempts } from "../../../actors/delivery/attempts/attempt_store.ts";
 import { readState } from "../../../actors/delivery/attempts/delivery_state.ts";

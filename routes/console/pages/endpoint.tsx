@@ -1,7 +1,8 @@
 /** One endpoint: first what is wrong and what that costs, then how it does. */
 import { quantile } from "../../../lib/histogram.ts";
 import { DAY_MS, DEADLINE_MS } from "../../../lib/limits.ts";
-import type { AttemptRow, EndpointRow } from "../../../lib/store/keys.ts";
+import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { readsAnswers } from "../../../actors/accounts/reach.ts";
 import { newestAttempts } from "../../../actors/delivery/attempts/attempt_store.ts";
 import { NOTHING } from "../../../actors/delivery/operator/backlog.ts";

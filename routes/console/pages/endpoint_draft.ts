@@ -3,7 +3,7 @@ import { ApiError, type FieldError } from "../../../lib/errors.ts";
 import { filterText } from "../../../lib/filter/compile.ts";
 import { malformed, readJson } from "../../../lib/json.ts";
 import { MAX_FILTER_CHARS } from "../../../lib/limits.ts";
-import type { EndpointRow } from "../../../lib/store/keys.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { pretty } from "../json_text.tsx";
 import { familyOf } from "./types.ts";
 import { type LegacyTexts, legacyTexts, NO_LEGACY } from "./endpoint_legacy.tsx";

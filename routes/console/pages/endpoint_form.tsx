@@ -1,7 +1,7 @@
 /** Creating an endpoint and changing one: the same form, with what the API refuses said beside its field. */
 import { ApiError, type FieldError } from "../../../lib/errors.ts";
 import { MAX_URL_BYTES } from "../../../lib/limits.ts";
-import type { EndpointRow } from "../../../lib/store/keys.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { live } from "../../../actors/accounts/endpoints.ts";
 import type { FilterTried } from "../../../actors/delivery/filter/try_filter.ts";
 import { holds } from "../../../actors/accounts/reach.ts";

@@ -1,6 +1,6 @@
 /** The endpoints of a place and below it, each with its health and its last 24 hours. */
 import type { TenantId } from "../../../lib/ids.ts";
-import type { EndpointRow } from "../../../lib/store/keys.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { type Hour, readHours, totalOf } from "../../../actors/delivery/operator/stats.ts";
 import { holds } from "../../../actors/accounts/reach.ts";
 import { Spark } from "../charts.tsx";

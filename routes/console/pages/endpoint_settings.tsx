@@ -1,7 +1,7 @@
 /** The plain settings of an endpoint as people meet them: their words, their inputs in the form, their rows on the endpoint's page. */
 import * as z from "zod";
 import { type SettingName, settingNames, settings } from "../../../actors/accounts/endpoint_settings.ts";
-import type { EndpointRow } from "../../../lib/store/keys.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { described, Field } from "../ui.tsx";
 
 /** `choices`: the words for each value. The empty one is "not set". */

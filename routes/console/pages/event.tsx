@@ -3,9 +3,9 @@
  * every endpoint in reach.
  */
 import type { EndpointId } from "../../../lib/ids.ts";
-import { type EndpointRow, keys } from "../../../lib/store/keys.ts";
+import { getAll } from "../../../lib/store/kv.ts";
+import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { holds } from "../../../actors/accounts/reach.ts";
-import { getAll } from "../../../lib/store/events/event_store.ts";
 import type { EndpointTrace, TraceRule, TraceState } from "../../../actors/delivery/operator/trace.ts";
 import { pretty } from "../json_text.tsx";
 import { homeOf, placeOf } from "../reach.ts";
@@ -87,9 +87,9 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
   const sent = event.erased ? null : await c.api.text("GET /v1/events/{event_id}", { params });
   const reach = { kv, key: c.visitor.key };
   const place = await placeOf(reach, event.tenant_id ?? homeOf(c.visitor.key));
-  const rows = await getAll<EndpointRow>(
+  const rows = await getAll(
     kv,
-    endpoints.map((one) => keys.endpoint(one.webhook_id as EndpointId)),
+    endpoints.map((one) => endpointKeys.endpoint(one.webhook_id as EndpointId)),
   );
   const urls = endpoints.map((one, i) => rows[i]!.value?.url ?? one.webhook_id);
   const manage = holds(c.visitor.key, "webhooks:manage") && c.visitor.key.level !== "identity";

@@ -1,8 +1,8 @@
 /** The live tail: the newest events and the newest attempts of a place, renewed every two seconds. */
 import type { EventKey, TenantId } from "../../../lib/ids.ts";
-import type { AttemptRow } from "../../../lib/store/keys.ts";
-import { holds, reachesEvent } from "../../../actors/accounts/reach.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
+import { holds, reachesEvent } from "../../../actors/accounts/reach.ts";
 import { newestAttempts } from "../../../actors/delivery/attempts/attempt_store.ts";
 import { givenIdsOf } from "../../../lib/store/events/event_ids.ts";
 import { keysOfScope } from "../../../lib/store/events/event_index.ts";

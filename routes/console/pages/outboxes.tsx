@@ -1,6 +1,6 @@
 /** The outboxes in applications' databases: what waits, what was refused, and what to do about it. */
 import { correction, whyStopped } from "../../../actors/outbox/outboxes.ts";
-import type { OutboxRow } from "../../../lib/store/keys.ts";
+import type { OutboxRow } from "../../../lib/store/rows/outboxes.ts";
 import { scopeDenied } from "../../server/scope.ts";
 import { count, plural, span } from "../format.ts";
 import { unknownTypes } from "../outbox_trouble.ts";

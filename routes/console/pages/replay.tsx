@@ -1,6 +1,8 @@
 /** The pages of a replay: choose events, see how many they are, run it. */
 import { notFound } from "../../../lib/errors.ts";
-import { type EndpointRow, keys, type ReplayRunRow } from "../../../lib/store/keys.ts";
+import { setRow } from "../../../lib/store/kv.ts";
+import { consoleKeys, type ReplayRunRow } from "../../../lib/store/rows/console.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { MAX_REPLAY_EVENTS, MAX_REPLAY_IDS, REPLAY_RUN_KEPT_MS } from "../../../lib/limits.ts";
 import { demand } from "../../server/auth.ts";
 import { scopeDenied } from "../../server/scope.ts";
@@ -159,8 +161,8 @@ export async function runReplay(c: ConsoleContext): Promise<View> {
   // This comes before the replay. If the form is sent twice, the second one finds the
   // row and changes nothing.
   await c.services.committer.commit({
-    checks: [{ key: keys.replayRun(row.id, run), versionstamp: null }],
-    writes: [{ op: "set", key: keys.replayRun(row.id, run), value, expireIn: REPLAY_RUN_KEPT_MS }],
+    checks: [{ key: consoleKeys.replayRun(row.id, run), versionstamp: null }],
+    writes: [setRow(consoleKeys.replayRun(row.id, run), value, { expireIn: REPLAY_RUN_KEPT_MS })],
   });
   await c.api.call("POST /v1/webhooks/{webhook_id}/replay", {
     params: { webhook_id: row.id },

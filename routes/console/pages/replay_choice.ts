@@ -1,7 +1,7 @@
 /** Which events a replay takes, as the fields of its form. */
 import { ApiError } from "../../../lib/errors.ts";
 import { parseGivenId } from "../../../lib/ids.ts";
-import { attemptStatus } from "../../../lib/store/keys.ts";
+import { attemptStatus } from "../../../lib/store/rows/attempts.ts";
 import { DAY_MS, HOUR_MS, MAX_REPLAY_IDS } from "../../../lib/limits.ts";
 import type { Selection } from "../../../actors/delivery/operator/replay.ts";
 import { fromInputTime, inputTime } from "../format.ts";

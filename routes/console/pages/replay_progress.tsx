@@ -1,6 +1,7 @@
 /** How far a replay is: how many of its events were delivered, are retried, went dead or still wait. */
 import { notFound } from "../../../lib/errors.ts";
-import { type DeliveryState, keys, type ReplayRunRow } from "../../../lib/store/keys.ts";
+import type { DeliveryState } from "../../../lib/store/rows/attempts.ts";
+import { consoleKeys } from "../../../lib/store/rows/console.ts";
 import { readStates } from "../../../actors/delivery/attempts/delivery_state.ts";
 import { count, plural } from "../format.ts";
 import { endpointOf } from "../reach.ts";
@@ -10,7 +11,7 @@ import { Card, Head, LiveBar } from "../ui.tsx";
 export async function replayProgress(c: ConsoleContext): Promise<PageView> {
   const { kv } = c.services;
   const { row, place } = await endpointOf({ kv, key: c.visitor.key }, c.params.webhook_id!);
-  const { value: run } = await kv.get<ReplayRunRow>(keys.replayRun(row.id, c.params.run!));
+  const { value: run } = await kv.get(consoleKeys.replayRun(row.id, c.params.run!));
   if (run === null) throw notFound("route");
   const states = await readStates(kv, row.id, run.events.map(({ key }) => key));
   const came = { delivered: 0, retrying: 0, dead: 0, waiting: 0 };

@@ -3,7 +3,7 @@
  * made from the route table.
  */
 import assert from "node:assert/strict";
-import { keys as kvKeys } from "../../../lib/store/keys.ts";
+import { ownerKeys } from "../../../lib/store/rows/owners.ts";
 import type { ScopeRule } from "../../../routes/server/table.ts";
 import { type Api, KIND_OF, prefixOf, refused, sameBytes, URL_OK, withApi, world } from "../support.ts";
 
@@ -56,7 +56,7 @@ async function foreign(api: Api, q: { key: string; tenant: string; id: string })
   for (const { scope, params } of api.rows) {
     if (typeof scope !== "object" || scope.by !== "owner" || Object.hasOwn(ids, scope.param)) continue;
     const id = `${prefixOf(params[scope.param]!)}_${api.services.ids.ulid()}`;
-    await api.kv.set(kvKeys.ownerOf(id), { kind: KIND_OF[scope.thing], tenant: q.tenant, id });
+    await api.kv.set(ownerKeys.ownerOf(id), { kind: KIND_OF[scope.thing], tenant: q.tenant, id });
     ids[scope.param] = id;
   }
   return ids;

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { eventTypeRoutes } from "../../../routes/api/event_types.ts";
 import { ownerRoutes } from "../../../routes/api/owners.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
-import { keys } from "../../../lib/store/keys.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { longestStall, MAX_STALL_MS } from "../../support/stall.ts";
 import { type Answer, withApi, world } from "../support.ts";
 
@@ -70,7 +70,7 @@ for (const { name, schema, body, batch } of ATTACKS) {
       const { lone: tenant, loneKey: key } = await world(api);
       const type = { description: "", schema: schema ?? {}, example: null, created_at: 0, updated_at: 0 };
       for (const name of ["any.thing", "slow.type"]) {
-        await api.kv.set(keys.eventType(tenant, name), { name, ...type });
+        await api.kv.set(eventKeys.eventType(tenant, name), { name, ...type });
       }
       const path = `/v1/tenants/${tenant}/owners/k/events${batch ? "/batch" : ""}`;
       const answers: Answer[] = [];

@@ -12,7 +12,7 @@ import { type Fixture, fixture } from "./fixture.ts";
 import { resolved } from "./from_schema.ts";
 import { type Asked, nameOf, requests } from "./requests.ts";
 import { runs } from "../../support/runs.ts";
-import { keys } from "../../../lib/store/keys.ts";
+import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { allRoutes } from "../../../routes/all.ts";
 
 const ROWS = allRoutes({ metricsOpen: false } as Parameters<typeof allRoutes>[0]);
@@ -94,7 +94,7 @@ const seen = new Map<string, Set<number>>();
 async function ask(api: Api, world: Fixture, asked: Asked): Promise<void> {
   api.now += 250; // stays below 600 requests a minute
   // A recovery that an earlier request began goes on by itself, and writes meanwhile.
-  const recovers = !(await api.kv.list({ prefix: keys.allRunning() }).next()).done;
+  const recovers = !(await api.kv.list({ prefix: recoveryKeys.allRunning() }).next()).done;
   const before = await dump(api.kv), logged = api.lines.length;
   const response = await send(api, world, asked);
   const text = await response.text();

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { hashKey, mintKey } from "../../../lib/api_key_text.ts";
 import { realIds, realRandom } from "../../../lib/runtime/ports.ts";
 import { ApiError } from "../../../lib/errors.ts";
-import { type KeyRow, keys, permission } from "../../../lib/store/keys.ts";
+import { controlKeys, type KeyRow, permission } from "../../../lib/store/rows/control.ts";
 import { KEY_CACHE_MS } from "../../../lib/limits.ts";
 import { createListenToken } from "../../../actors/accounts/listen_tokens.ts";
 import { authenticate, callerOf, demand, makeKeyCache } from "../../../routes/server/auth.ts";
@@ -55,7 +55,7 @@ Deno.test("keys: a row is kept for five seconds, a missing one not at all, and a
       await c.cache.get(lookup);
       return c.kv.reads - before;
     };
-    await c.store.set(keys.apiKey("a"), rowOf("a"));
+    await c.store.set(controlKeys.apiKey("a"), rowOf("a"));
     assert.deepEqual([await reads("a"), await reads("a"), await reads("b"), await reads("b")], [1, 0, 1, 1]);
     c.clock.now += KEY_CACHE_MS - 1;
     assert.equal(await reads("a"), 0);
@@ -67,7 +67,7 @@ Deno.test("keys: a row is kept for five seconds, a missing one not at all, and a
 
 Deno.test("keys: a read that was under way while its key was written does not put the old row back", () =>
   withCache(async (c) => {
-    await c.store.set(keys.apiKey("a"), rowOf("a"));
+    await c.store.set(controlKeys.apiKey("a"), rowOf("a"));
     const gate = Promise.withResolvers<void>();
     c.kv.beforeRead = () => gate.promise;
     const slow = c.cache.get("a");
@@ -82,7 +82,7 @@ Deno.test("keys: a read that was under way while its key was written does not pu
 
 Deno.test("keys: who wants a key while it is read waits for that read, unless the key was written since", () =>
   withCache(async (c) => {
-    await c.store.set(keys.apiKey("a"), rowOf("a"));
+    await c.store.set(controlKeys.apiKey("a"), rowOf("a"));
     const gates = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     let next = 0;
     c.kv.beforeRead = () => gates[next++]!.promise;
@@ -106,7 +106,7 @@ Deno.test("keys: the first key's row is made when somebody presents it and the s
     const cache = () => makeKeyCache({ kv: c.kv, now: () => NOW, first });
     assert.equal(await cache().get("first"), made);
     assert.equal(await cache().get("other"), null);
-    await c.store.set(keys.apiKey("first"), rowOf("first", { revoked_at: NOW }));
+    await c.store.set(controlKeys.apiKey("first"), rowOf("first", { revoked_at: NOW }));
     assert.equal((await cache().get("first"))?.revoked_at, NOW);
   }));
 
@@ -114,7 +114,7 @@ Deno.test("keys: at most 10,000 rows are kept, and the oldest makes room", () =>
   withCache(async (c) => {
     for (let from = 0; from <= 10_000; from += 500) {
       const operation = c.store.atomic();
-      for (let i = from; i < from + 500; i++) operation.set(keys.apiKey(`k${i}`), { id: i });
+      for (let i = from; i < from + 500; i++) operation.set(controlKeys.apiKey(`k${i}`), { id: i });
       await operation.commit();
     }
     const get = (i: number) => c.cache.get(`k${i}`);
@@ -157,7 +157,7 @@ Deno.test("failed authentications: counted per IPv4 address, per /64 of IPv6 in 
       assert.deepEqual(c.counted, [`failed_auth ${bucket}`], client);
     }
     const { text, lookup } = mintKey("test", realRandom);
-    await c.store.set(keys.apiKey(lookup), rowOf(text));
+    await c.store.set(controlKeys.apiKey(lookup), rowOf(text));
     c.counted.length = 0;
     assert.equal(await c.ask(`Bearer ${text}`), "key_1");
     assert.deepEqual(c.counted, []);
@@ -166,7 +166,7 @@ Deno.test("failed authentications: counted per IPv4 address, per /64 of IPv6 in 
 Deno.test("failed authentications: after too many, a key that is unknown here counts before the store is asked", () =>
   withCache(async (c) => {
     const { text, lookup } = mintKey("test", realRandom);
-    await c.store.set(keys.apiKey(lookup), rowOf(text));
+    await c.store.set(controlKeys.apiKey(lookup), rowOf(text));
     c.limiter.isSpent = true;
     await c.ask("Bearer malformed");
     assert.deepEqual(c.counted.splice(0), ["failed_auth 192.0.2.1"]);
@@ -179,7 +179,7 @@ Deno.test("failed authentications: after too many, a key that is unknown here co
 Deno.test("authenticate: the scheme in any case, spaces around the key, and nothing else; a malformed key reads no row", () =>
   withCache(async (c) => {
     const { text, lookup } = mintKey("test", realRandom);
-    await c.store.set(keys.apiKey(lookup), rowOf(text));
+    await c.store.set(controlKeys.apiKey(lookup), rowOf(text));
     for (const good of [`Bearer ${text}`, `bearer ${text}`, `BEARER   ${text}`]) {
       assert.equal(await c.ask(good), "key_1");
     }
@@ -200,7 +200,7 @@ Deno.test("authenticate: the scheme in any case, spaces around the key, and noth
     }
     assert.equal(c.kv.reads, before);
     // Another's row under the look-up part of this key.
-    await c.store.set(keys.apiKey(lookup), rowOf(mintKey("test", realRandom).text));
+    await c.store.set(controlKeys.apiKey(lookup), rowOf(mintKey("test", realRandom).text));
     c.cache.forget(lookup);
     assert.equal(await c.ask(`Bearer ${text}`), "unauthenticated");
   }));
@@ -216,7 +216,7 @@ Deno.test("authenticate: a key is good up to the moment it expires, and revoked 
     ];
     for (const [change, wanted] of table) {
       const { text, lookup } = mintKey("test", realRandom);
-      await c.store.set(keys.apiKey(lookup), rowOf(text, change));
+      await c.store.set(controlKeys.apiKey(lookup), rowOf(text, change));
       assert.equal(await c.ask(`Bearer ${text}`), wanted, JSON.stringify(change));
     }
   }));
@@ -225,7 +225,7 @@ Deno.test("a token to listen with: acts as a key of its tenant; a wrong one is a
   withCache(async (c) => {
     const lookup = "maker", key = rowOf("maker", { permissions: ["events:read"] });
     const session = { lookup, portal: null, created_at: NOW, expires_at: NOW + 1 };
-    await c.store.set(keys.apiKey(lookup), key);
+    await c.store.set(controlKeys.apiKey(lookup), key);
     const deps = { ...c.deps, kv: c.kv }, committer = makeCommitter(c.kv, { maxInFlight: 1 });
     const made = { ...deps, committer, random: realRandom, ids: realIds(), pepper: PEPPER };
     const { token } = await createListenToken(made, TENANTS[0]!.id, { session, key });
@@ -244,7 +244,7 @@ Deno.test("a token to listen with: acts as a key of its tenant; a wrong one is a
     await ask(token);
     assert.deepEqual(c.counted, ["failed_auth 192.0.2.1 again"]);
     const { text, lookup: own } = mintKey("test", realRandom);
-    await c.store.set(keys.apiKey(own), rowOf(text, { permissions: ["audit:read"] }));
+    await c.store.set(controlKeys.apiKey(own), rowOf(text, { permissions: ["audit:read"] }));
     assert.deepEqual(await ask(text), [null, "audit:read"], "an API key is one here, too");
   }));
 

@@ -1,5 +1,5 @@
 /** A dead letter as the pipeline leaves one: a job whose processing threw too often. */
-import { type DeadLetter, keys } from "../../../lib/store/keys.ts";
+import { type DeadLetter, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
 import type { Api } from "../support.ts";
 
@@ -13,6 +13,6 @@ export async function deadLetterOf(api: Api, endpoint: string): Promise<string> 
     error: "Error",
     created_at: api.now,
   };
-  await api.kv.set(keys.deadLetter(id), row);
+  await api.kv.set(jobKeys.deadLetter(id), row);
   return id;
 }

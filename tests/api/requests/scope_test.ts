@@ -5,13 +5,10 @@
 import assert from "node:assert/strict";
 import { ApiError } from "../../../lib/errors.ts";
 import type { EndpointId, IdentityId, OwnedThing, TenantId } from "../../../lib/ids.ts";
-import {
-  type EndpointRow,
-  type KeyRow,
-  keys,
-  type OwnerRef,
-  type PartnerRow,
-} from "../../../lib/store/keys.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
+import { type PartnerRow, tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { resolveScope, surelyReaches } from "../../../routes/server/scope.ts";
 import type { ScopeRule } from "../../../routes/server/table.ts";
 import { covers, keyRow, PARTNERS, TENANTS, WIDE_KEYS } from "../../support/callers.ts";
@@ -42,12 +39,12 @@ async function withStore(
 ) {
   const kv = await Deno.openKv(":memory:");
   try {
-    for (const tenant of TENANTS) await kv.set(keys.tenant(tenant.id), tenant);
-    for (const id of PARTNERS) await kv.set(keys.partner(id), { id } as PartnerRow);
-    for (const owner of OWNERS) await kv.set(keys.ownerOf(owner.id), owner);
-    for (const endpoint of ENDPOINTS) await kv.set(keys.endpoint(endpoint.id), endpoint);
-    await kv.set(keys.ownerOf("orphan"), { kind: "mailbox", tenant: "ten_9" as TenantId, id: "orphan" });
-    await kv.set(keys.endpoint("whk_orphan" as EndpointId), { tenant_id: "ten_9", partner_id: null });
+    for (const tenant of TENANTS) await kv.set(tenantKeys.tenant(tenant.id), tenant);
+    for (const id of PARTNERS) await kv.set(tenantKeys.partner(id), { id } as PartnerRow);
+    for (const owner of OWNERS) await kv.set(ownerKeys.ownerOf(owner.id), owner);
+    for (const endpoint of ENDPOINTS) await kv.set(endpointKeys.endpoint(endpoint.id), endpoint);
+    await kv.set(ownerKeys.ownerOf("orphan"), { kind: "mailbox", tenant: "ten_9" as TenantId, id: "orphan" });
+    await kv.set(endpointKeys.endpoint("whk_orphan" as EndpointId), { tenant_id: "ten_9", partner_id: null });
     await body(asker(kv));
   } finally {
     kv.close();

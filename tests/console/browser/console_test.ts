@@ -7,7 +7,7 @@
  */
 import assert from "node:assert/strict";
 import type { Page } from "playwright-core";
-import { keys } from "../../../lib/store/keys.ts";
+import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { violations, withPage } from "./page.ts";
 import { inBrowser, newPage, type Served, shoot, signIn } from "./support.ts";
 
@@ -60,7 +60,7 @@ for (const colorScheme of ["light", "dark"] as const) {
       const letter = served.server.services.ids.next("deadLetter");
       const job = { v: 1, kind: "fanout", events: [served.server.services.ids.ulid()], throws: 13 };
       await served.server.services.kv.atomic()
-        .set(keys.deadLetter(letter), { id: letter, job, error: "TypeError", created_at: Date.now() })
+        .set(jobKeys.deadLetter(letter), { id: letter, job, error: "TypeError", created_at: Date.now() })
         .commit();
       const wrong: string[] = [];
       await withPage(browser, {

@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import type { Page } from "playwright-core";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { NOTHING } from "../../../actors/delivery/operator/backlog.ts";
-import { type EndpointRow, type HealthRow, keys } from "../../../lib/store/keys.ts";
+import { endpointKeys, type EndpointRow, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
+import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { eventually } from "../../support/within.ts";
 import { violations, withPage } from "./page.ts";
 import { inBrowser, type Served, shoot, signIn } from "./support.ts";
@@ -64,7 +65,7 @@ inBrowser(
     await pay(served, 12);
     const { kv } = served.server.services;
     await eventually("all have failed", async () => {
-      const { value } = await kv.get<HealthRow>(keys.health(endpoint));
+      const { value } = await kv.get<HealthRow>(endpointKeys.health(endpoint));
       return value?.consecutive_failures === 12 && (await backlogOf(served, endpoint)).waiting === 12;
     });
     await withPage(browser, {}, async (page) => {
@@ -93,11 +94,12 @@ inBrowser(
     const endpoint = await endpointAt(served, "/off", "Order desk"), { kv } = served.server.services;
     Object.assign(served.answer, { status: 410 });
     await pay(served, 1);
-    const isOff = async () => (await kv.get<EndpointRow>(keys.endpoint(endpoint))).value?.enabled === false;
+    const isOff = async () =>
+      (await kv.get<EndpointRow>(endpointKeys.endpoint(endpoint))).value?.enabled === false;
     await eventually("the service disables it", isOff);
     await pay(served, 12);
     await eventually("all were missed", async () => (await backlogOf(served, endpoint)).missed === 12);
-    assert.equal(await counted(served, keys.missedOf(endpoint)), 12);
+    assert.equal(await counted(served, recoveryKeys.missedOf(endpoint)), 12);
     Object.assign(served.answer, { status: 204 });
     await withPage(browser, { javaScriptEnabled: false }, async (page) => {
       await signIn(page, served.origin, served.key);
@@ -110,7 +112,10 @@ inBrowser(
       await page.getByRole("button", { name: "Enable" }).click();
       await page.getByRole("button", { name: "Deliver them" }).click();
       await eventually("all arrive", () => arrived(served, "/off") === 13);
-      await eventually("none is missed", async () => await counted(served, keys.missedOf(endpoint)) === 0);
+      await eventually(
+        "none is missed",
+        async () => await counted(served, recoveryKeys.missedOf(endpoint)) === 0,
+      );
     });
   },
 );
@@ -197,7 +202,7 @@ for (const colorScheme of ["light", "dark"] as const) {
     `endpoint in Chromium: its pages in ${colorScheme} are without an axe violation on a phone and on a wide screen`,
     async (browser, served) => {
       const { seeded: { endpoints: { healthy, failing, gone }, attempts }, server: { services } } = served;
-      await services.kv.atomic().set(keys.missed(gone.id, attempts[0]!.event), true).commit();
+      await services.kv.atomic().set(recoveryKeys.missed(gone.id, attempts[0]!.event), true).commit();
       const retried = attempts.find(({ status }) => status === "failed")!, wrong: string[] = [];
       for (const width of [360, 1920]) {
         const options = { colorScheme, viewport: { width, height: 900 }, reducedMotion: "reduce" } as const;

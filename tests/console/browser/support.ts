@@ -3,7 +3,7 @@ import { type Browser, type BrowserContext, chromium, type Page } from "playwrig
 import { createKey } from "../../../actors/accounts/api_keys.ts";
 import { type Config, parseConfig } from "../../../lib/settings/config.ts";
 import { realIds, realNow, realRandom } from "../../../lib/runtime/ports.ts";
-import { permission } from "../../../lib/store/keys.ts";
+import { permission } from "../../../lib/store/rows/control.ts";
 import { type Server, startServer } from "../../../main.ts";
 import { seed, type Seeded } from "../seed.ts";
 import { PATIENCE_MS, within } from "../../support/within.ts";

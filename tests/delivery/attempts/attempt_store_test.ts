@@ -12,8 +12,8 @@ import { firstWrites, markOf, readFirsts } from "../../../actors/delivery/attemp
 import type { Range } from "../../../lib/store/events/blocks.ts";
 import { writeAll } from "../../../lib/store/commit_batch.ts";
 import type { Write } from "../../../lib/store/kv.ts";
+import { attemptKeys, type StoredAttempt, storedAttempt } from "../../../lib/store/rows/attempts.ts";
 import type { AttemptId, EventId, EventKey, TenantId } from "../../../lib/ids.ts";
-import { keys, type StoredAttempt, storedAttempt } from "../../../lib/store/keys.ts";
 import { MAX_FIRST_LAG_MS, MAX_VALUE_BYTES } from "../../../lib/limits.ts";
 import { ENDPOINT, firstOf, START, ulidAt } from "./attempts.ts";
 
@@ -65,7 +65,9 @@ Deno.test("D1: attempts are listed once, in order, as they were recorded, in any
         await write(kv, [...firstWrites(ENDPOINT, of(false)), ...retries]);
       }
       const kept = new Set<EventKey>();
-      for await (const { key, value } of kv.list<StoredAttempt>({ prefix: keys.attemptsOf(ENDPOINT) })) {
+      for await (
+        const { key, value } of kv.list<StoredAttempt>({ prefix: attemptKeys.attemptsOf(ENDPOINT) })
+      ) {
         assert.ok(storedAttempt.safeParse(value).success);
         for (const event of eventsOfRow(ENDPOINT, key[2] as string, value)) kept.add(event);
       }

@@ -8,7 +8,7 @@ import {
   ulidFrom,
   ulidTime,
 } from "../../../lib/ids.ts";
-import type { AttemptRow } from "../../../lib/store/keys.ts";
+import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 
 export const ENDPOINT = `whk_${ulidFrom(1, new Uint8Array(10))}` as EndpointId;
 export const TENANT = "ten_A" as TenantId;

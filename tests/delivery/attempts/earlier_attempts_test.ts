@@ -4,7 +4,7 @@ import { attemptsIn, newestAttempts, readAttempts } from "../../../actors/delive
 import { readStates } from "../../../actors/delivery/attempts/delivery_state.ts";
 import { retain } from "../../../actors/delivery/retention.ts";
 import { type AttemptId, type EventId, type EventKey, firstAttemptId } from "../../../lib/ids.ts";
-import { type AttemptRow, keys, storedAttempt } from "../../../lib/store/keys.ts";
+import { attemptKeys, type AttemptRow, storedAttempt } from "../../../lib/store/rows/attempts.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
 import { world } from "../../support/world.ts";
 import { ENDPOINT, firstOf, START, TENANT, ulidAt } from "./attempts.ts";
@@ -57,10 +57,10 @@ async function store(): Promise<Deno.Kv> {
   const kv = await Deno.openKv(":memory:"), commit = kv.atomic();
   for (const [position, value] of SHARED) {
     assert.ok(storedAttempt.safeParse(value).success);
-    commit.set(keys.attemptsAt(ENDPOINT, position), value);
+    commit.set(attemptKeys.attemptsAt(ENDPOINT, position), value);
   }
   for (const row of ROWS.filter(({ event }) => event === E || event === F)) {
-    commit.set(keys.attempt(ENDPOINT, row.id), row);
+    commit.set(attemptKeys.attempt(ENDPOINT, row.id), row);
   }
   assert.ok((await commit.commit()).ok);
   return kv;
@@ -97,10 +97,11 @@ Deno.test("retention: a row that attempts shared leaves once none of them has a 
     const tenant = await w.tenant(), { id } = await w.endpoint(tenant, "https://hooks.example.com/in");
     w.time.now = START;
     const commit = w.store.atomic();
-    for (const [position, value] of SHARED) commit.set(keys.attemptsAt(id, position), value);
+    for (const [position, value] of SHARED) commit.set(attemptKeys.attemptsAt(id, position), value);
     const opened = { status: null, attempt: 1, first: 2, succeeded: true, dead: false, ids: [late(LATE_C)] };
-    await commit.set(keys.deliveryState(id, C as EventKey), opened).commit();
-    const left = async () => (await Array.fromAsync(w.store.list({ prefix: keys.attemptsOf(id) }))).length;
+    await commit.set(attemptKeys.deliveryState(id, C as EventKey), opened).commit();
+    const left = async () =>
+      (await Array.fromAsync(w.store.list({ prefix: attemptKeys.attemptsOf(id) }))).length;
     await w.jump(32 * DAY_MS);
     await w.done(retain(w.first.system));
     assert.equal(await left(), 2, "the pointers and the block of C and D");

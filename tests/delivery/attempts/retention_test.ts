@@ -6,7 +6,9 @@ import { appendPlatformEvent } from "../../../actors/outbox/platform_event.ts";
 import { retain } from "../../../actors/delivery/retention.ts";
 import type { GivenId } from "../../../lib/ids.ts";
 import { readJson } from "../../../lib/json.ts";
-import { keys, type OwnerRef } from "../../../lib/store/keys.ts";
+import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { allAttempts, attempts, stateOf } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";
@@ -108,7 +110,7 @@ Deno.test("retention: each tenant's own days; platform events without a tenant l
     await w.jump(3 * DAY_MS);
     await sweep(w);
     assert.deepEqual(await families(w), { ev: 1, ev_tenant: 1 });
-    assert.notEqual((await w.store.get(keys.event(kept!.key))).value, null);
+    assert.notEqual((await w.store.get(eventKeys.event(kept!.key))).value, null);
   }));
 
 Deno.test("retention: the attempts and the state of a delivery leave a day after their event", () =>
@@ -219,7 +221,7 @@ Deno.test("retention: a deleted endpoint's log stays readable until it leaves, a
     await w.jump(DAY_MS);
     await sweep(w);
     assert.equal((await attempts(w, id)).length, 0);
-    for (const key of [keys.endpoint(id), keys.health(id)]) {
+    for (const key of [endpointKeys.endpoint(id), endpointKeys.health(id)]) {
       assert.equal((await w.store.get(key)).value, null);
     }
   }));

@@ -5,7 +5,7 @@ import { updatePartner } from "../../../actors/accounts/tenancy.ts";
 import { NOTHING } from "../../../actors/delivery/operator/backlog.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { keys } from "../../../lib/store/keys.ts";
+import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { attempts, jobs, parked } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";
 
@@ -136,7 +136,7 @@ Deno.test("cancel: a delivery that begins meanwhile keeps no other one from bein
       await w.append(tenant);
       await w.advance(SECOND_MS);
     }
-    const rows = await Array.fromAsync(w.store.list({ prefix: keys.jobs() }));
+    const rows = await Array.fromAsync(w.store.list({ prefix: jobKeys.jobs() }));
     assert.equal(rows.length, 5);
     w.first.kv.beforeCommit = async () => {
       w.first.kv.beforeCommit = null;

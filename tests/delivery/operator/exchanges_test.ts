@@ -8,7 +8,9 @@ import { retain } from "../../../actors/delivery/retention.ts";
 import type { EndpointId, IdentityId } from "../../../lib/ids.ts";
 import { DAY_MS, HOUR_MS, KEPT_BODY_BYTES, MINUTE_MS } from "../../../lib/limits.ts";
 import type { DialResult } from "../../../lib/runtime/ports.ts";
-import { keys, type OwnerRef, type TenantRow } from "../../../lib/store/keys.ts";
+import { attemptKeys } from "../../../lib/store/rows/attempts.ts";
+import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
+import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { mail, type MessageId } from "../../mail/support.ts";
 import { refused } from "../../support/network.ts";
 import { attempts } from "../../support/rows.ts";
@@ -40,7 +42,7 @@ const failing = (
 
 /** How many exchanges are stored of an endpoint. */
 const stored = async (w: World, id: EndpointId): Promise<number> =>
-  (await Array.fromAsync(w.store.list({ prefix: keys.exchangesOf(id) }))).length;
+  (await Array.fromAsync(w.store.list({ prefix: attemptKeys.exchangesOf(id) }))).length;
 
 async function send(w: World, tenant: TenantRow, count = 1): Promise<void> {
   await w.append(tenant, count);
@@ -218,7 +220,7 @@ Deno.test(
   failing(async (w, { tenant, id }) => {
     await send(w, tenant);
     const isThere = async () => (await w.store.get(first)).value !== null;
-    const first = keys.exchange(id, (await exchangeOf(w, id)).row.exchange!.id!);
+    const first = attemptKeys.exchange(id, (await exchangeOf(w, id)).row.exchange!.id!);
     w.net.at(URL, 200);
     await w.jump(3 * DAY_MS + HOUR_MS);
     await w.done(retain(w.first.system));

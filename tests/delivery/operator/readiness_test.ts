@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { type Check, readiness } from "../../../actors/delivery/operator/readiness.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";
-import { keys } from "../../../lib/store/keys.ts";
 import { StoreError } from "../../../lib/store/store_fault.ts";
 import { ManualTime } from "../../support/manual_time.ts";
 
@@ -25,7 +25,7 @@ Deno.test("ready: an instance is ready while its own heartbeat is fresh", async 
   assert.deepEqual(wrong(await ask(kv)), [
     "There is no sign of life: the instance is starting or has ended.",
   ]);
-  await kv.set(keys.heartbeat("one"), { at: NOW - 1_000 });
+  await kv.set(jobKeys.heartbeat("one"), { at: NOW - 1_000 });
   assert.deepEqual(wrong(await ask(kv)), []);
   assert.deepEqual(wrong(await ask(kv, { working: false })), ["The instance is starting or stopping."]);
   assert.deepEqual(wrong(await ask(kv, { now: NOW + 8_000 })), [
@@ -35,7 +35,7 @@ Deno.test("ready: an instance is ready while its own heartbeat is fresh", async 
 
 Deno.test("ready: whoever is on call reads why the store takes no writes, or cannot be reached", async () => {
   using kv = await Deno.openKv(":memory:");
-  await kv.set(keys.heartbeat("one"), { at: NOW - 9_000 });
+  await kv.set(jobKeys.heartbeat("one"), { at: NOW - 9_000 });
   const d = { kv, now: () => NOW, timers: realTimers, instance: "one", working: () => true };
   assert.deepEqual(wrong(await readiness({ ...d, fault: () => "full" })), [
     "The last sign of life is 9 s old. The store has no space left. Make room on its disk.",

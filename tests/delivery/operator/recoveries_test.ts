@@ -6,7 +6,8 @@ import type { Appended } from "../../../actors/outbox/owner.ts";
 import type { ApiError } from "../../../lib/errors.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { keys, type RecoveryRow, type TenantRow } from "../../../lib/store/keys.ts";
+import { recoveryKeys, type RecoveryRow } from "../../../lib/store/rows/recoveries.ts";
+import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { attempts, changeEvent } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";
 
@@ -29,7 +30,7 @@ async function miss(w: World, tenant: TenantRow, endpoint: EndpointId, count: nu
 }
 
 async function now(w: World, { endpoint, id }: RecoveryRow): Promise<RecoveryRow> {
-  return (await w.store.get<RecoveryRow>(keys.recovery(endpoint, id))).value!;
+  return (await w.store.get<RecoveryRow>(recoveryKeys.recovery(endpoint, id))).value!;
 }
 
 const figures = ({ state, count, queued, delivered, failed, gone }: RecoveryRow) => ({
@@ -59,8 +60,8 @@ Deno.test("recovery: whatever was missed is delivered, more than a replay takes,
     const place = new Map([...missed, ...failing].map(({ id }, i) => [id as string, i]));
     const late = sent(w).map((id, i) => Math.abs(place.get(id)! - i));
     assert.ok(Math.max(...late) <= 40, `an event came ${Math.max(...late)} places from its own`);
-    assert.deepEqual(await Array.fromAsync(w.store.list({ prefix: keys.allMissed() })), []);
-    assert.deepEqual(await Array.fromAsync(w.store.list({ prefix: keys.allRunning() })), []);
+    assert.deepEqual(await Array.fromAsync(w.store.list({ prefix: recoveryKeys.allMissed() })), []);
+    assert.deepEqual(await Array.fromAsync(w.store.list({ prefix: recoveryKeys.allRunning() })), []);
   }));
 
 Deno.test("recovery: a test that failed is nothing that the endpoint misses", () =>
@@ -238,7 +239,7 @@ Deno.test("a delivery that is replayed while its retry waits counts once in the 
     await w.done(w.first.system.deliveries.replay(endpoint.id, { event_ids: [event!.id] }));
     assert.equal(await waiting(), 0);
     await w.advance(MINUTE_MS);
-    assert.deepEqual(await Array.fromAsync(w.store.list({ prefix: keys.allSuperseded() })), []);
+    assert.deepEqual(await Array.fromAsync(w.store.list({ prefix: recoveryKeys.allSuperseded() })), []);
   }));
 
 Deno.test("a replay of an event that was missed takes it off the backlog", () =>
@@ -246,7 +247,7 @@ Deno.test("a replay of an event that was missed takes it off the backlog", () =>
     const tenant = await w.tenant(), endpoint = await w.endpoint(tenant, URL);
     const [event] = await miss(w, tenant, endpoint.id, 1);
     await w.done(w.first.system.deliveries.replay(endpoint.id, { event_ids: [event!.id] }));
-    assert.deepEqual(await Array.fromAsync(w.store.list({ prefix: keys.allMissed() })), []);
+    assert.deepEqual(await Array.fromAsync(w.store.list({ prefix: recoveryKeys.allMissed() })), []);
   }));
 
 Deno.test("recovery: what somebody cancels of it counts as gone, and does not stop it as failures do", () =>

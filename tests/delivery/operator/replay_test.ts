@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { deleteEndpoint, updateEndpoint } from "../../../actors/accounts/endpoints.ts";
 import type { ApiError } from "../../../lib/errors.ts";
 import type { EventKey, GivenId } from "../../../lib/ids.ts";
-import { keys } from "../../../lib/store/keys.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { DAY_MS, HOUR_MS } from "../../../lib/limits.ts";
 import { attempts, changeEvent, jobs, stateRows } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";
@@ -176,7 +176,7 @@ Deno.test("deleted_identity_event_unavailable: dead on that attempt, without a r
     const [erased, pruned] = await w.append(tenant, 2);
     await w.settle();
     await erase(w, erased!.key);
-    await w.store.delete(keys.event(pruned!.key));
+    await w.store.delete(eventKeys.event(pruned!.key));
     for (let i = 0; i < 3; i++) await w.jump(40_000);
     const rows = (await attempts(w, endpoint.id)).slice(2);
     assert.deepEqual(rows.map((r) => [r.attempt, r.status, r.error, r.next_attempt_at]), [

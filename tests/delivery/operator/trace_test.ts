@@ -6,7 +6,8 @@ import type { Appended } from "../../../actors/outbox/owner.ts";
 import { updatePartner } from "../../../actors/accounts/tenancy.ts";
 import type { EndpointTrace } from "../../../actors/delivery/operator/trace.ts";
 import type { EndpointId, EventId, EventKey } from "../../../lib/ids.ts";
-import { keys } from "../../../lib/store/keys.ts";
+import { jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { ownerKeys } from "../../../lib/store/rows/owners.ts";
 import { DAY_MS, HOUR_MS, REPLAY_WINDOW_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { type Api, type Json, refused, URL_OK, withApi, world as apiWorld } from "../../api/support.ts";
 import { changeEvent } from "../../support/rows.ts";
@@ -33,7 +34,7 @@ Deno.test("trace: each endpoint with the rule that says no", () =>
     await w.done(updateEndpoint(w.first.system, off.id, { enabled: false }, null));
     const types = await w.endpoint(tenant, URL + 2, { events: ["message.sent"] });
     const identity = w.first.ids.next("identity");
-    await w.store.set(keys.ownerOf(identity), { kind: "mailbox", tenant: tenant.id, id: identity });
+    await w.store.set(ownerKeys.ownerOf(identity), { kind: "mailbox", tenant: tenant.id, id: identity });
     const identities = await w.endpoint(tenant, URL + 3, { identity_ids: [identity] });
     const yes = await w.endpoint(tenant, URL + 4);
     const [event] = await w.append(tenant);
@@ -125,14 +126,14 @@ Deno.test("trace: a job among the dead letters, an erased payload, a test, and w
       (await w.done(w.first.system.deliveries.trace({ ...event, ...change }, () => true)))[0]!;
     const letter = w.first.ids.next("deadLetter");
     const job = { v: 1, kind: "fanout", events: [key] };
-    await w.store.set(keys.deadLetter(letter), {
+    await w.store.set(jobKeys.deadLetter(letter), {
       id: letter,
       job,
       error: "fan_out_failed",
       created_at: w.now(),
     });
     assert.equal((await trace({ key, id })).state, "dead_lettered");
-    await w.store.delete(keys.deadLetter(letter));
+    await w.store.delete(jobKeys.deadLetter(letter));
     const erased = await trace({ body: null });
     assert.deepEqual([brief(erased), erased.replayableUntil], [
       ["retrying", null, 1, "event_unavailable"],

@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { MAX_GAPS } from "../../../actors/delivery/order/seen.ts";
 import { makeOutbox } from "../../../actors/outbox/atomic_outbox.ts";
 import { HOUR_MS, LEAST_CHECKS_PER_COMMIT, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { keys } from "../../../lib/store/keys.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { orderKeys } from "../../../lib/store/rows/order.ts";
 import { jobs } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";
 import { ordered, run, URL } from "./support.ts";
@@ -106,7 +107,7 @@ Deno.test("Q1: events in an application's own commit are in order, too", () =>
       created_at: 0,
       updated_at: 0,
     };
-    await w.store.set(keys.eventType(o.tenant.id, type.name), type);
+    await w.store.set(eventKeys.eventType(o.tenant.id, type.name), type);
     for (let i = 0; i < 2; i++) {
       await outbox.append(operation, {
         tenant: o.tenant.id,
@@ -134,7 +135,7 @@ Deno.test("order: an event that was gone before its fan-out is not waited for wi
   world(async (w) => {
     const o = await ordered(w);
     await o.append("a", 1, { at: await slowInstance(w) });
-    await w.store.delete(keys.event(o.events.get("a1")!.key));
+    await w.store.delete(eventKeys.event(o.events.get("a1")!.key));
     await o.append("a");
     await w.jump(HOUR_MS);
     assert.deepEqual(o.arrived(), []);
@@ -154,5 +155,5 @@ Deno.test("order: when it is switched off, what waited goes on, and its rows lea
     await w.jump(HOUR_MS);
     await o.tend();
     assert.deepEqual([o.arrived(), await o.places()], [["a1"], 0]);
-    assert.deepEqual(await Array.fromAsync(w.store.list({ prefix: keys.linesOf(o.id) })), []);
+    assert.deepEqual(await Array.fromAsync(w.store.list({ prefix: orderKeys.linesOf(o.id) })), []);
   }));

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { firstUnseen, isSeen, withSeen } from "../../../actors/delivery/order/seen.ts";
-import type { LineRow } from "../../../lib/store/keys.ts";
+import type { LineRow } from "../../../lib/store/rows/order.ts";
 
 Deno.test("order: a line knows which events it has seen, in whatever order they came", () => {
   const all = Array.from({ length: 20 }, (_, i) => i + 1);

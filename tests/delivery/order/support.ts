@@ -3,7 +3,7 @@ import { type EndpointPatch, updateEndpoint } from "../../../actors/accounts/end
 import type { Appended } from "../../../actors/outbox/owner.ts";
 import { DAY_MS, MAX_ATTEMPTS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";
-import { keys } from "../../../lib/store/keys.ts";
+import { orderKeys } from "../../../lib/store/rows/order.ts";
 import type { Answer } from "../../support/network.ts";
 import { endpointRow } from "../../support/rows.ts";
 import type { World } from "../../support/world.ts";
@@ -56,7 +56,7 @@ export async function ordered(
     skip: async (name: string) =>
       await w.done(system.deliveries.skip(await endpointRow(w, id), await stored(name))),
     trace: async (name: string) => (await system.deliveries.trace(await stored(name), () => true))[0]!,
-    places: async () => (await Array.fromAsync(w.store.list({ prefix: keys.places() }))).length,
+    places: async () => (await Array.fromAsync(w.store.list({ prefix: orderKeys.places() }))).length,
   };
 }
 

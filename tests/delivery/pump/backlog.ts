@@ -11,13 +11,10 @@ import { openStore } from "../../../lib/store/open_store.ts";
 import { realClock, realIds, realNow, realRandom, realTimers } from "../../../lib/runtime/ports.ts";
 import { buildEnvelope } from "../../../lib/envelope.ts";
 import type { EndpointId, EventId, EventKey, TenantId } from "../../../lib/ids.ts";
-import {
-  type AttemptRow,
-  type DeliverItem,
-  type EndpointRow,
-  keys,
-  type TenantRow,
-} from "../../../lib/store/keys.ts";
+import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
+import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { type DeliverItem, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { classifyResponse } from "../../../lib/http/outcome.ts";
 import { PIPELINE_DEFAULTS } from "../../../lib/settings/pipeline.ts";
 import { allAttemptsOf } from "../../support/rows.ts";
@@ -68,10 +65,10 @@ export async function openBacklog(
   const kv = watch(store), ids = realIds();
   const rows = Array.from({ length: endpoints }, () => endpointRow(ids.next("endpoint")));
   for (let i = 0; i < rows.length; i += ROWS_PER_COMMIT) {
-    const commit = store.atomic().set(keys.tenant(TENANT), tenantRow);
+    const commit = store.atomic().set(tenantKeys.tenant(TENANT), tenantRow);
     for (const row of rows.slice(i, i + ROWS_PER_COMMIT)) {
-      commit.set(keys.endpoint(row.id), row);
-      commit.set(keys.endpointOfScope({ level: "tenant", tenant: TENANT }, row.id), true);
+      commit.set(endpointKeys.endpoint(row.id), row);
+      commit.set(endpointKeys.endpointOfScope({ level: "tenant", tenant: TENANT }, row.id), true);
     }
     await commit.commit();
   }
@@ -111,7 +108,7 @@ export async function openBacklog(
     },
     async start() {
       kv.beforeCommit = (written) => {
-        for (const key of written) if (key[0] === keys.jobs()[0]) backlog.jobWrites++;
+        for (const key of written) if (key[0] === jobKeys.jobs()[0]) backlog.jobWrites++;
       };
       system = makeSystem({
         kv,
@@ -150,7 +147,7 @@ export async function openBacklog(
     },
     async jobs() {
       let rows = 0;
-      for await (const _ of store.list({ prefix: keys.jobs() })) rows++;
+      for await (const _ of store.list({ prefix: jobKeys.jobs() })) rows++;
       return rows;
     },
     attempts: async () => (await allAttemptsOf(store)).map(({ value }) => value),

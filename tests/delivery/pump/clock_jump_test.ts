@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { makeKeyCache } from "../../../routes/server/auth.ts";
 import { Cache } from "../../../lib/runtime/cache.ts";
-import { type KeyRow, keys } from "../../../lib/store/keys.ts";
+import { controlKeys, type KeyRow } from "../../../lib/store/rows/control.ts";
 import { DAY_MS, KEY_CACHE_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { attempts, endpoints, heartbeats, jobs } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";
@@ -135,9 +135,9 @@ Deno.test("clock: what is cached for seconds is not kept for a day when the cloc
   using kv = await Deno.openKv(":memory:");
   const row = (revoked_at: number | null) => ({ lookup: "k", revoked_at }) as unknown as KeyRow;
   const found = makeKeyCache({ kv, now: () => now });
-  await kv.set(keys.apiKey("k"), row(null));
+  await kv.set(controlKeys.apiKey("k"), row(null));
   assert.deepEqual(await found.get("k"), row(null));
-  await kv.set(keys.apiKey("k"), row(1)); // revoked by another isolate
+  await kv.set(controlKeys.apiKey("k"), row(1)); // revoked by another isolate
   assert.deepEqual(await found.get("k"), row(null), `for ${KEY_CACHE_MS} ms at the most`);
   now -= DAY_MS;
   assert.deepEqual(await found.get("k"), row(1));

@@ -1,7 +1,7 @@
 /** The pump over a real KV and committer: what it claims, what it leaves, and when it looks again (J3). */
 import assert from "node:assert/strict";
 import type { EndpointId, EventId, EventKey, JobId } from "../../../lib/ids.ts";
-import { type DeliverJob, type Job, keys } from "../../../lib/store/keys.ts";
+import { type DeliverJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
 import { type Bench, job, withPump } from "./pump_world.ts";
 import { turn, within } from "../../support/within.ts";
@@ -246,7 +246,7 @@ Deno.test(
     await b.put("ours", b.time.now);
     b.kv.beforeCommit = async () => {
       b.kv.beforeCommit = null;
-      await b.kv.atomic().set(keys.job(0, b.time.now, "J-gone" as JobId), job("gone")).commit();
+      await b.kv.atomic().set(jobKeys.job(0, b.time.now, "J-gone" as JobId), job("gone")).commit();
     };
     b.pump.start();
     await b.settle();
@@ -263,7 +263,7 @@ Deno.test(
     await b.put("lost", b.time.now);
     b.kv.beforeCommit = async () => {
       b.kv.beforeCommit = null;
-      await b.kv.atomic().delete(keys.job(0, b.time.now, "J-lost" as JobId)).commit();
+      await b.kv.atomic().delete(jobKeys.job(0, b.time.now, "J-lost" as JobId)).commit();
     };
     b.pump.start();
     await b.settle();
@@ -342,7 +342,7 @@ Deno.test(
     b.at.admit = () => ({ later });
     b.kv.beforeCommit = async () => {
       b.kv.beforeCommit = null;
-      await b.kv.atomic().delete(keys.job(0, b.time.now, "J-a" as JobId)).commit();
+      await b.kv.atomic().delete(jobKeys.job(0, b.time.now, "J-a" as JobId)).commit();
     };
     b.pump.start();
     await b.settle();
@@ -360,7 +360,7 @@ for (const what of ["claimed", "moved"] as const) {
       if (what === "moved") b.at.admit = (one) => one === name(0) ? { later: b.time.now + 1 } : "start";
       b.kv.beforeCommit = async () => {
         b.kv.beforeCommit = null;
-        await b.kv.atomic().delete(keys.job(0, b.time.now - 1_000, `J-${name(0)}` as JobId)).commit();
+        await b.kv.atomic().delete(jobKeys.job(0, b.time.now - 1_000, `J-${name(0)}` as JobId)).commit();
       };
       b.pump.start();
       await b.settle();
@@ -481,7 +481,7 @@ Deno.test(
     for (const [i, one] of rows.entries()) await b.putJob(one, due + i, `J${i}`);
     b.kv.beforeCommit = async () => {
       b.kv.beforeCommit = null;
-      await b.kv.atomic().delete(keys.job(0, due + 1, "J1" as JobId)).commit();
+      await b.kv.atomic().delete(jobKeys.job(0, due + 1, "J1" as JobId)).commit();
     };
     b.pump.start();
     await b.settle();

@@ -5,7 +5,7 @@ import { type Claim, dueOf, makeJobs } from "../../../lib/store/jobs.ts";
 import { type Admission, Pump } from "../../../actors/delivery/pump/pump.ts";
 import type { EventKey, JobId } from "../../../lib/ids.ts";
 import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
-import { type FanoutJob, type Job, keys } from "../../../lib/store/keys.ts";
+import { type FanoutJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { ManualTime } from "../../support/manual_time.ts";
 import { watch } from "../../support/watched_kv.ts";
 import { rest } from "../../support/within.ts";
@@ -72,18 +72,18 @@ async function bench(store: Deno.Kv, options: { shards?: number; doorbell?: bool
     at,
     names: () => taken.map((claim) => nameOf(claim.job)),
     put: (name: string, due: number, shard = 0) =>
-      store.set(keys.job(shard, due, `J-${name}` as JobId), job(name)),
-    putJob: (one: Job, due: number, id: string) => store.set(keys.job(0, due, id as JobId), one),
+      store.set(jobKeys.job(shard, due, `J-${name}` as JobId), job(name)),
+    putJob: (one: Job, due: number, id: string) => store.set(jobKeys.job(0, due, id as JobId), one),
     stored: async () => {
       const rows: { due: number; job: Job }[] = [];
-      for await (const { key, value } of store.list<Job>({ prefix: keys.jobs() })) {
+      for await (const { key, value } of store.list<Job>({ prefix: jobKeys.jobs() })) {
         rows.push({ due: dueOf(key), job: value });
       }
       return rows;
     },
     rows: async () => {
       const rows: [name: string, due: number, by: string | undefined][] = [];
-      for await (const { key, value } of store.list<Job>({ prefix: keys.jobs() })) {
+      for await (const { key, value } of store.list<Job>({ prefix: jobKeys.jobs() })) {
         rows.push([nameOf(value), dueOf(key), value.by]);
       }
       return rows;

@@ -1,7 +1,8 @@
 /** What finds a row once it is due: timers, doorbells, the sweep. And that no endpoint holds up another. */
 import assert from "node:assert/strict";
 import { updateTenant } from "../../../actors/accounts/tenancy.ts";
-import { type FanoutJob, keys } from "../../../lib/store/keys.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { type FanoutJob, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import type { JobId } from "../../../lib/ids.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { attempts, jobs, pendingPlatform } from "../../support/rows.ts";
@@ -161,7 +162,7 @@ Deno.test("platform events: the sweep fans out what nobody fanned out within the
     assert.deepEqual(await pendingPlatform(w), []);
     // As if the job were lost: the event and its mark are there, the job and its deliveries are not.
     const key = event.id.slice(4);
-    await w.store.set(keys.platformPending(key), w.now());
+    await w.store.set(eventKeys.platformPending(key), w.now());
     for await (const row of w.store.list({ prefix: ["pair"] })) {
       if (row.key[2] === key) await w.store.delete(row.key);
     }
@@ -179,7 +180,7 @@ Deno.test("platform events: the sweep fans out what nobody fanned out within the
     }
     assert.equal(w.net.to(FAST).length, count + 1);
     assert.deepEqual(await pendingPlatform(w), []);
-    await w.store.set(keys.platformPending(key), w.now());
+    await w.store.set(eventKeys.platformPending(key), w.now());
     await w.jump(2 * HOUR_MS);
     await w.first.system.sweep();
     await w.settle();
@@ -196,10 +197,12 @@ Deno.test("P1: rows, doorbells and dead letters carry pointers, never content", 
     w.net.at(SLOW + `?token=${canary}`, 500);
     await w.append(tenant, [{ data: { secret: canary } }], "owner");
     const bad = { v: 1, kind: "fanout", events: ["x"], throws: 12 } as unknown as FanoutJob;
-    await w.store.set(keys.job(0, w.now(), w.first.ids.ulid() as JobId), bad);
+    await w.store.set(jobKeys.job(0, w.now(), w.first.ids.ulid() as JobId), bad);
     await w.settle();
     for (
-      const prefix of [keys.jobs(), keys.deadLetters(), keys.parkedAll(), ["pair"], ["attempt"], ["health"]]
+      const prefix of [jobKeys.jobs(), jobKeys.deadLetters(), jobKeys.parkedAll(), ["pair"], ["attempt"], [
+        "health",
+      ]]
     ) {
       for await (const row of w.store.list({ prefix })) assert.ok(!JSON.stringify(row).includes(canary));
     }

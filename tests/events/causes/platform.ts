@@ -1,7 +1,8 @@
 /** What happens to endpoints and tenants. */
 import type { EndpointId } from "../../../lib/ids.ts";
 import { DAY_MS, DEADLINE_MS, HOUR_MS } from "../../../lib/limits.ts";
-import { keys, type TenantRow } from "../../../lib/store/keys.ts";
+import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
+import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { emittable } from "../../../actors/outbox/platform_types.ts";
 import type { Causes, Scene } from "../scene.ts";
 
@@ -46,7 +47,7 @@ export const platform: Causes = {
     },
     "at its 100th failure": async (s) => {
       s.w.net.at(URL, 500);
-      await s.w.store.set(keys.health(await ofTenant(s) as EndpointId), {
+      await s.w.store.set(endpointKeys.health(await ofTenant(s) as EndpointId), {
         consecutive_failures: 99,
         failing_since: s.w.now() - DAY_MS,
         last_success_at: null,

@@ -2,7 +2,7 @@
 import { createKey } from "../../../actors/accounts/api_keys.ts";
 import { parseConfig } from "../../../lib/settings/config.ts";
 import { realRandom } from "../../../lib/runtime/ports.ts";
-import { permission } from "../../../lib/store/keys.ts";
+import { permission } from "../../../lib/store/rows/control.ts";
 import { startServer } from "../../../main.ts";
 import { within } from "../../support/within.ts";
 

@@ -1,7 +1,7 @@
 /** Looks into the store of a service that is down, or beside it. */
 import assert from "node:assert/strict";
-import { keys } from "../../../lib/store/keys.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { openStore } from "../../../lib/store/open_store.ts";
 import { allAttemptsOf } from "../../support/rows.ts";
 
@@ -20,5 +20,5 @@ export async function checkAttempts(path: string): Promise<number> {
 
 /** How many job rows there are. */
 export async function jobRows(kv: Kv): Promise<number> {
-  return (await Array.fromAsync(kv.list({ prefix: [keys.jobsOfShard(0)[0]!] }))).length;
+  return (await Array.fromAsync(kv.list({ prefix: [jobKeys.jobsOfShard(0)[0]!] }))).length;
 }

@@ -3,7 +3,9 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { type EventKey, type GivenId, type PartnerId, type TenantId, ulidFrom } from "../../../lib/ids.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
-import { keys, type OwnerRef, type Scope } from "../../../lib/store/keys.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
+import { type Scope, tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { runs } from "../../support/runs.ts";
 
 const PARTNER = "ptn_1" as PartnerId;
@@ -23,9 +25,9 @@ Deno.test("a producer's id finds all its events of a scope, whoever else uses it
       fc.uniqueArray(fc.nat(7), { maxLength: 5 }),
       async (events, ofPartner) => {
         using kv = await Deno.openKv(":memory:");
-        for (const n of ofPartner) await kv.set(keys.tenantOfPartner(PARTNER, tenantOf(n)), true);
+        for (const n of ofPartner) await kv.set(tenantKeys.tenantOfPartner(PARTNER, tenantOf(n)), true);
         for (const [n, { id, kind, tenant, owner }] of events.entries()) {
-          const at = keys.eventAlias(id as GivenId, { kind, tenant: tenantOf(tenant), id: owner });
+          const at = eventKeys.eventAlias(id as GivenId, { kind, tenant: tenantOf(tenant), id: owner });
           await kv.set(at, { key: keyOf(n) });
         }
         const scopes: [Scope, (tenant: number) => boolean][] = [

@@ -15,7 +15,7 @@ import { addRoom, NO_ROOM, writeAll } from "../../../lib/store/commit_batch.ts";
 import { measure } from "../../../lib/store/measure.ts";
 import type { EventId, EventKey, GivenId, IdentityId, PartnerId, TenantId } from "../../../lib/ids.ts";
 import { ulidFrom } from "../../../lib/ids.ts";
-import { type EventIndex, eventIndex, keys } from "../../../lib/store/keys.ts";
+import { type EventIndex, eventIndex, eventKeys } from "../../../lib/store/rows/events.ts";
 import { DAY_MS, HOUR_MS, MAX_BLOCK_BYTES, MAX_OWNER_KEY_BYTES } from "../../../lib/limits.ts";
 import { world } from "../../support/world.ts";
 
@@ -34,8 +34,8 @@ const keyAt = (ms: number, n: number): EventKey =>
 /** Writes the index rows of an event as earlier releases did. */
 async function writeOld(kv: Deno.Kv, { key, type, identity, owner, tenant, partner }: StoredEvent) {
   const row = { type, identity, owner };
-  if (tenant !== null) await kv.set(keys.eventOfTenant(tenant, key), row);
-  if (partner !== null) await kv.set(keys.eventOfPartner(partner, key), row);
+  if (tenant !== null) await kv.set(eventKeys.eventOfTenant(tenant, key), row);
+  if (partner !== null) await kv.set(eventKeys.eventOfPartner(partner, key), row);
 }
 
 async function writeNew(kv: Deno.Kv, events: readonly StoredEvent[]) {
@@ -92,10 +92,10 @@ Deno.test("S1: an index tells of its own events alone, once, in order, in any ra
       for (
         const [family, owns] of [
           ...tenants.map((id) =>
-            [keys.eventsOfTenant(id), (event: StoredEvent) => event.tenant === id] as const
+            [eventKeys.eventsOfTenant(id), (event: StoredEvent) => event.tenant === id] as const
           ),
           ...partners.map((id) =>
-            [keys.eventsOfPartner(id), (event: StoredEvent) => event.partner === id] as const
+            [eventKeys.eventsOfPartner(id), (event: StoredEvent) => event.partner === id] as const
           ),
         ]
       ) {
@@ -136,14 +136,14 @@ Deno.test("index: one row a tenant, partner and bucket, the same for the partner
   const [five, six] = [block(keyAt(32, 5), [at(32, 5)]), block(keyAt(32, 6), [at(32, 6)])];
   const set = (key: Deno.KvKey, value: unknown) => ({ op: "set", key, value });
   assert.deepEqual(writes, [
-    set(keys.eventOfTenant(ten, one.key), one.block),
-    set(keys.eventOfPartner(partner, one.key), one.block),
-    set(keys.eventOfTenant(other, two.key), two.block),
-    set(keys.eventOfPartner(partner, two.key), two.block),
-    set(keys.eventOfTenant(ten, three.key), three.block),
-    set(keys.eventOfPartner(partner, three.key), three.block),
-    set(keys.eventOfPartner(partner, five.key), five.block),
-    set(keys.eventOfPartner(partner, six.key), six.block),
+    set(eventKeys.eventOfTenant(ten, one.key), one.block),
+    set(eventKeys.eventOfPartner(partner, one.key), one.block),
+    set(eventKeys.eventOfTenant(other, two.key), two.block),
+    set(eventKeys.eventOfPartner(partner, two.key), two.block),
+    set(eventKeys.eventOfTenant(ten, three.key), three.block),
+    set(eventKeys.eventOfPartner(partner, three.key), three.block),
+    set(eventKeys.eventOfPartner(partner, five.key), five.block),
+    set(eventKeys.eventOfPartner(partner, six.key), six.block),
   ]);
 });
 
@@ -164,10 +164,13 @@ Deno.test("index: a block that would be too large is two, each under its own fir
     assert.equal(entriesOf(key[2] as EventKey, value)[0]!.key, key[2]);
   }
   const wanted = sorted(events.map(shown));
-  assert.deepEqual(await read(kv, keys.eventsOfTenant(tenants[0]!)), wanted);
+  assert.deepEqual(await read(kv, eventKeys.eventsOfTenant(tenants[0]!)), wanted);
   // Both blocks begin before the range, and one of them reaches into it.
   const from = wanted[200]!.key, to = wanted[210]!.key;
-  assert.deepEqual(await read(kv, keys.eventsOfTenant(tenants[0]!), { from, to }), wanted.slice(200, 210));
+  assert.deepEqual(
+    await read(kv, eventKeys.eventsOfTenant(tenants[0]!), { from, to }),
+    wanted.slice(200, 210),
+  );
 });
 
 Deno.test("index: what a commit leaves free for its events is never less than their rows", () => {
@@ -199,7 +202,7 @@ Deno.test("index: a short page of a long list reads a few rows", async () => {
     },
   });
   let found = 0;
-  for await (const _ of eventsIn(counted, keys.eventsOfTenant(tenants[0]!), { reverse: true })) {
+  for await (const _ of eventsIn(counted, eventKeys.eventsOfTenant(tenants[0]!), { reverse: true })) {
     if (++found === 50) break;
   }
   assert.ok(rows <= 16, `${rows} rows`);
@@ -217,9 +220,9 @@ Deno.test("O1: a turn whose events are all of another bucket fits its commit wit
         }
       }));
     await assert.rejects(append(331), /payload_too_large|more than one commit takes/);
-    assert.deepEqual(await read(w.store, keys.eventsOfTenant(tenant.id)), []);
+    assert.deepEqual(await read(w.store, eventKeys.eventsOfTenant(tenant.id)), []);
     await append(330);
-    assert.equal((await read(w.store, keys.eventsOfTenant(tenant.id))).length, 330);
+    assert.equal((await read(w.store, eventKeys.eventsOfTenant(tenant.id))).length, 330);
   }));
 
 Deno.test("retention: a block leaves whole once its last event is old, with its partner's; another tenant's stays", () =>
@@ -232,12 +235,12 @@ Deno.test("retention: a block leaves whole once its last event is old, with its 
     const [gone, kept] = await w.done(Promise.all(both));
     await w.jump(DAY_MS + 1);
     await w.done(retain(d));
-    assert.deepEqual(await read(w.store, keys.eventsOfTenant(short.id)), []);
+    assert.deepEqual(await read(w.store, eventKeys.eventsOfTenant(short.id)), []);
     const left = kept!.map(({ key }) => key);
-    for (const family of [keys.eventsOfTenant(long.id), keys.eventsOfPartner(partner)]) {
+    for (const family of [eventKeys.eventsOfTenant(long.id), eventKeys.eventsOfPartner(partner)]) {
       assert.deepEqual((await read(w.store, family)).map(({ key }) => key), left);
     }
-    for (const { key } of gone!) assert.equal((await w.store.get(keys.event(key))).value, null);
+    for (const { key } of gone!) assert.equal((await w.store.get(eventKeys.event(key))).value, null);
   }));
 
 Deno.test("retention: an event waits for the last one of its block", () =>
@@ -255,10 +258,10 @@ Deno.test("retention: an event waits for the last one of its block", () =>
     const d = { kv: w.first.kv, committer: w.first.system.committer, now: w.now };
     await w.jump(until - w.time.now);
     await w.done(retain(d));
-    assert.equal((await read(w.store, keys.eventsOfTenant(tenant.id))).length, 2);
+    assert.equal((await read(w.store, eventKeys.eventsOfTenant(tenant.id))).length, 2);
     await w.jump(HOUR_MS);
     await w.done(retain(d));
-    assert.equal((await read(w.store, keys.eventsOfTenant(tenant.id))).length, 0);
+    assert.equal((await read(w.store, eventKeys.eventsOfTenant(tenant.id))).length, 0);
   }));
 
 Deno.test("retention: a pass that breaks off within a block leaves nothing behind when it is run again", () =>

@@ -6,7 +6,7 @@ import { API_VERSIONS, buildEnvelope } from "../../../lib/envelope.ts";
 import { InvariantError } from "../../../lib/errors.ts";
 import { type EventId, type EventKey, type Id, SOURCE_NAMES, ulidFrom, ulidTime } from "../../../lib/ids.ts";
 import { parseJson, readJson } from "../../../lib/json.ts";
-import { type EventRow, eventRow } from "../../../lib/store/keys.ts";
+import { type EventRow, eventRow } from "../../../lib/store/rows/events.ts";
 import { MAX_CHUNK_BYTES, MAX_OWNER_KEY_BYTES, MAX_VALUE_BYTES } from "../../../lib/limits.ts";
 import { envelope } from "../../../bench/payload.ts";
 

@@ -1,7 +1,7 @@
 /** Reading many rows at once. */
 import assert from "node:assert/strict";
-import { getAll } from "../../../lib/store/events/event_store.ts";
-import type { Kv, KvKey } from "../../../lib/store/kv.ts";
+import type { KvKey } from "../../../lib/store/key.ts";
+import { getAll, type Kv } from "../../../lib/store/kv.ts";
 
 Deno.test("F1: who reads many rows leaves room between for the reads of others", async () => {
   let underWay = 0, most = 0;

@@ -16,13 +16,10 @@ import { readState } from "../../../actors/delivery/attempts/delivery_state.ts";
 import { updatePartner } from "../../../actors/accounts/tenancy.ts";
 import type { Appended } from "../../../actors/outbox/owner.ts";
 import type { EventId, IdentityId } from "../../../lib/ids.ts";
-import {
-  type DeadLetter,
-  type EndpointRow,
-  keys,
-  type OwnerRef,
-  type TenantRow,
-} from "../../../lib/store/keys.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { type DeadLetter, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
+import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { filtered } from "../../../lib/match.ts";
 import { RELEASE } from "../../../lib/release.ts";
@@ -155,7 +152,7 @@ async function giveUpOn(w: World, endpoint: EndpointRow, event: Appended): Promi
   const item = { event: event.key, id: event.id, type: event.type, attempt: 2, first: 2, replay: true };
   const job = { v: 1 as const, kind: "deliver" as const, endpoint: endpoint.id, items: [item], throws: 13 };
   await w.store.set(
-    keys.deadLetter(id),
+    jobKeys.deadLetter(id),
     { id, job, error: "Error", created_at: w.time.now } satisfies DeadLetter,
   );
   return id;

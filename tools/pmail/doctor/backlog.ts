@@ -6,8 +6,8 @@ import {
 } from "../../../actors/delivery/operator/backlog.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import { realClock, realNow, realTimers } from "../../../lib/runtime/ports.ts";
-import type { EndpointRow } from "../../../lib/store/keys.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { type Finding, ok, warning } from "./finding.ts";
 
 /** A few retries are nothing to look at. Events that have waited for longer than this are. */

@@ -7,8 +7,8 @@ import type { Settings } from "../../../lib/settings/config.ts";
 import { makeResolver } from "../../../lib/http/resolver.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";
 import { type Sealer, SealError } from "../../../lib/runtime/seal.ts";
-import { type EndpointRow, isTrustedUrl, keys } from "../../../lib/store/keys.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import { endpointKeys, type EndpointRow, isTrustedUrl } from "../../../lib/store/rows/endpoints.ts";
 import { CONNECT_TIMEOUT_MS } from "../../../lib/limits.ts";
 import { judgeAnswers } from "../../../lib/http/ssrf/address.ts";
 import { wayOut } from "../../../lib/http/ssrf/way_out.ts";
@@ -22,7 +22,7 @@ const ROTATE = "Run it to its end: pmail secrets rotate-master.";
 /** Endpoints that are not deleted. */
 export async function liveEndpoints(kv: Kv): Promise<EndpointRow[]> {
   const rows: EndpointRow[] = [];
-  for await (const { value } of kv.list<EndpointRow>({ prefix: keys.endpoints() })) {
+  for await (const { value } of kv.list({ prefix: endpointKeys.endpoints() })) {
     if (value.deleted_at === null) rows.push(value);
   }
   return rows;

@@ -2,8 +2,8 @@
 import { DISK_WARNING_SHARE, QUOTA_WARNING_SHARE } from "../../../lib/limits.ts";
 import { diskOf } from "../../../lib/runtime/disk.ts";
 import { totalOf } from "../../../lib/store/events/usage.ts";
-import { keys, type TenantRow, type UsageRow } from "../../../lib/store/keys.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { byteSize } from "../../../lib/text.ts";
 import { type Finding, ok, warning } from "./finding.ts";
 
@@ -32,9 +32,9 @@ export async function checkDisk(path: string): Promise<Finding> {
 export async function checkQuotas(kv: Kv, quotaBytes: number | null): Promise<Finding> {
   let largest = 0;
   const full: string[] = [];
-  for await (const { value: tenant } of kv.list<TenantRow>({ prefix: keys.tenants() })) {
+  for await (const { value: tenant } of kv.list({ prefix: tenantKeys.tenants() })) {
     const quota = tenant.policy.storage_quota_bytes ?? quotaBytes;
-    const bytes = totalOf((await kv.get<UsageRow>(keys.usage(tenant.id))).value);
+    const bytes = totalOf((await kv.get(tenantKeys.usage(tenant.id))).value);
     largest = Math.max(largest, bytes);
     if (quota && bytes >= QUOTA_WARNING_SHARE * quota) {
       full.push(`${tenant.id} (${byteSize(bytes)} of ${byteSize(quota)})`);

@@ -7,15 +7,9 @@ import { realNow } from "../../../lib/runtime/ports.ts";
 import { ulidTime } from "../../../lib/ids.ts";
 import type { StoreTime } from "../../../lib/store/drivers/driver.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
-import {
-  deadAfterOf,
-  type DeadLetter,
-  type Heartbeat,
-  type Job,
-  keys,
-  type SchemaRow,
-  schemaRow,
-} from "../../../lib/store/keys.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { deadAfterOf, type Heartbeat, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { type SchemaRow, schemaRow, storeKeys } from "../../../lib/store/rows/store.ts";
 import { JOB_SHARDS_BEFORE } from "../../../lib/store/schema.ts";
 import { VERSIONS } from "../../../migrations/versions.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
@@ -31,7 +25,7 @@ const MAX_COUNTED = 10_000;
 
 /** Commits a probe row several times, waiting for the disk each time, and deletes it. */
 export async function checkWrites(kv: Kv): Promise<Finding> {
-  const key = keys.probe(), times: number[] = [];
+  const key = storeKeys.probe(), times: number[] = [];
   for (let i = 0; i < PROBES; i++) {
     const start = performance.now();
     await kv.atomic().set(key, i).commit();
@@ -52,7 +46,7 @@ export async function checkWrites(kv: Kv): Promise<Finding> {
 
 /** The row about the store itself. A store where no service has started yet has none. */
 async function schemaOf(kv: Kv): Promise<SchemaRow> {
-  return schemaRow.safeParse((await kv.get(keys.schema())).value).data ?? { version: 0 };
+  return schemaRow.safeParse((await kv.get(storeKeys.schema())).value).data ?? { version: 0 };
 }
 
 export async function checkSchema(kv: Kv): Promise<Finding> {
@@ -77,7 +71,7 @@ export async function checkSchema(kv: Kv): Promise<Finding> {
 
 /** The last sign of life of each instance that lives. */
 export async function signsOfLife(kv: Kv, now = realNow): Promise<Deno.KvEntry<Heartbeat>[]> {
-  const rows = await Array.fromAsync(kv.list<Heartbeat>({ prefix: keys.heartbeats() }));
+  const rows = await Array.fromAsync(kv.list({ prefix: jobKeys.heartbeats() }));
   return rows.filter(({ value }) => now() - value.at <= deadAfterOf(value));
 }
 
@@ -99,10 +93,10 @@ export async function checkClock(kv: Kv, time?: StoreTime): Promise<Finding> {
   const note = (at: number, of: string) => {
     if (at - realNow() > ahead) [ahead, what] = [at - realNow(), of];
   };
-  for await (const { value } of kv.list<Heartbeat>({ prefix: keys.heartbeats() })) {
+  for await (const { value } of kv.list({ prefix: jobKeys.heartbeats() })) {
     note(value.at, "an instance's sign of life");
   }
-  for await (const { key } of kv.list({ prefix: keys.events() }, { limit: 1, reverse: true })) {
+  for await (const { key } of kv.list({ prefix: eventKeys.events() }, { limit: 1, reverse: true })) {
     note(ulidTime(key[1] as string), "the newest event");
   }
   if (ahead > CLOCK_SLACK_MS) {
@@ -117,7 +111,7 @@ export async function checkClock(kv: Kv, time?: StoreTime): Promise<Finding> {
 
 export async function checkDeadLetters(kv: Kv): Promise<Finding> {
   let count = 0, error = "";
-  for await (const { value } of kv.list<DeadLetter>({ prefix: keys.deadLetters() }, { limit: MAX_COUNTED })) {
+  for await (const { value } of kv.list({ prefix: jobKeys.deadLetters() }, { limit: MAX_COUNTED })) {
     count++;
     error = value.error;
   }
@@ -143,8 +137,8 @@ export async function checkJobs(kv: Kv, living: number, now = realNow): Promise<
     findings.push(warning("jobs", `${age}; no service runs`, "Start one: deno task start."));
   } else findings.push(failed("jobs", age, "See the service's log for faults of its own, then restart it."));
 
-  const start = keys.jobsOfShard(shards);
-  for await (const { key } of kv.list<Job>({ prefix: keys.jobs(), start }, { limit: 1, reverse: true })) {
+  const start = jobKeys.jobsOfShard(shards);
+  for await (const { key } of kv.list({ prefix: jobKeys.jobs(), start }, { limit: 1, reverse: true })) {
     findings.push(failed(
       "job shards",
       `jobs lie in shard ${String(key[1])}, the store has ${shards}`,

@@ -1,5 +1,5 @@
 /**
- * State rows of a mailbox, under `keys.ownerState(owner, part, …)`. For example:
+ * State rows of a mailbox, under `stateKey(owner, part, …)`. For example:
  *
  *     ["own", "mailbox", "ten_…", "idn_…", "message", "msg_…"] → { id: "msg_…", status: "received", … }
  *
@@ -50,10 +50,6 @@ export const addressRow = z.object({
   created_at: ms,
 });
 export type AddressRow = z.infer<typeof addressRow>;
-
-/** Under `keys.mailAddress`: which identity of the tenant has the address. */
-export const mailAddressRow = z.object({ identity: z.string(), address: z.string() });
-export type MailAddressRow = z.infer<typeof mailAddressRow>;
 
 /** Part `key`, then the key's name (`kid`): a signing key of the identity. */
 export const signingKeyRow = z.object({ status: z.enum(["active", "retired", "revoked"]), created_at: ms });
@@ -135,3 +131,18 @@ export type ThreadRow = z.infer<typeof threadRow>;
 /** Part `rfc_id`, then the mail's own Message-ID. A reply finds its thread here. */
 export const rfcIdRow = z.object({ message: z.string(), thread: z.string() });
 export type RfcIdRow = z.infer<typeof rfcIdRow>;
+
+/** The type of each part's rows. `header` and `text` are chunks of UTF-8. */
+export interface MailboxRows {
+  identity: IdentityRow;
+  addresses: AddressRow[];
+  key: SigningKeyRow;
+  message: MessageRow;
+  header: Uint8Array;
+  text: Uint8Array;
+  recipients: RecipientsRow;
+  suppression: SuppressionRow;
+  thread: ThreadRow;
+  thread_message: true;
+  rfc_id: RfcIdRow;
+}

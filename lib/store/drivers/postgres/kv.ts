@@ -6,7 +6,8 @@
 import { Buffer } from "node:buffer";
 import { arrayOf, BYTEA } from "../../../postgres/messages.ts";
 import type { Values } from "../../../postgres/connection.ts";
-import type { Atomic, Kv, KvEntry, KvKey } from "../../kv.ts";
+import type { KvKey } from "../../key.ts";
+import type { Atomic, Kv, KvEntry, KvEntryMaybe, KvListOptions, KvListSelector } from "../../kv.ts";
 import { boundsOf, decodeKey, encodeKey } from "../key_bytes.ts";
 import { refuseKey, refuseKeys } from "../refusals.ts";
 import type { Bells } from "./bells.ts";
@@ -36,13 +37,13 @@ export class PgKv implements Kv {
 
   constructor(readonly d: PgKvDeps) {}
 
-  async get<T>(key: KvKey): Promise<KvEntry<T>> {
+  async get<T>(key: KvKey): Promise<KvEntryMaybe<T>> {
     const encoded = encodeKey(key);
     refuseKey(encoded, "read");
     return entryOf(key, (await this.#find(encoded)).get(encoded));
   }
 
-  // deno-lint-ignore no-explicit-any -- as Deno.Kv has it
+  // deno-lint-ignore no-explicit-any -- a mapped tuple type, which `map` cannot express
   async getMany(keys: readonly KvKey[]): Promise<any> {
     refuseKeys(keys.length);
     return await Promise.all(keys.map((key) => this.get(key)));
@@ -50,14 +51,14 @@ export class PgKv implements Kv {
 
   /** One page: as many rows as `limit` says. */
   async *list<T>(
-    selector: Deno.KvListSelector,
-    { limit, reverse = false }: Deno.KvListOptions = {},
-  ): AsyncGenerator<Deno.KvEntry<T>> {
+    selector: KvListSelector,
+    { limit, reverse = false }: KvListOptions = {},
+  ): AsyncGenerator<KvEntry<T>> {
     const { start, end } = boundsOf(selector), most = Buffer.alloc(4);
     most.writeInt32BE(limit!);
     const bounds = [Buffer.from(start, "latin1"), Buffer.from(end, "latin1"), most];
     const rows = await this.#read(reverse ? "list_back" : "list", bounds);
-    for (const row of rows) yield entryOf(decodeKey(row[0]!), row) as Deno.KvEntry<T>;
+    for (const row of rows) yield entryOf(decodeKey(row[0]!), row) as KvEntry<T>;
   }
 
   atomic(): Atomic {
@@ -96,7 +97,7 @@ export class PgKv implements Kv {
 }
 
 /** @param row its key, value and version */
-const entryOf = <T>(key: KvKey, row: Values | undefined): KvEntry<T> =>
+const entryOf = <T>(key: KvKey, row: Values | undefined): KvEntryMaybe<T> =>
   row === undefined
     ? { key, value: null, versionstamp: null }
     : { key, value: decodeValue(row[1]!) as T, versionstamp: stampOf(row[2]!) };

@@ -3,7 +3,7 @@
  * chosen by type and time, counted, and only then can the act be confirmed.
  */
 import { notFound } from "../../../../lib/errors.ts";
-import type { EndpointRow } from "../../../../lib/store/keys.ts";
+import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { demand } from "../../../server/auth.ts";
 import { iso } from "../../../server/schemas.ts";
 import { scopeDenied } from "../../../server/scope.ts";

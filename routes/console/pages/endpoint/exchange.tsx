@@ -1,5 +1,5 @@
 /** What an attempt sent and what came back, beside each other. The answer is a stranger's text, and is shown as nothing else. */
-import type { AttemptRow, Timing } from "../../../../lib/store/keys.ts";
+import type { AttemptRow, Timing } from "../../../../lib/store/rows/attempts.ts";
 import type { Exchange } from "../../../../actors/delivery/exchanges/exchange.ts";
 import { count, span } from "../../format.ts";
 import { JsonText, pretty } from "../../json_text.tsx";

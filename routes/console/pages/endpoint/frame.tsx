@@ -1,5 +1,5 @@
 /** What every page of an endpoint has: its name and address, what can be done with it, and the ways to its other pages. */
-import type { EndpointRow } from "../../../../lib/store/keys.ts";
+import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { nameOf } from "../../incident_words.ts";
 import type { Endpoint, Place } from "../../reach.ts";
 import { HealthPill } from "../../status.tsx";

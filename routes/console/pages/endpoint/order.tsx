@@ -1,7 +1,7 @@
 /** The owners that wait at an ordered endpoint, each with the event that it waits for and the two ways on. */
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { invalidState } from "../../../../lib/errors.ts";
-import type { EndpointRow } from "../../../../lib/store/keys.ts";
+import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import type { OrderShown } from "../../../api/order.ts";
 import { count, plural } from "../../format.ts";
 import { type ConsoleContext, type Html, redirect, type View } from "../../table.ts";

@@ -1,6 +1,6 @@
 /** How far a recovery is, and how to pause or end it. */
 import { STOP_REASONS } from "../../../../lib/stop_reasons.ts";
-import type { RecoveryRow, RecoveryState } from "../../../../lib/store/keys.ts";
+import type { RecoveryRow, RecoveryState } from "../../../../lib/store/rows/recoveries.ts";
 import { count, plural } from "../../format.ts";
 import type { ConsoleContext } from "../../table.ts";
 import { Time } from "../../ui.tsx";

@@ -5,7 +5,7 @@
 import { DISABLED_REASONS } from "../../../../lib/disabled_reasons.ts";
 import { diagnose } from "../../../../lib/diagnosis.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
-import type { AttemptRow } from "../../../../lib/store/keys.ts";
+import type { AttemptRow } from "../../../../lib/store/rows/attempts.ts";
 import type { EndpointBacklog } from "../../../../actors/delivery/operator/backlog.ts";
 import type { Exchange } from "../../../../actors/delivery/exchanges/exchange.ts";
 import { count, moment, plural, span } from "../../format.ts";

@@ -1,0 +1,165 @@
+/** Delivery attempts, the requests and responses kept of them, and the state of each delivery. */
+import * as z from "zod";
+import { ATTEMPT_ERRORS, type AttemptError } from "../../attempt_errors.ts";
+import type {
+  AttemptId,
+  EndpointId,
+  EventId,
+  EventKey,
+  ExchangeId,
+  IdentityId,
+  TenantId,
+} from "../../ids.ts";
+import type { Key, Prefix } from "../key.ts";
+import { id, ms } from "./columns.ts";
+
+export const attemptStatus = z.enum(["succeeded", "failed", "dead"]);
+export type AttemptStatus = z.infer<typeof attemptStatus>;
+export const attemptError = z.enum(Object.keys(ATTEMPT_ERRORS) as AttemptError[]);
+
+/** How long each step of a request took, ms. Null: there was none, or the request did not come so far. */
+export const timing = z.object({
+  lookup_ms: ms.nullable(),
+  connect_ms: ms.nullable(),
+  tls_ms: ms.nullable(),
+  /** From the request's first byte to the answer's. */
+  first_byte_ms: ms.nullable(),
+});
+export type Timing = z.infer<typeof timing>;
+
+/** What an attempt that failed, or a test, keeps of its request. */
+export const attemptExchange = z.object({
+  /** The `exchange` row that has the request and its answer. Absent: the answer was not kept. */
+  id: id<ExchangeId>().optional(),
+  /** The address that was dialled. Null: none. */
+  address: z.string().nullable(),
+  timing,
+  /** How many attempts had got this answer since the endpoint's last success, and since when. Absent: a test. */
+  same: z.object({ count: z.int().positive(), since: ms }).optional(),
+});
+
+/**
+ * A request and its answer: JSON of `Kept` (`actors/delivery/exchanges/exchange.ts`), sealed. The row's
+ * id names the event and the attempt that made it, so that rows are in the order of events.
+ *
+ *   ["exchange", "whk_1", "01K6…E.2"]   { sealed: "pm1.…", expires_at: 1790000000000 }
+ */
+export const exchangeRow = z.object({
+  sealed: z.string(),
+  /** Rows of earlier releases do not tell. */
+  expires_at: ms.optional(),
+});
+export type ExchangeRow = z.infer<typeof exchangeRow>;
+
+/** One attempt. The API lists them as deliveries. */
+export const attemptRow = z.object({
+  id: id<AttemptId>(),
+  event: id<EventKey>(),
+  event_id: id<EventId>(),
+  event_type: z.string(),
+  tenant_id: id<TenantId>().nullable(),
+  attempt: z.int().positive(),
+  first_attempt: z.int().positive(),
+  status: attemptStatus,
+  http_status: z.int().nullable(),
+  error: attemptError.nullable(),
+  duration_ms: z.int().nonnegative(),
+  next_attempt_at: ms.nullable(),
+  created_at: ms,
+  exchange: attemptExchange.optional(),
+});
+export type AttemptRow = z.infer<typeof attemptRow>;
+
+/**
+ * First attempts that succeeded, in one row, as JSON text. Like `eventBlock`, with an example in
+ * `actors/delivery/attempts/first_attempts.ts`. Releases 0.2.0 and 0.3.0 also wrote blocks with `ends`.
+ */
+export const attemptBlock = z.object({
+  /**
+   * The last 17 characters of each event's key; the attempts' ids follow from them. Whole keys when there are
+   * `ends`.
+   */
+  events: z.string().min(1),
+  /** The last 17 characters of the attempts' ids, when those do not follow from the events. */
+  ends: z.string().min(1).optional(),
+  /** Null: `evt_` and the event's key. */
+  ids: z.array(id<EventId>().nullable()).min(1),
+  types: z.array(z.string()).min(1),
+  tenants: z.array(id<TenantId>().nullable()).min(1),
+  http: z.array(z.int().nullable()).min(1),
+  /** `duration_ms`. */
+  took: z.array(z.int().nonnegative()).min(1),
+  /** From the event's time to `created_at`, ms. With `ends`: from the time in the attempt's id. */
+  lags: z.array(z.int().nonnegative()).min(1),
+});
+export type AttemptBlock = z.infer<typeof attemptBlock>;
+
+/** Leads from events to their first attempts in blocks with `ends`. As JSON text. */
+export const attemptPointers = z.object({
+  /** The last 17 characters of each event's key. */
+  of: z.string().min(1),
+  /** The attempts' ids, without their prefix. */
+  at: z.string().min(1),
+});
+export type AttemptPointers = z.infer<typeof attemptPointers>;
+
+/**
+ * What is under an endpoint's attempts: an attempt, a block, pointers, or `true`, the mark of 32 ms that have
+ * some.
+ */
+export const storedAttempt = z.union([
+  attemptRow,
+  z.literal(true),
+  z.string().transform((text): unknown => JSON.parse(text)).pipe(z.union([attemptBlock, attemptPointers])),
+]);
+export type StoredAttempt = AttemptRow | true | string;
+
+/**
+ * What became of an event at an endpoint so far: the "already done?" of a delivery (D1).
+ *
+ *   ["pair", "whk_1", "01K6…E"]   { status: "failed", attempt: 2, first: 1, ids: ["dlv_A", "dlv_B"], … }
+ *
+ * A first attempt that succeeds at once writes none (`actors/delivery/attempts/delivery_state.ts`).
+ */
+export const deliveryState = z.object({
+  /** Of the last attempt. Null before the first. */
+  status: attemptStatus.nullable(),
+  /** Number of the last attempt recorded. 0 before the first. */
+  attempt: z.int().nonnegative(),
+  /**
+   * The attempt that began the newest run: 1, or where the last replay began. What is still due of an older
+   * run is dropped.
+   */
+  first: z.int().positive(),
+  /** Some attempt, of any run, succeeded. */
+  succeeded: z.boolean(),
+  /** Some attempt, of any run, is dead. */
+  dead: z.boolean(),
+  /** It was cancelled, its event is gone, or it was a test: no recovery sends it. */
+  final: z.literal(true).optional(),
+  ids: z.array(id<AttemptId>()),
+});
+export type DeliveryState = z.infer<typeof deliveryState>;
+
+export const attemptKeys = {
+  attempt: (endpoint: EndpointId, delivery: AttemptId): Key<AttemptRow> => ["attempt", endpoint, delivery],
+  attemptsOf: (endpoint: EndpointId): Prefix<StoredAttempt> => ["attempt", endpoint],
+  /** A row that several attempts share. `position` sorts it among their ids. */
+  attemptsAt: (endpoint: EndpointId, position: string): Key<StoredAttempt> => ["attempt", endpoint, position],
+  /** What became of an event at an endpoint: `deliveryState`. */
+  deliveryState: (endpoint: EndpointId, event: EventKey): Key<DeliveryState> => ["pair", endpoint, event],
+  deliveryStatesOf: (endpoint: EndpointId): Prefix<DeliveryState> => ["pair", endpoint],
+  /** What was sent and what came back. */
+  exchange: (
+    endpoint: EndpointId,
+    exchange: ExchangeId,
+  ): Key<ExchangeRow> => ["exchange", endpoint, exchange],
+  exchangesOf: (endpoint: EndpointId): Prefix<ExchangeRow> => ["exchange", endpoint],
+  /** Exchanges with events of an identity. An erasure finds them here. */
+  exchangeOfIdentity: (
+    identity: IdentityId,
+    endpoint: EndpointId,
+    exchange: ExchangeId,
+  ): Key<true> => ["exchange_of", identity, endpoint, exchange],
+  exchangesOfIdentity: (identity: IdentityId): Prefix<true> => ["exchange_of", identity],
+};

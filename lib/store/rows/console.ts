@@ -1,0 +1,93 @@
+/** The console and the portal: sessions, links, branding, and the hourly figures behind the charts. */
+import * as z from "zod";
+import type { EndpointId, EventKey, Id, PartnerId, TenantId } from "../../ids.ts";
+import type { Key, Prefix } from "../key.ts";
+import { id, ms } from "./columns.ts";
+import { permission } from "./control.ts";
+
+/**
+ * A browser that signed in, under a keyed hash of its cookie. `lookup` names the API key it signed in with:
+ * when that key is revoked or expires, the session ends, too. `portal` narrows it to what a portal link
+ * granted.
+ */
+export const sessionRow = z.object({
+  lookup: z.string(),
+  portal: z.object({
+    link: id<Id<"portalLink">>(),
+    tenant_id: id<TenantId>(),
+    permissions: z.array(permission),
+  }).nullable(),
+  created_at: ms,
+  expires_at: ms,
+});
+export type SessionRow = z.infer<typeof sessionRow>;
+
+/** How the portal looks to an application's customers. Set by the platform, or by a partner for its own. */
+export const brandingRow = z.object({
+  name: z.string(),
+  /** An image as a data URL. */
+  logo: z.string().nullable(),
+  /** `#0f766e` */
+  color: z.string().nullable(),
+  back_url: z.string().nullable(),
+  /** A mail address or an https URL. */
+  support: z.string().nullable(),
+  /** Origins whose pages may show the portal in a frame. */
+  embed_origins: z.array(z.string()),
+  updated_at: ms,
+});
+export type BrandingRow = z.infer<typeof brandingRow>;
+
+/** A portal link that was not used yet, under a keyed hash of its token. `lookup`: the key that made it. */
+export const portalLinkRow = z.object({
+  id: id<Id<"portalLink">>(),
+  lookup: z.string(),
+  tenant_id: id<TenantId>(),
+  permissions: z.array(permission),
+  created_at: ms,
+  expires_at: ms,
+});
+export type PortalLinkRow = z.infer<typeof portalLinkRow>;
+
+/**
+ * What one instance recorded in one hour for an endpoint, a partner or all. `took` and `latency` are
+ * histograms (`lib/histogram.ts`).
+ */
+export const hourRow = z.object({
+  succeeded: z.int().nonnegative(),
+  failed: z.int().nonnegative(),
+  dead: z.int().nonnegative(),
+  /** Milliseconds an attempt took. */
+  took: z.array(z.int().nonnegative()),
+  /** Milliseconds from `occurred_at` to the receiver's 2xx, without replays. */
+  latency: z.array(z.int().nonnegative()),
+  /**
+   * Attempts by minute: those that succeeded and those that failed in the first minute, then those of the second,
+   * and so on. Absent up to release 0.3.0.
+   */
+  minutes: z.array(z.int().nonnegative()).optional(),
+  /** Whose deliveries ran out of attempts, with their number. Of more than 100 endpoints some are left out. */
+  given_up: z.record(id<EndpointId>(), z.int().positive()).optional(),
+});
+export type HourRow = z.infer<typeof hourRow>;
+
+/** A replay that was started on a page. The page shows what its deliveries came to since attempt `first`. */
+export const replayRunRow = z.object({
+  endpoint: id<EndpointId>(),
+  events: z.array(z.object({ key: id<EventKey>(), first: z.int().positive() })),
+  created_at: ms,
+});
+export type ReplayRunRow = z.infer<typeof replayRunRow>;
+
+export const consoleKeys = {
+  session: (hash: string): Key<SessionRow> => ["session", hash],
+  portalLink: (hash: string): Key<PortalLinkRow> => ["portal_link", hash],
+  branding: (whose: PartnerId | "platform"): Key<BrandingRow> => ["branding", whose],
+  /**
+   * `subject`: an endpoint, a partner (its own and its tenants' endpoints) or `all`. `hour`: its start, Unix
+   * ms. Each instance writes its own rows, so none waits for another.
+   */
+  hour: (subject: string, hour: number, instance: string): Key<HourRow> => ["hour", subject, hour, instance],
+  hoursOf: (subject: string): Prefix<HourRow> => ["hour", subject],
+  replayRun: (endpoint: EndpointId, run: string): Key<ReplayRunRow> => ["replay_run", endpoint, run],
+};

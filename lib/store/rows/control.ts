@@ -1,0 +1,108 @@
+/** The control plane: API keys, idempotent requests and the audit trail. */
+import * as z from "zod";
+import type { Id, IdentityId, PartnerId, TenantId } from "../../ids.ts";
+import type { Key, Prefix } from "../key.ts";
+import { id, ms } from "./columns.ts";
+import { type Scope, scopeName } from "./tenants.ts";
+
+export const keyLevel = z.enum(["platform", "partner", "tenant", "identity"]);
+export type KeyLevel = z.infer<typeof keyLevel>;
+export const permission = z.enum([
+  "webhooks:read",
+  "webhooks:manage",
+  "events:read",
+  "events:write",
+  "tenants:manage",
+  "partners:manage",
+  "keys:manage",
+  "erasure:manage",
+  "audit:read",
+  "platform:ops",
+]);
+export type Permission = z.infer<typeof permission>;
+
+/**
+ * An API key, stored under its public part. `hash` is HMAC-SHA256 of the whole key under `PM_KEY_PEPPER`,
+ * hex.
+ */
+export const keyRow = z.object({
+  id: id<Id<"key">>(),
+  hash: z.string(),
+  name: z.string(),
+  level: keyLevel,
+  partner_id: id<PartnerId>().nullable(),
+  tenant_id: id<TenantId>().nullable(),
+  identity_id: id<IdentityId>().nullable(),
+  permissions: z.array(permission),
+  expires_at: ms.nullable(),
+  revoked_at: ms.nullable(),
+  created_at: ms,
+});
+export type KeyRow = z.infer<typeof keyRow>;
+
+/** A `POST` with an `Idempotency-Key`. `response` is null while the first one is still running. */
+export const idempotencyRow = z.object({
+  fingerprint: z.string(),
+  /** `chunks`: the body is too large for one value and lies in so many `idem_chunk` rows. */
+  response: z.object({ status: z.int(), body: z.string(), chunks: z.int().optional() }).nullable(),
+  /** What the request's command on an owner came to. Written by the command's own commit. */
+  ran: z.object({ result: z.unknown() }).optional(),
+  expires_at: ms,
+  started_at: ms,
+});
+export type IdempotencyRow = z.infer<typeof idempotencyRow>;
+
+/** What some events of a request came to, whose other events may be in other commits. Written with them. */
+export const idempotencyPart = z.object({
+  /** Of the request, as in its `idem` row. */
+  fingerprint: z.string(),
+  /** Where in the request they are. */
+  places: z.array(z.int().nonnegative()),
+  result: z.unknown(),
+});
+export type IdempotencyPart = z.infer<typeof idempotencyPart>;
+
+export const auditRow = z.object({
+  id: id<Id<"audit">>(),
+  at: ms,
+  action: z.string(),
+  key_id: z.string().nullable(),
+  tenant_id: id<TenantId>().nullable(),
+  partner_id: id<PartnerId>().nullable(),
+  /** The id of what was changed. */
+  subject: z.string(),
+});
+export type AuditRow = z.infer<typeof auditRow>;
+
+export const controlKeys = {
+  apiKey: (lookup: string): Key<KeyRow> => ["key", lookup],
+  /** The public part of a key, under its id. */
+  apiKeyById: (key: Id<"key">): Key<string> => ["key_id", key],
+  apiKeyOfScope: (scope: string, key: Id<"key">): Key<string> => ["key_of", scope, key],
+  apiKeysOfScope: (scope: string): Prefix<string> => ["key_of", scope],
+  idempotency: (
+    key: string,
+    scope: string,
+    idempotencyKey: string,
+  ): Key<IdempotencyRow> => ["idem", key, scope, idempotencyKey],
+  idempotencyChunk: (
+    key: string,
+    scope: string,
+    idempotencyKey: string,
+    index: number,
+  ): Key<string> => ["idem_chunk", key, scope, idempotencyKey, index],
+  /** `place`: of the part's first event. */
+  idempotencyPart: (
+    key: string,
+    scope: string,
+    idempotencyKey: string,
+    place: number,
+  ): Key<IdempotencyPart> => ["idem_part", key, scope, idempotencyKey, place],
+  idempotencyParts: (
+    key: string,
+    scope: string,
+    idempotencyKey: string,
+  ): Prefix<IdempotencyPart> => ["idem_part", key, scope, idempotencyKey],
+  audit: (scope: Scope, audit: Id<"audit">): Key<AuditRow> => ["audit", scopeName(scope), audit],
+  auditOf: (scope: Scope): Prefix<AuditRow> => ["audit", scopeName(scope)],
+};

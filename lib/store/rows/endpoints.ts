@@ -1,0 +1,123 @@
+/** Endpoints, their lists by scope, and their health. */
+import * as z from "zod";
+import { DISABLED_REASONS, type DisabledReason } from "../../disabled_reasons.ts";
+import type { EndpointId, ExchangeId, IdentityId, PartnerId, TenantId } from "../../ids.ts";
+import { legacyFormat } from "../../legacy_signing.ts";
+import type { Key, Prefix } from "../key.ts";
+import { id, ms } from "./columns.ts";
+import { type Scope, scopeName } from "./tenants.ts";
+
+/** `manual`: somebody disabled it. */
+export const disabledReason = z.enum(["manual", ...Object.keys(DISABLED_REASONS) as DisabledReason[]]);
+/** What others were told of an endpoint (`actors/delivery/endpoint/news.ts`). */
+export const endpointTold = z.object({
+  /** The `failing_since` of a streak. They are still to be told that it is over. */
+  failing_since: ms.optional(),
+  /** When they were last told that it fails. */
+  failing_at: ms.optional(),
+  /** When they were last told of dead deliveries. */
+  dead_at: ms.optional(),
+});
+export type EndpointTold = z.infer<typeof endpointTold>;
+
+/** An endpoint. Both ids null: a platform endpoint. */
+export const endpointRow = z.object({
+  id: id<EndpointId>(),
+  tenant_id: id<TenantId>().nullable(),
+  partner_id: id<PartnerId>().nullable(),
+  url: z.string(),
+  /** The URL as a platform key set it. Counts while `url` is the same: an older release changes that one alone. */
+  platform_url: z.string().nullish(),
+  events: z.array(z.string()),
+  identity_ids: z.array(id<IdentityId>()).nullable(),
+  /** JSON (`lib/filter/compile.ts`). */
+  filter: z.string().nullish(),
+  description: z.string().nullable(),
+  enabled: z.boolean(),
+  disabled_reason: disabledReason.nullable(),
+  secret_enc: z.string(),
+  prev_secret_enc: z.string().nullable(),
+  prev_secret_expires_at: ms.nullable(),
+  created_at: ms,
+  updated_at: ms,
+  /** Set when deleted. Its log stays readable; nothing is delivered. */
+  deleted_at: ms.nullable(),
+  /** Since when somebody has paused it. What is due for it is parked until it goes on. */
+  paused_at: ms.nullish(),
+  /** The newest version of its code. `removed_at`: that one took the code away. Absent: it never had any. */
+  transformation: z.object({ version: z.int().positive(), removed_at: ms.nullable() }).optional(),
+  /** Static headers: JSON of name → value, sealed. `header_names` may be shown. Absent: none. */
+  headers_enc: z.string().optional(),
+  header_names: z.array(z.string()).optional(),
+  /** Attempts that may begin in a second. */
+  max_per_second: z.int().positive().nullish(),
+  /** `owner`: the events of each owner are sent one after the other. */
+  ordering: z.enum(["owner"]).nullish(),
+  /** Counts how often it was given an order. Each has lines of its own. */
+  order: z.int().positive().optional(),
+  /** `stop`: in an order, a dead or missed event stops its owner. */
+  on_dead: z.enum(["continue", "stop"]).nullish(),
+  /** `actors/delivery/order/holds.ts` */
+  holds: z.record(z.string(), ms).optional(),
+  /** Ed25519 key for `v1a`, seed and public half sealed together. Absent: signed with `v1` alone. */
+  v1a_enc: z.string().optional(),
+  v1a_public: z.string().optional(),
+  /** The key before a rotation. It ends with the secret before it. */
+  prev_v1a_enc: z.string().optional(),
+  /** The signature of an old system: JSON of a `LegacySignature`, sealed, and all of it that may be shown. Absent: none. */
+  legacy_enc: z.string().optional(),
+  legacy_signature: legacyFormat.optional(),
+  told: endpointTold.optional(),
+});
+export type EndpointRow = z.infer<typeof endpointRow>;
+/** Whether a platform key set the URL last, so that it may lead into `PM_ALLOWED_NETWORKS`. */
+export const isTrustedUrl = ({ url, platform_url }: Pick<EndpointRow, "url" | "platform_url">): boolean =>
+  platform_url === url;
+
+/** An answer that was kept, so that the next one like it is not kept again. */
+export const answerSeen = z.object({
+  /** Of the `exchange` row that has it. */
+  exchange: id<ExchangeId>(),
+  /** A keyed hash of what makes answers alike. */
+  print: z.string(),
+  /** How many attempts got it since the endpoint's last success, and the first of them. */
+  count: z.int().positive(),
+  since: ms,
+});
+export type AnswerSeen = z.infer<typeof answerSeen>;
+
+/** How an endpoint is doing. Absent: never attempted. `failing_since`: the first failure in a row. */
+export const healthRow = z.object({
+  consecutive_failures: z.int().nonnegative(),
+  failing_since: ms.nullable(),
+  last_success_at: ms.nullable(),
+  last_failure_at: ms.nullable(),
+  /** The last different answers of failed attempts, the latest first. */
+  answers: z.array(answerSeen).optional(),
+});
+export type HealthRow = z.infer<typeof healthRow>;
+
+/** The scope that an endpoint belongs to. */
+export function scopeOfEndpoint(row: Pick<EndpointRow, "tenant_id" | "partner_id">): Scope {
+  if (row.tenant_id !== null) return { level: "tenant", tenant: row.tenant_id };
+  if (row.partner_id !== null) return { level: "partner", partner: row.partner_id };
+  return { level: "platform" };
+}
+
+export const endpointKeys = {
+  endpoint: (endpoint: EndpointId): Key<EndpointRow> => ["endpoint", endpoint],
+  endpoints: (): Prefix<EndpointRow> => ["endpoint"],
+  endpointOfScope: (
+    scope: Scope,
+    endpoint: EndpointId,
+  ): Key<true> => ["endpoint_of", scopeName(scope), endpoint],
+  endpointsOfScope: (scope: Scope): Prefix<true> => ["endpoint_of", scopeName(scope)],
+  /**
+   * Written by every change of an endpoint, a tenant's partner or a partner's status, and by what erases
+   * events. One read of it tells whether a cache is fresh.
+   */
+  endpointsRevision: (): Key<string> => ["endpoints_revision"],
+  /** How many endpoints a scope has. Its check keeps the limit of 20 when two are made at once. */
+  endpointCount: (scope: Scope): Key<number> => ["endpoint_count", scopeName(scope)],
+  health: (endpoint: EndpointId): Key<HealthRow> => ["health", endpoint],
+};

@@ -1,0 +1,113 @@
+/**
+ * Jobs, dead letters and the heartbeats of the instances that claim jobs. They hold pointers only (P1). Until an
+ * event's last attempt is recorded, a job row says what is still to do:
+ *
+ *   ["job", 3, 1790000060000, "01K6…J"]   { kind: "fanout", events: ["01K6…E"], … }
+ */
+import * as z from "zod";
+import type { EndpointId, EventId, EventKey, Id, JobId, PartnerId } from "../../ids.ts";
+import { SECOND_MS } from "../../limits.ts";
+import type { Key, Prefix } from "../key.ts";
+import { id, ms } from "./columns.ts";
+
+export const fanoutJob = z.object({
+  v: z.literal(1),
+  kind: z.literal("fanout"),
+  /** Keys of events that one commit wrote, or several whose jobs were claimed together. */
+  events: z.array(id<EventKey>()),
+  /** The tenant, partner or `platform` whose events they all are. Absent: they may be of several. */
+  whose: z.string().optional(),
+  /** Nobody has claimed it yet, so no first attempt of its events is under way. */
+  untouched: z.literal(true).optional(),
+  /** The instance that holds the claim, while there is one. */
+  by: z.string().optional(),
+  /** How often processing threw. */
+  throws: z.int().optional(),
+});
+
+/** Where a delivery to an ordered endpoint stands (`actors/delivery/order/line.ts`). */
+export const inLine = z.object({
+  /** The endpoint's `order`, and the `ownerName`. */
+  order: z.int().positive(),
+  owner: z.string(),
+  seq: z.int().positive(),
+  /** That of the line when the item was made. 0: its fan-out made it. */
+  turn: z.int().nonnegative(),
+});
+export type InLine = z.infer<typeof inLine>;
+
+export const deliverItem = z.object({
+  event: id<EventKey>(),
+  id: id<EventId>(),
+  type: z.string(),
+  attempt: z.int().positive(),
+  first: z.int().positive(),
+  replay: z.boolean(),
+  line: inLine.optional(),
+});
+export type DeliverItem = z.infer<typeof deliverItem>;
+
+export const deliverJob = z.object({
+  v: z.literal(1),
+  kind: z.literal("deliver"),
+  endpoint: id<EndpointId>(),
+  items: z.array(deliverItem),
+  by: z.string().optional(),
+  throws: z.int().optional(),
+  /** They wait for room alone: where their endpoint has some, they may begin before they are due. Since 0.3.0. */
+  early: z.literal(true).optional(),
+  /** They end dead without a request: somebody cancelled them, or their mailbox is deleted. */
+  cancelled: z.literal(true).optional(),
+});
+
+export const job = z.discriminatedUnion("kind", [fanoutJob, deliverJob]);
+export type FanoutJob = z.infer<typeof fanoutJob>;
+export type DeliverJob = z.infer<typeof deliverJob>;
+export type Job = z.infer<typeof job>;
+
+export const deadLetter = z.object({
+  id: id<Id<"deadLetter">>(),
+  job,
+  /** Code of the last throw, never its text. */
+  error: z.string(),
+  created_at: ms,
+});
+export type DeadLetter = z.infer<typeof deadLetter>;
+
+/**
+ * An instance's sign of life, written every few seconds. `latest` is there once its clock went back: the latest
+ * time it ever showed. Claims it made then lie as far ahead. `release` and `dead_after` are there since 0.3.0.
+ */
+export const heartbeat = z.object({
+  at: ms,
+  started_at: ms,
+  latest: ms.optional(),
+  release: z.string().optional(),
+  /** For how long it may be silent, ms. */
+  dead_after: ms.optional(),
+});
+export type Heartbeat = z.infer<typeof heartbeat>;
+/** Up to 0.2.0 an instance did not say how long it may be silent. All had this pace. */
+const DEAD_AFTER_BEFORE_MS = 5 * SECOND_MS;
+/** For how long an instance may be silent, ms. Each says it itself, for not all have the same pace. */
+export const deadAfterOf = ({ dead_after = DEAD_AFTER_BEFORE_MS }: Heartbeat): number => dead_after;
+
+export const jobKeys = {
+  job: (shard: number, due: number, jobId: JobId): Key<Job> => ["job", shard, due, jobId],
+  jobsOfShard: (shard: number): Prefix<Job> => ["job", shard],
+  jobs: (): Prefix<Job> => ["job"],
+  /** Jobs that wait until their partner is active again, or their paused endpoint goes on. */
+  parked: (whose: PartnerId | EndpointId, jobId: JobId): Key<DeliverJob> => ["parked", whose, jobId],
+  parkedOf: (whose: PartnerId | EndpointId): Prefix<DeliverJob> => ["parked", whose],
+  parkedAll: (): Prefix<DeliverJob> => ["parked"],
+  /** A job that waits until its endpoint has another version than this one. */
+  parkedForCode: (
+    endpoint: EndpointId,
+    jobId: JobId,
+    version: number,
+  ): Key<DeliverJob> => ["parked", endpoint, jobId, version],
+  deadLetter: (dlq: Id<"deadLetter">): Key<DeadLetter> => ["dlq", dlq],
+  deadLetters: (): Prefix<DeadLetter> => ["dlq"],
+  heartbeat: (instance: string): Key<Heartbeat> => ["instance", instance],
+  heartbeats: (): Prefix<Heartbeat> => ["instance"],
+};

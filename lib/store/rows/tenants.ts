@@ -1,0 +1,91 @@
+/** Partners, tenants, their policies and storage use, and the scopes that they form. */
+import * as z from "zod";
+import { type ExternalId, parseId, type PartnerId, type TenantId } from "../../ids.ts";
+import type { Key, Prefix } from "../key.ts";
+import { id, ms } from "./columns.ts";
+
+export const policy = z.object({
+  webhook_text_bytes: z.int(),
+  retention: z.object({ events_days: z.int() }),
+  /** Absent: what the service's settings say. 0: no limit. */
+  events_per_second: z.int().optional(),
+  event_bytes_per_second: z.int().optional(),
+  /** How much its events may take. */
+  storage_quota_bytes: z.int().optional(),
+  /** False: what is sent to endpoints and what they answer is not kept. */
+  keep_answers: z.boolean().optional(),
+});
+export type Policy = z.infer<typeof policy>;
+
+export const partnerRow = z.object({
+  id: id<PartnerId>(),
+  name: z.string(),
+  status: z.enum(["active", "suspended"]),
+  created_at: ms,
+  updated_at: ms,
+});
+export type PartnerRow = z.infer<typeof partnerRow>;
+
+export const tenantRow = z.object({
+  id: id<TenantId>(),
+  partner_id: id<PartnerId>().nullable(),
+  /** What the application calls it. Never changed once it is set. */
+  external_id: id<ExternalId>().optional(),
+  slug: z.string(),
+  name: z.string(),
+  policy,
+  /** Counts the changes of the policy. Absent before the first. */
+  policy_version: z.int().positive().optional(),
+  created_at: ms,
+  updated_at: ms,
+});
+export type TenantRow = z.infer<typeof tenantRow>;
+
+/**
+ * What a tenant's events take in the store, as `events/usage.ts` adds it up.
+ *
+ *   { upto: "01K6…", parts: [[1790000000000, 52428800], [1790020000000, 1048576]] }
+ */
+export const usageRow = z.object({
+  /** Events before this position of the tenant's index are counted. */
+  upto: z.string(),
+  /** The time a part begins (Unix ms), and the bytes of its events. */
+  parts: z.array(z.tuple([ms, z.number()])),
+});
+export type UsageRow = z.infer<typeof usageRow>;
+
+/** Whose a set of endpoints, audit rows or keys is. */
+export type Scope =
+  | { level: "platform" }
+  | { level: "partner"; partner: PartnerId }
+  | { level: "tenant"; tenant: TenantId };
+
+export type ScopeName = TenantId | PartnerId | "platform";
+export const scopeName = (scope: Scope): ScopeName =>
+  scope.level === "platform" ? "platform" : scope.level === "partner" ? scope.partner : scope.tenant;
+/** The scope that `scopeName` names so. */
+export function scopeNamed(name: ScopeName): Scope {
+  if (name === "platform") return { level: "platform" };
+  const tenant = parseId("tenant", name);
+  return tenant === null ? { level: "partner", partner: name as PartnerId } : { level: "tenant", tenant };
+}
+
+export const tenantKeys = {
+  partner: (partner: PartnerId): Key<PartnerRow> => ["partner", partner],
+  partners: (): Prefix<PartnerRow> => ["partner"],
+  tenant: (tenant: TenantId): Key<TenantRow> => ["tenant", tenant],
+  tenants: (): Prefix<TenantRow> => ["tenant"],
+  usage: (tenant: TenantId): Key<UsageRow> => ["usage", tenant],
+  /**
+   * The id of the tenant with a slug. It is unique among a partner's tenants, or among those of no partner.
+   * So asking for one tells nothing of another partner's.
+   */
+  tenantSlug: (scope: Scope, slug: string): Key<TenantId> => ["tenant_slug", scopeName(scope), slug],
+  /** The id of the tenant that an application calls so. It is unique as a slug is. */
+  tenantExternal: (
+    scope: Scope,
+    external: ExternalId,
+  ): Key<TenantId> => ["tenant_external", scopeName(scope), external],
+  tenantOfPartner: (partner: PartnerId, tenant: TenantId): Key<true> => ["tenant_of", partner, tenant],
+  tenantsOfPartner: (partner: PartnerId): Prefix<true> => ["tenant_of", partner],
+};

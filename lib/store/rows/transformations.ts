@@ -1,0 +1,57 @@
+/** Transformations: the versions of an endpoint's code, and their output for each event. */
+import * as z from "zod";
+import type { EndpointId, EventKey, TenantId } from "../../ids.ts";
+import type { Key, Prefix } from "../key.ts";
+import { ms } from "./columns.ts";
+import { keyRow } from "./control.ts";
+import type { EndpointRow } from "./endpoints.ts";
+
+/** A version of an endpoint's code. `code` null: it was taken away. */
+export const transformationRow = z.object({
+  version: z.int().positive(),
+  code: z.string().nullable(),
+  by: keyRow.pick({ id: true, name: true, level: true }).nullable(),
+  created_at: ms,
+});
+export type TransformationRow = z.infer<typeof transformationRow>;
+
+/** The version in use. Null: the endpoint has no code. */
+export const codeVersionOf = ({ transformation }: EndpointRow): number | null =>
+  transformation?.removed_at === null ? transformation.version : null;
+
+/** What a version made of an event (`actors/delivery/transform/output_store.ts`). Its body is in the rows below it. */
+export const outputRow = z.union([
+  z.object({ headers: z.record(z.string(), z.string()), chunks: z.int().nonnegative() }),
+  z.object({ error: z.string() }),
+]);
+export type OutputRow = z.infer<typeof outputRow>;
+
+/** The version whose output is sent, and from which attempt on. Those before it sent the envelope. */
+export const outputSent = z.object({ version: z.int().positive(), since: z.int().positive() });
+export type OutputSent = z.infer<typeof outputSent>;
+
+/** `tenant` is the event's. */
+export interface OutputRef {
+  tenant: TenantId | null;
+  event: EventKey;
+  endpoint: EndpointId;
+}
+const outputsAt = (o: OutputRef) => ["output", o.tenant ?? "platform", o.event, o.endpoint];
+
+export const transformationKeys = {
+  transformation: (
+    endpoint: EndpointId,
+    version: number,
+  ): Key<TransformationRow> => ["transformation", endpoint, version],
+  transformationsOf: (endpoint: EndpointId): Prefix<TransformationRow> => ["transformation", endpoint],
+  output: (o: OutputRef, version: number): Key<OutputRow> => [...outputsAt(o), version],
+  /** A part of that output's body. */
+  outputChunk: (
+    o: OutputRef,
+    version: number,
+    index: number,
+  ): Key<Uint8Array> => [...outputsAt(o), version, index],
+  outputSent: (o: OutputRef): Key<OutputSent> => [...outputsAt(o), "sent"],
+  outputsOf: (tenant: TenantId | null): Prefix<unknown> => ["output", tenant ?? "platform"],
+  outputs: (): Prefix<unknown> => ["output"],
+};
