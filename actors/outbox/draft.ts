@@ -137,7 +137,7 @@ export class Draft implements Tx {
    */
   async #aliasOf(id: GivenId): Promise<EventAlias | null> {
     const key = eventKeys.eventAlias(id, this.owner);
-    if (!this.turn.counts) return await this.get<EventAlias>(key);
+    if (!this.turn.counts) return await this.get(key);
     const written = this.writes.get(nameOf(key)) ?? this.turn.written(nameOf(key));
     if (written?.write.op === "set") return written.write.value as EventAlias;
     return (await this.turn.deps.kv.get(key)).value;
