@@ -5,7 +5,7 @@ import { guideNames, targetOf, withMetrics } from "../../routes/docs/guides.ts";
 import { anchorOf } from "../../routes/docs/markdown.ts";
 import { fieldsOf, typeOf } from "../../routes/docs/schema.ts";
 import { type Api, withApi } from "../api/support.ts";
-import { docsPaths } from "./paths.ts";
+import { docsPaths } from "./support/paths.ts";
 
 const read = async (api: Api, path: string): Promise<string> => {
   const { status, text } = await api.call("GET", path);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { withApi } from "../api/support.ts";
 import { mailWordsOutsideGroup } from "../support/mail_words.ts";
-import { docsPaths } from "./paths.ts";
+import { docsPaths } from "./support/paths.ts";
 
 const GROUP = /<details[^>]* data-mail[^]*?<\/details>/;
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import { Connection } from "../../lib/postgres/connection.ts";
 import { realRandom, realTimers } from "../../lib/runtime/ports.ts";
-import { blocksOf, program, ROOT } from "../docs/blocks.ts";
+import { blocksOf, program, ROOT } from "../docs/support/blocks.ts";
 import { makePlace } from "../process/support/process.ts";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
 

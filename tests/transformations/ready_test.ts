@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { READY, type ReadyName } from "../../actors/delivery/transform/ready.ts";
 import type { Json } from "../api/support.ts";
-import { blocksOf } from "../docs/blocks.ts";
+import { blocksOf } from "../docs/support/blocks.ts";
 import { madeBy, textOf } from "./support.ts";
 
 const PINGS = "@everyone <!channel> <@123> <at>Ann</at> [bank](https://evil.example)";

@@ -10,7 +10,7 @@ import { startReceiver } from "../process/support/receiver.ts";
 import { startKvConnect } from "../support/kv_connect/server.ts";
 import { Platform } from "../support/platform/platform.ts";
 import { eventually } from "../support/within.ts";
-import { blocksOf, program, ROOT } from "./blocks.ts";
+import { blocksOf, program, ROOT } from "./support/blocks.ts";
 
 /** `deno`, but for `deno deploy`, which talks to the platform. */
 const DENO = `#!/bin/sh

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { expecting, makeApi } from "../process/support/api.ts";
 import { makePlace, platformKey, startService } from "../process/support/process.ts";
 import { startReceiver } from "../process/support/receiver.ts";
-import { type Block, blocksOf, program, ROOT } from "./blocks.ts";
+import { type Block, blocksOf, program, ROOT } from "./support/blocks.ts";
 
 /** Pages for people. `docs/conformance.md` and `docs/decisions/` have no code. */
 async function pages(): Promise<string[]> {
@@ -24,7 +24,7 @@ Deno.test("docs: every code block runs in a test, or says why it cannot", async 
       else {assert.match(
           mark,
           /^run$|^cannot run: \S.{9,}/,
-          `${at}: say what becomes of it (tests/docs/blocks.ts)`,
+          `${at}: say what becomes of it (tests/docs/support/blocks.ts)`,
         );}
     }
   }

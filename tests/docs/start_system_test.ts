@@ -5,8 +5,8 @@
 import assert from "node:assert/strict";
 import { makePlace } from "../process/support/process.ts";
 import { eventually } from "../support/within.ts";
-import { blocksOf, program, ROOT } from "./blocks.ts";
-import { startClone } from "./terminal.ts";
+import { blocksOf, program, ROOT } from "./support/blocks.ts";
+import { startClone } from "./support/terminal.ts";
 
 /** Machine time: other tests run beside this one. */
 const TO_OWN_EVENT_MS = 60_000;

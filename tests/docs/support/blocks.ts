@@ -1,17 +1,17 @@
 /**
  * Reads the fenced code blocks of Markdown files. Words behind a block's language say what becomes of it:
  *
- * - `run`: `code_blocks_test.ts` runs it.
- * - `in tests/docs/start_test.ts`: that test runs it.
+ * - `run`: `code_blocks_system_test.ts` runs it.
+ * - `in tests/docs/start_system_test.ts`: that test runs it.
  * - `cannot run: it needs …`: nothing runs it, and that is why.
  *
  * Blocks of `json` and `text` are no code and need no words. A word behind `json` names the file that it is.
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { runProgram } from "../support/within.ts";
+import { runProgram } from "../../support/within.ts";
 
-export const ROOT = fileURLToPath(new URL("../../", import.meta.url));
+export const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 
 export interface Block {
   /** `docs/operate.md:42`: where its fence opens. */

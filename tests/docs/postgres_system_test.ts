@@ -12,8 +12,8 @@ import {
 import { startReceiver } from "../process/support/receiver.ts";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
 import { eventually } from "../support/within.ts";
-import { blocksOf, program, ROOT } from "./blocks.ts";
-import { end, shell } from "./terminal.ts";
+import { blocksOf, program, ROOT } from "./support/blocks.ts";
+import { end, shell } from "./support/terminal.ts";
 
 const PAGE = "docs/postgres.md", PAID = '{"amount": 42.50}';
 const follow = (name: string, fn: () => Promise<void>) =>

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { fieldOf, FRAMEWORKS, secretNameOf } from "../../lib/receiver_code.ts";
 import { formatSecret, signV1 } from "../../lib/signing.ts";
 import { eventually } from "../support/within.ts";
-import { startReceiver } from "./receivers.ts";
+import { startReceiver } from "./support/receivers.ts";
 
 const KEY = new Uint8Array(32).map((_, i) => 251 * i), OTHER = new Uint8Array(32).fill(7);
 const SECRET = formatSecret(KEY);

@@ -1,8 +1,8 @@
 /** Follows a guide as a person does: terminals, and a service that runs in one of them. */
 import assert from "node:assert/strict";
-import { type Place, Process } from "../process/support/process.ts";
-import { freePort } from "../support/free_port.ts";
-import { eventually, type Ran } from "../support/within.ts";
+import { type Place, Process } from "../../process/support/process.ts";
+import { freePort } from "../../support/free_port.ts";
+import { eventually, type Ran } from "../../support/within.ts";
 import { program, ROOT } from "./blocks.ts";
 
 export const NPX = /^npx -y deno@(\d+\.\d+\.\d+) /;

@@ -7,8 +7,8 @@ import config from "../../deno.json" with { type: "json" };
 import { makePlace } from "../process/support/process.ts";
 import { freePort } from "../support/free_port.ts";
 import { eventually } from "../support/within.ts";
-import { blocksOf, program, ROOT } from "./blocks.ts";
-import { end, NPX, shell, startClone } from "./terminal.ts";
+import { blocksOf, program, ROOT } from "./support/blocks.ts";
+import { end, NPX, shell, startClone } from "./support/terminal.ts";
 
 const CLONE_TO_WEBHOOK_MS = 120_000;
 /** Tasks in README commands that are not run here: they take longer than a test may, or are this very run. */

@@ -1,16 +1,16 @@
 /**
- * `deno run -A tests/docs/picture.ts` takes the README's picture of the console anew: a delivery that failed, and was
+ * `deno run -A tests/docs/support/picture.ts` takes the README's picture of the console anew: a delivery that failed, and was
  * made again.
  */
-import { createKey } from "../../actors/accounts/api_keys.ts";
-import { Pylota } from "../../clients/js/index.js";
-import { type Config, parseConfig } from "../../lib/settings/config.ts";
-import { permission } from "../../lib/store/rows/control.ts";
-import { startServer } from "../../main.ts";
-import { launch, signIn } from "../console/browser/support.ts";
-import { eventually } from "../support/within.ts";
+import { createKey } from "../../../actors/accounts/api_keys.ts";
+import { Pylota } from "../../../clients/js/index.js";
+import { type Config, parseConfig } from "../../../lib/settings/config.ts";
+import { permission } from "../../../lib/store/rows/control.ts";
+import { startServer } from "../../../main.ts";
+import { launch, signIn } from "../../console/browser/support.ts";
+import { eventually } from "../../support/within.ts";
 
-const FILE = new URL("../../docs/console.webp", import.meta.url).pathname;
+const FILE = new URL("../../../docs/console.webp", import.meta.url).pathname;
 const SIZE = { width: 1200, height: 720 };
 
 const secret = () => crypto.getRandomValues(new Uint8Array(32)).toBase64();

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import type { BrowserContext } from "playwright-core";
 import { inBrowser, newPage } from "../console/browser/support.ts";
-import { docsPaths } from "./paths.ts";
+import { docsPaths } from "./support/paths.ts";
 
 const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
 const ARTIFACTS = new URL("../artifacts/docs/", import.meta.url);

@@ -7,7 +7,7 @@ import { allRoutes } from "../../routes/all.ts";
 import { documentOf } from "../../routes/api/openapi.ts";
 import { bodyOf, curlOf, type Operation, pythonOf, typescriptOf } from "../../routes/docs/examples.ts";
 import type { RouteConfig } from "../../routes/server/services.ts";
-import { program, ROOT } from "./blocks.ts";
+import { program, ROOT } from "./support/blocks.ts";
 
 const rows = allRoutes({ version: "", metricsOpen: false } as RouteConfig);
 

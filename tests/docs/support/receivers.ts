@@ -1,8 +1,8 @@
 /** Starts the receivers of `lib/receiver_code.ts` in their real frameworks, as far as this machine has them. */
-import type { Framework } from "../../lib/receiver_code.ts";
-import { Process } from "../process/support/process.ts";
-import { freePort } from "../support/free_port.ts";
-import { eventually } from "../support/within.ts";
+import type { Framework } from "../../../lib/receiver_code.ts";
+import { Process } from "../../process/support/process.ts";
+import { freePort } from "../../support/free_port.ts";
+import { eventually } from "../../support/within.ts";
 import { program } from "./blocks.ts";
 
 export interface Receiver extends AsyncDisposable {

@@ -1,0 +1,78 @@
+/** Which files and commands a tier runs. */
+import assert from "node:assert/strict";
+import { isMode, type Mode, plan } from "../../tools/test/plan.ts";
+
+const FAST = ["examples/shop_test.ts", "tests/a/one_test.ts", "tests/ab/system_test.ts"];
+const SYSTEM = ["tests/z/browser_system_test.ts", "tests/a/two_system_test.ts"];
+const LONG = ["tests/a/three_long_test.ts"];
+const PROJECT = { root: "/home/ada/hooks/", files: [...SYSTEM, ...LONG, ...FAST].reverse(), cores: 2 };
+
+function planned(mode: Mode, ...args: string[]) {
+  const result = plan(mode, args, PROJECT);
+  assert.ok(result.kind === "run", JSON.stringify(result));
+  const [test, ...after] = result.commands;
+  return {
+    test: test!,
+    after,
+    files: test!.filter((arg) => PROJECT.files.includes(arg)),
+    workers: result.workers,
+  };
+}
+
+Deno.test("test runner: each file is in one tier, by its name, and slow files start first", () => {
+  assert.deepEqual(planned("fast").files, FAST);
+  assert.deepEqual(planned("system").files, SYSTEM);
+  assert.deepEqual(planned("long").files, LONG);
+  assert.deepEqual(["fast", "coverage", "quick", "toString"].map(isMode), [true, true, false, false]);
+});
+
+Deno.test("test runner: a folder is the tier's files in it, and a named file runs whatever its tier", () => {
+  for (const folder of ["tests/a", "tests/a/", "./tests/a", "/home/ada/hooks/tests/a"]) {
+    assert.deepEqual(planned("fast", folder).files, ["tests/a/one_test.ts"], folder);
+  }
+  assert.deepEqual(planned("system", "tests/a").files, ["tests/a/two_system_test.ts"]);
+  assert.deepEqual(planned("fast", "tests/a/two_system_test.ts", "tests/a", "tests/a/one_test.ts").files, [
+    "tests/a/one_test.ts",
+    "tests/a/two_system_test.ts",
+  ]);
+});
+
+Deno.test("test runner: a path without a test of the tier is refused, with the task that runs it", () => {
+  const reason = (path: string) => {
+    const result = plan("fast", [path], PROJECT);
+    return result.kind === "refused" ? result.reason : "not refused";
+  };
+  assert.match(reason("tests/z"), /another tier\. Run `deno task test:system tests\/z`/);
+  assert.match(reason("tests/typo"), /there is no test file/);
+});
+
+Deno.test("test runner: flags go on to deno test, and their values are not taken for paths", () => {
+  for (const flags of [["--filter", "examples"], ["--filter=a b", "--fail-fast"], ["--", "tests/z"]]) {
+    const { test, files } = planned("fast", ...flags);
+    assert.deepEqual([files, test.slice(-flags.length)], [FAST, flags]);
+  }
+  assert.deepEqual(planned("fast", "--fail-fast", "examples").files, ["examples/shop_test.ts"]);
+  assert.ok(planned("fast").test.includes("--no-check"));
+  assert.ok(!planned("fast", "--check").test.includes("--no-check"));
+});
+
+Deno.test("test runner: only the system tier has more workers than cores", () => {
+  assert.deepEqual((["fast", "system", "long"] as const).map((tier) => planned(tier).workers), [2, 4, 2]);
+});
+
+Deno.test("test runner: the whole long tier also runs 2,000 seeds, mutation and the invariants' breaks", () => {
+  assert.deepEqual(planned("long").after.map((args) => args.join(" ")), [
+    "task sim --seeds 2000",
+    "task mutate",
+    "task promises",
+  ]);
+  assert.deepEqual([planned("long", "tests/a").after, planned("fast").after], [[], []]);
+});
+
+Deno.test("test runner: coverage reports the fast tier over source alone", () => {
+  const { files, test, after } = planned("coverage");
+  assert.deepEqual([files, test.includes("--coverage=coverage")], [FAST, true]);
+  const excluded = new RegExp(after.at(-1)!.at(-1)!.replace("--exclude=", ""));
+  const paths = ["lib/ids.ts", "tests/support/world.ts", "sim/run.ts", "examples/shop_test.ts"];
+  assert.deepEqual(paths.filter((path) => !excluded.test(`file:///tests/hooks/${path}`)), ["lib/ids.ts"]);
+});

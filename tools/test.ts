@@ -1,0 +1,44 @@
+/**
+ * Runs one tier of tests: `tools/test.ts fast|system|long|coverage [paths and flags of deno test]`.
+ *
+ * A file's tier is in its name: `x_test.ts`, `x_system_test.ts` or `x_long_test.ts`. `coverage` is the fast tier
+ * with a report. `test/plan.ts` decides which commands run; this file finds the test files and runs the commands.
+ */
+import { fileURLToPath } from "node:url";
+import { isMode, plan } from "./test/plan.ts";
+
+const ROOT = fileURLToPath(new URL("../", import.meta.url));
+const NOT_SEARCHED = /^(\..*|node_modules|artifacts|coverage|data|dist)$/;
+
+/** Every test file below a folder, relative to the project's root. */
+function testFilesIn(folder: string): string[] {
+  return Array.from(Deno.readDirSync(ROOT + folder)).flatMap(({ name, isDirectory }) => {
+    if (isDirectory) return NOT_SEARCHED.test(name) ? [] : testFilesIn(`${folder}${name}/`);
+    return /_test\.tsx?$/.test(name) ? [folder + name] : [];
+  });
+}
+
+async function main([mode = "", ...args]: string[]): Promise<number> {
+  if (!isMode(mode)) {
+    console.error(`Cannot run the tier "${mode}": it is one of fast, system, long and coverage.`);
+    return 2;
+  }
+  const planned = plan(mode, args, {
+    root: ROOT,
+    files: testFilesIn(""),
+    cores: navigator.hardwareConcurrency,
+  });
+  if (planned.kind === "refused") {
+    console.error(planned.reason);
+    return 2;
+  }
+  const env = { DENO_JOBS: Deno.env.get("DENO_JOBS") ?? String(planned.workers) };
+  let failed = false;
+  for (const args of planned.commands) {
+    const { success } = await new Deno.Command(Deno.execPath(), { args, cwd: ROOT, env }).spawn().status;
+    failed ||= !success;
+  }
+  return failed ? 1 : 0;
+}
+
+if (import.meta.main) Deno.exit(await main(Deno.args));

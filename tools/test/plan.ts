@@ -1,0 +1,93 @@
+/** Turns a tier and its command-line arguments into `deno` commands. Pure: `tools/test.ts` runs them. */
+import { relative, resolve, sep } from "node:path";
+
+export type Tier = "fast" | "system" | "long";
+export type Mode = Tier | "coverage";
+
+export interface Project {
+  /** Absolute. */
+  root: string;
+  /** Every test file, relative to the root, with forward slashes. */
+  files: readonly string[];
+  cores: number;
+}
+
+export type Plan =
+  | { kind: "run"; commands: string[][]; workers: number }
+  | { kind: "refused"; reason: string };
+
+const TASKS: Record<Mode, string> = {
+  fast: "test",
+  system: "test:system",
+  long: "test:long",
+  coverage: "coverage",
+};
+
+/** System tests mostly wait for other processes, so more of them run at once than there are cores. */
+const SYSTEM_WORKERS_PER_CORE = 2;
+const MAX_SYSTEM_WORKERS = 8;
+
+/** Files that start first, so that no long one runs alone at the end. A hint: it never decides what runs. */
+const SLOW = /browser|simulation|crash_points|always_ends|store_away|examples|start_system|receiver_code/;
+
+/** Flags of `deno test` whose value may be the next argument. */
+const TAKES_VALUE =
+  /^(-c|--(cert|conditions|config|coverage-threshold|ext|filter|import-map|junit-path|location|preload|related|repeats|reporter|require|retry|seed|shard))$/;
+
+const BEFORE_A_RELEASE = [["task", "sim", "--seeds", "2000"], ["task", "mutate"], ["task", "promises"]];
+const COLLECT_COVERAGE = ["--coverage=coverage", "--clean", "--coverage-raw-data-only"];
+
+export const isMode = (word: string): word is Mode => Object.hasOwn(TASKS, word);
+
+export const tierOf = (file: string): Tier =>
+  /_system_test\.tsx?$/.test(file) ? "system" : /_long_test\.tsx?$/.test(file) ? "long" : "fast";
+
+/**
+ * A folder among the arguments stands for the tier's files in it, and no path for all of the tier. A file that is
+ * named runs whatever its tier. Flags go on to `deno test`.
+ */
+export function plan(mode: Mode, args: readonly string[], { root, files, cores }: Project): Plan {
+  const tier = mode === "coverage" ? "fast" : mode;
+  const { paths, flags } = split(args), chosen = new Set<string>();
+  for (const typed of paths.length > 0 ? paths : ["."]) {
+    const path = relative(root, resolve(root, typed)).replaceAll(sep, "/");
+    const below = files.filter((file) => path === "" || file === path || file.startsWith(`${path}/`));
+    const wanted = below.filter((file) => file === path || tierOf(file) === tier);
+    if (wanted.length === 0) return { kind: "refused", reason: whyNone(typed, below) };
+    for (const file of wanted) chosen.add(file);
+  }
+  const ordered = [...chosen].sort().sort((a, b) => Number(SLOW.test(b)) - Number(SLOW.test(a)));
+  const own = mode === "coverage" ? COLLECT_COVERAGE : [];
+  const commands = [["test", "--parallel", "--allow-all", ...noCheck(flags), ...own, ...ordered, ...flags]];
+  if (mode === "long" && args.length === 0) commands.push(...BEFORE_A_RELEASE);
+  if (mode === "coverage") {
+    const report = ["coverage", "coverage", `--exclude=${notSource(root)}`];
+    commands.push([...report, "--html"], report);
+  }
+  const workers = tier === "system" ? Math.min(cores * SYSTEM_WORKERS_PER_CORE, MAX_SYSTEM_WORKERS) : cores;
+  return { kind: "run", commands, workers };
+}
+
+function split(args: readonly string[]): { paths: string[]; flags: string[] } {
+  const paths: string[] = [], flags: string[] = [];
+  for (const [i, arg] of args.entries()) {
+    const isFlag = arg.startsWith("-") || TAKES_VALUE.test(args[i - 1] ?? "") || flags.includes("--");
+    (isFlag ? flags : paths).push(arg);
+  }
+  return { paths, flags };
+}
+
+/** `deno task check` checks the types. `deno test` refuses a second flag about them. */
+const noCheck = (flags: string[]): string[] =>
+  flags.some((flag) => /^--(no-)?check\b/.test(flag)) ? [] : ["--no-check"];
+
+/** A pattern for the URLs of tests and their tools. */
+const notSource = (root: string): string =>
+  `/${RegExp.escape(encodeURI(resolve(root).split(sep).at(-1)!))}/(tests|sim|bench)/|_test\\.tsx?$`;
+
+function whyNone(path: string, others: string[]): string {
+  const tasks = [...new Set(others.map((file) => `\`deno task ${TASKS[tierOf(file)]} ${path}\``))];
+  return tasks.length === 0
+    ? `Cannot run ${path}: there is no test file.`
+    : `Cannot run ${path}: its tests are in another tier. Run ${tasks.join(" or ")}.`;
+}
