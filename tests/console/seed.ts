@@ -78,35 +78,40 @@ export async function seed(services: Services, random = 11): Promise<Seeded> {
     return row;
   };
   const at: Scope = { level: "tenant", tenant: acme.id };
-  const fresh = await endpoint(at, "https://staging.acme-logistics.com/hooks", ["message.received"], null);
+  const fresh = await endpoint(at, "https://staging.acme.example.com/hooks", ["message.received"], null);
   const gone = await endpoint(
     at,
-    "https://legacy.acme-logistics.com/cb",
+    "https://legacy.acme.example.com/cb",
     ["*"],
     "Old ERP, to be switched off",
   );
-  const failing = await endpoint(at, "https://crm.acme-logistics.com/inbound", [
+  const failing = await endpoint(at, "https://crm.acme.example.com/inbound", [
     "order.paid",
     "message.received",
     "message.bounced",
   ], "CRM sync");
-  const unsteady = await endpoint(at, "https://api.acme-logistics.com/webhooks/mail", [
+  const unsteady = await endpoint(at, "https://api.acme.example.com/webhooks/mail", [
     "message.received",
     "message.bounced",
   ], "Ticket system");
   const healthy = await endpoint(
     at,
-    "https://hooks.acme-logistics.com/pylota",
+    "https://hooks.acme.example.com/pylota",
     ["*"],
     "Event lake, all types",
   );
-  const foreign = await endpoint({ level: "tenant", tenant: birch.id }, "https://hooks.birch-health.com/in", [
-    "*",
-  ], null);
-  await endpoint({ level: "partner", partner: partner.id }, "https://ops.nordlicht-resale.com/hooks", [
+  const foreign = await endpoint(
+    { level: "tenant", tenant: birch.id },
+    "https://hooks.birch.example.com/in",
+    [
+      "*",
+    ],
+    null,
+  );
+  await endpoint({ level: "partner", partner: partner.id }, "https://ops.nordlicht.example.com/hooks", [
     "webhook.disabled",
   ], "Our on-call");
-  await endpoint({ level: "platform" }, "https://siem.pylota.dev/ingest", ["*"], "Security events");
+  await endpoint({ level: "platform" }, "https://siem.example.com/ingest", ["*"], "Security events");
 
   const put = (key: Deno.KvKey, value: unknown) => services.kv.atomic().set(key, value).commit();
   await put(endpointKeys.endpoint(gone.id), { ...gone, enabled: false, disabled_reason: "gone" });

@@ -60,7 +60,7 @@ Deno.test("console served: deliveries are in the figures after a graceful stop, 
   await call("POST", `/v1/webhooks/${webhook}/test`);
   const events = [1, 2, 3].map(() => ({ type: "order.paid", data: {} }));
   await call("POST", `/v1/tenants/${tenant}/owners/o/events/batch`, { events });
-  await all;
+  await within("a test and three events arrive", all);
   await within("the service stops", server.stop());
   await within("the receiver ends", receiver.shutdown());
   const kv = await Deno.openKv(`${dir}/pm.db`);

@@ -5,7 +5,7 @@ import type { Kv } from "../../lib/store/kv.ts";
 import { StoreError } from "../../lib/store/store_fault.ts";
 import { type Api, withApi, world } from "../api/support.ts";
 import { ManualTime } from "../support/manual_time.ts";
-import { turn, within } from "../support/within.ts";
+import { eventually, PATIENCE_MS, turn } from "../support/within.ts";
 import { type Got, signedIn } from "./support.ts";
 
 let fault: "silent" | "refuses" | null = null;
@@ -40,10 +40,12 @@ async function answered(api: Api, ask: () => Promise<Got>): Promise<Got> {
     log: { info() {}, error() {} },
   });
   api.services.away = away;
-  const end = time.now + 20_000, got = ask();
-  while (time.step(end)) await turn();
-  away.stop();
-  return await within("the console answers", got, 5_000);
+  let settled = false;
+  const got = ask().finally(() => settled = true);
+  // The request reaches the store at its own pace, so time goes on until there is an answer.
+  await eventually("the console answers", () => settled || void time.step(Infinity), PATIENCE_MS, turn)
+    .finally(() => away.stop());
+  return await got;
 }
 
 for (const how of ["silent", "refuses"] as const) {

@@ -3,76 +3,58 @@
  * scrolling on a phone. All but copying works without a script.
  */
 import assert from "node:assert/strict";
-import { createRequire } from "node:module";
-import type { BrowserContext } from "playwright-core";
+import type { BrowserContext, Page } from "playwright-core";
+import { faults } from "../console/browser/page.ts";
 import { inBrowser, newPage } from "../console/browser/support.ts";
 import { docsPaths } from "./support/paths.ts";
-
-const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
-const ARTIFACTS = new URL("../artifacts/docs/", import.meta.url);
 
 const pathsOf = (origin: string): Promise<string[]> =>
   docsPaths({ call: async (_, path) => ({ text: await (await fetch(origin + path)).text() }) });
 
-inBrowser("docs: every page in a browser, light and wide, dark and narrow", async (browser, { origin }) => {
-  await Deno.mkdir(ARTIFACTS, { recursive: true });
-  const paths = [...await pathsOf(origin), "/docs/search?q=replay"];
-  for (const [colorScheme, width] of [["light", 1440], ["dark", 390]] as const) {
-    // axe is a script that the policy does not know.
-    const context = await browser.newContext({
-      colorScheme,
-      viewport: { width, height: 900 },
-      bypassCSP: true,
-    });
-    const page = await newPage(context);
-    for (const path of paths) {
-      const where = `${path}, ${colorScheme}, ${width} px`;
-      await page.goto(origin + path);
-      const name = `${path.slice(1).replace(/\W+/g, "-")}-${colorScheme}-${width}.png`;
-      await page.screenshot({ path: new URL(name, ARTIFACTS).pathname });
-      const wide = await page.evaluate("document.documentElement.scrollWidth > innerWidth");
-      assert.equal(wide, false, `${where} scrolls sideways`);
-      await page.addScriptTag({ path: AXE });
-      // deno-lint-ignore no-explicit-any
-      const { violations }: any = await page.evaluate("axe.run(document, { resultTypes: ['violations'] })");
-      assert.deepEqual(
-        // deno-lint-ignore no-explicit-any
-        violations.map((v: any) => `${v.id}: ${v.nodes.slice(0, 3).map((n: any) => n.html).join(" ")}`),
-        [],
-        where,
-      );
-    }
-    await context.close();
-  }
-});
-
-/** Opens pages of a context. Whatever the browser refuses or loads beside the page fails the test. */
-async function strictly(context: BrowserContext, paths: readonly string[], origin: string): Promise<void> {
+/** Opens pages of a context. Whatever the browser refuses or loads beside a page fails the test. */
+async function strictly(
+  context: BrowserContext,
+  urls: readonly string[],
+  look?: (page: Page) => Promise<void>,
+): Promise<void> {
   const page = await newPage(context);
   const refused: string[] = [], loaded: string[] = [];
   page.on("console", (message) => void refused.push(message.text()));
   page.on("pageerror", (error) => void refused.push(error.message));
-  page.on("request", (request) => void loaded.push(new URL(request.url()).pathname));
-  for (const path of paths) await page.goto(origin + path);
+  page.on("request", (request) => void loaded.push(request.url()));
+  for (const url of urls) {
+    await page.goto(url);
+    await look?.(page);
+  }
   assert.deepEqual(refused, []);
-  assert.deepEqual(loaded.filter((path) => path !== "/favicon.ico"), paths, "a page is one request");
-  await page.close();
+  assert.deepEqual(loaded.filter((url) => !url.endsWith("/favicon.ico")), urls, "a page is one request");
 }
+
+inBrowser("docs: every page in a browser, light and wide, dark and narrow", async (browser, { origin }) => {
+  const urls = [...await pathsOf(origin), "/docs/search?q=replay"].map((path) => origin + path);
+  const wrong: string[] = [];
+  await strictly(await browser.newContext(), urls, async (page) => {
+    wrong.push(
+      ...await faults(page, new URL(page.url()).pathname.slice(1), [["light", 1440], ["dark", 390]]),
+    );
+  });
+  assert.deepEqual(wrong, []);
+});
+
+inBrowser("docs: every page loads without JavaScript", async (browser, { origin }) => {
+  const urls = (await pathsOf(origin)).map((path) => origin + path);
+  await strictly(await browser.newContext({ javaScriptEnabled: false }), urls);
+});
 
 inBrowser(
   "docs: languages switch, code is copied, and links from before lead on",
   async (browser, { origin }) => {
-    const paths = await pathsOf(origin);
-    const without = await browser.newContext({ javaScriptEnabled: false });
-    await strictly(without, paths, origin);
-    await without.close();
-
     const context = await browser.newContext({ permissions: ["clipboard-read", "clipboard-write"] });
-    await strictly(context, paths, origin);
     const page = await newPage(context);
     await page.goto(`${origin}/docs`);
     await page.locator("label", { hasText: "Python" }).click();
     await page.getByRole("button", { name: "Copy" }).click();
+    await page.getByText("Copied").waitFor();
     assert.match(
       await page.evaluate("navigator.clipboard.readText()"),
       /^import os\nfrom pylota import Pylota\n/,
@@ -85,6 +67,5 @@ inBrowser(
 
     await page.goto(`${origin}/docs/api#post_webhooks_by_webhook_id_test`);
     await page.waitForURL("**/docs/api/webhooks#post_webhooks_by_webhook_id_test");
-    await context.close();
   },
 );

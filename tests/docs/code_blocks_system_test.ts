@@ -6,9 +6,10 @@ import assert from "node:assert/strict";
 import { expecting, makeApi } from "../process/support/api.ts";
 import { makePlace, platformKey, startService } from "../process/support/process.ts";
 import { startReceiver } from "../process/support/receiver.ts";
+import { needsPython, PYTHON } from "../support/python.ts";
 import { type Block, blocksOf, program, ROOT } from "./support/blocks.ts";
 
-/** Pages for people. `docs/conformance.md` and `docs/decisions/` have no code. */
+/** Pages for people. */
 async function pages(): Promise<string[]> {
   const found = (await program("git", ["ls-files", "*.md"]))!.stdout.trim().split("\n");
   return found.filter((path) => !path.startsWith("tests/"));
@@ -38,8 +39,11 @@ const LANGUAGES: Readonly<Record<string, { file: string; command: [string, ...st
     command: [Deno.execPath(), "run", "--check", "--quiet", "--allow-env", "--allow-net"],
   },
   js: { file: "blocks.js", command: [Deno.execPath(), "run", "--quiet", "--allow-env", "--allow-net"] },
-  python: { file: "blocks.py", command: ["python3"] },
+  python: { file: "blocks.py", command: [PYTHON] },
 };
+
+/** The guides' example of an endpoint. The service would resolve and dial it, so the test's receiver takes its place. */
+const OUTSIDE = "https://hooks.example.com/in";
 
 Deno.test("docs: the blocks marked run do what they say", async (t) => {
   await using receiver = startReceiver();
@@ -72,12 +76,17 @@ Deno.test("docs: the blocks marked run do what they say", async (t) => {
     }
     const running = all.filter(({ mark }) => mark === "run");
     for (const [language, same] of Map.groupBy(running, ({ language }) => language)) {
-      await t.step(`${path}: ${language}`, async () => {
+      const title = `${path}: ${language}`;
+      const fn = async () => {
         const { file, command: [name, ...args] } = LANGUAGES[language]!;
-        await Deno.writeTextFile(`${cwd}/${file}`, same.map(textOf).join("\n"));
+        await Deno.writeTextFile(
+          `${cwd}/${file}`,
+          same.map(textOf).join("\n").replaceAll(OUTSIDE, endpoint.url),
+        );
         const ran = await program(name, [...args, file], { cwd, env });
         assert.equal(ran!.code, 0, `${same.map(({ at }) => at).join(", ")}\n${ran!.text}`);
-      });
+      };
+      await t.step({ ...language === "python" ? needsPython(title) : { name: title }, fn });
     }
   }
 });

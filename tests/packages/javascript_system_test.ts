@@ -85,7 +85,7 @@ Deno.test("javascript: the package of a running service, in an empty project", a
       "--node-modules-dir=manual",
       "setup.js",
     ];
-    const made = await run(Deno.execPath(), ...args, "https://hooks.acme.dev/deno");
+    const made = await run(Deno.execPath(), ...args, `${receiver}/deno`);
     assert.match(JSON.parse(made).secret, /^whsec_/);
   });
 });

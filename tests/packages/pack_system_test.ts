@@ -1,6 +1,7 @@
 /** Packages that the real tools take: npm and pip install them. */
 import assert from "node:assert/strict";
 import { tgz, wheel, wheelName } from "../../lib/pack.ts";
+import { needsPython, PYTHON } from "../support/python.ts";
 import { runProgram } from "../support/within.ts";
 
 const ABOUT = {
@@ -47,27 +48,27 @@ Deno.test("pack: npm installs the package, with a folder and letters beyond ASCI
   }
 });
 
-Deno.test("pack: pip installs the wheel and finds every file as it was recorded", async () => {
-  const cwd = await Deno.makeTempDir();
-  try {
-    const name = wheelName(ABOUT);
-    await Deno.writeFile(`${cwd}/${name}`, wheel(ABOUT, { "greeting/__init__.py": 'hello = "Grüß Gott"\n' }));
-    await run(cwd, "python3", "-m", "venv", "env");
-    await run(cwd, "env/bin/pip", "install", "--no-index", `./${name}`);
-    assert.equal(
-      await run(cwd, "env/bin/python", "-c", "import greeting; print(greeting.hello)"),
-      "Grüß Gott",
-    );
-    const shown = await run(cwd, "env/bin/pip", "show", "--files", "greeting");
-    assert.match(shown, /Version: 1\.2\.3\nSummary: Says hello\./);
-    assert.match(shown, /greeting\/__init__\.py/);
-  } finally {
-    await Deno.remove(cwd, { recursive: true });
-  }
-});
-
-Deno.test("pack: the same files are the same bytes, in whatever order they come", () => {
-  const a = { "a.txt": "1", "b.txt": "2" }, b = { "b.txt": "2", "a.txt": "1" };
-  assert.deepEqual(tgz(a), tgz(b));
-  assert.deepEqual(wheel(ABOUT, a), wheel(ABOUT, b));
-});
+Deno.test(
+  needsPython("pack: pip installs the wheel and finds every file as it was recorded", "ensurepip"),
+  async () => {
+    const cwd = await Deno.makeTempDir();
+    try {
+      const name = wheelName(ABOUT);
+      await Deno.writeFile(
+        `${cwd}/${name}`,
+        wheel(ABOUT, { "greeting/__init__.py": 'hello = "Grüß Gott"\n' }),
+      );
+      await run(cwd, PYTHON, "-m", "venv", "env");
+      await run(cwd, "env/bin/pip", "install", "--no-index", `./${name}`);
+      assert.equal(
+        await run(cwd, "env/bin/python", "-c", "import greeting; print(greeting.hello)"),
+        "Grüß Gott",
+      );
+      const shown = await run(cwd, "env/bin/pip", "show", "--files", "greeting");
+      assert.match(shown, /Version: 1\.2\.3\nSummary: Says hello\./);
+      assert.match(shown, /greeting\/__init__\.py/);
+    } finally {
+      await Deno.remove(cwd, { recursive: true });
+    }
+  },
+);

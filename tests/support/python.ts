@@ -4,22 +4,37 @@ import { existsSync } from "node:fs";
 import { type Ran, runProgram } from "./within.ts";
 
 /** The system's own comes first, for its packages are those of apt. `PYTHON` names another one. */
-const PYTHON = Deno.env.get("PYTHON") ?? (existsSync("/usr/bin/python3") ? "/usr/bin/python3" : "python3");
+export const PYTHON = Deno.env.get("PYTHON") ??
+  (existsSync("/usr/bin/python3") ? "/usr/bin/python3" : "python3");
 const HOW =
   "apt-get install python3-venv python3-flask python3-django python3-fastapi python3-uvicorn mypy, or set PYTHON to one that has them";
 
-type Options = Parameters<typeof runProgram>[2];
-
-export async function python(args: string[], options: Options = {}): Promise<Ran> {
-  const ran = await runProgram(PYTHON, args, options).catch((error) => {
-    throw error instanceof Deno.errors.NotFound ? new Error(`No Python here: ${HOW}`) : error;
-  });
-  assert.ok(
-    !/No module named '?(venv|ensurepip|flask|django|fastapi|mypy)/.test(ran.stderr),
-    `${ran.stderr}${HOW}`,
-  );
-  return ran;
+/** Whether a command exists and exits with 0. For `ignore:`, which is decided before any test runs. */
+export function succeeds(program: string, ...args: string[]): boolean {
+  try {
+    return new Deno.Command(program, { args, stdin: "null" }).outputSync().success;
+  } catch (error) {
+    if (error instanceof Deno.errors.NotFound) return false;
+    throw error;
+  }
 }
+
+/** Why a test that needs Python with these modules cannot run here, or null. */
+export function whyNoPython(...modules: string[]): string | null {
+  const look = "import sys, importlib.util as u; sys.exit(not all(map(u.find_spec, sys.argv[1:])))";
+  return succeeds(PYTHON, "-c", look, ...modules)
+    ? null
+    : `${["Python", ...modules].join(", ")} needed: ${HOW}`;
+}
+
+/** Options of a test that needs Python with these modules. Without them it is ignored, and its name says why. */
+export function needsPython(name: string, ...modules: string[]): { name: string; ignore: boolean } {
+  const why = whyNoPython(...modules);
+  return { name: why === null ? name : `${name} (${why})`, ignore: why !== null };
+}
+
+export const python = (args: string[], options: Parameters<typeof runProgram>[2] = {}): Promise<Ran> =>
+  runProgram(PYTHON, args, options);
 
 /** What the type checker finds in a file or package, strictly: the numbers of the lines with an error, and all that it says. */
 export async function typeCheck(

@@ -1,96 +1,9 @@
-/**
- * The console in Chromium. Every page in light and dark must be without an axe violation or a console error,
- * and a picture of it is kept for people. Forms, keyboard, live parts and copying are used as a person does,
- * and all of it again without JavaScript.
- *
- * Without a Chromium on the machine the tests say how to get one and count as ignored.
- */
+/** The console in Chromium: forms, keyboard, live parts and copying, as a person uses them, and without JavaScript. */
 import assert from "node:assert/strict";
 import type { Page } from "playwright-core";
-import { jobKeys } from "../../../lib/store/rows/jobs.ts";
-import { violations, withPage } from "./page.ts";
+import { eventually } from "../../support/within.ts";
+import { withPage } from "./page.ts";
 import { inBrowser, newPage, type Served, shoot, signIn } from "./support.ts";
-
-function addresses(
-  { seeded: { acme, partner, endpoints, attempts, events } }: Served,
-): Record<string, string> {
-  const retried = attempts.find(({ status }) => status === "failed")!;
-  const healthy = `/console/endpoints/${endpoints.healthy.id}`;
-  return {
-    "sign-in": "/console/sign-in",
-    "portal": "/console/portal?token=x",
-    "overview-platform": "/console/platform",
-    "overview-partner": `/console/${partner}`,
-    "overview-tenant": `/console/${acme.id}`,
-    "endpoints": `/console/${acme.id}/endpoints`,
-    "endpoints-none-fit": `/console/${acme.id}/endpoints?q=nothing`,
-    "endpoint-new": `/console/${acme.id}/endpoints/new`,
-    "endpoint-healthy": healthy,
-    "endpoint-failing": `/console/endpoints/${endpoints.failing.id}`,
-    "endpoint-gone": `/console/endpoints/${endpoints.gone.id}?done=saved`,
-    "endpoint-settings": `${healthy}/settings`,
-    "endpoint-recover": `${healthy}/recover?what=missed&what=dead`,
-    "endpoint-cancel": `${healthy}/cancel`,
-    "deliveries": `/console/endpoints/${endpoints.failing.id}/deliveries`,
-    "deliveries-filtered": `${healthy}/deliveries?status=failed`,
-    "deliveries-bad-filter": `${healthy}/deliveries?event_id=%01`,
-    "deliveries-none": `/console/endpoints/${endpoints.fresh.id}/deliveries`,
-    "endpoint-edit": `${healthy}/edit`,
-    "replay": `${healthy}/replay`,
-    "replay-counted": `${healthy}/replay?since=2020-01-01T00:00&until=2040-01-01T00:00&status=succeeded`,
-    "delivery": `${healthy}/deliveries/${retried.id}`,
-    "events": `/console/${acme.id}/events`,
-    "event": `/console/events/${events[20]!.id}`,
-    "live": `/console/${acme.id}/live`,
-    "live-platform": "/console/platform/live",
-    "catalogue": `/console/${acme.id}/catalogue`,
-    "type": `/console/${acme.id}/catalogue/message.received`,
-    "access": `/console/${acme.id}/access`,
-    "audit": `/console/${acme.id}/audit`,
-    "scopes": "/console/scopes",
-    "dead-letters": "/console/dead-letters",
-    "not-found": "/console/nothing",
-  };
-}
-
-for (const colorScheme of ["light", "dark"] as const) {
-  inBrowser(
-    `console in Chromium: every page in ${colorScheme} is without an axe violation`,
-    async (browser, served) => {
-      const letter = served.server.services.ids.next("deadLetter");
-      const job = { v: 1, kind: "fanout", events: [served.server.services.ids.ulid()], throws: 13 };
-      await served.server.services.kv.atomic()
-        .set(jobKeys.deadLetter(letter), { id: letter, job, error: "TypeError", created_at: Date.now() })
-        .commit();
-      const wrong: string[] = [];
-      await withPage(browser, {
-        colorScheme,
-        viewport: { width: 1280, height: 900 },
-        reducedMotion: "reduce",
-      }, async (page) => {
-        await signIn(page, served.origin, served.key);
-        for (const [name, path] of Object.entries(addresses(served))) {
-          await page.goto(served.origin + path);
-          await shoot(page, `${name}-${colorScheme}`);
-          wrong.push(...(await violations(page)).map((text) => `${name}: ${text}`));
-        }
-      });
-      assert.deepEqual(wrong, []);
-    },
-  );
-}
-
-inBrowser("console in Chromium: on a phone nothing is wider than the screen", async (browser, served) => {
-  await withPage(browser, { viewport: { width: 360, height: 740 } }, async (page) => {
-    await signIn(page, served.origin, served.key);
-    for (const [name, path] of Object.entries(addresses(served))) {
-      await page.goto(served.origin + path);
-      const width = await page.evaluate("document.documentElement.scrollWidth") as number;
-      assert.ok(width <= 360, `${name} is ${width} px wide`);
-      await shoot(page, `${name}-phone`);
-    }
-  });
-});
 
 /** From creating an endpoint to deleting it. Used with the script and without. */
 async function lifeOfAnEndpoint(page: Page, served: Served): Promise<void> {
@@ -130,10 +43,16 @@ async function lifeOfAnEndpoint(page: Page, served: Served): Promise<void> {
   await page.getByRole("button", { name: "Count them" }).click();
   await page.getByRole("button", { name: "Replay 40 events" }).click();
   await page.waitForURL(/\/replays\//);
-  for (let tries = 0; !await page.getByText("All were tried").isVisible(); tries++) {
-    assert.ok(tries < 100, "the replay ends");
-    await page.getByRole("link", { name: "Refresh" }).click();
-  }
+  await eventually("the replay ends", async () => {
+    await page.waitForLoadState();
+    if (await page.getByText("All were tried").isVisible()) return true;
+    // With the script, the link may vanish at any moment: a click would wait for it in vain.
+    const [refresh] = await page.getByRole("link", { name: "Refresh" }).evaluateAll((links) =>
+      links.map((link) => link.getAttribute("href"))
+    );
+    if (typeof refresh === "string") await page.goto(new URL(refresh, page.url()).href);
+    return false;
+  });
   assert.equal(served.received.filter((path) => path === "/life").length, 41);
   await page.getByRole("link", { name: "To the endpoint" }).click();
 

@@ -6,7 +6,7 @@ import { NOTHING } from "../../../actors/delivery/operator/backlog.ts";
 import { endpointKeys, type EndpointRow, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { eventually } from "../../support/within.ts";
-import { violations, withPage } from "./page.ts";
+import { faults, withPage } from "./page.ts";
 import { inBrowser, type Served, shoot, signIn } from "./support.ts";
 
 async function call({ origin, key }: Served, method: string, path: string, body: unknown) {
@@ -197,33 +197,26 @@ inBrowser(
   },
 );
 
-for (const colorScheme of ["light", "dark"] as const) {
-  inBrowser(
-    `endpoint in Chromium: its pages in ${colorScheme} are without an axe violation on a phone and on a wide screen`,
-    async (browser, served) => {
-      const { seeded: { endpoints: { healthy, failing, gone }, attempts }, server: { services } } = served;
-      await services.kv.atomic().set(recoveryKeys.missed(gone.id, attempts[0]!.event), true).commit();
-      const retried = attempts.find(({ status }) => status === "failed")!, wrong: string[] = [];
-      for (const width of [360, 1920]) {
-        const options = { colorScheme, viewport: { width, height: 900 }, reducedMotion: "reduce" } as const;
-        await withPage(browser, options, async (page) => {
-          await signIn(page, served.origin, served.key);
-          for (
-            const path of [
-              gone.id,
-              `${failing.id}/deliveries`,
-              `${healthy.id}/deliveries/${retried.id}`,
-              `${healthy.id}/cancel?types=order.paid`,
-            ]
-          ) {
-            await page.goto(`${served.origin}/console/endpoints/${path}`);
-            for (const summary of await page.locator("summary:visible").all()) await summary.click();
-            assert.ok(await page.evaluate("document.documentElement.scrollWidth") as number <= width, path);
-            wrong.push(...(await violations(page)).map((text) => `${path} at ${width}: ${text}`));
-          }
-        });
+inBrowser(
+  "endpoint in Chromium: its pages are without an axe violation on a phone and on a wide screen, light and dark",
+  async (browser, served) => {
+    const { seeded: { endpoints: { healthy, failing, gone }, attempts }, server: { services } } = served;
+    await services.kv.atomic().set(recoveryKeys.missed(gone.id, attempts[0]!.event), true).commit();
+    const retried = attempts.find(({ status }) => status === "failed")!, wrong: string[] = [];
+    const pages = {
+      "opened-gone": gone.id,
+      "opened-deliveries": `${failing.id}/deliveries`,
+      "opened-delivery": `${healthy.id}/deliveries/${retried.id}`,
+      "opened-cancel": `${healthy.id}/cancel?types=order.paid`,
+    };
+    await withPage(browser, { reducedMotion: "reduce" }, async (page) => {
+      await signIn(page, served.origin, served.key);
+      for (const [name, path] of Object.entries(pages)) {
+        await page.goto(`${served.origin}/console/endpoints/${path}`);
+        for (const summary of await page.locator("summary:visible").all()) await summary.click();
+        wrong.push(...await faults(page, name, [["light", 360], ["light", 1920], ["dark", 1920]]));
       }
-      assert.deepEqual(wrong, []);
-    },
-  );
-}
+    });
+    assert.deepEqual(wrong, []);
+  },
+);

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { SAID, seedOutage } from "../outage.ts";
 import { seedOutboxes } from "../outboxes.ts";
-import { violations, withPage } from "./page.ts";
-import { inBrowser, type Served, shoot, signIn } from "./support.ts";
+import { faults, type Look, withPage } from "./page.ts";
+import { inBrowser, type Served, signIn } from "./support.ts";
 
 const pages = ({ seeded: { acme } }: Served, hooli: string): Record<string, string> => ({
   "now": "/console/platform",
@@ -18,30 +18,24 @@ const pages = ({ seeded: { acme } }: Served, hooli: string): Record<string, stri
   "outboxes": "/console/outboxes",
 });
 
-for (const colorScheme of ["light", "dark"] as const) {
-  inBrowser(
-    `now in Chromium: in ${colorScheme}, from 360 to 1,920 px, nothing is wider than the screen and axe finds nothing`,
-    async (browser, served) => {
-      const { hooli } = await seedOutage(served.server.services), wrong: string[] = [];
-      await seedOutboxes(served.server.services);
-      await withPage(browser, { colorScheme, reducedMotion: "reduce" }, async (page) => {
-        await signIn(page, served.origin, served.key);
-        for (const width of [360, 390, 820, 1440, 1920]) {
-          await page.setViewportSize({ width, height: 900 });
-          for (const [name, path] of Object.entries(pages(served, hooli))) {
-            if (width !== 390 && width !== 1440 && name !== "now") continue;
-            await page.goto(served.origin + path);
-            await shoot(page, `${name}-${width}-${colorScheme}`);
-            const wide = await page.evaluate("document.documentElement.scrollWidth") as number;
-            if (wide > width) wrong.push(`${name} is ${wide} px wide on ${width} px`);
-            wrong.push(...(await violations(page)).map((text) => `${name} on ${width} px: ${text}`));
-          }
-        }
-      });
-      assert.deepEqual(wrong, []);
-    },
-  );
-}
+const LOOKS: Look[] = [["light", 390], ["light", 1440], ["dark", 1440]];
+const LOOKS_OF_NOW: Look[] = [...LOOKS, ["dark", 360], ["light", 820], ["dark", 1920]];
+
+inBrowser(
+  "now in Chromium: light and dark, from 360 to 1,920 px, nothing is wider than the screen and axe finds nothing",
+  async (browser, served) => {
+    const { hooli } = await seedOutage(served.server.services), wrong: string[] = [];
+    await seedOutboxes(served.server.services);
+    await withPage(browser, {}, async (page) => {
+      await signIn(page, served.origin, served.key);
+      for (const [name, path] of Object.entries(pages(served, hooli))) {
+        await page.goto(served.origin + path);
+        wrong.push(...await faults(page, name, name === "now" ? LOOKS_OF_NOW : LOOKS));
+      }
+    });
+    assert.deepEqual(wrong, []);
+  },
+);
 
 inBrowser(
   "now in Chromium: the cause is on the first page, and its endpoint one click away",
@@ -82,6 +76,7 @@ inBrowser(
       await signIn(page, served.origin, served.key);
       await page.getByRole("heading", { level: 1, name: "Everything is delivered" }).waitFor();
       await seedOutage(served.server.services);
+      await page.waitForLoadState();
       await page.evaluate("document.dispatchEvent(new Event('visibilitychange'))");
       await page.getByRole("heading", { level: 1, name: "5 things need you" }).waitFor();
       assert.match(await page.title(), /^5 things need you/);

@@ -4,7 +4,9 @@ import { createRequire } from "node:module";
 import type { Browser, BrowserContext, Page } from "playwright-core";
 import { newPage, shoot } from "./support.ts";
 
-const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
+const AXE = await Deno.readTextFile(createRequire(import.meta.url).resolve("axe-core/axe.min.js"));
+/** The rules whose result depends on colours, and the one that depends on what overflows. */
+const VISUAL_RULES = ["color-contrast", "link-in-text-block", "scrollable-region-focusable"];
 
 /** Opens a page. Its errors, and loads that the policy refuses, fail the test. */
 async function open(context: BrowserContext, errors: string[]): Promise<Page> {
@@ -38,16 +40,36 @@ interface Violation {
   nodes: { html: string; failureSummary?: string }[];
 }
 
-/** What axe finds, one line each. It runs through the debugger, which the page's policy does not bind. */
+/**
+ * What axe finds, one line each. It runs through the debugger, which the page's policy does not bind. A dark page has
+ * the markup of the light one, so only its visual rules are checked.
+ */
 export async function violations(page: Page): Promise<string[]> {
-  const source = await Deno.readTextFile(AXE);
-  await page.evaluate(source);
+  if (!await page.evaluate("'axe' in window")) await page.evaluate(AXE);
+  const isDark = await page.evaluate("matchMedia('(prefers-color-scheme: dark)').matches");
+  const options = { resultTypes: ["violations"], ...isDark ? { runOnly: VISUAL_RULES } : {} };
   const found = await page.evaluate(
-    "axe.run(document, { resultTypes: ['violations'] }).then(({ violations }) => violations)",
+    `axe.run(document, ${JSON.stringify(options)}).then(({ violations }) => violations)`,
   ) as Violation[];
   return found.map(({ id, help, nodes }) =>
     `${id}: ${help}: ${nodes.map(({ html }) => html.slice(0, 160)).join(" | ")}`
   );
+}
+
+export type Look = readonly [colorScheme: "light" | "dark", width: number];
+
+/** What is wrong with the loaded page in each look: axe's violations, and sideways scrolling. */
+export async function faults(page: Page, name: string, looks: readonly Look[]): Promise<string[]> {
+  const found: string[] = [];
+  for (const [colorScheme, width] of looks) {
+    await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
+    await page.setViewportSize({ width, height: 900 });
+    await shoot(page, `${name.replace(/\W+/g, "-")}-${colorScheme}-${width}`);
+    const wide = await page.evaluate("document.documentElement.scrollWidth") as number;
+    const texts = [...wide > width ? [`it is ${wide} px wide`] : [], ...await violations(page)];
+    found.push(...texts.map((text) => `${name}, ${colorScheme}, ${width} px: ${text}`));
+  }
+  return found;
 }
 
 /** Waits for a text, and looks at the page on a phone and on a desk. */

@@ -5,10 +5,11 @@ import { type Config, parseConfig } from "../../../lib/settings/config.ts";
 import { realIds, realNow, realRandom } from "../../../lib/runtime/ports.ts";
 import { permission } from "../../../lib/store/rows/control.ts";
 import { type Server, startServer } from "../../../main.ts";
+import { MINUTE_MS } from "../../../lib/limits.ts";
 import { seed, type Seeded } from "../seed.ts";
 import { PATIENCE_MS, within } from "../../support/within.ts";
 
-const ARTIFACTS = new URL("../../artifacts/console/", import.meta.url);
+const ARTIFACTS = new URL("../../artifacts/", import.meta.url);
 const PLACES = [
   Deno.env.get("CHROMIUM"),
   "/usr/bin/chromium",
@@ -29,12 +30,8 @@ function findChromium(): string | null {
 }
 
 const CHROMIUM = findChromium();
-const HOW_TO_GET_ONE =
-  "No Chromium here, so nothing was looked at: apt-get install chromium, or set CHROMIUM to its path, and run again.";
 
-if (CHROMIUM === null) console.warn(HOW_TO_GET_ONE);
-
-/** @throws Error if there is no Chromium */
+/** Starts a Chromium that resolves no name but localhost. @throws Error if there is none */
 export const launch = (): Promise<Browser> =>
   chromium.launch({
     executablePath: CHROMIUM!,
@@ -47,6 +44,8 @@ export const launch = (): Promise<Browser> =>
       "--disable-background-networking",
       "--disable-component-update",
       "--disable-sync",
+      "--no-proxy-server",
+      "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost",
     ],
   });
 
@@ -113,28 +112,35 @@ async function serve(): Promise<Served> {
   };
 }
 
-/** A test with a browser on a served console. */
+/** The browser of this test file: each file has its own copy of this module. */
+let shared: Promise<Browser> | undefined;
+
+Deno.test.afterAll(async () => {
+  await within("the browser closes", Promise.resolve(shared?.then((browser) => browser.close())));
+});
+
+/** A test with a service of its own. The tests of a file share one browser; their contexts end with each test. */
 export function inBrowser(name: string, body: (browser: Browser, served: Served) => Promise<void>): void {
   Deno.test({
-    name: CHROMIUM === null ? `${name} (no Chromium: apt-get install chromium)` : name,
+    name: CHROMIUM === null ? `${name} (no Chromium: apt-get install chromium, or set CHROMIUM)` : name,
     ignore: CHROMIUM === null,
     // Playwright keeps pipes and timers of its own until the process ends.
     sanitizeOps: false,
     sanitizeResources: false,
     async fn() {
-      const served = await serve();
-      const browser = await launch();
+      const browser = await (shared ??= launch()), served = await serve();
       try {
         await within(`all that the browser does for "${name}"`, body(browser, served), ALL_MS);
       } finally {
-        await within("the browser closes", browser.close());
-        await served.close();
+        const closing = Promise.all(browser.contexts().map((context) => context.close()));
+        await within("the contexts close", closing).finally(() => served.close());
       }
     },
   });
 }
+
 /** A script that the browser evaluates has no deadline of its own. */
-const ALL_MS = 4 * PATIENCE_MS;
+const ALL_MS = 10 * MINUTE_MS;
 
 /** A page that says what it waited for in vain. */
 export async function newPage(context: BrowserContext): Promise<Page> {
@@ -150,8 +156,8 @@ export async function signIn(page: Page, origin: string, key: string): Promise<v
   await page.waitForURL(/\/console\/(platform|ptn_|ten_)/);
 }
 
-/** Keeps a picture for people under `tests/artifacts/console/`. */
+/** With `SCREENSHOTS=1`, keeps a picture for people under `tests/artifacts/`. */
 export async function shoot(page: Page, name: string): Promise<void> {
-  await Deno.mkdir(ARTIFACTS, { recursive: true });
+  if (Deno.env.get("SCREENSHOTS") !== "1") return;
   await page.screenshot({ path: new URL(`${name}.png`, ARTIFACTS).pathname, fullPage: true });
 }

@@ -2,6 +2,7 @@
 import type { Framework } from "../../../lib/receiver_code.ts";
 import { Process } from "../../process/support/process.ts";
 import { freePort } from "../../support/free_port.ts";
+import { PYTHON, succeeds } from "../../support/python.ts";
 import { eventually } from "../../support/within.ts";
 import { program } from "./blocks.ts";
 
@@ -11,19 +12,18 @@ export interface Receiver extends AsyncDisposable {
   printed(): string;
 }
 
-/** How a framework's code is run. The code listens on 3000, which becomes a free port. */
+/** How a framework's code is run. */
 interface Way {
   /** Where the code goes, and what a project of this framework has around it. */
   file: string;
   around?: Record<string, string>;
-  /** Commands of which one must succeed. The first words of that one lead the command that starts it. */
+  /** Commands of which one must succeed. Its program is handed to `run`. */
   has: string[][];
-  run(port: number, lead: string[]): string[];
+  run(port: number, lead: string): string[];
   path?: string;
 }
 
-const PYTHONS = (module: string) =>
-  ["python3", "/usr/bin/python3"].map((python) => [python, "-c", `import ${module}`]);
+const PYTHONS = (module: string) => [PYTHON, "python3"].map((python) => [python, "-c", `import ${module}`]);
 
 const WAYS: Record<string, Way> = {
   express: {
@@ -37,7 +37,7 @@ const WAYS: Record<string, Way> = {
     around: {
       "package.json": '{ "type": "module" }',
       "serve.js":
-        'import { POST } from "./app/hook/route.js";\nDeno.serve({ port: Number(Deno.args[0]) }, POST);\n',
+        'import { POST } from "./app/hook/route.js";\nDeno.serve({ hostname: "127.0.0.1", port: Number(Deno.args[0]) }, POST);\n',
     },
     has: [["npm", "--version"]],
     run: (port) => [Deno.execPath(), "run", "--allow-all", "serve.js", String(port)],
@@ -51,7 +51,7 @@ const WAYS: Record<string, Way> = {
   fastapi: {
     file: "receiver.py",
     has: PYTHONS("fastapi, uvicorn"),
-    run: (port, [python]) => [python!, "-m", "uvicorn", "receiver:app", "--port", String(port)],
+    run: (port, python) => [python, "-m", "uvicorn", "receiver:app", "--port", String(port)],
   },
   django: {
     file: "views.py",
@@ -61,8 +61,8 @@ const WAYS: Record<string, Way> = {
         'MIDDLEWARE = ["django.middleware.csrf.CsrfViewMiddleware"]\n',
     },
     has: PYTHONS("django"),
-    run: (port, [python]) => [
-      python!,
+    run: (port, python) => [
+      python,
       "-m",
       "django",
       "runserver",
@@ -75,7 +75,7 @@ const WAYS: Record<string, Way> = {
   flask: {
     file: "receiver.py",
     has: PYTHONS("flask"),
-    run: (port, [python]) => [python!, "-m", "flask", "--app", "receiver", "run", "--port", String(port)],
+    run: (port, python) => [python, "-m", "flask", "--app", "receiver", "run", "--port", String(port)],
   },
   go: {
     file: "main.go",
@@ -132,19 +132,30 @@ try {
   },
 };
 
-/** @returns null where this machine cannot run it */
+/** The program that has this framework, or null where this machine has none. */
+export const programOf = ({ id }: Framework): string | null =>
+  WAYS[id]!.has.find(([name, ...args]) => succeeds(name!, ...args))?.[0] ?? null;
+
+/** The code listens on port 3000 of every interface. In a test it listens on a free port of 127.0.0.1. */
+const onLoopback = (code: string, port: number): string =>
+  code.replace("listen(3000)", 'listen(3000, "127.0.0.1")')
+    .replace("{ port: 3000 }", '{ hostname: "127.0.0.1", port: 3000 }')
+    .replace('":3000"', '"127.0.0.1:3000"')
+    .replace("InetSocketAddress(3000)", 'InetSocketAddress("127.0.0.1", 3000)')
+    .replaceAll("3000", String(port));
+
+/** @param lead what `programOf` found */
 export async function startReceiver(
   { id, language, install }: Framework,
+  lead: string,
   code: string,
   env: Record<string, string>,
-): Promise<Receiver | null> {
+): Promise<Receiver> {
   const way = WAYS[id]!;
-  const lead = await firstThatRuns(way.has);
-  if (lead === null) return null;
   const folder = await Deno.makeTempDir({ prefix: "pm-receiver-" }), port = freePort();
   const clean = () => Deno.remove(folder, { recursive: true });
   try {
-    const files = { ...way.around, [way.file]: code.replaceAll("3000", String(port)) };
+    const files = { ...way.around, [way.file]: onLoopback(code, port) };
     for (const [path, text] of Object.entries(files)) {
       await Deno.mkdir(`${folder}/${path}`.replace(/\/[^/]*$/, ""), { recursive: true });
       await Deno.writeTextFile(`${folder}/${path}`, text);
@@ -185,11 +196,4 @@ export async function startReceiver(
     await clean().catch(() => {});
     throw error;
   }
-}
-
-async function firstThatRuns(commands: string[][]): Promise<string[] | null> {
-  for (const [name, ...args] of commands) {
-    if ((await program(name!, args))?.code === 0) return [name!];
-  }
-  return null;
 }

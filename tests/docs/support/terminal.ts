@@ -5,7 +5,8 @@ import { freePort } from "../../support/free_port.ts";
 import { eventually, type Ran } from "../../support/within.ts";
 import { program, ROOT } from "./blocks.ts";
 
-export const NPX = /^npx -y deno@(\d+\.\d+\.\d+) /;
+/** A deadline for a start that first downloads Deno and every dependency. */
+const COLD_START_MS = 300_000;
 
 /**
  * Starts a shell line in its own folder, without the settings of this environment. It leads a process group,
@@ -51,34 +52,13 @@ export interface Running extends AsyncDisposable {
   greeting: string;
   /** All that its terminal shows by now. */
   output(): string;
-  /** Milliseconds that its processes have computed. */
-  computedMs(): number;
-}
-
-const MS_PER_TICK = 10;
-
-/** What the processes of a group have computed, with their children that have ended. */
-function computedMs(group: number): number {
-  let ticks = 0;
-  for (const { name } of Deno.readDirSync("/proc")) {
-    if (!/^\d+$/.test(name)) continue;
-    try {
-      // Behind the name in parentheses: state, parent, group, …
-      const fields = Deno.readTextFileSync(`/proc/${name}/stat`).split(") ")[1]!.split(" ").map(Number);
-      if (fields[2] === group) ticks += fields[11]! + fields[12]! + fields[13]! + fields[14]!;
-    } catch {
-      // it has ended
-    }
-  }
-  return ticks * MS_PER_TICK;
 }
 
 /**
  * Clones the project, with what has changed here since the last commit, and starts it there with a guide's line.
  * What the line fetches goes to a cache of its own.
- * @param patience milliseconds until it must have greeted
  */
-export async function startClone({ folder }: Place, line: string, patience: number): Promise<Running> {
+export async function startClone({ folder }: Place, line: string): Promise<Running> {
   const cloned = await program("git", ["clone", "--quiet", "--depth", "1", `file://${ROOT}`, "clone"], {
     cwd: folder,
   });
@@ -92,24 +72,18 @@ export async function startClone({ folder }: Place, line: string, patience: numb
   const env = { PM_PORT: port, PM_LOG: "warn", DENO_DIR: `${folder}/deno` };
   const greetingOf = ({ output }: Process) =>
     /^Pylota webhooks is ready[^]*sign in with the key/m.exec(output)?.[0];
-  let service = shell(line, cwd, env);
-  await eventually("it greets, or cannot be fetched", () => greetingOf(service) ?? service.ended, patience);
-  if (greetingOf(service) === undefined) {
-    console.log("npx cannot fetch deno here: the deno of this machine takes its place");
-    service = shell(line.replace(NPX, `${Deno.execPath()} `), cwd, env);
-  }
+  const service = shell(line, cwd, env);
   const stop = async () => void await end(service, "SIGINT");
   try {
     const greeting = await eventually("it greets", () => {
       assert.ok(!service.ended, service.output);
       return greetingOf(service);
-    }, patience);
+    }, COLD_START_MS);
     const url = `http://127.0.0.1:${port}`;
     return {
       url,
       greeting,
       output: () => service.output,
-      computedMs: () => computedMs(service.child.pid),
       [Symbol.asyncDispose]: stop,
     };
   } catch (error) {

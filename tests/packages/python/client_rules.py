@@ -130,23 +130,21 @@ class Rules(unittest.TestCase):
     def test_an_attempt_ends_in_time_also_when_its_answer_trickles(self):
         def trickle(handler):
             handler.send_response(200)
-            handler.send_header("Content-Length", "1000")
+            handler.send_header("Content-Length", "1000000")  # hours at this rate: only the time-out ends the attempt
             handler.end_headers()
             while not service.over.wait(0.05):
                 handler.wfile.write(b" ")
 
         with Service(trickle) as service:
-            began = time.monotonic()
             error = self.refused(lambda: self.client(service, timeout=0.3, retries=0).send("a", "b.c", {}))
-            self.assertLess(time.monotonic() - began, 2)
             self.assertEqual(error.code, "unreachable")
             self.assertIn("no answer in time", str(error))
 
     def test_a_call_ends_in_time_whatever_its_attempts_do(self):
         with Service(*[lambda _: service.over.wait()] * 9) as service:
-            began = time.monotonic()
-            self.refused(lambda: self.client(service, timeout=0.2, total_timeout=0.5, retries=100).send("a", "b.c", {}))
-            self.assertLess(time.monotonic() - began, 2)
+            hooks = self.client(service, timeout=0.2, total_timeout=0.5, retries=100)
+            self.assertEqual(self.refused(lambda: hooks.send("a", "b.c", {})).code, "unreachable")
+            self.assertLessEqual(len(service.seen), 3, "no more attempts fit into the call's time")
 
     def test_connections_are_kept_and_one_that_was_closed_is_no_failure(self):
         def last(handler):

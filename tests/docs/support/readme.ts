@@ -1,0 +1,17 @@
+/** Reads the README's commands. */
+import { blocksOf, ROOT } from "./blocks.ts";
+
+export const NPX = /^npx -y deno@(\d+\.\d+\.\d+) /;
+
+/** The commands in the code blocks of a section, without their comments. */
+export async function commandsOf(section: string): Promise<string[]> {
+  const text = await Deno.readTextFile(`${ROOT}README.md`);
+  const from = text.split("\n").indexOf(`## ${section}`) + 1;
+  const lines = text.split("\n"), to = lines.findIndex((line, i) => i >= from && line.startsWith("## "));
+  const inside = (await blocksOf("README.md")).filter(({ at, language }) => {
+    const line = Number(at.split(":")[1]);
+    return language === "sh" && line > from && (to < 0 || line <= to);
+  });
+  return inside.flatMap(({ code }) => code.replace(/\\\n\s*/g, "").split("\n"))
+    .map((line) => line.replace(/\s+#.*$/, "").trim()).filter((line) => line !== "");
+}
