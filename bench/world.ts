@@ -4,7 +4,7 @@
  */
 import { makeObserver } from "../actors/delivery/observe.ts";
 import { makeSystem, type System } from "../actors/system.ts";
-import { secretAad } from "../actors/delivery/secrets.ts";
+import { secretAad } from "../actors/delivery/endpoints/secrets.ts";
 import { makeDialer } from "../lib/http/dialer.ts";
 import { permits } from "../lib/http/guarded_http.ts";
 import type { Kv } from "../lib/store/kv.ts";

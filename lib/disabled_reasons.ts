@@ -1,6 +1,6 @@
 /**
  * Why the service disables an endpoint by itself. Each reason says what happened and what to do.
- * A new reason is a line here, and its condition in `actors/delivery/health.ts`.
+ * A new reason is a line here, and its condition in `actors/delivery/endpoints/health.ts`.
  * The store, the API, the event `webhook.disabled` and the console follow this list.
  */
 export const DISABLED_REASONS = {

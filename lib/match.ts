@@ -1,7 +1,7 @@
 /**
  * Which endpoints receive an event. Fan-out, replay and trace all ask here, so no endpoint receives an event
  * outside its scope (S1). Where these rules say yes, the endpoint's filter is left to judge the event's data
- * (`actors/delivery/filter/matcher.ts`).
+ * (`actors/delivery/matching/matcher.ts`).
  */
 import type { EndpointId, IdentityId, PartnerId, TenantId } from "./ids.ts";
 

@@ -20,7 +20,7 @@ import {
 } from "../actors/accounts/endpoints.ts";
 import { updatePartner } from "../actors/accounts/tenancy.ts";
 import { setTransformation } from "../actors/accounts/transformations.ts";
-import { deleteEvents } from "../actors/delivery/erased.ts";
+import { deleteEvents } from "../actors/delivery/matching/erased_events.ts";
 import type { Selection } from "../actors/delivery/operator/replay.ts";
 import type { Isolate } from "./isolate.ts";
 import { MOODS } from "./acts.ts";

@@ -13,7 +13,7 @@ import {
   tenantKeys,
   type TenantRow,
 } from "../lib/store/rows/tenants.ts";
-import { secretAad } from "../actors/delivery/secrets.ts";
+import { secretAad } from "../actors/delivery/endpoints/secrets.ts";
 import { type MoodName, MOODS } from "./acts.ts";
 import type { Rng } from "./rng.ts";
 import type { World } from "./world.ts";

@@ -1,4 +1,21 @@
-/** The folders of `actors/delivery`, from the inside out. Each imports only from those before it. */
+/** The folders of `actors/delivery`, from the inside out. Each imports only from those before it, types included. */
+const FOLDERS = [
+  "model", // the types that all others share
+  "endpoints", // directory, secrets, health
+  "attempts", // what is stored of an attempt, and when the next one is due
+  "matching", // which endpoints receive an event
+  "transform", // an endpoint's own code
+  "scheduling", // when work runs
+  "order", // an owner's events, one after the other
+  "pipeline", // hand-off, fan-out, deliver, record
+  "listeners", // long polling
+  "operator", // replay, recovery, cancel, trace
+];
+
 export const DELIVERY_LAYERS: [name: string, files: RegExp][] = [
-  ["actors/delivery", /^actors\/delivery\//],
+  ...FOLDERS.map((folder): [string, RegExp] => [
+    `actors/delivery/${folder}`,
+    new RegExp(`^actors/delivery/${folder}/`),
+  ]),
+  ["actors/delivery", /^actors\/delivery\/[^/]+$/],
 ];

@@ -10,7 +10,7 @@ import type { LegacySignature } from "../../lib/legacy_signing.ts";
 import { v1aKeyPair } from "../../lib/signing.ts";
 import type { Random } from "../../lib/runtime/ports.ts";
 import type { Sealer } from "../../lib/runtime/seal.ts";
-import { secretAad } from "../delivery/secrets.ts";
+import { secretAad } from "../delivery/endpoints/secrets.ts";
 
 /** Signatures an endpoint asks for; `v1` is always among them. */
 export type SignatureVersions = readonly ("v1" | "v1a")[];

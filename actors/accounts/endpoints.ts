@@ -36,9 +36,9 @@ import {
   withRotatedKey,
   withVersions,
 } from "./endpoint_seals.ts";
-import { endpointData } from "../delivery/endpoint/news.ts";
-import { withoutStreak } from "../delivery/health.ts";
-import { secretAad } from "../delivery/secrets.ts";
+import { endpointData } from "../delivery/endpoints/notices.ts";
+import { withoutStreak } from "../delivery/endpoints/health.ts";
+import { secretAad } from "../delivery/endpoints/secrets.ts";
 
 export interface EndpointDeps extends TypeDeps {
   committer: Committer;

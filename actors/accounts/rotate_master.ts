@@ -19,7 +19,7 @@ import type { Committer } from "../../lib/store/committer.ts";
 import { type Sealer, SealError } from "../../lib/runtime/seal.ts";
 import { auditWrites } from "./audit.ts";
 import { change } from "../../lib/store/change.ts";
-import { SEALED_COLUMNS, type SealedColumn, secretAad } from "../delivery/secrets.ts";
+import { SEALED_COLUMNS, type SealedColumn, secretAad } from "../delivery/endpoints/secrets.ts";
 
 export interface RotateDeps {
   kv: Kv;

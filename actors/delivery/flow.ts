@@ -1,48 +1,48 @@
 /**
  * From an event's commit to the record of its attempts, in order. Read this first.
  *
- *   owner command ─▶ outbox/turn.ts ─▶ ONE COMMIT { state + event + index + Fanout job }   (hand_off.ts adds index and job)
- *        │ in memory at once (the hot hand-off); or later, when the pump finds the due job row
- *        ▼
- *   fan_out.ts  which endpoints ─▶ a delivery to each
- *               at an ordered endpoint it waits for the one before it (order/)
- *   deliver.ts  guard ─▶ sign ─▶ POST, in the endpoint's lane (lanes/lanes.ts)
- *   record.ts   ─▶ ONE COMMIT { attempts + states + health + job rows done + what goes on, or dead }
+ *   owner command ─▶ outbox/turn.ts ─▶ ONE COMMIT { state + event + index + Fanout job }
+ *        │ pipeline/hand_off.ts adds index and job, and passes the job on in memory (the hot hand-off);
+ *        ▼ otherwise scheduling/pump.ts finds the due job row
+ *   pipeline/fan_out.ts  which endpoints ─▶ a delivery to each
+ *                        at an ordered endpoint it waits for the one before it (order/)
+ *   pipeline/deliver.ts  guard ─▶ sign ─▶ POST, in the endpoint's lane (scheduling/lanes.ts)
+ *   pipeline/record.ts   ─▶ ONE COMMIT { attempts + states + health + job rows done + what goes on, or dead }
  *
  * A job row leaves the store only with its results (J2). Until then whoever finds it due does its work again (J1).
  */
-import type { DisabledReason } from "../../lib/disabled_reasons.ts";
-import type { EndpointId, EventKey, Ids } from "../../lib/ids.ts";
+import type { EventKey, Ids } from "../../lib/ids.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import type { TimerId, Timers } from "../../lib/runtime/ports.ts";
 import type { Combined, Committer } from "../../lib/store/committer.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import type { Claim, Jobs } from "../../lib/store/jobs.ts";
 import type { Kv } from "../../lib/store/kv.ts";
-import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import type { DeliverJob, FanoutJob, Job } from "../../lib/store/rows/jobs.ts";
-import { type About, aboutJob } from "./about.ts";
+import { logContextOf } from "./model/log_context.ts";
+import type { FlowObserver } from "./model/observer.ts";
+import { MIXED_SHARE, shareKeyOfEndpoint } from "./model/share_key.ts";
 import {
   attempt,
   type DeliverDeps,
   openDeliver,
   resultWithoutRequest,
   resultWithoutTurn,
-} from "./deliver.ts";
-import { type Delivery, type OpenClaim, openClaim, type Result } from "./delivery.ts";
-import type { Directory } from "./directory.ts";
-import { fanOut, type Hot, type Part } from "./fan_out.ts";
-import type { Matcher } from "./filter/matcher.ts";
-import { HandOff } from "./hand_off.ts";
-import { Lanes } from "./lanes/lanes.ts";
-import { Memory, SEVERAL, whoseEndpoint } from "./lanes/memory.ts";
+} from "./pipeline/deliver.ts";
+import { type Delivery, type OpenClaim, openClaim, type Result } from "./model/delivery.ts";
+import type { Directory } from "./endpoints/directory.ts";
+import { fanOut, type Hot, type Part } from "./pipeline/fan_out.ts";
+import type { Matcher } from "./matching/matcher.ts";
+import { HandOff } from "./pipeline/hand_off.ts";
+import { Lanes } from "./scheduling/lanes.ts";
+import { MemoryBudget } from "./scheduling/memory_budget.ts";
 import { Gate } from "./order/gate.ts";
 import { heldUntil } from "./order/holds.ts";
 import { LinesRevision } from "./order/revision.ts";
-import { giveBack } from "./pump/give_back.ts";
-import { type Admission, Pump } from "./pump/pump.ts";
-import { Recorder, type RecorderDeps } from "./record.ts";
+import { releaseClaims } from "./scheduling/release_claims.ts";
+import { type Admission, Pump } from "./scheduling/pump.ts";
+import { Recorder, type RecorderDeps } from "./pipeline/record.ts";
 
 export interface FlowDeps extends Omit<DeliverDeps, "directory"> {
   exchanges: RecorderDeps["exchanges"];
@@ -67,30 +67,13 @@ export interface FlowDeps extends Omit<DeliverDeps, "directory"> {
   observer: FlowObserver;
 }
 
-/** What the outside may see of the pipeline: counters and codes, never content (P1). */
-export interface FlowObserver {
-  /** A commit with these events is durable. Absent where nobody listens: the hot path then does nothing for it. */
-  appended?(events: readonly StoredEvent[]): void;
-  /** @param since when its fan-out began, Unix ms. */
-  fanned(event: StoredEvent, since: number): void;
-  /** @param gaveUp the last attempt of a run failed, or the filter did. */
-  recorded(result: Result, gaveUp: boolean): void;
-  /** The one attempt of a test delivery. */
-  tested?(endpoint: EndpointId, attempt: AttemptRow): void;
-  disabled(endpoint: string, reason: DisabledReason): void;
-  /** A new mail did not reach the Notifier. Its deliveries are as they would be. */
-  handOffFailed?(event: StoredEvent, error: unknown): void;
-  /** A fault of ours, by the name of the stage. */
-  failed(what: string, error: unknown, about?: About): void;
-}
-
 const HANDOVER_CHECK_MS = SECOND_MS / 2;
 
 export class Flow {
   readonly recorder: Recorder;
   readonly pump: Pump;
   readonly lanes: Lanes;
-  readonly memory: Memory;
+  readonly memory: MemoryBudget;
   readonly gate: Gate;
   readonly #handOff: HandOff;
   #claims = new Set<OpenClaim>();
@@ -103,7 +86,7 @@ export class Flow {
   #emptied: (() => void) | null = null;
 
   constructor(readonly d: FlowDeps) {
-    this.memory = new Memory(d.maxInFlight, () => this.#freed());
+    this.memory = new MemoryBudget(d.maxInFlight, () => this.#freed());
     this.lanes = new Lanes({
       ...d,
       memory: this.memory,
@@ -174,7 +157,7 @@ export class Flow {
     await this.#drained(graceMs);
     await this.recorder.stop();
     // What cannot be given back now is free when its claim runs out.
-    await giveBack(this.#claims, this.d).catch((error) => this.d.observer.failed("give_back", error));
+    await releaseClaims(this.#claims, this.d).catch((error) => this.d.observer.failed("give_back", error));
   }
 
   /** Whether jobs are under way here, or due rows wait for room. */
@@ -222,7 +205,7 @@ export class Flow {
   }
 
   #threw(claim: OpenClaim, job: Job, error: unknown): [] {
-    this.d.observer.failed("open", error, aboutJob(job));
+    this.d.observer.failed("open", error, logContextOf(job));
     claim.again.push(...oneByOne(job, [...claim.again, ...claim.putOff]));
     return [];
   }
@@ -253,7 +236,7 @@ export class Flow {
     const result = resultWithoutTurn(delivery, this.d.now());
     if (result !== null) return this.recorder.add(result);
     const { target: { row }, item } = delivery;
-    const fits = this.memory.fits(whoseEndpoint(row)) && this.lanes.takes(row.id, 1, item.replay, true);
+    const fits = this.memory.fits(shareKeyOfEndpoint(row)) && this.lanes.takes(row.id, 1, item.replay, true);
     // `#deliver` runs when its turn comes.
     if (fits && !this.#stopping) this.lanes.push(delivery);
     else {
@@ -291,7 +274,7 @@ export class Flow {
 
   /** What the pump may do with a due job. */
   #admit(job: Job): Admission {
-    const whose = (job.kind === "fanout" ? job.whose : this.lanes.whose(job.endpoint)) ?? SEVERAL;
+    const whose = (job.kind === "fanout" ? job.whose : this.lanes.whose(job.endpoint)) ?? MIXED_SHARE;
     if (this.#stopping || !this.memory.has(whose)) {
       this.#hungry.add(whose);
       return this.#stopping || this.memory.full ? "full" : "pass";

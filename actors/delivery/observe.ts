@@ -5,9 +5,9 @@ import type { Log, LogFields } from "../../lib/runtime/log.ts";
 import { eventClass, type Metrics } from "../../lib/runtime/metrics.ts";
 import type { Spans } from "../../lib/runtime/spans.ts";
 import { codeOf } from "../../lib/store/store_fault.ts";
-import type { FlowObserver } from "./flow.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
-import { isRecorded, type Result } from "./delivery.ts";
+import { isRecorded, type Result } from "./model/delivery.ts";
+import type { FlowObserver } from "./model/observer.ts";
 
 type Succeeded = Extract<Result, { kind: "succeeded" }>;
 type Made = Extract<Result, { kind: "succeeded" | "failed" }>;

@@ -28,7 +28,7 @@ import { DAY_MS, EVENTS_DAYS_DEFAULT, HOUR_MS, SECOND_MS } from "../../lib/limit
 import type { Committer, Unit } from "../../lib/store/committer.ts";
 import { orderOf } from "../../lib/store/orders.ts";
 import { eventsOfRow } from "./attempts/attempt_store.ts";
-import { exchangeId } from "./exchanges/exchange.ts";
+import { exchangeId } from "./model/exchange.ts";
 import { hasOutputs } from "./transform/output_store.ts";
 import { BUCKET_MS } from "../../lib/store/events/blocks.ts";
 import { entriesOf } from "../../lib/store/events/event_index.ts";

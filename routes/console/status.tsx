@@ -1,6 +1,6 @@
 /** What states are called, and how bad they are. */
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
-import { delaysOf } from "../../actors/delivery/schedule.ts";
+import { delaysOf } from "../../actors/delivery/attempts/retry_schedule.ts";
 import type { Endpoint } from "./reach.ts";
 import type { Delivery } from "./shapes.ts";
 import { Pill, type Tone } from "./ui.tsx";

@@ -2,8 +2,8 @@
  * The endpoints of a place that need a person: events wait for them too long, were missed or were given up. All others have
  * no figure in the backlog, so nothing is read of them.
  */
+import type { Target } from "../../actors/delivery/model/target.ts";
 import { type Backlog, type EndpointBacklog, NOTHING } from "../../actors/delivery/operator/backlog.ts";
-import type { Target } from "../../actors/delivery/directory.ts";
 import { newestAttempts } from "../../actors/delivery/attempts/attempt_store.ts";
 import { ALL_ENDPOINTS, readHours, totalOf } from "../../actors/delivery/operator/stats.ts";
 import type { AttemptError } from "../../lib/attempt_errors.ts";

@@ -3,8 +3,8 @@
  * the process; a test builds its own. All members are interfaces, so a route knows no implementation
  * but the actors it calls.
  */
-import type { Receiver } from "../../actors/delivery/filter/matcher.ts";
-import type { FilterTried } from "../../actors/delivery/filter/try_filter.ts";
+import type { Receiver } from "../../actors/delivery/matching/matcher.ts";
+import type { FilterTried } from "../../actors/delivery/operator/try_filter.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import type { Away } from "../../lib/store/away.ts";
 import type { Kv, Write } from "../../lib/store/kv.ts";
@@ -27,17 +27,17 @@ import type { Chores } from "../../actors/outbox/chores.ts";
 import type { Storage } from "../../actors/outbox/storage/storage.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import type { EventTypes } from "../../actors/outbox/event_types.ts";
-import type { Directory } from "../../actors/delivery/directory.ts";
-import type { Exchanges } from "../../actors/delivery/exchanges/exchange_store.ts";
+import type { Directory } from "../../actors/delivery/endpoints/directory.ts";
+import type { Exchanges } from "../../actors/delivery/attempts/exchange_store.ts";
 import type { Recoveries } from "../../actors/delivery/operator/recoveries.ts";
 import type { Selection } from "../../actors/delivery/operator/replay.ts";
 import type { Listeners } from "../../actors/delivery/listeners/listeners.ts";
-import type { Lanes } from "../../actors/delivery/lanes/lanes.ts";
+import type { Lanes } from "../../actors/delivery/scheduling/lanes.ts";
 import type { Backlog } from "../../actors/delivery/operator/backlog.ts";
 import type { CancelChoice, Cancelled } from "../../actors/delivery/operator/cancel.ts";
 import type { Example, Tested } from "../../actors/delivery/operator/test_delivery.ts";
 import type { EndpointTrace } from "../../actors/delivery/operator/trace.ts";
-import type { Tried } from "../../actors/delivery/transform/try_out.ts";
+import type { Tried } from "../../actors/delivery/operator/try_transformation.ts";
 import type { System } from "../../actors/system.ts";
 import type { Roster } from "../../actors/accounts/roster.ts";
 import type { TypeDeps } from "../../actors/accounts/endpoint_input.ts";

@@ -10,7 +10,7 @@ import {
   rotateSecret,
 } from "../../actors/accounts/endpoints.ts";
 import { rotateMaster } from "../../actors/accounts/rotate_master.ts";
-import { SEALED_COLUMNS, secretAad } from "../../actors/delivery/secrets.ts";
+import { SEALED_COLUMNS, secretAad } from "../../actors/delivery/endpoints/secrets.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";
 import { makeCommitter } from "../../lib/store/committer.ts";
 import { realIds, realRandom } from "../../lib/runtime/ports.ts";

@@ -1,7 +1,7 @@
 /** Endpoints over HTTP. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { secretAad } from "../../actors/delivery/secrets.ts";
+import { secretAad } from "../../actors/delivery/endpoints/secrets.ts";
 import { type EndpointId, type EventId, type EventKey, type JobId, ulidFloor } from "../../lib/ids.ts";
 import { endpointKeys, type EndpointRow, type HealthRow } from "../../lib/store/rows/endpoints.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";

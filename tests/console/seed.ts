@@ -16,7 +16,7 @@ import { consoleKeys, type HourRow } from "../../lib/store/rows/console.ts";
 import { endpointKeys, type EndpointRow, type HealthRow } from "../../lib/store/rows/endpoints.ts";
 import type { Scope, TenantRow } from "../../lib/store/rows/tenants.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
-import { nextDelayMs } from "../../actors/delivery/schedule.ts";
+import { nextDelayMs } from "../../actors/delivery/attempts/retry_schedule.ts";
 import type { Services } from "../../routes/server/services.ts";
 
 export interface Seeded {

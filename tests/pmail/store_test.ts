@@ -1,7 +1,7 @@
 /** The commands on the store itself, beside real services: backup, restore, a new master key, the doctor. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { secretAad } from "../../actors/delivery/secrets.ts";
+import { secretAad } from "../../actors/delivery/endpoints/secrets.ts";
 import { secretsPath } from "../../lib/settings/local_secrets.ts";
 import { realIds, realRandom } from "../../lib/runtime/ports.ts";
 import { makeSealer } from "../../lib/runtime/seal.ts";

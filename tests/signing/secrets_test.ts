@@ -1,6 +1,6 @@
 /** How long opened secrets are used. */
 import assert from "node:assert/strict";
-import { makeSecrets } from "../../actors/delivery/secrets.ts";
+import { makeSecrets } from "../../actors/delivery/endpoints/secrets.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { world } from "../support/world.ts";
 

@@ -1,7 +1,7 @@
 /** Faults that the simulator found, each as the shortest scenario that shows it. */
 import assert from "node:assert/strict";
-import { makeDirectory } from "../../actors/delivery/directory.ts";
-import { makeDue } from "../../actors/delivery/pump/waiting.ts";
+import { makeDirectory } from "../../actors/delivery/endpoints/directory.ts";
+import { makeDue } from "../../actors/delivery/scheduling/make_due.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import { makeGuardedHttp } from "../../lib/http/guarded_http.ts";
 import { makeJobs } from "../../lib/store/jobs.ts";

@@ -23,7 +23,7 @@ export const TARGETS: readonly Target[] = [
     ],
   },
   {
-    file: "actors/delivery/schedule.ts",
+    file: "actors/delivery/attempts/retry_schedule.ts",
     tests: ["tests/delivery/attempts/schedule_test.ts", "tests/delivery/attempts/schedule_rounding_test.ts"],
   },
   {
@@ -37,8 +37,8 @@ export const TARGETS: readonly Target[] = [
   { file: "lib/match.ts", tests: ["tests/lib/match_test.ts"] },
   { file: "actors/accounts/reach.ts", tests: ["tests/accounts/reach_test.ts"] },
   { file: "lib/store/jobs.ts", tests: ["tests/store/jobs_test.ts"] },
-  { file: "actors/delivery/pump/moves.ts", tests: ["tests/delivery/pump/pump_test.ts"] },
-  { file: "actors/delivery/pump/pump.ts", tests: ["tests/delivery/pump/pump_test.ts"] },
+  { file: "actors/delivery/scheduling/merge_jobs.ts", tests: ["tests/delivery/pump/pump_test.ts"] },
+  { file: "actors/delivery/scheduling/pump.ts", tests: ["tests/delivery/pump/pump_test.ts"] },
   { file: "routes/server/auth.ts", tests: ["tests/api/requests/callers_test.ts"] },
   { file: "routes/server/scope.ts", tests: ["tests/api/requests/scope_test.ts"] },
 ];

@@ -2,7 +2,7 @@
 import { type AttemptId, type EventKey, idOfKey } from "../../../lib/ids.ts";
 import { inColumn } from "../../../lib/store/events/blocks.ts";
 import type { AttemptBlock, AttemptRow } from "../../../lib/store/rows/attempts.ts";
-import type { Recorded } from "../delivery.ts";
+import type { Recorded } from "../model/delivery.ts";
 
 /** @param next when the next attempt comes, Unix ms; null: never. A failure without one is dead. */
 export function attemptRow(result: Recorded, id: AttemptId, next: number | null): AttemptRow {

@@ -10,21 +10,9 @@ import { after, type Key } from "../../../lib/store/key.ts";
 import { type Check, getAll, type Kv, type KvEntryMaybe } from "../../../lib/store/kv.ts";
 import { attemptKeys, type DeliveryState } from "../../../lib/store/rows/attempts.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
-import type { Delivery, Recorded } from "../delivery.ts";
+import type { Delivery, Recorded, StateRead } from "../model/delivery.ts";
 import { stateAfter } from "./attempt_store.ts";
 import { markOf, readFirsts } from "./first_attempts.ts";
-
-/** A state, with the versions that whoever writes it has to check. */
-export interface StateRead {
-  /** Null before the first attempt. */
-  row: DeliveryState | null;
-  /** Version of the state row. */
-  versionstamp: string | null;
-  /** Version of the mark beside which a first attempt would be. It counts while `row` tells of no attempt. */
-  mark: string | null;
-  /** Version of the endpoint's `replays` row, read before the state. When it is there, checking it replaces checking the state row. */
-  replays?: string | null;
-}
 
 /** No attempt is known. The record checks that this still holds. */
 export const NO_STATE: StateRead = { row: null, versionstamp: null, mark: null };

@@ -8,10 +8,10 @@ import type { Write } from "../../../lib/store/kv.ts";
 import { type DeliverItem, type DeliverJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { orderKeys } from "../../../lib/store/rows/order.ts";
 import { takes } from "../../../lib/match.ts";
-import type { Directory } from "../directory.ts";
+import type { Directory } from "../endpoints/directory.ts";
 import { cancelPlaces, mayLeave } from "../order/cancel_places.ts";
 import { type LineDeps, placesIn } from "../order/changes.ts";
-import { makeDue, mayEnd, type WaitingDeps } from "../pump/waiting.ts";
+import { makeDue, mayEnd, type WaitingDeps } from "../scheduling/make_due.ts";
 
 /** Events of these types that occurred from `since` until before `until`, Unix ms. Absent: all. */
 export interface CancelChoice {

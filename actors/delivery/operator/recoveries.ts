@@ -25,8 +25,8 @@ import {
   type RecoveryState,
 } from "../../../lib/store/rows/recoveries.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
-import type { About } from "../about.ts";
-import type { Target } from "../directory.ts";
+import type { LogContext } from "../model/log_context.ts";
+import type { Target } from "../model/target.ts";
 import { withHold } from "../order/holds.ts";
 import { begin, losses } from "./losses.ts";
 import { counted, KEPT_MS, recoveryWrites, type Step, step } from "./recovery_step.ts";
@@ -34,7 +34,7 @@ import { receivable, type ReplayDeps } from "./replay.ts";
 
 export interface RecoveriesDeps extends ReplayDeps {
   timers: Timers;
-  failed(what: string, error: unknown, about?: About): void;
+  failed(what: string, error: unknown, about?: LogContext): void;
 }
 
 /** Times of occurrence, Unix ms, half-open. Without `until`: up to now. */

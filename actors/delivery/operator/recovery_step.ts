@@ -19,10 +19,10 @@ import { orderOf } from "../../../lib/store/orders.ts";
 import { storeFault } from "../../../lib/store/store_fault.ts";
 import type { StopReason } from "../../../lib/stop_reasons.ts";
 import { readStates } from "../attempts/delivery_state.ts";
-import { heldBy, type Target } from "../directory.ts";
+import { heldBy, type Target } from "../model/target.ts";
 import { setHold, withHold } from "../order/holds.ts";
 import { behind, end, losses, lossOf, type Lost } from "./losses.ts";
-import { checkName } from "../record_batch.ts";
+import { checkName } from "../pipeline/record_batch.ts";
 import {
   checksOf,
   fit,

@@ -22,24 +22,19 @@ import {
 import { inScope } from "../../../lib/match.ts";
 import { deliverWrites } from "../../../lib/store/jobs.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
-import type { Target } from "../directory.ts";
-import { ofDeletedOwners } from "../erased.ts";
-import type { Matcher } from "../filter/matcher.ts";
+import { ofDeletedOwners } from "../matching/erased_events.ts";
+import type { Matcher } from "../matching/matcher.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
 import { keysOfScope } from "../../../lib/store/events/event_index.ts";
 import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
-import {
-  hasNoAttempt,
-  MAX_STATE_CHECKS,
-  readStates,
-  stateChecks,
-  type StateRead,
-} from "../attempts/delivery_state.ts";
+import { hasNoAttempt, MAX_STATE_CHECKS, readStates, stateChecks } from "../attempts/delivery_state.ts";
+import type { StateRead } from "../model/delivery.ts";
+import type { Target } from "../model/target.ts";
 import { editsOf, type LineDeps, unitOf } from "../order/changes.ts";
 import { beingSent } from "../order/holders.ts";
 import { type HoldDeps, setHold } from "../order/holds.ts";
 import { isSeen } from "../order/seen.ts";
-import { checkName } from "../record_batch.ts";
+import { checkName } from "../pipeline/record_batch.ts";
 import { underWay } from "./under_way.ts";
 
 export interface ReplayDeps extends LineDeps, HoldDeps {

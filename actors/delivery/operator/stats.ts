@@ -11,7 +11,7 @@ import type { EndpointId } from "../../../lib/ids.ts";
 import { HOUR_KEPT_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
-import type { FlowObserver } from "../flow.ts";
+import type { FlowObserver } from "../model/observer.ts";
 
 /** How late the figures are at the most. */
 export const STATS_FLUSH_MS = 5 * SECOND_MS;

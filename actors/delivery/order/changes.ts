@@ -10,7 +10,8 @@ import type { InLine } from "../../../lib/store/rows/jobs.ts";
 import type { LineRef, PlaceRow } from "../../../lib/store/rows/order.ts";
 import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
 import { newLine } from "../../../lib/store/orders.ts";
-import { inLine, isLive, LineEdit, lineName, lineOf, type LineRead, ownerOf, readLine } from "./line.ts";
+import type { LineRead } from "../model/delivery.ts";
+import { inLine, isLive, LineEdit, lineName, lineOf, ownerOf, readLine } from "./line.ts";
 import { LINES_CHANGED } from "./revision.ts";
 
 export interface LineDeps {

@@ -11,28 +11,18 @@
 import { getAll, type Kv } from "../../../lib/store/kv.ts";
 import { type LineRow, orderKeys } from "../../../lib/store/rows/order.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
-import type { Delivery, OpenClaim, Result } from "../delivery.ts";
-import type { Memory } from "../lanes/memory.ts";
-import { inLine, isLive, isOut, lineName, lineOf, type LineRead, outOfLine, seqOf } from "./line.ts";
+import type { Delivery, OpenClaim, OpenLine, Result } from "../model/delivery.ts";
+import type { MemoryBudget } from "../scheduling/memory_budget.ts";
+import { inLine, isLive, isOut, lineName, lineOf, outOfLine, seqOf } from "./line.ts";
 import { firstUnseen } from "./seen.ts";
 
 export interface GateDeps {
   kv: Kv;
-  memory: Memory;
+  memory: MemoryBudget;
   pass(delivery: Delivery): void;
   record(result: Result): void;
   /** Claims whose deliveries are being made. */
   opening(): OpenClaim[];
-}
-
-/** A line with deliveries in this instance. */
-export interface OpenLine extends LineRead {
-  name: string;
-  /** The directory's, from before the row was read. */
-  generation: number;
-  /** All of them until their results are recorded, and those that wait at the gate, by sequence. */
-  members: Set<Delivery>;
-  waiting: Delivery[];
 }
 
 /** More of one owner would take the memory of others. */

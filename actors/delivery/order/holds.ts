@@ -10,7 +10,7 @@ import { change } from "../../../lib/store/change.ts";
 import type { Committer, Unit } from "../../../lib/store/committer.ts";
 import { type Kv, setRow } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import type { Directory } from "../directory.ts";
+import type { Directory } from "../endpoints/directory.ts";
 
 export interface HoldDeps {
   kv: Kv;

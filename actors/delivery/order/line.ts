@@ -22,14 +22,8 @@ import type { DeliverItem, InLine } from "../../../lib/store/rows/jobs.ts";
 import { type LineRef, type LineRow, orderKeys, type PlaceRow } from "../../../lib/store/rows/order.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import { ownerName } from "../../../lib/store/orders.ts";
+import type { LineRead } from "../model/delivery.ts";
 import { firstUnseen, seenUpTo, withSeen } from "./seen.ts";
-
-export interface LineRead {
-  ref: LineRef;
-  /** Null: there is none. */
-  row: LineRow | null;
-  versionstamp: string | null;
-}
 
 /** What an edit comes to. */
 export interface Edited {

@@ -8,7 +8,7 @@
  */
 import { type Check, setRow, type Write } from "../../../lib/store/kv.ts";
 import { orderKeys } from "../../../lib/store/rows/order.ts";
-import type { OpenLine } from "./gate.ts";
+import type { OpenLine } from "../model/delivery.ts";
 
 export const LINES_CHANGED: Write = setRow(orderKeys.linesRevision(), true);
 

@@ -15,7 +15,7 @@ import { setRow, type Write } from "../../../lib/store/kv.ts";
 import { type DeadLetter, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { type LineRef, orderKeys, type PlaceRow } from "../../../lib/store/rows/order.ts";
 import { orderOf, ownerName } from "../../../lib/store/orders.ts";
-import type { Directory } from "../directory.ts";
+import type { Directory } from "../endpoints/directory.ts";
 import { changeLine, type LineDeps, type Listed, placesIn } from "./changes.ts";
 import { isDeadLetter } from "./holders.ts";
 import { outOfLine, ownerOf, readLine, seqOf } from "./line.ts";

@@ -5,7 +5,7 @@ import { MAX_CODE_ERROR_CHARS, MAX_ENVELOPE_BYTES, OUTPUT_MORE_BYTES } from "../
 import type { Sandbox } from "../../../lib/runtime/ports.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { cleanLine } from "../../../lib/text.ts";
-import { whoseEndpoint } from "../lanes/memory.ts";
+import { shareKeyOfEndpoint } from "../model/share_key.ts";
 
 /** What is sent in place of the envelope. */
 export interface Output {
@@ -32,7 +32,7 @@ export async function runCode(
   const { endpoint, code, envelope } = run;
   const maxBytes = Math.min(MAX_ENVELOPE_BYTES, 2 * (envelope?.length ?? 0) + OUTPUT_MORE_BYTES);
   const event = envelope && new TextDecoder().decode(envelope);
-  const result = await sandbox.run({ code, event, maxBytes }, whoseEndpoint(endpoint), line);
+  const result = await sandbox.run({ code, event, maxBytes }, shareKeyOfEndpoint(endpoint), line);
   if (result.kind === "busy") return null;
   const made = result.kind === "failed" ? result : judged(result, maxBytes);
   return "error" in made ? { error: cleanLine(made.error, 2 * MAX_CODE_ERROR_CHARS) } : made;

@@ -18,8 +18,8 @@ import type { Kv, Write } from "../../../lib/store/kv.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { codeVersionOf, transformationKeys } from "../../../lib/store/rows/transformations.ts";
-import type { Delivery, Result } from "../delivery.ts";
-import type { Directory } from "../directory.ts";
+import type { Delivery, Result } from "../model/delivery.ts";
+import type { Directory } from "../endpoints/directory.ts";
 import { type Output, type Run, runCode, runCodeNow } from "./output.ts";
 import { outputWrites, readOutput } from "./output_store.ts";
 

@@ -22,7 +22,7 @@ import { auditWrites, type By } from "../../accounts/audit.ts";
 import { eraseStep, mailboxOf } from "./erasure.ts";
 import { exportStep } from "./export.ts";
 import { ending, type RequestDeps, requestKey, saveRequest, tell } from "./store.ts";
-import { keepDeleted } from "../../delivery/erased.ts";
+import { keepDeleted } from "../../delivery/matching/erased_events.ts";
 import { holds } from "../mailbox/erase.ts";
 import { deleteIdentity, type StartErasure } from "../mailbox/identity.ts";
 import type { Owners, Tx } from "../../outbox/owner.ts";

@@ -16,7 +16,7 @@ import {
 } from "./payloads/identity.ts";
 import type { IdentityRow } from "./payloads/rows.ts";
 import type { IdentityShape, PauseReason } from "./payloads/shapes.ts";
-import { deleteEvents } from "../../delivery/erased.ts";
+import { deleteEvents } from "../../delivery/matching/erased_events.ts";
 import type { Owners, Tx } from "../../outbox/owner.ts";
 import { claimAddress } from "./addresses.ts";
 import {

@@ -39,7 +39,7 @@ export const attemptExchange = z.object({
 });
 
 /**
- * A request and its answer: JSON of `Kept` (`actors/delivery/exchanges/exchange.ts`), sealed. The row's
+ * A request and its answer: JSON of `Kept` (`actors/delivery/model/exchange.ts`), sealed. The row's
  * id names the event and the attempt that made it, so that rows are in the order of events.
  *
  *   ["exchange", "whk_1", "01K6…E.2"]   { sealed: "pm1.…", expires_at: 1790000000000 }

@@ -9,7 +9,7 @@ import { type Scope, scopeName } from "./tenants.ts";
 
 /** `manual`: somebody disabled it. */
 export const disabledReason = z.enum(["manual", ...Object.keys(DISABLED_REASONS) as DisabledReason[]]);
-/** What others were told of an endpoint (`actors/delivery/endpoint/news.ts`). */
+/** What others were told of an endpoint (`actors/delivery/endpoints/notices.ts`). */
 export const endpointTold = z.object({
   /** The `failing_since` of a streak. They are still to be told that it is over. */
   failing_since: ms.optional(),

@@ -7,7 +7,7 @@ import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { readsAnswers } from "../../../actors/accounts/reach.ts";
 import { attemptOf, readAttempts } from "../../../actors/delivery/attempts/attempt_store.ts";
 import { readState } from "../../../actors/delivery/attempts/delivery_state.ts";
-import type { Exchange } from "../../../actors/delivery/exchanges/exchange.ts";
+import type { Exchange } from "../../../actors/delivery/model/exchange.ts";
 import { givenOfAttempts } from "../../api/deliveries.ts";
 import { showTransformed } from "../../api/transformations.ts";
 import { asCurl } from "../curl.ts";

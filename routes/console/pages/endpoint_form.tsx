@@ -3,7 +3,7 @@ import { ApiError, type FieldError } from "../../../lib/errors.ts";
 import { MAX_URL_BYTES } from "../../../lib/limits.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { live } from "../../../actors/accounts/endpoints.ts";
-import type { FilterTried } from "../../../actors/delivery/filter/try_filter.ts";
+import type { FilterTried } from "../../../actors/delivery/operator/try_filter.ts";
 import { holds } from "../../../actors/accounts/reach.ts";
 import { scopeDenied } from "../../server/scope.ts";
 import { endpointOf, type Place, placeOf } from "../reach.ts";

@@ -1,7 +1,7 @@
 /** Lanes alone, with time and receivers in the test's hands. */
-import type { Delivery, Result } from "../../../actors/delivery/delivery.ts";
-import { Lanes } from "../../../actors/delivery/lanes/lanes.ts";
-import { Memory } from "../../../actors/delivery/lanes/memory.ts";
+import type { Delivery, Result } from "../../../actors/delivery/model/delivery.ts";
+import { Lanes } from "../../../actors/delivery/scheduling/lanes.ts";
+import { MemoryBudget } from "../../../actors/delivery/scheduling/memory_budget.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { DEADLINE_MS } from "../../../lib/limits.ts";
 import { ManualTime } from "../../support/manual_time.ts";
@@ -57,7 +57,7 @@ export function lanesWorld(
     );
   };
   const { maxInFlight = 512, maxPerEndpoint = Infinity, instances = 1 } = options;
-  const memory = new Memory(maxInFlight, () => {});
+  const memory = new MemoryBudget(maxInFlight, () => {});
   const lanes = new Lanes({
     maxInFlight,
     maxPerEndpoint,

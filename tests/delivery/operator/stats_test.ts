@@ -10,7 +10,7 @@ import {
   sumHours,
   totalOf,
 } from "../../../actors/delivery/operator/stats.ts";
-import type { Result } from "../../../actors/delivery/delivery.ts";
+import type { Result } from "../../../actors/delivery/model/delivery.ts";
 import { bucketOf, countDuration, quantile } from "../../../lib/histogram.ts";
 import { DEADLINE_MS, HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { makeCommitter } from "../../../lib/store/committer.ts";

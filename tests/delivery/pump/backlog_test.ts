@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { eventually, PATIENCE_MS } from "../../support/within.ts";
-import { DELAYS_MS } from "../../../actors/delivery/schedule.ts";
+import { DELAYS_MS } from "../../../actors/delivery/attempts/retry_schedule.ts";
 import { type Backlog, MAX_IN_FLIGHT, openBacklog } from "./backlog.ts";
 
 const FULL = Deno.env.get("STORM") === "full";

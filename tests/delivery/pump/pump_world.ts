@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { makeCommitter } from "../../../lib/store/committer.ts";
 import { type Claim, dueOf, makeJobs } from "../../../lib/store/jobs.ts";
-import { type Admission, Pump } from "../../../actors/delivery/pump/pump.ts";
+import { type Admission, Pump } from "../../../actors/delivery/scheduling/pump.ts";
 import type { EventKey, JobId } from "../../../lib/ids.ts";
 import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
 import { type FanoutJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";

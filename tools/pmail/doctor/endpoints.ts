@@ -2,7 +2,7 @@
  * What the doctor checks of endpoints. Do their secrets open? Can their receivers be reached? It asks the
  * guard first and sends no request.
  */
-import { SEALED_COLUMNS, secretAad } from "../../../actors/delivery/secrets.ts";
+import { SEALED_COLUMNS, secretAad } from "../../../actors/delivery/endpoints/secrets.ts";
 import type { Settings } from "../../../lib/settings/config.ts";
 import { makeResolver } from "../../../lib/http/resolver.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";

@@ -1,6 +1,6 @@
 /** What an attempt sent and what came back, beside each other. The answer is a stranger's text, and is shown as nothing else. */
 import type { AttemptRow, Timing } from "../../../../lib/store/rows/attempts.ts";
-import type { Exchange } from "../../../../actors/delivery/exchanges/exchange.ts";
+import type { Exchange } from "../../../../actors/delivery/model/exchange.ts";
 import { count, span } from "../../format.ts";
 import { JsonText, pretty } from "../../json_text.tsx";
 import { outcomeText } from "../../status.tsx";

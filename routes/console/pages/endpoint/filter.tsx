@@ -1,5 +1,5 @@
 /** The filter in an endpoint's form, and what it makes of the last events. */
-import { EVENTS_TRIED, type FilterTried } from "../../../../actors/delivery/filter/try_filter.ts";
+import { EVENTS_TRIED, type FilterTried } from "../../../../actors/delivery/operator/try_filter.ts";
 import type { EndpointId, IdentityId } from "../../../../lib/ids.ts";
 import { demand } from "../../../server/auth.ts";
 import { count, plural } from "../../format.ts";

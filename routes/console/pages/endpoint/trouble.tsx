@@ -7,7 +7,7 @@ import { diagnose } from "../../../../lib/diagnosis.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
 import type { AttemptRow } from "../../../../lib/store/rows/attempts.ts";
 import type { EndpointBacklog } from "../../../../actors/delivery/operator/backlog.ts";
-import type { Exchange } from "../../../../actors/delivery/exchanges/exchange.ts";
+import type { Exchange } from "../../../../actors/delivery/model/exchange.ts";
 import { count, moment, plural, span } from "../../format.ts";
 import type { Endpoint } from "../../reach.ts";
 import { FAILING_FROM } from "../../status.tsx";

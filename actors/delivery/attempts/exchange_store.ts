@@ -1,0 +1,157 @@
+/**
+ * Where exchanges are: what was sent to an endpoint and what came back, of attempts that failed and of tests.
+ *
+ *   ["exchange", "whk_1", "01K6…E.2"]                  { sealed: "pm1.…", … }   a request and its answer
+ *   ["attempt", "whk_1", "dlv_A"]                      { exchange: { id: "01K6…E.2", … }, … }
+ *   ["exchange_of", "idn_1", "whk_1", "01K6…E.2"]      true                     an erasure finds it here
+ *
+ * An answer may repeat the event's content. So it is sealed, and leaves with the event or with its identity. A rotation of the master key
+ * leaves exchanges as they are: those sealed under a key that is gone are not shown any more.
+ *
+ * An exchange is written after its attempt, by a commit of its own, so that no delivery depends on it. While attempts point to it, it is
+ * looked up once a minute. So one that is not there is written with a later attempt.
+ */
+import type { EndpointId, ExchangeId, IdentityId } from "../../../lib/ids.ts";
+import { DAY_MS, MINUTE_MS } from "../../../lib/limits.ts";
+import { Cache } from "../../../lib/runtime/cache.ts";
+import { sealAad, type Sealer, SealError } from "../../../lib/runtime/seal.ts";
+import type { Committer } from "../../../lib/store/committer.ts";
+import { eventRowOf } from "../../../lib/store/events/event_row.ts";
+import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
+import type { KvKey } from "../../../lib/store/key.ts";
+import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { attemptKeys, type AttemptRow, type ExchangeRow } from "../../../lib/store/rows/attempts.ts";
+import { endpointKeys, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import type { LogContext } from "../model/log_context.ts";
+import { countAnswer, type Exchange, exchangeId, type Kept, printOf } from "../model/exchange.ts";
+
+export interface ExchangeDeps {
+  kv: Kv;
+  committer: Committer;
+  now(): number;
+  hashKey: Uint8Array;
+  sealer: Pick<Sealer, "seal" | "open">;
+  /** Whether the policy of the event's tenant lets answers be kept. */
+  keepsAnswers(event: StoredEvent): Promise<boolean>;
+  /** How long an event stays replayable, ms. */
+  windowOf(event: StoredEvent): Promise<number>;
+  failed(what: string, error: unknown, about?: LogContext): void;
+}
+
+export interface Exchanges {
+  /** What an attempt sent and got. Null: it was not kept, or is gone. */
+  of(endpoint: EndpointId, attempt: AttemptRow): Promise<Exchange | null>;
+  /** The same of the endpoint's last failed attempt. Its `timing` is that of the first attempt with this answer. */
+  latest(endpoint: EndpointId): Promise<Exchange | null>;
+  /** Points a failed attempt's row to its exchange. @returns the endpoint's health, with the answer counted. */
+  count(endpoint: EndpointId, row: AttemptRow, kept: Kept, health: HealthRow): HealthRow;
+  /** Stores an exchange unless it is there. Never rejects. */
+  keep(endpoint: EndpointId, id: ExchangeId, event: StoredEvent, kept: Kept): Promise<void>;
+  /** Resolves once all that is to be kept is stored. */
+  idle(): Promise<void>;
+}
+
+/** New answers of one endpoint that an instance keeps in a minute. Other attempts have their timing alone. */
+const NEW_IN_A_MINUTE = 5;
+/** Attempts outlive their event by as much. */
+const GRACE_MS = DAY_MS;
+
+/** Rows of exchanges with events of an identity, some hundred at once. Its erasure deletes them, and asks again. */
+export async function exchangeRowsOf(kv: Kv, identity: IdentityId): Promise<KvKey[]> {
+  const found = kv.list({ prefix: attemptKeys.exchangesOfIdentity(identity) }, { limit: 100 });
+  const rows = await Array.fromAsync(found, ({ key }) => {
+    const [endpoint, id] = key.slice(-2) as [EndpointId, ExchangeId];
+    return [attemptKeys.exchange(endpoint, id), key];
+  });
+  return rows.flat();
+}
+
+const aadOf = (endpoint: EndpointId, id: ExchangeId): string =>
+  sealAad("exchanges", "sealed", `${endpoint}/${id}`);
+
+export function makeExchanges(d: ExchangeDeps): Exchanges {
+  const { kv, sealer, now } = d;
+  const lookedUp = new Cache<string, void>(now, MINUTE_MS);
+  const open = new Set<Promise<void>>();
+  /** Answers kept in the present minute. */
+  const taken = new Map<EndpointId, number>();
+  let minute = 0;
+
+  /** One more new answer of the endpoint is kept now, if it may. */
+  function hasRoom(endpoint: EndpointId): boolean {
+    const present = Math.floor(now() / MINUTE_MS);
+    if (present !== minute) taken.clear();
+    minute = present;
+    const count = (taken.get(endpoint) ?? 0) + 1;
+    taken.set(endpoint, count);
+    return count <= NEW_IN_A_MINUTE;
+  }
+
+  async function store(endpoint: EndpointId, id: ExchangeId, event: StoredEvent, kept: Kept): Promise<void> {
+    const key = attemptKeys.exchange(endpoint, id), { identity } = event;
+    const [there, source] = await kv.getMany([key, eventKeys.event(event.key)]);
+    if (there!.value !== null || !await d.keepsAnswers(event)) return;
+    const expires_at = event.at + await d.windowOf(event) + GRACE_MS, expireIn = expires_at - now();
+    if (expireIn <= 0) return;
+    const sealed = await sealer.seal(new TextEncoder().encode(JSON.stringify(kept)), aadOf(endpoint, id));
+    const writes: Write[] = [setRow(key, { sealed, expires_at } satisfies ExchangeRow, { expireIn })];
+    if (identity === null) return void await d.committer.commit({ checks: [], writes });
+    // An erasure looks for exchanges once it has erased the events. The check keeps it from missing one.
+    if (eventRowOf(event.key, source!.value)?.erased ?? true) return;
+    writes.push(setRow(attemptKeys.exchangeOfIdentity(identity, endpoint, id), true, { expireIn }));
+    const { versionstamp } = source!;
+    await d.committer.commit({ checks: [{ key: eventKeys.event(event.key), versionstamp }], writes });
+  }
+
+  async function read(endpoint: EndpointId, id: ExchangeId): Promise<Kept | null> {
+    const { value } = await kv.get(attemptKeys.exchange(endpoint, id));
+    if (value === null) return null;
+    try {
+      return JSON.parse(new TextDecoder().decode(await sealer.open(value.sealed, aadOf(endpoint, id))));
+    } catch (error) {
+      if (error instanceof SealError) return null;
+      throw error;
+    }
+  }
+
+  return {
+    count(endpoint, row, kept, health) {
+      const { address, timing } = kept, id = exchangeId(row.event, row.attempt);
+      const answer = { print: printOf(d.hashKey, kept, row.error), id, at: row.created_at };
+      const answers = countAnswer(health, answer, () => hasRoom(endpoint));
+      row.exchange = { address, timing };
+      if (answers === null) return health;
+      const [{ exchange, count, since }] = answers;
+      row.exchange = { id: exchange, address, timing, same: { count, since } };
+      return { ...health, answers };
+    },
+    async keep(endpoint, id, event, kept) {
+      const done = lookedUp.get(`${endpoint} ${id}`, () => store(endpoint, id, event, kept))
+        .catch((error) => d.failed("exchange", error, { endpoint_id: endpoint }));
+      open.add(done);
+      await done;
+      open.delete(done);
+    },
+    idle: async () => void await Promise.all(open),
+    async of(endpoint, { exchange, event_id, created_at }) {
+      if (exchange?.id === undefined) return null;
+      const kept = await read(endpoint, exchange.id);
+      if (kept === null) return null;
+      const { address, timing, same = null } = exchange;
+      // Of attempts with the same answer one is kept. These two headers are each attempt's own.
+      const headers = {
+        ...kept.request.headers,
+        "webhook-id": event_id,
+        "webhook-timestamp": String(Math.floor(created_at / 1_000)),
+      };
+      return { ...kept, request: { headers }, address, timing, same };
+    },
+    async latest(endpoint) {
+      const last = (await kv.get(endpointKeys.health(endpoint))).value?.answers?.[0];
+      if (last === undefined) return null;
+      const kept = await read(endpoint, last.exchange);
+      return kept && { ...kept, same: { count: last.count, since: last.since } };
+    },
+  };
+}

@@ -1,0 +1,157 @@
+/**
+ * The endpoint directory: a cache of the endpoints that can see an event. Every change of an endpoint writes one
+ * revision row. Each job reads that row once and learns whether anything changed, in any instance. So no cached
+ * endpoint is dialled after it was disabled or deleted (D2).
+ */
+import type { EndpointId, PartnerId, TenantId } from "../../../lib/ids.ts";
+import { getAll, type Kv, type KvEntry } from "../../../lib/store/kv.ts";
+import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { type Scope, tenantKeys } from "../../../lib/store/rows/tenants.ts";
+import { ENDPOINT_CACHE_MS } from "../../../lib/limits.ts";
+import type { MatchEvent } from "../../../lib/match.ts";
+import { Cache } from "../../../lib/runtime/cache.ts";
+import type { Target } from "../model/target.ts";
+
+/** Another isolate's change is seen this much later at the most; a change made in this isolate at once. */
+const FRESH_MS = 50;
+/** Asked again in the background this long before that, so that no attempt waits for that read. */
+const RENEW_MS = 35;
+const MAX_KEPT = 10_000;
+
+export interface Directory {
+  /** Counts the changes that this isolate has learned of. */
+  readonly generation: number;
+  /** Reads the revision; drops what is stale. Called once a job, after its events were made and before their endpoints are looked up. */
+  refresh(): Promise<void>;
+  /** The same endpoint as it is now, just before it is dialled (D2). No read while the directory is fresh. */
+  current(target: Target): Target | Promise<Target | null>;
+  /** Called after a commit of this isolate changed an endpoint, a tenant or a partner. */
+  invalidate(): void;
+  /** Endpoints of every scope that could see the event, disabled ones included. */
+  candidates(event: MatchEvent): Promise<Target[]>;
+  /** One endpoint, null when it never was. Deleted ones come with `deleted_at`. */
+  endpoint(id: EndpointId): Promise<Target | null>;
+}
+
+export function makeDirectory(deps: { kv: Kv; now(): number; clock(): number }): Directory {
+  const { kv, now, clock } = deps;
+  let revision: string | null | undefined;
+  let generation = 0;
+  let freshUntil = -Infinity;
+  /** The read under way, and the one that begins after it. */
+  let begun = Promise.resolve();
+  let waiting: Promise<void> | null = null;
+  let renewing = false;
+  const lists = new Cache<string, Target[]>(now, ENDPOINT_CACHE_MS);
+  const withFilters = new Map<EndpointId, { versionstamp: string; row: WeakRef<EndpointRow> }>();
+  const single = new Cache<EndpointId, Target | null>(now, ENDPOINT_CACHE_MS);
+
+  /** Callers share a read that begins after all of them asked, so that each sees every change made before it asked. */
+  function refresh(): Promise<void> {
+    return waiting ??= begun.then(() => {
+      waiting = null;
+      const read = readRevision();
+      begun = read.catch(() => {});
+      return read;
+    });
+  }
+
+  async function readRevision() {
+    const asked = generation, asking = clock();
+    const { versionstamp } = await kv.get(endpointKeys.endpointsRevision());
+    if (asked === generation) freshUntil = asking + FRESH_MS;
+    if (versionstamp === revision) return;
+    revision = versionstamp;
+    drop();
+  }
+
+  function drop() {
+    generation++;
+    lists.clear();
+    single.clear();
+  }
+
+  function invalidate() {
+    drop();
+    freshUntil = -Infinity;
+  }
+
+  function current(target: Target): Target | Promise<Target | null> {
+    const left = target.generation === generation ? freshUntil - clock() : 0;
+    if (left < RENEW_MS && left > 0 && !renewing) renew();
+    if (left > 0) return target;
+    return refresh().then(() => target.generation === generation ? target : endpoint(target.row.id));
+  }
+
+  function renew(): void {
+    renewing = true;
+    // When it fails, the attempt that then finds the directory stale asks again and says so.
+    refresh().catch(() => {}).then(() => renewing = false);
+  }
+
+  function candidates(event: MatchEvent): Promise<Target[]> {
+    return lists.get(`${event.tenant} ${event.partner}`, async () => {
+      const scopes: Scope[] = [{ level: "platform" }];
+      if (event.partner !== null) scopes.push({ level: "partner", partner: event.partner });
+      if (event.tenant !== null) scopes.push({ level: "tenant", tenant: event.tenant });
+      const lists = await Promise.all(scopes.map((scope) => load(scope, event.partner)));
+      return lists.flat();
+    });
+  }
+
+  async function load(scope: Scope, partner: PartnerId | null): Promise<Target[]> {
+    const loaded = generation;
+    const ids: EndpointId[] = [];
+    for await (const entry of kv.list({ prefix: endpointKeys.endpointsOfScope(scope) })) {
+      ids.push(entry.key[2] as EndpointId);
+    }
+    const rows = await getAll(kv, ids.map(endpointKeys.endpoint));
+    const holder = scope.level === "platform" ? null : partner;
+    const suspended = await isSuspended(holder);
+    return rows.flatMap((found) =>
+      found.value === null ? [] : [{ row: kept(found), partner: holder, suspended, generation: loaded }]
+    );
+  }
+
+  /** A row with a filter stays one object while it is in use and unchanged, so that its filter is compiled once. */
+  function kept(found: KvEntry<EndpointRow>): EndpointRow {
+    if (!found.value.filter) return found.value;
+    const before = withFilters.get(found.value.id);
+    const same = before?.versionstamp === found.versionstamp && before.row.deref();
+    if (same) return same;
+    if (withFilters.size === MAX_KEPT) withFilters.clear();
+    withFilters.set(found.value.id, { versionstamp: found.versionstamp, row: new WeakRef(found.value) });
+    return found.value;
+  }
+
+  function endpoint(id: EndpointId): Promise<Target | null> {
+    return single.get(id, async () => {
+      const loaded = generation;
+      const { value: row } = await kv.get(endpointKeys.endpoint(id));
+      if (row === null) return null;
+      const partner = row.partner_id ?? await partnerOf(row.tenant_id);
+      return { row, partner, suspended: await isSuspended(partner), generation: loaded };
+    });
+  }
+
+  async function partnerOf(tenant: TenantId | null): Promise<PartnerId | null> {
+    if (tenant === null) return null;
+    return (await kv.get(tenantKeys.tenant(tenant))).value?.partner_id ?? null;
+  }
+
+  async function isSuspended(partner: PartnerId | null): Promise<boolean> {
+    if (partner === null) return false;
+    return (await kv.get(tenantKeys.partner(partner))).value?.status === "suspended";
+  }
+
+  return {
+    get generation() {
+      return generation;
+    },
+    refresh,
+    current,
+    invalidate,
+    candidates,
+    endpoint,
+  };
+}

@@ -1,0 +1,50 @@
+/** An endpoint's health: its streak of failures, and when that disables it. Pure. */
+import type { DisabledReason } from "../../../lib/disabled_reasons.ts";
+import type { HealthRow } from "../../../lib/store/rows/endpoints.ts";
+import { FAILING_SPAN_MS, FAILURES_TO_DISABLE, SECOND_MS } from "../../../lib/limits.ts";
+import type { Result } from "../model/delivery.ts";
+
+export const healthy: HealthRow = {
+  consecutive_failures: 0,
+  failing_since: null,
+  last_success_at: null,
+  last_failure_at: null,
+};
+
+/** The streak of failures is over: an attempt succeeded, or somebody enabled the endpoint. */
+export const withoutStreak = (health: HealthRow): HealthRow => ({
+  ...health,
+  consecutive_failures: 0,
+  failing_since: null,
+});
+
+/** Adds one attempt to the streak. `failing_since` is the first failure since the last success. */
+export function observe(
+  health: HealthRow,
+  result: Result & { kind: "succeeded" | "failed" },
+): HealthRow {
+  const { at } = result;
+  if (result.kind === "succeeded") {
+    return { ...withoutStreak(health), last_success_at: at };
+  }
+  return {
+    ...health,
+    consecutive_failures: health.consecutive_failures + 1,
+    failing_since: health.failing_since ?? at,
+    last_failure_at: at,
+  };
+}
+
+/** Whether a change has to be written: a streak always, a sign of health at most once a second. */
+export function worthWriting(before: HealthRow, after: HealthRow): boolean {
+  if (after.consecutive_failures !== before.consecutive_failures) return true;
+  return (after.last_success_at ?? 0) - (before.last_success_at ?? -SECOND_MS) >= SECOND_MS;
+}
+
+/** 410 disables at once; 100 consecutive failures over at least 24 h disable. Null: the endpoint stays. */
+export function judge(health: HealthRow, result: Result, now: number): DisabledReason | null {
+  if (result.kind !== "failed") return null;
+  if (result.error === "status_410") return "gone";
+  const span = now - (health.failing_since ?? now);
+  return health.consecutive_failures >= FAILURES_TO_DISABLE && span >= FAILING_SPAN_MS ? "failing" : null;
+}

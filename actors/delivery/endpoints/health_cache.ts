@@ -1,0 +1,64 @@
+/** A write-through cache of endpoints' health rows, each with its version for optimistic checks. */
+import type { EndpointId } from "../../../lib/ids.ts";
+import { type Check, getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { endpointKeys, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
+import { healthy, worthWriting } from "./health.ts";
+
+const MAX_ROWS = 50_000;
+
+interface Entry {
+  row: HealthRow;
+  versionstamp: string | null;
+}
+
+export class HealthCache {
+  #entries = new Map<EndpointId, Entry>();
+  #written = new Map<EndpointId, HealthRow>();
+
+  constructor(readonly kv: Kv) {}
+
+  /** Reads what is not known yet. */
+  async load(endpoints: Iterable<EndpointId>): Promise<void> {
+    if (this.#entries.size > MAX_ROWS) this.#entries.clear();
+    const missing = [...endpoints].filter((endpoint) => !this.#entries.has(endpoint));
+    if (missing.length === 0) return;
+    const rows = await getAll(this.kv, missing.map(endpointKeys.health));
+    missing.forEach((endpoint, i) => {
+      const { value, versionstamp } = rows[i]!;
+      this.#entries.set(endpoint, { row: value ?? healthy, versionstamp });
+    });
+  }
+
+  of(endpoint: EndpointId): HealthRow {
+    return this.#entries.get(endpoint)?.row ?? healthy;
+  }
+
+  /**
+   * The rows to write for the new states. A streak is counted under a check; a success ends it whatever it was, so it needs none
+   * (a commit may record more endpoints than it has checks). `keep` or `forget` ends the try.
+   */
+  write(states: ReadonlyMap<EndpointId, HealthRow>): { checks: Check[]; writes: Write[] } {
+    const checks: Check[] = [], writes: Write[] = [];
+    this.#written.clear();
+    for (const [endpoint, row] of states) {
+      const entry = this.#entries.get(endpoint);
+      if (entry === undefined || !worthWriting(entry.row, row)) continue;
+      if (row.consecutive_failures > 0) {
+        checks.push({ key: endpointKeys.health(endpoint), versionstamp: entry.versionstamp });
+      }
+      writes.push(setRow(endpointKeys.health(endpoint), row));
+      this.#written.set(endpoint, row);
+    }
+    return { checks, writes };
+  }
+
+  keep(versionstamp: string): void {
+    for (const [endpoint, row] of this.#written) this.#entries.set(endpoint, { row, versionstamp });
+    this.#written.clear();
+  }
+
+  forget(endpoints: Iterable<EndpointId>): void {
+    for (const endpoint of endpoints) this.#entries.delete(endpoint);
+    this.#written.clear();
+  }
+}

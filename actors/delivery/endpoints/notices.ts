@@ -1,0 +1,66 @@
+/**
+ * Notices are the events about an endpoint: it is failing, it has recovered, deliveries to it are dead, it was
+ * disabled. The endpoint's row records which were sent. Pure.
+ *
+ * Delivering a notice never causes another, so endpoints that fail together do not notify each other in a loop.
+ */
+import { rfc3339 } from "../../../lib/envelope.ts";
+import {
+  FAILING_TO_TELL_MS,
+  FAILURES_TO_TELL,
+  TELL_DEAD_EVERY_MS,
+  TELL_FAILING_EVERY_MS,
+} from "../../../lib/limits.ts";
+import { ENDPOINT_EVENTS } from "../../../lib/match.ts";
+import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
+import type { EndpointRow, EndpointTold, HealthRow } from "../../../lib/store/rows/endpoints.ts";
+
+/** An event about an endpoint, without what all of them say. */
+export interface Notice {
+  type: string;
+  data: Record<string, unknown>;
+  /** What has been told once the event is written. */
+  told: EndpointTold;
+}
+
+const NOTHING: readonly Notice[] = [];
+
+/** What an attempt makes worth telling. @param health the endpoint's after the attempt. */
+export function noticesOf(
+  { told }: Pick<EndpointRow, "told">,
+  health: HealthRow,
+  attempt: AttemptRow,
+  now: number,
+): readonly Notice[] {
+  const known = told?.failing_since, succeeded = attempt.status === "succeeded";
+  if (succeeded && known === undefined || ENDPOINT_EVENTS.has(attempt.event_type)) return NOTHING;
+  if (succeeded) {
+    const { failing_since: _, ...rest } = told!;
+    return [{ type: "endpoint.recovered", data: { failing_since: rfc3339(known!) }, told: rest }];
+  }
+  const notices: Notice[] = [], { error, http_status, event_id } = attempt;
+  const { failing_since: since, consecutive_failures: failures } = health;
+  const isLong = since !== null && (failures >= FAILURES_TO_TELL || now - since >= FAILING_TO_TELL_MS);
+  if (isLong && since !== known && isOver(told?.failing_at, TELL_FAILING_EVERY_MS, now)) {
+    const data = { failing_since: rfc3339(since), failures, error, http_status };
+    notices.push({
+      type: "endpoint.failing",
+      data,
+      told: { ...told, failing_since: since, failing_at: now },
+    });
+  }
+  if (attempt.status === "dead" && isOver(told?.dead_at, TELL_DEAD_EVERY_MS, now)) {
+    const before = notices.at(-1)?.told ?? told;
+    const data = { event_id, error, http_status };
+    notices.push({ type: "endpoint.deliveries_dead", data, told: { ...before, dead_at: now } });
+  }
+  return notices;
+}
+
+const isOver = (last = -Infinity, pause: number, now: number): boolean => now - last >= pause;
+
+/** What every event about an endpoint says of it. */
+export const endpointData = ({ id, url }: Pick<EndpointRow, "id" | "url">) => ({
+  webhook_id: id,
+  host: new URL(url).host,
+});

@@ -1,0 +1,110 @@
+/**
+ * A cache of an endpoint's decrypted secrets, valid for at most 60 s: signing secrets, Ed25519 keys, static
+ * headers. When a value cannot be decrypted, the attempt fails with `secret_unavailable`.
+ */
+import { isDenied } from "../../../lib/http/denied_headers.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { SECRET_CACHE_MS } from "../../../lib/limits.ts";
+import { type LegacySignature, type LegacySigner, legacySigner } from "../../../lib/legacy_signing.ts";
+import { type Signer, v1aSigner, v1Signer } from "../../../lib/signing.ts";
+import { sealAad } from "../../../lib/runtime/seal.ts";
+
+export interface OpenSecrets {
+  /** In the header's order: `v1`, then `v1a` where the endpoint wants it; of each the current key, then, during a rotation's overlap, the one before. */
+  signers: readonly Signer[];
+  /** Static headers by name. */
+  headers: Record<string, string> | null;
+  /** Signs as an old system did. */
+  legacy: LegacySigner | null;
+}
+
+export interface Secrets {
+  of(row: EndpointRow, now: number): Promise<OpenSecrets | null> | OpenSecrets | null;
+}
+
+/** The sealed columns of an endpoint's row: what a rotation of the master key seals again. */
+export const SEALED_COLUMNS = [
+  "secret_enc",
+  "prev_secret_enc",
+  "headers_enc",
+  "v1a_enc",
+  "prev_v1a_enc",
+  "legacy_enc",
+] as const;
+export type SealedColumn = (typeof SEALED_COLUMNS)[number];
+
+/** The associated data binds a sealed value to its row and column: moved to another one, it does not open. */
+export const secretAad = (column: SealedColumn, endpoint: string): string =>
+  sealAad("webhook_endpoints", column, endpoint);
+
+export function makeSecrets(
+  open: (sealed: string, aad: string) => Promise<Uint8Array>,
+  unavailable: (endpoint: string) => void,
+): Secrets {
+  const cache = new Map<string, { secrets: OpenSecrets; until: number }>();
+
+  function of(row: EndpointRow, now: number) {
+    const overlap = row.prev_secret_enc !== null && (row.prev_secret_expires_at ?? 0) > now;
+    // Keyed by the sealed values: a rotation is seen with the row that carries it.
+    let name = overlap ? `${row.secret_enc} ${row.prev_secret_enc}` : row.secret_enc;
+    if (row.headers_enc !== undefined) name += ` ${row.headers_enc}`;
+    if (row.v1a_enc !== undefined) name += ` ${row.v1a_enc}`;
+    if (row.legacy_enc !== undefined) name += ` ${row.legacy_enc}`;
+    const hit = cache.get(name);
+    // Not too old. Nor from the future, as it looks when the clock went back.
+    const good = hit !== undefined && hit.until > now && hit.until <= now + SECRET_CACHE_MS;
+    return good ? hit.secrets : load(row, overlap, name, now);
+  }
+
+  async function load(
+    row: EndpointRow,
+    overlap: boolean,
+    name: string,
+    now: number,
+  ): Promise<OpenSecrets | null> {
+    const opened = (column: SealedColumn) => {
+      const sealed = row[column];
+      return sealed ? open(sealed, secretAad(column, row.id)) : null;
+    };
+    try {
+      const [current, previous, headers, legacy, ...v1a] = await Promise.all([
+        open(row.secret_enc, secretAad("secret_enc", row.id)),
+        overlap ? opened("prev_secret_enc") : null,
+        opened("headers_enc"),
+        opened("legacy_enc"),
+        opened("v1a_enc"),
+        overlap && row.v1a_enc !== undefined ? opened("prev_v1a_enc") : null,
+      ]);
+      const signers = [
+        [current, previous].map((key) => key && v1Signer(key)),
+        v1a.map((key) => key && v1aSigner(key)),
+      ];
+      const secrets: OpenSecrets = {
+        signers: signers.flat().filter((signer) => signer !== null),
+        headers: headers === null ? null : headersToSend(headers),
+        legacy: legacy === null ? null : legacyOf(legacy),
+      };
+      if (cache.size >= 10_000) cache.clear();
+      cache.set(name, { secrets, until: now + SECRET_CACHE_MS });
+      return secrets;
+    } catch {
+      unavailable(row.id);
+      return null;
+    }
+  }
+
+  return { of };
+}
+
+const parsed = (opened: Uint8Array) => JSON.parse(new TextDecoder().decode(opened));
+
+function legacyOf(opened: Uint8Array): LegacySigner | null {
+  const signature: LegacySignature = parsed(opened);
+  return isDenied(signature.header) ? null : legacySigner(signature);
+}
+
+/** Some names were allowed when an endpoint was stored, and are not any more. Those headers stay here. */
+function headersToSend(opened: Uint8Array): Record<string, string> {
+  const stored: Record<string, string> = parsed(opened);
+  return Object.fromEntries(Object.entries(stored).filter(([name]) => !isDenied(name)));
+}

@@ -1,0 +1,23 @@
+/** The observer of the pipeline, for metrics, logs and spans. It sees ids and codes, never content (P1). */
+import type { DisabledReason } from "../../../lib/disabled_reasons.ts";
+import type { EndpointId } from "../../../lib/ids.ts";
+import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
+import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
+import type { Result } from "./delivery.ts";
+import type { LogContext } from "./log_context.ts";
+
+export interface FlowObserver {
+  /** A commit with these events is durable. Absent where nobody listens: the hot path then does nothing for it. */
+  appended?(events: readonly StoredEvent[]): void;
+  /** @param since when its fan-out began, Unix ms. */
+  fanned(event: StoredEvent, since: number): void;
+  /** @param gaveUp the last attempt of a run failed, or the filter did. */
+  recorded(result: Result, gaveUp: boolean): void;
+  /** The one attempt of a test delivery. */
+  tested?(endpoint: EndpointId, attempt: AttemptRow): void;
+  disabled(endpoint: string, reason: DisabledReason): void;
+  /** A new mail did not reach the Notifier. Its deliveries are as they would be. */
+  handOffFailed?(event: StoredEvent, error: unknown): void;
+  /** A fault of ours, by the name of the stage. */
+  failed(what: string, error: unknown, about?: LogContext): void;
+}

@@ -1,0 +1,17 @@
+/** The target of a delivery: an endpoint, with the state of its partner. */
+import type { EndpointId, PartnerId } from "../../../lib/ids.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+
+/** An endpoint as the pipeline sees it. */
+export interface Target {
+  row: EndpointRow;
+  /** The partner whose suspension stops its deliveries: its own, or its tenant's. */
+  partner: PartnerId | null;
+  suspended: boolean;
+  /** Which state of the directory it was read from. */
+  generation: number;
+}
+
+/** Under whom its deliveries are parked: the endpoint while it is paused, or its suspended partner. Null: nobody. */
+export const heldBy = ({ row, partner, suspended }: Target): EndpointId | PartnerId | null =>
+  row.paused_at ? row.id : suspended ? partner : null;

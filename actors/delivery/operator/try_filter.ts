@@ -1,0 +1,47 @@
+/** How many of a scope's last events an endpoint would have received, with settings that are not saved yet. It only reads. */
+import type { EventKey } from "../../../lib/ids.ts";
+import { MAX_GET_MANY_KEYS, SECOND_MS } from "../../../lib/limits.ts";
+import { keysOfScope } from "../../../lib/store/events/event_index.ts";
+import { loadEvents } from "../../../lib/store/events/event_store.ts";
+import type { Kv } from "../../../lib/store/kv.ts";
+import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
+import { ofDeletedOwners } from "../matching/erased_events.ts";
+import type { Matcher, Receiver } from "../matching/matcher.ts";
+
+export interface FilterTried {
+  /** Fewer than `EVENTS_TRIED` where there are no more, or the time was up. */
+  events: number;
+  passed: number;
+  /** Left out before the filter is asked: by their type or identity. */
+  others: number;
+  tooCostly: number;
+  /** How many events each clause said no to. */
+  clauses: Map<string, number>;
+}
+
+export const EVENTS_TRIED = 1_000;
+const TRY_MS = 5 * SECOND_MS;
+
+export async function tryFilter(
+  endpoint: Receiver,
+  d: { kv: Kv; matcher: Matcher; clock(): number },
+): Promise<FilterTried> {
+  const last: EventKey[] = [];
+  for await (const key of keysOfScope(d.kv, scopeOfEndpoint(endpoint), { reverse: true })) {
+    if (last.push(key) === EVENTS_TRIED) break;
+  }
+  const tried: FilterTried = { events: 0, passed: 0, others: 0, tooCostly: 0, clauses: new Map() };
+  for (const until = d.clock() + TRY_MS; last.length > 0 && d.clock() < until;) {
+    const page = [...(await loadEvents(d.kv, last.splice(0, MAX_GET_MANY_KEYS))).values()];
+    const deleted = await ofDeletedOwners(d.kv, page);
+    for (const event of page.filter(({ key, body }) => body !== null && !deleted.has(key))) {
+      const verdict = await d.matcher.verdict(event, endpoint);
+      tried.events++;
+      if (verdict === null) tried.passed++;
+      else if (verdict.rule === "filter_too_costly") tried.tooCostly++;
+      else if (verdict.rule !== "filter") tried.others++;
+      else tried.clauses.set(verdict.clause, (tried.clauses.get(verdict.clause) ?? 0) + 1);
+    }
+  }
+  return tried;
+}

@@ -1,0 +1,150 @@
+/**
+ * Stage 1, fan-out: the events of a Fanout job → a delivery to every endpoint that receives them. Keeps J1 (the job row answers for all of
+ * it), S1 (one match function) and O3 (the stored bytes go on).
+ */
+import type { EventKey } from "../../../lib/ids.ts";
+import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { getAll, type Kv } from "../../../lib/store/kv.ts";
+import type { FanoutJob, Job } from "../../../lib/store/rows/jobs.ts";
+import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
+import { orderOf } from "../../../lib/store/orders.ts";
+import { fillStates, fillStatesOfNewJob } from "../attempts/delivery_state.ts";
+import type { Delivery, OpenClaim } from "../model/delivery.ts";
+import type { Directory } from "../endpoints/directory.ts";
+import { leaveOutDeleted } from "../matching/erased_events.ts";
+import { byRules, type Matcher, type Verdict } from "../matching/matcher.ts";
+import { shareKeyOfEvent } from "../model/share_key.ts";
+import type { Target } from "../model/target.ts";
+import { inLine } from "../order/line.ts";
+
+export interface FanOutDeps {
+  kv: Kv;
+  directory: Directory;
+  matcher: Matcher;
+  /** Told of every event that was fanned out, once all of its deliveries are made. */
+  fanned(event: StoredEvent): void;
+  /** Told of an event whose fan-out threw. */
+  failed(event: EventKey, error: unknown): void;
+}
+
+/** The events of a commit of this isolate. `refreshed`: the directory's refresh that began with the commit, so nothing older is read. */
+export interface Hot {
+  events: readonly StoredEvent[];
+  /** The directory's, from before the commit. */
+  generation: number;
+  refreshed: Promise<void>;
+}
+
+/** Some of a job's work. Its deliveries go on when they are made, and wait for no other part. */
+export interface Part {
+  job: Job;
+  deliveries(): Promise<Delivery[]>;
+}
+
+/** An event, and the endpoints that could see it. */
+interface Offered {
+  event: StoredEvent;
+  targets: Target[];
+}
+
+/**
+ * Makes the deliveries of a Fanout job. A disabled endpoint gets one, too: it is recorded as missed. On the hot path the events come in
+ * memory and nothing can have been tried yet. Else they are read, and so is what became of them. An event that throws goes on alone, so it
+ * holds up no neighbour. Nor do filters (F1): the events of each tenant that has some are a part of their own.
+ */
+export async function fanOut(claim: OpenClaim<FanoutJob>, hot: Hot | null, d: FanOutDeps): Promise<Part[]> {
+  await (hot?.refreshed ?? d.directory.refresh());
+  const { generation } = hot ?? d.directory;
+  const events = hot?.events ?? [...(await loadEvents(d.kv, claim.job.events)).values()];
+  const plain: Offered[] = [], withFilters: Offered[] = [];
+  for (const event of events) {
+    try {
+      const targets = await d.directory.candidates(event);
+      (targets.some(({ row }) => row.filter) ? withFilters : plain).push({ event, targets });
+    } catch (error) {
+      goOnAlone(event, error);
+    }
+  }
+  const parts = plain.length === 0 ? [] : [partOf(plain, () => make(plain))];
+  for (const [whose, some] of Map.groupBy(withFilters, ({ event }) => shareKeyOfEvent(event))) {
+    parts.push(partOf(some, () => d.matcher.inTurn(whose, (isLate) => make(some, isLate))));
+  }
+  return parts;
+
+  function partOf(some: readonly Offered[], made: () => Promise<Delivery[]>): Part {
+    const deliveries = hot === null ? async () => await withStates(d.kv, claim, await made()) : made;
+    return { job: { ...claim.job, events: keysOf(some) }, deliveries };
+  }
+
+  async function make(some: readonly Offered[], isLate = () => false): Promise<Delivery[]> {
+    const deliveries: Delivery[] = [];
+    for (const [i, { event, targets }] of some.entries()) {
+      if (isLate()) {
+        claim.putOff.push({
+          v: 1,
+          kind: "fanout",
+          events: keysOf(some.slice(i)),
+          whose: shareKeyOfEvent(event),
+        });
+        break;
+      }
+      try {
+        const verdicts = some === plain
+          ? targets.map(({ row }) => byRules(event, row))
+          : await d.matcher.verdicts(event, targets);
+        const ofEvent = targets.map((target, i) => deliveryOf(event, target, verdicts[i] ?? null));
+        if (event.kind === "platform") claim.platform.push(event.key);
+        for (const delivery of ofEvent) if (delivery !== null) deliveries.push(delivery);
+        d.fanned(event);
+      } catch (error) {
+        goOnAlone(event, error);
+      }
+    }
+    return deliveries;
+  }
+
+  function deliveryOf(event: StoredEvent, target: Target, verdict: Verdict): Delivery | null {
+    // An endpoint made after the event occurred gets it through replay only.
+    const wanted = (verdict === null || verdict.rule === "filter_too_costly") &&
+      target.row.deleted_at === null && target.row.created_at <= event.at;
+    const line = inLine(event, orderOf(target.row));
+    if (!wanted && line === null) return null;
+    const { key, id, type } = event;
+    const delivery: Delivery = {
+      claim,
+      target,
+      item: { event: key, id, type, attempt: 1, first: 1, replay: false },
+      event: event.body === null ? null : event,
+      generation,
+      state: null,
+      started: false,
+    };
+    if (line !== null) delivery.item.line = line;
+    if (!wanted) delivery.unsent = "unwanted";
+    else if (verdict !== null) delivery.unsent = "filter_too_costly";
+    return delivery;
+  }
+
+  function goOnAlone(event: StoredEvent, error: unknown): void {
+    claim.again.push({ v: 1, kind: "fanout", events: [event.key], throws: (claim.job.throws ?? 0) + 1 });
+    d.failed(event.key, error);
+  }
+}
+
+const keysOf = (some: readonly Offered[]): EventKey[] => some.map(({ event }) => event.key);
+
+async function withStates(kv: Kv, claim: OpenClaim, deliveries: Delivery[]): Promise<Delivery[]> {
+  const left = claim.untouched ? deliveries : await withoutMissed(kv, deliveries);
+  const fill = claim.untouched ? fillStatesOfNewJob : fillStates;
+  await Promise.all([fill(kv, left), leaveOutDeleted(kv, left)]);
+  return left;
+}
+
+/** What was missed stays missed when the job is done once more, though its endpoint may be enabled by now. */
+async function withoutMissed(kv: Kv, deliveries: readonly Delivery[]): Promise<Delivery[]> {
+  const missed = await getAll(
+    kv,
+    deliveries.map(({ target, item }) => recoveryKeys.missed(target.row.id, item.event)),
+  );
+  return deliveries.filter((_, i) => missed[i]!.value === null);
+}

@@ -1,0 +1,202 @@
+/**
+ * Heartbeats. Each instance writes a row again and again, as often as its store is worth (`heartbeats` of the
+ * drivers). The row says how long the instance may be silent. After that it is dead, and the jobs it had claimed
+ * are due again at once. So a kill -9 costs seconds, not the minute that a claim lasts.
+ *
+ * Clocks may jump. A sign of life from a time to come counts as long as it keeps changing. Claims are looked for
+ * wherever the instance's clock has been.
+ */
+import { within } from "../../../lib/store/key.ts";
+import { type Kv, type KvEntry, setRow } from "../../../lib/store/kv.ts";
+import { deadAfterOf, type Heartbeat as Beat, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { VISIBILITY_MS } from "../../../lib/limits.ts";
+import type { Committer } from "../../../lib/store/committer.ts";
+import { dueOf, type Jobs } from "../../../lib/store/jobs.ts";
+import type { Heartbeats } from "../../../lib/store/drivers/driver.ts";
+import { type StoreFault, storeFault } from "../../../lib/store/store_fault.ts";
+import type { Schema } from "../../../lib/store/schema.ts";
+import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
+
+export interface HeartbeatDeps {
+  kv: Kv;
+  committer: Committer;
+  jobs: Jobs;
+  /** Absent where no other release can run on the store, as in the simulator and the bench. */
+  schema?: Schema | undefined;
+  heartbeats: Heartbeats;
+  now(): number;
+  timers: Timers;
+  /** Rows became due. */
+  freed(count: number): void;
+  failed(what: string, error: unknown): void;
+}
+
+export class Heartbeat {
+  /** Instances that live on the store, this one included, as of the last look. */
+  living = 1;
+  /** Why the store did not take the last sign of life. Null: it did, or it has not answered yet. */
+  fault: StoreFault | null = null;
+  #timer: TimerId | null = null;
+  #stopped = false;
+  #beating: Promise<void> = Promise.resolve();
+  readonly #startedAt: number;
+  /** The latest time the clock ever showed, Unix ms. */
+  #latest = 0;
+  #lookedAt = -Infinity;
+  /** The time in its last sign of life. */
+  #writtenAt = -Infinity;
+  /** What `life` counts. */
+  #life = 0;
+  /** The time in its last sign of life, or when its present life began after that. */
+  #aliveAt = -Infinity;
+  /** Signs of life from a time to come, and since when they have not changed. */
+  #ahead = new Map<string, { versionstamp: string; since: number }>();
+
+  constructor(readonly d: HeartbeatDeps) {
+    this.#startedAt = d.now();
+  }
+
+  /**
+   * Counts how often others may have taken this instance for dead: it stood still, or was cut off from the store. What it claimed in an earlier
+   * life may be theirs now. One sign of life early, for clocks differ a little.
+   */
+  life(): number {
+    const { everyMs, deadAfterMs } = this.d.heartbeats, now = this.d.now();
+    if (now - this.#aliveAt > deadAfterMs - everyMs) {
+      this.#aliveAt = now;
+      this.#life++;
+    }
+    return this.#life;
+  }
+
+  /** Writes the first row, before anything is claimed in this instance's name. Then looks for dead instances. */
+  async start(): Promise<void> {
+    await this.#write();
+    this.#go(() => this.recover());
+  }
+
+  /** Removes the row: what is still claimed is then free for others. A row that stays is soon too old. Never rejects. */
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    if (this.#timer !== null) this.d.timers.cancel(this.#timer);
+    await this.#beating;
+    const key = jobKeys.heartbeat(this.d.jobs.instance);
+    await this.d.committer.commit({ checks: [], writes: [{ op: "delete", key }] })
+      .catch((error) => this.d.failed("heartbeat", error));
+  }
+
+  /** The same as `recover`, unless that was done a moment ago. */
+  async glance(): Promise<void> {
+    if (Math.abs(this.d.now() - this.#lookedAt) > this.d.heartbeats.everyMs) await this.recover();
+  }
+
+  /** Frees the claims of instances that show no sign of life. */
+  async recover(): Promise<void> {
+    const lookedAt = this.#lookedAt = this.d.now();
+    const beats: KvEntry<Beat>[] = [];
+    for await (const row of this.d.kv.list({ prefix: jobKeys.heartbeats() })) beats.push(row);
+    this.living = Math.max(1, beats.length);
+    // While the store was away nobody could give a sign of life. The others get until this instance's next one.
+    if (this.d.now() - this.#writtenAt > 2 * this.d.heartbeats.everyMs) return;
+    for (const beat of beats) {
+      const instance = beat.key[1] as string;
+      if (instance === this.d.jobs.instance || !this.#isDead(instance, beat)) continue;
+      const { freed, spared } = await this.#free(instance, beat.value, lookedAt);
+      if (spared) { // its row stays, for the next look
+        this.d.freed(freed);
+        continue;
+      }
+      await this.d.committer.commit({
+        checks: [{ key: beat.key, versionstamp: beat.versionstamp }],
+        writes: [{ op: "delete", key: beat.key }],
+      });
+      this.living = Math.max(1, this.living - 1); // two looks may find the same one dead
+      this.d.freed(freed);
+    }
+  }
+
+  #isDead(instance: string, { value, versionstamp }: KvEntry<Beat>): boolean {
+    const now = this.d.now(), age = now - value.at, deadAfterMs = deadAfterOf(value);
+    const seen = this.#ahead.get(instance);
+    if (age >= -deadAfterMs) {
+      this.#ahead.delete(instance);
+      return age > deadAfterMs;
+    }
+    if (seen?.versionstamp === versionstamp && now >= seen.since) {
+      return now - seen.since > deadAfterMs;
+    }
+    this.#ahead.set(instance, { versionstamp, since: now });
+    return false;
+  }
+
+  /**
+   * A claim is a sign of life, too. An instance that stood still may claim before it has written its row again, and it will send what
+   * it claims. So a recent claim of a new life is spared. Else a second copy of an event could arrive behind the next one (Q1).
+   */
+  async #free(instance: string, beat: Beat, lookedAt: number): Promise<{ freed: number; spared: boolean }> {
+    const now = this.d.now(), { at, latest = at } = beat;
+    const last = Math.max(now, latest, at + deadAfterOf(beat)) + VISIBILITY_MS + 1;
+    const lifeEnded = Math.max(latest, at + deadAfterOf(beat) - this.d.heartbeats.everyMs);
+    const recent = Math.max(lifeEnded, lookedAt - deadAfterOf(beat));
+    let freed = 0, spared = false;
+    for (let shard = 0; shard < this.d.jobs.shards; shard++) {
+      const [start, end] = [now, last].map((due) => within(jobKeys.jobsOfShard(shard), due));
+      const claimed: KvEntry<Job>[] = [];
+      for await (const row of this.d.kv.list({ start: start!, end: end! })) {
+        if (row.value.by !== instance) continue;
+        if (dueOf(row.key) - VISIBILITY_MS > recent) spared = true;
+        else claimed.push(row);
+      }
+      // Only now, not while a read is awaited: a commit that fails then would be a rejection nobody holds.
+      const commits = claimed.map((row) => {
+        const checks = [{ key: row.key, versionstamp: row.versionstamp }];
+        const { writes } = this.d.jobs.write(row.value, now);
+        return this.d.committer.commit({ checks, writes: [{ op: "delete", key: row.key }, ...writes] });
+      });
+      freed += claimed.length;
+      await Promise.all(commits);
+    }
+    return { freed, spared };
+  }
+
+  /** Does this now, and gives the next sign of life a while later. */
+  #go(work: () => Promise<void>): void {
+    this.#beating = work().catch((error) => this.d.failed("heartbeat", error)).finally(() => {
+      if (this.#stopped) return;
+      this.#timer = this.d.timers.after(this.d.heartbeats.everyMs, () => this.#go(() => this.#beat()));
+    });
+  }
+
+  async #beat(): Promise<void> {
+    await this.#write();
+    await this.recover();
+  }
+
+  async #write(): Promise<void> {
+    const at = this.d.now();
+    this.#latest = Math.max(this.#latest, at);
+    const wentBack = this.#latest > at + this.d.heartbeats.everyMs;
+    const value: Beat = {
+      at,
+      started_at: this.#startedAt,
+      dead_after: this.d.heartbeats.deadAfterMs,
+      ...(wentBack ? { latest: this.#latest } : {}),
+    };
+    const key = jobKeys.heartbeat(this.d.jobs.instance), { schema } = this.d;
+    if (schema !== undefined) value.release = schema.release;
+    const checks = schema === undefined ? [] : [schema.check()];
+    const settled = await this.d.committer.commit({ checks, writes: [setRow(key, value)] })
+      .catch((error) => {
+        this.fault = storeFault(error);
+        throw error;
+      });
+    this.fault = null;
+    if (settled.ok) {
+      this.life(); // nobody may have asked since it fell silent
+      this.#aliveAt = this.#writtenAt = at;
+    }
+    if (settled.ok || schema === undefined) return;
+    await schema.refresh(); // its version was raised
+    await this.#write();
+  }
+}

@@ -1,0 +1,291 @@
+/**
+ * The fair scheduler of attempts. Each endpoint has a lane: a queue with its own `ConcurrencyLimit`. Keeps F1 by
+ * round-robin on three levels:
+ *
+ *   tenants, each within its share ─▶ a tenant's lanes ─▶ within a lane, the tenants of its events
+ *
+ * New events and retries go before replays. A lane accepts only what it can start well before its claim expires (J3).
+ */
+import type { EndpointId } from "../../../lib/ids.ts";
+import { MAX_ITEMS_PER_JOB, MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
+import { Shares } from "../../../lib/runtime/fair/shares.ts";
+import { Turns } from "../../../lib/runtime/fair/turns.ts";
+import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
+import type { Delivery, Result } from "../model/delivery.ts";
+import { shareKeyOfEndpoint, shareKeyOfEvent } from "../model/share_key.ts";
+import type { MemoryBudget } from "./memory_budget.ts";
+import { ConcurrencyLimit } from "./concurrency_limit.ts";
+
+export interface LanesDeps {
+  /** Attempts under way of a tenant that is alone. All tenants together never have twice as many. */
+  maxInFlight: number;
+  /** Attempts under way at one endpoint, whatever its pace. */
+  maxPerEndpoint: number;
+  now(): number;
+  /** Monotonic ms. */
+  clock(): number;
+  timers: Timers;
+  memory: MemoryBudget;
+  /** Instances that live on the store: each keeps to its part of an endpoint's `max_per_second`. */
+  instances(): number;
+  /** Makes one attempt. Never rejects. Null: nothing was to be done. */
+  run(delivery: Delivery): Promise<Result | null>;
+  /** Rows of its deliveries wait for room in the store, and its lane is about to run dry. */
+  hasRoom(endpoint: EndpointId): void;
+}
+
+const MAX_WAIT_MS = VISIBILITY_MS / 3;
+/** A lane may hold more than `maxInFlight` if it would be through with them within this time: the pace may change. */
+const QUICK_MS = SECOND_MS;
+/** A delivery that found no room is due again this much later at the least. */
+const MIN_LATER_MS = 500;
+/** Deliveries that found no room are spread at their lane's pace, but no further ahead than this: the pace may change. */
+const NEAR_MS = MINUTE_MS;
+/** Beyond that they come one row after the other: a lane that stands still costs the store 500 moves a second at the most. */
+const FAR_STEP_MS = 2;
+/** Attempts that begin in one round of the event loop: as many as a quick endpoint may have, and a few milliseconds' work (L1). */
+const BEGIN_IN_A_ROUND = 64;
+/** Lanes kept before those that rest are forgotten. */
+const MAX_LANES = 50_000;
+
+interface Lane {
+  concurrency: ConcurrencyLimit;
+  /** Whose share its attempts count for. Null: not known yet. */
+  whose: string | null;
+  /** By the tenant of the event. */
+  waiting: Turns<Delivery>;
+  replays: Turns<Delivery>;
+  inFlight: number;
+  /** When the last attempt ended, or the first of those under way began, monotonic ms. */
+  heardAt: number;
+  /** It stands in the row of those that may start something. */
+  ready: boolean;
+  /** Wakes it when its pace lets it go on. */
+  timer: TimerId | null;
+  /** Until when deferred deliveries are spread already at the lane's pace, and beyond it, Unix ms. */
+  near: number;
+  far: number;
+  /** When those are due that were deferred last, at the lane's pace. */
+  due: number;
+  /** When it was last asked to defer, Unix ms. */
+  asked: number;
+  /** Rows of it may wait for room in the store. */
+  stored: boolean;
+  /** Room promised to jobs that are being claimed or opened. */
+  promised: number;
+}
+
+export class Lanes {
+  readonly #attempts: Shares;
+  #lanes = new Map<EndpointId, Lane>();
+  /** Lanes that may start something, by whose they are. */
+  #ready = new Turns<Lane>();
+  /** So many more may begin in this round of the event loop. */
+  #room = BEGIN_IN_A_ROUND;
+  readonly #hasShare = (owner: string) => this.#attempts.has(owner);
+
+  constructor(readonly d: LanesDeps) {
+    this.#attempts = new Shares(d.maxInFlight);
+  }
+
+  get inFlight(): number {
+    return this.#attempts.used;
+  }
+
+  /** Deliveries that have not begun. */
+  get waiting(): number {
+    return this.#lanes.values().reduce((sum, lane) => sum + waitingIn(lane), 0);
+  }
+
+  push(delivery: Delivery): void {
+    const { target: { row }, item } = delivery, lane = this.#lane(row.id);
+    lane.whose ??= shareKeyOfEndpoint(row);
+    lane.concurrency.limit((row.max_per_second ?? Infinity) / this.d.instances());
+    (item.replay ? lane.replays : lane.waiting).add(tenantOf(delivery), delivery);
+    this.d.memory.enter(delivery);
+    this.#look(lane);
+    this.#start();
+  }
+
+  /** Takes out what has not started. The caller says what becomes of it. */
+  remove(delivery: Delivery): boolean {
+    const lane = this.#lanes.get(delivery.target.row.id);
+    const queue = delivery.item.replay ? lane?.replays : lane?.waiting;
+    if (!queue?.remove(tenantOf(delivery), delivery)) return false;
+    if (lane!.timer !== null && waitingIn(lane!) === 0) this.#disarm(lane!);
+    this.d.memory.leave(delivery);
+    return true;
+  }
+
+  /**
+   * Whether the lane takes so many more now: what it is likely to start well before their claim runs out. More than it ever takes go in
+   * when it is empty. Replays leave half of it to new events.
+   * @param opened it is in memory already: to send it back costs more than to let it wait.
+   */
+  takes(endpoint: EndpointId, count: number, replay: boolean, opened = false): boolean {
+    const lane = this.#lane(endpoint), intervalMs = this.#intervalMs(lane);
+    const untried = opened ? Infinity : Math.max(this.d.maxInFlight, QUICK_MS / intervalMs);
+    const waiting = Math.min(untried, MAX_WAIT_MS / intervalMs);
+    const room = lane.concurrency.window + Math.floor(waiting), most = replay ? Math.ceil(room / 2) : room;
+    return waitingIn(lane) + lane.inFlight + lane.promised + Math.min(count, most) <= most;
+  }
+
+  /** Promises room in a lane. @returns what gives it back. */
+  promise(endpoint: EndpointId, count: number): () => void {
+    const lane = this.#lane(endpoint);
+    lane.promised += count;
+    return () => void (lane.promised -= count);
+  }
+
+  /** Whose share the endpoint's attempts count for, if anything was sent there lately. */
+  whose(endpoint: EndpointId): string | null {
+    return this.#lanes.get(endpoint)?.whose ?? null;
+  }
+
+  /** How long `count` deliveries take at the endpoint's pace, over all instances. Null: nothing was sent there lately. */
+  catchUpMs(endpoint: EndpointId, count: number): number | null {
+    const lane = this.#lanes.get(endpoint);
+    return lane === undefined || lane.whose === null
+      ? null
+      : count * this.#intervalMs(lane) / this.d.instances();
+  }
+
+  /**
+   * When a row with `count` deliveries of a full lane is likely to find room: spread at the lane's own pace for a minute, and beyond it
+   * as thinly as many rows need, so that a backlog is looked at again the later the larger it is.
+   */
+  later(endpoint: EndpointId, count: number): number {
+    const lane = this.#lane(endpoint), now = this.d.now();
+    if (now < lane.asked) lane.near = lane.due = lane.far = 0; // the clock went back: those times are no guide any more
+    lane.asked = now;
+    lane.stored = true;
+    const intervalMs = this.#intervalMs(lane);
+    const near = Math.max(lane.near, now + MIN_LATER_MS) + intervalMs * count;
+    if (near <= now + NEAR_MS) {
+      lane.near = near;
+      // As many as a row holds and the lane takes at once are due together: a row for each would cost the store much more.
+      const more = Math.min(MAX_ITEMS_PER_JOB * intervalMs, MAX_WAIT_MS) - intervalMs * count;
+      if (near > lane.due) lane.due = Math.ceil(near + Math.max(0, more));
+      return lane.due;
+    }
+    return lane.far = Math.ceil(Math.max(lane.far, now + NEAR_MS)) + FAR_STEP_MS;
+  }
+
+  #intervalMs({ concurrency, inFlight, heardAt }: Lane): number {
+    return concurrency.intervalMs(inFlight === 0 ? 0 : this.d.clock() - heardAt);
+  }
+
+  #lane(endpoint: EndpointId): Lane {
+    let lane = this.#lanes.get(endpoint);
+    if (lane === undefined) {
+      if (this.#lanes.size > MAX_LANES) this.#forgetIdle();
+      lane = {
+        concurrency: new ConcurrencyLimit(Math.max(1, Math.min(this.d.maxPerEndpoint, this.d.maxInFlight))),
+        whose: null,
+        waiting: new Turns(),
+        replays: new Turns(),
+        inFlight: 0,
+        heardAt: 0,
+        ready: false,
+        timer: null,
+        near: 0,
+        due: 0,
+        far: 0,
+        asked: 0,
+        stored: false,
+        promised: 0,
+      };
+      this.#lanes.set(endpoint, lane);
+    }
+    return lane;
+  }
+
+  #forgetIdle(): void {
+    for (const [endpoint, lane] of this.#lanes) {
+      const idle = waitingIn(lane) + lane.inFlight + lane.promised === 0;
+      if (idle && Math.max(lane.near, lane.far) < this.d.now()) this.#lanes.delete(endpoint);
+    }
+  }
+
+  /** Whether the lane may start something now. If only its pace is in the way, it is looked at again when that has passed. */
+  #mayStart(lane: Lane): boolean {
+    if (lane.inFlight >= lane.concurrency.window || waitingIn(lane) === 0) return false;
+    const waitMs = lane.concurrency.waitMs(this.d.clock());
+    if (waitMs > 0) {
+      lane.timer ??= this.d.timers.after(Math.ceil(waitMs), () => {
+        lane.timer = null;
+        this.#look(lane);
+        this.#start();
+      });
+    }
+    return waitMs === 0;
+  }
+
+  #disarm(lane: Lane): void {
+    this.d.timers.cancel(lane.timer!);
+    lane.timer = null;
+  }
+
+  #look(lane: Lane): void {
+    if (lane.ready || !this.#mayStart(lane)) return;
+    lane.ready = true;
+    this.#ready.add(lane.whose!, lane);
+  }
+
+  #start(): void {
+    while (this.#room > 0) {
+      const lane = this.#ready.next(this.#hasShare);
+      if (lane === undefined) return;
+      lane.ready = false;
+      if (!this.#mayStart(lane)) continue; // it has changed since it joined the row
+      if (--this.#room === BEGIN_IN_A_ROUND / 2) this.#endRound();
+      void this.#run(lane, (lane.waiting.next() ?? lane.replays.next())!);
+      this.#look(lane);
+    }
+  }
+
+  /** Asked for only when half of the room is used, as most rounds begin few. */
+  #endRound(): void {
+    this.d.timers.after(0, () => {
+      this.#room = BEGIN_IN_A_ROUND;
+      this.#start();
+    });
+  }
+
+  async #run(lane: Lane, delivery: Delivery): Promise<void> {
+    const { concurrency } = lane, whose = lane.whose!, at = this.d.clock();
+    if (lane.inFlight++ === 0) lane.heardAt = at;
+    this.#attempts.take(whose, 1);
+    const began = concurrency.started(at);
+    const result = await this.d.run(delivery);
+    lane.heardAt = this.d.clock();
+    if (result?.kind === "succeeded" || result?.kind === "failed") {
+      const answer = { failed: result.kind === "failed", ms: result.durationMs };
+      // A lane in the row has fewer under way because it waits for its turn, not for want of work.
+      concurrency.ended(lane.heardAt, answer, began, lane.ready || lane.inFlight >= concurrency.window);
+    } else concurrency.notAsked();
+    lane.inFlight--;
+    this.#attempts.take(whose, -1);
+    this.d.memory.leave(delivery);
+    this.#look(lane);
+    this.#start();
+    this.#callStored(delivery.target.row.id, lane);
+  }
+
+  /** Deliveries of the endpoint that found no room are in the store now. */
+  stored(endpoint: EndpointId): void {
+    const lane = this.#lane(endpoint);
+    lane.stored = true;
+    this.#callStored(endpoint, lane);
+  }
+
+  /** Not for a lane that has sent nothing yet: it is not known whose memory its deliveries found full. */
+  #callStored(endpoint: EndpointId, lane: Lane): void {
+    if (!lane.stored || lane.whose === null || waitingIn(lane) >= lane.concurrency.window) return;
+    lane.stored = false;
+    this.d.hasRoom(endpoint);
+  }
+}
+
+const waitingIn = ({ waiting, replays }: Lane): number => waiting.size + replays.size;
+const tenantOf = ({ event }: Delivery): string => event === null ? "" : shareKeyOfEvent(event);

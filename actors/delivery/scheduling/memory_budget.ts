@@ -1,0 +1,94 @@
+/**
+ * The memory budget of an instance: deliveries that are queued or in flight, and their payloads. Tenants share it
+ * fairly (F1). Work that does not fit stays due in the store (backpressure), so memory is bounded however large
+ * the backlog is.
+ */
+import { MAX_COMMIT_BYTES, MAX_ENVELOPE_BYTES } from "../../../lib/limits.ts";
+import { Shares } from "../../../lib/runtime/fair/shares.ts";
+import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
+import type { Job } from "../../../lib/store/rows/jobs.ts";
+import type { Delivery } from "../model/delivery.ts";
+import { shareKeyOfEndpoint, shareKeyOfEvent } from "../model/share_key.ts";
+
+/** Deliveries that a tenant alone keeps in memory for each one that may be under way. */
+const IN_MEMORY_FACTOR = 4;
+/** Payload bytes that a tenant alone keeps in memory, roughly. */
+const IN_MEMORY_BYTES = 32 * 1024 * 1024;
+/** A job that was taken on may have more deliveries than it was promised room for: so often its tenant's room counts for them. */
+const OVERSHOOT = 4;
+/** Until it is opened a Fanout job counts as this many deliveries, and as the payload one commit can write. */
+const FANOUT_ROOM = 64;
+const FANOUT_BYTES = MAX_COMMIT_BYTES;
+/** The payload an item of a Deliver job counts as, until it is read. */
+const ITEM_BYTES = MAX_ENVELOPE_BYTES / 2;
+
+export class MemoryBudget {
+  #deliveries: Shares;
+  #bytes = new Shares(IN_MEMORY_BYTES);
+
+  /** @param freed told when room was given back. */
+  constructor(maxInFlight: number, readonly freed: () => void) {
+    this.#deliveries = new Shares(IN_MEMORY_FACTOR * maxInFlight);
+  }
+
+  /** Deliveries in memory: waiting, under way and promised. */
+  get size(): number {
+    return this.#deliveries.used;
+  }
+
+  /** Payload bytes of them, each delivery's counted on its own. */
+  get bytes(): number {
+    return this.#bytes.used;
+  }
+
+  /** Nobody's work may be taken on. */
+  get full(): boolean {
+    return this.#deliveries.free <= 0 || this.#bytes.free <= 0;
+  }
+
+  /** Whether more of this tenant's work may be taken on. */
+  has(whose: string): boolean {
+    return this.#deliveries.has(whose) && this.#bytes.has(whose);
+  }
+
+  /** The same for a delivery of a job that was taken on already. */
+  fits(whose: string): boolean {
+    return this.#deliveries.has(whose, OVERSHOOT) && this.#bytes.has(whose, OVERSHOOT);
+  }
+
+  /** Whether it is worth a look at what a tenant that had no room has in the store. */
+  halfEmpty(whose: string): boolean {
+    return [this.#deliveries, this.#bytes].every((shares) => 2 * shares.held(whose) < shares.free);
+  }
+
+  enter({ target, event }: Delivery): void {
+    this.#change(shareKeyOfEndpoint(target.row), 1, event?.body?.length ?? 0);
+  }
+
+  leave({ target, event }: Delivery): void {
+    this.#change(shareKeyOfEndpoint(target.row), -1, -(event?.body?.length ?? 0));
+  }
+
+  /** Promises room to events of a commit. @returns what gives it back. */
+  promiseEvents(events: readonly StoredEvent[]): () => void {
+    for (const event of events) this.#change(shareKeyOfEvent(event), 1, event.body!.length);
+    return () => {
+      for (const event of events) this.#change(shareKeyOfEvent(event), -1, -event.body!.length);
+    };
+  }
+
+  /** Promises room to a job until its deliveries are made. @returns what gives it back. */
+  promise(whose: string, job: Job): () => void {
+    const [count, bytes] = job.kind === "deliver"
+      ? [job.items.length, job.items.length * ITEM_BYTES]
+      : [Math.min(job.events.length, FANOUT_ROOM), FANOUT_BYTES];
+    this.#change(whose, count, bytes);
+    return () => this.#change(whose, -count, -bytes);
+  }
+
+  #change(whose: string, count: number, bytes: number): void {
+    this.#deliveries.take(whose, count);
+    this.#bytes.take(whose, bytes);
+    if (count < 0) this.freed();
+  }
+}

@@ -1,0 +1,353 @@
+/**
+ * The pump polls for due jobs. It reads the job rows shard by shard, claims as many as can start, and sleeps until
+ * the next one is due or it is poked. It does not know what a job does.
+ *
+ * A claim is a lease, stored as a moved due time (J3). A row that another instance claimed first is skipped.
+ * `heartbeat.ts` frees the claims of dead instances, and `sweep.ts` finds every minute what both missed.
+ */
+import { after, type KvKey, within } from "../../../lib/store/key.ts";
+import type { Kv, KvEntry, Write } from "../../../lib/store/kv.ts";
+import { type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import type { EndpointId } from "../../../lib/ids.ts";
+import type { Committer, Settled } from "../../../lib/store/committer.ts";
+import { type Claim, dueOf, headOfShard, type Jobs } from "../../../lib/store/jobs.ts";
+import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
+import { type LogContext, logContextOf } from "../model/log_context.ts";
+import { groupMergeable, mergeJobs, type Move } from "./merge_jobs.ts";
+
+/**
+ * What the pump may do with a due row. A function: start it; the room that was promised to it is given back by a call. `pass`: its tenant has
+ * no room, others may. `full`: nobody has. `later`: move it to that time.
+ */
+export type Admission = (() => void) | "pass" | "full" | { later: number };
+
+export interface PumpDeps {
+  kv: Kv;
+  committer: Committer;
+  jobs: Jobs;
+  now(): number;
+  timers: Timers;
+  /** `Heartbeat.life` */
+  life(): number;
+  checksPerCommit: number;
+  /** Asked for each due row, in due order. */
+  admit(job: Job): Admission;
+  /** @param release gives back the room that was promised. */
+  take(claim: Claim, release: () => void): void;
+  /** A row of the endpoint that found no room is in the store again. */
+  stored(endpoint: EndpointId): void;
+  failed(what: string, error: unknown, about?: LogContext): void;
+}
+
+const PAGE = 64;
+/** Rows read at once behind those that are passed over. */
+const FAR_PAGE = 500;
+/** Looks at all that is behind them are this far apart at the least, and take this part of the time at the most. */
+const FAR_PAUSE_MS = SECOND_MS / 4;
+const FAR_PART = 1 / 10;
+/** A row may become visible this much later than it is due. */
+const LATE_MS = 2 * SECOND_MS;
+/** Rows of a shard among which those are looked for that may begin early. The looks take this part of the time at the most. */
+const EARLY_ROWS = 5_000, EARLY_PART = 1 / 10;
+/** What was read so lately is not read again. */
+const GLANCED_MS = 5 * SECOND_MS;
+/** Pause after the store refused a claim. */
+const REFUSED_MS = 1_000;
+
+export class Pump {
+  #running = false;
+  #again = false;
+  #stopped = true;
+  #timer: TimerId | null = null;
+  #timerDue = Infinity;
+  #turn = 0;
+  #lookedAt = -Infinity;
+  /** Endpoints that have room again before their rows are due. */
+  #early = new Set<EndpointId>();
+  /** When the last look for their rows began, and when the next one may, Unix ms. */
+  #hurried = { at: -Infinity, again: -Infinity };
+  /** How far the shards are looked through behind rows that are passed over. */
+  #far = new Map<number, Far>();
+  #done: Promise<void> = Promise.resolve();
+
+  constructor(readonly d: PumpDeps) {}
+
+  start(): void {
+    this.#stopped = false;
+    this.poke();
+  }
+
+  /** Ends claiming; resolves when no claim is under way. */
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    if (this.#timer !== null) this.d.timers.cancel(this.#timer);
+    this.#timer = null;
+    this.#timerDue = Infinity;
+    await this.#done;
+  }
+
+  /** Something may be due: look. */
+  poke(): void {
+    if (this.#stopped) return;
+    this.#again = true;
+    if (!this.#running) this.#done = this.#run();
+  }
+
+  /** Looks, unless it did so a moment ago. On an idle store it would cost a read for nothing. */
+  glance(): void {
+    if (Math.abs(this.d.now() - this.#lookedAt) > GLANCED_MS) this.poke();
+  }
+
+  /**
+   * An endpoint has room. Its rows that wait for nothing else begin now: they are due as its pace was when there was none, and that may have
+   * been a bad moment.
+   */
+  hasRoom(endpoint: EndpointId): void {
+    this.#early.add(endpoint);
+    this.poke();
+  }
+
+  /** A row due at `due` was written: be awake then. */
+  noteDue(due: number): void {
+    if (this.#stopped || due >= this.#timerDue) return;
+    if (this.#timer !== null) this.d.timers.cancel(this.#timer);
+    this.#timerDue = due;
+    this.#timer = this.d.timers.after(Math.max(0, due - this.d.now()), () => {
+      this.#timer = null;
+      this.#timerDue = Infinity;
+      this.poke();
+    });
+  }
+
+  async #run(): Promise<void> {
+    this.#running = true;
+    while (this.#again && !this.#stopped) {
+      this.#again = false;
+      try {
+        this.#lookedAt = this.d.now();
+        await this.#round();
+        await this.#hurry();
+      } catch (error) {
+        this.d.failed("pump", error);
+        this.noteDue(this.d.now() + 1_000); // the store answers no reads: look again soon
+      }
+    }
+    this.#running = false;
+  }
+
+  /**
+   * One page of every shard in turn, from another one each time, so that none is starved; again while some shard has more. What is
+   * taken of all shards is claimed together.
+   */
+  async #round(): Promise<void> {
+    const { shards } = this.d.jobs;
+    const first = this.#turn++;
+    for (;;) {
+      const looks: Look[] = [];
+      let answered: boolean[] = [];
+      try {
+        for (let i = 0; i < shards && !this.#stopped; i++) looks.push(await this.#look((first + i) % shards));
+      } finally { // also when a shard cannot be read: no claim is under way behind a round
+        answered = await Promise.all(looks.flatMap((look) => look.claims));
+      }
+      const next = Math.min(this.d.now() + MINUTE_MS, ...looks.map((look) => look.next));
+      if (answered.includes(false)) {
+        this.#again = false; // not at once, though the room of those claims is free again: the store may be down
+        return this.noteDue(Math.min(next, this.d.now() + REFUSED_MS));
+      }
+      if (this.#stopped || !looks.some((look) => look.more)) return this.noteDue(next);
+    }
+  }
+
+  /** Takes what is due in a page of a shard. Where tenants without room have rows there, the rows of others are looked for behind it (F1). */
+  async #look(shard: number): Promise<Look> {
+    const rows = await this.d.jobs.head(this.d.kv, shard, PAGE);
+    const look: Look = {
+      claims: [],
+      next: Infinity,
+      more: rows.length === PAGE,
+      full: false,
+      passed: new Set(),
+    };
+    const passed = this.#take(rows, look);
+    if (look.more && passed) await this.#lookFar(shard, rows.at(-1)!.key, look);
+    else this.#far.delete(shard);
+    return look;
+  }
+
+  /**
+   * Goes on behind the head, page by page in each round. At the end of what is due it stays there, where new rows come. It begins anew
+   * after a while, for who had no room may have some now.
+   */
+  async #lookFar(shard: number, head: KvKey, look: Look): Promise<void> {
+    const now = this.d.now();
+    let far = this.#far.get(shard);
+    if (far === undefined || now >= far.again || now < far.began) {
+      this.#far.set(shard, far = { from: after(head), began: now, again: Infinity });
+    }
+    const rows = await headOfShard(this.d.kv, shard, FAR_PAGE, far.from);
+    look.more = rows.length === FAR_PAGE;
+    this.#take(rows, look);
+    if (look.full) this.#far.delete(shard);
+    else if (look.more) far.from = after(rows.at(-1)!.key);
+    else {
+      if (dueOf(far.from) < now - LATE_MS) far.from = within(jobKeys.jobsOfShard(shard), now - LATE_MS);
+      far.again = Math.min(far.again, now + FAR_PAUSE_MS + (now - far.began) / FAR_PART);
+      look.next = Math.min(look.next, far.again);
+    }
+  }
+
+  async #hurry(): Promise<void> {
+    for (const endpoint of this.#early) {
+      const now = this.d.now(), { at, again } = this.#hurried;
+      if (at <= now && now < again) return this.noteDue(again);
+      this.#early.delete(endpoint);
+      if (await this.#takeEarly(endpoint)) continue;
+      this.#early.add(endpoint); // behind the others
+      return; // whoever frees room pokes
+    }
+  }
+
+  /** @returns false: the endpoint has room, but its tenant or this instance has none. */
+  async #takeEarly(endpoint: EndpointId): Promise<boolean> {
+    const shard = jobKeys.jobsOfShard(this.d.jobs.shardOf(endpoint));
+    const at = this.d.now(), selector = { prefix: shard, start: within(shard, at) }, begin: Begin[] = [];
+    try {
+      for await (const row of this.d.kv.list(selector, { limit: EARLY_ROWS, batchSize: FAR_PAGE })) {
+        const job = row.value;
+        if (job.kind !== "deliver" || job.endpoint !== endpoint || !job.early) continue;
+        const admission = this.#stopped ? "full" : this.d.admit(job);
+        if (typeof admission === "string") return false;
+        if (typeof admission === "object") break; // the lane has all it takes, and tells when it has room again
+        begin.push({ row, release: admission });
+      }
+      return true;
+    } finally {
+      this.#hurried = { at, again: at + (this.d.now() - at) / EARLY_PART };
+      await Promise.all(this.#claimAll(begin));
+    }
+  }
+
+  /** @returns whether rows were passed over. */
+  #take(rows: readonly KvEntry<Job>[], look: Look): boolean {
+    const moves: Move[] = [], begin: Begin[] = [];
+    let passed = false;
+    for (const row of rows) {
+      const due = dueOf(row.key);
+      const admission = due > this.d.now() ? null : this.#admit(row.value, look);
+      if (admission === null) look.next = Math.min(look.next, due);
+      if (admission === null || admission === "full") { // whoever frees room pokes
+        look.more = false;
+        look.full = admission !== null;
+        break;
+      }
+      if (admission === "pass") passed = true;
+      else if (typeof admission === "function") begin.push({ row, release: admission });
+      else moves.push({ row, due: admission.later });
+    }
+    look.claims.push(...this.#claimAll(begin));
+    for (const group of groupMergeable(moves, this.d.checksPerCommit)) {
+      look.claims.push(this.#postpone(group));
+    }
+    return passed;
+  }
+
+  /** A tenant's events do not overtake those that were passed over: at an ordered endpoint each would have to wait in the store. */
+  #admit(job: Job, { passed }: Look): Admission {
+    if (job.kind !== "fanout" || job.whose === undefined) return this.d.admit(job);
+    const admission = passed.has(job.whose) ? "pass" : this.d.admit(job);
+    if (admission === "pass") passed.add(job.whose);
+    return admission;
+  }
+
+  /** Neighbours go on as one. In a shard among others the events of two rows do not lie side by side, and would be found one by one. */
+  #claimAll(rows: readonly Begin[]): Promise<boolean>[] {
+    const groups = this.d.jobs.shards === 1
+      ? groupMergeable(rows, this.d.checksPerCommit)
+      : rows.map((row) => [row]);
+    return groups.map((group) => this.#claim(group));
+  }
+
+  /** Rows that go on as one. False: the store did not answer. */
+  async #claim(rows: readonly Begin[]): Promise<boolean> {
+    const due = mergeJobs(rows), claimed = this.d.jobs.writeClaimed(due), life = this.d.life();
+    const release = () => rows.forEach((one) => one.release());
+    let answered = true;
+    try {
+      const settled = await this.#replace(rows, claimed.writes);
+      if (settled.ok) {
+        const { key, due: until, job } = claimed.row;
+        const first = due.kind === "fanout" && due.untouched;
+        const claim: Claim = { key, versionstamp: settled.versionstamp, until, life, job };
+        this.d.take(first ? { ...claim, untouched: true } : claim, release);
+        return true;
+      }
+      if (rows.length > 1) this.poke(); // somebody else took one of them, and maybe not the others
+    } catch (error) {
+      this.d.failed("claim", error, logContextOf(due)); // it may be claimed: it comes back when the claim runs out
+      answered = false;
+    }
+    claimed.undo();
+    release();
+    return answered;
+  }
+
+  /** Rows that go on as one, due with the last of them. */
+  async #postpone(moves: Move[]): Promise<boolean> {
+    const due = Math.max(...moves.map((move) => move.due));
+    const job = mergeJobs(moves);
+    if (job.kind === "deliver") job.early = true;
+    const later = this.d.jobs.write(job, due);
+    try {
+      const settled = await this.#replace(moves, later.writes);
+      if (settled.ok) {
+        this.noteDue(due);
+        if (job.kind === "deliver") this.d.stored(job.endpoint);
+      } else later.undo();
+      return true;
+    } catch (error) {
+      this.d.failed("claim", error, logContextOf(job));
+      later.undo();
+      return false;
+    }
+  }
+
+  /** Commits what goes on in place of rows, if all of them are as they were read. */
+  #replace(rows: readonly Pick<Move, "row">[], writes: readonly Write[]): Promise<Settled> {
+    return this.d.committer.commit({
+      checks: rows.map(({ row: { key, versionstamp } }) => ({ key, versionstamp })),
+      writes: [...rows.map(({ row: { key } }) => ({ op: "delete" as const, key })), ...writes],
+    });
+  }
+}
+
+/** A due row that has room. */
+interface Begin {
+  row: KvEntry<Job>;
+  /** Gives the room back. */
+  release(): void;
+}
+
+/** What a page of a shard came to. */
+interface Look {
+  /** False: the store did not answer. */
+  claims: Promise<boolean>[];
+  /** When the first row is due that is not yet. */
+  next: number;
+  /** All of it was looked at, and more may be due. */
+  more: boolean;
+  /** Nothing more is taken now. */
+  full: boolean;
+  /** Whose Fanout rows were passed over. */
+  passed: Set<string>;
+}
+
+/** How far a shard was looked through. */
+interface Far {
+  /** Where the next page begins. */
+  from: KvKey;
+  /** When the look through it began, and when it begins anew, Unix ms. */
+  began: number;
+  again: number;
+}

@@ -1,0 +1,60 @@
+/**
+ * The sweep, every minute: whatever the faster ways missed. Due rows, claims of dead instances, platform events that nobody fanned out, and
+ * parked deliveries that may go on or have left their replay window.
+ */
+import { type EventKey, ulidTime } from "../../../lib/ids.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { type FanoutJob, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
+import type { Directory } from "../endpoints/directory.ts";
+import { loadEvent, type StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { heldBy } from "../model/target.ts";
+import { waitsForCode } from "../transform/waiting_for_code.ts";
+import { makeDue, type WaitingDeps } from "./make_due.ts";
+
+export interface SweepDeps extends WaitingDeps {
+  directory: Directory;
+  windowOf(event: StoredEvent): Promise<number>;
+  /** Frees the claims of instances that died. */
+  recover(): Promise<void>;
+  /** Looks for due rows, unless that was done a moment ago. */
+  glance(): void;
+}
+
+const MAX_PENDING = 100;
+
+export async function sweep(d: SweepDeps): Promise<void> {
+  await d.recover();
+  await refanPlatformEvents(d);
+  let refreshed: Promise<void> | null = null; // there is hardly ever anything parked
+  await makeDue(jobKeys.parkedAll(), d, async ({ endpoint, items }, parked) => {
+    await (refreshed ??= d.directory.refresh());
+    const target = await d.directory.endpoint(endpoint);
+    if (target === null || target.row.deleted_at !== null) return items;
+    if (heldBy(target) === null && !waitsForCode(parked, target.row)) return items;
+    const key = items[0]!.event;
+    if (d.now() - ulidTime(key) < DAY_MS) return []; // no retention is shorter: nothing to read
+    const event = await loadEvent(d.kv, key);
+    const ends = event === null || event.body === null || d.now() > event.at + await d.windowOf(event);
+    return ends ? items : [];
+  });
+  d.glance();
+}
+
+/** Platform events of the last hour that nobody fanned out get a Fanout job; a repeat is absorbed by the deliveries' states. */
+async function refanPlatformEvents(d: SweepDeps): Promise<void> {
+  const stuck: EventKey[] = [];
+  for await (const row of d.kv.list({ prefix: eventKeys.platformPendings() }, { limit: MAX_PENDING })) {
+    const key = row.key[1] as EventKey;
+    const age = d.now() - ulidTime(key);
+    if (age > MINUTE_MS && age < HOUR_MS) stuck.push(key);
+    if (age >= HOUR_MS) {
+      const checks = [{ key: row.key, versionstamp: row.versionstamp }];
+      await d.committer.commit({ checks, writes: [{ op: "delete", key: row.key }] });
+    }
+  }
+  if (stuck.length === 0) return;
+  const job: FanoutJob = { v: 1, kind: "fanout", events: stuck };
+  await d.committer.commit({ checks: [], writes: d.jobs.write(job, d.now()).writes });
+  d.poke();
+}
