@@ -57,7 +57,7 @@ import type { Schema } from "./lib/store/schema.ts";
 import { openSchema } from "./migrations/versions.ts";
 import { createApp, limiterOf, refuseEarly } from "./routes/app.ts";
 import { allRoutes } from "./routes/all.ts";
-import { makeRelayedEvents } from "./routes/api/relayed_events.ts";
+import { makeRelayedEvents } from "./actors/ingest/relayed_events.ts";
 import { measure } from "./routes/api/platform.ts";
 import { faultOf } from "./routes/server/errors.ts";
 import { type Services, servicesOf } from "./routes/server/services.ts";

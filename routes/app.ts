@@ -10,13 +10,13 @@ import type { Client } from "../lib/listen/client.ts";
 import { RATE_LIMITED_PAUSE_MS } from "../lib/limits.ts";
 import { Entrance } from "../lib/runtime/fair/entrance.ts";
 import type { KeyRow } from "../lib/store/rows/control.ts";
-import { bringsEvents } from "./server/limits/admission.ts";
 import { callerOf, demand } from "./server/auth.ts";
 import { mountConsole } from "./console/console.tsx";
 import { errorAnswer, faultOf } from "./server/errors.ts";
 import { otherWheel } from "./packages/packages.ts";
+import { bringsEvents } from "./server/event_admission.ts";
 import { JSON_HEADERS, serve } from "./server/pipeline.ts";
-import { makeRateLimiter, type RateLimiter } from "./server/limits/rate_limit.ts";
+import { makeRateLimiter, type RateLimiter } from "../actors/ingest/rate_limiter.ts";
 import type { Services } from "./server/services.ts";
 import type { Route } from "./server/table.ts";
 

@@ -18,6 +18,7 @@ const ROOMS: [name: string, files: RegExp][] = [
   ["actors/outbox", /^actors\/outbox\//],
   ...DELIVERY_LAYERS,
   ["actors/accounts", /^actors\/accounts\//],
+  ["actors/ingest", /^actors\/ingest\//],
   ["kinds of owners", /^actors\/[^/]+\//], // every further folder
   ["actors", /^actors\/[^/]+$/],
   ["migrations", /^migrations\//],

@@ -4,11 +4,12 @@
  */
 import type { Ids, PartnerId, TenantId } from "../../lib/ids.ts";
 import { setRow, type Write } from "../../lib/store/kv.ts";
-import { type AuditRow, controlKeys, type KeyRow } from "../../lib/store/rows/control.ts";
+import { type AuditRow, controlKeys } from "../../lib/store/rows/control.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
+import type { Principal } from "./principal.ts";
 
-/** Who acts: a key, or null for a command on the machine itself. */
-export type By = Pick<KeyRow, "id"> | null;
+/** Who acts: a key or the relay, or null for a command on the machine itself. */
+export type By = Pick<Principal, "id"> | null;
 
 export interface AuditEntry {
   /** `webhook.created`, `key.revoked`, … */

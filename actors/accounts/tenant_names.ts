@@ -7,10 +7,9 @@
  */
 import { ApiError, notFound } from "../../lib/errors.ts";
 import { parseExternalId, type TenantId } from "../../lib/ids.ts";
-import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import type { Owners } from "../outbox/owner.ts";
-import { holds, scopeOf } from "./reach.ts";
+import { partnerOf, type Principal } from "./principal.ts";
 import { createTenant, type NewTenant, type TenancyDeps } from "./tenancy.ts";
 
 const MAX_KEPT = 50_000;
@@ -20,21 +19,21 @@ export interface TenantNames {
    * The id of the tenant that a caller names by either of its ids. A text that names none is returned as it is: no
    * tenant will be found under it.
    */
-  idOf(key: KeyRow, named: string): Promise<TenantId>;
+  idOf(by: Principal, named: string): Promise<TenantId>;
   /**
-   * The same for a name that nobody had a moment ago: the tenant is made. @throws ApiError 404 when the key may make
+   * The same for a name that nobody had a moment ago: the tenant is made. @throws ApiError 404 when the caller may make
    * none
    */
-  idOrMade(key: KeyRow, named: string): Promise<TenantId>;
-  /** Makes the tenant. Null: it is there already. @throws ApiError 404 when the key may make none */
-  make(key: KeyRow, named: string, like?: Pick<NewTenant, "name" | "policy">): Promise<TenantRow | null>;
+  idOrMade(by: Principal, named: string): Promise<TenantId>;
+  /** Makes the tenant. Null: it is there already. @throws ApiError 404 when the caller may make none */
+  make(by: Principal, named: string, like?: Pick<NewTenant, "name" | "policy">): Promise<TenantRow | null>;
 }
 
 export function makeTenantNames(d: TenancyDeps & { owners: Pick<Owners, "tenantOf"> }): TenantNames {
   const kept = new Map<string, TenantId>();
 
-  async function idOf(key: KeyRow, named: string): Promise<TenantId> {
-    const scope = scopeOf(key), external = parseExternalId(named);
+  async function idOf(by: Principal, named: string): Promise<TenantId> {
+    const { scope } = by, external = parseExternalId(named);
     if (external === null) return named as TenantId;
     if (scope.level === "tenant") {
       const own = await d.owners.tenantOf(scope.tenant);
@@ -50,12 +49,12 @@ export function makeTenantNames(d: TenancyDeps & { owners: Pick<Owners, "tenantO
     return value;
   }
 
-  async function make(key: KeyRow, named: string, like: Pick<NewTenant, "name" | "policy"> = {}) {
+  async function make(by: Principal, named: string, like: Pick<NewTenant, "name" | "policy"> = {}) {
     const external = parseExternalId(named);
     if (external === null) return null; // it is ours
-    if (!mayMake(key)) throw notFound("tenant");
+    if (!by.mayCreateTenants) throw notFound("tenant");
     try {
-      return await createTenant(d, { ...like, external_id: external, partner: key.partner_id }, key);
+      return await createTenant(d, { ...like, external_id: external, partner: partnerOf(by) }, by);
     } catch (error) {
       if (error instanceof ApiError && error.details?.field === "external_id") return null; // another was faster
       throw error;
@@ -65,10 +64,6 @@ export function makeTenantNames(d: TenancyDeps & { owners: Pick<Owners, "tenantO
   return {
     idOf,
     make,
-    idOrMade: async (key, named) => (await make(key, named))?.id ?? await idOf(key, named),
+    idOrMade: async (by, named) => (await make(by, named))?.id ?? await idOf(by, named),
   };
 }
-
-/** Whether a tenant that the key names for the first time is made. */
-export const mayMake = (key: KeyRow): boolean =>
-  (key.level === "platform" || key.level === "partner") && holds(key, "tenants:manage");

@@ -2,6 +2,7 @@
 import * as z from "zod";
 import { invalidRequest } from "../../lib/errors.ts";
 import type { Id } from "../../lib/ids.ts";
+import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { getAll } from "../../lib/store/kv.ts";
 import { controlKeys, keyLevel, type KeyRow, permission } from "../../lib/store/rows/control.ts";
 import { type Scope, scopeName } from "../../lib/store/rows/tenants.ts";
@@ -12,7 +13,7 @@ import { page } from "../server/cursor.ts";
 import { instant, instantShown, iso, isoOrNull, listOf, listQuery, text } from "../server/schemas.ts";
 import { partnerInReach, tenantInReach } from "../server/scope.ts";
 import type { Services } from "../server/services.ts";
-import { idOf, type Route, route, tenantRef } from "../server/table.ts";
+import { idOf, type Route, route } from "../server/table.ts";
 
 const keyFields = {
   id: idOf("key"),

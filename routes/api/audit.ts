@@ -1,13 +1,14 @@
 /** The audit trail: the row of `/v1/audit-events`. */
 import * as z from "zod";
 import type { Id } from "../../lib/ids.ts";
+import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { type AuditRow, controlKeys } from "../../lib/store/rows/control.ts";
 import { ulidFloor } from "../../lib/ids.ts";
 import { page } from "../server/cursor.ts";
 import { namedScope } from "./api_keys.ts";
 import { instant, instantShown, iso, listOf, listQuery } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
-import { idOf, type Route, route, tenantRef } from "../server/table.ts";
+import { idOf, type Route, route } from "../server/table.ts";
 
 const auditShown = z.object({
   id: idOf("audit"),

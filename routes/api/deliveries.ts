@@ -2,6 +2,7 @@
 import * as z from "zod";
 import { invalidRequest } from "../../lib/errors.ts";
 import { type EndpointId, ulidFloor } from "../../lib/ids.ts";
+import { givenId } from "../../lib/json/id_schemas.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { attemptError, type AttemptRow, attemptStatus, timing } from "../../lib/store/rows/attempts.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
@@ -19,7 +20,7 @@ import { type GivenIds, givenIds, keysOfIds } from "../../lib/store/events/event
 import type { StoredRow } from "../../lib/store/events/event_row.ts";
 import { inScope, takes } from "../../lib/match.ts";
 import { page } from "../server/cursor.ts";
-import { givenId, instant, instantShown, iso, isoOrNull, listOf, listQuery } from "../server/schemas.ts";
+import { instant, instantShown, iso, isoOrNull, listOf, listQuery } from "../server/schemas.ts";
 import type { Services } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 import { bothIds } from "./event_named.ts";

@@ -7,6 +7,7 @@ import { notFound } from "../../lib/errors.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../actors/outbox/custom_types.ts";
 import { type SeenType, typeSeen, typesSeen } from "../../actors/outbox/seen_types.ts";
 import type { PartnerId, TenantId } from "../../lib/ids.ts";
+import { tenantRef } from "../../lib/json/id_schemas.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { eventKeys, type EventTypeRow } from "../../lib/store/rows/events.ts";
@@ -17,7 +18,7 @@ import { page } from "../server/cursor.ts";
 import { instantShown, iso, listOf, listQuery } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
 import type { Services } from "../server/services.ts";
-import { type Route, route, tenantRef } from "../server/table.ts";
+import { type Route, route } from "../server/table.ts";
 
 const name = z.string().min(1).max(MAX_TYPE_NAME_CHARS);
 const description = z.string().max(1_000);

@@ -2,6 +2,7 @@
 import * as z from "zod";
 import { notFound } from "../../lib/errors.ts";
 import { type EventKey, type TenantId, ulidFloor } from "../../lib/ids.ts";
+import { givenId, tenantRef } from "../../lib/json/id_schemas.ts";
 import type { EventIndexRow } from "../../lib/store/rows/events.ts";
 import { MAX_OWNER_KEY_BYTES } from "../../lib/limits.ts";
 import { takes } from "../../lib/match.ts";
@@ -10,8 +11,8 @@ import { givenIdsOf, newestNamed } from "../../lib/store/events/event_ids.ts";
 import { newestOf } from "../../lib/store/events/event_index.ts";
 import { readRows } from "../../lib/store/events/event_store.ts";
 import { page } from "../server/cursor.ts";
-import { givenId, instant, instantShown, listOf, listQuery } from "../server/schemas.ts";
-import { idOf, type Reply, type Route, route, tenantRef } from "../server/table.ts";
+import { instant, instantShown, listOf, listQuery } from "../server/schemas.ts";
+import { idOf, type Reply, type Route, route } from "../server/table.ts";
 import { eventNamed, eventShown, showEventRow } from "./event_named.ts";
 
 const envelope = z.object({

@@ -2,11 +2,12 @@
 import * as z from "zod";
 import { invalidRequest } from "../../lib/errors.ts";
 import type { TenantId } from "../../lib/ids.ts";
+import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { MAX_URL_BYTES } from "../../lib/limits.ts";
 import { checkInput } from "../../actors/accounts/endpoint_input.ts";
 import { isOfPortal } from "../../actors/accounts/portal.ts";
 import { tenantInReach } from "../server/scope.ts";
-import { type Route, route, tenantRef } from "../server/table.ts";
+import { type Route, route } from "../server/table.ts";
 
 /** The longest place names a hundred events. */
 const MAX_AFTER = 4_096;

@@ -1,7 +1,9 @@
 /** Custom owners: an application appends its own events under its own keys. */
 import * as z from "zod";
+import { newEvent, ownerKey } from "../../actors/ingest/event_schema.ts";
 import { invalidRequest } from "../../lib/errors.ts";
 import type { TenantId } from "../../lib/ids.ts";
+import { tenantRef } from "../../lib/json/id_schemas.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { elementsOf, type JsonText, membersOf } from "../../lib/json.ts";
 import { cuttingMs } from "../../lib/json/large.ts";
@@ -14,10 +16,9 @@ import {
   type CustomEvent,
   customOwner,
 } from "../../actors/outbox/custom_owner.ts";
-import { givenId } from "../server/schemas.ts";
 import { surelyReaches } from "../server/scope.ts";
 import type { Services } from "../server/services.ts";
-import { idOf, type Route, route, tenantRef } from "../server/table.ts";
+import { idOf, type Route, route } from "../server/table.ts";
 import { bothIds } from "./event_named.ts";
 
 /** The event a command caused, as every owner route answers it. */
@@ -25,19 +26,6 @@ export const eventCaused = z.object({ ...bothIds, type: z.string(), sequence: z.
 type Caused = Pick<Appended, "id" | "event_id" | "type"> & { sequence: number | null };
 export const showEvent = ({ id, event_id, type, sequence }: Caused) => ({ id, event_id, type, sequence });
 export const showEventOrNull = (event: Caused | null) => event === null ? null : showEvent(event);
-
-/** This limit counts characters. The actor checks the one that counts bytes. */
-export const ownerKey = z.string().min(1).max(256);
-
-export const newEvent = z.strictObject({
-  type: z.string().min(1).max(128),
-  data: z.unknown().meta({ description: "What the type's schema accepts. Sent on exactly as written." }),
-  event_id: givenId.optional().meta({
-    description:
-      "An id of your own, made from what happened. Seen before by this owner, nothing is appended and " +
-      "the first event is answered. Receivers do not see it.",
-  }),
-});
 
 const ownerShown = z.object({ tenant_id: idOf("tenant"), key: z.string(), sequence: z.int() });
 const appended = { event: eventCaused, duplicate: z.boolean() };

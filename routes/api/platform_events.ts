@@ -4,8 +4,9 @@ import { invariant } from "../../lib/errors.ts";
 import { membersOf } from "../../lib/json.ts";
 import { appendPlatformEvent } from "../../actors/outbox/platform_event.ts";
 import { emittable } from "../../actors/outbox/platform_types.ts";
+import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { emissionOf } from "../server/schemas.ts";
-import { type Route, route, tenantRef } from "../server/table.ts";
+import { type Route, route } from "../server/table.ts";
 import { eventCaused, showEvent } from "./owners.ts";
 
 /** `eventCaused` of an event without an owner. */

@@ -1,10 +1,11 @@
 /** Portal links: one-time links that sign a tenant's own customers in to the console. */
 import * as z from "zod";
 import { invalidState } from "../../lib/errors.ts";
+import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { createPortalLink } from "../../actors/accounts/portal.ts";
 import { instantShown, iso } from "../server/schemas.ts";
-import { idOf, type Route, route, tenantRef } from "../server/table.ts";
+import { idOf, type Route, route } from "../server/table.ts";
 
 export const DEFAULT_LINK_MINUTES = 60;
 /** A week. Who reads the mail later than that asks for a new link. */

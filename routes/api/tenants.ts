@@ -1,5 +1,7 @@
 /** Tenants: the rows of `/v1/tenants`. */
 import * as z from "zod";
+import { principalOf } from "../../actors/accounts/principal.ts";
+import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { getAll } from "../../lib/store/kv.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
@@ -15,7 +17,7 @@ import { platformEventCaused } from "./platform_events.ts";
 import { instantShown, iso, listOf, listQuery, text } from "../server/schemas.ts";
 import { resolveScope, scopeDenied } from "../server/scope.ts";
 import type { Services } from "../server/services.ts";
-import { idOf, type Route, route, tenantRef } from "../server/table.ts";
+import { idOf, type Route, route } from "../server/table.ts";
 
 /**
  * The longest retention: twelve replay windows. After the first one, payloads can be
@@ -221,11 +223,11 @@ export const tenantRoutes: Route[] = [
     status: 200,
     handler: async ({ params, body, key, services }) => {
       mayLimit(key, body.policy);
-      const made = await services.tenantNames.make(key, params.tenant_id, body);
+      const made = await services.tenantNames.make(principalOf(key), params.tenant_id, body);
       if (made !== null) {
         return { status: 201, body: { ...(await shown(services.storage, [made]))[0], event: null } };
       }
-      const tenant_id = await services.tenantNames.idOf(key, params.tenant_id);
+      const tenant_id = await services.tenantNames.idOf(principalOf(key), params.tenant_id);
       await resolveScope(services.kv, { by: "tenant", param: "tenant_id" }, { tenant_id }, key);
       return { body: await changed(services, tenant_id, body, key) };
     },

@@ -3,6 +3,7 @@
  * reaches, and what comes next.
  */
 import * as z from "zod";
+import { givenId } from "../../lib/json/id_schemas.ts";
 import { attemptError } from "../../lib/store/rows/attempts.ts";
 import { scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
@@ -11,7 +12,7 @@ import type { GivenIds } from "../../lib/store/events/event_ids.ts";
 import type { EndpointTrace } from "../../actors/delivery/operator/trace.ts";
 import { deliveryShown, showDelivery } from "./deliveries.ts";
 import { bothIds, eventNamed } from "./event_named.ts";
-import { givenId, instantShown, iso, isoOrNull } from "../server/schemas.ts";
+import { instantShown, iso, isoOrNull } from "../server/schemas.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 
 const STATES = [

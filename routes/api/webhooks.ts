@@ -4,6 +4,7 @@ import { maskedHeaders } from "../../lib/http/endpoint_headers.ts";
 import { legacyGiven } from "../../actors/accounts/legacy_signature.ts";
 import type { Backlog } from "../../actors/delivery/operator/backlog.ts";
 import type { EndpointId } from "../../lib/ids.ts";
+import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { getAll } from "../../lib/store/kv.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import {
@@ -32,7 +33,7 @@ import { page, type PageContext } from "../server/cursor.ts";
 import { instantShown, iso, isoOrNull, listOf, listQuery } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
 import type { Services } from "../server/services.ts";
-import { idOf, type Route, route, tenantRef } from "../server/table.ts";
+import { idOf, type Route, route } from "../server/table.ts";
 
 const url = z.string().min(1).max(MAX_URL_BYTES, `must be at most ${MAX_URL_BYTES} bytes`);
 const events = z.array(z.string().min(1).max(128)).min(1).max(200).meta({

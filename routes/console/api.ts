@@ -7,7 +7,7 @@ import type { Id } from "../../lib/ids.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { demand } from "../server/auth.ts";
 import { serve } from "../server/pipeline.ts";
-import type { RateLimiter } from "../server/limits/rate_limit.ts";
+import type { RateLimiter } from "../../actors/ingest/rate_limiter.ts";
 import type { Services } from "../server/services.ts";
 import type { Route } from "../server/table.ts";
 

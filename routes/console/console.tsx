@@ -18,7 +18,7 @@ import { demand } from "../server/auth.ts";
 import { readBody } from "../server/body.ts";
 import { faultOf, unavailable } from "../server/errors.ts";
 import { keptAnswer } from "../server/kept.ts";
-import type { RateLimiter } from "../server/limits/rate_limit.ts";
+import type { RateLimiter } from "../../actors/ingest/rate_limiter.ts";
 import type { Services } from "../server/services.ts";
 import type { Route } from "../server/table.ts";
 import { makeApiClient, rowMap } from "./api.ts";

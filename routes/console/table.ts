@@ -105,7 +105,7 @@ export interface OpenContext {
   /** Whether cookies are `Secure` and named `__Host-…`. */
   secure: boolean;
   /** Counts failed sign-ins of an address; throws 429. */
-  limiter: import("../server/limits/rate_limit.ts").RateLimiter;
+  limiter: import("../../actors/ingest/rate_limiter.ts").RateLimiter;
 }
 
 export interface OpenRow {

@@ -1,6 +1,7 @@
 /** Routes of domains: add one, report what a check found, remove it. */
 import * as z from "zod";
 import { checkResult, type DomainRow } from "../../actors/mail/domains/states.ts";
+import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { getAll } from "../../lib/store/kv.ts";
 import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { domainIssue, domainState, removeReason, suspendReason } from "../../actors/mail/domains/types.ts";
@@ -16,7 +17,7 @@ import { page } from "../server/cursor.ts";
 import { eventCaused, showEventOrNull } from "../api/owners.ts";
 import { instantShown, iso, isoOrNull, listOf, listQuery } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
-import { idOf, type Route, route, tenantRef } from "../server/table.ts";
+import { idOf, type Route, route } from "../server/table.ts";
 
 const MAX_ISSUES = 50;
 

@@ -1,5 +1,6 @@
 /** Routes of identities. Their messages are in `messages.ts`, their suppressions in `mailbox_events.ts`. */
 import * as z from "zod";
+import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import {
   abuseMetrics,
@@ -22,7 +23,7 @@ import { page } from "../server/cursor.ts";
 import { shownEvents, takeFirstSteps } from "./requests.ts";
 import { answer, withEvent, withEvents } from "../api/owner_answer.ts";
 import { listOf, listQuery, text } from "../server/schemas.ts";
-import { idOf, type Route, route, tenantRef } from "../server/table.ts";
+import { idOf, type Route, route } from "../server/table.ts";
 
 const identityPath = {
   scope: { by: "owner", param: "identity_id", thing: "identity" },

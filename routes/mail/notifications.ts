@@ -1,6 +1,7 @@
 /** Routes of notifications: what a user wants to be told of, and the notifications as they would be sent. */
 import * as z from "zod";
 import type { Id } from "../../lib/ids.ts";
+import { tenantRef } from "../../lib/json/id_schemas.ts";
 import {
   mailKeys,
   type NotificationPref,
@@ -11,7 +12,7 @@ import { NOTIFICATION_SHOWN_MS } from "../../lib/limits.ts";
 import { setPreference } from "../../actors/mail/notifier/notifier.ts";
 import { page } from "../server/cursor.ts";
 import { instantShown, iso, listOf, listQuery } from "../server/schemas.ts";
-import { idOf, type Route, route, tenantRef } from "../server/table.ts";
+import { idOf, type Route, route } from "../server/table.ts";
 
 const { kind, mode, filter } = notificationPref.shape;
 

@@ -3,6 +3,7 @@ import * as z from "zod";
 import { invariant, notFound } from "../../lib/errors.ts";
 import type { EventKey } from "../../lib/ids.ts";
 import { JsonText } from "../../lib/json.ts";
+import { tenantRef } from "../../lib/json/id_schemas.ts";
 import type { EventIndexRow } from "../../lib/store/rows/events.ts";
 import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import { erasureReceipt, erasureScope } from "../../actors/mail/erasure/types.ts";
@@ -21,7 +22,7 @@ import { page } from "../server/cursor.ts";
 import { withEvent, withEvents } from "../api/owner_answer.ts";
 import { instantShown, iso, isoOrNull, listOf, listQuery, text } from "../server/schemas.ts";
 import type { Services } from "../server/services.ts";
-import { idOf, type Route, route, tenantRef } from "../server/table.ts";
+import { idOf, type Route, route } from "../server/table.ts";
 
 /** Steps taken while the caller waits. Small requests answer complete, and large ones go on in the background. */
 const STEPS_AT_ONCE = 20;

@@ -2,11 +2,8 @@
  * Turns whatever was thrown into an error answer. A caller's mistake carries its own text. A store that takes
  * no writes is `unavailable`. Anything else is `internal_error` and tells nothing of the inside.
  */
-import type * as z from "zod";
-import { ApiError, type FieldError, InvariantError } from "../../lib/errors.ts";
+import { ApiError, InvariantError } from "../../lib/errors.ts";
 import { codeOf, storeFault } from "../../lib/store/store_fault.ts";
-
-export const MAX_FIELD_ERRORS = 20;
 
 /** Headers and body of an error answer. */
 export interface ErrorAnswer {
@@ -67,28 +64,4 @@ export function faultOf(thrown: unknown): { error: string; at: string } {
   const place = frame.match(/([\w.-]+\.[jt]s:\d+:\d+)\)?$/)?.[1] ?? "";
   const name = thrown instanceof InvariantError ? "InvariantError" : thrown.constructor.name;
   return { error: storeFault(thrown) === null ? name : codeOf(thrown), at: place };
-}
-
-/** The field errors of a refused value, each with its dotted path below `root`. */
-export function fieldErrors(error: z.core.$ZodError, root = ""): FieldError[] {
-  const found: FieldError[] = [];
-  for (const issue of error.issues) collect(issue, root, found);
-  return found.slice(0, MAX_FIELD_ERRORS);
-}
-
-function collect(issue: z.core.$ZodIssue, root: string, into: FieldError[]): void {
-  const path = [root, ...issue.path.map(String)].filter((part) => part !== "").join(".");
-  if (issue.code === "unrecognized_keys") {
-    for (const key of issue.keys) {
-      into.push({ path: path === "" ? key : `${path}.${key}`, message: "is not a known field" });
-    }
-    return;
-  }
-  if (issue.code === "invalid_union" && issue.errors.length > 0) {
-    // The branch that came closest says more than "matches none".
-    const closest = issue.errors.reduce((best, branch) => branch.length < best.length ? branch : best);
-    for (const inner of closest) collect(inner, path, into);
-    return;
-  }
-  into.push({ path, message: issue.message });
 }

@@ -2,13 +2,15 @@
  * Answers a request whose key and permission are checked: parameters, scope, body, idempotency, handler,
  * answer. The whole order is in `table.ts`.
  */
+import { principalOf } from "../../actors/accounts/principal.ts";
+import type { Admission } from "../../actors/ingest/admission.ts";
 import { type Id, parseId } from "../../lib/ids.ts";
 import { storeFault } from "../../lib/store/store_fault.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { stringify } from "../../lib/json.ts";
-import { Admission, bringsEvents } from "./limits/admission.ts";
 import { readBody } from "./body.ts";
+import { admissionOf, bringsEvents } from "./event_admission.ts";
 import {
   abandon,
   begin,
@@ -20,7 +22,7 @@ import {
 } from "./idempotency.ts";
 import { Parts } from "./idempotent_parts.ts";
 import { keptAnswer } from "./kept.ts";
-import type { RateLimiter } from "./limits/rate_limit.ts";
+import type { RateLimiter } from "../../actors/ingest/rate_limiter.ts";
 import { NO_BODY, operationOf, parseBody, parseFields, queryOf } from "./request.ts";
 import { type Found, resolveScope } from "./scope.ts";
 import type { Services } from "./services.ts";
@@ -51,7 +53,7 @@ export interface Call {
 export async function serve(call: Call, services: Services, limiter: RateLimiter): Promise<Response> {
   const { row, request, key, headers } = call;
   const admission = key !== null && bringsEvents(row, key)
-    ? new Admission(limiter, row, request, key, headers)
+    ? admissionOf(limiter, row, request, key, headers)
     : null;
   try {
     return await run(call, await receive(call, services, limiter, admission), services, admission);
@@ -72,8 +74,8 @@ async function receive(call: Call, services: Services, limiter: RateLimiter, adm
     const query = parseFields(row.query, queryOf(url), "query");
     for (const fields of [params, query]) await findTenant(fields, key, services);
     const budget = services.budgetOf(key?.tenant_id ?? key?.id ?? "anybody");
-    // While others wait for their places, each reads when its turn comes.
-    if (key !== null && !limiter.places.areTaken) row.expect?.(params, services, key);
+    // While others wait for permits, each reads when its turn comes.
+    if (key !== null && !limiter.semaphore.hasWaiters) row.expect?.(params, services, key);
     // A tenant that is new is made when all of the request is judged. What is refused changes nothing.
     const isNew = makesTenant(row) && parseId("tenant", params.tenant_id) === null;
     const named = bodyNamesTenant(row) || isNew ? null : params;
@@ -110,7 +112,7 @@ async function findTenant(
   const named = fields as { tenant_id?: unknown } | undefined;
   if (key === null || typeof named?.tenant_id !== "string") return;
   if (parseId("tenant", named.tenant_id) === null) {
-    named.tenant_id = await tenantNames[find](key, named.tenant_id);
+    named.tenant_id = await tenantNames[find](principalOf(key), named.tenant_id);
   }
 }
 

@@ -2,13 +2,12 @@
  * Checks a request's path, query and body against its row's schemas. A refusal is a 400 with the
  * path of each wrong field.
  */
-import type * as z from "zod";
 import { invalidRequest } from "../../lib/errors.ts";
 import { readingMs } from "../../lib/json/large.ts";
+import { fieldErrors, MAX_FIELD_ERRORS, validate } from "../../lib/json/validate.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import type { Body } from "./body.ts";
-import { fieldErrors, MAX_FIELD_ERRORS } from "./errors.ts";
-import { say } from "./say.ts";
+import { validationMessage } from "../../lib/json/validation_messages.ts";
 import type { Route } from "./table.ts";
 
 export const NO_BODY: Body = { bytes: new Uint8Array(0), json: null, raw: false };
@@ -29,7 +28,7 @@ export async function parseBody(row: Route, body: Body, budget: Budget): Promise
   }
   const schema = row.body, sent = body.json === null ? {} : body.json.value;
   return await budget.run(readingMs(body.bytes.length), () => {
-    const result = judge(schema, sent);
+    const result = validate(schema, sent);
     if (result.success) return result.data;
     const errors = fieldErrors(result.error);
     throw invalidRequest(errors.map((error) => ({ ...error, path: error.path || "body" })));
@@ -41,23 +40,6 @@ const tooSlow = () =>
     [{ path: "body", message: "takes too long to check: it holds very many values" }],
     "Send less at once.",
   );
-
-/**
- * What a schema makes of a value. Zod compares the `length` of whatever stands where a text or a list belongs. It throws when that is an
- * object without a plain value, as in `{"name":{"length":{"toString":1}}}`. Then the value is judged again without: it is refused, and with
- * the path.
- */
-export function judge(schema: z.ZodType, value: unknown): z.ZodSafeParseResult<unknown> {
-  try {
-    return schema.safeParse(value, { error: say });
-  } catch (error) {
-    const without = (name: string, inner: unknown) =>
-      name === "length" && typeof inner === "object" ? undefined : inner;
-    const result = schema.safeParse(JSON.parse(JSON.stringify(value, without)), { error: say });
-    if (result.success) throw error;
-    return result;
-  }
-}
 
 /**
  * Parses each value with the schema of its name. Unknown query parameters are refused, like
@@ -76,7 +58,7 @@ export function parseFields(
     }
   }
   for (const [name, schema] of Object.entries(fields)) {
-    const result = schema.safeParse(values[name], { error: say });
+    const result = schema.safeParse(values[name], { error: validationMessage });
     if (result.success) parsed[name] = result.data;
     else errors.push(...fieldErrors(result.error, name));
   }

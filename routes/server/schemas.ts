@@ -1,7 +1,7 @@
 /** Small schemas that the rows share (times, list parameters), and how times and lists are shown. */
 import * as z from "zod";
-import { GIVEN_ID_RULE, type GivenId, parseGivenId } from "../../lib/ids.ts";
-import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX, MAX_GIVEN_ID_BYTES } from "../../lib/limits.ts";
+import { givenId } from "../../lib/json/id_schemas.ts";
+import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from "../../lib/limits.ts";
 
 export { text } from "../../lib/text.ts";
 
@@ -19,11 +19,6 @@ export const instant = z.string()
 
 /** A time in an answer. */
 export const instantShown = z.string().meta({ format: "date-time" });
-
-/** An id that a producer gives an event, or the one that the event has on the wire. */
-export const givenId = z.string()
-  .refine((text) => parseGivenId(text) !== null, GIVEN_ID_RULE)
-  .meta({ minLength: 1, maxLength: MAX_GIVEN_ID_BYTES }) as unknown as z.ZodType<GivenId, string>;
 
 /** The body that emits one type of event. Its `data` follows the type's schema. */
 export const emissionOf = <const N extends string, D extends z.ZodType>(type: { name: N; data: D }) =>

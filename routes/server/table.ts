@@ -18,18 +18,7 @@
  * Then the handler runs.
  */
 import * as z from "zod";
-import {
-  aKind,
-  EXTERNAL_ID_RULE,
-  type Id,
-  type IdKind,
-  type OwnedThing,
-  parseExternalId,
-  parseId,
-  PREFIX,
-  type TenantId,
-} from "../../lib/ids.ts";
-import { MAX_GIVEN_ID_BYTES } from "../../lib/limits.ts";
+import { aKind, type Id, type IdKind, type OwnedThing, PREFIX } from "../../lib/ids.ts";
 import type { JsonText } from "../../lib/json.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import type { KeyRow, Permission } from "../../lib/store/rows/control.ts";
@@ -38,7 +27,7 @@ import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import type { PartnerRow, TenantRow } from "../../lib/store/rows/tenants.ts";
 import type { Parts } from "./idempotent_parts.ts";
 import type { Kept } from "./kept.ts";
-import type { Admission } from "./limits/admission.ts";
+import type { Admission } from "../../actors/ingest/admission.ts";
 import type { Services } from "./services.ts";
 
 export type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
@@ -270,18 +259,3 @@ export function idOf<K extends IdKind>(kind: K): z.ZodType<Id<K>, string> {
     string
   >;
 }
-
-/**
- * Schema of a `tenant_id` that a request gives: our id, or what the application calls the tenant. The server finds
- * the id (`pipeline.ts`), so a handler always has ours.
- */
-export const tenantRef = z.string()
-  .refine(
-    (text) => parseId("tenant", text) !== null || parseExternalId(text) !== null,
-    `must be a tenant id (ten_ and a ULID), or your own: ${EXTERNAL_ID_RULE}`,
-  )
-  .meta({
-    description: "The tenant's id (`ten_…`), or your own id of it.",
-    minLength: 1,
-    maxLength: MAX_GIVEN_ID_BYTES,
-  }) as unknown as z.ZodType<TenantId, string>;

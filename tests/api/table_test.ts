@@ -1,7 +1,7 @@
 /** The route table itself: what a row must say, and what holds for every row. */
 import assert from "node:assert/strict";
 import * as z from "zod";
-import { fieldErrors } from "../../routes/server/errors.ts";
+import { fieldErrors } from "../../lib/json/validate.ts";
 import { idOf, route } from "../../routes/server/table.ts";
 import { withApi } from "./support.ts";
 

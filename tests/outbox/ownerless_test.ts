@@ -1,7 +1,7 @@
 /** Events without an owner: no number, no counter, and an id of the producer's own counts among them alone. */
 import assert from "node:assert/strict";
 import { makeEventTypes } from "../../actors/outbox/event_types.ts";
-import { appendMany, type ManyEventsDeps } from "../../actors/outbox/many_events.ts";
+import { type AppendDeps, appendEvents } from "../../actors/ingest/append_events.ts";
 import { makeOwners, type Owners } from "../../actors/outbox/owner.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";
 import type { GivenId } from "../../lib/ids.ts";
@@ -47,7 +47,7 @@ Deno.test("O4: many events with ids of their own fit a store that takes few chec
   world(async (w) => {
     const types = makeEventTypes({ ...w, catalogue });
     await types.put(w.tenant.id, { name: "order.paid", description: "", schema: true, example: 1 });
-    const run: ManyEventsDeps["run"] = (owner, command) => w.owners.run(owner, command);
+    const run: AppendDeps["run"] = (owner, command) => w.owners.run(owner, command);
     const event = (n: number) => ({
       tenant: w.tenant.id,
       type: "order.paid",
@@ -56,7 +56,7 @@ Deno.test("O4: many events with ids of their own fit a store that takes few chec
     });
     const sent = new Map(Array.from({ length: 60 }, (_, n) => [n, event(n)]));
     for (const duplicate of [false, true]) {
-      const ends = await appendMany({ owners: w.owners, run, types, budget: UNBOUNDED }, sent);
+      const ends = await appendEvents({ owners: w.owners, run, types, budget: UNBOUNDED }, sent);
       const ended = Array.from(ends.values(), (end) => end instanceof Error ? end.message : end.duplicate);
       assert.deepEqual(ended, Array(60).fill(duplicate));
     }

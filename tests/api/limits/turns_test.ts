@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
 import { Entrance } from "../../../lib/runtime/fair/entrance.ts";
-import { Places } from "../../../routes/server/limits/turns.ts";
+import { FairSemaphore } from "../../../actors/ingest/fair_semaphore.ts";
 
 /** Each round of the event loop is one call of `round`. */
 function rounds() {
@@ -40,14 +40,16 @@ Deno.test("F1: few requests begin in a round, and who sends hundreds lets anothe
 });
 
 Deno.test("F1: a tenant's large requests are at work one at a time; another tenant's begins at once; those that wait take turns", async () => {
-  const { timers, round } = rounds(), places = new Places(timers);
+  const { timers, round } = rounds(), semaphore = new FairSemaphore(timers);
   const begun: string[] = [], leave: (() => void)[] = [];
   const send = (tenant: string, events: number) =>
-    void places.enter(tenant, events, events * 100).then((left) => (begun.push(tenant), leave.push(left)));
+    void semaphore.acquire(tenant, events, events * 100).then((
+      left,
+    ) => (begun.push(tenant), leave.push(left)));
   for (let i = 0; i < 10; i++) send("a", 100);
   await round();
   assert.deepEqual(begun, ["a"]);
-  assert.ok(places.areTaken);
+  assert.ok(semaphore.hasWaiters);
   for (let i = 0; i < 3; i++) send("b", 100);
   await round();
   assert.deepEqual(begun, ["a", "b"]);
@@ -57,7 +59,7 @@ Deno.test("F1: a tenant's large requests are at work one at a time; another tena
   }
   assert.deepEqual(begun.slice(2, 6).toSorted(), ["a", "a", "b", "b"]);
   assert.equal(begun.length, 13);
-  assert.ok(!places.areTaken);
+  assert.ok(!semaphore.hasWaiters);
   for (let i = 0; i < 32; i++) send("c", 1);
   await round();
   assert.equal(begun.length, 13 + 32, "32 callers with an event each do not wait");

@@ -5,7 +5,7 @@ import sql from "../../../lib/postgres/outbox.sql" with { type: "text" };
 import { realClock, realRandom, realTimers } from "../../../lib/runtime/ports.ts";
 import { ratesOf } from "../../../lib/settings/rates.ts";
 import { loadEvents } from "../../../lib/store/events/event_store.ts";
-import { makeRelayedEvents } from "../../../routes/api/relayed_events.ts";
+import { makeRelayedEvents } from "../../../actors/ingest/relayed_events.ts";
 import { limiterOf } from "../../../routes/app.ts";
 import { type Api, withApi } from "../../api/support.ts";
 import { PgServer, whyNoPostgres } from "../../support/postgres.ts";

@@ -5,10 +5,9 @@ import { customOwner } from "../../../actors/outbox/custom_owner.ts";
 import { API_VERSION, envelopeHead } from "../../../lib/envelope.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import type { TenantId } from "../../../lib/ids.ts";
+import { givenId, tenantRef } from "../../../lib/json/id_schemas.ts";
 import { MAX_ENVELOPE_BYTES } from "../../../lib/limits.ts";
 import { PgError } from "../../../lib/postgres/connection.ts";
-import { givenId } from "../../../routes/server/schemas.ts";
-import { tenantRef } from "../../../routes/server/table.ts";
 import { emit, outbox, postgres } from "./outbox_world.ts";
 
 const ULID = "01K6H0Q2V9ZC3M5N7P9R1S3T5V";

@@ -1,7 +1,4 @@
-/**
- * The messages of values that a schema refuses, in the words of the rest of the API. A schema's own
- * message comes first. Pure.
- */
+/** Validation messages in the wording of the API. A schema's own message takes precedence. Pure. */
 import type * as z from "zod";
 
 const TYPES: Record<string, string> = {
@@ -16,7 +13,7 @@ const TYPES: Record<string, string> = {
 };
 
 /** The message of one refusal. Undefined leaves it to zod. Given to `safeParse` as its `error`. */
-export function say(issue: z.core.$ZodRawIssue): string | undefined {
+export function validationMessage(issue: z.core.$ZodRawIssue): string | undefined {
   switch (issue.code) {
     case "invalid_type":
       if (issue.input === undefined) return "is required";

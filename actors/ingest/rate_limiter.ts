@@ -1,14 +1,14 @@
 /**
- * Who may send how much, in memory: a bucket fills with what somebody sends, and drains steadily. While it is full, requests are
- * refused with 429. The answer says which limit it is, its value, and when there is room again.
+ * Leaky-bucket rate limits, in memory: a bucket fills with what a caller sends and drains steadily. While it is full,
+ * requests are refused with 429, which names the limit, its value and when to retry.
  *
  * Each instance counts for itself. An address is only a key in a map: it is never logged and never a label.
  */
-import { ApiError } from "../../../lib/errors.ts";
-import { EVENT_BURST_S, FAILED_AUTH_PER_MINUTE, SECOND_MS } from "../../../lib/limits.ts";
-import type { Timers } from "../../../lib/runtime/ports.ts";
-import type { Rates } from "../../../lib/settings/rates.ts";
-import { Places } from "./turns.ts";
+import { ApiError } from "../../lib/errors.ts";
+import { EVENT_BURST_S, FAILED_AUTH_PER_MINUTE, SECOND_MS } from "../../lib/limits.ts";
+import type { Timers } from "../../lib/runtime/ports.ts";
+import type { Rates } from "../../lib/settings/rates.ts";
+import { FairSemaphore } from "./fair_semaphore.ts";
 
 const MAX_BUCKETS = 20_000;
 
@@ -30,7 +30,7 @@ interface Bucket {
 }
 
 export interface RateLimiter {
-  readonly places: Places;
+  readonly semaphore: FairSemaphore;
   /**
    * Fills a bucket that is not full. One that has room for one takes any amount: then it is over-full, and the
    * next ones wait for longer.
@@ -82,7 +82,7 @@ export function makeRateLimiter(
   }
 
   return {
-    places: new Places(timers),
+    semaphore: new FairSemaphore(timers),
     take(name, id, amount = 1, limit = limits[name]) {
       const bucket = bucketOf(name, id, limit);
       if (limit === 0) return {};

@@ -1,29 +1,20 @@
 /**
- * How a request that makes events is let in. It takes of its tenant's limits what it brings, and then a place
- * (`turns.ts`) for the work it causes.
+ * Admission control for one request that brings events. It charges the tenant's rate limits, and then acquires
+ * permits (`fair_semaphore.ts`) for the work that the request causes.
  *
- * The limits are asked before the body is read, for as much as the body may hold. What was too much is given back
- * once the events are counted. A request that is refused has cost its bytes and one event.
+ * Where the tenant is known, its limits are charged before the body is read, for as much as the body may hold. The
+ * excess is refunded once the events are counted. A refused request costs its bytes and one event.
  *
- * With a key that reaches several tenants the body may name them. Then a large body waits in the key's line to be
- * read, and a small one is read at once. After that each tenant's limits are asked for its part (`shared`).
+ * A principal that reaches several tenants may name them in the body. A large body then waits in the principal's
+ * queue before it is parsed, and a small one is parsed at once. Each tenant is charged afterwards (`shared`).
  */
-import { ApiError } from "../../../lib/errors.ts";
-import type { TenantId } from "../../../lib/ids.ts";
-import { readingMs } from "../../../lib/json/large.ts";
-import { MAX_BODY_BYTES, QUICK_MS } from "../../../lib/limits.ts";
-import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { holds } from "../../../actors/accounts/reach.ts";
-import type { RateLimiter } from "./rate_limit.ts";
-import type { Route } from "../table.ts";
-
-/**
- * Whether a request of this key is let in for its events. All others, and those that lack the permission, count
- * as requests of the key.
- */
-export const bringsEvents = (row: Route, key: KeyRow): boolean =>
-  row.events !== null && row.permission !== "public" && holds(key, row.permission);
+import { ApiError } from "../../lib/errors.ts";
+import type { TenantId } from "../../lib/ids.ts";
+import { readingMs } from "../../lib/json/large.ts";
+import { QUICK_MS } from "../../lib/limits.ts";
+import type { TenantRow } from "../../lib/store/rows/tenants.ts";
+import type { Principal } from "../accounts/principal.ts";
+import type { RateLimiter } from "./rate_limiter.ts";
 
 const LEFT = "ratelimit-remaining";
 
@@ -34,39 +25,45 @@ export interface Share {
   bytes: number;
 }
 
+/** The most that a request can bring, as far as is known before its body is read. */
+export interface UpperBound {
+  events: number;
+  bytes(): number;
+}
+
 export class Admission {
   /** Whose limits were asked. */
   #tenant: TenantId | null = null;
   /** What was taken of them. */
   #events = 0;
   #bytes = 0;
-  /** In whose line it waited for its place. */
-  #line: string | null = null;
-  #leave = () => {};
+  /** The queue in which it waited for permits. */
+  #queue: string | null = null;
+  #release = () => {};
 
-  /** @param headers of the answer: `RateLimit-*` join them. */
+  /** @param headers of the response: `RateLimit-*` are added to them */
   constructor(
     readonly limiter: RateLimiter,
-    readonly row: Route,
-    readonly request: Request,
-    readonly key: KeyRow,
-    readonly headers: Record<string, string>,
+    readonly principal: Principal,
+    readonly atMost: UpperBound,
+    readonly headers: Record<string, string> = {},
   ) {}
 
   /**
-   * A key of one tenant is known before anything is read.
+   * A principal of one tenant is known before anything is read.
    * @param rowOf finds a tenant's row, which may be a few seconds old
    * @throws ApiError 429 `rate_limited`
    */
   async begin(rowOf: (tenant: TenantId) => Promise<TenantRow>): Promise<void> {
-    if (this.key.tenant_id !== null) this.found(await rowOf(this.key.tenant_id));
+    const { scope } = this.principal;
+    if (scope.level === "tenant") this.found(await rowOf(scope.tenant));
   }
 
   /** The tenant that the request names is found. @throws ApiError 429 `rate_limited` */
   found(tenant: TenantRow): void {
     if (this.#tenant !== null) return;
     this.#tenant = tenant.id;
-    const share = { tenant, events: this.row.events!.atMost, bytes: mostBytesOf(this.request) };
+    const share = { tenant, events: this.atMost.events, bytes: this.atMost.bytes() };
     Object.assign(this.headers, this.#take(share));
     this.#events = share.events;
     this.#bytes = share.bytes;
@@ -84,20 +81,20 @@ export class Admission {
     return left;
   }
 
-  /** The body is there. Waits for a place to work on it. */
+  /** The body is there. Waits for permits to work on it. */
   async arrived(bytes: number): Promise<void> {
     if (this.#tenant !== null) {
       this.#correct(this.#events, bytes);
-      await this.#enter(this.#tenant, this.#events, bytes);
-    } else if (readingMs(bytes) > QUICK_MS) await this.#enter(this.key.id, this.row.events!.atMost, bytes);
+      await this.#acquire(this.#tenant, this.#events, bytes);
+    } else if (readingMs(bytes) > QUICK_MS) await this.#acquire(this.principal.id, this.atMost.events, bytes);
   }
 
-  async #enter(line: string, events: number, bytes: number): Promise<void> {
-    if (line === this.#line) return;
+  async #acquire(queue: string, events: number, bytes: number): Promise<void> {
+    if (queue === this.#queue) return;
     this.end();
-    this.#leave = () => {};
-    this.#line = line;
-    this.#leave = await this.limiter.places.enter(line, events, bytes);
+    this.#release = () => {};
+    this.#queue = queue;
+    this.#release = await this.limiter.semaphore.acquire(queue, events, bytes);
   }
 
   counted(events: number): void {
@@ -105,7 +102,7 @@ export class Admission {
   }
 
   /**
-   * The body has told whose its events are. If they are all of one tenant, the rest of the work waits in its line.
+   * The body has told whose its events are. If they are all of one tenant, the rest of the work waits in its queue.
    * So what a key brings for one tenant holds up none of its others.
    * @returns why a tenant's events are refused: 429 `rate_limited`
    * @throws ApiError 429 when there is none in reach, and the key may make no more requests
@@ -122,27 +119,33 @@ export class Admission {
         refusals.set(share.tenant.id, error);
       }
     }
-    if (shares.length === 0) this.limiter.take("key", this.key.id);
+    if (shares.length === 0) this.limiter.take("key", this.principal.id);
     const taken = shares.filter(({ tenant }) => !refusals.has(tenant.id)), [one] = taken;
     const sum = (of: "events" | "bytes") => taken.reduce((sum, share) => sum + share[of], 0);
-    if (one) await this.#enter(taken.length === 1 ? one.tenant.id : this.key.id, sum("events"), sum("bytes"));
+    if (one) {
+      await this.#acquire(
+        taken.length === 1 ? one.tenant.id : this.principal.id,
+        sum("events"),
+        sum("bytes"),
+      );
+    }
     return refusals;
   }
 
   /** Counts as a request of the key, as it would without an event. @throws ApiError 429 `rate_limited` */
-  makesTenant(): void {
-    this.limiter.take("key", this.key.id);
+  createsTenant(): void {
+    this.limiter.take("key", this.principal.id);
   }
 
   /** When a refused request named no tenant in reach, it was a request of its key. @throws ApiError 429 `rate_limited` */
   refused(): void {
-    if (this.#tenant === null) this.limiter.take("key", this.key.id);
+    if (this.#tenant === null) this.limiter.take("key", this.principal.id);
     else this.#correct(Math.min(1, this.#events), this.#bytes);
   }
 
   /** The request has its answer. */
   end(): void {
-    this.#leave();
+    this.#release();
   }
 
   #correct(events: number, bytes: number): void {
@@ -152,10 +155,4 @@ export class Admission {
     this.#events = events;
     this.#bytes = bytes;
   }
-}
-
-function mostBytesOf({ body, headers }: Request): number {
-  if (body === null) return 0;
-  const declared = headers.get("content-length") ?? "";
-  return /^\d+$/.test(declared) ? Math.min(Number(declared), MAX_BODY_BYTES) : MAX_BODY_BYTES;
 }

@@ -1,6 +1,6 @@
 /**
- * Events of any tenants and owners, brought by one request. Each is taken or refused by itself. Those of one owner
- * stay in order. Up to a hundred of them are one command, and commands share commits.
+ * Appends validated events of any tenants and owners. Each is accepted or refused by itself, and those of one owner
+ * stay in order. Up to a hundred of them form one command, and commands share commits.
  */
 import { ApiError } from "../../lib/errors.ts";
 import type { EventId, GivenId, TenantId } from "../../lib/ids.ts";
@@ -8,9 +8,9 @@ import { JsonText } from "../../lib/json.ts";
 import { MAX_BATCH_EVENTS } from "../../lib/limits.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import { isNobody, nobody, type OwnerRef } from "../../lib/store/rows/owners.ts";
-import { type CustomEvent, customOwner } from "./custom_owner.ts";
-import type { EventTypes } from "./event_types.ts";
-import type { Owners, Tx } from "./owner.ts";
+import { type CustomEvent, customOwner } from "../outbox/custom_owner.ts";
+import type { EventTypes } from "../outbox/event_types.ts";
+import type { Owners, Tx } from "../outbox/owner.ts";
 
 export interface SentEvent extends CustomEvent {
   tenant: TenantId;
@@ -19,7 +19,7 @@ export interface SentEvent extends CustomEvent {
 }
 
 /** An event that is in the store. */
-export interface Taken {
+export interface AcceptedEvent {
   tenant: TenantId;
   id: EventId;
   event_id: GivenId | null;
@@ -29,32 +29,32 @@ export interface Taken {
   duplicate: boolean;
 }
 
-export interface ManyEventsDeps {
+export interface AppendDeps {
   owners: Pick<Owners, "expect" | "maxReads">;
-  /** `Owners.run`. `places`: of the command's events in the request. */
-  run<T>(owner: OwnerRef, command: (tx: Tx) => Promise<T>, places: number[]): Promise<T>;
+  /** `Owners.run`. `indexes`: of the command's events in the request. */
+  run<T>(owner: OwnerRef, command: (tx: Tx) => Promise<T>, indexes: number[]): Promise<T>;
   types: EventTypes;
   budget: Budget;
   /** Absent: an event that is refused holds up no other. */
-  line?: Line | undefined;
+  blocked?: BlockedOwners | undefined;
 }
 
-/** Where the later events of an owner wait for one that was refused. */
-export class Line {
-  /** By owner: the place of the first event that was refused. */
+/** Head-of-line blocking: once an event is refused, its owner's later events in the request are held back. */
+export class BlockedOwners {
+  /** By owner: the index of the first event that was refused. */
   readonly #refused = new Map<string, number>();
 
-  /** @param owners whose each event is, by its place. Undefined: it has none, and waits for nobody. */
+  /** @param owners whose each event is, by its index. Undefined: it has none, and waits for nobody. */
   constructor(readonly owners: readonly (string | undefined)[]) {}
 
-  refuse(place: number): void {
-    const owner = this.owners[place];
-    if (owner !== undefined) this.#refused.set(owner, Math.min(place, this.#refused.get(owner) ?? place));
+  refuse(index: number): void {
+    const owner = this.owners[index];
+    if (owner !== undefined) this.#refused.set(owner, Math.min(index, this.#refused.get(owner) ?? index));
   }
 
-  holds(place: number): boolean {
-    const owner = this.owners[place];
-    return owner !== undefined && (this.#refused.get(owner) ?? place) < place;
+  holds(index: number): boolean {
+    const owner = this.owners[index];
+    return owner !== undefined && (this.#refused.get(owner) ?? index) < index;
   }
 }
 
@@ -68,7 +68,7 @@ const heldBack = () =>
 /** Events of an owner that are one command. */
 interface Group {
   owner: OwnerRef;
-  places: number[];
+  indexes: number[];
   events: CustomEvent[];
   chars: number;
 }
@@ -79,35 +79,35 @@ const MAX_GROUP_CHARS = 100_000;
 const AT_ONCE = 100;
 
 /**
- * @param sent by their places in the request
- * @returns what became of each, by its place
+ * @param sent by their indexes in the request
+ * @returns what became of each, by its index
  * @throws what the store throws. Some events may have been taken then.
  */
-export async function appendMany(
-  d: ManyEventsDeps,
+export async function appendEvents(
+  d: AppendDeps,
   sent: ReadonlyMap<number, SentEvent>,
-): Promise<Map<number, Taken | ApiError>> {
-  const ends = new Map<number, Taken | ApiError>();
-  const good: [place: number, owner: OwnerRef, event: CustomEvent][] = [];
-  for (const [place, event] of sent) {
+): Promise<Map<number, AcceptedEvent | ApiError>> {
+  const results = new Map<number, AcceptedEvent | ApiError>();
+  const good: [index: number, owner: OwnerRef, event: CustomEvent][] = [];
+  for (const [index, event] of sent) {
     try {
-      if (d.line?.holds(place)) throw heldBack();
+      if (d.blocked?.holds(index)) throw heldBack();
       const owner = event.owner === undefined
         ? nobody(event.tenant)
         : customOwner(event.tenant, event.owner, "owner");
       if (sent.size === 1) d.owners.expect(owner); // reads its counter meanwhile
       await d.types.check(event.tenant, event.type, event.data, "", d.budget);
-      good.push([place, owner, event]);
+      good.push([index, owner, event]);
     } catch (error) {
-      ends.set(place, refusal(error));
-      d.line?.refuse(place);
+      results.set(index, refusal(error));
+      d.blocked?.refuse(index);
     }
   }
   const groups = grouped(good, d.owners.maxReads), last = new Map<string, Promise<void>>();
   const start = (group: Group): Promise<void> => {
-    if (d.line === undefined || isNobody(group.owner)) return append(d, group, ends);
+    if (d.blocked === undefined || isNobody(group.owner)) return append(d, group, results);
     const owner = nameOf(group.owner), before = last.get(owner) ?? Promise.resolve();
-    const done = before.then(() => append(d, group, ends));
+    const done = before.then(() => append(d, group, results));
     last.set(owner, done);
     return done;
   };
@@ -117,39 +117,43 @@ export async function appendMany(
     );
     for (const one of done) if (one.status === "rejected") throw one.reason;
   }
-  return ends;
+  return results;
 }
 
 const nameOf = (owner: OwnerRef): string => `${owner.tenant} ${owner.id}`;
 
 function grouped(events: Iterable<[number, OwnerRef, CustomEvent]>, maxReads: number): Group[] {
   const groups: Group[] = [], open = new Map<string, Group>();
-  for (const [place, owner, event] of events) {
+  for (const [index, owner, event] of events) {
     const name = nameOf(owner);
     const chars = event.data instanceof JsonText ? event.data.text.length : 0;
     // Without an owner's counter the commit checks each `event_id`, and the request's Idempotency-Key.
     const most = isNobody(owner) ? Math.min(MAX_BATCH_EVENTS, maxReads - 1) : MAX_BATCH_EVENTS;
     let group = open.get(name);
     if (group === undefined || group.events.length === most || group.chars + chars > MAX_GROUP_CHARS) {
-      open.set(name, group = { owner, places: [], events: [], chars: 0 });
+      open.set(name, group = { owner, indexes: [], events: [], chars: 0 });
       groups.push(group);
     }
-    group.places.push(place);
+    group.indexes.push(index);
     group.events.push(event);
     group.chars += chars;
   }
   return groups;
 }
 
-async function append(d: ManyEventsDeps, group: Group, ends: Map<number, Taken | ApiError>): Promise<void> {
+async function append(
+  d: AppendDeps,
+  group: Group,
+  results: Map<number, AcceptedEvent | ApiError>,
+): Promise<void> {
   try {
-    if (d.line?.holds(group.places[0]!)) throw heldBack();
-    const taken = await d.run(group.owner, async (tx) => {
-      const taken: Taken[] = [];
+    if (d.blocked?.holds(group.indexes[0]!)) throw heldBack();
+    const accepted = await d.run(group.owner, async (tx) => {
+      const accepted: AcceptedEvent[] = [];
       for (const { type, data, event_id } of group.events) {
         const made = await tx.append({ type, data, ...event_id !== undefined && { event_id } });
         const { id, duplicate, sequence } = made;
-        taken.push({
+        accepted.push({
           tenant: group.owner.tenant,
           id,
           event_id: made.event_id,
@@ -158,13 +162,13 @@ async function append(d: ManyEventsDeps, group: Group, ends: Map<number, Taken |
           duplicate,
         });
       }
-      return taken;
-    }, group.places);
-    group.places.forEach((place, i) => ends.set(place, taken[i]!));
+      return accepted;
+    }, group.indexes);
+    group.indexes.forEach((index, i) => results.set(index, accepted[i]!));
   } catch (error) {
-    for (const place of group.places) {
-      ends.set(place, refusal(error));
-      d.line?.refuse(place);
+    for (const index of group.indexes) {
+      results.set(index, refusal(error));
+      d.blocked?.refuse(index);
     }
   }
 }

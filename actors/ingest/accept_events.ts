@@ -1,0 +1,149 @@
+/**
+ * Ingestion: accepts events of any tenants and owners within a principal's scope, each with a result of its own.
+ * `POST /v1/events`, its batch form and the PostgreSQL relay all enter here.
+ *
+ *   validate ─▶ find tenants ─▶ create new ones ─▶ charge rate limits ─▶ check types, drop duplicates, append
+ */
+import { ApiError } from "../../lib/errors.ts";
+import type { TenantId } from "../../lib/ids.ts";
+import type { JsonText } from "../../lib/json.ts";
+import { cuttingMs } from "../../lib/json/large.ts";
+import type { Budget } from "../../lib/runtime/budget.ts";
+import { partnerOf } from "../accounts/principal.ts";
+import { customOwner } from "../outbox/custom_owner.ts";
+import type { EventTypes } from "../outbox/event_types.ts";
+import type { Owners } from "../outbox/owner.ts";
+import type { Admission, Share } from "./admission.ts";
+import {
+  type AcceptedEvent,
+  type AppendDeps,
+  appendEvents,
+  BlockedOwners,
+  refusal,
+  type SentEvent,
+} from "./append_events.ts";
+import { type ParsedEvent, parseEvent } from "./event_schema.ts";
+import {
+  createNamedTenant,
+  findTenant,
+  resolveTenants,
+  type TenantDeps,
+  type Tenants,
+} from "./resolve_tenants.ts";
+
+export interface IngestDeps extends TenantDeps {
+  owners: Owners;
+  eventTypes: EventTypes;
+}
+
+export type IngestResult = AcceptedEvent | ApiError;
+
+/** Records with each commit which events it accepted, so that a repeated request resumes where the first one ended. */
+export interface Checkpoints {
+  /** The commits of an earlier try. `places` are the indexes of their events in the request. */
+  earlier<T>(): Promise<{ places: number[]; result: T }[]>;
+  run: AppendDeps["run"];
+}
+
+export interface IngestRequest {
+  /** Holds the principal that sends, and charges the rate limits. The caller ends it. */
+  admission: Admission;
+  budget: Budget;
+  /** After a refused event, its owner's later events are refused with `held_back`. */
+  inOrder?: boolean | undefined;
+  /** Present under an idempotency key. */
+  checkpoints?: Checkpoints | null;
+  /** Events that the caller has refused already, by index. */
+  refused?: ReadonlyMap<number, ApiError>;
+}
+
+/**
+ * @param events as the producer wrote them, each in the shape of `sentEvent`
+ * @returns a result for each, in their order
+ * @throws ApiError 429 when no event names a tenant in reach and the principal is over its request limit. Also what
+ * the store throws: some events may have been accepted then.
+ */
+export async function acceptEvents(
+  d: IngestDeps,
+  request: IngestRequest,
+  events: readonly JsonText[],
+): Promise<IngestResult[]> {
+  const { admission, budget, checkpoints } = request;
+  const results = new Map<number, IngestResult>(request.refused), parsed = new Map<number, ParsedEvent>();
+  for (const { places, result } of await checkpoints?.earlier<AcceptedEvent[]>() ?? []) {
+    places.forEach((index, i) => results.set(index, result[i]!));
+  }
+  for (const [index, json] of events.entries()) {
+    if (results.has(index)) continue;
+    const event = await budget.run(cuttingMs(json.text.length), () => parseEvent(json));
+    if (event instanceof ApiError) results.set(index, event);
+    else parsed.set(index, event);
+  }
+
+  const known = await resolveTenants(parsed.values(), (name) => findTenant(d, admission.principal, name));
+  const ofNewTenants: ParsedEvent[] = [];
+  for (const [index, event] of parsed) {
+    if (known.get(event.tenant) !== null) continue;
+    try {
+      await checkForNewTenant(d, request, event);
+      ofNewTenants.push(event);
+    } catch (error) {
+      results.set(index, refusal(error));
+      parsed.delete(index);
+    }
+  }
+  const created = await resolveTenants(ofNewTenants, (name) => createNamedTenant(d, admission, name!));
+  const tenants = new Map([...known, ...created]);
+
+  const overLimit = await admission.shared(sharesOf(parsed, events, tenants));
+  const admitted = new Map<number, SentEvent>();
+  for (const [index, event] of parsed) {
+    const tenant = tenants.get(event.tenant)!;
+    if (tenant instanceof ApiError) results.set(index, tenant);
+    else if (overLimit.has(tenant.id)) results.set(index, overLimit.get(tenant.id)!);
+    else admitted.set(index, { ...event, tenant: tenant.id });
+  }
+
+  const blocked = request.inOrder ? new BlockedOwners(events.map(ownerNamedIn)) : undefined;
+  for (const [index, result] of results) if (result instanceof ApiError) blocked?.refuse(index);
+  const { owners, eventTypes: types } = d, runner = checkpoints ?? owners;
+  const run: AppendDeps["run"] = (...command) => runner.run(...command);
+  const appended = await appendEvents({ owners, types, budget, run, blocked }, admitted);
+  return events.map((_, index) => (appended.get(index) ?? results.get(index))!);
+}
+
+/** Checks owner and type before the tenant exists, so that a refused event creates no tenant. @throws ApiError */
+function checkForNewTenant(
+  d: IngestDeps,
+  { admission, budget }: IngestRequest,
+  { tenant, owner, type, data }: ParsedEvent,
+): Promise<unknown> {
+  if (owner !== undefined) customOwner(tenant!, owner, "owner");
+  return d.eventTypes.check(partnerOf(admission.principal) ?? "platform", type, data, "", budget);
+}
+
+/** The owner that an event names, valid or not. */
+function ownerNamedIn({ value }: JsonText): string | undefined {
+  const { tenant, owner } = value as Partial<Record<string, unknown>> ?? {};
+  return typeof owner === "string" ? JSON.stringify([tenant, owner]) : undefined;
+}
+
+/** Events and bytes by tenant. */
+function sharesOf(
+  events: ReadonlyMap<number, ParsedEvent>,
+  texts: readonly JsonText[],
+  tenants: Tenants,
+): Share[] {
+  const shares = new Map<TenantId, Share>();
+  for (const [index, event] of events) {
+    const tenant = tenants.get(event.tenant)!;
+    if (tenant instanceof ApiError) continue;
+    const share = shares.get(tenant.id) ?? { tenant, events: 0, bytes: 0 };
+    shares.set(tenant.id, {
+      tenant,
+      events: share.events + 1,
+      bytes: share.bytes + texts[index]!.text.length,
+    });
+  }
+  return [...shares.values()];
+}

@@ -1,0 +1,45 @@
+/** The shape of an event as a producer sends it. The API's documentation is generated from these schemas. */
+import * as z from "zod";
+import { type ApiError, invalidRequest } from "../../lib/errors.ts";
+import { type JsonText, membersOf } from "../../lib/json.ts";
+import { givenId, tenantRef } from "../../lib/json/id_schemas.ts";
+import { fieldErrors, validate } from "../../lib/json/validate.ts";
+
+/** This limit counts characters. The actor checks the one that counts bytes. */
+export const ownerKey = z.string().min(1).max(256);
+
+export const newEvent = z.strictObject({
+  type: z.string().min(1).max(128),
+  data: z.unknown().meta({ description: "What the type's schema accepts. Sent on exactly as written." }),
+  event_id: givenId.optional().meta({
+    description:
+      "An id of your own, made from what happened. Seen before by this owner, nothing is appended and " +
+      "the first event is answered. Receivers do not see it.",
+  }),
+});
+
+export const sentEvent = newEvent.extend({
+  tenant: tenantRef.optional().meta({
+    description:
+      "The tenant: its id (`ten_…`) or your own id of it. One that is new is made, if the key may. A tenant's " +
+      "own key can leave it out.",
+  }),
+  owner: ownerKey.optional().meta({
+    description:
+      "What the event happened to, such as an order. Its events are numbered. Without it there is no order.",
+  }),
+});
+export type ParsedEvent = z.output<typeof sentEvent>;
+
+/** Validates one event. Its `data` stays the text that the producer wrote (O3). */
+export function parseEvent(json: JsonText): ParsedEvent | ApiError {
+  const result = validate(sentEvent, json.value);
+  if (!result.success) {
+    return invalidRequest(
+      fieldErrors(result.error).map(({ path, message }) => ({ path: path || "body", message })),
+    );
+  }
+  const data = membersOf(json)!.get("data");
+  if (data === undefined) return invalidRequest([{ path: "data", message: "is required" }]);
+  return { ...result.data as ParsedEvent, data };
+}

@@ -1,0 +1,51 @@
+/**
+ * Ingestion for a relay in this process, which brings events from an application's database. They are accepted as
+ * by `POST /v1/events/batch` with `in_order`: under their tenants' limits, but without HTTP or an API key.
+ */
+import { ApiError } from "../../lib/errors.ts";
+import { readJson } from "../../lib/json.ts";
+import { readLargeJson } from "../../lib/json/large.ts";
+import { MAX_SENT_EVENTS } from "../../lib/limits.ts";
+import type { Budget } from "../../lib/runtime/budget.ts";
+import type { Away } from "../../lib/store/away.ts";
+import type { Principal } from "../accounts/principal.ts";
+import { refusalThere, type RelayDeps } from "../outbox/relay/relay.ts";
+import { acceptEvents, type IngestDeps } from "./accept_events.ts";
+import { Admission } from "./admission.ts";
+import { refusal } from "./append_events.ts";
+import type { RateLimiter } from "./rate_limiter.ts";
+
+export interface RelayedEventsDeps extends IngestDeps {
+  budgetOf(callerId: string): Budget;
+  away: Pick<Away, "unless">;
+}
+
+/** The operator configures a relay, so it reaches every tenant. */
+const RELAY: Principal = { id: "outbox", scope: { level: "platform" }, mayCreateTenants: true };
+
+export function makeRelayedEvents(d: RelayedEventsDeps, limiter: RateLimiter): RelayDeps["send"] {
+  // No client waits for a response, so each piece of work has a budget of its own.
+  const budget: Budget = { run: (...work) => d.budgetOf(RELAY.id).run(...work) };
+
+  return async (texts) => {
+    const refused = new Map<number, ApiError>();
+    const events = await Promise.all(texts.map(async (text, index) => {
+      try {
+        return await readLargeJson(text, budget.run);
+      } catch (error) {
+        refused.set(index, refusal(error));
+        // PostgreSQL accepts more as JSON than we do. The owner tells which later events are held back.
+        const { tenant, owner } = JSON.parse(text);
+        return readJson(JSON.stringify({ tenant, owner }));
+      }
+    }));
+    const admission = new Admission(limiter, RELAY, { events: MAX_SENT_EVENTS, bytes: () => 0 });
+    const request = { admission, budget, inOrder: true, refused };
+    try {
+      const results = await d.away.unless("write", () => acceptEvents(d, request, events));
+      return results.map((result) => result instanceof ApiError ? refusalThere(result) : null);
+    } finally {
+      admission.end();
+    }
+  };
+}

@@ -1,0 +1,76 @@
+/** Resolves the tenants that events name: by our id or the application's own, within the principal's scope (S1). */
+import { type ApiError, invalidRequest, notFound } from "../../lib/errors.ts";
+import { parseId, type TenantId } from "../../lib/ids.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import type { TenantRow } from "../../lib/store/rows/tenants.ts";
+import type { Principal } from "../accounts/principal.ts";
+import type { TenantNames } from "../accounts/tenant_names.ts";
+import { tenantOf } from "../accounts/tenancy.ts";
+import type { Owners } from "../outbox/owner.ts";
+import type { Admission } from "./admission.ts";
+import { refusal } from "./append_events.ts";
+
+export interface TenantDeps {
+  kv: Kv;
+  owners: Pick<Owners, "tenantOf">;
+  tenantNames: TenantNames;
+}
+
+/** A tenant as an event names it. Undefined: the principal's own. */
+type TenantName = TenantId | undefined;
+
+/** By name. A tenant that is missing or out of reach is a refusal. Null: it has yet to be created. */
+export type Tenants = Map<TenantName, TenantRow | ApiError | null>;
+
+/** Concurrent look-ups of one request. Other requests wait behind these reads (F1). */
+const LOOKED_UP_AT_ONCE = 10;
+
+/** Looks up each tenant that the events name, once. An `ApiError` from `find` becomes that tenant's refusal. */
+export async function resolveTenants(
+  events: Iterable<{ tenant?: TenantName }>,
+  find: (name: TenantName) => Promise<TenantRow | null>,
+): Promise<Tenants> {
+  const names = [...new Set(Array.from(events, ({ tenant }) => tenant))];
+  const found: Tenants = new Map();
+  for (let i = 0; i < names.length; i += LOOKED_UP_AT_ONCE) {
+    await Promise.all(
+      names.slice(i, i + LOOKED_UP_AT_ONCE).map(async (name) => {
+        found.set(name, await find(name).catch(refusal));
+      }),
+    );
+  }
+  return found;
+}
+
+/**
+ * @returns null when there is no such tenant yet and the principal may create it
+ * @throws ApiError 404, the same for a tenant that is missing and for one that is out of reach
+ */
+export async function findTenant(
+  d: TenantDeps,
+  principal: Principal,
+  name: TenantName,
+): Promise<TenantRow | null> {
+  const { scope } = principal, own = scope.level === "tenant" ? scope.tenant : null;
+  const id = name === undefined ? own : await d.tenantNames.idOf(principal, name);
+  if (id === null) {
+    throw invalidRequest([{ path: "tenant", message: "is required: the key reaches several tenants" }]);
+  }
+  if (parseId("tenant", id) === null && principal.mayCreateTenants) return null;
+  if (scope.level === "platform" || id === own) return await d.owners.tenantOf(id);
+  // Not from the cache: the response time must not reveal whether a tenant out of reach exists.
+  const tenant = await tenantOf(d.kv, id);
+  if (scope.level === "partner" && tenant?.partner_id === scope.partner) return tenant;
+  throw notFound("tenant");
+}
+
+/** Creates a tenant on first use. For a partner that counts as a request against its rate limit. */
+export async function createNamedTenant(
+  d: TenantDeps,
+  admission: Admission,
+  name: TenantId,
+): Promise<TenantRow> {
+  const { principal } = admission;
+  if (principal.scope.level === "partner") admission.createsTenant();
+  return await d.owners.tenantOf(await d.tenantNames.idOrMade(principal, name));
+}

@@ -1,0 +1,33 @@
+/** Puts HTTP requests that bring events under admission control (`actors/ingest/admission.ts`). */
+import { principalOf } from "../../actors/accounts/principal.ts";
+import { holds } from "../../actors/accounts/reach.ts";
+import { Admission } from "../../actors/ingest/admission.ts";
+import type { RateLimiter } from "../../actors/ingest/rate_limiter.ts";
+import { MAX_BODY_BYTES } from "../../lib/limits.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
+import type { Route } from "./table.ts";
+
+/**
+ * Whether a request of this key is let in for its events. All others, and those that lack the permission, count
+ * as requests of the key.
+ */
+export const bringsEvents = (row: Route, key: KeyRow): boolean =>
+  row.events !== null && row.permission !== "public" && holds(key, row.permission);
+
+/** @param headers of the response: `RateLimit-*` are added to them */
+export function admissionOf(
+  limiter: RateLimiter,
+  row: Route,
+  request: Request,
+  key: KeyRow,
+  headers: Record<string, string>,
+): Admission {
+  const atMost = { events: row.events!.atMost, bytes: () => mostBytesOf(request) };
+  return new Admission(limiter, principalOf(key), atMost, headers);
+}
+
+function mostBytesOf({ body, headers }: Request): number {
+  if (body === null) return 0;
+  const declared = headers.get("content-length") ?? "";
+  return /^\d+$/.test(declared) ? Math.min(Number(declared), MAX_BODY_BYTES) : MAX_BODY_BYTES;
+}
