@@ -74,3 +74,14 @@ export const SOMETIMES: readonly string[] = [
   ...["claim", "deliver", "fan_out", "heartbeat", "open", "pump", "record", "secret", "sweep", "give_back"]
     .map((what) => `fault_in_${what}`),
 ];
+
+/**
+ * Those that fewer than 1 seed in 100 reaches. Any change to the order of commits gives the seeds other traces, so 500
+ * seeds would miss one of them by chance. A run of 2,000 requires them.
+ */
+export const RARE: readonly string[] = [
+  "ended_early",
+  "disabled_failing",
+  "recovery_stopped",
+  "fault_in_give_back",
+];

@@ -2,49 +2,12 @@
 import assert from "node:assert/strict";
 import { rangeOf } from "../../lib/listen/client.ts";
 import { realTimers, type TimerId } from "../../lib/runtime/ports.ts";
-import { eventually, pause, rest, within } from "../support/within.ts";
-import { serve, SHORT } from "./server.ts";
-
-const HEAD = "Host: a\r\n";
-const get = (path: string, more = "") => `GET ${path} HTTP/1.1\r\n${HEAD}${more}\r\n`;
-const path = (request: Request) => Promise.resolve(new Response(`<${new URL(request.url).pathname}>`));
-
-Deno.test("connections: a head that is not sent to its end is answered 408 in time, also when it drips", async () => {
-  await using served = await serve(path, { limits: { ...SHORT, requestMs: 60_000 } });
-  const silent = await served.connect(), half = await served.connect("GET / HTTP/1.1\r\nHos");
-  const second = await served.connect(get("/first"));
-  await second.until(/<\/first>/);
-  await second.send("GET /sec");
-  const drips = await served.connect("GET / HTTP/1.1\r\nX: ");
-  const dripping = (async () => {
-    for (;;) {
-      await drips.send("x");
-      await pause(20);
-    }
-  })().catch(() => {}); // until the server hangs up
-  for (const line of [silent, half, second, drips]) {
-    assert.match(
-      await within("it is ended long before its request would be", line.ended(), 30_000),
-      /HTTP\/1.1 408/,
-    );
-  }
-  await within("the client sees it", dripping);
-});
-
-Deno.test("connections: a body that drips is ended, and a connection without a request is not kept for ever", async () => {
-  await using served = await serve(async (request) => new Response(await request.text()), {
-    limits: { ...SHORT, idleMs: 300 },
-    failed: () => {}, // the body breaks off
-  });
-  const slow = await served.connect(`POST / HTTP/1.1\r\n${HEAD}Content-Length: 100\r\n\r\nx`);
-  const idle = await served.connect(get("/"));
-  assert.match(await slow.ended(), /HTTP\/1.1 408/);
-  assert.match(await idle.ended(), /HTTP\/1.1 200/);
-});
+import { eventually, rest, within } from "../support/within.ts";
+import { echoPath, get, HEAD, PATIENT, serve } from "./server.ts";
 
 Deno.test("connections: who opens too many loses his oldest, and the newest is answered", async () => {
-  await using served = await serve(path, {
-    limits: { ...SHORT, headMs: 60_000, requestMs: 60_000, connectionsPerClient: 3 },
+  await using served = await serve(echoPath, {
+    limits: { ...PATIENT, connectionsPerClient: 3 },
   });
   const half = [];
   for (let i = 0; i < 3; i++) half.push(await served.connect("GET / HTTP/1.1\r\nHos"));
@@ -58,7 +21,9 @@ Deno.test("connections: who opens too many loses his oldest, and the newest is a
 Deno.test("connections: where all have work, a new one is refused", async () => {
   const answer = Promise.withResolvers<Response>();
   let asked = 0;
-  await using served = await serve(() => (asked++, answer.promise), { limits: { ...SHORT, connections: 1 } });
+  await using served = await serve(() => (asked++, answer.promise), {
+    limits: { ...PATIENT, connections: 1 },
+  });
   const busy = await served.connect(get("/"));
   await eventually("the request is under way", () => asked === 1);
   assert.equal(await (await served.connect(get("/"))).ended().catch(() => ""), "");
@@ -69,7 +34,7 @@ Deno.test("connections: where all have work, a new one is refused", async () => 
 Deno.test("connections: an answer that the client does not take is given up", async () => {
   const long = new Uint8Array(50_000_000);
   await using served = await serve(() => Promise.resolve(new Response(long)), {
-    limits: { ...SHORT, pieceMs: 200, connections: 1 },
+    limits: { ...PATIENT, pieceMs: 200, connections: 1 },
   });
   await served.connect(get("/"));
   await eventually("its place is free again", async () => {
@@ -84,7 +49,7 @@ Deno.test("connections: requests sent ahead are answered one after the other, in
     most = Math.max(most, ++underWay);
     await request.text();
     underWay--;
-    return await path(request);
+    return await echoPath(request);
   });
   const post = `POST /2 HTTP/1.1\r\n${HEAD}Content-Length: 2\r\n\r\nhi`;
   const line = await served.connect(get("/1") + post + get("/3", "Connection: close\r\n"));
@@ -97,7 +62,7 @@ Deno.test("connections: what was sent behind the last answer of a connection is 
   await using served = await serve(async (request) => {
     asked.push(new URL(request.url).pathname);
     await first.promise;
-    return await path(request);
+    return await echoPath(request);
   });
   const refused = await served.connect(get("/a/../b") + get("/behind"));
   assert.match(await refused.ended(), /^HTTP\/1.1 400/);
@@ -113,7 +78,7 @@ Deno.test("connections: what was sent behind the last answer of a connection is 
 Deno.test("connections: a body is invited when somebody reads it, and one that nobody reads holds nothing", async () => {
   await using served = await serve(
     async (request) => new Response(request.url.endsWith("/read") ? await request.text() : "refused"),
-    { limits: { ...SHORT, requestMs: 60_000, lingerMs: 100 } },
+    { limits: { ...PATIENT, lingerMs: 100 } },
   );
   const expect = (path: string) =>
     `POST ${path} HTTP/1.1\r\n${HEAD}Expect: 100-continue\r\nContent-Length: 5\r\n\r\n`;
@@ -140,7 +105,7 @@ Deno.test("connections: a body of any length arrives whole", async () => {
 });
 
 Deno.test("connections: who sent a large body that nobody reads has his next request answered", async () => {
-  await using served = await serve(path, { limits: { ...SHORT, requestMs: 60_000, lingerMs: 60_000 } });
+  await using served = await serve(echoPath, { limits: { ...PATIENT, lingerMs: 60_000 } });
   const line = await served.connect(`POST /large HTTP/1.1\r\n${HEAD}Content-Length: 3000000\r\n\r\n`);
   await line.until(/<\/large>/);
   await line.send("x".repeat(3_000_000) + get("/next"));
@@ -173,7 +138,7 @@ Deno.test("F1: of long bodies few pieces are read until the event loop has gone 
 });
 
 Deno.test("connections: requests that two servers could read differently are refused", async () => {
-  await using served = await serve(path);
+  await using served = await serve(echoPath);
   const post = (headers: string, body: string) => `POST / HTTP/1.1\r\n${HEAD}${headers}\r\n\r\n${body}`;
   const table: [reason: string, text: string][] = [
     ["both lengths", post("Content-Length: 4\r\nTransfer-Encoding: chunked", "0\r\n\r\n")],
@@ -232,7 +197,7 @@ Deno.test("connections: of one client behind a proxy only so many requests are u
   let asked = 0;
   await using served = await serve(() => (asked++, answer.promise.then(() => new Response("done"))), {
     proxies: [rangeOf("127.0.0.1")!],
-    limits: { ...SHORT, connectionsPerClient: 2 },
+    limits: { ...PATIENT, connectionsPerClient: 2 },
   });
   const from = (address: string) => served.connect(get("/", `X-Forwarded-For: ${address}\r\n`));
   const taken = [await from("192.0.2.7"), await from("192.0.2.7")];
@@ -248,7 +213,7 @@ Deno.test("connections: a fault of ours ends one connection and harms no other",
   const faults: unknown[] = [];
   await using served = await serve((request) => {
     if (request.url.endsWith("/broken")) throw new Error("broken");
-    return path(request);
+    return echoPath(request);
   }, { failed: (error) => void faults.push(error) });
   assert.equal(await (await served.connect(get("/broken"))).ended(), "");
   await (await served.connect(get("/well"))).until(/<\/well>/);

@@ -4,8 +4,13 @@ import { CONNECTION_LIMITS } from "../../lib/limits.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";
 import { within } from "../support/within.ts";
 
-/** Deadlines that a test can wait for. */
-export const SHORT = { ...CONNECTION_LIMITS, headMs: 300, requestMs: 600, lookEveryMs: 50 };
+/** The service's limits, with deadlines that no test reaches unless it sets them. */
+export const PATIENT = { ...CONNECTION_LIMITS, headMs: 600_000, requestMs: 600_000, lookEveryMs: 50 };
+
+export const HEAD = "Host: a\r\n";
+export const get = (path: string, more = "") => `GET ${path} HTTP/1.1\r\n${HEAD}${more}\r\n`;
+export const echoPath = (request: Request) =>
+  Promise.resolve(new Response(`<${new URL(request.url).pathname}>`));
 
 export interface Served extends AsyncDisposable {
   port: number;

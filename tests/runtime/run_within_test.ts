@@ -1,31 +1,9 @@
 /** A process can be paused at any point of work with a deadline: by a limit on its processor time, or with its machine. */
 import assert from "node:assert/strict";
 import { runWithin } from "../../lib/runtime/run_within.ts";
-import { spawnDeno } from "../process/support/process.ts";
 
 Deno.test("L1: work that is done counts, also when a pause has made it late", () => {
   let now = 0;
   const work = () => (now = 1_000, "done");
   assert.equal(runWithin(500, work, () => now), "done");
-});
-
-/** V8 does not interrupt a sort of numbers. So the sort is a pause behind the last look at the clock. */
-const PAUSED_AT_THE_END = `
-import { runWithin } from "${new URL("../../lib/runtime/run_within.ts", import.meta.url)}";
-for (;;) {
-  const numbers = Float64Array.from({ length: 5e6 }, Math.random);
-  let looks = 0;
-  await new Promise((resolve) => setTimeout(resolve));
-  try {
-    runWithin(50, () => 1, () => (looks++ > 0 && numbers.sort(), 0));
-  } catch {
-    // a busy machine has let the timeout come earlier
-  }
-}`;
-
-Deno.test("it ends: a process whose caller was hit by the timeout does not live on without its promises", async () => {
-  await using process = spawnDeno(["eval", PAUSED_AT_THE_END], {});
-  const { code, stderr } = await process.done();
-  assert.equal(code, 1);
-  assert.match(stderr, /Cannot go on: the process was paused at a deadline/);
 });

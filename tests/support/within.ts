@@ -6,7 +6,7 @@
 import { setImmediate } from "node:timers";
 
 /** Far more than a busy machine needs. It costs time only when something is broken. */
-export const PATIENCE_MS = 300_000;
+export const PATIENCE_MS = 90_000;
 const POLL_MS = 20;
 const QUIET_TURNS = 5;
 

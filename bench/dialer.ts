@@ -2,13 +2,13 @@
  * Compares the delivery client with a bare `undici` loop: N POSTs of 1 KB, C in flight, in turns, to a
  * receiver on this machine. Prints a line a round and the median ratio.
  *
- * `deno run -A tests/http/bench_dialer.ts [N] [C] [ROUNDS] [PORT]`. With PORT the receiver is one that
+ * `deno run -A bench/dialer.ts [N] [C] [ROUNDS] [PORT]`. With PORT the receiver is one that
  * already listens on 127.0.0.1, else an ordinary one in a worker.
  */
 import { Pool } from "undici";
-import { makeDialer } from "../../lib/http/dialer.ts";
-import { makeGuardedHttp, permits } from "../../lib/http/guarded_http.ts";
-import { realTimers } from "../../lib/runtime/ports.ts";
+import { makeDialer } from "../lib/http/dialer.ts";
+import { makeGuardedHttp, permits } from "../lib/http/guarded_http.ts";
+import { realTimers } from "../lib/runtime/ports.ts";
 
 const [n = 20_000, c = 64, rounds = 3, givenPort = 0] = Deno.args.map(Number);
 const port = givenPort || await startReceiver();
