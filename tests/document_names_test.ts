@@ -1,5 +1,6 @@
-/** Names that others look for: each stands in the name of a test. */
+/** Each invariant of ARCHITECTURE.md, and each name that others look for, stands in the name of a test. */
 import assert from "node:assert/strict";
+import { BREAKS } from "../tools/promises/breaks.ts";
 
 const NAMES = [
   "outbox_at_least_once",
@@ -39,12 +40,19 @@ async function* sources(folder: URL): AsyncGenerator<string> {
   }
 }
 
-Deno.test("names: each name that others look for stands in the name of a test", async () => {
-  const found: string[] = [];
-  for await (const source of sources(TESTS)) found.push(...namesIn(source));
-  assert.ok(found.length > 200, `${found.length} tests found`);
-  const missing = NAMES.filter((name) =>
-    !found.some((test) => new RegExp(`(^|\\W)${name}(\\W|$)`).test(test))
-  );
-  assert.deepEqual(missing, []);
+const TEST_NAMES = (await Array.fromAsync(sources(TESTS))).flatMap(namesIn);
+
+const withoutTest = (names: string[]): string[] =>
+  names.filter((name) => !TEST_NAMES.some((test) => new RegExp(`(^|\\W)${name}(\\W|$)`).test(test)));
+
+Deno.test("names: each name that others look for stands in the name of a test", () => {
+  assert.ok(TEST_NAMES.length > 200, `${TEST_NAMES.length} tests found`);
+  assert.deepEqual(withoutTest(NAMES), []);
+});
+
+Deno.test("names: each invariant of ARCHITECTURE.md has a test named after it, and a break", async () => {
+  const page = await Deno.readTextFile(new URL("../ARCHITECTURE.md", TESTS));
+  const invariants = [...page.matchAll(/^- \*\*([A-Z]\d+)\*\*/gm)].map(([, name]) => name!);
+  assert.deepEqual(withoutTest(invariants), []);
+  assert.deepEqual(new Set(BREAKS.map(({ invariant }) => invariant)), new Set(invariants));
 });

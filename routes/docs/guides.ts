@@ -1,8 +1,11 @@
 /**
- * The guides of `docs/`, in reading order. They are imported as text, so no file is read at run time.
+ * The guides of `docs/` and the changelog, in reading order. They are imported as text, so no file is read at run time.
  */
+import changelog from "../../CHANGELOG.md" with { type: "text" };
 import home from "../../docs/README.md" with { type: "text" };
 import deploy from "../../docs/deploy.md" with { type: "text" };
+import endpoints from "../../docs/endpoints.md" with { type: "text" };
+import guarantees from "../../docs/guarantees.md" with { type: "text" };
 import mail from "../../docs/mail.md" with { type: "text" };
 import moveIn from "../../docs/move-in.md" with { type: "text" };
 import operate from "../../docs/operate.md" with { type: "text" };
@@ -26,13 +29,30 @@ import type { Group, Page } from "./site.ts";
 const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<string, string>> }[] = [
   {
     heading: "Start",
-    guides: { README: home, "start-node": startNode, "start-python": startPython, "start-deno": startDeno },
+    guides: {
+      README: home,
+      "start-node": startNode,
+      "start-python": startPython,
+      "start-deno": startDeno,
+      guarantees,
+    },
   },
   {
     heading: "Build",
-    guides: { "produce-events": produce, postgres, order, filters, transformations, "move-in": moveIn },
+    guides: {
+      "produce-events": produce,
+      endpoints,
+      postgres,
+      order,
+      filters,
+      transformations,
+      "move-in": moveIn,
+    },
   },
-  { heading: "Run", guides: { deploy, operate: withMetrics(operate, METRICS), secure, scale, upgrade } },
+  {
+    heading: "Run",
+    guides: { deploy, operate: withMetrics(operate, METRICS), secure, scale, upgrade, changelog },
+  },
   { heading: "Mail", mail: true, guides: { mail } },
 ];
 
@@ -56,7 +76,7 @@ function guidePage(name: string, source: string): Page {
   const markdown = source
     .replace(/^(```\w+) .*$/gm, "$1") // the marks of the tests
     .replace(/\[((?:[^[\]]|\[[^\]]*\])*)\]\(([^)\s]+)\)/g, (link, text, href) => {
-      const target = targetOf(href);
+      const target = targetOf(href, name);
       return target === null ? text : link.replace(`](${href})`, `](${target})`);
     });
   return { path: pathOf(name), title: /^# (.+)$/m.exec(source)![1]!, markdown };
@@ -64,12 +84,19 @@ function guidePage(name: string, source: string): Page {
 
 const pathOf = (name: string): string => name === "README" ? "/docs" : `/docs/guides/${name}`;
 
-/** Where a link of a guide leads in the service. Null for a file of the project, which is not served. */
-export function targetOf(href: string): string | null {
+/** A guide's file in the project. */
+export const fileOf = (name: string): string => name === "changelog" ? "CHANGELOG.md" : `docs/${name}.md`;
+
+/** Where a link in the guide `from` leads in the service. Null for a file of the project that is not served. */
+export function targetOf(href: string, from: string): string | null {
   if (/^(https?:|#|\/)/.test(href)) return href;
-  const guide = /^(?:\.\/)?([A-Za-z-]+)\.md(#.*)?$/.exec(href);
-  return guide !== null && guideNames.includes(guide[1]!) ? `${pathOf(guide[1]!)}${guide[2] ?? ""}` : null;
+  const { pathname, hash } = new URL(href, `file:///${fileOf(from)}`);
+  const guide = guideNames.find((name) => `/${fileOf(name)}` === pathname);
+  return guide === undefined ? null : pathOf(guide) + hash;
 }
+
+/** Former names of pages, and the paths that they redirect to. */
+export const REDIRECTS: ReadonlyMap<string, string> = new Map([["/docs/conformance", pathOf("guarantees")]]);
 
 /**
  * Completes the table of metrics in a guide. A metric that the guide does not name gets a row with its labels and

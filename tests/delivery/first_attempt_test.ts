@@ -116,7 +116,7 @@ Deno.test("D1: a repeated fan-out sends nothing again that succeeded at once, fe
   }
 });
 
-Deno.test("D1: after a crash with half of a job recorded, the next instance sends the other half alone", () =>
+Deno.test("D1, J2: after a crash with half of a job recorded, the next instance sends the other half alone", () =>
   world(async (w) => {
     const tenant = await w.tenant(), endpoint = await w.endpoint(tenant, URL);
     w.net.at(URL, (_, nth) => nth <= 3 ? 200 : new Promise(() => {}));

@@ -1,7 +1,7 @@
 /** The pages of /docs: complete, under a strict policy, as Markdown too, and every link leads somewhere. */
 import assert from "node:assert/strict";
 import { catalogue } from "../../actors/owner_kinds.ts";
-import { guideNames, targetOf, withMetrics } from "../../routes/docs/guides.ts";
+import { fileOf, guideNames, targetOf, withMetrics } from "../../routes/docs/guides.ts";
 import { anchorOf } from "../../routes/docs/markdown.ts";
 import { fieldsOf, typeOf } from "../../routes/docs/schema.ts";
 import { type Api, withApi } from "../api/support.ts";
@@ -116,11 +116,30 @@ Deno.test(
   }),
 );
 
+Deno.test(
+  "docs: /docs/conformance redirects to the guarantees, as a page and as Markdown",
+  withApi(async (api) => {
+    for (const end of ["", ".md"]) {
+      const { status, headers } = await api.call("GET", `/docs/conformance${end}`);
+      assert.deepEqual([status, headers.get("location")], [301, `/docs/guides/guarantees${end}`]);
+      assert.match(await read(api, headers.get("location")!), /Declared differences/);
+    }
+  }),
+);
+
+Deno.test(
+  "docs: the changelog, which lies outside docs/, and the guides link to each other in the service",
+  withApi(async (api) => {
+    assert.match(await read(api, "/docs/guides/upgrade"), /<a href="\/docs\/guides\/changelog">changelog</);
+    assert.match(await read(api, "/docs/guides/changelog"), /<a href="\/docs\/guides\/order">order</);
+  }),
+);
+
 Deno.test("docs: links of guides to files of the project are there, and lead to nothing in the service", async () => {
   for (const name of guideNames) {
-    const file = new URL(`../../docs/${name}.md`, import.meta.url);
+    const file = new URL(`../../${fileOf(name)}`, import.meta.url);
     for (const [, href] of (await Deno.readTextFile(file)).matchAll(/\]\(([^)\s]+)\)/g)) {
-      if (targetOf(href!) === null) await Deno.stat(new URL(href!.split("#")[0]!, file));
+      if (targetOf(href!, name) === null) await Deno.stat(new URL(href!.split("#")[0]!, file));
     }
   }
 });

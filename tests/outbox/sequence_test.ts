@@ -16,7 +16,7 @@ import { type World, world } from "../support/world.ts";
 
 const sequences = async (w: World): Promise<number[]> => (await events(w.store)).map(({ row }) => row.seq!);
 
-Deno.test("sequence_strictly_increases: per owner across types, and never again after rows are deleted", () =>
+Deno.test("sequence_strictly_increases, O2: per owner across types, and never again after rows are deleted", () =>
   world(async (w) => {
     const tenant = await w.tenant();
     const first = await w.append(tenant, [{ type: "order.paid" }, { type: "order.sent" }]);

@@ -1,0 +1,159 @@
+/** One or two faults for each invariant of ARCHITECTURE.md. No entry names a file, so files may move. */
+
+export interface Break {
+  invariant: string;
+  /** What goes wrong with this change. */
+  fault: string;
+  /** Text that occurs once in the source. White space may differ. */
+  was: string;
+  /** Its replacement. */
+  is: string;
+  /** How the name of the test that must fail goes on after the invariant and a colon. */
+  test: string;
+}
+
+export const BREAKS: readonly Break[] = [
+  {
+    invariant: "O1",
+    fault: "state is written outside the event's commit",
+    was: "for (const { write } of this.#writes.values()) writes.push(write);",
+    is:
+      "for (const { write: w } of this.#writes.values()) this.deps.kv.atomic().set(w.key, w.value).commit();",
+    test: "a commit that fails leaves neither state, event nor job",
+  },
+  {
+    invariant: "O2",
+    fault: "the owner's counter does not advance",
+    was: "value: this.seq }",
+    is: "value: this.meta.seq }",
+    test: "per owner across types",
+  },
+  {
+    invariant: "O3",
+    fault: "the envelope is serialized again for each attempt",
+    was: "const body = output?.body ?? event.body!;",
+    is:
+      "const body = new TextEncoder().encode(JSON.stringify(JSON.parse(new TextDecoder().decode(event.body))));",
+    test: "every attempt and every replay sends the same bytes",
+  },
+  {
+    invariant: "O4",
+    fault: "the producer's id becomes the webhook-id",
+    was: "id: event.id ?? idOfKey(key)",
+    is: "id: event.id ?? event.event_id ?? idOfKey(key)",
+    test: "whatever ids producers give",
+  },
+  {
+    invariant: "J1",
+    fault: "slow attempts leave their Fanout job and get no Deliver job",
+    was: "this.jobs.handOver(claim, handover);",
+    is: "",
+    test: "a slow endpoint's attempts move to Deliver rows",
+  },
+  {
+    invariant: "J2",
+    fault: "a job row is deleted while some of its results are open",
+    was: "if (!close) return;",
+    is: "",
+    test: "after a crash with half of a job recorded",
+  },
+  {
+    invariant: "J3",
+    fault: "a claim does not move the due time",
+    was: "deps.now() + VISIBILITY_MS",
+    is: "deps.now()",
+    test: "a claim is the row under a later due time",
+  },
+  {
+    invariant: "W1",
+    fault: "a commit whose response was lost counts as not applied",
+    was: "return value === number ? versionstamp : null;",
+    is: "return null;",
+    test: "a commit that was written is told so",
+  },
+  {
+    invariant: "D1",
+    fault: "two results of one delivery are both recorded",
+    was: "if (this.#deliveries.has(name)) return null;",
+    is: "",
+    test: "two fan-outs of one event",
+  },
+  {
+    invariant: "D2",
+    fault: "a cached endpoint is used however old it is",
+    was: "if (left > 0) return target;",
+    is: "return target;",
+    test: "a claimed job of an endpoint disabled or deleted",
+  },
+  {
+    invariant: "D3",
+    fault: "an address is reused from an earlier attempt",
+    was: "address = choice[turn++ % choice.length]!;",
+    is: "address = verdict.fixed = choice[turn++ % choice.length]!;",
+    test: "DNS rebinding",
+  },
+  {
+    invariant: "D4",
+    fault: "an internal fault is recorded as a failed attempt",
+    was: 'case "ours":',
+    is:
+      'case "ours": return { kind: "failed", delivery, error: "connect", httpStatus: null, durationMs, at };',
+    test: "a fault on our side uses no attempt",
+  },
+  {
+    invariant: "Q1",
+    fault: "an event overtakes the one that its owner waits for",
+    was: "&& (row.head === undefined || seq < seqOf(row.head))",
+    is: "",
+    test: "an event that fails holds up its owner alone",
+  },
+  {
+    invariant: "S1",
+    fault: "a tenant's endpoint matches every tenant's events",
+    was: "event.tenant === endpoint.tenant_id &&",
+    is: "",
+    test: "scope, type, identity and state of an endpoint decide",
+  },
+  {
+    invariant: "P1",
+    fault: "a job row carries the envelope",
+    was: "item: { event: key, id, type,",
+    is: "item: { event: key, id, type, body: new TextDecoder().decode(event.body),",
+    test: "rows, doorbells and dead letters carry pointers",
+  },
+  {
+    invariant: "R1",
+    fault: "events older than the window are replayed",
+    was: "if (event.at >= d.now() - await d.windowOf(event)) events",
+    is: "events",
+    test: "the window counts from occurred_at",
+  },
+  {
+    invariant: "F1",
+    fault: "one tenant may take every free slot",
+    was: "this.held(whose) < times * this.free",
+    is: "this.free > 0",
+    test: "while several want more, each has the same share",
+  },
+  {
+    invariant: "T1",
+    fault: "what a disabled endpoint misses is not counted",
+    was: 'if (missed) return { kind: "missed", delivery }',
+    is: 'if (missed) return { kind: "nothing", delivery }',
+    test: "what a disabled endpoint would have received",
+  },
+  {
+    invariant: "L1",
+    fault: "a request's CPU budget is not enforced",
+    was: "runWithin(patienceMs, work, clock)",
+    is: "runWithin(20 * patienceMs, work, clock)",
+    test: "work without end is ended",
+  },
+  {
+    invariant: "U1",
+    fault: "the store's version rises while an older release runs",
+    was: "if (isBefore(value.release ?? UNNAMED_RELEASE, next.release)) return;",
+    is: "",
+    test: "the version rises once the older instance",
+  },
+];
