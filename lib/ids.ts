@@ -9,6 +9,7 @@
 import { createHash } from "node:crypto";
 import { monotonicFactory } from "ulid";
 import { MAX_GIVEN_ID_BYTES } from "./limits.ts";
+import { makeLru } from "./lru.ts";
 
 export const PREFIX = {
   tenant: "ten",
@@ -152,8 +153,8 @@ const VALUES = new Uint8Array(128);
 for (let value = 0; value < 32; value++) VALUES[CROCKFORD.charCodeAt(value)] = value;
 
 /** The mask of each endpoint: 80 bits of its SHA-256, five for each letter. */
-const masks = new Map<EndpointId, Uint8Array>();
 const MAX_MASKS = 10_000;
+const masks = makeLru<EndpointId, Uint8Array>(MAX_MASKS);
 
 /**
  * The id of an endpoint's first attempt for an event. Endpoint and event together tell it, so no row has to
@@ -173,7 +174,6 @@ function maskOf(endpoint: EndpointId): Uint8Array {
   const hash = createHash("sha256").update(endpoint).digest();
   const letters = ulidFrom(0, hash).slice(10);
   const mask = Uint8Array.from(letters, (letter) => VALUES[letter.charCodeAt(0)]!);
-  if (masks.size >= MAX_MASKS) masks.clear();
   masks.set(endpoint, mask);
   return mask;
 }

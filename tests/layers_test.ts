@@ -36,7 +36,7 @@ const ROOMS: [name: string, files: RegExp][] = [
 const PURE = /^lib\/([^/]+|(filter|json|json_schema)\/\w+|http\/ssrf\/\w+)\.ts$/;
 /** What pure code may import beside its own: no effect among it. */
 const PURE_IMPORTS =
-  /^(npm:\/?(zod|ulid|fastest-levenshtein|ipaddr\.js|postal-mime|re2js|fflate)@|node:(crypto|buffer)$)/;
+  /^(npm:\/?(zod|ulid|fastest-levenshtein|ipaddr\.js|postal-mime|re2js|fflate|lru-cache)@|node:(crypto|buffer)$)/;
 
 interface Dependency {
   specifier: string;

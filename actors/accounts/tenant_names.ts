@@ -7,6 +7,7 @@
  */
 import { ApiError, notFound } from "../../lib/errors.ts";
 import { parseExternalId, type TenantId } from "../../lib/ids.ts";
+import { makeLru } from "../../lib/lru.ts";
 import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import type { Owners } from "../outbox/owner.ts";
 import { partnerOf, type Principal } from "./principal.ts";
@@ -30,7 +31,7 @@ export interface TenantNames {
 }
 
 export function makeTenantNames(d: TenancyDeps & { owners: Pick<Owners, "tenantOf"> }): TenantNames {
-  const kept = new Map<string, TenantId>();
+  const kept = makeLru<string, TenantId>(MAX_KEPT);
 
   async function idOf(by: Principal, named: string): Promise<TenantId> {
     const { scope } = by, external = parseExternalId(named);
@@ -44,7 +45,6 @@ export function makeTenantNames(d: TenancyDeps & { owners: Pick<Owners, "tenantO
     if (known !== undefined) return known;
     const { value } = await d.kv.get(row);
     if (value === null) return named as TenantId;
-    if (kept.size >= MAX_KEPT) kept.clear();
     kept.set(name, value);
     return value;
   }

@@ -6,10 +6,12 @@
  */
 import { ApiError } from "../../lib/errors.ts";
 import { EVENT_BURST_S, FAILED_AUTH_PER_MINUTE, SECOND_MS } from "../../lib/limits.ts";
+import { type Lru, makeLru } from "../../lib/lru.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import type { Rates } from "../../lib/settings/rates.ts";
 import { FairSemaphore } from "./fair_semaphore.ts";
 
+/** Of one kind. Beyond that the least recently used bucket goes: it has drained most. */
 const MAX_BUCKETS = 20_000;
 
 /** `limit` of them are allowed `per` so many seconds. A bucket holds what is allowed in `burstS`. */
@@ -58,26 +60,22 @@ export function makeRateLimiter(
     events: rates.eventsPerSecond,
     event_bytes: rates.eventBytesPerSecond,
   };
-  const maps = Object.fromEntries(Object.keys(KINDS).map((name) => [name, new Map()])) as Record<
+  const maps = Object.fromEntries(Object.keys(KINDS).map((name) => [name, makeLru(MAX_BUCKETS)])) as Record<
     BucketName,
-    Map<string, Bucket>
+    Lru<string, Bucket>
   >;
 
   function bucketOf(name: BucketName, id: string, limit?: number): Bucket {
     const map = maps[name], at = now();
     let bucket = map.get(id);
     if (bucket === undefined) {
-      // The bucket unused longest makes room: it has drained most.
-      if (map.size >= MAX_BUCKETS) map.delete(map.keys().next().value!);
-      bucket = { filled: 0, at, limit: limit ?? limits[name] };
+      map.set(id, bucket = { filled: 0, at, limit: limit ?? limits[name] });
     } else {
-      map.delete(id); // set again below, so that the map's order is the order of use
       const drained = Math.max(0, at - bucket.at) * bucket.limit / KINDS[name].perS / SECOND_MS;
       bucket.filled = Math.max(0, bucket.filled - drained);
       bucket.at = at;
       bucket.limit = limit ?? bucket.limit;
     }
-    map.set(id, bucket);
     return bucket;
   }
 

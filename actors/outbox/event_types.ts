@@ -7,6 +7,7 @@
  * in others. No commit checks these reads, so appending an event takes one check an owner.
  */
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
+import { makeLru } from "../../lib/lru.ts";
 import { isFamily } from "../../lib/match.ts";
 import { type Catalogue, unknownType } from "./catalogue.ts";
 import { defineType, familiesOf, MAX_CUSTOM_TYPES } from "./custom_types.ts";
@@ -77,9 +78,9 @@ export interface EventTypeDeps {
 export function makeEventTypes(deps: EventTypeDeps): EventTypes {
   const { kv, committer, now, catalogue } = deps;
   /** Compiled schemas by scope and name. An expired one is compiled again only if its row has changed. */
-  const loaded = new Map<string, Loaded>();
+  const loaded = makeLru<string, Loaded>(MAX_LOADED);
   /** What a scope has no type of, and until when nobody looks again. */
-  const absent = new Map<string, number>();
+  const absent = makeLru<string, number>(MAX_ABSENT);
   /** Whose types a tenant sees. The tenant itself is not among them while it has none. */
   const sources = new Cache<ScopeName, ScopeName[]>(now, ENDPOINT_CACHE_MS);
 
@@ -111,7 +112,6 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
     if (hit === undefined && (absent.get(id) ?? 0) > now()) return null;
     const entry = await kv.get(eventKeys.eventType(whose, name));
     if (entry.value === null) {
-      if (absent.size >= MAX_ABSENT) absent.clear();
       absent.set(id, now() + ENDPOINT_CACHE_MS);
       return null;
     }
@@ -135,7 +135,6 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
     const here = loaded.get(nameOf(whose, name));
     // A read that started before a change in this isolate must not bring the old schema back.
     if (here !== undefined && here.versionstamp > versionstamp) return here;
-    if (loaded.size >= MAX_LOADED) loaded.clear();
     const entry = { schema, versionstamp, until: now() + ENDPOINT_CACHE_MS };
     loaded.set(nameOf(whose, name), entry);
     return entry;

@@ -5,6 +5,7 @@
  *
  * Keeps D3 (nothing unjudged is dialled, nothing judged earlier is trusted) and D4 (our own faults are `ours`).
  */
+import { makeLru } from "../lru.ts";
 import { classifyResponse, failed, isOurCode, type Outcome } from "./outcome.ts";
 import type { EndpointId } from "../ids.ts";
 import type { Timing } from "../store/rows/attempts.ts";
@@ -239,13 +240,12 @@ type Judged =
   | Extract<UrlVerdict, { ok: true }> & { fixed: string | null };
 
 function keepVerdicts(judge: (url: string) => UrlVerdict): (url: string) => Judged {
-  const kept = new Map<string, Judged>();
+  const kept = makeLru<string, Judged>(MAX_KEPT_VERDICTS);
   return (url) => {
     const known = kept.get(url);
     if (known) return known;
     const verdict = judge(url);
     if (!verdict.ok) return verdict;
-    if (kept.size >= MAX_KEPT_VERDICTS) kept.clear();
     const judged = { ...verdict, fixed: verdict.allowed ? fixedAddress(verdict.url) : null };
     kept.set(url, judged);
     return judged;

@@ -10,6 +10,7 @@
  */
 import { hash } from "node:crypto";
 import type { EndpointId } from "../ids.ts";
+import { makeLru } from "../lru.ts";
 import { getAll, type Kv, setRow, type Write } from "./kv.ts";
 import type { EndpointRow } from "./rows/endpoints.ts";
 import { type LineRef, orderKeys, type OrdersRow } from "./rows/order.ts";
@@ -22,15 +23,15 @@ export const orderOf = (row: EndpointRow): number | null =>
 
 /** 132 bits. */
 const NAME_CHARS = 22;
+const MAX_NAMES = 10_000;
 /** The last ones that were made. A hash for each event would be 3 % of its cost. */
-const names = new Map<string, string>(), MAX_NAMES = 10_000;
+const names = makeLru<string, string>(MAX_NAMES);
 
 /** What lines call an owner. Its own key may be long, and job rows hold no text of an application (P1). */
 export function ownerName({ kind, tenant, id }: OwnerRef): string {
   const owner = `${kind} ${tenant} ${id}`;
   let name = names.get(owner);
   if (name === undefined) {
-    if (names.size === MAX_NAMES) names.clear();
     names.set(owner, name = hash("sha256", owner, "base64url").slice(0, NAME_CHARS));
   }
   return name;

@@ -7,6 +7,7 @@
 import { ApiError } from "../../lib/errors.ts";
 import { keyMatches, parseKey } from "../../lib/api_key_text.ts";
 import { networkOf } from "../../lib/listen/client.ts";
+import { makeLru } from "../../lib/lru.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { controlKeys, type KeyRow, type Permission } from "../../lib/store/rows/control.ts";
 import { KEY_CACHE_MS } from "../../lib/limits.ts";
@@ -33,7 +34,7 @@ export interface KeyCacheDeps {
 }
 
 export function makeKeyCache(deps: KeyCacheDeps): KeyCache {
-  const rows = new Map<string, { row: KeyRow; until: number }>();
+  const rows = makeLru<string, { row: KeyRow; until: number }>(MAX_CACHED_KEYS);
   /** Reads under way, for all who want the key meanwhile. */
   const loads = new Map<string, Promise<KeyRow | null>>();
   // A read under way while its key is written must not put the old row back.
@@ -45,7 +46,6 @@ export function makeKeyCache(deps: KeyCacheDeps): KeyCache {
     if (value === null && lookup === deps.first?.lookup) value = await deps.first.make();
     if (value === null) return null; // not kept: guesses would push real keys out
     if (seen === writes) {
-      if (rows.size >= MAX_CACHED_KEYS) rows.delete(rows.keys().next().value!);
       rows.set(lookup, { row: value, until: deps.now() + KEY_CACHE_MS });
     }
     return value;

@@ -4,6 +4,7 @@
  * endpoint is dialled after it was disabled or deleted (D2).
  */
 import type { EndpointId, PartnerId, TenantId } from "../../../lib/ids.ts";
+import { makeLru } from "../../../lib/lru.ts";
 import { getAll, type Kv, type KvEntry } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { type Scope, tenantKeys } from "../../../lib/store/rows/tenants.ts";
@@ -43,7 +44,7 @@ export function makeDirectory(deps: { kv: Kv; now(): number; clock(): number }):
   let waiting: Promise<void> | null = null;
   let renewing = false;
   const lists = new Cache<string, Target[]>(now, ENDPOINT_CACHE_MS);
-  const withFilters = new Map<EndpointId, { versionstamp: string; row: WeakRef<EndpointRow> }>();
+  const withFilters = makeLru<EndpointId, { versionstamp: string; row: WeakRef<EndpointRow> }>(MAX_KEPT);
   const single = new Cache<EndpointId, Target | null>(now, ENDPOINT_CACHE_MS);
 
   /** Callers share a read that begins after all of them asked, so that each sees every change made before it asked. */
@@ -119,7 +120,6 @@ export function makeDirectory(deps: { kv: Kv; now(): number; clock(): number }):
     const before = withFilters.get(found.value.id);
     const same = before?.versionstamp === found.versionstamp && before.row.deref();
     if (same) return same;
-    if (withFilters.size === MAX_KEPT) withFilters.clear();
     withFilters.set(found.value.id, { versionstamp: found.versionstamp, row: new WeakRef(found.value) });
     return found.value;
   }

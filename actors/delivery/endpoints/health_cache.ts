@@ -1,5 +1,6 @@
 /** A write-through cache of endpoints' health rows, each with its version for optimistic checks. */
 import type { EndpointId } from "../../../lib/ids.ts";
+import { makeLru } from "../../../lib/lru.ts";
 import { type Check, getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { healthy, worthWriting } from "./health.ts";
@@ -12,15 +13,14 @@ interface Entry {
 }
 
 export class HealthCache {
-  #entries = new Map<EndpointId, Entry>();
+  #entries = makeLru<EndpointId, Entry>(MAX_ROWS);
   #written = new Map<EndpointId, HealthRow>();
 
   constructor(readonly kv: Kv) {}
 
-  /** Reads what is not known yet. */
+  /** Reads what is not cached, and marks the rest as used: no row of a batch is evicted before its `write`. */
   async load(endpoints: Iterable<EndpointId>): Promise<void> {
-    if (this.#entries.size > MAX_ROWS) this.#entries.clear();
-    const missing = [...endpoints].filter((endpoint) => !this.#entries.has(endpoint));
+    const missing = [...endpoints].filter((endpoint) => this.#entries.get(endpoint) === undefined);
     if (missing.length === 0) return;
     const rows = await getAll(this.kv, missing.map(endpointKeys.health));
     missing.forEach((endpoint, i) => {

@@ -3,11 +3,14 @@
  * headers. When a value cannot be decrypted, the attempt fails with `secret_unavailable`.
  */
 import { isDenied } from "../../../lib/http/denied_headers.ts";
+import { makeLru } from "../../../lib/lru.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { SECRET_CACHE_MS } from "../../../lib/limits.ts";
 import { type LegacySignature, type LegacySigner, legacySigner } from "../../../lib/legacy_signing.ts";
 import { type Signer, v1aSigner, v1Signer } from "../../../lib/signing.ts";
 import { sealAad } from "../../../lib/runtime/seal.ts";
+
+const MAX_CACHED = 10_000;
 
 export interface OpenSecrets {
   /** In the header's order: `v1`, then `v1a` where the endpoint wants it; of each the current key, then, during a rotation's overlap, the one before. */
@@ -41,7 +44,7 @@ export function makeSecrets(
   open: (sealed: string, aad: string) => Promise<Uint8Array>,
   unavailable: (endpoint: string) => void,
 ): Secrets {
-  const cache = new Map<string, { secrets: OpenSecrets; until: number }>();
+  const cache = makeLru<string, { secrets: OpenSecrets; until: number }>(MAX_CACHED);
 
   function of(row: EndpointRow, now: number) {
     const overlap = row.prev_secret_enc !== null && (row.prev_secret_expires_at ?? 0) > now;
@@ -84,7 +87,6 @@ export function makeSecrets(
         headers: headers === null ? null : headersToSend(headers),
         legacy: legacy === null ? null : legacyOf(legacy),
       };
-      if (cache.size >= 10_000) cache.clear();
       cache.set(name, { secrets, until: now + SECRET_CACHE_MS });
       return secrets;
     } catch {

@@ -8,6 +8,7 @@
  * A line is in memory as long as one of its deliveries is, and the last ones for longer. A row that has become old here lets nothing pass too early: what was seen stays
  * seen, and only a replay adds a place before it. Replays change the endpoint's row (holds.ts), so `isStillNext` knows when to read again.
  */
+import { makeLru } from "../../../lib/lru.ts";
 import { getAll, type Kv } from "../../../lib/store/kv.ts";
 import { type LineRow, orderKeys } from "../../../lib/store/rows/order.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
@@ -32,7 +33,7 @@ const MAX_WAITING = 32;
 const MAX_RESTING = 10_000;
 
 export class Gate {
-  readonly #resting = new Map<string, OpenLine>();
+  readonly #resting = makeLru<string, OpenLine>(MAX_RESTING);
   readonly #lines = new Map<string, OpenLine>();
   /** Lines whose deliveries all wait, and the claims that may yet bring what they wait for. */
   readonly #idle = new Map<OpenLine, OpenClaim[]>();
@@ -152,7 +153,6 @@ export class Gate {
 
   #rest(line: OpenLine): void {
     this.#lines.delete(line.name);
-    if (this.#resting.size === MAX_RESTING) this.#resting.clear();
     this.#resting.set(line.name, line);
   }
 

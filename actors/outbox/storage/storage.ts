@@ -11,6 +11,7 @@
 import type { ApiError } from "../../../lib/errors.ts";
 import { type TenantId, ulidTime } from "../../../lib/ids.ts";
 import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { makeLru } from "../../../lib/lru.ts";
 import type { Ports, Timers } from "../../../lib/runtime/ports.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import { bytesOf } from "../../../lib/store/events/event_index.ts";
@@ -62,7 +63,7 @@ const MAX_GOES = 20;
 
 export class Storage {
   readonly disk: DiskWatch;
-  #known = new Map<TenantId, Known>();
+  #known = makeLru<TenantId, Known>(MAX_KNOWN);
   /** Tenants with more to add up than one go takes. */
   #behind = new Map<TenantId, TenantRow>();
 
@@ -151,7 +152,6 @@ export class Storage {
   #of(tenant: TenantId): Known {
     let known = this.#known.get(tenant);
     if (known === undefined) {
-      if (this.#known.size >= MAX_KNOWN) this.#known.delete(this.#known.keys().next().value!);
       this.#known.set(tenant, known = { counted: 0, until: 0, recent: [], quota: null, adding: null });
     }
     return known;
