@@ -10,6 +10,7 @@
  * hold ids and codes alone, and stay. Answers kept for an `Idempotency-Key` expire by themselves.
  * Keeps O2 (an owner's counter is never touched) and R1 (the window runs from `occurred_at`).
  */
+import { makeLru } from "../../lib/lru.ts";
 import { eventRowOf, type StoredRow } from "../../lib/store/events/event_row.ts";
 import type { AttemptId, EndpointId, EventKey, TenantId } from "../../lib/ids.ts";
 import { PREFIX, ulidFloor, ulidTime } from "../../lib/ids.ts";
@@ -246,15 +247,16 @@ async function messagesOf(kv: Kv, events: Iterable<[EventKey, StoredRow]>): Prom
   return found;
 }
 
+const MAX_CACHED_WINDOWS = 1_000;
+
 /** States and attempts of every endpoint. Of a deleted one its whole log, and at last itself. */
 async function* deliveries(d: RetentionDeps, after: string | null): AsyncGenerator<Step> {
-  const windows = new Map<TenantId | null, number>([[null, PLATFORM_WINDOW_MS]]);
+  const windows = makeLru<TenantId, number>(MAX_CACHED_WINDOWS);
   for await (const { value: endpoint } of rowsAfter(d.kv, endpointKeys.endpoints(), after)) {
     const { id, tenant_id, deleted_at } = endpoint;
-    let window = windows.get(tenant_id);
+    let window = tenant_id === null ? PLATFORM_WINDOW_MS : windows.get(tenant_id);
     if (window === undefined) {
-      if (windows.size > 1_000) windows.clear();
-      windows.set(tenant_id, window = windowOf((await d.kv.get(tenantKeys.tenant(tenant_id!))).value));
+      windows.set(tenant_id!, window = windowOf((await d.kv.get(tenantKeys.tenant(tenant_id!))).value));
     }
     yield* missed(d, id, d.now() - window);
     yield* endedLines(d, endpoint);
