@@ -3,13 +3,13 @@
  * instance is killed. `EVENTS=20000` sends so many.
  */
 import assert from "node:assert/strict";
-import { PgServer, whyNoPostgres } from "../support/postgres.ts";
-import { eventually } from "../support/within.ts";
-import { expecting, makeApi, makeTenant, TYPE } from "./support/api.ts";
-import { type Env, makePlace, platformKey, startService } from "./support/process.ts";
-import { freePort } from "../support/free_port.ts";
-import { startReceiver } from "./support/receiver.ts";
-import { makeRemotePlace, SECRETS } from "./support/remote_place.ts";
+import { PgServer, whyNoPostgres } from "../../support/postgres.ts";
+import { eventually } from "../../support/within.ts";
+import { expecting, makeApi, makeTenant, TYPE } from "../support/api.ts";
+import { type Env, makePlace, platformKey, startService } from "../support/process.ts";
+import { freePort } from "../../support/free_port.ts";
+import { startReceiver } from "../support/receiver.ts";
+import { makeRemotePlace, SECRETS } from "../support/remote_place.ts";
 
 const EVENTS = Number(Deno.env.get("EVENTS") ?? 400), OWNERS = EVENTS / 20, CALLERS = 8;
 /** A claim whose commit has an unknown result lasts a minute. */

@@ -3,19 +3,19 @@
  * killed under load in turn. `KILLS=25` kills that often.
  */
 import assert from "node:assert/strict";
-import { SECOND_MS } from "../../lib/limits.ts";
-import { Connection } from "../../lib/postgres/connection.ts";
-import { realRandom, realTimers } from "../../lib/runtime/ports.ts";
-import { openStore } from "../../lib/store/open_store.ts";
-import { PgServer, whyNoPostgres } from "../support/postgres.ts";
-import { eventually, pause } from "../support/within.ts";
-import { makeApi } from "./support/api.ts";
-import { platformKey, run, startService, statusOf } from "./support/process.ts";
-import { freePort } from "../support/free_port.ts";
-import { checkAll, makeTenants, startPublishers, undelivered } from "./support/publishers.ts";
-import { startReceiver } from "./support/receiver.ts";
-import { SECRETS } from "./support/remote_place.ts";
-import { checkAttempts, jobRows } from "./support/store.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
+import { Connection } from "../../../lib/postgres/connection.ts";
+import { realRandom, realTimers } from "../../../lib/runtime/ports.ts";
+import { openStore } from "../../../lib/store/open_store.ts";
+import { PgServer, whyNoPostgres } from "../../support/postgres.ts";
+import { eventually, pause } from "../../support/within.ts";
+import { makeApi } from "../support/api.ts";
+import { platformKey, run, startService, statusOf } from "../support/process.ts";
+import { freePort } from "../../support/free_port.ts";
+import { checkAll, makeTenants, startPublishers, undelivered } from "../support/publishers.ts";
+import { startReceiver } from "../support/receiver.ts";
+import { SECRETS } from "../support/remote_place.ts";
+import { checkAttempts, jobRows } from "../support/store.ts";
 
 const KILLS = Number(Deno.env.get("KILLS") ?? 4);
 /** The server is away for so long after a crash. Callers are answered with 503 meanwhile. */

@@ -1,12 +1,12 @@
 /** Two machines of a service whose clocks differ. */
 import assert from "node:assert/strict";
-import { PgServer, whyNoPostgres } from "../support/postgres.ts";
-import { eventually, pause } from "../support/within.ts";
-import { makeApi, makeEndpoint, makeTenant, TYPE } from "./support/api.ts";
-import { platformKey, spawnDeno, startService, statusOf, wordsOf } from "./support/process.ts";
-import { freePort } from "../support/free_port.ts";
-import { startReceiver } from "./support/receiver.ts";
-import { SECRETS } from "./support/remote_place.ts";
+import { PgServer, whyNoPostgres } from "../../support/postgres.ts";
+import { eventually, pause } from "../../support/within.ts";
+import { makeApi, makeEndpoint, makeTenant, TYPE } from "../support/api.ts";
+import { platformKey, spawnDeno, startService, statusOf, wordsOf } from "../support/process.ts";
+import { freePort } from "../../support/free_port.ts";
+import { startReceiver } from "../support/receiver.ts";
+import { SECRETS } from "../support/remote_place.ts";
 
 /** Runs before the service. */
 const AHEAD = `data:text/javascript,const { now } = Date; Date.now = () => now() + 20_000;`;

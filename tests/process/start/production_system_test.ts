@@ -1,6 +1,6 @@
 /** `PM_ENV=production` refuses what is not safe, all of it at once, each with its way out. */
 import assert from "node:assert/strict";
-import { makePlace, run } from "./support/process.ts";
+import { makePlace, run } from "../support/process.ts";
 
 const key = (fill: number) => btoa(String.fromCharCode(...new Uint8Array(32).fill(fill)));
 const SECRETS = { PM_MASTER_KEY: key(1), PM_KEY_PEPPER: key(2), PM_HASH_KEY: key(3) };

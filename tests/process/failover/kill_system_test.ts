@@ -8,12 +8,12 @@
  * that does nothing else.
  */
 import assert from "node:assert/strict";
-import { makeApi } from "./support/api.ts";
-import { makePlace, platformKey, startService } from "./support/process.ts";
-import { eventually, pause } from "../support/within.ts";
-import { checkAll, makeTenants, startPublishers, undelivered } from "./support/publishers.ts";
-import { startReceiver } from "./support/receiver.ts";
-import { checkAttempts, jobRows } from "./support/store.ts";
+import { makeApi } from "../support/api.ts";
+import { makePlace, platformKey, startService } from "../support/process.ts";
+import { eventually, pause } from "../../support/within.ts";
+import { checkAll, makeTenants, startPublishers, undelivered } from "../support/publishers.ts";
+import { startReceiver } from "../support/receiver.ts";
+import { checkAttempts, jobRows } from "../support/store.ts";
 
 interface Load {
   name: string;

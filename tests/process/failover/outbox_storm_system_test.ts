@@ -4,14 +4,14 @@
  * `EVENTS=10000 KILLS=25` makes it a long one.
  */
 import assert from "node:assert/strict";
-import { PgServer, whyNoPostgres } from "../support/postgres.ts";
-import { eventually, pause } from "../support/within.ts";
-import { expecting, makeApi, makeEndpoint } from "./support/api.ts";
-import { type Change, Emitter, TYPE } from "./support/emitter.ts";
-import { type Env, makePlace, platformKey, startService } from "./support/process.ts";
-import { freePort } from "../support/free_port.ts";
-import { type Receiver, startReceiver } from "./support/receiver.ts";
-import { SECRETS } from "./support/remote_place.ts";
+import { PgServer, whyNoPostgres } from "../../support/postgres.ts";
+import { eventually, pause } from "../../support/within.ts";
+import { expecting, makeApi, makeEndpoint } from "../support/api.ts";
+import { type Change, Emitter, TYPE } from "../support/emitter.ts";
+import { type Env, makePlace, platformKey, startService } from "../support/process.ts";
+import { freePort } from "../../support/free_port.ts";
+import { type Receiver, startReceiver } from "../support/receiver.ts";
+import { SECRETS } from "../support/remote_place.ts";
 
 const EVENTS = Number(Deno.env.get("EVENTS") ?? 1_500), KILLS = Number(Deno.env.get("KILLS") ?? 4);
 const SERVER_AWAY_MS = 500;

@@ -1,9 +1,9 @@
 /** SIGTERM ends the service with code 0 within 20 s, whoever dawdles, and what was taken is not lost. */
 import assert from "node:assert/strict";
-import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "./support/api.ts";
-import { makePlace, platformKey, type Process, startService } from "./support/process.ts";
-import { eventually, within } from "../support/within.ts";
-import { startReceiver } from "./support/receiver.ts";
+import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../support/api.ts";
+import { makePlace, platformKey, type Process, startService } from "../support/process.ts";
+import { eventually, within } from "../../support/within.ts";
+import { startReceiver } from "../support/receiver.ts";
 
 /** The 20 s that are promised, and what a busy machine may add: then systemd kills. */
 const STOP_DEADLINE_MS = 25_000;

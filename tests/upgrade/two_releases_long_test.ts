@@ -11,8 +11,8 @@ import { realIds } from "../../lib/runtime/ports.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";
 import { JOB_SHARDS_BEFORE } from "../../lib/store/schema.ts";
-import { attemptsOf, type Call, expecting, makeApi, TYPE } from "./support/api.ts";
-import { makePlace, platformKey, startService } from "./support/process.ts";
+import { attemptsOf, type Call, expecting, makeApi, TYPE } from "../process/support/api.ts";
+import { makePlace, platformKey, startService } from "../process/support/process.ts";
 import { freePort } from "../support/free_port.ts";
 import {
   type Acknowledged,
@@ -21,9 +21,9 @@ import {
   startPublishers,
   type Tenant,
   undelivered,
-} from "./support/publishers.ts";
-import { startReceiver } from "./support/receiver.ts";
-import { checkAttempts, jobRows } from "./support/store.ts";
+} from "../process/support/publishers.ts";
+import { startReceiver } from "../process/support/receiver.ts";
+import { checkAttempts, jobRows } from "../process/support/store.ts";
 
 /**
  * Each release with its last commit, before work on the next one began. 0.2.0 was named long before that, but

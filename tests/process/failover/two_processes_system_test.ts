@@ -1,12 +1,12 @@
 /** Two processes on one store file: both serve, both deliver, and each takes over what the other leaves behind. */
 import assert from "node:assert/strict";
-import { attemptsOf, expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "./support/api.ts";
-import { makePlace, platformKey, type Process, startService } from "./support/process.ts";
-import { freePort } from "../support/free_port.ts";
-import { eventually } from "../support/within.ts";
-import { checkAll, makeTenants, startPublishers, undelivered } from "./support/publishers.ts";
-import { type Receiver, startReceiver } from "./support/receiver.ts";
-import { checkAttempts, jobRows } from "./support/store.ts";
+import { attemptsOf, expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../support/api.ts";
+import { makePlace, platformKey, type Process, startService } from "../support/process.ts";
+import { freePort } from "../../support/free_port.ts";
+import { eventually } from "../../support/within.ts";
+import { checkAll, makeTenants, startPublishers, undelivered } from "../support/publishers.ts";
+import { type Receiver, startReceiver } from "../support/receiver.ts";
+import { checkAttempts, jobRows } from "../support/store.ts";
 
 /** Two services that start together on one store: they make one file, and agree on its version and secrets. */
 async function startTwo(receiver: Receiver) {

@@ -1,7 +1,7 @@
 /** With wrong settings the service stops before it listens or touches the store, and says what to change. */
 import assert from "node:assert/strict";
-import { storeKeys } from "../../lib/store/rows/store.ts";
-import { type Env, makePlace, platformKey, run, startService } from "./support/process.ts";
+import { storeKeys } from "../../../lib/store/rows/store.ts";
+import { type Env, makePlace, platformKey, run, startService } from "../support/process.ts";
 
 const REFUSED: { env: Env; says: RegExp; reason: string }[] = [
   { env: { PM_PORT: "eighty" }, says: /PM_PORT must be a whole number/, reason: "not a number" },
