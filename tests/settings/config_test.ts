@@ -240,11 +240,14 @@ Deno.test("config: .env.example lists exactly the known variables, each with a l
 
 Deno.test("config: each task that reads the settings may read exactly the variables that are read", () => {
   const wanted = new Set(ENV_NAMES.map((name) => name.startsWith("PM_") ? "PM_*" : name));
+  // undici asks for two of its own.
+  const undici = ["JEST_WORKER_ID", "UNDICI_NO_WASM_SIMD"];
+  const { env, ...rest } = project.permissions.service;
+  assert.deepEqual(env.filter((name) => !undici.includes(name)).sort(), [...wanted].sort());
+  assert.deepEqual(rest, { net: true, read: true, write: true, sys: ["statfs"] });
   for (const task of ["start", "dev", "pmail", "compile"] as const) {
-    const allowed = /--allow-env=([^ ']+)/.exec(project.tasks[task])![1]!.split(",");
-    // undici asks for two of its own.
-    const ours = allowed.filter((name) => !["JEST_WORKER_ID", "UNDICI_NO_WASM_SIMD"].includes(name));
-    assert.deepEqual(ours.sort(), [...wanted].sort(), task);
+    assert.match(project.tasks[task], / -P=service /, task);
+    assert.doesNotMatch(project.tasks[task], /--allow-| -A /, task);
   }
 });
 
