@@ -4,7 +4,8 @@ import { type EventKey, idOfKey } from "../../lib/ids.ts";
 import { eventRowOf } from "../../lib/store/events/event_row.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import { type Api, type Json, withApi } from "./support.ts";
-import { goodRequest, nameOf, type Things, things } from "./things.ts";
+import { goodRequest, nameOf, type Things } from "./things.ts";
+import { withThings } from "./with_things.ts";
 
 /** Requests that cause more than the good one of their row. */
 const MORE: [row: string, body: (ids: Things["ids"]) => Json][] = [
@@ -28,8 +29,8 @@ async function eventsOf({ kv }: Api): Promise<Map<string, string>> {
 Deno.test("whatever a request causes, its answer names each event", async () => {
   const caused = new Set<string>();
   const ask = (name: string, bodyOf?: (ids: Things["ids"]) => Json) =>
-    withApi(async (api) => {
-      const { ids, keys: { platform } } = await things(api), key = platform!;
+    withThings(async (api, { ids, keys: { platform } }) => {
+      const key = platform!;
       const { first, method, path, body } = goodRequest(api.rows.find((row) => nameOf(row) === name)!, ids);
       if (first !== undefined) await api.call(...first, { key });
       const before = await eventsOf(api);
@@ -40,7 +41,7 @@ Deno.test("whatever a request causes, its answer names each event", async () => 
         caused.add(type);
         assert.ok(answer.text.includes(`"${id}"`), `${name} does not tell of ${type}: ${answer.text}`);
       }
-    })();
+    });
   const rows: string[] = [];
   await withApi((api) => {
     rows.push(...api.rows.filter(({ method }) => method !== "GET").map(nameOf));

@@ -11,7 +11,7 @@ import { makeObserver } from "../../actors/delivery/observe.ts";
 import { makeSystem } from "../../actors/system.ts";
 import type { Addresses, Dialer, DialRequest, Ports, Random, Timers } from "../../lib/runtime/ports.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";
-import { makeBudgets } from "../../lib/runtime/budget.ts";
+import { UNBOUNDED } from "../../lib/runtime/budget.ts";
 import { makeSideWork } from "../../lib/runtime/workers/side_work.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { type KeyRow, permission } from "../../lib/store/rows/control.ts";
@@ -83,6 +83,10 @@ export interface Api {
 export interface ApiOptions {
   extra?: readonly Route[];
   timers?: Timers;
+  /** Without it nothing is refused for the time it takes, so that a busy machine changes no answer. */
+  budgetOf?: Services["budgetOf"];
+  /** Of ids and keys. An API over another one's rows needs another seed, or it would create them again. */
+  seed?: number;
   metricsOpen?: boolean;
   firstKey?: ParsedKey;
   rates?: Rates;
@@ -112,12 +116,12 @@ export function withApi(body: (api: Api) => Promise<void>, options: ApiOptions =
 
 function makeApi(store: Deno.Kv, options: ApiOptions): Api {
   const kv = options.wrap?.(store) ?? store;
-  const random = seeded(7);
+  const secrets = seeded(1), random = seeded(options.seed ?? 7);
   const lines: string[] = [], dialled: DialRequest[] = [], dns = new Map<string, Addresses>();
   const api = { now: START, kv: store, lines, dialled, dns } as unknown as Api;
   const now = () => api.now, ids = makeIds(now, random.unit);
   const { log, metrics } = makeTelemetry({ level: "debug", now, write: (line) => void lines.push(line) });
-  const hashKey = random.bytes(32), keyPepper = random.bytes(32);
+  const hashKey = secrets.bytes(32), keyPepper = secrets.bytes(32);
   const system = makeSystem({
     kv,
     ports: {
@@ -145,7 +149,7 @@ function makeApi(store: Deno.Kv, options: ApiOptions): Api {
       allowedTargets: new Set(),
       allowedNetworks: parseConfig({ PM_ALLOWED_NETWORKS: options.networks ?? "" }).allowedNetworks,
     },
-    sealer: makeSealer(random.bytes(32), null, random),
+    sealer: makeSealer(secrets.bytes(32), null, random),
     hashKey,
     settings: { jobShards: 4, hotHandOff: false },
     observer: makeObserver({ metrics, log, now, spans: null, successesLogged: Infinity }),
@@ -179,7 +183,7 @@ export function serve(
     metrics,
     timers,
     away: new Away({ timers, clock: () => 0, log }),
-    budgetOf: makeBudgets({ timers: realTimers, clock: realClock }),
+    budgetOf: options.budgetOf ?? (() => UNBOUNDED),
     sideWork: makeSideWork(null),
     ready: options.ready ?? (() => Promise.resolve([{ name: "store", ok: true }])),
   });

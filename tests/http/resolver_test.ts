@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { DnsFailure, makeResolver } from "../../lib/http/resolver.ts";
 import { DNS_PROBE_MS, DNS_TIMEOUT_MS } from "../../lib/limits.ts";
-import { realTimers } from "../../lib/runtime/ports.ts";
 import { rest, within } from "../support/within.ts";
 import { nameServer, NOERROR, NXDOMAIN, SERVFAIL, type Zone } from "./name_server.ts";
 import { ManualTimers } from "./support.ts";
@@ -51,7 +50,7 @@ Deno.test("D4: a name whose servers take over a second to answer is resolved", a
   }));
   const resolver = makeResolver({
     resolveDns: Deno.resolveDns,
-    timers: realTimers,
+    timers: new ManualTimers(),
     nameServer: dns.nameServer,
   });
   const answer = await within("its address", resolver.resolve("hooks.example.com"));

@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { ApiError } from "../../lib/errors.ts";
 import { readLargeJson } from "../../lib/json/large.ts";
-import { processorTime } from "../../lib/runtime/ports.ts";
 import {
   decodeUtf8,
   elementsOf,
@@ -173,11 +172,15 @@ Deno.test("L1: a large text is read in pieces as readJson reads it whole", async
   }));
 });
 
-Deno.test("L1: the time to read a text grows with its length alone, also once the code is optimized", () => {
-  const began = processorTime();
-  for (let i = 0; i < 3; i++) {
-    for (const part of ["1,", "{},", "[],", " "]) readJson(`[${part.repeat(100_000)}1]`);
+Deno.test("L1: a long text is read in pieces of a millisecond, as many as its length asks for", async () => {
+  for (const part of ["1,", "{},", "[],"]) {
+    const text = `[${part.repeat(100_000)}1]`, pieces: number[] = [];
+    const { value } = await readLargeJson(text, async (worstMs, work) => (pieces.push(worstMs), work()));
+    assert.equal((value as unknown[]).length, 100_001);
+    assert.ok(Math.max(...pieces) <= 1, part);
+    assert.ok(
+      pieces.length > text.length / 5_000 && pieces.length < text.length / 4_000,
+      `${pieces.length} pieces`,
+    );
   }
-  const tookMs = processorTime() - began;
-  assert.ok(tookMs < 3_000, `${tookMs} ms`); // 100 ms or so each; one of them alone took 3 s
 });

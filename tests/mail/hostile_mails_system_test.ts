@@ -1,63 +1,45 @@
 /** L1: mails made to be slow. They are read in the thread of the service, and on the event loop where there are no threads. */
 import assert from "node:assert/strict";
-import { type ParsedMessage, parseMail } from "../../actors/mail/message/parse.ts";
+import type { ParsedMessage } from "../../actors/mail/message/parse.ts";
 import { readMail } from "../../actors/mail/message/jobs.ts";
 import { ApiError } from "../../lib/errors.ts";
+import { QUICK_MS } from "../../lib/limits.ts";
+import type { Budget } from "../../lib/runtime/budget.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
+import { makeSideWork } from "../../lib/runtime/workers/side_work.ts";
 import { SideThread } from "../../lib/runtime/workers/side_thread.ts";
-import { longestStall, MAX_STALL_MS } from "../support/stall.ts";
-import { within } from "../support/within.ts";
+import { PATIENCE_MS, within } from "../support/within.ts";
 import { ATTACKS, hostileMail } from "./hostile_mails.ts";
 
-/** The same work takes up to twice the time of the processor while others use its caches. */
-const ALLOWED_MS = 2 * MAX_STALL_MS;
-
-/** One of each kind. The other test has them all. */
-const DEAREST = [
-  "html: links that never end",
-  "html: entities",
-  "flowed: quotes",
-  "parts: fifty deep, then lines that look like a boundary",
-  "parts: text",
-  "addresses: groups",
-];
-
-type Outcome = ParsedMessage | ApiError;
-
-/** A mail that is read, or refused for a reason that its sender can mend. */
-function accepted(name: string, outcome: Outcome): void {
-  if (outcome instanceof ApiError) assert.equal(outcome.status, 400, name);
-  else assert.ok(outcome.text.isWellFormed(), name);
+/** A mail is read, or refused for what is in it. A parser that is not linear in a megabyte would run into the deadline. */
+async function assertAnswered(name: string, reading: Promise<ParsedMessage>): Promise<void> {
+  const outcome = await within(name, reading.catch((error: Error) => error));
+  if (!(outcome instanceof Error)) return assert.ok(outcome.text.isWellFormed(), name);
+  assert.ok(outcome instanceof ApiError && outcome.status === 400, `${name}: ${outcome.message}`);
+  assert.doesNotMatch(outcome.message, /takes too long/, name);
 }
-const refusal = (error: unknown): ApiError => {
-  if (error instanceof ApiError) return error;
-  throw error;
-};
 
-Deno.test("L1: no mail of 1 MB holds the event loop while the thread reads it", async () => {
-  const thread = new SideThread(new URL("../../actors/side_worker.ts", import.meta.url), realTimers);
+Deno.test("L1: every hostile mail of 1 MB is read or refused in the thread, and none on the event loop", async () => {
+  const thread = new SideThread(
+    new URL("../../actors/side_worker.ts", import.meta.url),
+    realTimers,
+    PATIENCE_MS,
+  );
+  const budget: Budget = { run: () => assert.fail("it is read on the event loop") };
+  const sideWork = makeSideWork(thread);
   try {
-    for (const name of DEAREST) {
-      const raw = hostileMail(ATTACKS[name]!);
-      // Two, so that one waits for the thread. On a busy machine more would wait too long, and be told to come again.
-      const read = (stranger: string) => within(name, thread.run(readMail, raw, stranger).catch(refusal));
-      const ms = await longestStall(async () => {
-        for (const outcome of await Promise.all([..."ab"].map(read))) accepted(name, outcome);
-      });
-      assert.ok(ms <= MAX_STALL_MS, `${name}: ${ms} ms`);
+    for (const [name, attack] of Object.entries(ATTACKS)) {
+      await assertAnswered(name, sideWork.run(readMail, hostileMail(attack), { stranger: "a", budget }));
     }
   } finally {
     thread.close();
   }
 });
 
-Deno.test("L1: a mail of 1 MB is read in time also where there is no thread", async () => {
-  for (const [name, attack] of Object.entries(ATTACKS)) {
-    const raw = hostileMail(attack);
-    const ms = await longestStall(
-      async () => accepted(name, await parseMail(raw).catch(refusal)),
-      ALLOWED_MS,
-    );
-    assert.ok(ms <= ALLOWED_MS, `${name}: ${ms} ms`);
-  }
+Deno.test("L1: where there is no thread, a large mail is work that the request's budget may end", async () => {
+  const declaredMs: number[] = [];
+  const budget: Budget = { run: async (worstMs, work) => (declaredMs.push(worstMs), work()) };
+  const raw = hostileMail(ATTACKS["html: links that never end"]!);
+  await assertAnswered("links", makeSideWork(null).run(readMail, raw, { stranger: "a", budget }));
+  assert.deepEqual(declaredMs.map((ms) => ms > QUICK_MS), [true]);
 });

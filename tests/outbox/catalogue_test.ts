@@ -1,6 +1,5 @@
 /** The event catalogue: every type with its schema and its example. */
 import assert from "node:assert/strict";
-import { processorTime } from "../../lib/runtime/ports.ts";
 import { unknownType } from "../../actors/outbox/catalogue.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";
 import { nearest } from "../../lib/nearest.ts";
@@ -68,8 +67,10 @@ Deno.test("an unknown type is answered with the nearest one", () => {
 });
 
 Deno.test("L1: the search for a nearest name is bounded, however many names are known", () => {
-  const known = Array.from({ length: 100_000 }, (_, i) => `${i}`.padEnd(128, "x"));
-  const began = processorTime();
-  assert.ok(nearest("y".repeat(128), known));
-  assert.ok(processorTime() - began <= 100);
+  let compared = 0;
+  function* known() {
+    while (compared < 100_000) yield `${compared++}`.padEnd(128, "x");
+  }
+  assert.ok(nearest("y".repeat(128), known()));
+  assert.ok(compared <= 100, `${compared} names of 128 characters were compared`);
 });

@@ -1,52 +1,78 @@
 /** L1: the budget of a request ends what takes too long, and lets the event loop go round between its pieces. */
 import assert from "node:assert/strict";
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
-import { PIECE_MS, QUICK_MS } from "../../lib/limits.ts";
+import { PIECE_MS, QUICK_MS, REQUEST_BUDGET_MS, ROUND_MS } from "../../lib/limits.ts";
 import { makeBudgets } from "../../lib/runtime/budget.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";
-import { longestStall, MAX_STALL_MS } from "../support/stall.ts";
+import { MAX_STALL_MS, watchDeadlines } from "../support/deadlines.ts";
+import { PATIENCE_MS, within } from "../support/within.ts";
 
 const budgets = () => makeBudgets({ timers: realTimers, clock: realClock });
-const forEver = () => {
-  for (;;);
-};
-const busy = (ms: number) => () => {
-  for (const end = realClock() + ms; realClock() < end;);
-};
 
-Deno.test("L1: work without end is ended, and the refusal names it", async () => {
+/** Budgets on a clock that only the work moves. `rounds` has the ms of work between one timer and the next. */
+function counted() {
+  let now = 0;
+  const rounds = [0];
+  const timers = {
+    ...realTimers,
+    after: (_ms: number, run: () => void) => realTimers.after(0, () => (rounds.push(0), run())),
+  };
+  const workOf = (ms: number) => () => {
+    now += ms;
+    rounds[rounds.length - 1]! += ms;
+  };
+  return { budgetOf: makeBudgets({ timers, clock: () => now }), workOf, rounds };
+}
+
+Deno.test("L1: work without end is ended at a deadline below 100 ms, and the refusal names it", async () => {
+  using deadlines = watchDeadlines();
+  // It does end, so that a missing deadline fails the test and does not hang it.
+  const endless = () => {
+    for (const end = realClock() + PATIENCE_MS; realClock() < end;);
+  };
   const refusal = () => invalidRequest([{ path: "data", message: "is slow" }]);
-  const stallMs = await longestStall(() =>
-    assert.rejects(budgets()("a").run(PIECE_MS, forEver, refusal), /data: is slow/)
-  );
-  assert.ok(stallMs <= MAX_STALL_MS, `${stallMs} ms`);
-  await assert.rejects(budgets()("a").run(PIECE_MS, forEver), ApiError);
+  await assert.rejects(budgets()("a").run(PIECE_MS, endless, refusal), /data: is slow/);
+  await assert.rejects(budgets()("a").run(PIECE_MS, endless), ApiError);
+  assert.ok(deadlines.askedMs.length >= 2);
+  assert.deepEqual(deadlines.askedMs.filter((ms) => ms > MAX_STALL_MS), []);
 });
 
 Deno.test("L1: a budget is for the whole request", async () => {
+  const { budgetOf, workOf } = counted(), budget = budgetOf("a");
+  for (let i = 0; i < REQUEST_BUDGET_MS / QUICK_MS; i++) await budget.run(QUICK_MS, workOf(QUICK_MS));
+  for (const worstMs of [QUICK_MS, PIECE_MS]) {
+    await assert.rejects(budget.run(worstMs, () => 1), /takes too long/);
+  }
+  assert.equal(await budgetOf("a").run(QUICK_MS, () => 1), 1);
+});
+
+Deno.test("L1: long pieces count against the request's budget, too", async () => {
   const budget = budgets()("a");
-  const all = async () => {
-    for (let i = 0; i < 1_000; i++) await budget.run(PIECE_MS, busy(20));
+  const busy = () => {
+    for (const end = realClock() + 20; realClock() < end;);
   };
-  await assert.rejects(all(), /takes too long/);
+  await assert.rejects(async () => {
+    for (let i = 0; i < 1_000; i++) await budget.run(PIECE_MS, busy);
+  }, /takes too long/);
   await assert.rejects(budget.run(QUICK_MS, () => 1), /takes too long/);
-  assert.equal(await budgets()("a").run(PIECE_MS, () => 1), 1);
 });
 
 Deno.test("L1: small pieces of many requests do not add up to a stall", async () => {
-  const budgetOf = budgets();
+  const { budgetOf, workOf, rounds } = counted();
   const request = async (_: unknown, i: number) => {
     const budget = budgetOf(`tenant ${i % 4}`);
-    for (let piece = 0; piece < 10; piece++) await budget.run(QUICK_MS, busy(1));
+    for (let piece = 0; piece < 10; piece++) await budget.run(QUICK_MS, workOf(QUICK_MS));
   };
-  const stallMs = await longestStall(() => Promise.all(Array.from({ length: 32 }, request)));
-  assert.ok(stallMs <= MAX_STALL_MS, `${stallMs} ms`);
+  await within("all requests are done", Promise.all(Array.from({ length: 32 }, request)));
+  assert.equal(Math.max(...rounds), ROUND_MS);
 });
 
 Deno.test("L1: strangers take turns: many pieces of one do not hold up another's", async () => {
   // By their first beginning: a piece that lost the processor to another process is run again later.
-  const budgetOf = budgets(), strangers = [..."aaaaaaaab"], begun = new Set<number>();
-  await Promise.all(strangers.map((who, i) => budgetOf(who).run(PIECE_MS, () => (begun.add(i), busy(15)()))));
+  const { budgetOf, workOf } = counted(), strangers = [..."aaaaaaaab"], begun = new Set<number>();
+  await Promise.all(
+    strangers.map((who, i) => budgetOf(who).run(PIECE_MS, () => (begun.add(i), workOf(15)()))),
+  );
   const order = [...begun].map((i) => strangers[i]).join("");
   assert.ok(order.indexOf("b") <= 2, order);
 });

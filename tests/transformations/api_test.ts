@@ -5,7 +5,6 @@ import { CODE_VERSIONS_KEPT, MAX_CODE_CHARS } from "../../lib/limits.ts";
 import { JsonText } from "../../routes/console/json_text.tsx";
 import { changesOf } from "../../routes/console/pages/transformation/changes.ts";
 import { type Json, refused } from "../api/support.ts";
-import { longestStall, MAX_STALL_MS } from "../support/stall.ts";
 import { FAILS_ON_FIRST, RANDOM, returning, scene } from "./support.ts";
 
 Deno.test(
@@ -84,9 +83,9 @@ Deno.test(
   }),
 );
 
-Deno.test("L1: a body that is no JSON is shown as fast as any other", async () => {
-  const stall = await longestStall(async () => JsonText({ text: '\\"'.repeat(9_999) }));
-  assert.ok(stall <= MAX_STALL_MS, `${stall} ms`);
+Deno.test("L1: a string without its last quote is marked by one search, not by one from each quote in it", async () => {
+  const html = String(await JsonText({ text: '\\"'.repeat(9_999) }));
+  assert.equal(html, `\\<span class="text">&quot;${"\\&quot;".repeat(9_998)}</span>`);
 });
 
 Deno.test("transformation: what a version changed, line by line", () => {

@@ -3,44 +3,11 @@ import assert from "node:assert/strict";
 import { CODE_WAIT_MS } from "../../lib/limits.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { openEngine } from "../../lib/runtime/sandbox/engine.ts";
-import { inThread, onEventLoop } from "../../lib/runtime/sandbox/runners.ts";
+import { inThread } from "../../lib/runtime/sandbox/runners.ts";
 import { FairSandbox, type Runner } from "../../lib/runtime/sandbox/sandbox.ts";
-import { readCorpus } from "../hostile/corpus.ts";
-import { written } from "../hostile/recipe.ts";
 import { ManualTime } from "../support/manual_time.ts";
-import { longestStall, MAX_STALL_MS } from "../support/stall.ts";
 import { turn } from "../support/within.ts";
-import { madeBy, returning, textOf } from "./support.ts";
-
-const HOSTILE = readCorpus().transformation!.map((recipe) =>
-  `export default (event) => { ${written(recipe, 1_000)} }`
-);
-const orderOf = (code: string) => ({ code, event: "{}", maxBytes: 100 });
-
-for (
-  const [where, runnerOf] of Object.entries({ "in a thread": inThread, "on the event loop": onEventLoop })
-) {
-  Deno.test(`L1: hostile code makes nothing, holds up nobody, and the next code runs: ${where}`, async () => {
-    const runner = runnerOf(realTimers);
-    try {
-      for (const code of HOSTILE) {
-        const stall = await longestStall(async () => {
-          const { result } = await runner.run(orderOf(code));
-          if (result.kind === "made") {
-            assert.ok("error" in await madeBy(code, {}, { run: async () => result }), code);
-          }
-        });
-        assert.ok(stall <= MAX_STALL_MS, `${stall} ms: ${code}`);
-        const next = await madeBy(returning("{ body: {} }"), {}, {
-          run: async (order) => (await runner.run(order)).result,
-        });
-        assert.equal(textOf(next), "{}", `after ${code}`);
-      }
-    } finally {
-      runner.close();
-    }
-  });
-}
+import { madeBy, orderOf, returning, textOf } from "./support.ts";
 
 Deno.test("sandbox: what code makes, and how its errors read", async () => {
   const cases: [made: string, is: RegExp][] = [

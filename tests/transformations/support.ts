@@ -13,6 +13,7 @@ import { type IsolateOptions, type World, world } from "../support/world.ts";
 
 export const URL = "https://hooks.example.com/in";
 export const returning = (made: string): string => `export default (event) => (${made});`;
+export const orderOf = (code: string) => ({ code, event: "{}", maxBytes: 100 });
 /** Never makes the same bytes twice. */
 export const RANDOM = returning("{ body: [Date.now(), Math.random()] }");
 /** Fails on the event whose `n` is 0. */

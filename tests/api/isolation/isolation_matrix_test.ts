@@ -8,6 +8,7 @@ import type { Route } from "../../../routes/server/table.ts";
 import { watch, type WatchedKv } from "../../support/watched_kv.ts";
 import { type Answer, type Api, sameBytes, URL_OK, withApi } from "../support.ts";
 import { type Good, goodRequest, nameOf, type Things, things, type Who } from "../things.ts";
+import { withThings } from "../with_things.ts";
 
 type Expected =
   | "answers"
@@ -178,8 +179,8 @@ Deno.test("isolation matrix: whoever reaches a thing gets an answer, and of what
   for (const [row, callers] of allowed) {
     await step.step(row, async () => {
       for (const who of callers) {
-        await withApi(async (api) => {
-          const t = await things(api), found = api.rows.find((other) => nameOf(other) === row)!;
+        await withThings(async (api, t) => {
+          const found = api.rows.find((other) => nameOf(other) === row)!;
           const good = goodRequest(found, t.ids);
           if (good.first !== undefined) await api.call(...good.first, { key: t.keys.platform! });
           const answer = await ask(api, good, t.keys[who]);
@@ -196,7 +197,7 @@ Deno.test("isolation matrix: whoever reaches a thing gets an answer, and of what
           for (const id of Object.values(t.ids)) {
             assert.ok(mine.includes(id) || !answer.text.includes(`"${id}"`), `${who} is told of ${id}`);
           }
-        })();
+        });
       }
     });
   }

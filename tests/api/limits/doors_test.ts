@@ -1,6 +1,12 @@
 /** What a request without a key costs: pages are made once, bodies have limits of their door, guesses end. */
 import assert from "node:assert/strict";
-import { FAILED_AUTH_PER_MINUTE, MAX_BODY_BYTES, MAX_OPEN_FORM_BYTES } from "../../../lib/limits.ts";
+import {
+  FAILED_AUTH_PER_MINUTE,
+  MAX_BODY_BYTES,
+  MAX_OPEN_FORM_BYTES,
+  RATE_LIMITED_PAUSE_MS,
+} from "../../../lib/limits.ts";
+import { realTimers, type Timers } from "../../../lib/runtime/ports.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { Kept } from "../../../routes/server/kept.ts";
 import { Visitor } from "../../console/support.ts";
@@ -99,6 +105,12 @@ Deno.test(
   }),
 );
 
+/** A refusal for its rate is held back for a moment, which this test need not wait for. */
+const withoutPause: Timers = {
+  ...realTimers,
+  after: (ms, run) => realTimers.after(ms === RATE_LIMITED_PAUSE_MS ? 0 : ms, run),
+};
+
 let reads = 0;
 const counting = (kv: Deno.Kv): Kv =>
   new Proxy(kv, {
@@ -117,9 +129,10 @@ Deno.test(
     const ask = (key: string) => api.call("GET", "/v1/keys", { key, address });
     assert.equal((await ask(secret)).status, 200);
     for (let i = 0; i < 2 * FAILED_AUTH_PER_MINUTE; i++) await ask(guess(i));
+    await api.services.storage.idle(); // it reads in the background
     const before = reads;
     for (let i = 0; i < 20; i++) refused(await ask(guess(1_000 + i)), 429, "rate_limited");
     assert.equal(reads, before);
     assert.equal((await ask(secret)).status, 200);
-  }, { wrap: counting }),
+  }, { wrap: counting, timers: withoutPause }),
 );

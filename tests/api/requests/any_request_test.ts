@@ -128,11 +128,7 @@ Deno.test("every route under almost any request: no 500, one error shape, and wh
     ),
     // A failing case is not made smaller: the message names its request, and shrinking the list of what
     // came before it takes long.
-    {
-      ...runs(20),
-      endOnFailure: true,
-      interruptAfterTimeLimit: Deno.env.has("FUZZ_RUNS") ? 3_600_000 : 15_000,
-    },
+    { ...runs(20), endOnFailure: true },
   );
   if (Deno.env.has("FUZZ_TABLE")) {
     for (const [name, statuses] of [...seen].sort()) console.log(name, [...statuses].sort().join(" "));

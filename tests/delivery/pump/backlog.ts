@@ -40,6 +40,8 @@ export interface Backlog extends AsyncDisposable {
   maxOpen: number;
   /** Job rows written or deleted since the start. */
   jobWrites: number;
+  /** Reads of job rows since the start. A list counts once. */
+  jobReads: number;
   readonly recorded: () => number;
   /** Faults of ours. */
   readonly failures: { what: string; error: unknown }[];
@@ -82,6 +84,7 @@ export async function openBacklog(
     sent,
     maxOpen: 0,
     jobWrites: 0,
+    jobReads: 0,
     recorded: () => recorded,
     failures: [],
     async seed(endpoint, count) {
@@ -109,6 +112,9 @@ export async function openBacklog(
     async start() {
       kv.beforeCommit = (written) => {
         for (const key of written) if (key[0] === jobKeys.jobs()[0]) backlog.jobWrites++;
+      };
+      kv.beforeRead = (key) => {
+        if (key[0] === keys.jobs()[0]) backlog.jobReads++;
       };
       system = makeSystem({
         kv,

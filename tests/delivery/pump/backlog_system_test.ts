@@ -1,6 +1,6 @@
 /**
  * More due at once than the system can take: after an outage, behind a dead endpoint, from many endpoints
- * together. `STORM=full` runs the full sizes, up to 100,000 jobs.
+ * together. `STORM=full` runs the full sizes, up to 100,000 jobs. `bench/hostile/backlog.ts` measures time and memory.
  */
 import assert from "node:assert/strict";
 import { eventually, PATIENCE_MS } from "../../support/within.ts";
@@ -8,32 +8,20 @@ import { DELAYS_MS } from "../../../actors/delivery/attempts/retry_schedule.ts";
 import { type Backlog, MAX_IN_FLIGHT, openBacklog } from "./backlog.ts";
 
 const FULL = Deno.env.get("STORM") === "full";
-const DRAIN_MS = 2 * PATIENCE_MS;
-const MEBIBYTE = 1024 * 1024;
+const DRAIN_MS = (FULL ? 10 : 2) * PATIENCE_MS;
 /** The most deliveries in memory: four for each one in flight, and what the last jobs taken may add. */
 const MAX_IN_MEMORY = 4 * MAX_IN_FLIGHT + 64;
 
-/** Of this thread. Other test files run in the same process. */
-function memory(): number {
-  const { heapUsed, external } = Deno.memoryUsage();
-  return heapUsed + external;
-}
-
-/**
- * Waits until `count` attempts are recorded and no job row is left. Answers the most deliveries that were in
- * memory, and by how many MiB memory grew.
- */
-async function drain(b: Backlog, count: number): Promise<{ inMemory: number; grown: number; ms: number }> {
-  const before = memory(), at = performance.now();
+/** Waits until `count` attempts are recorded and no job row is left. @returns the most deliveries that were in memory */
+async function drain(b: Backlog, count: number): Promise<number> {
   const { flow } = await b.start();
-  let inMemory = 0, most = before;
+  let inMemory = 0;
   await eventually(`${count} attempts are recorded`, () => {
     inMemory = Math.max(inMemory, flow.memory.size);
-    most = Math.max(most, memory());
     return b.recorded() >= count;
   }, DRAIN_MS);
   await eventually("J2: no job row is left", async () => await b.jobs() === 0, DRAIN_MS);
-  return { inMemory, grown: Math.round((most - before) / MEBIBYTE), ms: Math.round(performance.now() - at) };
+  return inMemory;
 }
 
 const START = FULL ? 100_000 : 5_000;
@@ -42,11 +30,9 @@ Deno.test(`start: ${START} due jobs are worked off within the concurrency and bo
   const endpoints = 100;
   await using b = await openBacklog(endpoints, () => ({ ms: 10, status: 204 }));
   for (const endpoint of b.endpoints) await b.seed(endpoint, START / endpoints);
-  const { inMemory, grown, ms } = await drain(b, START);
-  console.log({ jobs: START, max_in_flight: b.maxOpen, max_in_memory: inMemory, grown_mib: grown, ms });
+  const inMemory = await drain(b, START);
   assert.ok(b.maxOpen <= MAX_IN_FLIGHT, `${b.maxOpen} in flight`);
   assert.ok(inMemory <= MAX_IN_MEMORY, `${inMemory} deliveries in memory`);
-  assert.ok(grown < 300, `${grown} MiB more`);
   assert.equal(b.recorded(), START);
   assert.deepEqual([...b.sent.values()], b.endpoints.map(() => START / endpoints), "each is sent once");
   assert.deepEqual(b.failures, []);
@@ -56,23 +42,19 @@ const DEAD = FULL ? 50_000 : 5_000;
 
 Deno.test(`fair: behind ${DEAD} due rows of a dead endpoint in its own shard, a healthy row is delivered once they were looked at`, async () => {
   await using b = await openBacklog(2, (endpoint) => ({
-    ms: endpoint === b.endpoints[0] ? 15_000 : 0,
+    ms: endpoint === b.endpoints[0] ? 2 * DRAIN_MS : 0,
     status: 204,
   }), { shards: 1 });
   const [dead, healthy] = b.endpoints;
-  const began = performance.now();
   await b.seed(dead!, DEAD);
-  const seeded = performance.now();
   await b.seed(healthy!, 1);
   await b.start();
-  const started = performance.now();
-  await eventually("the healthy row is sent", () => b.sent.get(healthy!) === 1);
-  const ms = Math.round(performance.now() - started), seedMs = Math.round(seeded - began);
-  console.log({ rows_ahead: DEAD, seed_ms: seedMs, healthy_after_ms: ms, job_writes: b.jobWrites });
+  await eventually("the healthy row is sent", () => b.sent.get(healthy!) === 1, DRAIN_MS);
+  assert.ok(b.recorded() <= 1, "no attempt at the dead endpoint had to end first");
   // Each row ahead is deleted. Its delivery goes on in a row shared with many others.
   assert.ok(b.jobWrites <= 1.5 * DEAD, `${b.jobWrites} writes`);
-  // Measured against writing the rows, so that a busy machine passes, too. An idle one needs 1 s.
-  assert.ok(ms < 10 * seedMs, `${ms} ms, and ${seedMs} ms to write them`);
+  console.log(b.jobReads, b.jobWrites);
+  assert.ok(b.jobReads <= DEAD / 5, `${b.jobReads} reads`);
   assert.ok(b.maxOpen <= MAX_IN_FLIGHT, `${b.maxOpen} in flight`);
   assert.deepEqual(b.failures, []);
 });
@@ -84,7 +66,6 @@ Deno.test("pace: the rows of a receiver slower than the store are moved once at 
   await drain(b, rows);
   // Three writes a row: its claim is a delete and a set, its end a delete. Moving it alone would be two more.
   const writes = b.jobWrites / rows;
-  console.log({ rows, job_writes_a_row: Number(writes.toFixed(2)) });
   assert.ok(writes <= 3, `${writes} writes a row`);
 });
 
@@ -110,7 +91,6 @@ Deno.test(`outage: ${ENDPOINTS} endpoints that fail together are retried spread 
   // A slot is a twentieth of the time over which a delay may vary.
   const slots = Map.groupBy(refused, (row) => Math.floor(row.next_attempt_at! / firstDelay(0.2 / 20)));
   const fullest = Math.max(...[...slots.values()].map((slot) => slot.length)) / ENDPOINTS;
-  console.log({ endpoints: ENDPOINTS, max_in_flight: b.maxOpen, fullest });
   assert.ok(b.maxOpen <= MAX_IN_FLIGHT, `${b.maxOpen} in flight`);
   assert.ok(fullest < 0.35, `${fullest} of all retries within a twentieth of their time`);
   assert.deepEqual([...b.sent.values()], b.endpoints.map(() => 2));
