@@ -1,9 +1,9 @@
 /** Branding over HTTP: whose it is, and that any colour leaves text that can be read. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import { contrast, READABLE } from "../../lib/colour.ts";
 import { themeOf } from "../../routes/console/theme.ts";
 import { refused, withApi, world } from "./support.ts";
+import { fc } from "../support/runs.ts";
 
 const PNG = `data:image/png;base64,${btoa("\x89PNG\r\n\x1a\n")}`;
 

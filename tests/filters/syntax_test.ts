@@ -1,10 +1,10 @@
 /** What filters mean, and which are refused. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import { ApiError } from "../../lib/errors.ts";
 import { compileFilter, filterText } from "../../lib/filter/compile.ts";
 import { Judge } from "../../lib/filter/judge.ts";
 import { OPERATORS } from "../../lib/filter/operators.ts";
+import { fc } from "../support/runs.ts";
 
 const verdict = (filter: unknown, data: unknown) =>
   new Judge().verdict(compileFilter(filterText(filter)!), data);

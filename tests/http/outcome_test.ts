@@ -1,9 +1,9 @@
 /** What an answer or a failure means for a delivery, and how long `Retry-After` makes it wait. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import { attemptError } from "../../lib/store/rows/attempts.ts";
 import { MAX_RETRY_AFTER_MS } from "../../lib/limits.ts";
 import { classifyCode, classifyResponse, isOurCode, parseRetryAfter } from "../../lib/http/outcome.ts";
+import { fc } from "../support/runs.ts";
 
 const NOW = Date.UTC(2026, 9, 1, 12, 0, 0);
 

@@ -1,6 +1,5 @@
 /** Ids in their order, and the one that an endpoint and an event give their first attempt. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import {
   type EndpointId,
   type EventKey,
@@ -10,6 +9,7 @@ import {
   ulidFrom,
   ulidTime,
 } from "../../lib/ids.ts";
+import { fc } from "../support/runs.ts";
 
 const MAX_TIME = 2 ** 48 - 1;
 const ulids = fc.tuple(fc.nat(MAX_TIME), fc.uint8Array({ minLength: 10, maxLength: 10 }))

@@ -2,9 +2,9 @@
  * The JSON schemas that applications register: what they accept, what is refused, and that none stalls us.
  */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import { compileSchema } from "../../lib/json_schema/compile.ts";
 import { compilePattern } from "../../lib/json_schema/pattern.ts";
+import { fc } from "../support/runs.ts";
 
 function errorsOf(schema: unknown, value: unknown) {
   const compiled = compileSchema(schema);

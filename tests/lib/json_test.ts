@@ -1,6 +1,5 @@
 /** A receiver gets what a producer wrote (O3). JSON that could be read in two ways is refused. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import { ApiError } from "../../lib/errors.ts";
 import { readLargeJson } from "../../lib/json/large.ts";
 import {
@@ -12,6 +11,7 @@ import {
   readJson,
   stringify,
 } from "../../lib/json.ts";
+import { fc } from "../support/runs.ts";
 
 const refused = (run: () => unknown, message: RegExp) =>
   assert.throws(run, (error) => {

@@ -4,7 +4,7 @@ import { compileSchema } from "../../lib/json_schema/compile.ts";
 import { pythonOf } from "../../lib/json_schema/python.ts";
 import { typescriptOf } from "../../lib/json_schema/typescript.ts";
 import { runProgram } from "../support/within.ts";
-import { typeCheck } from "../support/python.ts";
+import { needsPython, typeCheck } from "../support/python.ts";
 
 interface Case {
   says: string;
@@ -229,29 +229,32 @@ Deno.test("types from schemas: TypeScript takes what a schema takes, and refuses
   }
 });
 
-Deno.test("types from schemas: Python takes what a schema takes, and refuses what is wrong", async () => {
-  const used = new Set<string>();
-  const nameFor = (wish: string) => {
-    let name = wish;
-    while (used.has(name)) name += "_";
-    used.add(name);
-    return name;
-  };
-  const types = CASES.map(({ schema }, i) => pythonOf(schema, `T${i}`, nameFor, false));
-  const tried = values.map(({ value, number }, i) =>
-    `v${i}: ${types[number]!.type} = ${pythonValue(value)}\n`
-  );
-  const imports = "from typing import Any, Dict, List, Literal, NoReturn, TypedDict, Union\n\n\n";
-  const code = imports + types.map(({ definitions }) => definitions).join("") + tried.join("");
-  const path = await Deno.makeTempFile({ suffix: ".py" });
-  try {
-    await Deno.writeTextFile(path, code);
-    const { lines, text } = await typeCheck(path);
-    compare(code, lines, text);
-  } finally {
-    await Deno.remove(path);
-  }
-});
+Deno.test(
+  needsPython("types from schemas: Python takes what a schema takes, and refuses what is wrong", "mypy"),
+  async () => {
+    const used = new Set<string>();
+    const nameFor = (wish: string) => {
+      let name = wish;
+      while (used.has(name)) name += "_";
+      used.add(name);
+      return name;
+    };
+    const types = CASES.map(({ schema }, i) => pythonOf(schema, `T${i}`, nameFor, false));
+    const tried = values.map(({ value, number }, i) =>
+      `v${i}: ${types[number]!.type} = ${pythonValue(value)}\n`
+    );
+    const imports = "from typing import Any, Dict, List, Literal, NoReturn, TypedDict, Union\n\n\n";
+    const code = imports + types.map(({ definitions }) => definitions).join("") + tried.join("");
+    const path = await Deno.makeTempFile({ suffix: ".py" });
+    try {
+      await Deno.writeTextFile(path, code);
+      const { lines, text } = await typeCheck(path);
+      compare(code, lines, text);
+    } finally {
+      await Deno.remove(path);
+    }
+  },
+);
 
 function pythonValue(value: unknown): string {
   if (value === null) return "None";

@@ -1,8 +1,8 @@
 /** Cleaning and cutting text. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import { TEXT_BYTES_DEFAULT, TEXT_BYTES_MAX } from "../../lib/limits.ts";
 import { capUtf8, cleanLine, cleanText, textBytes } from "../../lib/text.ts";
+import { fc } from "../support/runs.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text).length;
 

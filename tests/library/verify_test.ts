@@ -1,9 +1,9 @@
 /** The library's signer and verifier, against the published vectors and the `standardwebhooks` package. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import { Webhook } from "standardwebhooks";
 import { v1aKeyPair } from "../../lib/signing.ts";
 import { sign, verify, type VerifyFault, WebhookVerificationError } from "../../mod.ts";
+import { fc } from "../support/runs.ts";
 
 const SECRET = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
 const OTHER = "whsec_C2FVsBQIhrscChlQIMV+b5sSYspob7oD";

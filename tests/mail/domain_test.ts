@@ -1,6 +1,5 @@
 /** Domains: the table of states, their events, and what time does to them. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import {
   addDomain,
   advanceDueDomains,
@@ -21,6 +20,7 @@ import { ApiError } from "../../lib/errors.ts";
 import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { DAY_MS, HOUR_MS } from "../../lib/limits.ts";
 import { START, type World, world } from "../support/owner_world.ts";
+import { fc } from "../support/runs.ts";
 
 const ID = "dom_01K6GZ3T9QW5X8V7R2N4M6P1BD";
 const ISSUES = [{ code: "spf_missing", record: "TXT", fix: "Add it." }];

@@ -1,6 +1,5 @@
 /** Outbound mail: what can become of it, and what suppresses an address. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import type { Outcome } from "../../actors/mail/mailbox/outcome_input.ts";
 import { createSuppression } from "../../actors/mail/mailbox/suppressions.ts";
 import {
@@ -15,6 +14,7 @@ import { recipientState } from "../../actors/mail/mailbox/payloads/rows.ts";
 import { MAX_RECIPIENTS, outboundStatus } from "../../actors/mail/mailbox/payloads/shapes.ts";
 import { suppressionEventId } from "../../actors/mail/mailbox/payloads/suppression.ts";
 import { type Box, HASH_KEY, MARTA, type MessageId, paths, refuses, withBox } from "./support.ts";
+import { fc } from "../support/runs.ts";
 
 const SENT: Outcome = {
   outcome: "sent",

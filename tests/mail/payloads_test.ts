@@ -1,6 +1,5 @@
 /** Mailbox payloads: their schemas, and what can never be in them. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import { EXAMPLE } from "../../actors/mail/mailbox/payloads/examples.ts";
 import { identityOf } from "../../actors/mail/mailbox/payloads/identity.ts";
 import { mailboxTypes } from "../../actors/mail/mailbox/payloads/mailbox.ts";
@@ -22,6 +21,7 @@ import {
   suppressionHash,
 } from "../../actors/mail/mailbox/payloads/suppression.ts";
 import { ulidTime } from "../../lib/ids.ts";
+import { fc } from "../support/runs.ts";
 
 const REFERENCE = `message.received message.quarantined message.released message.triaged message.sent
   message.delivered message.deferred message.bounced message.complained message.rejected message.failed

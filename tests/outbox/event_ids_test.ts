@@ -1,12 +1,11 @@
 /** O4: one id on the wire is one event, for every receiver, whatever ids producers give. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import { type GivenId, parseGivenId } from "../../lib/ids.ts";
 import { DAY_MS, HOUR_MS, MAX_GIVEN_ID_BYTES, MAX_OWNER_KEY_BYTES } from "../../lib/limits.ts";
 import { createIdentity } from "../../actors/mail/mailbox/identity.ts";
 import { createSuppression } from "../../actors/mail/mailbox/suppressions.ts";
 import { NOOR } from "../mail/support.ts";
-import { runs } from "../support/runs.ts";
+import { fc, runs } from "../support/runs.ts";
 import { World } from "../support/world.ts";
 import { world } from "../support/world.ts";
 

@@ -1,5 +1,4 @@
 /** Owners and the committer, in every order in which a KV may answer. Several isolates share one store. */
-import fc from "fast-check";
 import assert from "node:assert/strict";
 import { makeOwners, type Owners } from "../../actors/outbox/owner.ts";
 import { makeCommitter, type Settled } from "../../lib/store/committer.ts";
@@ -10,7 +9,7 @@ import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { seeded, START } from "../support/manual_time.ts";
 import { events } from "../support/rows.ts";
-import { runs } from "../support/runs.ts";
+import { fc, runs } from "../support/runs.ts";
 import { type Fate, scheduledKv } from "./scheduled_kv.ts";
 
 const TENANT = `ten_${ulidFrom(START, new Uint8Array(10))}` as TenantId;

@@ -1,6 +1,5 @@
 /** Owners: state, event and job are one commit (O1), numbers only go up (O2), bytes are made once (O3). */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import { loadEvent } from "../../lib/store/events/event_store.ts";
 import { makeOwners } from "../../actors/outbox/owner.ts";
 import { type Committer, makeCommitter } from "../../lib/store/committer.ts";
@@ -13,6 +12,7 @@ import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { world as ownerWorld } from "../support/owner_world.ts";
 import { events, jobs } from "../support/rows.ts";
 import { type World, world } from "../support/world.ts";
+import { fc } from "../support/runs.ts";
 
 const sequences = async (w: World): Promise<number[]> => (await events(w.store)).map(({ row }) => row.seq!);
 

@@ -1,9 +1,9 @@
 /** Sealed values: AES-GCM, bound to their row and column, under a master key that can be rotated. */
-import fc from "fast-check";
 import assert from "node:assert/strict";
 import { createDecipheriv } from "node:crypto";
 import { kidOf, makeSealer, sealAad, SealError, type SealFault } from "../../lib/runtime/seal.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
+import { fc } from "../support/runs.ts";
 
 const [OLD, NEW, OTHER] = [1, 2, 3].map((n) => new Uint8Array(32).fill(n)) as [
   Uint8Array<ArrayBuffer>,

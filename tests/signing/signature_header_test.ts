@@ -1,5 +1,4 @@
 /** The signature header against the `standardwebhooks` package: what it takes, and that it takes nothing else. */
-import fc from "fast-check";
 import assert from "node:assert/strict";
 import { Webhook } from "standardwebhooks";
 import { rotateSecret } from "../../actors/accounts/endpoints.ts";
@@ -14,7 +13,7 @@ import {
   v1aSigner,
   v1Signer,
 } from "../../lib/signing.ts";
-import { mutated, runs } from "../support/runs.ts";
+import { fc, mutated, runs } from "../support/runs.ts";
 import { world } from "../support/world.ts";
 
 const bytesOf = (text: string) => new TextEncoder().encode(text);

@@ -1,5 +1,4 @@
 /** Signatures against the published vectors and the `standardwebhooks` package, which verifies independently. */
-import fc from "fast-check";
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
 import { Webhook } from "standardwebhooks";
@@ -13,6 +12,7 @@ import {
   signV1a,
   v1Signer,
 } from "../../lib/signing.ts";
+import { fc } from "../support/runs.ts";
 
 const encode = (text: string) => new TextEncoder().encode(text);
 

@@ -1,12 +1,11 @@
 /** Job rows: where they go, how they are claimed, and which doorbell rings for them (J3, P1). */
-import fc from "fast-check";
 import assert from "node:assert/strict";
 import { dueOf, headOfShard, makeJobs } from "../../lib/store/jobs.ts";
 import type { Write } from "../../lib/store/kv.ts";
 import { type DeliverJob, type FanoutJob, jobKeys } from "../../lib/store/rows/jobs.ts";
 import type { EndpointId, EventId, EventKey } from "../../lib/ids.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../lib/limits.ts";
-import { runs } from "../support/runs.ts";
+import { fc, runs } from "../support/runs.ts";
 
 const NOW = 1_800_000_000_123;
 const fanout: FanoutJob = { v: 1, kind: "fanout", events: ["E" as EventKey] };

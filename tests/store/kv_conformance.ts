@@ -5,11 +5,11 @@
  */
 import assert from "node:assert/strict";
 import { within } from "../support/within.ts";
-import fc from "fast-check";
 import type { Atomic, Kv } from "../../lib/store/kv.ts";
 import { type OpenedStore, openStore } from "../../lib/store/open_store.ts";
 import { startKvConnect } from "../support/kv_connect/server.ts";
 import { apply, op, outcome, ranks } from "./kv_operations.ts";
+import { fc } from "../support/runs.ts";
 
 /** A store under test. All that may differ between stores is a field. */
 export interface Subject {

@@ -1,15 +1,21 @@
 /**
- * How often a property is tried. `FUZZ_RUNS=5000` raises every number of runs. `FUZZ_SEED=123` (with
- * `FUZZ_PATH=1:0`) repeats a run that failed: fast-check prints both with the smallest input that fails.
+ * fast-check with a fixed seed, so that a property fails in every run or in none. Tests import `fc` from here.
+ *
+ * `FUZZ_RUNS=5000` explores: it draws a new seed, and raises the number of runs where `runs` gives it. `FUZZ_SEED=123`
+ * (with `FUZZ_PATH=1:0`) repeats a run that failed: fast-check prints both with the smallest input that fails.
  */
 import fc from "fast-check";
 
+const SEED = Deno.env.get("FUZZ_SEED") ?? (Deno.env.has("FUZZ_RUNS") ? null : "1");
+if (SEED !== null) fc.configureGlobal({ seed: Number(SEED) });
+
+export { fc };
+
 /** Options of `fc.assert`. @param least runs in the suite */
 export function runs<T>(least: number): fc.Parameters<T> {
-  const more = Number(Deno.env.get("FUZZ_RUNS") ?? 0), seed = Deno.env.get("FUZZ_SEED");
+  const more = Number(Deno.env.get("FUZZ_RUNS") ?? 0);
   return {
     numRuns: Math.max(least, more),
-    ...(seed === undefined ? {} : { seed: Number(seed) }),
     ...(Deno.env.has("FUZZ_PATH") ? { path: Deno.env.get("FUZZ_PATH")! } : {}),
   };
 }

@@ -5,13 +5,12 @@
  * declares. A refused request leaves each row of the store at its version. That includes an `Idempotency-Key`
  * it had claimed: it is free again. Rates do not count, because they are in memory.
  */
-import fc from "fast-check";
 import assert from "node:assert/strict";
 import { type Api, type Json, withApi } from "../support.ts";
 import { type Fixture, fixture } from "./fixture.ts";
 import { resolved } from "./from_schema.ts";
 import { type Asked, nameOf, requests } from "./requests.ts";
-import { runs } from "../../support/runs.ts";
+import { fc, runs } from "../../support/runs.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { allRoutes } from "../../../routes/all.ts";
 

@@ -2,7 +2,6 @@
  * The parsers of what others send us: keys, cursors, sealed values, ids, `Retry-After`. They accept nothing
  * that was changed, and never throw anything unexpected.
  */
-import fc from "fast-check";
 import assert from "node:assert/strict";
 import { hashKey, keyMatches, mintKey, parseKey } from "../../../lib/api_key_text.ts";
 import { realRandom } from "../../../lib/runtime/ports.ts";
@@ -12,7 +11,7 @@ import { type IdKind, parseId, PREFIX, ulidFloor, ulidFrom, ulidTime } from "../
 import { CURSOR_TTL_MS, DAY_MS } from "../../../lib/limits.ts";
 import { parseRetryAfter } from "../../../lib/http/outcome.ts";
 import { type CursorScope, makeCursor, openCursor } from "../../../routes/server/cursor.ts";
-import { mutated, runs } from "../../support/runs.ts";
+import { fc, mutated, runs } from "../../support/runs.ts";
 
 const put = fc.oneof(
   fc.constantFrom("c_", ".", "_", "=", "-", " ", "\n", "\0", "pm1.", "pmk_live_", "A", "é", "０"),

@@ -1,6 +1,5 @@
 /** How an endpoint's attempts are stored and read back. Several first attempts may share one row, a block. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import {
   attemptsIn,
   attemptWrite,
@@ -16,6 +15,7 @@ import { attemptKeys, type StoredAttempt, storedAttempt } from "../../../lib/sto
 import type { AttemptId, EventId, EventKey, TenantId } from "../../../lib/ids.ts";
 import { MAX_FIRST_LAG_MS, MAX_VALUE_BYTES } from "../../../lib/limits.ts";
 import { ENDPOINT, firstOf, START, ulidAt } from "./attempts.ts";
+import { fc } from "../../support/runs.ts";
 
 async function write(kv: Deno.Kv, writes: Write[]): Promise<void> {
   const commit = kv.atomic();

@@ -1,8 +1,7 @@
 /** How the delays of the retry schedule are rounded to whole seconds. */
-import fc from "fast-check";
 import assert from "node:assert/strict";
 import { DELAYS_MS, nextDelayMs } from "../../../actors/delivery/attempts/retry_schedule.ts";
-import { runs } from "../../support/runs.ts";
+import { fc, runs } from "../../support/runs.ts";
 
 Deno.test("j4_retry_schedule: half a second and more goes up, less goes down, before the scale and after it", () => {
   const table: [unit: number, scale: number, ms: number][] = [

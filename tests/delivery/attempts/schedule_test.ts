@@ -1,8 +1,8 @@
 /** The retry schedule: 13 attempts over about 72 hours, each delay varied by 10 %. */
-import fc from "fast-check";
 import assert from "node:assert/strict";
 import { HOUR_MS, MAX_DELAY_S, SECOND_MS } from "../../../lib/limits.ts";
 import { nextDelayMs } from "../../../actors/delivery/attempts/retry_schedule.ts";
+import { fc } from "../../support/runs.ts";
 
 /** The delay after each failed attempt, in seconds. */
 const TABLE = [30, 120, 600, 1800, 3600, 7200, 14400, 28800, 43200, 43200, 43200, 68400];

@@ -1,6 +1,5 @@
 /** Hourly figures: attempts count once, instances add up, writes are few, quantiles are right to a quarter. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import {
   ALL_ENDPOINTS,
   minutesOf,
@@ -15,6 +14,7 @@ import { bucketOf, countDuration, quantile } from "../../../lib/histogram.ts";
 import { DEADLINE_MS, HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { makeCommitter } from "../../../lib/store/committer.ts";
 import { ManualTime } from "../../support/manual_time.ts";
+import { fc } from "../../support/runs.ts";
 
 const ENDPOINT = "whk_00000000000000000000000001", PARTNER = "ptn_00000000000000000000000001";
 

@@ -1,8 +1,8 @@
 /** What a line has seen, against a plain set. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import { firstUnseen, isSeen, withSeen } from "../../../actors/delivery/order/seen.ts";
 import type { LineRow } from "../../../lib/store/rows/order.ts";
+import { fc } from "../../support/runs.ts";
 
 Deno.test("order: a line knows which events it has seen, in whatever order they came", () => {
   const all = Array.from({ length: 20 }, (_, i) => i + 1);

@@ -1,11 +1,10 @@
 /** PM_ALLOWED_NETWORKS: what an operator may let in, and that nothing else is dialled. */
-import fc from "fast-check";
 import assert from "node:assert/strict";
 import { makeGuardedHttp, permits } from "../../../lib/http/guarded_http.ts";
 import type { Dialer } from "../../../lib/runtime/ports.ts";
 import { realNow, realTimers } from "../../../lib/runtime/ports.ts";
 import { type ConfigError, parseConfig } from "../../../lib/settings/config.ts";
-import { runs } from "../../support/runs.ts";
+import { fc, runs } from "../../support/runs.ts";
 import { addressIsPublic, addressIsPublicOrIn } from "./second_guard.ts";
 
 const networksOf = (text: string) => parseConfig({ PM_ALLOWED_NETWORKS: text }).allowedNetworks;

@@ -1,8 +1,8 @@
 /** The address ranges that no delivery may reach: the list, its edges, and other ways to write an address. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import { judgeAddress, judgeAnswers } from "../../../lib/http/ssrf/address.ts";
 import { REFUSED_IPV4, REFUSED_IPV6 } from "../../../lib/http/ssrf/ranges.ts";
+import { fc } from "../../support/runs.ts";
 
 /** Plain arithmetic, so that the table is checked by something that shares no code with the guard. */
 const v4 = (n: number) => [n >>> 24, (n >>> 16) & 255, (n >>> 8) & 255, n & 255].join(".");

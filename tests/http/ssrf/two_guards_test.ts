@@ -1,11 +1,10 @@
 /** The guard against `second_guard.ts`, over mutated URLs of the corpus and random addresses. */
-import fc from "fast-check";
 import assert from "node:assert/strict";
 import { judgeAnswers } from "../../../lib/http/ssrf/address.ts";
 import { REFUSED_IPV4, REFUSED_IPV6 } from "../../../lib/http/ssrf/ranges.ts";
 import { judgeUrl } from "../../../lib/http/ssrf/url.ts";
 import { parseCases } from "../../../tools/ssrf.ts";
-import { mutated, runs } from "../../support/runs.ts";
+import { fc, mutated, runs } from "../../support/runs.ts";
 import { addressIsPublic, notationsOf, urlIsFine, v6Bytes } from "./second_guard.ts";
 
 const RULES = { apiHost: null, consoleHost: null, platformDomain: null, allowedTargets: new Set<string>() };

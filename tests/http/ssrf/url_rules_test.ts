@@ -1,7 +1,7 @@
 /** Which URLs an endpoint may have: a table of cases, each with the rule that refuses it. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import { judgeUrl, type UrlRules } from "../../../lib/http/ssrf/url.ts";
+import { fc } from "../../support/runs.ts";
 
 const RULES: UrlRules = {
   apiHost: "api.pylota.dev",

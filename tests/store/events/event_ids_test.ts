@@ -1,12 +1,11 @@
 /** Events are found by either of their ids, within a scope, whatever others call theirs. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import { type EventKey, type GivenId, type PartnerId, type TenantId, ulidFrom } from "../../../lib/ids.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import { type Scope, tenantKeys } from "../../../lib/store/rows/tenants.ts";
-import { runs } from "../../support/runs.ts";
+import { fc, runs } from "../../support/runs.ts";
 
 const PARTNER = "ptn_1" as PartnerId;
 const tenantOf = (n: number) => `ten_${n}` as TenantId;

@@ -1,6 +1,5 @@
 /** The index of events: a row names many events of one commit, rows of earlier releases one each. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import {
   behind,
   entriesOf,
@@ -18,6 +17,7 @@ import { ulidFrom } from "../../../lib/ids.ts";
 import { type EventIndex, eventIndex, eventKeys } from "../../../lib/store/rows/events.ts";
 import { DAY_MS, HOUR_MS, MAX_BLOCK_BYTES, MAX_OWNER_KEY_BYTES } from "../../../lib/limits.ts";
 import { world } from "../../support/world.ts";
+import { fc } from "../../support/runs.ts";
 
 const START = 32 * 5e10;
 const tenants = ["ten_A", "ten_B"] as TenantId[], partners = ["ptn_A", "ptn_B"] as PartnerId[];

@@ -1,6 +1,5 @@
 /** The stored form of an event: small, read back as it was written (O3), and readable in later releases. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import { encodeEventRow, eventRowOf } from "../../../lib/store/events/event_row.ts";
 import { API_VERSIONS, buildEnvelope } from "../../../lib/envelope.ts";
 import { InvariantError } from "../../../lib/errors.ts";
@@ -9,6 +8,7 @@ import { parseJson, readJson } from "../../../lib/json.ts";
 import { type EventRow, eventRow } from "../../../lib/store/rows/events.ts";
 import { MAX_CHUNK_BYTES, MAX_OWNER_KEY_BYTES, MAX_VALUE_BYTES } from "../../../lib/limits.ts";
 import { envelope } from "../../../bench/payload.ts";
+import { fc } from "../../support/runs.ts";
 
 const AT = 1_790_812_800_123;
 const KEY = ulidFrom(AT, new Uint8Array(10).fill(7)) as EventKey;
