@@ -114,7 +114,7 @@ export async function openBacklog(
         for (const key of written) if (key[0] === jobKeys.jobs()[0]) backlog.jobWrites++;
       };
       kv.beforeRead = (key) => {
-        if (key[0] === keys.jobs()[0]) backlog.jobReads++;
+        if (key[0] === jobKeys.jobs()[0]) backlog.jobReads++;
       };
       system = makeSystem({
         kv,
