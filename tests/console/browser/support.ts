@@ -12,6 +12,8 @@ import { PATIENCE_MS, within } from "../../support/within.ts";
 const ARTIFACTS = new URL("../../artifacts/", import.meta.url);
 const PLACES = [
   Deno.env.get("CHROMIUM"),
+  // The same engine without the browser's own interface, which costs more than most pages do.
+  "/usr/bin/chromium-headless-shell",
   "/usr/bin/chromium",
   "/usr/bin/chromium-browser",
   "/usr/bin/google-chrome",
@@ -122,7 +124,9 @@ Deno.test.afterAll(async () => {
 /** A test with a service of its own. The tests of a file share one browser; their contexts end with each test. */
 export function inBrowser(name: string, body: (browser: Browser, served: Served) => Promise<void>): void {
   Deno.test({
-    name: CHROMIUM === null ? `${name} (no Chromium: apt-get install chromium, or set CHROMIUM)` : name,
+    name: CHROMIUM === null
+      ? `${name} (no Chromium: apt-get install chromium-headless-shell, or set CHROMIUM)`
+      : name,
     ignore: CHROMIUM === null,
     // Playwright keeps pipes and timers of its own until the process ends.
     sanitizeOps: false,
