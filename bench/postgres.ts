@@ -84,7 +84,7 @@ const MEASURES: Measure[] = [
 
 const missed = await inFolder(async (dir) => {
   await using server = await PgServer.start({
-    settings: { shared_buffers: "256MB", max_wal_size: "4GB", synchronous_commit: "on" },
+    settings: { fsync: "on", shared_buffers: "256MB", max_wal_size: "4GB", synchronous_commit: "on" },
   });
   const { origin } = await startReceiver(), ours = makeOurs(dir, origin), { n, shared } = sizes;
   const old = { store: await createDatabase(server.url()), outbox: await createDatabase(server.url()) };

@@ -10,10 +10,11 @@ import {
   statusOf,
 } from "../process/support/process.ts";
 import { startReceiver } from "../process/support/receiver.ts";
-import { PgServer, whyNoPostgres } from "../support/postgres.ts";
+import { whyNoPostgres } from "../support/postgres.ts";
 import { eventually } from "../support/within.ts";
 import { blocksOf, program, ROOT } from "./support/blocks.ts";
 import { end, shell } from "./support/terminal.ts";
+import { sharedPostgres } from "../support/shared_postgres.ts";
 
 const PAGE = "docs/postgres.md", PAID = '{"amount": 42.50}';
 const follow = (name: string, fn: () => Promise<void>) =>
@@ -69,7 +70,7 @@ Deno.test("docs: the example of an event in a transaction is the same on every p
 });
 
 follow("an event of a transaction arrives, through the service and through a relay", async () => {
-  await using server = await PgServer.start();
+  const server = await sharedPostgres();
   await using receiver = startReceiver();
   await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target, PM_LOG: "info" });
   const { env } = place, key = await platformKey(env), shop = server.url("shop", "shop");
@@ -127,7 +128,7 @@ follow("an event of a transaction arrives, through the service and through a rel
 });
 
 follow("a service moves to PostgreSQL, is backed up and comes back", async () => {
-  await using server = await PgServer.start();
+  const server = await sharedPostgres();
   await using receiver = startReceiver();
   await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target });
   const { folder, env: { PM_STORE: file, ...env } } = place;

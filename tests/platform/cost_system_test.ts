@@ -7,41 +7,56 @@ import { HOUR_MS } from "../../lib/limits.ts";
 import { type RetentionRow, storeKeys } from "../../lib/store/rows/store.ts";
 import { startService } from "../process/support/process.ts";
 import { startReceiver } from "../process/support/receiver.ts";
-import { bestOf } from "../support/best_of.ts";
-import { inARow } from "../support/kv_connect/ledger.ts";
 import { IDLE_MS } from "../support/platform/platform.ts";
 import { eventually } from "../support/within.ts";
 import { deploy } from "./deployed.ts";
 import { checkEvents, eventOf, startWorld } from "./world.ts";
+import type { Call } from "../support/kv_connect/ledger.ts";
+import type { KvConnect } from "../support/kv_connect/server.ts";
 
-/** Long, so that a busy machine adds no call's worth of time to a request. */
-const LATENCY_MS = 100;
-const MAX_CALLS = { first: 4, next: 2 };
 const MAX_IDLE_READ_UNITS = 11;
 
-Deno.test(`an append waits for ${MAX_CALLS.first} calls one after another at most, and for ${MAX_CALLS.next} once the process is warm`, async () => {
+/** The round trips of an append, each with the calls that go side by side. A call is named by one of its keys. */
+const ROUND_TRIPS = {
+  first: [["read key"], ["read seq", "read tenant"], ["read event_type"], ["set ev"]],
+  next: [["read seq"], ["set ev"]],
+};
+
+/**
+ * Runs `work` while the store answers the given round trips alone, each once all of its calls have come. So `work`
+ * never ends if it needs another round trip, or makes the calls of one after each other. Other calls wait for its end.
+ */
+async function inRoundTrips(store: KvConnect, trips: string[][], work: () => Promise<unknown>) {
+  const held = new Map<Call, () => void>();
+  store.gate = (call) =>
+    // A sign of life or a claim must not take the room of the append's commit.
+    call.call === "write" && !call.keys.includes("set ev") &&
+      call.keys.some((key) => / (heartbeat|job)$/.test(key))
+      ? Promise.resolve()
+      : new Promise((resolve) => held.set(call, resolve));
+  const release = (calls: Call[]) => calls.forEach((call) => (held.get(call)!(), held.delete(call)));
+  const named = (name: string) => [...held.keys()].filter(({ keys }) => keys.includes(name));
+  const working = work();
+  working.catch(() => {}); // it is awaited below
+  try {
+    for (const [i, names] of trips.entries()) {
+      await eventually(`round trip ${i + 1}: ${names}`, () => names.every((name) => named(name).length > 0));
+      for (const name of names) release(named(name));
+    }
+    await working;
+  } finally {
+    store.gate = null;
+    release([...held.keys()]);
+  }
+}
+
+Deno.test("an append waits for 4 round trips to the store, and for 2 once the process is warm", async () => {
   await using world = await startWorld();
   await world.service.end("SIGTERM");
-  const tooMany: string[] = [];
-  // Calls of work in the background are in the trace, too. On a busy machine one may fit in before or after the append's.
-  const failed = await bestOf(async () => {
-    await using cold = await startService(world.env);
-    world.store.conditions.latencyMs = LATENCY_MS;
-    const before = tooMany.length;
-    for (const [what, most] of Object.entries(MAX_CALLS)) {
-      const from = performance.now();
-      await eventOf(world.append(`${what} ${before}`));
-      const to = performance.now();
-      const calls = world.store.ledger.trace.filter((call) => call.from > from && call.to < to);
-      if (inARow(calls) <= most) continue;
-      const told = calls.map((call) => `  after ${Math.round(call.from - from)} ms: ${call.keys.join(", ")}`);
-      tooMany.push([`the ${what} append waited for ${inARow(calls)} calls`, ...told].join("\n"));
-    }
-    world.store.conditions.latencyMs = 0;
-    await cold.end("SIGTERM");
-    return tooMany.length - before;
-  }, 0);
-  assert.equal(failed, 0, tooMany.join("\n"));
+  await using _cold = await startService(world.env);
+  for (const [what, trips] of Object.entries(ROUND_TRIPS)) {
+    await inRoundTrips(world.store, trips, () => eventOf(world.append(what)));
+  }
 });
 
 Deno.test(`an idle application that only the cron wakes reads ${MAX_IDLE_READ_UNITS} units a minute at most`, async () => {

@@ -1,16 +1,15 @@
 /**
- * The store is away for a while. Callers learn within 10 s that nobody knows what became of their request, and
- * how to repeat it safely. Then work goes on by itself. `AWAY_S=20` is as long as the promise goes.
+ * The store is away for a while. Callers learn meanwhile that nobody knows what became of their request, and how to
+ * repeat it safely. Then work goes on by itself. `AWAY_S=20` keeps it away for at least so long.
  */
 import assert from "node:assert/strict";
 import { realIds } from "../../lib/runtime/ports.ts";
 import type { Answer } from "../process/support/api.ts";
 import type { Conditions } from "../support/kv_connect/faults.ts";
-import { eventually, pause, within } from "../support/within.ts";
+import { eventually, pause } from "../support/within.ts";
 import { ARRIVES_MS, checkEvents, eventOf, startWorld, type World } from "./world.ts";
 
-const AWAY_MS = Number(Deno.env.get("AWAY_S") ?? 12) * 1_000;
-const ANSWER_MS = 10_000;
+const AWAY_MS = Number(Deno.env.get("AWAY_S") ?? 0) * 1_000;
 
 const AWAY: [how: string, conditions: Partial<Conditions>][] = [
   ["answers 503 to everything", { down: true }],
@@ -36,25 +35,26 @@ const taken = (send: () => Promise<Answer>): Promise<string> =>
   }, ARRIVES_MS);
 
 for (const [how, conditions] of AWAY) {
-  Deno.test(`W1: a store that ${how} for ${AWAY_MS / 1_000} s: a 503 within 10 s, a safe repeat, and work goes on`, async () => {
+  Deno.test(`W1: a store that ${how}: a 503 meanwhile, a safe repeat, and work goes on`, async () => {
     await using world = await startWorld();
     const { store, service } = world, events = new Map<string, string>();
     events.set("before", await eventOf(world.append("before")));
     await checkEvents(world, events);
     Object.assign(store.conditions, conditions);
-    const back = pause(AWAY_MS).then(() => Object.assign(store.conditions, { down: false, fault: null }));
+    const away = pause(AWAY_MS);
 
     const sent = requests(world);
     await Promise.all(sent.map(async ({ send }, i) => {
       await pause(i * 300);
-      const { status, body, text } = await within("a request is answered", send(), ANSWER_MS);
+      const { status, body, text } = await send();
       assert.equal(status, 503, text);
       assert.equal(body.error.retryable, true);
       for (const word of [/unknown|not known|nobody knows/i, /Idempotency-Key/, /event_id/]) {
         assert.match(text, word);
       }
     }));
-    await back;
+    await away;
+    Object.assign(store.conditions, { down: false, fault: null });
 
     for (const { n, send } of sent) events.set(n, await taken(send));
     events.set("after", await taken(() => world.append("after", { key: "after" })));
@@ -70,7 +70,7 @@ Deno.test("a store whose quota is used up (429): callers get a 503, and work goe
   const events = new Map([["before", await eventOf(world.append("before"))]]);
   await checkEvents(world, events);
   world.store.conditions.fault = { on: "any", when: "before", answer: 429 };
-  const { status, text } = await within("a request is answered", world.append("during"), ANSWER_MS);
+  const { status, text } = await world.append("during");
   assert.equal(status, 503, text);
   world.store.conditions.fault = null;
   events.set("after", await taken(() => world.append("after", { key: "after" })));

@@ -1,6 +1,6 @@
 /** Two instances share a store behind a URL. One is killed under load, and everything acknowledged arrives. */
 import { makeApi } from "../process/support/api.ts";
-import { platformKey, startService } from "../process/support/process.ts";
+import { FIRST_KEY, startService } from "../process/support/process.ts";
 import { freePort } from "../support/free_port.ts";
 import { checkAll, makeTenants, startPublishers, undelivered } from "../process/support/publishers.ts";
 import { startReceiver } from "../process/support/receiver.ts";
@@ -17,12 +17,11 @@ Deno.test("two instances on a KV URL: one is killed with -9 under load, and noth
   await using place = makeRemotePlace({ PM_ALLOWED_TARGETS: receiver.target, PM_RETRY_SCALE: "0.002" });
   place.store.conditions.latencyMs = 5;
   const ports = [place.env.PM_PORT!, String(freePort())];
-  const key = await platformKey(place.env);
   await using _stays = await startService(place.env);
   await using killed = await startService({ ...place.env, PM_PORT: ports[1]! });
-  const publishers = await startPublishers(
-    makeApi(ports[0]!, key),
-    await makeTenants(makeApi(ports[0]!, key), receiver),
+  await using publishers = await startPublishers(
+    makeApi(ports[0]!, FIRST_KEY),
+    await makeTenants(makeApi(ports[0]!, FIRST_KEY), receiver),
     ports,
     16,
   );

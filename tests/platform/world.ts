@@ -11,7 +11,7 @@ import {
   makeTenant,
   TYPE,
 } from "../process/support/api.ts";
-import { platformKey, type Process, startService } from "../process/support/process.ts";
+import { FIRST_KEY, type Process, startService } from "../process/support/process.ts";
 import { type Receiver, startReceiver } from "../process/support/receiver.ts";
 import { makeRemotePlace, type RemotePlace } from "../process/support/remote_place.ts";
 import type { KvConnectOptions } from "../support/kv_connect/server.ts";
@@ -61,9 +61,8 @@ export async function startWorld(options: KvConnectOptions = {}): Promise<World>
   await using stack = new AsyncDisposableStack();
   const receiver = stack.use(startReceiver());
   const place = stack.use(makeRemotePlace({ PM_ALLOWED_TARGETS: receiver.target }, options));
-  const key = await platformKey(place.env);
   const service = stack.use(await startService(place.env));
-  const tenant = await makeReceivingTenant(place.env.PM_PORT!, key, receiver);
+  const tenant = await makeReceivingTenant(place.env.PM_PORT!, FIRST_KEY, receiver);
   const all = stack.move();
   return {
     ...tenant,

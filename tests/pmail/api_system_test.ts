@@ -1,19 +1,21 @@
 /** The commands that call the API, against a real service: what an operator does in a day. */
 import assert from "node:assert/strict";
 import { expecting, makeApi, makeTenant, TYPE } from "../process/support/api.ts";
-import { makePlace, platformKey, spawn, startService } from "../process/support/process.ts";
+import { FIRST_KEY, makePlace, spawn, spawnDeno, startService, wordsOf } from "../process/support/process.ts";
 import { eventually } from "../support/within.ts";
 import { startReceiver } from "../process/support/receiver.ts";
 import { json, pmail } from "./support.ts";
+
+/** Runs before the doctor, which then asks no name server. */
+const RESOLVER = "data:text/javascript,Deno.resolveDns = async () => [];";
 
 Deno.test("pmail: endpoints, events, keys and dead letters over the API", async (t) => {
   let status = 204;
   await using receiver = startReceiver(() => status);
   await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target });
   await using _service = await startService(place.env);
-  const key = await platformKey(place.env);
-  const env = { ...place.env, PM_URL: `http://127.0.0.1:${place.env.PM_PORT}`, PM_API_KEY: key };
-  const api = makeApi(place.env.PM_PORT!, key);
+  const env = { ...place.env, PM_URL: `http://127.0.0.1:${place.env.PM_PORT}`, PM_API_KEY: FIRST_KEY };
+  const api = makeApi(place.env.PM_PORT!, FIRST_KEY);
   const tenant = await makeTenant(api, "acme");
   const append = async (n: string): Promise<string> =>
     (await expecting(201, api("POST", `/v1/tenants/${tenant}/owners/o/events`, { type: TYPE, data: { n } })))
@@ -135,7 +137,12 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
 
   await t.step("doctor beside it: well, and what is not is named with its mend", async () => {
     const before = receiver.arrivals.length;
-    const well = await json(env, ["doctor"]);
+    const [run, ...rest] = wordsOf("pmail");
+    await using doctor = spawnDeno([run!, "--preload", RESOLVER, ...rest, "doctor", "--json"], env);
+    const { code, stdout } = await doctor.done();
+    assert.equal(code, 0, doctor.output);
+    const well = JSON.parse(stdout);
+    assert.match(stdout, /a resolver answers/);
     assert.equal(receiver.arrivals.length, before, "it posts nothing");
     assert.deepEqual([well.failed, well.findings.at(-1).check], [0, "endpoint"], JSON.stringify(well));
     assert.match(

@@ -3,10 +3,11 @@ import assert from "node:assert/strict";
 import { Connection } from "../../lib/postgres/connection.ts";
 import { realRandom, realTimers } from "../../lib/runtime/ports.ts";
 import { expecting, makeApi } from "../process/support/api.ts";
-import { makePlace, platformKey, spawn, startService } from "../process/support/process.ts";
-import { PgServer, whyNoPostgres } from "../support/postgres.ts";
+import { FIRST_KEY, makePlace, spawn, startService } from "../process/support/process.ts";
+import { whyNoPostgres } from "../support/postgres.ts";
 import { eventually } from "../support/within.ts";
 import { json, pmail } from "./support.ts";
+import { sharedPostgres } from "../support/shared_postgres.ts";
 
 const open = (url: string) => Connection.open(url, { timers: realTimers, random: realRandom });
 const options = { ignore: whyNoPostgres !== null };
@@ -16,7 +17,7 @@ Deno.test(
   "pmail outbox: install says which right is missing, and gives each role what it needs",
   options,
   async () => {
-    await using server = await PgServer.start();
+    const server = await sharedPostgres();
     const admin = await open(server.url());
     await admin.run("create role owner login; create role shop login; create role carrier login");
     const url = server.url("postgres", "owner"), to = ["--postgres", url];
@@ -69,7 +70,7 @@ Deno.test(
   "pmail relay: brings events to the service, tells what was refused, and outlives the service",
   options,
   async (t) => {
-    await using server = await PgServer.start();
+    const server = await sharedPostgres();
     const admin = await open(server.url());
     await admin.run("create role shop login; create role carrier login");
     await json({ PM_OUTBOX: server.url() }, [
@@ -84,8 +85,9 @@ Deno.test(
     const emit = (type: string, data: string) =>
       shop.rows("select pylota.emit('customer_42', 'order-1001', $1, $2)", [type, data]);
     await using place = await makePlace();
-    const service = await startService(place.env), port = place.env.PM_PORT!;
-    const key = await platformKey(place.env), api = makeApi(port, key);
+    await using service = await startService(place.env);
+    const port = place.env.PM_PORT!;
+    const key = FIRST_KEY, api = makeApi(port, key);
     const url = server.url("postgres", "carrier");
     const env = { PM_URL: `http://127.0.0.1:${port}`, PM_API_KEY: key, PM_OUTBOX: url };
 

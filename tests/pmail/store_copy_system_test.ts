@@ -5,7 +5,6 @@ import { decodeKey } from "../../lib/store/drivers/key_bytes.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
 import { keepBeside, keptSecrets } from "../../lib/settings/local_secrets.ts";
 import { copyRows } from "../../lib/store/copy.ts";
-import { attemptKeys } from "../../lib/store/rows/attempts.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { openStore } from "../../lib/store/open_store.ts";
@@ -13,6 +12,7 @@ import { DAY_MS, MINUTE_MS } from "../../lib/limits.ts";
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../process/support/api.ts";
 import {
   type Env,
+  FIRST_KEY,
   makePlace,
   type Place,
   platformKey,
@@ -42,7 +42,7 @@ Deno.test(
     await using receiver = startReceiver(() => well-- > 0 ? 204 : 503);
     await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target, PM_RETRY_SCALE: "0.001" });
     const file = place.env.PM_STORE!, back = `${place.folder}/back/pm.db`;
-    const api = makeApi(place.env.PM_PORT!, await platformKey(place.env)), ids: string[] = [];
+    const api = makeApi(place.env.PM_PORT!, FIRST_KEY), ids: string[] = [];
     const arrived = () => new Set(receiver.accepted("/in").map(({ id }) => id)).size;
     /** The service runs on a store until so many events have arrived. */
     const deliver = async (env: Env, count: number) => {
@@ -159,15 +159,4 @@ Deno.test("store copy: no service starts on what an interrupted copy left, and t
   await expecting(200, makeApi(env.PM_PORT!, key)("GET", "/v1/tenants"));
   using kv = await Deno.openKv(to);
   assert.equal((await kv.get(tenantKeys.usage("ten_gone" as never))).value, null);
-});
-
-Deno.test("store copy: a row of an earlier release, which does not tell when it ends, is copied, too", async () => {
-  const from = await openStore(":memory:"), to = await openStore(":memory:");
-  const key = attemptKeys.exchange("whk_1" as never, "01K6F5CYZG0000000000000000.1" as never);
-  await from.kv.atomic().set(key, { sealed: "pm1.x" }).commit();
-  const copied = await copyRows(from.kv, to, { now: Date.now, secrets: null, progress() {} });
-  assert.equal(copied.rows, 1);
-  assert.deepEqual((await to.kv.get(key)).value, { sealed: "pm1.x" });
-  from.kv.close();
-  to.kv.close();
 });

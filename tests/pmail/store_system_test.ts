@@ -9,7 +9,7 @@ import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.t
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../process/support/api.ts";
-import { makePlace, platformKey, spawn, startService } from "../process/support/process.ts";
+import { FIRST_KEY, makePlace, platformKey, spawn, startService } from "../process/support/process.ts";
 import { eventually } from "../support/within.ts";
 import { startReceiver } from "../process/support/receiver.ts";
 import { json, pmail } from "./support.ts";
@@ -24,7 +24,7 @@ Deno.test("backup: a copy made beside a running service restores into a new file
   const ids: string[] = [];
   {
     await using service = await startService(place.env);
-    const api = makeApi(place.env.PM_PORT!, await platformKey(place.env));
+    const api = makeApi(place.env.PM_PORT!, FIRST_KEY);
     const tenant = await makeTenant(api, "acme");
     receiver.secrets.set("/in", (await makeEndpoint(api, tenant, receiver.url("/in"))).secret);
     for (let n = 0; n < EVENTS; n++) {

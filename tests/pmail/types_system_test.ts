@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { expecting, makeApi, makeTenantKey } from "../process/support/api.ts";
-import { makePlace, platformKey, startService } from "../process/support/process.ts";
+import { FIRST_KEY, makePlace, startService } from "../process/support/process.ts";
 import { python, typeCheck } from "../support/python.ts";
 import { runProgram } from "../support/within.ts";
 import { json, pmail } from "./support.ts";
@@ -89,9 +89,8 @@ def receive(event: WebhookEvent) -> None:
 Deno.test("types push: a file's types are registered, and what is wrong is said before anything changes", async (t) => {
   await using place = await makePlace();
   await using _service = await startService(place.env);
-  const key = await platformKey(place.env);
-  const env = { ...place.env, PM_URL: `http://127.0.0.1:${place.env.PM_PORT}`, PM_API_KEY: key };
-  const api = makeApi(place.env.PM_PORT!, key), file = `${place.folder}/types.json`;
+  const env = { ...place.env, PM_URL: `http://127.0.0.1:${place.env.PM_PORT}`, PM_API_KEY: FIRST_KEY };
+  const api = makeApi(place.env.PM_PORT!, FIRST_KEY), file = `${place.folder}/types.json`;
   const write = (types: unknown) => Deno.writeTextFile(file, JSON.stringify(types));
   const { id } = await expecting(201, api("PUT", "/v1/tenants/customer_42", { name: "Customer" }));
 

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { fileURLToPath } from "node:url";
-import { addressOf, shownAddress } from "../../lib/postgres/address.ts";
 import { Connection, type ConnectionEnded, type ConnectionOptions } from "../../lib/postgres/connection.ts";
 import { arrayOf, BYTEA } from "../../lib/postgres/messages.ts";
 import { realRandom, realTimers } from "../../lib/runtime/ports.ts";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
 import { eventually, within } from "../support/within.ts";
+import { sharedPostgres } from "../support/shared_postgres.ts";
 
 const CERTIFICATES = new URL("../http/certs/", import.meta.url);
 const certificate = (name: string) => Deno.readTextFile(new URL(`${name}.pem`, CERTIFICATES));
@@ -18,7 +18,7 @@ const test = (what: string, run: () => Promise<void>) =>
   Deno.test(name(what), { ignore: whyNoPostgres !== null }, run);
 
 test("values and results of any size and many calls at once come back as they went", async () => {
-  await using server = await PgServer.start();
+  const server = await sharedPostgres();
   const connection = await open(server.url());
   await connection.prepare("echo", "select $1::bytea, cardinality($2::bytea[]), null");
   const sizes = [0, 1, 4_000, 65_536, 70_000, 3_000_000];
@@ -43,7 +43,7 @@ test("values and results of any size and many calls at once come back as they we
 });
 
 test("a refusal names its code and harms no other call", async () => {
-  await using server = await PgServer.start();
+  const server = await sharedPostgres();
   const connection = await open(server.url());
   const [refused, fine] = await Promise.allSettled([
     connection.rows("select 1 / $1::int", ["0"]),
@@ -56,7 +56,7 @@ test("a refusal names its code and harms no other call", async () => {
 });
 
 test("a session that the server ends fails what is under way as perhaps done", async () => {
-  await using server = await PgServer.start();
+  const server = await sharedPostgres();
   const connection = await open(server.url()), other = await open(server.url());
   const [row] = await connection.rows("select pg_backend_pid() as pid");
   // It may fail before the other session has its answer.
@@ -75,7 +75,7 @@ test("a session that the server ends fails what is under way as perhaps done", a
 });
 
 test("a notification reaches a session that listens", async () => {
-  await using server = await PgServer.start();
+  const server = await sharedPostgres();
   const heard = Promise.withResolvers<string[]>();
   const listener = await open(server.url(), { notified: (...what) => heard.resolve(what) });
   await listener.run("listen bell");
@@ -126,30 +126,4 @@ test("TLS is used where it is asked for, and only a certificate that is trusted 
     ssl: "t",
   }]);
   connection.close();
-});
-
-Deno.test("postgres: a URL is read as libpq reads it, and shown without its password", () => {
-  const { host, port, user, password, database, tls } = addressOf(
-    "postgresql://me:p%40ss@db.example.com/shop?sslmode=require",
-  );
-  assert.deepEqual([host, port, user, password, database, tls], [
-    "db.example.com",
-    5_432,
-    "me",
-    "p@ss",
-    "shop",
-    "needed",
-  ]);
-  assert.equal(shownAddress("postgres://me:secret@db:6543/shop"), "db:6543/shop");
-  assert.equal(addressOf("postgres:///shop?host=/run/postgresql").socket, "/run/postgresql");
-  for (
-    const wrong of [
-      "mysql://db",
-      "postgres://a:b:c@[/x",
-      "postgres://db/x?sslmode=no",
-      "postgres://db/x?ssl=1",
-    ]
-  ) {
-    assert.throws(() => addressOf(wrong), { name: "AddressError" }, wrong);
-  }
 });

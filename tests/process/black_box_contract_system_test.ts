@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "./support/api.ts";
-import { type Env, makePlace, platformKey, run, startService } from "./support/process.ts";
+import { type Env, FIRST_KEY, makePlace, platformKey, run, startService } from "./support/process.ts";
 import { makeRemotePlace } from "./support/remote_place.ts";
 import { eventually } from "../support/within.ts";
 import { startReceiver } from "./support/receiver.ts";
@@ -58,9 +58,8 @@ test("black_box: pmail prints one JSON object alone, and exits 2 for a wrong com
 test("black_box: tenant, endpoint, type, append, and the delivery verifies and is logged", async (makePlace) => {
   await using receiver = startReceiver();
   await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target });
-  const key = await platformKey(place.env);
   await using service = await startService(place.env);
-  const call = makeApi(place.env.PM_PORT!, key);
+  const call = makeApi(place.env.PM_PORT!, FIRST_KEY);
 
   const tenant = await makeTenant(call, "acme");
   assert.match(tenant, /^ten_[0-9A-HJKMNP-TV-Z]{26}$/);
@@ -128,10 +127,10 @@ test("black_box: tenant, endpoint, type, append, and the delivery verifies and i
 });
 
 test("black_box: open routes, and what is refused with 400, 401, 404, 405, 413 and 415", async (makePlace) => {
-  await using place = await makePlace();
-  const key = await platformKey(place.env);
+  await using receiver = startReceiver();
+  await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target });
   await using _service = await startService(place.env);
-  const open = makeApi(place.env.PM_PORT!, null), call = makeApi(place.env.PM_PORT!, key);
+  const open = makeApi(place.env.PM_PORT!, null), call = makeApi(place.env.PM_PORT!, FIRST_KEY);
 
   assert.equal((await expecting(200, open("GET", "/health"))).status, "ok");
   assert.equal((await expecting(200, open("GET", "/ready"))).status, "ready");
@@ -162,7 +161,7 @@ test("black_box: open routes, and what is refused with 400, 401, 404, 405, 413 a
       "an unknown type",
       400,
       "invalid_request",
-      call("POST", url, { url: "https://a.dev/", events: ["message.recieved"] }),
+      call("POST", url, { url: receiver.url("/"), events: ["message.recieved"] }),
     ],
     ["a wrong id", 400, "invalid_request", call("GET", "/v1/webhooks/evt_1")],
     ["no such tenant", 404, "tenant_not_found", call("GET", "/v1/tenants/ten_01ARZ3NDEKTSV4RRFFQ69G5FAV")],

@@ -1,28 +1,32 @@
 /** One binary: `deno task compile` makes it, it answers `/ready`, reads a mail, and SIGTERM ends it with 0. */
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import config from "../../deno.json" with { type: "json" };
 import { expecting, makeApi, makeEndpoint, makeTenant } from "./support/api.ts";
 import { makePlace, platformKey, Process, statusOf } from "./support/process.ts";
 import { eventually, runProgram } from "../support/within.ts";
+import { startReceiver } from "./support/receiver.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
-/** `deno compile` fetches the runtime for a binary from Deno's own server, which is no package registry. */
-const NO_RUNTIME = /dns error|error sending request|denort|Connection refused|403 Forbidden/;
+const DENO_DIR: string = JSON.parse((await runProgram(Deno.execPath(), ["info", "--json"])).stdout).denoDir;
+/**
+ * `deno compile` needs the runtime `denort`, and would download it. The test runs where `DENORT_BIN` names one, or
+ * where an earlier `deno task compile` has left it in Deno's cache.
+ */
+const ignore = !Deno.env.has("DENORT_BIN") &&
+  !existsSync(`${DENO_DIR}/dl/release/v${Deno.version.deno}/denort-${Deno.build.target}.zip`);
 
-Deno.test("compile: the binary starts, answers /ready and the documentation, reads a large mail, and stops", async () => {
-  await using place = await makePlace();
+Deno.test("compile: the binary starts, answers /ready and the documentation, reads a large mail, and stops", {
+  ignore,
+}, async () => {
+  await using receiver = startReceiver();
+  await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target });
   const binary = `${place.folder}/pylota-webhooks`;
   const words = [...config.tasks.compile.matchAll(/'([^']*)'|(\S+)/g)].map((word) => word[1] ?? word[2]!);
   assert.deepEqual(words.slice(0, 2), ["deno", "compile"]);
   const args = words.slice(1).map((word) => word === "dist/pylota-webhooks" ? binary : word);
   const { code, stderr: said } = await runProgram(Deno.execPath(), args, { cwd: ROOT });
-  if (code !== 0 && NO_RUNTIME.test(said)) {
-    console.log(
-      "skipped: deno compile cannot fetch its runtime here; set DENORT_BIN to a denort binary to run this",
-    );
-    return;
-  }
   assert.equal(code, 0, said);
   const key = await platformKey(place.env);
   const command = new Deno.Command(binary, {
@@ -51,7 +55,7 @@ Deno.test("compile: the binary starts, answers /ready and the documentation, rea
   const path = `/v1/identities/${made.identity.id}/messages`;
   await expecting(201, call("POST", path, mail, { "content-type": "message/rfc822" }));
   // And so is the sandbox.
-  const { id } = await makeEndpoint(call, tenant, "https://hooks.acme.dev/in");
+  const { id } = await makeEndpoint(call, tenant, receiver.url("/in"));
   await expecting(200, call("PUT", `/v1/webhooks/${id}/transformation`, { ready: "slack" }));
   assert.equal((await process.end("SIGTERM")).code, 0, process.output);
 });

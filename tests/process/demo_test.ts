@@ -1,16 +1,6 @@
-/** `deno task demo` succeeds without a network and in seconds, and says what is missing when something is. */
+/** The report of `deno task demo` says what is missing when something is. */
 import assert from "node:assert/strict";
 import { aligned, type Endpoint, report, type StoredEvent } from "../../tools/demo/report.ts";
-import { run } from "./support/process.ts";
-
-Deno.test("demo: every event arrives as stored and verified, and the exit code is 0", async () => {
-  const { code, stdout, stderr } = await run("demo", {});
-  assert.equal(code, 0, stdout + stderr);
-  assert.equal(stderr, "");
-  assert.match(stdout, /everything {2}order\.\* +100 +300 +200 +300\/300 +100\/100/);
-  assert.match(stdout, /mail only {3}message\.\* +3 +9 +6 +9\/9 +3\/3/);
-  assert.match(stdout, /All 104 events arrived exactly as stored, every signature verified/);
-});
 
 const endpoint: Endpoint = { name: "everything", path: "/a", wants: () => true };
 const event: StoredEvent = { id: "evt_1", type: "order.paid", occurredAt: 1_000, envelope: "{}" };

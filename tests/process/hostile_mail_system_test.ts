@@ -2,16 +2,15 @@
 import assert from "node:assert/strict";
 import { ATTACKS, hostileMail } from "../mail/hostile_mails.ts";
 import { expecting, makeApi, makeTenant } from "./support/api.ts";
-import { makePlace, platformKey, startService } from "./support/process.ts";
+import { FIRST_KEY, makePlace, startService } from "./support/process.ts";
 
 const CALLERS = 32;
 const RFC822 = { "content-type": "message/rfc822" };
 
 Deno.test("L1: while 32 callers send the dearest mails, another tenant's large mail is read in its turn", async () => {
   await using place = await makePlace();
-  const key = await platformKey(place.env);
   await using service = await startService(place.env);
-  const call = makeApi(place.env.PM_PORT!, key);
+  const call = makeApi(place.env.PM_PORT!, FIRST_KEY);
   const mailboxOf = async (slug: string) => {
     const tenant = await makeTenant(call, slug);
     const made = { address: `${slug}@x.example`, display_name: slug };

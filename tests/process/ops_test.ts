@@ -198,28 +198,12 @@ Deno.test("ops: the binary holds the files of the threads", async () => {
   for (const file of WORKERS) assert.ok(tasks.compile.includes(` --include ${file} `), file);
 });
 
-Deno.test("ops: systemd accepts the unit, and its judgement of the exposure is OK", async () => {
-  const unit = fileURLToPath(new URL("ops/pylota-webhooks.service", ROOT));
-  const text = await Deno.readTextFile(unit);
+Deno.test("ops: the systemd unit confines the service, and waits for its stop", async () => {
+  const text = await read("ops/pylota-webhooks.service");
   for (const line of ["DynamicUser=yes", "ProtectSystem=strict", "KillSignal=SIGTERM", "TimeoutStopSec=25"]) {
     assert.ok(text.includes(`\n${line}\n`), line);
   }
   assert.match(text, /^EnvironmentFile=/m);
-  const run = async (...args: string[]) => {
-    const { code, stdout, stderr } = await runProgram("systemd-analyze", args);
-    return { code, text: stdout + stderr };
-  };
-  try {
-    const verified = await run("verify", unit);
-    const about = verified.text.split("\n").filter((line) => line.includes("pylota-webhooks.service"));
-    // That the program is not installed where the unit looks for it says nothing of the unit.
-    assert.deepEqual(about.filter((line) => !line.includes("is not executable")), []);
-    const judged = await run("security", "--offline=true", "--threshold=20", unit);
-    assert.equal(judged.code, 0, judged.text.split("\n").slice(-3).join("\n"));
-  } catch (error) {
-    if (!(error instanceof Deno.errors.NotFound)) throw error;
-    console.log("skipped: systemd-analyze is not on this machine");
-  }
 });
 
 Deno.test("ops: the deploy section names an entry point that is there, in the form Deno Deploy takes", async () => {

@@ -1,5 +1,7 @@
 /**
- * A PostgreSQL server of a test's own, on a free port of this machine. The binaries are those in the folder `PG_BIN`,
+ * A PostgreSQL server on a free port of this machine. Most tests take that of `shared_postgres.ts`; one that reconfigures
+ * the server starts its own.
+ * The binaries are those in the folder `PG_BIN`,
  * else Debian's, or those on the PATH. As root the server runs as another user, for it refuses to run as root.
  */
 import { join } from "node:path";
@@ -52,8 +54,11 @@ export const ids = Deno.uid() === 0 ? { uid: NOBODY, gid: NOBODY } : {};
 export class PgServer implements AsyncDisposable {
   #process: Deno.ChildProcess | null = null;
   #log = "";
+  readonly #janitor: Deno.ChildProcess;
 
-  private constructor(readonly folder: string, readonly port: number, readonly options: PgOptions) {}
+  private constructor(readonly folder: string, readonly port: number, readonly options: PgOptions) {
+    this.#janitor = startJanitor(folder);
+  }
 
   /** Makes a server and starts it. `await using` removes it. */
   static async start(options: PgOptions = {}): Promise<PgServer> {
@@ -86,7 +91,7 @@ export class PgServer implements AsyncDisposable {
   /** Starts it, also again after `stop` or `crash`. It comes back with what was committed. */
   async go(): Promise<void> {
     const settings = {
-      fsync: "on",
+      fsync: "off", // what is written outlives a crash of the server all the same
       shared_buffers: "64MB",
       unix_socket_directories: "",
       ...this.options.settings,
@@ -162,6 +167,10 @@ export class PgServer implements AsyncDisposable {
     this.options.settings = { ...this.options.settings, ssl: "on" };
   }
 
+  get running(): boolean {
+    return this.#process !== null;
+  }
+
   /** What it logged since it was started. */
   get log(): string {
     return this.#log;
@@ -169,8 +178,29 @@ export class PgServer implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop("immediate");
-    await Deno.remove(this.folder, { recursive: true });
+    this.#janitor.ref();
+    await this.#janitor.stdin.close();
+    await within("its folder is removed", this.#janitor.status);
   }
+}
+
+/**
+ * A process that stops the server, if it still runs, and removes its folder once its input is closed. The system
+ * closes that, too, when the test's process is killed or an uncaught error ends the test file.
+ */
+function startJanitor(folder: string): Deno.ChildProcess {
+  const script = 'read _; "$0" stop -m immediate -D "$1/data"; rm -rf "$1"';
+  const janitor = new Deno.Command("sh", {
+    args: ["-c", script, join(BINARIES!, "pg_ctl"), folder],
+    ...ids,
+    cwd: "/",
+    detached: true,
+    stdin: "piped",
+    stdout: "null",
+    stderr: "null",
+  }).spawn();
+  janitor.unref();
+  return janitor;
 }
 
 async function makeFolder(): Promise<string> {

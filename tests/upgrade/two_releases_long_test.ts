@@ -86,10 +86,10 @@ async function withoutOwner(now: Call, earlier: Call, { id: tenant, path }: Tena
 }
 
 for (const [release, commit] of Object.entries(RELEASES)) {
-  const there = await findCommit(commit).then(() => true, () => false);
-  if (!there) console.log(`two releases: ${release} is not run, for its commit is not in this checkout`);
-
-  Deno.test(`U1: under load beside release ${release}`, { ignore: !there }, async (t) => {
+  Deno.test(`U1: under load beside release ${release}`, async (t) => {
+    await findCommit(commit).catch(() =>
+      assert.fail(`${commit} is not in this clone: git fetch --unshallow`)
+    );
     await using place = await makePlace({ PM_METRICS: "open", PM_RETRY_SCALE: "0.002" });
     const code = `${place.folder}/${release}/`;
     await unpackCommit(commit, code);
@@ -114,7 +114,7 @@ for (const [release, commit] of Object.entries(RELEASES)) {
         const key = await platformKey(env),
           call = makeApi(ports[0], key),
           tenants = await makeTenants(call, receiver);
-        const publishers = await startPublishers(call, tenants, [...ports]);
+        await using publishers = await startPublishers(call, tenants, [...ports]);
         await eventually("both deliver", async () => {
           const [a, b] = await Promise.all(ports.map(attemptsOf));
           return a! > LOAD && b! > LOAD;

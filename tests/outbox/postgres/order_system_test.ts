@@ -97,9 +97,6 @@ Deno.test(
   "outbox in PostgreSQL: a transaction that commits late is not skipped, and holds up nobody else",
   postgres,
   outbox(async (w) => {
-    await w.server.stop();
-    w.server.options.settings = { max_prepared_transactions: "2" };
-    await w.server.go();
     w.relay();
     const app = await w.open();
     await app.run("begin; set local pylota.notify = off");
@@ -109,7 +106,7 @@ Deno.test(
     await w.all(20);
     await app.run("commit prepared 'late'");
     assert.equal((await w.all(21)).at(-1)!.data.n, 0);
-  }),
+  }, { settings: { max_prepared_transactions: "2" } }),
 );
 
 Deno.test(

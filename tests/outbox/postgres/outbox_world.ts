@@ -8,9 +8,10 @@ import { loadEvents } from "../../../lib/store/events/event_store.ts";
 import { makeRelayedEvents } from "../../../actors/ingest/relayed_events.ts";
 import { limiterOf } from "../../../routes/app.ts";
 import { type Api, withApi } from "../../api/support.ts";
-import { PgServer, whyNoPostgres } from "../../support/postgres.ts";
+import { type PgOptions, PgServer, whyNoPostgres } from "../../support/postgres.ts";
 import { events } from "../../support/rows.ts";
 import { eventually } from "../../support/within.ts";
+import { sharedPostgres } from "../../support/shared_postgres.ts";
 
 export interface Event {
   type: string;
@@ -46,10 +47,11 @@ export interface World {
 export const postgres = { ignore: whyNoPostgres !== null };
 if (whyNoPostgres !== null) console.warn(`Tests of the outbox are left out. ${whyNoPostgres}`);
 
-/** Runs a test with a server of its own. */
-export const outbox = (body: (w: World) => Promise<void>): () => Promise<void> =>
+/** Runs a test on the file's server. @param own of a server that it needs for itself */
+export const outbox = (body: (w: World) => Promise<void>, own?: PgOptions): () => Promise<void> =>
   withApi(async (api) => {
-    await using server = await PgServer.start();
+    await using ownServer = own && await PgServer.start(own);
+    const server = ownServer ?? await sharedPostgres();
     await using w = new OutboxWorld(api, server);
     const connection = await w.open();
     await connection.run(sql);

@@ -4,6 +4,8 @@ import { realClock, realRandom, realTimers, type Timers } from "../../../lib/run
 import { PgBouncer, whyNoPgBouncer } from "../../support/pgbouncer.ts";
 import { eventually, within } from "../../support/within.ts";
 import { emit, outbox, postgres, type World } from "./outbox_world.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
+import { HeldTimers } from "./held_timers.ts";
 
 async function isEmpty(w: World): Promise<void> {
   const app = await w.open();
@@ -196,20 +198,19 @@ Deno.test(
 );
 
 Deno.test(
-  "outbox in PostgreSQL: a server that was away is found within seconds, and people are told meanwhile",
+  "outbox in PostgreSQL: a server that was away is found without a pause of 5 s, and people are told meanwhile",
   postgres,
   outbox(async (w) => {
-    w.relay();
+    const timers = new HeldTimers(5 * SECOND_MS);
+    w.relay({ ports: { timers, random: realRandom, clock: realClock } });
     await emit(await w.open(), "order-1", { n: 1 });
     await w.all(1);
     await eventually("its first turn is over", () => w.works.length > 0);
     await w.server.stop("immediate");
     await eventually("people are told", () => w.told()?.fault === "connection_refused");
     await w.server.go();
-    const back = performance.now();
     await emit(await w.open(), "order-1", { n: 2 });
     await w.all(2);
-    assert.ok(performance.now() - back < 5_000, "it goes on within 5 s");
     await eventually("people are told", () => w.told()?.fault === null);
     assert.deepEqual(w.works, ["first", "again"]);
   }),
@@ -241,7 +242,7 @@ Deno.test(
       url: `postgres://pylota@127.0.0.1:${(proxy.addr as Deno.NetAddr).port}/postgres`,
       ports: { timers: soon, random: realRandom, clock: realClock },
     });
-    await eventually("it tries again after each silence", () => connections > steps, 60_000);
+    await eventually("it tries again after each silence", () => connections > steps);
     await emit(await w.open(), "order-1", { n: 1 });
     await w.all(1);
     await relay.stop();

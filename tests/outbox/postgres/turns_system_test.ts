@@ -2,6 +2,9 @@
 import assert from "node:assert/strict";
 import { eventually } from "../../support/within.ts";
 import { emit, outbox, postgres } from "./outbox_world.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
+import { realClock, realRandom } from "../../../lib/runtime/ports.ts";
+import { HeldTimers } from "./held_timers.ts";
 
 Deno.test(
   "outbox in PostgreSQL: of several relays one sends at a time, and each event goes out once",
@@ -63,5 +66,20 @@ Deno.test(
     const told = await eventually("it is told", () => w.told()?.refused.count === 1 && w.told());
     assert.equal(told.waiting, 1, "the other one waits");
     assert.deepEqual(told.refused.events.map(({ code }) => code), ["storage_full"]);
+  }),
+);
+
+Deno.test(
+  "outbox in PostgreSQL: a commit wakes a relay that sleeps",
+  postgres,
+  outbox(async (w) => {
+    const app = await w.open(), timers = new HeldTimers(SECOND_MS);
+    w.relay({ ports: { timers, random: realRandom, clock: realClock } });
+    for (let n = 1; n <= 9; n++) {
+      // Its other long timers are deadlines of 10 s and more.
+      await eventually("it sleeps", () => timers.pending.some((ms) => ms <= 5 * SECOND_MS));
+      await emit(app, "order-1", { n });
+      await w.all(n);
+    }
   }),
 );

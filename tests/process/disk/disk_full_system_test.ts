@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
 import { makeApi } from "../support/api.ts";
-import { makePlace, platformKey, startService, statusOf } from "../support/process.ts";
+import { FIRST_KEY, makePlace, startService, statusOf } from "../support/process.ts";
 import { eventually, pause } from "../../support/within.ts";
 import {
   checkAll,
@@ -23,8 +23,8 @@ const DISK_MIB = 16;
 const FULL_MS = 3_000;
 
 /** Publishers that leave a service time between their events, once it acknowledges them. */
-async function startLoad(port: string, key: string, receiver: Receiver): Promise<Publishers> {
-  const call = makeApi(port, key);
+async function startLoad(port: string, receiver: Receiver): Promise<Publishers> {
+  const call = makeApi(port, FIRST_KEY);
   const publishers = await startPublishers(call, await makeTenants(call, receiver), [port], 16, 50);
   await eventually("events are acknowledged", () => publishers.acknowledged.length > 100);
   return publishers;
@@ -63,9 +63,8 @@ Deno.test({
       PM_ALLOWED_TARGETS: receiver.target,
       PM_STORE: `${disk.folder}/pm.db`,
     });
-    const key = await platformKey(place.env);
     await using service = await startService(place.env);
-    const publishers = await startLoad(place.env.PM_PORT!, key, receiver);
+    await using publishers = await startLoad(place.env.PM_PORT!, receiver);
     await disk.fill();
     await eventually("publishers are turned away", () => publishers.refused > 8);
     await pause(FULL_MS);
@@ -78,11 +77,9 @@ Deno.test({
     await publishers.stop();
     const tally = await checkDrained(publishers, receiver, place.env.PM_STORE!);
     assert.equal(tally.unknown, 0, "O1: of what was refused nothing exists");
-    console.log({ ...tally, faults: service.output.split("\n").length - 1 });
     await disk.fill();
-    const at = performance.now();
+    // It stops on a full disk by itself, too: the watchdog would end it with another code.
     assert.equal((await service.end("SIGTERM")).code, 0, service.output);
-    assert.ok(performance.now() - at < 20_000, "it stops on a full disk by itself, too");
   },
 });
 
@@ -94,11 +91,10 @@ for (const lockMs of LOCKS) {
   Deno.test(`D4: a store file that another process locks for ${lockMs / 1_000} s ${says}, and nothing is lost`, async () => {
     await using receiver = startReceiver();
     await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target });
-    const key = await platformKey(place.env);
     await using service = await startService(place.env);
-    const publishers = await startLoad(place.env.PM_PORT!, key, receiver);
+    await using publishers = await startLoad(place.env.PM_PORT!, receiver);
     const db = new DatabaseSync(place.env.PM_STORE!);
-    db.exec("PRAGMA busy_timeout = 5000; BEGIN EXCLUSIVE");
+    db.exec("PRAGMA busy_timeout = 60000; BEGIN EXCLUSIVE");
     const cutOff = publishers.cutOff.size;
     await pause(lockMs);
     db.exec("ROLLBACK");
@@ -108,8 +104,7 @@ for (const lockMs of LOCKS) {
     const before = publishers.acknowledged.length;
     await eventually("events are acknowledged again", () => publishers.acknowledged.length > before + 50);
     await publishers.stop();
-    const tally = await checkDrained(publishers, receiver, place.env.PM_STORE!);
-    console.log({ ...tally, turned_away: turnedAway, faults: service.output.split("\n").length - 1 });
+    await checkDrained(publishers, receiver, place.env.PM_STORE!);
     assert.equal((await service.end("SIGTERM")).code, 0, service.output);
   });
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { diskOf } from "../../../lib/runtime/disk.ts";
 import { eventually } from "../../support/within.ts";
 import { makeApi, TYPE } from "../support/api.ts";
-import { makePlace, platformKey, startService } from "../support/process.ts";
+import { FIRST_KEY, makePlace, startService } from "../support/process.ts";
 import { mountSmallDisk, whyNoDisk } from "../support/small_disk.ts";
 
 const MIB = 1024 * 1024;
@@ -16,7 +16,7 @@ Deno.test({
   async fn() {
     await using disk = await mountSmallDisk(64);
     await using place = await makePlace({ PM_STORE: `${disk.folder}/pm.db` });
-    const call = makeApi(place.env.PM_PORT!, await platformKey(place.env));
+    const call = makeApi(place.env.PM_PORT!, FIRST_KEY);
     await using service = await startService(place.env);
     const tenant = async (slug: string) => {
       const { id } = (await call("POST", "/v1/tenants", { slug, name: slug })).body;

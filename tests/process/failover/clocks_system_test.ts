@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { PgServer, whyNoPostgres } from "../../support/postgres.ts";
 import { eventually, pause } from "../../support/within.ts";
 import { makeApi, makeEndpoint, makeTenant, TYPE } from "../support/api.ts";
-import { platformKey, spawnDeno, startService, statusOf, wordsOf } from "../support/process.ts";
+import { FIRST_KEY, spawnDeno, startService, statusOf, wordsOf } from "../support/process.ts";
 import { freePort } from "../../support/free_port.ts";
 import { startReceiver } from "../support/receiver.ts";
 import { SECRETS } from "../support/remote_place.ts";
@@ -22,7 +22,7 @@ Deno.test(
     await using receiver = startReceiver(async () => (await pause(SLOW_MS), 204));
     const env = { ...SECRETS, PM_STORE: server.url(), PM_LOG: "warn", PM_ALLOWED_TARGETS: receiver.target };
     const right = { ...env, PM_PORT: String(freePort()) }, wrong = { ...env, PM_PORT: String(freePort()) };
-    const call = makeApi(right.PM_PORT, await platformKey(right));
+    const call = makeApi(right.PM_PORT, FIRST_KEY);
     const [run, ...rest] = wordsOf("start");
     await using _wrong = spawnDeno([run!, "--preload", AHEAD, ...rest], wrong);
     await using _right = await startService(right);

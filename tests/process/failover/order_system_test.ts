@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { PgServer, whyNoPostgres } from "../../support/postgres.ts";
 import { eventually } from "../../support/within.ts";
 import { expecting, makeApi, makeTenant, TYPE } from "../support/api.ts";
-import { type Env, makePlace, platformKey, startService } from "../support/process.ts";
+import { type Env, FIRST_KEY, makePlace, startService } from "../support/process.ts";
 import { freePort } from "../../support/free_port.ts";
 import { startReceiver } from "../support/receiver.ts";
 import { makeRemotePlace, SECRETS } from "../support/remote_place.ts";
@@ -48,11 +48,12 @@ for (const [store, make] of Object.entries(STORES)) {
         return 204;
       }));
       const env = { ...await make(stack), PM_ALLOWED_TARGETS: receiver.target, PM_RETRY_SCALE: "0.002" };
-      const key = await platformKey(env), ports = [freePort(), freePort()];
+      const ports = [freePort(), freePort()];
       const services = await Promise.all(
         ports.map(async (port) => stack.use(await startService({ ...env, PM_PORT: `${port}` }))),
       );
-      const calls = ports.map((port) => makeApi(port, key)), tenant = await makeTenant(calls[0]!, "acme");
+      const calls = ports.map((port) => makeApi(port, FIRST_KEY)),
+        tenant = await makeTenant(calls[0]!, "acme");
       const endpoint = { url: receiver.url("/in"), events: [TYPE], ordering: "owner" };
       await expecting(201, calls[0]!("POST", `/v1/tenants/${tenant}/webhooks`, endpoint));
 

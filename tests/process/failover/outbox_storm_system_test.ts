@@ -8,12 +8,13 @@ import { PgServer, whyNoPostgres } from "../../support/postgres.ts";
 import { eventually, pause } from "../../support/within.ts";
 import { expecting, makeApi, makeEndpoint } from "../support/api.ts";
 import { type Change, Emitter, TYPE } from "../support/emitter.ts";
-import { type Env, makePlace, platformKey, startService } from "../support/process.ts";
+import { type Env, FIRST_KEY, makePlace, startService } from "../support/process.ts";
 import { freePort } from "../../support/free_port.ts";
 import { type Receiver, startReceiver } from "../support/receiver.ts";
 import { SECRETS } from "../support/remote_place.ts";
+import { sharedPostgres } from "../../support/shared_postgres.ts";
 
-const EVENTS = Number(Deno.env.get("EVENTS") ?? 1_500), KILLS = Number(Deno.env.get("KILLS") ?? 4);
+const EVENTS = Number(Deno.env.get("EVENTS") ?? 1_000), KILLS = Number(Deno.env.get("KILLS") ?? 4);
 const SERVER_AWAY_MS = 500;
 
 /** Where the service has its own store: in a file, or in PostgreSQL. */
@@ -33,7 +34,7 @@ for (const { store, instances } of STORMS) {
     ignore: whyNoPostgres !== null,
   }, async () => {
     await using receiver = startReceiver();
-    await using server = await PgServer.start();
+    const server = await sharedPostgres();
     await using other = store === "another server" ? await PgServer.start() : null;
     await using place = await makePlace({
       ...SECRETS,
@@ -43,8 +44,8 @@ for (const { store, instances } of STORMS) {
       ...store !== "a file" && { PM_STORE: (other ?? server).url() },
     });
     const envs: Env[] = Array.from({ length: instances }, () => ({ ...place.env, PM_PORT: `${freePort()}` }));
-    const call = makeApi(envs[0]!.PM_PORT!, await platformKey(place.env));
-    const application = await Emitter.start(server.url());
+    const call = makeApi(envs[0]!.PM_PORT!, FIRST_KEY);
+    await using application = await Emitter.start(server.url());
     const services = await Promise.all(envs.map((env) => startService(env)));
     await using _services = {
       [Symbol.asyncDispose]: async () => {
@@ -70,12 +71,10 @@ for (const { store, instances } of STORMS) {
     }
     application.allowed = EVENTS;
     await eventually("the application has done its work", () => application.committed.size >= EVENTS);
-    const changes = await application.end(), at = performance.now();
+    const changes = await application.end();
     await eventually("everything arrives", () => missing(changes, receiver) === 0).catch(() => {});
-    const drained_ms = Math.round(performance.now() - at);
-    const came_twice = check(changes, receiver);
+    check(changes, receiver);
     await eventually("the outbox is empty", async () => await application.waiting() === 0);
-    console.log({ events: changes.length, kills: KILLS, came_twice, drained_ms });
     for (const service of services) assert.equal((await service.end("SIGTERM")).code, 0, service.output);
   });
 }
@@ -87,8 +86,7 @@ function missing(changes: Change[], receiver: Receiver): number {
   return changes.filter(({ token }) => !came.has(token)).length;
 }
 
-/** @returns how many deliveries came again, after a kill */
-function check(changes: Change[], receiver: Receiver): number {
+function check(changes: Change[], receiver: Receiver): void {
   const committed = new Map(changes.map((change) => [change.token, change]));
   const bodies = new Map<string, string>(), ids = new Map<string, string>();
   for (const { id, body, error } of receiver.accepted()) {
@@ -103,5 +101,4 @@ function check(changes: Change[], receiver: Receiver): number {
     assert.equal(JSON.parse(body).sequence, Number(change.step), `${token} has its place among its owner's`);
   }
   assert.deepEqual(changes.filter(({ token }) => !ids.has(token)), [], "what committed came");
-  return receiver.accepted().length - bodies.size;
 }

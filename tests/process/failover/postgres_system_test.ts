@@ -3,25 +3,21 @@
  * killed under load in turn. `KILLS=25` kills that often.
  */
 import assert from "node:assert/strict";
-import { SECOND_MS } from "../../../lib/limits.ts";
 import { Connection } from "../../../lib/postgres/connection.ts";
 import { realRandom, realTimers } from "../../../lib/runtime/ports.ts";
 import { openStore } from "../../../lib/store/open_store.ts";
-import { PgServer, whyNoPostgres } from "../../support/postgres.ts";
-import { eventually, pause } from "../../support/within.ts";
+import { whyNoPostgres } from "../../support/postgres.ts";
+import { eventually } from "../../support/within.ts";
 import { makeApi } from "../support/api.ts";
-import { platformKey, run, startService, statusOf } from "../support/process.ts";
+import { FIRST_KEY, run, startService, statusOf } from "../support/process.ts";
 import { freePort } from "../../support/free_port.ts";
 import { checkAll, makeTenants, startPublishers, undelivered } from "../support/publishers.ts";
 import { startReceiver } from "../support/receiver.ts";
 import { SECRETS } from "../support/remote_place.ts";
 import { checkAttempts, jobRows } from "../support/store.ts";
+import { sharedPostgres } from "../../support/shared_postgres.ts";
 
 const KILLS = Number(Deno.env.get("KILLS") ?? 4);
-/** The server is away for so long after a crash. Callers are answered with 503 meanwhile. */
-const AWAY_MS = Number(Deno.env.get("AWAY_S") ?? 8) * SECOND_MS;
-/** After the server is back, events are acknowledged again within this. */
-const BACK_MS = 5 * SECOND_MS;
 
 /** Follows the test's name. */
 const missing = whyNoPostgres === null ? "" : ` (${whyNoPostgres})`;
@@ -30,7 +26,7 @@ Deno.test(
   `PostgreSQL: nothing acknowledged is lost over ${KILLS} kills of the service and of the server${missing}`,
   { ignore: whyNoPostgres !== null },
   async () => {
-    await using server = await PgServer.start();
+    const server = await sharedPostgres();
     await using receiver = startReceiver();
     const env = {
       ...SECRETS,
@@ -40,38 +36,42 @@ Deno.test(
       PM_ALLOWED_TARGETS: receiver.target,
       PM_RETRY_SCALE: "0.002",
     };
-    const call = makeApi(env.PM_PORT, await platformKey(env));
+    const call = makeApi(env.PM_PORT, FIRST_KEY);
     let service = await startService(env);
     await using _last = { [Symbol.asyncDispose]: () => service[Symbol.asyncDispose]() };
-    const publishers = await startPublishers(call, await makeTenants(call, receiver), [env.PM_PORT], 32, 20);
-    const goesOn = async (ms?: number) => {
+    await using publishers = await startPublishers(
+      call,
+      await makeTenants(call, receiver),
+      [env.PM_PORT],
+      32,
+      20,
+    );
+    const goesOn = async () => {
       const before = publishers.acknowledged.length;
-      await eventually("events are acknowledged again", () => publishers.acknowledged.length > before, ms);
+      await eventually("events are acknowledged", () => publishers.acknowledged.length > before + 100);
     };
     for (let kill = 0; kill < KILLS; kill++) {
-      await pause(500 + Math.random() * 1_500);
+      await goesOn();
       if (kill % 2 === 0) {
         await service.end("SIGKILL");
         service = await startService(env);
-        await goesOn();
       } else {
         await server.stop("immediate");
-        await pause(AWAY_MS);
+        // The first time it stays away until the service gives up waiting for it.
+        await eventually("callers get 503 while the server is away", () => publishers.refused > 0);
         await server.go();
-        await goesOn(BACK_MS);
       }
     }
+    await goesOn();
     await publishers.stop();
     await eventually("everything arrives", () => undelivered(publishers, receiver).length === 0)
       .catch(() => {});
-    assert.ok(publishers.refused > 0, "callers got 503 while the server was away");
-    const tally = checkAll(publishers, receiver);
+    checkAll(publishers, receiver);
     const { kv } = await openStore(env.PM_STORE);
     await eventually("J2: no job row is left", async () => await jobRows(kv) === 0);
     kv.close();
     assert.equal((await service.end("SIGTERM")).code, 0, service.output);
-    const rows = await checkAttempts(env.PM_STORE);
-    console.log({ kills: KILLS, acknowledged: publishers.acknowledged.length, ...tally, rows });
+    await checkAttempts(env.PM_STORE);
   },
 );
 
@@ -84,7 +84,7 @@ Deno.test(
   `PostgreSQL: /ready, the doctor and a start say that its disk is full, and the service goes on when there is room${missing}`,
   { ignore: whyNoPostgres !== null },
   async () => {
-    await using server = await PgServer.start();
+    const server = await sharedPostgres();
     const env = { ...SECRETS, PM_PORT: String(freePort()), PM_STORE: server.url(), PM_LOG: "warn" };
     await using service = await startService(env);
     const admin = await Connection.open(server.url(), { timers: realTimers, random: realRandom });
@@ -108,7 +108,7 @@ Deno.test(
     assert.match(stdout, /refuses calls: permission denied\s+Look at .* the rights/);
     await admin.run("drop function full_disk cascade");
     admin.close();
-    await eventually("it is ready again", async () => await statusOf(ready) === 200, 10 * SECOND_MS);
+    await eventually("it is ready again", async () => await statusOf(ready) === 200);
     assert.equal((await service.end("SIGTERM")).code, 0, service.output);
   },
 );

@@ -1,7 +1,7 @@
 /** Two processes on one store file: both serve, both deliver, and each takes over what the other leaves behind. */
 import assert from "node:assert/strict";
 import { attemptsOf, expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../support/api.ts";
-import { makePlace, platformKey, type Process, startService } from "../support/process.ts";
+import { FIRST_KEY, makePlace, platformKey, type Process, startService } from "../support/process.ts";
 import { freePort } from "../../support/free_port.ts";
 import { eventually } from "../../support/within.ts";
 import { checkAll, makeTenants, startPublishers, undelivered } from "../support/publishers.ts";
@@ -33,8 +33,8 @@ const faults = (service: Process) => service.output.split("\n").filter((line) =>
 Deno.test("two processes: both append to the same owners and deliver; one is killed and nothing is lost", async () => {
   await using receiver = startReceiver();
   await using two = await startTwo(receiver);
-  const call = makeApi(two.ports[0]!, await platformKey(two.env));
-  const publishers = await startPublishers(call, await makeTenants(call, receiver), two.ports, 16);
+  const call = makeApi(two.ports[0]!, FIRST_KEY);
+  await using publishers = await startPublishers(call, await makeTenants(call, receiver), two.ports, 16);
   await eventually(
     "both have delivered",
     async () =>
@@ -47,28 +47,25 @@ Deno.test("two processes: both append to the same owners and deliver; one is kil
   await publishers.stop();
   await eventually("everything arrives", () => undelivered(publishers, receiver).length === 0)
     .catch(() => {});
-  const tally = checkAll(publishers, receiver);
+  checkAll(publishers, receiver);
   {
     using kv = await Deno.openKv(two.env.PM_STORE);
     await eventually("J2: no job row is left", async () => await jobRows(kv) === 0);
   }
   assert.equal((await two.first.end("SIGTERM")).code, 0, two.first.output);
-  const rows = await checkAttempts(two.env.PM_STORE!);
-  console.log({
-    acknowledged: publishers.acknowledged.length,
-    ...tally,
-    rows,
-    faults: [faults(two.first), faults(two.second)],
-  });
+  await checkAttempts(two.env.PM_STORE!);
 });
 
 Deno.test("D1: two processes look at the same due retries, and each attempt is made and recorded once", async () => {
   const EVENTS = 200;
-  let open = false;
-  await using receiver = startReceiver(() => open ? 204 : 503);
+  // Each is refused three times. The last retry waits 6 s, so long that it is left to whoever finds it in the store.
+  const attempts = new Map<string, number>();
+  await using receiver = startReceiver(({ id }) => {
+    attempts.set(id, (attempts.get(id) ?? 0) + 1);
+    return attempts.get(id)! > 3 ? 204 : 503;
+  });
   await using two = await startTwo(receiver);
-  const key = await platformKey(two.env);
-  const calls = two.ports.map((port) => makeApi(port, key)), call = calls[0]!;
+  const calls = two.ports.map((port) => makeApi(port, FIRST_KEY)), call = calls[0]!;
   const tenant = await makeTenant(call, "acme");
   receiver.secrets.set("/a", (await makeEndpoint(call, tenant, receiver.url("/a"))).secret);
   // Half of the events through each, so that both are awake when the retries fall due.
@@ -79,11 +76,6 @@ Deno.test("D1: two processes look at the same due retries, and each attempt is m
       calls[batch % 2]!("POST", `/v1/tenants/${tenant}/owners/o/events/batch`, { events }),
     );
   }
-  await eventually(
-    "each event was refused",
-    () => new Set(receiver.arrivals.map(({ id }) => id)).size === EVENTS,
-  );
-  open = true;
   await eventually(
     "each event is accepted",
     () => new Set(receiver.accepted().map(({ id }) => id)).size === EVENTS,

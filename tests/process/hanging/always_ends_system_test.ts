@@ -14,8 +14,6 @@ import {
 import { eventually, pause } from "../../support/within.ts";
 
 const SERVICE = fileURLToPath(new URL("./service.ts", import.meta.url));
-/** By then systemd has killed a process that was told to end. */
-const STOP_DEADLINE_MS = 25_000;
 
 /** The service with its hanging paths, under the permissions of `deno task start`. */
 async function startHanging(place: Place): Promise<{ process: Process; origin: string }> {
@@ -40,7 +38,7 @@ Deno.test("it ends: a stuck event loop is noticed, said on stderr, and the proce
   assert.match(stderr, /^\{"time":.*"level":"error","event":"event_loop_stuck","ms":10000\}$/m);
   const ms = performance.now() - at;
   // The last sign of life may have come a beat before the loop.
-  assert.ok(ms >= STUCK_MS - BEAT_MS && ms < STOP_DEADLINE_MS, `${ms} ms`);
+  assert.ok(ms >= STUCK_MS - BEAT_MS, `killed too early, after ${ms} ms`);
 });
 
 Deno.test("it ends: a stop that hangs is cut off", async () => {
@@ -48,22 +46,24 @@ Deno.test("it ends: a stop that hangs is cut off", async () => {
   const { process, origin } = await startHanging(place);
   await using _process = process;
   assert.equal(await statusOf(`${origin}/hang`), 200);
-  const at = performance.now();
+  // Else the watchdog would kill it, with code 137.
   assert.equal((await process.end("SIGTERM")).code, 0, process.output);
-  const ms = performance.now() - at;
-  assert.ok(ms < STOP_DEADLINE_MS, `${ms} ms`);
 });
 
-Deno.test("it ends: a collector that never answers holds it up for few seconds", async () => {
+Deno.test("it ends: a collector that never answers is given a second for each export", async () => {
   using collector = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const OTEL_EXPORTER_OTLP_ENDPOINT = `http://127.0.0.1:${collector.addr.port}`;
   // Spans, metrics and log lines are waiting to be sent.
   await using place = await makePlace({ OTEL_DENO: "true", OTEL_EXPORTER_OTLP_ENDPOINT, PM_LOG: "debug" });
   await using process = await startService(place.env);
-  const at = performance.now();
   assert.equal((await process.end("SIGTERM")).code, 0, process.output);
-  const ms = performance.now() - at;
-  assert.ok(ms < 10_000, `${ms} ms, and Deno's own default makes it over 20 s`);
+  // Deno waits for spans, metrics and logs in turn, by its own default 10 s each.
+  const files = wordsOf("start").filter((word) => word.startsWith("--env-file="));
+  await using asked = spawnDeno(
+    ["eval", ...files, 'console.log(Deno.env.get("OTEL_EXPORTER_OTLP_TIMEOUT"))'],
+    {},
+  );
+  assert.equal((await asked.done()).stdout, "1000\n");
 });
 
 Deno.test("it ends: a process that was stopped and continued is not stuck", async () => {

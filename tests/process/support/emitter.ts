@@ -28,7 +28,7 @@ const below = (count: number): number => Math.floor(Math.random() * count);
 const oneIn = (count: number): boolean => below(count) === 0;
 const open = (url: string) => Connection.open(url, { timers: realTimers, random: realRandom });
 
-export class Emitter {
+export class Emitter implements AsyncDisposable {
   /** Events whose commit was answered. Others may have committed, too. */
   readonly committed = new Set<string>();
   /** With so many it waits. */
@@ -58,6 +58,11 @@ export class Emitter {
       ledger = await db.rows<Change>("select * from ledger order by owner, step");
     db.close();
     return ledger;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#ended = true;
+    await within("the application ends", this.#running.catch(() => {}));
   }
 
   /** How many events wait for the relay. */

@@ -7,8 +7,16 @@ import { fileURLToPath } from "node:url";
 import config from "../../../deno.json" with { type: "json" };
 import { ended, eventually, type Ran } from "../../support/within.ts";
 import { freePort } from "../../support/free_port.ts";
+import { mintKey } from "../../../lib/api_key_text.ts";
+import { realRandom } from "../../../lib/runtime/ports.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
+
+/**
+ * A platform key of every service that `startService` starts outside production, as its `PM_FIRST_KEY`. It saves the
+ * process of `platformKey`.
+ */
+export const FIRST_KEY: string = mintKey("test", realRandom).text;
 
 export type Env = Record<string, string>;
 
@@ -104,7 +112,7 @@ export function spawnUnread(args: readonly string[], env: Env, root = ROOT): Den
     args: [...args],
     cwd: root,
     clearEnv: true,
-    env: { ...inherited, NO_COLOR: "1", ...env },
+    env: { ...inherited, NO_COLOR: "1", DENO_NO_UPDATE_CHECK: "1", ...env },
     stdin: "null",
     stdout: "piped",
     stderr: "piped",
@@ -124,7 +132,8 @@ export async function run(
 
 /** The service, once `/ready` answers 200. `env` names `PM_PORT`. */
 export async function startService(env: Env, root = ROOT): Promise<Process> {
-  const process = spawn("start", env, [], root);
+  const withKey = env.PM_ENV === "production" ? env : { PM_FIRST_KEY: FIRST_KEY, ...env };
+  const process = spawn("start", withKey, [], root);
   try {
     await eventually("the service is ready", async () => {
       assert.ok(!process.ended, `the service ended:\n${process.output}`);
@@ -163,7 +172,7 @@ export async function makePlace(more: Env = {}): Promise<Place> {
   };
 }
 
-/** A platform key, made by the `pmail` command. */
+/** A platform key, made by the `pmail` command, which also creates the store. Most tests take `FIRST_KEY`. */
 export async function platformKey(env: Env): Promise<string> {
   const { code, stdout, stderr } = await run("pmail", env, [
     "keys",

@@ -23,7 +23,8 @@ export interface Acknowledged {
   paths: string[];
 }
 
-export interface Publishers {
+/** `await using` stops them after a failure, too. */
+export interface Publishers extends AsyncDisposable {
   readonly acknowledged: Acknowledged[];
   /** Tokens of requests that got no answer: their event may exist. */
   readonly cutOff: Set<string>;
@@ -116,6 +117,10 @@ export async function startPublishers(
       stopped = true;
       await within("the publishers end", running);
       if (failed !== null) throw failed;
+    },
+    async [Symbol.asyncDispose]() {
+      stopped = true;
+      await within("the publishers end", running);
     },
   };
 }

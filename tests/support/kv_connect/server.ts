@@ -33,6 +33,8 @@ export class KvConnect implements AsyncDisposable {
   readonly conditions: Conditions = { ...FAIR };
   /** Since the start or the last `reset()`. */
   ledger = new Ledger();
+  /** The store acts on a call once this resolves. */
+  gate: ((call: Call) => Promise<void>) | null = null;
   readonly url: string;
   /** For a process that opens the store. */
   readonly env: Record<string, string>;
@@ -115,6 +117,7 @@ export class KvConnect implements AsyncDisposable {
         traced.keys = ranges.map(({ start, limit }) =>
           `read ${family(start)}${limit > 1 ? ` ${limit}` : ""}`
         );
+        await this.gate?.(traced);
         const answer = await this.engine.read(ranges, body);
         ledger.read(ranges, sizesOfRead(answer));
         return new Response(answer);
@@ -124,6 +127,7 @@ export class KvConnect implements AsyncDisposable {
         ...write.checks.map(({ key }) => `check ${family(key)}`),
         ...write.mutations.map(({ key, type }) => `${type === DELETE ? "delete" : "set"} ${family(key)}`),
       ];
+      await this.gate?.(traced);
       const answer = await this.engine.write(write, body);
       if (wasWritten(answer)) ledger.written(write);
       else {

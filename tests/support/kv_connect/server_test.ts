@@ -94,11 +94,12 @@ Deno.test("kv connect: counts units by the first part of a key, and keeps every 
 Deno.test("kv connect: latency shows in the trace, and calls side by side count once", async () => {
   await using store = startKvConnect();
   using kv = await Deno.openKv(store.url);
-  store.conditions.latencyMs = 1_000; // so long that the three overlap on a busy machine
+  store.conditions.latencyMs = 100;
+  store.gate = async () => void await eventually("three have come", () => store.ledger.trace.length >= 3);
   await Promise.all([kv.get(["a"]), kv.get(["b"]), kv.get(["c"])]);
   await kv.get(["d"]);
   const { trace } = store.ledger;
-  assert.ok(trace.every(({ from, to }) => to - from >= 990), JSON.stringify(trace));
+  assert.ok(trace.every(({ from, to }) => to - from >= 90), JSON.stringify(trace));
   assert.equal(inARow(trace), 2);
   const call = (from: number, to: number): Call => ({ from, to, call: "read", keys: [] });
   assert.equal(inARow([call(0, 10), call(1, 3), call(3, 4), call(5, 12)]), 3);

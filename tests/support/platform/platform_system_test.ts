@@ -12,8 +12,7 @@ Deno.test("platform: an instance starts with a request or the cron, and ends whe
   const started = () => platform.instances.length;
   assert.deepEqual([started(), platform.awake], [0, false]);
 
-  await expecting(200, call("GET", "/ready"));
-  await expecting(200, call("GET", "/health"));
+  await Promise.all(["/ready", "/health"].map((path) => expecting(200, call("GET", path))));
   assert.equal(started(), 1);
   assert.ok(store.ledger.calls.write > 0, "its store is the platform's");
   await eventually("it is told to end", () => !platform.awake);
