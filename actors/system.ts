@@ -176,7 +176,7 @@ export function makeSystem(deps: SystemDeps) {
     timers,
     ids,
     directory,
-    matcher: new Matcher({ timers, clock }),
+    matcher: new Matcher({ timers, clock, cpu: deps.ports.cpu }),
     secrets,
     sandbox,
     transformer: makeTransformer({ kv, committer, now, sandbox, directory, windowOf }),

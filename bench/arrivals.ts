@@ -1,7 +1,7 @@
 /** How long an event takes to its receiver: from its commit in an application's PostgreSQL, and through the API. */
 import { Connection } from "../lib/postgres/connection.ts";
 import sql from "../lib/postgres/outbox.sql" with { type: "text" };
-import { realRandom, realTimers } from "../lib/runtime/ports.ts";
+import { postgresPorts } from "../runtimes/deno/sockets.ts";
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../tests/process/support/api.ts";
 import { makePlace, platformKey, startService } from "../tests/process/support/process.ts";
 import { startReceiver } from "../tests/process/support/receiver.ts";
@@ -18,7 +18,7 @@ export async function arrivals(database: string): Promise<Found> {
     waiting.get(JSON.parse(body).data.n)?.();
     return 204;
   });
-  const open = () => Connection.open(database, { timers: realTimers, random: realRandom });
+  const open = () => Connection.open(database, postgresPorts);
   const apps = await Promise.all(Array.from({ length: CONNECTIONS }, open));
   await apps[0]!.run(sql);
   await using place = await makePlace({ PM_OUTBOX: database, PM_ALLOWED_TARGETS: receiver.target });

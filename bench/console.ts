@@ -9,7 +9,6 @@ import { firstWrites } from "../actors/delivery/attempts/first_attempts.ts";
 import { indexWrites } from "../lib/store/events/event_index.ts";
 import { eventWrites, type StoredEvent } from "../lib/store/events/event_store.ts";
 import { writeAll } from "../lib/store/commit_batch.ts";
-import { parseConfig } from "../lib/settings/config.ts";
 import type { Write } from "../lib/store/kv.ts";
 import type { AttemptRow } from "../lib/store/rows/attempts.ts";
 import { consoleKeys, type HourRow } from "../lib/store/rows/console.ts";
@@ -32,6 +31,7 @@ import {
 } from "../lib/ids.ts";
 import { DAY_MS, HOUR_MS } from "../lib/limits.ts";
 import { type Server, startServer } from "../main.ts";
+import { parseConfig } from "../runtimes/deno/config.ts";
 import { Visitor } from "../tests/console/support.ts";
 import { EVENT_TYPE, invoice } from "./payload.ts";
 

@@ -1,6 +1,6 @@
 /** Databases that live as long as one measure, on a PostgreSQL server that others may use, too. */
 import { Connection } from "../lib/postgres/connection.ts";
-import { realRandom, realTimers } from "../lib/runtime/ports.ts";
+import { postgresPorts } from "../runtimes/deno/sockets.ts";
 
 let made = 0;
 
@@ -36,4 +36,4 @@ async function run(url: string, sql: string): Promise<void> {
   await connection.run(sql).finally(() => connection.close());
 }
 
-const open = (url: string) => Connection.open(url, { timers: realTimers, random: realRandom });
+const open = (url: string) => Connection.open(url, postgresPorts);

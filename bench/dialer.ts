@@ -6,7 +6,7 @@
  * already listens on 127.0.0.1, else an ordinary one in a worker.
  */
 import { Pool } from "undici";
-import { makeDialer } from "../lib/http/dialer.ts";
+import { makeDialer } from "../runtimes/shared/dialer/dialer.ts";
 import { makeGuardedHttp, permits } from "../lib/http/guarded_http.ts";
 import { realTimers } from "../lib/runtime/ports.ts";
 

@@ -5,14 +5,15 @@
 import { makeObserver } from "../actors/delivery/observe.ts";
 import { makeSystem, type System } from "../actors/system.ts";
 import { secretAad } from "../actors/delivery/endpoints/secrets.ts";
-import { makeDialer } from "../lib/http/dialer.ts";
+import { openStore } from "../runtimes/deno/store/storage.ts";
+import { cpuGuard } from "../runtimes/shared/cpu_guard.ts";
+import { makeDialer } from "../runtimes/shared/dialer/dialer.ts";
 import { permits } from "../lib/http/guarded_http.ts";
 import type { Kv } from "../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../lib/store/rows/endpoints.ts";
 import { orderKeys } from "../lib/store/rows/order.ts";
 import { tenantKeys, type TenantRow } from "../lib/store/rows/tenants.ts";
 import { settingsOfStore } from "../lib/settings/pipeline.ts";
-import { openStore } from "../lib/store/open_store.ts";
 import { realClock, realIds, realNow, realRandom, realTimers } from "../lib/runtime/ports.ts";
 import { LogOutput } from "../lib/runtime/log_output.ts";
 import { makeSealer } from "../lib/runtime/seal.ts";
@@ -81,6 +82,7 @@ export async function openWorld(options: WorldOptions): Promise<World> {
   const system = makeSystem({
     kv,
     ports: {
+      cpu: cpuGuard,
       now,
       clock: realClock,
       timers: realTimers,

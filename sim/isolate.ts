@@ -10,6 +10,7 @@ import { overNetwork } from "../lib/store/drivers/over_network.ts";
 import type { Kv } from "../lib/store/kv.ts";
 import { storeFault } from "../lib/store/store_fault.ts";
 import { makeIds } from "../lib/ids.ts";
+import { cpuGuard } from "../runtimes/shared/cpu_guard.ts";
 import { simSandbox } from "./code.ts";
 import type { Standstill } from "./facts.ts";
 import { SimKv, StoreError } from "./kv.ts";
@@ -58,6 +59,7 @@ export class Isolate {
     this.system = makeSystem({
       kv: this.port,
       ports: {
+        cpu: cpuGuard,
         now,
         clock: () => clock.mono,
         timers,

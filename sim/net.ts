@@ -3,8 +3,8 @@
  * every request that arrives and every answer that is given (D4, O3, S1).
  */
 import type { AttemptError } from "../lib/attempt_errors.ts";
+import { DnsFailure } from "../lib/http/dns_failure.ts";
 import type { Addresses, Dialer, DialRequest, DialResult, Resolver, Timers } from "../lib/runtime/ports.ts";
-import { DnsFailure } from "../lib/http/resolver.ts";
 import { MAX_RESPONSE_BYTES } from "../lib/limits.ts";
 import { type Act, CHARGED, type Mood, MOODS } from "./acts.ts";
 import type { Rng } from "./rng.ts";

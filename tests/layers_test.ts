@@ -176,10 +176,10 @@ Deno.test("lint layers: what takes a port, or is pure, is fine; dialling is for 
   for (const source of fine) assert.deepEqual(lint("actors/x.ts", source), [], source);
   for (
     const file of [
-      "lib/http/dialer.ts",
+      "runtimes/shared/dialer/dialer.ts",
       "lib/http/dialer_fetch.ts",
-      "lib/http/resolver.ts",
-      "lib/http/pools.ts",
+      "runtimes/deno/resolver.ts",
+      "runtimes/shared/dialer/pools.ts",
     ]
   ) {
     assert.deepEqual(lint(file, "import { Agent } from 'undici'; Deno.resolveDns('a', 'A')"), [], file);

@@ -6,12 +6,13 @@
  * as stored and every signature verified with the `standardwebhooks` package.
  */
 import { createKey } from "../actors/accounts/api_keys.ts";
-import { parseConfig } from "../lib/settings/config.ts";
 import { realIds, realNow } from "../lib/runtime/ports.ts";
-import { endProcess, refuseStart } from "../lib/runtime/process_end.ts";
+import { refuseStart } from "../lib/runtime/process_end.ts";
 import { permission } from "../lib/store/rows/control.ts";
 import { MAX_BATCH_EVENTS, MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
 import { type Server, startServer } from "../main.ts";
+import { parseConfig } from "../runtimes/deno/config.ts";
+import { denoProcess, endProcess } from "../runtimes/deno/process.ts";
 import { aligned, type Endpoint, report, type StoredEvent } from "./demo/report.ts";
 import { type Receiver, startReceiver } from "./demo/receiver.ts";
 
@@ -139,4 +140,7 @@ async function demo(folder: string): Promise<number> {
 }
 
 const folder = await Deno.makeTempDir({ prefix: "pylota-demo-" });
-await demo(folder).finally(() => Deno.remove(folder, { recursive: true })).then(endProcess, refuseStart);
+await demo(folder).finally(() => Deno.remove(folder, { recursive: true })).then(
+  endProcess,
+  (error) => refuseStart(error, denoProcess),
+);

@@ -4,13 +4,14 @@
  * webhook that its receiver verified. Only with `PM_ENV=local`.
  */
 import { createKey } from "../actors/accounts/api_keys.ts";
-import { loadConfig } from "../lib/settings/config.ts";
-import { driverOf } from "../lib/store/open_store.ts";
 import { realNow } from "../lib/runtime/ports.ts";
-import { ending, endProcess, refuseStart, stopOnSignal } from "../lib/runtime/process_end.ts";
+import { refuseStart, stopOnSignal } from "../lib/runtime/process_end.ts";
 import { inWords } from "../lib/store/store_fault.ts";
 import { permission } from "../lib/store/rows/control.ts";
 import { type Server, startServer } from "../main.ts";
+import { loadConfig } from "../runtimes/deno/config.ts";
+import { cron, denoProcess, endProcess } from "../runtimes/deno/process.ts";
+import { driverOf } from "../runtimes/deno/store/storage.ts";
 import { makeReceiver, RECEIVER_PATH } from "./dev/receiver.ts";
 
 /** What the first start made. It is kept beside the store (mode 0600). */
@@ -46,8 +47,8 @@ async function dev(): Promise<void> {
       write: (line) => SUCCESS.test(line) || console.log(line),
     },
   );
-  stopOnSignal(server);
-  Deno.cron("sweep", "* * * * *", { signal: ending }, () => server.system.sweep());
+  stopOnSignal(server, denoProcess);
+  cron("sweep", "* * * * *", () => server.system.sweep());
 
   const origin = `http://127.0.0.1:${server.port}`;
   const path = driverOf(config.store).can.file ? `${config.store}.dev.json` : null;
@@ -133,4 +134,4 @@ The console is at ${origin}/console: sign in with the key.
 `;
 }
 
-await dev().catch((error) => refuseStart(inWords(error)));
+await dev().catch((error) => refuseStart(inWords(error), denoProcess));

@@ -8,9 +8,9 @@
  * or failed, 2 the command line is wrong. Errors go to standard error, with `--json` as JSON.
  */
 import { ApiError, OperatorError } from "../lib/errors.ts";
-import { endProcess } from "../lib/runtime/process_end.ts";
 import { nearest } from "../lib/nearest.ts";
 import { inWords } from "../lib/store/store_fault.ts";
+import { endProcess } from "../runtimes/deno/process.ts";
 import { type Command, CommandLineError, readLine, Refused } from "./pmail/command.ts";
 import { backupCommands } from "./pmail/backup.ts";
 import { completionCommand } from "./pmail/completion.ts";

@@ -7,7 +7,7 @@
  * A service on the same store takes the job (J1).
  */
 import type { EventKey, GivenId, Ids, TenantId } from "../../lib/ids.ts";
-import { type Kv, setRow } from "../../lib/store/kv.ts";
+import { type Atomic, type CommitResult, type Kv, setRow } from "../../lib/store/kv.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import { type FanoutJob, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { orderKeys } from "../../lib/store/rows/order.ts";
@@ -73,7 +73,7 @@ export function makeOutbox(deps: OutboxDeps) {
   const { kv, now, ids, catalogue } = deps;
   const jobs = makeJobs({ now, ulid: ids.ulid, instance: WRITER, shards: SHARDS, doorbell: false });
   const types = makeEventTypes({ kv, committer: makeCommitter(kv, { maxInFlight: 1 }), now, catalogue });
-  const operations = new WeakMap<Deno.AtomicOperation, Carried>();
+  const operations = new WeakMap<Atomic, Carried>();
   let rungUntil = -Infinity;
 
   /**
@@ -83,7 +83,7 @@ export function makeOutbox(deps: OutboxDeps) {
    * @throws ApiError 400 for an unknown type, data its schema refuses or a bad owner key
    * @throws ApiError 404 for an unknown tenant.
    */
-  function append(operation: Deno.AtomicOperation, event: OutboxEvent): Promise<Appended> {
+  function append(operation: Atomic, event: OutboxEvent): Promise<Appended> {
     const carried = operations.get(operation) ??
       { seqs: new Map(), seen: new Map(), witness: null, tail: Promise.resolve() };
     operations.set(operation, carried);
@@ -112,7 +112,7 @@ export function makeOutbox(deps: OutboxDeps) {
 
   /** Runs a command as a turn of its owner. What it writes goes on the operation, not to the committer. */
   async function turnOnto<T>(
-    operation: Deno.AtomicOperation,
+    operation: Atomic,
     carried: Carried,
     owner: OwnerRef,
     tenant: TenantRow,
@@ -167,7 +167,7 @@ export function makeOutbox(deps: OutboxDeps) {
    * Commits the operation, and knows what became of it (W1). A store behind a network may answer `ok: false` for
    * a commit that it wrote: the answer was lost, and the client sent the commit again.
    */
-  async function commit(operation: Deno.AtomicOperation): ReturnType<Deno.AtomicOperation["commit"]> {
+  async function commit(operation: Atomic): Promise<CommitResult> {
     const witness = operations.get(operation)?.witness ?? null;
     const result = await operation.commit().catch((error: unknown) => error as Error);
     if (witness === null || "ok" in result && result.ok) return orThrow(result);

@@ -1,7 +1,7 @@
 /** A crash of the PostgreSQL server that holds both the store and an application's outbox. */
 import { Connection } from "../../lib/postgres/connection.ts";
 import sql from "../../lib/postgres/outbox.sql" with { type: "text" };
-import { realRandom, realTimers } from "../../lib/runtime/ports.ts";
+import { postgresPorts } from "../../runtimes/deno/sockets.ts";
 import { expecting, makeApi, makeTenant, TYPE } from "../../tests/process/support/api.ts";
 import { FIRST_KEY, makePlace, startService } from "../../tests/process/support/process.ts";
 import { SECRETS } from "../../tests/process/support/remote_place.ts";
@@ -18,7 +18,7 @@ async function timed(work: () => Promise<unknown>): Promise<number> {
 export async function outage(): Promise<Found> {
   await using server = await PgServer.start({ settings: { fsync: "on" } });
   const run = async (statement: string) => {
-    const connection = await Connection.open(server.url(), { timers: realTimers, random: realRandom });
+    const connection = await Connection.open(server.url(), postgresPorts);
     await connection.run(statement).finally(() => connection.close());
   };
   await run(sql);

@@ -5,7 +5,7 @@
 import { Relay } from "../../actors/outbox/relay/relay.ts";
 import { Connection } from "../../lib/postgres/connection.ts";
 import sql from "../../lib/postgres/outbox.sql" with { type: "text" };
-import { realClock, realRandom, realTimers } from "../../lib/runtime/ports.ts";
+import { postgresPorts } from "../../runtimes/deno/sockets.ts";
 import type { Found, PhaseOptions } from "../engine.ts";
 import { EVENT_TYPE, inParallel, invoice, sleep, warmUp } from "../payload.ts";
 
@@ -13,8 +13,6 @@ const SESSIONS = 16;
 const OWNERS = 1_000;
 /** Events of a transaction where only their number matters, and how many may wait for the relay then. */
 const TOGETHER = 20, MOST_WAITING = 10_000;
-
-const ports = { timers: realTimers, random: realRandom, clock: realClock };
 
 /** Appends `n` events, each in a transaction of its own. They stay. */
 export async function emit({ file, n }: PhaseOptions): Promise<Found> {
@@ -59,7 +57,7 @@ const rate = (n: number, ms: number): number => Math.round(n / ms * 1_000);
 /** An application with a few sessions. */
 async function open(url: string) {
   const sessions: Connection[] = [];
-  while (sessions.length < SESSIONS) sessions.push(await Connection.open(url, ports));
+  while (sessions.length < SESSIONS) sessions.push(await Connection.open(url, postgresPorts));
   await sessions[0]!.run(sql);
   for (const session of sessions) {
     await session.prepare(
@@ -82,7 +80,7 @@ function startRelay(url: string) {
   const relay = new Relay({
     service: "bench",
     url,
-    ports,
+    ports: postgresPorts,
     send: (events) => {
       taken += events.length;
       return Promise.resolve(events.map(() => null));

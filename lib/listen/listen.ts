@@ -1,10 +1,21 @@
-/**
- * The way in: where the service listens, and who asks. On a platform its own front keeps clients from holding
- * connections, and `Deno.serve` is what it talks to. Elsewhere `http_server.ts` does.
- */
+/** The port to a host's HTTP server: where the service listens, and what it is asked. */
 import { OperatorError } from "../errors.ts";
-import { type Client, clientBehind, isProxy } from "./client.ts";
-import { HttpServer, type HttpServerOptions } from "./http_server.ts";
+import type { Timers } from "../runtime/ports.ts";
+import type { Client, Proxies } from "./client.ts";
+
+export interface ListenOptions {
+  host: string;
+  port: number;
+  proxies: Proxies;
+  timers: Timers;
+  /** Monotonic ms. */
+  clock(): number;
+  answer(request: Request, client: Client): Promise<Response>;
+  /** The answer to a request that nothing is made of: one that cannot be read (400), or one too many of its client (429). */
+  refuse(status: 400 | 429, method: string): Response;
+  /** A request could not be answered, which is a fault of ours. Its connection ends. */
+  failed(error: unknown): void;
+}
 
 export interface Listening {
   readonly port: number;
@@ -14,10 +25,8 @@ export interface Listening {
   end(): void;
 }
 
-export interface ListenOptions extends HttpServerOptions {
-  /** A platform's front is before it. */
-  onPlatform: boolean;
-}
+/** Starts an HTTP server. Rejects when the address cannot be listened on. */
+export type Serve = (options: ListenOptions) => Promise<Listening>;
 
 /** The address cannot be listened on; the message says what to change. */
 class ListenError extends OperatorError {
@@ -25,10 +34,10 @@ class ListenError extends OperatorError {
 }
 
 /** Throws `ListenError`. */
-export async function listen(options: ListenOptions): Promise<Listening> {
+export async function listen(serve: Serve, options: ListenOptions): Promise<Listening> {
   const { host, port } = options;
   try {
-    return await (options.onPlatform ? onPlatform(options) : alone(options));
+    return await serve(options);
   } catch (error) {
     throw new ListenError(
       `Cannot listen on ${host}:${port}: ${(error as Error).message}. ` +
@@ -36,27 +45,4 @@ export async function listen(options: ListenOptions): Promise<Listening> {
       { cause: error },
     );
   }
-}
-
-async function alone(options: HttpServerOptions): Promise<Listening> {
-  const server = new HttpServer(options);
-  const port = await server.listen();
-  return { port, close: () => server.close(), end: () => server.end() };
-}
-
-async function onPlatform({ host, port, proxies, answer }: HttpServerOptions): Promise<Listening> {
-  const listening = Promise.withResolvers<void>();
-  const server = Deno.serve(
-    { hostname: host, port, onListen: () => listening.resolve() },
-    (request, { remoteAddr: { hostname } }) => {
-      const header = (name: string) => request.headers.get(name) ?? "";
-      const client: Client = isProxy(hostname, proxies)
-        ? clientBehind(hostname, header, proxies)
-        : { address: hostname, secure: false };
-      return answer(request, client);
-    },
-  );
-  server.finished.catch(listening.reject);
-  await listening.promise;
-  return { port: server.addr.port, close: () => server.shutdown(), end: () => {} };
 }

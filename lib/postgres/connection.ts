@@ -9,6 +9,7 @@ import { inTime } from "../runtime/waits.ts";
 import { type Address, AddressError, addressOf, TlsError } from "./address.ts";
 import * as messages from "./messages.ts";
 import { md5Answer, Scram } from "./password.ts";
+import type { Socket, Sockets } from "./sockets.ts";
 
 export type { Parameter } from "./messages.ts";
 export type Values = (Buffer | null)[];
@@ -53,9 +54,13 @@ export class ProtocolError extends Error {
   }
 }
 
+class TimedOut extends Error {
+  override name = "TimedOut";
+  readonly code = "ETIMEDOUT";
+}
+
 /** Why a connection is given up. */
-export const silence = (ms: number): Error =>
-  new Deno.errors.TimedOut(`no answer within ${ms / SECOND_MS} s`);
+export const silence = (ms: number): Error => new TimedOut(`no answer within ${ms / SECOND_MS} s`);
 
 /** What was sent and waits for its answer. */
 interface Call {
@@ -69,6 +74,7 @@ interface Call {
 export interface ConnectionPorts {
   timers: Timers;
   random: Pick<Random, "bytes">;
+  sockets: Sockets;
 }
 
 export interface ConnectionOptions {
@@ -90,7 +96,7 @@ export class Connection {
   #flushing = false;
   #reason: Error | null = null;
 
-  private constructor(readonly socket: Deno.Conn, readonly options: ConnectionOptions) {
+  private constructor(readonly socket: Socket, readonly options: ConnectionOptions) {
     const { promise, resolve } = Promise.withResolvers<Error>();
     this.ended = promise;
     this.#end = resolve;
@@ -106,13 +112,13 @@ export class Connection {
     options: ConnectionOptions = {},
   ): Promise<Connection> {
     const address = addressOf(url);
-    let socket: Deno.Conn | null = null, isLate = false;
-    const opened = (next: Deno.Conn) => {
+    let socket: Socket | null = null, isLate = false;
+    const opened = (next: Socket) => {
       socket = next;
       if (isLate) closeQuietly(next);
     };
     const opening = (async () => {
-      const connection = new Connection(await dial(address, opened), options);
+      const connection = new Connection(await dial(address, ports.sockets, opened), options);
       await connection.#logIn(address, ports.random);
       return connection;
     })();
@@ -284,18 +290,17 @@ export class Connection {
 /** @param opened gets each socket before anything is awaited from it. @throws what the network says */
 async function dial(
   { host, port, socket, tls, named, authority }: Address,
-  opened: (socket: Deno.Conn) => void,
-): Promise<Deno.Conn> {
+  sockets: Sockets,
+  opened: (socket: Socket) => void,
+): Promise<Socket> {
   if (socket !== null) {
-    const local = await Deno.connect({ transport: "unix", path: `${socket}/.s.PGSQL.${port}` });
+    const local = await sockets.connectUnix(`${socket}/.s.PGSQL.${port}`);
     opened(local);
     return local;
   }
-  const caCerts = tls === "off" || authority === null ? [] : [await authorityIn(authority)];
-  const plain = await Deno.connect({ hostname: host, port });
+  const caCerts = tls === "off" || authority === null ? [] : [await authorityIn(authority, sockets)];
+  const plain = await sockets.connectTcp(host, port);
   opened(plain);
-  plain.setNoDelay(true);
-  plain.setKeepAlive(true);
   if (tls === "off") return plain;
   try {
     await plain.write(messages.askForTls);
@@ -305,11 +310,7 @@ async function dial(
       if (tls === "asked") return plain;
       throw new TlsError("The server has no TLS, and the URL asks for it with sslmode or sslrootcert.");
     }
-    const secure = await Deno.startTls(plain, {
-      hostname: host,
-      unsafelyDisableHostnameVerification: !named,
-      caCerts,
-    });
+    const secure = await sockets.startTls(plain, { hostname: host, verifyHostname: named, caCerts });
     opened(secure);
     await secure.handshake().catch((error) => {
       closeQuietly(secure);
@@ -335,15 +336,15 @@ function wayToTrust(said: string): string {
     "without TLS: sslmode=disable.";
 }
 
-async function authorityIn(file: string): Promise<string> {
+async function authorityIn(file: string, sockets: Sockets): Promise<string> {
   try {
-    return await Deno.readTextFile(file);
+    return await sockets.readCertificate(file);
   } catch (error) {
     throw new TlsError(`The file ${file} of the URL's sslrootcert cannot be read.`, { cause: error });
   }
 }
 
-function closeQuietly(socket: Deno.Conn | null): void {
+function closeQuietly(socket: Socket | null): void {
   try {
     socket?.close();
   } catch {

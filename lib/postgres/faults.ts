@@ -107,9 +107,10 @@ export function pgFaultOf(error: unknown): PgFault {
   if (error instanceof ProtocolError) return "not_postgres";
   if (error instanceof TlsError) return "not_trusted";
   if (error instanceof AddressError) return "log_in_refused";
-  if (error instanceof Deno.errors.ConnectionRefused) return "connection_refused";
-  if (error instanceof Deno.errors.NotFound) return "connection_refused"; // a socket that is not there
-  if (error instanceof Deno.errors.TimedOut) return "timed_out";
+  const code = (error as { code?: unknown } | null)?.code;
+  if (code === "ECONNREFUSED") return "connection_refused";
+  if (code === "ENOENT") return "connection_refused"; // a socket that is not there
+  if (code === "ETIMEDOUT") return "timed_out";
   if (error instanceof ConnectionEnded) return pgFaultOf(error.cause);
   return /lookup|resolve/.test(String(error)) ? "host_unknown" : "connection_lost";
 }

@@ -11,9 +11,9 @@
  */
 import { ApiError } from "../errors.ts";
 import { BUSY_PIECE_MS, PIECE_MS, QUICK_MS, REQUEST_BUDGET_MS, ROUND_MS } from "../limits.ts";
+import { type CpuGuard, LATE } from "./cpu_guard.ts";
 import { Turns } from "./fair/turns.ts";
-import { processorTime, type Timers } from "./ports.ts";
-import { LATE, runWithin } from "./run_within.ts";
+import type { Timers } from "./ports.ts";
 
 export interface Budget {
   /**
@@ -30,13 +30,15 @@ export interface BudgetDeps {
   timers: Timers;
   /** Monotonic ms. */
   clock(): number;
+  cpu: CpuGuard;
 }
 
 /** For work that nobody else waits for: an application's own process. */
 export const UNBOUNDED: Budget = { run: async (_worstMs, work) => work() };
 
 /** Makes the budgets of a process. @returns the budget of one request; `stranger` names who sent it: a tenant, an address. */
-export function makeBudgets({ timers, clock }: BudgetDeps): (stranger: string) => Budget {
+export function makeBudgets({ timers, clock, cpu }: BudgetDeps): (stranger: string) => Budget {
+  const { processorTime, runWithin } = cpu;
   const quick = new Gate(timers), slow = new Gate(timers);
   return (stranger) => {
     let leftMs = REQUEST_BUDGET_MS;

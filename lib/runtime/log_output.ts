@@ -1,5 +1,5 @@
 /**
- * Takes log lines to standard output: those of some ms in one write, which a thread of Deno's makes. So a line costs little, and a console
+ * Takes log lines to standard output: those of some ms in one write, which a thread of the runtime's makes. So a line costs little, and a console
  * that takes nothing does not hold the event loop. Lines then wait up to a limit. How many found no room is told once it goes on.
  */
 import { LOG_GATHER_MS, MAX_LOG_WAITING } from "../limits.ts";
@@ -7,7 +7,7 @@ import type { Timers } from "./ports.ts";
 import { pause } from "./waits.ts";
 
 export interface LogOutputDeps {
-  /** `Deno.stdout`. Says how many of the bytes it took. */
+  /** Standard output. Says how many of the bytes it took. */
   to: { write(bytes: Uint8Array): Promise<number> };
   timers: Timers;
   /** So many lines are lost. */

@@ -1,10 +1,10 @@
 /**
- * The ports: clock, timers, randomness, ids, DNS and dialling, with the real ones. Only this file, `main.ts`
- * and tests touch the clock, randomness, timers or the network.
+ * The ports: clock, timers, randomness, ids, DNS and dialling, with the real ones that web standards give.
+ * Only this file, the hosts in `runtimes/` and tests touch the clock, randomness, timers or the network.
  */
-import process from "node:process";
 import type { AttemptError } from "../attempt_errors.ts";
 import { type Ids, makeIds } from "../ids.ts";
+import type { CpuGuard } from "./cpu_guard.ts";
 
 export type TimerId = ReturnType<typeof setTimeout>;
 
@@ -125,6 +125,7 @@ export interface Ports {
   timers: Timers;
   random: Random;
   ids: Ids;
+  cpu: CpuGuard;
   resolver: Resolver;
   dialer: Dialer;
   /** Absent where no endpoint has code. */
@@ -145,11 +146,6 @@ export const realRandom: Random = {
 
 export const realNow = (): number => Date.now();
 export const realClock = (): number => performance.now();
-/** Time that this thread has had the processor, in ms, to the next 10. While others have it, it stands still. */
-export function processorTime(): number {
-  const { user, system } = process.threadCpuUsage();
-  return (user + system) / 1_000;
-}
 
 export const realIds = (now = realNow): Ids => makeIds(now, secureUnit);
 

@@ -7,25 +7,17 @@ import { SUCCESSES_LOGGED } from "../limits.ts";
 import type { Proxies } from "../listen/client.ts";
 import type { Network } from "../private_networks.ts";
 import { nearest } from "../nearest.ts";
-import {
-  DEPLOY_APP_NAME,
-  DEPLOY_NAME,
-  DEPLOY_ORG_NAME,
-  ENV_NAMES,
-  type Secret,
-  VARIABLE_NAMES,
-  VARIABLES,
-  type Variables,
-} from "./config_vars.ts";
+import { driverIn } from "../store/open_store.ts";
+import type { Storage } from "../store/storage.ts";
+import { type Secret, VARIABLE_NAMES, VARIABLES, type Variables } from "./config_vars.ts";
 import { faultsBetween, storeSetting } from "./config_rules.ts";
 import { localSecrets } from "./local_secrets.ts";
 import { pipelineOf } from "./pipeline.ts";
 import { type Rates, ratesOf } from "./rates.ts";
-import { driverOf } from "../store/open_store.ts";
 import type { Kv } from "../store/kv.ts";
 import type { Random } from "../runtime/ports.ts";
 
-export { ENV_NAMES, Secret } from "./config_vars.ts";
+export { Secret } from "./config_vars.ts";
 
 export interface Secrets {
   /** `PM_MASTER_KEY`: seals signing secrets. */
@@ -44,11 +36,11 @@ export interface Settings {
   readonly env: "local" | "test" | "production";
   readonly host: string;
   readonly port: number;
-  /** `PM_STORE`: where the store is. `lib/store/drivers/` has what it may be. */
+  /** `PM_STORE`: where the store is. The host's drivers say what it may be. */
   readonly store: string;
   /** `PM_OUTBOX`: URLs of applications' databases whose events are taken. They hold passwords. */
   readonly outboxes: readonly string[];
-  /** `PM_API_HOST`, or the name that Deno Deploy gives the app. */
+  /** `PM_API_HOST`, or the name that the platform gives the app. */
   readonly apiHost: string | null;
   readonly consoleHost: string | null;
   readonly platformDomain: string | null;
@@ -67,8 +59,6 @@ export interface Settings {
   readonly rates: Rates;
   /** `PM_JOB_SHARDS`: what a new store gets. Null: what its kind of store wants. */
   readonly jobShards: number | null;
-  /** On Deno Deploy. Instances are stopped soon after their last request, and have 5 s to end. */
-  readonly onDeploy: boolean;
   readonly log: "debug" | "info" | "warn" | "error" | "off";
   /** Attempts that succeeded get so many log lines a second at the most. */
   readonly successesLogged: number;
@@ -78,9 +68,16 @@ export interface Config extends Settings {
   readonly secrets: Secrets;
 }
 
-/** What `parseConfig` makes. A secret that is null has to be made, which never happens in production. */
+/** What `parseSettings` makes. A secret that is null has to be made, which never happens in production. */
 export interface ParsedConfig extends Settings {
   readonly secrets: { readonly [K in keyof Secrets]: Secret | null };
+}
+
+/** What the settings depend on in a host. */
+export interface Hosting {
+  storage: Storage;
+  /** What holds without `PM_STORE`, without `PM_HOST` outside production, and without `PM_API_HOST`. */
+  defaults(env: Readonly<Record<string, string>>): Pick<Settings, "store" | "host" | "apiHost">;
 }
 
 /** The start is refused. `faults` are all the reasons, one line each, beginning with the variable's name. */
@@ -92,7 +89,7 @@ export class ConfigError extends OperatorError {
 }
 
 /** Settings from the environment's text. An empty value counts as not set. @throws ConfigError */
-export function parseConfig(env: Readonly<Record<string, string>>): ParsedConfig {
+export function parseSettings(env: Readonly<Record<string, string>>, hosting: Hosting): ParsedConfig {
   const set = Object.fromEntries(Object.entries(env).filter(([, text]) => text !== ""));
   const own = Object.fromEntries(Object.entries(set).filter(([name]) => name.startsWith("PM_")));
   const parsed = VARIABLES.safeParse(own);
@@ -105,25 +102,25 @@ export function parseConfig(env: Readonly<Record<string, string>>): ParsedConfig
         )
         : [`${String(issue.path[0])} ${issue.message}`]
     );
-  faults.push(...faultsBetween(set));
+  faults.push(...faultsBetween(set, hosting.storage));
   if (!parsed.success || faults.length > 0) throw new ConfigError(faults);
-  return settingsOf(parsed.data, set);
+  return settingsOf(parsed.data, set, hosting);
 }
 
 const nearestVariable = (name: string): string =>
   nearest(name, VARIABLE_NAMES.map((known) => known.toLowerCase()))!.toUpperCase();
 
-function settingsOf(v: Variables, set: Record<string, string>): ParsedConfig {
-  const onDeploy = set[DEPLOY_NAME] !== undefined;
+function settingsOf(v: Variables, set: Record<string, string>, hosting: Hosting): ParsedConfig {
+  const defaults = hosting.defaults(set);
   const env = v.PM_ENV ?? "local";
-  const store = env === "test" ? ":memory:" : onDeploy ? "platform" : "./data/pm.db";
+  const store = env === "test" ? ":memory:" : defaults.store;
   return Object.freeze({
     env,
-    host: v.PM_HOST ?? (env === "production" || onDeploy ? "0.0.0.0" : "127.0.0.1"),
+    host: v.PM_HOST ?? (env === "production" ? "0.0.0.0" : defaults.host),
     port: v.PM_PORT ?? 8_000,
     store: storeSetting(set).value ?? store,
     outboxes: v.PM_OUTBOX ?? [],
-    apiHost: v.PM_API_HOST ?? deployHost(set),
+    apiHost: v.PM_API_HOST ?? defaults.apiHost,
     consoleHost: v.PM_CONSOLE_HOST ?? null,
     platformDomain: v.PM_PLATFORM_DOMAIN ?? null,
     trustedProxies: v.PM_TRUSTED_PROXIES ?? [],
@@ -135,7 +132,6 @@ function settingsOf(v: Variables, set: Record<string, string>): ParsedConfig {
     pipeline: pipelineOf(v),
     rates: ratesOf(v),
     jobShards: v.PM_JOB_SHARDS ?? null,
-    onDeploy,
     log: v.PM_LOG ?? "info",
     successesLogged: v.PM_LOG_SUCCESSES ?? SUCCESSES_LOGGED,
     secrets: Object.freeze({
@@ -148,32 +144,16 @@ function settingsOf(v: Variables, set: Record<string, string>): ParsedConfig {
   });
 }
 
-function deployHost(
-  { [DEPLOY_APP_NAME]: app, [DEPLOY_ORG_NAME]: org }: Record<string, string>,
-): string | null {
-  return app && org ? `${app}.${org}.deno.net` : null;
-}
-
-/**
- * The settings of this process. Unknown `PM_*` names are refused with full `--allow-env`; with a list of names
- * the process cannot see them.
- * @throws ConfigError
- */
-export const loadConfig = (): ParsedConfig => parseConfig(readEnv());
-
-/** The store that the environment names, whatever else is in it. */
-export const configuredStore = (): string | undefined =>
-  storeSetting({ PM_STORE: Deno.env.get("PM_STORE"), PM_KV_PATH: Deno.env.get("PM_KV_PATH") }).value;
-
 /** Adds the secrets that are not set. They are made once and kept with the store (`local_secrets.ts`). */
 export async function completeConfig(
   parsed: ParsedConfig,
   kv: Kv,
   random: Pick<Random, "bytes">,
+  storage: Storage,
 ): Promise<Config> {
   if (allGiven(parsed)) return parsed;
   const { masterKey, keyPepper, hashKey } = parsed.secrets;
-  const made = await localSecrets(parsed.store, kv, random);
+  const made = await localSecrets(parsed.store, kv, random, storage);
   return Object.freeze({
     ...parsed,
     secrets: Object.freeze({
@@ -191,19 +171,9 @@ function allGiven(parsed: ParsedConfig): parsed is Config {
 }
 
 /** Whether secrets live in the very store whose values they seal. */
-export function secretsInStore(parsed: ParsedConfig): boolean {
-  const { file, lasting } = driverOf(parsed.store).can;
+export function secretsInStore(parsed: ParsedConfig, storage: Storage): boolean {
+  const { file, lasting } = driverIn(storage, parsed.store).can;
   return lasting && !file && !allGiven(parsed);
-}
-
-function readEnv(): Record<string, string> {
-  if (Deno.permissions.querySync({ name: "env" }).state === "granted") return Deno.env.toObject();
-  const env: Record<string, string> = {};
-  for (const name of ENV_NAMES) {
-    const text = Deno.env.get(name);
-    if (text !== undefined) env[name] = text;
-  }
-  return env;
 }
 
 /**
@@ -221,9 +191,9 @@ export function consoleOriginOf(config: ParsedConfig, port: number): string | nu
 }
 
 /** Which settings are not as in production, in words for the operator. Shows no value. */
-export function notesOf(config: ParsedConfig): string[] {
+export function notesOf(config: ParsedConfig, storage: Storage): string[] {
   const notes: string[] = [];
-  if (secretsInStore(config)) {
+  if (secretsInStore(config, storage)) {
     notes.push(
       "The secrets live in the store: production wants PM_MASTER_KEY, PM_KEY_PEPPER and PM_HASH_KEY to be set.",
     );

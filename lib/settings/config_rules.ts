@@ -3,15 +3,15 @@
  * environment's text, so that a start is refused with all faults at once.
  */
 import { keyModeOf, parseKey } from "../api_key_text.ts";
-import { driverOf } from "../store/open_store.ts";
+import { findDriver, type Storage, storeForms } from "../store/storage.ts";
 import { NO_TLS_CHECK_NAME, PROXY_NAMES } from "./config_vars.ts";
 
 /** Every fault, one line each. `env` holds the variables that are set. */
-export const faultsBetween = (env: Record<string, string>): string[] => [
+export const faultsBetween = (env: Record<string, string>, storage: Storage): string[] => [
   ...environmentFaults(env),
-  ...storeFaults(env),
+  ...storeFaults(env, storage),
   ...firstKeyFaults(env),
-  ...productionFaults(env),
+  ...productionFaults(env, storage),
   ...sameSecretFaults(env),
 ];
 
@@ -44,7 +44,7 @@ export function storeSetting(env: { PM_STORE?: string | undefined; PM_KV_PATH?: 
 }
 
 /** The store's place must be one, and what opens it must be there. */
-function storeFaults(env: Record<string, string>): string[] {
+function storeFaults(env: Record<string, string>, storage: Storage): string[] {
   const { name, value: path } = storeSetting(env);
   if (path === undefined) return [];
   if (env.PM_KV_PATH !== undefined && env.PM_KV_PATH !== path) {
@@ -53,7 +53,9 @@ function storeFaults(env: Record<string, string>): string[] {
       "Set PM_STORE to the right one, and unset PM_KV_PATH.",
     ];
   }
-  const driver = driverOf(path), fault = driver.fault(path);
+  const driver = findDriver(storage, path);
+  if (driver === undefined) return [`${name} ${storeForms(storage)}`];
+  const fault = driver.fault(path);
   if (fault !== null) return [`${name} ${fault}`];
   return (driver.needs ?? []).filter((name) => env[name] === undefined)
     .map((name) => `${name} must be set: the store at ${driver.show(path)} opens only with its token.`);
@@ -69,7 +71,7 @@ function firstKeyFaults({ PM_ENV = "local", PM_FIRST_KEY }: Record<string, strin
   ];
 }
 
-function productionFaults(env: Record<string, string>): string[] {
+function productionFaults(env: Record<string, string>, storage: Storage): string[] {
   if (env.PM_ENV !== "production") return [];
   const faults: string[] = [];
   for (const name of ["PM_MASTER_KEY", "PM_KEY_PEPPER", "PM_HASH_KEY"]) {
@@ -87,7 +89,8 @@ function productionFaults(env: Record<string, string>): string[] {
   if (env.PM_RETRY_SCALE !== undefined && Number(env.PM_RETRY_SCALE) !== 1) {
     faults.push("PM_RETRY_SCALE must not be set in production: it shortens the retry schedule. Unset it.");
   }
-  const store = storeSetting(env), driver = store.value === undefined ? null : driverOf(store.value);
+  const store = storeSetting(env),
+    driver = store.value === undefined ? null : findDriver(storage, store.value);
   if (driver?.can.lasting === false) {
     faults.push(
       `${store.name} must not be ${driver.form} in production: a restart would lose everything. Name a file.`,

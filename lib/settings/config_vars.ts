@@ -7,7 +7,6 @@ import * as z from "zod";
 import { type Proxies, rangeOf } from "../listen/client.ts";
 import { addressOf } from "../postgres/address.ts";
 import { mayBeLetIn, type Network, PRIVATE_NETWORKS } from "../private_networks.ts";
-import { storeVariables } from "../store/open_store.ts";
 import { MAX_RATE } from "./rates.ts";
 
 /** Key material that no log, error or dump shows. Only `bytes` gives it out. */
@@ -28,7 +27,7 @@ export class Secret {
   toJSON(): string {
     return "[redacted]";
   }
-  [Symbol.for("Deno.customInspect")](): string {
+  [Symbol.for("nodejs.util.inspect.custom")](): string {
     return "[redacted]";
   }
 }
@@ -198,20 +197,4 @@ export const PROXY_NAMES = [
   "all_proxy",
 ];
 
-/** Set by Deno Deploy. There the store is the platform's own. */
-export const DEPLOY_NAME = "DENO_DEPLOYMENT_ID";
-/** Set there, too: the app answers at `https://<app>.<organization>.deno.net`, whatever other domains it has. */
-export const DEPLOY_APP_NAME = "DENO_DEPLOY_APP_SLUG";
-export const DEPLOY_ORG_NAME = "DENO_DEPLOY_ORG_SLUG";
 export const NO_TLS_CHECK_NAME = "NODE_TLS_REJECT_UNAUTHORIZED";
-
-/** Every variable that is read: the list for `--allow-env`. */
-export const ENV_NAMES: readonly string[] = [
-  ...VARIABLE_NAMES,
-  DEPLOY_NAME,
-  DEPLOY_APP_NAME,
-  DEPLOY_ORG_NAME,
-  ...storeVariables(),
-  NO_TLS_CHECK_NAME,
-  ...PROXY_NAMES,
-];

@@ -4,14 +4,13 @@
  * store itself. In production they must come from the environment.
  */
 import { Buffer } from "node:buffer";
-import { dirname } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { OperatorError } from "../errors.ts";
+import { invariant, OperatorError } from "../errors.ts";
+import { driverIn } from "../store/open_store.ts";
+import type { Files, Storage } from "../store/storage.ts";
 import { Secret, SECRET_BYTES } from "./config_vars.ts";
 import type { Kv } from "../store/kv.ts";
 import { type LocalSecretsRow, localSecretsRow, storeKeys } from "../store/rows/store.ts";
-import { driverOf } from "../store/open_store.ts";
-import { makePrivate, PRIVATE_MODE } from "../store/drivers/private_file.ts";
 import type { Random } from "../runtime/ports.ts";
 
 export interface LocalSecrets {
@@ -19,8 +18,6 @@ export interface LocalSecrets {
   keyPepper: Secret;
   hashKey: Secret;
 }
-
-const FOLDER_MODE = 0o700;
 
 /** There are none where there should be, they hold something else, or their file cannot be read or made. */
 export class LocalSecretsError extends OperatorError {
@@ -47,24 +44,25 @@ export async function localSecrets(
   store: string,
   kv: Kv,
   random: Pick<Random, "bytes">,
+  storage: Storage,
 ): Promise<LocalSecrets> {
-  const { can, show } = driverOf(store);
+  const { can, show } = driverIn(storage, store);
   if (!can.file) return fromStore(kv, `the store ${show(store)}`, random);
-  const path = secretsPath(store);
+  const path = secretsPath(store), files = filesOf(storage);
   try {
-    return fromRow(await read(path) ?? await create(path, random));
+    return fromRow(await read(files, path) ?? await create(files, path, random));
   } catch (error) {
     throw new LocalSecretsError(path, error);
   }
 }
 
 /** Those that are there, for another store to get. Null: the service has its secrets from the environment. */
-export async function keptSecrets(store: string, kv: Kv): Promise<LocalSecretsRow | null> {
-  if (!driverOf(store).can.file) {
+export async function keptSecrets(store: string, kv: Kv, storage: Storage): Promise<LocalSecretsRow | null> {
+  if (!driverIn(storage, store).can.file) {
     return localSecretsRow.safeParse((await kv.get(storeKeys.localSecrets())).value).data ?? null;
   }
   const path = secretsPath(store);
-  return await read(path).catch((error) => {
+  return await read(filesOf(storage), path).catch((error) => {
     throw new LocalSecretsError(path, error);
   });
 }
@@ -74,8 +72,9 @@ export async function keepBeside(
   store: string,
   secrets: LocalSecretsRow,
   random: Pick<Random, "bytes">,
+  storage: Storage,
 ): Promise<boolean> {
-  return isDeepStrictEqual(await create(secretsPath(store), random, secrets), secrets);
+  return isDeepStrictEqual(await create(filesOf(storage), secretsPath(store), random, secrets), secrets);
 }
 
 /**
@@ -94,15 +93,14 @@ async function fromStore(kv: Kv, place: string, random: Pick<Random, "bytes">): 
   return fromRow(row.data);
 }
 
-async function read(path: string): Promise<LocalSecretsRow | null> {
-  let text: string;
-  try {
-    await makePrivate(path);
-    text = await Deno.readTextFile(path);
-  } catch (error) {
-    if (error instanceof Deno.errors.NotFound) return null;
-    throw error;
-  }
+function filesOf({ files }: Storage): Files {
+  invariant(files !== null, "a host whose store is a file has files");
+  return files;
+}
+
+async function read(files: Files, path: string): Promise<LocalSecretsRow | null> {
+  const text = await files.readPrivate(path);
+  if (text === null) return null;
   const parsed = parse(text);
   if (!parsed) throw new Error("it is not a secrets file of this service");
   return parsed;
@@ -116,30 +114,15 @@ function parse(text: string): LocalSecretsRow | null {
   }
 }
 
-/**
- * Writes the file whole under a name of its own, then links it. Whoever links first wins, and no reader sees
- * half a file.
- */
+/** @returns what the file holds: of several processes, the secrets of the first. */
 async function create(
+  files: Files,
   path: string,
   random: Pick<Random, "bytes">,
   shape = generate(random),
 ): Promise<LocalSecretsRow> {
-  await Deno.mkdir(dirname(path), { recursive: true, mode: FOLDER_MODE });
-  const draft = `${path}.${Buffer.from(random.bytes(8)).toString("hex")}`;
-  await Deno.writeTextFile(draft, JSON.stringify(shape, null, 2) + "\n", {
-    mode: PRIVATE_MODE,
-    createNew: true,
-  });
-  try {
-    await Deno.link(draft, path);
-    return shape;
-  } catch (error) {
-    if (!(error instanceof Deno.errors.AlreadyExists)) throw error;
-    return (await read(path))!;
-  } finally {
-    await Deno.remove(draft);
-  }
+  const isFirst = await files.createPrivate(path, JSON.stringify(shape, null, 2) + "\n", random);
+  return isFirst ? shape : (await read(files, path))!;
 }
 
 function generate(random: Pick<Random, "bytes">): LocalSecretsRow {

@@ -3,7 +3,7 @@
  * simulator and bench start from the defaults, too.
  */
 import type { Heartbeats } from "../store/drivers/driver.ts";
-import { IN_PROCESS } from "../store/drivers/file.ts";
+import { IN_PROCESS } from "../../runtimes/deno/store/file.ts";
 import { MAX_CHECKS_PER_COMMIT } from "../limits.ts";
 import { RELEASE } from "../release.ts";
 import type { OpenedStore } from "../store/open_store.ts";

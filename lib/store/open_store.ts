@@ -1,9 +1,8 @@
-/** Opens the store that `PM_STORE` names. Each kind of store is a driver (`drivers/`). */
+/** Opens the store that `PM_STORE` names, with the host's driver for it (`drivers/driver.ts`). */
 import { OperatorError } from "../errors.ts";
-import { realClock, realIds, realNow, realRandom, realTimers } from "../runtime/ports.ts";
 import type { Abilities, Opened, StoreDriver, StorePorts } from "./drivers/driver.ts";
-import { DRIVERS } from "./drivers/list.ts";
 import { patiently } from "./patience.ts";
+import { findDriver, type Storage, storeForms } from "./storage.ts";
 
 export interface OpenedStore extends Opened {
   /** The driver's name, for the log. */
@@ -16,23 +15,16 @@ export class OpenStoreError extends OperatorError {
   override name = "OpenStoreError";
 }
 
-/** The driver for a value of `PM_STORE`. */
-export const driverOf = (path: string): StoreDriver => DRIVERS.findLast((driver) => driver.takes(path))!;
-
-/** Every variable that some store needs beside `PM_STORE`. */
-export const storeVariables = (): string[] => DRIVERS.flatMap(({ needs = [] }) => needs);
-
-const realPorts = (): StorePorts => ({
-  timers: realTimers,
-  now: realNow,
-  clock: realClock,
-  ids: realIds(),
-  random: realRandom,
-});
+/** The driver for a value of `PM_STORE`. Throws `OpenStoreError`, without the value: it may hold a password. */
+export function driverIn(storage: Storage, path: string): StoreDriver {
+  const driver = findDriver(storage, path);
+  if (driver !== undefined) return driver;
+  throw new OpenStoreError(`Cannot open the store: PM_STORE ${storeForms(storage)}.`);
+}
 
 /** @param path `PM_STORE`. Throws `OpenStoreError`. */
-export async function openStore(path: string, ports: StorePorts = realPorts()): Promise<OpenedStore> {
-  const driver = driverOf(path);
+export async function openStoreIn(storage: Storage, path: string, ports: StorePorts): Promise<OpenedStore> {
+  const driver = driverIn(storage, path);
   try {
     // Another process may be making the same file.
     const opened = await patiently(() => driver.open(path, ports), ports.timers);

@@ -8,6 +8,7 @@
 import { SECOND_MS } from "../limits.ts";
 import type { TimerId, Timers } from "../runtime/ports.ts";
 import { pause } from "../runtime/waits.ts";
+import type { Kv } from "./kv.ts";
 import { storeFault } from "./store_fault.ts";
 
 /**
@@ -40,7 +41,7 @@ export async function patiently<T>(work: () => Promise<T>, timers: Timers): Prom
 }
 
 /** The same store, whose commits are patient. */
-export function patient(kv: Deno.Kv, timers: Timers): Deno.Kv {
+export function patient<Store extends Pick<Kv, "atomic">>(kv: Store, timers: Timers): Store {
   const begin = kv.atomic.bind(kv);
   kv.atomic = () => {
     const operation = begin();

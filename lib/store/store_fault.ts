@@ -27,6 +27,17 @@ export class StoreError extends Error {
   }
 }
 
+/** What a call throws after `close`. Deno KV's own error has this name and this text. */
+export class BadResource extends Error {
+  override name = "BadResource";
+  constructor() {
+    super("Bad resource ID");
+  }
+}
+
+/** Whether the store was closed before the call. */
+export const isClosed = (error: unknown): boolean => error instanceof Error && error.name === "BadResource";
+
 const SAYS: [text: string, fault: StoreFault][] = [
   ["database is locked", "locked"],
   ["database table is locked", "locked"],

@@ -4,7 +4,7 @@
  */
 import { brandingOf } from "../../actors/accounts/branding.ts";
 import { typesSeen } from "../../actors/outbox/seen_types.ts";
-import { fieldOf, FRAMEWORKS, secretNameOf } from "../../lib/receiver_code.ts";
+import { fieldOf, FRAMEWORKS, secretNameOf } from "../../clients/receiver_code.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { EventTypeRow } from "../../lib/store/rows/events.ts";
 import { jsonText } from "./examples.ts";

@@ -17,7 +17,6 @@ import type { Kv } from "../../lib/store/kv.ts";
 import { type KeyRow, permission } from "../../lib/store/rows/control.ts";
 import { ownerKeys } from "../../lib/store/rows/owners.ts";
 import { makeSealer } from "../../lib/runtime/seal.ts";
-import { parseConfig } from "../../lib/settings/config.ts";
 import { type Rates, ratesOf } from "../../lib/settings/rates.ts";
 import { makeTelemetry } from "../../lib/runtime/telemetry.ts";
 import {
@@ -33,6 +32,8 @@ import { allRoutes } from "../../routes/all.ts";
 import { createApp } from "../../routes/app.ts";
 import { type Services, servicesOf } from "../../routes/server/services.ts";
 import type { Route } from "../../routes/server/table.ts";
+import { parseConfig } from "../../runtimes/deno/config.ts";
+import { cpuGuard } from "../../runtimes/shared/cpu_guard.ts";
 import { patientSandbox } from "../support/sandbox.ts";
 
 export const ALL = permission.options;
@@ -125,6 +126,7 @@ function makeApi(store: Deno.Kv, options: ApiOptions): Api {
   const system = makeSystem({
     kv,
     ports: {
+      cpu: cpuGuard,
       now,
       clock: realClock,
       timers: realTimers,

@@ -5,10 +5,11 @@
 import assert from "node:assert/strict";
 import { ALL_ENDPOINTS, readHours, totalOf } from "../../actors/delivery/operator/stats.ts";
 import { createKey } from "../../actors/accounts/api_keys.ts";
-import { type Config, parseConfig } from "../../lib/settings/config.ts";
+import type { Config } from "../../lib/settings/config.ts";
 import { realIds, realNow, realRandom } from "../../lib/runtime/ports.ts";
 import { permission } from "../../lib/store/rows/control.ts";
 import { startServer } from "../../main.ts";
+import { parseConfig } from "../../runtimes/deno/config.ts";
 import { within } from "../support/within.ts";
 
 Deno.test("console served: deliveries are in the figures after a graceful stop, tests are not", async () => {

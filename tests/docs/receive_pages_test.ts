@@ -1,6 +1,6 @@
 /** The half of /docs that an application's customers read. */
 import assert from "node:assert/strict";
-import { FRAMEWORKS } from "../../lib/receiver_code.ts";
+import { FRAMEWORKS } from "../../clients/receiver_code.ts";
 import { ENDPOINT_CACHE_MS } from "../../lib/limits.ts";
 import { type Api, type Json, withApi } from "../api/support.ts";
 

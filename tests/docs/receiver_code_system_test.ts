@@ -1,6 +1,6 @@
 /** The code that receivers copy, run in its framework: it takes what is signed, and nothing else. */
 import assert from "node:assert/strict";
-import { FRAMEWORKS } from "../../lib/receiver_code.ts";
+import { FRAMEWORKS } from "../../clients/receiver_code.ts";
 import { formatSecret, signV1 } from "../../lib/signing.ts";
 import { eventually } from "../support/within.ts";
 import { programOf, startReceiver } from "./support/receivers.ts";

@@ -1,6 +1,6 @@
 /** What of an application's own words gets into the code that receivers copy. */
 import assert from "node:assert/strict";
-import { fieldOf, secretNameOf } from "../../lib/receiver_code.ts";
+import { fieldOf, secretNameOf } from "../../clients/receiver_code.ts";
 
 Deno.test("the secret's name comes from the application's, whatever that is", () => {
   const names = {

@@ -7,10 +7,11 @@
 import type { TenantId } from "../../lib/ids.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
-import { loadConfig } from "../../lib/settings/config.ts";
-import { processorTime } from "../../lib/runtime/ports.ts";
 import { stopOnSignal } from "../../lib/runtime/process_end.ts";
 import { startServer } from "../../main.ts";
+import { loadConfig } from "../../runtimes/deno/config.ts";
+import { denoProcess } from "../../runtimes/deno/process.ts";
+import { processorTime } from "../../runtimes/shared/cpu_guard.ts";
 import { type Api, callsOf } from "../api/support.ts";
 import { type Things, things } from "../api/things.ts";
 import { Visitor } from "../console/support.ts";
@@ -40,7 +41,7 @@ if (import.meta.main) {
     },
     write: (line) => console.error(line),
   });
-  stopOnSignal(server);
+  stopOnSignal(server, denoProcess);
   const { services, system: { kv } } = server;
   const fetch = (request: Request) => server.fetch(request);
   const calls = callsOf({ services, fetch, kv: kv as unknown as Deno.Kv });

@@ -1,8 +1,8 @@
 /** The dialer connects to the judged address (D3), checks the certificate, sends once and reuses connections. */
 import assert from "node:assert/strict";
 import { KEEP_ALIVE_MS, POOL_IDLE_MS } from "../../lib/limits.ts";
-import { pinnedLookup } from "../../lib/http/dialer_connect.ts";
-import { type PoolOptions, Pools } from "../../lib/http/pools.ts";
+import { pinnedLookup } from "../../runtimes/shared/dialer/dialer_connect.ts";
+import { type PoolOptions, Pools } from "../../runtimes/shared/dialer/pools.ts";
 import { bare, cert, ManualTimers, OK, receiver, reply, request, testDialer } from "./support.ts";
 
 const TLS = { key: cert("cert_key"), cert: cert("cert") };

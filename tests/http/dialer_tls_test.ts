@@ -3,7 +3,7 @@
  * handshake with the alert that is reported from Deno Deploy.
  */
 import assert from "node:assert/strict";
-import { startTls } from "../../lib/http/dialer_tls.ts";
+import { startTls } from "../../runtimes/deno/dialer_tls.ts";
 import { DEADLINE_MS, MAX_RESPONSE_BYTES } from "../../lib/limits.ts";
 import { eventually, turn, within } from "../support/within.ts";
 import {

@@ -1,9 +1,9 @@
 /** The guarded client judges a URL, resolves its name, judges the addresses and dials one of them (D3). */
 import assert from "node:assert/strict";
+import { DnsFailure } from "../../lib/http/dns_failure.ts";
 import { DEADLINE_MS, DNS_CHECK_MS } from "../../lib/limits.ts";
 import { type GuardedHttp, makeGuardedHttp, permits } from "../../lib/http/guarded_http.ts";
 import type { Addresses, Dialer, DialRequest, DialResult } from "../../lib/runtime/ports.ts";
-import { DnsFailure } from "../../lib/http/resolver.ts";
 import type { UrlRules } from "../../lib/http/ssrf/url.ts";
 import { ManualTimers, OK, receiver, reply, testDialer } from "./support.ts";
 

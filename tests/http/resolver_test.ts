@@ -1,6 +1,7 @@
 /** The resolver against a name server on this machine: which failures are the name's, and which are ours. */
 import assert from "node:assert/strict";
-import { DnsFailure, makeResolver } from "../../lib/http/resolver.ts";
+import { DnsFailure } from "../../lib/http/dns_failure.ts";
+import { makeResolver } from "../../runtimes/deno/resolver.ts";
 import { DNS_PROBE_MS, DNS_TIMEOUT_MS } from "../../lib/limits.ts";
 import { rest, within } from "../support/within.ts";
 import { nameServer, NOERROR, NXDOMAIN, SERVFAIL, type Zone } from "./name_server.ts";

@@ -1,7 +1,8 @@
 /** A receiver that answers exactly the bytes a test gives it, a manual clock, and a dialer that uses both. */
 import net from "node:net";
 import tls from "node:tls";
-import { makeDialer } from "../../lib/http/dialer.ts";
+import { startTls } from "../../runtimes/deno/dialer_tls.ts";
+import { makeDialer } from "../../runtimes/shared/dialer/dialer.ts";
 import {
   type Dialer,
   type DialRequest,
@@ -187,6 +188,7 @@ export function testDialer(
     timers: timers ?? realTimers,
     clock: timers ? () => timers.now : () => performance.now(),
     permits,
+    fallbackTls: startTls,
     ...rest,
   });
   return {

@@ -1,5 +1,5 @@
 /** The HTTP server of the service on a port of its own, and a client that sends bytes as they are. */
-import { HttpServer, type HttpServerOptions } from "../../lib/listen/http_server.ts";
+import { HttpServer, type HttpServerOptions } from "../../runtimes/shared/server/http_server.ts";
 import { CONNECTION_LIMITS } from "../../lib/limits.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";
 import { within } from "../support/within.ts";

@@ -1,9 +1,9 @@
 /** The whole service behind its own sockets. */
 import assert from "node:assert/strict";
 import { createKey } from "../../actors/accounts/api_keys.ts";
-import { parseConfig } from "../../lib/settings/config.ts";
 import { permission } from "../../lib/store/rows/control.ts";
 import { type Server, startServer } from "../../main.ts";
+import { parseConfig } from "../../runtimes/deno/config.ts";
 import { within } from "../support/within.ts";
 import { Line } from "./server.ts";
 

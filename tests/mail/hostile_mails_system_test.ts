@@ -8,6 +8,7 @@ import type { Budget } from "../../lib/runtime/budget.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { makeSideWork } from "../../lib/runtime/workers/side_work.ts";
 import { SideThread } from "../../lib/runtime/workers/side_thread.ts";
+import { threads } from "../../runtimes/deno/threads/threads.ts";
 import { PATIENCE_MS, within } from "../support/within.ts";
 import { ATTACKS, hostileMail } from "./hostile_mails.ts";
 
@@ -21,7 +22,7 @@ async function assertAnswered(name: string, reading: Promise<ParsedMessage>): Pr
 
 Deno.test("L1: every hostile mail of 1 MB is read or refused in the thread, and none on the event loop", async () => {
   const thread = new SideThread(
-    new URL("../../actors/side_worker.ts", import.meta.url),
+    threads.sideWork,
     realTimers,
     PATIENCE_MS,
   );

@@ -13,6 +13,7 @@ import { ENDPOINT_CACHE_MS } from "../../lib/limits.ts";
 import { makeBudgets } from "../../lib/runtime/budget.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
+import { cpuGuard } from "../../runtimes/shared/cpu_guard.ts";
 import { type World, world } from "../support/owner_world.ts";
 
 const ORDER = {
@@ -234,7 +235,7 @@ Deno.test("L1: what spends the budget of a request is named: the event and its t
       updated_at: 0,
     };
     await w.kv.set(eventKeys.eventType(w.tenant.id, row.name), row);
-    const budget = makeBudgets({ timers: realTimers, clock: realClock })(w.tenant.id);
+    const budget = makeBudgets({ timers: realTimers, clock: realClock, cpu: cpuGuard })(w.tenant.id);
     // Letters without a rule: each makes RE2 think anew.
     const letters = Array.from({ length: 160_000 }, (_, i) => "ab"[Math.imul(i ^ i >> 3, 0x9e3779b1) >>> 31]);
     const slow = { type: "order.slow", data: `${letters.join("")}c` };

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { copyRows } from "../../lib/store/copy.ts";
 import { attemptKeys } from "../../lib/store/rows/attempts.ts";
-import { openStore } from "../../lib/store/open_store.ts";
+import { openStore } from "../../runtimes/deno/store/storage.ts";
 
 Deno.test("store copy: a row of an earlier release, which does not tell when it ends, is copied, too", async () => {
   const from = await openStore(":memory:"), to = await openStore(":memory:");

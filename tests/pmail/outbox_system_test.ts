@@ -1,7 +1,7 @@
 /** `pmail outbox` and `pmail relay` as an operator uses them: a real database with plain roles, and a real service. */
 import assert from "node:assert/strict";
 import { Connection } from "../../lib/postgres/connection.ts";
-import { realRandom, realTimers } from "../../lib/runtime/ports.ts";
+import { postgresPorts } from "../../runtimes/deno/sockets.ts";
 import { expecting, makeApi } from "../process/support/api.ts";
 import { FIRST_KEY, makePlace, spawn, startService } from "../process/support/process.ts";
 import { whyNoPostgres } from "../support/postgres.ts";
@@ -9,7 +9,7 @@ import { eventually } from "../support/within.ts";
 import { json, pmail } from "./support.ts";
 import { sharedPostgres } from "../support/shared_postgres.ts";
 
-const open = (url: string) => Connection.open(url, { timers: realTimers, random: realRandom });
+const open = (url: string) => Connection.open(url, postgresPorts);
 const options = { ignore: whyNoPostgres !== null };
 if (whyNoPostgres !== null) console.warn(whyNoPostgres);
 

@@ -7,8 +7,8 @@ import { keepBeside, keptSecrets } from "../../lib/settings/local_secrets.ts";
 import { copyRows } from "../../lib/store/copy.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
-import { openStore } from "../../lib/store/open_store.ts";
 import { DAY_MS, MINUTE_MS } from "../../lib/limits.ts";
+import { openStore, storage } from "../../runtimes/deno/store/storage.ts";
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../process/support/api.ts";
 import {
   type Env,
@@ -130,7 +130,7 @@ Deno.test("store copy: a store that somebody uses is refused, and so is one that
 /** Begins as the command does, and ends once the first rows are written. */
 async function interrupt({ env }: Place, to: string): Promise<void> {
   const source = await openStore(env.PM_STORE!), target = await openStore(to);
-  await keepBeside(to, (await keptSecrets(env.PM_STORE!, source.kv))!, realRandom);
+  await keepBeside(to, (await keptSecrets(env.PM_STORE!, source.kv, storage))!, realRandom, storage);
   const progress = (what: string) => {
     if (what === "copied") throw new Error("interrupted");
   };

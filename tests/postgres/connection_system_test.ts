@@ -4,15 +4,14 @@ import { Buffer } from "node:buffer";
 import { fileURLToPath } from "node:url";
 import { Connection, type ConnectionEnded, type ConnectionOptions } from "../../lib/postgres/connection.ts";
 import { arrayOf, BYTEA } from "../../lib/postgres/messages.ts";
-import { realRandom, realTimers } from "../../lib/runtime/ports.ts";
+import { postgresPorts } from "../../runtimes/deno/sockets.ts";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
 import { eventually, within } from "../support/within.ts";
 import { sharedPostgres } from "../support/shared_postgres.ts";
 
 const CERTIFICATES = new URL("../http/certs/", import.meta.url);
 const certificate = (name: string) => Deno.readTextFile(new URL(`${name}.pem`, CERTIFICATES));
-const open = (url: string, options?: ConnectionOptions) =>
-  Connection.open(url, { timers: realTimers, random: realRandom }, options);
+const open = (url: string, options?: ConnectionOptions) => Connection.open(url, postgresPorts, options);
 const name = (what: string) => `postgres: ${what}${whyNoPostgres === null ? "" : ` (${whyNoPostgres})`}`;
 const test = (what: string, run: () => Promise<void>) =>
   Deno.test(name(what), { ignore: whyNoPostgres !== null }, run);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import { Connection } from "../../lib/postgres/connection.ts";
-import { realRandom, realTimers } from "../../lib/runtime/ports.ts";
+import { postgresPorts } from "../../runtimes/deno/sockets.ts";
 import { blocksOf, program, ROOT } from "../docs/support/blocks.ts";
 import { makePlace } from "../process/support/process.ts";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
@@ -148,8 +148,7 @@ interface Database extends AsyncDisposable {
 async function openShop() {
   const stack = new AsyncDisposableStack();
   const server = stack.use(await PgServer.start());
-  const open = (database: string) =>
-    Connection.open(server.url(database), { timers: realTimers, random: realRandom });
+  const open = (database: string) => Connection.open(server.url(database), postgresPorts);
   const main = await open("postgres");
   stack.defer(() => main.close());
   await main.run("create role postgres superuser login");

@@ -2,10 +2,8 @@
 import assert from "node:assert/strict";
 import { Connection } from "../../lib/postgres/connection.ts";
 import { type PgFault, pgFaultOf } from "../../lib/postgres/faults.ts";
-import { realRandom, realTimers } from "../../lib/runtime/ports.ts";
+import { postgresPorts } from "../../runtimes/deno/sockets.ts";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
-
-const ports = { timers: realTimers, random: realRandom };
 
 if (whyNoPostgres !== null) console.warn(whyNoPostgres);
 
@@ -14,7 +12,7 @@ Deno.test({
   ignore: whyNoPostgres !== null,
   async fn() {
     await using server = await PgServer.start();
-    const admin = await Connection.open(server.url(), ports);
+    const admin = await Connection.open(server.url(), postgresPorts);
     await admin.run(
       "create role shop login; create schema pylota; create table pylota.outbox (); " +
         "create role crowd login connection limit 0",
@@ -40,7 +38,7 @@ Deno.test({
     ];
     for (const [url, sql, fault] of cases) {
       const error = await (async () => {
-        const connection = await Connection.open(url, ports);
+        const connection = await Connection.open(url, postgresPorts);
         try {
           await connection.rows(sql);
         } finally {
@@ -49,7 +47,7 @@ Deno.test({
       })().then(() => null, (error) => error);
       assert.equal(pgFaultOf(error), fault, `${url} ${sql}: ${error}`);
     }
-    const idle = await Connection.open(server.url(), ports);
+    const idle = await Connection.open(server.url(), postgresPorts);
     await server.stop("immediate");
     await idle.ended;
     const error = await idle.rows("select 1").catch((error) => error);

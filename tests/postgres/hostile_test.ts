@@ -4,12 +4,10 @@ import { Buffer } from "node:buffer";
 import { Connection } from "../../lib/postgres/connection.ts";
 import { pgFaultOf } from "../../lib/postgres/faults.ts";
 import { message } from "../../lib/postgres/messages.ts";
-import { realRandom, realTimers } from "../../lib/runtime/ports.ts";
+import { postgresPorts } from "../../runtimes/deno/sockets.ts";
 import { ManualTime } from "../support/manual_time.ts";
 import { within } from "../support/within.ts";
 import { listen } from "./fake_server.ts";
-
-const ports = { timers: realTimers, random: realRandom };
 
 const int = (value: number): Buffer => {
   const out = Buffer.alloc(4);
@@ -45,7 +43,7 @@ Deno.test("postgres: nonsense from the other side ends the connection, and says 
       while (await socket.read(asked) !== null);
     });
     const asking = (async () => {
-      const connection = await Connection.open(server.url, ports);
+      const connection = await Connection.open(server.url, postgresPorts);
       try {
         await connection.rows("select 1");
       } finally {
@@ -69,9 +67,9 @@ Deno.test("postgres: a server that does not prove that it knows the password, or
       while (await socket.read(asked) !== null);
     });
   using unproven = serve(() => done);
-  await assert.rejects(Connection.open(unproven.url, ports), /does not know the password/);
+  await assert.rejects(Connection.open(unproven.url, postgresPorts), /does not know the password/);
   using slow = serve((nonce) => login(11, `r=${nonce}x,s=AAAA,i=4000000000`));
-  await assert.rejects(Connection.open(slow.url, ports), /iterations/);
+  await assert.rejects(Connection.open(slow.url, postgresPorts), /iterations/);
 });
 
 Deno.test("postgres: a connection that is given up is closed, also before the server said whether it has TLS", async () => {
@@ -83,7 +81,10 @@ Deno.test("postgres: a connection that is given up is closed, also before the se
     while (await socket.read(bytes) !== null);
     ended.resolve();
   });
-  const opening = Connection.open(`${server.url}?sslmode=require`, { ...ports, timers: time.group().timers });
+  const opening = Connection.open(`${server.url}?sslmode=require`, {
+    ...postgresPorts,
+    timers: time.group().timers,
+  });
   await within("the client asks for TLS", asked.promise);
   time.jump(time.now + 60_000);
   await assert.rejects(opening, /no answer/);

@@ -1,12 +1,10 @@
 /** The client of PostgreSQL against a real server whose response is cut short. */
 import assert from "node:assert/strict";
 import { Connection } from "../../lib/postgres/connection.ts";
-import { realRandom, realTimers } from "../../lib/runtime/ports.ts";
+import { postgresPorts } from "../../runtimes/deno/sockets.ts";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
 import { eventually, within } from "../support/within.ts";
 import { listen } from "./fake_server.ts";
-
-const ports = { timers: realTimers, random: realRandom };
 
 Deno.test({
   name: "postgres: wherever the server's bytes are cut off, a call fails or has its whole answer",
@@ -30,7 +28,7 @@ Deno.test({
     });
     const url = `postgres://pylota@${new URL(proxy.url.replace("postgres", "http")).host}/postgres`;
     const ask = async () => {
-      const connection = await Connection.open(url, ports);
+      const connection = await Connection.open(url, postgresPorts);
       try {
         return await connection.rows("select 'whole' as answer");
       } finally {

@@ -11,9 +11,9 @@ import { runProgram } from "../support/within.ts";
 const ROOT = new URL("../../", import.meta.url);
 /** Files that only a running process names: each is the start of a thread. */
 const WORKERS = [
-  "actors/side_worker.ts",
-  "lib/runtime/sandbox/sandbox_worker.ts",
-  "lib/runtime/workers/watchdog_worker.ts",
+  "runtimes/deno/threads/side_worker.ts",
+  "runtimes/deno/threads/sandbox_worker.ts",
+  "runtimes/deno/threads/watchdog_worker.ts",
 ];
 const read = (path: string) => Deno.readTextFile(new URL(path, ROOT));
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Connection } from "../../lib/postgres/connection.ts";
 import sql from "../../lib/postgres/outbox.sql" with { type: "text" };
-import { realRandom, realTimers } from "../../lib/runtime/ports.ts";
+import { postgresPorts } from "../../runtimes/deno/sockets.ts";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
 import { eventually } from "../support/within.ts";
 import { makeApi, makeEndpoint, makeTenant, TYPE } from "./support/api.ts";
@@ -15,7 +15,7 @@ Deno.test(
   async () => {
     await using receiver = startReceiver();
     await using server = await PgServer.start();
-    const app = await Connection.open(server.url(), { timers: realTimers, random: realRandom });
+    const app = await Connection.open(server.url(), postgresPorts);
     await app.run(sql);
     await using place = await makePlace({ PM_OUTBOX: server.url(), PM_ALLOWED_TARGETS: receiver.target });
     const call = makeApi(place.env.PM_PORT!, FIRST_KEY);

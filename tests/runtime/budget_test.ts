@@ -4,10 +4,11 @@ import { ApiError, invalidRequest } from "../../lib/errors.ts";
 import { PIECE_MS, QUICK_MS, REQUEST_BUDGET_MS, ROUND_MS } from "../../lib/limits.ts";
 import { makeBudgets } from "../../lib/runtime/budget.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";
+import { cpuGuard } from "../../runtimes/shared/cpu_guard.ts";
 import { MAX_STALL_MS, watchDeadlines } from "../support/deadlines.ts";
 import { PATIENCE_MS, within } from "../support/within.ts";
 
-const budgets = () => makeBudgets({ timers: realTimers, clock: realClock });
+const budgets = () => makeBudgets({ timers: realTimers, clock: realClock, cpu: cpuGuard });
 
 /** Budgets on a clock that only the work moves. `rounds` has the ms of work between one timer and the next. */
 function counted() {
@@ -21,7 +22,7 @@ function counted() {
     now += ms;
     rounds[rounds.length - 1]! += ms;
   };
-  return { budgetOf: makeBudgets({ timers, clock: () => now }), workOf, rounds };
+  return { budgetOf: makeBudgets({ timers, clock: () => now, cpu: cpuGuard }), workOf, rounds };
 }
 
 Deno.test("L1: work without end is ended at a deadline below 100 ms, and the refusal names it", async () => {

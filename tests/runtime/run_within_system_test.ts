@@ -4,7 +4,7 @@ import { spawnDeno } from "../process/support/process.ts";
 
 /** V8 does not interrupt a sort of numbers. So the sort is a pause behind the last look at the clock. */
 const PAUSED_AT_THE_END = `
-import { runWithin } from "${new URL("../../lib/runtime/run_within.ts", import.meta.url)}";
+import { runWithin } from "${new URL("../../runtimes/shared/cpu_guard.ts", import.meta.url)}";
 for (;;) {
   const numbers = Float64Array.from({ length: 5e6 }, Math.random);
   let looks = 0;

@@ -1,6 +1,6 @@
 /** A process can be paused at any point of work with a deadline: by a limit on its processor time, or with its machine. */
 import assert from "node:assert/strict";
-import { runWithin } from "../../lib/runtime/run_within.ts";
+import { runWithin } from "../../runtimes/shared/cpu_guard.ts";
 
 Deno.test("L1: work that is done counts, also when a pause has made it late", () => {
   let now = 0;

@@ -4,6 +4,7 @@ import { ApiError } from "../../lib/errors.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { SideThread } from "../../lib/runtime/workers/side_thread.ts";
 import type { SideJob } from "../../lib/runtime/workers/side_work.ts";
+import { workerOf } from "../../runtimes/deno/threads/threads.ts";
 import { eventually, within } from "../support/within.ts";
 import * as jobs from "./side_jobs/jobs.ts";
 
@@ -11,7 +12,7 @@ const MODULE = new URL("./side_jobs/worker.ts", import.meta.url);
 
 function withThread(ms: number, body: (thread: SideThread) => Promise<void>): () => Promise<void> {
   return async () => {
-    const thread = new SideThread(MODULE, realTimers, ms);
+    const thread = new SideThread(workerOf(MODULE), realTimers, ms);
     try {
       await body(thread);
     } finally {

@@ -3,9 +3,11 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import project from "../../deno.json" with { type: "json" };
 import { mintKey } from "../../lib/api_key_text.ts";
-import { ConfigError, consoleOriginOf, ENV_NAMES, notesOf, parseConfig } from "../../lib/settings/config.ts";
+import { ConfigError, consoleOriginOf, notesOf } from "../../lib/settings/config.ts";
 import { VARIABLE_NAMES } from "../../lib/settings/config_vars.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
+import { ENV_NAMES, parseConfig } from "../../runtimes/deno/config.ts";
+import { storage } from "../../runtimes/deno/store/storage.ts";
 
 const key = (n: number) => Buffer.from(new Uint8Array(32).fill(n)).toString("base64");
 
@@ -263,7 +265,7 @@ Deno.test("config: the console is where the settings say, and in production nowh
   for (const [reason, env, origin] of table) {
     assert.equal(consoleOriginOf(parseConfig(env), 4_711), origin, reason);
   }
-  assert.match(notesOf(parseConfig(PRODUCTION)).join(" "), /no portal links can be made/);
+  assert.match(notesOf(parseConfig(PRODUCTION), storage).join(" "), /no portal links can be made/);
   const open = parseConfig({ ...PRODUCTION, PM_ALLOWED_NETWORKS: "10.20.0.0/16" });
-  assert.match(notesOf(open).join(" "), /PM_ALLOWED_NETWORKS is set/);
+  assert.match(notesOf(open, storage).join(" "), /PM_ALLOWED_NETWORKS is set/);
 });

@@ -1,6 +1,6 @@
 /** Copies of a store's file while another process writes to it. */
 import assert from "node:assert/strict";
-import { copyStore } from "../../lib/store/backup.ts";
+import { copyStore } from "../../runtimes/deno/store/backup.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
 import { inFolder } from "../support/folder.ts";
 import { ended } from "../support/within.ts";

@@ -1,7 +1,8 @@
 /** A copy of the store's file: of one moment, whole or not there, and never over anything. */
 import assert from "node:assert/strict";
-import { BackupError, copyStore } from "../../lib/store/backup.ts";
+import { copyStore } from "../../runtimes/deno/store/backup.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
+import { BackupError } from "../../runtimes/shared/sqlite_backup.ts";
 import { inFolder } from "../support/folder.ts";
 
 const names = (folder: string) => [...Deno.readDirSync(folder)].map(({ name }) => name).sort();

@@ -4,9 +4,10 @@
  * `kv_conformance_system_test.ts` if it needs more than Deno.
  */
 import assert from "node:assert/strict";
+import { openStore } from "../../runtimes/deno/store/storage.ts";
 import { within } from "../support/within.ts";
 import type { Atomic, Kv } from "../../lib/store/kv.ts";
-import { type OpenedStore, openStore } from "../../lib/store/open_store.ts";
+import type { OpenedStore } from "../../lib/store/open_store.ts";
 import { startKvConnect } from "../support/kv_connect/server.ts";
 import { apply, op, outcome, ranks } from "./kv_operations.ts";
 import { fc } from "../support/runs.ts";
@@ -148,7 +149,7 @@ each("refuses what Deno KV refuses, in its words", async (open, { queue, remote 
     assert.deepEqual(await outcome(() => run(kv)), await outcome(() => run(real)), what);
   }
   kv.close();
-  await assert.rejects(kv.get(["a"]), Deno.errors.BadResource);
+  await assert.rejects(kv.get(["a"]), { name: "BadResource" });
 });
 
 each("takes as much in a commit as the table says, and throws for one more", async (open, { takes }) => {

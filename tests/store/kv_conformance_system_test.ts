@@ -1,7 +1,7 @@
 /** The stores that need a native engine or a server. */
-import { openStore } from "../../lib/store/open_store.ts";
 import { Connection } from "../../lib/postgres/connection.ts";
-import { realRandom, realTimers } from "../../lib/runtime/ports.ts";
+import { postgresPorts } from "../../runtimes/deno/sockets.ts";
+import { openStore } from "../../runtimes/deno/store/storage.ts";
 import { whyNotOfficial } from "../support/kv_connect/official_engine.ts";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
 import { overUrl, type Subject, testConformance } from "./kv_conformance.ts";
@@ -14,7 +14,7 @@ Deno.test.afterAll(() => server?.[Symbol.asyncDispose]());
 
 /** The URL of a database without a store. The one that a test opened before is gone then. */
 async function emptyDatabase(): Promise<string> {
-  const admin = await Connection.open(server!.url(), { timers: realTimers, random: realRandom });
+  const admin = await Connection.open(server!.url(), postgresPorts);
   await admin.run("drop schema if exists pylota_store cascade");
   admin.close();
   return server!.url();

@@ -1,6 +1,6 @@
 /** Two processes write one store file: neither is told that it is locked, and no commit is lost or made twice. */
 import assert from "node:assert/strict";
-import { openStore } from "../../lib/store/open_store.ts";
+import { openStore } from "../../runtimes/deno/store/storage.ts";
 import { runProgram } from "../support/within.ts";
 
 const WRITER = new URL("./patience_writer.ts", import.meta.url);

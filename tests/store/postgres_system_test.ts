@@ -5,19 +5,21 @@
 import assert from "node:assert/strict";
 import { DAY_MS, HOUR_MS } from "../../lib/limits.ts";
 import { Connection } from "../../lib/postgres/connection.ts";
-import { realClock, realIds, realNow, realRandom, realTimers } from "../../lib/runtime/ports.ts";
+import { realIds, realNow } from "../../lib/runtime/ports.ts";
 import { makeCommitter } from "../../lib/store/committer.ts";
 import type { KvKey } from "../../lib/store/key.ts";
 import type { Kv } from "../../lib/store/kv.ts";
-import { type OpenedStore, openStore } from "../../lib/store/open_store.ts";
+import type { OpenedStore } from "../../lib/store/open_store.ts";
 import { nothingWritten, storeFault } from "../../lib/store/store_fault.ts";
+import { postgresPorts } from "../../runtimes/deno/sockets.ts";
+import { openStore } from "../../runtimes/deno/store/storage.ts";
 import { BadLine } from "../support/bad_line.ts";
 import { PgBouncer, whyNoPgBouncer } from "../support/pgbouncer.ts";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
 import { eventually, pause, within } from "../support/within.ts";
 import { sharedPostgres } from "../support/shared_postgres.ts";
 
-const ports = { timers: realTimers, random: realRandom, clock: realClock, ids: realIds(), now: realNow };
+const ports = { ...postgresPorts, ids: realIds(), now: realNow };
 /** Follows a test's name. */
 const missing = whyNoPostgres === null ? "" : ` (${whyNoPostgres})`;
 const real = { ignore: whyNoPostgres !== null };

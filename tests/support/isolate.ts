@@ -10,6 +10,7 @@ import type { Ids } from "../../lib/ids.ts";
 import type { PipelineSettings } from "../../lib/settings/pipeline.ts";
 import type { UrlRules } from "../../lib/http/ssrf/url.ts";
 import { telling } from "../../lib/http/telling.ts";
+import { cpuGuard } from "../../runtimes/shared/cpu_guard.ts";
 import { patientSandbox } from "./sandbox.ts";
 import { watch, type WatchedKv } from "./watched_kv.ts";
 import type { World } from "./world.ts";
@@ -83,6 +84,7 @@ export function makeIsolate(w: World, name: string, options: IsolateOptions): Is
     kv,
     schema,
     ports: {
+      cpu: cpuGuard,
       now: w.now,
       clock: () => w.time.now + (options.workedMs?.() ?? 0),
       timers,

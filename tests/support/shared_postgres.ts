@@ -1,6 +1,6 @@
 /** One PostgreSQL server for all tests of a file. It starts with the first that asks, and stops after the last. */
 import { Connection } from "../../lib/postgres/connection.ts";
-import { realRandom, realTimers } from "../../lib/runtime/ports.ts";
+import { postgresPorts } from "../../runtimes/deno/sockets.ts";
 import { PgServer } from "./postgres.ts";
 
 let shared: PgServer | null = null;
@@ -14,7 +14,7 @@ Deno.test.afterAll(() => shared?.[Symbol.asyncDispose]());
 export async function sharedPostgres(): Promise<PgServer> {
   if (shared === null) return shared = await PgServer.start();
   if (!shared.running) await shared.go();
-  const admin = await Connection.open(shared.url("template1"), { timers: realTimers, random: realRandom });
+  const admin = await Connection.open(shared.url("template1"), postgresPorts);
   try {
     const drops = await admin.rows<{ statement: string }>(`
       select 1 as turn, format('drop database %I with (force)', datname) as statement

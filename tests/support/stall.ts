@@ -2,7 +2,8 @@
  * The longest stall of the event loop while something runs: how long this thread had the processor between two
  * ticks of a timer beside it. On a busy machine an idle process stalls as well. That time is not counted.
  */
-import { processorTime, realClock, realTimers } from "../../lib/runtime/ports.ts";
+import { realClock, realTimers } from "../../lib/runtime/ports.ts";
+import { processorTime } from "../../runtimes/shared/cpu_guard.ts";
 import { bestOf } from "./best_of.ts";
 
 /** More than this is a fault (L1). */

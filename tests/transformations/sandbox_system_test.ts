@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { inThread, onEventLoop } from "../../lib/runtime/sandbox/runners.ts";
+import { threads } from "../../runtimes/deno/threads/threads.ts";
+import { cpuGuard } from "../../runtimes/shared/cpu_guard.ts";
 import { readCorpus } from "../hostile/corpus.ts";
 import { written } from "../hostile/recipe.ts";
 import { MAX_STALL_MS, watchDeadlines } from "../support/deadlines.ts";
@@ -12,13 +14,13 @@ const HOSTILE = readCorpus().transformation!.map((recipe) =>
 );
 
 const RUNNERS = [
-  { where: "in a thread", runnerOf: inThread, onThisThread: false },
-  { where: "on the event loop", runnerOf: onEventLoop, onThisThread: true },
+  { where: "in a thread", runnerOf: () => inThread(realTimers, threads.sandbox), onThisThread: false },
+  { where: "on the event loop", runnerOf: () => onEventLoop(realTimers, cpuGuard), onThisThread: true },
 ];
 
 for (const { where, runnerOf, onThisThread } of RUNNERS) {
   Deno.test(`L1: hostile code makes nothing, has this thread under a deadline or not at all, and the next code runs: ${where}`, async () => {
-    const runner = runnerOf(realTimers);
+    const runner = runnerOf();
     using deadlines = watchDeadlines();
     try {
       for (const code of HOSTILE) {

@@ -5,6 +5,8 @@ import { realTimers } from "../../lib/runtime/ports.ts";
 import { openEngine } from "../../lib/runtime/sandbox/engine.ts";
 import { inThread } from "../../lib/runtime/sandbox/runners.ts";
 import { FairSandbox, type Runner } from "../../lib/runtime/sandbox/sandbox.ts";
+import { workerOf } from "../../runtimes/deno/threads/threads.ts";
+import { cpuGuard } from "../../runtimes/shared/cpu_guard.ts";
 import { ManualTime } from "../support/manual_time.ts";
 import { turn } from "../support/within.ts";
 import { madeBy, orderOf, returning, textOf } from "./support.ts";
@@ -40,10 +42,14 @@ Deno.test("sandbox: nothing of a run is left for the next", async () => {
 });
 
 Deno.test("D4: code that was ended before it had its time is not blamed, nor for a thread that breaks", async () => {
-  const starved = await openEngine({ processorMs: 60_000, clockMs: 5 });
+  const starved = await openEngine({ processorMs: 60_000, clockMs: 5 }, cpuGuard);
   assert.deepEqual((await starved(orderOf("for (;;);"))).result, { kind: "busy" });
   const faults: unknown[] = [], file = new URL("data:text/javascript,onmessage = () => { throw 1; }");
-  const broken = new FairSandbox(inThread(realTimers, file), realTimers, (fault) => faults.push(fault));
+  const broken = new FairSandbox(
+    inThread(realTimers, workerOf(file)),
+    realTimers,
+    (fault) => faults.push(fault),
+  );
   for (let i = 0; i < 2; i++) assert.deepEqual(await broken.run(orderOf(""), "a", "a"), { kind: "busy" });
   assert.equal(faults.length, 2);
   broken.close();

@@ -4,13 +4,14 @@
  */
 import { parseArgs } from "node:util";
 import { type Committer, makeCommitter } from "../../lib/store/committer.ts";
-import { completeConfig, type Config, loadConfig } from "../../lib/settings/config.ts";
+import { completeConfig, type Config } from "../../lib/settings/config.ts";
 import type { Kv } from "../../lib/store/kv.ts";
-import { openStore } from "../../lib/store/open_store.ts";
 import { realIds, realNow, realRandom } from "../../lib/runtime/ports.ts";
 import { type IdKind, type Ids, parseId } from "../../lib/ids.ts";
 import { openSchema } from "../../migrations/versions.ts";
 import { onOneLine, visible } from "../../clients/cli/text.js";
+import { loadConfig } from "../../runtimes/deno/config.ts";
+import { openStore, storage } from "../../runtimes/deno/store/storage.ts";
 
 /** The command line is wrong: exit code 2. */
 export class CommandLineError extends Error {}
@@ -174,7 +175,7 @@ export async function withStore<T>(work: (store: Store) => Promise<T>): Promise<
   const parsed = loadConfig();
   const { kv, can, checks } = await openStore(parsed.store);
   try {
-    const config = await completeConfig(parsed, kv, realRandom);
+    const config = await completeConfig(parsed, kv, realRandom, storage);
     await openSchema({ kv, now: realNow, jobShards: config.jobShards ?? can.jobShards });
     return await work({
       config,

@@ -2,20 +2,15 @@
  * `pmail doctor`: looks at everything a delivery needs, and says how to mend what is wrong. It writes a probe
  * row and deletes it.
  */
-import {
-  completeConfig,
-  ConfigError,
-  ENV_NAMES,
-  parseConfig,
-  type ParsedConfig,
-} from "../../lib/settings/config.ts";
+import { completeConfig, ConfigError, type ParsedConfig } from "../../lib/settings/config.ts";
 import { storeSetting } from "../../lib/settings/config_rules.ts";
 import { LocalSecretsError, secretsPath } from "../../lib/settings/local_secrets.ts";
-import { driverOf, openStore } from "../../lib/store/open_store.ts";
 import { FAULT_WORDS, storeFault } from "../../lib/store/store_fault.ts";
 import { PgError } from "../../lib/postgres/connection.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
 import { makeSealer } from "../../lib/runtime/seal.ts";
+import { ENV_NAMES, parseConfig } from "../../runtimes/deno/config.ts";
+import { driverOf, openStore, storage } from "../../runtimes/deno/store/storage.ts";
 import { CommandLineError } from "./command.ts";
 import type { Command } from "./command.ts";
 import { checkBacklog } from "./doctor/backlog.ts";
@@ -86,7 +81,7 @@ async function examine(skip: ReadonlySet<string>): Promise<Finding[]> {
     findings.push(...await checkOutboxes(kv));
     if (can.file) findings.push(await checkDisk(parsed.store));
     findings.push(await checkQuotas(kv, parsed.pipeline.storageQuotaBytes));
-    const { masterKey, masterKeyNext } = (await completeConfig(parsed, kv, realRandom)).secrets;
+    const { masterKey, masterKeyNext } = (await completeConfig(parsed, kv, realRandom, storage)).secrets;
     const sealer = makeSealer(masterKey.bytes, masterKeyNext?.bytes ?? null, realRandom);
     findings.push(...await checkSeals(rows, sealer, masterKeyNext !== null));
     if (!skip.has("dns")) findings.push(await checkDns(rows, parsed));

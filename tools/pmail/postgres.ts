@@ -2,14 +2,12 @@
 import { AddressError, addressOf, shownAddress } from "../../lib/postgres/address.ts";
 import { Connection } from "../../lib/postgres/connection.ts";
 import { PG_FAULTS, pgFaultOf } from "../../lib/postgres/faults.ts";
-import { realRandom, realTimers } from "../../lib/runtime/ports.ts";
+import { postgresPorts } from "../../runtimes/deno/sockets.ts";
 import { CommandLineError, type Line, Refused } from "./command.ts";
 
 export const POSTGRES = {
   postgres: { value: "URL", about: "postgres://user:password@host:5432/database (default: PM_OUTBOX)" },
 };
-
-export const postgresPorts = { timers: realTimers, random: realRandom };
 
 /** @throws CommandLineError unless there is one, and it is a URL */
 export function postgresUrl(line: Line): string {

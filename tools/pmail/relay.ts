@@ -12,11 +12,12 @@ import type { ApiError } from "../../lib/errors.ts";
 import { readJson } from "../../lib/json.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { shownAddress } from "../../lib/postgres/address.ts";
-import { realClock, realNow, realTimers } from "../../lib/runtime/ports.ts";
+import { realNow, realTimers } from "../../lib/runtime/ports.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
+import { postgresPorts } from "../../runtimes/deno/sockets.ts";
 import { type Api, openApi, segment } from "./api.ts";
 import { type Command, type Line, Refused } from "./command.ts";
-import { POSTGRES, postgresPorts, postgresUrl, refusalOf, withPostgres } from "./postgres.ts";
+import { POSTGRES, postgresUrl, refusalOf, withPostgres } from "./postgres.ts";
 
 /** What is being sent may take so long when the process is told to end. Whatever is sent again is a duplicate. */
 const STOP_MS = 8 * SECOND_MS;
@@ -42,7 +43,7 @@ export const relayCommand: Command = {
     const relay = new Relay({
       url,
       service,
-      ports: { ...postgresPorts, clock: realClock },
+      ports: postgresPorts,
       send: async (events) => log.sent(events, await send(api, events)),
       tell: async (state) => void await tell(state),
       failed: (_, error) => log.failed(error),

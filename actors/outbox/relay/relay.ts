@@ -11,7 +11,12 @@
  */
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { shownAddress } from "../../../lib/postgres/address.ts";
-import { Connection, ConnectionEnded, silence } from "../../../lib/postgres/connection.ts";
+import {
+  Connection,
+  ConnectionEnded,
+  type ConnectionPorts,
+  silence,
+} from "../../../lib/postgres/connection.ts";
 import { type PgFault, pgFaultOf } from "../../../lib/postgres/faults.ts";
 import type { Ports } from "../../../lib/runtime/ports.ts";
 import { inTime } from "../../../lib/runtime/waits.ts";
@@ -27,7 +32,7 @@ export interface RelayDeps {
   url: string;
   /** The id of the service that gets the events (`Outboxes.service`). */
   service: string;
-  ports: Pick<Ports, "timers" | "random" | "clock">;
+  ports: ConnectionPorts & Pick<Ports, "clock">;
   /**
    * Takes events in order, as `POST /v1/events/batch` does with `in_order`. Each is an element of `events`, as JSON.
    * Null: it is taken. @throws when the service takes nothing now. All is sent again then.

@@ -16,8 +16,8 @@ import {
   type QuickJSWASMModule,
 } from "quickjs-emscripten-core";
 import { CODE_MEMORY_BYTES, type CodeTime, MAX_CODE_ERROR_CHARS } from "../../limits.ts";
-import { type CodeOrder, type CodeResult, processorTime, realClock } from "../ports.ts";
-import { LATE, runWithin } from "../run_within.ts";
+import { type CpuGuard, LATE } from "../cpu_guard.ts";
+import { type CodeOrder, type CodeResult, realClock } from "../ports.ts";
 import type { Ran } from "./sandbox.ts";
 
 const PAGE_BYTES = 65_536;
@@ -66,6 +66,7 @@ interface Instance {
 /** @param breathe lets others have the thread between two pieces of work. @returns what runs one order at a time */
 export async function openEngine(
   time: CodeTime,
+  cpu: CpuGuard,
   breathe: () => Promise<void> | void = () => {},
 ): Promise<(order: CodeOrder) => Promise<Ran>> {
   await breathe();
@@ -81,8 +82,8 @@ export async function openEngine(
   return async (order) => {
     if (instance.spent) instance = await newInstance(instance.memory);
     await breathe();
-    const before = processorTime(), tookMs = () => processorTime() - before;
-    const result = run(instance, order, time, () => tookMs() >= time.processorMs);
+    const before = cpu.processorTime(), tookMs = () => cpu.processorTime() - before;
+    const result = run(instance, order, time, cpu, () => tookMs() >= time.processorMs);
     wipe(instance);
     return { result, tookMs: tookMs() };
   };
@@ -111,12 +112,18 @@ function wipe({ memory, clean }: Pick<Instance, "memory" | "clean">): void {
   }
 }
 
-function run(instance: Instance, order: CodeOrder, time: CodeTime, isOver: () => boolean): CodeResult {
+function run(
+  instance: Instance,
+  order: CodeOrder,
+  time: CodeTime,
+  cpu: CpuGuard,
+  isOver: () => boolean,
+): CodeResult {
   const tooLong = failed(`The code runs for more than ${time.processorMs} ms.`);
   let ended = false;
   try {
     const work = () => evaluate(instance, order, () => ended ||= isOver());
-    const answer = runWithin(time.clockMs, work, realClock);
+    const answer = cpu.runWithin(time.clockMs, work, realClock);
     return ended ? tooLong : resultOf(answer, instance);
   } catch (error) {
     instance.spent = true;

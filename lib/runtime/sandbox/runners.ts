@@ -1,24 +1,16 @@
 /** Where code runs: in a thread without permissions, or on the event loop. Neither loads anything before its first order. */
 import { CODE_ON_LOOP, SECOND_MS } from "../../limits.ts";
+import type { CpuGuard } from "../cpu_guard.ts";
 import type { CodeOrder, Timers } from "../ports.ts";
+import type { StartThread, Thread } from "../workers/thread.ts";
 import type { Ran, Runner } from "./sandbox.ts";
 
 /** The thread ends a run by itself. If it does not answer within this time, its start included, it is given up. */
 const GIVE_UP_MS = 15 * SECOND_MS;
 
-export function inThread(timers: Timers, file = new URL("./sandbox_worker.ts", import.meta.url)): Runner {
-  let worker: Worker | null = null;
+export function inThread(timers: Timers, start: StartThread<CodeOrder, Ran>): Runner {
+  let worker: Thread<CodeOrder> | null = null;
   let answer: PromiseWithResolvers<Ran> | null = null;
-
-  function start(): Worker {
-    const started = new Worker(file, { type: "module", deno: { permissions: "none" } });
-    started.onmessage = ({ data }: MessageEvent<Ran>) => answer?.resolve(data);
-    started.onerror = (event) => {
-      event.preventDefault(); // else it would end this process, too
-      close();
-    };
-    return started;
-  }
 
   function close(): void {
     worker?.terminate();
@@ -28,7 +20,7 @@ export function inThread(timers: Timers, file = new URL("./sandbox_worker.ts", i
 
   return {
     async run(order) {
-      (worker ??= start()).postMessage(order);
+      (worker ??= start({ message: (ran) => answer?.resolve(ran), failed: close })).post(order);
       answer = Promise.withResolvers();
       const timer = timers.after(GIVE_UP_MS, close);
       return await answer.promise.finally(() => timers.cancel(timer));
@@ -38,12 +30,12 @@ export function inThread(timers: Timers, file = new URL("./sandbox_worker.ts", i
 }
 
 /** For a platform without threads. Before each run the event loop is left to others for as long as the last one had it (L1). */
-export function onEventLoop(timers: Timers): Runner {
+export function onEventLoop(timers: Timers, cpu: CpuGuard): Runner {
   let engine: ((order: CodeOrder) => Promise<Ran>) | null = null;
   let owedMs = 0;
   const breathe = () => new Promise<void>((resolve) => timers.after(owedMs, resolve));
   async function once(order: CodeOrder): Promise<Ran> {
-    engine ??= await (await import("./engine.ts")).openEngine(CODE_ON_LOOP, breathe);
+    engine ??= await (await import("./engine.ts")).openEngine(CODE_ON_LOOP, cpu, breathe);
     const ran = await engine(order);
     owedMs = ran.tookMs;
     return ran;

@@ -5,15 +5,37 @@
  * - working: it has one job. Its answer starts the next.
  * - After a job that was ended, or that broke the worker, the next job gets a new worker.
  */
-import { ApiError } from "../../errors.ts";
+import { ApiError, type ApiErrorCode } from "../../errors.ts";
 import { SECOND_MS, SIDE_WORK_MS, SIDE_WORK_WAIT_MS } from "../../limits.ts";
 import { Turns } from "../fair/turns.ts";
 import type { TimerId, Timers } from "../ports.ts";
-import type { SideAnswer, SideOrder } from "./serve_side_work.ts";
 import type { SideJob } from "./side_work.ts";
+import type { StartThread, Thread } from "./thread.ts";
 
 /** The worker ends a job by itself. If it does not answer so much later, it is given up. */
 const GIVE_UP_MS = 5 * SECOND_MS;
+
+export interface SideOrder {
+  job: string;
+  input: unknown;
+  /** The deadline of the job itself. */
+  ms: number;
+}
+
+export type SideAnswer =
+  | { kind: "began" }
+  | { kind: "done"; value: unknown }
+  | {
+    kind: "refused";
+    code: ApiErrorCode;
+    message: string;
+    fix: string;
+    details: Record<string, unknown> | undefined;
+  }
+  /** It ran past its deadline and was ended. */
+  | { kind: "late" }
+  /** A fault of ours. `error` is its class: its message may quote the input (P1). */
+  | { kind: "broken"; error: string };
 
 interface Waiting {
   order: SideOrder;
@@ -26,10 +48,14 @@ export class SideThread {
   /** By stranger. */
   #waiting = new Turns<Waiting>();
   #current: Waiting | null = null;
-  #worker: Worker | null = null;
+  #worker: Thread<SideOrder> | null = null;
 
-  /** @param module the worker's file, which calls `serveSideWork`. @param jobMs the deadline of a job */
-  constructor(readonly module: URL, readonly timers: Timers, readonly jobMs = SIDE_WORK_MS) {}
+  /** @param start the host's. @param jobMs the deadline of a job */
+  constructor(
+    readonly start: StartThread<SideOrder, SideAnswer>,
+    readonly timers: Timers,
+    readonly jobMs = SIDE_WORK_MS,
+  ) {}
 
   run<In, Out>(job: SideJob<In, Out>, input: In, stranger: string): Promise<Out> {
     const { promise, resolve, reject } = Promise.withResolvers<unknown>();
@@ -58,18 +84,8 @@ export class SideThread {
     if (next === undefined) return;
     this.timers.cancel(next.timer);
     this.#current = next;
-    this.#worker ??= this.#start();
-    this.#worker.postMessage(next.order);
-  }
-
-  #start(): Worker {
-    const worker = new Worker(this.module, { type: "module", deno: { permissions: "none" } });
-    worker.onmessage = ({ data }: MessageEvent<SideAnswer>) => this.#answered(data);
-    worker.onerror = (event) => {
-      event.preventDefault(); // else it would end this process, too
-      this.#broke();
-    };
-    return worker;
+    this.#worker ??= this.start({ message: (answer) => this.#answered(answer), failed: () => this.#broke() });
+    this.#worker.post(next.order);
   }
 
   #answered(answer: SideAnswer): void {

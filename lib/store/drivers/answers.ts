@@ -10,7 +10,7 @@ import { MINUTE_MS, SECOND_MS } from "../../limits.ts";
 import { type Deadlined, Deadlines } from "../../runtime/deadlines.ts";
 import type { Timers } from "../../runtime/ports.ts";
 import type { CallKind } from "../kv.ts";
-import { StoreError } from "../store_fault.ts";
+import { isClosed, StoreError } from "../store_fault.ts";
 import type { Silence } from "./driver.ts";
 
 /** A connection can be dead without a sign, so after this long a call is given up. */
@@ -122,8 +122,7 @@ export const isMalformed = (error: unknown): boolean => statusOf(error) === 400;
  * finds malformed. The database may have been closed on purpose.
  */
 function remoteFault(error: unknown): unknown {
-  const known = [StoreError, TypeError, Deno.errors.BadResource];
-  if (known.some((kind) => error instanceof kind)) return error;
+  if (error instanceof StoreError || error instanceof TypeError || isClosed(error)) return error;
   if (isMalformed(error)) return new TypeError("The store refused the operation", { cause: error });
   return new StoreError("refused", { cause: error, status: statusOf(error) });
 }

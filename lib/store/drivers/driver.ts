@@ -1,6 +1,6 @@
 /**
- * What a kind of store is to the rest of the system. A new kind is a file beside this one and its line in
- * `list.ts`. Nobody outside this folder knows a driver by its name.
+ * What a kind of store is to the rest of the system. A new kind is a driver, and its line in the `Storage` of each
+ * host that can open it. Nobody else knows a driver by its name.
  */
 import type { Ids } from "../../ids.ts";
 import type { Random, Timers } from "../../runtime/ports.ts";

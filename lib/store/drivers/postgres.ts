@@ -3,6 +3,7 @@ import { MAX_CHECKS_PER_COMMIT, SECOND_MS } from "../../limits.ts";
 import { AddressError, addressOf, isPostgresUrl, shownAddress } from "../../postgres/address.ts";
 import { Connection, type ConnectionOptions } from "../../postgres/connection.ts";
 import { PG_FAULTS } from "../../postgres/faults.ts";
+import type { Sockets } from "../../postgres/sockets.ts";
 import type { StoreDriver, StorePorts } from "./driver.ts";
 import { overNetwork } from "./over_network.ts";
 import { Bells } from "./postgres/bells.ts";
@@ -18,7 +19,7 @@ import { prepare } from "./postgres/statements.ts";
 /** Connections of one instance. One more carries the bells. The second writer is there in case the first is cut off. */
 const READERS = 2, WRITERS = 2;
 
-export const postgres: StoreDriver = {
+export const postgresDriver = (sockets: Sockets): StoreDriver => ({
   name: "postgres",
   form: "a URL such as postgres://user:password@db.example.com:5432/database",
   can: {
@@ -43,7 +44,7 @@ export const postgres: StoreDriver = {
   },
   show: shownAddress,
   async open(url, ports) {
-    const database = await connect(url, ports), { kv, answers } = overNetwork(database, ports, true);
+    const database = await connect(url, ports, sockets), { kv, answers } = overNetwork(database, ports, true);
     const { time, readers, writers } = database.d, pools = { read: readers, write: writers };
     return {
       kv,
@@ -53,7 +54,7 @@ export const postgres: StoreDriver = {
     };
   },
   explain: (url, _, error) => explain(url, error),
-};
+});
 
 function whyAway({ fault }: Pool) {
   if (fault === null) return undefined;
@@ -61,11 +62,11 @@ function whyAway({ fault }: Pool) {
   return { reason: fault, words: `Its database ${what}. ${fix}` };
 }
 
-async function connect(url: string, storePorts: StorePorts): Promise<PgKv> {
+async function connect(url: string, storePorts: StorePorts, sockets: Sockets): Promise<PgKv> {
   const connections = new Set<Connection>();
   // The URL leads to another server, or soon will. Reads, too, must leave the old one.
   const demoted = () => connections.forEach((connection) => connection.close());
-  const ports = { ...storePorts, demoted };
+  const ports = { ...storePorts, sockets, demoted };
   const open = async (options?: ConnectionOptions) => {
     const connection = await Connection.open(url, ports, options);
     connections.add(connection);

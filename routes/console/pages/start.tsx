@@ -8,7 +8,7 @@ import { notFound } from "../../../lib/errors.ts";
 import type { AttemptId, TenantId } from "../../../lib/ids.ts";
 import { DEFAULT_OVERLAP_HOURS, MAX_URL_BYTES } from "../../../lib/limits.ts";
 import { takes } from "../../../lib/match.ts";
-import { fieldOf, FRAMEWORKS, type ReceiverFill, secretNameOf } from "../../../lib/receiver_code.ts";
+import { fieldOf, FRAMEWORKS, type ReceiverFill, secretNameOf } from "../../../clients/receiver_code.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { type Budget, makeBudgets } from "../../../lib/runtime/budget.ts";
 import { realClock, realTimers } from "../../../lib/runtime/ports.ts";
+import { cpuGuard } from "../../../runtimes/shared/cpu_guard.ts";
 import { MAX_STALL_MS, watchDeadlines } from "../../support/deadlines.ts";
 import { refused, withApi, world } from "../support.ts";
 import { COSTLY_BODIES, senderOf } from "./costly_bodies.ts";
@@ -32,7 +33,7 @@ for (const costly of COSTLY_BODIES) {
       if (costly.schema !== undefined) assert.match(answer.text, /takes too long/);
       else assert.ok(parser.longest <= MAX_PARSED_CHARS, `${parser.longest} characters were parsed at once`);
       for await (const _ of api.kv.list({ prefix: ["ev"] })) assert.fail("an event was stored");
-    }, { budgetOf: makeBudgets({ timers: realTimers, clock: realClock }) }),
+    }, { budgetOf: makeBudgets({ timers: realTimers, clock: realClock, cpu: cpuGuard }) }),
   );
 }
 

@@ -1,11 +1,12 @@
 /** A running console over an in-memory store with seeded data, and Chromium to look at it. */
 import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
 import { createKey } from "../../../actors/accounts/api_keys.ts";
-import { type Config, parseConfig } from "../../../lib/settings/config.ts";
+import type { Config } from "../../../lib/settings/config.ts";
 import { realIds, realNow, realRandom } from "../../../lib/runtime/ports.ts";
 import { permission } from "../../../lib/store/rows/control.ts";
 import { type Server, startServer } from "../../../main.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
+import { parseConfig } from "../../../runtimes/deno/config.ts";
 import { seed, type Seeded } from "../seed.ts";
 import { PATIENCE_MS, within } from "../../support/within.ts";
 

@@ -7,7 +7,6 @@ import { indexWrites } from "../../../lib/store/events/event_index.ts";
 import { eventWrites, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { writeAll } from "../../../lib/store/commit_batch.ts";
 import { makeJobs } from "../../../lib/store/jobs.ts";
-import { openStore } from "../../../lib/store/open_store.ts";
 import { realClock, realIds, realNow, realRandom, realTimers } from "../../../lib/runtime/ports.ts";
 import { buildEnvelope } from "../../../lib/envelope.ts";
 import type { EndpointId, EventId, EventKey, TenantId } from "../../../lib/ids.ts";
@@ -17,6 +16,8 @@ import { type DeliverItem, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { classifyResponse } from "../../../lib/http/outcome.ts";
 import { PIPELINE_DEFAULTS } from "../../../lib/settings/pipeline.ts";
+import { openStore } from "../../../runtimes/deno/store/storage.ts";
+import { cpuGuard } from "../../../runtimes/shared/cpu_guard.ts";
 import { allAttemptsOf } from "../../support/rows.ts";
 import { watch } from "../../support/watched_kv.ts";
 
@@ -119,6 +120,7 @@ export async function openBacklog(
       system = makeSystem({
         kv,
         ports: {
+          cpu: cpuGuard,
           now: realNow,
           clock: realClock,
           timers: realTimers,

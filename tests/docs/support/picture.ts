@@ -4,9 +4,10 @@
  */
 import { createKey } from "../../../actors/accounts/api_keys.ts";
 import { Pylota } from "../../../clients/js/index.js";
-import { type Config, parseConfig } from "../../../lib/settings/config.ts";
+import type { Config } from "../../../lib/settings/config.ts";
 import { permission } from "../../../lib/store/rows/control.ts";
 import { startServer } from "../../../main.ts";
+import { parseConfig } from "../../../runtimes/deno/config.ts";
 import { launch, signIn } from "../../console/browser/support.ts";
 import { eventually } from "../../support/within.ts";
 

@@ -1,5 +1,5 @@
-/** Starts the receivers of `lib/receiver_code.ts` in their real frameworks, as far as this machine has them. */
-import type { Framework } from "../../../lib/receiver_code.ts";
+/** Starts the receivers of `clients/receiver_code.ts` in their real frameworks, as far as this machine has them. */
+import type { Framework } from "../../../clients/receiver_code.ts";
 import { Process } from "../../process/support/process.ts";
 import { freePort } from "../../support/free_port.ts";
 import { PYTHON, succeeds } from "../../support/python.ts";

@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { makeGuardedHttp, permits } from "../../../lib/http/guarded_http.ts";
 import type { Dialer } from "../../../lib/runtime/ports.ts";
 import { realNow, realTimers } from "../../../lib/runtime/ports.ts";
-import { type ConfigError, parseConfig } from "../../../lib/settings/config.ts";
+import type { ConfigError } from "../../../lib/settings/config.ts";
+import { parseConfig } from "../../../runtimes/deno/config.ts";
 import { fc, runs } from "../../support/runs.ts";
 import { addressIsPublic, addressIsPublicOrIn } from "./second_guard.ts";
 

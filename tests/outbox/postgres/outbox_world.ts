@@ -2,11 +2,11 @@
 import { type OutboxState, Relay, type RelayDeps } from "../../../actors/outbox/relay/relay.ts";
 import { Connection } from "../../../lib/postgres/connection.ts";
 import sql from "../../../lib/postgres/outbox.sql" with { type: "text" };
-import { realClock, realRandom, realTimers } from "../../../lib/runtime/ports.ts";
 import { ratesOf } from "../../../lib/settings/rates.ts";
 import { loadEvents } from "../../../lib/store/events/event_store.ts";
 import { makeRelayedEvents } from "../../../actors/ingest/relayed_events.ts";
 import { limiterOf } from "../../../routes/app.ts";
+import { postgresPorts } from "../../../runtimes/deno/sockets.ts";
 import { type Api, withApi } from "../../api/support.ts";
 import { type PgOptions, PgServer, whyNoPostgres } from "../../support/postgres.ts";
 import { events } from "../../support/rows.ts";
@@ -73,7 +73,7 @@ class OutboxWorld implements World, AsyncDisposable {
   }
 
   async open(url = this.server.url()): Promise<Connection> {
-    const connection = await Connection.open(url, { timers: realTimers, random: realRandom });
+    const connection = await Connection.open(url, postgresPorts);
     this.#open.push(connection);
     return connection;
   }
@@ -82,7 +82,7 @@ class OutboxWorld implements World, AsyncDisposable {
     const relay = new Relay({
       url: this.server.url(),
       service: this.api.services.outboxes.service,
-      ports: { timers: realTimers, random: realRandom, clock: realClock },
+      ports: postgresPorts,
       send: this.send,
       tell: async (state) => void (this.#told = state),
       failed: (what, error, fault) =>

@@ -1,6 +1,7 @@
 /** A relay brings events from an application's transactions to the service, whatever becomes of servers and relays. */
 import assert from "node:assert/strict";
-import { realClock, realRandom, realTimers, type Timers } from "../../../lib/runtime/ports.ts";
+import { realTimers, type Timers } from "../../../lib/runtime/ports.ts";
+import { postgresPorts } from "../../../runtimes/deno/sockets.ts";
 import { PgBouncer, whyNoPgBouncer } from "../../support/pgbouncer.ts";
 import { eventually, within } from "../../support/within.ts";
 import { emit, outbox, postgres, type World } from "./outbox_world.ts";
@@ -202,7 +203,7 @@ Deno.test(
   postgres,
   outbox(async (w) => {
     const timers = new HeldTimers(5 * SECOND_MS);
-    w.relay({ ports: { timers, random: realRandom, clock: realClock } });
+    w.relay({ ports: { ...postgresPorts, timers } });
     await emit(await w.open(), "order-1", { n: 1 });
     await w.all(1);
     await eventually("its first turn is over", () => w.works.length > 0);
@@ -240,7 +241,7 @@ Deno.test(
     const soon: Timers = { ...realTimers, after: (ms, run) => realTimers.after(ms / 30, run) };
     const relay = w.relay({
       url: `postgres://pylota@127.0.0.1:${(proxy.addr as Deno.NetAddr).port}/postgres`,
-      ports: { timers: soon, random: realRandom, clock: realClock },
+      ports: { ...postgresPorts, timers: soon },
     });
     await eventually("it tries again after each silence", () => connections > steps);
     await emit(await w.open(), "order-1", { n: 1 });

@@ -1,9 +1,9 @@
 /** Turns of a relay: one at a time for each database, and what comes of a service that takes nothing. */
 import assert from "node:assert/strict";
+import { postgresPorts } from "../../../runtimes/deno/sockets.ts";
 import { eventually } from "../../support/within.ts";
 import { emit, outbox, postgres } from "./outbox_world.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import { realClock, realRandom } from "../../../lib/runtime/ports.ts";
 import { HeldTimers } from "./held_timers.ts";
 
 Deno.test(
@@ -74,7 +74,7 @@ Deno.test(
   postgres,
   outbox(async (w) => {
     const app = await w.open(), timers = new HeldTimers(SECOND_MS);
-    w.relay({ ports: { timers, random: realRandom, clock: realClock } });
+    w.relay({ ports: { ...postgresPorts, timers } });
     for (let n = 1; n <= 9; n++) {
       // Its other long timers are deadlines of 10 s and more.
       await eventually("it sleeps", () => timers.pending.some((ms) => ms <= 5 * SECOND_MS));

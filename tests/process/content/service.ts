@@ -1,9 +1,9 @@
 /** Runs the whole service in this process, with a receiver, and keeps everything it says. */
 import { createKey } from "../../../actors/accounts/api_keys.ts";
-import { parseConfig } from "../../../lib/settings/config.ts";
 import { realRandom } from "../../../lib/runtime/ports.ts";
 import { permission } from "../../../lib/store/rows/control.ts";
 import { startServer } from "../../../main.ts";
+import { parseConfig } from "../../../runtimes/deno/config.ts";
 import { within } from "../../support/within.ts";
 
 // deno-lint-ignore no-explicit-any

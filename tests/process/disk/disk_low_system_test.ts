@@ -1,6 +1,6 @@
 /** The disk of a store's file runs low: asked with the permissions of `deno task start`, on a disk of its own. */
 import assert from "node:assert/strict";
-import { diskOf } from "../../../lib/runtime/disk.ts";
+import { diskOf } from "../../../runtimes/deno/store/files.ts";
 import { eventually } from "../../support/within.ts";
 import { makeApi, TYPE } from "../support/api.ts";
 import { FIRST_KEY, makePlace, startService } from "../support/process.ts";

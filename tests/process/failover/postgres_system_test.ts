@@ -4,8 +4,8 @@
  */
 import assert from "node:assert/strict";
 import { Connection } from "../../../lib/postgres/connection.ts";
-import { realRandom, realTimers } from "../../../lib/runtime/ports.ts";
-import { openStore } from "../../../lib/store/open_store.ts";
+import { postgresPorts } from "../../../runtimes/deno/sockets.ts";
+import { openStore } from "../../../runtimes/deno/store/storage.ts";
 import { whyNoPostgres } from "../../support/postgres.ts";
 import { eventually } from "../../support/within.ts";
 import { makeApi } from "../support/api.ts";
@@ -87,7 +87,7 @@ Deno.test(
     const server = await sharedPostgres();
     const env = { ...SECRETS, PM_PORT: String(freePort()), PM_STORE: server.url(), PM_LOG: "warn" };
     await using service = await startService(env);
-    const admin = await Connection.open(server.url(), { timers: realTimers, random: realRandom });
+    const admin = await Connection.open(server.url(), postgresPorts);
     await admin.run(FILL_DISK);
     const says = /has no space left\.?\s+Make room on its disk/;
     const [doctor, start] = await Promise.all([

@@ -2,9 +2,10 @@
  * The service, with two paths that nobody else should have: `/loop` never returns, and `/hang` makes its stop hang. So does a store
  * that does not answer.
  */
-import { loadConfig } from "../../../lib/settings/config.ts";
 import { stopOnSignal } from "../../../lib/runtime/process_end.ts";
 import { startServer } from "../../../main.ts";
+import { loadConfig } from "../../../runtimes/deno/config.ts";
+import { denoProcess } from "../../../runtimes/deno/process.ts";
 
 let hangs = false;
 
@@ -20,4 +21,7 @@ const server = await startServer(loadConfig(), {
     return new Response();
   },
 });
-stopOnSignal({ ...server, stopMs: 100, stop: () => hangs ? new Promise(() => {}) : server.stop() });
+stopOnSignal(
+  { ...server, stopMs: 100, stop: () => hangs ? new Promise(() => {}) : server.stop() },
+  denoProcess,
+);

@@ -4,7 +4,7 @@
  */
 import { Connection, PgError } from "../../../lib/postgres/connection.ts";
 import outbox from "../../../lib/postgres/outbox.sql" with { type: "text" };
-import { realRandom, realTimers } from "../../../lib/runtime/ports.ts";
+import { postgresPorts } from "../../../runtimes/deno/sockets.ts";
 import { pause, within } from "../../support/within.ts";
 
 const CONNECTIONS = 16, OWNERS = 200, TENANTS = 8, AGAIN_MS = 50;
@@ -26,7 +26,7 @@ export interface Change {
 
 const below = (count: number): number => Math.floor(Math.random() * count);
 const oneIn = (count: number): boolean => below(count) === 0;
-const open = (url: string) => Connection.open(url, { timers: realTimers, random: realRandom });
+const open = (url: string) => Connection.open(url, postgresPorts);
 
 export class Emitter implements AsyncDisposable {
   /** Events whose commit was answered. Others may have committed, too. */

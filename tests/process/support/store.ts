@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
-import { openStore } from "../../../lib/store/open_store.ts";
+import { openStore } from "../../../runtimes/deno/store/storage.ts";
 import { allAttemptsOf } from "../../support/rows.ts";
 
 /** D1: at most one row for (endpoint, event, attempt). Answers how many rows there are. */

@@ -1,4 +1,4 @@
-import { serveSideWork } from "../../../lib/runtime/workers/serve_side_work.ts";
+import { serveSideWork } from "../../../runtimes/deno/threads/serve_side_work.ts";
 import { all } from "./jobs.ts";
 
 serveSideWork(all);

@@ -4,7 +4,7 @@
  */
 import { SEALED_COLUMNS, secretAad } from "../../../actors/delivery/endpoints/secrets.ts";
 import type { Settings } from "../../../lib/settings/config.ts";
-import { makeResolver } from "../../../lib/http/resolver.ts";
+import { makeResolver } from "../../../runtimes/deno/resolver.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";
 import { type Sealer, SealError } from "../../../lib/runtime/seal.ts";
 import type { Kv } from "../../../lib/store/kv.ts";

@@ -1,10 +1,10 @@
 /** What the doctor says of room: on the disk, and in the quotas of tenants. */
 import { DISK_WARNING_SHARE, QUOTA_WARNING_SHARE } from "../../../lib/limits.ts";
-import { diskOf } from "../../../lib/runtime/disk.ts";
 import { totalOf } from "../../../lib/store/events/usage.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { byteSize } from "../../../lib/text.ts";
+import { diskOf } from "../../../runtimes/deno/store/files.ts";
 import { type Finding, ok, warning } from "./finding.ts";
 
 /** So many tenants are named. */

@@ -17,6 +17,7 @@ import { type PgFault, pgFaultOf } from "../../../postgres/faults.ts";
 import { Deadlines } from "../../../runtime/deadlines.ts";
 import type { Timers } from "../../../runtime/ports.ts";
 import { pause } from "../../../runtime/waits.ts";
+import { BadResource } from "../../store_fault.ts";
 import { READ_ONLY, STATEMENT_MS } from "./statements.ts";
 
 const AGAIN_MS = SECOND_MS / 4;
@@ -86,7 +87,7 @@ export class Session {
     this.#calls++;
     try {
       for (;;) {
-        if (this.#closed) throw new Deno.errors.BadResource("Bad resource ID");
+        if (this.#closed) throw new BadResource();
         if (this.#connection === null) await this.#connecting;
         else {
           const connection = this.#connection;

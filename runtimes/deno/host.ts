@@ -1,0 +1,50 @@
+/** Deno as a host of the service: on a machine of its own, or on Deno Deploy. */
+import { DEPLOY_STAY_MS, DEPLOY_STOP_MS, SECOND_MS } from "../../lib/limits.ts";
+import { realClock, realNow, realRandom, realTimers } from "../../lib/runtime/ports.ts";
+import { exporting } from "../../lib/runtime/spans.ts";
+import { GRACEFUL_STOP, type ProcessHost } from "../../service/host.ts";
+import { cpuGuard } from "../shared/cpu_guard.ts";
+import { makeDialer } from "../shared/dialer/dialer.ts";
+import { serveWithNode } from "../shared/server/http_server.ts";
+import { hosting, readEnv } from "./config.ts";
+import { startTls } from "./dialer_tls.ts";
+import { cron, denoProcess } from "./process.ts";
+import { makeResolver } from "./resolver.ts";
+import { serveWithDeno } from "./serve.ts";
+import { sockets } from "./sockets.ts";
+import { threads } from "./threads/threads.ts";
+
+export function denoHost({ onDeploy = false }: { onDeploy?: boolean } = {}): ProcessHost {
+  const onMachine: ProcessHost = {
+    ...hosting,
+    now: realNow,
+    clock: realClock,
+    timers: realTimers,
+    random: realRandom,
+    resolver: makeResolver({ resolveDns: Deno.resolveDns, timers: realTimers }),
+    serve: serveWithNode,
+    pinnedDialer: (options) => makeDialer({ ...options, fallbackTls: startTls }),
+    fetch,
+    sockets,
+    cpu: cpuGuard,
+    threads,
+    // The exporter of logs takes what goes through `console`, each call as one entry.
+    stdout: exporting() ? null : Deno.stdout,
+    lifetime: { backgroundTimers: true },
+    stopTimes: GRACEFUL_STOP,
+    env: readEnv,
+    process: denoProcess,
+    cron,
+  };
+  return onDeploy ? { ...onMachine, ...ON_DEPLOY } : onMachine;
+}
+
+/** What differs on Deno Deploy. It stops an instance soon after its last request, and gives it 5 s to end. */
+const ON_DEPLOY: Partial<ProcessHost> = {
+  serve: serveWithDeno,
+  threads: null,
+  stdout: null, // it takes what goes through `console`, too
+  lifetime: { backgroundTimers: false, maxSweepMs: DEPLOY_STAY_MS },
+  stopTimes: { stopMs: DEPLOY_STOP_MS, requestsMs: SECOND_MS / 2, closeMs: SECOND_MS / 2 },
+  process: { ...denoProcess, startWatchdog: null }, // the platform ends and starts the process
+};

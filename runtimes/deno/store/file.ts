@@ -1,0 +1,59 @@
+/** A Deno KV file on this machine. Several processes may share it. */
+import { dirname } from "node:path";
+import { MAX_CHECKS_PER_COMMIT, SECOND_MS } from "../../../lib/limits.ts";
+import { patient } from "../../../lib/store/patience.ts";
+import { FOLDER_MODE, makePrivate, PRIVATE_MODE } from "./files.ts";
+import type { Heartbeats, StoreDriver } from "../../../lib/store/drivers/driver.ts";
+
+/** Nothing but the file's fsync stands between them, so a dead process is found within seconds. */
+export const IN_PROCESS: Heartbeats = { everyMs: SECOND_MS, deadAfterMs: 5 * SECOND_MS };
+
+export const file: StoreDriver = {
+  name: "file",
+  form: "a file",
+  // A file takes one commit at a time.
+  can: { commitsInFlight: 1, queue: true, lasting: true, file: true, jobShards: 8, heartbeats: IN_PROCESS },
+  takes: () => true,
+  fault: () => null,
+  show: (path) => path,
+  async open(path, { timers }) {
+    Deno.mkdirSync(dirname(path), { recursive: true, mode: FOLDER_MODE });
+    await makeFile(path);
+    const kv = await Deno.openKv(path);
+    const reader = await Deno.openKv(path).catch((error) => (kv.close(), Promise.reject(error)));
+    for (const beside of ["", "-wal", "-shm"]) await makePrivate(path + beside);
+    return { kv: readApart(patient(kv, timers), reader), checks: MAX_CHECKS_PER_COMMIT };
+  },
+  explain: (path, reason) =>
+    `Cannot open the store file ${path}: ${reason}. Check that it is a Deno KV file in a folder ` +
+    "this user may write to, and that the process was started with --allow-read and --allow-write for it.",
+};
+
+/**
+ * A new file is private from its first byte on, and SQLite makes the files beside it like it. One that is there is not
+ * opened here: closing it would end the locks that this process has on it.
+ */
+async function makeFile(path: string): Promise<void> {
+  try {
+    (await Deno.open(path, { write: true, createNew: true, mode: PRIVATE_MODE })).close();
+  } catch (error) {
+    if (!(error instanceof Deno.errors.AlreadyExists)) throw error;
+  }
+}
+
+/**
+ * Gives reads a connection of their own. A connection does one thing at a time, so a read would wait for the
+ * commits before it, fsync included. On its own connection it waits for none and still sees every commit that
+ * was answered.
+ */
+function readApart(kv: Deno.Kv, reader: Deno.Kv): Deno.Kv {
+  kv.get = reader.get.bind(reader);
+  kv.getMany = reader.getMany.bind(reader);
+  kv.list = reader.list.bind(reader);
+  const close = kv.close.bind(kv);
+  kv.close = () => {
+    reader.close();
+    close();
+  };
+  return kv;
+}

@@ -1,0 +1,48 @@
+/**
+ * The thread that ends a process which cannot end itself. It has no permissions, and needs none to kill its own process.
+ *
+ * It kills the process when
+ * - the event loop has stood still for `STUCK_MS`;
+ * - SIGTERM or SIGINT came `STOP_KILL_MS` ago. A stuck event loop does not hear them, this thread does;
+ * - it was told to, and the time is over.
+ *
+ * It imports little, for it takes memory from every process. So it has the clock and timers from the platform itself.
+ */
+import { BEAT_MS, STOP_KILL_MS, STUCK_MS } from "../../../lib/limits.ts";
+import { makeLog } from "../../../lib/runtime/log.ts";
+import type { WatchdogMessage } from "./watchdog.ts";
+
+const log = makeLog("error", Date.now, console.error);
+
+globalThis.addEventListener("message", (event) => {
+  const message: WatchdogMessage = (event as MessageEvent).data;
+  if ("killInMs" in message) return killLater(message.killInMs);
+  for (const signal of ["SIGINT", "SIGTERM"] as const) {
+    Deno.addSignalListener(signal, () => killLater(STOP_KILL_MS));
+  }
+  look(message.beats, -1, 0);
+});
+
+/**
+ * Counts the looks at which the event loop had not moved. They are this thread's own, so a process that was stopped and continued,
+ * or a machine that slept, is not taken for a stuck one.
+ */
+function look(beats: Int32Array, before: number, still: number): void {
+  const beat = Atomics.load(beats, 0);
+  const now = beat === before ? still + 1 : 0;
+  if (now * BEAT_MS >= STUCK_MS) kill("event_loop_stuck", STUCK_MS);
+  setTimeout(look, BEAT_MS, beats, beat, now);
+}
+
+const killLater = (ms: number): void => void setTimeout(kill, ms, "end_overdue", ms);
+
+function kill(why: string, ms: number): void {
+  log.error(why, { ms });
+  Deno.kill(Deno.pid, "SIGKILL");
+  // The first process of a container cannot be killed from inside. V8 ends it when an array grows too large.
+  const crash: number[] = [];
+  for (;;) {
+    crash.length = crash.length * 2 + 1_000;
+    crash.fill(0);
+  }
+}

@@ -1,0 +1,75 @@
+/**
+ * Connections to a judged address and nowhere else (D3): the look-up is answered with it, while the URL's name stays in SNI and in the
+ * certificate check.
+ *
+ * undici's own connector makes them, with `node:net` and `node:tls`. On Deno Deploy `node:tls` is reported to fail where Deno's own TLS does not:
+ * the far side sends an alert, or the certificate of another host. After such a fault the connection is made once more, with the host's `fallbackTls`.
+ * No request has been sent by then.
+ */
+import type { LookupFunction, Socket } from "node:net";
+import { buildConnector } from "undici";
+import { classifyCode } from "../../../lib/http/outcome.ts";
+import { CONNECT_TIMEOUT_MS } from "../../../lib/limits.ts";
+
+/** Like undici's connector. `told` hears when it begins, and when TCP is there. */
+export type Connector = (
+  target: buildConnector.Options,
+  done: buildConnector.Callback,
+  told?: (step: "begun" | "tcp") => void,
+) => void;
+
+export interface TlsOptions {
+  /** PEM of a private certificate authority to trust instead of the platform's. */
+  ca?: string;
+  /** Connects to `address` with another implementation of TLS. Absent: the runtime has one alone. */
+  fallbackTls?(url: URL, address: string, ca?: string): Promise<Socket>;
+}
+
+export function makeConnector(url: URL, address: string, { ca, fallbackTls }: TlsOptions): Connector {
+  const connect = buildConnector({
+    lookup: pinnedLookup(url.hostname, address),
+    timeout: CONNECT_TIMEOUT_MS,
+    rejectUnauthorized: true, // said aloud: NODE_TLS_REJECT_UNAUTHORIZED must not turn it off
+    autoSelectFamily: false,
+    ...(ca === undefined ? {} : { ca }),
+  });
+  return (target, done, told) => {
+    told?.("begun");
+    // It returns the socket, though its type does not say so.
+    const opening = connect(target, (...[error, socket]) => {
+      if (error === null) done(null, socket);
+      else if (fallbackTls === undefined || !mayBeOurs(error)) done(error, null);
+      else fallbackTls(url, address, ca).then((own) => done(null, own), () => done(error, null));
+    }) as unknown as Socket;
+    if (told) opening.once("connect", () => told("tcp"));
+  };
+}
+
+/** Not a verdict on the certificate itself (`CERT_HAS_EXPIRED`, `DEPTH_ZERO_SELF_SIGNED_CERT`): that one stands. */
+const mayBeOurs = (error: Error & { code?: unknown }): boolean => /^ERR_(SSL|TLS)_/.test(String(error.code));
+
+/** For `Dialer.tlsFails`. */
+export function tlsFails(url: URL, address: string, options: TlsOptions): Promise<boolean> {
+  const { hostname, host, protocol, port } = url;
+  return new Promise((answer) =>
+    makeConnector(url, address, options)({ hostname, host, protocol, port }, (error, socket) => {
+      socket?.destroy();
+      const code = String((error as { code?: unknown } | null)?.code);
+      answer(classifyCode(code) === "tls" && !PRIVATE_AUTHORITY.test(code));
+    })
+  );
+}
+
+const PRIVATE_AUTHORITY = /SELF_SIGNED|^UNABLE_TO_/;
+
+/** Answers with the judged address; calls back later and never throws, as node:net expects of a look-up. */
+export function pinnedLookup(judgedHost: string, address: string): LookupFunction {
+  const family = address.includes(":") ? 6 : 4;
+  return (host, options, done) =>
+    queueMicrotask(() => {
+      if (host !== judgedHost) {
+        done(Object.assign(new Error("not the judged host"), { code: "ssrf_blocked" }), "");
+      } else if (options.all) done(null, [{ address, family }]);
+      else done(null, address, family);
+    });
+}

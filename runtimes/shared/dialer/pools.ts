@@ -1,0 +1,158 @@
+/**
+ * Keep-alive connections, pooled by origin AND judged address: a socket of a pool leads to that address and nowhere else
+ * (D3), while the name stays in SNI, in `Host` and in the certificate check. Least recently used pools make room.
+ *
+ * A pool hands out whole connections, an undici `Client` each, for one request at a time, instead of using undici's `Pool`: a `Pool` without a cap opens
+ * a second connection while the first is a tick away from being free, and one with a cap queues an attempt behind others
+ * while its deadline runs. How many connections are open is bounded by the attempts in flight.
+ */
+import { Entrance } from "../../../lib/runtime/fair/entrance.ts";
+import type { Timers } from "../../../lib/runtime/ports.ts";
+import { Connection } from "./dialer_connection.ts";
+import { type Connector, makeConnector, type TlsOptions } from "./dialer_connect.ts";
+import { literalOf } from "../../../lib/http/ssrf/url.ts";
+import { MAX_POOLS, POOL_IDLE_MS } from "../../../lib/limits.ts";
+
+export interface PoolOptions extends TlsOptions {
+  timers: Timers;
+  /** Monotonic ms. */
+  clock: () => number;
+  /** The guard's word on (URL, address): asked again when a pool is made, whoever calls. */
+  permits: (url: URL, address: string) => boolean;
+  maxPools?: number;
+}
+
+/** Connections that are opened in one round of the event loop. Each costs up to half a millisecond (L1). */
+const OPEN_IN_A_ROUND = 4;
+
+/** The connections to one judged address of one origin. */
+export class AddressPool {
+  usedAt = 0;
+  readonly #connector: Connector;
+  readonly #idle: Connection[] = [];
+  readonly #busy = new Set<Connection>();
+  #retired = false;
+
+  constructor(
+    readonly url: URL,
+    readonly address: string,
+    readonly options: Pick<PoolOptions, keyof TlsOptions | "clock">,
+    entrance: Entrance,
+  ) {
+    const connect = makeConnector(url, address, options);
+    this.#connector = (target, done, told) =>
+      void entrance.pass(partsOf(url).origin).then(() => connect(target, done, told));
+  }
+
+  /** The one used last, which is the most likely to be alive, or a new one. */
+  take(): Connection {
+    const connection = this.#idle.pop() ??
+      new Connection(partsOf(this.url).origin, this.#connector, this.options.clock);
+    connection.renew();
+    this.#busy.add(connection);
+    return connection;
+  }
+
+  /** Takes a connection back. After anything but a complete answer (`clean`) it is not used again. */
+  release(connection: Connection, clean: boolean): void {
+    this.#busy.delete(connection);
+    if (clean && !this.#retired) this.#idle.push(connection);
+    else queueMicrotask(() => drop(connection)); // undici is still at work on it when it reports an error
+  }
+
+  /** Closes idle connections now and busy ones when they are done. */
+  retire(): void {
+    this.#retired = true;
+    for (const connection of this.#idle.splice(0)) drop(connection);
+  }
+
+  async destroy(): Promise<void> {
+    this.#retired = true;
+    await Promise.all([...this.#idle.splice(0), ...this.#busy].map((connection) => connection.destroy()));
+  }
+
+  get isBusy(): boolean {
+    return this.#busy.size > 0;
+  }
+}
+
+const parts = new WeakMap<URL, { origin: string; path: string }>();
+
+/** What a request needs of a URL. A `URL` cuts its text anew each time it is asked, and the same few are asked all the time. */
+export function partsOf(url: URL): { origin: string; path: string } {
+  let known = parts.get(url);
+  if (known === undefined) {
+    known = { origin: url.origin, path: url.pathname + url.search };
+    parts.set(url, known);
+  }
+  return known;
+}
+
+export class Pools {
+  readonly #pools = new Map<string, AddressPool>(); // in order of use
+  readonly #retired = new Set<AddressPool>();
+  readonly #entrance: Entrance;
+  #sweptAt: number;
+
+  constructor(readonly options: PoolOptions) {
+    this.#entrance = new Entrance(options.timers, OPEN_IN_A_ROUND);
+    this.#sweptAt = options.clock();
+  }
+
+  get size(): number {
+    return this.#pools.size;
+  }
+
+  /** The pool to this address for this URL's origin, or null when the guard does not permit it. `now` on `clock`. */
+  get(url: URL, address: string, now: number): AddressPool | null {
+    const key = `${partsOf(url).origin} ${address}`;
+    let pool = this.#pools.get(key);
+    if (pool) this.#pools.delete(key);
+    else {
+      if (!this.#permitted(url, address)) return null;
+      pool = new AddressPool(url, address, this.options, this.#entrance);
+    }
+    pool.usedAt = now;
+    this.#pools.set(key, pool);
+    if (this.#pools.size > (this.options.maxPools ?? MAX_POOLS)) this.#retireOldest();
+    if (now - this.#sweptAt > POOL_IDLE_MS) this.#sweep(now);
+    return pool;
+  }
+
+  /** Ends every socket now. */
+  async destroy(): Promise<void> {
+    const pools = [...this.#retired, ...this.#pools.values()];
+    this.#pools.clear();
+    this.#retired.clear();
+    await Promise.all(pools.map((pool) => pool.destroy()));
+  }
+
+  /** For an IP literal the look-up hook never runs, so the literal itself must be the judged address. */
+  #permitted(url: URL, address: string): boolean {
+    const literal = literalOf(url.hostname);
+    return (literal === null || literal === address) && this.options.permits(url, address);
+  }
+
+  #retireOldest(): void {
+    for (const key of this.#pools.keys()) return this.#retire(key);
+  }
+
+  #sweep(now: number): void {
+    this.#sweptAt = now;
+    for (const pool of this.#retired) if (!pool.isBusy) this.#retired.delete(pool);
+    for (const [key, pool] of this.#pools) {
+      if (now - pool.usedAt <= POOL_IDLE_MS) break;
+      this.#retire(key);
+    }
+  }
+
+  #retire(key: string): void {
+    const pool = this.#pools.get(key)!;
+    this.#pools.delete(key);
+    pool.retire();
+    if (pool.isBusy) this.#retired.add(pool); // so that `destroy` finds its sockets
+  }
+}
+
+/** A connection that fails to be destroyed holds no socket any more. */
+const drop = (connection: Connection): void => void connection.destroy().catch(() => {});

@@ -1,0 +1,235 @@
+/**
+ * The HTTP server where no platform stands in front: Node's, for it has deadlines for heads and bodies, which
+ * Deno's own lacks. What is added here keeps a client from holding more than it should:
+ *
+ * - seats for connections, and for requests that a proxy passes on (`lib/listen/seats.ts`);
+ * - a deadline for taking an answer, piece by piece;
+ * - the requests of one connection run one after the other;
+ * - few pieces of long bodies are read in one round of the event loop, and clients take turns (F1);
+ * - a body that nobody wants is not invited, and not listened to for long.
+ */
+import { closeSync, openSync } from "node:fs";
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { AddressInfo, Socket } from "node:net";
+import { CONNECTION_LIMITS, MAX_PIPELINED } from "../../../lib/limits.ts";
+import type { Listening, ListenOptions } from "../../../lib/listen/listen.ts";
+import { Entrance } from "../../../lib/runtime/fair/entrance.ts";
+import type { TimerId } from "../../../lib/runtime/ports.ts";
+import { type Client, clientBehind, isProxy, networkOf } from "../../../lib/listen/client.ts";
+import { discard, requestOf, send } from "./messages.ts";
+import { type Seat, Seats } from "../../../lib/listen/seats.ts";
+
+export interface HttpServerOptions extends ListenOptions {
+  limits?: typeof CONNECTION_LIMITS;
+}
+
+interface Connection {
+  readonly socket: Socket;
+  readonly address: string;
+  readonly proxy: boolean;
+  readonly seat: Seat;
+  /** Requests that came and are not answered. */
+  open: number;
+  /** Resolves when the last of them is answered. */
+  last: Promise<void>;
+  /** Since when the client has taken nothing of what is sent to it; null while nothing is. */
+  sendingSince: number | null;
+}
+
+/**
+ * Deno's server takes no connection any more, without a word, once the process could open no file for one. So a look at
+ * each so many connections keeps some files free. If they ran out all the same, it listens anew.
+ */
+const FILES_STEP = 128;
+const SPARE_FILES = 256;
+/** Pieces of long bodies that are read in one round of the event loop (L1). All clients together may send some 60 MB a second. */
+const READ_IN_A_ROUND = 2;
+
+/** The `Serve` of a host that has `node:http`. */
+export async function serveWithNode(options: ListenOptions): Promise<Listening> {
+  const server = new HttpServer(options);
+  const port = await server.listen();
+  return { port, close: () => server.close(), end: () => server.end() };
+}
+
+export class HttpServer {
+  readonly #server: Server;
+  readonly #connections = new Map<Socket, Connection>();
+  readonly #seats: Seats;
+  /** Requests under way that came through a proxy. */
+  readonly #passedOn: Seats;
+  readonly #pieces: Entrance;
+  readonly #limits: typeof CONNECTION_LIMITS;
+  #look: TimerId | null = null;
+  #closing = false;
+  /** With so many connections it is time to look whether there are files for more. */
+  #lookAt = FILES_STEP;
+  /** There were too few files since it began to listen. */
+  #starved = false;
+
+  constructor(readonly o: HttpServerOptions) {
+    const limits = this.#limits = o.limits ?? CONNECTION_LIMITS;
+    this.#seats = new Seats(limits.connections, limits.connectionsPerClient);
+    this.#passedOn = new Seats(limits.connections, limits.connectionsPerClient);
+    this.#pieces = new Entrance(o.timers, READ_IN_A_ROUND);
+    const deadlines = {
+      headersTimeout: limits.headMs,
+      requestTimeout: limits.requestMs,
+      keepAliveTimeout: limits.idleMs,
+      connectionsCheckingInterval: limits.lookEveryMs,
+    };
+    this.#server = createServer(deadlines, (req, res) => void this.#request(req, res, false));
+    this.#server.on("checkContinue", (req, res) => void this.#request(req, res, true));
+    this.#server.on("connection", (socket: Socket) => this.#connect(socket));
+  }
+
+  /** @returns the port. Rejects when the address cannot be listened on. */
+  async listen(): Promise<number> {
+    const listening = Promise.withResolvers<void>();
+    this.#server.once("error", listening.reject);
+    this.#server.listen(this.o.port, this.o.host, listening.resolve);
+    await listening.promise;
+    this.#server.on("error", this.o.failed); // a connection that cannot be taken, for want of file descriptors
+    this.#watch();
+    return (this.#server.address() as AddressInfo).port;
+  }
+
+  /** Takes no new connection, and ends those without a request. Resolves when the rest is answered. */
+  async close(): Promise<void> {
+    this.#closing = true;
+    const closed = Promise.withResolvers<void>();
+    this.#server.close(() => closed.resolve());
+    for (const { socket, open } of this.#connections.values()) if (open === 0) socket.destroy();
+    await closed.promise;
+  }
+
+  /** Cuts off who is left. */
+  end(): void {
+    if (this.#look !== null) this.o.timers.cancel(this.#look);
+    for (const socket of this.#connections.keys()) socket.destroy();
+  }
+
+  #connect(socket: Socket): void {
+    if (this.#connections.size >= this.#lookAt) {
+      this.#lookAt += FILES_STEP;
+      if (!canOpen(SPARE_FILES)) {
+        this.#seats.most = this.#connections.size;
+        this.#starved = true;
+      }
+    }
+    const address = socket.remoteAddress ?? "";
+    const proxy = isProxy(address, this.o.proxies);
+    const seat = this.#seats.take(proxy ? null : networkOf(address), () => socket.destroy());
+    if (seat === null) return void socket.destroy();
+    const last = Promise.resolve();
+    this.#connections.set(socket, { socket, address, proxy, seat, open: 0, last, sendingSince: null });
+    socket.once("close", () => {
+      seat.leave();
+      this.#connections.delete(socket);
+    });
+  }
+
+  async #request(req: IncomingMessage, res: ServerResponse, invites: boolean): Promise<void> {
+    const connection = this.#connections.get(req.socket);
+    if (connection === undefined || connection.open >= MAX_PIPELINED) return void req.socket.destroy();
+    const before = connection.open++ > 0 ? connection.last : null;
+    const answered = Promise.withResolvers<void>();
+    connection.last = answered.promise;
+    connection.seat.busy();
+    res.once("close", () => {
+      this.#answered(connection, req);
+      answered.resolve();
+    });
+    if (before !== null) await before;
+    if (!req.socket.writable) return; // the answer before was the last one
+    await this.#answer(connection, req, res, invites).catch((error) => {
+      this.o.failed(error);
+      req.socket.destroy();
+    });
+  }
+
+  async #answer(
+    connection: Connection,
+    req: IncomingMessage,
+    res: ServerResponse,
+    invites: boolean,
+  ): Promise<void> {
+    const refuse = (status: 400 | 429) =>
+      send(res, this.o.refuse(status, req.method!), { last: true, taken() {} });
+    const client = this.#clientOf(connection, req, res);
+    if (client === null) return await refuse(429);
+    const invite = () => {
+      if (invites) res.writeContinue();
+      invites = false;
+    };
+    const turn = () => this.#pieces.pass(client.address);
+    const request = await requestOf(req, { secure: client.secure, invite, turn });
+    if (request === null) return await refuse(400);
+    const response = await this.o.answer(request, client);
+    const taken = () => void (connection.sendingSince = this.o.clock());
+    taken();
+    // A client that was not invited may leave the body out, and nobody could tell where its next request begins.
+    await send(res, response, { last: this.#closing || invites, taken });
+  }
+
+  /** Who sent a request. Null when a proxy has passed on too many for the same client. */
+  #clientOf({ address, proxy }: Connection, req: IncomingMessage, res: ServerResponse): Client | null {
+    if (!proxy) return { address, secure: false };
+    const header = (name: string) => String(req.headers[name] ?? "");
+    const client = clientBehind(address, header, this.o.proxies);
+    const seat = this.#passedOn.take(networkOf(client.address), () => {});
+    if (seat === null) return null;
+    seat.busy();
+    res.once("close", seat.leave);
+    return client;
+  }
+
+  #answered(connection: Connection, req: IncomingMessage): void {
+    const { socket, seat } = connection;
+    connection.open--;
+    connection.sendingSince = null;
+    if (connection.open === 0) {
+      seat.idle();
+      if (this.#closing) socket.destroySoon();
+    }
+    if (req.complete || socket.destroyed) return;
+    // Who still sends would not see the answer if the connection broke now, and may send his next request here.
+    discard(req, () => this.#pieces.pass(connection.address));
+    this.o.timers.after(this.#limits.lingerMs, () => void (req.complete || socket.destroy()));
+  }
+
+  #listenAnew(): void {
+    const { port } = this.#server.address() as AddressInfo;
+    this.#starved = false;
+    this.#lookAt = this.#connections.size + FILES_STEP;
+    this.#seats.most = this.#limits.connections;
+    this.#server.close();
+    this.#server.listen(port, this.o.host);
+  }
+
+  /** Ends connections whose client does not take its answer. */
+  #watch(): void {
+    this.#look = this.o.timers.after(this.#limits.lookEveryMs, () => {
+      const late = this.o.clock() - this.#limits.pieceMs;
+      for (const { socket, sendingSince } of this.#connections.values()) {
+        if (sendingSince !== null && sendingSince < late) socket.destroy();
+      }
+      if (!canOpen(1)) this.#starved = true;
+      else if (this.#starved && !this.#closing && canOpen(FILES_STEP)) this.#listenAnew();
+      this.#watch();
+    });
+  }
+}
+
+/** Whether the process can open so many more files now. */
+function canOpen(files: number): boolean {
+  const opened: number[] = [];
+  try {
+    while (opened.length < files) opened.push(openSync("/dev/null", "r"));
+    return true;
+  } catch (error) {
+    return (error as { code?: string }).code !== "EMFILE"; // elsewhere there is no such file
+  } finally {
+    for (const file of opened) closeSync(file);
+  }
+}

@@ -1,0 +1,148 @@
+/** Node's request as a `Request`, and a `Response` as Node's answer. */
+import { Buffer } from "node:buffer";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { ANSWER_PIECE_BYTES } from "../../../lib/limits.ts";
+
+/**
+ * Routes go by the path alone. No URL has the host that the client named, so that nothing is made from it by
+ * mistake.
+ */
+const HOST = "service.invalid";
+/** So much of a body is read at once. */
+const PIECE_BYTES = 65_536;
+
+export interface Receiving {
+  /** The client spoke TLS. */
+  secure: boolean;
+  /** Tells the client to send its body. Called when the body is first read. */
+  invite(): void;
+  /** Resolves when another piece of a long body may be read. */
+  turn(): Promise<void>;
+}
+
+/**
+ * `/v1/tenants/../webhooks` would be read as `/v1/webhooks`. Whoever sends it has put an id into the path that somebody
+ * else chose, and means another thing.
+ */
+const LEADS_ELSEWHERE = /^[^?]*(\\|\/(\.|%2e){1,2}([/?]|$))/i;
+
+/** @returns null when no `Request` can be like this one, as with the method TRACE */
+export async function requestOf(
+  req: IncomingMessage,
+  { secure, ...receiving }: Receiving,
+): Promise<Request | null> {
+  const headers: [string, string][] = [], { method = "GET", rawHeaders } = req;
+  if (LEADS_ELSEWHERE.test(req.url!)) return null;
+  for (let i = 0; i < rawHeaders.length; i += 2) headers.push([rawHeaders[i]!, rawHeaders[i + 1]!]);
+  const url = `${secure ? "https" : "http"}://${HOST}${targetOf(req.url!)}`;
+  try {
+    if (method === "GET" || method === "HEAD" || !hasBody(req)) return new Request(url, { method, headers });
+    await null; // now all is parsed that came with the head
+    if (req.complete) return new Request(url, { method, headers, body: wholeOf(req) });
+    // `duplex` is what the standard demands with a stream.
+    const init = { method, headers, body: bodyOf(req, receiving), duplex: "half" };
+    return new Request(url, init);
+  } catch {
+    return null;
+  }
+}
+
+const hasBody = ({ headers }: IncomingMessage): boolean =>
+  headers["transfer-encoding"] !== undefined || Number(headers["content-length"] ?? 0) > 0;
+
+/** A body that is all there. `read` returns one piece of it, as it came from the socket. */
+function wholeOf(req: IncomingMessage): Uint8Array<ArrayBuffer> {
+  const pieces: Uint8Array<ArrayBuffer>[] = [];
+  for (let piece; (piece = req.read()) !== null;) pieces.push(piece);
+  return pieces.length === 1 ? pieces[0]! : Buffer.concat(pieces);
+}
+
+/** Path and query of a request's target. `http://any.host/path?query` is one, too. */
+function targetOf(target: string): string {
+  if (target.startsWith("/")) return target;
+  const url = URL.parse(target);
+  return url === null ? `/${target}` : url.pathname + url.search;
+}
+
+/** Reads a piece from the socket when the stream's reader wants more. */
+function bodyOf(
+  req: IncomingMessage,
+  { invite, turn }: Omit<Receiving, "secure">,
+): ReadableStream<Uint8Array> {
+  /** Of this piece. */
+  let read = 0;
+  let wanted = true;
+  return new ReadableStream<Uint8Array>({
+    start(controller) {
+      req.on("data", (chunk: Uint8Array) => {
+        controller.enqueue(chunk);
+        read += chunk.length;
+        if (read >= PIECE_BYTES) req.pause();
+      });
+      req.on("end", () => controller.close());
+      req.on("error", (error) => controller.error(error));
+      req.pause();
+    },
+    async pull() {
+      invite();
+      if (read >= PIECE_BYTES) {
+        await turn();
+        read = 0;
+      }
+      if (wanted) req.resume();
+    },
+    cancel() {
+      wanted = false;
+      req.removeAllListeners("data").removeAllListeners("end");
+    },
+  }, { highWaterMark: 0 });
+}
+
+/** Throws away what is left of a body, as slowly as others are read. */
+export function discard(req: IncomingMessage, turn: Receiving["turn"]): void {
+  let read = 0;
+  req.removeAllListeners("data").on("data", (chunk: Uint8Array) => {
+    read += chunk.length;
+    if (read < PIECE_BYTES) return;
+    read = 0;
+    req.pause();
+    void turn().then(() => req.resume());
+  });
+  req.resume();
+}
+
+export interface Sending {
+  /** The connection ends with this answer. */
+  last: boolean;
+  /** The client has taken a piece. */
+  taken(): void;
+}
+
+/** Sends an answer, a piece at a time when it is long. Resolves when all is handed over or the client is gone. */
+export async function send(res: ServerResponse, response: Response, { last, taken }: Sending): Promise<void> {
+  const { status } = response, headers: string[] = [];
+  for (const [name, value] of response.headers) headers.push(name, value);
+  if (last) headers.push("connection", "close");
+  const bytes = response.body === null ? null : new Uint8Array(await response.arrayBuffer());
+  const empty = status === 204 || status === 304 || res.req.method === "HEAD";
+  if (!empty) headers.push("content-length", String(bytes?.length ?? 0));
+  res.writeHead(status, headers);
+  if (empty || bytes === null) return void res.end();
+  let at = 0;
+  for (; at + ANSWER_PIECE_BYTES < bytes.length; at += ANSWER_PIECE_BYTES) {
+    if (res.write(bytes.subarray(at, at + ANSWER_PIECE_BYTES))) continue;
+    await drained(res);
+    if (res.destroyed) return;
+    taken();
+  }
+  res.end(bytes.subarray(at));
+}
+
+const drained = (res: ServerResponse): Promise<void> =>
+  new Promise((resolve) => {
+    const done = () => {
+      res.off("drain", done).off("close", done);
+      resolve();
+    };
+    res.once("drain", done).once("close", done);
+  });

@@ -1,0 +1,160 @@
+/**
+ * Builds the service from a host's capabilities: store → secrets → system → routes → HTTP server, and the graceful
+ * stop. It only wires: the pipeline is in `actors/delivery/`, the routes are in `routes/`.
+ */
+import type { System } from "../actors/system.ts";
+import type { Client } from "../lib/listen/client.ts";
+import { listen } from "../lib/listen/listen.ts";
+import { RELEASE } from "../lib/release.ts";
+import { LogOutput } from "../lib/runtime/log_output.ts";
+import { realIds } from "../lib/runtime/ports.ts";
+import type { Stoppable } from "../lib/runtime/process_end.ts";
+import { exporting } from "../lib/runtime/spans.ts";
+import { makeTelemetry } from "../lib/runtime/telemetry.ts";
+import { inTime, untilIdle } from "../lib/runtime/waits.ts";
+import { SideThread } from "../lib/runtime/workers/side_thread.ts";
+import { completeConfig, notesOf, type ParsedConfig, secretsInStore } from "../lib/settings/config.ts";
+import { Away } from "../lib/store/away.ts";
+import { openStoreIn } from "../lib/store/open_store.ts";
+import { openSchema } from "../migrations/versions.ts";
+import { allRoutes } from "../routes/all.ts";
+import { measure } from "../routes/api/platform.ts";
+import { createApp, limiterOf, refuseEarly } from "../routes/app.ts";
+import { faultOf } from "../routes/server/errors.ts";
+import type { Services } from "../routes/server/services.ts";
+import { deliveriesMs, type Host } from "./host.ts";
+import { wireRelays, wireServices } from "./wire_routes.ts";
+import { dialerFactory, type Foundation, wireSystem } from "./wire_system.ts";
+
+export interface Service extends Stoppable {
+  readonly port: number;
+  readonly services: Services;
+  readonly system: System;
+  /** Answers a request as the socket would. */
+  fetch(request: Request): Promise<Response>;
+  /** Every minute: the chores, and on a host without background timers what they set going. */
+  sweep(): Promise<void>;
+}
+
+export interface ServiceOptions {
+  /** Answers before the routes do; null passes the request on. The receiver of `deno task dev`. */
+  before?(request: Request): Promise<Response> | Response | null;
+  /** Takes a log line. */
+  write?(line: string): void;
+}
+
+/**
+ * Starts everything, and has the host listen on `PM_HOST:PM_PORT` (0: any free port).
+ * @throws OperatorError when the settings, the store or the address cannot be used.
+ */
+export async function createService(
+  host: Host,
+  parsed: ParsedConfig,
+  options: ServiceOptions = {},
+): Promise<Service> {
+  const { timers, clock, lifetime, stopTimes, storage } = host;
+  const makeDialer = dialerFactory(host, parsed);
+  const { output, ...foundation } = await openFoundation(host, parsed, options);
+  const { config, opened, schema, telemetry: { log } } = foundation;
+  const { system, stats, dialer, sandbox } = wireSystem(foundation, makeDialer());
+  const away = new Away({ silence: opened.silence, timers, clock, log });
+  const thread = host.threads && new SideThread(host.threads.sideWork, timers);
+  const state = { working: false, port: config.port };
+  const services = wireServices(foundation, { system, away, thread, notes: notesOf(parsed, storage), state });
+  const limiter = limiterOf(services), app = createApp(allRoutes(services.config), services, limiter);
+  const relays = wireRelays(foundation, services, limiter);
+  const answer = async (request: Request, client?: Client): Promise<Response> =>
+    await options.before?.(request) ?? await app.fetch(request, client);
+  await system.start(lifetime.backgroundTimers); // without them a sweep follows
+  const server = await listen(host.serve, {
+    host: config.host,
+    port: config.port,
+    proxies: config.trustedProxies,
+    timers,
+    clock,
+    answer,
+    refuse: (status, method) => refuseEarly(status, method, services),
+    failed: (error) => log.error("http_failed", faultOf(error)),
+  }).catch(async (error) => {
+    await system.stop(0);
+    sandbox.close();
+    await dialer.close();
+    away.stop();
+    opened.kv.close();
+    throw error;
+  });
+  for (const relay of relays) relay.start();
+  state.working = true;
+  state.port = server.port;
+  log.info("started", {
+    port: server.port,
+    env: config.env,
+    store: opened.name,
+    release: RELEASE,
+    transport: config.httpTransport,
+  });
+  const busy = (): boolean =>
+    system.flow.busy || system.chores.busy || system.recoveries.busy || relays.some((relay) => relay.busy);
+
+  return {
+    port: server.port,
+    services,
+    system,
+    fetch: answer,
+    async sweep() {
+      const ms = opened.time?.aheadMs() ?? 0;
+      if (ms !== 0) log.warn("clock_off", { ms });
+      await system.sweep();
+      if (exporting()) await measure(services); // nobody may scrape it
+      // That covers retries which fall due meanwhile, too.
+      if (!lifetime.backgroundTimers) await untilIdle(busy, lifetime.maxSweepMs, { timers, clock });
+    },
+    async stop() {
+      state.working = false;
+      const answered = Promise.all([server.close(), ...relays.map((relay) => relay.stop())]);
+      system.listeners.stop();
+      // What was asked for a moment ago is answered and delivered; a client that dawdles holds nothing up.
+      await inTime(answered, stopTimes.requestsMs, undefined, timers);
+      await system.stop(deliveriesMs(stopTimes));
+      sandbox.close();
+      await inTime(answered, stopTimes.requestsMs, undefined, timers);
+      server.end();
+      await stats.stop();
+      await system.committer.idle();
+      await dialer.close();
+      thread?.close();
+      away.stop();
+      opened.kv.close();
+      log.info("stopped");
+      if (output !== null) await inTime(output.written(), stopTimes.closeMs, undefined, timers);
+    },
+    stopMs: stopTimes.stopMs,
+    outgrown: schema.outgrown,
+  };
+}
+
+/** Opens the store, finds the secrets, starts the log and reads the store's schema. */
+async function openFoundation(
+  host: Host,
+  parsed: ParsedConfig,
+  options: ServiceOptions,
+): Promise<Foundation & { output: LogOutput | null }> {
+  const { timers, clock, random, storage, stdout } = host;
+  const ports = { timers, now: host.now, clock, ids: realIds(host.now), random };
+  const opened = await openStoreIn(storage, parsed.store, ports);
+  const { kv } = opened, now = opened.time?.now ?? host.now;
+  const config = await completeConfig(parsed, kv, random, storage);
+  const output: LogOutput | null = stdout &&
+    new LogOutput({ to: stdout, timers, lost: (count) => log.warn("log_lines_lost", { count }) });
+  const write = options.write ?? output?.write ?? console.log;
+  const telemetry = makeTelemetry({ level: config.log, now: host.now, write });
+  const { log } = telemetry;
+  const schema = await openSchema({ kv, now, jobShards: parsed.jobShards ?? opened.can.jobShards });
+  if (parsed.jobShards !== null && parsed.jobShards !== schema.jobShards) {
+    log.warn("job_shards_ignored", { count: schema.jobShards }); // the store was made with so many
+  }
+  if (secretsInStore(parsed, storage)) {
+    log.warn("secrets_in_store", { reason: "production_wants_them_in_the_environment" });
+  }
+  return { host, config, opened, now, schema, telemetry, output };
+}

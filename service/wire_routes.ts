@@ -1,0 +1,90 @@
+/** What the routes and the relays work with, on top of the system. */
+import { readiness } from "../actors/delivery/operator/readiness.ts";
+import type { RateLimiter } from "../actors/ingest/rate_limiter.ts";
+import { makeRelayedEvents } from "../actors/ingest/relayed_events.ts";
+import { Relay } from "../actors/outbox/relay/relay.ts";
+import type { System } from "../actors/system.ts";
+import { keyModeOf, parseKey } from "../lib/api_key_text.ts";
+import { BODY_DEADLINE_MS, SHARED_ANSWER_MS } from "../lib/limits.ts";
+import { addressOf } from "../lib/postgres/address.ts";
+import { RELEASE } from "../lib/release.ts";
+import { makeBudgets } from "../lib/runtime/budget.ts";
+import { askedOnce } from "../lib/runtime/waits.ts";
+import type { SideThread } from "../lib/runtime/workers/side_thread.ts";
+import { makeSideWork } from "../lib/runtime/workers/side_work.ts";
+import { consoleOriginOf } from "../lib/settings/config.ts";
+import type { Away } from "../lib/store/away.ts";
+import { faultOf } from "../routes/server/errors.ts";
+import { type Services, servicesOf } from "../routes/server/services.ts";
+import type { Foundation } from "./wire_system.ts";
+
+export interface RouteParts {
+  system: System;
+  away: Away;
+  thread: SideThread | null;
+  /** Which settings are not as in production. */
+  notes: string[];
+  /** Changes when the service listens, and when it stops. */
+  state: Readonly<{ working: boolean; port: number }>;
+}
+
+export function wireServices(foundation: Foundation, parts: RouteParts): Services {
+  const { host: { timers, clock, cpu }, config, opened, now, telemetry: { log, metrics } } = foundation;
+  const { system, away, thread, notes, state } = parts;
+  const { hashKey, keyPepper, firstKey } = config.secrets;
+  return servicesOf(system, {
+    away,
+    config: {
+      hashKey: hashKey.bytes,
+      keyPepper: keyPepper.bytes,
+      keyMode: keyModeOf(config.env),
+      firstKey: firstKey && parseKey(new TextDecoder().decode(firstKey.bytes)),
+      metricsOpen: config.metrics === "open",
+      bodyDeadlineMs: BODY_DEADLINE_MS,
+      rates: config.rates,
+      version: RELEASE,
+      get consoleOrigin() {
+        return consoleOriginOf(config, state.port);
+      },
+      transport: config.httpTransport === "fetch" ? "fetch" : "socket",
+      notes,
+    },
+    log,
+    metrics,
+    timers,
+    budgetOf: makeBudgets({ timers, clock, cpu }),
+    sideWork: makeSideWork(thread),
+    ready: askedOnce(
+      () =>
+        readiness({
+          kv: opened.kv,
+          ...opened.silence && { silence: opened.silence },
+          now,
+          timers,
+          instance: system.jobs.instance,
+          fault: system.storeFault,
+          working: () => state.working,
+        }),
+      SHARED_ANSWER_MS,
+      clock,
+    ),
+  });
+}
+
+/** One for each database of `PM_OUTBOX`. None is started yet. */
+export function wireRelays(foundation: Foundation, services: Services, limiter: RateLimiter): Relay[] {
+  const { host: { timers, random, clock, sockets }, config, telemetry: { log } } = foundation;
+  return config.outboxes.map((url) => {
+    const { host, port, database } = addressOf(url);
+    return new Relay({
+      url,
+      service: services.outboxes.service,
+      ports: { timers, random, clock, sockets },
+      send: makeRelayedEvents(services, limiter),
+      tell: (state) => services.outboxes.tell(state),
+      failed: (what, error, reason) =>
+        log.error(what, { ...faultOf(error), ...reason && { reason }, host, port, database }),
+      works: (again) => log.info(again ? "outbox_recovered" : "outbox_connected", { host, port, database }),
+    });
+  });
+}

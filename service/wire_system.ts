@@ -1,0 +1,91 @@
+/** Everything below HTTP, on an open store: the dialer, the sandbox and the delivery pipeline. */
+import { makeObserver } from "../actors/delivery/observe.ts";
+import { Stats } from "../actors/delivery/operator/stats.ts";
+import { makeSystem, type System } from "../actors/system.ts";
+import { makeFetchDialer } from "../lib/http/dialer_fetch.ts";
+import { permits } from "../lib/http/guarded_http.ts";
+import { telling } from "../lib/http/telling.ts";
+import type { Log } from "../lib/runtime/log.ts";
+import { type Dialer, type Ports, realIds } from "../lib/runtime/ports.ts";
+import { inThread, onEventLoop } from "../lib/runtime/sandbox/runners.ts";
+import { FairSandbox } from "../lib/runtime/sandbox/sandbox.ts";
+import { makeSealer } from "../lib/runtime/seal.ts";
+import type { Telemetry } from "../lib/runtime/telemetry.ts";
+import { type Config, ConfigError, type Settings } from "../lib/settings/config.ts";
+import { settingsOfStore } from "../lib/settings/pipeline.ts";
+import type { OpenedStore } from "../lib/store/open_store.ts";
+import type { Schema } from "../lib/store/schema.ts";
+import type { Host } from "./host.ts";
+
+/** What stands before the system does. */
+export interface Foundation {
+  host: Host;
+  config: Config;
+  opened: OpenedStore;
+  /** Unix ms, by the clock that all instances of the store go by. */
+  now(): number;
+  schema: Schema;
+  telemetry: Telemetry;
+}
+
+export interface WiredSystem {
+  system: System;
+  stats: Stats;
+  dialer: Dialer;
+  sandbox: FairSandbox;
+}
+
+/** @returns what makes the dialer that the settings ask for. @throws ConfigError when the host has none such (D3). */
+export function dialerFactory(host: Host, settings: Settings): () => Dialer {
+  const { timers, clock, pinnedDialer } = host;
+  if (settings.httpTransport === "fetch") {
+    return () => makeFetchDialer({ fetch: host.fetch, timers, permits: permits(settings) });
+  }
+  if (pinnedDialer !== null) return () => pinnedDialer({ timers, clock, permits: permits(settings) });
+  throw new ConfigError([
+    "PM_HTTP_TRANSPORT must be fetch: this runtime cannot keep a socket to the judged address.",
+  ]);
+}
+
+export function wireSystem(foundation: Foundation, dialer: Dialer): WiredSystem {
+  const { host, config, opened, now, schema, telemetry: { log, metrics, spans } } = foundation;
+  const { timers, clock, random, cpu, resolver, threads } = host, { kv, can } = opened;
+  const ids = realIds(now);
+  const { masterKey, masterKeyNext, hashKey } = config.secrets;
+  const queue = config.doorbell === "auto" && can.queue;
+  const { successesLogged } = config;
+  const observer = makeObserver({ metrics, log, now, spans, successesLogged });
+  const disk = can.file ? diskOf(host, config.store, log) : undefined;
+  const runner = threads === null ? onEventLoop(timers, cpu) : inThread(timers, threads.sandbox);
+  const sandbox = new FairSandbox(runner, timers, (error) => observer.failed("sandbox", error));
+  const system = makeSystem({
+    kv,
+    schema,
+    ports: { now, signingTime: host.now, clock, timers, random, ids, cpu, resolver, dialer, sandbox, disk },
+    rules: config,
+    sealer: makeSealer(masterKey.bytes, masterKeyNext?.bytes ?? null, random),
+    hashKey: hashKey.bytes,
+    settings: {
+      ...config.pipeline,
+      ...settingsOfStore(opened),
+      jobShards: schema.jobShards,
+      doorbell: queue,
+    },
+    observer: {
+      ...observer,
+      recorded: (result, dead) => (observer.recorded(result, dead), stats.recorded(result, dead)),
+    },
+    around: (http) => telling(http, log),
+  });
+  // Where the store has no queue, timers and the sweep do all of it.
+  if (queue) kv.listenQueue(system.poke).catch((error) => observer.failed("doorbell", error));
+  const stats = new Stats({ committer: system.committer, timers, now, instance: ids.ulid() });
+  return { system, stats, dialer, sandbox };
+}
+
+function diskOf({ storage: { files } }: Host, path: string, log: Log): Ports["disk"] {
+  const disk = files?.disk(path) ?? { unknown: "no_files" };
+  if ("room" in disk) return disk.room;
+  log.warn("disk_unknown", { reason: disk.unknown });
+  return undefined;
+}
