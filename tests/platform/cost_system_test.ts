@@ -18,7 +18,12 @@ const MAX_IDLE_READ_UNITS = 11;
 
 /** The round trips of an append, each with the calls that go side by side. A call is named by one of its keys. */
 const ROUND_TRIPS = {
-  first: [["read key"], ["read seq", "read tenant"], ["read event_type"], ["set ev"]],
+  first: [["read key"], ["read seq", "read tenant"], [
+    "read event_type",
+    "read event_type",
+    "read event_type",
+    "read tenant",
+  ], ["set ev"]],
   next: [["read seq"], ["set ev"]],
 };
 
@@ -40,7 +45,10 @@ async function inRoundTrips(store: KvConnect, trips: string[][], work: () => Pro
   working.catch(() => {}); // it is awaited below
   try {
     for (const [i, names] of trips.entries()) {
-      await eventually(`round trip ${i + 1}: ${names}`, () => names.every((name) => named(name).length > 0));
+      await eventually(
+        `round trip ${i + 1}: ${names}`,
+        () => names.every((name) => named(name).length >= names.filter((other) => other === name).length),
+      );
       for (const name of names) release(named(name));
     }
     await working;

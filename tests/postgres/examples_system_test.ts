@@ -27,7 +27,8 @@ const LARAVEL = {
   look: `php -r "new PDO('pgsql:'); ${AUTOLOAD}"`,
 };
 const GO = { packages: "golang-go golang-github-lib-pq-dev", look: "go list github.com/lib/pq" };
-const NPM = { packages: "npm, with a way to its registry", look: "npm ping" };
+/** From npm's cache alone, which `.ci/install` fills. */
+const NPM = { packages: "npm; then run .ci/install", look: "cd drizzle && npm install --dry-run" };
 
 /** Each example by a word of its block. */
 const EXAMPLES: Record<string, Needs> = {
@@ -171,7 +172,8 @@ async function openShop() {
     GO111MODULE: "off",
     GOPATH: "/usr/share/gocode",
     npm_config_audit: "false",
-    npm_config_prefer_offline: "true",
+    npm_config_offline: "true",
+    npm_config_update_notifier: "false",
   };
   const ran = async (database: string, stdin: string) =>
     (await program("sh", ["-eu"], { cwd: folder, env: { ...env, PGDATABASE: database }, stdin }))!;

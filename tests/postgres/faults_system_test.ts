@@ -21,8 +21,8 @@ Deno.test({
     const cases: [url: string, sql: string, fault: PgFault][] = [
       ["postgres://a@127.0.0.1:1/shop", "select 1", "connection_refused"],
       ["postgres:///shop?host=/nowhere", "select 1", "connection_refused"],
-      // A name with an empty label fails before a name server is asked.
-      ["postgres://a@no-host..invalid/shop", "select 1", "host_unknown"],
+      // The C library asks no name server for a name that begins with a hyphen.
+      ["postgres://a@-no-host.invalid/shop", "select 1", "host_unknown"],
       [server.url("postgres", "nobody"), "select 1", "log_in_refused"],
       [`${server.url()}?sslrootcert=/no/ca.pem`, "select 1", "not_trusted"],
       [server.url("gone"), "select 1", "no_database"],
