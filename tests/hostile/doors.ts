@@ -1,6 +1,6 @@
 /**
  * Every place where a stranger's text comes in, and how it gets there. Fields of the API and forms of the console are read off their tables.
- * So a new field or form is a new door, and `hostile_test.ts` fails until the corpus has a text for it.
+ * So a new field or form is a new door, and `corpus_test.ts` fails until the corpus has a text for it.
  */
 import { consoleRows, openRows } from "../../routes/console/rows.ts";
 import type { Route } from "../../routes/server/table.ts";

@@ -1,48 +1,35 @@
-/** L1 from outside: what strangers send holds up nobody, while real deliveries go on. `main.ts` measures more, and longer. */
+/** L1 from outside: hostile input is answered, and another tenant's deliveries go on. `deno task bench:hostile` measures the stalls. */
 import assert from "node:assert/strict";
-import { bestOf } from "../support/best_of.ts";
-import { within } from "../support/within.ts";
-import { corpusProblems, doors, readCorpus } from "./corpus.ts";
-import { MAX_TEXT } from "./measure.ts";
-import { type Recipe, written } from "./recipe.ts";
-import { NO_LIMITS, openWorld, type World } from "./world.ts";
+import { expecting, makeApi, makeEndpoint, makeTenantType, TYPE } from "../process/support/api.ts";
+import { startReceiver } from "../process/support/receiver.ts";
+import { eventually, within } from "../support/within.ts";
+import { doors, readCorpus } from "./corpus.ts";
+import { MAX_TEXT, written } from "./recipe.ts";
+import { NO_LIMITS, openWorld } from "./world.ts";
 
-/** L1. */
-const MAX_STALL_MS = 100;
 /** So many callers send the text at once. */
-const CALLERS = 4;
+const CALLERS = 2;
 
-Deno.test("L1: every door has a hostile text, and every text a door", () => {
-  assert.deepEqual(corpusProblems(), []);
-});
-
-/** @returns the longest stall that such texts cause each time, and how many of the neighbour's events arrived meanwhile. */
-async function sent(send: (text: string) => Promise<unknown>, recipe: Recipe, world: World) {
-  const text = written(recipe, MAX_TEXT);
-  let arrived = 0;
-  async function measure(): Promise<number> {
-    await world.look();
-    const all = Promise.allSettled(Array.from({ length: CALLERS }, () => send(text)));
-    await within("the texts are answered", all);
-    const seen = await world.look();
-    arrived += seen.neighbour.delivery.count;
-    return seen.computed; // by the clock, a busy machine stalls any process that has work
+Deno.test("L1: the worst text of every door is answered without a 500, while another tenant's events arrive", async () => {
+  await using receiver = startReceiver();
+  await using world = await openWorld({ ...NO_LIMITS, PM_LOG: "off" }, receiver.target);
+  const { port, neighbour: { tenant, key } } = world.victim, call = makeApi(port, key);
+  await makeTenantType(call, tenant);
+  await makeEndpoint(call, tenant, receiver.url("/in"));
+  const corpus = readCorpus();
+  for (const { name, send } of doors()) {
+    const text = written(corpus[name]![0]!, MAX_TEXT); // the first is the worst
+    // A sender may be cut off.
+    const sent = Promise.allSettled(Array.from({ length: CALLERS }, () => send(text, world)));
+    const appended = call("POST", `/v1/tenants/${tenant}/owners/o/events`, { type: TYPE, data: { n: name } });
+    const { event } = await expecting(201, appended);
+    await eventually(
+      `an event arrives beside ${name}`,
+      () => receiver.arrivals.some(({ id }) => id === event.id),
+    );
+    await within(`${name} is answered`, sent);
+    assert.equal(world.answers.get(500), undefined, name);
   }
-  const stall = await bestOf(measure, MAX_STALL_MS);
-  return { stall, arrived };
-}
-
-Deno.test("L1: no text of the corpus holds the event loop for more than 100 ms", async () => {
-  await using world = await openWorld({ ...NO_LIMITS, PM_LOG: "off" });
-  const corpus = readCorpus(), slow: string[] = [];
-  let delivered = 0;
-  for (const door of doors()) {
-    // The first is the worst. `main.ts --texts` sends them all.
-    const recipe = corpus[door.name]![0]!;
-    const { stall, arrived } = await sent((text) => door.send(text, world), recipe, world);
-    delivered += arrived;
-    if (stall > MAX_STALL_MS) slow.push(`${stall} ms ${door.name}: ${JSON.stringify(recipe).slice(0, 100)}`);
-  }
-  assert.deepEqual(slow, []);
-  assert.ok(delivered > 0, "the neighbour's events arrived meanwhile");
+  assert.ok(world.answers.has(400), "the texts reached the service");
+  assert.equal((await world.process.end("SIGTERM")).code, 0, "it still stops");
 });

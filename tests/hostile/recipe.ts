@@ -6,6 +6,9 @@
 export type Recipe = Part[];
 export type Part = string | [of: Part | Recipe, times: number];
 
+/** What a request may hold. */
+export const MAX_TEXT = 1_000_000;
+
 /** The text, cut at `most` characters. */
 export function written(recipe: Recipe, most: number): string {
   let text = "";

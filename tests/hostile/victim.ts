@@ -1,8 +1,6 @@
 /**
  * The service under attack, as a program: the real server with its settings from the environment, and one of everything in it. Prints one
- * line of JSON (`Victim`). `GET /stall` answers how long its event loop stood still at the longest since the last time,
- * by the clock and in time of the processor.
- * `GET /more-endpoints?TENANT` lets a tenant make as many endpoints as if it had none.
+ * line of JSON (`Victim`). It resolves no name. `GET /more-endpoints?TENANT` lets a tenant make as many endpoints as if it had none.
  */
 import type { TenantId } from "../../lib/ids.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
@@ -11,13 +9,12 @@ import { stopOnSignal } from "../../lib/runtime/process_end.ts";
 import { startServer } from "../../main.ts";
 import { loadConfig } from "../../runtimes/deno/config.ts";
 import { denoProcess } from "../../runtimes/deno/process.ts";
-import { processorTime } from "../../runtimes/shared/cpu_guard.ts";
 import { type Api, callsOf } from "../api/support.ts";
 import { type Things, things } from "../api/things.ts";
 import { Visitor } from "../console/support.ts";
 import { allRoutes } from "../../routes/all.ts";
 import { endWithParent } from "./end_with_parent.ts";
-import { LateTimer } from "./late_timer.ts";
+import { noNames } from "../support/no_names.ts";
 
 export interface Victim extends Things {
   port: number;
@@ -28,17 +25,18 @@ export interface Victim extends Things {
   neighbour: { tenant: string; key: string };
 }
 
-if (import.meta.main) {
+/** @param report what `GET /stall` answers */
+export async function runVictim(report: () => unknown = () => null): Promise<void> {
   endWithParent();
-  const timer = new LateTimer(), computing = new LateTimer(processorTime);
   const server = await startServer(loadConfig(), {
     before(request): Response | Promise<Response> | null {
       const { pathname, search } = new URL(request.url);
-      if (pathname === "/stall") return Response.json({ stall: timer.take(), computed: computing.take() });
+      if (pathname === "/stall") return Response.json(report());
       if (pathname !== "/more-endpoints") return null;
       return set(endpointKeys.endpointCount({ level: "tenant", tenant: search.slice(1) as TenantId }), 0)
         .then(() => new Response());
     },
+    host: { resolver: noNames },
     write: (line) => console.error(line),
   });
   stopOnSignal(server, denoProcess);
@@ -68,3 +66,5 @@ if (import.meta.main) {
   };
   console.log(JSON.stringify(victim));
 }
+
+if (import.meta.main) await runVictim();

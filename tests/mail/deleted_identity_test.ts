@@ -125,7 +125,8 @@ Deno.test(
     assert.deepEqual(await ends(), dead(1));
     assert.deepEqual(await waiting(), [["message.received"], ["identity.deleted"]]);
     w.net.at(URL, 200);
-    await w.advance(3 * HOUR_MS);
+    await w.jump(3 * HOUR_MS);
+    await w.advance(SECOND_MS);
     assert.deepEqual(await ends(), [...dead(1), "succeeded"]);
     assert.deepEqual(sent(), []);
   }),

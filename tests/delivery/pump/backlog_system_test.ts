@@ -53,7 +53,6 @@ Deno.test(`fair: behind ${DEAD} due rows of a dead endpoint in its own shard, a 
   assert.ok(b.recorded() <= 1, "no attempt at the dead endpoint had to end first");
   // Each row ahead is deleted. Its delivery goes on in a row shared with many others.
   assert.ok(b.jobWrites <= 1.5 * DEAD, `${b.jobWrites} writes`);
-  console.log(b.jobReads, b.jobWrites);
   assert.ok(b.jobReads <= DEAD / 5, `${b.jobReads} reads`);
   assert.ok(b.maxOpen <= MAX_IN_FLIGHT, `${b.maxOpen} in flight`);
   assert.deepEqual(b.failures, []);

@@ -1,13 +1,11 @@
 /** One attack beside a calm time just before it: what another customer, `/health` and the event loop noticed. */
-import { pause } from "../support/within.ts";
+import { pause } from "../../tests/support/within.ts";
 import type { Case } from "./cases.ts";
-import { becomeNew } from "./attacker.ts";
-import { type Recipe, written } from "./recipe.ts";
-import type { Door } from "./doors.ts";
-import type { World } from "./world.ts";
+import { becomeNew } from "../../tests/hostile/attacker.ts";
+import { MAX_TEXT, type Recipe, written } from "../../tests/hostile/recipe.ts";
+import type { Door } from "../../tests/hostile/doors.ts";
+import type { MeasuredWorld as World } from "./world.ts";
 
-/** What a request may hold. */
-export const MAX_TEXT = 1_000_000;
 /** So many callers send a text, each again and again. */
 const CALLERS = 8;
 

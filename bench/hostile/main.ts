@@ -1,19 +1,30 @@
 /**
- * `deno run -A tests/hostile/main.ts [--only WORDS] [--texts]`: the attacks, and with `--texts` every text of the corpus (some 20 minutes),
- * against a running service, each beside a calm time of the same minute. Exits 1 when somebody noticed one of them each time.
+ * What hostile input costs. Exits 1 when a figure misses its bound. `--only WORDS` keeps the measures that have them in their name.
  *
- * `deno run -A tests/hostile/main.ts --grow SECONDS [--only WORDS]` looks for worse texts, so long for each door, and keeps them in the corpus.
+ *   deno task bench:hostile                  stalls of the event loop, growth with the input's size, backlogs
+ *   deno task bench:hostile --attacks        what another tenant notices of each attack, beside a calm time of the same minute
+ *   deno task bench:hostile --texts          the same for every text of the corpus (some 20 minutes)
+ *   deno task bench:hostile --grow SECONDS   looks for worse texts, so long for each door, and keeps them in the corpus
  */
 import { parseArgs } from "node:util";
+import { backlogs } from "./backlog.ts";
+import { growth } from "./growth.ts";
+import { bodyStalls, doorStalls, threadlessStalls } from "./stalls.ts";
 import { CASES } from "./cases.ts";
-import { doors, readCorpus } from "./corpus.ts";
+import { doors, readCorpus } from "../../tests/hostile/corpus.ts";
 import { grow } from "./grow.ts";
 import { broken, measureCase, type Measured, measureText } from "./measure.ts";
-import { NO_LIMITS, openWorld } from "./world.ts";
+import { NO_LIMITS } from "../../tests/hostile/world.ts";
+import { openMeasuredWorld } from "./world.ts";
 
-const { values: { only = "", grow: seconds, texts } } = parseArgs({
+const { values: { only = "", grow: seconds, attacks, texts } } = parseArgs({
   args: Deno.args,
-  options: { only: { type: "string" }, grow: { type: "string" }, texts: { type: "boolean", default: false } },
+  options: {
+    only: { type: "string" },
+    grow: { type: "string" },
+    attacks: { type: "boolean" },
+    texts: { type: "boolean" },
+  },
 });
 const wanted = ({ name }: { name: string }) => name.includes(only);
 const corpus = readCorpus();
@@ -42,10 +53,19 @@ function say(
   );
 }
 
+async function measureRatios(): Promise<void> {
+  for (const ratios of [growth, bodyStalls, threadlessStalls, doorStalls, backlogs]) {
+    for await (const { name, ratio, of, most } of ratios((name) => wanted({ name }))) {
+      if (ratio > most) noticed++;
+      console.log(`${ratio.toFixed(2)} × ${of} · ${name}${ratio > most ? ` · OVER ${most}` : ""}`);
+    }
+  }
+}
+
 async function measureCases(): Promise<void> {
   for (const one of CASES.filter(wanted)) {
     const measure = async () => {
-      await using world = await openWorld({ PM_LOG: "off" });
+      await using world = await openMeasuredWorld({ PM_LOG: "off" });
       return await measureCase(one, world);
     };
     await measured(Array(TRIES).fill(measure));
@@ -54,7 +74,7 @@ async function measureCases(): Promise<void> {
 
 async function measureTexts(): Promise<void> {
   for (const door of doors().filter(wanted)) {
-    await using world = await openWorld({ ...NO_LIMITS, PM_LOG: "off" });
+    await using world = await openMeasuredWorld({ ...NO_LIMITS, PM_LOG: "off" });
     for (const recipe of corpus[door.name] ?? []) {
       await measured(TEXT_TRIES_S.map((seconds) => () => measureText(door, recipe, world, seconds)));
     }
@@ -62,11 +82,12 @@ async function measureTexts(): Promise<void> {
 }
 
 if (seconds !== undefined) {
-  await using world = await openWorld({ ...NO_LIMITS, PM_LOG: "off" });
+  await using world = await openMeasuredWorld({ ...NO_LIMITS, PM_LOG: "off" });
   await grow(corpus, doors().filter(wanted), Number(seconds), world);
 } else {
-  await measureCases();
+  if (!attacks && !texts) await measureRatios();
+  if (attacks) await measureCases();
   if (texts) await measureTexts();
-  console.log(noticed === 0 ? "Nobody noticed." : `${noticed} were noticed.`);
+  console.log(noticed === 0 ? "All are within their bounds." : `${noticed} are over their bounds.`);
   Deno.exitCode = noticed === 0 ? 0 : 1;
 }

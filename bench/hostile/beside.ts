@@ -5,8 +5,8 @@
  * The neighbour gets the service's port, its own tenant and key, and the port it listens on as arguments.
  */
 import { CONNECTION_LIMITS } from "../../lib/limits.ts";
-import { makeApi, makeEndpoint, makeTenantType, TYPE } from "../process/support/api.ts";
-import { endWithParent } from "./end_with_parent.ts";
+import { makeApi, makeEndpoint, makeTenantType, TYPE } from "../../tests/process/support/api.ts";
+import { endWithParent } from "../../tests/hostile/end_with_parent.ts";
 import { LateTimer } from "./late_timer.ts";
 
 export interface Beside {

@@ -2,9 +2,16 @@
  * Attacks that are more than a text: they are about how much, how many at once, and how long. Each runs until `over` says that the time is
  * up.
  */
-import { pause } from "../support/within.ts";
-import { appendTo, ask, endpointFor, endpointWithCode, ownPath, writeAll } from "./attacker.ts";
-import type { World } from "./world.ts";
+import { pause } from "../../tests/support/within.ts";
+import {
+  appendTo,
+  ask,
+  endpointFor,
+  endpointWithCode,
+  ownPath,
+  writeAll,
+} from "../../tests/hostile/attacker.ts";
+import type { World } from "../../tests/hostile/world.ts";
 
 export interface Case {
   name: string;

@@ -1,21 +1,22 @@
 /**
- * `deno run -A tests/hostile/filters.ts [--rate EVENTS_A_SECOND]`: one tenant has 1,000 endpoints with filters, and each of its events passes
+ * `deno run -A bench/hostile/filters.ts [--rate EVENTS_A_SECOND]`: one tenant has 1,000 endpoints with filters, and each of its events passes
  * one of them. Another tenant's p99 from append to receipt is measured with and without those events, in turns. Exits 1 above 2 × calm.
  *
  * Both send 40 events a second unless told. At 100, which are 100,000 verdicts, two shared cores have shown 1.9 to 3.5 × calm.
  */
 import { parseArgs } from "node:util";
 import { MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../../lib/limits.ts";
-import { pause } from "../support/within.ts";
-import { appendTo, ask, becomeNew, endpointFor, writeAll } from "./attacker.ts";
+import { pause } from "../../tests/support/within.ts";
+import { appendTo, ask, becomeNew, endpointFor, writeAll } from "../../tests/hostile/attacker.ts";
 import { beside } from "./measure.ts";
-import { NO_LIMITS, openWorld } from "./world.ts";
+import { NO_LIMITS } from "../../tests/hostile/world.ts";
+import { openMeasuredWorld } from "./world.ts";
 
 const ENDPOINTS = 1_000, ROUNDS = 7, SECONDS = 8, TYPE = "hostile.filter";
 const { rate } = parseArgs({ args: Deno.args, options: { rate: { type: "string", default: "40" } } }).values;
 const TAKEN = new TextEncoder().encode("HTTP/1.1 204 No Content\r\n\r\n");
 
-await using world = await openWorld({ ...NO_LIMITS, PM_LOG: "off" });
+await using world = await openMeasuredWorld({ ...NO_LIMITS, PM_LOG: "off" });
 await becomeNew(world);
 for (let shop = 0; shop < ENDPOINTS; shop++) {
   if (shop % MAX_ENDPOINTS_PER_SCOPE_OWNER === 0) {

@@ -1,9 +1,8 @@
 /** Looks for texts that take longer: changes the recipes of a door and keeps what holds the event loop longest. */
-import { type Corpus, writeCorpus } from "./corpus.ts";
-import type { Door } from "./doors.ts";
-import { MAX_TEXT } from "./measure.ts";
-import { type Part, type Recipe, written } from "./recipe.ts";
-import type { World } from "./world.ts";
+import { type Corpus, writeCorpus } from "../../tests/hostile/corpus.ts";
+import type { Door } from "../../tests/hostile/doors.ts";
+import { MAX_TEXT, type Part, type Recipe, written } from "../../tests/hostile/recipe.ts";
+import type { MeasuredWorld as World } from "./world.ts";
 
 /** Pieces that parsers take trouble with. */
 const PIECES =

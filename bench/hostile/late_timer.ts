@@ -1,6 +1,6 @@
 /**
  * How long the event loop of this process stood still, as somebody outside notices it: the longest time by which a timer came late. Others
- * on the machine count, so it is compared with an idle process of the same time. `tests/support/stall.ts` measures what one function does.
+ * on the machine count, so it is compared with an idle process of the same time. `bench/hostile/stall.ts` measures what one function does.
  */
 const TICK_MS = 4;
 

@@ -1,0 +1,70 @@
+/** The longest stall that each hostile input causes, in CPU time, as a share of what L1 allows. */
+import { parseMail } from "../../actors/mail/message/parse.ts";
+import { makeBudgets } from "../../lib/runtime/budget.ts";
+import { realClock, realTimers } from "../../lib/runtime/ports.ts";
+import { onEventLoop } from "../../lib/runtime/sandbox/runners.ts";
+import { COSTLY_BODIES, senderOf } from "../../tests/api/limits/costly_bodies.ts";
+import { withApi } from "../../tests/api/support.ts";
+import { doors, readCorpus } from "../../tests/hostile/corpus.ts";
+import { MAX_TEXT, written } from "../../tests/hostile/recipe.ts";
+import { NO_LIMITS } from "../../tests/hostile/world.ts";
+import { ATTACKS, hostileMail } from "../../tests/mail/hostile_mails.ts";
+import { MAX_STALL_MS } from "../../tests/support/deadlines.ts";
+import type { Ratio, Wanted } from "./ratio.ts";
+import { stallOf } from "./stall.ts";
+import { openMeasuredWorld } from "./world.ts";
+
+/** So many callers send an input at once. */
+const CALLERS = 4;
+
+const atOnce = (send: () => Promise<unknown>) => Promise.allSettled(Array.from({ length: CALLERS }, send));
+const ratioOf = (name: string, ms: number, most = 1): Ratio => ({
+  name,
+  ratio: ms / MAX_STALL_MS,
+  of: `${MAX_STALL_MS} ms`,
+  most,
+});
+
+/** The worst text of each door, against a running service. */
+export async function* doorStalls(wanted: Wanted): AsyncGenerator<Ratio> {
+  const chosen = doors().filter(({ name }) => wanted(`door: ${name}`)), corpus = readCorpus();
+  if (chosen.length === 0) return;
+  await using world = await openMeasuredWorld({ ...NO_LIMITS, PM_LOG: "off" });
+  for (const { name, send } of chosen) {
+    const text = written(corpus[name]![0]!, MAX_TEXT);
+    await world.look();
+    await atOnce(() => send(text, world));
+    yield ratioOf(`door: ${name}`, (await world.look()).computed);
+  }
+}
+
+export async function* bodyStalls(wanted: Wanted): AsyncGenerator<Ratio> {
+  for (const costly of COSTLY_BODIES) {
+    const name = `body: ${costly.name}`;
+    if (!wanted(name)) continue;
+    let ms = NaN;
+    await withApi(async (api) => {
+      const send = await senderOf(api, costly);
+      ms = await stallOf(() => atOnce(send));
+    }, { budgetOf: makeBudgets({ timers: realTimers, clock: realClock }) })();
+    yield ratioOf(name, ms);
+  }
+}
+
+/** Mails and code where the platform has no threads. */
+export async function* threadlessStalls(wanted: Wanted): AsyncGenerator<Ratio> {
+  for (const [name, attack] of Object.entries(ATTACKS)) {
+    if (!wanted(`mail: ${name}`)) continue;
+    const raw = hostileMail(attack);
+    // Without the request's budget, which would end it.
+    yield ratioOf(`mail: ${name}`, await stallOf(() => parseMail(raw).catch(() => {})), 2);
+  }
+  const runner = onEventLoop(realTimers);
+  for (const recipe of readCorpus().transformation!) {
+    const body = written(recipe, 1_000), name = `code: ${body.slice(0, 60)}`;
+    if (!wanted(name)) continue;
+    const order = { code: `export default (event) => { ${body} }`, event: "{}", maxBytes: 100 };
+    yield ratioOf(name, await stallOf(() => runner.run(order)));
+  }
+  runner.close();
+}
