@@ -166,7 +166,7 @@ Deno.test(
 
     // A name that is public when the tenant sets it, and leads inside afterwards.
     assert.equal((await patch(p.tenantKey, { url: URL_OK })).status, 200);
-    api.dns.set("hooks.acme.dev", { a: ["10.20.0.7"], aaaa: [] });
+    api.dns.set("hooks.example.com", { a: ["10.20.0.7"], aaaa: [] });
     assert.equal(await delivers(), "failed");
     assert.equal((await patch(platform, { description: "y", url: undefined })).status, 200);
     assert.equal(await delivers(), "failed", "the platform key changed something else");

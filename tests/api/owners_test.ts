@@ -143,7 +143,7 @@ Deno.test(
     assert.equal(added.status, 201, added.text);
     const { domain } = added.body;
     assert.deepEqual([domain.name, domain.state, added.body.event.type], [
-      "mail.acme.dev",
+      "mail.example.com",
       "pending",
       "domain.created",
     ]);
@@ -156,7 +156,7 @@ Deno.test(
     refused(await check({ result: "verifying" }), 409, "invalid_state");
     refused(await check({ result: "fine" }), 400, "invalid_request", ["result"]);
     refused(
-      await api.call("POST", `${at}/domains`, { key, body: { name: "mail.acme.dev" } }),
+      await api.call("POST", `${at}/domains`, { key, body: { name: "mail.example.com" } }),
       409,
       "already_exists",
     );

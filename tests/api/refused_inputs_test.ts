@@ -134,7 +134,7 @@ const TABLE: Record<string, Case[]> = {
     }],
   ],
   "POST /v1/tenants/{tenant_id}/webhooks": [
-    ["http", { url: "http://hooks.acme.dev/" }, { url: "must use https (scheme)" }],
+    ["http", { url: "http://hooks.example.com/" }, { url: "must use https (scheme)" }],
     ["an address", { url: "https://203.0.113.9/" }, {
       url: "must name its host, not give an IP address (ip_literal). " + WAY_OUT,
     }],
@@ -268,7 +268,7 @@ const TABLE: Record<string, Case[]> = {
     ["a field", { now: true }, { now: "is not a known field" }],
   ],
   "POST /v1/identities/{identity_id}/addresses": [
-    ["an address that is none", { address: "second at acme.dev" }, { address: "must be a mail address" }],
+    ["an address that is none", { address: "second at example.com" }, { address: "must be a mail address" }],
   ],
   "POST /v1/identities/{identity_id}/addresses/{address_id}/activate": [
     ["a field", { now: true }, { now: "is not a known field" }],

@@ -39,7 +39,7 @@ import { patientSandbox } from "../support/sandbox.ts";
 export const ALL = permission.options;
 
 export const START = Date.parse("2026-10-09T12:00:00.000Z");
-export const URL_OK = "https://hooks.acme.dev/in";
+export const URL_OK = "https://hooks.example.com/in";
 
 /** The kind of owner that goes by each kind of id. */
 export const KIND_OF = Object.fromEntries(

@@ -48,20 +48,20 @@ export async function things(api: Api): Promise<Things> {
   const identity = async (display_name: string) =>
     (await made("POST", `/v1/tenants/${tenant}/identities`, {
       display_name,
-      address: `${display_name}@acme.dev`,
+      address: `${display_name}@example.com`,
     }, "identity")).id;
   const own = await identity("ada"), other = await identity("bob");
   const mailbox = `/v1/identities/${own}`;
   const message = async (more: Json = {}) => (await made("POST", `${mailbox}/messages`, {
-    from: { address: "eve@other.dev" },
-    to: [{ address: "ada@acme.dev" }],
+    from: { address: "eve@example.org" },
+    to: [{ address: "ada@example.com" }],
     subject: "s",
     text: "t",
     ...more,
   }));
   const received = await message();
   const address = async (name: string) =>
-    (await made("POST", `${mailbox}/addresses`, { address: `${name}@acme.dev` }, "address")).id;
+    (await made("POST", `${mailbox}/addresses`, { address: `${name}@example.com` }, "address")).id;
   const active = await address("second");
   await made("POST", `${mailbox}/addresses/${active}/activate`);
   const endpoint = await made("POST", `/v1/tenants/${tenant}/webhooks`, { url: URL_OK, events: ["*"] });
@@ -115,14 +115,14 @@ export async function things(api: Api): Promise<Things> {
     identity_id: own,
     message_id: received.message.id,
     [QUARANTINED]: (await message({ quarantine_reason: "spam" })).message.id,
-    [OUTBOUND]: (await message({ direction: "outbound", from: { address: "ada@acme.dev" } })).message.id,
+    [OUTBOUND]: (await message({ direction: "outbound", from: { address: "ada@example.com" } })).message.id,
     address_id: await address("third"),
     [ACTIVE]: active,
     webhook_id: endpoint.id,
     delivery_id: delivery.id,
     recovery_id: recovery.id,
     event_id: received.events[0].id,
-    domain_id: (await made("POST", `/v1/tenants/${tenant}/domains`, { name: "acme.dev" }, "domain")).id,
+    domain_id: (await made("POST", `/v1/tenants/${tenant}/domains`, { name: "example.com" }, "domain")).id,
     erasure_request_id: erasure.id,
     export_id: (await made("POST", "/v1/exports", { tenant_id: tenant }, "export")).id,
     key_id: minted.id,
@@ -218,10 +218,10 @@ const PARTICULARS: Record<string, Particular> = {
   "POST /v1/identities/{identity_id}/resume": {
     first: ({ identity_id }) => ["POST", `/v1/identities/${identity_id}/pause`],
   },
-  "POST /v1/identities/{identity_id}/addresses": { body: () => ({ address: "new@acme.dev" }) },
+  "POST /v1/identities/{identity_id}/addresses": { body: () => ({ address: "new@example.com" }) },
   "POST /v1/identities/{identity_id}/addresses/{address_id}/retire": { with: { address_id: ACTIVE } },
   "POST /v1/identities/{identity_id}/addresses/{address_id}/promote": { with: { address_id: ACTIVE } },
-  "POST /v1/identities/{identity_id}/messages": { body: () => ({ from: { address: "eve@other.dev" } }) },
+  "POST /v1/identities/{identity_id}/messages": { body: () => ({ from: { address: "eve@example.org" } }) },
   "POST /v1/identities/{identity_id}/messages/{message_id}/release": { with: { message_id: QUARANTINED } },
   "POST /v1/identities/{identity_id}/messages/{message_id}/triage": {
     body: () => ({ needs_reply: true, priority: "high", category: null }),
@@ -230,11 +230,11 @@ const PARTICULARS: Record<string, Particular> = {
     with: { message_id: OUTBOUND },
     body: () => ({ outcome: "sent", provider: "p" }),
   },
-  "POST /v1/identities/{identity_id}/suppressions": { body: () => ({ address: "no@other.dev" }) },
+  "POST /v1/identities/{identity_id}/suppressions": { body: () => ({ address: "no@example.org" }) },
   "POST /v1/identities/{identity_id}/events": {
     body: ({ identity_id }) => ({ type: "identity.key_created", data: { identity_id, kid: "k1" } }),
   },
-  "POST /v1/tenants/{tenant_id}/domains": { body: () => ({ name: "new.dev" }) },
+  "POST /v1/tenants/{tenant_id}/domains": { body: () => ({ name: "example.net" }) },
   "POST /v1/domains/{domain_id}/checks": { body: () => ({ result: "healthy" }) },
   "PUT /v1/tenants/{tenant_id}/event-types/{name}": { body: () => ({ schema: true, example: 1 }) },
   "PUT /v1/event-types/{name}": { with: { name: SHARED }, body: () => ({ schema: true, example: 1 }) },

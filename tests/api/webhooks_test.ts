@@ -73,22 +73,22 @@ Deno.test(
   "webhooks: every refused input names its path",
   withApi(async (api) => {
     const { p, q } = await world(api);
-    api.dns.set("inside.acme.dev", { a: ["10.0.0.1"], aaaa: [] });
-    api.dns.set("mixed.acme.dev", { a: ["1.1.1.1"], aaaa: ["::1"] });
+    api.dns.set("inside.example.com", { a: ["10.0.0.1"], aaaa: [] });
+    api.dns.set("mixed.example.com", { a: ["1.1.1.1"], aaaa: ["::1"] });
     const foreign = await api.identity(q.tenant), own = await api.identity(p.tenant);
     const table: [reason: string, body: Json, paths: string[]][] = [
       ["nothing", {}, ["url", "events"]],
       ["unknown field", { ...good, secret: "whsec_x" }, ["secret"]],
-      ["http", { ...good, url: "http://hooks.acme.dev/" }, ["url"]],
+      ["http", { ...good, url: "http://hooks.example.com/" }, ["url"]],
       ["not a URL", { ...good, url: "hooks" }, ["url"]],
-      ["user information", { ...good, url: "https://a:b@hooks.acme.dev/" }, ["url"]],
-      ["fragment", { ...good, url: "https://hooks.acme.dev/#x" }, ["url"]],
+      ["user information", { ...good, url: "https://a:b@hooks.example.com/" }, ["url"]],
+      ["fragment", { ...good, url: "https://hooks.example.com/#x" }, ["url"]],
       ["IP literal", { ...good, url: "https://1.1.1.1/" }, ["url"]],
       ["our own host", { ...good, url: "https://api.pylota.dev/" }, ["url"]],
       ["under the platform domain", { ...good, url: "https://x.pylota.dev/" }, ["url"]],
-      ["private answer", { ...good, url: "https://inside.acme.dev/" }, ["url"]],
-      ["one bad answer of two", { ...good, url: "https://mixed.acme.dev/" }, ["url"]],
-      ["too long", { ...good, url: `https://hooks.acme.dev/${"x".repeat(2_048)}` }, ["url"]],
+      ["private answer", { ...good, url: "https://inside.example.com/" }, ["url"]],
+      ["one bad answer of two", { ...good, url: "https://mixed.example.com/" }, ["url"]],
+      ["too long", { ...good, url: `https://hooks.example.com/${"x".repeat(2_048)}` }, ["url"]],
       ["no events", { ...good, events: [] }, ["events"]],
       ["star beside another", { ...good, events: ["*", "message.sent"] }, ["events.0"]],
       ["a type twice", { ...good, events: ["message.sent", "message.sent"] }, ["events.1"]],

@@ -30,7 +30,7 @@ Deno.test("contract: answers have fields in snake_case, an id with the prefix of
     answers.push(answer);
     return answer;
   };
-  const tenant = await makeTenant(call, "answers"), address = "ada@acme.dev";
+  const tenant = await makeTenant(call, "answers"), address = "ada@example.com";
   const path = `/v1/tenants/${tenant}`,
     { identity } = await made(call, `${path}/identities`, {
       display_name: "Ada",
@@ -47,7 +47,7 @@ Deno.test("contract: answers have fields in snake_case, an id with the prefix of
   await made(call, "/v1/erasure-requests", { tenant_id: tenant, ...scope, reason: "asked" });
   await made(call, "/v1/exports", { tenant_id: tenant });
   await made(call, "/v1/partners", { name: "P" });
-  await made(call, `${path}/domains`, { name: "acme.dev" });
+  await made(call, `${path}/domains`, { name: "example.com" });
   const { id } = await listen(at, call, tenant, "/answers");
   await made(call, `/v1/webhooks/${id}/test`);
   const followed = { kind: "new_mail", mode: "on" };

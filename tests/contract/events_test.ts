@@ -78,8 +78,8 @@ async function teller(slug: string) {
   return { tenant, tell, told: () => received(at, path, caused) };
 }
 
-const ada = { address: "ada@acme.dev" }, second = { address: "second@acme.dev" };
-const eve = { address: "eve@other.dev" };
+const ada = { address: "ada@example.com" }, second = { address: "second@example.com" };
+const eve = { address: "eve@example.org" };
 
 Deno.test("contract: each event of a mailbox has the fields of the catalogue, and the next number of its identity", async () => {
   const { tenant, tell, told } = await teller("mailbox");
@@ -106,7 +106,7 @@ Deno.test("contract: each event of a mailbox has the fields of the catalogue, an
   await emit("identity.key_revoked", { identity_id: identity.id, kid: "k2" });
   await emit("quota.warning", { metric: "messages", used: 9, limit: 10, scope: "identity" });
 
-  const raw = "From: eve@other.dev\r\nTo: ada@acme.dev\r\nSubject: Hello\r\n\r\nHi!\r\n";
+  const raw = "From: eve@example.org\r\nTo: ada@example.com\r\nSubject: Hello\r\n\r\nHi!\r\n";
   const { message } = await tell("POST", messages, raw, { "content-type": "message/rfc822" });
   const verdict = { needs_reply: true, priority: "high", category: null };
   await tell("POST", `${messages}/${message.id}/triage`, verdict);
@@ -120,7 +120,11 @@ Deno.test("contract: each event of a mailbox has the fields of the catalogue, an
     const { message } = await tell("POST", messages, mail);
     for (const outcome of outcomes) await tell("POST", `${messages}/${message.id}/outcomes`, outcome);
   };
-  const [a, b, c] = ["a", "b", "c"].map((name) => ({ recipient: `${name}@other.dev` })) as [Json, Json, Json];
+  const [a, b, c] = ["a", "b", "c"].map((name) => ({ recipient: `${name}@example.org` })) as [
+    Json,
+    Json,
+    Json,
+  ];
   const sent = { outcome: "sent", provider: "relay" };
   const delivered = { outcome: "delivered", ...a };
   await send(a, sent, { outcome: "deferred", ...a }, delivered, { outcome: "complained", ...a });
@@ -139,7 +143,7 @@ Deno.test("contract: each event of a mailbox has the fields of the catalogue, an
 
 Deno.test("contract: each event of a domain has the fields of the catalogue, its own numbers and no identity", async () => {
   const { tenant, tell, told } = await teller("domain");
-  const { domain } = await tell("POST", `/v1/tenants/${tenant}/domains`, { name: "acme.dev" });
+  const { domain } = await tell("POST", `/v1/tenants/${tenant}/domains`, { name: "example.com" });
   for (const result of ["healthy", "degraded", "healthy", "failing", "nameservers_changed"]) {
     await tell("POST", `/v1/domains/${domain.id}/checks`, { result });
   }

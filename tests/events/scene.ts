@@ -28,7 +28,7 @@ export type Cause = (s: Scene) => Promise<unknown>;
 export type Causes = Record<string, Record<string, Cause>>;
 
 export const NOOR = "noor@werkbank.example";
-const EVERYTHING = "https://everything.acme.dev/in", OF_PARTNER = "https://partner.acme.dev/in";
+const EVERYTHING = "https://everything.example.com/in", OF_PARTNER = "https://partner.example.com/in";
 /** Not a whole second, so that times on the wire show their milliseconds. */
 const BETWEEN_CALLS_MS = 1_234;
 

@@ -26,9 +26,9 @@ import { type World, world } from "../support/owner_world.ts";
 
 const mail = (n: number, change: Partial<ParsedMessage> = {}): ParsedMessage => ({
   from: { address: "canary@example.com", name: null },
-  to: [{ address: "agent@acme.dev", name: null }],
+  to: [{ address: "agent@example.com", name: null }],
   cc: [],
-  delivered_to: "agent@acme.dev",
+  delivered_to: "agent@example.com",
   subject: `canary ${n}`,
   sent_at: null,
   message_id: `<${n}@example.com>`,
@@ -46,7 +46,10 @@ const mail = (n: number, change: Partial<ParsedMessage> = {}): ParsedMessage => 
 
 async function identity(w: World, name = "Agent"): Promise<OwnerRef> {
   const owner: OwnerRef = { kind: "mailbox", tenant: w.tenant.id, id: w.ids.next("identity") };
-  await w.owners.run(owner, (tx) => createIdentity(tx, { display_name: name, address: `${name}@acme.dev` }));
+  await w.owners.run(
+    owner,
+    (tx) => createIdentity(tx, { display_name: name, address: `${name}@example.com` }),
+  );
   return owner;
 }
 

@@ -280,10 +280,10 @@ Deno.test(
       .then(({ body }) => ({ body: body.data[0] }));
     const free: [what: string, key: string, method: string, path: string, body: unknown][] = [
       ["a slug", t.keys["other partner"]!, "POST", "/v1/tenants", { slug: "pp-one", name: "n" }],
-      ["a domain", stranger, "POST", `/v1/tenants/${id}/domains`, { name: "acme.dev" }],
+      ["a domain", stranger, "POST", `/v1/tenants/${id}/domains`, { name: "example.com" }],
       ["an address", stranger, "POST", `/v1/tenants/${id}/identities`, {
         display_name: "n",
-        address: "ada@acme.dev",
+        address: "ada@example.com",
       }],
       ["a type", stranger, "PUT", `/v1/tenants/${id}/event-types/order.paid`, { schema: true, example: 1 }],
       ["an event id", stranger, "POST", `/v1/tenants/${id}/owners/cart-1/events`, {

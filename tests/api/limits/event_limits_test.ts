@@ -145,7 +145,7 @@ Deno.test(
     });
     const mail = "From: a@x.dev\r\nTo: b@y.dev\r\nSubject: s\r\n\r\nhello\r\n";
     const answers = [
-      await api.call("POST", `/v1/tenants/${tenant}/domains`, { key, body: { name: "acme.dev" } }),
+      await api.call("POST", `/v1/tenants/${tenant}/domains`, { key, body: { name: "example.com" } }),
       await api.call("POST", `/v1/identities/${body.identity.id}/messages`, {
         key,
         body: mail,
