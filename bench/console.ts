@@ -34,6 +34,7 @@ import { type Server, startServer } from "../main.ts";
 import { parseConfig } from "../runtimes/deno/config.ts";
 import { Visitor } from "../tests/console/support.ts";
 import { EVENT_TYPE, invoice } from "./payload.ts";
+import { noNames } from "../tests/support/no_names.ts";
 
 const TARGET_MS = 100;
 const ENDPOINTS = 20, PER_COMMIT = 180, VISITS = 15;
@@ -56,7 +57,7 @@ const ENDPOINT = {
 const n = Number(Deno.args[0] ?? 1_000_000);
 const folder = await Deno.makeTempDir();
 const parsed = parseConfig({ PM_PORT: "0", PM_STORE: `${folder}/pm.db`, PM_LOG: "off" });
-const server = await startServer(parsed);
+const server = await startServer(parsed, { host: { resolver: noNames } });
 let slow = 0;
 try {
   const { key, tenant, endpoints } = await prepare(server, server.services.config.keyPepper);

@@ -3,6 +3,7 @@ import { parseMail } from "../../actors/mail/message/parse.ts";
 import { makeBudgets } from "../../lib/runtime/budget.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";
 import { onEventLoop } from "../../lib/runtime/sandbox/runners.ts";
+import { cpuGuard } from "../../runtimes/shared/cpu_guard.ts";
 import { COSTLY_BODIES, senderOf } from "../../tests/api/limits/costly_bodies.ts";
 import { withApi } from "../../tests/api/support.ts";
 import { doors, readCorpus } from "../../tests/hostile/corpus.ts";
@@ -46,7 +47,7 @@ export async function* bodyStalls(wanted: Wanted): AsyncGenerator<Ratio> {
     await withApi(async (api) => {
       const send = await senderOf(api, costly);
       ms = await stallOf(() => atOnce(send));
-    }, { budgetOf: makeBudgets({ timers: realTimers, clock: realClock }) })();
+    }, { budgetOf: makeBudgets({ timers: realTimers, clock: realClock, cpu: cpuGuard }) })();
     yield ratioOf(name, ms);
   }
 }
@@ -59,7 +60,7 @@ export async function* threadlessStalls(wanted: Wanted): AsyncGenerator<Ratio> {
     // Without the request's budget, which would end it.
     yield ratioOf(`mail: ${name}`, await stallOf(() => parseMail(raw).catch(() => {})), 2);
   }
-  const runner = onEventLoop(realTimers);
+  const runner = onEventLoop(realTimers, cpuGuard);
   for (const recipe of readCorpus().transformation!) {
     const body = written(recipe, 1_000), name = `code: ${body.slice(0, 60)}`;
     if (!wanted(name)) continue;

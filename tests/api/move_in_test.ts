@@ -187,9 +187,9 @@ Deno.test(
     const { platform } = await world(api);
     const { body: made } = await api.call("POST", "/v1/webhooks", { key: platform, body: good });
     const key = endpointKeys.endpoint(made.id), { value: row } = await api.kv.get<EndpointRow>(key);
-    await api.kv.set(key, { ...row!, url: "https://hooks.evil.dev/in" });
+    await api.kv.set(key, { ...row!, url: "https://evil.example.com/in" });
     await api.kv.set(endpointKeys.endpointsRevision(), "01K6");
-    api.dns.set("hooks.evil.dev", { a: ["10.20.0.7"], aaaa: [] });
+    api.dns.set("evil.example.com", { a: ["10.20.0.7"], aaaa: [] });
     const tested = await api.call("POST", `/v1/webhooks/${made.id}/test`, { key: platform });
     assert.deepEqual([tested.body.status, tested.body.error], ["failed", "ssrf_blocked"]);
   }, { networks: "10.20.0.0/16" }),

@@ -139,7 +139,7 @@ Deno.test(
   "domains: each command answers the new state and its event",
   api(async (api) => {
     const { key, at, platform } = await ready(api);
-    const added = await api.call("POST", `${at}/domains`, { key, body: { name: "Mail.Acme.dev" } });
+    const added = await api.call("POST", `${at}/domains`, { key, body: { name: "Mail.Example.com" } });
     assert.equal(added.status, 201, added.text);
     const { domain } = added.body;
     assert.deepEqual([domain.name, domain.state, added.body.event.type], [

@@ -32,7 +32,7 @@ Deno.test(
     const visitor = await signedIn(api, loneKey), base = `/console/endpoints/${made.id}`;
     const { location } = await visitor.post(`${base}/test`, { once: api.services.ids.ulid() });
     api.now += 60_000;
-    const moved = "https://new.acme.dev/in";
+    const moved = "https://new.example.com/in";
     await api.call("PATCH", `/v1/webhooks/${made.id}`, { key: loneKey, body: { url: moved } });
     const { text } = await visitor.get(location!);
     assert.match(text, /application threw an error/);

@@ -7,7 +7,7 @@ const at = (time: string) => Date.parse(`2026-12-${time}Z`);
 const NOW = at("18T06:06:00");
 const KNOWN: Known = {
   http_status: 500,
-  url: "https://hooks.acme.dev/in",
+  url: "https://hooks.example.com/in",
   at: at("18T06:03:00"),
   same: { count: 566, since: at("17T23:47:00") },
   lastGood: at("17T23:43:00"),

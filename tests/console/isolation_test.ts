@@ -16,7 +16,7 @@ const ULID = "7ZZZZZZZZZZZZZZZZZZZZZZZZZ";
 async function things(api: Api, q: { key: string; tenant: string }) {
   const made = await api.call("POST", `/v1/tenants/${q.tenant}/webhooks`, {
     key: q.key,
-    body: { url: "https://hooks.acme.dev/q", events: ["*"] },
+    body: { url: "https://hooks.example.com/q", events: ["*"] },
   });
   const { body: sent } = await api.call("POST", `/v1/webhooks/${made.body.id}/test`, { key: q.key });
   await api.kv.set(consoleKeys.replayRun(made.body.id, ULID), {
@@ -121,7 +121,7 @@ Deno.test(
     const w = await world(api);
     const made = await api.call("POST", `/v1/tenants/${w.p.tenant}/webhooks`, {
       key: w.p.key,
-      body: { url: "https://hooks.acme.dev/p", events: ["*"] },
+      body: { url: "https://hooks.example.com/p", events: ["*"] },
     });
     const visitor = await signedIn(api, w.identityKey), base = `/console/endpoints/${made.body.id}`;
     const page = await visitor.get(base);
@@ -129,7 +129,8 @@ Deno.test(
     assert.ok(!/Send a test|Rotate|Delete for good/.test(page.text));
     for (const action of ["disable", "test", "delete", "rotate-secret", "edit", "replay"]) {
       assert.equal(
-        (await visitor.post(`${base}/${action}`, { overlap_hours: "0", url: "https://a.acme.dev" })).status,
+        (await visitor.post(`${base}/${action}`, { overlap_hours: "0", url: "https://a.example.com" }))
+          .status,
         403,
         action,
       );

@@ -11,6 +11,7 @@ import { permission } from "../../lib/store/rows/control.ts";
 import { startServer } from "../../main.ts";
 import { parseConfig } from "../../runtimes/deno/config.ts";
 import { within } from "../support/within.ts";
+import { noNames } from "../support/no_names.ts";
 
 Deno.test("console served: deliveries are in the figures after a graceful stop, tests are not", async () => {
   const dir = await Deno.makeTempDir();
@@ -34,7 +35,7 @@ Deno.test("console served: deliveries are in the figures after a graceful stop, 
     PM_KEY_PEPPER: secret(),
     PM_HASH_KEY: secret(),
   }) as Config;
-  const server = await startServer(config);
+  const server = await startServer(config, { host: { resolver: noNames } });
   const { services } = server;
   const deps = { ...services, now: realNow, ids: realIds(), random: realRandom };
   const { secret: key } = await createKey(

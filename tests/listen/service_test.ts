@@ -6,10 +6,11 @@ import { type Server, startServer } from "../../main.ts";
 import { parseConfig } from "../../runtimes/deno/config.ts";
 import { within } from "../support/within.ts";
 import { Line } from "./server.ts";
+import { noNames } from "../support/no_names.ts";
 
 async function served(env: Record<string, string>, body: (server: Server) => Promise<void>): Promise<void> {
   const local = { PM_ENV: "test", PM_HOST: "127.0.0.1", PM_PORT: "0", PM_STORE: ":memory:", PM_LOG: "off" };
-  const server = await startServer(parseConfig({ ...local, ...env }));
+  const server = await startServer(parseConfig({ ...local, ...env }), { host: { resolver: noNames } });
   try {
     await body(server);
   } finally {

@@ -47,7 +47,7 @@ Deno.test(
     const { hooks, requests } = await client(api);
     await hooks.tenants.put("customer_42", { name: "Acme" });
     const { id } = await hooks.webhooks.create("customer_42", {
-      url: "https://hooks.acme.dev/in",
+      url: "https://hooks.example.com/in",
       events: ["*"],
     });
     const failing = await client(api, ["answer lost"]);

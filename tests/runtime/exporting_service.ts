@@ -3,8 +3,10 @@ import { stopOnSignal } from "../../lib/runtime/process_end.ts";
 import { startServer } from "../../main.ts";
 import { loadConfig } from "../../runtimes/deno/config.ts";
 import { denoProcess } from "../../runtimes/deno/process.ts";
+import { noNames } from "../support/no_names.ts";
 
 const server = await startServer(loadConfig(), {
+  host: { resolver: noNames },
   before: (request) =>
     new URL(request.url).pathname === "/sweep" ? server.sweep().then(() => new Response()) : null,
 });

@@ -255,8 +255,12 @@ Deno.test("config: each task that reads the settings may read exactly the variab
 
 Deno.test("config: the console is where the settings say, and in production nowhere else", () => {
   const table: [reason: string, env: Record<string, string>, origin: string | null][] = [
-    ["its own host", { PM_CONSOLE_HOST: "console.a.com", PM_API_HOST: "api.a.com" }, "https://console.a.com"],
-    ["the API's host", { ...PRODUCTION, PM_API_HOST: "api.a.com" }, "https://api.a.com"],
+    [
+      "its own host",
+      { PM_CONSOLE_HOST: "console.example.com", PM_API_HOST: "api.example.com" },
+      "https://console.example.com",
+    ],
+    ["the API's host", { ...PRODUCTION, PM_API_HOST: "api.example.com" }, "https://api.example.com"],
     ["none in production", PRODUCTION, null],
     ["none on this machine", {}, "http://127.0.0.1:4711"],
     ["on every address", { PM_HOST: "0.0.0.0" }, "http://127.0.0.1:4711"],

@@ -9,6 +9,7 @@ import { MINUTE_MS } from "../../../lib/limits.ts";
 import { parseConfig } from "../../../runtimes/deno/config.ts";
 import { seed, type Seeded } from "../seed.ts";
 import { PATIENCE_MS, within } from "../../support/within.ts";
+import { noNames } from "../../support/no_names.ts";
 
 const ARTIFACTS = new URL("../../artifacts/", import.meta.url);
 const PLACES = [
@@ -85,7 +86,7 @@ async function serve(): Promise<Served> {
     PM_KEY_PEPPER: secret(),
     PM_HASH_KEY: secret(),
   }) as Config;
-  const server = await startServer(config);
+  const server = await startServer(config, { host: { resolver: noNames } });
   const { services } = server;
   const seeded = await seed(services);
   const { secret: key } = await createKey(

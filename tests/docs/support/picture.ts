@@ -10,6 +10,7 @@ import { startServer } from "../../../main.ts";
 import { parseConfig } from "../../../runtimes/deno/config.ts";
 import { launch, signIn } from "../../console/browser/support.ts";
 import { eventually } from "../../support/within.ts";
+import { noNames } from "../../support/no_names.ts";
 
 const FILE = new URL("../../../docs/console.webp", import.meta.url).pathname;
 const SIZE = { width: 1200, height: 720 };
@@ -38,7 +39,7 @@ const shop = Deno.serve(
       })
       : new Response(null, { status: 204 }),
 );
-const server = await startServer({ ...config, allowLoopback: true });
+const server = await startServer({ ...config, allowLoopback: true }, { host: { resolver: noNames } });
 const url = `http://127.0.0.1:${server.port}`;
 const { secret: key } = await createKey(
   { ...server.services, pepper: server.services.config.keyPepper, mode: "test" },

@@ -5,6 +5,7 @@ import { permission } from "../../../lib/store/rows/control.ts";
 import { startServer } from "../../../main.ts";
 import { parseConfig } from "../../../runtimes/deno/config.ts";
 import { within } from "../../support/within.ts";
+import { noNames } from "../../support/no_names.ts";
 
 // deno-lint-ignore no-explicit-any
 type Json = any;
@@ -42,7 +43,10 @@ export async function startService(answer: (path: string) => Response) {
   });
   let stopped = false;
   const lines: string[] = [], said: Said[] = [];
-  const server = await startServer(config, { write: (line) => void lines.push(line) });
+  const server = await startServer(config, {
+    host: { resolver: noNames },
+    write: (line) => void lines.push(line),
+  });
   const { services } = server;
   const { secret: key } = await createKey(
     { ...services, pepper: services.config.keyPepper, mode: "test" },

@@ -6,10 +6,12 @@ import { stopOnSignal } from "../../../lib/runtime/process_end.ts";
 import { startServer } from "../../../main.ts";
 import { loadConfig } from "../../../runtimes/deno/config.ts";
 import { denoProcess } from "../../../runtimes/deno/process.ts";
+import { noNames } from "../../support/no_names.ts";
 
 let hangs = false;
 
 const server = await startServer(loadConfig(), {
+  host: { resolver: noNames },
   before(request) {
     const { pathname } = new URL(request.url);
     if (pathname === "/loop") {
