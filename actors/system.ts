@@ -1,5 +1,5 @@
 /**
- * The running system without its HTTP side. `main.ts`, the simulator, the bench and the tests all build it here, each from its own ports.
+ * The running system without its HTTP side. `createService`, the simulator, the bench and the tests all build it here, each from its own ports.
  * Nothing in it reaches for the clock, the network or a file.
  */
 import type { EndpointId, Id, PartnerId, TenantId } from "../lib/ids.ts";

@@ -1,15 +1,19 @@
 /**
- * Lint rules: the clock, randomness, timers and the network are touched in the ports alone (`lib/runtime/ports.ts` and the dialler), and
- * keys of the store are built in `lib/store/rows/` alone.
+ * Lint rules that keep the layers apart:
+ *
+ * - `effects`: the clock, randomness and timers are touched in `lib/runtime/ports.ts` alone, the network in `runtimes/`.
+ * - `keys`: keys of the store are built in `lib/store/rows/` alone.
+ * - `runtime` (`runtime_rule.ts`): code above the host uses no API of one runtime.
  */
+import { pathOf } from "./project_path.ts";
+import { runtime } from "./runtime_rule.ts";
 
-/** Path inside the project → may it touch this kind of effect? */
+/** May touch every effect. */
 const TOOLS =
-  /(^|\/)(tests|tools|lint|bench|sim|clients)\/|(^|\/)main\.ts$|(^|\/)lib\/runtime\/(ports|workers\/watchdog_worker)\.ts$/;
-/** The files that listen, dial and resolve, by design. */
-const NETWORK =
-  /(^|\/)lib\/(listen\/(listen|http_server)|http\/(dialer\w*|resolver|pools)|postgres\/connection)\.ts$/;
-const KEYS = /(^|\/)lib\/store\/(key|rows\/\w+)\.ts$|(^|\/)(tests|tools|lint|bench)\//;
+  /^(tests|tools|lint|bench|sim|clients|examples)\/|^lib\/runtime\/ports\.ts$|^runtimes\/\w+\/threads\/watchdog_worker\.ts$/;
+/** The hosts listen, dial and resolve. The dialer on `fetch` calls the function that a host gives it. */
+const NETWORK = /^runtimes\/|^lib\/http\/dialer_fetch\.ts$/;
+const KEYS = /^lib\/store\/(key|rows\/\w+)\.ts$|^(tests|tools|lint|bench)\//;
 
 type Effect = "the clock" | "randomness" | "timers" | "the network";
 
@@ -62,9 +66,6 @@ const TIMER_MODULES = /^node:timers(\/|$)/;
 /** Members of the store that take a key first. */
 const KEYED_CALLS = new Set(["get", "set", "delete"]);
 const KEY_PROPERTIES = new Set(["key", "prefix", "start", "end"]);
-
-/** Slashes forward, so the patterns above hold on every system. */
-const pathOf = (filename: string): string => filename.replaceAll("\\", "/");
 
 function allowed(filename: string, effect: Effect): boolean {
   const path = pathOf(filename);
@@ -157,5 +158,5 @@ const keys: Deno.lint.Rule = {
   },
 };
 
-const plugin: Deno.lint.Plugin = { name: "layers", rules: { effects, keys } };
+const plugin: Deno.lint.Plugin = { name: "layers", rules: { effects, keys, runtime } };
 export default plugin;

@@ -128,7 +128,7 @@ export class Isolate {
     this.kv.die();
   }
 
-  /** Stops as `main.ts` does. Then the process is gone. */
+  /** Stops as `createService` does. Then the process is gone. */
   async stop(graceMs: number): Promise<void> {
     this.serving = false;
     await this.system.stop(graceMs);

@@ -30,6 +30,9 @@ const ROOMS: [name: string, files: RegExp][] = [
   ["routes/console", /^routes\/console\//],
   ["routes/packages", /^routes\/packages\//],
   ["routes", /^routes\/[^/]+$/],
+  ["service", /^service\//],
+  ["runtimes/shared", /^runtimes\/shared\//],
+  ["hosts", /^runtimes\/[^/]+\//], // every further folder
   ["main.ts", /^main\.ts$/],
 ];
 /** Code without any effect: small things that everybody uses. */
@@ -55,7 +58,7 @@ async function sourceFiles(): Promise<string[]> {
       else if (/\.tsx?$/.test(entry.name)) found.push(dir + entry.name);
     }
   };
-  for (const dir of ["lib/", "actors/", "routes/", "migrations/"]) await walk(dir);
+  for (const dir of ["lib/", "actors/", "routes/", "migrations/", "service/", "runtimes/"]) await walk(dir);
   if (await Deno.stat(new URL("main.ts", ROOT)).catch(() => null)) found.push("main.ts");
   return found.sort();
 }
@@ -87,6 +90,7 @@ async function graph(): Promise<Map<string, { code: string[]; all: string[] }>> 
 }
 
 const inside = (url: string): string => url.startsWith(ROOT.href) ? url.slice(ROOT.href.length) : url;
+const hostOf = (file: string): string | null => /^runtimes\/(?!shared\/)([^/]+)\//.exec(file)?.[1] ?? null;
 const roomOf = (file: string): number => ROOMS.findIndex(([, files]) => files.test(file));
 
 Deno.test("layers: imports point one way, from room to room", async () => {
@@ -100,6 +104,9 @@ Deno.test("layers: imports point one way, from room to room", async () => {
       ); // imported as text
       if (!outside && (roomOf(target) > room || roomOf(target) === -1)) {
         wrong.push(`${file} imports ${target}`);
+      }
+      if (hostOf(target) !== null && hostOf(file) !== null && hostOf(target) !== hostOf(file)) {
+        wrong.push(`${file} imports ${target}, of another host`);
       }
     }
     for (const target of code) {
@@ -125,8 +132,55 @@ Deno.test("layers: no file needs itself to load", async () => {
   for (const file of modules.keys()) visit(file, []);
 });
 
-const lint = (file: string, source: string): string[] =>
+const findings = (file: string, source: string): string[] =>
   Deno.lint.runPlugin(plugin, file, source).map((d) => d.id.replace("layers/", ""));
+/** What the rules of effects and keys find. */
+const lint = (file: string, source: string): string[] =>
+  findings(file, source).filter((rule) => rule !== "runtime");
+const bindsToRuntime = (file: string, source: string): boolean => findings(file, source).includes("runtime");
+
+Deno.test("lint layers: above the host no API of a runtime is used, not even as a type", () => {
+  const refused = [
+    "Deno.exit(1)",
+    "error instanceof Deno.errors.NotFound",
+    "let kv: Deno.Kv",
+    "type Resolve = typeof Deno.resolveDns",
+    "interface Socket extends Deno.Conn {}",
+    "Deno['env']",
+    "const { env } = Deno",
+    "(Deno as unknown as Internals).core",
+    "globalThis.Deno.pid",
+    "globalThis['Deno']",
+    "globalThis[`Deno`]",
+    "const { Deno: runtime } = globalThis",
+    "Symbol.for('Deno.customInspect')",
+    "new Worker(url)",
+    "process.env.HOME",
+    "import vm from 'node:vm'",
+    "import { serialize } from 'node:v8'",
+    "import type { Socket } from 'node:net'",
+    "import type { Agent } from 'undici'",
+    "await import('node:fs')",
+    "export { readFile } from 'node:fs/promises'",
+    "export * from 'cloudflare:sockets'",
+  ];
+  const above = ["actors/x.ts", "routes/api/x.tsx", "lib/tools/x.ts", "migrations/x.ts", "service/x.ts"];
+  const free = ["runtimes/deno/x.ts", "main.ts", "mod/x.ts", "tests/lib/x_test.ts"];
+  for (const source of refused) {
+    for (const file of [...above, fileURLToPath(new URL("lib/x.ts", ROOT))]) {
+      assert.ok(bindsToRuntime(file, source), `${file}: ${source}`);
+    }
+    for (const file of free) assert.ok(!bindsToRuntime(file, source), `${file}: ${source}`);
+  }
+  const fine = [
+    "import { Buffer } from 'node:buffer'",
+    "import { gzip } from 'node:zlib'",
+    "const help = 'Deno Deploy backs it up.'",
+    "host.process.end(0)",
+    "export const a = 1",
+  ];
+  for (const source of fine) assert.ok(!bindsToRuntime("lib/x.ts", source), source);
+});
 
 Deno.test("lint layers: the clock, randomness, timers and the network are refused outside the ports", () => {
   const refused = [
@@ -157,11 +211,11 @@ Deno.test("lint layers: the clock, randomness, timers and the network are refuse
     assert.deepEqual(lint("actors/x.ts", source), ["effects"], source);
     assert.deepEqual(lint("lib/runtime/ports.ts", source), [], source);
     assert.deepEqual(lint("tests/x_test.ts", source), [], source);
-    assert.deepEqual(lint("main.ts", source), [], source);
+    assert.deepEqual(lint("service/x.ts", source), ["effects"], source);
   }
 });
 
-Deno.test("lint layers: what takes a port, or is pure, is fine; dialling is for the dialer and the resolver", () => {
+Deno.test("lint layers: what takes a port, or is pure, is fine; dialling is for the hosts", () => {
   const fine = [
     "new Date(now)",
     "d.now()",
@@ -174,14 +228,7 @@ Deno.test("lint layers: what takes a port, or is pure, is fine; dialling is for 
     "x.Date.parse('1')",
   ];
   for (const source of fine) assert.deepEqual(lint("actors/x.ts", source), [], source);
-  for (
-    const file of [
-      "runtimes/shared/dialer/dialer.ts",
-      "lib/http/dialer_fetch.ts",
-      "runtimes/deno/resolver.ts",
-      "runtimes/shared/dialer/pools.ts",
-    ]
-  ) {
+  for (const file of ["runtimes/shared/dialer/dialer.ts", "runtimes/deno/resolver.ts"]) {
     assert.deepEqual(lint(file, "import { Agent } from 'undici'; Deno.resolveDns('a', 'A')"), [], file);
     assert.deepEqual(lint(file, "Date.now()"), ["effects"], file);
   }

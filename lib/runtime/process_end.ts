@@ -18,10 +18,10 @@ export interface Process {
 }
 
 /** Prints why a start was refused and ends the process with code 1. Throws what is no refusal. */
-export function refuseStart(error: unknown, process: Process): void {
+export function refuseStart(error: unknown, own: Process): void {
   if (!(error instanceof OperatorError)) throw error;
   console.error(error.message);
-  process.end(1);
+  own.end(1);
 }
 
 export interface Stoppable {
@@ -34,17 +34,17 @@ export interface Stoppable {
 }
 
 /** Stops it on SIGINT or SIGTERM, or when it is outgrown. Then the process ends. */
-export function stopOnSignal(server: Stoppable, process: Process): void {
+export function stopOnSignal(server: Stoppable, own: Process): void {
   let stopping = false;
   const stop = (code: number) => {
     if (stopping) return;
     stopping = true;
-    process.endWithin(server.stopMs + LATE_MS, code);
-    void server.stop().then(() => process.end(code));
+    own.endWithin(server.stopMs + LATE_MS, code);
+    void server.stop().then(() => own.end(code));
   };
-  process.onStopSignal(() => stop(0));
+  own.onStopSignal(() => stop(0));
   // Only now: it hears signals, too, and one that comes before somebody here listens ends the process by itself.
-  process.startWatchdog?.();
+  own.startWatchdog?.();
   void server.outgrown.then((error) => {
     console.error(error.message);
     stop(1);

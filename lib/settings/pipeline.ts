@@ -2,8 +2,7 @@
  * Settings of the delivery pipeline, with a service's defaults, and which variables change them. Tests,
  * simulator and bench start from the defaults, too.
  */
-import type { Heartbeats } from "../store/drivers/driver.ts";
-import { IN_PROCESS } from "../../runtimes/deno/store/file.ts";
+import { type Heartbeats, IN_PROCESS } from "../store/drivers/driver.ts";
 import { MAX_CHECKS_PER_COMMIT } from "../limits.ts";
 import { RELEASE } from "../release.ts";
 import type { OpenedStore } from "../store/open_store.ts";

@@ -1,5 +1,5 @@
 /**
- * What handlers get besides the request: the store, the actors and the ports. `main.ts` builds one for
+ * What handlers get besides the request: the store, the actors and the ports. `createService` builds one for
  * the process; a test builds its own. All members are interfaces, so a route knows no implementation
  * but the actors it calls.
  */

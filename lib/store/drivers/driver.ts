@@ -3,6 +3,7 @@
  * host that can open it. Nobody else knows a driver by its name.
  */
 import type { Ids } from "../../ids.ts";
+import { SECOND_MS } from "../../limits.ts";
 import type { Random, Timers } from "../../runtime/ports.ts";
 import type { CallKind, Kv } from "../kv.ts";
 import type { StoreFault } from "../store_fault.ts";
@@ -12,6 +13,9 @@ export interface Heartbeats {
   readonly everyMs: number;
   readonly deadAfterMs: number;
 }
+
+/** For a store on this machine. Nothing but an fsync stands between two, so a dead process is found within seconds. */
+export const IN_PROCESS: Heartbeats = { everyMs: SECOND_MS, deadAfterMs: 5 * SECOND_MS };
 
 /** What a store can do. */
 export interface Abilities {

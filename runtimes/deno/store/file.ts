@@ -1,12 +1,9 @@
 /** A Deno KV file on this machine. Several processes may share it. */
 import { dirname } from "node:path";
-import { MAX_CHECKS_PER_COMMIT, SECOND_MS } from "../../../lib/limits.ts";
+import { MAX_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
 import { patient } from "../../../lib/store/patience.ts";
 import { FOLDER_MODE, makePrivate, PRIVATE_MODE } from "./files.ts";
-import type { Heartbeats, StoreDriver } from "../../../lib/store/drivers/driver.ts";
-
-/** Nothing but the file's fsync stands between them, so a dead process is found within seconds. */
-export const IN_PROCESS: Heartbeats = { everyMs: SECOND_MS, deadAfterMs: 5 * SECOND_MS };
+import { IN_PROCESS, type StoreDriver } from "../../../lib/store/drivers/driver.ts";
 
 export const file: StoreDriver = {
   name: "file",

@@ -1,7 +1,6 @@
 /** A store in this process's memory, for tests. Each one opened is new, and it ends with its process. */
 import { MAX_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
-import type { StoreDriver } from "../../../lib/store/drivers/driver.ts";
-import { IN_PROCESS } from "./file.ts";
+import { IN_PROCESS, type StoreDriver } from "../../../lib/store/drivers/driver.ts";
 
 const PATH = ":memory:";
 
