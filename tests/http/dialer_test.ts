@@ -39,7 +39,7 @@ Deno.test("D3: the look-up hook answers with the judged address in both forms, l
 });
 
 Deno.test("D3: connections are not shared between addresses of one origin, nor between origins of one address", async () => {
-  await using rx = await receiver(reply(OK), { host: "0.0.0.0" });
+  await using rx = await receiver(reply(OK), { alsoOn: "127.0.0.2" });
   await using dialer = testDialer();
   const url = (host: string) => new URL(`http://${host}:${rx.port}/`);
   for (const address of ["127.0.0.1", "127.0.0.2", "127.0.0.1"]) {

@@ -122,7 +122,7 @@ Deno.test("F1: another answer than a 2xx waits for its text, a second at most", 
 
 Deno.test("F1: however many bodies an address never ends, another address finds room", async () => {
   const unfinished = reply("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n");
-  await using rx = await receiver(unfinished, { host: "0.0.0.0" });
+  await using rx = await receiver(unfinished, { alsoOn: "127.0.0.2" });
   await using dialer = testDialer({ timers: new ManualTimers() });
   const beyond = 10;
   for (let i = 0; i < MAX_DRAINING_PER_ADDRESS + beyond; i++) await dialer.dial(request(rx.port));

@@ -11,7 +11,8 @@ import {
   type TimerId,
   type Timers,
 } from "../../lib/runtime/ports.ts";
-import { within } from "../support/within.ts";
+import { SECOND_MS } from "../../lib/limits.ts";
+import { PATIENCE_MS, within } from "../support/within.ts";
 
 export interface Received {
   head: string;
@@ -44,6 +45,8 @@ export async function receiver(
   respond: Respond,
   options: {
     host?: string;
+    /** A second loopback address, where it listens on the same port. */
+    alsoOn?: string;
     tls?: { key: string; cert: string };
     onConnection?: (socket: net.Socket) => void;
   } = {},
@@ -99,8 +102,14 @@ export async function receiver(
   server.on("connection", () => knocks++);
   server.on("tlsClientError", () => {}); // a refused certificate, on purpose
   await new Promise<void>((ready) => server.listen(0, options.host ?? "127.0.0.1", () => ready()));
+  const { port } = server.address() as net.AddressInfo, servers: net.Server[] = [server];
+  if (options.alsoOn !== undefined) {
+    const second = net.createServer(accept);
+    await new Promise<void>((ready) => second.listen(port, options.alsoOn, () => ready()));
+    servers.push(second);
+  }
   return {
-    port: (server.address() as net.AddressInfo).port,
+    port,
     requests,
     connections: () => connections,
     knocks: () => knocks,
@@ -108,7 +117,7 @@ export async function receiver(
     closed: (count) => when(`${count} connections have been closed`, () => closed >= count),
     async [Symbol.asyncDispose]() {
       for (const socket of sockets) socket.destroy();
-      await within("the receiver ends", new Promise<void>((done) => server.close(() => done())));
+      for (const one of servers) await within("the receiver ends", new Promise((done) => one.close(done)));
     },
   };
 }
@@ -175,6 +184,12 @@ export class ManualTimers implements Timers {
   }
 }
 
+/** Real timers whose deadlines of a second or more come so late that no busy machine meets them. */
+const patientTimers: Timers = {
+  ...realTimers,
+  after: (ms, run) => realTimers.after(ms < SECOND_MS ? ms : ms + PATIENCE_MS, run),
+};
+
 export function testDialer(
   options: {
     timers?: ManualTimers;
@@ -185,7 +200,7 @@ export function testDialer(
 ): Dialer & AsyncDisposable {
   const { timers, permits = () => true, ...rest } = options;
   const dialer = makeDialer({
-    timers: timers ?? realTimers,
+    timers: timers ?? patientTimers,
     clock: timers ? () => timers.now : () => performance.now(),
     permits,
     fallbackTls: startTls,

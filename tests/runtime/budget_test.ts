@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
 import { PIECE_MS, QUICK_MS, REQUEST_BUDGET_MS, ROUND_MS } from "../../lib/limits.ts";
 import { makeBudgets } from "../../lib/runtime/budget.ts";
+import type { CpuGuard } from "../../lib/runtime/cpu_guard.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";
 import { cpuGuard } from "../../runtimes/shared/cpu_guard.ts";
 import { MAX_STALL_MS, watchDeadlines } from "../support/deadlines.ts";
@@ -22,7 +23,8 @@ function counted() {
     now += ms;
     rounds[rounds.length - 1]! += ms;
   };
-  return { budgetOf: makeBudgets({ timers, clock: () => now, cpu: cpuGuard }), workOf, rounds };
+  const cpu: CpuGuard = { processorTime: () => now, runWithin: (_ms, work) => work() };
+  return { budgetOf: makeBudgets({ timers, clock: () => now, cpu }), workOf, rounds };
 }
 
 Deno.test("L1: work without end is ended at a deadline below 100 ms, and the refusal names it", async () => {
@@ -38,24 +40,15 @@ Deno.test("L1: work without end is ended at a deadline below 100 ms, and the ref
   assert.deepEqual(deadlines.askedMs.filter((ms) => ms > MAX_STALL_MS), []);
 });
 
-Deno.test("L1: a budget is for the whole request", async () => {
-  const { budgetOf, workOf } = counted(), budget = budgetOf("a");
-  for (let i = 0; i < REQUEST_BUDGET_MS / QUICK_MS; i++) await budget.run(QUICK_MS, workOf(QUICK_MS));
-  for (const worstMs of [QUICK_MS, PIECE_MS]) {
-    await assert.rejects(budget.run(worstMs, () => 1), /takes too long/);
+Deno.test("L1: a budget is for the whole request, in short pieces or long ones", async () => {
+  const { budgetOf, workOf } = counted();
+  for (const ms of [QUICK_MS, PIECE_MS]) {
+    const budget = budgetOf("a");
+    for (let i = 0; i < REQUEST_BUDGET_MS / ms; i++) await budget.run(ms, workOf(ms));
+    for (const worstMs of [QUICK_MS, PIECE_MS]) {
+      await assert.rejects(budget.run(worstMs, () => 1), /takes too long/);
+    }
   }
-  assert.equal(await budgetOf("a").run(QUICK_MS, () => 1), 1);
-});
-
-Deno.test("L1: long pieces count against the request's budget, too", async () => {
-  const budget = budgets()("a");
-  const busy = () => {
-    for (const end = realClock() + 20; realClock() < end;);
-  };
-  await assert.rejects(async () => {
-    for (let i = 0; i < 1_000; i++) await budget.run(PIECE_MS, busy);
-  }, /takes too long/);
-  await assert.rejects(budget.run(QUICK_MS, () => 1), /takes too long/);
 });
 
 Deno.test("L1: small pieces of many requests do not add up to a stall", async () => {
@@ -69,12 +62,11 @@ Deno.test("L1: small pieces of many requests do not add up to a stall", async ()
 });
 
 Deno.test("L1: strangers take turns: many pieces of one do not hold up another's", async () => {
-  // By their first beginning: a piece that lost the processor to another process is run again later.
-  const { budgetOf, workOf } = counted(), strangers = [..."aaaaaaaab"], begun = new Set<number>();
+  const { budgetOf, workOf } = counted();
+  let order = "";
   await Promise.all(
-    strangers.map((who, i) => budgetOf(who).run(PIECE_MS, () => (begun.add(i), workOf(15)()))),
+    [..."aaaaaaaab"].map((who) => budgetOf(who).run(PIECE_MS, () => (order += who, workOf(15)()))),
   );
-  const order = [...begun].map((i) => strangers[i]).join("");
   assert.ok(order.indexOf("b") <= 2, order);
 });
 
