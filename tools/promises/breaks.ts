@@ -24,8 +24,8 @@ export const BREAKS: readonly Break[] = [
   {
     invariant: "O2",
     fault: "the owner's counter does not advance",
-    was: "value: this.seq }",
-    is: "value: this.meta.seq }",
+    was: "setRow(key, this.seq)",
+    is: "setRow(key, this.meta.seq)",
     test: "per owner across types",
   },
   {
