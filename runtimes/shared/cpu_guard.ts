@@ -1,4 +1,7 @@
-/** The `CpuGuard` on `node:vm`. It ends synchronous work from outside, as nothing else in JavaScript does: `Worker.terminate()` ends no running loop. */
+/**
+ * The `CpuGuard` on `node:vm`. It ends synchronous work from outside, as nothing else in JavaScript does:
+ * `Worker.terminate()` ends no running loop.
+ */
 import process from "node:process";
 import vm from "node:vm";
 import { type CpuGuard, LATE } from "../../lib/runtime/cpu_guard.ts";

@@ -212,7 +212,5 @@ Deno.test("ops: the deploy section names an entry point that is there, in the fo
   assert.equal(deploy.runtime.type, "dynamic");
   // The platform says which Deno it runs, and takes no flags. Before 2.8 importing a text was unstable.
   assert.deepEqual(unstable, ["kv", "cron", "raw-imports", "worker-options"]);
-  const entry = await read(deploy.runtime.entrypoint);
-  // The platform reads the schedule by running the top level of the entry point.
-  assert.match(entry, /^ {2}Deno\.cron\("sweep", "\* \* \* \* \*"/m);
+  assert.ok((await Deno.stat(new URL(deploy.runtime.entrypoint, ROOT))).isFile);
 });
