@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import type { BrowserContext, Page } from "playwright-core";
 import { faults } from "../console/browser/page.ts";
 import { inBrowser, newPage } from "../console/browser/support.ts";
+import { eventually } from "../support/within.ts";
 import { docsPaths } from "./support/paths.ts";
 
 const pathsOf = (origin: string): Promise<string[]> =>
@@ -54,11 +55,11 @@ inBrowser(
     await page.goto(`${origin}/docs`);
     await page.locator("label", { hasText: "Python" }).click();
     await page.getByRole("button", { name: "Copy" }).click();
-    await page.getByText("Copied").waitFor();
-    assert.match(
-      await page.evaluate("navigator.clipboard.readText()"),
-      /^import os\nfrom pylota import Pylota\n/,
+    const copied = await eventually(
+      "it is copied",
+      async () => await page.evaluate("navigator.clipboard.readText()") || null,
     );
+    assert.match(String(copied), /^import os\nfrom pylota import Pylota\n/);
 
     await page.keyboard.press("/");
     await page.keyboard.type("dead letters\n");

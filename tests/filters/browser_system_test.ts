@@ -3,11 +3,10 @@ import assert from "node:assert/strict";
 import { showing, withPage } from "../console/browser/page.ts";
 import { inBrowser, signIn } from "../console/browser/support.ts";
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../process/support/api.ts";
-import { eventually } from "../support/within.ts";
 
 inBrowser(
   "filter: the form counts which of the last 1,000 events would have passed",
-  (browser, { origin, key, server, receiver }) =>
+  (browser, { origin, key, server, receiver, untimed }) =>
     withPage(browser, {}, async (page) => {
       const call = makeApi(server.port, key),
         tenant = await makeTenant(call, "north"),
@@ -35,10 +34,9 @@ inBrowser(
         await page.getByText("Filter by content").click();
         await tryOut('{ "amount": { "$gtee": 1 } }');
         await shows("Did you mean $gte?", "refused");
-        // A try-out ends after some seconds with what it has. On a busy machine that is fewer events.
-        await eventually("all of them are tried", async () => {
+        // A try-out ends after some seconds with what it has. On a busy machine that would be fewer events.
+        await untimed(async () => {
           await Promise.all([page.waitForEvent("load"), tryOut(JSON.stringify(filter))]);
-          return await page.getByText("of the last 1,000 events would have passed").isVisible();
         });
         await shows("400 of the last 1,000 events would have passed", "tried");
         await page.getByText('200 left out by {"amount":{"$gte":300}}').waitFor();

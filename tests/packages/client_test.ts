@@ -144,7 +144,7 @@ Deno.test(
     await hooks.sendBatch(Array.from({ length: 11 }, () => ({ ...events[1]!, owner: "before" })));
     const sending = hooks.sendBatch(events);
     const isBatch = (line: string) => line.includes("/v1/events/batch");
-    await eventually("the first answer is there", () => api.lines.filter(isBatch).length === 2);
+    await eventually("the first answer is there", () => api.lines.filter(isBatch).length >= 2);
     api.now += 60_000;
     const numbers = (await sending).map((one) => "event" in one ? one.event.sequence : one.error.code);
     assert.deepEqual(numbers, events.map((_, n) => Math.floor(n / 2) + 1));

@@ -1,6 +1,7 @@
 /** The console in Chromium: forms, keyboard, live parts and copying, as a person uses them, and without JavaScript. */
 import assert from "node:assert/strict";
 import type { Page } from "playwright-core";
+import { HOUR_MS } from "../../../lib/limits.ts";
 import { eventually } from "../../support/within.ts";
 import { withPage } from "./page.ts";
 import { inBrowser, newPage, type Served, shoot, signIn } from "./support.ts";
@@ -126,6 +127,7 @@ inBrowser(
     };
     await withPage(browser, {}, async (page) => {
       await signIn(page, origin, key);
+      await page.clock.install(); // before the page sets its interval
       await page.goto(`${origin}/console/${acme.id}/live`);
       await append("seen-live");
       await page.clock.runFor(2_000);
@@ -136,6 +138,7 @@ inBrowser(
       const asked: string[] = [];
       page.on("request", (request) => void asked.push(request.url()));
       await page.clock.runFor(20_000);
+      await page.evaluate("0"); // what the page has asked for is reported before this returns
       assert.deepEqual(asked, []);
       await page.getByRole("button", { name: "Resume" }).click();
       await page.getByText("while-paused").waitFor();
@@ -164,6 +167,7 @@ inBrowser(
       await page.keyboard.press("Enter");
       await page.waitForURL(/type=order.paid/);
       await page.goto(`${origin}/console/events/${events[0]!.id}`);
+      await page.clock.pauseAt(Date.now() + HOUR_MS); // "Copied" is shown for two seconds
       await page.locator("[data-copy=pretty]").focus();
       await page.keyboard.press("Enter");
       await page.getByText("Copied").waitFor();

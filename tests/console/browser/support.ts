@@ -2,7 +2,7 @@
 import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
 import { createKey } from "../../../actors/accounts/api_keys.ts";
 import type { Config } from "../../../lib/settings/config.ts";
-import { realIds, realNow, realRandom } from "../../../lib/runtime/ports.ts";
+import { realClock, realIds, realNow, realRandom } from "../../../lib/runtime/ports.ts";
 import { permission } from "../../../lib/store/rows/control.ts";
 import { type Server, startServer } from "../../../main.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
@@ -63,6 +63,8 @@ export interface Served {
   receiver: string;
   /** What the receiver answers from now on. */
   answer: { status: number; body: string | null };
+  /** Runs `work` while the service's monotonic clock stands still, so that no time budget runs out. */
+  untimed(work: () => Promise<void>): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -86,7 +88,10 @@ async function serve(): Promise<Served> {
     PM_KEY_PEPPER: secret(),
     PM_HASH_KEY: secret(),
   }) as Config;
-  const server = await startServer(config, { host: { resolver: noNames } });
+  let stoppedAt: number | null = null;
+  const server = await startServer(config, {
+    host: { resolver: noNames, clock: () => stoppedAt ?? realClock() },
+  });
   const { services } = server;
   const seeded = await seed(services);
   const { secret: key } = await createKey(
@@ -109,6 +114,10 @@ async function serve(): Promise<Served> {
     received,
     receiver: `http://${target}`,
     answer,
+    async untimed(work) {
+      stoppedAt = realClock();
+      await work().finally(() => stoppedAt = null);
+    },
     async close() {
       await within("the service stops", server.stop());
       await within("the receiver ends", receiver.shutdown());
