@@ -32,7 +32,10 @@ async function main([mode = "", ...args]: string[]): Promise<number> {
     console.error(planned.reason);
     return 2;
   }
-  const env = { DENO_JOBS: Deno.env.get("DENO_JOBS") ?? String(planned.workers) };
+  const env = {
+    DENO_JOBS: Deno.env.get("DENO_JOBS") ?? String(planned.workers),
+    DENO_NO_UPDATE_CHECK: "1", // or each Deno that a test starts would look up its download server
+  };
   let failed = false;
   for (const args of planned.commands) {
     const { success } = await new Deno.Command(Deno.execPath(), { args, cwd: ROOT, env }).spawn().status;

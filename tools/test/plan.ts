@@ -28,7 +28,7 @@ const SYSTEM_WORKERS_PER_CORE = 2;
 const MAX_SYSTEM_WORKERS = 8;
 
 /** Files that start first, so that no long one runs alone at the end. A hint: it never decides what runs. */
-const SLOW = /browser|simulation|crash_points|always_ends|store_away|examples|start_system|receiver_code/;
+const SLOW = /browser|simulation|failover|hanging|store_away|examples_system|relay_system/;
 
 /** Flags of `deno test` whose value may be the next argument. */
 const TAKES_VALUE =

@@ -59,7 +59,7 @@ export async function program(
   options: { cwd?: string; env?: Record<string, string>; stdin?: string } = {},
 ): Promise<Ran | null> {
   try {
-    const env = { NO_COLOR: "1", ...options.env };
+    const env = { NO_COLOR: "1", DENO_NO_UPDATE_CHECK: "1", ...options.env };
     const { code, stdout, stderr } = await runProgram(name, args, { cwd: ROOT, ...options, env });
     return { code, stdout, text: stdout + stderr };
   } catch (error) {
