@@ -7,10 +7,11 @@ export const FAST_SEEDS = 25;
 
 /** Asserts that no seed breaks a rule, and that everything in `required` happened at least once. */
 export async function assertSeedsHold(
-  { from, count, threads }: { from: number; count: number; threads: number },
+  { from, count }: { from: number; count: number },
   required: readonly string[],
 ): Promise<void> {
-  const { failed: [first], reports, tally } = await runBatch(from, count, threads);
+  // One thread: other test files use the other cores.
+  const { failed: [first], reports, tally } = await runBatch(from, count, 1);
   assert.equal(
     first,
     undefined,

@@ -6,6 +6,6 @@ const SEEDS = 500;
 
 Deno.test(`never lose, never leak: ${SEEDS} more seeds break no rule, and reach all but the rarest faults and branches`, () =>
   assertSeedsHold(
-    { from: FAST_SEEDS + 1, count: SEEDS, threads: 2 },
+    { from: FAST_SEEDS + 1, count: SEEDS },
     SOMETIMES.filter((what) => !RARE.includes(what)),
   ));
