@@ -6,7 +6,9 @@ import { createService, type Service, type ServiceOptions } from "./service/crea
 import type { Host } from "./service/host.ts";
 import { runService } from "./service/run_service.ts";
 
-export type Server = Service;
+export interface Server extends Service {
+  readonly onDeploy: boolean;
+}
 
 export interface ServerOptions extends ServiceOptions {
   /** Capabilities that take the place of Deno's own: `{ resolver }`. */
@@ -14,10 +16,13 @@ export interface ServerOptions extends ServiceOptions {
 }
 
 /** Starts everything and listens on `PM_HOST:PM_PORT` (0: any free port). */
-export const startServer = (
+export async function startServer(
   parsed: ParsedConfig & Partial<DenoConfig>,
   options: ServerOptions = {},
-): Promise<Server> => createService({ ...denoHost(parsed), ...options.host }, parsed, options);
+): Promise<Server> {
+  const service = await createService({ ...denoHost(parsed), ...options.host }, parsed, options);
+  return { ...service, onDeploy: parsed.onDeploy ?? false };
+}
 
 // At the top level, with nothing awaited before it: Deno Deploy reads the cron's schedule before anything runs.
 if (import.meta.main) runService(denoHost({ onDeploy: isOnDeploy(readEnv()) }));
