@@ -10,6 +10,8 @@ import type { Platform } from "../support/platform/platform.ts";
 import { eventually, PATIENCE_MS, pause, within } from "../support/within.ts";
 import { deploy, type Deployed } from "./deployed.ts";
 import { ARRIVES_MS, checkEvents, eventOf } from "./world.ts";
+import { DEPLOY_STOP_MS } from "../../lib/limits.ts";
+import { STOP_MS } from "../support/platform/instance.ts";
 
 /** Runs the cron until `done`, three seconds between two runs, and nothing else. */
 const cronUntil = (platform: Platform, what: string, done: () => boolean) =>
@@ -61,9 +63,12 @@ Deno.test("deploy: an instance that is told to end while a receiver hangs ends i
   await using app = await deploy(receiver, { PM_ALLOWED_TARGETS: receiver.target });
   const event = await appendAndStay(app), instance = app.platform.instances.at(-1)!;
   await eventually("the receiver is asked", () => asked);
-  await instance.stop();
-  const { code } = await instance.process.done();
-  assert.equal(code, 0, "it ended by itself, before the platform's patience did");
+  assert.ok(DEPLOY_STOP_MS < STOP_MS, "the stop's deadline comes before the platform's SIGKILL");
+  instance.leave();
+  const { code, stdout } = await instance.process.end("SIGINT");
+  assert.equal(code, 0);
+  assert.match(stdout, /"event":"stopped"/, "a stop that overruns its deadline is cut off without this line");
+  assert.equal(await checkAttempts(app.store.url), 0, "it did not wait for the attempt to time out");
   answers = true;
   hanging.resolve(503);
   await cronUntil(app.platform, "the event arrives", () => receiver.accepted("/in").length > 0);

@@ -6,7 +6,7 @@ import { checkAll, makeTenants, startPublishers, undelivered } from "../process/
 import { startReceiver } from "../process/support/receiver.ts";
 import { makeRemotePlace } from "../process/support/remote_place.ts";
 import { eventually } from "../support/within.ts";
-import { ARRIVES_MS } from "./world.ts";
+import { drain } from "../process/support/drain.ts";
 
 /** Events that are acknowledged before the kill, and after it. */
 const EVENTS = Number(Deno.env.get("REQUESTS") ?? 600) / 2;
@@ -30,7 +30,6 @@ Deno.test("two instances on a KV URL: one is killed with -9 under load, and noth
   await killed.end("SIGKILL");
   await eventually("the other goes on", acknowledged(2 * EVENTS));
   await publishers.stop();
-  await eventually("everything arrives", () => undelivered(publishers, receiver).length === 0, ARRIVES_MS)
-    .catch(() => {}); // what is missing is told next
+  await drain(() => undelivered(publishers, receiver).length);
   checkAll(publishers, receiver);
 });

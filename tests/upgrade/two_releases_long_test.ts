@@ -24,6 +24,7 @@ import {
 } from "../process/support/publishers.ts";
 import { startReceiver } from "../process/support/receiver.ts";
 import { checkAttempts, jobRows } from "../process/support/store.ts";
+import { drain } from "../process/support/drain.ts";
 
 /**
  * Each release with its last commit, before work on the next one began. 0.2.0 was named long before that, but
@@ -126,8 +127,7 @@ for (const [release, commit] of Object.entries(RELEASES)) {
         publishers.acknowledged.push(...await withoutOwner(apis[0]!, apis[1]!, tenants[1]!));
         await earlier.end(signal);
         await publishers.stop();
-        await eventually("everything arrives", () => undelivered(publishers, receiver).length === 0)
-          .catch(() => {});
+        await drain(() => undelivered(publishers, receiver).length);
         checkAll(publishers, receiver);
         using kv = await Deno.openKv(PM_STORE);
         await eventually("J2: no job row is left", async () => await jobRows(kv) === 0);

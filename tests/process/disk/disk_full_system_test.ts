@@ -18,6 +18,7 @@ import { type Receiver, startReceiver } from "../support/receiver.ts";
 import { mountSmallDisk, whyNoDisk } from "../support/small_disk.ts";
 import { jobRows } from "../support/store.ts";
 import { allAttemptsOf } from "../../support/rows.ts";
+import { drain } from "../support/drain.ts";
 
 const DISK_MIB = 16;
 const FULL_MS = 3_000;
@@ -32,8 +33,7 @@ async function startLoad(port: string, receiver: Receiver): Promise<Publishers> 
 
 /** Waits until all is delivered and recorded, and checks that no endpoint was charged. */
 async function checkDrained(publishers: Publishers, receiver: Receiver, path: string) {
-  await eventually("everything arrives", () => undelivered(publishers, receiver).length === 0)
-    .catch(() => {});
+  await drain(() => undelivered(publishers, receiver).length);
   using kv = await Deno.openKv(path);
   await eventually("J2: no job row is left", async () => await jobRows(kv) === 0);
   const tally = checkAll(publishers, receiver);

@@ -11,6 +11,7 @@ import { FIRST_KEY, makePlace, startService } from "../support/process.ts";
 import { checkAll, makeTenants, startPublishers, type Tally, undelivered } from "../support/publishers.ts";
 import { startReceiver } from "../support/receiver.ts";
 import { checkAttempts, jobRows } from "../support/store.ts";
+import { drain } from "../support/drain.ts";
 
 export interface Load {
   kills: number;
@@ -49,8 +50,7 @@ export async function killUnderLoad({ kills, everyMs, events: [from, to] }: Load
   }
   await acknowledges(1);
   await publishers.stop();
-  await eventually("everything arrives", () => undelivered(publishers, receiver).length === 0)
-    .catch(() => {}); // `checkAll` names what is missing
+  await drain(() => undelivered(publishers, receiver).length);
   checkAll(publishers, receiver);
   {
     using kv = await Deno.openKv(place.env.PM_STORE);

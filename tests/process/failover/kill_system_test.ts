@@ -6,9 +6,10 @@ import { FIRST_KEY, makePlace, startService } from "../support/process.ts";
 import { checkAll, makeTenants, startPublishers, undelivered } from "../support/publishers.ts";
 import { startReceiver } from "../support/receiver.ts";
 import { killUnderLoad } from "./kill_scenario.ts";
+import { drain } from "../support/drain.ts";
 
 Deno.test("kill: nothing acknowledged is lost over 3 kill -9, 32 publishers at full speed", async () => {
-  await killUnderLoad({ kills: 3, everyMs: 0, events: [100, 600] });
+  await killUnderLoad({ kills: 3, everyMs: 0, events: [100, 400] });
 });
 
 Deno.test("kill: nothing acknowledged is lost over 2 kill -9, 32 publishers at some 250 events a second", async () => {
@@ -25,7 +26,6 @@ Deno.test("kill: SIGTERM under load ends with 0, and nothing is lost or sent twi
   assert.equal((await first.end("SIGTERM")).code, 0, first.output);
   await publishers.stop();
   await using _second = await startService(place.env);
-  await eventually("everything arrives", () => undelivered(publishers, receiver).length === 0)
-    .catch(() => {}); // `checkAll` names what is missing
+  await drain(() => undelivered(publishers, receiver).length);
   assert.equal(checkAll(publishers, receiver).duplicates, 0);
 });

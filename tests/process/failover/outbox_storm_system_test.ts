@@ -13,6 +13,7 @@ import { freePort } from "../../support/free_port.ts";
 import { type Receiver, startReceiver } from "../support/receiver.ts";
 import { SECRETS } from "../support/remote_place.ts";
 import { sharedPostgres } from "../../support/shared_postgres.ts";
+import { drain } from "../support/drain.ts";
 
 const EVENTS = Number(Deno.env.get("EVENTS") ?? 1_000), KILLS = Number(Deno.env.get("KILLS") ?? 4);
 const SERVER_AWAY_MS = 500;
@@ -72,7 +73,7 @@ for (const { store, instances } of STORMS) {
     application.allowed = EVENTS;
     await eventually("the application has done its work", () => application.committed.size >= EVENTS);
     const changes = await application.end();
-    await eventually("everything arrives", () => missing(changes, receiver) === 0).catch(() => {});
+    await drain(() => missing(changes, receiver));
     check(changes, receiver);
     await eventually("the outbox is empty", async () => await application.waiting() === 0);
     for (const service of services) assert.equal((await service.end("SIGTERM")).code, 0, service.output);

@@ -16,6 +16,7 @@ import { startReceiver } from "../support/receiver.ts";
 import { SECRETS } from "../support/remote_place.ts";
 import { checkAttempts, jobRows } from "../support/store.ts";
 import { sharedPostgres } from "../../support/shared_postgres.ts";
+import { drain } from "../support/drain.ts";
 
 const KILLS = Number(Deno.env.get("KILLS") ?? 4);
 
@@ -64,8 +65,7 @@ Deno.test(
     }
     await goesOn();
     await publishers.stop();
-    await eventually("everything arrives", () => undelivered(publishers, receiver).length === 0)
-      .catch(() => {});
+    await drain(() => undelivered(publishers, receiver).length);
     checkAll(publishers, receiver);
     const { kv } = await openStore(env.PM_STORE);
     await eventually("J2: no job row is left", async () => await jobRows(kv) === 0);

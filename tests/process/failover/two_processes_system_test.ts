@@ -7,6 +7,7 @@ import { eventually } from "../../support/within.ts";
 import { checkAll, makeTenants, startPublishers, undelivered } from "../support/publishers.ts";
 import { type Receiver, startReceiver } from "../support/receiver.ts";
 import { checkAttempts, jobRows } from "../support/store.ts";
+import { drain } from "../support/drain.ts";
 
 /** Two services that start together on one store: they make one file, and agree on its version and secrets. */
 async function startTwo(receiver: Receiver) {
@@ -45,8 +46,7 @@ Deno.test("two processes: both append to the same owners and deliver; one is kil
   for (const port of two.ports) await expecting(200, makeApi(port, beside)("GET", "/v1/tenants"));
   await two.second.end("SIGKILL");
   await publishers.stop();
-  await eventually("everything arrives", () => undelivered(publishers, receiver).length === 0)
-    .catch(() => {});
+  await drain(() => undelivered(publishers, receiver).length);
   checkAll(publishers, receiver);
   {
     using kv = await Deno.openKv(two.env.PM_STORE);

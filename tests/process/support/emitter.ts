@@ -7,7 +7,7 @@ import outbox from "../../../lib/postgres/outbox.sql" with { type: "text" };
 import { postgresPorts } from "../../../runtimes/deno/sockets.ts";
 import { pause, within } from "../../support/within.ts";
 
-const CONNECTIONS = 16, OWNERS = 200, TENANTS = 8, AGAIN_MS = 50;
+const CONNECTIONS = 16, OWNERS = 200, TENANTS = 8, AGAIN_MS = 200;
 export const TYPE = "order.paid";
 
 const TABLES = `

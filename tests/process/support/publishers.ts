@@ -10,7 +10,8 @@ import type { Receiver } from "./receiver.ts";
 import { pause, within } from "../../support/within.ts";
 
 const TENANTS = 8;
-const PAUSE_MS = 20;
+/** After a failed request. Publishers that came sooner would take the processor from a service that starts. */
+const PAUSE_MS = 250;
 
 /** An event the service acknowledged. */
 export interface Acknowledged {

@@ -5,7 +5,7 @@ import { eventually } from "../within.ts";
 import { CronSocket } from "./cron_socket.ts";
 
 /** What the platform gives an instance that is told to end. */
-const STOP_MS = 5_000;
+export const STOP_MS = 5_000;
 
 export class Instance {
   /** Requests and cron runs that are not over. */
