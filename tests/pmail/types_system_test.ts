@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { expecting, makeApi, makeTenantKey } from "../process/support/api.ts";
 import { FIRST_KEY, makePlace, startService } from "../process/support/process.ts";
-import { python, typeCheck } from "../support/python.ts";
+import { needsPython, python, typeCheck } from "../support/python.ts";
 import { runProgram } from "../support/within.ts";
 import { json, pmail } from "./support.ts";
 
@@ -60,7 +60,7 @@ await new Pylota("pmk_test_x", { url: "https://hooks.example.com" }).send("custo
     assert.deepEqual(found.lines, [5, 6, 8, 11], found.text);
   });
 
-  await t.step("Python", async () => {
+  const inPython = async () => {
     const { code } = await json({}, [...generate, "python"]);
     await Deno.writeTextFile(`${place.folder}/events.py`, code);
     const use = `${place.folder}/use.py`;
@@ -83,7 +83,8 @@ def receive(event: WebhookEvent) -> None:
     const { code: exact } = await json({}, [...generate, "python", "--decimal"]);
     assert.match(exact, /amount: Union\[int, Decimal\]/);
     assert.equal((await python(["-c", exact])).code, 0);
-  });
+  };
+  await t.step({ ...needsPython("Python", "mypy"), fn: inPython });
 });
 
 Deno.test("types push: a file's types are registered, and what is wrong is said before anything changes", async (t) => {
