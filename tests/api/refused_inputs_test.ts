@@ -8,8 +8,9 @@ import * as z from "zod";
 import { GIVEN_ID_RULE } from "../../lib/ids.ts";
 import { MAX_BODY_BYTES } from "../../lib/limits.ts";
 import type { Route } from "../../routes/server/table.ts";
-import { type Answer, type Api, type Json, refused, withApi } from "./support.ts";
+import { type Answer, type Api, type Json, refused } from "./support.ts";
 import { type Good, goodRequest, nameOf, type Things, things } from "./things.ts";
+import { rowsOf, withWatchedApi } from "./isolation/watched_api.ts";
 
 /** Fields laid over the good body (undefined removes one), or a query. */
 type Change = Record<string, unknown> | string;
@@ -439,14 +440,6 @@ async function refuse(
   return answer;
 }
 
-async function rowsOf(api: Api): Promise<string> {
-  let rows = "";
-  for await (const { key, versionstamp } of api.kv.list({ prefix: [] }, { batchSize: 500 })) {
-    rows += `${JSON.stringify(key)} ${versionstamp}\n`;
-  }
-  return rows;
-}
-
 const errorsOf = (answer: Answer): Record<string, string> =>
   Object.fromEntries(answer.body.error.details.errors.map(({ path, message }: Json) => [path, message]));
 
@@ -457,7 +450,7 @@ function changed(good: Good, change: Change): Good {
 
 Deno.test(
   "refused inputs: each row's own, with the exact errors, and none has an effect",
-  withApi(async (api) => {
+  withWatchedApi(async (api) => {
     const t = await things(api), key = t.keys.platform!, left = new Set(Object.keys(TABLE));
     for (const row of api.rows) {
       const name = nameOf(row), cases = TABLE[name];
@@ -591,7 +584,7 @@ Deno.test("refused inputs: what every row of its kind refuses, and none has an e
   for (const { reason, on, request, headers = {}, status, code, errors } of GENERAL) {
     await step.step(
       reason,
-      withApi(async (api) => {
+      withWatchedApi(async (api) => {
         const t = await things(api), key = t.keys.platform!;
         for (const row of api.rows) {
           if (!on(row) || row.permission === "public") continue;
@@ -608,7 +601,7 @@ Deno.test("refused inputs: what every row of its kind refuses, and none has an e
 
 Deno.test(
   "refused inputs: an id of another kind, or none, in every place of a path",
-  withApi(async (api) => {
+  withWatchedApi(async (api) => {
     const t = await things(api), key = t.keys.platform!;
     for (const row of api.rows) {
       for (const name of Object.keys(row.params)) {
@@ -646,7 +639,7 @@ function swapped(row: Route, name: string, wrong: string): Record<string, string
 
 Deno.test(
   "refused inputs: a method a path does not have is 405 with Allow",
-  withApi(async (api) => {
+  withWatchedApi(async (api) => {
     const t = await things(api), key = t.keys.platform!;
     const methods = ["GET", "POST", "PUT", "PATCH", "DELETE"];
     for (const path of new Set(api.rows.map((row) => row.path))) {
@@ -672,7 +665,7 @@ const FREE = ["schema", "example", "data", "headers", "metrics", "filter"];
 
 Deno.test(
   "refused inputs: no object of any body takes a field it does not name",
-  withApi((api) => {
+  withWatchedApi((api) => {
     for (const row of api.rows) {
       if (row.body === null) continue;
       walk(z.toJSONSchema(row.body, { unrepresentable: "any", io: "input" }), nameOf(row));

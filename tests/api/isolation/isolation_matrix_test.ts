@@ -5,10 +5,11 @@
  */
 import assert from "node:assert/strict";
 import type { Route } from "../../../routes/server/table.ts";
-import { watch, type WatchedKv } from "../../support/watched_kv.ts";
+import type { WatchedKv } from "../../support/watched_kv.ts";
 import { type Answer, type Api, sameBytes, URL_OK, withApi } from "../support.ts";
 import { type Good, goodRequest, nameOf, type Things, things, type Who } from "../things.ts";
 import { withThings } from "../with_things.ts";
+import { rowsOf, withWatchedApi } from "./watched_api.ts";
 
 type Expected =
   | "answers"
@@ -78,15 +79,6 @@ function namedBy(row: Route): string | null {
 
 const missingOf = (id: string): string => `${id.slice(0, 4)}7ZZZZZZZZZZZZZZZZZZZZZZZZZ`;
 
-/** Every row of the store with its version. Equal before and after means that nothing was written. */
-async function rowsOf(api: Api): Promise<string> {
-  const rows: string[] = [];
-  for await (const { key, versionstamp } of api.kv.list({ prefix: [] }, { batchSize: 500 })) {
-    rows.push(`${JSON.stringify(key)} ${versionstamp}`);
-  }
-  return rows.join("\n");
-}
-
 /** Collects the first part of every key that was read, in order. */
 async function reads(kv: WatchedKv, run: () => Promise<Answer>): Promise<{ answer: Answer; read: string[] }> {
   const read: string[] = [];
@@ -150,15 +142,9 @@ const EVERYBODY: Who[] = [
   "platform",
 ];
 
-/** An API whose store tells what is read of it. */
-function watched(body: (api: Api, kv: WatchedKv) => Promise<void>): () => Promise<void> {
-  let kv!: WatchedKv;
-  return withApi((api) => body(api, kv), { wrap: (store) => kv = watch(store) });
-}
-
 Deno.test(
   "isolation matrix: whoever does not reach a thing is told it is missing, byte for byte and read for read, and changes nothing",
-  watched(async (api, kv) => {
+  withWatchedApi(async (api, kv) => {
     const t = await things(api);
     let refusals = 0;
     for (const row of api.rows) {
@@ -217,7 +203,7 @@ async function rowsAndCallers(): Promise<[row: string, callers: Who[]][]> {
 
 Deno.test(
   "isolation: of an event out of reach no part of its payload is read, by its id or by replay",
-  watched(async (api, kv) => {
+  withWatchedApi(async (api, kv) => {
     const t = await things(api), { tenant_id } = t.ids, key = t.keys["own tenant"]!;
     const big = await api.call("POST", `/v1/tenants/${tenant_id}/owners/o/events`, {
       key,
@@ -249,7 +235,7 @@ Deno.test(
 
 Deno.test(
   "isolation: an event of a batch for a tenant out of reach is answered as for a missing one, and is not written",
-  watched(async (api, kv) => {
+  withWatchedApi(async (api, kv) => {
     const t = await things(api), { tenant_id } = t.ids;
     const reached: Who[] = [...OF_TENANT, ...IDENTITIES],
       strangers = EVERYBODY.slice(3).filter((who) => !reached.includes(who));
