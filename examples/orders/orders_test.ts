@@ -1,4 +1,3 @@
-// deno-lint-ignore-file layers/effects -- a test wires the real clock and network
 /** The shop beside a real service, which is another process on the same store. */
 import assert from "node:assert/strict";
 import { sharedFile, sign } from "@pylota/webhooks";

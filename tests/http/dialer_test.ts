@@ -3,21 +3,35 @@ import assert from "node:assert/strict";
 import { KEEP_ALIVE_MS, POOL_IDLE_MS } from "../../lib/limits.ts";
 import { pinnedLookup } from "../../runtimes/shared/dialer/dialer_connect.ts";
 import { type PoolOptions, Pools } from "../../runtimes/shared/dialer/pools.ts";
-import { bare, cert, ManualTimers, OK, receiver, reply, request, testDialer } from "./support.ts";
+import {
+  bare,
+  cert,
+  ManualTimers,
+  OK,
+  receiver,
+  reply,
+  request,
+  SEVERAL_LOOPBACKS,
+  testDialer,
+} from "./support.ts";
 
 const TLS = { key: cert("cert_key"), cert: cert("cert") };
 const CLOSE = "HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n";
 
-Deno.test("D3: the socket goes to the judged address, SNI, Host and the certificate stay with the name", async () => {
-  await using rx = await receiver(reply(OK), { host: "127.0.0.3", tls: TLS });
-  await using dialer = testDialer({ ca: cert("ca") });
-  const result = await dialer.dial(request(rx.port, { scheme: "https", address: "127.0.0.3" }));
-  assert.deepEqual(result, { kind: "response", status: 204, retryAfter: null, body: new Uint8Array(0) });
-  const [seen] = rx.requests;
-  assert.equal(seen!.localAddress, "127.0.0.3");
-  assert.equal(seen!.servername, "hooks.example.com");
-  assert.match(seen!.head, new RegExp(`\r\nhost: hooks\\.example\\.com:${rx.port}\r\n`));
-});
+Deno.test(
+  "D3: the socket goes to the judged address, SNI, Host and the certificate stay with the name",
+  SEVERAL_LOOPBACKS,
+  async () => {
+    await using rx = await receiver(reply(OK), { host: "127.0.0.3", tls: TLS });
+    await using dialer = testDialer({ ca: cert("ca") });
+    const result = await dialer.dial(request(rx.port, { scheme: "https", address: "127.0.0.3" }));
+    assert.deepEqual(result, { kind: "response", status: 204, retryAfter: null, body: new Uint8Array(0) });
+    const [seen] = rx.requests;
+    assert.equal(seen!.localAddress, "127.0.0.3");
+    assert.equal(seen!.servername, "hooks.example.com");
+    assert.match(seen!.head, new RegExp(`\r\nhost: hooks\\.example\\.com:${rx.port}\r\n`));
+  },
+);
 
 Deno.test("D3: the look-up hook answers with the judged address in both forms, later, and never throws", async () => {
   const look = (host: string, options: { all?: boolean }) =>
@@ -38,21 +52,25 @@ Deno.test("D3: the look-up hook answers with the judged address in both forms, l
   assert.equal((error as { code: string }).code, "ssrf_blocked");
 });
 
-Deno.test("D3: connections are not shared between addresses of one origin, nor between origins of one address", async () => {
-  await using rx = await receiver(reply(OK), { alsoOn: "127.0.0.2" });
-  await using dialer = testDialer();
-  const url = (host: string) => new URL(`http://${host}:${rx.port}/`);
-  for (const address of ["127.0.0.1", "127.0.0.2", "127.0.0.1"]) {
-    await dialer.dial(request(rx.port, { address }));
-  }
-  await dialer.dial(request(rx.port, { url: url("other.example.com") }));
-  assert.deepEqual(rx.requests.map((r) => [r.localAddress, r.connection]), [
-    ["127.0.0.1", 1],
-    ["127.0.0.2", 2],
-    ["127.0.0.1", 1],
-    ["127.0.0.1", 3],
-  ]);
-});
+Deno.test(
+  "D3: connections are not shared between addresses of one origin, nor between origins of one address",
+  SEVERAL_LOOPBACKS,
+  async () => {
+    await using rx = await receiver(reply(OK), { alsoOn: "127.0.0.2" });
+    await using dialer = testDialer();
+    const url = (host: string) => new URL(`http://${host}:${rx.port}/`);
+    for (const address of ["127.0.0.1", "127.0.0.2", "127.0.0.1"]) {
+      await dialer.dial(request(rx.port, { address }));
+    }
+    await dialer.dial(request(rx.port, { url: url("other.example.com") }));
+    assert.deepEqual(rx.requests.map((r) => [r.localAddress, r.connection]), [
+      ["127.0.0.1", 1],
+      ["127.0.0.2", 2],
+      ["127.0.0.1", 1],
+      ["127.0.0.1", 3],
+    ]);
+  },
+);
 
 Deno.test("D3: what the guard does not permit is blocked before a socket opens, whoever calls", async () => {
   await using rx = await receiver(reply(OK));

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import type net from "node:net";
 import { BODY_READ_MS, MAX_ANSWER_READS, MAX_DRAINING_PER_ADDRESS } from "../../lib/limits.ts";
 import { turn } from "../support/within.ts";
-import { ManualTimers, OK, receiver, reply, request, testDialer } from "./support.ts";
+import { ManualTimers, OK, receiver, reply, request, SEVERAL_LOOPBACKS, testDialer } from "./support.ts";
 
 const CHUNKED = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n";
 const FLOOD_BYTES = 65_536;
@@ -120,16 +120,20 @@ Deno.test("F1: another answer than a 2xx waits for its text, a second at most", 
   await rx.closed(1);
 });
 
-Deno.test("F1: however many bodies an address never ends, another address finds room", async () => {
-  const unfinished = reply("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n");
-  await using rx = await receiver(unfinished, { alsoOn: "127.0.0.2" });
-  await using dialer = testDialer({ timers: new ManualTimers() });
-  const beyond = 10;
-  for (let i = 0; i < MAX_DRAINING_PER_ADDRESS + beyond; i++) await dialer.dial(request(rx.port));
-  await rx.closed(beyond);
-  const result = await dialer.dial(request(rx.port, { address: "127.0.0.2" }));
-  assert(result.kind === "response" && result.body instanceof Promise);
-});
+Deno.test(
+  "F1: however many bodies an address never ends, another address finds room",
+  SEVERAL_LOOPBACKS,
+  async () => {
+    const unfinished = reply("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n");
+    await using rx = await receiver(unfinished, { alsoOn: "127.0.0.2" });
+    await using dialer = testDialer({ timers: new ManualTimers() });
+    const beyond = 10;
+    for (let i = 0; i < MAX_DRAINING_PER_ADDRESS + beyond; i++) await dialer.dial(request(rx.port));
+    await rx.closed(beyond);
+    const result = await dialer.dial(request(rx.port, { address: "127.0.0.2" }));
+    assert(result.kind === "response" && result.body instanceof Promise);
+  },
+);
 
 Deno.test("F1: few connections are opened at once, and receivers take turns, also at one address", async () => {
   await using many = await receiver(reply(OK));

@@ -236,3 +236,6 @@ export function request(
 
 export const cert = (name: string): string =>
   Deno.readTextFileSync(new URL(`./certs/${name}.pem`, import.meta.url));
+
+/** Options of a test that listens on 127.0.0.2 or above. macOS has only 127.0.0.1. */
+export const SEVERAL_LOOPBACKS = { ignore: Deno.build.os === "darwin" };

@@ -45,7 +45,7 @@ Deno.test("typed keys: reads need no cast, and a wrong write does not compile", 
     });
     const firstLine = HEAD.split("\n").length;
     const refused = [...stderr.matchAll(/cases\.ts:(\d+):/g)].map(([, line]) =>
-      cases[+line - firstLine]?.[0]
+      cases[Number(line) - firstLine]?.[0]
     );
     assert.deepEqual([...new Set(refused)], Object.keys(REFUSED), stderr);
   } finally {
