@@ -14,7 +14,6 @@ import { keep, type Kept, PUBLIC } from "../server/kept.ts";
 import type { Services } from "../server/services.ts";
 import { type Reply, type Route, route } from "../server/table.ts";
 import { raw } from "hono/html";
-import { REDIRECTS } from "./guides.ts";
 import { DOCS_HEADERS, type Html, page } from "./layout.tsx";
 import { headingsOf, makeRenderer } from "./markdown.ts";
 import { FOR_CUSTOMERS, readReceiverSite, RECEIVER_PATHS } from "./receivers.ts";
@@ -37,8 +36,6 @@ export function docsRoutes(document: Document): Route[] {
   /** A page, or with `.md` behind its path its Markdown. */
   async function answer(path: string, services: Services): Promise<Reply> {
     const name = path.replace(/\.md$/, "");
-    const moved = REDIRECTS.get(name);
-    if (moved !== undefined) return { status: 301, headers: { location: moved + path.slice(name.length) } };
     const site = RECEIVER_PATHS.has(name) ? await receiversNow(services) : await builders(services);
     const found = site.pages.get(name);
     if (found === undefined) throw notFound("route");

@@ -95,9 +95,6 @@ export function targetOf(href: string, from: string): string | null {
   return guide === undefined ? null : pathOf(guide) + hash;
 }
 
-/** Former names of pages, and the paths that they redirect to. */
-export const REDIRECTS: ReadonlyMap<string, string> = new Map([["/docs/conformance", pathOf("guarantees")]]);
-
 /**
  * Completes the table of metrics in a guide. A metric that the guide does not name gets a row with its labels and
  * its help.

@@ -117,17 +117,6 @@ Deno.test(
 );
 
 Deno.test(
-  "docs: /docs/conformance redirects to the guarantees, as a page and as Markdown",
-  withApi(async (api) => {
-    for (const end of ["", ".md"]) {
-      const { status, headers } = await api.call("GET", `/docs/conformance${end}`);
-      assert.deepEqual([status, headers.get("location")], [301, `/docs/guides/guarantees${end}`]);
-      assert.match(await read(api, headers.get("location")!), /Declared differences/);
-    }
-  }),
-);
-
-Deno.test(
   "docs: the changelog, which lies outside docs/, and the guides link to each other in the service",
   withApi(async (api) => {
     assert.match(await read(api, "/docs/guides/upgrade"), /<a href="\/docs\/guides\/changelog">changelog</);
