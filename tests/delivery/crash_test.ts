@@ -165,6 +165,31 @@ Deno.test("J2: a claim that was taken over meanwhile records nothing (D1)", () =
     assert.deepEqual(await jobs(w), []);
   }));
 
+Deno.test("J2: a lost claim records nothing while its new holder's attempt is still in flight", () =>
+  world(async (w) => {
+    const tenant = await w.tenant();
+    const endpoint = await w.endpoint(tenant, URL);
+    const answers = [], stalled = [];
+    w.net.at(URL, () => new Promise((resolve) => answers.push(resolve)));
+    await w.append(tenant);
+    await w.advance(1_500);
+    const other = await w.isolate();
+    w.first.kv.beforeCommit = () => new Promise((resolve) => stalled.push(resolve));
+    w.first.crashed = true; // `settle` would wait for it
+    await w.advance(7_000);
+    assert.equal(w.net.to(URL).at(-1).from, other.name);
+    w.first.kv.beforeCommit = null;
+    w.first.crashed = false;
+    answers[0](500);
+    stalled.forEach((go) => go());
+    await w.settle();
+    assert.deepEqual(await attempts(w, endpoint.id), []);
+    answers[1](200);
+    await w.settle();
+    assert.deepEqual((await attempts(w, endpoint.id)).map((row) => row.status), ["succeeded"]);
+    assert.deepEqual(await jobs(w), []);
+  }));
+
 Deno.test("J2: when the answer to a record is lost, the rows tell: recorded once, whichever way it went", async () => {
   for (const written of [true, false]) {
     await world(async (w) => {
