@@ -43,7 +43,7 @@ export async function runVictim(report: () => unknown = () => null): Promise<voi
   const { services, system: { kv } } = server;
   const fetch = (request: Request) => server.fetch(request);
   const calls = callsOf({ services, fetch, kv: kv as unknown as Deno.Kv });
-  const set = (key: Deno.KvKey, value: unknown) => kv.atomic().set(key, value).commit();
+  const set = (key: Deno.KvKey, value: unknown) => kv.atomic().set<unknown>(key, value).commit();
   const api = {
     services,
     fetch,
