@@ -38,7 +38,7 @@ Deno.test("example orders: what is paid is told, what is told is confirmed once,
         assert.match((await call("POST", `/orders/${id}/pay`))[1], /"paid"/);
       }
       for (const id of ["1001", "1002"]) {
-        await eventually(`${id} is confirmed`, async () => await state(id) === "confirmed", 10_000);
+        await eventually(`${id} is confirmed`, async () => await state(id) === "confirmed");
       }
       await eventually("both deliveries are answered", () => deliveries.length === 2);
     });
@@ -47,7 +47,7 @@ Deno.test("example orders: what is paid is told, what is told is confirmed once,
       await call("POST", "/orders", { id: "1003", amount: 1 });
       const paid = await Promise.all(Array.from({ length: 8 }, () => call("POST", "/orders/1003/pay")));
       assert.ok(paid.every(([status]) => status === 200));
-      await eventually("it is confirmed", async () => await state("1003") === "confirmed", 10_000);
+      await eventually("it is confirmed", async () => await state("1003") === "confirmed");
       const headers = { authorization: `Bearer ${key}` };
       const events =
         await (await fetch(`${api}/v1/tenants/${settings.tenant}/events?owner_id=order-1003`, { headers }))

@@ -11,6 +11,7 @@ import { indexWrites } from "../../lib/store/events/event_index.ts";
 import { eventWrites } from "../../lib/store/events/event_store.ts";
 import { type Answer, type Api, type Json, refused, URL_OK, withApi, world } from "./support.ts";
 import { within } from "../support/within.ts";
+import { realTimers } from "../../lib/runtime/ports.ts";
 
 async function ready(api: Api) {
   const w = await world(api), { tenant, tenantKey: key } = w.p;
@@ -38,6 +39,13 @@ async function ready(api: Api) {
     return answer.body;
   };
   return { ...w, tenant, key, send, ask, hear, listeners: api.services.listeners as Listeners };
+}
+
+/** Until it is disposed, the service's timers of a listener's length never fire. */
+function withoutLongTimers() {
+  const { after } = realTimers;
+  realTimers.after = (ms, run) => after(ms, ms > LISTEN_MS / 2 ? () => {} : run);
+  return { [Symbol.dispose]: () => void (realTimers.after = after) };
 }
 
 const idsOf = ({ requests }: Json): string[] => requests.map(({ headers }: Json) => headers["webhook-id"]);
@@ -154,12 +162,13 @@ Deno.test(
   withApi(async (api) => {
     const { hear, ask, listeners } = await ready(api);
     const { after } = await hear(), waiting: Promise<Answer>[] = [];
+    using _ = withoutLongTimers(); // only the stop can end a wait
     for (let i = 0; i <= MAX_WAITING_OF_TENANT; i++) waiting.push(ask(after));
     const first = await Promise.race(waiting);
     refused(first, 429, "rate_limited");
     assert.equal(first.headers.get("retry-after"), "5");
     listeners.stop();
-    const answers = await within("all are answered at once", Promise.all(waiting), LISTEN_MS / 2);
+    const answers = await within("all are answered", Promise.all(waiting));
     const statuses = answers.map(({ status }) => status).sort();
     assert.deepEqual(statuses, [...Array(MAX_WAITING_OF_TENANT).fill(200), 429]);
   }),

@@ -85,7 +85,7 @@ Deno.test(
     api.services.kv = { list: () => silent } as unknown as Kv;
     api.services.away = { unless: (_, work) => (void work(), Promise.reject(unavailable())) };
     await api.call("GET", "/health");
-    const { status, text } = await within("metrics are answered", api.call("GET", "/metrics"), 5_000);
+    const { status, text } = await within("metrics are answered", api.call("GET", "/metrics"));
     assert.equal(status, 200);
     assert.match(text, /http_requests_total.*health/);
   }, { metricsOpen: true }),

@@ -20,12 +20,12 @@ Deno.test("resolver: A and AAAA of the rooted name, every time anew", async () =
     const { a, aaaa } = await resolver.resolve("hooks.example.com");
     assert.deepEqual(a.sort(), ["8.8.8.8", "93.184.216.34"]);
     assert.deepEqual(aaaa, ["2606:4700::1"]);
+    // A set, because Deno repeats a query that is not answered within a second.
+    assert.deepEqual(
+      new Set(dns.asked.splice(0)),
+      new Set(["hooks.example.com. A", "hooks.example.com. AAAA"]),
+    );
   }
-  assert.deepEqual(
-    dns.asked.toSorted(),
-    ["hooks.example.com. A", "hooks.example.com. A"]
-      .concat(["hooks.example.com. AAAA", "hooks.example.com. AAAA"]),
-  );
   assert.equal(timers.pending, 0);
 });
 

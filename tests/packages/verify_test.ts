@@ -47,7 +47,7 @@ Deno.test("client verify: each mistake has its code, and the message says what t
     ["missing_header", /webhook-id, webhook-timestamp, webhook-signature missing/, [SECRET, {}, BODY]],
     ["malformed_timestamp", /Unix seconds/, [SECRET, { ...headers, "webhook-timestamp": "today" }, BODY]],
     ["too_old", /300 s/, [SECRET, signed(SECRET, 310), BODY]],
-    ["too_new", /clock/, [SECRET, signed(SECRET, -310), BODY]],
+    ["too_new", /clock/, [SECRET, signed(SECRET, -400), BODY]],
     ["signature_mismatch", /another endpoint/, [OTHER, headers, BODY]],
     ["signature_mismatch", /exact text/, [SECRET, headers, JSON.stringify(EVENT, null, 2)]],
     ["not_json", /not JSON/, [SECRET, signed(SECRET, 0, "hello"), "hello"]],

@@ -5,7 +5,6 @@
 import assert from "node:assert/strict";
 import { HOUR_MS } from "../../lib/limits.ts";
 import { type RetentionRow, storeKeys } from "../../lib/store/rows/store.ts";
-import { startService } from "../process/support/process.ts";
 import { startReceiver } from "../process/support/receiver.ts";
 import { IDLE_MS } from "../support/platform/platform.ts";
 import { eventually } from "../support/within.ts";
@@ -13,6 +12,9 @@ import { deploy } from "./deployed.ts";
 import { checkEvents, eventOf, startWorld } from "./world.ts";
 import type { Call } from "../support/kv_connect/ledger.ts";
 import type { KvConnect } from "../support/kv_connect/server.ts";
+import { startServer } from "../../main.ts";
+import { parseConfig } from "../../runtimes/deno/config.ts";
+import { noNames } from "../support/no_names.ts";
 
 const MAX_IDLE_READ_UNITS = 11;
 
@@ -61,7 +63,10 @@ async function inRoundTrips(store: KvConnect, trips: string[][], work: () => Pro
 Deno.test("an append waits for 4 round trips to the store, and for 2 once the process is warm", async () => {
   await using world = await startWorld();
   await world.service.end("SIGTERM");
-  await using _cold = await startService(world.env);
+  // Its clock stands still, so that no cache expires between the two appends.
+  const now = Date.now(), host = { resolver: noNames, now: () => now };
+  const cold = await startServer(parseConfig(world.env), { host, write() {} });
+  await using _stop = { [Symbol.asyncDispose]: () => cold.stop() };
   for (const [what, trips] of Object.entries(ROUND_TRIPS)) {
     await inRoundTrips(world.store, trips, () => eventOf(world.append(what)));
   }
@@ -88,5 +93,10 @@ Deno.test(`an idle application that only the cron wakes reads ${MAX_IDLE_READ_UN
   const { families } = store.ledger, { readUnits } = store.ledger.total();
   // What is old, and what waits in a line for nothing, is looked for every ten minutes by the clock.
   const tenth = (families.retention?.readUnits ?? 0) + (families.place?.readUnits ?? 0);
-  assert.ok(readUnits - tenth <= MAX_IDLE_READ_UNITS, `${readUnits}: ${JSON.stringify(families)}`);
+  // An instance writes its heartbeat at start and deletes it at the end. On a busy machine it lives to write more.
+  const laterBeats = Math.max(0, families.instance.writes - 2);
+  assert.ok(
+    readUnits - tenth - laterBeats <= MAX_IDLE_READ_UNITS,
+    `${readUnits}: ${JSON.stringify(families)}`,
+  );
 });

@@ -5,7 +5,7 @@ import { realTimers } from "../../lib/runtime/ports.ts";
 import { SideThread } from "../../lib/runtime/workers/side_thread.ts";
 import type { SideJob } from "../../lib/runtime/workers/side_work.ts";
 import { workerOf } from "../../runtimes/deno/threads/threads.ts";
-import { eventually, within } from "../support/within.ts";
+import { PATIENCE_MS, within } from "../support/within.ts";
 import * as jobs from "./side_jobs/jobs.ts";
 
 const MODULE = new URL("./side_jobs/worker.ts", import.meta.url);
@@ -39,11 +39,8 @@ Deno.test(
       400,
       "a pattern that backtracks",
     );
-    const next = await eventually("the next one is in time", async () => {
-      const outcome = await outcomeOf(thread, jobs.echo, "well");
-      return outcome !== 400 && outcome; // a busy machine may take its 50 ms away
-    });
-    assert.equal(next, "well");
+    thread.jobMs = PATIENCE_MS; // a busy machine may take 50 ms away
+    assert.equal(await outcomeOf(thread, jobs.echo, "well"), "well");
   }),
 );
 

@@ -17,5 +17,5 @@ Deno.test("a store that is silent for an hour is asked for one thing at a time, 
   assert.ok(calls < 170, `${calls} calls`);
   silent = false;
   await pass(time.now + MINUTE_MS);
-  assert.deepEqual(new Set(await within("all are answered", Promise.all(reads), 5_000)), new Set(["row"]));
+  assert.deepEqual(new Set(await within("all are answered", Promise.all(reads))), new Set(["row"]));
 });

@@ -88,7 +88,7 @@ Deno.test("U1: an older instance that starts while the version rises, or was tak
     await w.advance(SECOND_MS);
     for (const schema of [late, hung.schema]) {
       assert.ok(
-        await within("the older one is told to end", schema.outgrown, 10_000) instanceof SchemaTooNewError,
+        await within("the older one is told to end", schema.outgrown) instanceof SchemaTooNewError,
       );
     }
     assert.equal(newer.schema.version, BEFORE);

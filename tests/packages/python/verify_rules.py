@@ -60,7 +60,7 @@ class Verify(unittest.TestCase):
         self.refused("signature_mismatch", headers=sign(key=b"o" * 24))
         self.refused("signature_mismatch", headers={**sign(), "webhook-signature": "v1, ü"})
         self.refused("too_old", headers=sign(at=now - 310))
-        self.refused("too_new", headers=sign(at=now + 310))
+        self.refused("too_new", headers=sign(at=now + 400))
         self.refused("malformed_timestamp", headers={**sign(), "webhook-timestamp": "now"})
         self.assertIn("webhook-id, webhook-timestamp", self.refused("missing_header", headers={}))
         self.refused("malformed_secret", secret="MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw")

@@ -21,7 +21,13 @@ export class Instance {
    * @param idleMs how long after its last answer it is ended
    * @param leave it takes no more work from now on
    */
-  constructor(place: string, env: Env, readonly idleMs: number, readonly leave: () => void) {
+  constructor(
+    place: string,
+    env: Env,
+    readonly idleMs: number,
+    readonly stopMs: number,
+    readonly leave: () => void,
+  ) {
     const http = `${place}.http`;
     this.#cron = new CronSocket(`${place}.cron`);
     this.#client = Deno.createHttpClient({ proxy: { transport: "unix", path: http } });
@@ -61,10 +67,10 @@ export class Instance {
     return this.#work(() => this.#cron.run());
   }
 
-  /** Ends it as the platform does: SIGINT, and SIGKILL 5 s later. */
+  /** Ends it as the platform does: SIGINT, and SIGKILL `stopMs` later. */
   async stop(): Promise<void> {
     this.leave();
-    const late = setTimeout(() => void this.process.end("SIGKILL"), STOP_MS);
+    const late = setTimeout(() => void this.process.end("SIGKILL"), this.stopMs);
     await this.process.end("SIGINT").finally(() => clearTimeout(late));
   }
 

@@ -8,7 +8,7 @@
 import type { Env } from "../../process/support/process.ts";
 import type { KvConnect } from "../kv_connect/server.ts";
 import { within } from "../within.ts";
-import { Instance } from "./instance.ts";
+import { Instance, STOP_MS } from "./instance.ts";
 
 /** The shortest time that Deno Deploy leaves an instance after its last answer. */
 export const IDLE_MS = 5_000;
@@ -19,6 +19,8 @@ export interface PlatformOptions {
   env: Env;
   /** How long an instance has after its last answer, 5 s unless told. */
   idleMs?: number;
+  /** From SIGINT to SIGKILL. */
+  stopMs?: number;
 }
 
 export class Platform implements AsyncDisposable {
@@ -26,6 +28,7 @@ export class Platform implements AsyncDisposable {
   readonly instances: Instance[] = [];
   /** Of the instances that start from now on. */
   idleMs: number;
+  readonly stopMs: number;
   /** The one that takes requests. */
   #current: Instance | null = null;
   readonly #folder = Deno.makeTempDirSync({ prefix: "pm-platform-" });
@@ -39,6 +42,7 @@ export class Platform implements AsyncDisposable {
 
   constructor(readonly options: PlatformOptions) {
     this.idleMs = options.idleMs ?? IDLE_MS;
+    this.stopMs = options.stopMs ?? STOP_MS;
   }
 
   /** Where the application answers on 127.0.0.1. */
@@ -84,6 +88,7 @@ export class Platform implements AsyncDisposable {
       `${this.#folder}/${this.instances.length}`,
       { DENO_KV_DEFAULT_PATH: PM_STORE!, ...token, ...env },
       this.idleMs,
+      this.stopMs,
       () => this.#current === instance && (this.#current = null),
     );
     this.instances.push(instance);

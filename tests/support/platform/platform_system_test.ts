@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { expecting, makeApi } from "../../process/support/api.ts";
 import { startKvConnect } from "../kv_connect/server.ts";
-import { eventually } from "../within.ts";
+import { eventually, PATIENCE_MS } from "../within.ts";
 import { Platform } from "./platform.ts";
 
 Deno.test("platform: an instance starts with a request or the cron, and ends when nothing comes or it is killed", async () => {
   await using store = startKvConnect();
-  await using platform = new Platform({ store, env: {}, idleMs: 2_000 });
+  await using platform = new Platform({ store, env: {}, idleMs: 2_000, stopMs: PATIENCE_MS });
   const call = makeApi(platform.port, null);
   const started = () => platform.instances.length;
   assert.deepEqual([started(), platform.awake], [0, false]);
