@@ -193,7 +193,7 @@ Deno.test("contract: a key reaches its own level and what lies below; what lies 
   assert.equal((await ofIdentity.call("GET", `/v1/webhooks/${hook.id}`)).status, 200);
   const change = ofIdentity.call("PATCH", `/v1/webhooks/${hook.id}`, { enabled: false });
   assert.deepEqual(refusal(await change), [403, "scope_denied"]);
-  const wrong = `${ofTenant.secret.slice(0, -2)}00`;
+  const wrong = ofTenant.secret.slice(0, -1) + (ofTenant.secret.endsWith("0") ? "g" : "0");
   const strangers = [null, "no key", wrong, wrong.replace(/_\w{16}_/, "_0123456789abcdef_")];
   const told = await Promise.all(strangers.map((key) => bytes(makeApi(port, key)("GET", "/v1/webhooks"))));
   assert.equal(new Set(told).size, 1, "absent, malformed, wrong and unknown keys");
