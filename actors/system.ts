@@ -246,7 +246,7 @@ export function makeSystem(deps: SystemDeps) {
     jobs,
     failed: observer.failed,
   });
-  let retaining = false;
+  let retaining = false, stopped = false;
   /** By the name that a fault is told under. */
   const ofSweep: [name: string, chore: () => Promise<unknown>][] = [
     [
@@ -323,11 +323,17 @@ export function makeSystem(deps: SystemDeps) {
     storeFault: () => heartbeat.fault,
     /** Something may be due: look, and return at once. */
     poke,
-    /** Every minute. One chore that fails holds up no other. */
+    /**
+     * Every minute. One chore that fails holds up no other. A stop does not wait for it: a chore that meets
+     * the closed store has not failed, and the next process's sweep does the rest.
+     */
     async sweep(): Promise<void> {
       chores.beginAll();
       for (const [name, chore] of ofSweep) {
-        await Promise.resolve(chore()).catch((error) => observer.failed(name, error));
+        if (stopped) return;
+        await Promise.resolve(chore()).catch((error) => {
+          if (!stopped) observer.failed(name, error);
+        });
       }
     },
     /** @param goOn with what the last process left, at once. False where each start is followed by a sweep. */
@@ -344,6 +350,7 @@ export function makeSystem(deps: SystemDeps) {
       await storage.stop();
       await committer.idle();
       await heartbeat.stop();
+      stopped = true;
     },
   };
 

@@ -102,10 +102,15 @@ export async function createService(
     system,
     fetch: answer,
     async sweep() {
+      if (!state.working) return; // the cron runs until the process ends
       const ms = opened.time?.aheadMs() ?? 0;
       if (ms !== 0) log.warn("clock_off", { ms });
       await system.sweep();
-      if (exporting()) await measure(services); // nobody may scrape it
+      if (exporting()) { // nobody may scrape it
+        await measure(services).catch((error) => {
+          if (state.working) throw error; // else the stop has closed the store
+        });
+      }
       // That covers retries which fall due meanwhile, too.
       if (!lifetime.backgroundTimers) await untilIdle(busy, lifetime.maxSweepMs, { timers, clock });
     },
