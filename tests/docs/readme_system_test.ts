@@ -11,7 +11,7 @@ Deno.test("README: the commands of 'Run it' make a key that the service then kno
   await using place = await makePlace();
   const port = String(freePort());
   const lines = (await commandsOf("Run it")).map((line) =>
-    line.replace("./data/pm.db", `${place.folder}/pm.db`).replace("8000", port).replace(
+    line.replace("./data/pm.db", `${place.folder}/pm.db`).replace("PM_PORT=8000", `PM_PORT=${port}`).replace(
       NPX,
       `${Deno.execPath()} `,
     )

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { makeFetchDialer } from "../../lib/http/dialer_fetch.ts";
 import { BODY_READ_MS, DEADLINE_MS, MAX_RESPONSE_BYTES } from "../../lib/limits.ts";
+import { freePort } from "../support/free_port.ts";
 import { cert, ManualTimers, receiver, request } from "./support.ts";
 
 /** `fetch` cannot be pinned, so the URL names the address itself here. */
@@ -60,9 +61,7 @@ Deno.test("fetch transport: deadline, refused connection, bad certificate and sh
   timers.advance(DEADLINE_MS);
   assert.deepEqual(await hung, { kind: "failed", error: "timeout", detail: "deadline" });
 
-  const gone = await receiver(() => {});
-  await gone[Symbol.asyncDispose]();
-  const refused = await dialer.dial(here(gone.port));
+  const refused = await dialer.dial(here(freePort()));
   assert.equal(refused.kind === "failed" && refused.error, "connect");
 
   await using secure = await receiver(() => {}, { tls: { key: cert("self_key"), cert: cert("self") } });

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { KEEP_ALIVE_MS, POOL_IDLE_MS } from "../../lib/limits.ts";
 import { pinnedLookup } from "../../runtimes/shared/dialer/dialer_connect.ts";
 import { type PoolOptions, Pools } from "../../runtimes/shared/dialer/pools.ts";
+import { freePort } from "../support/free_port.ts";
 import {
   bare,
   cert,
@@ -110,10 +111,8 @@ Deno.test("tls: a certificate of no known authority is refused without a private
 });
 
 Deno.test("a refused connection is connect", async () => {
-  const rx = await receiver(reply(OK));
-  await rx[Symbol.asyncDispose]();
   await using dialer = testDialer();
-  const result = await dialer.dial(request(rx.port));
+  const result = await dialer.dial(request(freePort()));
   assert.deepEqual(bare(result), { kind: "failed", error: "connect", detail: "ECONNREFUSED" });
 });
 

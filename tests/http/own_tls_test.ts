@@ -4,6 +4,7 @@ import { makeGuardedHttp } from "../../lib/http/guarded_http.ts";
 import { telling } from "../../lib/http/telling.ts";
 import { TLS_LOOK_EVERY_MS } from "../../lib/limits.ts";
 import { makeLog } from "../../lib/runtime/log.ts";
+import { freePort } from "../support/free_port.ts";
 import { ALERT, cert, ManualTimers, OK, type Receiver, receiver, reply, testDialer } from "./support.ts";
 
 const FAULT = { kind: "failed", error: "tls", httpStatus: null } as const;
@@ -13,11 +14,7 @@ const alerting = () =>
   receiver(() => {}, { onConnection: (socket) => socket.once("data", () => socket.end(ALERT)) });
 const serving = (name: string) =>
   receiver(reply(OK), { tls: { key: cert(`${name}_key`), cert: cert(name) } });
-const closed = async () => {
-  const rx = await alerting();
-  await rx[Symbol.asyncDispose]();
-  return { port: rx.port, [Symbol.asyncDispose]: () => Promise.resolve() };
-};
+const closed = async () => ({ port: freePort(), [Symbol.asyncDispose]: () => Promise.resolve() });
 
 function setup(endpoint: Receiver, ownPort: number | null) {
   const timers = new ManualTimers(), lines: string[] = [];
