@@ -1,10 +1,13 @@
 /** The cron runs until the process ends, so a sweep can meet a stop. A clean stop logs no fault. */
 import assert from "node:assert/strict";
 import { ProxyTracerProvider, trace } from "@opentelemetry/api";
+import type { StoreDriver } from "../../lib/store/drivers/driver.ts";
 import { mailKeys } from "../../lib/store/rows/mail.ts";
 import { startServer } from "../../main.ts";
 import { parseConfig } from "../../runtimes/deno/config.ts";
+import { storage } from "../../runtimes/deno/store/storage.ts";
 import { noNames } from "../support/no_names.ts";
+import { watch } from "../support/watched_kv.ts";
 import { within } from "../support/within.ts";
 
 const ENV = { PM_ENV: "test", PM_HOST: "127.0.0.1", PM_PORT: "0", PM_STORE: ":memory:", PM_LOG: "info" };
@@ -12,17 +15,17 @@ const ENV = { PM_ENV: "test", PM_HOST: "127.0.0.1", PM_PORT: "0", PM_STORE: ":me
 /** A service and the events of its log. `beforeRead` precedes a read of the store that only a sweep makes. */
 async function start(beforeRead: () => Promise<void>) {
   const events: string[] = [];
-  const server = await startServer(parseConfig(ENV), {
-    host: { resolver: noNames },
-    write: (line) => void events.push(JSON.parse(line).event),
-  });
-  const { kv } = server.system, list = kv.list.bind(kv);
-  Object.assign(kv, {
-    async *list(...args: Parameters<typeof list>) {
-      const [selector] = args;
-      if ("prefix" in selector && selector.prefix[0] === mailKeys.notifyDues()[0]) await beforeRead();
-      yield* list(...args);
+  const drivers = storage.drivers.map((driver): StoreDriver => ({
+    ...driver,
+    async open(...args) {
+      const opened = await driver.open(...args), kv = watch(opened.kv);
+      kv.beforeRead = (key) => key[0] === mailKeys.notifyDues()[0] ? beforeRead() : undefined;
+      return { ...opened, kv };
     },
+  }));
+  const server = await startServer(parseConfig(ENV), {
+    host: { resolver: noNames, storage: { ...storage, drivers } },
+    write: (line) => void events.push(JSON.parse(line).event),
   });
   return { server, events };
 }
