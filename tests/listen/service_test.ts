@@ -56,7 +56,7 @@ Deno.test("service: neither Host nor forwarded headers of a stranger name a port
       const tenant = /"id":"(ten_\w+)"/.exec(await post("/v1/tenants", { slug: "acme", name: "Acme" }))![1];
       const made = await post(`/v1/tenants/${tenant}/portal-links`, { mode: "read" });
       assert.ok(made.includes(`"url":"${url(port)}/console/portal?token=`), made);
-      assert.ok(!made.includes("evil.example.com"), made);
+      assert.ok(!made.replace(/token=[\w-]+/, "").includes("evil"), made); // a random token can spell it
     });
   }
 });
