@@ -1,0 +1,73 @@
+/**
+ * Bundles a program and its threads into one flat folder of JavaScript, for Node or for Deno. Nothing has to be
+ * installed beside it. What is imported with `import()` stays a file of its own, and is loaded only when needed.
+ *
+ * A thread is found by the way its file is named in the source: `new URL("./x_worker.ts", import.meta.url)`.
+ */
+import { basename, dirname, join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+
+export const ROOT: string = fileURLToPath(new URL("../../", import.meta.url));
+
+const THREAD_FILE = /new URL\(\s*"(\.[\w./-]*\/)(\w*worker)\.ts",\s*import\.meta\.url,?\s*\)/g;
+
+export interface Bundle {
+  /** The file to start. */
+  main: string;
+  /** The folders of the npm packages that it may hold code of. */
+  packages: string[];
+}
+
+/** What `deno info --json` says of a program. */
+interface Graph {
+  modules: { specifier: string; npmPackage?: string }[];
+  npmPackages: Record<string, { localPath: string; dependencies: string[] }>;
+}
+
+/** @param entry a TypeScript file, absolute or relative to the project's root. */
+export async function bundle(entry: string, folder: string): Promise<Bundle> {
+  const files = new Set([resolve(ROOT, entry)]), packages = new Set<string>();
+  for (const file of files) { // grows by the threads that are found
+    const graph: Graph = JSON.parse(await deno("info", "--json", file));
+    for (const thread of await threadsIn(graph)) files.add(thread);
+    for (const path of packagesIn(graph)) packages.add(path);
+  }
+  const names = Array.from(files, (file) => basename(file));
+  const twice = names.find((name, i) => names.indexOf(name) !== i);
+  if (twice !== undefined) throw new Error(`Cannot bundle ${entry}: two of its threads are named ${twice}.`);
+  await Promise.all(
+    Array.from(files, (file) => deno("bundle", "--code-splitting", "--outdir", folder, file)),
+  );
+  for await (const { name } of Deno.readDir(folder)) {
+    const path = join(folder, name), text = await Deno.readTextFile(path);
+    await Deno.writeTextFile(path, text.replace(THREAD_FILE, 'new URL("./$2.js", import.meta.url)'));
+  }
+  await Deno.writeTextFile(join(folder, "package.json"), '{ "type": "module" }\n');
+  return { main: join(folder, basename(entry).replace(/\.tsx?$/, ".js")), packages: [...packages] };
+}
+
+async function threadsIn({ modules }: Graph): Promise<string[]> {
+  const own = modules.map(({ specifier }) => specifier).filter((url) => /^file:.*\.tsx?$/.test(url));
+  const found = await Promise.all(own.map(async (url) => {
+    const path = fileURLToPath(url), text = await Deno.readTextFile(path);
+    return Array.from(text.matchAll(THREAD_FILE), ([, to, name]) => join(dirname(path), `${to}${name}.ts`));
+  }));
+  return found.flat();
+}
+
+function packagesIn({ modules, npmPackages }: Graph): string[] {
+  const ids = new Set(modules.flatMap(({ npmPackage }) => npmPackage ?? []));
+  for (const id of ids) for (const needed of npmPackages[id]!.dependencies) ids.add(needed);
+  return Array.from(ids, (id) => npmPackages[id]!.localPath);
+}
+
+async function deno(command: string, ...args: string[]): Promise<string> {
+  const { success, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
+    args: [command, "--config", join(ROOT, "deno.json"), ...args],
+    cwd: ROOT,
+    env: { NO_COLOR: "1", DENO_NO_UPDATE_CHECK: "1" },
+  }).output();
+  const decoder = new TextDecoder();
+  if (!success) throw new Error(`Cannot bundle: deno ${command} failed.\n${decoder.decode(stderr)}`);
+  return decoder.decode(stdout);
+}
