@@ -12,7 +12,7 @@ import { type Server, startServer } from "../main.ts";
 import { loadConfig } from "../runtimes/deno/config.ts";
 import { cron, denoProcess, endProcess } from "../runtimes/deno/process.ts";
 import { driverOf } from "../runtimes/deno/store/storage.ts";
-import { makeReceiver, RECEIVER_PATH } from "./dev/receiver.ts";
+import { makeReceiver, RECEIVER_PATH } from "../cli/dev/receiver.ts";
 
 /** What the first start made. It is kept beside the store (mode 0600). */
 interface DevState {

@@ -11,22 +11,22 @@ import { ApiError, OperatorError } from "../lib/errors.ts";
 import { nearest } from "../lib/nearest.ts";
 import { inWords } from "../lib/store/store_fault.ts";
 import { endProcess } from "../runtimes/deno/process.ts";
-import { type Command, CommandLineError, readLine, Refused } from "./pmail/command.ts";
-import { backupCommands } from "./pmail/backup.ts";
-import { completionCommand } from "./pmail/completion.ts";
-import { doctorCommand } from "./pmail/doctor.ts";
-import { eventCommands } from "./pmail/events.ts";
-import { help, overview } from "./pmail/help.ts";
-import { keyCommands } from "./pmail/keys.ts";
-import { listenCommand } from "./pmail/listen.ts";
-import { outboxCommands } from "./pmail/outbox.ts";
-import { relayCommand } from "./pmail/relay.ts";
-import { secretCommands } from "./pmail/secrets.ts";
-import { storeCommand } from "./pmail/store.ts";
-import { typeCommands } from "./pmail/types.ts";
-import { verifyCommand } from "./pmail/verify.ts";
+import { type Command, CommandLineError, readLine, Refused } from "../cli/command.ts";
+import { backupCommands } from "../cli/backup.ts";
+import { completionCommand } from "../cli/completion.ts";
+import { doctorCommand } from "../cli/doctor.ts";
+import { eventCommands } from "../cli/events.ts";
+import { help, overview } from "../cli/help.ts";
+import { keyCommands } from "../cli/keys.ts";
+import { listenCommand } from "../cli/listen.ts";
+import { outboxCommands } from "../cli/outbox.ts";
+import { relayCommand } from "../cli/relay.ts";
+import { secretCommands } from "../cli/secrets.ts";
+import { storeCommand } from "../cli/store.ts";
+import { typeCommands } from "../cli/types.ts";
+import { verifyCommand } from "../cli/verify.ts";
 import { visible } from "../clients/cli/text.js";
-import { webhookCommands } from "./pmail/webhooks.ts";
+import { webhookCommands } from "../cli/webhooks.ts";
 
 const COMMANDS: readonly Command[] = [
   ...keyCommands,

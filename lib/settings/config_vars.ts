@@ -178,7 +178,7 @@ export const VARIABLES = z.strictObject({
   PM_HOT_HANDOFF: oneOf("auto", "off").optional(),
   PM_LOG: oneOf("debug", "info", "warn", "error", "off").optional(),
   PM_LOG_SUCCESSES: whole(0, MAX_RATE).optional(),
-  // For the commands of `tools/pmail`. The service does not read them, but knows them: both may share one
+  // For the commands of `cli/`. The service does not read them, but knows them: both may share one
   // environment.
   PM_URL: z.string().optional(),
   PM_API_KEY: z.string().optional(),

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { whyStopped } from "../../actors/outbox/outboxes.ts";
 import { iso } from "../../routes/server/schemas.ts";
-import { checkOutboxes } from "../../tools/pmail/doctor/outboxes.ts";
+import { checkOutboxes } from "../../cli/doctor/outboxes.ts";
 import { seedOutboxes } from "../console/outboxes.ts";
 import { refused, START, withApi, world } from "./support.ts";
 

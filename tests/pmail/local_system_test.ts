@@ -4,7 +4,7 @@ import { parseKey } from "../../lib/api_key_text.ts";
 import { sign } from "../../mod.ts";
 import { makePlace, spawn } from "../process/support/process.ts";
 import { eventually, runProgram, within } from "../support/within.ts";
-import { table } from "../../tools/pmail/command.ts";
+import { table } from "../../cli/command.ts";
 import { visible } from "../../clients/cli/text.js";
 import { json, pmail } from "./support.ts";
 

@@ -7,7 +7,7 @@
  */
 import { Buffer } from "node:buffer";
 import { BackupError, type Copied, copyPages, inspect } from "../../shared/sqlite_backup.ts";
-import { PRIVATE_MODE } from "./files.ts";
+import { PRIVATE_MODE } from "../../shared/files.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
 import { driverOf } from "./storage.ts";
 

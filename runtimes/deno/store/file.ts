@@ -1,8 +1,7 @@
 /** A Deno KV file on this machine. Several processes may share it. */
-import { dirname } from "node:path";
 import { MAX_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
 import { patient } from "../../../lib/store/patience.ts";
-import { FOLDER_MODE, makePrivate, PRIVATE_MODE } from "./files.ts";
+import { createStoreFile, makePrivate } from "../../shared/files.ts";
 import { IN_PROCESS, type StoreDriver } from "../../../lib/store/drivers/driver.ts";
 
 export const file: StoreDriver = {
@@ -14,8 +13,7 @@ export const file: StoreDriver = {
   fault: () => null,
   show: (path) => path,
   async open(path, { timers }) {
-    Deno.mkdirSync(dirname(path), { recursive: true, mode: FOLDER_MODE });
-    await makeFile(path);
+    await createStoreFile(path);
     const kv = await Deno.openKv(path);
     const reader = await Deno.openKv(path).catch((error) => (kv.close(), Promise.reject(error)));
     for (const beside of ["", "-wal", "-shm"]) await makePrivate(path + beside);
@@ -25,18 +23,6 @@ export const file: StoreDriver = {
     `Cannot open the store file ${path}: ${reason}. Check that it is a Deno KV file in a folder ` +
     "this user may write to, and that the process was started with --allow-read and --allow-write for it.",
 };
-
-/**
- * A new file is private from its first byte on, and SQLite makes the files beside it like it. One that is there is not
- * opened here: closing it would end the locks that this process has on it.
- */
-async function makeFile(path: string): Promise<void> {
-  try {
-    (await Deno.open(path, { write: true, createNew: true, mode: PRIVATE_MODE })).close();
-  } catch (error) {
-    if (!(error instanceof Deno.errors.AlreadyExists)) throw error;
-  }
-}
 
 /**
  * Gives reads a connection of their own. A connection does one thing at a time, so a read would wait for the

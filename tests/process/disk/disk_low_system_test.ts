@@ -1,6 +1,6 @@
 /** The disk of a store's file runs low: asked with the permissions of `deno task start`, on a disk of its own. */
 import assert from "node:assert/strict";
-import { diskOf } from "../../../runtimes/deno/store/files.ts";
+import { diskRoom } from "../../../runtimes/shared/disk.ts";
 import { eventually } from "../../support/within.ts";
 import { makeApi, TYPE } from "../support/api.ts";
 import { FIRST_KEY, makePlace, startService } from "../support/process.ts";
@@ -26,7 +26,7 @@ Deno.test({
     const large = await tenant("large"), small = await tenant("small");
     for (let i = 0; i < 30; i++) assert.equal((await large("x".repeat(250_000))).status, 201);
     assert.equal((await small("x")).status, 201);
-    const { free } = await diskOf(place.env.PM_STORE!)!();
+    const { free } = await diskRoom(place.env.PM_STORE!);
     await Deno.writeFile(`${disk.folder}/ballast`, new Uint8Array(free - 5 * MIB));
     await eventually("the large tenant is refused", async () => {
       const { status, body } = await large("x");
@@ -48,7 +48,7 @@ Deno.test({
     using kv = await Deno.openKv(path);
     const keys = Array.from({ length: 220 }, (_, i) => ["row", i]);
     for (const key of keys) await kv.set(key, new Uint8Array(60_000));
-    const room = diskOf(path)!, before = await room();
+    const room = () => diskRoom(path), before = await room();
     await Deno.writeFile(`${disk.folder}/ballast`, new Uint8Array(before.free - 2 * MIB));
     const full = await room();
     for (const key of keys) await kv.delete(key);

@@ -1,13 +1,9 @@
 /** What the doctor says of events that nobody has received: those that wait for an endpoint, and those that one missed. */
-import {
-  type Backlog,
-  type EndpointBacklog,
-  makeBacklog,
-} from "../../../actors/delivery/operator/backlog.ts";
-import { MINUTE_MS } from "../../../lib/limits.ts";
-import { realClock, realNow, realTimers } from "../../../lib/runtime/ports.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
-import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { type Backlog, type EndpointBacklog, makeBacklog } from "../../actors/delivery/operator/backlog.ts";
+import { MINUTE_MS } from "../../lib/limits.ts";
+import { realClock, realNow, realTimers } from "../../lib/runtime/ports.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { type Finding, ok, warning } from "./finding.ts";
 
 /** A few retries are nothing to look at. Events that have waited for longer than this are. */

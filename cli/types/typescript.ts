@@ -1,6 +1,6 @@
 /** Event types as a TypeScript module, for who sends events and who receives them. */
-import { pascalCase } from "../../../lib/json_schema/python.ts";
-import { comment, typescriptOf } from "../../../lib/json_schema/typescript.ts";
+import { pascalCase } from "../../lib/json_schema/python.ts";
+import { comment, typescriptOf } from "../../lib/json_schema/typescript.ts";
 import type { Definitions } from "./definitions.ts";
 import { namer } from "./names.ts";
 

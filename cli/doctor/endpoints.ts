@@ -2,17 +2,17 @@
  * What the doctor checks of endpoints. Do their secrets open? Can their receivers be reached? It asks the
  * guard first and sends no request.
  */
-import { SEALED_COLUMNS, secretAad } from "../../../actors/delivery/endpoints/secrets.ts";
-import type { Settings } from "../../../lib/settings/config.ts";
-import { makeResolver } from "../../../runtimes/deno/resolver.ts";
-import { realTimers } from "../../../lib/runtime/ports.ts";
-import { type Sealer, SealError } from "../../../lib/runtime/seal.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
-import { endpointKeys, type EndpointRow, isTrustedUrl } from "../../../lib/store/rows/endpoints.ts";
-import { CONNECT_TIMEOUT_MS } from "../../../lib/limits.ts";
-import { judgeAnswers } from "../../../lib/http/ssrf/address.ts";
-import { wayOut } from "../../../lib/http/ssrf/way_out.ts";
-import { judgeUrl, literalOf } from "../../../lib/http/ssrf/url.ts";
+import { SEALED_COLUMNS, secretAad } from "../../actors/delivery/endpoints/secrets.ts";
+import type { Settings } from "../../lib/settings/config.ts";
+import { makeResolver } from "../../runtimes/deno/resolver.ts";
+import { realTimers } from "../../lib/runtime/ports.ts";
+import { type Sealer, SealError } from "../../lib/runtime/seal.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import { endpointKeys, type EndpointRow, isTrustedUrl } from "../../lib/store/rows/endpoints.ts";
+import { CONNECT_TIMEOUT_MS } from "../../lib/limits.ts";
+import { judgeAnswers } from "../../lib/http/ssrf/address.ts";
+import { wayOut } from "../../lib/http/ssrf/way_out.ts";
+import { judgeUrl, literalOf } from "../../lib/http/ssrf/url.ts";
 import { failed, type Finding, ok, warning } from "./finding.ts";
 
 /** Connections tried at once. */

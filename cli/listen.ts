@@ -3,12 +3,12 @@
  * application.
  */
 import { Buffer } from "node:buffer";
-import { realNow } from "../../lib/runtime/ports.ts";
-import { DEADLINE_MS, MAX_BODY_BYTES } from "../../lib/limits.ts";
-import { verifySigned } from "../../lib/verify.ts";
+import { realNow } from "../lib/runtime/ports.ts";
+import { DEADLINE_MS, MAX_BODY_BYTES } from "../lib/limits.ts";
+import { verifySigned } from "../lib/verify.ts";
 import { type Command, CommandLineError, type Line } from "./command.ts";
 import { SECRET, secretsOf } from "./verify.ts";
-import { onOneLine } from "../../clients/cli/text.js";
+import { onOneLine } from "../clients/cli/text.js";
 
 /** Headers that are passed on to the application: those that belong to a delivery. */
 const FORWARDED = /^(webhook-.*|content-type|user-agent)$/;

@@ -1,5 +1,5 @@
 /** Event types as a Python module (3.9 and later), for who sends events and who receives them. */
-import { docText, pascalCase, pythonOf } from "../../../lib/json_schema/python.ts";
+import { docText, pascalCase, pythonOf } from "../../lib/json_schema/python.ts";
 import type { Definitions } from "./definitions.ts";
 import { namer } from "./names.ts";
 

@@ -2,15 +2,15 @@
  * `pmail doctor`: looks at everything a delivery needs, and says how to mend what is wrong. It writes a probe
  * row and deletes it.
  */
-import { completeConfig, ConfigError, type ParsedConfig } from "../../lib/settings/config.ts";
-import { storeSetting } from "../../lib/settings/config_rules.ts";
-import { LocalSecretsError, secretsPath } from "../../lib/settings/local_secrets.ts";
-import { FAULT_WORDS, storeFault } from "../../lib/store/store_fault.ts";
-import { PgError } from "../../lib/postgres/connection.ts";
-import { realRandom } from "../../lib/runtime/ports.ts";
-import { makeSealer } from "../../lib/runtime/seal.ts";
-import { ENV_NAMES, parseConfig } from "../../runtimes/deno/config.ts";
-import { driverOf, openStore, storage } from "../../runtimes/deno/store/storage.ts";
+import { completeConfig, ConfigError, type ParsedConfig } from "../lib/settings/config.ts";
+import { storeSetting } from "../lib/settings/config_rules.ts";
+import { LocalSecretsError, secretsPath } from "../lib/settings/local_secrets.ts";
+import { FAULT_WORDS, storeFault } from "../lib/store/store_fault.ts";
+import { PgError } from "../lib/postgres/connection.ts";
+import { realRandom } from "../lib/runtime/ports.ts";
+import { makeSealer } from "../lib/runtime/seal.ts";
+import { ENV_NAMES, parseConfig } from "../runtimes/deno/config.ts";
+import { driverOf, openStore, storage } from "../runtimes/deno/store/storage.ts";
 import { CommandLineError } from "./command.ts";
 import type { Command } from "./command.ts";
 import { checkBacklog } from "./doctor/backlog.ts";

@@ -1,7 +1,7 @@
 /** `pmail webhooks …` and `pmail dlq …`: endpoints and dead letters over the API. */
-import { realNow } from "../../lib/runtime/ports.ts";
-import { attemptStatus } from "../../lib/store/rows/attempts.ts";
-import { MAX_OVERLAP_HOURS } from "../../lib/limits.ts";
+import { realNow } from "../lib/runtime/ports.ts";
+import { attemptStatus } from "../lib/store/rows/attempts.ts";
+import { MAX_OVERLAP_HOURS } from "../lib/limits.ts";
 import { isoOf, type Json, openApi, segment } from "./api.ts";
 import { type Command, CommandLineError, type Line, table } from "./command.ts";
 

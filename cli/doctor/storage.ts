@@ -1,10 +1,10 @@
 /** What the doctor says of room: on the disk, and in the quotas of tenants. */
-import { DISK_WARNING_SHARE, QUOTA_WARNING_SHARE } from "../../../lib/limits.ts";
-import { totalOf } from "../../../lib/store/events/usage.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
-import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
-import { byteSize } from "../../../lib/text.ts";
-import { diskOf } from "../../../runtimes/deno/store/files.ts";
+import { DISK_WARNING_SHARE, QUOTA_WARNING_SHARE } from "../../lib/limits.ts";
+import { totalOf } from "../../lib/store/events/usage.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import { tenantKeys } from "../../lib/store/rows/tenants.ts";
+import { byteSize } from "../../lib/text.ts";
+import { files } from "../../runtimes/deno/store/files.ts";
 import { type Finding, ok, warning } from "./finding.ts";
 
 /** So many tenants are named. */
@@ -12,7 +12,7 @@ const NAMED = 5;
 
 /** The disk of a store's file. */
 export async function checkDisk(path: string): Promise<Finding> {
-  const disk = diskOf(path);
+  const asked = files.disk(path), disk = "room" in asked ? asked.room : undefined;
   if (disk === undefined) {
     return warning(
       "disk",

@@ -1,6 +1,6 @@
 /** `pmail types …`: the event types of a file become known to the service, and types of a programming language. */
-import { MAX_CUSTOM_TYPES } from "../../actors/outbox/custom_types.ts";
-import { canonical } from "../../lib/json_schema/run.ts";
+import { MAX_CUSTOM_TYPES } from "../actors/outbox/custom_types.ts";
+import { canonical } from "../lib/json_schema/run.ts";
 import { type Api, openApi, segment } from "./api.ts";
 import { type Command, type Line, Refused } from "./command.ts";
 import { type Definition, type Definitions, readDefinitions } from "./types/definitions.ts";

@@ -1,5 +1,5 @@
 /** Calls the HTTP API for the commands, with `PM_URL` and `PM_API_KEY`. */
-import { SECOND_MS } from "../../lib/limits.ts";
+import { SECOND_MS } from "../lib/limits.ts";
 import { Refused } from "./command.ts";
 
 // deno-lint-ignore no-explicit-any

@@ -1,7 +1,7 @@
 /** What the doctor says of the outboxes in applications' databases, as their relays told it. */
-import { outboxesIn, whyStopped, wordsOf } from "../../../actors/outbox/outboxes.ts";
-import { realNow } from "../../../lib/runtime/ports.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
+import { outboxesIn, whyStopped, wordsOf } from "../../actors/outbox/outboxes.ts";
+import { realNow } from "../../lib/runtime/ports.ts";
+import type { Kv } from "../../lib/store/kv.ts";
 import { failed, type Finding, ok, warning } from "./finding.ts";
 
 /** One finding for each. */

@@ -1,8 +1,8 @@
 /** An application's database, for the commands that look after its outbox. */
-import { AddressError, addressOf, shownAddress } from "../../lib/postgres/address.ts";
-import { Connection } from "../../lib/postgres/connection.ts";
-import { PG_FAULTS, pgFaultOf } from "../../lib/postgres/faults.ts";
-import { postgresPorts } from "../../runtimes/deno/sockets.ts";
+import { AddressError, addressOf, shownAddress } from "../lib/postgres/address.ts";
+import { Connection } from "../lib/postgres/connection.ts";
+import { PG_FAULTS, pgFaultOf } from "../lib/postgres/faults.ts";
+import { postgresPorts } from "../runtimes/deno/sockets.ts";
 import { CommandLineError, type Line, Refused } from "./command.ts";
 
 export const POSTGRES = {

@@ -2,17 +2,17 @@
  * What the doctor checks of the store: how fast it commits, its version, the clock against the times in it,
  * and the jobs that wait.
  */
-import { dueOf, headOfShard } from "../../../lib/store/jobs.ts";
-import { realNow } from "../../../lib/runtime/ports.ts";
-import { ulidTime } from "../../../lib/ids.ts";
-import type { StoreTime } from "../../../lib/store/drivers/driver.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
-import { eventKeys } from "../../../lib/store/rows/events.ts";
-import { deadAfterOf, type Heartbeat, jobKeys } from "../../../lib/store/rows/jobs.ts";
-import { type SchemaRow, schemaRow, storeKeys } from "../../../lib/store/rows/store.ts";
-import { JOB_SHARDS_BEFORE } from "../../../lib/store/schema.ts";
-import { VERSIONS } from "../../../migrations/versions.ts";
-import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { dueOf, headOfShard } from "../../lib/store/jobs.ts";
+import { realNow } from "../../lib/runtime/ports.ts";
+import { ulidTime } from "../../lib/ids.ts";
+import type { StoreTime } from "../../lib/store/drivers/driver.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
+import { deadAfterOf, type Heartbeat, jobKeys } from "../../lib/store/rows/jobs.ts";
+import { type SchemaRow, schemaRow, storeKeys } from "../../lib/store/rows/store.ts";
+import { JOB_SHARDS_BEFORE } from "../../lib/store/schema.ts";
+import { VERSIONS } from "../../migrations/versions.ts";
+import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { failed, type Finding, ok, warning } from "./finding.ts";
 
 const PROBES = 20;

@@ -5,16 +5,16 @@ import {
   type Refusal,
   refusalThere,
   Relay,
-} from "../../actors/outbox/relay/relay.ts";
-import { readState } from "../../actors/outbox/relay/state.ts";
-import { showOutbox } from "../../actors/outbox/outboxes.ts";
-import type { ApiError } from "../../lib/errors.ts";
-import { readJson } from "../../lib/json.ts";
-import { SECOND_MS } from "../../lib/limits.ts";
-import { shownAddress } from "../../lib/postgres/address.ts";
-import { realNow, realTimers } from "../../lib/runtime/ports.ts";
-import { inTime } from "../../lib/runtime/waits.ts";
-import { postgresPorts } from "../../runtimes/deno/sockets.ts";
+} from "../actors/outbox/relay/relay.ts";
+import { readState } from "../actors/outbox/relay/state.ts";
+import { showOutbox } from "../actors/outbox/outboxes.ts";
+import type { ApiError } from "../lib/errors.ts";
+import { readJson } from "../lib/json.ts";
+import { SECOND_MS } from "../lib/limits.ts";
+import { shownAddress } from "../lib/postgres/address.ts";
+import { realNow, realTimers } from "../lib/runtime/ports.ts";
+import { inTime } from "../lib/runtime/waits.ts";
+import { postgresPorts } from "../runtimes/deno/sockets.ts";
 import { type Api, openApi, segment } from "./api.ts";
 import { type Command, type Line, Refused } from "./command.ts";
 import { POSTGRES, postgresUrl, refusalOf, withPostgres } from "./postgres.ts";

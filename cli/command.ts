@@ -3,15 +3,15 @@
  * description.
  */
 import { parseArgs } from "node:util";
-import { type Committer, makeCommitter } from "../../lib/store/committer.ts";
-import { completeConfig, type Config } from "../../lib/settings/config.ts";
-import type { Kv } from "../../lib/store/kv.ts";
-import { realIds, realNow, realRandom } from "../../lib/runtime/ports.ts";
-import { type IdKind, type Ids, parseId } from "../../lib/ids.ts";
-import { openSchema } from "../../migrations/versions.ts";
-import { onOneLine, visible } from "../../clients/cli/text.js";
-import { loadConfig } from "../../runtimes/deno/config.ts";
-import { openStore, storage } from "../../runtimes/deno/store/storage.ts";
+import { type Committer, makeCommitter } from "../lib/store/committer.ts";
+import { completeConfig, type Config } from "../lib/settings/config.ts";
+import type { Kv } from "../lib/store/kv.ts";
+import { realIds, realNow, realRandom } from "../lib/runtime/ports.ts";
+import { type IdKind, type Ids, parseId } from "../lib/ids.ts";
+import { openSchema } from "../migrations/versions.ts";
+import { onOneLine, visible } from "../clients/cli/text.js";
+import { loadConfig } from "../runtimes/deno/config.ts";
+import { openStore, storage } from "../runtimes/deno/store/storage.ts";
 
 /** The command line is wrong: exit code 2. */
 export class CommandLineError extends Error {}

@@ -1,17 +1,17 @@
 /** `pmail store copy` moves a stopped service to another store: from a file to PostgreSQL, back, or between any two. */
-import { keepBeside, keptSecrets } from "../../lib/settings/local_secrets.ts";
-import { type CopyDeps, CopyDiffersError, copyRows, finishCopy, isUnused } from "../../lib/store/copy.ts";
-import type { Kv } from "../../lib/store/kv.ts";
-import { deadAfterOf } from "../../lib/store/rows/jobs.ts";
-import { type SchemaRow, storeKeys } from "../../lib/store/rows/store.ts";
-import type { OpenedStore } from "../../lib/store/open_store.ts";
-import { SchemaTooNewError, UnfinishedStoreError } from "../../lib/store/schema.ts";
-import { SECOND_MS } from "../../lib/limits.ts";
-import { realClock, realNow, realRandom, realTimers } from "../../lib/runtime/ports.ts";
-import { pause } from "../../lib/runtime/waits.ts";
-import { VERSIONS } from "../../migrations/versions.ts";
-import { configuredStore } from "../../runtimes/deno/config.ts";
-import { driverOf, openStore, storage } from "../../runtimes/deno/store/storage.ts";
+import { keepBeside, keptSecrets } from "../lib/settings/local_secrets.ts";
+import { type CopyDeps, CopyDiffersError, copyRows, finishCopy, isUnused } from "../lib/store/copy.ts";
+import type { Kv } from "../lib/store/kv.ts";
+import { deadAfterOf } from "../lib/store/rows/jobs.ts";
+import { type SchemaRow, storeKeys } from "../lib/store/rows/store.ts";
+import type { OpenedStore } from "../lib/store/open_store.ts";
+import { SchemaTooNewError, UnfinishedStoreError } from "../lib/store/schema.ts";
+import { SECOND_MS } from "../lib/limits.ts";
+import { realClock, realNow, realRandom, realTimers } from "../lib/runtime/ports.ts";
+import { pause } from "../lib/runtime/waits.ts";
+import { VERSIONS } from "../migrations/versions.ts";
+import { configuredStore } from "../runtimes/deno/config.ts";
+import { driverOf, openStore, storage } from "../runtimes/deno/store/storage.ts";
 import { type Command, CommandLineError, Refused } from "./command.ts";
 import { signsOfLife } from "./doctor/store.ts";
 

@@ -3,14 +3,14 @@
  * copy.
  */
 import { dirname } from "node:path";
-import { configuredStore, loadConfig } from "../../runtimes/deno/config.ts";
-import { copyStore, mustBeFile } from "../../runtimes/deno/store/backup.ts";
-import { secretsPath } from "../../lib/settings/local_secrets.ts";
-import { PRIVATE_MODE } from "../../runtimes/deno/store/files.ts";
-import { realRandom } from "../../lib/runtime/ports.ts";
-import { schemaRow, storeKeys } from "../../lib/store/rows/store.ts";
-import { VERSIONS } from "../../migrations/versions.ts";
-import { openStore } from "../../runtimes/deno/store/storage.ts";
+import { configuredStore, loadConfig } from "../runtimes/deno/config.ts";
+import { copyStore, mustBeFile } from "../runtimes/deno/store/backup.ts";
+import { secretsPath } from "../lib/settings/local_secrets.ts";
+import { PRIVATE_MODE } from "../runtimes/shared/files.ts";
+import { realRandom } from "../lib/runtime/ports.ts";
+import { schemaRow, storeKeys } from "../lib/store/rows/store.ts";
+import { VERSIONS } from "../migrations/versions.ts";
+import { openStore } from "../runtimes/deno/store/storage.ts";
 import { type Command, Refused } from "./command.ts";
 
 const FOLDER_MODE = 0o700;

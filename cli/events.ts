@@ -2,12 +2,12 @@
  * `pmail events …`: lists a tenant's events over the API, shows one as it is sent, traces its deliveries, and
  * follows new ones.
  */
-import { pause } from "../../lib/runtime/waits.ts";
-import { realNow, realTimers } from "../../lib/runtime/ports.ts";
-import { SECOND_MS } from "../../lib/limits.ts";
+import { pause } from "../lib/runtime/waits.ts";
+import { realNow, realTimers } from "../lib/runtime/ports.ts";
+import { SECOND_MS } from "../lib/limits.ts";
 import { type Api, isoOf, type Json, openApi, segment } from "./api.ts";
 import { type Command, type Line, table } from "./command.ts";
-import { onOneLine, visible } from "../../clients/cli/text.js";
+import { onOneLine, visible } from "../clients/cli/text.js";
 
 const FILTERS = {
   tenant: { value: "ID", about: "whose events, by your id or ten_… (needed)" },

@@ -1,9 +1,9 @@
 /** Event types as a file names them: `{ "order.paid": { description, schema, example } }`. */
 import { resolve } from "node:path";
 import * as z from "zod";
-import { defineType } from "../../../actors/outbox/custom_types.ts";
-import { catalogue } from "../../../actors/owner_kinds.ts";
-import { ApiError, type FieldError } from "../../../lib/errors.ts";
+import { defineType } from "../../actors/outbox/custom_types.ts";
+import { catalogue } from "../../actors/owner_kinds.ts";
+import { ApiError, type FieldError } from "../../lib/errors.ts";
 import { CommandLineError, Refused } from "../command.ts";
 
 export interface Definition {

@@ -3,8 +3,8 @@
  * and what nearly fits.
  */
 import { Buffer } from "node:buffer";
-import { realNow } from "../../lib/runtime/ports.ts";
-import { TOLERANCE_S, type Verdict, verifySigned } from "../../lib/verify.ts";
+import { realNow } from "../lib/runtime/ports.ts";
+import { TOLERANCE_S, type Verdict, verifySigned } from "../lib/verify.ts";
 import { type Command, CommandLineError, type Line, Refused } from "./command.ts";
 
 export const SECRET = {

@@ -1,9 +1,9 @@
 /** `pmail secrets rotate-master`: seals everything again under PM_MASTER_KEY_NEXT. */
-import { rotateMaster } from "../../actors/accounts/rotate_master.ts";
-import { secretsPath } from "../../lib/settings/local_secrets.ts";
-import { realNow, realRandom } from "../../lib/runtime/ports.ts";
-import { makeSealer } from "../../lib/runtime/seal.ts";
-import { driverOf } from "../../runtimes/deno/store/storage.ts";
+import { rotateMaster } from "../actors/accounts/rotate_master.ts";
+import { secretsPath } from "../lib/settings/local_secrets.ts";
+import { realNow, realRandom } from "../lib/runtime/ports.ts";
+import { makeSealer } from "../lib/runtime/seal.ts";
+import { driverOf } from "../runtimes/deno/store/storage.ts";
 import { type Command, Refused, withStore } from "./command.ts";
 
 export const secretCommands: Command[] = [{
