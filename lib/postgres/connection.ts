@@ -329,7 +329,7 @@ async function dial(
 /** @param said by the TLS library */
 function wayToTrust(said: string): string {
   if (/expired/i.test(said)) return "Renew it.";
-  if (/not valid for name/i.test(said)) {
+  if (/not valid for name|does not match certificate/i.test(said)) {
     return "Give a host that it names, or let it name another one: sslmode=verify-ca in the URL.";
   }
   return "Give the file of its authority as sslrootcert=FILE in the URL. In a network that you trust you can do " +

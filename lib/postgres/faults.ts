@@ -112,5 +112,5 @@ export function pgFaultOf(error: unknown): PgFault {
   if (code === "ENOENT") return "connection_refused"; // a socket that is not there
   if (code === "ETIMEDOUT") return "timed_out";
   if (error instanceof ConnectionEnded) return pgFaultOf(error.cause);
-  return /lookup|resolve/.test(String(error)) ? "host_unknown" : "connection_lost";
+  return /lookup|resolve|getaddrinfo/.test(String(error)) ? "host_unknown" : "connection_lost";
 }

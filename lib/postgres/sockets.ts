@@ -26,8 +26,8 @@ export interface TlsOptions {
 }
 
 export interface Sockets {
-  /** With keep-alive, and without Nagle's delay. */
-  connectTcp(host: string, port: number): Promise<Socket>;
+  /** With keep-alive, and without Nagle's delay. `signal` aborts the attempt, not a socket that is connected. */
+  connectTcp(host: string, port: number, signal?: AbortSignal): Promise<Socket>;
   connectUnix(path: string): Promise<Socket>;
   /** Upgrades a socket of `connectTcp`, which is not used any more then. */
   startTls(socket: Socket, options: TlsOptions): Promise<TlsSocket>;

@@ -3,8 +3,8 @@ import type { Sockets } from "../../lib/postgres/sockets.ts";
 import { realClock, realRandom, realTimers } from "../../lib/runtime/ports.ts";
 
 export const sockets: Sockets = {
-  async connectTcp(hostname, port) {
-    const socket = await Deno.connect({ hostname, port });
+  async connectTcp(hostname, port, signal) {
+    const socket = await Deno.connect({ hostname, port, ...signal && { signal } });
     socket.setNoDelay(true);
     socket.setKeepAlive(true);
     return socket;
