@@ -6,7 +6,7 @@ import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../tests/pro
 import { makePlace, platformKey, startService } from "../tests/process/support/process.ts";
 import { startReceiver } from "../tests/process/support/receiver.ts";
 import { within } from "../tests/support/within.ts";
-import type { Found } from "./engine.ts";
+import type { Found } from "./roles/role.ts";
 import { atRate, spread } from "./payload.ts";
 
 const PER_SECOND = 200, TURNS = 6, CONNECTIONS = 8, OWNERS = 50;

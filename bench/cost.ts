@@ -6,9 +6,10 @@
  */
 import { createServer } from "node:http";
 import process from "node:process";
+import { denoHost } from "../runtimes/deno/host.ts";
 import { startReceiver, stopAll } from "./children.ts";
 import { EVENT_TYPE, sleep } from "./payload.ts";
-import { openWorld, TENANT, type World } from "./world.ts";
+import { openWorld, TENANT, useHost, type World } from "./world.ts";
 
 interface Counts {
   commits: number;
@@ -151,6 +152,7 @@ const perMillion = (value: number, attempts: number) =>
   Math.round(value / attempts * 1e6).toLocaleString("en");
 
 if (import.meta.main) {
+  useHost(denoHost());
   const events = Number(Deno.args[Deno.args.indexOf("--events") + 1] ?? 0) || 20_000;
   countStores();
   const { origin } = await startReceiver();

@@ -1,6 +1,6 @@
 /** Several instances that share a database, and the work of a phase. */
 import { refusedIn } from "./databases.ts";
-import type { Found } from "./engine.ts";
+import type { Found } from "./roles/role.ts";
 import type { Ours } from "./ours.ts";
 import { warmUp } from "./payload.ts";
 import { forget, stats } from "./roles/receipts.ts";

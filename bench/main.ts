@@ -13,7 +13,7 @@
 import { parseArgs } from "node:util";
 import { against } from "./against.ts";
 import { startReceiver, startRemoteStore, stop, stopAll } from "./children.ts";
-import type { Found } from "./engine.ts";
+import type { Found } from "./roles/role.ts";
 import { judge, MEASURES, type Round } from "./measures.ts";
 import { makeOurs, type PhaseRun } from "./ours.ts";
 import { recovery } from "./recovery.ts";

@@ -1,5 +1,5 @@
 /** What `deno task bench` measures, from what the phases of a round found, and the targets it is held to. */
-import type { Found } from "./engine.ts";
+import type { Found } from "./roles/role.ts";
 import { median } from "./payload.ts";
 
 /** One round: what each phase found, and the bare loop's rate each time it ran. */

@@ -1,6 +1,6 @@
 /** Our side of a run: one phase in a fresh process on a fresh file, and the bare loop. */
 import { answerOf, deno } from "./children.ts";
-import type { Found } from "./engine.ts";
+import type { Found } from "./roles/role.ts";
 
 export interface Ours {
   /** @param options `file`: a prepared store, kept; else a new one, removed. */

@@ -8,7 +8,7 @@
 import { parseArgs } from "node:util";
 import { startReceiver, stopAll } from "./children.ts";
 import { inDatabase } from "./databases.ts";
-import type { Found } from "./engine.ts";
+import type { Found } from "./roles/role.ts";
 import { judge, type Round, slot } from "./measures.ts";
 import { makeOurs, type Ours } from "./ours.ts";
 import { install } from "./peers/install.ts";

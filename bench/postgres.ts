@@ -13,7 +13,7 @@ import { PgServer } from "../tests/support/postgres.ts";
 import { arrivals } from "./arrivals.ts";
 import { startReceiver } from "./children.ts";
 import { createDatabase, inDatabase } from "./databases.ts";
-import type { Found } from "./engine.ts";
+import type { Found } from "./roles/role.ts";
 import { inFolder } from "./folder.ts";
 import { share } from "./instances.ts";
 import { judge, type Measure, of, quotient, type Round } from "./measures.ts";

@@ -4,7 +4,7 @@
  */
 import { Buffer } from "node:buffer";
 import { answerOf, deno, lineOf, stop } from "./children.ts";
-import type { Found } from "./engine.ts";
+import type { Found } from "./roles/role.ts";
 import { nowMs, sleep } from "./payload.ts";
 import { arrived, stats } from "./roles/receipts.ts";
 import { HASH_KEY, MASTER_KEY } from "./world.ts";

@@ -2,14 +2,14 @@
  * The system as `main.ts` wires it, on a KV file, without its HTTP side: real clock, real sockets, the defaults of the
  * configuration, metrics, and the log, which nobody reads. One tenant, and endpoints at the bench's receiver.
  */
+import { open } from "node:fs/promises";
 import { makeObserver } from "../actors/delivery/observe.ts";
 import { makeSystem, type System } from "../actors/system.ts";
 import { secretAad } from "../actors/delivery/endpoints/secrets.ts";
-import { openStore } from "../runtimes/deno/store/storage.ts";
-import { cpuGuard } from "../runtimes/shared/cpu_guard.ts";
-import { makeDialer } from "../runtimes/shared/dialer/dialer.ts";
+import type { Host } from "../service/host.ts";
 import { permits } from "../lib/http/guarded_http.ts";
 import type { Kv } from "../lib/store/kv.ts";
+import { openStoreIn } from "../lib/store/open_store.ts";
 import { endpointKeys, type EndpointRow } from "../lib/store/rows/endpoints.ts";
 import { orderKeys } from "../lib/store/rows/order.ts";
 import { tenantKeys, type TenantRow } from "../lib/store/rows/tenants.ts";
@@ -61,12 +61,27 @@ export interface World {
 export const endpointId = (i: number): EndpointId =>
   `whk_01BENCH${String(i).padStart(19, "0")}` as EndpointId;
 
+/** What a world takes from its runtime. */
+export type WorldHost = Pick<Host, "storage" | "pinnedDialer" | "cpu">;
+
+let processHost: WorldHost | null = null;
+
+/** Sets the host of every world in this process. Its entry calls it once. */
+export function useHost(host: WorldHost): void {
+  processHost = host;
+}
+
 export async function openWorld(options: WorldOptions): Promise<World> {
-  const opened = await openStore(options.file), { kv, can } = opened;
+  if (processHost === null) {
+    throw new Error("Cannot open a world: the process has no host. Call useHost first.");
+  }
+  const { storage, pinnedDialer, cpu } = processHost;
+  const ports = { timers: realTimers, now: realNow, clock: realClock, ids: realIds(), random: realRandom };
+  const opened = await openStoreIn(storage, options.file, ports), { kv, can } = opened;
   const now = options.shiftMs === undefined ? realNow : () => realNow() + options.shiftMs!;
   const host = new URL(options.origin).host;
   const rules = { apiHost: null, consoleHost: null, platformDomain: null, allowedTargets: new Set([host]) };
-  const dialer = makeDialer({
+  const dialer = pinnedDialer!({
     timers: realTimers,
     clock: () => performance.now(),
     permits: permits(rules),
@@ -74,15 +89,16 @@ export async function openWorld(options: WorldOptions): Promise<World> {
   const sealer = makeSealer(MASTER_KEY, null, realRandom);
   await seedEndpoints(kv, options, sealer.seal);
 
-  const nowhere = await Deno.open("/dev/null", { write: true });
-  const output = new LogOutput({ to: nowhere, timers: realTimers, lost() {} });
+  const nowhere = await open("/dev/null", "w");
+  const to = { write: async (bytes: Uint8Array) => (await nowhere.write(bytes)).bytesWritten };
+  const output = new LogOutput({ to, timers: realTimers, lost() {} });
   const telemetry = makeTelemetry({ level: "info", now, write: output.write });
   const observer = makeObserver({ ...telemetry, now, successesLogged: SUCCESSES_LOGGED });
   let recorded = 0, waiting: { at: number; wake(): void }[] = [];
   const system = makeSystem({
     kv,
     ports: {
-      cpu: cpuGuard,
+      cpu,
       now,
       clock: realClock,
       timers: realTimers,
@@ -135,7 +151,7 @@ export async function openWorld(options: WorldOptions): Promise<World> {
       await dialer.close();
       kv.close();
       await output.written();
-      nowhere.close();
+      await nowhere.close();
       await listening.catch(() => {});
     },
   };

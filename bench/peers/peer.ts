@@ -1,7 +1,7 @@
 /** One peer: its processes under Node, and the same phases as our side's, each on an empty store. */
 import { fileURLToPath } from "node:url";
 import { answerOf, lineOf, spawn, stop } from "../children.ts";
-import type { Found } from "../engine.ts";
+import type { Found } from "../roles/role.ts";
 import { sleep, warmUp } from "../payload.ts";
 import { arrived, forget, stats } from "../roles/receipts.ts";
 import type { Installed } from "./install.ts";

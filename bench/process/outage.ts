@@ -7,7 +7,7 @@ import { FIRST_KEY, makePlace, startService } from "../../tests/process/support/
 import { SECRETS } from "../../tests/process/support/remote_place.ts";
 import { PgServer } from "../../tests/support/postgres.ts";
 import { eventually } from "../../tests/support/within.ts";
-import type { Found } from "../engine.ts";
+import type { Found } from "../roles/role.ts";
 
 async function timed(work: () => Promise<unknown>): Promise<number> {
   const at = performance.now();

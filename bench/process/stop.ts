@@ -5,7 +5,7 @@ import { type Env, FIRST_KEY, makePlace, startService } from "../../tests/proces
 import { makeTenants, startPublishers } from "../../tests/process/support/publishers.ts";
 import { startReceiver } from "../../tests/process/support/receiver.ts";
 import { eventually } from "../../tests/support/within.ts";
-import type { Found } from "../engine.ts";
+import type { Found } from "../roles/role.ts";
 
 /** @param prepare runs once the service is ready; what it puts on the stack lasts until the service has ended */
 async function stopMs(

@@ -2,7 +2,7 @@
  * A store with a past and a future: N events delivered to the first endpoint (event, index and attempt rows), and N
  * jobs pending for a second one, one item each, due in ten years. Rows are the pipeline's own, in commits as large as they go.
  */
-import type { Found, PhaseOptions } from "../engine.ts";
+import type { Found, PhaseOptions } from "./role.ts";
 import { firstWrites } from "../../actors/delivery/attempts/first_attempts.ts";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";

@@ -2,7 +2,7 @@
  * Two stores in one process, in turn for a moment each. So whatever else the machine does costs both alike, and a small
  * difference shows.
  */
-import type { Found, PhaseOptions } from "../engine.ts";
+import type { Found, PhaseOptions } from "./role.ts";
 import { inParallel, warmUp } from "../payload.ts";
 import { openWorld, type World } from "../world.ts";
 

@@ -1,5 +1,5 @@
 /** Roles that measure append → receipt at a steady rate, open loop: alone, and beside an endpoint that never answers. */
-import type { Found, PhaseOptions } from "../engine.ts";
+import type { Found, PhaseOptions } from "./role.ts";
 import { atRate } from "../payload.ts";
 import { openWorld } from "../world.ts";
 import { confirm, forget, stats } from "./receipts.ts";

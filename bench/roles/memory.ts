@@ -1,5 +1,5 @@
 /** Peak resident memory while a seeded backlog is all due at once: the clock is set past its due time. */
-import type { Found, PhaseOptions } from "../engine.ts";
+import type { Found, PhaseOptions } from "./role.ts";
 import { DAY_MS } from "../../lib/limits.ts";
 import { sleep } from "../payload.ts";
 import { openWorld } from "../world.ts";

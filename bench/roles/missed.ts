@@ -7,7 +7,7 @@ import { indexWrites } from "../../lib/store/events/event_index.ts";
 import { eventWrites } from "../../lib/store/events/event_store.ts";
 import { recoveryKeys, type RecoveryRow } from "../../lib/store/rows/recoveries.ts";
 import { realIds } from "../../lib/runtime/ports.ts";
-import type { Found, PhaseOptions } from "../engine.ts";
+import type { Found, PhaseOptions } from "./role.ts";
 import { atRate, invoice } from "../payload.ts";
 import { endpointId, openWorld, typeOf, type World } from "../world.ts";
 import { eventOf } from "./backlog.ts";

@@ -6,7 +6,7 @@ import { Relay } from "../../actors/outbox/relay/relay.ts";
 import { Connection } from "../../lib/postgres/connection.ts";
 import sql from "../../lib/postgres/outbox.sql" with { type: "text" };
 import { postgresPorts } from "../../runtimes/deno/sockets.ts";
-import type { Found, PhaseOptions } from "../engine.ts";
+import type { Found, PhaseOptions } from "./role.ts";
 import { EVENT_TYPE, inParallel, invoice, sleep, warmUp } from "../payload.ts";
 
 const SESSIONS = 16;

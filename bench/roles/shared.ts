@@ -1,5 +1,5 @@
 /** Roles of one instance among several that share a store and its work. Whoever starts them counts by the receiver's clock. */
-import type { Found, PhaseOptions } from "../engine.ts";
+import type { Found, PhaseOptions } from "./role.ts";
 import process from "node:process";
 import { inParallel, warmUp } from "../payload.ts";
 import { openWorld } from "../world.ts";

@@ -1,6 +1,6 @@
 /** Roles that count events or deliveries a second: append alone, both together, a ready backlog, one event to ten. */
 import process from "node:process";
-import type { Found, PhaseOptions } from "../engine.ts";
+import type { Found, PhaseOptions } from "./role.ts";
 import { inParallel, spread, warmUp } from "../payload.ts";
 import { openWorld, type World } from "../world.ts";
 import { confirm, forget } from "./receipts.ts";
@@ -106,4 +106,4 @@ export async function fan({ file, origin, n }: PhaseOptions): Promise<Found> {
 
 const pathsOf = (endpoints: number) => Array.from({ length: endpoints }, (_, i) => `/hook/${i}`);
 
-const rss = (): number => Math.round(Deno.memoryUsage().rss / 1e6);
+const rss = (): number => Math.round(process.memoryUsage().rss / 1e6);
