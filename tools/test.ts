@@ -2,21 +2,10 @@
  * Runs one tier of tests: `tools/test.ts fast|system|long|coverage [paths and flags of deno test]`.
  *
  * A file's tier is in its name: `x_test.ts`, `x_system_test.ts` or `x_long_test.ts`. `coverage` is the fast tier
- * with a report. `test/plan.ts` decides which commands run; this file finds the test files and runs the commands.
+ * with a report. `test/plan.ts` decides which commands run; this file runs them. `test_node.ts` runs tests against Node.
  */
-import { fileURLToPath } from "node:url";
 import { isMode, plan } from "./test/plan.ts";
-
-const ROOT = fileURLToPath(new URL("../", import.meta.url));
-const NOT_SEARCHED = /^(\..*|node_modules|artifacts|coverage|data|dist)$/;
-
-/** Every test file below a folder, relative to the project's root. */
-function testFilesIn(folder: string): string[] {
-  return Array.from(Deno.readDirSync(ROOT + folder)).flatMap(({ name, isDirectory }) => {
-    if (isDirectory) return NOT_SEARCHED.test(name) ? [] : testFilesIn(`${folder}${name}/`);
-    return /_test\.tsx?$/.test(name) ? [folder + name] : [];
-  });
-}
+import { ROOT, testFiles } from "./test/project_files.ts";
 
 async function main([mode = "", ...args]: string[]): Promise<number> {
   if (!isMode(mode)) {
@@ -25,7 +14,7 @@ async function main([mode = "", ...args]: string[]): Promise<number> {
   }
   const planned = plan(mode, args, {
     root: ROOT,
-    files: testFilesIn(""),
+    files: testFiles(),
     cores: navigator.hardwareConcurrency,
   });
   if (planned.kind === "refused") {

@@ -1,7 +1,7 @@
 /** The service's log lines on its standard output. */
 import assert from "node:assert/strict";
 import { ended, eventually } from "../support/within.ts";
-import { makePlace, spawnUnread, startService, statusOf, wordsOf } from "./support/process.ts";
+import { commandOf, makePlace, spawnUnread, startService, statusOf } from "./support/process.ts";
 
 Deno.test("log: lines come in order, to the last one", async () => {
   await using place = await makePlace({ PM_LOG: "info" });
@@ -14,7 +14,7 @@ Deno.test("log: lines come in order, to the last one", async () => {
 
 Deno.test("log: a console that takes nothing holds up neither the service nor its end", async () => {
   await using place = await makePlace({ PM_LOG: "info" });
-  const service = spawnUnread(wordsOf("start"), place.env);
+  const service = spawnUnread(commandOf("start"), place.env);
   const health = `http://127.0.0.1:${place.env.PM_PORT}/health`;
   const answers = async () => {
     await eventually("the service answers", async () => await statusOf(health) === 200);

@@ -4,19 +4,20 @@
  * `FUZZ_RUNS=5000` explores: it draws a new seed, and raises the number of runs where `runs` gives it. `FUZZ_SEED=123`
  * (with `FUZZ_PATH=1:0`) repeats a run that failed: fast-check prints both with the smallest input that fails.
  */
+import process from "node:process";
 import fc from "fast-check";
 
-const SEED = Deno.env.get("FUZZ_SEED") ?? (Deno.env.has("FUZZ_RUNS") ? null : "1");
+const SEED = process.env.FUZZ_SEED ?? (process.env.FUZZ_RUNS !== undefined ? null : "1");
 if (SEED !== null) fc.configureGlobal({ seed: Number(SEED) });
 
 export { fc };
 
 /** Options of `fc.assert`. @param least runs in the suite */
 export function runs<T>(least: number): fc.Parameters<T> {
-  const more = Number(Deno.env.get("FUZZ_RUNS") ?? 0);
+  const more = Number(process.env.FUZZ_RUNS ?? 0);
   return {
     numRuns: Math.max(least, more),
-    ...(Deno.env.has("FUZZ_PATH") ? { path: Deno.env.get("FUZZ_PATH")! } : {}),
+    ...(process.env.FUZZ_PATH !== undefined ? { path: process.env.FUZZ_PATH } : {}),
   };
 }
 

@@ -108,7 +108,8 @@ for (const [release, commit] of Object.entries(RELEASES)) {
         const startThis = () => startService(env);
         // An empty variable is one that is not set: it knows the store by the former name.
         const former = { PM_STORE: "", PM_KV_PATH: PM_STORE };
-        const startEarlier = () => startService({ ...env, ...former, DENO_DIR, PM_PORT: ports[1] }, code);
+        const startEarlier = () =>
+          startService({ ...env, ...former, DENO_DIR, PM_PORT: ports[1] }, { root: code });
         await using one = await (first === "this" ? startThis() : startEarlier());
         await using two = await (first === "this" ? startEarlier() : startThis());
         const [now, earlier] = first === "this" ? [one, two] : [two, one];

@@ -1,8 +1,8 @@
 /** Turns a tier and its command-line arguments into `deno` commands. Pure: `tools/test.ts` runs them. */
 import { relative, resolve, sep } from "node:path";
 
-export type Tier = "fast" | "system" | "long";
-export type Mode = Tier | "coverage";
+export type Tier = "fast" | "system" | "long" | "node";
+export type Mode = Exclude<Tier, "node"> | "coverage";
 
 export interface Project {
   /** Absolute. */
@@ -16,10 +16,11 @@ export type Plan =
   | { kind: "run"; commands: string[][]; workers: number }
   | { kind: "refused"; reason: string };
 
-const TASKS: Record<Mode, string> = {
+const TASKS: Record<Mode | Tier, string> = {
   fast: "test",
   system: "test:system",
   long: "test:long",
+  node: "test:node",
   coverage: "coverage",
 };
 
@@ -37,22 +38,38 @@ const TAKES_VALUE =
 const BEFORE_A_RELEASE = [["task", "sim", "--seeds", "2000"], ["task", "mutate"], ["task", "promises"]];
 const COLLECT_COVERAGE = ["--coverage=coverage", "--clean", "--coverage-raw-data-only"];
 
-export const isMode = (word: string): word is Mode => Object.hasOwn(TASKS, word);
+export const isMode = (word: string): word is Mode => word !== "node" && Object.hasOwn(TASKS, word);
 
 export const tierOf = (file: string): Tier =>
-  /_system_test\.tsx?$/.test(file) ? "system" : /_long_test\.tsx?$/.test(file) ? "long" : "fast";
+  /_(system|long|node)_test\.tsx?$/.exec(file)?.[1] as Tier | undefined ?? "fast";
+
+export const workersOf = (tier: Tier, cores: number): number =>
+  tier === "system" || tier === "node"
+    ? Math.min(cores * SYSTEM_WORKERS_PER_CORE, MAX_SYSTEM_WORKERS)
+    : cores;
+
+/** A typed path, relative to the root, and the test files at or below it. */
+export function filesAt(
+  typed: string,
+  root: string,
+  files: readonly string[],
+): { path: string; below: string[] } {
+  const path = relative(root, resolve(root, typed)).replaceAll(sep, "/");
+  return { path, below: files.filter((file) => path === "" || file === path || file.startsWith(`${path}/`)) };
+}
 
 /**
  * A folder among the arguments stands for the tier's files in it, and no path for all of the tier. A file that is
- * named runs whatever its tier. Flags go on to `deno test`.
+ * named runs whatever its tier, unless only Node can run it. Flags go on to `deno test`.
  */
 export function plan(mode: Mode, args: readonly string[], { root, files, cores }: Project): Plan {
   const tier = mode === "coverage" ? "fast" : mode;
   const { paths, flags } = split(args), chosen = new Set<string>();
   for (const typed of paths.length > 0 ? paths : ["."]) {
-    const path = relative(root, resolve(root, typed)).replaceAll(sep, "/");
-    const below = files.filter((file) => path === "" || file === path || file.startsWith(`${path}/`));
-    const wanted = below.filter((file) => file === path || tierOf(file) === tier);
+    const { path, below } = filesAt(typed, root, files);
+    const wanted = below.filter((file) =>
+      tierOf(file) === tier || (file === path && tierOf(file) !== "node")
+    );
     if (wanted.length === 0) return { kind: "refused", reason: whyNone(typed, below) };
     for (const file of wanted) chosen.add(file);
   }
@@ -64,8 +81,7 @@ export function plan(mode: Mode, args: readonly string[], { root, files, cores }
     const report = ["coverage", "coverage", `--exclude=${notSource(root)}`];
     commands.push([...report, "--html"], report);
   }
-  const workers = tier === "system" ? Math.min(cores * SYSTEM_WORKERS_PER_CORE, MAX_SYSTEM_WORKERS) : cores;
-  return { kind: "run", commands, workers };
+  return { kind: "run", commands, workers: workersOf(tier, cores) };
 }
 
 function split(args: readonly string[]): { paths: string[]; flags: string[] } {

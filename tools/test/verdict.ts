@@ -4,7 +4,7 @@
  * Sums the reports of the tiers and prints `N passed, N failed`. These count as failures, too: an ignored test that
  * is not expected, a run that crashed, and a failed step that is no test. Exits with 1 if anything failed.
  */
-import { DomUtils, parseDocument } from "htmlparser2";
+import { parseDenoReport } from "./junit.ts";
 
 export interface Run {
   name: string;
@@ -19,27 +19,6 @@ export interface Verdict {
   failures: string[];
 }
 
-interface Case {
-  /** `tests/x_test.ts: test > step`. */
-  title: string;
-  isStep: boolean;
-  result: "passed" | "failed" | "ignored";
-}
-
-function casesOf(report: string): Case[] {
-  const elements = DomUtils.getElementsByTagName("testcase", parseDocument(report, { xmlMode: true }));
-  const names = new Set(elements.map(({ attribs }) => attribs.name));
-  return elements.map((element) => {
-    const { name = "", classname = "" } = element.attribs;
-    const has = (tag: string) => DomUtils.getElementsByTagName(tag, element).length > 0;
-    return {
-      title: `${classname.replace(/^\.\//, "")}: ${name}`,
-      isStep: name.includes(" > ") && names.has(name.slice(0, name.lastIndexOf(" > "))),
-      result: has("failure") || has("error") ? "failed" : has("skipped") ? "ignored" : "passed",
-    };
-  });
-}
-
 /** Reads lines of the form `part of a test's name # why it cannot run`. Throws on one without a reason. */
 export function parseExpectedIgnores(text: string): string[] {
   return text.split("\n").filter((line) => !/^\s*(#|$)/.test(line)).map((line) => {
@@ -52,7 +31,11 @@ export function parseExpectedIgnores(text: string): string[] {
 export function judge(runs: readonly Run[], expectedIgnores: readonly string[]): Verdict {
   const verdict: Verdict = { passed: 0, failures: [] };
   for (const { name, report, exitCode } of runs) {
-    const cases = casesOf(report ?? ""), tests = cases.filter(({ isStep }) => !isStep);
+    const cases = parseDenoReport(report ?? "").map((test) => ({
+      ...test,
+      title: `${test.file}: ${test.name}`,
+    }));
+    const tests = cases.filter(({ isStep }) => !isStep);
     const failed = tests.filter(({ result }) => result === "failed");
     const unexpected = cases.filter(({ result, title }) =>
       result === "ignored" && !expectedIgnores.some((part) => title.includes(part))

@@ -1,16 +1,17 @@
 /**
- * The service and its tools as real processes. They are started with the command of their task in deno.json,
- * so that its permissions are tested, too. Every process is ended by its id, and none outlives its test.
+ * The service and its tools as real processes. On Deno they are started with the command of their task in deno.json,
+ * so that its permissions are tested, too; with `TEST_RUNTIME=node` they are Node's bundle (`launch.ts`).
+ * Every process is ended by its id, and none outlives its test.
  */
 import assert from "node:assert/strict";
-import { fileURLToPath } from "node:url";
-import config from "../../../deno.json" with { type: "json" };
 import { ended, eventually, type Ran } from "../../support/within.ts";
 import { freePort } from "../../support/free_port.ts";
 import { mintKey } from "../../../lib/api_key_text.ts";
 import { realRandom } from "../../../lib/runtime/ports.ts";
+import { ROOT } from "../../support/runtime.ts";
+import { commandOf, type Launch, type Task } from "./launch.ts";
 
-const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
+export { commandOf, type Launch, TEST_RUNTIME, wordsOf } from "./launch.ts";
 
 /**
  * A platform key of every service that `startService` starts outside production, as its `PM_FIRST_KEY`. It saves the
@@ -19,16 +20,6 @@ const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 export const FIRST_KEY: string = mintKey("test", realRandom).text;
 
 export type Env = Record<string, string>;
-
-/** The arguments that a task starts Deno with, quotes resolved. */
-export function wordsOf(task: keyof typeof config.tasks, root = ROOT): string[] {
-  const { tasks }: typeof config = root === ROOT
-    ? config
-    : JSON.parse(Deno.readTextFileSync(`${root}deno.json`));
-  const words = [...tasks[task].matchAll(/'([^']*)'|(\S+)/g)].map((word) => word[1] ?? word[2]!);
-  assert.equal(words[0], "deno", `the task ${task} starts deno`);
-  return words.slice(1);
-}
 
 export class Process implements AsyncDisposable {
   /** All it has written so far, both streams. */
@@ -86,30 +77,23 @@ export class Process implements AsyncDisposable {
   }
 }
 
-/**
- * Starts a task with an environment of its own.
- * @param root the project's folder, when it is another one than this
- */
-export const spawn = (
-  task: keyof typeof config.tasks,
-  env: Env,
-  args: readonly string[] = [],
-  root = ROOT,
-): Process => spawnDeno([...wordsOf(task, root), ...args], env, root);
+/** Starts a task with an environment of its own. */
+export const spawn = (task: Task, env: Env, args: readonly string[] = [], launch: Launch = {}): Process =>
+  new Process(spawnUnread([...commandOf(task, launch), ...args], env, launch.root));
 
 /** Starts Deno in a project's folder. */
 export const spawnDeno = (args: readonly string[], env: Env, root = ROOT): Process =>
-  new Process(spawnUnread(args, env, root));
+  new Process(spawnUnread([Deno.execPath(), ...args], env, root));
 
-/** The same, and nobody reads what it writes. Of this process's environment it gets what finds programs and caches. */
-export function spawnUnread(args: readonly string[], env: Env, root = ROOT): Deno.ChildProcess {
+/** Starts a program whose output nobody reads. Of this process's environment it gets what finds programs and caches. */
+export function spawnUnread([program, ...args]: readonly string[], env: Env, root = ROOT): Deno.ChildProcess {
   const inherited: Env = {};
   for (const name of ["PATH", "HOME", "DENO_DIR", "TMPDIR"]) {
     const value = Deno.env.get(name);
     if (value !== undefined) inherited[name] = value;
   }
-  const command = new Deno.Command(Deno.execPath(), {
-    args: [...args],
+  const command = new Deno.Command(program!, {
+    args,
     cwd: root,
     clearEnv: true,
     env: { ...inherited, NO_COLOR: "1", DENO_NO_UPDATE_CHECK: "1", ...env },
@@ -122,18 +106,19 @@ export function spawnUnread(args: readonly string[], env: Env, root = ROOT): Den
 
 /** Runs a task to its end. */
 export async function run(
-  task: keyof typeof config.tasks,
+  task: Task,
   env: Env,
   args: readonly string[] = [],
+  launch: Launch = {},
 ): Promise<Ran> {
-  await using process = spawn(task, env, args);
+  await using process = spawn(task, env, args, launch);
   return await process.done(`${task} ${args.join(" ")} ends`);
 }
 
 /** The service, once `/ready` answers 200. `env` names `PM_PORT`. */
-export async function startService(env: Env, root = ROOT): Promise<Process> {
+export async function startService(env: Env, launch: Launch = {}): Promise<Process> {
   const withKey = env.PM_ENV === "production" ? env : { PM_FIRST_KEY: FIRST_KEY, ...env };
-  const process = spawn("start", withKey, [], root);
+  const process = spawn("start", withKey, [], launch);
   try {
     await eventually("the service is ready", async () => {
       assert.ok(!process.ended, `the service ended:\n${process.output}`);
@@ -173,14 +158,14 @@ export async function makePlace(more: Env = {}): Promise<Place> {
 }
 
 /** A platform key, made by the `pmail` command, which also creates the store. Most tests take `FIRST_KEY`. */
-export async function platformKey(env: Env): Promise<string> {
+export async function platformKey(env: Env, launch: Launch = {}): Promise<string> {
   const { code, stdout, stderr } = await run("pmail", env, [
     "keys",
     "create",
     "--level",
     "platform",
     "--json",
-  ]);
+  ], launch);
   assert.equal(code, 0, stderr);
   return JSON.parse(stdout).secret;
 }

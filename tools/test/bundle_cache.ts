@@ -1,0 +1,78 @@
+/**
+ * Bundles for tests and benchmarks, built once and shared by all processes. A bundle's folder is named after a
+ * fingerprint of every file in the checkout, so a bundle is never stale. One that is unused for two hours is removed.
+ *
+ * `bundle_cache.ts ENTRY FOLDER` is the build itself. It is a process, so that `cachedBundle` can be synchronous.
+ */
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, utimesSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { bundle } from "../build/bundle.ts";
+import { cacheFolder } from "./cache.ts";
+import { filesIn, ROOT } from "./project_files.ts";
+
+/** The command on Node: `serve`, `dev` and the commands of `pmail`. */
+export const NODE_MAIN = "runtimes/node/main.ts";
+
+const MAX_UNUSED_MS = 2 * 60 * 60 * 1_000;
+
+let checkout: string | undefined;
+
+/**
+ * The JavaScript file that Node starts in place of `entry`. Blocks while the bundle is built, for a few seconds.
+ * @param entry a TypeScript file, absolute or relative to the project's root
+ */
+export function cachedBundle(entry: string): string {
+  const source = resolve(ROOT, entry), bundles = join(cacheFolder(), "bundles");
+  checkout ??= fingerprint(ROOT);
+  const folder = join(bundles, hashOf([Deno.version.deno, source, checkout]));
+  mkdirSync(bundles, { recursive: true });
+  using lock = Deno.openSync(`${folder}.lock`, { create: true, write: true });
+  lock.lockSync(true);
+  const now = new Date();
+  utimesSync(`${folder}.lock`, now, now);
+  if (!existsSync(folder)) {
+    removeUnused(bundles);
+    build(source, folder);
+  }
+  return join(folder, basename(source).replace(/\.tsx?$/, ".js"));
+}
+
+/** Changes when a file below `root` is added, removed or written. No program can set a file's ctime back. */
+export function fingerprint(root: string): string {
+  return hashOf(
+    filesIn(root).map((file) => {
+      const stat = statSync(join(root, file), { throwIfNoEntry: false });
+      return `${file} ${stat?.size} ${stat?.mtimeMs} ${stat?.ctimeMs}`;
+    }),
+  );
+}
+
+const hashOf = (lines: string[]): string =>
+  createHash("sha256").update(lines.join("\n")).digest("hex").slice(0, 24);
+
+/** The folder appears whole or not at all. */
+function build(source: string, folder: string): void {
+  const partial = `${folder}.partial`;
+  rmSync(partial, { recursive: true, force: true });
+  const { success, stderr } = new Deno.Command(Deno.execPath(), {
+    args: ["run", "--allow-all", fileURLToPath(import.meta.url), source, partial],
+    cwd: ROOT,
+  }).outputSync();
+  if (!success) throw new Error(`Cannot bundle ${source}:\n${new TextDecoder().decode(stderr)}`);
+  renameSync(partial, folder);
+}
+
+/** The time of a lock file is that of its bundle's last use. */
+function removeUnused(bundles: string): void {
+  for (const lock of readdirSync(bundles).filter((name) => name.endsWith(".lock"))) {
+    const usedAt = statSync(join(bundles, lock), { throwIfNoEntry: false })?.mtimeMs ?? Infinity;
+    if (Date.now() - usedAt < MAX_UNUSED_MS) continue;
+    for (const ending of ["", ".partial", ".lock"]) {
+      rmSync(join(bundles, lock.replace(/\.lock$/, ending)), { recursive: true, force: true });
+    }
+  }
+}
+
+if (import.meta.main) await bundle(Deno.args[0]!, Deno.args[1]!);

@@ -1,0 +1,58 @@
+/** JUnit reports: reads those of `deno test` and of `node:test`, and writes one in Deno's form. */
+import { DomUtils, parseDocument } from "htmlparser2";
+
+export interface TestCase {
+  /** Empty in a report of Node. */
+  file: string;
+  /** `test`, or `test > step`. */
+  name: string;
+  isStep: boolean;
+  result: "passed" | "failed" | "ignored";
+}
+
+type Element = ReturnType<typeof DomUtils.getElementsByTagName>[number];
+
+const elementsOf = (report: string, tag: string): Element[] =>
+  DomUtils.getElementsByTagName(tag, parseDocument(report, { xmlMode: true }));
+
+const has = (element: Element, tag: string, deep: boolean): boolean =>
+  DomUtils.getElementsByTagName(tag, element.children, deep).length > 0;
+
+function resultOf(element: Element): TestCase["result"] {
+  if (has(element, "failure", true) || has(element, "error", true)) return "failed";
+  return has(element, "skipped", false) ? "ignored" : "passed";
+}
+
+/** Deno lists steps beside their tests. */
+export function parseDenoReport(report: string): TestCase[] {
+  const elements = elementsOf(report, "testcase");
+  const names = new Set(elements.map(({ attribs }) => attribs.name));
+  return elements.map((element) => {
+    const { name = "", classname = "" } = element.attribs;
+    const isStep = name.includes(" > ") && names.has(name.slice(0, name.lastIndexOf(" > ")));
+    return { file: classname.replace(/^\.\//, ""), name, isStep, result: resultOf(element) };
+  });
+}
+
+/** Node reports a test with subtests as a suite. */
+export function parseNodeReport(report: string): TestCase[] {
+  const casesIn = (parent: Element, prefix: string): TestCase[] =>
+    DomUtils.getElementsByTagName((tag) => /^test(suite|case)$/.test(tag), parent.children, false).flatMap(
+      (element) => {
+        const name = prefix + element.attribs.name;
+        const own = { file: "", name, isStep: prefix !== "", result: resultOf(element) };
+        return [own, ...casesIn(element, `${name} > `)];
+      },
+    );
+  return elementsOf(report, "testsuites").flatMap((root) => casesIn(root, ""));
+}
+
+const RESULT_TAGS = { passed: "", failed: "<failure/>", ignored: "<skipped/>" };
+
+export function formatReport(cases: readonly TestCase[]): string {
+  const escape = (text: string) => text.replace(/[<>&"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+  const lines = cases.map(({ file, name, result }) =>
+    `<testcase classname="${escape(file)}" name="${escape(name)}">${RESULT_TAGS[result]}</testcase>\n`
+  );
+  return `<testsuites><testsuite name="node">\n${lines.join("")}</testsuite></testsuites>\n`;
+}

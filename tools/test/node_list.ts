@@ -1,0 +1,35 @@
+/**
+ * What `deno task test:node` runs besides the `x_node_test.ts` files. These files also run on Deno, in their own tier.
+ * An entry is a test file, or a folder with a closing slash for its files that are not in the long tier.
+ */
+
+/** They run inside each Node version. They use `node:test` and no `Deno` API, and so does what they import. */
+export const IN_PROCESS: readonly string[] = [
+  // Guard, DNS, dialer, TLS
+
+  // Sandbox and threads
+
+  // HTTP server
+
+  // Stores
+
+  // PostgreSQL client
+];
+
+/** They run in Deno and start the service on each Node version (`TEST_RUNTIME=node`). */
+export const ON_EVERY_NODE: readonly string[] = [
+  "tests/contract/",
+  "tests/process/failover/kill_test.ts",
+];
+
+/** The same, on the newest Node version alone. */
+export const ON_NEWEST_NODE: readonly string[] = [
+  // Faults
+
+  // Start and stop
+
+  // Commands
+
+  // The whole service
+  "tests/process/black_box_contract_system_test.ts",
+];
