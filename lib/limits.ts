@@ -235,6 +235,8 @@ export const SIDE_WORK_MS = 5 * SECOND_MS;
 export const SIDE_WORK_WAIT_MS = 15 * SECOND_MS;
 /** Work that takes less at the worst is not worth the way to the thread. */
 export const SIDE_WORK_WORTH_MS = 5;
+/** The JavaScript heap of each thread, where the runtime can limit it. The sandbox's WebAssembly memory is not part of it. */
+export const SIDE_WORK_HEAP_MB = 1_024, SANDBOX_HEAP_MB = 128, WATCHDOG_HEAP_MB = 32;
 
 // --- An endpoint's filter ----------------------------------------------------------------------------
 export const MAX_FILTER_CHARS = 4_096;

@@ -135,7 +135,7 @@ export interface Ports {
 }
 
 export const realTimers: Timers = {
-  after: (ms, run) => setTimeout(run, ms),
+  after: (ms, run) => setTimeout(run, ms > 0 ? ms : 0), // Node warns of a negative delay
   cancel: (id) => clearTimeout(id),
 };
 

@@ -1,10 +1,7 @@
-/**
- * The `Resolver` on `Deno.resolveDns`: A and AAAA of a name, asked anew every time, for a cached answer would not have been
- * judged in this attempt. What goes wrong is sorted by whose fault it is (`DnsFailure`).
- */
+/** DNS queries with `Deno.resolveDns`, for the resolver in `runtimes/shared/resolver.ts`. */
 import { DnsFailure } from "../../lib/http/dns_failure.ts";
-import { DNS_PROBE_MS, DNS_TIMEOUT_MS } from "../../lib/limits.ts";
-import type { Addresses, Resolver, Timers } from "../../lib/runtime/ports.ts";
+import type { Resolver, Timers } from "../../lib/runtime/ports.ts";
+import { type Query, resolverOn } from "../shared/resolver.ts";
 
 export interface ResolverOptions {
   resolveDns: typeof Deno.resolveDns;
@@ -13,40 +10,7 @@ export interface ResolverOptions {
   nameServer?: { ipAddr: string; port?: number };
 }
 
-type Query = (name: string, type: "A" | "AAAA" | "NS", ms: number) => Promise<string[]>;
-
-/**
- * The platform says NotFound when a resolver answers without records, whatever its code: no such name, no such records, or
- * SERVFAIL for that name. All of them are two empty lists, which the guard refuses. What never answers throws or hangs:
- * then the resolver itself is asked for the root's servers, and any answer at all puts the fault on the name.
- */
-export function makeResolver(options: ResolverOptions): Resolver {
-  const query = makeQuery(options);
-  let probing: Promise<boolean> | null = null;
-  /** One question for all look-ups that fail together. */
-  const resolverAnswers = () =>
-    probing ??= query(".", "NS", DNS_PROBE_MS).then(() => true, () => false).finally(() => probing = null);
-
-  return {
-    async resolve(host): Promise<Addresses> {
-      // Rooted, so that no search domain of this machine is tried in its place.
-      const name = host.endsWith(".") ? host : host + ".";
-      const both = [query(name, "A", DNS_TIMEOUT_MS), query(name, "AAAA", DNS_TIMEOUT_MS)] as const;
-      try {
-        const [a, aaaa] = await Promise.all(both);
-        return { a, aaaa };
-      } catch (error) {
-        await Promise.allSettled(both);
-        if (error instanceof Deno.errors.NotCapable) throw new DnsFailure("ours", "no permission for DNS");
-        const fault = await resolverAnswers() ? "name" : "ours";
-        throw new DnsFailure(
-          fault,
-          fault === "name" ? "the name's servers do not answer" : "no resolver answers",
-        );
-      }
-    },
-  };
-}
+export const makeResolver = (options: ResolverOptions): Resolver => resolverOn(makeQuery(options));
 
 /** Look-ups without a signal at once. Nobody can end them: they last until the platform gives up, some 15 s. */
 const MAX_PATIENT = 64;
@@ -62,7 +26,8 @@ function makeQuery({ resolveDns, timers, nameServer }: ResolverOptions): Query {
       try {
         return [...new Set(await resolveDns(name, type as "A", { signal, nameServer }))];
       } catch (error) {
-        if (error instanceof Deno.errors.NotFound) return [];
+        if (error instanceof Deno.errors.NotFound) return []; // any response without records
+        if (error instanceof Deno.errors.NotCapable) throw new DnsFailure("ours", "no permission for DNS");
         throw error;
       }
     };

@@ -35,13 +35,16 @@ export function runWithin<T>(ms: number, work: () => T, clock: () => number): T 
   try {
     return script.runInThisContext({ timeout: ms + MARGIN_MS });
   } catch (error) {
-    if ((error as { code?: unknown } | null)?.code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
+    if (!isTimeout(error)) throw error;
     if (done === null) throw LATE;
     return done.value; // it only waited for the timeout
   } finally {
     realTimers.cancel(hit);
   }
 }
+
+export const isTimeout = (error: unknown): boolean =>
+  (error as { code?: unknown } | null)?.code === "ERR_SCRIPT_EXECUTION_TIMEOUT";
 
 export function processorTime(): number {
   const { user, system } = process.threadCpuUsage();

@@ -18,7 +18,7 @@ import {
 import { CODE_MEMORY_BYTES, type CodeTime, MAX_CODE_ERROR_CHARS } from "../../limits.ts";
 import { type CpuGuard, LATE } from "../cpu_guard.ts";
 import { type CodeOrder, type CodeResult, realClock } from "../ports.ts";
-import type { Ran } from "./sandbox.ts";
+import { type Ran, ranTooLong } from "./sandbox.ts";
 
 const PAGE_BYTES = 65_536;
 /** The build of QuickJS starts with no less. */
@@ -119,7 +119,7 @@ function run(
   cpu: CpuGuard,
   isOver: () => boolean,
 ): CodeResult {
-  const tooLong = failed(`The code runs for more than ${time.processorMs} ms.`);
+  const tooLong = ranTooLong(time);
   let ended = false;
   try {
     const work = () => evaluate(instance, order, () => ended ||= isOver());

@@ -5,7 +5,7 @@
  *
  * Turns alone would give an endless loop a hundred times the share of ordinary code. So after a long run its tenant rests.
  */
-import { CODE_WAIT_MS } from "../../limits.ts";
+import { CODE_WAIT_MS, type CodeTime } from "../../limits.ts";
 import { Turns } from "../fair/turns.ts";
 import type { CodeOrder, CodeResult, Sandbox, TimerId, Timers } from "../ports.ts";
 
@@ -14,6 +14,12 @@ export interface Ran {
   /** Of the processor's time. */
   tookMs: number;
 }
+
+/** The result of code that has used up its CPU time. */
+export const ranTooLong = ({ processorMs }: CodeTime): CodeResult => ({
+  kind: "failed",
+  error: `The code runs for more than ${processorMs} ms.`,
+});
 
 /** Is given one order at a time. It rejects for a fault of ours. */
 export interface Runner {

@@ -1,9 +1,9 @@
 /** The inside of a side thread: it takes an order, runs the job within its deadline, and answers. */
-import { ApiError } from "../../../lib/errors.ts";
 import { LATE } from "../../../lib/runtime/cpu_guard.ts";
 import { realClock, realTimers } from "../../../lib/runtime/ports.ts";
 import type { SideAnswer, SideOrder } from "../../../lib/runtime/workers/side_thread.ts";
 import { runWithin } from "../../shared/cpu_guard.ts";
+import { answerToError, waitsOutside } from "../../shared/threads/side_answers.ts";
 import type { SideJob } from "../../../lib/runtime/workers/side_work.ts";
 
 interface Port {
@@ -26,10 +26,7 @@ function answerOf(work: () => unknown, ms: number): SideAnswer {
   try {
     return { kind: "done", value: runWithin(ms, work, realClock) };
   } catch (error) {
-    if (error === LATE) return { kind: "late" };
-    if (!(error instanceof ApiError)) return { kind: "broken", error: (error as Error).name };
-    const { code, message, fix, details } = error;
-    return { kind: "refused", code, message, fix, details };
+    return error === LATE ? { kind: "late" } : answerToError(error);
   }
 }
 
@@ -38,7 +35,7 @@ function settled(run: () => unknown): unknown {
   let outcome: { value: unknown } | { error: unknown } | undefined;
   Promise.resolve(run()).then((value) => outcome = { value }, (error) => outcome = { error });
   settlePromises();
-  if (outcome === undefined) throw new Error("the job waits for something outside itself");
+  if (outcome === undefined) throw waitsOutside();
   if ("error" in outcome) throw outcome.error;
   return outcome.value;
 }

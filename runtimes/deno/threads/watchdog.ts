@@ -1,23 +1,13 @@
 /** Starts and feeds the thread that ends the process when the process cannot: `watchdog_worker.ts`. */
 import inspector from "node:inspector";
-import { BEAT_MS } from "../../../lib/limits.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";
-
-/** What the thread is told: a counter that grows as long as the event loop goes round, or to kill the process after so many ms. */
-export type WatchdogMessage = { beats: Int32Array } | { killInMs: number };
+import { startBeats, type WatchdogMessage } from "../../shared/threads/beats.ts";
 
 let thread: Worker | null = null;
 
 /** Watches over the event loop and over signals from now on. Not under a debugger, which makes the event loop stand still. */
 export function startWatchdog(): void {
-  if (debugged()) return;
-  const beats = new Int32Array(new SharedArrayBuffer(4));
-  tell({ beats });
-  const beat = () => {
-    Atomics.add(beats, 0, 1);
-    Deno.unrefTimer(realTimers.after(BEAT_MS, beat));
-  };
-  beat();
+  if (!debugged()) tell({ beats: startBeats(realTimers) });
 }
 
 /** Ends the process after `ms`, whatever it does then. */

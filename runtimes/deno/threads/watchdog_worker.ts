@@ -8,9 +8,9 @@
  *
  * It imports little, for it takes memory from every process. So it has the clock and timers from the platform itself.
  */
-import { BEAT_MS, STOP_KILL_MS, STUCK_MS } from "../../../lib/limits.ts";
+import { STOP_KILL_MS, STUCK_MS } from "../../../lib/limits.ts";
 import { makeLog } from "../../../lib/runtime/log.ts";
-import type { WatchdogMessage } from "./watchdog.ts";
+import { watchBeats, type WatchdogMessage } from "../../shared/threads/beats.ts";
 
 const log = makeLog("error", Date.now, console.error);
 
@@ -20,19 +20,8 @@ globalThis.addEventListener("message", (event) => {
   for (const signal of ["SIGINT", "SIGTERM"] as const) {
     Deno.addSignalListener(signal, () => killLater(STOP_KILL_MS));
   }
-  look(message.beats, -1, 0);
+  watchBeats(message.beats, (ms, run) => setTimeout(run, ms), () => kill("event_loop_stuck", STUCK_MS));
 });
-
-/**
- * Counts the looks at which the event loop had not moved. They are this thread's own, so a process that was stopped and continued,
- * or a machine that slept, is not taken for a stuck one.
- */
-function look(beats: Int32Array, before: number, still: number): void {
-  const beat = Atomics.load(beats, 0);
-  const now = beat === before ? still + 1 : 0;
-  if (now * BEAT_MS >= STUCK_MS) kill("event_loop_stuck", STUCK_MS);
-  setTimeout(look, BEAT_MS, beats, beat, now);
-}
 
 const killLater = (ms: number): void => void setTimeout(kill, ms, "end_overdue", ms);
 

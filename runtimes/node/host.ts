@@ -1,0 +1,40 @@
+/** Node 24.15 or later as a host of the service. */
+import process from "node:process";
+import { realClock, realNow, realRandom, realTimers } from "../../lib/runtime/ports.ts";
+import { GRACEFUL_STOP, type ProcessHost } from "../../service/host.ts";
+import { makeDialer } from "../shared/dialer/dialer.ts";
+import { serveWithNode } from "../shared/server/http_server.ts";
+import { cpuGuard } from "./cpu_guard.ts";
+import { makeCron } from "./cron.ts";
+import { errorLog } from "./error_log.ts";
+import { nodeProcess } from "./process.ts";
+import { makeResolver } from "./resolver.ts";
+import { sockets } from "./sockets.ts";
+import { stdout } from "./stdio.ts";
+import { storage } from "./store/storage.ts";
+import { threads } from "./threads/threads.ts";
+
+/** Call it after `startTelemetry`. */
+export function nodeHost(): ProcessHost {
+  return {
+    storage,
+    defaults: () => ({ store: "./data/pm.db", host: "127.0.0.1", apiHost: null }),
+    now: realNow,
+    clock: realClock,
+    timers: realTimers,
+    random: realRandom,
+    resolver: makeResolver({ timers: realTimers }),
+    serve: serveWithNode,
+    pinnedDialer: makeDialer,
+    fetch,
+    sockets,
+    cpu: cpuGuard,
+    threads,
+    stdout,
+    lifetime: { backgroundTimers: true },
+    stopTimes: GRACEFUL_STOP,
+    env: () => ({ ...process.env }) as Record<string, string>,
+    process: nodeProcess,
+    cron: makeCron({ timers: realTimers, now: realNow }, errorLog),
+  };
+}
