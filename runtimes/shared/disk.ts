@@ -12,13 +12,19 @@ import type { DiskRoom } from "../../lib/runtime/ports.ts";
 /** With so much free the pages inside the file change nothing. */
 const PLENTY_SHARE = 2 * DISK_LOW_SHARE;
 
-/** @param path the file of the store */
-export async function diskRoom(path: string): Promise<DiskRoom> {
+/**
+ * @param path the file of the store
+ * @param freeInFile reads `freeBytesOf` that file
+ */
+export async function diskRoom(
+  path: string,
+  freeInFile: (path: string) => number | Promise<number> = freePages,
+): Promise<DiskRoom> {
   const { bsize, blocks, bfree, bavail } = await statfs(dirname(path));
   // As `df` counts: what is kept for root is no part of the disk.
   const free = bavail * bsize, size = (blocks - bfree + bavail) * bsize;
   // On a full disk the free pages do not help: SQLite writes its log first.
-  return { size, free: free > 0 && free < PLENTY_SHARE * size ? free + freePages(path) : free };
+  return { size, free: free > 0 && free < PLENTY_SHARE * size ? free + await freeInFile(path) : free };
 }
 
 /**
@@ -28,9 +34,14 @@ export async function diskRoom(path: string): Promise<DiskRoom> {
 function freePages(path: string): number {
   const db = new DatabaseSync(path, { readOnly: true });
   try {
-    const pragma = (name: string) => Object.values(db.prepare(`PRAGMA ${name}`).get()!)[0] as number;
-    return pragma("freelist_count") * pragma("page_size");
+    return freeBytesOf(db);
   } finally {
     db.close();
   }
+}
+
+/** Bytes of a database's unused pages. */
+export function freeBytesOf(db: DatabaseSync): number {
+  const pragma = (name: string): number => Object.values(db.prepare(`PRAGMA ${name}`).get()!)[0] as number;
+  return pragma("freelist_count") * pragma("page_size");
 }

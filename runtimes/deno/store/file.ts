@@ -2,16 +2,11 @@
 import { MAX_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
 import { patient } from "../../../lib/store/patience.ts";
 import { createStoreFile, makePrivate } from "../../shared/files.ts";
-import { IN_PROCESS, type StoreDriver } from "../../../lib/store/drivers/driver.ts";
+import type { StoreDriver } from "../../../lib/store/drivers/driver.ts";
+import { FILE_STORE } from "../../../lib/store/drivers/embedded.ts";
 
 export const file: StoreDriver = {
-  name: "file",
-  form: "a file",
-  // A file takes one commit at a time.
-  can: { commitsInFlight: 1, queue: true, lasting: true, file: true, jobShards: 8, heartbeats: IN_PROCESS },
-  takes: () => true,
-  fault: () => null,
-  show: (path) => path,
+  ...FILE_STORE,
   async open(path, { timers }) {
     await createStoreFile(path);
     const kv = await Deno.openKv(path);

@@ -3,8 +3,8 @@
  * as the serializer that takes everything.
  */
 import { Buffer } from "node:buffer";
-import { deserialize, serialize } from "node:v8";
 import { MAX_VALUE_BYTES } from "../../../limits.ts";
+import { deserializeValue, serializeForPostgres } from "../v8_values.ts";
 
 const JSON_TEXT = 74, BYTES = 66, SERIALIZED = 86;
 /** Deeper data goes to the serializer, which also takes what holds itself. */
@@ -17,7 +17,7 @@ export function encodeValue(value: unknown): Buffer {
   if (value instanceof Uint8Array) return tagged(BYTES, value);
   return isPlain(value, 0)
     ? Buffer.from(String.fromCharCode(JSON_TEXT) + JSON.stringify(value))
-    : tagged(SERIALIZED, serialize(value));
+    : tagged(SERIALIZED, serializeForPostgres(value));
 }
 
 function tagged(tag: number, bytes: Uint8Array): Buffer {
@@ -29,14 +29,14 @@ function tagged(tag: number, bytes: Uint8Array): Buffer {
 
 export function decodeValue(bytes: Buffer): unknown {
   if (bytes[0] === JSON_TEXT) return JSON.parse(bytes.toString("utf8", 1));
-  return bytes[0] === BYTES ? new Uint8Array(bytes.subarray(1)) : deserialize(bytes.subarray(1));
+  return bytes[0] === BYTES ? new Uint8Array(bytes.subarray(1)) : deserializeValue(bytes.subarray(1));
 }
 
 /** Bytes that count towards the limits of Deno KV. They are exact where a value may be over its limit. */
 export function countedBytes(value: unknown, encoded: Buffer): number {
   const bytes = encoded.length - 1;
   if (encoded[0] !== JSON_TEXT || bytes * MAX_GROWTH < MAX_VALUE_BYTES) return bytes;
-  return serialize(value).length;
+  return serializeForPostgres(value).length;
 }
 
 /** Whether JSON gives back the same value. */

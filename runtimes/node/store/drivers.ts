@@ -1,0 +1,36 @@
+/** Node's embedded stores: a Deno KV file, which processes of both runtimes may share, and one in memory. */
+import { resolve } from "node:path";
+import { MAX_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
+import type { StoreDriver } from "../../../lib/store/drivers/driver.ts";
+import { FILE_STORE, MEMORY_STORE } from "../../../lib/store/drivers/embedded.ts";
+import { patient } from "../../../lib/store/patience.ts";
+import { createStoreFile, makePrivate } from "../../shared/files.ts";
+import { SqliteKv } from "./kv.ts";
+import { IN_MEMORY } from "./protocol.ts";
+import { OldSqliteError, refuseOldSqlite } from "./sqlite_version.ts";
+
+export const file: StoreDriver = {
+  ...FILE_STORE,
+  async open(path, { timers, random }) {
+    refuseOldSqlite(process.versions.sqlite);
+    await createStoreFile(path);
+    // Absolute, so that SQLite does not take a name such as `file:x` for a URI.
+    const kv = await SqliteKv.open(resolve(path), random);
+    for (const suffix of ["", "-wal", "-shm"]) await makePrivate(path + suffix);
+    return { kv: patient(kv, timers), checks: MAX_CHECKS_PER_COMMIT };
+  },
+  explain: (path, reason, error) =>
+    `Cannot open the store file ${path}: ${reason}. ` +
+    (error instanceof OldSqliteError
+      ? error.fix
+      : "Check that it is a Deno KV file in a folder this user may write to."),
+};
+
+export const memory: StoreDriver = {
+  ...MEMORY_STORE,
+  open: async (_, { random }) => ({
+    kv: await SqliteKv.open(IN_MEMORY, random),
+    checks: MAX_CHECKS_PER_COMMIT,
+  }),
+  explain: (_, reason) => `Cannot open the store in memory: ${reason}.`,
+};

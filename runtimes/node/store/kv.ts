@@ -1,0 +1,119 @@
+/**
+ * The `Kv` port on a Deno KV file, through `node:sqlite`. SQLite never runs on the event loop (L1): one thread
+ * commits and another reads, so a read waits for no fsync and still sees every commit that has resolved.
+ */
+import { Buffer } from "node:buffer";
+import type { Random } from "../../../lib/runtime/ports.ts";
+import { boundsOf, decodeKey, encodeKey } from "../../../lib/store/drivers/key_bytes.ts";
+import { refuseKey, refuseKeys } from "../../../lib/store/drivers/refusals.ts";
+import { deserializeValue } from "../../../lib/store/drivers/v8_values.ts";
+import type { KvKey } from "../../../lib/store/key.ts";
+import type {
+  Atomic,
+  Kv,
+  KvEntry,
+  KvEntryMaybe,
+  KvListOptions,
+  KvListSelector,
+} from "../../../lib/store/kv.ts";
+import { Operation } from "./operation.ts";
+import { IN_MEMORY } from "./protocol.ts";
+import { ReadBatcher, type StoredRow } from "./read_batcher.ts";
+import { StoreThread } from "./store_thread.ts";
+import { decodeValue, versionstampOf } from "./values.ts";
+
+/** Rows that a list reads at a time, as in Deno KV. */
+const DEFAULT_PAGE = 100, MAX_PAGE = 500;
+
+export class SqliteKv implements Kv {
+  readonly #reads: ReadBatcher;
+  readonly #closed = Promise.withResolvers<void>();
+
+  private constructor(readonly writer: StoreThread, readonly reader: StoreThread) {
+    this.#reads = new ReadBatcher(reader);
+  }
+
+  /** @param path the absolute path of an existing file, which may be empty; or `IN_MEMORY` */
+  static async open(path: string, random: Pick<Random, "bytes">): Promise<SqliteKv> {
+    const writerId = 1 + Buffer.from(random.bytes(6)).readUIntLE(0, 6);
+    const writer = new StoreThread({ path, writerId, readOnly: false });
+    // A database in memory has only one connection.
+    const reader = path === IN_MEMORY ? writer : new StoreThread({ path, writerId, readOnly: true });
+    const kv = new SqliteKv(writer, reader);
+    try {
+      await writer.call("open", null);
+      await reader.call("open", null);
+      return kv;
+    } catch (error) {
+      kv.close();
+      throw error;
+    }
+  }
+
+  async get<T>(key: KvKey): Promise<KvEntryMaybe<T>> {
+    const [row] = await this.#reads.read({ keys: [keyToRead(key)] });
+    return entryOf(key, row!);
+  }
+
+  // deno-lint-ignore no-explicit-any -- a mapped tuple type, which `map` cannot express
+  async getMany(keys: readonly KvKey[]): Promise<any> {
+    refuseKeys(keys.length);
+    const rows = await this.#reads.read({ keys: keys.map(keyToRead) });
+    return rows.map((row, i) => entryOf(keys[i]!, row));
+  }
+
+  /** Each page is a snapshot of its own. */
+  async *list<T>(selector: KvListSelector, options: KvListOptions = {}): AsyncGenerator<KvEntry<T>> {
+    const { reverse = false, batchSize = options.limit ?? DEFAULT_PAGE } = options;
+    let left = options.limit ?? Infinity;
+    if (left <= 0) throw new Error(`Limit must be positive: received ${left}`);
+    if (batchSize <= 0) throw new Error("batchSize must be positive");
+    let { start, end } = boundsOf(selector);
+    refuseKey(start, "read");
+    refuseKey(end, "read");
+    while (left > 0) {
+      const limit = Math.ceil(Math.min(left, batchSize, MAX_PAGE));
+      const rows = await this.#reads.read({ start, end, limit, reverse }) as StoredRow[];
+      for (const row of rows) yield entryOf(decodeKey(bufferOf(row.key!)), row) as KvEntry<T>;
+      if (rows.length < limit) return;
+      left -= limit;
+      const last = bufferOf(rows.at(-1)!.key!).toString("latin1");
+      if (reverse) end = last;
+      else start = last + "\x00";
+    }
+  }
+
+  atomic(): Atomic {
+    return new Operation(this.writer);
+  }
+
+  /** A message is a wake-up: every Node process on the file hears it, and none is handed out again. */
+  async listenQueue(handler: (message: unknown) => unknown): Promise<void> {
+    const deliver = async (message: Uint8Array): Promise<unknown> => await handler(deserializeValue(message));
+    await this.writer.listen((messages) => {
+      for (const message of messages) deliver(message).catch(() => {}); // timers and the sweep find its job
+    });
+    await this.#closed.promise;
+  }
+
+  /** The reader goes first: only the last connection merges the log into the file, and only one that may write. */
+  close(): void {
+    this.#reads.close();
+    this.reader.close();
+    this.writer.close();
+    this.#closed.resolve();
+  }
+}
+
+function keyToRead(key: KvKey): string {
+  const encoded = encodeKey(key);
+  refuseKey(encoded, "read");
+  return encoded;
+}
+
+const bufferOf = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+
+const entryOf = <T>(key: KvKey, row: StoredRow | null): KvEntryMaybe<T> =>
+  row === null
+    ? { key, value: null, versionstamp: null }
+    : { key, value: decodeValue(row) as T, versionstamp: versionstampOf(row.version) };

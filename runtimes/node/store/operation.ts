@@ -1,0 +1,79 @@
+/** `kv.atomic()`: collects checks and writes, and sends them to the writer thread as one message. */
+import { MAX_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
+import { realNow } from "../../../lib/runtime/ports.ts";
+import { encodeKey } from "../../../lib/store/drivers/key_bytes.ts";
+import {
+  type Mutated,
+  refuse,
+  refuseDelay,
+  refuseExpiry,
+  refuseValue,
+} from "../../../lib/store/drivers/refusals.ts";
+import { serializeForKv } from "../../../lib/store/drivers/v8_values.ts";
+import type { KvKey } from "../../../lib/store/key.ts";
+import type { Atomic, Check, CommitResult } from "../../../lib/store/kv.ts";
+import { FrameWriter } from "./frames.ts";
+import { CHECK, DELETE, ENQUEUE, NEVER_EXPIRES, NO_VERSION, SET } from "./protocol.ts";
+import type { StoreThread } from "./store_thread.ts";
+import { encodeValue, type StoredValue, versionOf, versionstampOf } from "./values.ts";
+
+interface Mutation extends Mutated {
+  /** Null: the key is deleted. */
+  value: StoredValue | null;
+  /** From the commit until the row expires, or until the message is due. */
+  afterMs: number | undefined;
+}
+
+const frames = new FrameWriter();
+
+export class Operation implements Atomic {
+  readonly #checks: { encoded: string; versionstamp: string | null }[] = [];
+  readonly #mutations: Mutation[] = [];
+
+  constructor(readonly writer: StoreThread) {}
+
+  check(...checks: Check[]): this {
+    for (const { key, versionstamp } of checks) this.#checks.push({ encoded: encodeKey(key), versionstamp });
+    return this;
+  }
+
+  set(key: KvKey, value: unknown, options?: { expireIn?: number }): this {
+    refuseExpiry(options?.expireIn);
+    return this.#add(encodeKey(key), encodeValue(value), options?.expireIn);
+  }
+
+  delete(key: KvKey): this {
+    return this.#add(encodeKey(key), null, undefined);
+  }
+
+  enqueue(value: unknown, { delay = 0 }: { delay?: number } = {}): this {
+    refuseDelay(delay);
+    const bytes = serializeForKv(value);
+    refuseValue(bytes.length, "enqueue payload too large");
+    return this.#add(null, { bytes, encoding: 0 }, delay);
+  }
+
+  async commit(): Promise<CommitResult> {
+    refuse(this.#checks, this.#mutations, MAX_CHECKS_PER_COMMIT);
+    const version = await this.writer.call("commit", this.#frame(realNow()));
+    return version === NO_VERSION ? { ok: false } : { ok: true, versionstamp: versionstampOf(version) };
+  }
+
+  #add(encoded: string | null, value: StoredValue | null, afterMs: number | undefined): this {
+    this.#mutations.push({ encoded, bytes: value?.bytes.length ?? 0, value, afterMs });
+    return this;
+  }
+
+  #frame(now: number): ArrayBuffer {
+    for (const { encoded, versionstamp } of this.#checks) {
+      frames.byte(CHECK).key(encoded).number(versionstamp === null ? NO_VERSION : versionOf(versionstamp));
+    }
+    for (const { encoded, value, afterMs } of this.#mutations) {
+      const at = afterMs === undefined ? NEVER_EXPIRES : Math.floor(now + afterMs);
+      if (value === null) frames.byte(DELETE).key(encoded!);
+      else if (encoded === null) frames.byte(ENQUEUE).bytes(value.bytes).number(at);
+      else frames.byte(SET).key(encoded).bytes(value.bytes).byte(value.encoding).number(at);
+    }
+    return frames.finish();
+  }
+}

@@ -1,0 +1,113 @@
+/**
+ * A store thread: one SQLite connection, which serves the calls of `../protocol.ts` in order. Between calls, the
+ * thread that writes deletes expired rows and polls the queue.
+ */
+import type { DatabaseSync } from "node:sqlite";
+import { parentPort, workerData } from "node:worker_threads";
+import { realNow, realTimers, type TimerId } from "../../../../lib/runtime/ports.ts";
+import { freeBytesOf } from "../../../shared/disk.ts";
+import type { Call, FromThread, ThreadData, ToThread } from "../protocol.ts";
+import { connect, retryWhileLocked } from "./connection.ts";
+import { QueueListener } from "./queue.ts";
+import { Reader } from "./reader.ts";
+import { Writer } from "./writer.ts";
+
+const EXPIRY_INTERVAL_MS = 1_000;
+/** Only a poll shows what another process has added to the queue. */
+const QUEUE_INTERVAL_MS = 250;
+
+/** Runs a task again and again. It returns the delay until its next run, which is at most the interval. */
+class PeriodicTask {
+  #timer: TimerId | null = null;
+
+  constructor(readonly intervalMs: number, readonly task: () => number) {}
+
+  run(): void {
+    let delay = this.intervalMs;
+    try {
+      delay = Math.min(delay, this.task());
+    } catch {
+      // The file is locked, or the disk is full. Commits report that, and the next run tries again.
+    }
+    this.runIn(delay);
+  }
+
+  runIn(delayMs: number): void {
+    if (this.#timer !== null) realTimers.cancel(this.#timer);
+    this.#timer = realTimers.after(Math.max(0, delayMs), () => this.run());
+  }
+}
+
+interface Session {
+  db: DatabaseSync;
+  reader: Reader;
+  writer: Writer | null;
+}
+
+const data: ThreadData = workerData, port = parentPort!;
+const post = (message: FromThread, transfer?: ArrayBuffer[]): void => port.postMessage(message, transfer);
+
+let session: Session | null = null;
+let queuePoll: PeriodicTask | null = null;
+
+/** The first call opens the file. If that fails, the next one tries again. */
+function open(): Session {
+  const db = connect(data.path, data.readOnly);
+  let opened: Session;
+  try {
+    opened = retryWhileLocked(() => ({
+      db,
+      reader: new Reader(db),
+      writer: data.readOnly ? null : new Writer(db, data.writerId, () => queuePoll?.runIn(0)),
+    }));
+  } catch (error) {
+    db.close();
+    throw error;
+  }
+  const { writer } = opened;
+  if (writer !== null) {
+    new PeriodicTask(EXPIRY_INTERVAL_MS, () => writer.deleteExpired(realNow()) ? 0 : Infinity).run();
+  }
+  return opened;
+}
+
+function listen(): void {
+  if (queuePoll !== null) return;
+  let listener: QueueListener | undefined;
+  queuePoll = new PeriodicTask(QUEUE_INTERVAL_MS, () => {
+    listener ??= new QueueListener((session ??= open()).db, (messages) => post({ messages }));
+    return listener.poll(realNow()) - realNow();
+  });
+  queuePoll.runIn(0);
+}
+
+function serve(call: Call): unknown {
+  const { db, reader, writer } = session ??= open();
+  if (call.kind === "read") return reader.read(call.request);
+  if (call.kind === "commit") return writer!.commit(call.request, call.id, call.resent);
+  if (call.kind === "freeBytes") return retryWhileLocked(() => freeBytesOf(db));
+  if (call.kind === "listen") listen();
+  return null;
+}
+
+function close(): never {
+  try {
+    session?.db.close();
+  } finally {
+    Atomics.store(data.closed, 0, 1);
+    Atomics.notify(data.closed, 0);
+  }
+  process.exit(); // ends this thread only
+}
+
+port.on("message", (message: ToThread) => {
+  if (message.kind === "close") close();
+  let result: unknown;
+  try {
+    result = serve(message);
+  } catch (error) {
+    return post({ error: (error as Error).message });
+  }
+  post({ result }, result instanceof ArrayBuffer ? [result] : undefined);
+});
+if (data.listening) listen();
