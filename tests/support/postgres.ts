@@ -4,9 +4,15 @@
  * The binaries are those in the folder `PG_BIN`,
  * else Debian's, or those on the PATH. As root the server runs as another user, for it refuses to run as root.
  */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, readdirSync } from "node:fs";
+import { chmod, chown, mkdtemp, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
+import process from "node:process";
 import { eventually, runProgram, within } from "./within.ts";
-import { freePort } from "./free_port.ts";
+import { reservePort } from "./free_port.ts";
 
 const SUPERUSER = "pylota";
 /** The user "nobody". */
@@ -18,27 +24,14 @@ export interface PgOptions {
 }
 
 function binaries(): string | null {
+  const debian = "/usr/lib/postgresql";
   const folders = [
-    Deno.env.get("PG_BIN") ?? "",
-    ...(() => {
-      try {
-        return Array.from(
-          Deno.readDirSync("/usr/lib/postgresql"),
-          ({ name }) => `/usr/lib/postgresql/${name}/bin`,
-        );
-      } catch {
-        return [];
-      }
-    })().sort().reverse(),
-    ...(Deno.env.get("PATH") ?? "").split(":"),
+    process.env.PG_BIN ?? "",
+    ...(existsSync(debian) ? readdirSync(debian) : []).map((name) => `${debian}/${name}/bin`).sort()
+      .reverse(),
+    ...(process.env.PATH ?? "").split(":"),
   ];
-  return folders.find((folder) => {
-    try {
-      return Deno.statSync(`${folder}/initdb`).isFile && Deno.statSync(`${folder}/postgres`).isFile;
-    } catch {
-      return false;
-    }
-  }) ?? null;
+  return folders.find((folder) => existsSync(`${folder}/initdb`) && existsSync(`${folder}/postgres`)) ?? null;
 }
 
 const BINARIES = binaries();
@@ -49,12 +42,12 @@ export const whyNoPostgres: string | null = BINARIES === null
   : null;
 
 /** Whom servers run as. */
-export const ids = Deno.uid() === 0 ? { uid: NOBODY, gid: NOBODY } : {};
+export const ids = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : {};
 
 export class PgServer implements AsyncDisposable {
-  #process: Deno.ChildProcess | null = null;
+  #process: ChildProcess | null = null;
   #log = "";
-  readonly #janitor: Deno.ChildProcess;
+  readonly #janitor: ChildProcess;
 
   private constructor(readonly folder: string, readonly port: number, readonly options: PgOptions) {
     this.#janitor = startJanitor(folder);
@@ -78,7 +71,7 @@ export class PgServer implements AsyncDisposable {
       ],
     ], { ...ids, cwd: "/" });
     if (made.code !== 0) throw new Error(`initdb: ${made.stderr}`);
-    const server = new PgServer(folder, freePort(), options);
+    const server = new PgServer(folder, await reservePort(), options);
     await server.go();
     return server;
   }
@@ -97,24 +90,13 @@ export class PgServer implements AsyncDisposable {
       ...this.options.settings,
     };
     this.#log = "";
-    const child = new Deno.Command(join(BINARIES!, "postgres"), {
-      args: [
-        ...["-D", join(this.folder, "data"), "-h", "127.0.0.1", "-p", `${this.port}`],
-        ...Object.entries(settings).flatMap(([name, value]) => ["-c", `${name}=${value}`]),
-      ],
-      ...ids,
-      cwd: "/",
-      env: { LC_ALL: "C" },
-      stdin: "null",
-      stdout: "null",
-      stderr: "piped",
-    }).spawn();
+    const child = spawn(join(BINARIES!, "postgres"), [
+      ...["-D", join(this.folder, "data"), "-h", "127.0.0.1", "-p", `${this.port}`],
+      ...Object.entries(settings).flatMap(([name, value]) => ["-c", `${name}=${value}`]),
+    ], { ...ids, cwd: "/", env: { ...process.env, LC_ALL: "C" }, stdio: ["ignore", "ignore", "pipe"] });
     this.#process = child;
-    const reading = (async () => {
-      for await (const text of child.stderr.pipeThrough(new TextDecoderStream())) this.#log += text;
-    })();
     let ended = false;
-    reading.then(() => ended = true);
+    child.stderr.setEncoding("utf8").on("data", (text) => this.#log += text).on("end", () => ended = true);
     await eventually("PostgreSQL takes connections", () => {
       if (ended) throw new Error(`PostgreSQL ended: ${this.#log}`);
       return /ready to accept (read-only )?connections/.test(this.#log);
@@ -129,7 +111,7 @@ export class PgServer implements AsyncDisposable {
       ...["--write-recovery-conf", "--no-sync"],
     ], { ...ids, cwd: "/" });
     if (copied.code !== 0) throw new Error(`pg_basebackup: ${copied.stderr}`);
-    const server = new PgServer(folder, freePort(), options);
+    const server = new PgServer(folder, await reservePort(), options);
     await server.go();
     return server;
   }
@@ -154,15 +136,15 @@ export class PgServer implements AsyncDisposable {
     if (child === null) return;
     this.#process = null;
     child.kill(how === "fast" ? "SIGINT" : "SIGQUIT");
-    await within("PostgreSQL ends", child.status);
+    await within("PostgreSQL ends", exited(child));
   }
 
   /** From the next start on it has TLS. Both are PEM. */
   async useCertificate(certificate: string, key: string): Promise<void> {
     for (const [name, text] of [["server.crt", certificate], ["server.key", key]] as const) {
       const path = join(this.folder, "data", name);
-      await Deno.writeTextFile(path, text, { mode: 0o600 });
-      if (ids.uid !== undefined) await Deno.chown(path, ids.uid, ids.gid);
+      await writeFile(path, text, { mode: 0o600 });
+      if (ids.uid !== undefined) await chown(path, ids.uid, ids.gid);
     }
     this.options.settings = { ...this.options.settings, ssl: "on" };
   }
@@ -179,8 +161,8 @@ export class PgServer implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop("immediate");
     this.#janitor.ref();
-    await this.#janitor.stdin.close();
-    await within("its folder is removed", this.#janitor.status);
+    this.#janitor.stdin!.end();
+    await within("its folder is removed", exited(this.#janitor));
   }
 }
 
@@ -188,24 +170,25 @@ export class PgServer implements AsyncDisposable {
  * A process that stops the server, if it still runs, and removes its folder once its input is closed. The system
  * closes that, too, when the test's process is killed or an uncaught error ends the test file.
  */
-function startJanitor(folder: string): Deno.ChildProcess {
+function startJanitor(folder: string): ChildProcess {
   const script = 'read _; "$0" stop -m immediate -D "$1/data"; rm -rf "$1"';
-  const janitor = new Deno.Command("sh", {
-    args: ["-c", script, join(BINARIES!, "pg_ctl"), folder],
+  const janitor = spawn("sh", ["-c", script, join(BINARIES!, "pg_ctl"), folder], {
     ...ids,
     cwd: "/",
     detached: true,
-    stdin: "piped",
-    stdout: "null",
-    stderr: "null",
-  }).spawn();
+    stdio: ["pipe", "ignore", "ignore"],
+  });
   janitor.unref();
   return janitor;
 }
 
+async function exited(child: ChildProcess): Promise<void> {
+  if (child.exitCode === null && child.signalCode === null) await once(child, "exit");
+}
+
 async function makeFolder(): Promise<string> {
-  const folder = await Deno.makeTempDir({ prefix: "pg-" });
-  if (ids.uid !== undefined) await Deno.chown(folder, ids.uid, ids.gid);
-  await Deno.chmod(folder, 0o700);
+  const folder = await mkdtemp(join(tmpdir(), "pg-"));
+  if (ids.uid !== undefined) await chown(folder, ids.uid, ids.gid);
+  await chmod(folder, 0o700);
   return folder;
 }

@@ -1,11 +1,14 @@
 /** One PostgreSQL server for all tests of a file. It starts with the first that asks, and stops after the last. */
+import { after } from "node:test";
 import { Connection } from "../../lib/postgres/connection.ts";
-import { postgresPorts } from "../../runtimes/deno/sockets.ts";
 import { PgServer } from "./postgres.ts";
+import { postgresPorts } from "./postgres_ports.ts";
+import { RUNTIME } from "./runtime.ts";
 
 let shared: PgServer | null = null;
 
-Deno.test.afterAll(() => shared?.[Symbol.asyncDispose]());
+// Deno's own hook follows the tests of both `Deno.test` and `node:test`.
+(RUNTIME === "deno" ? Deno.test.afterAll : after)(() => shared?.[Symbol.asyncDispose]());
 
 /**
  * The file's server, with a new, empty database `postgres`. The databases, roles and sessions of the test before are

@@ -3,6 +3,11 @@
  * program that does not end is killed.
  */
 
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { constants } from "node:os";
+import process from "node:process";
+import { text } from "node:stream/consumers";
 import { setImmediate } from "node:timers";
 
 /** Far more than a busy machine needs. It costs time only when something is broken. */
@@ -56,7 +61,7 @@ export const turn = (): Promise<unknown> => new Promise((resolve) => setImmediat
 /** What `promise` resolves to, which comes once `child` has ended; after `ms` the child is killed. */
 export async function ended<T>(
   what: string,
-  child: Deno.ChildProcess,
+  child: { kill(signal: "SIGKILL"): unknown },
   promise: Promise<T>,
   ms = PATIENCE_MS,
 ): Promise<T> {
@@ -78,28 +83,35 @@ export interface Ran {
   stderr: string;
 }
 
-/** Runs a program to its end. Throws `Deno.errors.NotFound` where it is not installed. */
+export interface ProgramOptions {
+  cwd?: string | URL;
+  /** Added to this process's environment, or with `clearEnv` in place of it. */
+  env?: Record<string, string>;
+  clearEnv?: boolean;
+  uid?: number;
+  gid?: number;
+  stdin?: string;
+}
+
+/** Whether `runProgram` threw because the program is not installed. */
+export const isNotInstalled = (error: unknown): boolean => (error as { code?: string }).code === "ENOENT";
+
+/** Runs a program to its end. As in a shell, the code of one that a signal ended is 128 plus the signal's number. */
 export async function runProgram(
   program: string,
   args: string[],
-  options: Omit<Deno.CommandOptions, "args" | "stdout" | "stderr" | "stdin"> & { stdin?: string } = {},
+  options: ProgramOptions = {},
 ): Promise<Ran> {
-  const { stdin, ...more } = options;
-  const command = new Deno.Command(program, {
+  const { stdin, clearEnv, env, ...more } = options;
+  const child = spawn(program, args, {
     ...more,
-    args,
-    stdin: stdin === undefined ? "null" : "piped",
-    stdout: "piped",
-    stderr: "piped",
+    env: { ...(clearEnv ? {} : process.env), ...env },
+    stdio: [stdin === undefined ? "ignore" : "pipe", "pipe", "pipe"],
   });
-  const child = command.spawn();
-  const feed = async () => {
-    if (stdin === undefined) return;
-    const writer = child.stdin.getWriter();
-    await writer.write(new TextEncoder().encode(stdin));
-    await writer.close();
-  };
+  await once(child, "spawn");
+  child.stdin?.on("error", () => {}).end(stdin); // it may exit without reading its input
   const what = `${program} ${args.join(" ").slice(0, 100)} ends`;
-  const [{ code, stdout, stderr }] = await ended(what, child, Promise.all([child.output(), feed()]));
-  return { code, stdout: new TextDecoder().decode(stdout), stderr: new TextDecoder().decode(stderr) };
+  const all = Promise.all([once(child, "close"), text(child.stdout!), text(child.stderr!)]);
+  const [[code, signal], stdout, stderr] = await ended(what, child, all);
+  return { code: code ?? 128 + constants.signals[signal as keyof typeof constants.signals], stdout, stderr };
 }

@@ -9,7 +9,7 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { runProgram } from "../../support/within.ts";
+import { isNotInstalled, runProgram } from "../../support/within.ts";
 
 export const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 
@@ -63,7 +63,7 @@ export async function program(
     const { code, stdout, stderr } = await runProgram(name, args, { cwd: ROOT, ...options, env });
     return { code, stdout, text: stdout + stderr };
   } catch (error) {
-    if (error instanceof Deno.errors.NotFound) return null;
+    if (isNotInstalled(error)) return null;
     throw error;
   }
 }

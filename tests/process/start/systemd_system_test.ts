@@ -1,7 +1,7 @@
 /** The unit of ops/, as systemd judges it. Needs `systemd-analyze`: apt-get install systemd. */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { runProgram } from "../../support/within.ts";
+import { isNotInstalled, runProgram } from "../../support/within.ts";
 
 const UNIT = fileURLToPath(new URL("../../../ops/pylota-webhooks.service", import.meta.url));
 
@@ -11,7 +11,7 @@ async function analyze(...args: string[]) {
 }
 
 const ignore = await analyze("--version").then(() => false, (error) => {
-  if (error instanceof Deno.errors.NotFound) return true;
+  if (isNotInstalled(error)) return true;
   throw error;
 });
 
