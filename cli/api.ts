@@ -1,6 +1,6 @@
 /** Calls the HTTP API for the commands, with `PM_URL` and `PM_API_KEY`. */
 import { SECOND_MS } from "../lib/limits.ts";
-import { Refused } from "./command.ts";
+import { type Line, Refused } from "./command.ts";
 
 // deno-lint-ignore no-explicit-any
 export type Json = any;
@@ -20,9 +20,9 @@ export interface Api {
 }
 
 /** Reads the settings only with the first call. So a mistake on the command line is reported first. */
-export function openApi(): Api {
+export function openApi({ env }: Line): Api {
   async function send(method: string, path: string, body?: unknown): Promise<string> {
-    const { origin, prefix, key } = settings();
+    const { origin, prefix, key } = settings(env);
     const headers: Record<string, string> = { authorization: `Bearer ${key}` };
     if (body !== undefined) headers["content-type"] = "application/json";
     let response: Response, text: string;
@@ -39,7 +39,7 @@ export function openApi(): Api {
     } catch (error) {
       throw new Refused(
         "unreachable",
-        `Cannot reach ${origin}: ${(error as Error).message}.`,
+        `Cannot reach ${origin}: ${whyFetchFailed(error)}.`,
         "Start the service, or set PM_URL to where it answers.",
       );
     }
@@ -72,8 +72,8 @@ export function openApi(): Api {
 }
 
 /** @throws Refused when PM_API_KEY is missing or PM_URL is no URL. */
-function settings(): { origin: string; prefix: string; key: string } {
-  const url = URL.parse(Deno.env.get("PM_URL") || DEFAULT_URL), key = Deno.env.get("PM_API_KEY");
+function settings(env: Line["env"]): { origin: string; prefix: string; key: string } {
+  const url = URL.parse(env.PM_URL || DEFAULT_URL), key = env.PM_API_KEY;
   if (url === null || !/^https?:$/.test(url.protocol)) {
     throw new Refused(
       "client_settings",
@@ -114,3 +114,10 @@ export function segment(text: string): string {
 /** Unix ms as the API takes times. */
 export const isoOf = (ms: number | undefined): string | undefined =>
   ms === undefined ? undefined : new Date(ms).toISOString();
+
+/** `fetch` may say no more than "fetch failed". The reason is then its cause, or the first of several. */
+export function whyFetchFailed(error: unknown): string {
+  const { message, cause } = error as Error;
+  const reason: unknown = cause instanceof AggregateError ? cause.errors[0] : cause;
+  return reason instanceof Error && reason.message !== "" ? reason.message : message;
+}

@@ -4,14 +4,14 @@
  */
 import { parseArgs } from "node:util";
 import { type Committer, makeCommitter } from "../lib/store/committer.ts";
-import { completeConfig, type Config } from "../lib/settings/config.ts";
+import { completeConfig, type Config, type ParsedConfig, parseSettings } from "../lib/settings/config.ts";
 import type { Kv } from "../lib/store/kv.ts";
 import { realIds, realNow, realRandom } from "../lib/runtime/ports.ts";
 import { type IdKind, type Ids, parseId } from "../lib/ids.ts";
 import { openSchema } from "../migrations/versions.ts";
 import { onOneLine, visible } from "../clients/cli/text.js";
-import { loadConfig } from "../runtimes/deno/config.ts";
-import { openStore, storage } from "../runtimes/deno/store/storage.ts";
+import { type OpenedStore, openStoreIn } from "../lib/store/open_store.ts";
+import type { ProcessHost } from "../service/host.ts";
 
 /** The command line is wrong: exit code 2. */
 export class CommandLineError extends Error {}
@@ -38,8 +38,11 @@ export interface Command {
   name: string;
   /** One line. */
   summary: string;
-  /** `offline`: works on the store's file. `api`: calls the API. `outbox`: works in an application's database. `local`: neither. */
-  kind: "offline" | "api" | "outbox" | "local";
+  /**
+   * `service`: runs until a signal, and ends the process itself. `offline`: works on the store's file. `api`: calls
+   * the API. `outbox`: works in an application's database. `local`: none of these.
+   */
+  kind: "service" | "offline" | "api" | "outbox" | "local";
   /** Names of its arguments. All are needed. */
   args?: readonly string[];
   options: Readonly<Record<string, Option>>;
@@ -50,6 +53,7 @@ export interface Command {
 
 const COMMON: Record<string, Option> = {
   json: { about: "answer with JSON on standard output" },
+  "env-file": { value: "FILE", about: "read variables from a file; the environment's win", many: true },
   help: { about: "show this" },
 };
 
@@ -60,7 +64,18 @@ export class Line {
   constructor(
     readonly values: Readonly<Record<string, string | boolean | (string | boolean)[] | undefined>>,
     readonly args: readonly string[],
+    readonly host: ProcessHost,
   ) {}
+
+  /** The variables of the environment and of `--env-file`. */
+  get env(): Readonly<Record<string, string>> {
+    return this.host.env();
+  }
+
+  /** @throws ConfigError */
+  settings(): ParsedConfig {
+    return parseSettings(this.env, this.host);
+  }
 
   get json(): boolean {
     return this.has("json");
@@ -131,7 +146,7 @@ export function idOf<K extends IdKind>(kind: K, name: string, value: string) {
 }
 
 /** Reads what follows the command's name. */
-export function readLine(command: Command, rest: string[]): Line {
+export function readLine(command: Command, rest: string[]): Pick<Line, "values" | "args"> {
   const known = Object.entries(optionsOf(command)).map(([name, option]) =>
     [name, {
       type: option.value === undefined ? "boolean" : "string",
@@ -150,7 +165,7 @@ export function readLine(command: Command, rest: string[]): Line {
     throw new CommandLineError((error as Error).message);
   }
   const { values, positionals } = parsed, wanted = command.args ?? [];
-  if (values.help === true) return new Line(values, positionals);
+  if (values.help === true) return { values, args: positionals };
   if (positionals.length !== wanted.length) {
     const what = wanted.length === 0 ? "no argument" : wanted.join(" ");
     throw new CommandLineError(`"${command.name}" takes ${what}, not "${positionals.join(" ")}"`);
@@ -160,7 +175,7 @@ export function readLine(command: Command, rest: string[]): Line {
     if (choices === undefined || typeof value !== "string" || choices.includes(value)) continue;
     throw new CommandLineError(`--${name} must be one of ${choices.join(", ")}`);
   }
-  return new Line(values, positionals);
+  return { values, args: positionals };
 }
 
 export interface Store {
@@ -170,10 +185,14 @@ export interface Store {
   ids: Ids;
 }
 
+/** @param path as in `PM_STORE` @throws OpenStoreError */
+export const openStore = (host: ProcessHost, path: string): Promise<OpenedStore> =>
+  openStoreIn(host.storage, path, { ...host, ids: realIds(host.now) });
+
 /** Opens the configured store, and closes it after `work`. */
-export async function withStore<T>(work: (store: Store) => Promise<T>): Promise<T> {
-  const parsed = loadConfig();
-  const { kv, can, checks } = await openStore(parsed.store);
+export async function withStore<T>(line: Line, work: (store: Store) => Promise<T>): Promise<T> {
+  const parsed = line.settings(), { storage } = line.host;
+  const { kv, can, checks } = await openStore(line.host, parsed.store);
   try {
     const config = await completeConfig(parsed, kv, realRandom, storage);
     await openSchema({ kv, now: realNow, jobShards: config.jobShards ?? can.jobShards });

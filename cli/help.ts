@@ -2,6 +2,8 @@
 import { type Command, type Option, optionsOf } from "./command.ts";
 
 const KINDS: Record<Command["kind"], string> = {
+  service:
+    "Run the service (the PM_* variables of .env.example; its data is in ./data unless PM_STORE says otherwise):",
   offline:
     "On the store itself (PM_STORE and the other PM_* variables, as for the service; a service may run beside it):",
   api: "Over the API of a running service (PM_URL, default http://127.0.0.1:8000, and PM_API_KEY):",
@@ -12,9 +14,9 @@ const KINDS: Record<Command["kind"], string> = {
 const EXIT_CODES = "Exit codes: 0 done, 1 refused or failed, 2 the command line is wrong.";
 
 /** Every command, one line each. */
-export function overview(commands: readonly Command[]): string {
+export function overview(program: string, commands: readonly Command[]): string {
   const width = Math.max(...commands.map((command) => usageOf(command).length));
-  const lines = ["pmail: operate Pylota webhooks", ""];
+  const lines = [`${program}: run and operate Pylota webhooks`, ""];
   for (const [kind, title] of Object.entries(KINDS)) {
     const mine = commands.filter((command) => command.kind === kind);
     if (mine.length === 0) continue;
@@ -22,25 +24,27 @@ export function overview(commands: readonly Command[]): string {
     lines.push("");
   }
   lines.push(
-    "Every command takes --json and --help. Run it as: deno task pmail COMMAND",
+    `Every command takes --json, --env-file FILE and --help. ${program} --version prints the version.`,
     EXIT_CODES,
-    "Example: deno task pmail keys create --level platform --json",
+    `Example: ${program} keys create --level platform --json`,
   );
   return lines.join("\n");
 }
 
 /** One command: its options and examples. */
-export function help(command: Command): string {
+export function help(program: string, command: Command): string {
   const options = Object.entries(optionsOf(command)).map((
     [name, option],
   ) => [flag(name, option), about(option)]);
   const width = Math.max(...options.map(([name]) => name!.length));
   return [
-    `pmail ${usageOf(command)} [options]: ${command.summary}`,
+    `${program} ${usageOf(command)} [options]: ${command.summary}`,
     "",
     ...options.map(([name, text]) => `  ${name!.padEnd(width)}  ${text}`),
     "",
-    ...command.examples.map((example, i) => `${i === 0 ? "Examples:\n" : ""}  ${example}`),
+    ...command.examples.map((example, i) =>
+      `${i === 0 ? "Examples:\n" : ""}  ${example.replaceAll("pmail ", `${program} `)}`
+    ),
     "",
     EXIT_CODES,
   ].join("\n");

@@ -2,7 +2,6 @@
 import { AddressError, addressOf, shownAddress } from "../lib/postgres/address.ts";
 import { Connection } from "../lib/postgres/connection.ts";
 import { PG_FAULTS, pgFaultOf } from "../lib/postgres/faults.ts";
-import { postgresPorts } from "../runtimes/deno/sockets.ts";
 import { CommandLineError, type Line, Refused } from "./command.ts";
 
 export const POSTGRES = {
@@ -11,7 +10,7 @@ export const POSTGRES = {
 
 /** @throws CommandLineError unless there is one, and it is a URL */
 export function postgresUrl(line: Line): string {
-  const given = line.text("postgres"), url = given ?? Deno.env.get("PM_OUTBOX") ?? "";
+  const given = line.text("postgres"), url = given ?? line.env.PM_OUTBOX ?? "";
   const name = given === undefined ? "PM_OUTBOX" : "--postgres";
   if (url === "") throw new CommandLineError("--postgres is needed: the URL of the application's database");
   if (given === undefined && url.includes(",")) {
@@ -26,10 +25,14 @@ export function postgresUrl(line: Line): string {
 }
 
 /** Connects, and closes the connection after `work`. @throws Refused what is in the way, and what to do */
-export async function withPostgres<T>(url: string, work: (connection: Connection) => Promise<T>): Promise<T> {
+export async function withPostgres<T>(
+  line: Line,
+  url: string,
+  work: (connection: Connection) => Promise<T>,
+): Promise<T> {
   let connection: Connection | null = null;
   try {
-    connection = await Connection.open(url, postgresPorts);
+    connection = await Connection.open(url, line.host);
     return await work(connection);
   } catch (error) {
     throw error instanceof Refused ? error : refusalOf(url, error);

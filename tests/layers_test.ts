@@ -32,6 +32,7 @@ const ROOMS: [name: string, files: RegExp][] = [
   ["routes", /^routes\/[^/]+$/],
   ["service", /^service\//],
   ["runtimes/shared", /^runtimes\/shared\//],
+  ["cli", /^cli\//],
   ["hosts", /^runtimes\/[^/]+\//], // every further folder
   ["main.ts", /^main\.ts$/],
 ];
@@ -58,7 +59,9 @@ async function sourceFiles(): Promise<string[]> {
       else if (/\.tsx?$/.test(entry.name)) found.push(dir + entry.name);
     }
   };
-  for (const dir of ["lib/", "actors/", "routes/", "migrations/", "service/", "runtimes/"]) await walk(dir);
+  for (const dir of ["lib/", "actors/", "routes/", "migrations/", "service/", "cli/", "runtimes/"]) {
+    await walk(dir);
+  }
   if (await Deno.stat(new URL("main.ts", ROOT)).catch(() => null)) found.push("main.ts");
   return found.sort();
 }

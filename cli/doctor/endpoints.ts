@@ -4,8 +4,10 @@
  */
 import { SEALED_COLUMNS, secretAad } from "../../actors/delivery/endpoints/secrets.ts";
 import type { Settings } from "../../lib/settings/config.ts";
-import { makeResolver } from "../../runtimes/deno/resolver.ts";
-import { realTimers } from "../../lib/runtime/ports.ts";
+import { DnsFailure } from "../../lib/http/dns_failure.ts";
+import type { Socket } from "../../lib/postgres/sockets.ts";
+import { inTime } from "../../lib/runtime/waits.ts";
+import type { Host } from "../../service/host.ts";
 import { type Sealer, SealError } from "../../lib/runtime/seal.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow, isTrustedUrl } from "../../lib/store/rows/endpoints.ts";
@@ -14,6 +16,8 @@ import { judgeAnswers } from "../../lib/http/ssrf/address.ts";
 import { wayOut } from "../../lib/http/ssrf/way_out.ts";
 import { judgeUrl, literalOf } from "../../lib/http/ssrf/url.ts";
 import { failed, type Finding, ok, warning } from "./finding.ts";
+
+type Network = Pick<Host, "resolver" | "sockets" | "timers">;
 
 /** Connections tried at once. */
 const AT_ONCE = 8;
@@ -66,16 +70,19 @@ export async function checkSeals(
 }
 
 /** Whether the resolver answers. Asks for a name that always exists. */
-export async function checkDns(rows: readonly EndpointRow[], config: Settings): Promise<Finding> {
+export async function checkDns(
+  rows: readonly EndpointRow[],
+  config: Settings,
+  network: Network,
+): Promise<Finding> {
   const needed = rows.some((row) => {
     const verdict = judgeUrl(row.url, config, isTrustedUrl(row));
     return row.enabled && verdict.ok && !verdict.allowed;
   });
-  const signal = AbortSignal.timeout(CONNECT_TIMEOUT_MS);
   try {
     const start = performance.now();
-    await Deno.resolveDns(".", "NS", { signal }).catch((error) => {
-      if (!(error instanceof Deno.errors.NotFound)) throw error; // no records: still an answer
+    await network.resolver.resolve(".").catch((error) => {
+      if (!(error instanceof DnsFailure && error.fault === "name")) throw error; // else the resolver has answered
     });
     return ok("DNS", `a resolver answers after ${Math.round(performance.now() - start)} ms`);
   } catch {
@@ -86,12 +93,16 @@ export async function checkDns(rows: readonly EndpointRow[], config: Settings): 
 }
 
 /** One finding for each enabled endpoint, and for each that the service disabled. */
-export async function checkReceivers(rows: readonly EndpointRow[], config: Settings): Promise<Finding[]> {
+export async function checkReceivers(
+  rows: readonly EndpointRow[],
+  config: Settings,
+  network: Network,
+): Promise<Finding[]> {
   const findings: Finding[] = [];
   const waiting = [...rows];
   const worker = async () => {
     for (let row = waiting.shift(); row !== undefined; row = waiting.shift()) {
-      if (row.enabled) findings.push(await knock(row, config));
+      if (row.enabled) findings.push(await knock(row, config, network));
       else if (row.disabled_reason !== "manual") {
         const mend =
           "When its receiver is well again, enable it (PATCH enabled: true) and replay what it missed.";
@@ -103,7 +114,7 @@ export async function checkReceivers(rows: readonly EndpointRow[], config: Setti
   return findings;
 }
 
-async function knock(row: EndpointRow, config: Settings): Promise<Finding> {
+async function knock(row: EndpointRow, config: Settings, network: Network): Promise<Finding> {
   const letIn = isTrustedUrl(row) ? config.allowedNetworks : [];
   const verdict = judgeUrl(row.url, config, letIn.length > 0);
   if (!verdict.ok) {
@@ -117,11 +128,7 @@ async function knock(row: EndpointRow, config: Settings): Promise<Finding> {
   const { url, allowed } = verdict, where = `${row.id} at ${url.host}`;
   let address = allowed ? url.hostname === "localhost" ? "127.0.0.1" : literalOf(url.hostname) : null;
   if (address === null) {
-    const answers = await makeResolver({ resolveDns: Deno.resolveDns, timers: realTimers }).resolve(
-      url.hostname,
-    ).catch(
-      () => null,
-    );
+    const answers = await network.resolver.resolve(url.hostname).catch(() => null);
     if (answers === null) {
       return failed("endpoint", `${where}: its name is not answered for`, "Check its DNS servers, and ours.");
     }
@@ -139,26 +146,35 @@ async function knock(row: EndpointRow, config: Settings): Promise<Finding> {
     }
     address = (answers.a[0] ?? answers.aaaa[0])!;
   }
-  return await open(where, url, address);
+  return await open(where, url, address, network);
 }
 
 /** Opens a connection as a delivery would, and closes it. */
-async function open(where: string, url: URL, address: string): Promise<Finding> {
+async function open(where: string, url: URL, address: string, network: Network): Promise<Finding> {
   const start = performance.now(), https = url.protocol === "https:";
-  let connection: Deno.Conn | null = null;
-  const late = setTimeout(() => connection?.close(), CONNECT_TIMEOUT_MS);
-  try {
-    const signal = AbortSignal.timeout(CONNECT_TIMEOUT_MS);
-    const tcp = await Deno.connect({
-      hostname: address,
-      port: Number(url.port || (https ? 443 : 80)),
-      signal,
+  const { sockets, timers } = network;
+  const signal = AbortSignal.timeout(CONNECT_TIMEOUT_MS);
+  let connection: Socket | null = null;
+  const close = (): void => {
+    try {
+      connection?.close();
+    } catch { /* closed already */ }
+  };
+  const connect = async (): Promise<boolean> => {
+    connection = await sockets.connectTcp(address, Number(url.port || (https ? 443 : 80)), signal);
+    if (!https) return true;
+    const tls = await sockets.startTls(connection, {
+      hostname: url.hostname,
+      verifyHostname: true,
+      caCerts: [],
     });
-    connection = tcp;
-    if (https) {
-      const tls = await Deno.startTls(tcp, { hostname: url.hostname });
-      connection = tls;
-      await tls.handshake();
+    connection = tls;
+    await tls.handshake();
+    return true;
+  };
+  try {
+    if (!await inTime(connect().finally(close), CONNECT_TIMEOUT_MS, false, timers)) {
+      throw new Error(`no connection within ${CONNECT_TIMEOUT_MS} ms`);
     }
     return ok("endpoint", `${where} takes connections after ${Math.round(performance.now() - start)} ms`);
   } catch (error) {
@@ -167,9 +183,6 @@ async function open(where: string, url: URL, address: string): Promise<Finding> 
       : "Check that its receiver runs and takes connections from here.";
     return failed("endpoint", `${where}: ${(error as Error).message}`, mend);
   } finally {
-    clearTimeout(late);
-    try {
-      connection?.close();
-    } catch { /* closed already */ }
+    close();
   }
 }

@@ -4,23 +4,23 @@ import { totalOf } from "../../lib/store/events/usage.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { byteSize } from "../../lib/text.ts";
-import { files } from "../../runtimes/deno/store/files.ts";
+import type { Files } from "../../lib/store/storage.ts";
 import { type Finding, ok, warning } from "./finding.ts";
 
 /** So many tenants are named. */
 const NAMED = 5;
 
 /** The disk of a store's file. */
-export async function checkDisk(path: string): Promise<Finding> {
-  const asked = files.disk(path), disk = "room" in asked ? asked.room : undefined;
-  if (disk === undefined) {
+export async function checkDisk(files: Files, path: string): Promise<Finding> {
+  const disk = files.disk(path);
+  if ("unknown" in disk) {
     return warning(
       "disk",
       "nobody may ask how full it is",
       "Start Deno with --allow-sys=statfs, as the tasks do.",
     );
   }
-  const { free, size } = await disk(), found = `${byteSize(free)} of ${byteSize(size)} are free`;
+  const { free, size } = await disk.room(), found = `${byteSize(free)} of ${byteSize(size)} are free`;
   return free > DISK_WARNING_SHARE * size ? ok("disk", found) : warning(
     "disk",
     found,

@@ -6,7 +6,7 @@ import { dueOf, headOfShard } from "../../lib/store/jobs.ts";
 import { realNow } from "../../lib/runtime/ports.ts";
 import { ulidTime } from "../../lib/ids.ts";
 import type { StoreTime } from "../../lib/store/drivers/driver.ts";
-import type { Kv } from "../../lib/store/kv.ts";
+import type { Kv, KvEntry } from "../../lib/store/kv.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import { deadAfterOf, type Heartbeat, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { type SchemaRow, schemaRow, storeKeys } from "../../lib/store/rows/store.ts";
@@ -70,7 +70,7 @@ export async function checkSchema(kv: Kv): Promise<Finding> {
 }
 
 /** The last sign of life of each instance that lives. */
-export async function signsOfLife(kv: Kv, now = realNow): Promise<Deno.KvEntry<Heartbeat>[]> {
+export async function signsOfLife(kv: Kv, now = realNow): Promise<KvEntry<Heartbeat>[]> {
   const rows = await Array.fromAsync(kv.list({ prefix: jobKeys.heartbeats() }));
   return rows.filter(({ value }) => now() - value.at <= deadAfterOf(value));
 }
@@ -134,7 +134,7 @@ export async function checkJobs(kv: Kv, living: number, now = realNow): Promise<
   const late = now() - oldest, age = `the oldest due job has waited ${Math.round(late / SECOND_MS)} s`;
   if (late <= STUCK_MS) findings.push(ok("jobs", "services take each when it is due"));
   else if (living === 0) {
-    findings.push(warning("jobs", `${age}; no service runs`, "Start one: deno task start."));
+    findings.push(warning("jobs", `${age}; no service runs`, "Start one: pylota-webhooks serve."));
   } else findings.push(failed("jobs", age, "See the service's log for faults of its own, then restart it."));
 
   const start = jobKeys.jobsOfShard(shards);

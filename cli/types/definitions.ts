@@ -1,4 +1,5 @@
 /** Event types as a file names them: `{ "order.paid": { description, schema, example } }`. */
+import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import * as z from "zod";
 import { defineType } from "../../actors/outbox/custom_types.ts";
@@ -25,7 +26,7 @@ const file = z.record(
 
 /** @throws CommandLineError when there is no such file, Refused with every fault of its types. */
 export async function readDefinitions(path: string): Promise<Definitions> {
-  const text = await Deno.readTextFile(path).catch(() => {
+  const text = await readFile(path, "utf8").catch(() => {
     throw new CommandLineError(`the file ${resolve(path)} cannot be read`);
   });
   let json: unknown;

@@ -1,6 +1,5 @@
 /** The settings of a Deno process: its environment, and the defaults on a machine and on Deno Deploy. */
 import { type Hosting, type ParsedConfig, parseSettings } from "../../lib/settings/config.ts";
-import { storeSetting } from "../../lib/settings/config_rules.ts";
 import { NO_TLS_CHECK_NAME, PROXY_NAMES, VARIABLE_NAMES } from "../../lib/settings/config_vars.ts";
 import { storage } from "./store/storage.ts";
 
@@ -46,10 +45,6 @@ export const parseConfig = (env: Env): DenoConfig =>
 
 /** The settings of this process. @throws ConfigError */
 export const loadConfig = (): DenoConfig => parseConfig(readEnv());
-
-/** The store that the environment names, whatever else is in it. */
-export const configuredStore = (): string | undefined =>
-  storeSetting({ PM_STORE: Deno.env.get("PM_STORE"), PM_KV_PATH: Deno.env.get("PM_KV_PATH") }).value;
 
 /** With full `--allow-env` unknown `PM_*` names are seen, and refused. With a list of names they cannot be seen. */
 export function readEnv(): Record<string, string> {

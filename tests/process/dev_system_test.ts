@@ -111,5 +111,5 @@ Deno.test("dev: refuses to run in production", async () => {
   await using process = spawn("dev", { ...place.env, ...secrets, PM_ENV: "production" });
   const { code, stderr } = await process.done();
   assert.equal(code, 1);
-  assert.match(stderr, /^Cannot start: deno task dev is for PM_ENV=local/);
+  assert.match(stderr, /^Cannot start: dev is for PM_ENV=local/);
 });

@@ -1,11 +1,12 @@
 /** Copies of a store's file while another process writes to it. */
 import assert from "node:assert/strict";
-import { copyStore } from "../../runtimes/deno/store/backup.ts";
+import { copyStore } from "../../cli/backup/copy_store.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
+import { storage } from "../../runtimes/deno/store/storage.ts";
 import { inFolder } from "../support/folder.ts";
 import { ended } from "../support/within.ts";
 
-const copy = (from: string, to: string) => copyStore(from, to, realRandom);
+const copy = (from: string, to: string) => copyStore(from, to, { storage, random: realRandom });
 
 /** A process that commits until its input ends: each time the same value to two keys, and one more row. */
 const WRITER = `

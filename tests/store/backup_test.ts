@@ -1,12 +1,13 @@
 /** A copy of the store's file: of one moment, whole or not there, and never over anything. */
 import assert from "node:assert/strict";
-import { copyStore } from "../../runtimes/deno/store/backup.ts";
+import { copyStore } from "../../cli/backup/copy_store.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
-import { BackupError } from "../../runtimes/shared/sqlite_backup.ts";
+import { BackupError } from "../../cli/backup/sqlite_backup.ts";
+import { storage } from "../../runtimes/deno/store/storage.ts";
 import { inFolder } from "../support/folder.ts";
 
 const names = (folder: string) => [...Deno.readDirSync(folder)].map(({ name }) => name).sort();
-const copy = (from: string, to: string) => copyStore(from, to, realRandom);
+const copy = (from: string, to: string) => copyStore(from, to, { storage, random: realRandom });
 
 Deno.test("backup: a copy is one private file, says what it holds, and leaves nothing else behind", async () => {
   await inFolder(async (folder) => {

@@ -2,12 +2,13 @@
  * `pmail events …`: lists a tenant's events over the API, shows one as it is sent, traces its deliveries, and
  * follows new ones.
  */
-import { pause } from "../lib/runtime/waits.ts";
-import { realNow, realTimers } from "../lib/runtime/ports.ts";
-import { SECOND_MS } from "../lib/limits.ts";
-import { type Api, isoOf, type Json, openApi, segment } from "./api.ts";
-import { type Command, type Line, table } from "./command.ts";
-import { onOneLine, visible } from "../clients/cli/text.js";
+import { isatty } from "node:tty";
+import { pause } from "../../lib/runtime/waits.ts";
+import { realNow, realTimers } from "../../lib/runtime/ports.ts";
+import { SECOND_MS } from "../../lib/limits.ts";
+import { type Api, isoOf, type Json, openApi, segment } from "../api.ts";
+import { type Command, type Line, table } from "../command.ts";
+import { onOneLine, visible } from "../../clients/cli/text.js";
 
 const FILTERS = {
   tenant: { value: "ID", about: "whose events, by your id or ten_… (needed)" },
@@ -57,7 +58,11 @@ export const eventCommands: Command[] = [
     async run(line) {
       const { path, query } = queryOf(line);
       const window = { since: isoOf(line.time("since")), until: isoOf(line.time("until")) };
-      const data = await openApi().list(path, { ...query, ...window }, line.whole("limit", 1, 100_000) ?? 25);
+      const data = await openApi(line).list(
+        path,
+        { ...query, ...window },
+        line.whole("limit", 1, 100_000) ?? 25,
+      );
       line.answer({ data }, table(data.map(cells), ["OCCURRED", "ID", "TYPE", "OWNER", "SEQ", "EVENT_ID"]));
     },
   },
@@ -69,8 +74,8 @@ export const eventCommands: Command[] = [
     options: {},
     examples: ["pmail events show evt_01K… | jq .data"],
     async run(line) {
-      const envelope = await openApi().text(`/v1/events/${segment(line.args[0]!)}`);
-      console.log(Deno.stdout.isTerminal() ? visible(envelope) : envelope);
+      const envelope = await openApi(line).text(`/v1/events/${segment(line.args[0]!)}`);
+      console.log(isatty(1) ? visible(envelope) : envelope);
     },
   },
   {
@@ -81,7 +86,7 @@ export const eventCommands: Command[] = [
     options: {},
     examples: ["pmail events trace evt_01K…"],
     async run(line) {
-      const trace = await openApi().call("GET", `/v1/events/${segment(line.args[0]!)}/trace`);
+      const trace = await openApi(line).call("GET", `/v1/events/${segment(line.args[0]!)}/trace`);
       line.answer(trace, traceText(trace));
     },
   },
@@ -95,7 +100,7 @@ export const eventCommands: Command[] = [
       count: { value: "N", about: "stop after this many" },
     },
     examples: ["pmail events tail --tenant customer_42 --type order.paid --json"],
-    run: (line) => tail(line, openApi()),
+    run: (line) => tail(line, openApi(line)),
   },
 ];
 

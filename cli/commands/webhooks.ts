@@ -1,9 +1,9 @@
 /** `pmail webhooks …` and `pmail dlq …`: endpoints and dead letters over the API. */
-import { realNow } from "../lib/runtime/ports.ts";
-import { attemptStatus } from "../lib/store/rows/attempts.ts";
-import { MAX_OVERLAP_HOURS } from "../lib/limits.ts";
-import { isoOf, type Json, openApi, segment } from "./api.ts";
-import { type Command, CommandLineError, type Line, table } from "./command.ts";
+import { realNow } from "../../lib/runtime/ports.ts";
+import { attemptStatus } from "../../lib/store/rows/attempts.ts";
+import { MAX_OVERLAP_HOURS } from "../../lib/limits.ts";
+import { isoOf, type Json, openApi, segment } from "../api.ts";
+import { type Command, CommandLineError, type Line, table } from "../command.ts";
 
 const TENANT = {
   value: "ID",
@@ -64,7 +64,7 @@ export const webhookCommands: Command[] = [
     ],
     async run(line) {
       const headers = Object.fromEntries(line.all("header").map(headerOf));
-      const webhook = await openApi().call("POST", collection(line), {
+      const webhook = await openApi(line).call("POST", collection(line), {
         url: line.need("url"),
         events: line.list("events") ?? ["*"],
         identity_ids: line.list("identities"),
@@ -90,7 +90,7 @@ export const webhookCommands: Command[] = [
     options: { tenant: TENANT, limit: LIMIT },
     examples: ["pmail webhooks list --tenant customer_42"],
     async run(line) {
-      const data = await openApi().list(collection(line), {}, limitOf(line));
+      const data = await openApi(line).list(collection(line), {}, limitOf(line));
       const rows = data.map((
         hook,
       ) => [hook.id, stateOf(hook), hook.consecutive_failures, hook.events.join(), hook.url]);
@@ -105,7 +105,7 @@ export const webhookCommands: Command[] = [
     options: {},
     examples: ["pmail webhooks test whk_01K…"],
     async run(line) {
-      const attempt = await openApi().call("POST", `${one(line)}/test`);
+      const attempt = await openApi(line).call("POST", `${one(line)}/test`);
       const what = attempt.error ?? `status ${attempt.http_status}`;
       line.answer(
         attempt,
@@ -140,7 +140,7 @@ export const webhookCommands: Command[] = [
         until: isoOf(line.time("until") ?? realNow()),
         status: line.text("status"),
       };
-      const answer = await openApi().call("POST", `${one(line)}/replay`, body);
+      const answer = await openApi(line).call("POST", `${one(line)}/replay`, body);
       line.answer(answer, `${answer.queued} queued`);
     },
   },
@@ -152,7 +152,7 @@ export const webhookCommands: Command[] = [
     options: {},
     examples: ["pmail webhooks skip whk_01K… evt_01K…"],
     async run(line) {
-      const event = await openApi().call("POST", `${one(line)}/skip`, { event_id: line.args[1] });
+      const event = await openApi(line).call("POST", `${one(line)}/skip`, { event_id: line.args[1] });
       line.answer(
         event,
         event.skipped
@@ -169,7 +169,7 @@ export const webhookCommands: Command[] = [
     options: { "overlap-hours": { value: "N", about: "0 to 168 (default 24)" }, secret: SECRET },
     examples: ["pmail webhooks rotate whk_01K… --overlap-hours 48"],
     async run(line) {
-      const webhook = await openApi().call("POST", `${one(line)}/rotate-secret`, {
+      const webhook = await openApi(line).call("POST", `${one(line)}/rotate-secret`, {
         overlap_hours: line.whole("overlap-hours", 0, MAX_OVERLAP_HOURS),
         secret: line.text("secret"),
       });
@@ -185,7 +185,7 @@ export const webhookCommands: Command[] = [
     options: { limit: LIMIT },
     examples: ["pmail dlq list"],
     async run(line) {
-      const data = await openApi().list("/v1/platform/dlq", {}, limitOf(line));
+      const data = await openApi(line).list("/v1/platform/dlq", {}, limitOf(line));
       const rows = data.map((
         item,
       ) => [item.id, item.kind, item.webhook_id, item.events, item.error, item.created_at]);
@@ -200,7 +200,7 @@ export const webhookCommands: Command[] = [
     options: {},
     examples: ["pmail dlq redrive dlq_01K…"],
     async run(line) {
-      const item = await openApi().call("POST", `/v1/platform/dlq/${segment(line.args[0]!)}/redrive`);
+      const item = await openApi(line).call("POST", `/v1/platform/dlq/${segment(line.args[0]!)}/redrive`);
       line.answer(item, `${item.id} is in line again`);
     },
   },

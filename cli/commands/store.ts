@@ -1,19 +1,21 @@
 /** `pmail store copy` moves a stopped service to another store: from a file to PostgreSQL, back, or between any two. */
-import { keepBeside, keptSecrets } from "../lib/settings/local_secrets.ts";
-import { type CopyDeps, CopyDiffersError, copyRows, finishCopy, isUnused } from "../lib/store/copy.ts";
-import type { Kv } from "../lib/store/kv.ts";
-import { deadAfterOf } from "../lib/store/rows/jobs.ts";
-import { type SchemaRow, storeKeys } from "../lib/store/rows/store.ts";
-import type { OpenedStore } from "../lib/store/open_store.ts";
-import { SchemaTooNewError, UnfinishedStoreError } from "../lib/store/schema.ts";
-import { SECOND_MS } from "../lib/limits.ts";
-import { realClock, realNow, realRandom, realTimers } from "../lib/runtime/ports.ts";
-import { pause } from "../lib/runtime/waits.ts";
-import { VERSIONS } from "../migrations/versions.ts";
-import { configuredStore } from "../runtimes/deno/config.ts";
-import { driverOf, openStore, storage } from "../runtimes/deno/store/storage.ts";
-import { type Command, CommandLineError, Refused } from "./command.ts";
-import { signsOfLife } from "./doctor/store.ts";
+import { keepBeside, keptSecrets } from "../../lib/settings/local_secrets.ts";
+import { type CopyDeps, CopyDiffersError, copyRows, finishCopy, isUnused } from "../../lib/store/copy.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import { deadAfterOf } from "../../lib/store/rows/jobs.ts";
+import { type SchemaRow, storeKeys } from "../../lib/store/rows/store.ts";
+import { driverIn, type OpenedStore } from "../../lib/store/open_store.ts";
+import { SchemaTooNewError, UnfinishedStoreError } from "../../lib/store/schema.ts";
+import { SECOND_MS } from "../../lib/limits.ts";
+import { realClock, realNow, realRandom, realTimers } from "../../lib/runtime/ports.ts";
+import { pause } from "../../lib/runtime/waits.ts";
+import { VERSIONS } from "../../migrations/versions.ts";
+import { storeSetting } from "../../lib/settings/config_rules.ts";
+import type { Storage } from "../../lib/store/storage.ts";
+import { exists } from "../../runtimes/shared/files.ts";
+import type { ProcessHost } from "../../service/host.ts";
+import { type Command, CommandLineError, openStore, Refused } from "../command.ts";
+import { signsOfLife } from "../doctor/store.ts";
 
 const SAID_EVERY_MS = 5 * SECOND_MS, LOOK_MS = SECOND_MS / 4;
 
@@ -30,15 +32,16 @@ export const storeCommand: Command = {
     "pmail store copy --from postgres://pylota@db.example.com/pylota --to ./data/back.db",
   ],
   async run(line) {
-    const from = line.text("from") ?? configuredStore() ?? line.need("from"), to = line.need("to");
-    mustBeStore("from", from);
-    mustBeStore("to", to);
-    await mustExist(from);
+    const { host } = line, shown = (store: string) => driverIn(host.storage, store).show(store);
+    const from = line.text("from") ?? storeSetting(line.env).value ?? line.need("from"), to = line.need("to");
+    mustBeStore(host, "from", from);
+    mustBeStore(host, "to", to);
+    await mustExist(host.storage, from);
     const startedAt = realClock();
-    const { secrets, ...copied } = await opened(from, async (source) => {
+    const { secrets, ...copied } = await opened(host, from, async (source) => {
       await mustBeStopped(source);
       await mustBeWhole(source);
-      return await opened(to, (target) => copy(source, target));
+      return await opened(host, to, (target) => copy(source, target, host.storage));
     });
     const seconds = Math.round((realClock() - startedAt) / 100) / 10;
     line.answer(
@@ -55,20 +58,20 @@ export const storeCommand: Command = {
 interface Place extends OpenedStore {
   /** As it is configured. It may hold a password. */
   store: string;
+  /** For people. */
+  shown: string;
 }
 
-const shown = (store: string): string => driverOf(store).show(store);
-
-async function opened<T>(store: string, work: (place: Place) => Promise<T>): Promise<T> {
-  const place = await openStore(store);
+async function opened<T>(host: ProcessHost, store: string, work: (place: Place) => Promise<T>): Promise<T> {
+  const place = await openStore(host, store);
   try {
-    return await work({ ...place, store });
+    return await work({ ...place, store, shown: driverIn(host.storage, store).show(store) });
   } finally {
     place.kv.close();
   }
 }
 
-async function copy(from: Place, to: Place) {
+async function copy(from: Place, to: Place, storage: Storage) {
   await mustBeStopped(to);
   await mustBeNew(to);
   const secrets = await keptSecrets(from.store, from.kv, storage);
@@ -95,37 +98,37 @@ async function copy(from: Place, to: Place) {
   }
 }
 
-function mustBeStore(option: string, store: string): void {
-  const driver = driverOf(store), fault = driver.fault(store);
+function mustBeStore(host: ProcessHost, option: string, store: string): void {
+  const driver = driverIn(host.storage, store), fault = driver.fault(store);
   if (fault !== null) throw new CommandLineError(`--${option} ${fault}`);
   if (!driver.can.lasting) {
     throw new CommandLineError(`--${option} must not be ${driver.form}: it ends with this command`);
   }
-  const missing = driver.needs?.find((name) => !Deno.env.get(name));
+  const missing = driver.needs?.find((name) => !host.env()[name]);
   if (missing !== undefined) {
     throw new Refused(
       "no_token",
-      `Cannot open ${shown(store)}: ${missing} is not set.`,
+      `Cannot open ${driver.show(store)}: ${missing} is not set.`,
       "Set it to the store's token.",
     );
   }
 }
 
 /** Opening a file makes it. */
-async function mustExist(store: string): Promise<void> {
-  if (!driverOf(store).can.file || await Deno.stat(store).then(() => true, () => false)) return;
+async function mustExist(storage: Storage, store: string): Promise<void> {
+  if (!driverIn(storage, store).can.file || await exists(store)) return;
   throw new Refused("no_store", `Cannot copy ${store}: there is no such file.`, "Check the path.");
 }
 
 /** An instance that was killed, or that lived when a backup was made, seems to live for some seconds. That is waited for. */
-async function mustBeStopped({ kv, store }: Place): Promise<void> {
+async function mustBeStopped({ kv, shown }: Place): Promise<void> {
   const first = await signsOfLife(kv), known = new Set(first.map(({ versionstamp }) => versionstamp));
   const until = realClock() + Math.max(0, ...first.map(({ value }) => deadAfterOf(value)));
   for (let signs = first; signs.length > 0 && realClock() < until; signs = await signsOfLife(kv)) {
     if (signs.some(({ versionstamp }) => !known.has(versionstamp))) {
       throw new Refused(
         "in_use",
-        `Cannot copy: a service runs on ${shown(store)}.`,
+        `Cannot copy: a service runs on ${shown}.`,
         "Stop every instance, and run this again.",
       );
     }
@@ -135,12 +138,12 @@ async function mustBeStopped({ kv, store }: Place): Promise<void> {
 
 const schemaOf = async (kv: Kv): Promise<SchemaRow | null> => (await kv.get(storeKeys.schema())).value;
 
-async function mustBeWhole({ kv, store }: Place): Promise<void> {
+async function mustBeWhole({ kv, shown }: Place): Promise<void> {
   const schema = await schemaOf(kv);
   if (schema === null) {
     throw new Refused(
       "no_store",
-      `Cannot copy ${shown(store)}: no service ever ran on it.`,
+      `Cannot copy ${shown}: no service ever ran on it.`,
       "Check its name.",
     );
   }
@@ -149,11 +152,11 @@ async function mustBeWhole({ kv, store }: Place): Promise<void> {
 }
 
 /** One that an interrupted copy left is as good as new. */
-async function mustBeNew({ kv, store }: Place): Promise<void> {
+async function mustBeNew({ kv, shown }: Place): Promise<void> {
   if ((await schemaOf(kv))?.unfinished || await isUnused(kv)) return;
   throw new Refused(
     "not_empty",
-    `Cannot copy to ${shown(store)}: it is in use, and nothing is ever overwritten.`,
+    `Cannot copy to ${shown}: it is in use, and nothing is ever overwritten.`,
     "Name a new file, or an empty database.",
   );
 }

@@ -1,11 +1,11 @@
 /** `pmail types …`: the event types of a file become known to the service, and types of a programming language. */
-import { MAX_CUSTOM_TYPES } from "../actors/outbox/custom_types.ts";
-import { canonical } from "../lib/json_schema/run.ts";
-import { type Api, openApi, segment } from "./api.ts";
-import { type Command, type Line, Refused } from "./command.ts";
-import { type Definition, type Definitions, readDefinitions } from "./types/definitions.ts";
-import { pythonModule } from "./types/python.ts";
-import { typescriptModule } from "./types/typescript.ts";
+import { MAX_CUSTOM_TYPES } from "../../actors/outbox/custom_types.ts";
+import { canonical } from "../../lib/json_schema/run.ts";
+import { type Api, openApi, segment } from "../api.ts";
+import { type Command, type Line, Refused } from "../command.ts";
+import { type Definition, type Definitions, readDefinitions } from "../types/definitions.ts";
+import { pythonModule } from "../types/python.ts";
+import { typescriptModule } from "../types/typescript.ts";
 
 const TENANT = { value: "ID", about: "the types of this tenant alone, by your id or ten_…" };
 const LANGUAGES = ["ts", "python"] as const;
@@ -40,7 +40,7 @@ export const typeCommands: Command[] = [
     },
     examples: ["pmail types push event-types.json", "pmail types push event-types.json --check"],
     async run(line) {
-      const wanted = await readDefinitions(line.args[0]!), api = openApi();
+      const wanted = await readDefinitions(line.args[0]!), api = openApi(line);
       const there = await registered(api, line), names = Object.keys(wanted);
       const isNew = (name: string) => !Object.hasOwn(there, name);
       const changes = names.filter((name) => isNew(name) || !same(there[name]!, wanted[name]!));
@@ -71,7 +71,7 @@ export const typeCommands: Command[] = [
     ],
     async run(line) {
       const lang = line.need("lang"), from = line.text("from");
-      const types = from === undefined ? await registered(openApi(), line) : await readDefinitions(from);
+      const types = from === undefined ? await registered(openApi(line), line) : await readDefinitions(from);
       if (Object.keys(types).length === 0) {
         throw new Refused(
           "no_types",

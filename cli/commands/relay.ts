@@ -5,19 +5,18 @@ import {
   type Refusal,
   refusalThere,
   Relay,
-} from "../actors/outbox/relay/relay.ts";
-import { readState } from "../actors/outbox/relay/state.ts";
-import { showOutbox } from "../actors/outbox/outboxes.ts";
-import type { ApiError } from "../lib/errors.ts";
-import { readJson } from "../lib/json.ts";
-import { SECOND_MS } from "../lib/limits.ts";
-import { shownAddress } from "../lib/postgres/address.ts";
-import { realNow, realTimers } from "../lib/runtime/ports.ts";
-import { inTime } from "../lib/runtime/waits.ts";
-import { postgresPorts } from "../runtimes/deno/sockets.ts";
-import { type Api, openApi, segment } from "./api.ts";
-import { type Command, type Line, Refused } from "./command.ts";
-import { POSTGRES, postgresUrl, refusalOf, withPostgres } from "./postgres.ts";
+} from "../../actors/outbox/relay/relay.ts";
+import { readState } from "../../actors/outbox/relay/state.ts";
+import { showOutbox } from "../../actors/outbox/outboxes.ts";
+import type { ApiError } from "../../lib/errors.ts";
+import { readJson } from "../../lib/json.ts";
+import { SECOND_MS } from "../../lib/limits.ts";
+import { shownAddress } from "../../lib/postgres/address.ts";
+import { realNow, realTimers } from "../../lib/runtime/ports.ts";
+import { inTime } from "../../lib/runtime/waits.ts";
+import { type Api, openApi, segment } from "../api.ts";
+import { type Command, type Line, Refused } from "../command.ts";
+import { POSTGRES, postgresUrl, refusalOf, withPostgres } from "../postgres.ts";
 
 /** What is being sent may take so long when the process is told to end. Whatever is sent again is a duplicate. */
 const STOP_MS = 8 * SECOND_MS;
@@ -31,7 +30,7 @@ export const relayCommand: Command = {
     "PM_URL=https://hooks.example.com PM_API_KEY=pmk_… pmail relay --postgres postgres://pylota:…@db.example.com/shop",
   ],
   async run(line) {
-    const url = postgresUrl(line), name = shownAddress(url), api = openApi();
+    const url = postgresUrl(line), name = shownAddress(url), api = openApi(line);
     const log = new Log(line, url);
     const tell = async (state: OutboxState) => {
       const answer = await api.call("PUT", `/v1/outboxes/${segment(state.name)}`, showOutbox(state));
@@ -39,21 +38,20 @@ export const relayCommand: Command = {
       return answer.service as string;
     };
     // A wrong URL, password or key is said before anything begins.
-    const service = await tell({ name, fault: null, ...await withPostgres(url, readState) });
+    const service = await tell({ name, fault: null, ...await withPostgres(line, url, readState) });
     const relay = new Relay({
       url,
       service,
-      ports: postgresPorts,
+      ports: line.host,
       send: async (events) => log.sent(events, await send(api, events)),
       tell: async (state) => void await tell(state),
       failed: (_, error) => log.failed(error),
       works: () => log.well("database"),
     });
+    const stopped = new Promise<void>((stop) => line.host.process.onStopSignal(stop));
     relay.start();
     log.say("started", `events of ${name} go to the service; Ctrl-C ends it`);
-    const stopped = Promise.withResolvers<void>();
-    for (const signal of ["SIGINT", "SIGTERM"] as const) Deno.addSignalListener(signal, stopped.resolve);
-    await stopped.promise;
+    await stopped;
     await inTime(relay.stop(), STOP_MS, undefined, realTimers);
     log.say("stopped", `${log.total} ${log.total === 1 ? "event" : "events"} went out`, {
       events: log.total,

@@ -3,9 +3,12 @@
  * and what nearly fits.
  */
 import { Buffer } from "node:buffer";
-import { realNow } from "../lib/runtime/ports.ts";
-import { TOLERANCE_S, type Verdict, verifySigned } from "../lib/verify.ts";
-import { type Command, CommandLineError, type Line, Refused } from "./command.ts";
+import { readFile } from "node:fs/promises";
+import process from "node:process";
+import { buffer } from "node:stream/consumers";
+import { realNow } from "../../lib/runtime/ports.ts";
+import { TOLERANCE_S, type Verdict, verifySigned } from "../../lib/verify.ts";
+import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
 
 export const SECRET = {
   value: "S|@FILE",
@@ -111,8 +114,7 @@ function hintOf(
 
 async function read(path: string): Promise<Uint8Array> {
   try {
-    if (path !== "-") return await Deno.readFile(path);
-    return new Uint8Array(await new Response(Deno.stdin.readable).arrayBuffer());
+    return path === "-" ? await buffer(process.stdin) : await readFile(path);
   } catch (error) {
     throw new Refused("unreadable", `Cannot read ${path}: ${(error as Error).message}.`, "Check the path.");
   }

@@ -3,12 +3,14 @@
  * application.
  */
 import { Buffer } from "node:buffer";
-import { realNow } from "../lib/runtime/ports.ts";
-import { DEADLINE_MS, MAX_BODY_BYTES } from "../lib/limits.ts";
-import { verifySigned } from "../lib/verify.ts";
-import { type Command, CommandLineError, type Line } from "./command.ts";
+import { realNow } from "../../lib/runtime/ports.ts";
+import { DEADLINE_MS, MAX_BODY_BYTES } from "../../lib/limits.ts";
+import { verifySigned } from "../../lib/verify.ts";
+import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
+import { whyFetchFailed } from "../api.ts";
+import { inTime } from "../../lib/runtime/waits.ts";
 import { SECRET, secretsOf } from "./verify.ts";
-import { onOneLine } from "../clients/cli/text.js";
+import { onOneLine } from "../../clients/cli/text.js";
 
 /** Headers that are passed on to the application: those that belong to a delivery. */
 const FORWARDED = /^(webhook-.*|content-type|user-agent)$/;
@@ -28,7 +30,7 @@ export const listenCommand: Command = {
   examples: [
     "pmail listen --secret whsec_…",
     "pmail listen --secret @secret.txt --forward http://127.0.0.1:3000/hook --json",
-    "PM_ALLOWED_TARGETS=127.0.0.1:9000 deno task start   # lets a development service deliver here",
+    "PM_ALLOWED_TARGETS=127.0.0.1:9000 pmail serve   # lets a development service deliver here",
   ],
   async run(line) {
     const secrets = await secretsOf(line);
@@ -38,20 +40,34 @@ export const listenCommand: Command = {
     }
     const status = line.whole("status", 200, 599) ?? 204;
     let left = line.whole("count", 1, 1_000_000) ?? Infinity;
+    const port = line.whole("port", 0, 65_535) ?? PORT;
     const done = Promise.withResolvers<void>();
-    const server = Deno.serve({
-      hostname: "127.0.0.1",
-      port: line.whole("port", 0, 65_535) ?? PORT,
-      onListen: ({ port }) => console.error(`listening on http://127.0.0.1:${port}; Ctrl-C ends it`),
-    }, async (request) => {
-      const answer = await receive(request, secrets, forward, status, line);
-      if (--left <= 0) done.resolve();
-      return answer;
+    const { host } = line;
+    host.process.onStopSignal(done.resolve);
+    const server = await host.serve({
+      host: "127.0.0.1",
+      port,
+      proxies: [],
+      timers: host.timers,
+      clock: host.clock,
+      async answer(request) {
+        const answer = await receive(request, secrets, forward, status, line);
+        if (--left <= 0) done.resolve();
+        return answer;
+      },
+      refuse: (status) => new Response(null, { status }),
+      failed: (error) => console.error(onOneLine(`a request failed: ${(error as Error).message}`)),
+    }).catch((error: Error) => {
+      throw new Refused(
+        "port",
+        `Cannot listen on 127.0.0.1:${port}: ${error.message}.`,
+        "Choose another --port.",
+      );
     });
-    Deno.addSignalListener("SIGINT", done.resolve);
-    Deno.addSignalListener("SIGTERM", done.resolve);
+    console.error(`listening on http://127.0.0.1:${server.port}; Ctrl-C ends it`);
     await done.promise;
-    await server.shutdown();
+    await inTime(server.close(), DEADLINE_MS, undefined, host.timers);
+    server.end();
   },
 };
 
@@ -103,7 +119,7 @@ async function handOn(url: string, from: Headers, body: Uint8Array<ArrayBuffer>)
     await response.body?.cancel();
     return { status: response.status, error: null };
   } catch (error) {
-    return { status: 502, error: `cannot forward to ${url}: ${(error as Error).message}` };
+    return { status: 502, error: `cannot forward to ${url}: ${whyFetchFailed(error)}` };
   }
 }
 

@@ -1,11 +1,11 @@
 /** `pmail outbox …`: installs the outbox in an application's database, shows what waits there, and drops events. */
-import { readState } from "../actors/outbox/relay/state.ts";
-import { correction, showOutbox } from "../actors/outbox/outboxes.ts";
-import { shownAddress } from "../lib/postgres/address.ts";
-import { PgError } from "../lib/postgres/connection.ts";
-import outbox from "../lib/postgres/outbox.sql" with { type: "text" };
-import { type Command, CommandLineError, type Line, Refused, table } from "./command.ts";
-import { POSTGRES, postgresUrl, withPostgres } from "./postgres.ts";
+import { readState } from "../../actors/outbox/relay/state.ts";
+import { correction, showOutbox } from "../../actors/outbox/outboxes.ts";
+import { shownAddress } from "../../lib/postgres/address.ts";
+import { PgError } from "../../lib/postgres/connection.ts";
+import outbox from "../../lib/postgres/outbox.sql" with { type: "text" };
+import { type Command, CommandLineError, type Line, Refused, table } from "../command.ts";
+import { POSTGRES, postgresUrl, withPostgres } from "../postgres.ts";
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 const UNDEFINED_OBJECT = "42704", PERMISSION_DENIED = "42501";
@@ -51,7 +51,7 @@ export const outboxCommands: Command[] = [
       const sql = installSql({ application: line.text("application"), relay: line.text("relay") });
       if (line.has("print")) return line.answer({ sql }, sql.trimEnd());
       const url = postgresUrl(line), name = shownAddress(url);
-      await withPostgres(url, async (connection) => {
+      await withPostgres(line, url, async (connection) => {
         const [{ role, database }] = await connection.rows<{ role: string; database: string }>(
           "select quote_ident(current_user) as role, quote_ident(current_database()) as database",
         ) as [{ role: string; database: string }];
@@ -74,7 +74,7 @@ export const outboxCommands: Command[] = [
     examples: ["pmail outbox status --postgres postgres://pylota:…@db.example.com/shop"],
     async run(line) {
       const url = postgresUrl(line), name = shownAddress(url);
-      const { service, ...found } = await withPostgres(url, async (connection) => {
+      const { service, ...found } = await withPostgres(line, url, async (connection) => {
         const [owner] = await connection.rows<{ id: string }>("select id from pylota.service");
         return { service: owner?.id ?? null, ...await readState(connection) };
       });
@@ -127,6 +127,7 @@ export const outboxCommands: Command[] = [
     async run(line) {
       const url = postgresUrl(line), name = shownAddress(url);
       const [was] = await withPostgres(
+        line,
         url,
         (connection) => connection.rows<{ id: string }>("delete from pylota.service returning id"),
       );
@@ -143,7 +144,7 @@ async function drop(line: Line): Promise<void> {
   const wrong = ids.find((id) => !UUID.test(id));
   if (wrong !== undefined) throw new CommandLineError(`"${wrong}" is not the id of an event in an outbox`);
   const url = postgresUrl(line);
-  const rows = await withPostgres(url, (connection) =>
+  const rows = await withPostgres(line, url, (connection) =>
     connection.rows<{ id: string }>(
       "delete from pylota.outbox where id = any($1::uuid[]) and refused_at is not null returning id",
       [`{${ids.join(",")}}`],

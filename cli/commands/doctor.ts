@@ -2,21 +2,21 @@
  * `pmail doctor`: looks at everything a delivery needs, and says how to mend what is wrong. It writes a probe
  * row and deletes it.
  */
-import { completeConfig, ConfigError, type ParsedConfig } from "../lib/settings/config.ts";
-import { storeSetting } from "../lib/settings/config_rules.ts";
-import { LocalSecretsError, secretsPath } from "../lib/settings/local_secrets.ts";
-import { FAULT_WORDS, storeFault } from "../lib/store/store_fault.ts";
-import { PgError } from "../lib/postgres/connection.ts";
-import { realRandom } from "../lib/runtime/ports.ts";
-import { makeSealer } from "../lib/runtime/seal.ts";
-import { ENV_NAMES, parseConfig } from "../runtimes/deno/config.ts";
-import { driverOf, openStore, storage } from "../runtimes/deno/store/storage.ts";
-import { CommandLineError } from "./command.ts";
-import type { Command } from "./command.ts";
-import { checkBacklog } from "./doctor/backlog.ts";
-import { checkDns, checkReceivers, checkSeals, liveEndpoints } from "./doctor/endpoints.ts";
-import { failed, type Finding, ok, warning } from "./doctor/finding.ts";
-import { checkOutboxes } from "./doctor/outboxes.ts";
+import { completeConfig, ConfigError, type ParsedConfig, parseSettings } from "../../lib/settings/config.ts";
+import { storeSetting } from "../../lib/settings/config_rules.ts";
+import { LocalSecretsError, secretsPath } from "../../lib/settings/local_secrets.ts";
+import { FAULT_WORDS, storeFault } from "../../lib/store/store_fault.ts";
+import { PgError } from "../../lib/postgres/connection.ts";
+import { realRandom } from "../../lib/runtime/ports.ts";
+import { makeSealer } from "../../lib/runtime/seal.ts";
+import { driverIn } from "../../lib/store/open_store.ts";
+import { exists } from "../../runtimes/shared/files.ts";
+import type { ProcessHost } from "../../service/host.ts";
+import { type Command, CommandLineError, openStore } from "../command.ts";
+import { checkBacklog } from "../doctor/backlog.ts";
+import { checkDns, checkReceivers, checkSeals, liveEndpoints } from "../doctor/endpoints.ts";
+import { failed, type Finding, ok, warning } from "../doctor/finding.ts";
+import { checkOutboxes } from "../doctor/outboxes.ts";
 import {
   checkClock,
   checkDeadLetters,
@@ -24,8 +24,8 @@ import {
   checkSchema,
   checkWrites,
   signsOfLife,
-} from "./doctor/store.ts";
-import { checkDisk, checkQuotas } from "./doctor/storage.ts";
+} from "../doctor/store.ts";
+import { checkDisk, checkQuotas } from "../doctor/storage.ts";
 
 const MARKS = { ok: "✓", warning: "!", failed: "✗" } as const;
 
@@ -39,7 +39,7 @@ export const doctorCommand: Command = {
     const skip = line.list("skip") ?? [];
     const unknown = skip.find((name) => !["dns", "endpoints"].includes(name));
     if (unknown !== undefined) throw new CommandLineError("--skip must be among dns, endpoints");
-    const findings = await examine(new Set(skip));
+    const findings = await examine(line.host, new Set(skip));
     const count = (status: Finding["status"]) =>
       findings.filter((finding) => finding.status === status).length;
     const summary = { ok: count("ok"), warnings: count("warning"), failed: count("failed") };
@@ -53,13 +53,13 @@ export const doctorCommand: Command = {
 };
 
 /** Runs all checks in order. A check that an earlier fault makes impossible is left out. */
-async function examine(skip: ReadonlySet<string>): Promise<Finding[]> {
-  const findings: Finding[] = [];
-  const parsed = await configured(findings);
+async function examine(host: ProcessHost, skip: ReadonlySet<string>): Promise<Finding[]> {
+  const findings: Finding[] = [], { storage } = host;
+  const parsed = await configured(host, findings);
   if (parsed === null) return findings;
   let opened;
   try {
-    opened = await openStore(parsed.store);
+    opened = await openStore(host, parsed.store);
   } catch (error) {
     return [...findings, failed("store", (error as Error).message, "See above.")];
   }
@@ -79,13 +79,13 @@ async function examine(skip: ReadonlySet<string>): Promise<Finding[]> {
     const rows = await liveEndpoints(kv);
     findings.push(...await checkBacklog(kv, rows));
     findings.push(...await checkOutboxes(kv));
-    if (can.file) findings.push(await checkDisk(parsed.store));
+    if (can.file && storage.files) findings.push(await checkDisk(storage.files, parsed.store));
     findings.push(await checkQuotas(kv, parsed.pipeline.storageQuotaBytes));
     const { masterKey, masterKeyNext } = (await completeConfig(parsed, kv, realRandom, storage)).secrets;
     const sealer = makeSealer(masterKey.bytes, masterKeyNext?.bytes ?? null, realRandom);
     findings.push(...await checkSeals(rows, sealer, masterKeyNext !== null));
-    if (!skip.has("dns")) findings.push(await checkDns(rows, parsed));
-    if (!skip.has("endpoints")) findings.push(...await checkReceivers(rows, parsed));
+    if (!skip.has("dns")) findings.push(await checkDns(rows, parsed, host));
+    if (!skip.has("endpoints")) findings.push(...await checkReceivers(rows, parsed, host));
     return findings;
   } catch (error) {
     const fault = storeFault(error);
@@ -103,13 +103,12 @@ async function examine(skip: ReadonlySet<string>): Promise<Finding[]> {
 }
 
 /** The settings, or null when something is missing without which nothing can be looked at. Makes no file. */
-async function configured(findings: Finding[]): Promise<ParsedConfig | null> {
-  const env = Object.fromEntries(ENV_NAMES.flatMap((name) => {
-    const text = Deno.env.get(name);
-    return text === undefined ? [] : [[name, text]];
-  }));
+async function configured(host: ProcessHost, findings: Finding[]): Promise<ParsedConfig | null> {
+  const env = host.env();
   try {
-    const parsed = parseConfig(env), { store, secrets } = parsed, driver = driverOf(store);
+    const parsed = parseSettings(env, host),
+      { store, secrets } = parsed,
+      driver = driverIn(host.storage, store);
     findings.push(ok("configuration", `PM_ENV=${parsed.env}, store ${driver.name}`));
     if (parsed.allowedTargets.size > 0) {
       const open = [...parsed.allowedTargets].join(",");
@@ -144,5 +143,3 @@ async function configured(findings: Finding[]): Promise<ParsedConfig | null> {
     return null;
   }
 }
-
-const exists = async (path: string): Promise<boolean> => await Deno.stat(path).then(() => true, () => false);

@@ -2,18 +2,17 @@
  * `pmail backup` copies the store's file while services run. `pmail restore` makes a new store of such a
  * copy.
  */
+import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
-import { configuredStore, loadConfig } from "../runtimes/deno/config.ts";
-import { copyStore, mustBeFile } from "../runtimes/deno/store/backup.ts";
-import { secretsPath } from "../lib/settings/local_secrets.ts";
-import { PRIVATE_MODE } from "../runtimes/shared/files.ts";
-import { realRandom } from "../lib/runtime/ports.ts";
-import { schemaRow, storeKeys } from "../lib/store/rows/store.ts";
-import { VERSIONS } from "../migrations/versions.ts";
-import { openStore } from "../runtimes/deno/store/storage.ts";
-import { type Command, Refused } from "./command.ts";
+import { secretsPath } from "../../lib/settings/local_secrets.ts";
+import { FOLDER_MODE, hasCode, PRIVATE_MODE } from "../../runtimes/shared/files.ts";
+import { storeSetting } from "../../lib/settings/config_rules.ts";
+import { schemaRow, storeKeys } from "../../lib/store/rows/store.ts";
+import { VERSIONS } from "../../migrations/versions.ts";
+import type { ProcessHost } from "../../service/host.ts";
+import { copyStore, mustBeFile } from "../backup/copy_store.ts";
+import { type Command, openStore, Refused } from "../command.ts";
 
-const FOLDER_MODE = 0o700;
 const SECRET_NAMES = ["PM_MASTER_KEY", "PM_MASTER_KEY_NEXT", "PM_KEY_PEPPER", "PM_HASH_KEY"];
 
 export const backupCommands: Command[] = [
@@ -25,15 +24,15 @@ export const backupCommands: Command[] = [
     options: {},
     examples: ["pmail backup /backups/pm-2026-10-09.db"],
     async run(line) {
-      const { store } = loadConfig();
+      const { store } = line.settings();
       const file = line.args[0]!;
-      mustBeFile(store);
+      mustBeFile(line.host.storage, store);
       const secrets = await copySecrets(store, file);
       let copied;
       try {
-        copied = await copyStore(store, file, realRandom);
+        copied = await copyStore(store, file, line.host);
       } catch (error) {
-        if (secrets !== null) await Deno.remove(secrets);
+        if (secrets !== null) await rm(secrets);
         throw error;
       }
       line.answer(
@@ -56,7 +55,7 @@ export const backupCommands: Command[] = [
       "pmail restore /backups/pm-2026-10-09.db --to ./look.db",
     ],
     async run(line) {
-      const file = line.args[0]!, to = line.text("to") ?? configuredStore();
+      const file = line.args[0]!, to = line.text("to") ?? storeSetting(line.env).value;
       if (!to) {
         throw new Refused(
           "no_target",
@@ -64,12 +63,12 @@ export const backupCommands: Command[] = [
           "Name it.",
         );
       }
-      mustBeFile(to);
-      await Deno.mkdir(dirname(to), { recursive: true, mode: FOLDER_MODE });
+      mustBeFile(line.host.storage, to);
+      await mkdir(dirname(to), { recursive: true, mode: FOLDER_MODE });
       const secrets = await copySecrets(file, to);
       try {
-        const copied = await copyStore(file, to, realRandom);
-        const version = await schemaOf(to);
+        const copied = await copyStore(file, to, line.host);
+        const version = await schemaOf(line.host, to);
         line.answer(
           { file: to, secrets, ...copied, schema_version: version },
           `${to}: ${copied.rows} rows, everything up to version ${copied.versionstamp}\n` +
@@ -79,7 +78,7 @@ export const backupCommands: Command[] = [
             "What was appended since is gone, and its sequence numbers are given out anew.",
         );
       } catch (error) {
-        if (secrets !== null) await Deno.remove(secrets);
+        if (secrets !== null) await rm(secrets);
         throw error;
       }
     },
@@ -94,9 +93,9 @@ async function copySecrets(from: string, to: string): Promise<string | null> {
   const source = secretsPath(from), target = secretsPath(to);
   let text: string;
   try {
-    text = await Deno.readTextFile(source);
+    text = await readFile(source, "utf8");
   } catch (error) {
-    if (error instanceof Deno.errors.NotFound) return null;
+    if (hasCode(error, "ENOENT")) return null;
     throw new Refused(
       "unreadable",
       `Cannot read ${source}: ${(error as Error).message}.`,
@@ -104,9 +103,9 @@ async function copySecrets(from: string, to: string): Promise<string | null> {
     );
   }
   try {
-    await Deno.writeTextFile(target, text, { createNew: true, mode: PRIVATE_MODE });
+    await writeFile(target, text, { flag: "wx", mode: PRIVATE_MODE });
   } catch (error) {
-    const why = error instanceof Deno.errors.AlreadyExists ? "it exists already" : (error as Error).message;
+    const why = hasCode(error, "EEXIST") ? "it exists already" : (error as Error).message;
     throw new Refused("exists", `Cannot write ${target}: ${why}.`, "Choose another name.");
   }
   return target;
@@ -116,8 +115,8 @@ const keepSecrets = (): string =>
   `Its secrets are not in it. Keep ${SECRET_NAMES.join(", ")} (those that are set) with it: ` +
   "without them no endpoint's secret opens and no API key is known.";
 
-async function schemaOf(path: string): Promise<number> {
-  const { kv } = await openStore(path);
+async function schemaOf(host: ProcessHost, path: string): Promise<number> {
+  const { kv } = await openStore(host, path);
   try {
     return schemaRow.safeParse((await kv.get(storeKeys.schema())).value).data?.version ?? 0;
   } finally {

@@ -1,10 +1,10 @@
 /** `pmail secrets rotate-master`: seals everything again under PM_MASTER_KEY_NEXT. */
-import { rotateMaster } from "../actors/accounts/rotate_master.ts";
-import { secretsPath } from "../lib/settings/local_secrets.ts";
-import { realNow, realRandom } from "../lib/runtime/ports.ts";
-import { makeSealer } from "../lib/runtime/seal.ts";
-import { driverOf } from "../runtimes/deno/store/storage.ts";
-import { type Command, Refused, withStore } from "./command.ts";
+import { rotateMaster } from "../../actors/accounts/rotate_master.ts";
+import { secretsPath } from "../../lib/settings/local_secrets.ts";
+import { realNow, realRandom } from "../../lib/runtime/ports.ts";
+import { makeSealer } from "../../lib/runtime/seal.ts";
+import { driverIn } from "../../lib/store/open_store.ts";
+import { type Command, Refused, withStore } from "../command.ts";
 
 export const secretCommands: Command[] = [{
   name: "secrets rotate-master",
@@ -17,7 +17,7 @@ export const secretCommands: Command[] = [{
     "# then: PM_MASTER_KEY takes the value of PM_MASTER_KEY_NEXT, which is unset; restart once more",
   ],
   run: (line) =>
-    withStore(async ({ config, kv, committer, ids }) => {
+    withStore(line, async ({ config, kv, committer, ids }) => {
       const { masterKey, masterKeyNext } = config.secrets;
       if (masterKeyNext === null) {
         throw new Refused(
@@ -40,7 +40,7 @@ export const secretCommands: Command[] = [{
           console.error(`${endpoints} endpoints, ${resealed} values sealed anew`),
       });
       const { unopenable } = done, finished = unopenable.length === 0;
-      const where = Deno.env.get("PM_MASTER_KEY") || !driverOf(config.store).can.file
+      const where = line.env.PM_MASTER_KEY || !driverIn(line.host.storage, config.store).can.file
         ? "PM_MASTER_KEY"
         : `PM_MASTER_KEY in ${secretsPath(config.store)}`;
       const lines = unopenable.map(({ endpoint, column, code }) => `${endpoint} ${column}: ${code}`);

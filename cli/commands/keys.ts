@@ -1,11 +1,11 @@
 /** `pmail keys …`: makes the first key of a store without a running service; more keys over the API. */
-import { createKey } from "../actors/accounts/api_keys.ts";
-import { keyModeOf, mintKey } from "../lib/api_key_text.ts";
-import { realNow, realRandom } from "../lib/runtime/ports.ts";
-import { type KeyLevel, keyLevel, type Permission, permission } from "../lib/store/rows/control.ts";
-import { DAY_MS, MAX_OVERLAP_HOURS } from "../lib/limits.ts";
-import { isoOf, type Json, openApi, segment } from "./api.ts";
-import { type Command, CommandLineError, type Line, table, withStore } from "./command.ts";
+import { createKey } from "../../actors/accounts/api_keys.ts";
+import { keyModeOf, mintKey } from "../../lib/api_key_text.ts";
+import { realNow, realRandom } from "../../lib/runtime/ports.ts";
+import { type KeyLevel, keyLevel, type Permission, permission } from "../../lib/store/rows/control.ts";
+import { DAY_MS, MAX_OVERLAP_HOURS } from "../../lib/limits.ts";
+import { isoOf, type Json, openApi, segment } from "../api.ts";
+import { type Command, CommandLineError, type Line, table, withStore } from "../command.ts";
 
 /** What a key of each level can use. It is the default of `--permissions`. */
 const USABLE: Record<KeyLevel, readonly Permission[]> = {
@@ -47,7 +47,7 @@ function print(line: Line): void {
       "--print makes a platform key with all permissions: it takes --level platform and nothing else",
     );
   }
-  const { text } = mintKey(keyModeOf(Deno.env.get("PM_ENV")), realRandom);
+  const { text } = mintKey(keyModeOf(line.env.PM_ENV), realRandom);
   line.answer({ secret: text }, text);
   console.error(
     "It is shown this once, and no store has it. Set it as PM_FIRST_KEY of the service, then send it as: " +
@@ -94,10 +94,10 @@ export const keyCommands: Command[] = [
           tenant_id,
           expires_at: spec.expires_at === null ? null : isoOf(spec.expires_at),
         };
-        return shown(line, await openApi().call("POST", "/v1/keys", body));
+        return shown(line, await openApi(line).call("POST", "/v1/keys", body));
       }
       const tenant_id = line.id("tenant", "tenant");
-      const { row, secret } = await withStore(({ config, kv, committer, ids }) => {
+      const { row, secret } = await withStore(line, ({ config, kv, committer, ids }) => {
         const mode = keyModeOf(config.env), pepper = config.secrets.keyPepper.bytes;
         return createKey({ kv, committer, now: realNow, ids, random: realRandom, pepper, mode }, {
           ...spec,
@@ -124,7 +124,7 @@ export const keyCommands: Command[] = [
     examples: ["pmail keys list --tenant customer_42"],
     async run(line) {
       const query = { tenant_id: line.text("tenant"), partner_id: line.id("partner", "partner") };
-      const data = await openApi().list("/v1/keys", query, line.whole("limit", 1, 100_000) ?? 100);
+      const data = await openApi(line).list("/v1/keys", query, line.whole("limit", 1, 100_000) ?? 100);
       const rows = data.map((key) => [key.id, key.level, stateOf(key), key.permissions.length, key.name]);
       line.answer({ data }, table(rows, ["ID", "LEVEL", "STATE", "PERMISSIONS", "NAME"]));
     },
@@ -138,7 +138,7 @@ export const keyCommands: Command[] = [
     examples: ["pmail keys revoke key_01K…"],
     async run(line) {
       const id = line.args[0]!;
-      await openApi().call("DELETE", `/v1/keys/${segment(id)}`);
+      await openApi(line).call("DELETE", `/v1/keys/${segment(id)}`);
       line.answer({ id, revoked: true }, `${id} is revoked`);
     },
   },
@@ -154,7 +154,7 @@ export const keyCommands: Command[] = [
     async run(line) {
       const hours = line.whole("overlap-hours", 0, MAX_OVERLAP_HOURS);
       const body = hours === undefined ? {} : { overlap_hours: hours };
-      shown(line, await openApi().call("POST", `/v1/keys/${segment(line.args[0]!)}/rotate`, body));
+      shown(line, await openApi(line).call("POST", `/v1/keys/${segment(line.args[0]!)}/rotate`, body));
     },
   },
 ];

@@ -1,5 +1,5 @@
 /** `pmail completion`: tells a shell what may follow each word. Made from the commands' descriptions. */
-import { type Command, CommandLineError, optionsOf } from "./command.ts";
+import { type Command, CommandLineError, optionsOf } from "../command.ts";
 
 const SHELLS = ["bash", "zsh", "fish"] as const;
 
@@ -12,9 +12,8 @@ export function completionCommand(commands: () => readonly Command[]): Command {
     args: ["SHELL"],
     options: {},
     examples: [
-      "alias pmail='deno task pmail'",
-      'eval "$(deno task -q pmail completion bash)"',
-      "deno task -q pmail completion fish > ~/.config/fish/completions/pmail.fish",
+      'eval "$(pmail completion bash)"',
+      "pmail completion fish > ~/.config/fish/conf.d/pylota.fish",
     ],
     run(line) {
       const shell = SHELLS.find((name) => name === line.args[0]);
@@ -83,7 +82,7 @@ ${values.join("\n")}
   # A file where no word fits.
   [ \${#COMPREPLY[@]} -gt 0 ] || COMPREPLY=($(compgen -f -- "$word"))
 }
-complete -F _pmail pmail`;
+complete -F _pmail pmail pylota-webhooks`;
 }
 
 const SCRIPTS: Record<typeof SHELLS[number], (commands: readonly Command[]) => string> = {
@@ -91,7 +90,7 @@ const SCRIPTS: Record<typeof SHELLS[number], (commands: readonly Command[]) => s
   zsh: (commands) =>
     `autoload -U +X compinit && compinit -u\nautoload -U +X bashcompinit && bashcompinit\n${bash(commands)}`,
   fish: (commands) => {
-    const lines = ["complete -c pmail -f"];
+    const lines = ["complete -c pmail -f", "complete -c pylota-webhooks -w pmail"];
     const quoted = (text: string) => `'${text.replaceAll("\\", "\\\\").replaceAll("'", "\\'")}'`;
     const groups = [...new Set(commands.map((command) => command.name.split(" ")[0]!))];
     lines.push(`complete -c pmail -n __fish_use_subcommand -a ${quoted(groups.join(" "))}`);

@@ -1,0 +1,33 @@
+/** Every command, in the order of the help. */
+import type { Command } from "../command.ts";
+import { backupCommands } from "./backup.ts";
+import { completionCommand } from "./completion.ts";
+import { doctorCommand } from "./doctor.ts";
+import { eventCommands } from "./events.ts";
+import { keyCommands } from "./keys.ts";
+import { listenCommand } from "./listen.ts";
+import { outboxCommands } from "./outbox.ts";
+import { relayCommand } from "./relay.ts";
+import { secretCommands } from "./secrets.ts";
+import { serviceCommands } from "./serve.ts";
+import { storeCommand } from "./store.ts";
+import { typeCommands } from "./types.ts";
+import { verifyCommand } from "./verify.ts";
+import { webhookCommands } from "./webhooks.ts";
+
+export const COMMANDS: readonly Command[] = [
+  ...serviceCommands,
+  ...keyCommands,
+  ...webhookCommands,
+  ...eventCommands,
+  ...typeCommands,
+  ...outboxCommands,
+  relayCommand,
+  ...secretCommands,
+  ...backupCommands,
+  storeCommand,
+  doctorCommand,
+  listenCommand,
+  verifyCommand,
+  completionCommand(() => COMMANDS),
+];

@@ -1,0 +1,43 @@
+/** `serve` and `dev` run the service. Its code is loaded only then, so that the other commands start quickly. */
+import { refuseStart } from "../../lib/runtime/process_end.ts";
+import { inWords } from "../../lib/store/store_fault.ts";
+import type { ProcessHost } from "../../service/host.ts";
+import type { Command, Line, Option } from "../command.ts";
+
+const PORT: Option = {
+  value: "PORT",
+  about: "where to listen, 0 for any free one (default PM_PORT, or 8000)",
+};
+
+export const serviceCommands: Command[] = [
+  {
+    name: "serve",
+    kind: "service",
+    summary: "run the service until SIGTERM or Ctrl-C",
+    options: { port: PORT, host: { value: "ADDRESS", about: "the address to listen on (default PM_HOST)" } },
+    examples: ["pmail serve", "pmail serve --env-file .env --port 8080"],
+    async run(line) {
+      const host = hostFor(line);
+      (await import("../../service/run_service.ts")).runService(host);
+    },
+  },
+  {
+    name: "dev",
+    kind: "service",
+    summary: "run the service on 127.0.0.1, with a key, an endpoint and a receiver to try it",
+    options: { port: PORT },
+    examples: ["pmail dev"],
+    async run(line) {
+      const host = hostFor(line), { runDev } = await import("../dev/run_dev.ts");
+      await runDev(host).catch((error) => refuseStart(inWords(error), host.process));
+    },
+  },
+];
+
+/** The host, with the command line's options in the place of their variables. */
+function hostFor(line: Line): ProcessHost {
+  const env = { ...line.env }, port = line.whole("port", 0, 65_535), address = line.text("host");
+  if (port !== undefined) env.PM_PORT = String(port);
+  if (address !== undefined) env.PM_HOST = address;
+  return { ...line.host, env: () => env };
+}

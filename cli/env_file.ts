@@ -1,0 +1,135 @@
+/**
+ * `--env-file`: takes the option from a command line, and reads its files.
+ *
+ *   # a comment
+ *   export PM_PORT = 8080    # so is this
+ *   PM_STORE="postgres://pylota:p#ss@db.example.com/pylota"
+ *
+ * The runtimes' own parsers differ from each other, skip a line that they cannot read, and cut a value at any `#`.
+ * Here a file means the same everywhere, and what would be misread is refused with its line. Nothing is expanded.
+ * The launcher uses this on old versions of Node, so it imports next to nothing.
+ */
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { OperatorError } from "../lib/errors.ts";
+
+export type Variables = Record<string, string>;
+
+/** The message names file and line, and never a value: it may be a secret. */
+export class EnvFileError extends OperatorError {
+  override name = "EnvFileError";
+}
+
+const OPTION = "--env-file";
+const ASSIGNMENT = /^\s*(?:export\s+)?([A-Za-z_][\w.-]*)\s*=(.*)$/s;
+const BLANK_OR_COMMENT = /^\s*(#.*)?$/s;
+const QUOTED: Readonly<Record<string, RegExp>> = { "'": /^'([^']*)'/, '"': /^"((?:[^"\\]|\\.)*)"/s };
+/** `${NAME}`, `$(command)`, or a value that begins with `$NAME`. */
+const SUBSTITUTION = /\$[{(]|^\$[A-Za-z_]/;
+/** A file may be shared with an application, whose values are its own affair. */
+const READ_BY_US = /^(PM_|OTEL_|DENO_KV_)/;
+
+/** Splits off every `--env-file FILE`, before the command's name too. One without a file stays, to be refused. */
+export function takeEnvFiles(args: readonly string[]): { paths: string[]; rest: string[] } {
+  const paths: string[] = [], rest: string[] = [];
+  for (let i = 0; i < args.length; i++) {
+    const arg = args[i]!, next = args[i + 1];
+    if (arg === "--") return { paths, rest: [...rest, ...args.slice(i)] };
+    if (arg.startsWith(`${OPTION}=`)) paths.push(arg.slice(OPTION.length + 1));
+    else if (arg === OPTION && next !== undefined && !next.startsWith("-")) paths.push(args[++i]!);
+    else rest.push(arg);
+  }
+  return { paths, rest };
+}
+
+/** A later file wins over an earlier one. An empty value counts as not set. @throws EnvFileError */
+export function readEnvFiles(paths: readonly string[]): Variables {
+  const entries = paths.flatMap((path) => Object.entries(parseEnvFile(textOf(path), path)));
+  return Object.fromEntries([...new Map(entries)].filter(([, value]) => value !== ""));
+}
+
+/**
+ * Adds a file's variables to an environment, whose own values win.
+ * @returns the names that were added.
+ */
+export function addVariables(variables: Variables, env: Record<string, string | undefined>): string[] {
+  const added = Object.keys(variables).filter((name) => !env[name]);
+  for (const name of added) env[name] = variables[name];
+  return added;
+}
+
+/** For variables that a runtime reads before any code runs. */
+export function warnReadTooLate(names: readonly string[], runtime: string): void {
+  if (names.length === 0) return;
+  console.error(
+    `Ignoring ${names.join(", ")} of ${OPTION}: ${runtime} reads such variables when it starts. ` +
+      "Set them in the environment.",
+  );
+}
+
+/** @param path for messages @throws EnvFileError */
+function parseEnvFile(text: string, path: string): Variables {
+  const variables = new Map<string, string>(), lines = text.split(/\r\n|\r|\n/);
+  for (let i = 0; i < lines.length; i++) {
+    if (BLANK_OR_COMMENT.test(lines[i]!)) continue;
+    const refuse = (fault: string): never => {
+      throw new EnvFileError(`Cannot read ${path}, line ${i + 1}: ${fault}.`);
+    };
+    const [, name, written] = ASSIGNMENT.exec(lines[i]!) ??
+      refuse("it is neither NAME=value nor a # comment");
+    const { value, quote, moreLines } = valueOf(
+      written!,
+      lines.slice(i + 1),
+      (fault) => refuse(`${name} ${fault}`),
+    );
+    const fault = READ_BY_US.test(name!) ? faultOf(value, quote) : null;
+    if (fault !== null) refuse(`${name} ${fault}`);
+    variables.set(name!, value);
+    i += moreLines;
+  }
+  return Object.fromEntries(variables);
+}
+
+interface Value {
+  value: string;
+  /** Empty: it has none. */
+  quote: string;
+  /** A quoted value may go on over further lines. */
+  moreLines: number;
+}
+
+function valueOf(written: string, following: readonly string[], refuse: (fault: string) => never): Value {
+  const start = written.trimStart(), quote = start.charAt(0), pattern = QUOTED[quote];
+  if (pattern === undefined) return { value: written.replace(/\s#.*/s, "").trim(), quote: "", moreLines: 0 };
+  const text = [start, ...following].join("\n");
+  const [whole, inside] = pattern.exec(text) ?? refuse(`lacks its closing ${quote}`);
+  if (!BLANK_OR_COMMENT.test(text.slice(whole.length).split("\n", 1)[0]!)) {
+    refuse(`has text behind its closing ${quote}, or lacks it`);
+  }
+  const value = quote === '"' ? inside!.replace(/\\"/g, '"') : inside!;
+  return { value, quote, moreLines: whole.split("\n").length - 1 };
+}
+
+function faultOf(value: string, quote: string): string | null {
+  if (value.includes("\n")) return `lacks its closing ${quote}`;
+  if (/[\0\uFFFD]/.test(value)) return "is not UTF-8. Save the file as UTF-8";
+  if (/^[“”„‘’«`]/.test(value)) return `is in quotes of the wrong kind. Write " or '`;
+  if (quote !== "'" && SUBSTITUTION.test(value)) {
+    return "holds a $ substitution, and none is made. Write the value itself, or put it in single quotes to keep the $";
+  }
+  return null;
+}
+
+/** UTF-8, or UTF-16 as Windows saves it. A byte order mark is dropped. */
+function textOf(path: string): string {
+  let bytes: Uint8Array;
+  try {
+    bytes = readFileSync(path);
+  } catch (error) {
+    const { code, message } = error as Error & { code?: string };
+    const why = code === "ENOENT" ? "there is no such file" : code === "EISDIR" ? "it is a folder" : message;
+    throw new EnvFileError(`Cannot read ${resolve(path)}: ${why}. Check ${OPTION}.`, { cause: error });
+  }
+  const mark = (bytes[0] ?? 0) << 8 | (bytes[1] ?? 0);
+  return new TextDecoder(mark === 0xfffe ? "utf-16le" : mark === 0xfeff ? "utf-16be" : "utf-8").decode(bytes);
+}

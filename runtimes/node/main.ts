@@ -1,0 +1,21 @@
+/** The command (`cli/`) on Node: the entry of the package's Node bundle. */
+import process from "node:process";
+import { addVariables, warnReadTooLate } from "../../cli/env_file.ts";
+import { runCommand } from "../../cli/run.ts";
+import { programOf } from "../shared/launch.ts";
+import { nodeHost } from "./host.ts";
+import { endProcess } from "./process.ts";
+import { startTelemetry } from "./telemetry.ts";
+
+const READ_AT_START = /^(NODE_(EXTRA_CA_CERTS|USE_SYSTEM_CA|USE_ENV_PROXY)$|SSL_CERT_)/;
+
+await runCommand(process.argv.slice(2), {
+  program: programOf(process.argv[1]),
+  version: `Node ${process.versions.node}`,
+  async host(variables, { kind }) {
+    warnReadTooLate(addVariables(variables, process.env).filter((name) => READ_AT_START.test(name)), "Node");
+    if (kind === "service") await startTelemetry();
+    return nodeHost();
+  },
+  end: endProcess,
+});
