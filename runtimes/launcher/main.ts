@@ -1,0 +1,68 @@
+/**
+ * The package on a Node that is too old for it: starts the package's Deno bundle with the permissions of
+ * `deno task start`, forwards signals, and ends as it does. This runs on Node 18.
+ */
+import { spawn } from "node:child_process";
+import process from "node:process";
+import { fileURLToPath } from "node:url";
+import { addVariables, readEnvFiles, takeEnvFiles } from "../../cli/env_file.ts";
+import config from "../../deno.json" with { type: "json" };
+import { OperatorError } from "../../lib/errors.ts";
+import { type Launch, LAUNCH_VARIABLE, programOf } from "../shared/launch.ts";
+import { findDeno } from "./find_deno.ts";
+
+const BUNDLE = fileURLToPath(new URL("../deno/main.js", import.meta.url));
+const PROGRAM = programOf(process.argv[1]);
+const FORWARDED = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+const DEFAULTS = {
+  DENO_NO_UPDATE_CHECK: "1",
+  DENO_NO_PACKAGE_JSON: "1",
+  OTEL_EXPORTER_OTLP_TIMEOUT: "1000", // as in ops/defaults.env
+};
+
+/** No configuration file is read: the one in the working directory is the user's. */
+function denoFlags(): string[] {
+  const { env, ...others } = config.permissions.service;
+  const permissions = Object.entries({ ...others, env: [...env, LAUNCH_VARIABLE] }).map(([name, list]) =>
+    Array.isArray(list) ? `--allow-${name}=${list.join(",")}` : `--allow-${name}`
+  );
+  const unstable = config.unstable.map((feature) => `--unstable-${feature}`);
+  return ["--quiet", "--no-config", "--no-prompt", "--no-remote", "--no-npm", ...unstable, ...permissions];
+}
+
+function start(): void {
+  // The files are read here, so that Deno starts with the variables that it reads itself.
+  const { paths, rest } = takeEnvFiles(process.argv.slice(2)), env = { ...process.env };
+  addVariables({ ...DEFAULTS, ...readEnvFiles(paths) }, env);
+  const deno = findDeno(env);
+  console.error(
+    `${PROGRAM}: Node ${process.versions.node} is older than 24.15, so this runs on ` +
+      `Deno ${deno.version} from ${deno.from}.`,
+  );
+  const names = Object.keys(env).filter((name) => name.startsWith("PM_"));
+  const launch: Launch = { pid: process.pid, program: PROGRAM, names };
+  for (const signal of FORWARDED) process.on(signal, () => child.kill(signal));
+  const child = spawn(deno.path, ["run", ...denoFlags(), BUNDLE, ...rest], {
+    env: { ...env, [LAUNCH_VARIABLE]: JSON.stringify(launch) },
+    stdio: "inherit",
+  });
+  child.on("error", (error) => fail(`Cannot start ${deno.path}: ${error.message}.`));
+  child.on("exit", (code, signal) => {
+    process.exitCode = code ?? 1;
+    if (signal === null) return;
+    process.removeAllListeners(signal);
+    process.kill(process.pid, signal);
+  });
+}
+
+function fail(message: string): void {
+  console.error(`${PROGRAM}: ${message}`);
+  process.exitCode = 1;
+}
+
+try {
+  start();
+} catch (error) {
+  if (!(error instanceof OperatorError)) throw error;
+  fail(error.message);
+}

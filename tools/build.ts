@@ -1,0 +1,20 @@
+/**
+ * `deno task build`: what the package ships, in `dist/bundle/`. `npm pack` and an install from git run it.
+ * It writes nothing to standard output, which belongs to npm then.
+ */
+import { join } from "node:path";
+import { bundle, ROOT } from "./build/bundle.ts";
+import { noticesOf } from "./build/notices.ts";
+
+const FOLDER = join(ROOT, "dist", "bundle");
+/** Each has its entry in `runtimes/NAME/main.ts`. `bin/pylota-webhooks.cjs` chooses. */
+const PROGRAMS = ["node", "deno", "launcher"];
+
+await Deno.remove(FOLDER, { recursive: true }).catch((error) => {
+  if (!(error instanceof Deno.errors.NotFound)) throw error;
+});
+const bundles = await Promise.all(
+  PROGRAMS.map((name) => bundle(`runtimes/${name}/main.ts`, join(FOLDER, name))),
+);
+const notices = await noticesOf(bundles.flatMap(({ packages }) => packages));
+await Deno.writeTextFile(join(FOLDER, "THIRD_PARTY_NOTICES.txt"), notices);
