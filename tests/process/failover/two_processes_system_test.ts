@@ -57,7 +57,8 @@ Deno.test("two processes: both append to the same owners and deliver; one is kil
 });
 
 Deno.test("D1: two processes look at the same due retries, and each attempt is made and recorded once", async () => {
-  const EVENTS = 200;
+  // An endpoint that keeps failing gets five attempts a second, so the events are spread over many.
+  const ENDPOINTS = 20, EVENTS_EACH = 10, EVENTS = ENDPOINTS * EVENTS_EACH;
   // Each is refused three times. The last retry waits 6 s, so long that it is left to whoever finds it in the store.
   const attempts = new Map<string, number>();
   await using receiver = startReceiver(({ id }) => {
@@ -66,15 +67,18 @@ Deno.test("D1: two processes look at the same due retries, and each attempt is m
   });
   await using two = await startTwo(receiver);
   const calls = two.ports.map((port) => makeApi(port, FIRST_KEY)), call = calls[0]!;
-  const tenant = await makeTenant(call, "acme");
-  receiver.secrets.set("/a", (await makeEndpoint(call, tenant, receiver.url("/a"))).secret);
-  // Half of the events through each, so that both are awake when the retries fall due.
-  for (let batch = 0; batch < EVENTS / 100; batch++) {
-    const events = Array.from({ length: 100 }, (_, n) => ({ type: TYPE, data: { n: `${batch}-${n}` } }));
-    await expecting(
-      201,
-      calls[batch % 2]!("POST", `/v1/tenants/${tenant}/owners/o/events/batch`, { events }),
-    );
+  const tenants: string[] = [];
+  for (let i = 0; i < ENDPOINTS; i++) {
+    const tenant = await makeTenant(call, `acme-${i}`), path = `/${i}`;
+    receiver.secrets.set(path, (await makeEndpoint(call, tenant, receiver.url(path))).secret);
+    tenants.push(tenant);
+  }
+  // Half of each endpoint's events through each process, so that both are awake when the retries fall due.
+  const events = Array.from({ length: EVENTS_EACH / 2 }, (_, n) => ({ type: TYPE, data: { n: String(n) } }));
+  for (const tenant of tenants) {
+    for (const through of calls) {
+      await expecting(201, through("POST", `/v1/tenants/${tenant}/owners/o/events/batch`, { events }));
+    }
   }
   await eventually(
     "each event is accepted",
