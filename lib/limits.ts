@@ -137,13 +137,16 @@ export const CONNECTION_LIMITS = {
   requestMs: 60 * SECOND_MS,
   /** A client must take each piece of its answer within this time. */
   pieceMs: 30 * SECOND_MS,
-  /** Longer than common load balancers keep an idle connection (60 s), so that they are the first to close it. */
-  idleMs: 75 * SECOND_MS,
   /** A client that still sends a body which nobody reads has this long to see the answer. */
   lingerMs: 2 * SECOND_MS,
   /** How often deadlines are looked at. */
   lookEveryMs: SECOND_MS,
 };
+/**
+ * The default of `PM_IDLE_TIMEOUT_SECONDS`. A proxy must be the first to close an idle connection, or it may send a
+ * request into one that we are closing. Of the common ones, Google's load balancer keeps them longest: 600 s.
+ */
+export const IDLE_TIMEOUT_MS = 620 * SECOND_MS;
 /** A long answer is sent in pieces of this size. */
 export const ANSWER_PIECE_BYTES = 65_536;
 /** Requests that one connection may send ahead of their answers. */

@@ -4,7 +4,7 @@
  */
 import type { System } from "../actors/system.ts";
 import type { Client } from "../lib/listen/client.ts";
-import { listen } from "../lib/listen/listen.ts";
+import { listen, type Listening } from "../lib/listen/listen.ts";
 import { RELEASE } from "../lib/release.ts";
 import { LogOutput } from "../lib/runtime/log_output.ts";
 import { realIds } from "../lib/runtime/ports.ts";
@@ -23,7 +23,7 @@ import { createApp, limiterOf, refuseEarly } from "../routes/app.ts";
 import { faultOf } from "../routes/server/errors.ts";
 import type { Services } from "../routes/server/services.ts";
 import { deliveriesMs, type Host } from "./host.ts";
-import { wireRelays, wireServices } from "./wire_routes.ts";
+import { listenSettings, wireRelays, wireServices } from "./wire_routes.ts";
 import { dialerFactory, type Foundation, wireSystem } from "./wire_system.ts";
 
 export interface Service extends Stoppable {
@@ -44,7 +44,8 @@ export interface ServiceOptions {
 }
 
 /**
- * Starts everything, and has the host listen on `PM_HOST:PM_PORT` (0: any free port).
+ * Starts everything, and has the host listen on `PM_HOST:PM_PORT` (0: any free port). It does not wait
+ * for a store that is away: `runService` does.
  * @throws OperatorError when the settings, the store or the address cannot be used.
  */
 export async function createService(
@@ -65,17 +66,16 @@ export async function createService(
   const relays = wireRelays(foundation, services, limiter);
   const answer = async (request: Request, client?: Client): Promise<Response> =>
     await options.before?.(request) ?? await app.fetch(request, client);
-  await system.start(lifetime.backgroundTimers); // without them a sweep follows
-  const server = await listen(host.serve, {
-    host: config.host,
-    port: config.port,
-    proxies: config.trustedProxies,
-    timers,
-    clock,
-    answer,
-    refuse: (status, method) => refuseEarly(status, method, services),
-    failed: (error) => log.error("http_failed", faultOf(error)),
-  }).catch(async (error) => {
+  const start = async (): Promise<Listening> => {
+    await system.start(lifetime.backgroundTimers); // without them a sweep follows
+    return await listen(host.serve, {
+      ...listenSettings(host, config),
+      answer,
+      refuse: (status, method) => refuseEarly(status, method, services),
+      failed: (error) => log.error("http_failed", faultOf(error)),
+    });
+  };
+  const server = await start().catch(async (error) => {
     await system.stop(0);
     sandbox.close();
     await dialer.close();
@@ -138,7 +138,7 @@ export async function createService(
   };
 }
 
-/** Opens the store, finds the secrets, starts the log and reads the store's schema. */
+/** Opens the store, finds the secrets, starts the log and reads the store's schema. A failure closes the store. */
 async function openFoundation(
   host: Host,
   parsed: ParsedConfig,
@@ -148,13 +148,18 @@ async function openFoundation(
   const ports = { timers, now: host.now, clock, ids: realIds(host.now), random };
   const opened = await openStoreIn(storage, parsed.store, ports);
   const { kv } = opened, now = opened.time?.now ?? host.now;
-  const config = await completeConfig(parsed, kv, random, storage);
+  const closeAndThrow = (error: unknown): never => {
+    kv.close();
+    throw error;
+  };
+  const config = await completeConfig(parsed, kv, random, storage).catch(closeAndThrow);
   const output: LogOutput | null = stdout &&
     new LogOutput({ to: stdout, timers, lost: (count) => log.warn("log_lines_lost", { count }) });
   const write = options.write ?? output?.write ?? console.log;
   const telemetry = makeTelemetry({ level: config.log, now: host.now, write });
   const { log } = telemetry;
-  const schema = await openSchema({ kv, now, jobShards: parsed.jobShards ?? opened.can.jobShards });
+  const schema = await openSchema({ kv, now, jobShards: parsed.jobShards ?? opened.can.jobShards })
+    .catch(closeAndThrow);
   if (parsed.jobShards !== null && parsed.jobShards !== schema.jobShards) {
     log.warn("job_shards_ignored", { count: schema.jobShards }); // the store was made with so many
   }

@@ -5,17 +5,19 @@ import { makeRelayedEvents } from "../actors/ingest/relayed_events.ts";
 import { Relay } from "../actors/outbox/relay/relay.ts";
 import type { System } from "../actors/system.ts";
 import { keyModeOf, parseKey } from "../lib/api_key_text.ts";
-import { BODY_DEADLINE_MS, SHARED_ANSWER_MS } from "../lib/limits.ts";
+import { BODY_DEADLINE_MS, IDLE_TIMEOUT_MS, SHARED_ANSWER_MS } from "../lib/limits.ts";
+import type { ListenOptions } from "../lib/listen/listen.ts";
 import { addressOf } from "../lib/postgres/address.ts";
 import { RELEASE } from "../lib/release.ts";
 import { makeBudgets } from "../lib/runtime/budget.ts";
 import { askedOnce } from "../lib/runtime/waits.ts";
 import type { SideThread } from "../lib/runtime/workers/side_thread.ts";
 import { makeSideWork } from "../lib/runtime/workers/side_work.ts";
-import { consoleOriginOf } from "../lib/settings/config.ts";
+import { consoleOriginOf, type Settings } from "../lib/settings/config.ts";
 import type { Away } from "../lib/store/away.ts";
 import { faultOf } from "../routes/server/errors.ts";
 import { type Services, servicesOf } from "../routes/server/services.ts";
+import type { Host } from "./host.ts";
 import type { Foundation } from "./wire_system.ts";
 
 export interface RouteParts {
@@ -26,6 +28,18 @@ export interface RouteParts {
   notes: string[];
   /** Changes when the service listens, and when it stops. */
   state: Readonly<{ working: boolean; port: number }>;
+}
+
+/** What the HTTP server does with requests. */
+export type Handlers = Pick<ListenOptions, "answer" | "refuse" | "failed">;
+
+/** Where and how the HTTP server listens. */
+export function listenSettings(
+  { timers, clock }: Host,
+  settings: Settings,
+): Omit<ListenOptions, keyof Handlers> {
+  const { host, port, trustedProxies: proxies, idleTimeoutMs: idleMs = IDLE_TIMEOUT_MS } = settings;
+  return { host, port, proxies, idleMs, timers, clock };
 }
 
 export function wireServices(foundation: Foundation, parts: RouteParts): Services {

@@ -7,6 +7,8 @@ export interface ListenOptions {
   host: string;
   port: number;
   proxies: Proxies;
+  /** How long a connection stays open between two requests. */
+  idleMs: number;
   timers: Timers;
   /** Monotonic ms. */
   clock(): number;

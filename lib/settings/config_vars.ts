@@ -156,6 +156,7 @@ export const VARIABLES = z.strictObject({
   PM_CONSOLE_HOST: host.optional(),
   PM_PLATFORM_DOMAIN: host.optional(),
   PM_TRUSTED_PROXIES: proxies.optional(),
+  PM_IDLE_TIMEOUT_SECONDS: whole(1, 86_400).optional(),
   PM_ALLOWED_TARGETS: targets.optional(),
   PM_ALLOWED_NETWORKS: networks.optional(),
   PM_HTTP_TRANSPORT: oneOf("undici", "fetch").optional(),

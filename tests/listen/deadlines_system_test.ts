@@ -30,7 +30,8 @@ Deno.test("connections: a head that is not sent to its end is answered 408, also
 
 Deno.test("connections: a body that drips is ended, and a connection without a request is not kept for ever", async () => {
   await using served = await serve(async (request) => new Response(await request.text()), {
-    limits: { ...PATIENT, headMs: DEADLINE_MS, requestMs: DEADLINE_MS, idleMs: 300 },
+    limits: { ...PATIENT, headMs: DEADLINE_MS, requestMs: DEADLINE_MS },
+    idleMs: 300,
     failed: () => {}, // the body breaks off
   });
   const slow = await served.connect(`POST / HTTP/1.1\r\n${HEAD}Content-Length: 100\r\n\r\nx`);

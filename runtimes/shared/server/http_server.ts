@@ -75,7 +75,7 @@ export class HttpServer {
     const deadlines = {
       headersTimeout: limits.headMs,
       requestTimeout: limits.requestMs,
-      keepAliveTimeout: limits.idleMs,
+      keepAliveTimeout: o.idleMs,
       connectionsCheckingInterval: limits.lookEveryMs,
     };
     this.#server = createServer(deadlines, (req, res) => void this.#request(req, res, false));
