@@ -5,7 +5,7 @@ import { makeRelayedEvents } from "../actors/ingest/relayed_events.ts";
 import { Relay } from "../actors/outbox/relay/relay.ts";
 import type { System } from "../actors/system.ts";
 import { keyModeOf, parseKey } from "../lib/api_key_text.ts";
-import { BODY_DEADLINE_MS, IDLE_TIMEOUT_MS, SHARED_ANSWER_MS } from "../lib/limits.ts";
+import { BODY_DEADLINE_MS, SHARED_ANSWER_MS } from "../lib/limits.ts";
 import type { ListenOptions } from "../lib/listen/listen.ts";
 import { addressOf } from "../lib/postgres/address.ts";
 import { RELEASE } from "../lib/release.ts";
@@ -38,7 +38,7 @@ export function listenSettings(
   { timers, clock }: Host,
   settings: Settings,
 ): Omit<ListenOptions, keyof Handlers> {
-  const { host, port, trustedProxies: proxies, idleTimeoutMs: idleMs = IDLE_TIMEOUT_MS } = settings;
+  const { host, port, trustedProxies: proxies, idleTimeoutMs: idleMs } = settings;
   return { host, port, proxies, idleMs, timers, clock };
 }
 

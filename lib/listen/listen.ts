@@ -7,8 +7,8 @@ export interface ListenOptions {
   host: string;
   port: number;
   proxies: Proxies;
-  /** How long a connection stays open between two requests. */
-  idleMs: number;
+  /** How long a connection stays open between two requests. Default: `IDLE_TIMEOUT_MS`. */
+  idleMs?: number | undefined;
   timers: Timers;
   /** Monotonic ms. */
   clock(): number;

@@ -3,7 +3,7 @@
  * start stops. It lists every fault, with the variable's name and what it must look like.
  */
 import { OperatorError } from "../errors.ts";
-import { IDLE_TIMEOUT_MS, SECOND_MS, SUCCESSES_LOGGED } from "../limits.ts";
+import { SECOND_MS, SUCCESSES_LOGGED } from "../limits.ts";
 import type { Proxies } from "../listen/client.ts";
 import type { Network } from "../private_networks.ts";
 import { nearest } from "../nearest.ts";
@@ -46,8 +46,8 @@ export interface Settings {
   readonly platformDomain: string | null;
   /** Whose `X-Forwarded-For` and `X-Forwarded-Proto` count. */
   readonly trustedProxies: Proxies;
-  /** `PM_IDLE_TIMEOUT_SECONDS`. Absent in settings that a caller of an earlier release built: the default holds. */
-  readonly idleTimeoutMs?: number;
+  /** `PM_IDLE_TIMEOUT_SECONDS`. Absent: the HTTP server's default. */
+  readonly idleTimeoutMs?: number | undefined;
   /** Exact `host:port`, lower case, that may be dialled whatever the guard says. Empty in production. */
   readonly allowedTargets: ReadonlySet<string>;
   /** So may every port of this machine. `deno task dev` alone sets it. */
@@ -126,7 +126,7 @@ function settingsOf(v: Variables, set: Record<string, string>, hosting: Hosting)
     consoleHost: v.PM_CONSOLE_HOST ?? null,
     platformDomain: v.PM_PLATFORM_DOMAIN ?? null,
     trustedProxies: v.PM_TRUSTED_PROXIES ?? [],
-    idleTimeoutMs: (v.PM_IDLE_TIMEOUT_SECONDS ?? IDLE_TIMEOUT_MS / SECOND_MS) * SECOND_MS,
+    idleTimeoutMs: v.PM_IDLE_TIMEOUT_SECONDS && v.PM_IDLE_TIMEOUT_SECONDS * SECOND_MS,
     allowedTargets: v.PM_ALLOWED_TARGETS ?? new Set<string>(),
     allowedNetworks: v.PM_ALLOWED_NETWORKS ?? [],
     httpTransport: v.PM_HTTP_TRANSPORT ?? "undici",

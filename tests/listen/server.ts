@@ -26,7 +26,6 @@ export async function serve(
     host: "127.0.0.1",
     port: 0,
     proxies: [],
-    idleMs: 600_000,
     timers: realTimers,
     clock: realClock,
     answer,

@@ -27,6 +27,8 @@ export const ON_NEWEST_NODE: readonly string[] = [
   // Faults
 
   // Start and stop
+  "tests/process/start/idle_timeout_system_test.ts",
+  "tests/process/start/store_away_system_test.ts",
 
   // Commands
 

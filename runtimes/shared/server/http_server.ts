@@ -11,7 +11,7 @@
 import { closeSync, openSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
-import { CONNECTION_LIMITS, MAX_PIPELINED } from "../../../lib/limits.ts";
+import { CONNECTION_LIMITS, IDLE_TIMEOUT_MS, MAX_PIPELINED } from "../../../lib/limits.ts";
 import type { Listening, ListenOptions } from "../../../lib/listen/listen.ts";
 import { Entrance } from "../../../lib/runtime/fair/entrance.ts";
 import type { TimerId } from "../../../lib/runtime/ports.ts";
@@ -75,7 +75,7 @@ export class HttpServer {
     const deadlines = {
       headersTimeout: limits.headMs,
       requestTimeout: limits.requestMs,
-      keepAliveTimeout: o.idleMs,
+      keepAliveTimeout: o.idleMs ?? IDLE_TIMEOUT_MS,
       connectionsCheckingInterval: limits.lookEveryMs,
     };
     this.#server = createServer(deadlines, (req, res) => void this.#request(req, res, false));
