@@ -4,6 +4,7 @@
  */
 import { join } from "node:path";
 import { bundle, ROOT } from "./build/bundle.ts";
+import { unlinkTemporaryClone } from "./build/global_git_install.ts";
 import { noticesOf } from "./build/notices.ts";
 
 const FOLDER = join(ROOT, "dist", "bundle");
@@ -18,3 +19,4 @@ const bundles = await Promise.all(
 );
 const notices = await noticesOf(bundles.flatMap(({ packages }) => packages));
 await Deno.writeTextFile(join(FOLDER, "THIRD_PARTY_NOTICES.txt"), notices);
+await unlinkTemporaryClone(ROOT, Deno.env.toObject());
