@@ -4,6 +4,7 @@
  * A file's tier is in its name: `x_test.ts`, `x_system_test.ts` or `x_long_test.ts`. `coverage` is the fast tier
  * with a report. `test/plan.ts` decides which commands run; this file runs them. `test_node.ts` runs tests against Node.
  */
+import { pathWithTools } from "./test/cache.ts";
 import { isMode, plan } from "./test/plan.ts";
 import { ROOT, testFiles } from "./test/project_files.ts";
 
@@ -23,6 +24,7 @@ async function main([mode = "", ...args]: string[]): Promise<number> {
   }
   const env = {
     DENO_JOBS: Deno.env.get("DENO_JOBS") ?? String(planned.workers),
+    PATH: pathWithTools(),
     DENO_NO_UPDATE_CHECK: "1", // or each Deno that a test starts would look up its download server
   };
   let failed = false;

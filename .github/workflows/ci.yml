@@ -32,6 +32,9 @@ jobs:
           fetch-depth: 0 # the upgrade tests check out earlier releases
           persist-credentials: false
       - run: git config --global --add safe.directory '*'
+      - uses: mamba-org/setup-micromamba@v2 # .ci/install takes Node 24 and 26, helm and docker-compose from conda-forge
+        with:
+          init-shell: none
       - run: bash .ci/run
       - if: inputs.long
         run: npx -y deno@2.9.6 task test:long

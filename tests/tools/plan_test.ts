@@ -60,6 +60,25 @@ Deno.test("test runner: only the system tier has more workers than cores", () =>
   assert.deepEqual((["fast", "system", "long"] as const).map((tier) => planned(tier).workers), [2, 4, 2]);
 });
 
+Deno.test("test runner: the two parts of a tier hold each file once, and the waiting one has fewer workers", () => {
+  const waiting = "tests/process/hanging/stop_system_test.ts";
+  const partOf = (...args: string[]) => {
+    const result = plan("system", args, { ...PROJECT, files: [...PROJECT.files, waiting] });
+    return result.kind === "run" ? [result.workers, ...result.commands[0]!.slice(4)] : result.reason;
+  };
+  assert.deepEqual(partOf("--part=waiting"), [1, waiting]);
+  assert.deepEqual(partOf("--part=busy"), [4, ...SYSTEM]);
+  assert.equal(partOf("--part=waiting", "tests/a"), "Cannot run --part=waiting: it has none of these tests.");
+});
+
+Deno.test("test runner: a file for Node is in no tier of Deno, even when it is named", () => {
+  const file = "tests/n/store_node_test.ts";
+  for (const path of [file, "tests/n"]) {
+    const result = plan("fast", [path], { ...PROJECT, files: [file] });
+    assert.match(result.kind === "refused" ? result.reason : "", /Run `deno task test:node tests\/n/);
+  }
+});
+
 Deno.test("test runner: the whole long tier also runs 2,000 seeds, mutation and the invariants' breaks", () => {
   assert.deepEqual(planned("long").after.map((args) => args.join(" ")), [
     "task sim --seeds 2000",

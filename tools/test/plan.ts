@@ -31,6 +31,16 @@ const MAX_SYSTEM_WORKERS = 8;
 /** Files that start first, so that no long one runs alone at the end. A hint: it never decides what runs. */
 const SLOW = /browser|simulation|failover|hanging|store_away|examples_system|relay_system/;
 
+/**
+ * System tests that spend most of their time waiting for a real deadline. `--part=waiting` runs these and
+ * `--part=busy` all others, so CI can run both at once without leaving a core idle or overloading it.
+ */
+const WAITING = /hanging\/|store_away|deadlines_system|clocks_system|disk_full/;
+const PARTS: Record<string, (file: string) => boolean> = {
+  "--part=waiting": (file) => WAITING.test(file),
+  "--part=busy": (file) => !WAITING.test(file),
+};
+
 /** Flags of `deno test` whose value may be the next argument. */
 const TAKES_VALUE =
   /^(-c|--(cert|conditions|config|coverage-threshold|ext|filter|import-map|junit-path|location|preload|related|repeats|reporter|require|retry|seed|shard))$/;
@@ -64,7 +74,8 @@ export function filesAt(
  */
 export function plan(mode: Mode, args: readonly string[], { root, files, cores }: Project): Plan {
   const tier = mode === "coverage" ? "fast" : mode;
-  const { paths, flags } = split(args), chosen = new Set<string>();
+  const part = args.find((arg) => Object.hasOwn(PARTS, arg));
+  const { paths, flags } = split(args.filter((arg) => arg !== part)), chosen = new Set<string>();
   for (const typed of paths.length > 0 ? paths : ["."]) {
     const { path, below } = filesAt(typed, root, files);
     const wanted = below.filter((file) =>
@@ -73,7 +84,11 @@ export function plan(mode: Mode, args: readonly string[], { root, files, cores }
     if (wanted.length === 0) return { kind: "refused", reason: whyNone(typed, below) };
     for (const file of wanted) chosen.add(file);
   }
-  const ordered = [...chosen].sort().sort((a, b) => Number(SLOW.test(b)) - Number(SLOW.test(a)));
+  const inPart = [...chosen].filter(PARTS[part ?? ""] ?? (() => true));
+  if (inPart.length === 0) {
+    return { kind: "refused", reason: `Cannot run ${part}: it has none of these tests.` };
+  }
+  const ordered = inPart.sort().sort((a, b) => Number(SLOW.test(b)) - Number(SLOW.test(a)));
   const own = mode === "coverage" ? COLLECT_COVERAGE : [];
   const commands = [["test", "--parallel", "--allow-all", ...noCheck(flags), ...own, ...ordered, ...flags]];
   if (mode === "long" && args.length === 0) commands.push(...BEFORE_A_RELEASE);
@@ -81,7 +96,8 @@ export function plan(mode: Mode, args: readonly string[], { root, files, cores }
     const report = ["coverage", "coverage", `--exclude=${notSource(root)}`];
     commands.push([...report, "--html"], report);
   }
-  return { kind: "run", commands, workers: workersOf(tier, cores) };
+  const workers = part === "--part=waiting" ? Math.ceil(cores / 2) : workersOf(tier, cores);
+  return { kind: "run", commands, workers };
 }
 
 function split(args: readonly string[]): { paths: string[]; flags: string[] } {
