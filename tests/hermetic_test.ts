@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 const ROOT = fileURLToPath(new URL("../", import.meta.url));
 const SOURCES = ["tests", "sim", "bench"].flatMap((folder) =>
   readdirSync(ROOT + folder, { recursive: true, encoding: "utf8" })
-    .filter((name) => /\.(tsx?|m?js|py)$/.test(name) && !/node_modules|artifacts/.test(name))
+    .filter((name) => /\.(tsx?|[cm]?js|py)$/.test(name) && !/node_modules|artifacts/.test(name))
     .map((name) => ({ path: `${folder}/${name}`, text: readFileSync(`${ROOT}${folder}/${name}`, "utf8") }))
 );
 

@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 import { bundle } from "../build/bundle.ts";
@@ -34,7 +34,7 @@ const MAX_FILE_MS = 10 * 60 * 1_000;
  */
 export async function bundleTests(files: readonly string[], folder: string): Promise<string> {
   const loaders = files.map((file) =>
-    `${JSON.stringify(file)}: () => import(${JSON.stringify(pathToFileURL(join(ROOT, file)))}),`
+    `${JSON.stringify(file)}: () => import(${JSON.stringify(pathToFileURL(resolve(ROOT, file)))}),`
   );
   const entry = join(folder, "launcher.ts");
   await writeFile(
