@@ -17,7 +17,7 @@ export class Visitor {
   /** The token of the forms of the page seen last. */
   csrf = "";
 
-  constructor(readonly api: Api, readonly origin = ORIGIN) {}
+  constructor(readonly api: Pick<Api, "fetch">, readonly origin = ORIGIN) {}
 
   async get(path: string, headers: Record<string, string> = {}): Promise<Got> {
     return await this.send("GET", path, headers);

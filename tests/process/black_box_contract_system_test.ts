@@ -4,17 +4,27 @@
  */
 import assert from "node:assert/strict";
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "./support/api.ts";
-import { type Env, FIRST_KEY, makePlace, platformKey, run, startService } from "./support/process.ts";
+import {
+  type Env,
+  FIRST_KEY,
+  makePlace,
+  platformKey,
+  run,
+  startService,
+  TEST_RUNTIME,
+} from "./support/process.ts";
 import { makeRemotePlace } from "./support/remote_place.ts";
 import { eventually } from "../support/within.ts";
 import { startReceiver } from "./support/receiver.ts";
 
 type MakePlace = (more?: Env) => Promise<AsyncDisposable & { env: Env }>;
 
-/** A test on each kind of store. */
+/** A test on each kind of store. Only Deno opens a KV URL. */
 function test(name: string, body: (makePlace: MakePlace) => Promise<void>): void {
   Deno.test(`${name} (a file)`, () => body(makePlace));
-  Deno.test(`${name} (a KV URL)`, () => body(async (more) => makeRemotePlace(more)));
+  if (TEST_RUNTIME === "deno") {
+    Deno.test(`${name} (a KV URL)`, () => body(async (more) => makeRemotePlace(more)));
+  }
 }
 
 test("black_box: a key made before the first start opens it, one made beside it opens it at once", async (makePlace) => {

@@ -31,7 +31,11 @@ export const ON_NEWEST_NODE: readonly string[] = [
   "tests/process/start/store_away_system_test.ts",
 
   // Commands
+  "tests/process/dev_system_test.ts",
 
   // The whole service
   "tests/process/black_box_contract_system_test.ts",
+  "tests/process/console_system_test.ts",
+  "tests/process/hostile_mail_system_test.ts",
+  "tests/process/outbox_system_test.ts",
 ];
