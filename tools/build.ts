@@ -2,6 +2,7 @@
  * `deno task build`: what the package ships, in `dist/bundle/`. `npm pack` and an install from git run it.
  * It writes nothing to standard output, which belongs to npm then.
  */
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { bundle, ROOT } from "./build/bundle.ts";
 import { unlinkTemporaryClone } from "./build/global_git_install.ts";
@@ -11,9 +12,7 @@ const FOLDER = join(ROOT, "dist", "bundle");
 /** Each has its entry in `runtimes/NAME/main.ts`. `bin/pylota-webhooks.cjs` chooses. */
 const PROGRAMS = ["node", "deno", "launcher"];
 
-await Deno.remove(FOLDER, { recursive: true }).catch((error) => {
-  if (!(error instanceof Deno.errors.NotFound)) throw error;
-});
+await rm(FOLDER, { recursive: true, force: true });
 const bundles = await Promise.all(
   PROGRAMS.map((name) => bundle(`runtimes/${name}/main.ts`, join(FOLDER, name))),
 );

@@ -3,6 +3,7 @@
  */
 import changelog from "../../CHANGELOG.md" with { type: "text" };
 import home from "../../docs/README.md" with { type: "text" };
+import command from "../../docs/command.md" with { type: "text" };
 import deploy from "../../docs/deploy.md" with { type: "text" };
 import endpoints from "../../docs/endpoints.md" with { type: "text" };
 import guarantees from "../../docs/guarantees.md" with { type: "text" };
@@ -51,7 +52,7 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
   },
   {
     heading: "Run",
-    guides: { deploy, operate: withMetrics(operate, METRICS), secure, scale, upgrade, changelog },
+    guides: { command, deploy, operate: withMetrics(operate, METRICS), secure, scale, upgrade, changelog },
   },
   { heading: "Mail", mail: true, guides: { mail } },
 ];

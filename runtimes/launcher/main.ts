@@ -6,9 +6,9 @@ import { spawn } from "node:child_process";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { addVariables, readEnvFiles, takeEnvFiles } from "../../cli/env_file.ts";
-import config from "../../deno.json" with { type: "json" };
 import { OperatorError } from "../../lib/errors.ts";
 import { type Launch, LAUNCH_VARIABLE, programOf } from "../shared/launch.ts";
+import { denoFlags } from "./deno_flags.ts";
 import { findDeno } from "./find_deno.ts";
 
 const BUNDLE = fileURLToPath(new URL("../deno/main.js", import.meta.url));
@@ -19,16 +19,6 @@ const DEFAULTS = {
   DENO_NO_PACKAGE_JSON: "1",
   OTEL_EXPORTER_OTLP_TIMEOUT: "1000", // as in ops/defaults.env
 };
-
-/** No configuration file is read: the one in the working directory is the user's. */
-function denoFlags(): string[] {
-  const { env, ...others } = config.permissions.service;
-  const permissions = Object.entries({ ...others, env: [...env, LAUNCH_VARIABLE] }).map(([name, list]) =>
-    Array.isArray(list) ? `--allow-${name}=${list.join(",")}` : `--allow-${name}`
-  );
-  const unstable = config.unstable.map((feature) => `--unstable-${feature}`);
-  return ["--quiet", "--no-config", "--no-prompt", "--no-remote", "--no-npm", ...unstable, ...permissions];
-}
 
 function start(): void {
   // The files are read here, so that Deno starts with the variables that it reads itself.

@@ -12,7 +12,7 @@ import { commandsOf, NPX } from "./support/readme.ts";
 import { type Running, startClone } from "./support/terminal.ts";
 
 Deno.test("docs: the README and each quick start lead from a clone to a verified webhook", async (t) => {
-  const [dev] = await commandsOf("The first webhook");
+  const [dev] = await commandsOf("From the clone");
   assert.match(dev!, /^npx -y deno@\S+ task dev$/);
   await using place = await makePlace();
   await using service = await startClone(place, dev!);

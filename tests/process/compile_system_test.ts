@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import config from "../../deno.json" with { type: "json" };
 import { expecting, makeApi, makeEndpoint, makeTenant } from "./support/api.ts";
-import { makePlace, platformKey, Process, statusOf } from "./support/process.ts";
+import { makePlace, Process, statusOf } from "./support/process.ts";
 import { eventually, runProgram } from "../support/within.ts";
 import { startReceiver } from "./support/receiver.ts";
 
@@ -28,7 +28,10 @@ Deno.test("compile: the binary starts, answers /ready and the documentation, rea
   const args = words.slice(1).map((word) => word === "dist/pylota-webhooks" ? binary : word);
   const { code, stderr: said } = await runProgram(Deno.execPath(), args, { cwd: ROOT });
   assert.equal(code, 0, said);
-  const key = await platformKey(place.env);
+  const created = await runProgram(binary, ["keys", "create", "--level", "platform", "--json"], {
+    env: place.env,
+  });
+  const key = JSON.parse(created.stdout).secret;
   const command = new Deno.Command(binary, {
     cwd: place.folder,
     clearEnv: true,

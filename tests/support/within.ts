@@ -91,6 +91,8 @@ export interface ProgramOptions {
   uid?: number;
   gid?: number;
   stdin?: string;
+  /** For a program that may take longer than `PATIENCE_MS`. */
+  patienceMs?: number;
 }
 
 /** Whether `runProgram` threw because the program is not installed. */
@@ -102,7 +104,7 @@ export async function runProgram(
   args: string[],
   options: ProgramOptions = {},
 ): Promise<Ran> {
-  const { stdin, clearEnv, env, ...more } = options;
+  const { stdin, clearEnv, env, patienceMs, ...more } = options;
   const child = spawn(program, args, {
     ...more,
     env: { ...(clearEnv ? {} : process.env), ...env },
@@ -112,6 +114,6 @@ export async function runProgram(
   child.stdin?.on("error", () => {}).end(stdin); // it may exit without reading its input
   const what = `${program} ${args.join(" ").slice(0, 100)} ends`;
   const all = Promise.all([once(child, "close"), text(child.stdout!), text(child.stderr!)]);
-  const [[code, signal], stdout, stderr] = await ended(what, child, all);
+  const [[code, signal], stdout, stderr] = await ended(what, child, all, patienceMs);
   return { code: code ?? 128 + constants.signals[signal as keyof typeof constants.signals], stdout, stderr };
 }

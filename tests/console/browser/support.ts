@@ -34,6 +34,7 @@ function findChromium(): string | null {
 }
 
 const CHROMIUM = findChromium();
+export const HAS_CHROMIUM = CHROMIUM !== null;
 
 /** Starts a Chromium that resolves no name but localhost. @throws Error if there is none */
 export const launch = (): Promise<Browser> =>

@@ -1,9 +1,9 @@
 /** Follows a guide as a person does: terminals, and a service that runs in one of them. */
 import assert from "node:assert/strict";
 import { type Place, Process } from "../../process/support/process.ts";
+import { cloneInto } from "../../support/clone.ts";
 import { freePort } from "../../support/free_port.ts";
 import { eventually, type Ran } from "../../support/within.ts";
-import { program, ROOT } from "./blocks.ts";
 
 /** A deadline for a start that first downloads Deno and every dependency. */
 const COLD_START_MS = 300_000;
@@ -59,15 +59,8 @@ export interface Running extends AsyncDisposable {
  * What the line fetches goes to a cache of its own.
  */
 export async function startClone({ folder }: Place, line: string): Promise<Running> {
-  const cloned = await program("git", ["clone", "--quiet", "--depth", "1", `file://${ROOT}`, "clone"], {
-    cwd: folder,
-  });
-  assert.equal(cloned!.code, 0, cloned!.text);
-  const cwd = `${folder}/clone`, changes = (await program("git", ["diff", "--binary", "HEAD"]))!.stdout;
-  if (changes !== "") {
-    const { code, text } = (await program("git", ["apply", "-"], { cwd, stdin: changes }))!;
-    assert.equal(code, 0, text);
-  }
+  const cwd = `${folder}/clone`;
+  await cloneInto(cwd);
   const port = String(freePort());
   const env = { PM_PORT: port, PM_LOG: "warn", DENO_DIR: `${folder}/deno` };
   const greetingOf = ({ output }: Process) =>

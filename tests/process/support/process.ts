@@ -131,6 +131,13 @@ export async function startService(env: Env, launch: Launch = {}): Promise<Proce
   return process;
 }
 
+/** The port that a service logs when it has started. */
+export async function portOf(service: Process): Promise<string> {
+  const started = /"event":"started".*"port":(\d+).*\n/;
+  await service.says(started);
+  return started.exec(service.output)![1]!;
+}
+
 /** The status of a GET, or null when nobody answers. */
 export async function statusOf(url: string): Promise<number | null> {
   try {
