@@ -1,15 +1,24 @@
 /**
  * The conformance suite of the store port: every store answers as Deno KV in memory does. Those behind a URL are
  * reached over the real protocol. A new driver is added in `kv_conformance_test.ts`, or in
- * `kv_conformance_system_test.ts` if it needs more than Deno.
+ * `kv_conformance_system_test.ts` if it needs more than Deno. Node's are in `node/conformance_node_test.ts`.
  */
 import assert from "node:assert/strict";
-import { openStore } from "../../runtimes/deno/store/storage.ts";
+import { after as afterAll, test } from "node:test";
+import { inFolder } from "../support/folder.ts";
 import { within } from "../support/within.ts";
-import type { Atomic, Kv } from "../../lib/store/kv.ts";
 import type { OpenedStore } from "../../lib/store/open_store.ts";
-import { startKvConnect } from "../support/kv_connect/server.ts";
-import { apply, op, outcome, ranks } from "./kv_operations.ts";
+import { askDenoKv, stopOracle } from "./conformance/oracle.ts";
+import {
+  checks,
+  EMBEDDED_REFUSALS,
+  LOCAL_REFUSALS,
+  mutations,
+  outcomesOf,
+  QUEUE_REFUSALS,
+  REFUSALS,
+} from "./conformance/refusals.ts";
+import { apply, op, ranks } from "./kv_operations.ts";
 import { fc } from "../support/runs.ts";
 
 /** A store under test. All that may differ between stores is a field. */
@@ -22,34 +31,31 @@ export interface Subject {
   queue: boolean;
   /** Its driver keeps rows of its own in the store, and answers a list of no rows without asking. */
   remote?: true;
+  /** It is Deno KV, or keeps its file format. */
+  embedded?: true;
   /** Why it cannot run here. */
   ignore?: string | null;
   /** An empty store. `file` is free; it and what `after` is given go after the test. */
   open(file: string, after: AsyncDisposableStack): Promise<Pick<OpenedStore, "kv">>;
 }
 
-export const overUrl = (engine: "memory" | "official"): Subject["open"] => (_, after) =>
-  openStore(after.use(startKvConnect({ engine })).url);
+afterAll(stopOracle);
 
 type Case = (open: () => ReturnType<Subject["open"]>, subject: Subject) => Promise<void>;
 const CASES = new Map<string, Case>();
-const each = (what: string, test: Case) => CASES.set(what, test);
+const each = (what: string, run: Case) => CASES.set(what, run);
 
 /** Registers every test of the suite for a store. */
 export function testConformance(subject: Subject): void {
   const why = subject.ignore ?? null;
-  for (const [what, test] of CASES) {
-    Deno.test(
-      `store: ${subject.name} ${what}${why === null ? "" : ` (${why})`}`,
-      { ignore: why !== null },
-      async () => {
+  for (const [what, run] of CASES) {
+    const name = `store: ${subject.name} ${what}${why === null ? "" : ` (${why})`}`;
+    test(name, { skip: why !== null }, () =>
+      inFolder(async (folder) => {
         await using after = new AsyncDisposableStack();
-        const folder = await Deno.makeTempDir();
-        after.defer(() => Deno.remove(folder, { recursive: true }));
         let opened = 0;
-        await test(() => subject.open(`${folder}/${opened++}.db`, after), subject);
-      },
-    );
+        await run(() => subject.open(`${folder}/${opened++}.db`, after), subject);
+      }));
   }
 }
 
@@ -57,13 +63,13 @@ each("answers as Deno KV does, operation by operation", async (open, { runs, rem
   const under = remote ? ["rows of the test"] : [];
   await fc.assert(
     fc.asyncProperty(fc.array(op, { minLength: 5, maxLength: 30 }), async (ops) => {
-      using real = await Deno.openKv(":memory:");
-      const { kv } = await open(), rank = ranks(), realRank = ranks();
+      const expected = await askDenoKv("operations", ops, under);
+      const { kv } = await open(), rank = ranks();
       try {
-        for (const one of ops) {
+        for (const [i, one] of ops.entries()) {
           assert.deepEqual(
             await apply(kv, rank, one, under),
-            await apply(real, realRank, one, under),
+            expected[i],
             JSON.stringify(one, (_, v) => typeof v === "bigint" ? `${v}n` : v),
           );
         }
@@ -100,54 +106,15 @@ each("lists nothing from a key whose text goes on with NUL after the prefix's", 
   kv.close();
 });
 
-const many = (n: number, add: (atomic: Atomic, i: number) => void) => (kv: Kv) => {
-  const atomic = kv.atomic();
-  for (let i = 0; i < n; i++) add(atomic, i);
-  return atomic.commit().then(({ ok }) => ok);
-};
-const checks = (n: number) => many(n, (atomic, i) => atomic.check({ key: ["c", i], versionstamp: null }));
-const mutations = (n: number) => many(n, (atomic, i) => atomic.set(["m", i], 1));
-const row = (value: unknown) => (kv: Kv) => kv.atomic().set(["a"], value).commit().then(({ ok }) => ok);
-
-const REFUSALS: [string, (kv: Kv) => unknown][] = [
-  ["65,536 B", row(new Uint8Array(65_536))],
-  ["65,537 B", row(new Uint8Array(65_537))],
-  ["text of 65,530", row("x".repeat(65_530))],
-  ["text of 65,531", row("x".repeat(65_531))],
-  ["a function", row(() => 1)],
-  ["an empty key", (kv) => kv.atomic().set([], 1).commit().then(({ ok }) => ok)],
-  ["a read of an empty key", (kv) => kv.get([]).then(({ value }) => value)],
-  ["a key of 2,048 B", (kv) => kv.atomic().set(["x".repeat(2_046)], 1).commit().then(({ ok }) => ok)],
-  ["a key of 2,049 B", (kv) => kv.atomic().set(["x".repeat(2_047)], 1).commit().then(({ ok }) => ok)],
-  ["a read of a key of 2,050 B", (kv) => kv.get(["x".repeat(2_048)]).then(({ value }) => value)],
-  ["1,001 mutations", mutations(1_001)],
-  ["101 checks", checks(101)],
-  ["a check of nonsense", (kv) => kv.atomic().check({ key: ["c"], versionstamp: "z" }).commit()],
-  ["780,000 B", many(12, (atomic, i) => atomic.set(["m", i], new Uint8Array(65_000)))],
-  ["845,000 B", many(13, (atomic, i) => atomic.set(["m", i], new Uint8Array(65_000)))],
-  ["keys of 81,400 B", many(41, (atomic, i) => atomic.set(["x".repeat(1_980) + i], 1))],
-  ["keys of 83,400 B", many(42, (atomic, i) => atomic.set(["x".repeat(1_980) + i], 1))],
-  ["11 keys", (kv) => kv.getMany(Array.from({ length: 11 }, (_, i) => ["m", i]))],
-  ["an expiry before now", (kv) => kv.atomic().set(["e"], 1, { expireIn: -1 }).commit()],
-  ["an end before its start", (kv) => kv.list({ start: ["b"], end: ["a"] }).next()],
-  ["no writes", (kv) => kv.atomic().commit().then(({ ok }) => ok)],
-];
-const LOCAL_REFUSALS: typeof REFUSALS = [
-  ["a limit of 0", (kv) => kv.list({ prefix: ["a"] }, { limit: 0 }).next()],
-];
-const QUEUE_REFUSALS: typeof REFUSALS = [
-  ["a delay before now", (kv) => kv.atomic().enqueue(1, { delay: -1 }).commit()],
-  ["a delay over 30 days", (kv) => kv.atomic().enqueue(1, { delay: 30 * 86_400_000 + 1 }).commit()],
-  ["a message of 70,000 B", (kv) => kv.atomic().enqueue("x".repeat(70_000)).commit()],
-];
-
-each("refuses what Deno KV refuses, in its words", async (open, { queue, remote }) => {
-  using real = await Deno.openKv(":memory:");
+each("refuses what Deno KV refuses, in its words", async (open, { queue, remote, embedded }) => {
   const { kv } = await open();
-  const refusals = [...REFUSALS, ...queue ? QUEUE_REFUSALS : [], ...remote ? [] : LOCAL_REFUSALS];
-  for (const [what, run] of refusals) {
-    assert.deepEqual(await outcome(() => run(kv)), await outcome(() => run(real)), what);
-  }
+  const names = [
+    ...REFUSALS,
+    ...queue ? QUEUE_REFUSALS : [],
+    ...remote ? [] : LOCAL_REFUSALS,
+    ...embedded ? EMBEDDED_REFUSALS : [],
+  ].map(([name]) => name);
+  assert.deepEqual(await outcomesOf(kv, names), await askDenoKv("refusals", names));
   kv.close();
   await assert.rejects(kv.get(["a"]), { name: "BadResource" });
 });

@@ -4,7 +4,8 @@ import { postgresPorts } from "../../runtimes/deno/sockets.ts";
 import { openStore } from "../../runtimes/deno/store/storage.ts";
 import { whyNotOfficial } from "../support/kv_connect/official_engine.ts";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
-import { overUrl, type Subject, testConformance } from "./kv_conformance.ts";
+import { overUrl } from "./conformance/over_url.ts";
+import { type Subject, testConformance } from "./kv_conformance.ts";
 
 let server: PgServer | undefined;
 Deno.test.beforeAll(async () => {

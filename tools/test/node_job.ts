@@ -51,7 +51,13 @@ export async function runJob(job: NodeJob, options: JobOptions): Promise<JobResu
   const [program, ...args] = commandOf(job, options);
   const child = spawn(program, args, {
     cwd: ROOT,
-    env: { ...process.env, TEST_RUNTIME: "node", TEST_NODE: job.node.path, DENO_NO_UPDATE_CHECK: "1" },
+    env: {
+      ...process.env,
+      TEST_RUNTIME: "node",
+      TEST_NODE: job.node.path,
+      TEST_DENO: Deno.execPath(),
+      DENO_NO_UPDATE_CHECK: "1",
+    },
     stdio: ["ignore", "pipe", "pipe"],
     timeout: MAX_FILE_MS,
     killSignal: "SIGKILL",

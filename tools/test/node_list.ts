@@ -12,7 +12,7 @@ export const IN_PROCESS: readonly string[] = [
   // HTTP server
 
   // Stores
-
+  "tests/store/conformance/v8_values_test.ts",
   // PostgreSQL client
 ];
 
@@ -25,6 +25,8 @@ export const ON_EVERY_NODE: readonly string[] = [
 /** The same, on the newest Node version alone. */
 export const ON_NEWEST_NODE: readonly string[] = [
   // Faults
+  "tests/process/disk/",
+  "tests/process/failover/kill_system_test.ts",
 
   // Start and stop
   "tests/process/start/idle_timeout_system_test.ts",

@@ -28,6 +28,7 @@ export function refuse(
   }
   let all = 0, keys = 0;
   for (const { encoded } of checks) {
+    if (encoded === "") throw new TypeError("key cannot be empty");
     refuseKey(encoded, "read");
     all += encoded.length;
   }
@@ -66,6 +67,7 @@ export function refuseExpiry(expireIn: number | undefined): void {
 }
 
 export function refuseDelay(delay: number): void {
-  if (!(delay >= 0)) throw new TypeError(`Delay must be >= 0: received ${delay}`);
+  if (Number.isNaN(delay)) throw new TypeError("Delay cannot be NaN");
+  if (delay < 0) throw new TypeError(`Delay must be >= 0: received ${delay}`);
   if (delay > MAX_DELAY_MS) throw new TypeError(`Delay cannot be greater than 30 days: received ${delay}`);
 }

@@ -8,6 +8,7 @@
  * Typed arrays inside a value have two forms. A Deno KV file has V8's own. A PostgreSQL row has the host objects
  * of `v8.serialize`, which Deno KV cannot read.
  */
+import { Buffer } from "node:buffer";
 import { DefaultDeserializer, DefaultSerializer, Serializer } from "node:v8";
 
 const PORTABLE_VERSION = 15, SAME_AS_PORTABLE = 16;
@@ -27,10 +28,27 @@ function serializeWith(serializer: Serializer, value: unknown): Uint8Array {
   return bytes;
 }
 
+/** Node's types lack this documented hook. */
+type HostObjectReader = { _readHostObject(this: DefaultDeserializer): ArrayBufferView };
+type ViewConstructor = new (buffer: ArrayBufferLike) => ArrayBufferView;
+const { _readHostObject: readView } = DefaultDeserializer.prototype as unknown as HostObjectReader;
+
+/**
+ * Node returns a host object as a view of the input, which may lie in a buffer pool. Written to a file, the view
+ * would take the whole pool with it.
+ */
+class CopyingDeserializer extends DefaultDeserializer {
+  _readHostObject(): ArrayBufferView {
+    const view = readView.call(this);
+    const copy = view.buffer.slice(view.byteOffset, view.byteOffset + view.byteLength);
+    return Buffer.isBuffer(view) ? Buffer.from(copy) : new (view.constructor as ViewConstructor)(copy);
+  }
+}
+
 /** Reads both forms. It may change the version in `bytes`; the value shares no memory with them. */
 export function deserializeValue(bytes: Uint8Array): unknown {
   if (bytes[1] === SAME_AS_PORTABLE) bytes[1] = PORTABLE_VERSION;
-  const deserializer = new DefaultDeserializer(bytes);
+  const deserializer = new CopyingDeserializer(bytes);
   deserializer.readHeader();
   return deserializer.readValue();
 }

@@ -3,6 +3,7 @@
  * commits and another reads, so a read waits for no fsync and still sees every commit that has resolved.
  */
 import { Buffer } from "node:buffer";
+import { resolve } from "node:path";
 import type { Random } from "../../../lib/runtime/ports.ts";
 import { boundsOf, decodeKey, encodeKey } from "../../../lib/store/drivers/key_bytes.ts";
 import { refuseKey, refuseKeys } from "../../../lib/store/drivers/refusals.ts";
@@ -26,10 +27,11 @@ import { decodeValue, versionstampOf } from "./values.ts";
 const DEFAULT_PAGE = 100, MAX_PAGE = 500;
 
 export class SqliteKv implements Kv {
+  static readonly #open = new Set<SqliteKv>();
   readonly #reads: ReadBatcher;
   readonly #closed = Promise.withResolvers<void>();
 
-  private constructor(readonly writer: StoreThread, readonly reader: StoreThread) {
+  private constructor(readonly path: string, readonly writer: StoreThread, readonly reader: StoreThread) {
     this.#reads = new ReadBatcher(reader);
   }
 
@@ -39,15 +41,26 @@ export class SqliteKv implements Kv {
     const writer = new StoreThread({ path, writerId, readOnly: false });
     // A database in memory has only one connection.
     const reader = path === IN_MEMORY ? writer : new StoreThread({ path, writerId, readOnly: true });
-    const kv = new SqliteKv(writer, reader);
+    const kv = new SqliteKv(path, writer, reader);
     try {
       await writer.call("open", null);
       await reader.call("open", null);
+      SqliteKv.#open.add(kv);
       return kv;
     } catch (error) {
       kv.close();
       throw error;
     }
+  }
+
+  /** The store that this process has open on a file, if any. */
+  static openOn(file: string): SqliteKv | undefined {
+    return [...SqliteKv.#open].find(({ path }) => path === resolve(file));
+  }
+
+  /** Bytes of the file's unused pages. */
+  freeBytes(): Promise<number> {
+    return this.reader.call("freeBytes", null);
   }
 
   async get<T>(key: KvKey): Promise<KvEntryMaybe<T>> {
@@ -66,13 +79,13 @@ export class SqliteKv implements Kv {
   async *list<T>(selector: KvListSelector, options: KvListOptions = {}): AsyncGenerator<KvEntry<T>> {
     const { reverse = false, batchSize = options.limit ?? DEFAULT_PAGE } = options;
     let left = options.limit ?? Infinity;
-    if (left <= 0) throw new Error(`Limit must be positive: received ${left}`);
-    if (batchSize <= 0) throw new Error("batchSize must be positive");
+    if (options.limit !== undefined) checkCount("Limit", left);
+    checkCount("batchSize", batchSize);
     let { start, end } = boundsOf(selector);
     refuseKey(start, "read");
     refuseKey(end, "read");
     while (left > 0) {
-      const limit = Math.ceil(Math.min(left, batchSize, MAX_PAGE));
+      const limit = Math.min(left, batchSize, MAX_PAGE);
       const rows = await this.#reads.read({ start, end, limit, reverse }) as StoredRow[];
       for (const row of rows) yield entryOf(decodeKey(bufferOf(row.key!)), row) as KvEntry<T>;
       if (rows.length < limit) return;
@@ -98,11 +111,17 @@ export class SqliteKv implements Kv {
 
   /** The reader goes first: only the last connection merges the log into the file, and only one that may write. */
   close(): void {
+    SqliteKv.#open.delete(this);
     this.#reads.close();
     this.reader.close();
     this.writer.close();
     this.#closed.resolve();
   }
+}
+
+function checkCount(name: string, count: number): void {
+  if (Number.isInteger(count) && count > 0) return;
+  throw new Error(`${name} must be a positive integer: received ${count}`);
 }
 
 function keyToRead(key: KvKey): string {

@@ -2,13 +2,7 @@
 import { MAX_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
 import { realNow } from "../../../lib/runtime/ports.ts";
 import { encodeKey } from "../../../lib/store/drivers/key_bytes.ts";
-import {
-  type Mutated,
-  refuse,
-  refuseDelay,
-  refuseExpiry,
-  refuseValue,
-} from "../../../lib/store/drivers/refusals.ts";
+import { type Mutated, refuse, refuseDelay, refuseValue } from "../../../lib/store/drivers/refusals.ts";
 import { serializeForKv } from "../../../lib/store/drivers/v8_values.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import type { Atomic, Check, CommitResult } from "../../../lib/store/kv.ts";
@@ -22,6 +16,18 @@ interface Mutation extends Mutated {
   value: StoredValue | null;
   /** From the commit until the row expires, or until the message is due. */
   afterMs: number | undefined;
+}
+
+/** Deno KV takes no later expiry than a `Date` can be, roughly. */
+const MAX_EXPIRE_IN_MS = 8e15;
+
+function checkExpiry(expireIn: number): void {
+  if (!Number.isInteger(expireIn) || expireIn < 0) {
+    throw new TypeError(`expireIn must be a non-negative integer: received ${expireIn}`);
+  }
+  if (expireIn > MAX_EXPIRE_IN_MS) {
+    throw new TypeError(`Invalid mutation: expireIn is too large: ${expireIn}`);
+  }
 }
 
 const frames = new FrameWriter();
@@ -38,7 +44,7 @@ export class Operation implements Atomic {
   }
 
   set(key: KvKey, value: unknown, options?: { expireIn?: number }): this {
-    refuseExpiry(options?.expireIn);
+    if (options?.expireIn !== undefined) checkExpiry(options.expireIn);
     return this.#add(encodeKey(key), encodeValue(value), options?.expireIn);
   }
 

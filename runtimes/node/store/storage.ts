@@ -1,5 +1,5 @@
 /** The stores that Node can open. A new kind of store is one line in this list. */
-import { resolve } from "node:path";
+import type { DiskRoom } from "../../../lib/runtime/ports.ts";
 import { postgresDriver } from "../../../lib/store/drivers/postgres.ts";
 import type { Storage } from "../../../lib/store/storage.ts";
 import { diskRoom } from "../../shared/disk.ts";
@@ -7,7 +7,7 @@ import { files } from "../../shared/files.ts";
 import { sockets } from "../sockets.ts";
 import { denoOnly } from "./deno_only.ts";
 import { file, memory } from "./drivers.ts";
-import { StoreThread } from "./store_thread.ts";
+import { SqliteKv } from "./kv.ts";
 
 export const storage: Storage = {
   drivers: [
@@ -16,15 +16,11 @@ export const storage: Storage = {
     denoOnly,
     postgresDriver(sockets),
   ],
-  files: { ...files, disk: (path) => ({ room: () => diskRoom(path, freeBytesInThread) }) },
+  files: { ...files, disk: (path) => ({ room: () => roomOnDisk(path) }) },
 };
 
-/** Only a disk that is nearly full is asked this, so a thread is started for each question. */
-async function freeBytesInThread(path: string): Promise<number> {
-  const thread = new StoreThread({ path: resolve(path), writerId: 0, readOnly: true });
-  try {
-    return await thread.call("freeBytes", null);
-  } finally {
-    thread.close();
-  }
+/** A service has the store open, so its reader thread counts the file's free pages (L1). */
+function roomOnDisk(path: string): Promise<DiskRoom> {
+  const kv = SqliteKv.openOn(path);
+  return kv === undefined ? diskRoom(path) : diskRoom(path, () => kv.freeBytes());
 }

@@ -4,6 +4,7 @@ import type { Kv } from "../../../lib/store/kv.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { openStore } from "../../../runtimes/deno/store/storage.ts";
 import { allAttemptsOf } from "../../support/rows.ts";
+import { eventually } from "../../support/within.ts";
 
 /** D1: at most one row for (endpoint, event, attempt). Answers how many rows there are. */
 export async function checkAttempts(path: string): Promise<number> {
@@ -21,4 +22,14 @@ export async function checkAttempts(path: string): Promise<number> {
 /** How many job rows there are. */
 export async function jobRows(kv: Kv): Promise<number> {
   return (await Array.fromAsync(kv.list({ prefix: [jobKeys.jobsOfShard(0)[0]!] }))).length;
+}
+
+/** J2: waits until every job of a running service is recorded. */
+export async function noJobsLeft(path: string): Promise<void> {
+  const { kv } = await openStore(path);
+  try {
+    await eventually("J2: no job row is left", async () => await jobRows(kv) === 0);
+  } finally {
+    kv.close();
+  }
 }

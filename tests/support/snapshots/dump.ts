@@ -1,5 +1,7 @@
 /** A store as text: one row a line, portable between releases of Deno KV and readable in a review. */
 
+import { Buffer } from "node:buffer";
+
 interface Line {
   key: unknown[];
   value: unknown;
@@ -7,7 +9,7 @@ interface Line {
 
 /** JSON has no bytes, no big integers and no `undefined`: they travel as `{"$": kind, "is": text}`. */
 function plain(value: unknown): unknown {
-  if (value instanceof Uint8Array) return { $: "bytes", is: value.toBase64() };
+  if (value instanceof Uint8Array) return { $: "bytes", is: Buffer.from(value).toString("base64") };
   if (typeof value === "bigint") return { $: "bigint", is: String(value) };
   if (value === undefined) return { $: "undefined" };
   if (Array.isArray(value)) return value.map(plain);
@@ -19,7 +21,7 @@ function rich(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(rich);
   if (typeof value !== "object" || value === null) return value;
   const { $, is } = value as { $?: string; is?: string };
-  if ($ === "bytes") return Uint8Array.fromBase64(is!);
+  if ($ === "bytes") return new Uint8Array(Buffer.from(is!, "base64"));
   if ($ === "bigint") return BigInt(is!);
   if ($ === "undefined") return undefined;
   return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, rich(inner)]));

@@ -1,0 +1,96 @@
+/**
+ * U1: a store file moves from release 0.4.0 on Deno to this release on Node, and back. Each time its process is
+ * killed with deliveries pending. The release's code comes out of the repository's history.
+ */
+import assert from "node:assert/strict";
+import { makeCacheIn, unpackCommit } from "../../bench/snapshots.ts";
+import { hasNode } from "../../tools/test/nodes.ts";
+import { makeApi, TYPE } from "../process/support/api.ts";
+import { drain } from "../process/support/drain.ts";
+import { FIRST_KEY, makePlace, type Process, run, startService } from "../process/support/process.ts";
+import {
+  checkAll,
+  makeTenants,
+  type Publishers,
+  startPublishers,
+  undelivered,
+} from "../process/support/publishers.ts";
+import { startReceiver } from "../process/support/receiver.ts";
+import { checkAttempts, noJobsLeft } from "../process/support/store.ts";
+import { eventually } from "../support/within.ts";
+
+const RELEASE = "3ef2f7e5ad5dd7a71de6e89e074ba4efba4e0972";
+const EVENTS = 150, REFUSED = 20;
+
+/** Both runtimes read the same rows from what a killed process left. They get copies, so the log stays unmerged. */
+async function checkSameRows(path: string): Promise<void> {
+  const [onDeno, onNode] = await Promise.all((["deno", "node"] as const).map(async (runtime) => {
+    const copy = `${path}.${crypto.randomUUID()}`, entry = "tests/store/node/store_program.ts";
+    for (const suffix of ["", "-wal"]) await Deno.copyFile(path + suffix, copy + suffix);
+    const { code, stdout, stderr } = await run("start", {}, ["dump", copy], { runtime, entry });
+    assert.equal(code, 0, stderr);
+    return stdout.split("\n");
+  }));
+  assert.ok(onDeno!.length > EVENTS);
+  assert.deepEqual(onNode, onDeno);
+}
+
+Deno.test("U1: a store that 0.4.0 on Deno left in a kill opens on Node, whole, and drains; and back again", {
+  ignore: !hasNode(),
+}, async () => {
+  // An outage refuses the first requests, and lets the rest hang. So retries and claims both lie in the store.
+  let outage: { end: PromiseWithResolvers<number>; requests: number } | null = null;
+  await using receiver = startReceiver(() =>
+    outage === null ? 204 : ++outage.requests <= REFUSED ? 503 : outage.end.promise
+  );
+  await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target, PM_RETRY_SCALE: "0.002" });
+  const { PM_STORE: path, PM_PORT: port } = place.env as { PM_STORE: string; PM_PORT: string };
+  const root = `${place.folder}/release/`, call = makeApi(port, FIRST_KEY);
+  await unpackCommit(RELEASE, root);
+  const DENO_DIR = await makeCacheIn(place.folder);
+  const startRelease = () => startService({ ...place.env, DENO_DIR }, { root });
+
+  await using release = await startRelease();
+  const tenants = await makeTenants(call, receiver);
+
+  async function fillAndKill(service: Process): Promise<Publishers> {
+    const current = outage = { end: Promise.withResolvers<number>(), requests: 0 };
+    try {
+      await using publishers = await startPublishers(call, tenants, [port], 16);
+      await eventually(
+        "events are acknowledged",
+        () => publishers.acknowledged.length >= EVENTS && current.requests > REFUSED,
+      );
+      await service.end("SIGKILL");
+      await publishers.stop();
+      await checkSameRows(path);
+      assert.equal(undelivered(publishers, receiver).length, 2 * publishers.acknowledged.length);
+      return publishers;
+    } finally {
+      current.end.resolve(503);
+      outage = null;
+    }
+  }
+
+  async function checkDrained(publishers: Publishers, service: Process): Promise<void> {
+    await drain(() => undelivered(publishers, receiver).length);
+    await noJobsLeft(path);
+    // The outage may cause `endpoint.failing` and `endpoint.recovered`, which no publisher sent.
+    const published = receiver.arrivals.splice(0).filter(({ body }) => JSON.parse(body).type === TYPE);
+    receiver.arrivals.push(...published);
+    assert.equal(checkAll(publishers, receiver).duplicates, 0);
+    assert.doesNotMatch(service.output, /fault/);
+    receiver.arrivals.length = 0;
+  }
+
+  const sentOnDeno = await fillAndKill(release);
+  await using node = await startService(place.env, { runtime: "node" });
+  await checkDrained(sentOnDeno, node);
+
+  const sentOnNode = await fillAndKill(node);
+  await using releaseAgain = await startRelease();
+  await checkDrained(sentOnNode, releaseAgain);
+
+  assert.equal((await releaseAgain.end("SIGTERM")).code, 0, releaseAgain.output);
+  await checkAttempts(path);
+});
