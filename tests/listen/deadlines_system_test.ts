@@ -1,12 +1,13 @@
 /** The HTTP server's deadlines for heads, bodies and idle connections, in real time. */
 import assert from "node:assert/strict";
-import { pause, within } from "../support/within.ts";
+import { test } from "node:test";
+import { pause, turn, within } from "../support/within.ts";
 import { echoPath, get, HEAD, PATIENT, serve } from "./server.ts";
 
 /** Short enough to wait for. A request that is sent at once stays far below it, also on a busy machine. */
 const DEADLINE_MS = 3_000;
 
-Deno.test("connections: a head that is not sent to its end is answered 408, also when it drips", async () => {
+test("connections: a head that is not sent to its end is answered 408, also when it drips", async () => {
   await using served = await serve(echoPath, { limits: { ...PATIENT, headMs: DEADLINE_MS } });
   const silent = await served.connect(), half = await served.connect("GET / HTTP/1.1\r\nHos");
   const second = await served.connect(get("/first"));
@@ -17,6 +18,7 @@ Deno.test("connections: a head that is not sent to its end is answered 408, also
     for (;;) {
       await drips.send("x");
       await pause(20);
+      await turn(); // a response is read before the next write can fail and end the socket
     }
   })().catch(() => {}); // until the server hangs up
   for (const line of [silent, half, second, drips]) {
@@ -28,7 +30,7 @@ Deno.test("connections: a head that is not sent to its end is answered 408, also
   await within("the client sees it", dripping);
 });
 
-Deno.test("connections: a body that drips is ended, and a connection without a request is not kept for ever", async () => {
+test("connections: a body that drips is ended, and a connection without a request is not kept for ever", async () => {
   await using served = await serve(async (request) => new Response(await request.text()), {
     limits: { ...PATIENT, headMs: DEADLINE_MS, requestMs: DEADLINE_MS },
     idleMs: 300,

@@ -2,4 +2,4 @@
 import { serve } from "./server.ts";
 
 const served = await serve(() => Promise.resolve(new Response("well")));
-console.log(served.port);
+console.log(String(served.port));

@@ -1,8 +1,9 @@
 /** A process can open only so many files, and each connection is one. */
-import { fileURLToPath } from "node:url";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
+import { commandOf } from "../process/support/process.ts";
+import { ROOT } from "../support/runtime.ts";
 import { eventually, within } from "../support/within.ts";
 import { Line } from "./server.ts";
 
@@ -10,10 +11,11 @@ Deno.test("connections: more than the process can open files for do not end the 
   const child = new Deno.Command("sh", {
     args: [
       "-c",
-      'ulimit -n 400 && exec "$0" run -A "$1"',
-      Deno.execPath(),
-      fileURLToPath(new URL("few_files.ts", import.meta.url)),
+      'ulimit -n 400 && exec "$@"',
+      "sh",
+      ...commandOf("start", { entry: "tests/listen/few_files.ts" }),
     ],
+    cwd: ROOT,
     stdout: "piped",
     stderr: "null",
   }).spawn();
@@ -23,7 +25,7 @@ Deno.test("connections: more than the process can open files for do not end the 
     const { value } = await within("the server listens", output.read());
     const port = Number(new TextDecoder().decode(value));
     const connect = async (text: string) => {
-      const line = new Line(await Deno.connect({ hostname: "127.0.0.1", port }));
+      const line = await Line.open(port);
       lines.push(line);
       await line.send(text).catch(() => {}); // it may be over already
       return line;

@@ -1,11 +1,12 @@
 /** What a client without a key can hold: connections, half-sent requests, answers it does not take. */
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import { rangeOf } from "../../lib/listen/client.ts";
 import { realTimers, type TimerId } from "../../lib/runtime/ports.ts";
 import { eventually, rest, within } from "../support/within.ts";
 import { echoPath, get, HEAD, PATIENT, serve } from "./server.ts";
 
-Deno.test("connections: who opens too many loses his oldest, and the newest is answered", async () => {
+test("connections: who opens too many loses his oldest, and the newest is answered", async () => {
   await using served = await serve(echoPath, {
     limits: { ...PATIENT, connectionsPerClient: 3 },
   });
@@ -18,7 +19,7 @@ Deno.test("connections: who opens too many loses his oldest, and the newest is a
   await half[2]!.until(/<\/>/);
 });
 
-Deno.test("connections: where all have work, a new one is refused", async () => {
+test("connections: where all have work, a new one is refused", async () => {
   const answer = Promise.withResolvers<Response>();
   let asked = 0;
   await using served = await serve(() => (asked++, answer.promise), {
@@ -31,7 +32,7 @@ Deno.test("connections: where all have work, a new one is refused", async () => 
   await busy.until(/done/);
 });
 
-Deno.test("connections: an answer that the client does not take is given up", async () => {
+test("connections: an answer that the client does not take is given up", async () => {
   const long = new Uint8Array(50_000_000);
   await using served = await serve(() => Promise.resolve(new Response(long)), {
     limits: { ...PATIENT, pieceMs: 200, connections: 1 },
@@ -43,7 +44,7 @@ Deno.test("connections: an answer that the client does not take is given up", as
   });
 });
 
-Deno.test("connections: requests sent ahead are answered one after the other, in order", async () => {
+test("connections: requests sent ahead are answered one after the other, in order", async () => {
   let underWay = 0, most = 0;
   await using served = await serve(async (request) => {
     most = Math.max(most, ++underWay);
@@ -57,7 +58,7 @@ Deno.test("connections: requests sent ahead are answered one after the other, in
   assert.equal(most, 1);
 });
 
-Deno.test("connections: what was sent behind the last answer of a connection is not done", async () => {
+test("connections: what was sent behind the last answer of a connection is not done", async () => {
   const asked: string[] = [], first = Promise.withResolvers<void>();
   await using served = await serve(async (request) => {
     asked.push(new URL(request.url).pathname);
@@ -75,7 +76,7 @@ Deno.test("connections: what was sent behind the last answer of a connection is 
   assert.deepEqual(asked, ["/last"]);
 });
 
-Deno.test("connections: a body is invited when somebody reads it, and one that nobody reads holds nothing", async () => {
+test("connections: a body is invited when somebody reads it, and one that nobody reads holds nothing", async () => {
   await using served = await serve(
     async (request) => new Response(request.url.endsWith("/read") ? await request.text() : "refused"),
     { limits: { ...PATIENT, lingerMs: 100 } },
@@ -92,7 +93,7 @@ Deno.test("connections: a body is invited when somebody reads it, and one that n
   assert.match(await sends.ended(), /^HTTP\/1.1 200[^]*refused$/);
 });
 
-Deno.test("connections: a body of any length arrives whole", async () => {
+test("connections: a body of any length arrives whole", async () => {
   await using served = await serve(async (request) => new Response(await request.text()));
   for (const bytes of [1, 65_000, 66_000, 100_000, 130_000, 200_000, 1_000_000]) {
     const body = Array.from({ length: bytes / 10 + 1 }, (_, n) => String(n).padStart(10)).join("").slice(
@@ -104,7 +105,7 @@ Deno.test("connections: a body of any length arrives whole", async () => {
   }
 });
 
-Deno.test("connections: who sent a large body that nobody reads has his next request answered", async () => {
+test("connections: who sent a large body that nobody reads has his next request answered", async () => {
   await using served = await serve(echoPath, { limits: { ...PATIENT, lingerMs: 60_000 } });
   const line = await served.connect(`POST /large HTTP/1.1\r\n${HEAD}Content-Length: 3000000\r\n\r\n`);
   await line.until(/<\/large>/);
@@ -112,7 +113,7 @@ Deno.test("connections: who sent a large body that nobody reads has his next req
   await line.until(/<\/next>/);
 });
 
-Deno.test("F1: of long bodies few pieces are read until the event loop has gone round", async () => {
+test("F1: of long bodies few pieces are read until the event loop has gone round", async () => {
   const rounds: (() => void)[] = [];
   const after = (ms: number, run: () => void) =>
     ms > 0 ? realTimers.after(ms, run) : (rounds.push(run), 0 as unknown as TimerId);
@@ -137,7 +138,7 @@ Deno.test("F1: of long bodies few pieces are read until the event loop has gone 
   await Promise.all([sent, answered, goOn]);
 });
 
-Deno.test("connections: requests that two servers could read differently are refused", async () => {
+test("connections: requests that two servers could read differently are refused", async () => {
   await using served = await serve(echoPath);
   const post = (headers: string, body: string) => `POST / HTTP/1.1\r\n${HEAD}${headers}\r\n\r\n${body}`;
   const table: [reason: string, text: string][] = [
@@ -161,7 +162,7 @@ Deno.test("connections: requests that two servers could read differently are ref
   }
 });
 
-Deno.test("connections: a stop ends who waits at once, and answers who asked", async () => {
+test("connections: a stop ends who waits at once, and answers who asked", async () => {
   const answer = Promise.withResolvers<Response>();
   let asked = 0;
   await using served = await serve(() => (asked++, answer.promise));
@@ -176,7 +177,7 @@ Deno.test("connections: a stop ends who waits at once, and answers who asked", a
   await within("the server is closed", closed);
 });
 
-Deno.test("connections: forwarded headers count from a proxy that is trusted, and from nobody else", async () => {
+test("connections: forwarded headers count from a proxy that is trusted, and from nobody else", async () => {
   const forwarded = get("/", "X-Forwarded-For: 192.0.2.7\r\nX-Forwarded-Proto: https\r\n");
   for (
     const [proxies, seen] of [[[], "127.0.0.1 http:"], [
@@ -192,7 +193,7 @@ Deno.test("connections: forwarded headers count from a proxy that is trusted, an
   }
 });
 
-Deno.test("connections: of one client behind a proxy only so many requests are under way", async () => {
+test("connections: of one client behind a proxy only so many requests are under way", async () => {
   const answer = Promise.withResolvers<void>();
   let asked = 0;
   await using served = await serve(() => (asked++, answer.promise.then(() => new Response("done"))), {
@@ -209,7 +210,7 @@ Deno.test("connections: of one client behind a proxy only so many requests are u
   for (const line of taken) await line.until(/done/);
 });
 
-Deno.test("connections: a fault of ours ends one connection and harms no other", async () => {
+test("connections: a fault of ours ends one connection and harms no other", async () => {
   const faults: unknown[] = [];
   await using served = await serve((request) => {
     if (request.url.endsWith("/broken")) throw new Error("broken");

@@ -1,4 +1,6 @@
 /** The HTTP server of the service on a port of its own, and a client that sends bytes as they are. */
+import { once } from "node:events";
+import { connect, type Socket } from "node:net";
 import { HttpServer, type HttpServerOptions } from "../../runtimes/shared/server/http_server.ts";
 import { CONNECTION_LIMITS } from "../../lib/limits.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";
@@ -40,7 +42,7 @@ export async function serve(
     port,
     server,
     async connect(text = "") {
-      const line = new Line(await Deno.connect({ hostname: "127.0.0.1", port }));
+      const line = await Line.open(port);
       lines.push(line);
       await line.send(text);
       return line;
@@ -54,15 +56,37 @@ export async function serve(
   };
 }
 
+/** Beyond it a client that does not read causes backpressure. */
+const MAX_UNREAD = 65_536;
+
 export class Line {
   text = "";
-  #open = true;
+  readonly #socket: Socket;
+  /** Received, and not yet asked for. A socket drops its own buffer when a write fails. */
+  #unread = "";
+  #over = false;
+  #wake = () => {};
 
-  constructor(readonly conn: Deno.TcpConn) {}
+  private constructor(socket: Socket) {
+    this.#socket = socket.setEncoding("utf8");
+    socket.on("data", (text) => {
+      this.#unread += text;
+      if (this.#unread.length >= MAX_UNREAD) socket.pause();
+      this.#wake();
+    });
+    for (const event of ["end", "error", "close"]) socket.on(event, () => (this.#over = true, this.#wake()));
+  }
 
-  async send(text: string): Promise<void> {
-    const bytes = new TextEncoder().encode(text);
-    for (let at = 0; at < bytes.length;) at += await this.conn.write(bytes.subarray(at));
+  static async open(port: number): Promise<Line> {
+    const socket = connect({ host: "127.0.0.1", port, allowHalfOpen: true });
+    await within("the connection opens", once(socket, "connect"));
+    return new Line(socket);
+  }
+
+  send(text: string): Promise<void> {
+    return new Promise((resolve, reject) =>
+      this.#socket.write(text, (error) => error ? reject(error) : resolve())
+    );
   }
 
   /** Reads until the text matches. */
@@ -80,14 +104,20 @@ export class Line {
   }
 
   close(): void {
-    if (this.#open) this.conn.close();
-    this.#open = false;
+    this.#socket.destroy();
   }
 
   async #read(what: string): Promise<boolean> {
-    const buffer = new Uint8Array(65_536);
-    const read = await within(what, this.conn.read(buffer).catch(() => null));
-    if (read !== null) this.text += new TextDecoder().decode(buffer.subarray(0, read));
-    return read !== null;
+    if (this.#unread === "" && !this.#over) {
+      await within(
+        what,
+        new Promise<void>((wake) => this.#wake = wake),
+      );
+    }
+    const read = this.#unread;
+    this.text += read;
+    this.#unread = "";
+    this.#socket.resume();
+    return read !== "";
   }
 }

@@ -1,16 +1,19 @@
 /** The whole service behind its own sockets. */
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import { createKey } from "../../actors/accounts/api_keys.ts";
 import { permission } from "../../lib/store/rows/control.ts";
-import { type Server, startServer } from "../../main.ts";
-import { parseConfig } from "../../runtimes/deno/config.ts";
+import { parseSettings } from "../../lib/settings/config.ts";
+import { createService, type Service } from "../../service/create_service.ts";
+import { currentHost } from "../support/host.ts";
 import { within } from "../support/within.ts";
 import { Line } from "./server.ts";
 import { noNames } from "../support/no_names.ts";
 
-async function served(env: Record<string, string>, body: (server: Server) => Promise<void>): Promise<void> {
+async function served(env: Record<string, string>, body: (server: Service) => Promise<void>): Promise<void> {
   const local = { PM_ENV: "test", PM_HOST: "127.0.0.1", PM_PORT: "0", PM_STORE: ":memory:", PM_LOG: "off" };
-  const server = await startServer(parseConfig({ ...local, ...env }), { host: { resolver: noNames } });
+  const host = { ...currentHost(), resolver: noNames };
+  const server = await createService(host, parseSettings({ ...local, ...env }, host));
   try {
     await body(server);
   } finally {
@@ -20,7 +23,7 @@ async function served(env: Record<string, string>, body: (server: Server) => Pro
 
 /** Sends one request, byte by byte as it is written here, and returns the whole answer. */
 async function ask(port: number, head: string[], body = ""): Promise<string> {
-  const line = new Line(await Deno.connect({ hostname: "127.0.0.1", port }));
+  const line = await Line.open(port);
   try {
     await line.send([...head, "Connection: close", `Content-Length: ${body.length}`, "", body].join("\r\n"));
     return await line.ended();
@@ -29,14 +32,14 @@ async function ask(port: number, head: string[], body = ""): Promise<string> {
   }
 }
 
-async function keyOf({ services }: Server): Promise<string> {
+async function keyOf({ services }: Service): Promise<string> {
   const { keyPepper: pepper, keyMode: mode } = services.config;
   const permissions = [...permission.options];
   const spec = { name: "test", level: "platform", permissions, expires_at: null } as const;
   return (await createKey({ ...services, pepper, mode }, spec, null)).secret;
 }
 
-Deno.test("service: neither Host nor forwarded headers of a stranger name a portal link", async () => {
+test("service: neither Host nor forwarded headers of a stranger name a portal link", async () => {
   const table: [env: Record<string, string>, url: (port: number) => string][] = [
     [{}, (port) => `http://127.0.0.1:${port}`],
     [{ PM_API_HOST: "api.example.com" }, () => "https://api.example.com"],
@@ -61,7 +64,7 @@ Deno.test("service: neither Host nor forwarded headers of a stranger name a port
   }
 });
 
-Deno.test("service: cookies are Secure when a trusted proxy says that the browser speaks TLS", async () => {
+test("service: cookies are Secure when a trusted proxy says that the browser speaks TLS", async () => {
   for (
     const [env, name] of [[{}, "pm_guest"], [{ PM_TRUSTED_PROXIES: "127.0.0.1" }, "__Host-pm_guest"]] as const
   ) {
@@ -77,7 +80,7 @@ Deno.test("service: cookies are Secure when a trusted proxy says that the browse
   }
 });
 
-Deno.test("service: failed authentications count for the client that a trusted proxy names", async () => {
+test("service: failed authentications count for the client that a trusted proxy names", async () => {
   await served({ PM_TRUSTED_PROXIES: "127.0.0.0/8" }, async ({ port }) => {
     const guess = (client: string) =>
       ask(port, ["GET /v1/webhooks HTTP/1.1", "Host: a", `X-Forwarded-For: 8.8.8.8, ${client}`]);
@@ -87,7 +90,7 @@ Deno.test("service: failed authentications count for the client that a trusted p
   });
 });
 
-Deno.test("service: a request that is refused on its way in has a Request-Id and the shape of every error", async () => {
+test("service: a request that is refused on its way in has a Request-Id and the shape of every error", async () => {
   await served({ PM_METRICS: "open" }, async ({ port }) => {
     for (const head of ["GET /v1/webhooks/.. HTTP/1.1", "TRACE /v1/webhooks HTTP/1.1"]) {
       const answer = await ask(port, [head, "Host: a"]),

@@ -10,6 +10,9 @@ export const IN_PROCESS: readonly string[] = [
   // Sandbox and threads
 
   // HTTP server
+  "tests/listen/deadlines_system_test.ts",
+  "tests/listen/http_server_test.ts",
+  "tests/listen/service_test.ts",
 
   // Stores
   "tests/store/conformance/v8_values_test.ts",
@@ -27,6 +30,7 @@ export const ON_NEWEST_NODE: readonly string[] = [
   // Faults
   "tests/process/disk/",
   "tests/process/failover/kill_system_test.ts",
+  "tests/listen/files_system_test.ts",
 
   // Start and stop
   "tests/process/start/idle_timeout_system_test.ts",

@@ -4,7 +4,7 @@ import { get, HEAD, Line } from "../../listen/server.ts";
 import { pause } from "../../support/within.ts";
 import { FIRST_KEY, makePlace, startService } from "../support/process.ts";
 
-const connect = async (port: string) => new Line(await Deno.connect({ hostname: "127.0.0.1", port: +port }));
+const connect = (port: string) => Line.open(Number(port));
 
 Deno.test("idle timeout: it is announced, ends an idle connection, and spares a request under way", async () => {
   await using place = await makePlace({ PM_IDLE_TIMEOUT_SECONDS: "2" });
