@@ -4,6 +4,7 @@
 import changelog from "../../CHANGELOG.md" with { type: "text" };
 import home from "../../docs/README.md" with { type: "text" };
 import command from "../../docs/command.md" with { type: "text" };
+import denoDeploy from "../../docs/deno-deploy.md" with { type: "text" };
 import deploy from "../../docs/deploy.md" with { type: "text" };
 import endpoints from "../../docs/endpoints.md" with { type: "text" };
 import guarantees from "../../docs/guarantees.md" with { type: "text" };
@@ -52,7 +53,16 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
   },
   {
     heading: "Run",
-    guides: { command, deploy, operate: withMetrics(operate, METRICS), secure, scale, upgrade, changelog },
+    guides: {
+      command,
+      deploy,
+      operate: withMetrics(operate, METRICS),
+      secure,
+      scale,
+      upgrade,
+      "deno-deploy": denoDeploy,
+      changelog,
+    },
   },
   { heading: "Mail", mail: true, guides: { mail } },
 ];

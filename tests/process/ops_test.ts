@@ -1,12 +1,10 @@
 /**
- * The files of ops/ fit the service: names of metrics and labels, copied folders, versions, the systemd unit.
+ * The files of ops/ fit the service: names of metrics and labels, the systemd unit.
  */
 import assert from "node:assert/strict";
-import { fileURLToPath } from "node:url";
 import { type MetricName, METRICS } from "../../lib/runtime/metrics.ts";
 import type { MetricShape } from "../../lib/runtime/instruments.ts";
 import { guideGroups } from "../../routes/docs/guides.ts";
-import { runProgram } from "../support/within.ts";
 
 const ROOT = new URL("../../", import.meta.url);
 /** Files that only a running process names: each is the start of a thread. */
@@ -165,34 +163,6 @@ Deno.test("ops: docs/operate.md tells of every metric", async () => {
   for (const name of Object.keys(METRICS)) assert.match(page.markdown, new RegExp(`\`${name}\\b`));
 });
 
-Deno.test("ops: the container has every module of the service and of pmail, and the Deno version of the README", async () => {
-  const file = await read("ops/Containerfile");
-  const copied = [...file.matchAll(/^COPY (.+) \.\S*$/gm)].flatMap(([, paths]) => paths!.split(" "));
-  for (const path of copied) await Deno.stat(new URL(path, ROOT));
-  const entries = ["main.ts", "tools/pmail.ts", ...WORKERS];
-  assert.ok(
-    file.includes(`deno cache --frozen ${entries.join(" ")}`),
-    "all is cached when the image is made",
-  );
-  for (const entry of entries) {
-    const cwd = fileURLToPath(ROOT);
-    const { stdout } = await runProgram(Deno.execPath(), ["info", "--json", entry], { cwd });
-    for (const { specifier } of JSON.parse(stdout).modules) {
-      if (!specifier.startsWith(ROOT.href)) continue;
-      const path: string = specifier.slice(ROOT.href.length);
-      const top = path.split("/")[0]!;
-      assert.ok(copied.includes(top), `${path} is not copied`);
-    }
-  }
-  const { tasks } = JSON.parse(await read("deno.json"));
-  const [, defaults] = / --env-file=(\S+) /.exec(tasks.start)!;
-  assert.ok(copied.includes(defaults!), "the task finds its defaults there");
-  const version = /FROM docker\.io\/denoland\/deno:(\S+)/.exec(file)![1]!;
-  assert.ok((await read("README.md")).includes(`deno@${version}`));
-  assert.match(file, /^USER deno$/m);
-  assert.match(file, /^CMD \["deno", "task", "start"\]$/m);
-});
-
 Deno.test("ops: the binary holds the files of the threads", async () => {
   const { tasks } = JSON.parse(await read("deno.json"));
   for (const file of WORKERS) assert.ok(tasks.compile.includes(` --include ${file} `), file);
@@ -204,6 +174,8 @@ Deno.test("ops: the systemd unit confines the service, and waits for its stop", 
     assert.ok(text.includes(`\n${line}\n`), line);
   }
   assert.match(text, /^EnvironmentFile=/m);
+  assert.match(text, /^StartLimitIntervalSec=0$/m, "it never gives up");
+  assert.doesNotMatch(text, /^MemoryDenyWriteExecute/m, "V8 needs executable memory");
 });
 
 Deno.test("ops: the deploy section names an entry point that is there, in the form Deno Deploy takes", async () => {

@@ -229,7 +229,8 @@ Deno.test("config: .env.example lists exactly the known variables, each with a l
   const lines = (await Deno.readTextFile(new URL("../../.env.example", import.meta.url))).split("\n");
   const env: Record<string, string> = {};
   lines.forEach((line, i) => {
-    const [, name, value] = /^([A-Z_]+)=(.*)$/.exec(line) ?? [];
+    assert.match(line, /^(#|$)/, "a copy sets nothing, so it overrides nothing that a recipe sets");
+    const [, name, value] = /^#([A-Z_]+)=(.*)$/.exec(line) ?? [];
     if (!name) return;
     assert.match(lines[i - 1]!, /^# .{10,}/, name);
     env[name] = value!;

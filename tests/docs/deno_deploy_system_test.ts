@@ -1,14 +1,19 @@
 /**
- * Follows docs/deploy.md from nothing to the first delivered event. What only Deno Deploy can do is written down
+ * Follows docs/deno-deploy.md from nothing to the first delivered event, and off the platform. What only Deno Deploy can do is written down
  * and checked; the service that it would start is started on the platform of the tests, with the settings that were
  * handed to it.
  */
 import assert from "node:assert/strict";
+import { parseEnv } from "node:util";
 import { verify } from "../../mod.ts";
-import { type Env, makePlace, type Place } from "../process/support/process.ts";
+import { hasNode } from "../../tools/test/nodes.ts";
+import { expecting, makeApi } from "../process/support/api.ts";
+import { type Env, makePlace, type Place, startService } from "../process/support/process.ts";
 import { startReceiver } from "../process/support/receiver.ts";
 import { startKvConnect } from "../support/kv_connect/server.ts";
 import { Platform } from "../support/platform/platform.ts";
+import { whyNoPostgres } from "../support/postgres.ts";
+import { sharedPostgres } from "../support/shared_postgres.ts";
 import { eventually } from "../support/within.ts";
 import { blocksOf, program, ROOT } from "./support/blocks.ts";
 
@@ -18,13 +23,13 @@ const DENO = `#!/bin/sh
 echo "$*" >> "$ASKED"
 `;
 
-Deno.test("docs/deploy.md: from nothing to the first delivered event", async () => {
+Deno.test("docs/deno-deploy.md: from nothing to the first delivered event, then to Node", async (t) => {
   await using receiver = startReceiver();
   await using place = await makePlace();
   await using store = startKvConnect();
   const settings: Env = { PM_ALLOWED_TARGETS: receiver.target };
   await using platform = new Platform({ store, env: settings });
-  const blocks = (await blocksOf("docs/deploy.md")).map(({ code }) =>
+  const blocks = (await blocksOf("docs/deno-deploy.md")).map(({ code }) =>
     // Production delivers to public addresses alone.
     code.replaceAll("PM_ENV=production", "PM_ENV=local")
       .replace("https://hooks.example.com/pylota", receiver.url("/in"))
@@ -53,6 +58,42 @@ Deno.test("docs/deploy.md: from nothing to the first delivered event", async () 
   const [[event_id], [secret]] = [/evt_\w+/.exec(said)!, /whsec_[^"]+/.exec(said)!];
   const [arrival] = await eventually("it arrives", () => receiver.arrivals.length > 0 && receiver.arrivals);
   assert.equal(verify(secret, arrival!.headers, arrival!.body).id, event_id);
+
+  const ignore = whyNoPostgres !== null || !hasNode();
+  await t.step({
+    name: "moved to PostgreSQL, it keeps its key, its signing secret and a pending event",
+    ignore,
+    async fn() {
+      const ids = { tenant: /ten_\w+/.exec(said)![0], webhook: /whk_\w+/.exec(said)![0] };
+      const deployed = makeApi(String(platform.port), settings.PM_FIRST_KEY!);
+      await expecting(200, deployed("PATCH", `/v1/webhooks/${ids.webhook}`, { paused: true }));
+      const event = { tenant: ids.tenant, type: "order.paid", data: { order_id: "pending" } };
+      await expecting(201, deployed("POST", "/v1/events", event));
+
+      const database = (await sharedPostgres()).url();
+      const [names, stop, copy, configure] = blocks.slice(-4).map((code) =>
+        code.replace(/https:\S+connect/, store.url).replace("ddo_TOKEN", store.env.DENO_KV_ACCESS_TOKEN!)
+          .replace(/postgres:\S+/, database)
+      );
+      await Deno.writeTextFile(`${place.folder}/main.ts`, "the service");
+      await follow(place, [stop!]);
+      assert.equal(await Deno.readTextFile(`${place.folder}/main.ts`), "the service");
+      await Promise.all(platform.instances.map((instance) => instance.stop())); // as a new revision does
+      assert.match(await follow(place, [names!, copy!, configure!]), /read back and compared/);
+
+      const { PM_PORT } = place.env, moved = parseEnv(await Deno.readTextFile(`${place.folder}/.env`)) as Env;
+      const env = { ...moved, PM_PORT: PM_PORT!, PM_ALLOWED_TARGETS: receiver.target };
+      await using _service = await startService(env, { runtime: "node" });
+      const call = makeApi(PM_PORT!, settings.PM_FIRST_KEY!);
+      await expecting(200, call("PATCH", `/v1/webhooks/${ids.webhook}`, { paused: false }));
+      const { headers, body } = await eventually(
+        "it arrives",
+        () => receiver.arrivals.find(({ body }) => body.includes("pending")),
+      );
+      verify(secret, headers, body);
+      assert.deepEqual(JSON.parse(body).data, event.data);
+    },
+  });
 });
 
 /** Runs the blocks as one script and answers with what it said. */

@@ -1,0 +1,111 @@
+{{- $onFile := not .Values.postgres.secretName }}
+{{- if and $onFile (gt (int .Values.replicas) 1) }}
+{{- fail "Cannot run several replicas on a file. Set postgres.secretName, or replicas=1." }}
+{{- end }}
+{{- $fixed := dict "PM_ENV" "production" "PM_HOST" "0.0.0.0" "PM_PORT" "8000" "PM_ALLOWED_TARGETS" "" "PM_KV_PATH" "" }}
+{{- range $name, $_ := .Values.env }}
+{{- if or (hasKey $fixed $name) (eq $name "PM_STORE") }}
+{{- fail (printf "Cannot set env.%s: the chart sets it. Remove it; postgres.secretName chooses the store." $name) }}
+{{- end }}
+{{- end }}
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ include "pylota-webhooks.name" . }}
+  labels: {{- include "pylota-webhooks.labels" . | nindent 4 }}
+spec:
+  replicas: {{ int .Values.replicas }}
+  strategy:
+    {{- if $onFile }}
+    type: Recreate # the volume is on one node at a time
+    {{- else }}
+    type: RollingUpdate
+    rollingUpdate:
+      maxUnavailable: 0
+    {{- end }}
+  selector:
+    matchLabels: {{- include "pylota-webhooks.labels" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "pylota-webhooks.labels" . | nindent 8 }}
+    spec:
+      # 5 s of preStop, and up to 24 s until the service has ended.
+      terminationGracePeriodSeconds: 30
+      automountServiceAccountToken: false
+      # A Service named pm would add PM_PORT and other PM_* variables.
+      enableServiceLinks: false
+      {{- with .Values.imagePullSecrets }}
+      imagePullSecrets: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1993
+        runAsGroup: 1993
+        fsGroup: 1993
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: webhooks
+          image: {{ required "Cannot install without an image. Build ops/Containerfile, push it, and set image." .Values.image | quote }}
+          ports:
+            - name: http
+              containerPort: 8000
+          envFrom:
+            - secretRef:
+                name: {{ quote .Values.secretName }}
+          # These win over the Secret's.
+          env:
+            {{- range $name, $value := $fixed }}
+            - name: {{ $name }}
+              value: {{ quote $value }}
+            {{- end }}
+            - name: PM_STORE
+              {{- if $onFile }}
+              value: /data/pm.db
+              {{- else }}
+              valueFrom:
+                secretKeyRef:
+                  name: {{ quote .Values.postgres.secretName }}
+                  key: {{ quote .Values.postgres.secretKey }}
+              {{- end }}
+            {{- range $name, $value := .Values.env }}
+            - name: {{ quote $name }}
+              {{- /* A number of a values file is a float, which `quote` would write as 1e+07. */}}
+              value: {{ ternary $value (toJson $value) (kindIs "string" $value) | quote }}
+            {{- end }}
+          # /health is 200 while the service waits for its store, so an outage of the store restarts no pod.
+          startupProbe:
+            httpGet: { path: /health, port: http }
+            periodSeconds: 2
+            timeoutSeconds: 3
+            failureThreshold: 60
+          livenessProbe:
+            httpGet: { path: /health, port: http }
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet: { path: /ready, port: http }
+            periodSeconds: 5
+            timeoutSeconds: 3
+          {{- if not $onFile }}
+          lifecycle:
+            # Requests still arrive until every proxy knows that the pod is ending.
+            preStop:
+              exec:
+                command: [sleep, "5"]
+          {{- end }}
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          {{- if $onFile }}
+          volumeMounts:
+            - name: data
+              mountPath: /data
+      volumes:
+        - name: data
+          persistentVolumeClaim:
+            claimName: {{ include "pylota-webhooks.name" . }}
+          {{- end }}

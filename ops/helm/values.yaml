@@ -1,0 +1,29 @@
+# The image that you built from ops/Containerfile and pushed, with its tag. Required.
+image: ""
+imagePullSecrets: []
+
+# An existing Secret whose keys become variables: PM_MASTER_KEY, PM_KEY_PEPPER, PM_HASH_KEY and any other setting.
+secretName: pylota-webhooks
+
+# Settings that are not secret, such as PM_API_HOST: api.example.com. They win over the Secret's.
+env: {}
+
+# More than one needs PostgreSQL.
+replicas: 1
+
+# An existing Secret, and its key that holds the store's postgres:// URL. Without it the store is a file on a volume.
+postgres:
+  secretName: ""
+  secretKey: uri
+
+# The volume of the file. It must be a block device: SQLite is not safe on a network file system.
+volume:
+  size: 10Gi
+  storageClassName: ""
+
+resources:
+  requests:
+    cpu: 100m
+    memory: 384Mi
+  limits:
+    memory: 1Gi
