@@ -62,6 +62,8 @@ export const DEPLOY_STOP_MS = 4 * SECOND_MS;
 export const STOP_KILL_MS = 24 * SECOND_MS;
 /** A process whose event loop has stood still for so long is killed, so that it is started again. */
 export const STUCK_MS = 10 * SECOND_MS;
+/** How long the end of a Node process waits for an OpenTelemetry collector. */
+export const TELEMETRY_FLUSH_MS = 2 * SECOND_MS;
 /** How often the event loop says that it lives. */
 export const BEAT_MS = 2 * SECOND_MS;
 /**

@@ -45,7 +45,7 @@ export function traceIdOf(key: EventKey): string {
   return bits.toString(16).padStart(32, "0");
 }
 
-/** Null when nothing exports spans (`OTEL_DENO` is not `true`). */
+/** Null when nothing exports spans. */
 export function makeSpans(): Spans | null {
   if (!exporting()) return null;
   const tracer = trace.getTracer("pylota-webhooks");
@@ -63,12 +63,9 @@ export function makeSpans(): Spans | null {
   };
 }
 
-/**
- * Whether Deno has registered a provider of its own. The API's stand-in does nothing, but takes a microsecond
- * a span.
- */
+/** Whether a provider is registered: Deno's, or an SDK's. The API's stand-in does nothing, but takes a microsecond a span. */
 export function exporting(): boolean {
   const provider = trace.getTracerProvider();
   return !(provider instanceof ProxyTracerProvider) ||
-    provider.getDelegate().constructor.name !== "NoopTracerProvider";
+    provider.getDelegateTracer("pylota-webhooks") !== undefined;
 }

@@ -1,6 +1,6 @@
 /**
- * Logs, metrics and spans in one object. Spans go to Deno's built-in OpenTelemetry (`OTEL_DENO=true`).
- * Without it there are none.
+ * Logs, metrics and spans in one object. Spans go to the runtime's OpenTelemetry exporter.
+ * Without one there are none.
  */
 import { type Log, type LogLevel, makeLog } from "./log.ts";
 import { makeMetrics, type Metrics } from "./metrics.ts";

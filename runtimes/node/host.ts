@@ -12,6 +12,7 @@ import { makeResolver } from "./resolver.ts";
 import { sockets } from "./sockets.ts";
 import { stdout } from "./stdio.ts";
 import { storage } from "./store/storage.ts";
+import { withLogExport } from "./telemetry.ts";
 import { threads } from "./threads/threads.ts";
 
 /** Call it after `startTelemetry`. */
@@ -30,7 +31,7 @@ export function nodeHost(): ProcessHost {
     sockets,
     cpu: cpuGuard,
     threads,
-    stdout,
+    stdout: withLogExport(stdout),
     lifetime: { backgroundTimers: true },
     stopTimes: GRACEFUL_STOP,
     env: () => ({ ...process.env }) as Record<string, string>,
