@@ -98,11 +98,14 @@ async function readCapped(stream: ReadableStream<Uint8Array> | null): Promise<Ui
 }
 
 /**
- * `fetch` has no codes: the message of its cause alone tells TLS from the rest. One that misses a `close_notify` tells of a connection that
+ * Node's `fetch` has the socket's error as its cause. Deno's has no codes: the message of its cause alone tells TLS from the rest. One that misses a `close_notify` tells of a connection that
  * broke off, not of TLS. The text goes no further than here.
  */
 function fromFetchError(error: unknown): DialResult {
   if (!(error instanceof TypeError)) return fromError(error);
+  if (typeof (error.cause as { code?: unknown } | undefined)?.code === "string") {
+    return fromError(error.cause);
+  }
   const text = `${error.message} ${error.cause instanceof Error ? error.cause.message : ""}`;
   return !text.includes("close_notify") && /certificate|\bTLS\b|\bSSL\b|handshake/i.test(text)
     ? failure("tls", "fetch")

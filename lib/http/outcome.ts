@@ -107,6 +107,14 @@ const CODE_ERRORS: Record<string, AttemptError> = {
   UNABLE_TO_GET_ISSUER_CERT: "tls",
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: "tls",
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: "tls",
+  UNABLE_TO_DECRYPT_CERT_SIGNATURE: "tls",
+  UNABLE_TO_DECODE_ISSUER_PUBLIC_KEY: "tls",
+  ERROR_IN_CERT_NOT_BEFORE_FIELD: "tls",
+  ERROR_IN_CERT_NOT_AFTER_FIELD: "tls",
+  CERT_CHAIN_TOO_LONG: "tls",
+  PATH_LENGTH_EXCEEDED: "tls",
+  INVALID_CA: "tls",
+  UNSPECIFIED: "tls", // Node's code for OpenSSL's other verdicts on a certificate: a weak key, a name constraint
   INVALID_PURPOSE: "tls",
   HOSTNAME_MISMATCH: "tls",
 };
