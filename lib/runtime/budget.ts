@@ -101,7 +101,7 @@ export class Gate {
   }
 
   leave(tookMs: number): void {
-    this.#spentMs += tookMs;
+    this.#spentMs += Math.min(tookMs, LONGEST_PIECE_MS);
     if (this.#spentMs < this.roundMs) return this.#handOver();
     this.#state = "closed";
     this.timers.after(this.rest * (this.#spentMs - this.roundMs), () => {
@@ -116,6 +116,9 @@ export class Gate {
     begin?.();
   }
 }
+
+/** A piece that seems longer spanned a pause of the process. The gate must not stay closed for as long again. */
+const LONGEST_PIECE_MS = 500;
 
 /** `processorTime` counts in such steps. */
 const TICK_MS = 10;

@@ -1,6 +1,6 @@
 /**
- * The `CpuGuard` on `node:vm`. It ends synchronous work from outside, as nothing else in JavaScript does:
- * `Worker.terminate()` ends no running loop.
+ * The `CpuGuard` on `node:vm`, for a runtime whose `Worker.terminate()` ends no running loop and whose timeout can hit
+ * the caller: Deno. Node has its own (`runtimes/node/cpu_guard.ts`).
  */
 import process from "node:process";
 import vm from "node:vm";

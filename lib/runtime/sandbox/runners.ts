@@ -1,14 +1,16 @@
 /** Where code runs: in a thread without permissions, or on the event loop. Neither loads anything before its first order. */
 import { CODE_ON_LOOP, SECOND_MS } from "../../limits.ts";
 import type { CpuGuard } from "../cpu_guard.ts";
+import { pauseProof } from "../pause_proof_timers.ts";
 import type { CodeOrder, Timers } from "../ports.ts";
 import type { StartThread, Thread } from "../workers/thread.ts";
 import type { Ran, Runner } from "./sandbox.ts";
 
-/** The thread ends a run by itself. If it does not answer within this time, its start included, it is given up. */
+/** The host ends a late run. If the thread does not answer within this time, its start included, it is given up. */
 const GIVE_UP_MS = 15 * SECOND_MS;
 
 export function inThread(timers: Timers, start: StartThread<CodeOrder, Ran>): Runner {
+  const { after, cancel } = pauseProof(timers);
   let worker: Thread<CodeOrder> | null = null;
   let answer: PromiseWithResolvers<Ran> | null = null;
 
@@ -22,8 +24,8 @@ export function inThread(timers: Timers, start: StartThread<CodeOrder, Ran>): Ru
     async run(order) {
       (worker ??= start({ message: (ran) => answer?.resolve(ran), failed: close })).post(order);
       answer = Promise.withResolvers();
-      const timer = timers.after(GIVE_UP_MS, close);
-      return await answer.promise.finally(() => timers.cancel(timer));
+      const timer = after(GIVE_UP_MS, close);
+      return await answer.promise.finally(() => cancel(timer));
     },
     close,
   };

@@ -7,6 +7,7 @@
  */
 import { CODE_WAIT_MS, type CodeTime } from "../../limits.ts";
 import { Turns } from "../fair/turns.ts";
+import { pauseProof } from "../pause_proof_timers.ts";
 import type { CodeOrder, CodeResult, Sandbox, TimerId, Timers } from "../ports.ts";
 
 export interface Ran {
@@ -48,16 +49,19 @@ export class FairSandbox implements Sandbox {
   #tenants = new Map<string, Tenant>();
   #running = false;
   #closed = false;
+  readonly #waits: Timers;
 
   /** @param failed is told of a fault of ours */
-  constructor(readonly runner: Runner, readonly timers: Timers, readonly failed: (error: unknown) => void) {}
+  constructor(readonly runner: Runner, readonly timers: Timers, readonly failed: (error: unknown) => void) {
+    this.#waits = pauseProof(timers);
+  }
 
   run(order: CodeOrder, whose: string, line: string): Promise<CodeResult> {
     if (this.#closed) return Promise.resolve(BUSY);
     const tenant = this.#tenants.get(whose) ?? { lines: new Turns(), rest: null };
     this.#tenants.set(whose, tenant);
     return new Promise((resolve) => {
-      const timer = this.timers.after(CODE_WAIT_MS, () => {
+      const timer = this.#waits.after(CODE_WAIT_MS, () => {
         tenant.lines.remove(line, waiting);
         resolve(BUSY);
       });
@@ -73,7 +77,7 @@ export class FairSandbox implements Sandbox {
     for (const { lines, rest } of this.#tenants.values()) {
       if (rest !== null) this.timers.cancel(rest);
       for (let waiting; (waiting = lines.next()) !== undefined;) {
-        this.timers.cancel(waiting.timer);
+        this.#waits.cancel(waiting.timer);
         waiting.resolve(BUSY);
       }
     }
@@ -91,7 +95,7 @@ export class FairSandbox implements Sandbox {
 
   async #serve(whose: string, tenant: Tenant, { order, resolve, timer }: Waiting): Promise<void> {
     this.#running = true;
-    this.timers.cancel(timer);
+    this.#waits.cancel(timer);
     const { result, tookMs } = await this.runner.run(order).catch((error): Ran => {
       if (!this.#closed) this.failed(error);
       return { result: BUSY, tookMs: 0 };

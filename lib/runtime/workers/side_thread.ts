@@ -8,11 +8,12 @@
 import { ApiError, type ApiErrorCode } from "../../errors.ts";
 import { SECOND_MS, SIDE_WORK_MS, SIDE_WORK_WAIT_MS } from "../../limits.ts";
 import { Turns } from "../fair/turns.ts";
+import { pauseProof } from "../pause_proof_timers.ts";
 import type { TimerId, Timers } from "../ports.ts";
 import type { SideJob } from "./side_work.ts";
 import type { StartThread, Thread } from "./thread.ts";
 
-/** The worker ends a job by itself. If it does not answer so much later, it is given up. */
+/** The host ends a late job. If no answer comes so much later, it is given up. */
 const GIVE_UP_MS = 5 * SECOND_MS;
 
 export interface SideOrder {
@@ -49,13 +50,16 @@ export class SideThread {
   #waiting = new Turns<Waiting>();
   #current: Waiting | null = null;
   #worker: Thread<SideOrder> | null = null;
+  readonly #timers: Timers;
 
   /** @param start the host's. @param jobMs the deadline of a job */
   constructor(
     readonly start: StartThread<SideOrder, SideAnswer>,
-    readonly timers: Timers,
+    timers: Timers,
     readonly jobMs = SIDE_WORK_MS,
-  ) {}
+  ) {
+    this.#timers = pauseProof(timers);
+  }
 
   run<In, Out>(job: SideJob<In, Out>, input: In, stranger: string): Promise<Out> {
     const { promise, resolve, reject } = Promise.withResolvers<unknown>();
@@ -63,7 +67,7 @@ export class SideThread {
       order: { job: job.name, input, ms: this.jobMs },
       resolve,
       reject,
-      timer: this.timers.after(SIDE_WORK_WAIT_MS, () => {
+      timer: this.#timers.after(SIDE_WORK_WAIT_MS, () => {
         this.#waiting.remove(stranger, waiting);
         reject(busy());
       }),
@@ -82,7 +86,7 @@ export class SideThread {
   #next(): void {
     const next = this.#waiting.next();
     if (next === undefined) return;
-    this.timers.cancel(next.timer);
+    this.#timers.cancel(next.timer);
     this.#current = next;
     this.#worker ??= this.start({ message: (answer) => this.#answered(answer), failed: () => this.#broke() });
     this.#worker.post(next.order);
@@ -92,7 +96,7 @@ export class SideThread {
     // A new worker needs a while to load. It begins, or there is an error.
     if (answer.kind === "began") {
       if (this.#current !== null) {
-        this.#current.timer = this.timers.after(this.jobMs + GIVE_UP_MS, () => this.#broke());
+        this.#current.timer = this.#timers.after(this.jobMs + GIVE_UP_MS, () => this.#broke());
       }
       return;
     }
@@ -114,7 +118,7 @@ export class SideThread {
     const job = this.#current;
     this.#current = null;
     if (job === null) return;
-    this.timers.cancel(job.timer);
+    this.#timers.cancel(job.timer);
     settle(job);
     this.#next();
   }

@@ -2,7 +2,7 @@
 
 export interface Thread<Order> {
   post(order: Order): void;
-  /** It may not end a loop that is running: work in a thread has a deadline of its own. */
+  /** It need not end a running loop: the host keeps the deadline of each order. */
   terminate(): void;
 }
 
