@@ -16,7 +16,9 @@ export function startWorker(module: URL, { heapMb, workerData }: WorkerOptions):
   return new Worker(module, {
     workerData,
     env: {},
-    execArgv: ["--permission", `--allow-fs-read=${fileURLToPath(new URL(".", module))}`],
+    // `--interactive` starts no REPL in a worker. Without it Node also lets the worker read the "entry script", which
+    // is the empty path there: the whole working directory, with the store and `.env`.
+    execArgv: ["--permission", `--allow-fs-read=${fileURLToPath(new URL(".", module))}`, "--interactive"],
     resourceLimits: { maxOldGenerationSizeMb: heapMb },
     // Not forwarded to the process's own: what a library prints may quote its input (P1).
     stdout: true,

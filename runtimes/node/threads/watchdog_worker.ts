@@ -4,6 +4,8 @@
  */
 import { write } from "node:fs";
 import process from "node:process";
+import { setFlagsFromString } from "node:v8";
+import { runInThisContext } from "node:vm";
 import { parentPort } from "node:worker_threads";
 import { STUCK_MS } from "../../../lib/limits.ts";
 import { makeLog } from "../../../lib/runtime/log.ts";
@@ -30,7 +32,7 @@ parentPort!.on("message", (message: WatchdogMessage) => {
 
 function kill(): void {
   process.kill(process.pid, "SIGKILL");
-  // PID 1 of a container cannot be killed from inside, and a worker has no `process.abort`. But V8 aborts the process
-  // when one allocation is far above this thread's heap limit.
-  new Array(30_000_000).fill(0);
+  // PID 1 of a container cannot be killed from inside, and a worker has no `process.abort`. V8's own abort ends it.
+  setFlagsFromString("--allow-natives-syntax");
+  runInThisContext('%AbortJS("ended by the watchdog")');
 }
