@@ -3,6 +3,7 @@
  * Other senders failed on all of these.
  */
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import { Buffer } from "node:buffer";
 import { gzipSync } from "node:zlib";
 import { makeGuardedHttp, type Sent } from "../../lib/http/guarded_http.ts";
@@ -45,7 +46,7 @@ const bytes = (...parts: (string | Uint8Array)[]): Answering => (socket) => {
 };
 const succeeded = (httpStatus: number) => ({ kind: "succeeded", httpStatus });
 
-Deno.test("answers: headers need not be ASCII", async () => {
+test("answers: headers need not be ASCII", async () => {
   const values = ["caf\xe9", "\xe6\x97\xa5\xe6\x9c\xac", "\xff\xfe\x80", "=?utf-8?q?x?="];
   for (const value of values) {
     const sent = await deliver(bytes(`HTTP/1.1 200 OK\r\nX-Name: ${value}\r\nContent-Length: 0\r\n\r\n`));
@@ -55,7 +56,7 @@ Deno.test("answers: headers need not be ASCII", async () => {
   assert.deepEqual(reason.outcome, succeeded(202));
 });
 
-Deno.test("answers: an empty 2xx succeeds, a connection closed without a status fails", async () => {
+test("answers: an empty 2xx succeeds, a connection closed without a status fails", async () => {
   for (
     const [answer, status] of [
       ["HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n", 200],
@@ -72,7 +73,7 @@ Deno.test("answers: an empty 2xx succeeds, a connection closed without a status 
   assert.deepEqual(nothing.outcome, { kind: "failed", error: "connect", httpStatus: null });
 });
 
-Deno.test("answers: of 10 MB the first 4 KB are kept, and the status decides", async () => {
+test("answers: of 10 MB the first 4 KB are kept, and the status decides", async () => {
   for (const [status, outcome] of [[200, "succeeded"], [500, "failed"]] as const) {
     const sent = await deliver((socket) => {
       socket.write(`HTTP/1.1 ${status} Big\r\nContent-Length: ${10 * 1024 * 1024}\r\n\r\n`);
@@ -86,7 +87,7 @@ Deno.test("answers: of 10 MB the first 4 KB are kept, and the status decides", a
   }
 });
 
-Deno.test("answers: a body that drips ends with the deadline, and the status decides", async () => {
+test("answers: a body that drips ends with the deadline, and the status decides", async () => {
   let drip = () => {};
   const sent = await deliver((socket) => {
     socket.write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n");
@@ -103,7 +104,7 @@ Deno.test("answers: a body that drips ends with the deadline, and the status dec
   assert.deepEqual(sent.outcome, succeeded(200));
 });
 
-Deno.test("answers: a body may be no text, and not what its headers say", async () => {
+test("answers: a body may be no text, and not what its headers say", async () => {
   const png = Uint8Array.from([0x89, 0x50, 0x4e, 0x47, 0, 255, 128, 10]);
   const answers: [reason: string, type: string, body: Uint8Array][] = [
     ["an image", "Content-Type: image/png", png],
@@ -122,7 +123,7 @@ Deno.test("answers: a body may be no text, and not what its headers say", async 
   }
 });
 
-Deno.test("answers: the case of a header's name does not matter, theirs or ours", async () => {
+test("answers: the case of a header's name does not matter, theirs or ours", async () => {
   for (const name of ["retry-after", "Retry-After", "RETRY-AFTER", "rEtRy-aFtEr"]) {
     const sent = await deliver(bytes(`HTTP/1.1 503 Wait\r\n${name}: 120\r\nCONTENT-LENGTH: 0\r\n\r\n`));
     assert.deepEqual(

@@ -1,8 +1,9 @@
 /** The transport over `fetch`, for platforms that refuse raw sockets: the same results as the dialer's. */
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import { makeFetchDialer } from "../../lib/http/dialer_fetch.ts";
 import { BODY_READ_MS, DEADLINE_MS, MAX_RESPONSE_BYTES } from "../../lib/limits.ts";
-import { freePort } from "../support/free_port.ts";
+import { reservePort } from "../support/free_port.ts";
 import { cert, ManualTimers, receiver, request } from "./support.ts";
 
 /** `fetch` cannot be pinned, so the URL names the address itself here. */
@@ -14,7 +15,7 @@ function fetchDialer(permits = () => true) {
   return { timers, dialer: makeFetchDialer({ fetch: globalThis.fetch, timers, permits }) };
 }
 
-Deno.test("fetch transport: a redirect is an answer, never followed; Retry-After is passed on", async () => {
+test("fetch transport: a redirect is an answer, never followed; Retry-After is passed on", async () => {
   await using rx = await receiver((socket) =>
     socket.end("HTTP/1.1 302 Found\r\nLocation: /next\r\nContent-Length: 0\r\nConnection: close\r\n\r\n")
   );
@@ -25,7 +26,7 @@ Deno.test("fetch transport: a redirect is an answer, never followed; Retry-After
   assert.equal(timers.pending, 0);
 });
 
-Deno.test("fetch transport: 4 KB of the body are kept", async () => {
+test("fetch transport: 4 KB of the body are kept", async () => {
   await using rx = await receiver((socket) => {
     socket.write(
       "HTTP/1.1 503 Busy\r\nRetry-After: 7\r\nContent-Length: 100000\r\nConnection: close\r\n\r\n",
@@ -39,7 +40,7 @@ Deno.test("fetch transport: 4 KB of the body are kept", async () => {
   assert.equal((await result.body).length, MAX_RESPONSE_BYTES);
 });
 
-Deno.test("fetch transport: a 2xx is settled by its status line, and a body that does not end costs its connection", async () => {
+test("fetch transport: a 2xx is settled by its status line, and a body that does not end costs its connection", async () => {
   await using rx = await receiver((socket) =>
     socket.write("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf")
   );
@@ -53,7 +54,7 @@ Deno.test("fetch transport: a 2xx is settled by its status line, and a body that
   assert.equal(timers.pending, 0);
 });
 
-Deno.test("fetch transport: deadline, refused connection, bad certificate and shutdown have the same codes", async () => {
+test("fetch transport: deadline, refused connection, bad certificate and shutdown have the same codes", async () => {
   await using silent = await receiver(() => {});
   const { dialer, timers } = fetchDialer();
   const hung = dialer.dial(here(silent.port));
@@ -61,7 +62,7 @@ Deno.test("fetch transport: deadline, refused connection, bad certificate and sh
   timers.advance(DEADLINE_MS);
   assert.deepEqual(await hung, { kind: "failed", error: "timeout", detail: "deadline" });
 
-  const refused = await dialer.dial(here(freePort()));
+  const refused = await dialer.dial(here(await reservePort()));
   assert.equal(refused.kind === "failed" && refused.error, "connect");
 
   await using secure = await receiver(() => {}, { tls: { key: cert("self_key"), cert: cert("self") } });
@@ -74,7 +75,7 @@ Deno.test("fetch transport: deadline, refused connection, bad certificate and sh
   assert.deepEqual(await open, { kind: "failed", error: "connect", detail: "shutdown" });
 });
 
-Deno.test("fetch transport: a TLS connection that breaks off is no fault of TLS", async () => {
+test("fetch transport: a TLS connection that breaks off is no fault of TLS", async () => {
   // What Deno says when a receiver closes its socket without an answer. A trusted certificate is for a name, and `fetch` cannot be pinned.
   const cause = new Error("peer closed connection without sending TLS close_notify: https://docs.rs/rustls");
   const fetch = () => Promise.reject(new TypeError("fetch failed", { cause }));
@@ -86,7 +87,15 @@ Deno.test("fetch transport: a TLS connection that breaks off is no fault of TLS"
   });
 });
 
-Deno.test("fetch transport: what the guard does not permit is blocked before a socket opens", async () => {
+test("D4: the code of the socket's error counts where fetch passes it on", async () => {
+  for (const [code, error] of [["EMFILE", "connect"], ["UND_ERR_CONNECT_TIMEOUT", "timeout"]]) {
+    const fetch = () => Promise.reject(new TypeError("fetch failed", { cause: { code } }));
+    const dialer = makeFetchDialer({ fetch, timers: new ManualTimers(), permits: () => true });
+    assert.deepEqual(await dialer.dial(here(443, "https")), { kind: "failed", error, detail: code });
+  }
+});
+
+test("fetch transport: what the guard does not permit is blocked before a socket opens", async () => {
   await using rx = await receiver(() => {});
   const { dialer } = fetchDialer(() => false);
   const result = await dialer.dial(here(rx.port));

@@ -1,9 +1,11 @@
 /** The dialer connects to the judged address (D3), checks the certificate, sends once and reuses connections. */
 import assert from "node:assert/strict";
+import type { Socket } from "node:net";
+import { test } from "node:test";
 import { KEEP_ALIVE_MS, POOL_IDLE_MS } from "../../lib/limits.ts";
 import { pinnedLookup } from "../../runtimes/shared/dialer/dialer_connect.ts";
 import { type PoolOptions, Pools } from "../../runtimes/shared/dialer/pools.ts";
-import { freePort } from "../support/free_port.ts";
+import { reservePort } from "../support/free_port.ts";
 import {
   bare,
   cert,
@@ -19,7 +21,7 @@ import {
 const TLS = { key: cert("cert_key"), cert: cert("cert") };
 const CLOSE = "HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n";
 
-Deno.test(
+test(
   "D3: the socket goes to the judged address, SNI, Host and the certificate stay with the name",
   SEVERAL_LOOPBACKS,
   async () => {
@@ -34,7 +36,7 @@ Deno.test(
   },
 );
 
-Deno.test("D3: the look-up hook answers with the judged address in both forms, later, and never throws", async () => {
+test("D3: the look-up hook answers with the judged address in both forms, later, and never throws", async () => {
   const look = (host: string, options: { all?: boolean }) =>
     new Promise<unknown[]>((done) => {
       let later = false;
@@ -53,7 +55,7 @@ Deno.test("D3: the look-up hook answers with the judged address in both forms, l
   assert.equal((error as { code: string }).code, "ssrf_blocked");
 });
 
-Deno.test(
+test(
   "D3: connections are not shared between addresses of one origin, nor between origins of one address",
   SEVERAL_LOOPBACKS,
   async () => {
@@ -73,7 +75,7 @@ Deno.test(
   },
 );
 
-Deno.test("D3: what the guard does not permit is blocked before a socket opens, whoever calls", async () => {
+test("D3: what the guard does not permit is blocked before a socket opens, whoever calls", async () => {
   await using rx = await receiver(reply(OK));
   await using dialer = testDialer({ permits: (_url, address) => address !== "127.0.0.1" });
   const blocked = { kind: "failed", error: "ssrf_blocked", detail: "ssrf_blocked" };
@@ -91,9 +93,11 @@ for (
     ["plain HTTP where TLS is due", undefined, {}],
   ] as const
 ) {
-  Deno.test(`tls: ${name} is refused and nothing is sent`, async () => {
+  test(`tls: ${name} is refused and nothing is sent`, async () => {
     await using rx = await receiver((socket) => socket.end("nope"), {
-      ...(options ? { tls: options } : { onConnection: (socket) => socket.end("nope") }),
+      ...(options
+        ? { tls: options }
+        : { onConnection: (socket) => socket.end("HTTP/1.1 400 Bad Request\r\n\r\n") }),
     });
     await using dialer = testDialer({ ca: cert("ca") });
     const url = "url" in dial ? { url: new URL(`${dial.url}:${rx.port}/`) } : {};
@@ -103,20 +107,49 @@ for (
   });
 }
 
-Deno.test("tls: a certificate of no known authority is refused without a private one too", async () => {
+test("tls: a certificate of no known authority is refused without a private one too", async () => {
   await using rx = await receiver(reply(OK), { tls: TLS });
   await using dialer = testDialer();
   const result = await dialer.dial(request(rx.port, { scheme: "https" }));
   assert.equal(result.kind === "failed" && result.error, "tls");
 });
 
-Deno.test("a refused connection is connect", async () => {
+const EXPIRED = { key: cert("self_key"), cert: cert("expired") };
+const SELF = { key: cert("self_key"), cert: cert("self") };
+
+for (
+  const [what, options, ca, host, error, detail] of [
+    ["an expired certificate", { tls: EXPIRED }, "expired_ca", "hooks", "tls", "CERT_HAS_EXPIRED"],
+    ["another name's certificate", { tls: TLS }, "ca", "other", "tls", "ERR_TLS_CERT_ALTNAME_INVALID"],
+    ["a self-signed certificate", { tls: SELF }, "ca", "hooks", "tls", "DEPTH_ZERO_SELF_SIGNED_CERT"],
+    ["an unknown issuer", { tls: TLS }, "self", "hooks", "tls", "UNABLE_TO_VERIFY_LEAF_SIGNATURE"],
+    ["a reset during the handshake", { onConnection: resetOnData }, "ca", "hooks", "connect", "ECONNRESET"],
+    ["a close during the handshake", { onConnection: endOnData }, "ca", "hooks", "connect", "ECONNRESET"],
+  ] as const
+) {
+  test(`tls: ${what} has the same code on every runtime`, async () => {
+    await using rx = await receiver(reply(OK), options);
+    await using dialer = testDialer({ ca: cert(ca) });
+    const url = new URL(`https://${host}.example.com:${rx.port}/`);
+    assert.deepEqual(bare(await dialer.dial(request(rx.port, { url }))), { kind: "failed", error, detail });
+  });
+}
+
+function resetOnData(socket: Socket) {
+  socket.once("data", () => socket.resetAndDestroy());
+}
+
+function endOnData(socket: Socket) {
+  socket.once("data", () => socket.end());
+}
+
+test("a refused connection is connect", async () => {
   await using dialer = testDialer();
-  const result = await dialer.dial(request(freePort()));
+  const result = await dialer.dial(request(await reservePort()));
   assert.deepEqual(bare(result), { kind: "failed", error: "connect", detail: "ECONNREFUSED" });
 });
 
-Deno.test("sent once: a connection reset after the request is one POST and one connect failure", async () => {
+test("sent once: a connection reset after the request is one POST and one connect failure", async () => {
   await using rx = await receiver((socket) => socket.resetAndDestroy());
   await using dialer = testDialer();
   const result = await dialer.dial(request(rx.port));
@@ -126,7 +159,7 @@ Deno.test("sent once: a connection reset after the request is one POST and one c
   assert.deepEqual(rx.requests.map((r) => r.body), ['{"a":1}', "second"]);
 });
 
-Deno.test("sent once: also when the reset comes on a connection that has been used before", async () => {
+test("sent once: also when the reset comes on a connection that has been used before", async () => {
   await using rx = await receiver((socket, { body }) => {
     if (body === "reset") socket.resetAndDestroy();
     else socket.write(OK);
@@ -142,7 +175,7 @@ Deno.test("sent once: also when the reset comes on a connection that has been us
   ]]);
 });
 
-Deno.test("a receiver that closes idle connections causes no failure once its close has arrived", async () => {
+test("a receiver that closes idle connections causes no failure once its close has arrived", async () => {
   await using rx = await receiver((socket) => socket.end(OK)); // says keep-alive by default, closes all the same
   await using dialer = testDialer();
   for (let i = 1; i <= 5; i++) {
@@ -153,7 +186,7 @@ Deno.test("a receiver that closes idle connections causes no failure once its cl
   assert.equal(rx.requests.length, 5);
 });
 
-Deno.test("a connection is reused when the receiver allows it and not when it says close", async () => {
+test("a connection is reused when the receiver allows it and not when it says close", async () => {
   for (const [answer, connections] of [[OK, 1], [CLOSE, 4]] as const) {
     await using rx = await receiver(reply(answer));
     await using dialer = testDialer();
@@ -163,7 +196,7 @@ Deno.test("a connection is reused when the receiver allows it and not when it sa
   assert(KEEP_ALIVE_MS < 5_000);
 });
 
-Deno.test("attempts in flight at once have a connection each and do not queue behind one another", async () => {
+test("attempts in flight at once have a connection each and do not queue behind one another", async () => {
   const held: (() => void)[] = [];
   await using rx = await receiver((socket, { body }) => {
     if (body === "slow") held.push(() => socket.write(OK));
@@ -181,7 +214,7 @@ Deno.test("attempts in flight at once have a connection each and do not queue be
   assert.equal(rx.connections(), 41);
 });
 
-Deno.test("D4: closing ends what is in flight and what comes after as shutdown", async () => {
+test("D4: closing ends what is in flight and what comes after as shutdown", async () => {
   await using rx = await receiver(() => {});
   const dialer = testDialer();
   const dialled = dialer.dial(request(rx.port));
@@ -193,7 +226,7 @@ Deno.test("D4: closing ends what is in flight and what comes after as shutdown",
   assert.equal(rx.requests.length, 1);
 });
 
-Deno.test("lanes: bounded, the least recently used goes first and idle ones go by themselves", async () => {
+test("lanes: bounded, the least recently used goes first and idle ones go by themselves", async () => {
   const timers = new ManualTimers();
   const options: PoolOptions = { timers, clock: () => timers.now, permits: () => true, maxPools: 3 };
   const pools = new Pools(options);
@@ -212,7 +245,7 @@ Deno.test("lanes: bounded, the least recently used goes first and idle ones go b
   await pools.destroy();
 });
 
-Deno.test("lanes: one that is retired while busy finishes its request", async () => {
+test("lanes: one that is retired while busy finishes its request", async () => {
   let answer = () => {};
   await using rx = await receiver((socket, { body }) => {
     if (body === "held") answer = () => void socket.write(OK);

@@ -1,5 +1,6 @@
 /** The guarded client judges a URL, resolves its name, judges the addresses and dials one of them (D3). */
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import { DnsFailure } from "../../lib/http/dns_failure.ts";
 import { DEADLINE_MS, DNS_CHECK_MS } from "../../lib/limits.ts";
 import { type GuardedHttp, makeGuardedHttp, permits } from "../../lib/http/guarded_http.ts";
@@ -44,7 +45,7 @@ function setup(
 const send = (http: GuardedHttp, url = URL_TEXT) =>
   http.send({ url, headers: { "webhook-id": "evt_1" }, body: new TextEncoder().encode("{}") });
 
-Deno.test("D3: a URL is judged, resolved, judged again and dialled at one of its judged addresses", async () => {
+test("D3: a URL is judged, resolved, judged again and dialled at one of its judged addresses", async () => {
   const { http, dialled, asked } = setup();
   assert.deepEqual((await send(http)).outcome, { kind: "succeeded", httpStatus: 204 });
   assert.deepEqual(asked, ["hooks.example.com"]);
@@ -54,7 +55,7 @@ Deno.test("D3: a URL is judged, resolved, judged again and dialled at one of its
   assert.equal(dialled[0]!.timeoutMs, DEADLINE_MS);
 });
 
-Deno.test("D3: DNS rebinding: answers are asked for and judged in every attempt, none is kept", async () => {
+test("D3: DNS rebinding: answers are asked for and judged in every attempt, none is kept", async () => {
   const { http, dialled, asked } = setup({
     answers: (_host, turn) => ({ a: [turn === 1 ? PUBLIC : "127.0.0.1"], aaaa: [] }),
   });
@@ -64,7 +65,7 @@ Deno.test("D3: DNS rebinding: answers are asked for and judged in every attempt,
   assert.deepEqual(dialled.map((d) => d.address), [PUBLIC]);
 });
 
-Deno.test("D3: one bad answer among good ones, of either family, blocks the attempt", async () => {
+test("D3: one bad answer among good ones, of either family, blocks the attempt", async () => {
   for (const answer of [{ a: [PUBLIC, "10.0.0.1"], aaaa: [] }, { a: [PUBLIC], aaaa: ["::1"] }]) {
     const { http, dialled } = setup({ answers: () => answer });
     assert.deepEqual((await send(http)).outcome, { kind: "failed", error: "ssrf_blocked", httpStatus: null });
@@ -72,7 +73,7 @@ Deno.test("D3: one bad answer among good ones, of either family, blocks the atte
   }
 });
 
-Deno.test("D3: of several addresses each attempt takes the next, IPv4 before IPv6", async () => {
+test("D3: of several addresses each attempt takes the next, IPv4 before IPv6", async () => {
   const { http, dialled } = setup({ answers: () => ({ a: ["8.8.8.8", "8.8.4.4"], aaaa: ["2606:4700::1"] }) });
   for (let i = 0; i < 3; i++) await send(http);
   assert.deepEqual(dialled.map((d) => d.address), ["8.8.8.8", "8.8.4.4", "8.8.8.8"]);
@@ -81,7 +82,7 @@ Deno.test("D3: of several addresses each attempt takes the next, IPv4 before IPv
   assert.equal(v6.dialled[0]!.address, "2606:4700::1");
 });
 
-Deno.test("D3: a refused URL asks no DNS and dials nothing", async () => {
+test("D3: a refused URL asks no DNS and dials nothing", async () => {
   const cases = [
     ["https://127.0.0.1/", "ssrf_blocked"],
     ["http://hooks.example.com/", "ssrf_blocked"],
@@ -94,14 +95,14 @@ Deno.test("D3: a refused URL asks no DNS and dials nothing", async () => {
   }
 });
 
-Deno.test("dns: a name without addresses, or whose servers fail, is charged as dns", async () => {
+test("dns: a name without addresses, or whose servers fail, is charged as dns", async () => {
   const none = setup({ answers: () => ({ a: [], aaaa: [] }) });
   assert.deepEqual((await send(none.http)).outcome, { kind: "failed", error: "dns", httpStatus: null });
   const broken = setup({ answers: () => Promise.reject(new DnsFailure("name", "SERVFAIL")) });
   assert.deepEqual((await send(broken.http)).outcome, { kind: "failed", error: "dns", httpStatus: null });
 });
 
-Deno.test("D4: a broken DNS set-up, a lack of sockets and a shutdown are ours, never the endpoint's", async () => {
+test("D4: a broken DNS set-up, a lack of sockets and a shutdown are ours, never the endpoint's", async () => {
   const dns = setup({ answers: () => Promise.reject(new DnsFailure("ours", "no resolver")) });
   assert.deepEqual((await send(dns.http)).outcome, { kind: "ours", reason: "dns_unreachable" });
   const unforeseen = setup({ answers: () => Promise.reject(new Error("boom")) });
@@ -114,7 +115,7 @@ Deno.test("D4: a broken DNS set-up, a lack of sockets and a shutdown are ours, n
   assert.equal((await send(theirs.http)).outcome.kind, "failed");
 });
 
-Deno.test("D4: what a slow store takes is not taken from the endpoint, and a silent one ends the attempt", async () => {
+test("D4: what a slow store takes is not taken from the endpoint, and a silent one ends the attempt", async () => {
   const { http, timers, dialled } = setup();
   const after = (ms: number) =>
     http.send({
@@ -128,7 +129,7 @@ Deno.test("D4: what a slow store takes is not taken from the endpoint, and a sil
   assert.deepEqual(dialled.map(({ timeoutMs }) => timeoutMs), [DEADLINE_MS]);
 });
 
-Deno.test("D4: a process that stood still charges nobody for the answer that it missed", async () => {
+test("D4: a process that stood still charges nobody for the answer that it missed", async () => {
   const ours = { kind: "ours", reason: "stood_still" };
   const stoodStill = (ms: number) => void (inLookUp.timers.now += ms);
   const inLookUp = setup({ answers: () => (stoodStill(DEADLINE_MS), { a: [PUBLIC], aaaa: [] }) });
@@ -153,7 +154,7 @@ Deno.test("D4: a process that stood still charges nobody for the answer that it 
   }
 });
 
-Deno.test("no_redirects_and_caps: the 15 s hold for DNS and the request together", async () => {
+test("no_redirects_and_caps: the 15 s hold for DNS and the request together", async () => {
   const late: ((answer: Addresses) => void)[] = [];
   const { http, timers, dialled } = setup({ answers: () => new Promise((answer) => late.push(answer)) });
   const slow = send(http);
@@ -173,7 +174,7 @@ Deno.test("no_redirects_and_caps: the 15 s hold for DNS and the request together
   assert.equal(dialled.length, 1);
 });
 
-Deno.test("allowed targets: exact host and port, http, no DNS for literals and localhost", async () => {
+test("allowed targets: exact host and port, http, no DNS for literals and localhost", async () => {
   await using rx = await receiver(reply(OK));
   const allowed = [`127.0.0.1:${rx.port}`, `localhost:${rx.port}`];
   const { rules, timers } = setup({ allowed });
@@ -185,11 +186,12 @@ Deno.test("allowed targets: exact host and port, http, no DNS for literals and l
     assert.deepEqual(outcome, { kind: "succeeded", httpStatus: 204 });
   }
   assert.deepEqual(rx.requests.map((r) => r.head.split("\r\n")[1]), allowed.map((host) => `host: ${host}`));
-  const other = await send(http, `http://127.0.0.1:${rx.port + 1}/x`);
+  await using unlisted = await receiver(reply(OK));
+  const other = await send(http, `http://127.0.0.1:${unlisted.port}/x`);
   assert.deepEqual(other.outcome, { kind: "failed", error: "ssrf_blocked", httpStatus: null });
 });
 
-Deno.test("check: the rule and its sentence for a refused URL or address", async () => {
+test("check: the rule and its sentence for a refused URL or address", async () => {
   const { http } = setup({ answers: () => ({ a: ["10.0.0.1"], aaaa: [] }) });
   const literal = await http.check("https://127.0.0.1/");
   assert.deepEqual(literal, {
@@ -202,7 +204,7 @@ Deno.test("check: the rule and its sentence for a refused URL or address", async
   assert.equal(inside.ok ? "" : inside.rule, "private_address");
 });
 
-Deno.test("check: a name that does not resolve yet, or DNS out of reach, leaves it to the attempts", async () => {
+test("check: a name that does not resolve yet, or DNS out of reach, leaves it to the attempts", async () => {
   const resolved = async (answers: Setup["answers"]) => {
     const { http, timers } = setup(answers ? { answers } : {});
     const verdict = http.check(URL_TEXT);

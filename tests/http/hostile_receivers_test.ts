@@ -3,6 +3,7 @@
  * its own connection.
  */
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import type net from "node:net";
 import { BODY_READ_MS, MAX_ANSWER_READS, MAX_DRAINING_PER_ADDRESS } from "../../lib/limits.ts";
 import { turn } from "../support/within.ts";
@@ -55,7 +56,7 @@ const ATTACKS: [reason: string, answer: Answering, result: number | "connect"][]
 ];
 
 for (const [reason, answer, expected] of ATTACKS) {
-  Deno.test(`L1: a receiver loses its connection over an endless answer: ${reason}`, async () => {
+  test(`L1: a receiver loses its connection over an endless answer: ${reason}`, async () => {
     await using rx = await receiver(answer);
     await using dialer = testDialer({ timers: new ManualTimers() });
     const before = dripped, result = await dialer.dial(request(rx.port));
@@ -66,7 +67,7 @@ for (const [reason, answer, expected] of ATTACKS) {
   });
 }
 
-Deno.test("L1: an answer may come in some pieces and with many lines, and keeps its connection", async () => {
+test("L1: an answer may come in some pieces and with many lines, and keeps its connection", async () => {
   const body = "{}\n".repeat(300);
   const parts = [`HTTP/1.1 400 No\r\nContent-Length: ${body.length}\r\n`, "Server: a\r\n", "\r\n", body];
   assert(parts.length < MAX_ANSWER_READS);
@@ -85,7 +86,7 @@ Deno.test("L1: an answer may come in some pieces and with many lines, and keeps 
   assert.equal(rx.connections(), 1);
 });
 
-Deno.test("F1: a 2xx is settled by its status line, and its connection is kept if the body ends in time", async () => {
+test("F1: a 2xx is settled by its status line, and its connection is kept if the body ends in time", async () => {
   const rest: (() => void)[] = [];
   await using rx = await receiver((socket) => {
     socket.write("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nfi");
@@ -105,7 +106,7 @@ Deno.test("F1: a 2xx is settled by its status line, and its connection is kept i
   await rx.closed(1);
 });
 
-Deno.test("F1: another answer than a 2xx waits for its text, a second at most", async () => {
+test("F1: another answer than a 2xx waits for its text, a second at most", async () => {
   await using rx = await receiver(reply("HTTP/1.1 400 No\r\nContent-Length: 99\r\n\r\nwrong signature"));
   const timers = new ManualTimers();
   await using dialer = testDialer({ timers });
@@ -120,7 +121,7 @@ Deno.test("F1: another answer than a 2xx waits for its text, a second at most", 
   await rx.closed(1);
 });
 
-Deno.test(
+test(
   "F1: however many bodies an address never ends, another address finds room",
   SEVERAL_LOOPBACKS,
   async () => {
@@ -135,7 +136,7 @@ Deno.test(
   },
 );
 
-Deno.test("F1: few connections are opened at once, and receivers take turns, also at one address", async () => {
+test("F1: few connections are opened at once, and receivers take turns, also at one address", async () => {
   await using many = await receiver(reply(OK));
   await using one = await receiver(reply(OK));
   await using dialer = testDialer();
@@ -145,7 +146,7 @@ Deno.test("F1: few connections are opened at once, and receivers take turns, als
   assert.ok(order.indexOf(one.port) < 100, `${order.indexOf(one.port)} came before it`);
 });
 
-Deno.test("F1: a stop waits for no body", async () => {
+test("F1: a stop waits for no body", async () => {
   await using rx = await receiver(reply("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf"));
   const dialer = testDialer({ timers: new ManualTimers() });
   const result = await dialer.dial(request(rx.port));
@@ -155,7 +156,7 @@ Deno.test("F1: a stop waits for no body", async () => {
   await rx.closed(1);
 });
 
-Deno.test("D4: a body over the limit, and the end of its connection with it, leave nothing that throws later", async () => {
+test("D4: a body over the limit, and the end of its connection with it, leave nothing that throws later", async () => {
   for (const [status, length] of [[200, 4_097], [200, 5_000], [200, 20_000], [500, 4_097], [500, 5_000]]) {
     const head = `HTTP/1.1 ${status} X\r\nconnection: close\r\n\r\n`;
     await using rx = await receiver((socket) => void socket.end(head + "x".repeat(length!)));

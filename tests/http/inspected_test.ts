@@ -1,5 +1,6 @@
 /** What a dialer tells of an answer beside its status: some headers, and how long each step took. */
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import { makeFetchDialer } from "../../lib/http/dialer_fetch.ts";
 import { KEPT_HEADER_CHARS, KEPT_HEADERS } from "../../lib/limits.ts";
 import { type DialResult, realTimers } from "../../lib/runtime/ports.ts";
@@ -10,7 +11,7 @@ const headersOf = (result: DialResult) => result.kind === "response" ? result.he
 const answer = (status: number, ...headers: string[]) =>
   reply([`HTTP/1.1 ${status} X`, ...headers, "Content-Length: 0", "", ""].join("\r\n"));
 
-Deno.test("a failure tells its steps: a connection that is used again has no connect and no TLS", async () => {
+test("a failure tells its steps: a connection that is used again has no connect and no TLS", async () => {
   await using rx = await receiver(answer(500), { tls: TLS });
   await using dialer = testDialer({ ca: cert("ca") });
   const numbers = async () => {
@@ -22,7 +23,7 @@ Deno.test("a failure tells its steps: a connection that is used again has no con
   assert.equal(rx.connections(), 1);
 });
 
-Deno.test("a failure tells how far it came", async () => {
+test("a failure tells how far it came", async () => {
   await using rx = await receiver((socket) => socket.destroy());
   await using dialer = testDialer();
   const { steps } = await dialer.dial(request(rx.port));
@@ -30,7 +31,7 @@ Deno.test("a failure tells how far it came", async () => {
   assert.deepEqual([steps!.tls_ms, steps!.first_byte_ms], [null, null]);
 });
 
-Deno.test("a 2xx tells headers and steps only when it is asked for them", async () => {
+test("a 2xx tells headers and steps only when it is asked for them", async () => {
   await using rx = await receiver(answer(200, "X-A: 1"));
   await using dialer = testDialer();
   const plain = await dialer.dial(request(rx.port));
@@ -40,7 +41,7 @@ Deno.test("a 2xx tells headers and steps only when it is asked for them", async 
   assert.equal(typeof asked.steps!.first_byte_ms, "number");
 });
 
-Deno.test("headers are kept without cookies, and few of them, and short", async () => {
+test("headers are kept without cookies, and few of them, and short", async () => {
   const many = Array.from({ length: 25 }, (_, i) => `X-${i}: ${"v".repeat(300)}`);
   await using rx = await receiver(answer(500, "Set-Cookie: session=secret", "__proto__: a\tb", ...many));
   await using dialer = testDialer();

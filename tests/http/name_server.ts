@@ -1,8 +1,13 @@
 /** A name server on this machine that answers as a test says. */
+import { Buffer } from "node:buffer";
 import dgram from "node:dgram";
+import { once } from "node:events";
+import net from "node:net";
 import { within } from "../support/within.ts";
 
-export const NOERROR = 0, SERVFAIL = 2, NXDOMAIN = 3;
+export const NOERROR = 0, SERVFAIL = 2, NXDOMAIN = 3, REFUSED = 5;
+/** A longer response over UDP is truncated. */
+const MAX_UDP_BYTES = 512;
 const TYPE: Record<number, string> = { 1: "A", 2: "NS", 28: "AAAA" };
 /** `afterMs`: how long the answer takes. */
 export type Zone = (
@@ -16,7 +21,7 @@ export async function nameServer(zone: Zone, port = 0) {
   const asked: string[] = [];
   const waiting: (() => void)[] = [];
   const late = new Set<ReturnType<typeof setTimeout>>();
-  socket.on("message", (query: Uint8Array, from) => {
+  const respond = (query: Uint8Array, maxBytes: number, write: (response: Uint8Array) => void) => {
     let at = 12;
     const labels: string[] = [];
     for (; query[at] !== 0; at += query[at]! + 1) {
@@ -33,15 +38,43 @@ export async function nameServer(zone: Zone, port = 0) {
       data,
     ) => [0xc0, 12, 0, query[at + 2]!, 0, 1, 0, 0, 0, 60, 0, data.length, ...data]);
     const header = [query[0]!, query[1]!, 0x81, 0x80 | answer.rcode, 0, 1, 0, records.length, 0, 0, 0, 0];
-    const send = () =>
-      socket.send(new Uint8Array([...header, ...question, ...records.flat()]), from.port, from.address);
+    const whole = [...header, ...question, ...records.flat()];
+    const truncated = [...header.with(2, 0x83).with(7, 0), ...question];
+    const send = () => write(new Uint8Array(whole.length > maxBytes ? truncated : whole));
     if (answer.afterMs === undefined) send();
     else late.add(setTimeout(send, answer.afterMs));
+  };
+  socket.on("message", (query: Uint8Array, from) => {
+    respond(query, MAX_UDP_BYTES, (response) => socket.send(response, from.port, from.address));
   });
   await new Promise<void>((ready) => socket.bind(port, "127.0.0.1", () => ready()));
   return {
     nameServer: { ipAddr: "127.0.0.1", port: socket.address().port },
     asked,
+    /** Listens on the same port for TCP, where each message follows its length. */
+    async alsoOverTcp() {
+      const open: net.Socket[] = [];
+      const server = net.createServer((client) => {
+        open.push(client);
+        let seen = Buffer.alloc(0);
+        client.on("error", () => {}).on("data", (bytes: Uint8Array) => {
+          seen = Buffer.concat([seen, bytes]);
+          for (
+            let end;
+            seen.length >= 2 && seen.length >= (end = 2 + seen.readUInt16BE());
+            seen = seen.subarray(end)
+          ) {
+            respond(seen.subarray(2, end), Infinity, (response) => {
+              client.write(Uint8Array.of(response.length >> 8, response.length, ...response));
+            });
+          }
+        });
+      });
+      await once(server.listen(socket.address().port, "127.0.0.1"), "listening");
+      return {
+        [Symbol.asyncDispose]: () => (open.forEach((one) => one.destroy()), server[Symbol.asyncDispose]()),
+      };
+    },
     async arrived(question: string) {
       while (!asked.includes(question)) {
         await within(`it is asked for ${question}`, new Promise<void>((go) => waiting.push(go)));

@@ -1,11 +1,12 @@
 /** A delivery is one POST: no redirect is followed, it ends after 15 s, and 4 KB of the answer are kept. */
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import { turn } from "../support/within.ts";
 import { bare, ManualTimers, OK, receiver, reply, request, testDialer } from "./support.ts";
 
 const text = (bytes: Uint8Array) => new TextDecoder("latin1").decode(bytes);
 
-Deno.test("no_redirects_and_caps: the request is one POST with our headers, the stored bytes and no more", async () => {
+test("no_redirects_and_caps: the request is one POST with our headers, the stored bytes and no more", async () => {
   await using rx = await receiver(reply(OK));
   await using dialer = testDialer();
   const result = await dialer.dial(request(rx.port));
@@ -23,7 +24,7 @@ Deno.test("no_redirects_and_caps: the request is one POST with our headers, the 
 });
 
 for (const status of [301, 302, 303, 307, 308, 304]) {
-  Deno.test(`no_redirects_and_caps: ${status} is an answer, never followed`, async () => {
+  test(`no_redirects_and_caps: ${status} is an answer, never followed`, async () => {
     await using rx = await receiver((socket) =>
       socket.write(
         `HTTP/1.1 ${status} Moved\r\nLocation: http://hooks.example.com:${rx.port}/next\r\nContent-Length: 0\r\n\r\n`,
@@ -37,7 +38,7 @@ for (const status of [301, 302, 303, 307, 308, 304]) {
   });
 }
 
-Deno.test("no_redirects_and_caps: 15 s without an answer is a timeout and the connection is dropped", async () => {
+test("no_redirects_and_caps: 15 s without an answer is a timeout and the connection is dropped", async () => {
   await using rx = await receiver(() => {});
   const timers = new ManualTimers();
   await using dialer = testDialer({ timers });
@@ -55,7 +56,7 @@ Deno.test("no_redirects_and_caps: 15 s without an answer is a timeout and the co
   await rx.closed(1);
 });
 
-Deno.test("no_redirects_and_caps: the deadline also ends a connection that was never made", async () => {
+test("no_redirects_and_caps: the deadline also ends a connection that was never made", async () => {
   // A TLS handshake that never starts: the socket is open, undici not yet connected and deaf to an abort.
   await using rx = await receiver(() => {});
   const timers = new ManualTimers();
@@ -66,7 +67,7 @@ Deno.test("no_redirects_and_caps: the deadline also ends a connection that was n
   assert.equal(rx.requests.length, 0);
 });
 
-Deno.test("no_redirects_and_caps: no time left is a timeout without a connection", async () => {
+test("no_redirects_and_caps: no time left is a timeout without a connection", async () => {
   await using rx = await receiver(reply(OK));
   await using dialer = testDialer();
   const result = await dialer.dial(request(rx.port, { timeoutMs: 0 }));
@@ -74,7 +75,7 @@ Deno.test("no_redirects_and_caps: no time left is a timeout without a connection
   assert.equal(rx.connections(), 0);
 });
 
-Deno.test("no_redirects_and_caps: deadlines of different lengths end in their own order on one timer", async () => {
+test("no_redirects_and_caps: deadlines of different lengths end in their own order on one timer", async () => {
   await using rx = await receiver(() => {});
   const timers = new ManualTimers();
   await using dialer = testDialer({ timers });
@@ -93,7 +94,7 @@ Deno.test("no_redirects_and_caps: deadlines of different lengths end in their ow
   assert.deepEqual(order, [2_000, 5_000, 9_000]);
 });
 
-Deno.test("no_redirects_and_caps: 4 KB of a 10 MB body are kept, then the connection goes", async () => {
+test("no_redirects_and_caps: 4 KB of a 10 MB body are kept, then the connection goes", async () => {
   await using rx = await receiver((socket) => {
     socket.write(`HTTP/1.1 200 OK\r\nContent-Length: ${10 * 1024 * 1024}\r\n\r\n`);
     for (let i = 0; i < 160; i++) socket.write("x".repeat(65_536));
@@ -106,7 +107,7 @@ Deno.test("no_redirects_and_caps: 4 KB of a 10 MB body are kept, then the connec
   await rx.closed(1);
 });
 
-Deno.test("no_redirects_and_caps: exactly 4 KB is complete and keeps the connection", async () => {
+test("no_redirects_and_caps: exactly 4 KB is complete and keeps the connection", async () => {
   await using rx = await receiver(
     reply(`HTTP/1.1 200 OK\r\nContent-Length: 4096\r\n\r\n${"y".repeat(4_096)}`),
   );
@@ -118,7 +119,7 @@ Deno.test("no_redirects_and_caps: exactly 4 KB is complete and keeps the connect
   assert.equal(rx.connections(), 1);
 });
 
-Deno.test("no_redirects_and_caps: a body that drips ends with the deadline, and the status stands", async () => {
+test("no_redirects_and_caps: a body that drips ends with the deadline, and the status stands", async () => {
   let more = () => {};
   await using rx = await receiver((socket) => {
     socket.write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n");
@@ -140,7 +141,7 @@ Deno.test("no_redirects_and_caps: a body that drips ends with the deadline, and 
   await rx.closed(1);
 });
 
-Deno.test("no_redirects_and_caps: a body that breaks off leaves the status standing", async () => {
+test("no_redirects_and_caps: a body that breaks off leaves the status standing", async () => {
   await using rx = await receiver((socket) =>
     socket.end("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nhalf")
   );
@@ -150,7 +151,7 @@ Deno.test("no_redirects_and_caps: a body that breaks off leaves the status stand
   assert.equal(result.status, 200);
 });
 
-Deno.test("no_redirects_and_caps: bytes that are no text come back as they are, and headers need not be ASCII", async () => {
+test("no_redirects_and_caps: bytes that are no text come back as they are, and headers need not be ASCII", async () => {
   await using rx = await receiver((socket) => {
     socket.write(
       new Uint8Array([...new TextEncoder().encode("HTTP/1.1 200 OK\r\nX-Caf"), 0xe9, 0x3a, 0x20, 0xff]),
@@ -172,14 +173,14 @@ Deno.test("no_redirects_and_caps: bytes that are no text come back as they are, 
   assert.deepEqual([...await answer.body], [0, 255, 128]);
 });
 
-Deno.test("no_redirects_and_caps: interim answers are passed over", async () => {
+test("no_redirects_and_caps: interim answers are passed over", async () => {
   await using rx = await receiver(reply("HTTP/1.1 103 Early Hints\r\nLink: </x>\r\n\r\n" + OK));
   await using dialer = testDialer();
   const result = await dialer.dial(request(rx.port));
   assert.equal(result.kind === "response" && result.status, 204);
 });
 
-Deno.test("no_redirects_and_caps: Retry-After is read in any case of its name, for 429 and 503", async () => {
+test("no_redirects_and_caps: Retry-After is read in any case of its name, for 429 and 503", async () => {
   for (const [status, name] of [[429, "retry-AFTER"], [503, "Retry-After"]] as const) {
     await using rx = await receiver(
       reply(`HTTP/1.1 ${status} Wait\r\n${name}: 120\r\nContent-Length: 0\r\n\r\n`),
@@ -190,7 +191,7 @@ Deno.test("no_redirects_and_caps: Retry-After is read in any case of its name, f
   }
 });
 
-Deno.test("no_redirects_and_caps: answers that are no HTTP, or none, are connect failures", async () => {
+test("no_redirects_and_caps: answers that are no HTTP, or none, are connect failures", async () => {
   const answers = [
     "",
     "nonsense\r\n\r\n",

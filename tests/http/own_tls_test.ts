@@ -1,10 +1,11 @@
 /** D4: whose fault a TLS fault is. Endpoint and own address are real sockets; the endpoint's handshake always ends with an alert. */
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import { makeGuardedHttp } from "../../lib/http/guarded_http.ts";
 import { telling } from "../../lib/http/telling.ts";
 import { TLS_LOOK_EVERY_MS } from "../../lib/limits.ts";
 import { makeLog } from "../../lib/runtime/log.ts";
-import { freePort } from "../support/free_port.ts";
+import { reservePort } from "../support/free_port.ts";
 import { ALERT, cert, ManualTimers, OK, type Receiver, receiver, reply, testDialer } from "./support.ts";
 
 const FAULT = { kind: "failed", error: "tls", httpStatus: null } as const;
@@ -14,7 +15,7 @@ const alerting = () =>
   receiver(() => {}, { onConnection: (socket) => socket.once("data", () => socket.end(ALERT)) });
 const serving = (name: string) =>
   receiver(reply(OK), { tls: { key: cert(`${name}_key`), cert: cert(name) } });
-const closed = async () => ({ port: freePort(), [Symbol.asyncDispose]: () => Promise.resolve() });
+const closed = async () => ({ port: await reservePort(), [Symbol.asyncDispose]: () => Promise.resolve() });
 
 function setup(endpoint: Receiver, ownPort: number | null) {
   const timers = new ManualTimers(), lines: string[] = [];
@@ -48,7 +49,7 @@ for (
     ["is not known: the endpoint's", null, FAULT],
   ] as const
 ) {
-  Deno.test(`D4: a TLS fault while our own address ${reason}`, async () => {
+  test(`D4: a TLS fault while our own address ${reason}`, async () => {
     await using endpoint = await alerting();
     await using there = await own?.() ?? null;
     await using way = setup(endpoint, there?.port ?? null);
@@ -57,7 +58,7 @@ for (
   });
 }
 
-Deno.test("D4: our own address is asked once a minute, however many endpoints fail, and the log tells it once", async () => {
+test("D4: our own address is asked once a minute, however many endpoints fail, and the log tells it once", async () => {
   await using endpoint = await alerting();
   await using own = await alerting();
   await using way = setup(endpoint, own.port);

@@ -1,13 +1,31 @@
 /** The resolver against a name server on this machine: which failures are the name's, and which are ours. */
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import { DnsFailure } from "../../lib/http/dns_failure.ts";
-import { makeResolver } from "../../runtimes/deno/resolver.ts";
 import { DNS_PROBE_MS, DNS_TIMEOUT_MS } from "../../lib/limits.ts";
-import { rest, within } from "../support/within.ts";
-import { nameServer, NOERROR, NXDOMAIN, SERVFAIL, type Zone } from "./name_server.ts";
+import type { Resolver, Timers } from "../../lib/runtime/ports.ts";
+import * as onNode from "../../runtimes/node/resolver.ts";
+import { resolverOn } from "../../runtimes/shared/resolver.ts";
+import { reservePort } from "../support/free_port.ts";
+import { importOnDeno, RUNTIME } from "../support/runtime.ts";
+import { within } from "../support/within.ts";
+import { nameServer, NOERROR, NXDOMAIN, REFUSED, SERVFAIL, type Zone } from "./name_server.ts";
 import { ManualTimers } from "./support.ts";
 
-Deno.test("resolver: A and AAAA of the rooted name, every time anew", async () => {
+const onDeno = RUNTIME === "deno"
+  ? await importOnDeno<{ makeResolver(options: unknown): Resolver }>("runtimes/deno/resolver.ts")
+  : null;
+
+/** This runtime's resolver, which asks only that server. */
+function resolverAt(
+  { nameServer }: { nameServer: { ipAddr: string; port: number } },
+  timers: Timers,
+): Resolver {
+  return onDeno?.makeResolver({ resolveDns: Deno.resolveDns, timers, nameServer }) ??
+    onNode.makeResolver({ timers, servers: [`${nameServer.ipAddr}:${nameServer.port}`] });
+}
+
+test("resolver: A and AAAA of the rooted name, every time anew", async () => {
   await using dns = await nameServer((_name, type) => ({
     rcode: NOERROR,
     data: type === "A"
@@ -15,7 +33,7 @@ Deno.test("resolver: A and AAAA of the rooted name, every time anew", async () =
       : [[0x26, 0x06, 0x47, 0, ...Array(11).fill(0), 1]],
   }));
   const timers = new ManualTimers();
-  const resolver = makeResolver({ resolveDns: Deno.resolveDns, timers, nameServer: dns.nameServer });
+  const resolver = resolverAt(dns, timers);
   for (let i = 0; i < 2; i++) {
     const { a, aaaa } = await resolver.resolve("hooks.example.com");
     assert.deepEqual(a.sort(), ["8.8.8.8", "93.184.216.34"]);
@@ -30,57 +48,63 @@ Deno.test("resolver: A and AAAA of the rooted name, every time anew", async () =
 });
 
 for (
-  const [what, rcode] of [["no such name", NXDOMAIN], ["no such records", NOERROR], [
-    "SERVFAIL for the name",
-    SERVFAIL,
-  ]] as const
+  const [what, rcode] of [
+    ["no such name", NXDOMAIN],
+    ["no such records", NOERROR],
+    ["SERVFAIL for the name", SERVFAIL],
+    ["REFUSED", REFUSED],
+    ["FORMERR", 1],
+    ["NOTIMP", 4],
+  ] as const
 ) {
-  Deno.test(`resolver: ${what} is two empty lists`, async () => {
+  test(`resolver: ${what} is two empty lists`, async () => {
     await using dns = await nameServer(() => ({ rcode }));
     const timers = new ManualTimers();
-    const resolver = makeResolver({ resolveDns: Deno.resolveDns, timers, nameServer: dns.nameServer });
+    const resolver = resolverAt(dns, timers);
     assert.deepEqual(await resolver.resolve("hooks.example.com"), { a: [], aaaa: [] });
   });
 }
 
-Deno.test("D4: a name whose servers take over a second to answer is resolved", async () => {
+test("D4: a name whose servers take over a second to answer is resolved", async () => {
   await using dns = await nameServer((_name, type) => ({
     rcode: NOERROR,
     data: type === "A" ? [[8, 8, 8, 8]] : [],
     afterMs: 1_200,
   }));
-  const resolver = makeResolver({
-    resolveDns: Deno.resolveDns,
-    timers: new ManualTimers(),
-    nameServer: dns.nameServer,
-  });
+  const resolver = resolverAt(dns, new ManualTimers());
   const answer = await within("its address", resolver.resolve("hooks.example.com"));
   assert.deepEqual(answer, { a: ["8.8.8.8"], aaaa: [] });
 });
 
-Deno.test("resolver: a look-up that nobody can end is left behind at the deadline, and few may be", async () => {
-  const timers = new ManualTimers(), given: (AbortSignal | undefined)[] = [];
-  const resolveDns = ((name: string, _type: string, { signal }: Deno.ResolveDnsOptions) => {
-    if (name === ".") return Promise.resolve([]);
-    given.push(signal);
-    return signal ? Promise.reject(new Deno.errors.TimedOut("too slow")) : new Promise(() => {});
-  }) as typeof Deno.resolveDns;
-  const resolver = makeResolver({ resolveDns, timers });
-  const all = Array.from({ length: 200 }, (_, i) => resolver.resolve(`h${i}.example.com`));
-  const ended = Promise.allSettled(all);
-  await rest(() => false);
-  assert.equal(given.filter((signal) => signal === undefined).length, 64);
-  timers.advance(DNS_TIMEOUT_MS);
-  for (const one of await within("all of them end", ended)) {
-    assert.equal(one.status === "rejected" && one.reason.fault, "name");
+test("resolver: a truncated response is asked for again over TCP", async () => {
+  const data = Array.from({ length: 100 }, (_, i) => [8, 8, 8, i]);
+  await using dns = await nameServer(
+    (_name, type) => ({ rcode: NOERROR, data: type === "A" ? data : [] }),
+    await reservePort(),
+  );
+  await using _tcp = await dns.alsoOverTcp();
+  const { a } = await within(
+    "its addresses",
+    resolverAt(dns, new ManualTimers()).resolve("hooks.example.com"),
+  );
+  assert.deepEqual(new Set(a), new Set(data.map((bytes) => bytes.join("."))));
+});
+
+test("resolver: localhost, .invalid and .onion are answered without DNS", async () => {
+  await using dns = await nameServer(() => ({ rcode: NXDOMAIN }));
+  const resolver = resolverAt(dns, new ManualTimers());
+  assert.deepEqual(await resolver.resolve("app.localhost"), { a: ["127.0.0.1"], aaaa: ["::1"] });
+  assert.ok((await resolver.resolve("localhost")).a.includes("127.0.0.1"));
+  for (const name of ["a.invalid", "a.onion"]) {
+    assert.deepEqual(await resolver.resolve(name), { a: [], aaaa: [] });
   }
-  assert.equal(timers.pending, 0);
+  assert.deepEqual(dns.asked, []);
 });
 
 async function faultWhen(zone: Zone, after: (timers: ManualTimers, probed: Promise<void>) => Promise<void>) {
   await using dns = await nameServer(zone);
   const timers = new ManualTimers();
-  const resolver = makeResolver({ resolveDns: Deno.resolveDns, timers, nameServer: dns.nameServer });
+  const resolver = resolverAt(dns, timers);
   const resolved = resolver.resolve("hooks.example.com").then(() => null, (error) => error);
   await dns.arrived("hooks.example.com. A");
   timers.advance(DNS_TIMEOUT_MS);
@@ -90,12 +114,12 @@ async function faultWhen(zone: Zone, after: (timers: ManualTimers, probed: Promi
   return error.fault;
 }
 
-Deno.test("resolver: a name whose servers do not answer, while the resolver does, is the name's fault", async () => {
+test("resolver: a name whose servers do not answer, while the resolver does, is the name's fault", async () => {
   const zone: Zone = (name) => name === "." ? { rcode: SERVFAIL } : "silence";
   assert.equal(await faultWhen(zone, async (_timers, probed) => await probed), "name");
 });
 
-Deno.test("D4: a resolver that answers nothing at all is our fault", async () => {
+test("D4: a resolver that answers nothing at all is our fault", async () => {
   const fault = await faultWhen(() => "silence", async (timers, probed) => {
     await probed;
     timers.advance(DNS_PROBE_MS);
@@ -103,14 +127,12 @@ Deno.test("D4: a resolver that answers nothing at all is our fault", async () =>
   assert.equal(fault, "ours");
 });
 
-Deno.test("D4: look-ups that fail together ask after the resolver once", async () => {
-  const timers = new ManualTimers();
+test("D4: look-ups that fail together ask after the resolver once", async () => {
   let probes = 0;
-  const resolveDns = ((name: string) => {
+  const resolver = resolverOn((name) => {
     if (name === ".") probes++;
-    return Promise.reject(new Deno.errors.ConnectionRefused("no"));
-  }) as typeof Deno.resolveDns;
-  const resolver = makeResolver({ resolveDns, timers });
+    return Promise.reject(new Error("refused"));
+  });
   const all = await Promise.allSettled([1, 2, 3].map((i) => resolver.resolve(`h${i}.example.com`)));
   for (const one of all) assert.equal(one.status === "rejected" && one.reason.fault, "ours");
   assert.equal(probes, 1);

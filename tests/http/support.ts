@@ -1,7 +1,9 @@
 /** A receiver that answers exactly the bytes a test gives it, a manual clock, and a dialer that uses both. */
+import { readFileSync } from "node:fs";
 import net from "node:net";
+import process from "node:process";
 import tls from "node:tls";
-import { startTls } from "../../runtimes/deno/dialer_tls.ts";
+import type { TlsOptions } from "../../runtimes/shared/dialer/dialer_connect.ts";
 import { makeDialer } from "../../runtimes/shared/dialer/dialer.ts";
 import {
   type Dialer,
@@ -12,6 +14,7 @@ import {
   type Timers,
 } from "../../lib/runtime/ports.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
+import { importOnDeno, ROOT, RUNTIME } from "../support/runtime.ts";
 import { PATIENCE_MS, within } from "../support/within.ts";
 
 export interface Received {
@@ -190,6 +193,10 @@ const patientTimers: Timers = {
   after: (ms, run) => realTimers.after(ms < SECOND_MS ? ms : ms + PATIENCE_MS, run),
 };
 
+const fallbackTls = RUNTIME === "deno"
+  ? (await importOnDeno<{ startTls: TlsOptions["fallbackTls"] }>("runtimes/deno/dialer_tls.ts")).startTls
+  : undefined;
+
 export function testDialer(
   options: {
     timers?: ManualTimers;
@@ -203,7 +210,7 @@ export function testDialer(
     timers: timers ?? patientTimers,
     clock: timers ? () => timers.now : () => performance.now(),
     permits,
-    fallbackTls: startTls,
+    fallbackTls,
     ...rest,
   });
   return {
@@ -234,8 +241,7 @@ export function request(
   };
 }
 
-export const cert = (name: string): string =>
-  Deno.readTextFileSync(new URL(`./certs/${name}.pem`, import.meta.url));
+export const cert = (name: string): string => readFileSync(`${ROOT}tests/http/certs/${name}.pem`, "utf8");
 
 /** Options of a test that listens on 127.0.0.2 or above. macOS has only 127.0.0.1. */
-export const SEVERAL_LOOPBACKS = { ignore: Deno.build.os === "darwin" };
+export const SEVERAL_LOOPBACKS = { skip: process.platform === "darwin" };

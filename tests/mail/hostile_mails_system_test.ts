@@ -1,5 +1,6 @@
 /** L1: mails made to be slow. They are read in the thread of the service, and on the event loop where there are no threads. */
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import type { ParsedMessage } from "../../actors/mail/message/parse.ts";
 import { readMail } from "../../actors/mail/message/jobs.ts";
 import { ApiError } from "../../lib/errors.ts";
@@ -8,7 +9,7 @@ import type { Budget } from "../../lib/runtime/budget.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { makeSideWork } from "../../lib/runtime/workers/side_work.ts";
 import { SideThread } from "../../lib/runtime/workers/side_thread.ts";
-import { threads } from "../../runtimes/deno/threads/threads.ts";
+import { currentHost } from "../support/host.ts";
 import { PATIENCE_MS, within } from "../support/within.ts";
 import { ATTACKS, hostileMail } from "./hostile_mails.ts";
 
@@ -20,9 +21,9 @@ async function assertAnswered(name: string, reading: Promise<ParsedMessage>): Pr
   assert.doesNotMatch(outcome.message, /takes too long/, name);
 }
 
-Deno.test("L1: every hostile mail of 1 MB is read or refused in the thread, and none on the event loop", async () => {
+test("L1: every hostile mail of 1 MB is read or refused in the thread, and none on the event loop", async () => {
   const thread = new SideThread(
-    threads.sideWork,
+    currentHost().threads!.sideWork,
     realTimers,
     PATIENCE_MS,
   );
@@ -37,7 +38,7 @@ Deno.test("L1: every hostile mail of 1 MB is read or refused in the thread, and 
   }
 });
 
-Deno.test("L1: where there is no thread, a large mail is work that the request's budget may end", async () => {
+test("L1: where there is no thread, a large mail is work that the request's budget may end", async () => {
   const declaredMs: number[] = [];
   const budget: Budget = { run: async (worstMs, work) => (declaredMs.push(worstMs), work()) };
   const raw = hostileMail(ATTACKS["html: links that never end"]!);

@@ -1,15 +1,16 @@
 /** L1: the budget of a request ends what takes too long, and lets the event loop go round between its pieces. */
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
 import { PIECE_MS, QUICK_MS, REQUEST_BUDGET_MS, ROUND_MS } from "../../lib/limits.ts";
-import { makeBudgets } from "../../lib/runtime/budget.ts";
+import { Gate, makeBudgets } from "../../lib/runtime/budget.ts";
 import type { CpuGuard } from "../../lib/runtime/cpu_guard.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";
-import { cpuGuard } from "../../runtimes/shared/cpu_guard.ts";
 import { MAX_STALL_MS, watchDeadlines } from "../support/deadlines.ts";
+import { currentHost } from "../support/host.ts";
 import { PATIENCE_MS, within } from "../support/within.ts";
 
-const budgets = () => makeBudgets({ timers: realTimers, clock: realClock, cpu: cpuGuard });
+const budgets = () => makeBudgets({ timers: realTimers, clock: realClock, cpu: currentHost().cpu });
 
 /** Budgets on a clock that only the work moves. `rounds` has the ms of work between one timer and the next. */
 function counted() {
@@ -27,7 +28,7 @@ function counted() {
   return { budgetOf: makeBudgets({ timers, clock: () => now, cpu }), workOf, rounds };
 }
 
-Deno.test("L1: work without end is ended at a deadline below 100 ms, and the refusal names it", async () => {
+test("L1: work without end is ended at a deadline below 100 ms, and the refusal names it", async () => {
   using deadlines = watchDeadlines();
   // It does end, so that a missing deadline fails the test and does not hang it.
   const endless = () => {
@@ -40,7 +41,7 @@ Deno.test("L1: work without end is ended at a deadline below 100 ms, and the ref
   assert.deepEqual(deadlines.askedMs.filter((ms) => ms > MAX_STALL_MS), []);
 });
 
-Deno.test("L1: a budget is for the whole request, in short pieces or long ones", async () => {
+test("L1: a budget is for the whole request, in short pieces or long ones", async () => {
   const { budgetOf, workOf } = counted();
   for (const ms of [QUICK_MS, PIECE_MS]) {
     const budget = budgetOf("a");
@@ -51,7 +52,7 @@ Deno.test("L1: a budget is for the whole request, in short pieces or long ones",
   }
 });
 
-Deno.test("L1: small pieces of many requests do not add up to a stall", async () => {
+test("L1: small pieces of many requests do not add up to a stall", async () => {
   const { budgetOf, workOf, rounds } = counted();
   const request = async (_: unknown, i: number) => {
     const budget = budgetOf(`tenant ${i % 4}`);
@@ -61,7 +62,7 @@ Deno.test("L1: small pieces of many requests do not add up to a stall", async ()
   assert.equal(Math.max(...rounds), ROUND_MS);
 });
 
-Deno.test("L1: strangers take turns: many pieces of one do not hold up another's", async () => {
+test("L1: strangers take turns: many pieces of one do not hold up another's", async () => {
   const { budgetOf, workOf } = counted();
   let order = "";
   await Promise.all(
@@ -70,7 +71,7 @@ Deno.test("L1: strangers take turns: many pieces of one do not hold up another's
   assert.ok(order.indexOf("b") <= 2, order);
 });
 
-Deno.test("a budget hands on what the work throws", async () => {
+test("a budget hands on what the work throws", async () => {
   const budget = budgets()("a");
   for (const worstMs of [QUICK_MS, PIECE_MS]) {
     const thrower = () => {
@@ -78,4 +79,11 @@ Deno.test("a budget hands on what the work throws", async () => {
     };
     await assert.rejects(budget.run(worstMs, thrower), RangeError);
   }
+});
+
+test("D4: a pause of the process within a piece does not close the gate for as long again", () => {
+  const closedMs: number[] = [];
+  const gate = new Gate({ ...realTimers, after: (ms) => closedMs.push(ms) as never });
+  gate.leave(60_000);
+  assert.deepEqual(closedMs.map((ms) => ms < 1_000), [true]);
 });

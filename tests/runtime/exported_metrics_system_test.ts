@@ -1,16 +1,15 @@
 /** What the exporter of OpenTelemetry sends of our metrics is what a scrape says: names, labels and values. */
 import assert from "node:assert/strict";
-import { fileURLToPath } from "node:url";
 import type { MetricShape } from "../../lib/runtime/instruments.ts";
 import { METRICS } from "../../lib/runtime/metrics.ts";
 import { expecting, type Json, makeApi, makeEndpoint, makeTenant } from "../process/support/api.ts";
-import { makePlace, platformKey, spawnDeno, statusOf, wordsOf } from "../process/support/process.ts";
+import { makePlace, platformKey, spawn, statusOf } from "../process/support/process.ts";
 import { startReceiver } from "../process/support/receiver.ts";
 import { exportTo, startCollector } from "../support/collector.ts";
 import { seriesOf } from "../support/scrape.ts";
 import { eventually } from "../support/within.ts";
 
-const SERVICE = fileURLToPath(new URL("./exporting_service.ts", import.meta.url));
+const SERVICE = "tests/runtime/exporting_service.ts";
 const SHAPES = Object.entries(METRICS as Record<string, MetricShape>);
 
 /** Values by metric and labels; of a histogram the counts. */
@@ -61,8 +60,7 @@ Deno.test("metrics: the exporter sends the names, labels and values of a scrape,
     ...exportTo(collector.url),
   });
   const key = await platformKey(place.env);
-  const words = wordsOf("start").map((word) => word === "main.ts" ? SERVICE : word);
-  await using service = spawnDeno(words, place.env);
+  await using service = spawn("start", place.env, [], { entry: SERVICE });
   const origin = `http://127.0.0.1:${place.env.PM_PORT}`;
   await eventually("the service is ready", async () => await statusOf(`${origin}/ready`) === 200);
   assert.equal(await statusOf(`${origin}/sweep`), 200);

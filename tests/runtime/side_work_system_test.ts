@@ -1,18 +1,18 @@
 /** Work in a thread of its own: it ends whatever it does, takes turns, and holds up no event loop. */
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import { ApiError } from "../../lib/errors.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { SideThread } from "../../lib/runtime/workers/side_thread.ts";
 import type { SideJob } from "../../lib/runtime/workers/side_work.ts";
-import { workerOf } from "../../runtimes/deno/threads/threads.ts";
+import { ROOT } from "../support/runtime.ts";
 import { PATIENCE_MS, within } from "../support/within.ts";
 import * as jobs from "./side_jobs/jobs.ts";
-
-const MODULE = new URL("./side_jobs/worker.ts", import.meta.url);
+import { startJobsThread } from "./side_jobs/thread.ts";
 
 function withThread(ms: number, body: (thread: SideThread) => Promise<void>): () => Promise<void> {
   return async () => {
-    const thread = new SideThread(workerOf(MODULE), realTimers, ms);
+    const thread = new SideThread(startJobsThread, realTimers, ms);
     try {
       await body(thread);
     } finally {
@@ -28,7 +28,7 @@ async function outcomeOf<In>(thread: SideThread, job: SideJob<In, unknown>, inpu
   return outcome instanceof ApiError ? outcome.status : outcome instanceof Error ? outcome.message : outcome;
 }
 
-Deno.test(
+test(
   "side work: a job that does not end is ended, and the next one runs",
   withThread(50, async (thread) => {
     assert.equal(await outcomeOf(thread, jobs.loop, null), 400, "a loop");
@@ -44,7 +44,7 @@ Deno.test(
   }),
 );
 
-Deno.test(
+test(
   "side work: a job that ends just when its time is over breaks nothing",
   withThread(5, async (thread) => {
     for (let i = 0; i < 30; i++) {
@@ -54,7 +54,7 @@ Deno.test(
   }),
 );
 
-Deno.test(
+test(
   "side work: a refusal comes back whole, a fault of ours by its class alone, and a worker that dies is replaced",
   withThread(5_000, async (thread) => {
     const refusal = await thread.run(jobs.refuses, null, "a").catch((error) => error);
@@ -68,11 +68,14 @@ Deno.test(
     assert.match(String(await outcomeOf(thread, jobs.waits, null)), /threw Error/);
     await outcomeOf(thread, jobs.dies, null);
     assert.equal(await outcomeOf(thread, jobs.echo, "well"), "well");
-    assert.notEqual(await outcomeOf(thread, jobs.permissions, null), "granted");
+    assert.match(
+      String(await outcomeOf(thread, jobs.reads, `${ROOT}LICENSE`)),
+      /^(NotCapable|ERR_ACCESS_DENIED)$/,
+    );
   }),
 );
 
-Deno.test(
+test(
   "side work: who sends much waits behind who sends little",
   withThread(5_000, async (thread) => {
     const order: string[] = [];

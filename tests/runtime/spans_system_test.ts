@@ -1,8 +1,8 @@
-/** OpenTelemetry from end to end: Deno's exporter is on, and a collector on 127.0.0.1 keeps what comes. */
+/** OpenTelemetry from end to end: the exporter is on, and a collector on 127.0.0.1 keeps what comes. */
 import assert from "node:assert/strict";
 import { traceIdOf } from "../../lib/runtime/spans.ts";
 import { expecting, type Json, makeApi, makeEndpoint, makeTenant, TYPE } from "../process/support/api.ts";
-import { makePlace, platformKey, run, startService } from "../process/support/process.ts";
+import { FIRST_KEY, makePlace, platformKey, run, startService } from "../process/support/process.ts";
 import { exportTo, startCollector } from "../support/collector.ts";
 import { eventually } from "../support/within.ts";
 import { startReceiver } from "../process/support/receiver.ts";
@@ -15,6 +15,12 @@ Deno.test("stop: metrics that are exported while the last spans are on their way
   await using place = await makePlace({ ...exportTo(collector.url), OTEL_BSP_SCHEDULE_DELAY: "600000" });
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     await using service = await startService(place.env);
+    const call = makeApi(place.env.PM_PORT!, FIRST_KEY),
+      tenant = await makeTenant(call, signal.toLowerCase());
+    await expecting(
+      201,
+      call("POST", `/v1/tenants/${tenant}/owners/o/events`, { type: TYPE, data: { n: "1" } }),
+    );
     const before = collector.spans.length;
     assert.equal((await service.end(signal)).code, 0, service.output);
     assert.ok(collector.spans.length > before, "the last spans came");
@@ -70,7 +76,7 @@ Deno.test("spans: append, fan-out, each attempt and its record are one trace, jo
   delivers.sort((a, b) => Number(BigInt(a.startTimeUnixNano) - BigInt(b.startTimeUnixNano)));
   assert.deepEqual(delivers.map((span) => attribute(span, "http.response.status_code")), [503, 204]);
   assert.deepEqual(delivers.map((span) => attribute(span, "webhook.attempt")), [1, 2]);
-  assert.deepEqual(delivers.map((span) => span.status.message), ["status_5xx", ""]);
+  assert.deepEqual(delivers.map((span) => span.status.message ?? ""), ["status_5xx", ""]);
   for (const span of mine()) {
     assert.equal(attribute(span, "event.id"), event.id);
     assert.ok(BigInt(span.endTimeUnixNano) >= BigInt(span.startTimeUnixNano));

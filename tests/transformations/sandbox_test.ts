@@ -1,17 +1,17 @@
 /** What code may do in the sandbox, and whose turn it is. */
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import { CODE_WAIT_MS } from "../../lib/limits.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { openEngine } from "../../lib/runtime/sandbox/engine.ts";
 import { inThread } from "../../lib/runtime/sandbox/runners.ts";
 import { FairSandbox, type Runner } from "../../lib/runtime/sandbox/sandbox.ts";
-import { workerOf } from "../../runtimes/deno/threads/threads.ts";
-import { cpuGuard } from "../../runtimes/shared/cpu_guard.ts";
+import { currentHost } from "../support/host.ts";
 import { ManualTime } from "../support/manual_time.ts";
 import { turn } from "../support/within.ts";
-import { madeBy, orderOf, returning, textOf } from "./support.ts";
+import { madeBy, orderOf, returning, textOf } from "./code.ts";
 
-Deno.test("sandbox: what code makes, and how its errors read", async () => {
+test("sandbox: what code makes, and how its errors read", async () => {
   const cases: [made: string, is: RegExp][] = [
     ["{ body: event }", /^\{"n":"é\\u0000"\}$/],
     ["{ body: 'as it\\nis ' + event.n }", /^as it\nis é.$/],
@@ -31,7 +31,7 @@ Deno.test("sandbox: what code makes, and how its errors read", async () => {
   for (const [made, is] of cases) assert.match(textOf(await madeBy(returning(made), { n: "é\0" })), is, made);
 });
 
-Deno.test("sandbox: nothing of a run is left for the next", async () => {
+test("sandbox: nothing of a run is left for the next", async () => {
   const code = `let runs = 0;
     export default () => {
       const body = [runs++, globalThis.left, {}.left];
@@ -41,21 +41,22 @@ Deno.test("sandbox: nothing of a run is left for the next", async () => {
   for (let i = 0; i < 5; i++) assert.equal(textOf(await madeBy(code)), "[0,null,null]");
 });
 
-Deno.test("D4: code that was ended before it had its time is not blamed, nor for a thread that breaks", async () => {
-  const starved = await openEngine({ processorMs: 60_000, clockMs: 5 }, cpuGuard);
+test("D4: code that was ended before it had its time is not blamed, nor for a thread that breaks", async () => {
+  const starved = await openEngine({ processorMs: 60_000, clockMs: 5 }, currentHost().cpu);
   assert.deepEqual((await starved(orderOf("for (;;);"))).result, { kind: "busy" });
-  const faults: unknown[] = [], file = new URL("data:text/javascript,onmessage = () => { throw 1; }");
+  const faults: unknown[] = [];
   const broken = new FairSandbox(
-    inThread(realTimers, workerOf(file)),
+    inThread(realTimers, currentHost().threads!.sandbox),
     realTimers,
     (fault) => faults.push(fault),
   );
-  for (let i = 0; i < 2; i++) assert.deepEqual(await broken.run(orderOf(""), "a", "a"), { kind: "busy" });
+  // No order at all makes the thread throw.
+  for (let i = 0; i < 2; i++) assert.deepEqual(await broken.run(null as never, "a", "a"), { kind: "busy" });
   assert.equal(faults.length, 2);
   broken.close();
 });
 
-Deno.test("F1: an endless loop has no more of the sandbox than others, and does not lock its own people out", async () => {
+test("F1: an endless loop has no more of the sandbox than others, and does not lock its own people out", async () => {
   const time = new ManualTime(), { timers } = time.group(), began = time.now;
   const runner: Runner = {
     run: ({ code }) =>

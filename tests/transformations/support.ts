@@ -1,19 +1,15 @@
 /** A world with its API, and a tenant's endpoint that can be given code. */
 import assert from "node:assert/strict";
-import { type Made, runCode } from "../../actors/delivery/transform/output.ts";
-import type { Sandbox } from "../../lib/runtime/ports.ts";
 import { makeTelemetry } from "../../lib/runtime/telemetry.ts";
-import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { transformationKeys } from "../../lib/store/rows/transformations.ts";
 import { callsOf, type Json, serve } from "../api/support.ts";
 import { HASH_KEY } from "../support/isolate.ts";
-import { patientSandbox } from "../support/sandbox.ts";
-import { eventually } from "../support/within.ts";
 import { type IsolateOptions, type World, world } from "../support/world.ts";
+import { returning } from "./code.ts";
+
+export { madeBy, returning, textOf } from "./code.ts";
 
 export const URL = "https://hooks.example.com/in";
-export const returning = (made: string): string => `export default (event) => (${made});`;
-export const orderOf = (code: string) => ({ code, event: "{}", maxBytes: 100 });
 /** Never makes the same bytes twice. */
 export const RANDOM = returning("{ body: [Date.now(), Math.random()] }");
 /** Fails on the event whose `n` is 0. */
@@ -42,13 +38,3 @@ async function sceneOf(w: World) {
 export const scene =
   (body: (s: Awaited<ReturnType<typeof sceneOf>>) => Promise<void>, options: IsolateOptions = {}) => () =>
     world(async (w) => await body(await sceneOf(w)), options);
-
-/** What code makes of an event, once the machine has had time for it. */
-export function madeBy(code: string, event: unknown = {}, sandbox: Sandbox = patientSandbox): Promise<Made> {
-  const endpoint = { id: "whk_1", tenant_id: "ten_1" } as unknown as EndpointRow;
-  const envelope = new TextEncoder().encode(JSON.stringify(event));
-  return eventually("the code has had its time", () => runCode(sandbox, { endpoint, code, envelope }));
-}
-
-export const textOf = (made: Made): string =>
-  "error" in made ? made.error : new TextDecoder().decode(made.body);

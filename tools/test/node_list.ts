@@ -6,9 +6,27 @@
 /** They run inside each Node version. They use `node:test` and no `Deno` API, and so does what they import. */
 export const IN_PROCESS: readonly string[] = [
   // Guard, DNS, dialer, TLS
+  "tests/http/answers_test.ts",
+  "tests/http/dialer_test.ts",
+  "tests/http/dialer_fetch_test.ts",
+  "tests/http/guard_test.ts",
+  "tests/http/hostile_receivers_test.ts",
+  "tests/http/inspected_test.ts",
+  "tests/http/no_redirects_and_caps_test.ts",
+  "tests/http/own_tls_test.ts",
+  "tests/http/resolver_test.ts",
+  "tests/http/ssrf/corpus_test.ts",
+  "tests/http/ssrf/two_guards_test.ts",
+  "tests/http/ssrf/url_rules_test.ts",
+  "tests/http/ssrf/networks_test.ts",
 
   // Sandbox and threads
-
+  "tests/transformations/sandbox_test.ts",
+  "tests/transformations/sandbox_system_test.ts",
+  "tests/runtime/side_work_system_test.ts",
+  "tests/runtime/budget_test.ts",
+  "tests/runtime/run_within_test.ts",
+  "tests/mail/hostile_mails_system_test.ts",
   // HTTP server
   "tests/listen/deadlines_system_test.ts",
   "tests/listen/http_server_test.ts",
@@ -33,6 +51,10 @@ export const ON_NEWEST_NODE: readonly string[] = [
   "tests/listen/files_system_test.ts",
 
   // Start and stop
+  "tests/process/hanging/",
+  "tests/process/log_system_test.ts",
+  "tests/runtime/spans_system_test.ts",
+  "tests/runtime/exported_metrics_system_test.ts",
   "tests/process/start/idle_timeout_system_test.ts",
   "tests/process/start/store_away_system_test.ts",
 

@@ -1,16 +1,20 @@
 /** PM_ALLOWED_NETWORKS: what an operator may let in, and that nothing else is dialled. */
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import { makeGuardedHttp, permits } from "../../../lib/http/guarded_http.ts";
 import type { Dialer } from "../../../lib/runtime/ports.ts";
 import { realNow, realTimers } from "../../../lib/runtime/ports.ts";
 import type { ConfigError } from "../../../lib/settings/config.ts";
-import { parseConfig } from "../../../runtimes/deno/config.ts";
+import { parseSettings } from "../../../lib/settings/config.ts";
+import { currentHost } from "../../support/host.ts";
 import { fc, runs } from "../../support/runs.ts";
 import { addressIsPublic, addressIsPublicOrIn } from "./second_guard.ts";
 
+const parseConfig = (env: Record<string, string>) => parseSettings(env, currentHost());
+
 const networksOf = (text: string) => parseConfig({ PM_ALLOWED_NETWORKS: text }).allowedNetworks;
 
-Deno.test("allowed networks: what is loopback, link-local, metadata, public or no network refuses the start", () => {
+test("allowed networks: what is loopback, link-local, metadata, public or no network refuses the start", () => {
   const refused: [reason: string, network: string][] = [
     ["everything", "0.0.0.0/0"],
     ["everything of IPv6", "::/0"],
@@ -99,7 +103,7 @@ const address = fc.oneof(
   fc.constantFrom(...SPECIAL),
 );
 
-Deno.test("allowed networks: no address is dialled that is neither public nor let in, and that for trusted URLs alone", async () => {
+test("allowed networks: no address is dialled that is neither public nor let in, and that for trusted URLs alone", async () => {
   let dialled = 0, inside = 0;
   const attempt = fc.record({
     networks: fc.uniqueArray(fc.constantFrom(...NETWORKS), { maxLength: 3 }),

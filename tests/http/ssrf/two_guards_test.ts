@@ -1,14 +1,17 @@
 /** The guard against `second_guard.ts`, over mutated URLs of the corpus and random addresses. */
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
 import { judgeAnswers } from "../../../lib/http/ssrf/address.ts";
 import { REFUSED_IPV4, REFUSED_IPV6 } from "../../../lib/http/ssrf/ranges.ts";
 import { judgeUrl } from "../../../lib/http/ssrf/url.ts";
 import { parseCases } from "../../../tools/ssrf.ts";
+import { ROOT } from "../../support/runtime.ts";
 import { fc, mutated, runs } from "../../support/runs.ts";
 import { addressIsPublic, notationsOf, urlIsFine, v6Bytes } from "./second_guard.ts";
 
 const RULES = { apiHost: null, consoleHost: null, platformDomain: null, allowedTargets: new Set<string>() };
-const CASES = parseCases(await Deno.readTextFile(new URL("../../corpus/ssrf_urls.tsv", import.meta.url)));
+const CASES = parseCases(readFileSync(`${ROOT}tests/corpus/ssrf_urls.tsv`, "utf8"));
 
 const PIECES = [
   ..."./:@?#%[]\\-_~0x&=,;*'\"<>^`{}|! \t\n\r\0",
@@ -60,11 +63,11 @@ const agree = (text: string) => {
   assert.equal(verdict.ok, urlIsFine(text), `${JSON.stringify(text)}: ${JSON.stringify(verdict)}`);
 };
 
-Deno.test("ssrf_url_rules: two guards agree on every URL of the corpus", () => {
+test("ssrf_url_rules: two guards agree on every URL of the corpus", () => {
   for (const { url } of CASES) agree(url);
 });
 
-Deno.test("ssrf_url_rules: two guards agree on mutated URLs of the corpus", () => {
+test("ssrf_url_rules: two guards agree on mutated URLs of the corpus", () => {
   // Mostly behind the scheme: what breaks it is refused before anything else is looked at.
   const behind = mutated(url.map((text) => text.replace(/^https:\/\//i, "")), piece).map((t) =>
     "https://" + t
@@ -73,7 +76,7 @@ Deno.test("ssrf_url_rules: two guards agree on mutated URLs of the corpus", () =
   fc.assert(fc.property(either, agree), runs(20_000));
 });
 
-Deno.test("ssrf_url_rules: two guards agree on URLs put together from pieces", () => {
+test("ssrf_url_rules: two guards agree on URLs put together from pieces", () => {
   const authority = fc.array(fc.oneof({ weight: 3, arbitrary: fc.domain() }, piece), { maxLength: 4 });
   const rest = fc.oneof(fc.constant(""), fc.webPath(), piece);
   const made = fc.tuple(fc.constantFrom("https://", "HTTPS://", "https:/", "http://"), authority, rest);
@@ -83,7 +86,7 @@ Deno.test("ssrf_url_rules: two guards agree on URLs put together from pieces", (
   );
 });
 
-Deno.test("ssrf_url_rules: no notation of any IPv4 address passes for a host name", () => {
+test("ssrf_url_rules: no notation of any IPv4 address passes for a host name", () => {
   const bytes = fc.array(fc.integer({ min: 0, max: 255 }), { minLength: 4, maxLength: 4 });
   const bases = fc.array(fc.constantFrom(8, 10, 16), { minLength: 1, maxLength: 4 });
   const dots = fc.constantFrom(".", "。", "．", "%2e");
@@ -135,7 +138,7 @@ const dotted6 = fc.tuple(fc.constantFrom("::", "::ffff:", "2606:4700::", "2606:4
 const address = fc.oneof(v4, nearV4, octets(16).map(v6Text), nearV6, shortened, dotted6);
 const odd = mutated(address, fc.constantFrom(":", "::", ".", "0", "%eth0", "g", " ", "/8", "00", "１"));
 
-Deno.test("ssrf_ranges: two guards agree on addresses, near the edges, anywhere and misspelt", () => {
+test("ssrf_ranges: two guards agree on addresses, near the edges, anywhere and misspelt", () => {
   fc.assert(
     fc.property(fc.oneof({ weight: 3, arbitrary: address }, odd), (text) => {
       assert.equal(judgeAnswers([text]).ok, addressIsPublic(text), text);
@@ -144,7 +147,7 @@ Deno.test("ssrf_ranges: two guards agree on addresses, near the edges, anywhere 
   );
 });
 
-Deno.test("ssrf_ranges: a look-up passes exactly when both guards pass each of its answers, in any order", () => {
+test("ssrf_ranges: a look-up passes exactly when both guards pass each of its answers, in any order", () => {
   fc.assert(
     fc.property(fc.array(address, { maxLength: 4 }), (answers) => {
       const fine = answers.length > 0 && answers.every(addressIsPublic);
@@ -155,7 +158,7 @@ Deno.test("ssrf_ranges: a look-up passes exactly when both guards pass each of i
   );
 });
 
-Deno.test("ssrf_ranges: an ISATAP interface id in each of its four forms, and no other group before 5efe", () => {
+test("ssrf_ranges: an ISATAP interface id in each of its four forms, and no other group before 5efe", () => {
   const refused: number[] = [];
   for (let group = 0; group <= 0xffff; group++) {
     if (!judgeAnswers([`2606:4700:0:0:${group.toString(16)}:5efe:102:304`]).ok) refused.push(group);

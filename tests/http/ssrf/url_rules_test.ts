@@ -1,5 +1,6 @@
 /** Which URLs an endpoint may have: a table of cases, each with the rule that refuses it. */
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import { judgeUrl, type UrlRules } from "../../../lib/http/ssrf/url.ts";
 import { fc } from "../../support/runs.ts";
 
@@ -104,12 +105,12 @@ const CASES: [url: string, rule: string, reason: string][] = [
 ];
 
 for (const [url, expected, reason] of CASES) {
-  Deno.test(`ssrf_url_rules: ${reason}: ${JSON.stringify(url).slice(0, 60)} → ${expected || "allowed"}`, () => {
+  test(`ssrf_url_rules: ${reason}: ${JSON.stringify(url).slice(0, 60)} → ${expected || "allowed"}`, () => {
     assert.equal(rule(url), expected);
   });
 }
 
-Deno.test("ssrf_url_rules: every refused name, itself and under it", () => {
+test("ssrf_url_rules: every refused name, itself and under it", () => {
   const names =
     "localhost localdomain local internal invalid test example onion alt home.arpa arpa lan corp home intranet private i2p svc"
       .split(" ");
@@ -120,7 +121,7 @@ Deno.test("ssrf_url_rules: every refused name, itself and under it", () => {
   }
 });
 
-Deno.test("ssrf_url_rules: 2,048 bytes, counted as UTF-8", () => {
+test("ssrf_url_rules: 2,048 bytes, counted as UTF-8", () => {
   const base = "https://hooks.example.com/";
   assert.equal(rule(base + "a".repeat(2_048 - base.length)), "");
   assert.equal(rule(base + "a".repeat(2_049 - base.length)), "length");
@@ -128,7 +129,7 @@ Deno.test("ssrf_url_rules: 2,048 bytes, counted as UTF-8", () => {
   assert.equal(rule(base + "é".repeat(1_012)), "length");
 });
 
-Deno.test("ssrf_url_rules: a refusal has a sentence for a person and no exception for any text", () => {
+test("ssrf_url_rules: a refusal has a sentence for a person and no exception for any text", () => {
   fc.assert(fc.property(fc.oneof(fc.string({ unit: "binary" }), fc.webUrl()), (text) => {
     const verdict = judgeUrl(text, RULES);
     if (!verdict.ok) assert.match(verdict.message, /^must /);

@@ -1,24 +1,25 @@
 /** A process that hangs comes to an end: when it is told to, and by itself, so that whatever restarts it can. */
 import assert from "node:assert/strict";
-import { fileURLToPath } from "node:url";
 import { BEAT_MS, STUCK_MS } from "../../../lib/limits.ts";
 import {
   makePlace,
   type Place,
   type Process,
+  spawn,
   spawnDeno,
   startService,
   statusOf,
+  TEST_RUNTIME,
   wordsOf,
 } from "../support/process.ts";
 import { eventually, pause } from "../../support/within.ts";
 
-const SERVICE = fileURLToPath(new URL("./service.ts", import.meta.url));
+const SERVICE = "tests/process/hanging/service.ts";
 
 /** The service with its hanging paths, under the permissions of `deno task start`. */
 async function startHanging(place: Place): Promise<{ process: Process; origin: string }> {
   const origin = `http://127.0.0.1:${place.env.PM_PORT}`;
-  const process = spawnDeno(wordsOf("start").map((word) => word === "main.ts" ? SERVICE : word), place.env);
+  const process = spawn("start", place.env, [], { entry: SERVICE });
   await eventually("the service is ready", async () => {
     assert.ok(!process.ended, process.output);
     return await statusOf(`${origin}/ready`) === 200;
@@ -66,15 +67,18 @@ Deno.test("it ends: a collector that never answers is given a second for each ex
   assert.equal((await asked.done()).stdout, "1000\n");
 });
 
-Deno.test("it ends: a process that was stopped and continued is not stuck", async () => {
-  await using place = await makePlace();
-  const { process, origin } = await startHanging(place);
-  await using _process = process;
-  process.child.kill("SIGSTOP");
-  await pause(STUCK_MS + 3_000);
-  process.child.kill("SIGCONT");
-  assert.equal(await statusOf(`${origin}/health`), 200);
-  await pause(3_000); // the next look of the watchdog
-  assert.equal(await statusOf(`${origin}/health`), 200);
-  assert.equal((await process.end("SIGTERM")).code, 0, process.output);
-});
+// On Node, `tests/runtime/node/paused_system_test.ts` checks this and more.
+if (TEST_RUNTIME === "deno") {
+  Deno.test("it ends: a process that was stopped and continued is not stuck", async () => {
+    await using place = await makePlace();
+    const { process, origin } = await startHanging(place);
+    await using _process = process;
+    process.child.kill("SIGSTOP");
+    await pause(STUCK_MS + 3_000);
+    process.child.kill("SIGCONT");
+    assert.equal(await statusOf(`${origin}/health`), 200);
+    await pause(3_000); // the next look of the watchdog
+    assert.equal(await statusOf(`${origin}/health`), 200);
+    assert.equal((await process.end("SIGTERM")).code, 0, process.output);
+  });
+}

@@ -3,15 +3,11 @@
  * that does not answer.
  */
 import { stopOnSignal } from "../../../lib/runtime/process_end.ts";
-import { startServer } from "../../../main.ts";
-import { loadConfig } from "../../../runtimes/deno/config.ts";
-import { denoProcess } from "../../../runtimes/deno/process.ts";
-import { noNames } from "../../support/no_names.ts";
+import { startFixtureService } from "../../runtime/fixture_service.ts";
 
 let hangs = false;
 
-const server = await startServer(loadConfig(), {
-  host: { resolver: noNames },
+const { host, server } = await startFixtureService({
   before(request) {
     const { pathname } = new URL(request.url);
     if (pathname === "/loop") {
@@ -25,5 +21,5 @@ const server = await startServer(loadConfig(), {
 });
 stopOnSignal(
   { ...server, stopMs: 100, stop: () => hangs ? new Promise(() => {}) : server.stop() },
-  denoProcess,
+  host.process,
 );

@@ -1,4 +1,6 @@
 /** Jobs that behave badly, each in a way of its own. */
+import { readFileSync } from "node:fs";
+import process from "node:process";
 import { invalidRequest } from "../../../lib/errors.ts";
 import type { SideJob } from "../../../lib/runtime/workers/side_work.ts";
 
@@ -35,13 +37,24 @@ export const throws = job("throws", (text: string): null => {
 export const waits = job("waits", (_: null) => new Promise<null>(() => {}));
 /** An error that nobody catches ends a worker. */
 export const dies = job("dies", (_: null) => {
-  reportError(new Error("dies"));
+  process.nextTick(() => {
+    throw new Error("dies");
+  });
   return null;
 });
-export const permissions = job(
-  "permissions",
-  (_: null) => Deno.permissions.querySync({ name: "read" }).state,
-);
+export const reads = job("reads", (path: string) => {
+  try {
+    return readFileSync(path, "utf8");
+  } catch (error) {
+    return (error as { code?: string }).code ?? (error as Error).name;
+  }
+});
+export const environment = job("environment", (_: null) => Object.keys(process.env));
+/** Takes time without using the processor. */
+export const sleeps = job("sleeps", (ms: number) => {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+  return "done";
+});
 
 export const all = [
   echo,
@@ -54,5 +67,7 @@ export const all = [
   throws,
   waits,
   dies,
-  permissions,
+  reads,
+  environment,
+  sleeps,
 ];
