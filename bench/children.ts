@@ -13,6 +13,9 @@ export interface Spawn {
   gid?: number;
 }
 
+/** Starts an engine (`roles/role.ts`) with these arguments. */
+export type StartEngine = (args: string[], env?: Record<string, string>) => Deno.ChildProcess;
+
 /** A child with its standard output piped; ended by `stop` or `stopAll` at the latest. */
 export function spawn({ command, args, env, cwd, uid, gid }: Spawn): Deno.ChildProcess {
   const child = new Deno.Command(command, {

@@ -5,7 +5,7 @@
  * are called and how `receiver.ts` is asked; what is measured in another way gets another name.
  */
 import { denoHost } from "../runtimes/deno/host.ts";
-import { seed } from "./roles/backlog.ts";
+import { seed, seedDue } from "./roles/backlog.ts";
 import { beside } from "./roles/beside.ts";
 import { memory } from "./roles/memory.ts";
 import { missed } from "./roles/missed.ts";
@@ -27,6 +27,7 @@ const ROLES: Roles = {
   noisy: (options) => noisy(options, true),
   due,
   seed,
+  seed_due: seedDue,
   memory,
   missed,
   flood_share: floodShare,

@@ -32,9 +32,10 @@ export async function recovery({ file, origin }: { file: string; origin: string 
   return { ms: Math.round(found.firstRepeat - killed) };
 }
 
-async function startService(file: string, origin: string): Promise<Deno.ChildProcess> {
+/** The settings of a real service on a store that a world wrote. */
+export function serviceEnv(file: string, origin: string): Record<string, string> {
   const base64 = (bytes: Uint8Array) => Buffer.from(bytes).toString("base64");
-  const child = deno("main.ts", [], {
+  return {
     PM_ENV: "local",
     PM_PORT: "0",
     PM_STORE: file,
@@ -42,7 +43,11 @@ async function startService(file: string, origin: string): Promise<Deno.ChildPro
     PM_HASH_KEY: base64(HASH_KEY),
     PM_KEY_PEPPER: base64(new Uint8Array(32).fill(11)),
     PM_ALLOWED_TARGETS: new URL(origin).host,
-  });
+  };
+}
+
+async function startService(file: string, origin: string): Promise<Deno.ChildProcess> {
+  const child = deno("main.ts", [], serviceEnv(file, origin));
   await lineOf(child, /started/);
   return child;
 }

@@ -23,10 +23,20 @@ const SHARDS = 8;
 const PER_COMMIT = 190;
 /** Endpoint of the delivered past, and of the jobs. */
 const DELIVERED = endpointId(0), PENDING = endpointId(9);
+/** A world with these paths has the endpoint of the jobs. */
+export const PENDING_PATHS: string[] = Array.from({ length: 10 }, (_, i) => `/hook/${i}`);
 
-export async function seed({ file, origin, n }: PhaseOptions): Promise<Found> {
-  const world = await openWorld({ file, origin, paths: ["/hook/0"] });
-  const ids = realIds(), due = Date.now() + PENDING_MS;
+export const seed = (options: PhaseOptions): Promise<Found> =>
+  fill(options, ["/hook/0"], Date.now() + PENDING_MS);
+
+/** The same with every job due, for a real service, whose clock cannot be shifted. */
+export const seedDue = (options: PhaseOptions): Promise<Found> =>
+  fill(options, PENDING_PATHS, Date.now() - options.n);
+
+/** @param due Unix ms of the first job; the others follow 1 ms apart */
+async function fill({ file, origin, n }: PhaseOptions, paths: string[], due: number): Promise<Found> {
+  const world = await openWorld({ file, origin, paths });
+  const ids = realIds();
   const start = performance.now();
   for (let done = 0; done < n;) {
     const commit = world.kv.atomic(), events: StoredEvent[] = [];

@@ -3,13 +3,10 @@ import type { Found, PhaseOptions } from "./role.ts";
 import { DAY_MS } from "../../lib/limits.ts";
 import { sleep } from "../payload.ts";
 import { openWorld } from "../world.ts";
-import { PENDING_MS } from "./backlog.ts";
-
-const PENDING_ENDPOINT = 9;
+import { PENDING_MS, PENDING_PATHS } from "./backlog.ts";
 
 export async function memory({ file, origin, seconds }: PhaseOptions): Promise<Found> {
-  const paths = Array.from({ length: PENDING_ENDPOINT + 1 }, (_, i) => `/hook/${i}`);
-  const world = await openWorld({ file, origin, paths, shiftMs: PENDING_MS + DAY_MS });
+  const world = await openWorld({ file, origin, paths: PENDING_PATHS, shiftMs: PENDING_MS + DAY_MS });
   await world.system.start();
   await sleep(seconds * 1_000);
   const found = { peakRssMb: peakRssMb(), deliveries: world.recorded() };
@@ -17,8 +14,8 @@ export async function memory({ file, origin, seconds }: PhaseOptions): Promise<F
   return found;
 }
 
-/** The kernel's own high-water mark. */
-export function peakRssMb(): number {
-  const status = Deno.readTextFileSync("/proc/self/status");
+/** The kernel's own high-water mark, of all threads of a process. */
+export function peakRssMb(pid: number | "self" = "self"): number {
+  const status = Deno.readTextFileSync(`/proc/${pid}/status`);
   return Math.round(Number(/VmHWM:\s+(\d+)/.exec(status)![1]) * 1_024 / 1e6);
 }
