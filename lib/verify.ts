@@ -1,9 +1,10 @@
 /**
  * Verifies a request as a receiver does (Standard Webhooks v1.0.0): the holder of the secret signed this very
- * body, and lately. Knows `v1` (HMAC-SHA256) and `v1a` (Ed25519), with any number of signatures and secrets.
+ * body, and lately. Knows `v1` (HMAC-SHA256) and `v1a` (Ed25519), with any number of secrets.
  */
 import { Buffer } from "node:buffer";
 import { createHmac, createPublicKey, type KeyObject, timingSafeEqual, verify } from "node:crypto";
+import { isWeakPoint, parseSignature } from "./ed25519.ts";
 import { parseSecret, signedContent } from "./signing.ts";
 
 /** What Standard Webhooks asks for: five minutes either way. */
@@ -30,12 +31,15 @@ export interface Signed {
 }
 
 const DIGITS = /^\d{1,12}$/;
-const PUBLIC_PREFIX = "whpk_";
+/** 32 bytes in base64. */
+const PUBLIC_KEY = /^whpk_([\w+/-]{43})=?\s*$/;
 /** DER in front of an Ed25519 public key (RFC 8410). */
 const SPKI_ED25519 = Buffer.from("302a300506032b6570032100", "hex");
-const PUBLIC_KEY_BYTES = 32;
+/** Each Ed25519 check hashes the whole body. The service sends one signature, and two during a rotation. */
+const MAX_V1A_CHECKS = 8;
 
-type Check = { scheme: "v1" | "v1a"; holds(signature: Buffer, content: Uint8Array): boolean };
+/** `holds` says whether one of the signatures, in base64, is valid for the content. */
+type Check = { scheme: "v1" | "v1a"; holds(signatures: string[], content: Uint8Array): boolean };
 
 /**
  * @param secrets `whsec_…` for `v1`, `whpk_…` for `v1a`. One that verifies is enough, so a rotation may
@@ -51,7 +55,7 @@ export function verifySigned(
   const checks: Check[] = [];
   for (const secret of secrets) {
     const check = checkOf(secret);
-    if (check === null) return refuse("malformed_secret", "a secret is neither whsec_… nor whpk_…");
+    if (typeof check === "string") return refuse("malformed_secret", check);
     checks.push(check);
   }
   const names = ["webhook-id", "webhook-timestamp", "webhook-signature"] as const;
@@ -66,14 +70,16 @@ export function verifySigned(
   }
 
   const content = signedContent(id!, timestamp, signed.body);
+  const parts = signatures!.split(" ");
   let usable = false;
-  for (const part of signatures!.split(" ")) {
-    const comma = part.indexOf(",");
-    const scheme = part.slice(0, comma), signature = Buffer.from(part.slice(comma + 1), "base64");
-    for (const check of checks) {
-      if (comma < 0 || check.scheme !== scheme) continue;
+  // Of two schemes that hold, the one that comes first in the header is reported.
+  for (const scheme of new Set(parts.map((part) => /^(v1a?),/.exec(part)?.[1]))) {
+    for (const check of checks.filter((check) => check.scheme === scheme)) {
       usable = true;
-      if (check.holds(signature, content)) return { ok: true, id: id!, timestamp, scheme: check.scheme };
+      const given = parts.filter((part) => part.startsWith(`${scheme},`)).map((part) =>
+        part.slice(`${scheme},`.length)
+      );
+      if (check.holds(given, content)) return { ok: true, id: id!, timestamp, scheme: check.scheme };
     }
   }
   return usable
@@ -81,24 +87,35 @@ export function verifySigned(
     : refuse("no_usable_signature", "no signature of a kind the secrets can check (whsec_ v1, whpk_ v1a)");
 }
 
-function checkOf(secret: string): Check | null {
+/** @returns the reason, for a secret that cannot be used */
+function checkOf(secret: string): Check | string {
   const hmac = parseSecret(secret);
   if (hmac !== null) {
-    const holds: Check["holds"] = (signature, content) => {
+    const holds: Check["holds"] = (signatures, content) => {
       const wanted = createHmac("sha256", hmac).update(content).digest();
-      return signature.length === wanted.length && timingSafeEqual(signature, wanted);
+      return signatures.map((text) => Buffer.from(text, "base64"))
+        .some((signature) => signature.length === wanted.length && timingSafeEqual(signature, wanted));
     };
     return { scheme: "v1", holds };
   }
-  const key = publicKeyOf(secret);
-  return key && { scheme: "v1a", holds: (signature, content) => verify(null, content, key, signature) };
+  const encoded = PUBLIC_KEY.exec(secret)?.[1];
+  if (encoded === undefined) return "a secret is neither whsec_… nor whpk_…";
+  const raw = Buffer.from(encoded, "base64");
+  if (isWeakPoint(raw)) return "a public key is unsafe: it has small order or is not canonical";
+  const key = publicKeyOf(raw);
+  const holds: Check["holds"] = (signatures, content) =>
+    key !== null && signatures.slice(0, MAX_V1A_CHECKS).map(parseSignature)
+      .some((signature) => signature !== null && verify(null, content, key, signature));
+  return { scheme: "v1a", holds };
 }
 
-function publicKeyOf(text: string): KeyObject | null {
-  if (!text.startsWith(PUBLIC_PREFIX)) return null;
-  const raw = Buffer.from(text.slice(PUBLIC_PREFIX.length), "base64");
-  if (raw.length !== PUBLIC_KEY_BYTES) return null;
-  return createPublicKey({ key: Buffer.concat([SPKI_ED25519, raw]), format: "der", type: "spki" });
+/** Null where the runtime refuses bytes that are no point of the curve. Elsewhere no signature fits them. */
+function publicKeyOf(raw: Uint8Array): KeyObject | null {
+  try {
+    return createPublicKey({ key: Buffer.concat([SPKI_ED25519, raw]), format: "der", type: "spki" });
+  } catch {
+    return null;
+  }
 }
 
 const refuse = (fault: VerifyFault, message: string): Verdict => ({ ok: false, fault, message });
