@@ -1,3 +1,9 @@
+import { CLI_PACKAGE } from "./packages.ts";
+
 /** The command that brings a tenant's events to one's own machine, as pages show it to copy. */
-export const listenCommand = ({ origin }: { origin: string }, token: string, to = "localhost:3000"): string =>
-  `npx -y --package=${origin}/cli.tgz pylota listen ${to} --token ${token}`;
+export const listenCommand = (
+  { origin, version }: { origin: string; version: string },
+  token: string,
+  to = "localhost:3000",
+): string =>
+  `npx -y --package=${origin}/${CLI_PACKAGE.fileName(version)} pylota listen ${to} --token ${token}`;

@@ -4,7 +4,7 @@
  */
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
-import { gzipSync, zipSync } from "fflate";
+import { gunzipSync, gzipSync, zipSync } from "fflate";
 
 /** Paths such as `index.js`, with their text. */
 export type Files = Readonly<Record<string, string>>;
@@ -32,6 +32,18 @@ export function tgz(files: Files): Bytes {
   return gzipSync(Buffer.concat(parts), { mtime: 0, level: 9 }) as Bytes;
 }
 
+/** The files of a package that `tgz` created. It reads no other tar. */
+export function untgz(bytes: Uint8Array): Files {
+  const tar = Buffer.from(gunzipSync(bytes)), files: Record<string, string> = {};
+  for (let at = 0; tar[at];) {
+    const path = tar.toString("utf8", at + "package/".length, at + 100).replace(/\0+$/, "");
+    const size = parseInt(tar.toString("ascii", at + 124, at + 135), 8), start = at + TAR_BLOCK;
+    files[path] = tar.toString("utf8", start, start + size);
+    at = start + Math.ceil(size / TAR_BLOCK) * TAR_BLOCK;
+  }
+  return files;
+}
+
 /** The block in front of a file (POSIX ustar): numbers are octal text. */
 function tarHeader(path: string, size: number): Uint8Array {
   if (Buffer.byteLength(path) > 100) throw new TypeError(`${path} is too long for a package`);
@@ -53,6 +65,8 @@ export interface WheelAbout {
   summary: string;
   /** Such as `>=3.9`. */
   python: string;
+  /** Optional dependencies: a requirement by the name of its extra. */
+  extras?: Readonly<Record<string, string>>;
   /** Markdown. */
   readme: string;
 }
@@ -79,16 +93,19 @@ export function wheel(about: WheelAbout, files: Files): Bytes {
   return zipSync(zipped, { mtime: ZIP_TIME, level: 9 }) as Bytes;
 }
 
-const metadata = ({ name, version, summary, python, readme }: WheelAbout): string =>
+const metadata = ({ name, version, summary, python, extras = {}, readme }: WheelAbout): string =>
   `Metadata-Version: 2.1
 Name: ${name}
 Version: ${version}
 Summary: ${summary}
 License: Apache-2.0
 Requires-Python: ${python}
-Description-Content-Type: text/markdown
+${Object.entries(extras).map(extraLines).join("")}Description-Content-Type: text/markdown
 
 ${readme}`;
+
+const extraLines = ([name, requirement]: [string, string]): string =>
+  `Provides-Extra: ${name}\nRequires-Dist: ${requirement}; extra == "${name}"\n`;
 
 const sorted = (files: Files): [path: string, text: string][] =>
   Object.entries(files).sort(([a], [b]) => a < b ? -1 : 1);

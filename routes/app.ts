@@ -13,7 +13,7 @@ import type { KeyRow } from "../lib/store/rows/control.ts";
 import { callerOf, demand } from "./server/auth.ts";
 import { mountConsole } from "./console/console.tsx";
 import { errorAnswer, faultOf } from "./server/errors.ts";
-import { otherWheel } from "./packages/packages.ts";
+import { unknownPackage } from "./packages/packages.ts";
 import { bringsEvents } from "./server/event_admission.ts";
 import { JSON_HEADERS, serve } from "./server/pipeline.ts";
 import { makeRateLimiter, type RateLimiter } from "../actors/ingest/rate_limiter.ts";
@@ -71,7 +71,7 @@ export function createApp(
     return c.redirect("/docs");
   });
   app.notFound((c) => {
-    const error = otherWheel(c.req.path, services.config.version) ?? notFound("route");
+    const error = unknownPackage(c.req.path, services.config.version) ?? notFound("route");
     return refuse(c, error, "none", services);
   });
   app.onError((thrown, c) => refuse(c, thrown, "none", services));

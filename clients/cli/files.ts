@@ -9,8 +9,7 @@ import service from "./service.js" with { type: "text" };
 import settings from "./settings.js" with { type: "text" };
 import text from "./text.js" with { type: "text" };
 
-/** @param origin of the service that serves them. Null: it does not know its own. */
-export const files = (origin: string | null): Record<string, string> => ({
+export const files: Record<string, string> = {
   "LICENSE": license,
   "README.md": readme,
   "listen.js": listen,
@@ -18,6 +17,6 @@ export const files = (origin: string | null): Record<string, string> => ({
   "pylota.js": pylota,
   "receiver.js": receiver,
   "service.js": service,
-  "settings.js": origin === null ? settings : settings.replace("https://service.invalid", origin),
+  "settings.js": settings,
   "text.js": text,
-});
+};

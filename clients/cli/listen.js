@@ -95,7 +95,8 @@ class Screen {
     this.#write(`
 Listening at ${service.url} for ${events === "*" ? "all events" : onOneLine(events)}, to ${target.href}
 
-  Your receiver verifies them with this secret. It stays the same here; an endpoint has its own.
+  Your receiver verifies them with this secret. It stays the same here.
+  Use it in place of an endpoint's own secret or public key.
   ${this.#in("bold", secret)}
 ${keys}`);
   }

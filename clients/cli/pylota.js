@@ -17,7 +17,7 @@ Options:
   --token TOKEN     instead: a token of the portal  (or PYLOTA_TOKEN)
   --tenant ID       whose events, by our id or yours. A key of one tenant need not say it
   --events TYPES    such as order.*,invoice.paid. Default: all
-  --url URL         the service. Default: where this command came from (or PYLOTA_URL)
+  --url URL         the service. Default: where npx got this command (or PYLOTA_URL)
   --help, --version
 
 Keys while it listens: r sends the last event again, 1 to 9 the one with that number, q quits.

@@ -1,8 +1,5 @@
 // Where events come from and where they go, as it was typed.
 
-/** Where this package was served from. The service writes it in; "" when it does not know. */
-const SERVED_FROM = "https://service.invalid";
-
 /** What whoever typed the command can mend. */
 export class Mistake extends Error {}
 
@@ -28,15 +25,14 @@ export function serviceOf(options, env) {
   }
   if (!/^[\w-]+$/.test(credential)) throw new Mistake("The key or token has other characters than one has.");
   // npx tells its commands which package they are from. That is the address that was typed.
-  const from = options.url ?? env.PYLOTA_URL ?? originOf(env.npm_config_package) ?? originOf(SERVED_FROM);
+  const from = options.url ?? env.PYLOTA_URL ?? originOf(env.npm_config_package);
   const url = originOf(from);
   if (url === null) throw new Mistake("Give the address of the service with --url or PYLOTA_URL.");
   return { url, credential, tenant: options.tenant };
 }
 
-/** `https://hooks.example.com/cli.tgz` → `https://hooks.example.com` */
+/** `https://hooks.example.com/pylota-cli-1.2.3.tgz` → `https://hooks.example.com` */
 function originOf(text) {
   if (!text || !/^https?:\/\//i.test(text) || !URL.canParse(text)) return null;
-  const { origin, hostname } = new URL(text);
-  return hostname.endsWith(".invalid") ? null : origin;
+  return new URL(text).origin;
 }

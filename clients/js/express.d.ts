@@ -5,6 +5,8 @@ import type { WebhookEvent } from "./verify.js";
  * `handle` throws goes to Express, which answers 500, and the webhook comes again.
  *
  *     app.post("/hook", webhook(process.env.PYLOTA_SECRET, async (event) => { … })); // above express.json()
+ *
+ * @param secret the endpoint's signing secret (`whsec_…`) or its public key (`whpk_…`)
  */
 export function webhook<Event extends WebhookEvent = WebhookEvent>(
   secret: string | undefined,

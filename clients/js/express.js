@@ -25,7 +25,7 @@ export const webhook = (secret, handle) => async (request, response, next) => {
 async function rawBody(request) {
   const { body, rawBody } = request;
   if (rawBody !== undefined) return rawBody; // cloud functions keep it there
-  if (typeof body === "string" || body instanceof Uint8Array) return body;
+  if (typeof body === "string" || ArrayBuffer.isView(body)) return body;
   if (request.readableDidRead) {
     throw new VerificationError(
       "parsed_body",

@@ -12,6 +12,8 @@ export interface Handler {
  *     export const POST = webhook(process.env.PYLOTA_SECRET, async (event) => { … }); // Next.js
  *     app.post("/hook", webhook(secret, async (event) => { … })); // Hono
  *     Deno.serve(webhook(secret, async (event) => { … }));
+ *
+ * @param secret the endpoint's signing secret (`whsec_…`) or its public key (`whpk_…`)
  */
 export function webhook<Event extends WebhookEvent = WebhookEvent>(
   secret: string | undefined,

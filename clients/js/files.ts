@@ -1,6 +1,7 @@
 /** The files of the npm package `pylota`, as text. */
 import license from "../../LICENSE" with { type: "text" };
 import readme from "./README.md" with { type: "text" };
+import { toCommonJs } from "../commonjs.ts";
 import expressTypes from "./express.d.ts" with { type: "text" };
 import express from "./express.js" with { type: "text" };
 import fetchTypes from "./fetch.d.ts" with { type: "text" };
@@ -8,27 +9,44 @@ import fetch from "./fetch.js" with { type: "text" };
 import indexTypes from "./index.d.ts" with { type: "text" };
 import index from "./index.js" with { type: "text" };
 import manifest from "./package.json" with { type: "text" };
+import platform from "./internal/platform.js" with { type: "text" };
 import routesTypes from "./routes.d.ts" with { type: "text" };
 import routes from "./routes.js" with { type: "text" };
 import serviceTypes from "./service.d.ts" with { type: "text" };
 import service from "./service.js" with { type: "text" };
+import signatures from "./internal/signatures.js" with { type: "text" };
+import verificationError from "./internal/verification_error.js" with { type: "text" };
 import verifyTypes from "./verify.d.ts" with { type: "text" };
 import verify from "./verify.js" with { type: "text" };
 
-export const files: Record<string, string> = {
-  "LICENSE": license,
-  "README.md": readme,
+const modules: Record<string, string> = {
   "express.d.ts": expressTypes,
   "express.js": express,
   "fetch.d.ts": fetchTypes,
   "fetch.js": fetch,
   "index.d.ts": indexTypes,
   "index.js": index,
-  "package.json": manifest,
+  "internal/platform.js": platform,
   "routes.d.ts": routesTypes,
   "routes.js": routes,
   "service.d.ts": serviceTypes,
   "service.js": service,
+  "internal/signatures.js": signatures,
+  "internal/verification_error.js": verificationError,
   "verify.d.ts": verifyTypes,
   "verify.js": verify,
 };
+
+/** The ES modules, and in `cjs/` their CommonJS build. There its own `package.json` makes the same types CommonJS. */
+export const files = (): Record<string, string> => ({
+  "LICENSE": license,
+  "README.md": readme,
+  "package.json": manifest,
+  ...modules,
+  "cjs/package.json": '{ "type": "commonjs", "sideEffects": false }\n',
+  ...Object.fromEntries(
+    Object.entries(modules).map((
+      [path, text],
+    ) => [`cjs/${path}`, path.endsWith(".js") ? toCommonJs(text, path) : text]),
+  ),
+});

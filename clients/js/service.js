@@ -3,6 +3,7 @@
  * Calls the API: attempts with time-outs, until one is answered. Each call may be made again without harm. All
  * attempts of a POST share an `Idempotency-Key`, so the service acts on it once.
  */
+import { brandClass, webCrypto } from "./internal/platform.js";
 
 const FIRST_WAIT_MS = 500;
 const LONGEST_WAIT_MS = 8_000;
@@ -18,6 +19,7 @@ export class PylotaError extends Error {
     Object.assign(this, { code, fix, status, requestId, details, retryable, retryAfter });
   }
 }
+brandClass(PylotaError, "PylotaError");
 
 export class Service {
   #base;
@@ -50,11 +52,11 @@ export class Service {
     const target = this.#base + pathOf(path) + queryOf(query);
     // Made once, so that a value which no header can have is refused before any attempt.
     const headers = new Headers(this.#headers), init = { method, headers, redirect: "manual" };
-    if (method === "POST") headers.set("idempotency-key", idempotencyKey ?? crypto.randomUUID());
     if (body !== undefined) {
       headers.set("content-type", "application/json");
       init.body = typeof body === "string" ? body : jsonOf(body);
     }
+    if (method === "POST") headers.set("idempotency-key", idempotencyKey ?? (await webCrypto()).randomUUID());
     const end = performance.now() + totalMs;
     for (let attempt = 0;; attempt++) {
       try {
@@ -173,7 +175,7 @@ export function jsonOf(value) {
     return JSON.stringify(value, (name, inner) => {
       if (typeof inner === "number" && !Number.isFinite(inner)) throw new TypeError(`${name} is ${inner}`);
       if (typeof inner === "bigint") throw new TypeError(`${name} is a bigint. Send it as text`);
-      return typeof inner === "string" ? inner.toWellFormed() : inner;
+      return typeof inner === "string" ? inner.replace(/\p{Surrogate}/gu, "\uFFFD") : inner;
     });
   } catch (error) {
     throw new TypeError(`Cannot write this as JSON: ${error.message.split("\n")[0]}.`, { cause: error });

@@ -16,12 +16,15 @@ export interface WebhookEvent<Data = unknown, Type extends string = string> {
 
 export type VerificationCode =
   | "malformed_secret"
+  | "malformed_signature"
   | "malformed_timestamp"
   | "missing_header"
+  | "no_usable_signature"
   | "not_json"
   | "parsed_body"
   | "signature_mismatch"
   | "too_large"
+  | "too_many_signatures"
   | "too_new"
   | "too_old";
 
@@ -39,7 +42,7 @@ export type HeadersGiven =
 /**
  * Checks who sent a webhook, and returns its event.
  *
- * @param secret the endpoint's signing secret, `whsec_…`
+ * @param secret the endpoint's signing secret (`whsec_…`, checks `v1`) or its public key (`whpk_…`, checks `v1a`)
  * @param rawBody the body's exact text or bytes, not what a framework parsed
  * @throws VerificationError
  */

@@ -1,26 +1,18 @@
 // @ts-self-types="./verify.d.ts"
 /**
- * Verifies a webhook (Standard Webhooks 1.0): whoever holds the secret signed this very body, and lately.
+ * Verifies a webhook (Standard Webhooks 1.0): the endpoint's key signed this very body, and lately.
  * It needs Web Crypto alone, so it runs in Node, Deno, Bun, browsers and workers.
  */
+import { signatureCheck } from "./internal/signatures.js";
+import { VerificationError } from "./internal/verification_error.js";
+
+export { VerificationError } from "./internal/verification_error.js";
 
 /** How far the sender's clock and this one may differ, as Standard Webhooks says. */
 const TOLERANCE_S = 300;
 
-export class VerificationError extends Error {
-  name = "VerificationError";
-  /**
-   * @param {string} code
-   * @param {string} reason what is in the way
-   */
-  constructor(code, reason) {
-    super(`Cannot verify the webhook: ${reason}`);
-    this.code = code;
-  }
-}
-
 export async function verify(secret, headers, rawBody) {
-  const key = await hmacKey(secret);
+  const check = await signatureCheck(secret);
   const body = bytesOf(await rawBody);
   const [id, time, signatures] = headersOf(headers);
   checkTime(time);
@@ -29,40 +21,15 @@ export async function verify(secret, headers, rawBody) {
   const signed = new Uint8Array(head.length + body.length);
   signed.set(head);
   signed.set(body, head.length);
-  for (const part of signatures.split(" ")) {
-    if (!part.startsWith("v1,")) continue;
-    const signature = fromBase64(part.slice(3));
-    // Web Crypto compares in constant time.
-    if (signature !== null && await crypto.subtle.verify("HMAC", key, signature, signed)) {
-      return eventOf(body);
-    }
-  }
-  throw new VerificationError(
-    "signature_mismatch",
-    "no signature fits. Either this is the secret of another endpoint, or the body is not the exact text that was sent.",
-  );
-}
-
-async function hmacKey(secret) {
-  if (secret === undefined || secret === null || secret === "") {
-    throw new VerificationError("malformed_secret", "there is no secret. Is its environment variable set?");
-  }
-  const bytes = String(secret).startsWith("whsec_")
-    ? fromBase64(String(secret).slice("whsec_".length))
-    : null;
-  if (bytes === null || bytes.length === 0) {
-    throw new VerificationError(
-      "malformed_secret",
-      "the secret is not whsec_ and base64. Copy the endpoint's signing secret as a whole.",
-    );
-  }
-  return await crypto.subtle.importKey("raw", bytes, { name: "HMAC", hash: "SHA-256" }, false, ["verify"]);
+  await check(signatures, signed);
+  return eventOf(body);
 }
 
 /** The exact bytes. An object that a framework parsed has lost them. */
 function bytesOf(body) {
   if (typeof body === "string") return new TextEncoder().encode(body);
-  if (body instanceof ArrayBuffer) return new Uint8Array(body);
+  // Not `instanceof`: under Jest the body comes from another realm.
+  if (body?.[Symbol.toStringTag] === "ArrayBuffer") return new Uint8Array(body);
   if (ArrayBuffer.isView(body)) return new Uint8Array(body.buffer, body.byteOffset, body.byteLength);
   throw new VerificationError(
     "parsed_body",
@@ -111,13 +78,5 @@ function eventOf(body) {
     return JSON.parse(new TextDecoder().decode(body));
   } catch {
     throw new VerificationError("not_json", "the signature fits, but the body is not JSON.");
-  }
-}
-
-function fromBase64(text) {
-  try {
-    return Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
-  } catch {
-    return null;
   }
 }

@@ -7,6 +7,7 @@ import errors from "./pylota/_errors.py" with { type: "text" };
 import http from "./pylota/_http.py" with { type: "text" };
 import json from "./pylota/_json.py" with { type: "text" };
 import routes from "./pylota/_routes.py" with { type: "text" };
+import signatures from "./pylota/_signatures.py" with { type: "text" };
 import verify from "./pylota/_verify.py" with { type: "text" };
 import django from "./pylota/django.py" with { type: "text" };
 import fastapi from "./pylota/fastapi.py" with { type: "text" };
@@ -17,6 +18,7 @@ export const about = {
   name: "pylota",
   summary: "Sends events to a Pylota webhook service, and verifies the webhooks that it sends.",
   python: ">=3.9",
+  extras: { ed25519: "cryptography>=3.4" },
   readme,
 };
 
@@ -29,6 +31,7 @@ export const files: Record<string, string> = {
   "pylota/_http.py": http,
   "pylota/_json.py": json,
   "pylota/_routes.py": routes,
+  "pylota/_signatures.py": signatures,
   "pylota/_verify.py": verify,
   "pylota/django.py": django,
   "pylota/fastapi.py": fastapi,

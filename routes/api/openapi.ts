@@ -94,7 +94,7 @@ function operation(row: Route): Json {
 
 /** `POST /v1/webhooks/{webhook_id}/test` → `post_webhooks_by_webhook_id_test` */
 export function operationId(row: Pick<Route, "method" | "path">): string {
-  const words = row.path.replace(/^\/v1/, "").replace(/\{([a-z_]+)\}/g, "by_$1").replace(/[^a-z_]+/g, "_");
+  const words = row.path.replace(/^\/v1/, "").replace(/\{([a-z_]+)\}/g, "by_$1").replace(/[^a-z0-9_]+/g, "_");
   return `${row.method.toLowerCase()}${words}`;
 }
 

@@ -1,51 +1,73 @@
 /**
- * The client libraries as packages, which `npm install https://{service}/client.tgz` and pip take. Their sources
- * come with the code (`clients/`), so a service has the packages of its own release and asks no registry.
+ * The clients' packages, for npm and pip. A lock file holds a package's URL and hash, so a path never changes its
+ * bytes: each has a version in its name, and a service also serves those of all earlier releases.
  */
-import { files as command } from "../../clients/cli/files.ts";
-import { files as javascript } from "../../clients/js/files.ts";
-import { about, files as python } from "../../clients/python/files.ts";
+import {
+  CLI_PACKAGE,
+  CLIENT_PACKAGES,
+  type ClientPackage,
+  JAVASCRIPT_PACKAGE,
+} from "../../clients/packages.ts";
+import { RELEASED } from "../../clients/released/files.ts";
 import { ApiError } from "../../lib/errors.ts";
-import { type Files, tgz, wheel, wheelName } from "../../lib/pack.ts";
+import { tgz, untgz } from "../../lib/pack.ts";
 import { keepArchive, type Kept, PUBLIC } from "../server/kept.ts";
 import type { RouteConfig } from "../server/services.ts";
 import { type Route, route } from "../server/table.ts";
 
-/** What the sources say instead of their version. */
-const VERSION = "0.0.0-release";
+type Bytes = Uint8Array<ArrayBuffer>;
 
-/** The packages have the version of the release. */
+/** The release that served `/client.tgz` and `/cli.tgz`. Lock files made against it hold their hashes. */
+const UNVERSIONED_RELEASE = "0.4.0";
+
 export function packageRoutes(config: Pick<RouteConfig, "version" | "consoleOrigin">): Route[] {
-  const { version } = config;
-  const released = (files: Files): Files =>
-    Object.fromEntries(
-      Object.entries(files).map(([path, text]) => [path, text.replaceAll(VERSION, version)]),
-    );
+  const versions = new Set([config.version, ...Object.keys(RELEASED)]);
+  const versioned = [...versions].flatMap((version) =>
+    CLIENT_PACKAGES.map((client) =>
+      archive(
+        `/${client.fileName(version)}`,
+        version === config.version ? client.summary : earlier(version, client, config.version),
+        client.mediaType,
+        () => bytesOf(client, version),
+      )
+    )
+  );
+  const unversioned = (path: string, client: ClientPackage, make: (bytes: Bytes) => Bytes): Route => {
+    const summary = earlier(UNVERSIONED_RELEASE, client, config.version);
+    const load = () => make(bytesOf(client, UNVERSIONED_RELEASE));
+    // npm prints the notice, unless it caches the response.
+    const headers = { "npm-notice": `${path}: ${summary}`, "cache-control": "no-store" };
+    return archive(path, summary, client.mediaType, load, headers);
+  };
   return [
-    archive(
-      "/client.tgz",
-      "The client library for JavaScript and TypeScript, to install with npm.",
-      "application/gzip",
-      () => tgz(released(javascript)),
-    ),
-    archive(
-      pythonPath(version),
-      "The client library for Python, to install with pip.",
-      "application/zip",
-      () => wheel({ ...about, version, readme: released({ about: about.readme }).about! }, released(python)),
-    ),
-    archive(
-      "/cli.tgz",
-      "The command `pylota`, to run with npx: it brings events to a developer's own machine.",
-      "application/gzip",
-      // The settings say where the service is. What a request says would be kept for others.
-      () => tgz(released(command(config.consoleOrigin))),
-    ),
+    ...versioned,
+    unversioned("/client.tgz", JAVASCRIPT_PACKAGE, (bytes) => bytes),
+    unversioned("/cli.tgz", CLI_PACKAGE, (bytes) => withOrigin(bytes, config.consoleOrigin)),
   ];
 }
 
-/** A row whose answer is made when it is first asked for. */
-function archive(path: string, summary: string, type: string, make: () => Uint8Array<ArrayBuffer>): Route {
+const earlier = (version: string, client: ClientPackage, current: string): string =>
+  `Version ${version}, kept for lock files. The current one is /${client.fileName(current)}.`;
+
+/** A version that is not released yet is built from the sources. */
+const bytesOf = (client: ClientPackage, version: string): Bytes =>
+  RELEASED[version]?.[client.fileName(version)] ?? client.build(version);
+
+/** `/cli.tgz` has the service's origin written into it, so its hash differs by service. */
+function withOrigin(cli: Bytes, origin: string | null): Bytes {
+  if (origin === null) return cli;
+  const files = untgz(cli);
+  return tgz({ ...files, "settings.js": files["settings.js"]!.replace("https://service.invalid", origin) });
+}
+
+/** A route whose response is created when it is first requested. */
+function archive(
+  path: string,
+  summary: string,
+  type: string,
+  make: () => Bytes,
+  headers: Record<string, string> = {},
+): Route {
   let kept: Kept | null = null;
   return route({
     method: "GET",
@@ -55,18 +77,20 @@ function archive(path: string, summary: string, type: string, make: () => Uint8A
     tag: "packages",
     summary,
     status: 200,
-    handler: () => ({ kept: kept ??= keepArchive(type, make(), PUBLIC) }),
+    handler: () => ({ kept: kept ??= keepArchive(type, make(), { ...PUBLIC, ...headers }) }),
   });
 }
 
-const pythonPath = (version: string): string => `/${wheelName({ name: "pylota", version })}`;
-
-/** The refusal of a wheel of another version, with the path of the one that is there. Null for any other path. */
-export function otherWheel(path: string, version: string): ApiError | null {
-  if (!/^\/pylota-[^/]+\.whl$/.test(path)) return null;
+/** The error for a package of an unknown version, with the path of the current one. Null for any other path. */
+export function unknownPackage(path: string, version: string): ApiError | null {
+  const asked = /^\/pylota-(?:cli-)?(\d[^/]*?)(?:\.tgz|-py3-none-any\.whl)$/.exec(path)?.[1];
+  const client = CLIENT_PACKAGES.find((client) =>
+    asked !== undefined && path === `/${client.fileName(asked)}`
+  );
+  if (client === undefined) return null;
   return new ApiError(
     "route_not_found",
     `Cannot find this package: the service has version ${version}.`,
-    `Install ${pythonPath(version)} of the same host.`,
+    `Install /${client.fileName(version)} of the same host.`,
   );
 }

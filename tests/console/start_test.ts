@@ -61,7 +61,7 @@ Deno.test("get started: an endpoint, its secret once, code that is filled in, an
     assert.match(failed, />1 of 1</, "a test is never tried again");
 
     const { text: local } = await visitor.post(start, { listen: "1", ...once(api) });
-    assert.match(local, /cli\.tgz pylota listen localhost:3000\/hook --token pml_/);
+    assert.match(local, /\/pylota-cli-0\.0\.0\.tgz pylota listen localhost:3000\/hook --token pml_/);
     assert.match(local, /It signs with a secret of its own/);
 
     const renewed = await visitor.post(start, { endpoint: endpoint!, ...once(api) });

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { Webhook } from "standardwebhooks";
 import { listenCommand } from "../../clients/command.ts";
+import { RELEASE } from "../../lib/release.ts";
 import { makePlace, platformKey, Process, startService } from "../process/support/process.ts";
 import { eventually } from "../support/within.ts";
 
@@ -72,7 +73,7 @@ Deno.test("cli: npx brings it from the service, and keys send an event again", a
   const { origin, key, service, send } = await ready(place.env);
   const receiver = startReceiver(() => secretIn(cli.process));
   // A terminal, which only `script` gives.
-  const command = listenCommand({ origin }, key, `localhost:${receiver.port}/hook`);
+  const command = listenCommand({ origin, version: RELEASE }, key, `localhost:${receiver.port}/hook`);
   const cli = start("script", ["-qfec", `${command} --tenant customer_42`, "/dev/null"], place.folder);
   try {
     await listens(cli.process);

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { Mistake, serviceOf, targetOf } from "../../clients/cli/settings.js";
 import { block, laidOut, onOneLine } from "../../clients/cli/text.js";
-import { files } from "../../clients/cli/files.ts";
 
 Deno.test("cli: a target is a port, a host with one, or a URL", () => {
   for (
@@ -22,7 +21,7 @@ Deno.test("cli: a target is a port, a host with one, or a URL", () => {
 
 Deno.test("cli: the service is the one that was named, else the one that served the command", () => {
   const key = "pmk_test_x",
-    npx = { npm_config_package: "https://hooks.example.com/cli.tgz", PYLOTA_KEY: key };
+    npx = { npm_config_package: "https://hooks.example.com/pylota-cli-1.2.3.tgz", PYLOTA_KEY: key };
   assert.deepEqual(serviceOf({}, npx), {
     url: "https://hooks.example.com",
     credential: key,
@@ -36,8 +35,6 @@ Deno.test("cli: the service is the one that was named, else the one that served 
   );
   assert.throws(() => serviceOf({ key }, {}), /address of the service/);
   assert.throws(() => serviceOf({}, {}), /--key/);
-  const origin = "https://hooks.example.com";
-  assert.ok(files(origin)["settings.js"]!.includes(`SERVED_FROM = "${origin}"`));
 });
 
 Deno.test("cli: JSON is laid out with every value as it was written, and control characters are visible", () => {

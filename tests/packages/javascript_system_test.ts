@@ -3,10 +3,12 @@
  * with the frameworks that people use.
  */
 import assert from "node:assert/strict";
+import { RELEASE } from "../../lib/release.ts";
 import { makeApi } from "../process/support/api.ts";
 import { makePlace, platformKey, Process, startService } from "../process/support/process.ts";
 import { freePort } from "../support/free_port.ts";
 import { eventually, runProgram } from "../support/within.ts";
+import { v1aCases } from "./v1a/cases.ts";
 
 const PROJECT = new URL("./javascript/", import.meta.url);
 /** Exact versions, so that a release of somebody else breaks no test. */
@@ -14,14 +16,14 @@ const FRAMEWORKS = ["express@5.3.0", "hono@4.13.27", "standardwebhooks@1.4.2"];
 const TYPES = ["typescript@7.1.2", "@types/node@26.6.12", "@types/express@5.0.6"];
 
 Deno.test("javascript: the package of a running service, in an empty project", async (t) => {
-  const port = freePort(), receiver = `http://127.0.0.1:${port}/hook`;
+  const port = freePort(), v1aPort = freePort(), receiver = `http://127.0.0.1:${port}/hook`;
   await using place = await makePlace({
-    PM_ALLOWED_TARGETS: `127.0.0.1:${port}`,
+    PM_ALLOWED_TARGETS: `127.0.0.1:${port},127.0.0.1:${v1aPort}`,
     PM_CONSOLE_HOST: "hooks.example.com",
   });
   await using _service = await startService(place.env);
   const PYLOTA_URL = `http://127.0.0.1:${place.env.PM_PORT}`, PYLOTA_KEY = await platformKey(place.env);
-  const cwd = `${place.folder}/project`, env = { PYLOTA_URL, PYLOTA_KEY };
+  const cwd = `${place.folder}/project`, env: Record<string, string> = { PYLOTA_URL, PYLOTA_KEY };
   const run = async (program: string, ...args: string[]): Promise<string> => {
     const { code, stdout, stderr } = await runProgram(program, args, { cwd, env });
     assert.equal(code, 0, `${program} ${args.join(" ")}\n${stdout}${stderr}`);
@@ -34,7 +36,13 @@ Deno.test("javascript: the package of a running service, in an empty project", a
   }
 
   await t.step("npm installs it, and nothing else", async () => {
-    const said = await run("npm", "install", "--no-audit", "--no-fund", `${PYLOTA_URL}/client.tgz`);
+    const said = await run(
+      "npm",
+      "install",
+      "--no-audit",
+      "--no-fund",
+      `${PYLOTA_URL}/pylota-${RELEASE}.tgz`,
+    );
     assert.match(said, /added 1 package/);
     await run("npm", "install", "--no-audit", "--no-fund", ...FRAMEWORKS, ...TYPES);
   });
@@ -72,8 +80,22 @@ Deno.test("javascript: the package of a running service, in an empty project", a
     assert.equal(await run("node", "adapters.js"), "all as they should be\n");
   });
 
-  await t.step("its types hold in a strict project", async () => {
+  await t.step("require() loads it without require(esm) and without a global crypto", async () => {
+    const cases = v1aCases();
+    env.CASES = JSON.stringify(cases);
+    const flags = ["--no-experimental-require-module", "--no-experimental-global-webcrypto"];
+    const known = await run("node", "--help");
+    const said = await run("node", ...flags.filter((flag) => known.includes(flag)), "commonjs.cjs");
+    assert.equal(said, `${cases.length}\n`);
+  });
+
+  await t.step("public keys verify the service's deliveries during a rotation", async () => {
+    assert.equal(await run("node", "public_key.cjs", String(v1aPort)), "verified\n");
+  });
+
+  await t.step("its types hold in a strict project, of ES modules or of CommonJS", async () => {
     await run("npx", "tsc");
+    await run("npx", "tsc", "--project", "tsconfig.node16.json");
   });
 
   await t.step("Deno runs it, too", async () => {

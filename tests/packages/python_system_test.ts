@@ -6,12 +6,13 @@ import { makePlace, platformKey, startService } from "../process/support/process
 import { freePort } from "../support/free_port.ts";
 import { needsPython, python, typeCheck } from "../support/python.ts";
 import { runProgram } from "../support/within.ts";
+import { v1aCases } from "./v1a/cases.ts";
 
 const here = (name: string): string => fileURLToPath(new URL(`python/${name}`, import.meta.url));
 /** Prints the folder of the frameworks. The package itself is installed without them. */
 const FRAMEWORKS =
   "import flask, django, fastapi, os; print(os.path.dirname(os.path.dirname(flask.__file__)))";
-const MODULES = ["ensurepip", "mypy", "flask", "django", "fastapi", "uvicorn"];
+const MODULES = ["ensurepip", "mypy", "flask", "django", "fastapi", "uvicorn", "cryptography"];
 
 Deno.test(
   needsPython("python: the wheel of a running service, in an empty environment", ...MODULES),
@@ -41,12 +42,22 @@ Deno.test(
       await t.step(`the rules of ${rules}`, () => run([here(rules)]).then(() => {}));
     }
 
+    const PYTHONPATH = (await python(["-c", FRAMEWORKS])).stdout.trim();
+    await t.step("v1a: each case with cryptography, and a clear error without it", async () => {
+      const cases = v1aCases(), CASES = JSON.stringify(cases);
+      assert.equal(await run([here("v1a_cases.py")], { CASES, PYTHONPATH }), `${cases.length}\n`);
+      const { stderr } = await runProgram(`${venv}/bin/python`, [here("v1a_cases.py")], { env: { CASES } });
+      assert.match(stderr, /ImportError: Cannot verify with a public key .* `pip install cryptography`/);
+      const requires = "from importlib.metadata import requires; print(*requires('pylota'))";
+      assert.match(await run(["-c", requires]), /^cryptography>=[\d.]+; extra == "ed25519"\n$/);
+    });
+
     await t.step("send, portal, verify and the adapters of three frameworks", async () => {
       const said = await run([here("round_trip.py")], {
         PYLOTA_URL: service,
         PYLOTA_KEY: await platformKey(place.env),
         PORTS: JSON.stringify(ports),
-        PYTHONPATH: (await python(["-c", FRAMEWORKS])).stdout.trim(),
+        PYTHONPATH,
       });
       assert.equal(said, "all received\n");
     });

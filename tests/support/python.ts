@@ -7,7 +7,7 @@ import { type Ran, runProgram } from "./within.ts";
 export const PYTHON = Deno.env.get("PYTHON") ??
   (existsSync("/usr/bin/python3") ? "/usr/bin/python3" : "python3");
 const HOW =
-  "apt-get install python3-venv python3-flask python3-django python3-fastapi python3-uvicorn mypy, or set PYTHON to one that has them";
+  "apt-get install python3-venv python3-cryptography python3-flask python3-django python3-fastapi python3-uvicorn mypy, or set PYTHON to one that has them";
 
 /** Whether a command exists and exits with 0. For `ignore:`, which is decided before any test runs. */
 export function succeeds(program: string, ...args: string[]): boolean {

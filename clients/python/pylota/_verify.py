@@ -1,15 +1,14 @@
-"""Verifies a webhook (Standard Webhooks 1.0): whoever holds the secret signed this very body, and lately."""
+"""Verifies a webhook (Standard Webhooks 1.0): the endpoint's key signed this very body, and lately."""
 
 from __future__ import annotations
 
-import binascii
-import hmac
 import json
 import re
 import time
 from typing import Any, Callable, Mapping, Tuple, Union
 
 from ._errors import VerificationError
+from ._signatures import signature_check
 
 TOLERANCE_S = 300
 """How far the sender's clock and this one may differ, as Standard Webhooks says."""
@@ -26,46 +25,21 @@ def verify(
 ) -> Any:
     """Returns the event: a dict with `id`, `type`, `data` and more.
 
-    `secret` is the endpoint's `whsec_…`. `headers` are those of the request, `body` is its raw body. With
-    `parse_float=Decimal` amounts keep every digit.
+    `secret` is the endpoint's signing secret (`whsec_…`, checks `v1`) or its public key (`whpk_…`, checks `v1a`).
+    `headers` are those of the request, `body` is its raw body. With `parse_float=Decimal` amounts keep every digit.
 
-    Raises VerificationError.
+    Raises VerificationError. Raises ImportError for a public key if the package `cryptography` is not installed.
     """
-    key = _key(secret)
+    check = signature_check(secret)
     raw = _raw(body)
     message_id, timestamp, signatures = _signed_headers(headers)
     _check_time(timestamp)
 
-    signed = f"{message_id}.{timestamp}.".encode() + raw
-    wanted = b"v1," + binascii.b2a_base64(hmac.digest(key, signed, "sha256"), newline=False)
-    # Two secrets sign while one takes over from the other.
-    if not any(hmac.compare_digest(wanted, one.encode()) for one in signatures.split(" ")):
-        raise VerificationError(
-            "signature_mismatch",
-            "no signature fits. Either this is the secret of another endpoint, "
-            "or the body is not the exact text that was sent.",
-        )
+    check(signatures, f"{message_id}.{timestamp}.".encode() + raw)
     try:
         return json.loads(raw, parse_float=parse_float)
     except ValueError:
         raise VerificationError("not_json", "the signature fits, but the body is not JSON.") from None
-
-
-def _key(secret: str) -> bytes:
-    if not secret:
-        raise VerificationError(
-            "malformed_secret", "there is no secret. Is its environment variable set?"
-        )
-    try:
-        key = binascii.a2b_base64(secret[len("whsec_") :]) if secret.startswith("whsec_") else b""
-    except ValueError:
-        key = b""
-    if not key:
-        raise VerificationError(
-            "malformed_secret",
-            "the secret is not whsec_ and base64. Copy the endpoint's signing secret as a whole.",
-        )
-    return key
 
 
 def _raw(body: Any) -> bytes:

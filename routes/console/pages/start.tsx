@@ -131,9 +131,9 @@ async function create(c: ConsoleContext, place: Place): Promise<Done> {
 
 /** With a token of its own, which reads this tenant's events for some hours. */
 async function commandFor({ services, visitor, url }: ConsoleContext, tenant: TenantId): Promise<string> {
-  const { consoleOrigin, keyPepper: pepper } = services.config;
+  const { consoleOrigin, keyPepper: pepper, version } = services.config;
   const { token } = await createListenToken({ ...services, pepper }, tenant, visitor);
-  return listenCommand({ origin: consoleOrigin ?? url.origin }, token, "localhost:3000/hook");
+  return listenCommand({ origin: consoleOrigin ?? url.origin, version }, token, "localhost:3000/hook");
 }
 
 async function renew(c: ConsoleContext, webhook_id: string): Promise<Done> {

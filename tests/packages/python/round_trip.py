@@ -6,6 +6,7 @@ The client is installed. The environment names the service, a key, and a port fo
 import asyncio
 import json
 import os
+import socket
 import threading
 import urllib.error
 import urllib.request
@@ -15,6 +16,7 @@ from wsgiref.simple_server import WSGIRequestHandler, make_server
 
 from pylota import Pylota
 
+BOTH_SCHEMES = {"signature_versions": ["v1", "v1a"]}
 received = Queue()
 hooks = Pylota(os.environ["PYLOTA_KEY"], url=os.environ["PYLOTA_URL"])
 
@@ -75,9 +77,10 @@ def fastapi(secret, port):
     async def take(event: dict = Depends(webhook(secret))):
         received.put(("fastapi", event))
 
-    server = uvicorn.Server(uvicorn.Config(app, host="127.0.0.1", port=port, log_level="error"))
+    server = uvicorn.Server(uvicorn.Config(app, log_level="error"))
     server.install_signal_handlers = lambda: None
-    threading.Thread(target=lambda: asyncio.run(server.serve()), daemon=True).start()
+    listening = socket.create_server(("127.0.0.1", port))  # now, or the first delivery may be refused
+    threading.Thread(target=lambda: asyncio.run(server.serve([listening])), daemon=True).start()
 
 
 def forge(port):
@@ -98,8 +101,11 @@ ports = json.loads(os.environ["PORTS"])
 frameworks = {"flask": flask, "django": django, "fastapi": fastapi}
 for name, start in frameworks.items():
     url = f"http://127.0.0.1:{ports[name]}/hook"
-    made = hooks.webhooks.create("customer_42", {"url": url, "events": ["order.paid"]})
-    start(made["secret"], ports[name])
+    made = hooks.webhooks.create("customer_42", {"url": url, "events": ["order.paid"], **BOTH_SCHEMES})
+    rotated = hooks.webhooks.rotate_secret(made["id"], {})
+    # During a rotation a delivery has four signatures, and any of the four keys verifies it.
+    keys = {"flask": made["public_key"], "django": rotated["secret"], "fastapi": rotated["public_key"]}
+    start(keys[name], ports[name])
 
 sent = hooks.send("customer_42", "order.paid", {"amount": Decimal("42.50")}, owner="ord_1", event_id="pay_1")
 assert sent["event"]["sequence"] == 1, sent

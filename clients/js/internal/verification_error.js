@@ -1,0 +1,14 @@
+import { brandClass } from "./platform.js";
+
+export class VerificationError extends Error {
+  name = "VerificationError";
+  /**
+   * @param {string} code
+   * @param {string} reason what is in the way
+   */
+  constructor(code, reason) {
+    super(`Cannot verify the webhook: ${reason}`);
+    this.code = code;
+  }
+}
+brandClass(VerificationError, "VerificationError");

@@ -1,0 +1,139 @@
+"""The two signature schemes of Standard Webhooks.
+
+The key's prefix selects one, and signatures of the other are ignored: `whsec_` checks `v1` (HMAC-SHA256), `whpk_`
+checks `v1a` (Ed25519, with the optional package `cryptography`).
+"""
+
+from __future__ import annotations
+
+import binascii
+import hmac
+import re
+from typing import Callable, List, Optional
+
+from ._errors import VerificationError
+
+Check = Callable[[str, bytes], None]
+"""Takes `webhook-signature` and the signed bytes. Raises VerificationError unless a signature is valid."""
+
+MAX_V1A_CHECKS = 8
+"""Each Ed25519 check hashes the whole body. The service sends one signature, and two during a rotation."""
+
+# Ed25519's field prime and group order (RFC 8032).
+_P = 2**255 - 19
+_L = 2**252 + 27742317777372353535851937790883648493
+_ORDER_8_Y = 0x7A03AC9277FDC74EC6CC392CFA53202A0F67100D760B3CBA4FD84D3D706A17C7
+# The y coordinates of the eight points of small order. Anybody can sign for such a key, and OpenSSL accepts it.
+_SMALL_ORDER_Y = (0, 1, _P - 1, _ORDER_8_Y, _P - _ORDER_8_Y)
+
+
+def signature_check(secret: str) -> Check:
+    """Raises VerificationError for a malformed key, and ImportError for a public key without `cryptography`."""
+    if not secret:
+        raise _malformed_secret("there is no secret. Is its environment variable set?")
+    if secret.startswith("whpk_"):
+        return _ed25519_check(secret[len("whpk_") :].strip())
+    if secret.startswith("whsk_"):
+        raise _malformed_secret("whsk_ is a private key. Pass the endpoint's public key, which begins with whpk_.")
+    return _hmac_check(secret[len("whsec_") :] if secret.startswith("whsec_") else "")
+
+
+def _hmac_check(encoded: str) -> Check:
+    try:
+        key = binascii.a2b_base64(encoded)
+    except ValueError:
+        key = b""
+    if not key:
+        raise _malformed_secret(
+            "the secret is not whsec_ and base64. "
+            "Copy the endpoint's signing secret, or its public key (whpk_), as a whole."
+        )
+
+    def check(header: str, content: bytes) -> None:
+        expected = binascii.b2a_base64(hmac.digest(key, content, "sha256"), newline=False)
+        given = (text.encode(errors="replace") for text in _signatures_in(header, "v1,"))
+        if not any(hmac.compare_digest(expected, signature) for signature in given):
+            raise _mismatch("secret")
+
+    return check
+
+
+def _ed25519_check(encoded: str) -> Check:
+    if not re.fullmatch("[A-Za-z0-9+/]{43}=?", encoded):
+        raise _malformed_secret(
+            "the public key is not whpk_ and the base64 of 32 bytes. Copy the endpoint's public_key as a whole."
+        )
+    raw = binascii.a2b_base64(encoded[:43] + "=")
+    if _is_weak_point(raw):
+        raise _malformed_secret(
+            "the public key is unsafe: it has small order or is not canonical. Copy the endpoint's public_key."
+        )
+    try:
+        from cryptography.exceptions import InvalidSignature
+        from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
+    except ImportError as error:
+        # No VerificationError: the request is not at fault, so the framework logs this and responds with 500.
+        raise ImportError(
+            "Cannot verify with a public key (whpk_): the package cryptography is not installed. "
+            "Run `pip install cryptography`, or use the endpoint's signing secret (whsec_)."
+        ) from error
+    key = Ed25519PublicKey.from_public_bytes(raw)
+
+    def check(header: str, content: bytes) -> None:
+        texts = _signatures_in(header, "v1a,")
+        if not texts:
+            raise VerificationError(
+                "no_usable_signature",
+                "a public key needs a v1a signature, and there is none. Set the endpoint's signature_versions to "
+                '["v1", "v1a"]. With `pylota listen`, use the whsec_ secret that it prints.',
+            )
+        signatures = [one for one in map(_canonical_signature, texts[:MAX_V1A_CHECKS]) if one is not None]
+        for signature in signatures:
+            try:
+                key.verify(signature, content)
+            except InvalidSignature:
+                continue
+            return
+        if len(texts) > MAX_V1A_CHECKS:
+            raise VerificationError(
+                "too_many_signatures",
+                f"it has {len(texts)} v1a signatures, and none of the first {MAX_V1A_CHECKS} fits. "
+                "The service sends at most two.",
+            )
+        if signatures:
+            raise _mismatch("public key")
+        raise VerificationError(
+            "malformed_signature",
+            "no v1a signature is the base64 of a canonical Ed25519 signature. Pass webhook-signature unchanged.",
+        )
+
+    return check
+
+
+def _signatures_in(header: str, prefix: str) -> List[str]:
+    return [part[len(prefix) :] for part in header.split(" ") if part.startswith(prefix)]
+
+
+def _canonical_signature(text: str) -> Optional[bytes]:
+    """The bytes R and S, or None. Libraries differ on weak R and on S >= L, so both are refused here."""
+    if not re.fullmatch("[A-Za-z0-9+/]{85}[AQgw]==", text):  # the one base64 text of 64 bytes
+        return None
+    raw = binascii.a2b_base64(text)
+    return None if _is_weak_point(raw[:32]) or int.from_bytes(raw[32:], "little") >= _L else raw
+
+
+def _is_weak_point(raw: bytes) -> bool:
+    y = int.from_bytes(raw, "little") % 2**255  # the top bit is the sign of x
+    return y >= _P or y in _SMALL_ORDER_Y
+
+
+def _malformed_secret(reason: str) -> VerificationError:
+    return VerificationError("malformed_secret", reason)
+
+
+def _mismatch(key: str) -> VerificationError:
+    return VerificationError(
+        "signature_mismatch",
+        f"no signature fits. Either this is the {key} of another endpoint, "
+        "or the body is not the exact text that was sent.",
+    )
