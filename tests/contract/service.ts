@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { type Call, expecting, type Json, makeApi } from "../process/support/api.ts";
-import { makePlace, platformKey, startService } from "../process/support/process.ts";
+import { FIRST_KEY, makePlace, startService } from "../process/support/process.ts";
 import { type Arrival, type Receiver, startReceiver } from "../process/support/receiver.ts";
 import { eventually } from "../support/within.ts";
 
@@ -37,7 +37,7 @@ export function running({ alsoAllowed = [] }: { alsoAllowed?: string[] } = {}): 
     const allowed = [at.receiver.target, ...alsoAllowed].join();
     const { env } = used.use(await makePlace({ ...SETTINGS, PM_ALLOWED_TARGETS: allowed }));
     at.port = env.PM_PORT!;
-    at.call = makeApi(at.port, await platformKey(env));
+    at.call = makeApi(at.port, FIRST_KEY);
     used.use(await startService(env));
   });
   Deno.test.afterAll(() => used.disposeAsync());
