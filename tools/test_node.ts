@@ -15,9 +15,10 @@ import { bundleTests, runJob, titleOf } from "./test/node_job.ts";
 import { IN_PROCESS, ON_EVERY_NODE, ON_NEWEST_NODE } from "./test/node_list.ts";
 import { type NodeJob, planNode } from "./test/node_plan.ts";
 import { NO_NODE, nodeBinaries } from "./test/nodes.ts";
-import { workersOf } from "./test/plan.ts";
+import { mostlyWaits } from "./test/plan.ts";
 import { ROOT, testFiles } from "./test/project_files.ts";
 
+const MAX_CORES = 6;
 const OPTIONS = { "filter": { type: "string" }, "junit-path": { type: "string" } } as const;
 
 function summaryOf(cases: readonly TestCase[]): string {
@@ -37,19 +38,26 @@ async function runAll(
   const inProcess = new Set(jobs.filter(({ kind }) => kind === "in-process").map(({ file }) => file));
   const launcher = inProcess.size > 0 ? await bundleTests([...inProcess], folder) : "";
   if (jobs.some(({ kind }) => kind === "process")) cachedBundle(NODE_MAIN);
-  const all: TestCase[] = [], queue = jobs.entries();
-  const work = async () => {
-    for (const [i, job] of queue) {
-      const began = performance.now();
-      const { cases, output } = await runJob(job, { launcher, report: join(folder, `${i}.xml`), filter });
+  const all: TestCase[] = [], cores = Math.min(availableParallelism(), MAX_CORES);
+  const work = async (queue: Iterable<NodeJob>) => {
+    for (const job of queue) {
+      const began = performance.now(), report = join(folder, `${jobs.indexOf(job)}.xml`);
+      const { cases, output } = await runJob(job, { launcher, report, filter });
       const seconds = Math.round((performance.now() - began) / 1_000);
       if (verbose || failuresIn(cases).length > 0) console.log(`\n${output.trim()}`);
       console.log(`${titleOf(job)}: ${summaryOf(cases)} (${seconds} s)`);
       all.push(...cases);
     }
   };
-  const workers = Number(process.env.DENO_JOBS) || workersOf("node", availableParallelism());
-  await Promise.all(Array.from({ length: workers }, work));
+  const pool = (size: number, own: NodeJob[]) => {
+    const queue = own.values();
+    return Array.from({ length: Number(process.env.DENO_JOBS) || size }, () => work(queue));
+  };
+  // Files that wait for real deadlines have workers of their own, so that no core is idle meanwhile.
+  await Promise.all([
+    ...pool(cores, jobs.filter(({ file }) => mostlyWaits(file))),
+    ...pool(cores + 1, jobs.filter(({ file }) => !mostlyWaits(file))),
+  ]);
   return all;
 }
 

@@ -60,7 +60,9 @@ export const ON_NEWEST_NODE: readonly string[] = [
 
   // Commands
   "tests/process/dev_system_test.ts",
+  "tests/pmail/api_system_test.ts",
   "tests/pmail/command_system_test.ts",
+  "tests/pmail/store_system_test.ts",
 
   // The whole service
   "tests/process/black_box_contract_system_test.ts",

@@ -35,10 +35,13 @@ const SLOW = /browser|simulation|failover|hanging|store_away|examples_system|rel
  * System tests that spend most of their time waiting for a real deadline. `--part=waiting` runs these and
  * `--part=busy` all others, so CI can run both at once without leaving a core idle or overloading it.
  */
-const WAITING = /hanging\/|store_away|deadlines_system|clocks_system|disk_full/;
+const WAITING = /hanging\/|store_away|deadlines_system|idle_timeout|clocks_system|disk_full/;
+
+export const mostlyWaits = (file: string): boolean => WAITING.test(file);
+
 const PARTS: Record<string, (file: string) => boolean> = {
-  "--part=waiting": (file) => WAITING.test(file),
-  "--part=busy": (file) => !WAITING.test(file),
+  "--part=waiting": mostlyWaits,
+  "--part=busy": (file) => !mostlyWaits(file),
 };
 
 /** Flags of `deno test` whose value may be the next argument. */
@@ -53,10 +56,8 @@ export const isMode = (word: string): word is Mode => word !== "node" && Object.
 export const tierOf = (file: string): Tier =>
   /_(system|long|node)_test\.tsx?$/.exec(file)?.[1] as Tier | undefined ?? "fast";
 
-export const workersOf = (tier: Tier, cores: number): number =>
-  tier === "system" || tier === "node"
-    ? Math.min(cores * SYSTEM_WORKERS_PER_CORE, MAX_SYSTEM_WORKERS)
-    : cores;
+const workersOf = (tier: Tier, cores: number): number =>
+  tier === "system" ? Math.min(cores * SYSTEM_WORKERS_PER_CORE, MAX_SYSTEM_WORKERS) : cores;
 
 /** A typed path, relative to the root, and the test files at or below it. */
 export function filesAt(
