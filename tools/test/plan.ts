@@ -29,13 +29,16 @@ const SYSTEM_WORKERS_PER_CORE = 2;
 const MAX_SYSTEM_WORKERS = 8;
 
 /** Files that start first, so that no long one runs alone at the end. A hint: it never decides what runs. */
-const SLOW = /browser|simulation|failover|hanging|store_away|examples_system|relay_system/;
+const SLOW = new RegExp(
+  "browser|simulation|failover|hanging|store_away|" +
+    "(examples|relay|install|readme|recipes|runtimes|build|lock_files|store/postgres|pmail/store)_system",
+);
 
 /**
  * System tests that spend most of their time waiting for a real deadline. `--part=waiting` runs these and
  * `--part=busy` all others, so CI can run both at once without leaving a core idle or overloading it.
  */
-const WAITING = /hanging\/|store_away|deadlines_system|idle_timeout|clocks_system|disk_full/;
+const WAITING = /hanging\/|store_away|deadlines_system|idle_timeout|clocks_system|disk_full|platform\/deploy/;
 
 export const mostlyWaits = (file: string): boolean => WAITING.test(file);
 
