@@ -7,6 +7,7 @@ import { test } from "node:test";
 import { driverIn } from "../../../lib/store/open_store.ts";
 import { refuseOldSqlite } from "../../../runtimes/node/store/sqlite_version.ts";
 import { storage } from "../../../runtimes/node/store/storage.ts";
+import { connect } from "../../../runtimes/node/store/thread/connection.ts";
 import { eventually } from "../../support/within.ts";
 import { openStore, withFile } from "./open.ts";
 
@@ -99,5 +100,14 @@ test(
     await (await open()).atomic().set(["a"], 1).commit();
     sql().exec("begin exclusive");
     assert.equal((await (await open()).get(["a"])).value, 1);
+  }),
+);
+
+test(
+  "open: the writer's connection waits for the disk at every commit",
+  withFile(async ({ path }) => {
+    writeFileSync(path, "");
+    using db = connect(path, false);
+    assert.equal(db.prepare("pragma synchronous").get()!.synchronous, 2, "FULL");
   }),
 );

@@ -2,11 +2,14 @@
 import assert from "node:assert/strict";
 import { hasNode } from "../../../tools/test/nodes.ts";
 import { run } from "../../process/support/process.ts";
+import { mountSmallDisk, whyNoDisk } from "../../process/support/small_disk.ts";
+import { runProgram } from "../../support/within.ts";
 import { inFolder } from "../../support/folder.ts";
 import type { Runtime } from "../../support/runtime.ts";
 
+const entry = "tests/store/node/store_program.ts";
+
 async function runOn(runtime: Runtime, ...args: string[]): Promise<string> {
-  const entry = "tests/store/node/store_program.ts";
   const { code, stdout, stderr } = await run("start", {}, args, { runtime, entry });
   assert.deepEqual([code, stderr], [0, ""]);
   return stdout.trim();
@@ -32,3 +35,21 @@ Deno.test("Node's store: processes of both runtimes create one file at once, and
     using kv = await Deno.openKv(path);
     assert.equal((await kv.get(["count"])).value, 200);
   }));
+
+Deno.test("Node's store: a read-only folder is refused with the way out, and its store stays whole", {
+  ignore: ignore || await whyNoDisk() !== null,
+}, async () => {
+  await using disk = await mountSmallDisk(2);
+  const remount = async (mode: string) =>
+    assert.equal((await runProgram("mount", ["-o", `remount,${mode}`, disk.folder])).code, 0);
+  const path = `${disk.folder}/pm.db`;
+  await runOn("node", "count", path, "1");
+  await remount("ro");
+  for (const store of [path, `${disk.folder}/new.db`]) {
+    const { code, stderr } = await run("start", {}, ["count", store, "1"], { runtime: "node", entry });
+    assert.equal(code, 1);
+    assert.match(stderr, /Cannot open the store file .* in a folder this user may write to/);
+  }
+  await remount("rw");
+  assert.equal(await runOn("node", "dump", path), '{"key":["count"],"value":1}');
+});
