@@ -24,7 +24,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "Over 100 events wait for endpoints, the oldest for over ten minutes."
-          fix: "deno task pmail doctor names the endpoints. Their receivers fail or are slow, or somebody has paused them."
+          fix: "pylota-webhooks doctor names the endpoints. Their receivers fail or are slow, or somebody has paused them."
 
       - alert: WebhooksMissed
         expr: max(webhook_missed_events) > 0
@@ -32,7 +32,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "Events were not delivered because their endpoints are disabled, or were."
-          fix: "deno task pmail doctor names the endpoints. Have them delivered once the receiver is well, or delete the endpoint."
+          fix: "pylota-webhooks doctor names the endpoints. Have them delivered once the receiver is well, or delete the endpoint."
 
       - alert: WebhooksOutboxSlow
         expr: >-
@@ -50,7 +50,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "An application's outbox stands still: nothing that it emits goes out. Its events wait in its database."
-          fix: "The first page of the console, or deno task pmail doctor, names the database, what is wrong and what to do."
+          fix: "The first page of the console, or pylota-webhooks doctor, names the database, what is wrong and what to do."
 
       - alert: WebhooksAppOutboxRefused
         expr: max(app_outbox_refused_events) > 0
@@ -82,7 +82,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "A tenant has used over 80 % of its storage quota. At 100 % its new events are refused."
-          fix: "deno task pmail doctor names it. Raise storage_quota_bytes, or shorten retention.events_days."
+          fix: "pylota-webhooks doctor names it. Raise storage_quota_bytes, or shorten retention.events_days."
 
       - alert: WebhooksLatencyP95
         expr: >-

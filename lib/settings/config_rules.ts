@@ -67,7 +67,7 @@ function firstKeyFaults({ PM_ENV = "local", PM_FIRST_KEY }: Record<string, strin
   if (PM_FIRST_KEY === undefined || parseKey(PM_FIRST_KEY)?.mode === mode) return [];
   return [
     `PM_FIRST_KEY must look like pmk_${mode}_<16 characters>_<52 characters>; make one with: ` +
-    `PM_ENV=${PM_ENV} deno task pmail keys create --level platform --print`,
+    `PM_ENV=${PM_ENV} pmail keys create --level platform --print`,
   ];
 }
 
