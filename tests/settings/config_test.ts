@@ -123,7 +123,7 @@ Deno.test("config: what is malformed is refused with the variable's name and wha
     ],
     [{ PM_MASTER_KEY: "short" }, /^PM_MASTER_KEY must be 32 bytes in base64/],
     [{ PM_HASH_KEY: key(1).replace("=", "") }, /^PM_HASH_KEY must be 32 bytes/],
-    [{ PM_FIRST_KEY: "sesame" }, /^PM_FIRST_KEY must look like pmk_test_<.*: PM_ENV=local deno task pmail/],
+    [{ PM_FIRST_KEY: "sesame" }, /^PM_FIRST_KEY must look like pmk_test_<.*: PM_ENV=local pmail/],
     [{ PM_FIRST_KEY: FIRST.slice(1) }, /^PM_FIRST_KEY must look like/],
     [{ PM_FIRST_KEY: FIRST.replace("test", "live") }, /^PM_FIRST_KEY must look like pmk_test_/],
     [{ ...PRODUCTION, PM_FIRST_KEY: FIRST }, /^PM_FIRST_KEY must look like pmk_live_.*PM_ENV=production/],
