@@ -27,11 +27,11 @@ const NAMES = [
 
 const TESTS = new URL("./", import.meta.url);
 
-/** The names given to `Deno.test` in a source, with those in an object's `name`. */
+/** The names given to `Deno.test` or to `test` of `node:test` in a source, with those in an object's `name`. */
 const namesIn = (source: string): string[] =>
-  [...source.matchAll(/Deno\.test\(\s*(?:\{\s*name:\s*)?(["'`])((?:\\.|(?!\1)[^\\])*)\1/g)].map((found) =>
-    found[2]!
-  );
+  [...source.matchAll(/(?:Deno\.|^ *)test\(\s*(?:\{\s*name:\s*)?(["'`])((?:\\.|(?!\1)[^\\])*)\1/gm)].map((
+    found,
+  ) => found[2]!);
 
 async function* sources(folder: URL): AsyncGenerator<string> {
   for await (const entry of Deno.readDir(folder)) {
