@@ -44,7 +44,7 @@ Deno.test("javascript: the package of a running service, in an empty project", a
       `${PYLOTA_URL}/pylota-${RELEASE}.tgz`,
     );
     assert.match(said, /added 1 package/);
-    await run("npm", "install", "--no-audit", "--no-fund", ...FRAMEWORKS, ...TYPES);
+    await run("npm", "install", "--prefer-offline", "--no-audit", "--no-fund", ...FRAMEWORKS, ...TYPES);
   });
 
   await t.step("Node sends with it, and Express receives the event verified", async () => {
