@@ -24,7 +24,14 @@ Deno.test("packages: lock files survive the service's upgrade", async (t) => {
     };
     await Deno.writeTextFile(`${cwd}/package.json`, JSON.stringify({ dependencies }));
     await Deno.writeTextFile(`${cwd}/package-lock.json`, JSON.stringify({ lockfileVersion: 3, packages }));
-    const options = ["--cache", `${cwd}/cache`, "--no-audit", "--no-update-notifier", "--loglevel=notice"];
+    const options = [
+      "--cache",
+      `${cwd}/cache`,
+      "--fetch-retries=0",
+      "--no-audit",
+      "--no-update-notifier",
+      "--loglevel=notice",
+    ];
     const { code, stdout, stderr } = await runProgram("npm", ["ci", ...options], { cwd });
     assert.equal(code, 0, stdout + stderr);
     assert.match(stdout, /added 2 packages/);
