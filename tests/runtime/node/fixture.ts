@@ -49,14 +49,15 @@ const PROGRAMS: Record<string, () => unknown> = {
       side = new SideThread(threads!.sideWork, timers);
     const sandbox = new FairSandbox(inThread(timers, threads!.sandbox), timers, console.error);
     const mail = new TextEncoder().encode(
-      `From: a@example.com\r\nSubject: hi\r\n\r\n${"word word\r\n".repeat(20_000)}`,
+      `From: a@example.com\r\nSubject: hi\r\n\r\n${"word word\r\n".repeat(90_000)}`,
     );
-    const code = "export default () => { for (let i = 0; i < 1e5; i++); return { body: 1 }; }";
+    const code = "export default () => { for (let i = 0; i < 3e5; i++); return { body: 1 }; }";
     const kinds = {
       mail: async () => (await side.run(readMail, mail, "a")).subject === "hi",
       code: async () => (await sandbox.run({ code, event: "{}", maxBytes: 9 }, "a", "a")).kind === "made",
       budget:
-        async () => (await pause(0), await budgetOf("a").run(PIECE_MS, () => mail.toSorted().length > 0)),
+        async () => (await pause(0),
+          await budgetOf("a").run(PIECE_MS, () => mail.subarray(0, 100_000).toSorted().length > 0)),
     };
     const runOnce = async (name: string, work: () => Promise<boolean>) => {
       if (!await work()) throw new Error(`${name} failed`);
