@@ -38,7 +38,8 @@ const SLOW = new RegExp(
  * System tests that spend most of their time waiting for a real deadline. `--part=waiting` runs these and
  * `--part=busy` all others, so CI can run both at once without leaving a core idle or overloading it.
  */
-const WAITING = /hanging\/|store_away|deadlines_system|idle_timeout|clocks_system|disk_full|platform\/deploy/;
+const WAITING =
+  /hanging\/|paused_system|store_away|deadlines_system|idle_timeout|clocks_system|disk_full|platform\/deploy/;
 
 export const mostlyWaits = (file: string): boolean => WAITING.test(file);
 

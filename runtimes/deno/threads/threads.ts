@@ -1,6 +1,5 @@
 /**
- * Threads as Web Workers without permissions. No import leads to their files, so the task `compile` and
- * `ops/Containerfile` name each.
+ * Threads as Web Workers without permissions. No import leads to their files, so the task `compile` names each.
  */
 import type { StartThread } from "../../../lib/runtime/workers/thread.ts";
 import type { Threads } from "../../../service/host.ts";
