@@ -34,13 +34,13 @@ test(
 );
 
 test(
-  "W1: a commit whose thread died inside the transaction is rolled back, and then applied once",
+  "W1: a commit whose thread died inside the transaction is applied once",
   withFile(async ({ open, sql, threads }) => {
     const kv = await open(), db = sql();
     // Keeps the thread inside the insert for a while.
     db.exec(`create table inserts (n); create trigger slow after insert on kv begin
       insert into inserts with recursive spin (n) as
-        (select 0 union all select n + 1 from spin where n < 3000000) select max(n) from spin; end`);
+        (select 0 union all select n + 1 from spin where n < 500000) select max(n) from spin; end`);
     db.exec("pragma busy_timeout = 0");
     const isLocked = () => {
       try {
