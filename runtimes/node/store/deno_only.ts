@@ -10,14 +10,10 @@ const PLATFORM = "platform";
 
 const kindOf = (path: string): string => path === PLATFORM ? "Deno Deploy's store" : "a KV Connect URL";
 
-function refusal(path: string): string {
-  const from = path === PLATFORM ? "the database's KV Connect URL" : "that URL";
-  return `names ${
-    kindOf(path)
-  }, which only Deno can open. Run the service on Deno, or stop it and copy the ` +
-    "store on Deno, with DENO_KV_ACCESS_TOKEN set: deno task pmail store copy --from URL --to ./data/pm.db " +
-    `(URL is ${from}; --to also takes a postgres:// URL). Then name the copy in PM_STORE.`;
-}
+const refusal = (path: string): string =>
+  `names ${kindOf(path)}, which only Deno can open. Keep running on Deno, or stop the service and copy the ` +
+  "store on Deno, with its KV Connect URL and DENO_KV_ACCESS_TOKEN: " +
+  "deno task pmail store copy --from URL --to ./data/pm.db (or --to postgres://…). Then set PM_STORE to the copy.";
 
 export const denoOnly: StoreDriver = {
   name: "remote",
