@@ -184,3 +184,17 @@ test(
     assert.equal(countOf(db, "data_version"), 1 + 64);
   }),
 );
+
+test(
+  "D4: a commit on a file that stays locked fails as locked, and writes nothing",
+  withFile(async ({ open, sql }) => {
+    const kv = await open(), db = sql();
+    db.exec("begin exclusive");
+    await assert.rejects(
+      within("the commit ends", create(kv, "a")),
+      (error) => storeFault(error) === "locked",
+    );
+    db.exec("rollback");
+    assert.equal((await create(kv, "a")).ok, true);
+  }),
+);

@@ -90,7 +90,7 @@ const sleeper = new Int32Array(new SharedArrayBuffer(4));
  * Replaces SQLite's `busy_timeout`. That one sleeps up to 100 ms at a time, so a busy process would starve this
  * one, and it cannot be interrupted, so it would delay the process's exit.
  */
-export function retryWhileLocked<T>(work: () => T): T {
+export function retryWhileLocked<T>(work: () => T, waitMs: number = LOCK_WAIT_MS): T {
   const startedAt = realClock();
   for (;;) {
     try {
@@ -98,7 +98,7 @@ export function retryWhileLocked<T>(work: () => T): T {
     } catch (error) {
       const waited = realClock() - startedAt;
       const locked = (((error as { errcode?: number }).errcode ?? 0) & 0xff) === SQLITE_BUSY;
-      if (!locked || waited >= LOCK_WAIT_MS) throw error;
+      if (!locked || waited >= waitMs) throw error;
       Atomics.wait(sleeper, 0, 0, Math.min(1 + waited / 100, MAX_LOCK_PAUSE_MS));
     }
   }

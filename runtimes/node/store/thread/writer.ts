@@ -13,6 +13,8 @@ import { FrameReader } from "../frames.ts";
 import { CHECK, DELETE, NO_VERSION, SET } from "../protocol.ts";
 import { inTransaction, prepareAll, retryWhileLocked } from "./connection.ts";
 
+/** The caller then retries for 4 s (`lib/store/patience.ts`), so a commit fails about as soon as on Deno KV. */
+const COMMIT_LOCK_WAIT_MS = 1_000;
 /** A writer's first commit deletes all markers but those of the latest writers. */
 const MARKERS_KEPT = 64;
 /** Rows deleted in one transaction, so that commits do not wait long behind it. */
@@ -49,14 +51,11 @@ export class Writer {
 
   /** @returns the commit's version, or `NO_VERSION` if a check failed. */
   commit(frame: ArrayBuffer, callId: number, resent: boolean): number {
-    return retryWhileLocked(() =>
-      inTransaction(this.db, "begin immediate", () => {
-        const applied = resent ? this.#sql.markedVersion.get(this.writerId, callId) : undefined;
-        return applied === undefined
-          ? this.#apply(new FrameReader(frame), callId)
-          : applied.version as number;
-      })
-    );
+    const applyOnce = (): number => {
+      const applied = resent ? this.#sql.markedVersion.get(this.writerId, callId) : undefined;
+      return applied === undefined ? this.#apply(new FrameReader(frame), callId) : applied.version as number;
+    };
+    return retryWhileLocked(() => inTransaction(this.db, "begin immediate", applyOnce), COMMIT_LOCK_WAIT_MS);
   }
 
   /** Deletes some expired rows, without waiting for a lock. @returns whether there may be more. */
