@@ -6,7 +6,7 @@ import { pathOf } from "./project_path.ts";
 
 const ABOVE_THE_HOST = /^(actors|routes|lib|migrations|service)\//;
 const RUNTIME_MODULES = /^(node:|cloudflare:|(npm:)?undici\b)/;
-const PURE_MODULES = /^node:(buffer|crypto|path|util|zlib)$/;
+const PURE_MODULES = /^node:(buffer|crypto|events|path|util|zlib)$/;
 /** V8's serializer is the stored format of rows, whichever runtime reads them. */
 const STORED_FORMAT = { file: "lib/store/drivers/v8_values.ts", module: "node:v8" };
 /** `globalThis["Deno"]`, `Symbol.for("Deno.customInspect")` */

@@ -87,13 +87,13 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
 
 /** One for each database of `PM_OUTBOX`. None is started yet. */
 export function wireRelays(foundation: Foundation, services: Services, limiter: RateLimiter): Relay[] {
-  const { host: { timers, random, clock, sockets }, config, telemetry: { log } } = foundation;
+  const { host: { timers, clock, sockets }, config, telemetry: { log } } = foundation;
   return config.outboxes.map((url) => {
     const { host, port, database } = addressOf(url);
     return new Relay({
       url,
       service: services.outboxes.service,
-      ports: { timers, random, clock, sockets },
+      ports: { timers, clock, sockets },
       send: makeRelayedEvents(services, limiter),
       tell: (state) => services.outboxes.tell(state),
       failed: (what, error, reason) =>

@@ -1,24 +1,25 @@
 /**
- * A connection to PostgreSQL, as the store and the relay need it: prepared statements with binary values, many under
- * way at once, `LISTEN`. `docs/decisions/postgres-client.md` says why it is our own.
+ * A connection to PostgreSQL for the store and the relay: `pg` in pipeline mode, on the host's socket. It adds what W1
+ * needs: every call ends as done, refused (`PgError`) or cut off (`ConnectionEnded`).
+ * `docs/decisions/postgres-client.md` has the reasons.
  */
-import { Buffer } from "node:buffer";
+import type { Buffer } from "node:buffer";
 import { SECOND_MS } from "../limits.ts";
-import type { Random, Timers } from "../runtime/ports.ts";
+import type { Timers } from "../runtime/ports.ts";
 import { inTime } from "../runtime/waits.ts";
-import { type Address, AddressError, addressOf, TlsError } from "./address.ts";
-import * as messages from "./messages.ts";
-import { md5Answer, Scram } from "./password.ts";
+import { AddressError, addressOf } from "./address.ts";
+import { closeQuietly, dial } from "./dial.ts";
+import { loginErrorOf } from "./message_guard.ts";
+import type { PgClient, Statement } from "./pg_client.ts";
+import { SocketStream } from "./socket_stream.ts";
 import type { Socket, Sockets } from "./sockets.ts";
 
-export type { Parameter } from "./messages.ts";
-export type Values = (Buffer | null)[];
+/** A value of a statement: text as PostgreSQL reads it, or bytes in its binary form. */
+export type Parameter = string | Uint8Array | null;
+/** A row of `call`, as `pg` parses it: `bytea` is a Buffer, `int` a number, `bigint` its decimal text. */
+export type Values = (Buffer | string | number | null)[];
 
 const CONNECT_MS = 10 * SECOND_MS;
-const NONCE_BYTES = 18;
-/** SCRAM has most: three, and that it is done. */
-const MAX_QUESTIONS = 4;
-const NOT_KNOWN = "The server does not know the password.";
 
 /** Keeps a session that waits, whatever the role or the database says. Older servers lack such limits. */
 export const NO_TIME_LIMIT = `select set_config(name, '0', false) from pg_settings
@@ -62,18 +63,16 @@ class TimedOut extends Error {
 /** Why a connection is given up. */
 export const silence = (ms: number): Error => new TimedOut(`no answer within ${ms / SECOND_MS} s`);
 
-/** What was sent and waits for its answer. */
+/** A statement that was sent, or the login, until the server's ReadyForQuery. */
 interface Call {
-  columns: string[];
-  rows: Values[];
+  rows: unknown[];
   error: PgError | null;
-  resolve(call: Call): void;
+  resolve(rows: unknown[]): void;
   reject(error: Error): void;
 }
 
 export interface ConnectionPorts {
   timers: Timers;
-  random: Pick<Random, "bytes">;
   sockets: Sockets;
 }
 
@@ -85,21 +84,23 @@ export interface ConnectionOptions {
 export class Connection {
   /** Its end, with the reason. */
   readonly ended: Promise<Error>;
-  /** The process that serves it, as the other side says. A pooler such as PgBouncer names one that is not there. */
-  backend = 0;
   readonly #end: (reason: Error) => void;
+  readonly #client: PgClient;
+  readonly #stream: SocketStream;
   readonly #calls: Call[] = [];
-  /** Names of the statements that `rows` prepared. */
-  readonly #prepared = new Map<string, string>();
-  #names = 0;
-  #out: Uint8Array[] = [];
-  #flushing = false;
+  /** Names of the statements that `rows` prepared, by their SQL. */
+  readonly #names = new Map<string, string>();
   #reason: Error | null = null;
 
-  private constructor(readonly socket: Socket, readonly options: ConnectionOptions) {
+  private constructor(socket: Socket, createClient: (stream: SocketStream) => PgClient) {
     const { promise, resolve } = Promise.withResolvers<Error>();
     this.ended = promise;
     this.#end = resolve;
+    this.#stream = new SocketStream(socket, {
+      lost: (error) => this.#fail(error),
+      violated: (error) => this.#violated(error),
+    });
+    this.#client = createClient(this.#stream);
   }
 
   /**
@@ -112,14 +113,17 @@ export class Connection {
     options: ConnectionOptions = {},
   ): Promise<Connection> {
     const address = addressOf(url);
+    // Only a process that uses PostgreSQL loads `pg`.
+    const { PgClient } = await import("./pg_client.ts");
     let socket: Socket | null = null, isLate = false;
     const opened = (next: Socket) => {
       socket = next;
       if (isLate) closeQuietly(next);
     };
     const opening = (async () => {
-      const connection = new Connection(await dial(address, ports.sockets, opened), options);
-      await connection.#logIn(address, ports.random);
+      const dialled = await dial(address, ports.sockets, opened);
+      const connection = new Connection(dialled, (stream) => new PgClient(address, stream));
+      await connection.#logIn(options);
       return connection;
     })();
     const connection = await inTime(opening, CONNECT_MS, null, ports.timers);
@@ -134,257 +138,99 @@ export class Connection {
     return this.#reason === null;
   }
 
+  /** The process that serves it, as the other side says. A pooler such as PgBouncer names one that is not there. */
+  get backend(): number {
+    return this.#client.backend;
+  }
+
   /** SQL without values, also several statements. */
   async run(sql: string): Promise<void> {
-    await this.#ask(messages.simpleQuery(sql));
+    await this.#ask({ kind: "simple", text: sql });
   }
 
   /**
    * A statement with values as text. Each row has its columns by name, as text.
    * @param again it will be called often in this session, so it is prepared. Not behind PgBouncer.
    */
-  async rows<T = Record<string, string | null>>(
+  rows<T = Record<string, string | null>>(
     sql: string,
-    values: readonly messages.Parameter[] = [],
+    values: readonly Parameter[] = [],
     again = false,
   ): Promise<T[]> {
-    const known = this.#prepared.get(sql), name = known ?? (again ? `rows_${++this.#names}` : "");
-    const answer = this.#ask(
-      ...known === undefined ? [messages.parse(name, sql)] : [],
-      messages.bind(name, values, false),
-      messages.describePortal,
-      messages.execute,
-      messages.sync,
-    );
-    if (again && known === undefined) {
-      this.#prepared.set(sql, name);
-      answer.catch(() => this.#prepared.delete(sql));
-    }
-    const { columns, rows } = await answer;
-    return rows.map((row) =>
-      Object.fromEntries(row.map((value, i) => [columns[i], value?.toString() ?? null])) as T
-    );
+    if (again && !this.#names.has(sql)) this.#names.set(sql, `rows_${this.#names.size + 1}`);
+    return this.#ask({ kind: "text", name: this.#names.get(sql), text: sql, values }) as Promise<T[]>;
   }
 
   /** Prepares a statement for this session. Behind PgBouncer another session may get the next call. */
   async prepare(name: string, sql: string): Promise<void> {
-    await this.#ask(messages.parse(name, sql), messages.sync);
+    await this.#ask({ kind: "prepare", name, text: sql });
   }
 
-  /** Runs a statement that was prepared. Results come in binary form. */
-  async call(name: string, values: readonly messages.Parameter[]): Promise<Values[]> {
-    return (await this.#ask(messages.bind(name, values, true), messages.execute, messages.sync)).rows;
+  /** Runs a statement that was prepared. */
+  call(name: string, values: readonly Parameter[]): Promise<Values[]> {
+    return this.#ask({ kind: "call", name, values }) as Promise<Values[]>;
   }
 
   /** What is under way fails. */
   close(): void {
-    if (this.isOpen) this.#send(messages.goodbye);
+    if (this.isOpen) this.#client.terminate();
     this.#fail(new Error("closed"));
   }
 
-  #ask(...steps: Uint8Array[]): Promise<Call> {
+  #ask(statement: Statement): Promise<unknown[]> {
     if (this.#reason !== null) return Promise.reject(new ConnectionEnded(false, this.#reason));
-    const answer = this.#awaited();
-    this.#send(...steps);
-    return answer;
+    return this.#enqueue((call) => this.#client.send(statement, (rows) => call.rows = rows));
   }
 
-  #awaited(): Promise<Call> {
+  #enqueue(send: (call: Call) => void): Promise<unknown[]> {
     return new Promise((resolve, reject) => {
-      this.#calls.push({ columns: [], rows: [], error: null, resolve, reject });
+      const call: Call = { rows: [], error: null, resolve, reject };
+      this.#calls.push(call);
+      send(call);
     });
   }
 
-  /** What one turn asks for travels together. */
-  #send(...parts: Uint8Array[]): void {
-    this.#out.push(...parts);
-    if (this.#flushing) return;
-    this.#flushing = true;
-    queueMicrotask(() => this.#flush().catch((error) => this.#fail(error)));
+  async #logIn({ notified }: ConnectionOptions): Promise<void> {
+    const login = this.#enqueue(() =>
+      this.#client.logIn({
+        refused: (fields) => this.#refused(new PgError(fields)),
+        ready: () => this.#ready(),
+        notified,
+        failed: (error) => this.#violated(error),
+      })
+    );
+    await login.catch((error) => {
+      this.#fail(error);
+      throw error instanceof ConnectionEnded ? error.cause : error;
+    });
   }
 
-  async #flush(): Promise<void> {
-    while (this.#out.length > 0) {
-      const all = Buffer.concat(this.#out);
-      this.#out = [];
-      for (let at = 0; at < all.length;) at += await this.socket.write(all.subarray(at));
-    }
-    this.#flushing = false;
+  /**
+   * The call is not rejected yet. If ReadyForQuery follows, it was rolled back. If the session ends instead, the error
+   * was fatal and may have come after the commit.
+   */
+  #refused(error: PgError): void {
+    const call = this.#calls[0];
+    if (call === undefined) this.#fail(error); // the server ends the session
+    else call.error ??= error;
+  }
+
+  #ready(): void {
+    const call = this.#calls.shift();
+    if (call === undefined) this.#violated(new Error("an answer that nobody asked for"));
+    else if (call.error === null) call.resolve(call.rows);
+    else call.reject(call.error);
+  }
+
+  #violated(error: Error): void {
+    this.#fail(error instanceof AddressError ? error : loginErrorOf(error) ?? new ProtocolError(error));
   }
 
   #fail(reason: Error): void {
     if (this.#reason !== null) return;
     this.#reason = reason;
     for (const call of this.#calls.splice(0)) call.reject(new ConnectionEnded(true, call.error ?? reason));
-    // What is on its way out gets a turn of the event loop.
-    queueMicrotask(() => closeQuietly(this.socket));
+    this.#stream.end();
     this.#end(reason);
-  }
-
-  async #logIn(address: Address, random: ConnectionPorts["random"]): Promise<void> {
-    const { user, database } = address;
-    const ready = this.#awaited();
-    this.#send(messages.startUp({
-      user,
-      database,
-      client_encoding: "UTF8",
-      application_name: "pylota",
-    }));
-    this.#read(new LogIn(address, random)).catch((error) => this.#fail(error));
-    await ready.catch((error) => {
-      throw error instanceof ConnectionEnded ? error.cause : error;
-    });
-  }
-
-  async #read(logIn: LogIn): Promise<never> {
-    const inbox = new messages.Inbox();
-    for (;;) {
-      const bytes = await this.socket.read(inbox.room);
-      if (bytes === null) throw new Error("the server closed the connection");
-      inbox.took(bytes);
-      try {
-        for (let next = inbox.next(); next !== null; next = inbox.next()) {
-          if (next.type === "R") {
-            const answer = logIn.answer(next.body);
-            if (answer !== null) this.#send(messages.message("p", answer));
-          } else this.#take(next);
-        }
-      } catch (error) {
-        throw error instanceof AddressError ? error : new ProtocolError(error);
-      }
-    }
-  }
-
-  #take({ type, body }: messages.Received): void {
-    const call = this.#calls[0];
-    if (call === undefined && "DTZ".includes(type)) throw new Error("an answer that nobody asked for");
-    switch (type) {
-      case "D": // a row
-        call!.rows.push(messages.valuesOf(body));
-        return;
-      case "T": // the columns of the rows that follow
-        call!.columns = messages.columnsOf(body);
-        return;
-      case "Z": // ready for the next: what was asked is committed
-        this.#calls.shift();
-        if (call!.error) call!.reject(call!.error);
-        else call!.resolve(call!);
-        return;
-      case "K": // with a key that cancels what is under way
-        this.backend = body.readInt32BE(0);
-        return;
-      case "E": {
-        const error = new PgError(messages.fieldsOf(body));
-        if (call === undefined) this.#fail(error); // the server ends the session
-        else call.error ??= error;
-        return;
-      }
-      case "A": { // a notification
-        const [channel, payload] = body.toString("utf8", 4).split("\0");
-        this.options.notified?.(channel!, payload!);
-      }
-    }
-  }
-}
-
-/** @param opened gets each socket before anything is awaited from it. @throws what the network says */
-async function dial(
-  { host, port, socket, tls, named, authority }: Address,
-  sockets: Sockets,
-  opened: (socket: Socket) => void,
-): Promise<Socket> {
-  if (socket !== null) {
-    const local = await sockets.connectUnix(`${socket}/.s.PGSQL.${port}`);
-    opened(local);
-    return local;
-  }
-  const caCerts = tls === "off" || authority === null ? [] : [await authorityIn(authority, sockets)];
-  const plain = await sockets.connectTcp(host, port);
-  opened(plain);
-  if (tls === "off") return plain;
-  try {
-    await plain.write(messages.askForTls);
-    const answer = new Uint8Array(1);
-    if (await plain.read(answer) === null) throw new Error("the server closed the connection");
-    if (answer[0] !== 83) { // not S: it has no TLS
-      if (tls === "asked") return plain;
-      throw new TlsError("The server has no TLS, and the URL asks for it with sslmode or sslrootcert.");
-    }
-    const secure = await sockets.startTls(plain, { hostname: host, verifyHostname: named, caCerts });
-    opened(secure);
-    await secure.handshake().catch((error) => {
-      closeQuietly(secure);
-      throw new TlsError(
-        `The server's certificate is not trusted: ${error.message}. ${wayToTrust(error.message)}`,
-        { cause: error },
-      );
-    });
-    return secure;
-  } catch (error) {
-    closeQuietly(plain);
-    throw error;
-  }
-}
-
-/** @param said by the TLS library */
-function wayToTrust(said: string): string {
-  if (/expired/i.test(said)) return "Renew it.";
-  if (/not valid for name|does not match certificate/i.test(said)) {
-    return "Give a host that it names, or let it name another one: sslmode=verify-ca in the URL.";
-  }
-  return "Give the file of its authority as sslrootcert=FILE in the URL. In a network that you trust you can do " +
-    "without TLS: sslmode=disable.";
-}
-
-async function authorityIn(file: string, sockets: Sockets): Promise<string> {
-  try {
-    return await sockets.readCertificate(file);
-  } catch (error) {
-    throw new TlsError(`The file ${file} of the URL's sslrootcert cannot be read.`, { cause: error });
-  }
-}
-
-function closeQuietly(socket: Socket | null): void {
-  try {
-    socket?.close();
-  } catch {
-    // it is closed
-  }
-}
-
-/** What the server asks before it lets anybody in. */
-class LogIn {
-  /** Until the server has shown that it knows the password, too. */
-  #scram: Scram | null = null;
-  #asked = 0;
-  constructor(readonly address: Address, readonly random: ConnectionPorts["random"]) {}
-
-  /** @returns what to send; null: nothing. */
-  answer(body: Buffer): Buffer | null {
-    const { user, password } = this.address, asked = body.readInt32BE(0), text = body.toString("utf8", 4);
-    if (++this.#asked > MAX_QUESTIONS) throw new Error("it asks for log-ins without end");
-    switch (asked) {
-      case 0: // it is done
-        if (this.#scram !== null) throw new AddressError(NOT_KNOWN);
-        return null;
-      case 3:
-        return Buffer.from(`${password}\0`);
-      case 5:
-        return Buffer.from(`${md5Answer(user, password, body.subarray(4, 8))}\0`);
-      case 10: { // SASL
-        this.#scram = new Scram(password, this.random.bytes(NONCE_BYTES));
-        const first = Buffer.from(this.#scram.first), length = Buffer.alloc(4);
-        length.writeInt32BE(first.length);
-        return Buffer.concat([Buffer.from("SCRAM-SHA-256\0"), length, first]);
-      }
-      case 11:
-        return Buffer.from(this.#scram!.answer(text));
-      case 12:
-        if (!this.#scram!.isSignedBy(text)) throw new AddressError(NOT_KNOWN);
-        this.#scram = null;
-        return null;
-      default:
-        throw new AddressError(`The server asks for a log-in of kind ${asked}, which is not known here.`);
-    }
   }
 }

@@ -106,7 +106,6 @@ class StreamSocket implements Socket {
 const closedError = (): Error => new Error("the socket is closed");
 
 async function connect(options: net.NetConnectOpts, signal?: AbortSignal): Promise<Socket> {
-  signal?.throwIfAborted();
   const stream = net.connect(options), socket = new StreamSocket(stream);
   try {
     await once(stream, "connect", signal && { signal });

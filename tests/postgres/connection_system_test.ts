@@ -1,20 +1,22 @@
 /** The client of PostgreSQL against a real server: what it sends and reads, who it lets in, and how a session ends. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { fileURLToPath } from "node:url";
+import { readFile, writeFile } from "node:fs/promises";
+import { test as nodeTest } from "node:test";
 import { Connection, type ConnectionEnded, type ConnectionOptions } from "../../lib/postgres/connection.ts";
-import { arrayOf, BYTEA } from "../../lib/postgres/messages.ts";
-import { postgresPorts } from "../../runtimes/deno/sockets.ts";
+import { arrayOf, BYTEA } from "../../lib/postgres/arrays.ts";
+import { postgresPorts } from "../support/postgres_ports.ts";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
+import { ROOT } from "../support/runtime.ts";
 import { eventually, within } from "../support/within.ts";
 import { sharedPostgres } from "../support/shared_postgres.ts";
 
-const CERTIFICATES = new URL("../http/certs/", import.meta.url);
-const certificate = (name: string) => Deno.readTextFile(new URL(`${name}.pem`, CERTIFICATES));
+const CERTIFICATES = `${ROOT}tests/http/certs`;
+const certificate = (name: string) => readFile(`${CERTIFICATES}/${name}.pem`, "utf8");
 const open = (url: string, options?: ConnectionOptions) => Connection.open(url, postgresPorts, options);
 const name = (what: string) => `postgres: ${what}${whyNoPostgres === null ? "" : ` (${whyNoPostgres})`}`;
 const test = (what: string, run: () => Promise<void>) =>
-  Deno.test(name(what), { ignore: whyNoPostgres !== null }, run);
+  nodeTest(name(what), { skip: whyNoPostgres !== null }, run);
 
 test("values and results of any size and many calls at once come back as they went", async () => {
   const server = await sharedPostgres();
@@ -27,8 +29,8 @@ test("values and results of any size and many calls at once come back as they we
   }));
   for (const [i, size] of sizes.entries()) {
     const [bytes, count, nothing] = answers[i]![0]!;
-    assert.ok(bytes!.equals(Buffer.alloc(size, size % 251)), `${size} bytes`);
-    assert.equal(count!.readInt32BE(), size % 7);
+    assert.ok((bytes as Buffer).equals(Buffer.alloc(size, size % 251)), `${size} bytes`);
+    assert.equal(count, size % 7);
     assert.equal(nothing, null);
   }
   const text = `ü'"\\ {"a": 42.50}`;
@@ -38,6 +40,30 @@ test("values and results of any size and many calls at once come back as they we
       { said: text, next: "42", none: null },
     ],
   );
+  connection.close();
+});
+
+test("bytes come back whole when the database writes them in the escape format", async () => {
+  const server = await sharedPostgres();
+  const connection = await open(server.url());
+  await connection.run("set bytea_output = escape");
+  await connection.prepare("echo", "select $1::bytea");
+  const every = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
+  for (const bytes of [every, Buffer.from("\\x41 \\\\101 \\\0\\")]) {
+    assert.deepEqual(await connection.call("echo", [bytes]), [[bytes]]);
+  }
+  connection.close();
+});
+
+test("a statement that is prepared at its first use survives a refusal", async () => {
+  const server = await sharedPostgres();
+  const connection = await open(server.url());
+  const divide = (by: string) => connection.rows("select 6 / $1::int + n as x from numbers", [by], true);
+  await assert.rejects(divide("2"), { code: "42P01" });
+  await connection.run("create table numbers as select 1 as n");
+  await assert.rejects(divide("0"), { code: "22012" });
+  assert.deepEqual(await Promise.all([divide("2"), divide("3")]), [[{ x: "4" }], [{ x: "3" }]]);
+  assert.deepEqual(await connection.rows("select count(*) as n from pg_prepared_statements"), [{ n: "1" }]);
   connection.close();
 });
 
@@ -90,7 +116,7 @@ test("passwords are shown as the server asks for them, and a wrong one is refuse
   const admin = await open(server.url());
   await admin.run("create role scrammed login password 'p@ss: wörd'");
   await admin.run("set password_encryption = md5; create role hashed login password 'old'");
-  await Deno.writeTextFile(
+  await writeFile(
     `${server.folder}/data/pg_hba.conf`,
     "host all scrammed 127.0.0.1/32 scram-sha-256\nhost all hashed 127.0.0.1/32 md5\n",
   );
@@ -103,13 +129,14 @@ test("passwords are shown as the server asks for them, and a wrong one is refuse
     connection.close();
     await assert.rejects(as(user, "wrong"), { code: "28P01" });
   }
+  await assert.rejects(as("scrammed", ""), /asks for a password, and the URL has none/);
   admin.close();
 });
 
 test("TLS is used where it is asked for, and only a certificate that is trusted will do", async () => {
   await using server = await PgServer.start();
   await assert.rejects(open(`${server.url()}?sslmode=require`), /has no TLS/);
-  const authority = fileURLToPath(new URL("ca.pem", CERTIFICATES));
+  const authority = `${CERTIFICATES}/ca.pem`;
   await assert.rejects(open(`${server.url()}?sslrootcert=${authority}`), /has no TLS/);
   await assert.rejects(
     open(`${server.url()}?sslrootcert=/no/ca.pem`),

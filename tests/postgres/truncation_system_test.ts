@@ -1,7 +1,8 @@
 /** The client of PostgreSQL against a real server whose response is cut short. */
 import assert from "node:assert/strict";
+import net from "node:net";
 import { Connection } from "../../lib/postgres/connection.ts";
-import { postgresPorts } from "../../runtimes/deno/sockets.ts";
+import { postgresPorts } from "../support/postgres_ports.ts";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
 import { eventually, within } from "../support/within.ts";
 import { listen } from "./fake_server.ts";
@@ -12,21 +13,21 @@ Deno.test({
   async fn() {
     await using server = await PgServer.start();
     let most = Infinity, passed = 0;
-    using proxy = listen(async (socket) => {
-      using upstream = await Deno.connect({ hostname: "127.0.0.1", port: server.port });
-      const up = socket.readable.pipeTo(upstream.writable).catch(() => {});
+    using proxy = await listen(async (peer) => {
+      const upstream = net.connect(server.port, "127.0.0.1").on("error", () => {});
+      peer.read().then(async function forward(bytes): Promise<unknown> {
+        return bytes === null ? upstream.end() : (upstream.write(bytes), forward(await peer.read()));
+      });
       passed = 0;
-      const bytes = new Uint8Array(65_536);
-      for (let size; passed < most && (size = await upstream.read(bytes)) !== null;) {
+      for await (const bytes of upstream) {
         // Each byte is a packet of its own, more or less.
-        for (let i = 0; i < size && passed < most; i++, passed++) {
-          await socket.write(bytes.subarray(i, i + 1));
+        for (let i = 0; i < bytes.length && passed < most; i++, passed++) {
+          await peer.write(bytes.subarray(i, i + 1));
         }
+        if (passed >= most) break;
       }
-      socket.close();
-      await up;
     });
-    const url = `postgres://pylota@${new URL(proxy.url.replace("postgres", "http")).host}/postgres`;
+    const url = `postgres://pylota@127.0.0.1:${proxy.port}/postgres`;
     const ask = async () => {
       const connection = await Connection.open(url, postgresPorts);
       try {

@@ -35,6 +35,10 @@ export const IN_PROCESS: readonly string[] = [
   // Stores
   "tests/store/conformance/v8_values_test.ts",
   // PostgreSQL client
+  "tests/postgres/sockets_test.ts",
+  "tests/postgres/hostile_test.ts",
+  "tests/postgres/connection_system_test.ts",
+  "tests/postgres/faults_system_test.ts",
 ];
 
 /** They run in Deno and start the service on each Node version (`TEST_RUNTIME=node`). */
@@ -65,6 +69,7 @@ export const ON_NEWEST_NODE: readonly string[] = [
   "tests/pmail/store_system_test.ts",
 
   // The whole service
+  "tests/postgres/transports_system_test.ts",
   "tests/process/black_box_contract_system_test.ts",
   "tests/process/console_system_test.ts",
   "tests/process/hostile_mail_system_test.ts",

@@ -7,7 +7,7 @@
 import { Buffer } from "node:buffer";
 import { MINUTE_MS } from "../../../limits.ts";
 import { type Connection, type ConnectionOptions, NO_TIME_LIMIT } from "../../../postgres/connection.ts";
-import { arrayOf, TEXT } from "../../../postgres/messages.ts";
+import { arrayOf, TEXT } from "../../../postgres/arrays.ts";
 import type { TimerId } from "../../../runtime/ports.ts";
 import { refuseValue } from "../refusals.ts";
 import { Session, type SessionPorts } from "./session.ts";

@@ -41,7 +41,7 @@ export class ServerClock {
     const [row] = await this.pool.call("time", []);
     const tookMs = this.ports.clock() - asked;
     if (tookMs > SLACK_MS) return; // it may have been read at any time in between
-    const ahead = Math.round(this.ports.now() - tookMs / 2 - Number(row![0]!.readBigInt64BE()));
+    const ahead = Math.round(this.ports.now() - tookMs / 2 - Number(row![0]));
     this.#aheadMs = Math.abs(ahead) > SLACK_MS ? ahead : 0;
   }
 }

@@ -32,7 +32,7 @@ export class Expiry {
       let removed = EXPIRED_AT_ONCE;
       while (removed === EXPIRED_AT_ONCE) {
         const [row] = await this.pool.call("expire", [now]);
-        removed = row![0]!.readInt32BE();
+        removed = Number(row![0]);
       }
     } catch {
       // They go next time.

@@ -4,8 +4,7 @@
  * Reads have sessions of their own, so none waits behind a commit that goes to disk.
  */
 import { Buffer } from "node:buffer";
-import { arrayOf, BYTEA } from "../../../postgres/messages.ts";
-import type { Values } from "../../../postgres/connection.ts";
+import { arrayOf, BYTEA } from "../../../postgres/arrays.ts";
 import type { KvKey } from "../../key.ts";
 import type { Atomic, Kv, KvEntry, KvEntryMaybe, KvListOptions, KvListSelector } from "../../kv.ts";
 import { boundsOf, decodeKey, encodeKey } from "../key_bytes.ts";
@@ -27,8 +26,9 @@ export interface PgKvDeps {
   time: ServerClock;
 }
 
+type Row = [key: Buffer, value: Buffer, version: string];
 /** Rows by their encoded keys. */
-type Found = Map<string, Values>;
+type Found = Map<string, Row>;
 
 export class PgKv implements Kv {
   /** The keys that this turn asks for, and the query that brings them all. */
@@ -58,7 +58,7 @@ export class PgKv implements Kv {
     most.writeInt32BE(limit!);
     const bounds = [Buffer.from(start, "latin1"), Buffer.from(end, "latin1"), most];
     const rows = await this.#read(reverse ? "list_back" : "list", bounds);
-    for (const row of rows) yield entryOf(decodeKey(row[0]!), row) as KvEntry<T>;
+    for (const row of rows) yield entryOf(decodeKey(row[0]), row) as KvEntry<T>;
   }
 
   atomic(): Atomic {
@@ -83,21 +83,20 @@ export class PgKv implements Kv {
       this.#wanted = new Set();
       this.#asking = null;
       const rows = await this.#read("get", [arrayOf(BYTEA, keys)]);
-      return new Map(rows.map((row) => [row[0]!.toString("latin1"), row]));
+      return new Map(rows.map((row) => [row[0].toString("latin1"), row]));
     });
   }
 
-  async #read(name: string, values: Uint8Array[]): Promise<Values[]> {
+  async #read(name: string, values: Uint8Array[]): Promise<Row[]> {
     try {
-      return await this.d.readers.call(name, values);
+      return await this.d.readers.call(name, values) as Row[];
     } catch (error) {
       throw faultOf(error);
     }
   }
 }
 
-/** @param row its key, value and version */
-const entryOf = <T>(key: KvKey, row: Values | undefined): KvEntryMaybe<T> =>
+const entryOf = <T>(key: KvKey, row: Row | undefined): KvEntryMaybe<T> =>
   row === undefined
     ? { key, value: null, versionstamp: null }
-    : { key, value: decodeValue(row[1]!) as T, versionstamp: stampOf(row[2]!) };
+    : { key, value: decodeValue(row[1]) as T, versionstamp: stampOf(row[2]) };

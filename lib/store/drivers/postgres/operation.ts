@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import { MAX_CHECKS_PER_COMMIT } from "../../../limits.ts";
 import { PgError } from "../../../postgres/connection.ts";
-import { arrayOf, BYTEA, INT4, INT8 } from "../../../postgres/messages.ts";
+import { arrayOf, BYTEA, INT4, INT8 } from "../../../postgres/arrays.ts";
 import type { KvKey } from "../../key.ts";
 import type { Atomic, Check } from "../../kv.ts";
 import { encodeKey } from "../key_bytes.ts";
@@ -73,7 +73,7 @@ export class Operation implements Atomic {
       try {
         const [row] = await this.d.writers.call("commit", values);
         for (const { message, delay } of this.#messages) this.d.bells.ring(message, delay);
-        return { ok: true, versionstamp: stampOf(row![0]!) };
+        return { ok: true, versionstamp: stampOf(row![0] as string) };
       } catch (error) {
         const code = error instanceof PgError ? error.code : "";
         if (code === CHECK_FAILED) return { ok: false };

@@ -1,0 +1,151 @@
+/**
+ * The only file that imports `pg`. It configures a client in pipeline mode from the address alone: no `PG*` variable
+ * and no `~/.pgpass` has any effect. The package's index is not imported, since it may load a native addon.
+ */
+import { Buffer } from "node:buffer";
+import type { EventEmitter } from "node:events";
+import UntypedClient from "pg/lib/client.js";
+import type { Address } from "./address.ts";
+import { BYTEA } from "./arrays.ts";
+
+/** PostgreSQL asks for 4,096. A million take about a second, outside the event loop. */
+const MAX_SCRAM_ITERATIONS = 1_000_000;
+
+export type Statement =
+  /** The simple query protocol. Its rows are dropped. */
+  | { kind: "simple"; text: string }
+  /** Rows are objects with text values. With a name it is prepared at its first use. */
+  | { kind: "text"; name: string | undefined; text: string; values: readonly unknown[] }
+  | { kind: "prepare"; name: string; text: string }
+  /** Rows are arrays of parsed values. */
+  | { kind: "call"; name: string; values: readonly unknown[] };
+
+export interface PgEvents {
+  /** An ErrorResponse, with its fields by the protocol's letters. */
+  refused(fields: Record<string, string>): void;
+  /** A ReadyForQuery: the login or the oldest statement has ended. */
+  ready(): void;
+  notified?: ((channel: string, payload: string) => void) | undefined;
+  /** `pg` cannot continue with what the server sent. */
+  failed(error: Error): void;
+}
+
+/** The part of `pg`'s API that is used here. The package ships no types. */
+interface Wire extends EventEmitter {
+  parse(statement: { name: string; text: string }): void;
+  sync(): void;
+  end(): void;
+}
+type Callback = (error: Error | null, result: { rows: unknown[] }) => void;
+type Parser = (text: string) => unknown;
+interface Client extends EventEmitter {
+  connection: Wire;
+  binary: boolean;
+  processID: number | null;
+  getStartupConf(): Record<string, string>;
+  getTypeParser(type: number): Parser;
+  setTypeParser(type: number, parse: Parser): void;
+  connect(callback: (error: Error | null) => void): void;
+  query(query: object): void;
+}
+const Client = UntypedClient as unknown as {
+  new (config: object): Client;
+  Query: new (config: object) => object;
+};
+
+const AS_TEXT = { getTypeParser: () => (text: string) => text };
+
+/** `pg` reads a setting from the environment unless it is given a truthy value. None of these reaches the server. */
+const PLACEHOLDERS = {
+  host: "unused",
+  port: 5_432,
+  binary: true,
+  options: "unused",
+  replication: "unused",
+  application_name: "unused",
+  client_encoding: "utf8",
+  sslnegotiation: "postgres",
+  ssl: false,
+  connectionTimeoutMillis: 0,
+};
+
+export class PgClient {
+  readonly #client: Client;
+  #failed: (error: Error | null) => void = () => {};
+
+  /** @param stream connected, and encrypted if it is to be */
+  constructor({ user, password, database }: Address, stream: EventEmitter) {
+    this.#client = new Client({
+      ...PLACEHOLDERS,
+      stream,
+      user,
+      database,
+      password: () => password, // an empty text would be replaced by PGPASSWORD or ~/.pgpass
+      pipeline: true,
+      scramMaxIterations: MAX_SCRAM_ITERATIONS,
+    });
+    this.#client.binary = false; // `pg` decodes binary results as UTF-8, which destroys them
+    this.#client.getStartupConf = () => ({ user, database, application_name: "pylota" });
+    this.#client.setTypeParser(BYTEA, withNativeHex(this.#client.getTypeParser(BYTEA)));
+  }
+
+  get backend(): number {
+    return this.#client.processID ?? 0;
+  }
+
+  logIn({ refused, ready, notified, failed }: PgEvents): void {
+    const client = this.#client;
+    // `pg` also passes each ErrorResponse to a callback. It has an SQLSTATE, and was reported through `refused`.
+    this.#failed = (error) => void (error && !("severity" in error) && failed(error));
+    client.connection.on(
+      "errorMessage",
+      ({ message, code, hint }) => refused({ M: message, C: code, H: hint }),
+    );
+    client.on("error", this.#failed);
+    client.on("notification", ({ channel, payload }) => notified?.(channel, payload));
+    client.connect(this.#failed);
+    // After `connect`, so that `pg`'s own listener has passed on the statement's rows.
+    client.connection.on("readyForQuery", ready);
+  }
+
+  /** @param received is called before `ready`, unless the statement failed. */
+  send(statement: Statement, received: (rows: unknown[]) => void): void {
+    const callback: Callback = (error, result) => error ? this.#failed(error) : received(result.rows);
+    this.#client.query(queryOf(statement, callback));
+  }
+
+  /** Tells the server that the session ends. `Client.end` would wait for every statement in the pipeline. */
+  terminate(): void {
+    this.#client.connection.end();
+  }
+}
+
+/** On Deno `Buffer` decodes hex in JavaScript, which was half of `pg`'s time in a drain. Node 24 has no `fromHex`. */
+function withNativeHex(parse: Parser): Parser {
+  if (!("fromHex" in Uint8Array)) return parse;
+  return (text) =>
+    text.startsWith("\\x") ? Buffer.from(Uint8Array.fromHex(text.slice(2)).buffer) : parse(text);
+}
+
+function queryOf(statement: Statement, callback: Callback): object {
+  switch (statement.kind) {
+    case "simple":
+      return new Client.Query({ text: statement.text, types: AS_TEXT, callback });
+    case "text": {
+      const { name, text, values } = statement, query = { name, text, values, callback };
+      return new Client.Query({ ...query, queryMode: "extended", types: AS_TEXT });
+    }
+    case "call":
+      return new Client.Query({ name: statement.name, values: statement.values, rowMode: "array", callback });
+    case "prepare": {
+      // `pg` prepares a statement only together with its first execution.
+      const { name, text } = statement;
+      return Object.assign(new Client.Query({ name, text, callback }), {
+        submit(wire: Wire): void {
+          wire.parse({ name, text });
+          wire.sync();
+        },
+      });
+    }
+  }
+}

@@ -1,0 +1,75 @@
+/** A connected `Socket` as the stream that `pg` takes in its `stream` option. */
+import { Buffer } from "node:buffer";
+import { EventEmitter } from "node:events";
+import { closedByServer, closeQuietly } from "./dial.ts";
+import { MessageGuard } from "./message_guard.ts";
+import type { Socket } from "./sockets.ts";
+
+/** Failures go to the stream's owner, not to `pg`, which would replace their causes with its own messages. */
+export interface StreamFailures {
+  /** The socket failed, or the server closed it. */
+  lost(error: Error): void;
+  /** The guard or `pg`'s parser threw on what the server sent. */
+  violated(error: Error): void;
+}
+
+export class SocketStream extends EventEmitter {
+  /** False after `end`. */
+  writable = true;
+  #unsent: Uint8Array[] = [];
+  #flushing = false;
+
+  constructor(readonly socket: Socket, readonly failures: StreamFailures) {
+    super();
+  }
+
+  setNoDelay(): void {} // the socket has it
+
+  /** Starts reading. `pg` adds its listeners after this call. */
+  connect(): void {
+    queueMicrotask(() => {
+      this.emit("connect");
+      this.#read().catch(this.failures.lost);
+    });
+  }
+
+  /** The messages of one turn go out in one write. */
+  write(bytes: Uint8Array): boolean {
+    if (!this.writable) return false;
+    this.#unsent.push(bytes);
+    if (!this.#flushing) {
+      this.#flushing = true;
+      queueMicrotask(() => this.#flush().catch(this.failures.lost));
+    }
+    return true;
+  }
+
+  /** Closes the socket, after this turn's messages were handed to it. */
+  end(): void {
+    this.writable = false;
+    queueMicrotask(() => closeQuietly(this.socket));
+  }
+
+  async #flush(): Promise<void> {
+    while (this.#unsent.length > 0) {
+      const all = Buffer.concat(this.#unsent);
+      this.#unsent = [];
+      for (let at = 0; at < all.length;) at += await this.socket.write(all.subarray(at));
+    }
+    this.#flushing = false;
+  }
+
+  async #read(): Promise<void> {
+    const guard = new MessageGuard();
+    while (this.writable) {
+      const length = await this.socket.read(guard.freeSpace());
+      if (length === null) throw closedByServer();
+      try {
+        const messages = guard.completeMessages(length);
+        if (messages.length > 0 && this.writable) this.emit("data", messages);
+      } catch (error) {
+        return this.failures.violated(error as Error);
+      }
+    }
+  }
+}
