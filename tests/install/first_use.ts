@@ -36,8 +36,8 @@ export async function firstUse(machine: Machine, command: string, browser: Brows
   page.on("response", (response) => response.status() >= 400 && faults.push(response.url()));
   await signIn(page, origin, key);
   await page.goto(`${origin}/console/${tenant}/events`);
-  await page.getByRole("main").getByRole("link", { name: new RegExp(`${TYPE}|${event.id}`) }).first()
-    .waitFor();
+  await page.locator(`a[href="/console/events/${event.id}"]`).click();
+  await page.getByRole("main").getByText(receiver.target).first().waitFor();
   await page.goto(`${origin}/docs`);
   await page.getByRole("main").getByRole("link", { name: /^Deploy/ }).first().click();
   await page.getByRole("heading", { level: 1, name: /^Deploy/ }).waitFor();

@@ -179,7 +179,7 @@ Deno.test("pmail: help names every command, and each has options, an example and
   for (const name of ["keys create", "restore", "listen"]) {
     const help = await pmail({}, ...name.split(" "), "--help");
     assert.equal(help.code, 0);
-    for (const part of [/--json/, /Examples:\n +.*pmail/, /Exit codes: 0 done/]) {
+    for (const part of [/--json/, /Examples:\n +.*(pmail|pylota-webhooks) /, /Exit codes: 0 done/]) {
       assert.match(help.stdout, part, name);
     }
   }

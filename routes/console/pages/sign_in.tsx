@@ -113,7 +113,7 @@ function SignIn({ csrf, carried, error, name }: Texts & { name: string }) {
       </form>
       <p class="small muted">
         No key? Whoever runs this service makes one with{" "}
-        <code>deno task pmail keys create</code>, or sends you a link that signs you in.
+        <code>pylota-webhooks keys create</code>, or sends you a link that signs you in.
       </p>
     </Door>
   );
