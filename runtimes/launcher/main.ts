@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url";
 import { addVariables, readEnvFiles, takeEnvFiles } from "../../cli/env_file.ts";
 import { OperatorError } from "../../lib/errors.ts";
 import { type Launch, LAUNCH_VARIABLE, programOf } from "../shared/launch.ts";
+import { wantsExport } from "../shared/otlp_settings.ts";
 import { denoFlags } from "./deno_flags.ts";
 import { findDeno } from "./find_deno.ts";
 
@@ -24,6 +25,8 @@ function start(): void {
   // The files are read here, so that Deno starts with the variables that it reads itself.
   const { paths, rest } = takeEnvFiles(process.argv.slice(2)), env = { ...process.env };
   addVariables({ ...DEFAULTS, ...readEnvFiles(paths) }, env);
+  // As on Node. The output of other commands may hold a key, and Deno would export it as a log line.
+  env.OTEL_DENO = String(["serve", "dev"].includes(rest[0] ?? "") && wantsExport(env));
   const deno = findDeno(env);
   console.error(
     `${PROGRAM}: Node ${process.versions.node} is older than 24.15, so this runs on ` +

@@ -1,4 +1,4 @@
-/** OpenTelemetry on Node: the SDK that the user has preloaded, or else ours (`otlp/sdk.ts`) if `OTEL_*` asks for it. */
+/** OpenTelemetry on Node: the SDK that the user has preloaded, or else ours (`otlp_sdk.ts`) if `OTEL_*` asks for it. */
 import process from "node:process";
 import { metrics, type ProxyTracerProvider, trace } from "@opentelemetry/api";
 import { TELEMETRY_FLUSH_MS } from "../../lib/limits.ts";
@@ -6,8 +6,8 @@ import type { LogOutputDeps } from "../../lib/runtime/log_output.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { exporting } from "../../lib/runtime/spans.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
-import type { Sdk } from "./otlp/sdk.ts";
-import { otlpSettings } from "./otlp/settings.ts";
+import type { Sdk } from "./otlp_sdk.ts";
+import { otlpSettings } from "../shared/otlp_settings.ts";
 
 type Output = LogOutputDeps["to"];
 
@@ -25,7 +25,7 @@ export async function startTelemetry(): Promise<void> {
   if (settings === null) return;
   for (const warning of settings.warnings) console.error(warning);
   if (Object.values(settings.protocols).every((protocol) => protocol === null)) return;
-  sdk = (await import("./otlp/sdk.ts")).startSdk(settings);
+  sdk = (await import("./otlp_sdk.ts")).startSdk(settings);
 }
 
 function usePreloadedSdk(registry: ApiRegistry): void {

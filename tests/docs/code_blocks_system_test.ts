@@ -8,6 +8,7 @@ import { makePlace, platformKey, startService } from "../process/support/process
 import { startReceiver } from "../process/support/receiver.ts";
 import { needsPython, PYTHON } from "../support/python.ts";
 import { type Block, blocksOf, program, ROOT } from "./support/blocks.ts";
+import { pathWithCommand } from "./support/installed.ts";
 
 /** Pages for people. */
 async function pages(): Promise<string[]> {
@@ -64,6 +65,7 @@ Deno.test("docs: the blocks marked run do what they say", async (t) => {
     PYLOTA_KEY: key,
     PM_URL: url,
     PM_API_KEY: key,
+    PATH: await pathWithCommand(place.folder),
     BACKUPS: backups,
     WEBHOOK: webhook.id,
     PYTHONPATH: `${ROOT}clients/python`,

@@ -1,6 +1,6 @@
 /** What the `OTEL_*` variables turn on in a Node process. */
 import assert from "node:assert/strict";
-import { otlpSettings } from "../../../runtimes/node/otlp/settings.ts";
+import { otlpSettings } from "../../../runtimes/shared/otlp_settings.ts";
 
 const ENDPOINT = { OTEL_EXPORTER_OTLP_ENDPOINT: "http://collector.example.com:4318" };
 const PROTO = "http/protobuf", JSON_ = "http/json";

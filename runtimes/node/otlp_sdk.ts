@@ -22,13 +22,13 @@ import {
 import { BatchLogRecordProcessor, LoggerProvider } from "@opentelemetry/sdk-logs";
 import { MeterProvider, PeriodicExportingMetricReader } from "@opentelemetry/sdk-metrics";
 import { BatchSpanProcessor, TraceIdRatioBasedSampler, TracerProvider } from "@opentelemetry/sdk-trace";
-import { MINUTE_MS } from "../../../lib/limits.ts";
-import { RELEASE } from "../../../lib/release.ts";
-import type { LogLevel } from "../../../lib/runtime/log.ts";
-import { realClock } from "../../../lib/runtime/ports.ts";
-import { askedOnce } from "../../../lib/runtime/waits.ts";
-import { errorLog } from "../error_log.ts";
-import type { OtlpSettings } from "./settings.ts";
+import { MINUTE_MS } from "../../lib/limits.ts";
+import { RELEASE } from "../../lib/release.ts";
+import type { LogLevel } from "../../lib/runtime/log.ts";
+import { realClock } from "../../lib/runtime/ports.ts";
+import { askedOnce } from "../../lib/runtime/waits.ts";
+import { errorLog } from "./error_log.ts";
+import type { OtlpSettings } from "../shared/otlp_settings.ts";
 
 const NAME = "pylota-webhooks";
 /** `SeverityNumber` of the log data model. */
