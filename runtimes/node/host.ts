@@ -7,6 +7,7 @@ import { serveWithNode } from "../shared/server/http_server.ts";
 import { cpuGuard } from "./cpu_guard.ts";
 import { makeCron } from "./cron.ts";
 import { errorLog } from "./error_log.ts";
+import { limitHeapGrowth } from "./heap.ts";
 import { nodeProcess } from "./process.ts";
 import { makeResolver } from "./resolver.ts";
 import { sockets } from "./sockets.ts";
@@ -17,6 +18,7 @@ import { threads } from "./threads/threads.ts";
 
 /** Call it after `startTelemetry`. */
 export function nodeHost(): ProcessHost {
+  limitHeapGrowth();
   return {
     storage,
     defaults: () => ({ store: "./data/pm.db", host: "127.0.0.1", apiHost: null }),

@@ -13,10 +13,14 @@ import { startReceiver } from "../process/support/receiver.ts";
 import { whyNoPostgres } from "../support/postgres.ts";
 import { eventually } from "../support/within.ts";
 import { blocksOf, program, ROOT } from "./support/blocks.ts";
+import { pathWithCommand } from "./support/installed.ts";
 import { end, shell } from "./support/terminal.ts";
 import { sharedPostgres } from "../support/shared_postgres.ts";
 
 const PAGE = "docs/postgres.md", PAID = '{"amount": 42.50}';
+const FOLDER = await Deno.makeTempDir({ prefix: "pm-test-" }), PATH = await pathWithCommand(FOLDER);
+Deno.test.afterAll(() => Deno.remove(FOLDER, { recursive: true }));
+
 const follow = (name: string, fn: () => Promise<void>) =>
   Deno.test(
     `${PAGE}: ${name}${whyNoPostgres === null ? "" : ` (${whyNoPostgres})`}`,
@@ -36,13 +40,14 @@ const idIn = (text: string): string => /[0-9a-f]{8}-[0-9a-f-]{27}/.exec(text)![0
 /** Runs shell lines in the project, or SQL in a database. */
 async function run(code: string, { env = {}, sql }: { env?: Env; sql?: string }): Promise<string> {
   const [name, ...args] = sql === undefined ? ["sh", "-eu"] : ["psql", "-Xv", "ON_ERROR_STOP=1", sql];
-  const ran = await program(name!, args, { env, stdin: code });
+  const ran = await program(name!, args, { env: { PATH, ...env }, stdin: code });
   assert.equal(ran!.code, 0, `${code}\n${ran!.text}`);
   return ran!.stdout;
 }
 
 /** Runs lines of which the last goes on until it is ended. */
-const start = (code: string, env: Env): Process => shell('sh -euc "$LINES"', ROOT, { ...env, LINES: code });
+const start = (code: string, env: Env): Process =>
+  shell('sh -euc "$LINES"', ROOT, { ...env, PATH, LINES: code });
 
 async function ready(service: Process, env: Env): Promise<void> {
   await eventually("the service is ready", async () => {

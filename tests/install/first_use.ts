@@ -37,7 +37,7 @@ export async function firstUse(machine: Machine, command: string, browser: Brows
   await signIn(page, origin, key);
   await page.goto(`${origin}/console/${tenant}/events`);
   await page.locator(`a[href="/console/events/${event.id}"]`).click();
-  await page.getByRole("main").getByText(receiver.target).first().waitFor();
+  await page.getByRole("main").getByText(receiver.target).filter({ visible: true }).first().waitFor();
   await page.goto(`${origin}/docs`);
   await page.getByRole("main").getByRole("link", { name: /^Deploy/ }).first().click();
   await page.getByRole("heading", { level: 1, name: /^Deploy/ }).waitFor();
