@@ -54,7 +54,7 @@ export type ToThread = Call | { kind: "close" };
 
 export type FromThread =
   | { result: unknown }
-  /** In SQLite's words, which `storeFault` classifies. */
-  | { error: string }
+  /** In SQLite's words, which `storeFault` classifies. `resultUnknown`: a resent commit's marker could not be read. */
+  | { error: string; resultUnknown: boolean }
   /** Not a response: values from the queue that are due. */
   | { messages: Uint8Array[] };

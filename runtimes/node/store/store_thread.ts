@@ -38,7 +38,7 @@ export class StoreThread {
     this.#start();
   }
 
-  /** @throws TypeError in SQLite's words, as Deno KV does; StoreError `broken` if the thread keeps dying. */
+  /** @throws TypeError in SQLite's words, as Deno KV does; StoreError `broken` if a thread's death leaves the result unknown. */
   call<Kind extends keyof Calls>(
     kind: Kind,
     request: Calls[Kind]["request"],
@@ -95,8 +95,10 @@ export class StoreThread {
     if ("messages" in message) return this.#closed ? undefined : this.#onMessages?.(message.messages);
     const { resolve, reject } = this.#pending.shift()!;
     this.#deaths = 0;
-    if ("error" in message) reject(new TypeError(message.error));
-    else resolve(message.result);
+    if ("error" in message) {
+      const cause = new TypeError(message.error);
+      reject(message.resultUnknown ? new StoreError("broken", { cause }) : cause);
+    } else resolve(message.result);
     if (this.#pending.length > 0) return;
     worker.unref();
     if (this.#closed) this.#stop();

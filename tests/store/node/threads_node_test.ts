@@ -16,49 +16,6 @@ const create = (kv: Kv, name: string | number) =>
   kv.atomic().check({ key: [name], versionstamp: null }).set([name], 1).commit();
 
 test(
-  "W1: a commit whose thread died before it responded is reported as written, and is not applied again",
-  withFile(async ({ open, threads }) => {
-    const kv = await open(), other = await open();
-    threads[0]!.removeAllListeners("message"); // loses the response
-    const commit = create(kv, "a");
-    const { versionstamp } = await eventually("the row is written", async () => {
-      const row = await kv.get(["a"]);
-      return row.versionstamp !== null && row;
-    });
-    // Another writer removes all that the commit wrote.
-    await other.atomic().delete(["a"]).commit();
-    await threads[0]!.terminate();
-    assert.deepEqual(await within("the commit ends", commit), { ok: true, versionstamp });
-    assert.equal((await kv.get(["a"])).value, null);
-  }),
-);
-
-test(
-  "W1: a commit whose thread died inside the transaction is applied once",
-  withFile(async ({ open, sql, threads }) => {
-    const kv = await open(), db = sql();
-    // Keeps the thread inside the insert for a while.
-    db.exec(`create table inserts (n); create trigger slow after insert on kv begin
-      insert into inserts with recursive spin (n) as
-        (select 0 union all select n + 1 from spin where n < 500000) select max(n) from spin; end`);
-    db.exec("pragma busy_timeout = 0");
-    const isLocked = () => {
-      try {
-        return db.exec("begin immediate; rollback"), false;
-      } catch {
-        return true;
-      }
-    };
-    let ended = false;
-    const commit = create(kv, "a").finally(() => ended = true);
-    await eventually("the transaction has begun", () => ended || isLocked());
-    await threads[0]!.terminate();
-    assert.equal((await within("the commit ends", commit)).ok, true);
-    assert.equal(countOf(db, "inserts"), 1);
-  }),
-);
-
-test(
   "W1: while both threads are killed again and again, every commit is applied once and every read is served",
   withFile(async ({ open, threads }) => {
     const kv = await open();

@@ -38,6 +38,8 @@ class PeriodicTask {
   }
 }
 
+class UnknownResult extends Error {}
+
 interface Session {
   db: DatabaseSync;
   reader: Reader;
@@ -81,10 +83,21 @@ function listen(): void {
   queuePoll.runIn(0);
 }
 
+/** An earlier thread may have applied the commit, so a failure here must not be taken as "nothing was written" (W1). */
+function appliedVersion(callId: number): number | null {
+  try {
+    return (session ??= open()).writer!.appliedVersion(callId);
+  } catch (cause) {
+    throw new UnknownResult((cause as Error).message);
+  }
+}
+
 function serve(call: Call): unknown {
+  const applied = call.kind === "commit" && call.resent ? appliedVersion(call.id) : null;
+  if (applied !== null) return applied;
   const { db, reader, writer } = session ??= open();
   if (call.kind === "read") return reader.read(call.request);
-  if (call.kind === "commit") return writer!.commit(call.request, call.id, call.resent);
+  if (call.kind === "commit") return writer!.commit(call.request, call.id);
   if (call.kind === "freeBytes") return retryWhileLocked(() => freeBytesOf(db));
   if (call.kind === "listen") listen();
   return null;
@@ -106,7 +119,7 @@ port.on("message", (message: ToThread) => {
   try {
     result = serve(message);
   } catch (error) {
-    return post({ error: (error as Error).message });
+    return post({ error: (error as Error).message, resultUnknown: error instanceof UnknownResult });
   }
   post({ result }, result instanceof ArrayBuffer ? [result] : undefined);
 });

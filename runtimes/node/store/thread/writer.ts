@@ -50,12 +50,18 @@ export class Writer {
   }
 
   /** @returns the commit's version, or `NO_VERSION` if a check failed. */
-  commit(frame: ArrayBuffer, callId: number, resent: boolean): number {
-    const applyOnce = (): number => {
-      const applied = resent ? this.#sql.markedVersion.get(this.writerId, callId) : undefined;
-      return applied === undefined ? this.#apply(new FrameReader(frame), callId) : applied.version as number;
-    };
-    return retryWhileLocked(() => inTransaction(this.db, "begin immediate", applyOnce), COMMIT_LOCK_WAIT_MS);
+  commit(frame: ArrayBuffer, callId: number): number {
+    const apply = (): number => this.#apply(new FrameReader(frame), callId);
+    return retryWhileLocked(() => inTransaction(this.db, "begin immediate", apply), COMMIT_LOCK_WAIT_MS);
+  }
+
+  /**
+   * The version with which an earlier thread applied the call, or null. It needs no write lock: only this thread
+   * writes the marker now.
+   */
+  appliedVersion(callId: number): number | null {
+    const marker = retryWhileLocked(() => this.#sql.markedVersion.get(this.writerId, callId));
+    return marker === undefined ? null : marker.version as number;
   }
 
   /** Deletes some expired rows, without waiting for a lock. @returns whether there may be more. */
