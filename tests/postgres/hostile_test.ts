@@ -5,6 +5,8 @@ import process from "node:process";
 import { test } from "node:test";
 import { Connection } from "../../lib/postgres/connection.ts";
 import { pgFaultOf } from "../../lib/postgres/faults.ts";
+import { realIds, realNow } from "../../lib/runtime/ports.ts";
+import { postgresDriver } from "../../lib/store/drivers/postgres.ts";
 import { postgresPorts } from "../support/postgres_ports.ts";
 import { ManualTime } from "../support/manual_time.ts";
 import { within } from "../support/within.ts";
@@ -171,5 +173,24 @@ test("postgres: a connection that is given up is closed, also before the server 
   await within("the client asks for TLS", asked.promise);
   time.jump(time.now + 60_000);
   await assert.rejects(opening, /no answer/);
+  await within("the server sees its end", ended.promise);
+});
+
+test("postgres: opening the store gives up on a server that is silent after the login", async () => {
+  const time = new ManualTime(), asked = Promise.withResolvers<void>(), ended = Promise.withResolvers<void>();
+  using server = await listen(async (peer) => {
+    await peer.read();
+    await peer.write(done);
+    await peer.read();
+    asked.resolve();
+    await peer.gone();
+    ended.resolve();
+  });
+  const ports = { ...postgresPorts, timers: time.group().timers, now: realNow, ids: realIds() };
+  const fault = postgresDriver(ports.sockets).open(server.url, ports).catch(pgFaultOf);
+  await within("the client sends a statement", asked.promise);
+  assert.equal(time.step(time.now + 30_000), false, "another instance's migration is waited for");
+  time.jump(time.now + 60_000);
+  assert.equal(await within("opening ends", fault), "timed_out");
   await within("the server sees its end", ended.promise);
 });

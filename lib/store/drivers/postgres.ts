@@ -75,7 +75,7 @@ async function connect(url: string, storePorts: StorePorts, sockets: Sockets): P
   };
   const first = await open();
   try {
-    await migrate(first);
+    await migrate(first, ports.timers);
   } finally {
     first.close();
   }

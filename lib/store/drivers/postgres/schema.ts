@@ -1,22 +1,35 @@
 /** Makes the store's schema, or brings it to what this release needs. Several instances may do so at once. */
-import type { Connection } from "../../../postgres/connection.ts";
+import { SECOND_MS } from "../../../limits.ts";
+import { type Connection, ConnectionEnded, silence } from "../../../postgres/connection.ts";
+import type { Timers } from "../../../runtime/ports.ts";
+import { inTime } from "../../../runtime/waits.ts";
 import first from "./schema.sql" with { type: "text" };
 
 /** Each step makes the next version. Instances of the release before may go on working on it. */
 const STEPS = [first];
 const VERSION = STEPS.length;
 
+const LOCK_TIMEOUT_MS = 30 * SECOND_MS;
+/** Ends the wait for a silent server. It covers all steps: one that rewrites a table needs more. */
+const DEADLINE_MS = LOCK_TIMEOUT_MS + 15 * SECOND_MS;
+
 /** One instance at a time. The number is any that nobody else takes. */
 const BEGIN =
-  "begin; set local statement_timeout = 0; set local lock_timeout = '30s'; select pg_advisory_xact_lock(5796210177)";
+  `begin; set local statement_timeout = 0; set local lock_timeout = ${LOCK_TIMEOUT_MS}; select pg_advisory_xact_lock(5796210177)`;
 
 /** The message is for people. */
 export class NewerSchemaError extends Error {
   override name = "NewerSchemaError";
 }
 
-/** @throws PgError, NewerSchemaError */
-export async function migrate(connection: Connection): Promise<void> {
+/** @throws PgError, NewerSchemaError, ConnectionEnded. The caller then closes the connection. */
+export async function migrate(connection: Connection, timers: Timers): Promise<void> {
+  if (await inTime<unknown>(applySteps(connection), DEADLINE_MS, "late", timers) === "late") {
+    throw new ConnectionEnded(true, silence(DEADLINE_MS));
+  }
+}
+
+async function applySteps(connection: Connection): Promise<void> {
   if (await versionOf(connection) === VERSION) return;
   await connection.run(BEGIN);
   try {
