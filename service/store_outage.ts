@@ -19,6 +19,7 @@ const TRANSIENT_PG_FAULTS: readonly PgFault[] = [
   "host_unknown",
   "timed_out",
   "not_ready",
+  "no_server",
   "no_connection_left",
   "locked",
 ];

@@ -43,6 +43,10 @@ export const PG_FAULTS = {
     fix: "End those that nobody needs, or raise the server's max_connections or the role's limit.",
   },
   not_ready: { what: "starts or stops", fix: "Wait. If it stays so, look at the server's log." },
+  no_server: {
+    what: "cannot be reached by its connection pooler",
+    fix: "Start the server. If it runs, look at the pooler's log.",
+  },
   not_installed: {
     what: "has no outbox, or an older one",
     fix: "Install it: pmail outbox install --postgres URL --application ROLE --relay ROLE",
@@ -98,9 +102,27 @@ const OF_STATE: Record<string, PgFault> = {
   "42501": "permission_denied",
 };
 
+/** PgBouncer gives this SQLSTATE to its own errors, and some versions also to the server's refusal of a login. */
+const POOLER_STATE = "08P01";
+/** The first match counts: a message about failing logins may quote their cause. */
+const OF_POOLER_MESSAGE: [RegExp, PgFault][] = [
+  [/authentication failed|no such user|role ".*" does not exist/, "log_in_refused"],
+  [/no such database|database ".*" does not exist/, "no_database"],
+  [
+    /no more connections allowed|too many (clients|connections)|remaining connection slots/,
+    "no_connection_left",
+  ],
+  [/the database system is|server shutting down/, "not_ready"],
+  [/server login has been failing|cannot connect|connect failed|server DNS lookup failed/, "no_server"],
+  [/query_wait_timeout|client_login_timeout|server conn crashed/, "no_server"],
+];
+
 /** @param error what `Connection` threw */
 export function pgFaultOf(error: unknown): PgFault {
   if (error instanceof OtherService) return "other_service";
+  if (error instanceof PgError && error.code === POOLER_STATE) {
+    return OF_POOLER_MESSAGE.find(([pattern]) => pattern.test(error.message))?.[1] ?? "database_error";
+  }
   if (error instanceof PgError) {
     return OF_STATE[error.code] ?? OF_STATE[error.code.slice(0, 2)] ?? "database_error";
   }

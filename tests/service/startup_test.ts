@@ -14,6 +14,7 @@ import { portableHost } from "./portable_host.ts";
 
 const socketError = (code: string, message = code) => Object.assign(new Error(message), { code });
 const serverError = (code: string) => Object.assign(Object.create(PgError.prototype), { code });
+const poolerError = (M: string) => new PgError({ C: "08P01", M });
 
 Deno.test("startup: it waits for the failures of PostgreSQL that time can fix, and for no other", () => {
   const table: [cause: unknown, reason: string | null, why: string][] = [
@@ -22,6 +23,16 @@ Deno.test("startup: it waits for the failures of PostgreSQL that time can fix, a
     [socketError("ECONNRESET"), "connection_lost", "a proxy has no server behind it"],
     [serverError("57P03"), "not_ready", "it starts up"],
     [serverError("53300"), "no_connection_left", "old instances still hold connections"],
+    [poolerError("the database system is shutting down"), "not_ready", "PgBouncer passes a refusal on"],
+    [poolerError("query_wait_timeout"), "no_server", "PgBouncer got no server in time"],
+    [poolerError("no more connections allowed (max_client_conn)"), "no_connection_left", "PgBouncer is full"],
+    [poolerError('database "x" does not exist'), null, "a wrong name behind PgBouncer"],
+    [
+      poolerError("server login has been failing, cached error: password authentication failed"),
+      null,
+      "its password",
+    ],
+    [poolerError("invalid message format"), null, "a real protocol violation"],
     [serverError("28P01"), null, "a wrong password"],
     [serverError("42501"), null, "a missing grant"],
     [new NewerSchemaError("newer"), null, "a newer release"],

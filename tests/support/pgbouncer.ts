@@ -1,4 +1,4 @@
-/** PgBouncer in front of a test's server, with the pool mode that gives each transaction another session. */
+/** PgBouncer in front of a test's server. */
 import { eventually, within } from "./within.ts";
 import { ids, type PgServer } from "./postgres.ts";
 import { freePort } from "./free_port.ts";
@@ -16,24 +16,38 @@ export const whyNoPgBouncer: string | null = BINARY === undefined
   ? "PgBouncer is missing: apt-get install pgbouncer"
   : null;
 
+export interface PgBouncerOptions {
+  /** By default `transaction`, which gives each transaction another session. */
+  poolMode?: "session" | "transaction";
+  /** Clients must send it. `url` does not have it. */
+  password?: string;
+  /** The only database that it knows. By default it passes on every name. */
+  database?: string;
+  /** How long a statement waits for a server. */
+  queryWaitSeconds?: number;
+}
+
 export class PgBouncer implements AsyncDisposable {
   private constructor(readonly folder: string, readonly child: Deno.ChildProcess, readonly url: string) {}
 
-  static async start(server: PgServer): Promise<PgBouncer> {
+  static async start(server: PgServer, options: PgBouncerOptions = {}): Promise<PgBouncer> {
+    const { poolMode = "transaction", password = "", database = "*", queryWaitSeconds = 120 } = options;
     const folder = await Deno.makeTempDir({ prefix: "pgbouncer-" }), port = freePort();
     const user = new URL(server.url()).username;
-    await Deno.writeTextFile(`${folder}/users`, `"${user}" ""\n`);
+    await Deno.writeTextFile(`${folder}/users`, `"${user}" "${password}"\n`);
     await Deno.writeTextFile(
       `${folder}/ini`,
       `[databases]
-* = host=127.0.0.1 port=${server.port}
+${database} = host=127.0.0.1 port=${server.port}
 [pgbouncer]
 listen_addr = 127.0.0.1
 listen_port = ${port}
 unix_socket_dir =
-auth_type = trust
+auth_type = ${password === "" ? "trust" : "scram-sha-256"}
 auth_file = ${folder}/users
-pool_mode = transaction
+pool_mode = ${poolMode}
+server_login_retry = 1
+query_wait_timeout = ${queryWaitSeconds}
 `,
     );
     await Deno.chmod(folder, 0o755);
