@@ -14,7 +14,7 @@ import { isInstalled } from "./variables.ts";
 const ignore = !hasNode() || whyNoPostgres !== null || !await isInstalled("helm") ||
   !await isInstalled("docker-compose") || !await hasOwnNetwork();
 
-const RELEASED_EXAMPLE = "3ef2f7e:.env.example";
+const RELEASED_EXAMPLE = `${ROOT}tests/recipes/env_0.4.0.example`;
 const RECIPES = [
   { recipe: "Container", store: "file", exposed: true, released: true },
   { recipe: "systemd", store: "file", exposed: false, released: true },
@@ -34,7 +34,7 @@ Deno.test(
     const image = await buildImage(folder);
     const examples = {
       current: await readFile(`${ROOT}.env.example`, "utf8"),
-      released: (await runProgram("git", ["show", RELEASED_EXAMPLE], { cwd: ROOT })).stdout,
+      released: await readFile(RELEASED_EXAMPLE, "utf8"),
     };
     assert.match(examples.released, /^PM_ENV=local$/m);
 

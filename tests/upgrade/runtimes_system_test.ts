@@ -3,7 +3,7 @@
  * killed with deliveries pending. The release's code comes out of the repository's history.
  */
 import assert from "node:assert/strict";
-import { makeCacheIn, unpackCommit } from "../../bench/snapshots.ts";
+import { findCommit, makeCacheIn, unpackCommit } from "../../bench/snapshots.ts";
 import { hasNode } from "../../tools/test/nodes.ts";
 import { makeApi, TYPE } from "../process/support/api.ts";
 import { drain } from "../process/support/drain.ts";
@@ -38,6 +38,9 @@ async function checkSameRows(path: string): Promise<void> {
 Deno.test("U1: a store that 0.4.0 on Deno left in a kill opens on Node, whole, and drains; and back again", {
   ignore: !hasNode(),
 }, async () => {
+  await findCommit(RELEASE).catch(() =>
+    assert.fail(`Cannot test the upgrade: ${RELEASE} is not in this clone. Run: git fetch --unshallow`)
+  );
   let outage = false;
   const requests = new Map<string, number>();
   // An outage lets every fourth request through. An endpoint that is down would have its deliveries put off for a minute.
