@@ -9,14 +9,14 @@ const connect = (port: string) => Line.open(Number(port));
 Deno.test("idle timeout: it is announced, ends an idle connection, and spares a request under way", async () => {
   await using place = await makePlace({ PM_IDLE_TIMEOUT_SECONDS: "2" });
   await using _service = await startService(place.env);
-  const [idle, busy] = [await connect(place.env.PM_PORT!), await connect(place.env.PM_PORT!)];
-  const body = '{"name":"Acme"}';
-  await busy.send(get("/health"));
-  await busy.until(/"ok"/);
+  const busy = await connect(place.env.PM_PORT!), body = '{"name":"Acme"}';
+  // In one write, so that this connection is never idle between its two requests.
   await busy.send(
-    `PUT /v1/tenants/acme HTTP/1.1\r\n${HEAD}Authorization: Bearer ${FIRST_KEY}\r\n` +
+    get("/health") + `PUT /v1/tenants/acme HTTP/1.1\r\n${HEAD}Authorization: Bearer ${FIRST_KEY}\r\n` +
       `Content-Type: application/json\r\nContent-Length: ${body.length}\r\n\r\n`,
   );
+  await busy.until(/"ok"/);
+  const idle = await connect(place.env.PM_PORT!);
   await idle.send(get("/health"));
   assert.match(await idle.ended(), /^keep-alive: timeout=2\r$/im);
   await busy.send(body);

@@ -10,8 +10,9 @@ import { ON_NODE } from "./support.ts";
 
 const CANARY = "canary-4711";
 
-/** Starts the service, appends one event and stops. */
-async function runWith(env: Env, preload?: string) {
+/** Starts the service, appends one event and stops. @param preloaded a file in this folder */
+async function runWith(env: Env, preloaded = "patient_flush.ts") {
+  const preload = pathToFileURL(cachedBundle(`tests/runtime/node/${preloaded}`)).href;
   await using place = await makePlace({ PM_LOG: "info", ...env });
   await using service = await startService(place.env, { runtime: "node", preload });
   const call = makeApi(place.env.PM_PORT!, FIRST_KEY), tenant = await makeTenant(call, "acme");
@@ -76,9 +77,8 @@ Deno.test(
   ON_NODE,
   async () => {
     await using collector = startCollector();
-    const preload = pathToFileURL(cachedBundle("tests/runtime/node/preloaded_sdk.ts")).href;
     const env = { OTEL_EXPORTER_OTLP_ENDPOINT: collector.url, OTEL_EXPORTER_OTLP_PROTOCOL: "http/json" };
-    assert.equal((await runWith(env, preload)).stderr, "");
+    assert.equal((await runWith(env, "preloaded_sdk.ts")).stderr, "");
     assert.equal(collector.spans.filter(({ name }) => name === "webhook.append").length, 1);
     assert.ok(collector.texts.every((text) => text.includes("resourceSpans")));
   },

@@ -2,6 +2,7 @@
 import { trace } from "@opentelemetry/api";
 import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-http";
 import { BatchSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
+import "./patient_flush.ts";
 
 const processor = new BatchSpanProcessor({
   exporter: new OTLPTraceExporter(),

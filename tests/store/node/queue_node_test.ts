@@ -18,12 +18,16 @@ test(
   "queue: every Node listener hears a Deno process's message once; it is left for Deno's listener, then deleted",
   withFile(async ({ path, open, sql }) => {
     const listeners = [listenTo(await open()), listenTo(await open())], db = sql();
-    db.exec(`create table deleted (after_ms); create trigger watch after delete on queue begin
-      insert into deleted values (unixepoch('subsec') * 1000 - old.ts); end`);
+    // Deletions are recorded and have no effect, so the message stays until the slower listener has polled.
+    db.exec(`create table deletions (after_ms); create trigger keep before delete on queue begin
+      insert into deletions values (unixepoch('subsec') * 1000 - old.ts); select raise(ignore); end`);
     await askDenoKv("enqueue", path, [{ bell: 1 }]);
+    await eventually("both hear it", () => listeners.every((heard) => heard.length > 0));
+    await eventually("one tries to delete it", () => countOf(db, "deletions") !== 0);
+    db.exec("drop trigger keep");
     await eventually("the queue is empty", () => countOf(db, "queue") === 0);
     assert.deepEqual(listeners, [[{ bell: 1 }], [{ bell: 1 }]]);
-    assert.ok(Number(db.prepare("select after_ms from deleted").get()!.after_ms) >= 1_000);
+    assert.ok(Number(db.prepare("select min(after_ms) as after_ms from deletions").get()!.after_ms) >= 1_000);
   }),
 );
 
