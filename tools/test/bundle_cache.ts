@@ -4,6 +4,7 @@
  *
  * `bundle_cache.ts ENTRY FOLDER` is the build itself. It is a process, so that `cachedBundle` can be synchronous.
  */
+import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, utimesSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
@@ -16,25 +17,33 @@ import { filesIn, ROOT } from "./project_files.ts";
 export const NODE_MAIN = "runtimes/node/main.ts";
 
 const MAX_UNUSED_MS = 2 * 60 * 60 * 1_000;
+/** A build takes seconds, unless it has packages to download. */
+const BUILD_DEADLINE_MS = 5 * 60 * 1_000;
+const LOCK_POLL_MS = 50;
 
 let checkout: string | undefined;
 
 /**
  * The JavaScript file that Node starts in place of `entry`. Blocks while the bundle is built, for a few seconds.
  * @param entry a TypeScript file, absolute or relative to the project's root
+ * @param deadlineMs for the build, and for the wait for another process that builds the same bundle
  */
-export function cachedBundle(entry: string): string {
+export function cachedBundle(entry: string, deadlineMs: number = BUILD_DEADLINE_MS): string {
   const source = resolve(ROOT, entry), bundles = join(cacheFolder(), "bundles");
   checkout ??= fingerprint(ROOT);
   const folder = join(bundles, hashOf([Deno.version.deno, source, checkout]));
   mkdirSync(bundles, { recursive: true });
   using lock = Deno.openSync(`${folder}.lock`, { create: true, write: true });
-  lock.lockSync(true);
+  if (!lockWithin(lock, deadlineMs)) {
+    throw new Error(
+      `Cannot bundle ${source}: another process has held ${folder}.lock for ${deadlineMs} ms. End it.`,
+    );
+  }
   const now = new Date();
   utimesSync(`${folder}.lock`, now, now);
   if (!existsSync(folder)) {
     removeUnused(bundles);
-    build(source, folder);
+    build(source, folder, deadlineMs);
   }
   return join(folder, basename(source).replace(/\.tsx?$/, ".js"));
 }
@@ -52,15 +61,27 @@ export function fingerprint(root: string): string {
 const hashOf = (lines: string[]): string =>
   createHash("sha256").update(lines.join("\n")).digest("hex").slice(0, 24);
 
+function lockWithin(file: Deno.FsFile, ms: number): boolean {
+  const until = performance.now() + ms, sleeper = new Int32Array(new SharedArrayBuffer(4));
+  while (!file.tryLockSync(true)) {
+    if (performance.now() >= until) return false;
+    Atomics.wait(sleeper, 0, 0, LOCK_POLL_MS);
+  }
+  return true;
+}
+
 /** The folder appears whole or not at all. */
-function build(source: string, folder: string): void {
+function build(source: string, folder: string, deadlineMs: number): void {
   const partial = `${folder}.partial`;
   rmSync(partial, { recursive: true, force: true });
-  const { success, stderr } = new Deno.Command(Deno.execPath(), {
-    args: ["run", "--allow-all", fileURLToPath(import.meta.url), source, partial],
-    cwd: ROOT,
-  }).outputSync();
-  if (!success) throw new Error(`Cannot bundle ${source}:\n${new TextDecoder().decode(stderr)}`);
+  const { status, stderr, error } = spawnSync(
+    Deno.execPath(),
+    ["run", "--allow-all", fileURLToPath(import.meta.url), source, partial],
+    { cwd: ROOT, encoding: "utf8", timeout: deadlineMs, killSignal: "SIGKILL" },
+  );
+  if (status !== 0) {
+    throw new Error(`Cannot bundle ${source}: ${error?.message ?? "the build failed"}\n${stderr ?? ""}`);
+  }
   renameSync(partial, folder);
 }
 
