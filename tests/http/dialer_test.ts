@@ -108,6 +108,16 @@ for (
   });
 }
 
+test("tls: a reply that is shorter than a TLS record's header fails, and nothing is sent", async () => {
+  await using rx = await receiver(reply(OK), { onConnection: (socket) => socket.end("nope") });
+  await using dialer = testDialer({ ca: cert("ca") });
+  const result = await dialer.dial(request(rx.port, { scheme: "https" }));
+  // OpenSSL waits for all five bytes of the header, so Node sees only that the connection was closed.
+  const expected = RUNTIME === "deno" ? "tls" : "connect";
+  assert.equal(result.kind === "failed" && result.error, expected, JSON.stringify(result));
+  assert.equal(rx.requests.length, 0);
+});
+
 test("tls: a certificate of no known authority is refused without a private one too", async () => {
   await using rx = await receiver(reply(OK), { tls: TLS });
   await using dialer = testDialer();

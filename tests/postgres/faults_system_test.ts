@@ -23,6 +23,8 @@ test("each reason why a database cannot be worked with has a code of its own", {
   const cases: [url: string, sql: string, fault: PgFault][] = [
     [`postgres://a@127.0.0.1:${await reservePort()}/shop`, "select 1", "connection_refused"],
     [`postgres:///shop?host=${server.folder}/nowhere`, "select 1", "connection_refused"],
+    // A label of over 63 bytes does not fit into a DNS query, so no name server is asked.
+    [`postgres://a@${"a".repeat(64)}.invalid/shop`, "select 1", "host_unknown"],
     [server.url("postgres", "nobody"), "select 1", "log_in_refused"],
     [`${server.url()}?sslrootcert=/no/ca.pem`, "select 1", "not_trusted"],
     [server.url("gone"), "select 1", "no_database"],
