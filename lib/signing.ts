@@ -7,7 +7,7 @@
  * KB.
  */
 import { Buffer } from "node:buffer";
-import { createHash, createPrivateKey, createPublicKey, sign } from "node:crypto";
+import { createPrivateKey, createPublicKey, hash, sign } from "node:crypto";
 
 export const SECRET_BYTES = 32;
 const SECRET_PREFIX = "whsec_";
@@ -51,24 +51,26 @@ export type Signer = (webhookId: string, timestamp: number, body: Uint8Array) =>
 
 /** The block size of SHA-256, which HMAC pads the secret to (RFC 2104). */
 const HMAC_BLOCK = 64;
+const DIGEST_BYTES = 32;
 
 /**
  * `v1,` and the base64 of HMAC-SHA256(secret, signed content). HMAC is two hashes that begin with the secret.
- * Both are begun once and copied for each message: less than half of what `createHmac` takes each time. The
- * body is hashed where it lies, not copied.
+ * Each is one call without a `Hash` object, which on Node costs more than hashing a small body does.
  * @throws TypeError if the secret is longer than 64 bytes.
  */
 export function v1Signer(secret: Uint8Array): Signer {
   if (secret.length > MAX_SECRET_BYTES) throw new TypeError("not a secret of at most 64 bytes");
-  const begun = (pad: number) => {
-    const block = new Uint8Array(HMAC_BLOCK).fill(pad);
+  const padded = (pad: number, room: number): Buffer => {
+    const block = Buffer.alloc(HMAC_BLOCK + room, pad);
     for (const [i, byte] of secret.entries()) block[i] = byte ^ pad;
-    return createHash("sha256").update(block);
+    return block;
   };
-  const inner = begun(0x36), outer = begun(0x5c);
+  const innerPad = padded(0x36, 0), outer = padded(0x5c, DIGEST_BYTES);
   return (webhookId, timestamp, body) => {
-    const digest = inner.copy().update(prefix(webhookId, timestamp)).update(body).digest();
-    return "v1," + outer.copy().update(digest).digest("base64");
+    const inner = Buffer.concat([innerPad, Buffer.from(prefix(webhookId, timestamp)), body]);
+    outer.write(hash("sha256", inner, "hex"), HMAC_BLOCK, "hex");
+    inner.fill(0, 0, HMAC_BLOCK); // it may lie in the buffer pool
+    return "v1," + hash("sha256", outer, "base64");
   };
 }
 

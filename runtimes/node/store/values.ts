@@ -1,6 +1,7 @@
 /** Values as a Deno KV file holds them: the columns `v` and `v_encoding`. */
 import { Buffer } from "node:buffer";
 import { deserializeValue, serializeForKv } from "../../../lib/store/drivers/v8_values.ts";
+import { serializeFlat } from "./flat_values.ts";
 
 const V8 = 1, U64 = 2, BYTES = 3;
 
@@ -17,7 +18,9 @@ export interface StoredValue {
 /** @throws what the serializer throws for a function. */
 export function encodeValue(value: unknown): StoredValue {
   if (value instanceof Uint8Array) return { bytes: value, encoding: BYTES };
-  if (!(value instanceof KvU64)) return { bytes: serializeForKv(value), encoding: V8 };
+  if (!(value instanceof KvU64)) {
+    return { bytes: serializeFlat(value) ?? serializeForKv(value), encoding: V8 };
+  }
   const bytes = Buffer.alloc(8);
   bytes.writeBigUInt64LE(value.value);
   return { bytes, encoding: U64 };
