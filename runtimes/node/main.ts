@@ -5,6 +5,7 @@ import { runCommand } from "../../cli/run.ts";
 import { programOf } from "../shared/launch.ts";
 import { nodeHost } from "./host.ts";
 import { endProcess } from "./process.ts";
+import { prestartStore } from "./store/prestart.ts";
 import { startTelemetry } from "./telemetry.ts";
 
 const READ_AT_START = /^(NODE_(EXTRA_CA_CERTS|USE_SYSTEM_CA|USE_ENV_PROXY)$|SSL_CERT_)/;
@@ -14,8 +15,11 @@ await runCommand(process.argv.slice(2), {
   version: `Node ${process.versions.node}`,
   async host(variables, { kind }) {
     warnReadTooLate(addVariables(variables, process.env).filter((name) => READ_AT_START.test(name)), "Node");
-    if (kind === "service") await startTelemetry();
-    return nodeHost();
+    if (kind !== "service") return nodeHost(); // no telemetry: the output of a command may hold a key
+    await startTelemetry();
+    const host = nodeHost();
+    prestartStore(host);
+    return host;
   },
   end: endProcess,
 });

@@ -19,7 +19,7 @@ import { makeMachine, which } from "./machine.ts";
 
 const SUPPORTED = nodeBinaries().at(-1)?.path;
 
-Deno.test("install: the tarball and a git URL give a working service, on an old Node and on a new one", {
+Deno.test("install: the tarball and a git URL give a working service, on this machine's Node and on a new one", {
   ignore: SUPPORTED === undefined || !HAS_CHROMIUM,
   sanitizeOps: false, // Playwright keeps pipes and timers
   sanitizeResources: false,

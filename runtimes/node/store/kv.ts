@@ -28,6 +28,7 @@ const DEFAULT_PAGE = 100, MAX_PAGE = 500;
 
 export class SqliteKv implements Kv {
   static readonly #open = new Set<SqliteKv>();
+  static readonly #prestarted = new Map<string, SqliteKv>();
   readonly #reads: ReadBatcher;
   readonly #closed = Promise.withResolvers<void>();
 
@@ -35,13 +36,23 @@ export class SqliteKv implements Kv {
     this.#reads = new ReadBatcher(reader);
   }
 
-  /** @param path the absolute path of an existing file, which may be empty; or `IN_MEMORY` */
-  static async open(path: string, random: Pick<Random, "bytes">): Promise<SqliteKv> {
+  /** Starts the threads for the next `open` of this path. They touch no file, and keep no process alive. */
+  static prestart(path: string, random: Pick<Random, "bytes">): void {
+    SqliteKv.#prestarted.set(path, SqliteKv.#start(path, random));
+  }
+
+  static #start(path: string, random: Pick<Random, "bytes">): SqliteKv {
     const writerId = 1 + Buffer.from(random.bytes(6)).readUIntLE(0, 6);
     const writer = new StoreThread({ path, writerId, readOnly: false });
     // A database in memory has only one connection.
     const reader = path === IN_MEMORY ? writer : new StoreThread({ path, writerId, readOnly: true });
-    const kv = new SqliteKv(path, writer, reader);
+    return new SqliteKv(path, writer, reader);
+  }
+
+  /** @param path the absolute path of an existing file, which may be empty; or `IN_MEMORY` */
+  static async open(path: string, random: Pick<Random, "bytes">): Promise<SqliteKv> {
+    const kv = SqliteKv.#prestarted.get(path) ?? SqliteKv.#start(path, random), { writer, reader } = kv;
+    SqliteKv.#prestarted.delete(path);
     try {
       await writer.call("open", null);
       await reader.call("open", null);
