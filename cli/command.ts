@@ -8,6 +8,7 @@ import { completeConfig, type Config, type ParsedConfig, parseSettings } from ".
 import type { Kv } from "../lib/store/kv.ts";
 import { realIds, realNow, realRandom } from "../lib/runtime/ports.ts";
 import { type IdKind, type Ids, parseId } from "../lib/ids.ts";
+import { nearest } from "../lib/nearest.ts";
 import { openSchema } from "../migrations/versions.ts";
 import { onOneLine, visible } from "../clients/cli/text.js";
 import { type OpenedStore, openStoreIn } from "../lib/store/open_store.ts";
@@ -153,14 +154,17 @@ export function readLine(command: Command, rest: string[]): Pick<Line, "values" 
       multiple: option.many === true,
     }] as const
   );
+  const config = { args: rest, options: Object.fromEntries(known), allowPositionals: true };
+  const names = known.map(([name]) => name);
+  for (const token of parseArgs({ ...config, strict: false, tokens: true }).tokens) {
+    if (token.kind !== "option" || names.includes(token.name)) continue;
+    throw new CommandLineError(
+      `there is no option ${token.rawName}; the nearest is --${nearest(token.name, names)}`,
+    );
+  }
   let parsed;
   try {
-    parsed = parseArgs({
-      args: rest,
-      options: Object.fromEntries(known),
-      strict: true,
-      allowPositionals: true,
-    });
+    parsed = parseArgs({ ...config, strict: true });
   } catch (error) {
     throw new CommandLineError((error as Error).message);
   }

@@ -84,6 +84,9 @@ function parseEnvFile(text: string, path: string): Variables {
     );
     const fault = READ_BY_US.test(name!) ? faultOf(value, quote) : null;
     if (fault !== null) refuse(`${name} ${fault}`);
+    if (/^pm_/i.test(name!) && !name!.startsWith("PM_")) {
+      refuse(`${name} must be written ${name!.toUpperCase()}`);
+    }
     variables.set(name!, value);
     i += moreLines;
   }
@@ -114,6 +117,7 @@ function faultOf(value: string, quote: string): string | null {
   if (value.includes("\n")) return `lacks its closing ${quote}`;
   if (/[\0\uFFFD]/.test(value)) return "is not UTF-8. Save the file as UTF-8";
   if (/^[“”„‘’«`]/.test(value)) return `is in quotes of the wrong kind. Write " or '`;
+  if (value.startsWith("~/")) return "begins with ~, which is not expanded. Write the whole path";
   if (quote !== "'" && SUBSTITUTION.test(value)) {
     return "holds a $ substitution, and none is made. Write the value itself, or put it in single quotes to keep the $";
   }

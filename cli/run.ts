@@ -66,6 +66,12 @@ function withoutCommand(args: readonly string[], { program, version }: Runtime):
   }
   if (first === "--env-file") throw new CommandLineError("--env-file needs the name of a file");
   if (first.startsWith("-")) throw new CommandLineError(`the command comes first, then ${first}`);
+  const actions = COMMANDS.flatMap(({ name }) =>
+    name.startsWith(`${first} `) ? name.slice(first.length + 1) : []
+  );
+  if (actions.length > 0 && args[1]?.startsWith("-") !== false) {
+    throw new CommandLineError(`"${first}" needs one of: ${actions.join(", ")}`);
+  }
   const words = args.filter((word) => !word.startsWith("-")).slice(0, 2).join(" ");
   const near = first === "start" ? "serve" : nearest(words, COMMANDS.map(({ name }) => name));
   throw new CommandLineError(

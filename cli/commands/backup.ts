@@ -5,7 +5,7 @@
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { secretsPath } from "../../lib/settings/local_secrets.ts";
-import { FOLDER_MODE, hasCode, PRIVATE_MODE } from "../../runtimes/shared/files.ts";
+import { exists, FOLDER_MODE, hasCode, PRIVATE_MODE } from "../../runtimes/shared/files.ts";
 import { storeSetting } from "../../lib/settings/config_rules.ts";
 import { schemaRow, storeKeys } from "../../lib/store/rows/store.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
@@ -27,6 +27,13 @@ export const backupCommands: Command[] = [
       const { store } = line.settings();
       const file = line.args[0]!;
       mustBeFile(line.host.storage, store);
+      if (!await exists(dirname(file))) {
+        throw new Refused(
+          "no_folder",
+          `Cannot write ${file}: its folder does not exist.`,
+          "Create it, or mount its disk.",
+        );
+      }
       const secrets = await copySecrets(store, file);
       let copied;
       try {

@@ -1,9 +1,11 @@
 /** `pmail keys …`: makes the first key of a store without a running service; more keys over the API. */
+import { resolve } from "node:path";
 import { createKey } from "../../actors/accounts/api_keys.ts";
 import { keyModeOf, mintKey } from "../../lib/api_key_text.ts";
 import { realNow, realRandom } from "../../lib/runtime/ports.ts";
 import { type KeyLevel, keyLevel, type Permission, permission } from "../../lib/store/rows/control.ts";
 import { DAY_MS, MAX_OVERLAP_HOURS } from "../../lib/limits.ts";
+import { driverIn } from "../../lib/store/open_store.ts";
 import { isoOf, type Json, openApi, segment } from "../api.ts";
 import { type Command, CommandLineError, type Line, table, withStore } from "../command.ts";
 
@@ -55,11 +57,11 @@ function print(line: Line): void {
   );
 }
 
-function shown(line: Line, key: Json): void {
+function shown(line: Line, key: Json, where = ""): void {
   line.answer(
     key,
     `${key.id} (${key.level}): ${key.secret}\n` +
-      `It is shown this once. Send it as: Authorization: Bearer ${key.secret}`,
+      `It is shown this once. Send it as: Authorization: Bearer ${key.secret}${where}`,
   );
 }
 
@@ -109,7 +111,13 @@ export const keyCommands: Command[] = [
         isoOf(row.created_at),
         row.expires_at === null ? null : isoOf(row.expires_at),
       ];
-      shown(line, { ...key, created_at, expires_at, secret }); // as the API shows it
+      // A file's path is relative by default, and a key from the wrong folder is of no use.
+      const { store } = line.settings(), { file } = driverIn(line.host.storage, store).can;
+      shown(
+        line,
+        { ...key, created_at, expires_at, secret },
+        file ? `\nIt is in the store ${resolve(store)}` : "",
+      );
     },
   },
   {

@@ -39,6 +39,15 @@ function unblockPipe(): void {
   (process.stdout as { _handle?: { setBlocking?(blocking: boolean): void } })._handle?.setBlocking?.(false);
 }
 
+/** Node throws when a reader has closed the pipe, as `head` does. This calls `onClosed` for standard output instead. */
+export function handleClosedPipes(onClosed: () => void): void {
+  process.stdout.on("error", (error: NodeJS.ErrnoException) => {
+    if (error.code !== "EPIPE") throw error;
+    onClosed();
+  });
+  process.stderr.on("error", () => {}); // there is nowhere to report it
+}
+
 /** Resolves when what `console` has queued for a slow pipe is written, or its reader is gone. Null: nothing is queued. */
 export function flushConsole(): Promise<unknown> | null {
   const queued = [process.stdout, process.stderr].filter((stream) => stream.writableLength > 0);

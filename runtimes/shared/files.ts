@@ -14,7 +14,9 @@ export const FOLDER_MODE = 0o700;
 export const hasCode = (error: unknown, ...codes: string[]): boolean =>
   codes.includes((error as { code?: string } | null)?.code ?? "");
 
-export const exists = (path: string): Promise<boolean> => stat(path).then(() => true, () => false);
+/** False only if it is known to be missing: whoever opens it next reports any other fault, with its cause. */
+export const exists = (path: string): Promise<boolean> =>
+  stat(path).then(() => true, (error) => !hasCode(error, "ENOENT", "ENOTDIR"));
 
 /**
  * Takes from a file what it gives others: it may be older than this rule. One that is missing, or is another

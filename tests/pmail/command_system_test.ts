@@ -2,7 +2,17 @@
 import assert from "node:assert/strict";
 import config from "../../deno.json" with { type: "json" };
 import { makeApi } from "../process/support/api.ts";
-import { makePlace, portOf, run, spawn, TEST_RUNTIME } from "../process/support/process.ts";
+import {
+  commandOf,
+  makePlace,
+  portOf,
+  run,
+  spawn,
+  spawnUnread,
+  statusOf,
+  TEST_RUNTIME,
+} from "../process/support/process.ts";
+import { ended, eventually } from "../support/within.ts";
 
 Deno.test("command: --version prints the release, and with --json the runtime", async () => {
   assert.deepEqual(await run("pmail", {}, ["--version"]), {
@@ -61,4 +71,28 @@ Deno.test("command: a misspelt name or a broken line in --env-file stops the sta
     assert.match(stderr, words);
   }
   await assert.rejects(Deno.stat(place.env.PM_STORE!), Deno.errors.NotFound);
+});
+
+Deno.test("command: keys create names its store, and backup a folder that is missing", async () => {
+  await using place = await makePlace();
+  const created = await run("pmail", place.env, ["keys", "create", "--level", "platform"]);
+  assert.ok(created.stdout.endsWith(`It is in the store ${place.env.PM_STORE}\n`), created.stdout);
+  const { code, stderr } = await run("pmail", place.env, ["backup", `${place.folder}/none/copy.db`]);
+  assert.equal(code, 1);
+  assert.match(stderr, /its folder does not exist/);
+});
+
+Deno.test("command: dev runs on when nobody reads its output, as behind head", async () => {
+  await using place = await makePlace({ PM_LOG: "info" });
+  const child = spawnUnread(commandOf("dev"), place.env), stderr = new Response(child.stderr).text();
+  await child.stdout.cancel();
+  try {
+    // This file is written just before the greeting, which then meets the closed pipe.
+    await eventually("it greets", () => Deno.stat(`${place.env.PM_STORE}.dev.json`).catch(() => null));
+    assert.equal(await statusOf(`http://127.0.0.1:${place.env.PM_PORT}/ready`), 200);
+  } finally {
+    child.kill("SIGTERM");
+  }
+  const [{ code }, said] = await ended("dev stops", child, Promise.all([child.status, stderr]));
+  assert.deepEqual({ code, said }, { code: 0, said: "" });
 });

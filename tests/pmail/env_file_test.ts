@@ -59,6 +59,8 @@ Deno.test("env file: what would be misread is refused with its line, and without
     ['PM_STORE="hunter2\nPM_HOST="::"', /line 2: PM_STORE has text behind its closing ", or lacks it/],
     ["PM_STORE='hunter2\nPM_HOST=::'", /line 2: PM_STORE lacks its closing '/],
     ["PM_STORE=“hunter2”", /line 2: PM_STORE is in quotes of the wrong kind/],
+    ["pm_store=hunter2", /line 2: pm_store must be written PM_STORE/],
+    ["PM_STORE=~/hunter2", /line 2: PM_STORE begins with ~/],
     ["PM_STORE=${hunter2}", /line 2: PM_STORE holds a \$ substitution/],
     ['PM_STORE="$hunter2"', /line 2: PM_STORE holds a \$ substitution/],
     ["PM_MASTER_KEY=$(cat hunter2)", /line 2: PM_MASTER_KEY holds a \$ substitution/],

@@ -142,6 +142,8 @@ Deno.test("pmail: a wrong command line exits 2 and says what is right, on one JS
     [["keys", "create", "--level", "platform", "--print", "--name", "x"], /--print makes a platform key/],
     [["keys", "create", "--level", "tenant", "--tenant", "acme"], /must be the id of a tenant/],
     [["backup"], /takes FILE/],
+    [["keys"], /"keys" needs one of: create, list, revoke, rotate/],
+    [["serve", "--prot", "1"], /no option --prot; the nearest is --port/],
     [["events", "tail"], /--tenant is needed/],
     [["verify"], /--secret is needed/],
     [["completion", "tcsh"], /SHELL must be one of bash, zsh, fish/],

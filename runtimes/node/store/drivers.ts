@@ -23,7 +23,7 @@ export const file: StoreDriver = {
     `Cannot open the store file ${path}: ${reason}. ` +
     (error instanceof OldSqliteError
       ? error.fix
-      : "Check that it is a Deno KV file in a folder this user may write to."),
+      : "Check that it is a store file in a folder this user may write to, or set PM_STORE to another."),
 };
 
 export const memory: StoreDriver = {
