@@ -17,6 +17,7 @@ import {
   type Place,
   platformKey,
   run,
+  spawn,
   startService,
 } from "../process/support/process.ts";
 import { startReceiver } from "../process/support/receiver.ts";
@@ -93,7 +94,11 @@ Deno.test("a store in PostgreSQL: backup and restore say what to use instead, an
     copy = `${place.folder}/copy.db`;
   const commands = [["backup", copy], ["restore", copy], ["doctor"], ["store", "copy", "--to", copy]];
   const said = await Promise.all(commands.map((command) => pmail(env, ...command)));
-  said.push(await run("start", env));
+  await using waiting = spawn("start", env);
+  await waiting.says(/"waiting_for_store".*127\.0\.0\.1:9/);
+  const response = await (await fetch(`http://127.0.0.1:${env.PM_PORT}/health`)).text();
+  assert.equal((await waiting.end("SIGTERM")).code, 0);
+  assert.doesNotMatch(response + waiting.output, /hunter2/);
   for (const { code, stdout, stderr } of said) {
     assert.equal(code, 1);
     assert.match(stdout + stderr, /127\.0\.0\.1:9\/pm/);

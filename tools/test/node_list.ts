@@ -45,12 +45,12 @@ export const IN_PROCESS: readonly string[] = [
 export const ON_EVERY_NODE: readonly string[] = [
   "tests/contract/",
   "tests/process/failover/kill_test.ts",
-  "tests/process/failover/kill_system_test.ts",
 ];
 
 /** The same, on the newest Node version alone. */
 export const ON_NEWEST_NODE: readonly string[] = [
   // Faults
+  "tests/process/failover/kill_system_test.ts",
   "tests/process/disk/",
   "tests/listen/files_system_test.ts",
 

@@ -35,11 +35,10 @@ export const throws = job("throws", (text: string): null => {
   throw new TypeError(text);
 });
 export const waits = job("waits", (_: null) => new Promise<null>(() => {}));
-/** An error that nobody catches ends a worker. */
+/** Ends its worker before it can respond. Node has no `reportError`, and on Deno `exit` is not for a worker alone. */
 export const dies = job("dies", (_: null) => {
-  process.nextTick(() => {
-    throw new Error("dies");
-  });
+  if (!("Deno" in globalThis)) process.exit(1);
+  reportError(new Error("dies"));
   return null;
 });
 export const reads = job("reads", (path: string) => {
