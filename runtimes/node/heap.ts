@@ -5,8 +5,8 @@
 import process from "node:process";
 import { setFlagsFromString } from "node:v8";
 
-/** Less saves little more memory, and at 30 the collections cost a tenth of the rate. */
-const GROWTH_PERCENT = 80;
+/** A trade: more nears 300 MB with a backlog, and at 30 the collections cost a tenth of the rate. */
+const GROWTH_PERCENT = 120;
 
 /** V8 reads this flag at each collection, so it can be set while running. A value on Node's command line stays. */
 export function limitHeapGrowth(): void {
