@@ -77,7 +77,9 @@ test(
       /unable to open/,
     ]] as const;
     for (const [store, cause] of cases) {
-      const message = new RegExp(`^Cannot open the store file ${store}: .*${cause.source}.*may write to\\.$`);
+      const message = new RegExp(
+        `^Cannot open the store file ${store}: .*${cause.source}.*may write to, or set PM_STORE`,
+      );
       await assert.rejects(openStore(store), { name: "OpenStoreError", message });
     }
     assert.equal(readFileSync(path, "utf8"), text);
