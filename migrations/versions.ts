@@ -21,6 +21,9 @@ export const VERSIONS: readonly StoreVersion[] = [
   // An endpoint may have `auth`, `tls`, `success_statuses`, its own schedule and timeout, and a fractional rate. Its code
   // may skip an event or set the content type.
   { version: 5, release: "0.7.0" },
+  // Events and endpoints may have channels. An endpoint may get the data alone, and `svix-*` headers. A tenant may be
+  // deleted, and an event type archived.
+  { version: 6, release: "0.8.0" },
 ];
 
 /** Opens a store with what this release knows. @throws SchemaTooNewError */

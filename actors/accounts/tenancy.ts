@@ -51,6 +51,13 @@ export interface PolicyPatch {
   event_bytes_per_second?: number | null | undefined;
   storage_quota_bytes?: number | null | undefined;
   keep_answers?: boolean | undefined;
+  readable_secrets?: boolean | undefined;
+  endpoint_defaults?: Partial<NonNullable<Policy["endpoint_defaults"]>> | undefined;
+  endpoint_events?: boolean | undefined;
+  /** Null: no limit. */
+  endpoint_max_per_second?: number | null | undefined;
+  /** Null: what the service's settings say. */
+  unknown_types?: Policy["unknown_types"] | null;
 }
 
 export const DEFAULT_POLICY: Policy = {

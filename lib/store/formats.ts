@@ -8,6 +8,9 @@ export const OPEN_TYPES_VERSION = 4;
 /** The store version that allows an endpoint's credentials and delivery settings, and code that skips events. */
 export const RECEIVER_SETTINGS_VERSION = 5;
 
+/** The store version that allows channels, bare bodies, deleted tenants and archived types. */
+export const CHANNELS_VERSION = 6;
+
 /** Undefined where no other release can run on the store. */
 export type StoreFormat = Pick<Schema, "version"> | undefined;
 

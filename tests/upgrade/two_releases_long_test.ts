@@ -36,6 +36,7 @@ const RELEASES = {
   "0.4.0": "3ef2f7e5ad5dd7a71de6e89e074ba4efba4e0972",
   "0.5.0": "311cfa51292b47814dba2d27d55041b7e8cad4d9",
   "0.6.0": "ae3017ee50f9d9403dfa73833a063784c38f2977",
+  "0.7.0": "bdf930c533627deda85ae09350cee8d785876809",
 };
 
 const RUNS = [

@@ -4,7 +4,7 @@ import { DISABLED_REASONS, type DisabledReason } from "../../disabled_reasons.ts
 import type { EndpointId, EventKey, ExchangeId, IdentityId, PartnerId, TenantId } from "../../ids.ts";
 import { legacyFormat } from "../../legacy_signing.ts";
 import type { Key, Prefix } from "../key.ts";
-import { id, ms } from "./columns.ts";
+import { id, metadata, ms } from "./columns.ts";
 import { authShown, type CertificatesRow, tlsSummary } from "./endpoint_auth.ts";
 import { type Scope, scopeName } from "./tenants.ts";
 
@@ -100,6 +100,17 @@ export const endpointRow = z.object({
   tls: tlsSummary.optional(),
   tls_enc: z.string().optional(),
   told: endpointTold.optional(),
+  /** `data`: a request's body is the event's data alone. Absent: the envelope. */
+  body: z.literal("data").optional(),
+  /** Requests also have `svix-id`, `svix-timestamp` and `svix-signature`. */
+  svix_headers: z.literal(true).optional(),
+  /** It gets only events with one of these channels. Absent: events with any or none. */
+  channels: z.array(z.string()).optional(),
+  metadata: metadata.optional(),
+  /** The application's own id for it, unique in its scope. */
+  external_id: z.string().optional(),
+  /** Its id in the Svix that it was imported from. */
+  svix_id: z.string().optional(),
 });
 export type EndpointRow = z.infer<typeof endpointRow>;
 /** Whether a platform key set the URL last, so that it may lead into `PM_ALLOWED_NETWORKS`. */

@@ -44,6 +44,9 @@ export const eventRow = z.object({
   owner: z.string(),
   seq: z.int().positive().nullable(),
   at: ms,
+  channels: z.array(z.string()).optional(),
+  /** Its data is a string, which an endpoint with `body: "data"` gets as plain text of this media type. */
+  raw_type: z.string().optional(),
   body: z.union([z.instanceof(Uint8Array), z.int().positive(), z.null()]),
 });
 export type EventRow = z.infer<typeof eventRow>;

@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { type ExternalId, parseId, type PartnerId, type TenantId } from "../../ids.ts";
 import type { Key, Prefix } from "../key.ts";
-import { id, ms } from "./columns.ts";
+import { id, metadata, ms } from "./columns.ts";
 
 export const policy = z.object({
   webhook_text_bytes: z.int(),
@@ -14,6 +14,16 @@ export const policy = z.object({
   storage_quota_bytes: z.int().optional(),
   /** False: what is sent to endpoints and what they answer is not kept. */
   keep_answers: z.boolean().optional(),
+  /** True: its endpoints' secrets and header values can be read back. */
+  readable_secrets: z.boolean().optional(),
+  /** What a new endpoint gets unless it is given something else. */
+  endpoint_defaults: z.object({ body: z.enum(["envelope", "data"]), svix_headers: z.boolean() }).optional(),
+  /** False: its own endpoints do not get the events about endpoints, such as `endpoint.failing`. */
+  endpoint_events: z.boolean().optional(),
+  /** The `max_per_second` of each of its endpoints that has none. */
+  endpoint_max_per_second: z.number().positive().optional(),
+  /** Absent: what `PM_UNKNOWN_TYPES` says. */
+  unknown_types: z.enum(["refuse", "register"]).optional(),
 });
 export type Policy = z.infer<typeof policy>;
 
@@ -31,6 +41,9 @@ export const tenantRow = z.object({
   partner_id: id<PartnerId>().nullable(),
   /** What the application calls it. Never changed once it is set. */
   external_id: id<ExternalId>().optional(),
+  /** Its id in the Svix that it was imported from. It names the tenant as `external_id` does. */
+  svix_id: id<ExternalId>().optional(),
+  metadata: metadata.optional(),
   slug: z.string(),
   name: z.string(),
   policy,
