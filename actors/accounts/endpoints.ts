@@ -24,6 +24,7 @@ import { checkRowSize } from "./credentials/row_size.ts";
 import { checkTls, withTls } from "./credentials/tls.ts";
 import { checkOriginChange, moveUserinfo } from "./credentials/url_credentials.ts";
 import { withDeliverySettings } from "./settings/delivery_settings.ts";
+import { newRequestFormat, withRequestFormat } from "./settings/request_format.ts";
 import { checkInput, filterOf, type TypeDeps } from "./endpoint_input.ts";
 import { withOrder } from "./endpoint_order.ts";
 import { settingsOf } from "./endpoint_settings.ts";
@@ -63,6 +64,7 @@ export async function createEndpoint(
   await checkInput(d, scope, { ...input, trusted: platform_url !== null }, budget);
   const filter = await filterOf(d, input.filter ?? null, budget);
   const auth = await checkAuth(d, input, by), tls = checkTls(d, input.tls);
+  const format = await newRequestFormat(d.kv, scope, input);
   const id = d.ids.next("endpoint");
   const { secret, sealed } = await newSecret(d, id, input.secret);
   const row = await change(d.committer, scopeName(scope), async () => {
@@ -91,7 +93,7 @@ export async function createEndpoint(
       deleted_at: null,
     };
     const coded = await withFirstCode(d, withDeliverySettings(d.schema, bare, input), input.code, by);
-    const order = await withOrder(d, coded.row, null);
+    const order = await withOrder(d, withRequestFormat(d.schema, coded.row, format), null);
     const signed = await withVersions(d, order.row, input.signature_versions ?? ["v1"]);
     const headed = await withHeaders(d, signed, input.headers ?? null);
     const legacy = await withLegacy(d, headed, input.legacy_signature ?? null);
@@ -132,6 +134,7 @@ export async function updateEndpoint(
     checkOriginChange(old, patch);
     let row = withDeliverySettings(d.schema, withPatch(d, old, patch, filter, by), patch);
     if (patch.headers !== undefined) row = await withHeaders(d, row, patch.headers);
+    row = withRequestFormat(d.schema, row, patch);
     if (patch.signature_versions !== undefined) row = await withVersions(d, row, patch.signature_versions);
     if (patch.legacy_signature !== undefined) row = await withLegacy(d, row, patch.legacy_signature);
     // A token URL's trust depends on the row, which may have changed since the check.

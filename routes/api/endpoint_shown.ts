@@ -2,6 +2,7 @@
 import * as z from "zod";
 import { settingsOf, settingsShown } from "../../actors/accounts/endpoint_settings.ts";
 import { holds } from "../../actors/accounts/reach.ts";
+import { requestFormat, requestFormatOf } from "../../actors/accounts/settings/request_format.ts";
 import { filterWarnings } from "../../actors/accounts/subscriptions/filter_warnings.ts";
 import { typeWarnings } from "../../actors/accounts/subscriptions/type_warnings.ts";
 import { throttledUntil } from "../../actors/delivery/endpoints/throttle.ts";
@@ -39,6 +40,7 @@ const endpointFields = {
   filter: z.record(z.string(), z.unknown()).nullable(),
   ...settingsShown,
   ...retriesShown,
+  ...requestFormat,
   headers: z.record(z.string(), z.string()).meta({ description: "Names only: every value is `***`." }),
   headers_not_sent: z.array(z.string()).optional().meta({
     description: "Names that an earlier release stored and that are refused now. Absent when there is none.",
@@ -98,6 +100,7 @@ export const showEndpoint = (
   filter: JSON.parse(row.filter ?? "null"),
   ...settingsOf(row),
   ...showRetries(services, row),
+  ...requestFormatOf(row),
   headers: maskedHeaders(row.header_names ?? []),
   ...(headersNotSent(row.header_names).length > 0
     ? { headers_not_sent: headersNotSent(row.header_names) }

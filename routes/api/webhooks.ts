@@ -20,6 +20,7 @@ import {
   updateEndpoint,
 } from "../../actors/accounts/endpoints.ts";
 import { deliverySettings } from "../../actors/accounts/settings/delivery_settings.ts";
+import { requestFormat } from "../../actors/accounts/settings/request_format.ts";
 import { settings } from "../../actors/accounts/endpoint_settings.ts";
 import { MAX_SECRET_CHARS, parseSecret } from "../../lib/signing.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../lib/type_names.ts";
@@ -51,7 +52,7 @@ const filter = z.unknown().meta({ type: "object", additionalProperties: {} }).nu
   description:
     'Only events whose `data` passes it are sent: `{ "amount": { "$gte": 100 } }`. Null and `{}`: all.',
 });
-const settingsGiven = z.object({ ...settings, ...deliverySettings }).partial().shape;
+const settingsGiven = z.object({ ...settings, ...deliverySettings, ...requestFormat }).partial().shape;
 
 /** Names and values are judged by `lib/http/endpoint_headers.ts`, each refused at its own path. */
 const headers = z.record(z.string(), z.string()).nullish();

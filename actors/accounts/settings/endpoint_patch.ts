@@ -7,13 +7,15 @@ import type { LegacySignature } from "../../../lib/legacy_signing.ts";
 import type { AuthChange } from "../credentials/auth_input.ts";
 import type { TlsGiven } from "../credentials/tls_input.ts";
 import type { DeliverySettings } from "./delivery_settings.ts";
+import type { RequestFormatPatch } from "./request_format.ts";
 import { type EndpointSettings, settingsOf } from "../endpoint_settings.ts";
 import type { SignatureVersions } from "../endpoint_seals.ts";
 import { withThrottleLifted } from "../../delivery/endpoints/throttle.ts";
 
 export type By = Pick<KeyRow, "id" | "level"> | null;
 
-export interface EndpointPatch extends Partial<EndpointSettings>, Partial<DeliverySettings> {
+export interface EndpointPatch
+  extends Partial<EndpointSettings>, Partial<DeliverySettings>, RequestFormatPatch {
   url?: string | undefined;
   events?: string[] | undefined;
   identity_ids?: IdentityId[] | null | undefined;

@@ -1,0 +1,62 @@
+/** What an endpoint's requests look like: the envelope or the data alone, and whether `svix-*` headers are added. */
+import * as z from "zod";
+import { CHANNELS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
+import type { Kv } from "../../../lib/store/kv.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { type Scope, tenantKeys } from "../../../lib/store/rows/tenants.ts";
+
+/** What may be given, and what a response holds. */
+export const requestFormat = {
+  body: z.enum(["envelope", "data"], 'must be "envelope" or "data"').meta({
+    description:
+      "`data`: a request's body is the event's data alone, byte for byte. A change applies from the next " +
+      "attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another.",
+  }),
+  svix_headers: z.boolean("must be true or false").meta({
+    description:
+      "Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. " +
+      "The default is false, unless the tenant's `policy.endpoint_defaults` has another.",
+  }),
+};
+
+export interface RequestFormat {
+  body: "envelope" | "data";
+  svix_headers: boolean;
+}
+export type RequestFormatPatch = { [K in keyof RequestFormat]?: RequestFormat[K] | undefined };
+
+export const requestFormatOf = (row: Pick<EndpointRow, "body" | "svix_headers">): RequestFormat => ({
+  body: row.body ?? "envelope",
+  svix_headers: row.svix_headers ?? false,
+});
+
+/** A new endpoint's format: what is given, else its tenant's default. A chat service has no use for the defaults. */
+export async function newRequestFormat(
+  kv: Kv,
+  scope: Scope,
+  given: RequestFormatPatch & { integration?: string | null | undefined },
+): Promise<RequestFormat> {
+  const defaults = scope.level === "tenant" && !given.integration
+    ? (await kv.get(tenantKeys.tenant(scope.tenant))).value?.policy.endpoint_defaults
+    : undefined;
+  return {
+    body: given.body ?? defaults?.body ?? "envelope",
+    svix_headers: given.svix_headers ?? defaults?.svix_headers ?? false,
+  };
+}
+
+/**
+ * The row with the given format. A column that has its default is absent.
+ * @throws ApiError 409 while a release runs that would ignore it (U1)
+ */
+export function withRequestFormat(
+  schema: StoreFormat,
+  row: EndpointRow,
+  given: RequestFormatPatch,
+): EndpointRow {
+  const { body: oldBody, svix_headers: hadHeaders, ...rest } = row;
+  const isBare = (given.body ?? oldBody) === "data", hasHeaders = given.svix_headers ?? hadHeaders;
+  if (isBare) requireVersion(schema, CHANNELS_VERSION, 'body "data"');
+  if (hasHeaders) requireVersion(schema, CHANNELS_VERSION, "svix_headers");
+  return { ...rest, ...isBare && { body: "data" }, ...hasHeaders && { svix_headers: true } };
+}
