@@ -116,7 +116,15 @@ export function makeSystem(deps: SystemDeps) {
     disk: deps.ports.disk,
     failed: (what, error) => told.failed(what, error),
   });
-  const owners = makeOwners({ kv, committer, now, ids, storage, maxReads: settings.checksPerCommit - 1 });
+  const owners = makeOwners({
+    kv,
+    committer,
+    now,
+    ids,
+    storage,
+    schema: deps.schema,
+    maxReads: settings.checksPerCommit - 1,
+  });
   const notifier = makeNotifier({
     kv,
     committer,

@@ -280,6 +280,9 @@ export const MAX_REPLAY_IDS = 100;
 export const MAX_BATCH_EVENTS = 100;
 /** Events of any tenants and owners in one request. With a kilobyte each they fit its body. */
 export const MAX_SENT_EVENTS = 1_000;
+/** Of one event, and of one endpoint. */
+export const MAX_CHANNELS = 10;
+export const MAX_CHANNEL_CHARS = 128;
 export const MAX_OWNER_KEY_BYTES = 256;
 /** An id that a producer gives an event. */
 export const MAX_GIVEN_ID_BYTES = 255;

@@ -24,6 +24,8 @@ export interface MatchEvent {
   partner: PartnerId | null;
   identity: IdentityId | null;
   about: EndpointId | null;
+  /** Absent: it has none. */
+  channels?: readonly string[] | undefined;
 }
 
 /** What matching needs of an endpoint. Both scope ids null: a platform endpoint. */
@@ -33,6 +35,7 @@ export interface MatchEndpoint {
   partner_id: PartnerId | null;
   events: readonly string[];
   identity_ids: readonly IdentityId[] | null;
+  channels?: readonly string[] | undefined;
   enabled: boolean;
   deleted_at: number | null;
 }
@@ -45,7 +48,8 @@ export type Mismatch =
   | "other_scope"
   | "about_itself"
   | "event_type"
-  | "identity_filter";
+  | "identity_filter"
+  | "channels";
 
 /** The rule that says no, or null when the endpoint receives the event. */
 export function mismatch(event: MatchEvent, endpoint: MatchEndpoint): Mismatch | null {
@@ -68,8 +72,18 @@ export function filtered(event: MatchEvent, endpoint: MatchEndpoint): Mismatch |
   if (endpoint.identity_ids !== null) {
     if (event.identity === null || !endpoint.identity_ids.includes(event.identity)) return "identity_filter";
   }
-  return null;
+  return takesChannels(endpoint.channels, event.channels) ? null : "channels";
 }
+
+/**
+ * Whether an endpoint, or a list, that asks for `wanted` takes an event with `channels`. One that asks for none
+ * takes every event. Otherwise they need a name in common, so it takes no event without channels.
+ */
+export const takesChannels = (
+  wanted: readonly string[] | undefined,
+  channels: readonly string[] | undefined,
+): boolean =>
+  wanted === undefined || (channels !== undefined && channels.some((name) => wanted.includes(name)));
 
 /** Whether an endpoint with these `events` takes a type: `*`, the type itself, or a family that it is of. */
 export const takes = (events: readonly string[], type: string): boolean =>

@@ -25,6 +25,7 @@ import { checkTls, withTls } from "./credentials/tls.ts";
 import { checkOriginChange, moveUserinfo } from "./credentials/url_credentials.ts";
 import { withDeliverySettings } from "./settings/delivery_settings.ts";
 import { newRequestFormat, withRequestFormat } from "./settings/request_format.ts";
+import { withChannels } from "./settings/channels.ts";
 import { checkInput, filterOf, type TypeDeps } from "./endpoint_input.ts";
 import { withOrder } from "./endpoint_order.ts";
 import { settingsOf } from "./endpoint_settings.ts";
@@ -93,7 +94,11 @@ export async function createEndpoint(
       deleted_at: null,
     };
     const coded = await withFirstCode(d, withDeliverySettings(d.schema, bare, input), input.code, by);
-    const order = await withOrder(d, withRequestFormat(d.schema, coded.row, format), null);
+    const order = await withOrder(
+      d,
+      withChannels(d.schema, withRequestFormat(d.schema, coded.row, format), input.channels),
+      null,
+    );
     const signed = await withVersions(d, order.row, input.signature_versions ?? ["v1"]);
     const headed = await withHeaders(d, signed, input.headers ?? null);
     const legacy = await withLegacy(d, headed, input.legacy_signature ?? null);
@@ -133,6 +138,7 @@ export async function updateEndpoint(
     const old = live(value);
     checkOriginChange(old, patch);
     let row = withDeliverySettings(d.schema, withPatch(d, old, patch, filter, by), patch);
+    row = withChannels(d.schema, row, patch.channels);
     if (patch.headers !== undefined) row = await withHeaders(d, row, patch.headers);
     row = withRequestFormat(d.schema, row, patch);
     if (patch.signature_versions !== undefined) row = await withVersions(d, row, patch.signature_versions);

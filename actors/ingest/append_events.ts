@@ -6,7 +6,7 @@ import { ApiError } from "../../lib/errors.ts";
 import type { EventId, GivenId, TenantId } from "../../lib/ids.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import { isNobody, nobody, type OwnerRef } from "../../lib/store/rows/owners.ts";
-import { type CustomEvent, customOwner } from "../outbox/custom_owner.ts";
+import { type CustomEvent, customOwner, newEvent } from "../outbox/custom_owner.ts";
 import type { TypeCheck } from "../outbox/event_types.ts";
 import type { Owners, Tx } from "../outbox/owner.ts";
 import { type Group, grouped, nameOf } from "./event_groups.ts";
@@ -140,10 +140,10 @@ async function append(
 /** `Tx.append` refuses an event before it writes any of it, so the command goes on with the others. */
 async function appendEach(tx: Tx, events: readonly CustomEvent[], inOrder: boolean): Promise<IngestResult[]> {
   const outcomes: IngestResult[] = [];
-  for (const { type, data, event_id } of events) {
+  for (const event of events) {
     try {
       if (inOrder && outcomes.at(-1) instanceof ApiError) throw heldBack();
-      const made = await tx.append({ type, data, ...event_id !== undefined && { event_id } });
+      const made = await tx.append(newEvent(event));
       const { id, duplicate, sequence } = made;
       outcomes.push({
         tenant: tx.owner.tenant,

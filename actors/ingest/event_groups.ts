@@ -1,4 +1,5 @@
 /** Splits a request's events into commands: up to a hundred events of one owner that surely fit one commit. */
+import { channelChars } from "../../lib/channels.ts";
 import { JsonText } from "../../lib/json.ts";
 import { MAX_BATCH_EVENTS } from "../../lib/limits.ts";
 import { isNobody, type OwnerRef } from "../../lib/store/rows/owners.ts";
@@ -27,10 +28,10 @@ export const nameOf = (owner: OwnerRef): string => `${owner.tenant} ${owner.id}`
 export function grouped(events: Iterable<[number, OwnerRef, CustomEvent]>, maxReads: number): Group[] {
   const groups: Group[] = [], open = new Map<string, Group>();
   for (const [index, owner, event] of events) {
-    const name = nameOf(owner), { type, data, event_id } = event;
-    // Type and owner are also in the index rows of the tenant and of its partner.
+    const name = nameOf(owner), { type, data, event_id, channels } = event;
+    // Type, owner and channels are also in the index rows of the tenant and of its partner.
     const chars = (data instanceof JsonText ? data.text.length : 0) +
-      2 * (type.length + JSON.stringify(owner.id).length);
+      2 * (type.length + JSON.stringify(owner.id).length) + 3 * channelChars(channels);
     const keyBytes = EVENT_KEY_BYTES + (event_id ? MAX_CHAR_BYTES * (event_id.length + owner.id.length) : 0);
     // Without an owner's counter the commit checks each `event_id`, and the request's Idempotency-Key.
     const most = isNobody(owner) ? Math.min(MAX_BATCH_EVENTS, maxReads - 1) : MAX_BATCH_EVENTS;

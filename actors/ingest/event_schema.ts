@@ -1,5 +1,6 @@
 /** The shape of an event as a producer sends it. The API's documentation is generated from these schemas. */
 import * as z from "zod";
+import { eventChannels } from "../../lib/channels.ts";
 import { type ApiError, invalidRequest } from "../../lib/errors.ts";
 import { type JsonText, membersOf } from "../../lib/json.ts";
 import { givenId, idText, tenantRef } from "../../lib/json/id_schemas.ts";
@@ -17,6 +18,7 @@ export const newEvent = z.strictObject({
       "An id of your own, made from what happened. Seen before by this owner, nothing is appended and " +
       "the first event is answered. Receivers do not see it.",
   }),
+  channels: eventChannels,
 });
 
 export const sentEvent = newEvent.extend({

@@ -10,9 +10,9 @@ import type { Budget } from "../../lib/runtime/budget.ts";
 import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import { MAX_BATCH_EVENTS, MAX_OWNER_KEY_BYTES } from "../../lib/limits.ts";
 import type { TypeCheck } from "./event_types.ts";
-import type { Appended, Owners } from "./owner.ts";
+import type { Appended, NewEvent, Owners } from "./owner.ts";
 
-export interface CustomEvent {
+export interface CustomEvent extends Pick<NewEvent, "channels" | "raw_type"> {
   type: string;
   /** A `JsonText` goes out as the producer wrote it. */
   data: JsonText | unknown;
@@ -78,6 +78,7 @@ export async function appendCustomBatch(
   });
 }
 
-function newEvent({ type, data, event_id }: CustomEvent) {
-  return event_id === undefined ? { type, data } : { type, data, event_id };
+/** Only the fields that a producer may set. */
+export function newEvent({ type, data, event_id, channels, raw_type }: CustomEvent): NewEvent {
+  return { type, data, event_id, channels, raw_type };
 }

@@ -2,12 +2,14 @@
  * What one command of an owner sees and writes, on top of the commands before it in its turn (`turn.ts`). Here an
  * event gets its number and its bytes.
  */
+import { channelChars, storedChannels } from "../../lib/channels.ts";
 import { invariant } from "../../lib/errors.ts";
 import { buildEnvelope } from "../../lib/envelope.ts";
 import { type EventKey, type GivenId, idOfKey, type Ids, ulidTime } from "../../lib/ids.ts";
 import { indexRoom } from "../../lib/store/events/event_index.ts";
 import { eventRowOf } from "../../lib/store/events/event_row.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
+import { CHANNELS_VERSION, requireVersion } from "../../lib/store/formats.ts";
 import type { Key, KvKey } from "../../lib/store/key.ts";
 import { type Check, setRow, type Write } from "../../lib/store/kv.ts";
 import { type EventAlias, eventKeys } from "../../lib/store/rows/events.ts";
@@ -106,6 +108,7 @@ export class Draft implements Tx {
       at: ulidTime(key), // so keys are in the order of `occurred_at`, whatever the clock does
       body: null,
     };
+    if (event.channels || event.raw_type !== undefined) this.#extend(stored, event);
     stored.body = buildEnvelope({
       id: stored.id,
       type: stored.type,
@@ -128,6 +131,17 @@ export class Draft implements Tx {
     this.bytes += stored.body.length + index.bytes;
     this.events.push(stored);
     return appended(stored, alias, false);
+  }
+
+  /** Adds the fields that few events have. @throws ApiError 409 while a release runs that cannot read them (U1) */
+  #extend(stored: StoredEvent, event: NewEvent): void {
+    const channels = storedChannels(event.channels), { raw_type } = event;
+    if (channels === undefined && raw_type === undefined) return;
+    const what = channels === undefined ? "a raw payload" : "an event with channels";
+    requireVersion(this.turn.deps.schema, CHANNELS_VERSION, what);
+    if (channels !== undefined) stored.channels = channels;
+    if (raw_type !== undefined) stored.raw_type = raw_type;
+    this.bytes += channelChars(channels) + sizeOf(raw_type ?? "");
   }
 
   /**

@@ -25,6 +25,7 @@ import {
 } from "../../lib/limits.ts";
 import { Cache } from "../../lib/runtime/cache.ts";
 import type { Committer } from "../../lib/store/committer.ts";
+import type { StoreFormat } from "../../lib/store/formats.ts";
 import { newLines, ordersOf } from "../../lib/store/orders.ts";
 import type { Storage } from "./storage/storage.ts";
 import { Turn, TurnFull } from "./turn.ts";
@@ -42,9 +43,13 @@ export interface NewEvent {
    * The producer's own id. If this owner has seen it before, nothing is appended and no number is spent. No
    * receiver sees it: another owner may give the same one (O4).
    */
-  event_id?: GivenId;
+  event_id?: GivenId | undefined;
   /** An id of ours that is computed from what happened. It counts like `event_id`, and receivers see it. */
   id?: EventId;
+  /** Valid by `eventChannels`. Null and an empty list: none. */
+  channels?: readonly string[] | null | undefined;
+  /** See `EventRow`. */
+  raw_type?: string | undefined;
   /** The message that the event carries. The message's erasure finds the event by it. */
   message?: string;
   /** Appended also when the tenant may store no more: it tells of an end, or of what time did. */
@@ -112,6 +117,7 @@ export interface OwnerDeps {
   committer: Committer;
   now(): number;
   ids: Ids;
+  schema?: StoreFormat;
   /** See `Owners`. */
   maxReads?: number;
   /** Who may store more. Absent where nobody is refused. */

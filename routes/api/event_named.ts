@@ -27,6 +27,7 @@ export const eventShown = z.object({
   owner_kind: z.enum(SOURCE_NAMES),
   owner_id: z.string().nullable().meta({ description: "Null: the event has no owner, and so no order." }),
   sequence: z.int().nullable(),
+  channels: z.array(z.string()).nullable(),
   occurred_at: instantShown,
   erased: z.boolean().meta({
     description: "The payload is gone; the event can no longer be read or replayed.",
@@ -42,6 +43,7 @@ export const showEventRow = (key: EventKey, row: StoredRow, given: GivenIds) => 
   owner_kind: row.kind,
   owner_id: row.owner || null,
   sequence: row.seq,
+  channels: row.channels ?? null,
   occurred_at: iso(row.at),
   erased: row.erased,
 });

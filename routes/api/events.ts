@@ -1,14 +1,14 @@
 /** Events as they were sent, and the list of a tenant's events. */
 import * as z from "zod";
+import { channelName } from "../../lib/channels.ts";
 import { notFound } from "../../lib/errors.ts";
 import { type EventKey, type TenantId, ulidFloor } from "../../lib/ids.ts";
 import { givenId, tenantRef } from "../../lib/json/id_schemas.ts";
-import type { EventIndexRow } from "../../lib/store/rows/events.ts";
 import { MAX_OWNER_KEY_BYTES } from "../../lib/limits.ts";
-import { takes } from "../../lib/match.ts";
+import { takes, takesChannels } from "../../lib/match.ts";
 import { reachesEvent } from "../../actors/accounts/reach.ts";
 import { givenIdsOf, newestNamed } from "../../lib/store/events/event_ids.ts";
-import { newestOf } from "../../lib/store/events/event_index.ts";
+import { type IndexEntry, newestOf } from "../../lib/store/events/event_index.ts";
 import { readRows } from "../../lib/store/events/event_store.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../lib/type_names.ts";
 import { page } from "../server/cursor.ts";
@@ -27,6 +27,9 @@ const envelope = z.object({
   sequence: z.int().nullable(),
   data: z.unknown(),
 });
+
+/** What the list filters by. */
+type Listed = Omit<IndexEntry, "key">;
 
 export const eventRoutes: Route[] = [
   route({
@@ -60,6 +63,7 @@ export const eventRoutes: Route[] = [
       type: z.string().min(1).max(MAX_TYPE_NAME_CHARS).optional(),
       identity_id: idOf("identity").optional(),
       owner_id: z.string().min(1).max(MAX_OWNER_KEY_BYTES).optional(),
+      channel: channelName.optional().meta({ description: "Only events that have this channel." }),
       event_id: givenId.optional(),
       since: windowStart.optional(),
       until: windowEnd.optional(),
@@ -69,12 +73,14 @@ export const eventRoutes: Route[] = [
     handler: async (ctx) => {
       const { query, key, services } = ctx;
       const tenant: TenantId = ctx.tenant.id;
-      const fits = (row: EventIndexRow) =>
+      const channels = query.channel === undefined ? undefined : [query.channel];
+      const fits = (row: Listed) =>
         (query.type === undefined || takes([query.type], row.type)) &&
         (query.identity_id === undefined || row.identity === query.identity_id) &&
         (query.owner_id === undefined || row.owner === query.owner_id) &&
+        takesChannels(channels, row.channels) &&
         (key.level !== "identity" || row.identity === key.identity_id);
-      const body = await page<EventIndexRow>(ctx, {
+      const body = await page<Listed>(ctx, {
         scan: (bounds) =>
           query.event_id === undefined
             ? newestOf(services.kv, tenant, bounds)

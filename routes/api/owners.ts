@@ -114,7 +114,7 @@ export const ownerRoutes: Route[] = [
 function asWritten(event: z.output<typeof newEvent>, json: JsonText, path: string): CustomEvent {
   const data = membersOf(json)?.get("data");
   if (data === undefined) throw invalidRequest([{ path: `${path}data`, message: "is required" }]);
-  return { type: event.type, data, event_id: event.event_id };
+  return { type: event.type, data, event_id: event.event_id, channels: event.channels };
 }
 
 function shown(params: { tenant_id: string; key: string }, events: Appended[]) {

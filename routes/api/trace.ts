@@ -41,6 +41,7 @@ const RULES = [
   "about_itself",
   "event_type",
   "identity_filter",
+  "channels",
   "filter",
   "created_after_event",
   "changed_since",

@@ -3,6 +3,7 @@ import * as z from "zod";
 import { authChange, authGiven } from "../../actors/accounts/credentials/auth_input.ts";
 import { tlsGiven } from "../../actors/accounts/credentials/tls_input.ts";
 import { legacyGiven } from "../../actors/accounts/legacy_signature.ts";
+import { endpointChannels } from "../../lib/channels.ts";
 import type { EndpointId } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { getAll } from "../../lib/store/kv.ts";
@@ -92,6 +93,7 @@ const createBody = z.strictObject({
   ...chatGiven,
   secret: ownSecret,
   identity_ids: identityIds.nullish(),
+  channels: endpointChannels,
   filter,
   ...settingsGiven,
   headers,
@@ -220,6 +222,7 @@ export const webhookRoutes: Route[] = [
       url: url.optional(),
       events: events.optional(),
       identity_ids: identityIds.nullish(),
+      channels: endpointChannels,
       filter,
       ...settingsGiven,
       enabled: z.boolean().optional(),

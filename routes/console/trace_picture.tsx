@@ -37,6 +37,7 @@ const WHY: Record<TraceRule, string> = {
   about_itself: "it is about itself",
   event_type: "other event types",
   identity_filter: "other identities",
+  channels: "no channel in common",
   filter: "its filter",
   created_after_event: "created after the event",
   changed_since: "changed since",

@@ -19,6 +19,8 @@ export interface EndpointPatch
   url?: string | undefined;
   events?: string[] | undefined;
   identity_ids?: IdentityId[] | null | undefined;
+  /** Valid by `endpointChannels`. Null: events with any channel or none. */
+  channels?: readonly string[] | null | undefined;
   /** JSON. Null and `{}` take it away. */
   filter?: unknown;
   enabled?: boolean | undefined;

@@ -8,6 +8,7 @@
  * Both keys end alike, so retention that finds one row can name the other. Release 0.1.0 wrote a row for each
  * event. Such rows are read, too.
  */
+import { channelChars } from "../../channels.ts";
 import type { EventKey, TenantId } from "../../ids.ts";
 import { EVENT_OVERHEAD_BYTES } from "../../limits.ts";
 import type { Prefix } from "../key.ts";
@@ -74,6 +75,9 @@ function textOf(events: readonly StoredEvent[]): string {
     owners: column(events, (event) => event.owner),
     bytes: events.reduce((sum, event) => sum + bytesOf(event), 0),
   };
+  if (events.some((event) => event.channels !== undefined)) {
+    block.channels = column(events, (event) => event.channels?.join() ?? "");
+  }
   return JSON.stringify(block);
 }
 
@@ -85,15 +89,18 @@ export const bytesOf = ({ body }: Pick<StoredEvent, "body">): number =>
 const BLOCK_BYTES = 160, KEY_BYTES = 80;
 /** Quotes and comma of a text in a column. */
 const MARKS = 3;
+/** The name and brackets of the column, and the marks of one entry. */
+const CHANNELS_COLUMN_CHARS = 14 + MARKS;
 
 /**
  * The most that the index may add to a commit for one event: rows of its own, when no other event is of its
  * tenant and bucket.
  */
-export function indexRoom({ tenant, partner, type, owner, identity }: StoredEvent): Room {
+export function indexRoom({ tenant, partner, type, owner, identity, channels }: StoredEvent): Room {
   const rows = (tenant === null ? 0 : 1) + (partner === null ? 0 : 1);
   // Only an owner's key may need escapes.
-  const texts = type.length + JSON.stringify(owner).length + (identity ?? "null").length + 3 * MARKS;
+  const texts = type.length + JSON.stringify(owner).length + (identity ?? "null").length + 3 * MARKS +
+    (channels === undefined ? 0 : CHANNELS_COLUMN_CHARS + channelChars(channels));
   const bytes = KEY_BYTES + BLOCK_BYTES + WIDE_BYTES * (TAIL_CHARS + texts);
   return { mutations: rows, bytes: rows * bytes, keyBytes: rows * KEY_BYTES };
 }
@@ -103,6 +110,7 @@ export function indexRoom({ tenant, partner, type, owner, identity }: StoredEven
 /** One event as the index has it: what lists filter by. */
 export interface IndexEntry extends EventIndexRow {
   key: EventKey;
+  channels?: string[] | undefined;
 }
 
 /** The events of an index in the order of their keys. It reads only as far as the caller asks. */
@@ -148,14 +156,19 @@ export const behind = (key: string): string => key + "0";
  */
 export function entriesOf(position: EventKey, value: EventIndex): IndexEntry[] {
   if (typeof value !== "string") return [{ key: position, ...value }];
-  const { keys: tails, types, identities, owners } = JSON.parse(value) as EventBlock;
+  const { keys: tails, types, identities, owners, channels } = JSON.parse(value) as EventBlock;
   const bucket = bucketOf(position);
-  return parts(tails, TAIL_CHARS).map((tail, i) => ({
-    key: bucket + tail as EventKey,
-    type: inColumn(types, i),
-    identity: inColumn(identities, i),
-    owner: inColumn(owners, i),
-  }));
+  return parts(tails, TAIL_CHARS).map((tail, i) => {
+    const entry: IndexEntry = {
+      key: bucket + tail as EventKey,
+      type: inColumn(types, i),
+      identity: inColumn(identities, i),
+      owner: inColumn(owners, i),
+    };
+    const names = channels && inColumn(channels, i);
+    if (names) entry.channels = names.split(",");
+    return entry;
+  });
 }
 
 const bucketOf = (position: string): string => position.slice(0, BUCKET_CHARS);

@@ -2,15 +2,18 @@
  * The row of an event as it is stored: bytes. An event of 1 KB then fits one page of the store's file, and
  * Deno KV takes a bare `Uint8Array` without V8's serialiser.
  *
- *     0   format: 1
+ *     0   format: 1, or 2 with channels or a raw type, so that release 0.7.0 refuses what it would misread
  *     1   ids, two bits each from the lowest: id, tenant, identity, partner (0 none, 1 plain, 2 other)
  *     2   kind by its place in `EVENT_SOURCES`
  *         + 8: the owner is the identity and left out
  *         + 16: `at` is stored, as it differs from the key's time
  *         + 32: its producer gave it an id, which is in a row of its own. Release 0.3.0 reads past this
+ *         + 64: it has channels
+ *         + 128: it has a raw type
  *     3   body: 0 erased, 1 in chunk rows, 2 the envelope
  *         3 + n: its data alone, under the head of API_VERSIONS[n]
  *     4…  the ids that are there, the type, the owner, the sequence (0: none), `at`,
+ *         the channels (one text, joined by commas), the raw type,
  *         then the number of chunk rows, or the body's bytes to the end
  *
  * The first event of a custom owner:
@@ -38,10 +41,10 @@ export interface StoredRow extends EventRow {
   readonly chunks: number;
 }
 
-const FORMAT = 1;
+const FORMAT = 1, EXTENDED_FORMAT = 2;
 /** Where the fields begin: byte 4. */
 const FIELDS = 4;
-const KIND_BITS = 7, OWNER_IS_IDENTITY = 8, OTHER_TIME = 16, GIVEN_ID = 32;
+const KIND_BITS = 7, OWNER_IS_IDENTITY = 8, OTHER_TIME = 16, GIVEN_ID = 32, CHANNELS = 64, RAW_TYPE = 128;
 invariant(SOURCE_NAMES.length <= KIND_BITS + 1, "O3 (an event's row has room for the place of its kind)");
 const NO_ID = 0, PLAIN_ID = 1, OTHER_ID = 2;
 const ERASED = 0, CHUNKS = 1, ENVELOPE = 2, DATA = 3;
@@ -61,19 +64,21 @@ let end = 0;
 /** The value to store under the event's key. */
 export function encodeEventRow(key: EventKey, row: EventRow): Uint8Array<ArrayBuffer> {
   const { type, tenant, identity, partner, owner, seq, at, body } = row;
-  const id = row.id ?? null;
+  const id = row.id ?? null, channels = row.channels?.join() ?? null, rawType = row.raw_type ?? null;
   reserve(
-    type.length + owner.length + lengthOf(id) + lengthOf(tenant) + lengthOf(identity) + lengthOf(partner),
+    type.length + owner.length + lengthOf(id) + lengthOf(tenant) + lengthOf(identity) + lengthOf(partner) +
+      lengthOf(channels) + lengthOf(rawType),
   );
   const idForm = formOf(id, PREFIX.event), tenantForm = formOf(tenant, PREFIX.tenant);
   const identityForm = formOf(identity, PREFIX.identity), partnerForm = formOf(partner, PREFIX.partner);
   const ownerIsIdentity = owner === identity, otherTime = at !== ulidTime(key);
   const inline = typeof body !== "number" && body !== null;
   const head = inline ? headLength(key, row, body) : 0;
-  scratch[0] = FORMAT;
+  const extensions = (channels === null ? 0 : CHANNELS) | (rawType === null ? 0 : RAW_TYPE);
+  scratch[0] = extensions === 0 ? FORMAT : EXTENDED_FORMAT;
   scratch[1] = idForm | tenantForm << 2 | identityForm << 4 | partnerForm << 6;
   scratch[2] = SOURCE_NAMES.indexOf(row.kind) | (ownerIsIdentity ? OWNER_IS_IDENTITY : 0) |
-    (otherTime ? OTHER_TIME : 0) | (row.given ? GIVEN_ID : 0);
+    (otherTime ? OTHER_TIME : 0) | (row.given ? GIVEN_ID : 0) | extensions;
   scratch[3] = inline ? (head === 0 ? ENVELOPE : DATA + NEWEST) : body === null ? ERASED : CHUNKS;
   end = FIELDS;
   putId(id, idForm);
@@ -84,6 +89,8 @@ export function encodeEventRow(key: EventKey, row: EventRow): Uint8Array<ArrayBu
   if (!ownerIsIdentity) putText(owner);
   putNumber(seq ?? 0);
   if (otherTime) putNumber(at);
+  if (channels !== null) putText(channels);
+  if (rawType !== null) putText(rawType);
   if (typeof body === "number") putNumber(body);
   if (!inline) return scratch.slice(0, end);
   const stored = head === 0 ? body : body.subarray(head, body.length - 1);
@@ -170,6 +177,8 @@ export function eventRowOf(key: EventKey, value: unknown): StoredRow | null {
 class PackedRow implements StoredRow {
   declare readonly id?: EventId;
   declare readonly given?: true;
+  declare readonly channels?: string[];
+  declare readonly raw_type?: string;
   readonly type: string;
   readonly tenant: EventRow["tenant"];
   readonly identity: EventRow["identity"];
@@ -187,7 +196,7 @@ class PackedRow implements StoredRow {
   #body: Uint8Array<ArrayBuffer> | undefined;
 
   constructor(key: EventKey, bytes: Uint8Array) {
-    const known = bytes[0] === FORMAT && bytes[3]! <= DATA + NEWEST;
+    const known = (bytes[0] === FORMAT || bytes[0] === EXTENDED_FORMAT) && bytes[3]! <= DATA + NEWEST;
     invariant(known, "O3 (the form of an event row is one of this release or an earlier one)");
     const forms = bytes[1]!, flags = bytes[2]!, read = new Reader(bytes);
     const id = read.id(forms & 3, PREFIX.event);
@@ -201,6 +210,8 @@ class PackedRow implements StoredRow {
     this.owner = flags & OWNER_IS_IDENTITY ? this.identity! : read.text();
     this.seq = read.number() || null;
     this.at = flags & OTHER_TIME ? read.number() : ulidTime(key);
+    if (flags & CHANNELS) this.channels = read.text().split(",");
+    if (flags & RAW_TYPE) this.raw_type = read.text();
     this.erased = bytes[3] === ERASED;
     this.chunks = bytes[3] === CHUNKS ? read.number() : 0;
     this.#key = key;

@@ -22,6 +22,9 @@ export interface StoredEvent extends MatchEvent {
   seq: number | null;
   /** `occurred_at`, Unix ms. */
   at: number;
+  channels?: string[] | undefined;
+  /** See `EventRow`. */
+  raw_type?: string | undefined;
   body: Uint8Array<ArrayBuffer> | null;
 }
 
@@ -54,6 +57,8 @@ export function eventWrites(event: StoredEvent, { given, message }: EventAbout =
   };
   if (event.id.slice(4) !== key) row.id = event.id;
   if (given !== undefined) row.given = true;
+  if (event.channels !== undefined) row.channels = event.channels;
+  if (event.raw_type !== undefined) row.raw_type = event.raw_type;
   const writes: Write[] = [setRow(eventKeys.event(key), encodeEventRow(key, row), { fresh: true })];
   for (let i = 0; i < chunks; i++) {
     const part = body.slice(i * MAX_CHUNK_BYTES, (i + 1) * MAX_CHUNK_BYTES);
@@ -124,7 +129,7 @@ export async function loadEvent(kv: Kv, key: EventKey): Promise<StoredEvent | nu
 
 async function unpack(kv: Kv, key: EventKey, row: StoredRow): Promise<StoredEvent> {
   const body = typeof row.body === "number" ? await joinChunks(kv, key, row.body) : row.body;
-  return {
+  const event: StoredEvent = {
     key,
     id: row.id ?? idOfKey(key),
     type: row.type,
@@ -138,6 +143,9 @@ async function unpack(kv: Kv, key: EventKey, row: StoredRow): Promise<StoredEven
     about: ENDPOINT_EVENTS.has(row.type) && body !== null ? aboutOf(body) : null,
     body,
   };
+  if (row.channels !== undefined) event.channels = row.channels;
+  if (row.raw_type !== undefined) event.raw_type = row.raw_type;
+  return event;
 }
 
 async function joinChunks(kv: Kv, key: EventKey, count: number): Promise<Uint8Array<ArrayBuffer> | null> {

@@ -81,6 +81,8 @@ export const eventBlock = z.object({
   types: z.array(z.string()).min(1),
   identities: z.array(id<IdentityId>().nullable()).min(1),
   owners: z.array(z.string()).min(1),
+  /** An event's channels, joined by commas. Absent when none of the events has any. */
+  channels: z.array(z.string()).min(1).optional(),
   /** What the events take in the store together. Up to 0.3.0 a block did not say it. */
   bytes: z.int().positive().optional(),
 });

@@ -84,6 +84,7 @@ const RULES: Record<TraceRule, string> = {
   about_itself: "An endpoint is not told of itself.",
   event_type: "Its event types leave this one out.",
   identity_filter: "Its identities leave this one out.",
+  channels: "The event has none of its channels.",
   filter: "Its filter leaves this one out.",
   created_after_event: "It was created after the event. A replay delivers it.",
   changed_since: "It did not match when the event occurred, and was changed since. A replay delivers it.",
