@@ -106,7 +106,7 @@ export function parseId<K extends IdKind>(kind: K, text: unknown): Id<K> | null 
 
 const encoder = new TextEncoder();
 
-/** The id if a producer may give this one: 1 to 255 bytes of UTF-8 without control characters. Else null. */
+/** The id if a producer may give this one: 1 to 256 bytes of UTF-8 without control characters. Else null. */
 export function parseGivenId(text: unknown): GivenId | null {
   if (typeof text !== "string" || text === "" || text.length > MAX_GIVEN_ID_BYTES) return null;
   const fits = text.isWellFormed() && !/\p{Cc}/u.test(text) &&

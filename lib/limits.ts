@@ -285,7 +285,10 @@ export const MAX_CHANNELS = 10;
 export const MAX_CHANNEL_CHARS = 128;
 export const MAX_OWNER_KEY_BYTES = 256;
 /** An id that a producer gives an event. */
-export const MAX_GIVEN_ID_BYTES = 255;
+export const MAX_GIVEN_ID_BYTES = 256;
+export const MAX_TENANT_NAME_CHARS = 1_024;
+/** Keys and values of one tenant's or endpoint's metadata, as UTF-8. */
+export const MAX_METADATA_BYTES = 4_096;
 /** Events with one `event_id` that a request may name by it. */
 export const MAX_EVENTS_OF_ID = 1_000;
 /** Requests of a key, and of a tenant, but for those that make events. */

@@ -18,7 +18,7 @@ export interface OutboxEvent {
   /** A JSON value that the type's schema accepts. */
   data: unknown;
   /**
-   * An id of your own, made from what happened: 1 to 255 bytes without control characters. If this owner has it
+   * An id of your own, made from what happened: 1 to 256 bytes without control characters. If this owner has it
    * already, you get that event and nothing is appended. Receivers do not see it.
    */
   eventId?: string;

@@ -20,7 +20,8 @@ import {
   tenantKeys,
   type TenantRow,
 } from "../../lib/store/rows/tenants.ts";
-import { EVENTS_DAYS_DEFAULT, TEXT_BYTES_DEFAULT } from "../../lib/limits.ts";
+import { type Metadata, sameMetadata, storedMetadata } from "../../lib/metadata.ts";
+import { CHANNELS_VERSION, requireVersion, type StoreFormat } from "../../lib/store/formats.ts";
 import { refuseLookalike } from "../../lib/json/lookalike_ids.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
@@ -34,36 +35,23 @@ import {
   platformEventWrites,
 } from "../outbox/platform_event.ts";
 import { builtInUseWrites, takenNames } from "../outbox/types/built_in_names.ts";
+import {
+  changedFields,
+  DEFAULT_POLICY,
+  newerField,
+  patchedPolicy,
+  type PolicyPatch,
+} from "./tenants/policy.ts";
+
+export { DEFAULT_POLICY, type PolicyPatch };
 
 export interface TenancyDeps {
+  schema?: StoreFormat;
   kv: Kv;
   committer: Committer;
   now(): number;
   ids: Ids;
 }
-
-/** A policy as a caller gives it: absent fields stay as they are (or at their defaults). */
-export interface PolicyPatch {
-  webhook_text_bytes?: number | undefined;
-  retention?: { events_days?: number | undefined } | undefined;
-  /** Null: what the service's settings say. 0: no limit. */
-  events_per_second?: number | null | undefined;
-  event_bytes_per_second?: number | null | undefined;
-  storage_quota_bytes?: number | null | undefined;
-  keep_answers?: boolean | undefined;
-  readable_secrets?: boolean | undefined;
-  endpoint_defaults?: Partial<NonNullable<Policy["endpoint_defaults"]>> | undefined;
-  endpoint_events?: boolean | undefined;
-  /** Null: no limit. */
-  endpoint_max_per_second?: number | null | undefined;
-  /** Null: what the service's settings say. */
-  unknown_types?: Policy["unknown_types"] | null;
-}
-
-export const DEFAULT_POLICY: Policy = {
-  webhook_text_bytes: TEXT_BYTES_DEFAULT,
-  retention: { events_days: EVENTS_DAYS_DEFAULT },
-};
 
 /** An id that no tenant has. */
 const NOBODY = `ten_${"0".repeat(26)}` as TenantId;
@@ -141,7 +129,7 @@ export async function updatePartner(
 }
 
 /** A slug made of what the application calls the tenant. `customer_42` → `customer-42` */
-function slugOf(external: ExternalId): string {
+function slugOf(external: string): string {
   const slug = external.normalize("NFKD").toLowerCase().replace(/[^a-z0-9]+/g, "-").slice(0, 54);
   return slug.replace(/^-+|-+$/g, "") || "tenant";
 }
@@ -150,13 +138,16 @@ function slugOf(external: ExternalId): string {
 const namesakesOf = (partner: PartnerId | null): Scope => scopeNamed(partner ?? "platform");
 
 export interface NewTenant {
-  /** Absent: made of `external_id`. */
+  /** Absent: made of `external_id`, or of `name`. */
   slug?: string | undefined;
   /** Absent: `external_id`. */
   name?: string | undefined;
   policy?: PolicyPatch | undefined;
   /** What the application calls it. */
   external_id?: ExternalId | undefined;
+  /** A second name, in the same namespace. */
+  svix_id?: ExternalId | undefined;
+  metadata?: Metadata | null | undefined;
   /** Where the request has that id, for errors. Default: `external_id`. */
   idPath?: string;
   /** That of the calling partner key, or null. */
@@ -171,38 +162,35 @@ export async function createTenant(d: TenancyDeps, input: NewTenant, by: By): Pr
   const id = d.ids.next("tenant");
   const { partner, external_id: external } = input;
   const namesakes = namesakesOf(partner);
-  const given = input.slug ?? slugOf(external!);
+  const given = input.slug ?? slugOf(external ?? input.name!);
   return await change(d.committer, `${scopeName(namesakes)} ${external ?? given}`, async () => {
-    const externalKey = external === undefined ? null : tenantKeys.tenantExternal(namesakes, external);
-    if (externalKey !== null && (await d.kv.get(externalKey)).value !== null) throw taken("external_id");
-    if (external !== undefined) refuseLookalike(external, input.idPath ?? "external_id");
+    const names = await claimNames(d.kv, { id, partner_id: partner }, input, input.idPath);
     let slug = given;
     if ((await d.kv.get(tenantKeys.tenantSlug(namesakes, slug))).value !== null) {
       if (input.slug !== undefined) throw taken("slug");
       slug = `${given}-${id.slice(-8).toLowerCase()}`; // nobody chose it, so another one will do
     }
     const slugKey = tenantKeys.tenantSlug(namesakes, slug);
-    const now = d.now();
+    const now = d.now(), metadata = storedMetadata(input.metadata);
     const row: TenantRow = {
       id,
       partner_id: partner,
       ...external !== undefined && { external_id: external },
+      ...input.svix_id !== undefined && { svix_id: input.svix_id },
+      ...metadata && { metadata },
       slug,
       name: input.name ?? external!,
-      policy: merged(DEFAULT_POLICY, input.policy),
+      policy: checkedPolicy(d, DEFAULT_POLICY, input.policy),
       created_at: now,
       updated_at: now,
     };
-    const checks: Check[] = [{ key: slugKey, versionstamp: null }];
+    const checks: Check[] = [{ key: slugKey, versionstamp: null }, ...names.checks];
     const writes: Write[] = [
       setRow(tenantKeys.tenant(id), row),
       setRow(slugKey, id),
+      ...names.writes,
       ...auditWrites(d, { action: "tenant.created", by, tenant: id, partner, subject: id }),
     ];
-    if (externalKey !== null) {
-      checks.push({ key: externalKey, versionstamp: null });
-      writes.push(setRow(externalKey, id));
-    }
     if (partner !== null) {
       const { key, value, versionstamp } = await d.kv.get(tenantKeys.partner(partner));
       if (value === null) throw notFound("partner");
@@ -221,7 +209,7 @@ export async function createTenant(d: TenancyDeps, input: NewTenant, by: By): Pr
 export async function updateTenant(
   d: TenancyDeps,
   id: TenantId,
-  patch: Pick<NewTenant, "name" | "policy" | "external_id">,
+  patch: Pick<NewTenant, "name" | "policy" | "external_id" | "svix_id" | "metadata">,
   by: By,
 ): Promise<{ row: TenantRow; event: PlatformAppended | null }> {
   return await change(d.committer, id, async () => {
@@ -230,13 +218,18 @@ export async function updateTenant(
     const row: TenantRow = {
       ...old,
       ...patch.external_id !== undefined && { external_id: patch.external_id },
+      ...patch.svix_id !== undefined && { svix_id: patch.svix_id },
       name: patch.name ?? old.name,
-      policy: merged(old.policy, patch.policy),
+      policy: checkedPolicy(d, old.policy, patch.policy),
       updated_at: d.now(),
     };
-    const called = await calledAnew(d.kv, old, row);
-    const fields = policyDiff(old.policy, row.policy);
-    if (row.name === old.name && fields.length === 0 && called.writes.length === 0) {
+    if (patch.metadata !== undefined) row.metadata = storedMetadata(patch.metadata);
+    if (row.metadata === undefined) delete row.metadata;
+    const called = await claimNames(d.kv, old, patch);
+    const fields = changedFields(old.policy, row.policy);
+    const sameNames = row.name === old.name && row.external_id === old.external_id &&
+      row.svix_id === old.svix_id;
+    if (sameNames && fields.length === 0 && sameMetadata(row.metadata, old.metadata)) {
       return { unit: null, result: { row: old, event: null } };
     }
     if (fields.length > 0) row.policy_version = (old.policy_version ?? 1) + 1;
@@ -261,44 +254,41 @@ export async function updateTenant(
   });
 }
 
-/** A tenant that has no `external_id` yet may be given one. @throws ApiError 409 */
-async function calledAnew(
+const NAME_FIELDS = ["external_id", "svix_id"] as const;
+type Names = Pick<NewTenant, typeof NAME_FIELDS[number]>;
+
+/**
+ * The index rows of the names that a tenant gets. It may get each one once.
+ * @param path where the request has the `external_id`
+ * @throws ApiError 409
+ */
+async function claimNames(
   kv: Kv,
-  old: TenantRow,
-  row: TenantRow,
+  tenant: Pick<TenantRow, "id" | "partner_id"> & Names,
+  wanted: Names,
+  path = "external_id",
 ): Promise<{ checks: Check[]; writes: Write[] }> {
-  const { external_id: external } = row;
-  if (external === undefined || external === old.external_id) return { checks: [], writes: [] };
-  if (old.external_id !== undefined) throw keepsItsId();
-  const key = tenantKeys.tenantExternal(namesakesOf(row.partner_id), external);
-  if ((await kv.get(key)).value !== null) throw taken("external_id");
-  refuseLookalike(external, "external_id");
-  return { checks: [{ key, versionstamp: null }], writes: [setRow(key, row.id)] };
-}
-
-const LIMITS = ["events_per_second", "event_bytes_per_second", "storage_quota_bytes"] as const;
-
-function merged(base: Policy, patch: PolicyPatch | undefined): Policy {
-  const policy: Policy = {
-    webhook_text_bytes: patch?.webhook_text_bytes ?? base.webhook_text_bytes,
-    retention: { events_days: patch?.retention?.events_days ?? base.retention.events_days },
-  };
-  for (const name of LIMITS) {
-    const limit = patch?.[name] === undefined ? base[name] : patch[name];
-    if (limit !== undefined && limit !== null) policy[name] = limit;
+  const checks: Check[] = [], writes: Write[] = [], held = new Set([tenant.external_id, tenant.svix_id]);
+  for (const field of NAME_FIELDS) {
+    const name = wanted[field];
+    if (name === undefined || name === tenant[field]) continue;
+    if (tenant[field] !== undefined) throw keepsItsId(field);
+    if (held.has(name)) continue;
+    held.add(name);
+    const key = tenantKeys.tenantExternal(namesakesOf(tenant.partner_id), name);
+    if ((await kv.get(key)).value !== null) throw taken(field);
+    refuseLookalike(name, field === "external_id" ? path : field);
+    checks.push({ key, versionstamp: null });
+    writes.push(setRow(key, tenant.id));
   }
-  if (!(patch?.keep_answers ?? base.keep_answers ?? true)) policy.keep_answers = false;
-  return policy;
+  return { checks, writes };
 }
 
-function policyDiff(before: Policy, after: Policy): string[] {
-  const fields: string[] = [];
-  if (before.webhook_text_bytes !== after.webhook_text_bytes) fields.push("webhook_text_bytes");
-  if (before.retention.events_days !== after.retention.events_days) fields.push("retention.events_days");
-  return [
-    ...fields,
-    ...([...LIMITS, "keep_answers"] as const).filter((name) => before[name] !== after[name]),
-  ];
+/** @throws ApiError 409 for a field that an older release on the store would ignore */
+function checkedPolicy(d: TenancyDeps, base: Policy, patch: PolicyPatch | undefined): Policy {
+  const policy = patchedPolicy(base, patch), field = newerField(policy);
+  if (field !== undefined) requireVersion(d.schema, CHANNELS_VERSION, `a tenant with the policy ${field}`);
+  return policy;
 }
 
 const POLICY_UPDATED = "tenant.policy_updated";
@@ -320,7 +310,7 @@ function policyUpdated(d: TenancyDeps, tenant: TenantRow, fields: readonly strin
   });
 }
 
-const taken = (field: "slug" | "external_id") =>
+const taken = (field: "slug" | keyof Names) =>
   new ApiError(
     "already_exists",
     `Cannot name the tenant so: its ${field} is taken.`,
@@ -328,8 +318,8 @@ const taken = (field: "slug" | "external_id") =>
     { field },
   );
 
-const keepsItsId = () =>
+const keepsItsId = (field: keyof Names) =>
   invalidState(
-    "Cannot change the tenant's external_id: others know it by the one it has.",
-    "Leave external_id out.",
+    `Cannot change the tenant's ${field}: others know it by the one it has.`,
+    `Leave ${field} out.`,
   );

@@ -13,6 +13,8 @@ import type { Owners } from "../outbox/owner.ts";
 import { partnerOf, type Principal } from "./principal.ts";
 import { createTenant, type NewTenant, type TenancyDeps } from "./tenancy.ts";
 
+type TenantSettings = Pick<NewTenant, "name" | "policy" | "svix_id" | "metadata">;
+
 const MAX_KEPT = 50_000;
 
 export interface TenantNames {
@@ -27,7 +29,7 @@ export interface TenantNames {
    */
   idOrMade(by: Principal, named: string): Promise<TenantId>;
   /** Makes the tenant. Null: it is there already. @throws ApiError 404 when the caller may make none */
-  make(by: Principal, named: string, like?: Pick<NewTenant, "name" | "policy">): Promise<TenantRow | null>;
+  make(by: Principal, named: string, like?: TenantSettings): Promise<TenantRow | null>;
 }
 
 export function makeTenantNames(d: TenancyDeps & { owners: Pick<Owners, "tenantOf"> }): TenantNames {
@@ -38,7 +40,7 @@ export function makeTenantNames(d: TenancyDeps & { owners: Pick<Owners, "tenantO
     if (external === null) return named as TenantId;
     if (scope.level === "tenant") {
       const own = await d.owners.tenantOf(scope.tenant);
-      return own.external_id === external ? own.id : named as TenantId;
+      return own.external_id === external || own.svix_id === external ? own.id : named as TenantId;
     }
     const row = tenantKeys.tenantExternal(scope, external), name = row.join(" ");
     const known = kept.get(name);
@@ -49,7 +51,7 @@ export function makeTenantNames(d: TenancyDeps & { owners: Pick<Owners, "tenantO
     return value;
   }
 
-  async function make(by: Principal, named: string, like: Pick<NewTenant, "name" | "policy"> = {}) {
+  async function make(by: Principal, named: string, like: TenantSettings = {}) {
     const external = parseExternalId(named);
     if (external === null) return null; // it is ours
     if (!by.mayCreateTenants) throw notFound("tenant");

@@ -6,54 +6,19 @@ import { getAll } from "../../lib/store/kv.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { EXTERNAL_ID_RULE, type ExternalId, parseExternalId, type TenantId } from "../../lib/ids.ts";
-import { DAY_MS, MAX_GIVEN_ID_BYTES, REPLAY_WINDOW_MS, TEXT_BYTES_MAX } from "../../lib/limits.ts";
-import { MAX_RATE } from "../../lib/settings/rates.ts";
+import { MAX_GIVEN_ID_BYTES, MAX_TENANT_NAME_CHARS } from "../../lib/limits.ts";
+import { metadataInput } from "../../lib/metadata.ts";
 import { scopeOf } from "../../actors/accounts/reach.ts";
 import type { Usage } from "../../actors/outbox/storage/storage.ts";
 import { createTenant, updateTenant } from "../../actors/accounts/tenancy.ts";
 import { page } from "../server/cursor.ts";
 import { showEventOrNull } from "./owners.ts";
+import { checkMaySet, policyPatch, policyShown, showPolicy } from "./tenants/policy.ts";
 import { platformEventCaused } from "./platform_events.ts";
 import { instantShown, iso, listOf, listQuery, text } from "../server/schemas.ts";
 import { resolveScope, scopeDenied } from "../server/scope.ts";
 import type { Services } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
-
-/**
- * The longest retention: twelve replay windows. After the first one, payloads can be
- * looked at but not replayed.
- */
-const MAX_EVENTS_DAYS = 12 * REPLAY_WINDOW_MS / DAY_MS;
-
-/** More than any disk. Numbers up to it are exact. */
-const MAX_QUOTA_BYTES = 1_000 ** 5;
-const limit = z.int().min(0).max(MAX_RATE).nullable().optional().meta({
-  description: "For its events. 0 is no limit, null what the service's settings say.",
-});
-
-const policyPatch = z.strictObject({
-  webhook_text_bytes: z.int().min(0).max(TEXT_BYTES_MAX).optional(),
-  retention: z.strictObject({ events_days: z.int().min(1).max(MAX_EVENTS_DAYS).optional() }).optional(),
-  events_per_second: limit,
-  event_bytes_per_second: limit,
-  storage_quota_bytes: z.int().min(0).max(MAX_QUOTA_BYTES).nullable().optional().meta({
-    description:
-      "How much the tenant's events may take. 0 is any amount, null what the service's setting says.",
-  }),
-  keep_answers: z.boolean().optional().meta({
-    description:
-      "Whether failed attempts and tests keep what was sent and what the endpoint answered. True unless it is set.",
-  }),
-});
-
-/** The limits protect the service from its tenants, so no tenant or partner sets them. */
-function mayLimit(key: KeyRow, policy: z.output<typeof policyPatch> | undefined): void {
-  const { events_per_second, event_bytes_per_second, storage_quota_bytes } = policy ?? {};
-  const set = [events_per_second, event_bytes_per_second, storage_quota_bytes];
-  if (set.some((limit) => limit !== undefined) && key.level !== "platform") {
-    throw scopeDenied("the limits of a tenant need a platform-level key");
-  }
-}
 
 /**
  * What is sent to a name goes to the tenant that has it. So no tenant takes one by itself: it could take that of
@@ -80,20 +45,25 @@ const externalId = idText
     maxLength: MAX_GIVEN_ID_BYTES,
   }) as unknown as z.ZodType<ExternalId, string>;
 
+/** What every request that creates or changes a tenant may have. */
+const settable = {
+  svix_id: externalId.optional().meta({
+    description:
+      "Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes.",
+  }),
+  metadata: metadataInput.nullable().optional(),
+  policy: policyPatch.optional(),
+};
+
 export const tenantShown = z.object({
   id: idOf("tenant"),
   external_id: z.string().nullable().meta({ description: "Your own id of the tenant." }),
   partner_id: idOf("partner").nullable(),
   slug,
   name: z.string(),
-  policy: z.object({
-    webhook_text_bytes: z.int(),
-    retention: z.object({ events_days: z.int() }),
-    events_per_second: z.int().nullable(),
-    event_bytes_per_second: z.int().nullable(),
-    storage_quota_bytes: z.int().nullable(),
-    keep_answers: z.boolean(),
-  }),
+  svix_id: z.string().nullable().meta({ description: "Its id in the Svix that it was imported from." }),
+  metadata: z.record(z.string(), z.string()),
+  policy: policyShown,
   storage: z.object({
     bytes: z.int().meta({ description: "What the tenant's events take, some minutes late at the most." }),
     quota_bytes: z.int().nullable().meta({ description: "Null: none." }),
@@ -116,13 +86,9 @@ const showTenant = (row: TenantRow, { bytes, quota, refusal }: Usage) => ({
   partner_id: row.partner_id,
   slug: row.slug,
   name: row.name,
-  policy: {
-    events_per_second: null,
-    event_bytes_per_second: null,
-    storage_quota_bytes: null,
-    keep_answers: true,
-    ...row.policy,
-  },
+  svix_id: row.svix_id ?? null,
+  metadata: row.metadata ?? {},
+  policy: showPolicy(row.policy),
   storage: { bytes, quota_bytes: quota, full: refusal !== null },
   created_at: iso(row.created_at),
   updated_at: iso(row.updated_at),
@@ -151,9 +117,9 @@ export const tenantRoutes: Route[] = [
     summary: "Create a tenant. A partner key's tenants belong to its partner for ever.",
     body: z.strictObject({
       slug,
-      name: text(200),
+      name: text(MAX_TENANT_NAME_CHARS),
       external_id: externalId.optional(),
-      policy: policyPatch.optional(),
+      ...settable,
     }),
     response: tenantShown,
     status: 201,
@@ -161,7 +127,7 @@ export const tenantRoutes: Route[] = [
       if (key.level !== "platform" && key.level !== "partner") {
         throw scopeDenied("it needs a platform or partner key");
       }
-      mayLimit(key, body.policy);
+      checkMaySet(key, body.policy);
       const row = await createTenant(services, { ...body, partner: key.partner_id }, key);
       return { body: (await shown(services.storage, [row]))[0] };
     },
@@ -220,12 +186,13 @@ export const tenantRoutes: Route[] = [
     scope: { by: "caller" },
     summary: "Make the tenant that you call so, or change it.",
     params: { tenant_id: tenantRef },
-    body: z.strictObject({ name: text(200).optional(), policy: policyPatch.optional() }),
+    body: z.strictObject({ name: text(MAX_TENANT_NAME_CHARS).optional(), ...settable }),
     response: tenantChanged,
     status: 200,
     otherSuccesses: { 201: { description: "The tenant is new." } },
     handler: async ({ params, body, key, services }) => {
-      mayLimit(key, body.policy);
+      checkMaySet(key, body.policy);
+      if (body.svix_id !== undefined) mayName(key);
       const made = await services.tenantNames.make(principalOf(key), params.tenant_id, body);
       if (made !== null) {
         return { status: 201, body: { ...(await shown(services.storage, [made]))[0], event: null } };
@@ -240,18 +207,18 @@ export const tenantRoutes: Route[] = [
     path: "/v1/tenants/{tenant_id}",
     permission: "tenants:manage",
     scope: { by: "tenant", param: "tenant_id" },
-    summary: "Change a tenant's name or policy. A changed policy sends tenant.policy_updated.",
+    summary: "Change a tenant's name, metadata or policy. A changed policy sends tenant.policy_updated.",
     params: { tenant_id: tenantRef },
     body: z.strictObject({
-      name: text(200).optional(),
+      name: text(MAX_TENANT_NAME_CHARS).optional(),
       external_id: externalId.optional(),
-      policy: policyPatch.optional(),
+      ...settable,
     }),
     response: tenantChanged,
     status: 200,
     handler: async ({ params, body, key, services }) => {
-      mayLimit(key, body.policy);
-      if (body.external_id !== undefined) mayName(key);
+      checkMaySet(key, body.policy);
+      if (body.external_id !== undefined || body.svix_id !== undefined) mayName(key);
       return { body: await changed(services, params.tenant_id, body, key) };
     },
   }),

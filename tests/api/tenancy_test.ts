@@ -14,6 +14,8 @@ Deno.test(
     assert.deepEqual(other.body, {
       id: lone,
       external_id: null,
+      svix_id: null,
+      metadata: {},
       partner_id: null,
       slug: "lone",
       name: "lone",
@@ -24,6 +26,11 @@ Deno.test(
         event_bytes_per_second: null,
         storage_quota_bytes: null,
         keep_answers: true,
+        readable_secrets: false,
+        endpoint_defaults: { body: "envelope", svix_headers: false },
+        endpoint_events: true,
+        endpoint_max_per_second: null,
+        unknown_types: null,
       },
       storage: { bytes: 0, quota_bytes: null, full: false },
       created_at: "2026-10-09T12:00:00.000Z",
@@ -87,6 +94,11 @@ Deno.test(
       event_bytes_per_second: null,
       storage_quota_bytes: null,
       keep_answers: false,
+      readable_secrets: false,
+      endpoint_defaults: { body: "envelope", svix_headers: false },
+      endpoint_events: true,
+      endpoint_max_per_second: null,
+      unknown_types: null,
     });
     const [event] = (await events()).body.data;
     assert.deepEqual([event.type, event.owner_kind, event.sequence], [

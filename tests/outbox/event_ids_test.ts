@@ -75,7 +75,7 @@ Deno.test("O4: a hundred of the longest ids at the longest owner key are one com
   world(async (w) => {
     const tenant = await w.tenant(await w.partner()), owner = "ö".repeat(MAX_OWNER_KEY_BYTES / 2);
     const longest = (n: number) =>
-      String(n).padStart(3, "0") + "ü".repeat((MAX_GIVEN_ID_BYTES - 3) / 2) as GivenId;
+      String(n).padStart(4, "0") + "ü".repeat((MAX_GIVEN_ID_BYTES - 4) / 2) as GivenId;
     const batchOf = (from: number, count: number) =>
       w.append(tenant, Array.from({ length: count }, (_, n) => ({ event_id: longest(from + n) })), owner);
     const one = Array.from({ length: 45 }, (_, n) => batchOf(n, 1));
@@ -102,12 +102,12 @@ Deno.test("O4: a suppression's computed id is not given to a second event, also 
     assert.equal((await suppress()).event, null);
   }));
 
-Deno.test("an id that a producer may give: 1 to 255 bytes of UTF-8 without control characters", () => {
-  for (const good of ["a", " ", "ä".repeat(127), "x".repeat(255), "evt_1", "👩‍🚀", "a/b?c#d%00"]) {
+Deno.test("an id that a producer may give: 1 to 256 bytes of UTF-8 without control characters", () => {
+  for (const good of ["a", " ", "ä".repeat(127), "x".repeat(256), "evt_1", "👩‍🚀", "a/b?c#d%00"]) {
     assert.equal(parseGivenId(good), good);
   }
   for (
-    const bad of ["", "x".repeat(256), "ä".repeat(128), "a\nb", "\0", "\x7f", "\x9b31m", "\ud800", 1, null]
+    const bad of ["", "x".repeat(257), "ä".repeat(129), "a\nb", "\0", "\x7f", "\x9b31m", "\ud800", 1, null]
   ) {
     assert.equal(parseGivenId(bad), null, JSON.stringify(bad));
   }

@@ -1,0 +1,92 @@
+/** A tenant's policy: defaults, how a patch applies, and which fields differ. Pure. */
+import { EVENTS_DAYS_DEFAULT, TEXT_BYTES_DEFAULT } from "../../../lib/limits.ts";
+import type { Policy } from "../../../lib/store/rows/tenants.ts";
+
+/** A policy as a caller gives it: absent fields stay as they are (or at their defaults). */
+export interface PolicyPatch {
+  webhook_text_bytes?: number | undefined;
+  retention?: { events_days?: number | undefined } | undefined;
+  /** Null: what the service's settings say. 0: no limit. */
+  events_per_second?: number | null | undefined;
+  event_bytes_per_second?: number | null | undefined;
+  storage_quota_bytes?: number | null | undefined;
+  keep_answers?: boolean | undefined;
+  readable_secrets?: boolean | undefined;
+  endpoint_defaults?: Partial<EndpointDefaults> | undefined;
+  endpoint_events?: boolean | undefined;
+  /** Null: no limit. */
+  endpoint_max_per_second?: number | null | undefined;
+  /** Null: what the service's settings say. */
+  unknown_types?: Policy["unknown_types"] | null;
+}
+
+type EndpointDefaults = NonNullable<Policy["endpoint_defaults"]>;
+
+export const DEFAULT_POLICY: Policy = {
+  webhook_text_bytes: TEXT_BYTES_DEFAULT,
+  retention: { events_days: EVENTS_DAYS_DEFAULT },
+};
+
+/** What each optional field means when it is absent. A field with this value is not stored. */
+export const WHEN_ABSENT = {
+  events_per_second: null,
+  event_bytes_per_second: null,
+  storage_quota_bytes: null,
+  keep_answers: true,
+  readable_secrets: false,
+  endpoint_defaults: { body: "envelope", svix_headers: false },
+  endpoint_events: true,
+  endpoint_max_per_second: null,
+  unknown_types: null,
+} as const;
+
+type OptionalField = keyof typeof WHEN_ABSENT;
+const OPTIONAL_FIELDS = Object.keys(WHEN_ABSENT) as OptionalField[];
+
+/** The optional fields of release 0.7.0. It drops the others when it changes a policy. */
+const OLDER_FIELDS: readonly OptionalField[] = [
+  "events_per_second",
+  "event_bytes_per_second",
+  "storage_quota_bytes",
+  "keep_answers",
+];
+
+/** The policy of a tenant whose application and receivers were written for Svix. */
+export const SVIX_POLICY: PolicyPatch = {
+  readable_secrets: true,
+  endpoint_defaults: { body: "data", svix_headers: true },
+  endpoint_events: false,
+  unknown_types: "register",
+};
+
+const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
+
+export function patchedPolicy(base: Policy, patch: PolicyPatch = {}): Policy {
+  const defaults = base.endpoint_defaults ?? WHEN_ABSENT.endpoint_defaults;
+  const given = {
+    ...patch,
+    endpoint_defaults: {
+      body: patch.endpoint_defaults?.body ?? defaults.body,
+      svix_headers: patch.endpoint_defaults?.svix_headers ?? defaults.svix_headers,
+    },
+  };
+  const stored = OPTIONAL_FIELDS
+    .map((name) => [name, given[name] === undefined ? base[name] : given[name]] as const)
+    .filter(([name, value]) => value !== undefined && !same(value, WHEN_ABSENT[name]));
+  return {
+    webhook_text_bytes: patch.webhook_text_bytes ?? base.webhook_text_bytes,
+    retention: { events_days: patch.retention?.events_days ?? base.retention.events_days },
+    ...Object.fromEntries(stored),
+  };
+}
+
+export function changedFields(before: Policy, after: Policy): string[] {
+  const fields: string[] = [];
+  if (before.webhook_text_bytes !== after.webhook_text_bytes) fields.push("webhook_text_bytes");
+  if (before.retention.events_days !== after.retention.events_days) fields.push("retention.events_days");
+  return [...fields, ...OPTIONAL_FIELDS.filter((name) => !same(before[name], after[name]))];
+}
+
+/** The first field that needs store format 6. */
+export const newerField = (policy: Policy): string | undefined =>
+  OPTIONAL_FIELDS.find((name) => policy[name] !== undefined && !OLDER_FIELDS.includes(name));

@@ -1,0 +1,87 @@
+/** A tenant's policy in requests and responses, and which keys may set which of its fields. */
+import * as z from "zod";
+import { settings } from "../../../actors/accounts/endpoint_settings.ts";
+import { WHEN_ABSENT } from "../../../actors/accounts/tenants/policy.ts";
+import { DAY_MS, REPLAY_WINDOW_MS, TEXT_BYTES_MAX } from "../../../lib/limits.ts";
+import { MAX_RATE } from "../../../lib/settings/rates.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { Policy } from "../../../lib/store/rows/tenants.ts";
+import { scopeDenied } from "../../server/scope.ts";
+
+/**
+ * The longest retention: twelve replay windows. After the first one, payloads can be
+ * looked at but not replayed.
+ */
+const MAX_EVENTS_DAYS = 12 * REPLAY_WINDOW_MS / DAY_MS;
+
+/** More than any disk. Numbers up to it are exact. */
+const MAX_QUOTA_BYTES = 1_000 ** 5;
+const limit = z.int().min(0).max(MAX_RATE).nullable().optional().meta({
+  description: "For its events. 0 is no limit, null what the service's settings say.",
+});
+const endpointDefaults = z.strictObject({ body: z.enum(["envelope", "data"]), svix_headers: z.boolean() });
+const unknownTypes = z.enum(["refuse", "register"]).nullable();
+
+export const policyPatch = z.strictObject({
+  webhook_text_bytes: z.int().min(0).max(TEXT_BYTES_MAX).optional(),
+  retention: z.strictObject({ events_days: z.int().min(1).max(MAX_EVENTS_DAYS).optional() }).optional(),
+  events_per_second: limit,
+  event_bytes_per_second: limit,
+  storage_quota_bytes: z.int().min(0).max(MAX_QUOTA_BYTES).nullable().optional().meta({
+    description:
+      "How much the tenant's events may take. 0 is any amount, null what the service's setting says.",
+  }),
+  keep_answers: z.boolean().optional().meta({
+    description:
+      "Whether failed attempts and tests keep what was sent and what the endpoint answered. True unless it is set.",
+  }),
+  readable_secrets: z.boolean().optional().meta({
+    description:
+      "Whether the secrets and header values of its endpoints can be read back. Each read is audited.",
+  }),
+  endpoint_defaults: endpointDefaults.partial().optional().meta({
+    description: "What a new endpoint of the tenant gets unless it is given something else.",
+  }),
+  endpoint_events: z.boolean().optional().meta({
+    description:
+      "Whether its own endpoints get the service's events, such as `endpoint.failing`. Default: true.",
+  }),
+  endpoint_max_per_second: settings.max_per_second.optional().meta({
+    description: "The `max_per_second` of each of its endpoints that has none.",
+  }),
+  unknown_types: unknownTypes.optional().meta({
+    description:
+      "What becomes of an event whose type is not registered. Null: what the service's settings say.",
+  }),
+});
+
+export const policyShown = z.object({
+  webhook_text_bytes: z.int(),
+  retention: z.object({ events_days: z.int() }),
+  events_per_second: z.int().nullable(),
+  event_bytes_per_second: z.int().nullable(),
+  storage_quota_bytes: z.int().nullable(),
+  keep_answers: z.boolean(),
+  readable_secrets: z.boolean(),
+  endpoint_defaults: z.object(endpointDefaults.shape),
+  endpoint_events: z.boolean(),
+  endpoint_max_per_second: z.number().nullable(),
+  unknown_types: unknownTypes,
+});
+
+export const showPolicy = (policy: Policy): z.output<typeof policyShown> => ({ ...WHEN_ABSENT, ...policy });
+
+/**
+ * The limits protect the service from its tenants, so no tenant or partner sets them. Nor does a tenant make its own
+ * secrets readable: a stolen key could.
+ * @throws ApiError 403
+ */
+export function checkMaySet(key: KeyRow, policy: z.output<typeof policyPatch> = {}): void {
+  const limits = [policy.events_per_second, policy.event_bytes_per_second, policy.storage_quota_bytes];
+  if (limits.some((limit) => limit !== undefined) && key.level !== "platform") {
+    throw scopeDenied("the limits of a tenant need a platform-level key");
+  }
+  if (policy.readable_secrets && key.level !== "platform" && key.level !== "partner") {
+    throw scopeDenied("readable_secrets needs a platform or partner key");
+  }
+}
