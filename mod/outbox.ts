@@ -52,7 +52,8 @@ export interface OutboxOptions {
   doorbell?: boolean;
   /**
    * `"register"`: an event of an unknown type registers it for all tenants, without a schema and in the same
-   * commit. The service's `PM_UNKNOWN_TYPES` does not apply here. Default `"refuse"`.
+   * commit. The service's `PM_UNKNOWN_TYPES` does not apply here, and a tenant's policy
+   * `unknown_types` overrides it. Default `"refuse"`.
    */
   unknownTypes?: "refuse" | "register";
 }
@@ -135,7 +136,8 @@ export function makeOutbox(kv: Deno.Kv, options: OutboxOptions = {}): Outbox {
     ids,
     catalogue,
     doorbell: options.doorbell ?? false,
-    sender: options.unknownTypes === "register" ? { scope: { level: "platform" }, audit } : undefined,
+    sender: { scope: { level: "platform" }, audit },
+    unknownTypes: options.unknownTypes,
   });
   return {
     async append(operation, event) {

@@ -52,6 +52,8 @@ export interface IngestRequest {
   newBudget(): Budget;
   /** After a refused event, its owner's later events are refused with `held_back`. */
   inOrder?: boolean | undefined;
+  /** Unknown types are registered whatever `PM_UNKNOWN_TYPES` says, unless a tenant's policy refuses them. */
+  registersTypes?: boolean | undefined;
   /** Present under an idempotency key. */
   checkpoints?: Checkpoints | null;
   /** Events that the caller has refused already, by index. */
@@ -81,7 +83,7 @@ export async function acceptEvents(
     else parsed.set(index, event);
   }
 
-  const types = d.eventTypes.sentBy(senderOf(d, admission.principal));
+  const types = d.eventTypes.sentBy(senderOf(d, admission.principal, request.registersTypes));
   const known = await resolveTenants(parsed.values(), (name) => findTenant(d, admission.principal, name));
   const ofNewTenants: ParsedEvent[] = [];
   for (const [index, event] of parsed) {

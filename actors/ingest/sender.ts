@@ -11,8 +11,9 @@ export interface SenderDeps {
   owners: Pick<Owners, "tenantOf">;
 }
 
-export const senderOf = (d: SenderDeps, principal: Principal): Sender => ({
+export const senderOf = (d: SenderDeps, principal: Principal, registersTypes?: boolean): Sender => ({
   scope: principal.scope,
+  registersTypes,
   async audit(subject) {
     const { scope } = principal, tenant = scope.level === "tenant" ? scope.tenant : null;
     const partner: PartnerId | null = tenant === null

@@ -42,6 +42,8 @@ export interface OutboxDeps {
   doorbell: boolean;
   /** Registers unknown types, in the commit of their first event. Absent: they are refused. */
   sender?: Sender | undefined;
+  /** For the tenants without that policy. Default: refuse. */
+  unknownTypes?: "refuse" | "register" | undefined;
 }
 
 export interface OutboxEvent {
@@ -87,7 +89,7 @@ export function makeOutbox(deps: OutboxDeps) {
     now,
     catalogue,
     schema: format,
-    unknownTypes: sender === undefined ? "refuse" : "register",
+    unknownTypes: deps.unknownTypes ?? "refuse",
     registerOption: 'the option unknownTypes: "register"',
   });
   const operations = new WeakMap<Atomic, Carried>();
@@ -115,7 +117,9 @@ export function makeOutbox(deps: OutboxDeps) {
       const data = readJson(JSON.stringify(event.data) ?? "", "data");
       const run = <T>(owner: OwnerRef, command: (tx: Tx) => Promise<T> | T) =>
         turnOnto(operation, carried, owner, row, command);
-      const request = sender && await registering(sender), types = request ?? eventTypes;
+      const registers = (row.policy?.unknown_types ?? deps.unknownTypes) === "register";
+      const request = sender && registers ? await registering(sender) : undefined,
+        types = request ?? eventTypes;
       const made = await appendCustom({ owners: { run }, types }, customOwner(tenant, owner), {
         type,
         data,

@@ -12,12 +12,12 @@ import { type Budget, UNBOUNDED } from "../../lib/runtime/budget.ts";
 import { readType, type StoredType } from "../../lib/store/events/type_row.ts";
 import { getAll, type Write } from "../../lib/store/kv.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
-import { type ScopeName, scopeNamed } from "../../lib/store/rows/tenants.ts";
+import { type Scope, type ScopeName, scopeNamed } from "../../lib/store/rows/tenants.ts";
 import { isReserved, unknownType } from "./catalogue.ts";
 import type { TypeDefinition } from "./custom_types.ts";
 import { type ListDeps, sourcesOf } from "./seen_types.ts";
 import { builtInUse } from "./types/built_in_names.ts";
-import { FirstUse, type Sender } from "./types/first_use.ts";
+import { FirstUse, policyOf, type Sender } from "./types/first_use.ts";
 import { deleteType, putType, type Registered, type RegistryDeps } from "./types/registry.ts";
 import { tooSlow, TypeCache } from "./types/type_cache.ts";
 
@@ -34,15 +34,15 @@ export interface TypeCheck {
 
 /** The check of one request's events. Where unknown types are registered on first use, it lets them pass. */
 export interface RequestTypes extends TypeCheck {
-  /** Null: unknown types are refused. */
+  /** Null until an event has an unknown type. */
   readonly firstUse: FirstUse | null;
   /** Registers the new types of the events that were committed. It never fails: the events are accepted. */
   committed(events: Iterable<{ type: string; duplicate: boolean }>): Promise<void>;
 }
 
 export interface EventTypes extends TypeCheck {
-  /** Whether an event of an unknown type registers that type (`PM_UNKNOWN_TYPES`). */
-  readonly registersUnknown: boolean;
+  /** Whether an event of an unknown type registers that type: by a tenant's policy, else by `PM_UNKNOWN_TYPES`. */
+  registersUnknown(scope: Scope): Promise<boolean>;
   sentBy(sender: Sender): RequestTypes;
   /** See `putType`. */
   put(whose: ScopeName, definition: TypeDefinition, extra?: Write[], budget?: Budget): Promise<Registered>;
@@ -71,7 +71,7 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
   const { kv, catalogue, registerOption = "PM_UNKNOWN_TYPES=register" } = deps;
   const cache = new TypeCache(deps);
   const d: RegistryDeps = { ...deps, cache };
-  const registersUnknown = deps.unknownTypes === "register";
+  const registersByDefault = deps.unknownTypes === "register";
 
   async function check(
     whose: ScopeName,
@@ -79,13 +79,13 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
     data: unknown,
     path = "",
     budget = UNBOUNDED,
-    firstUse?: FirstUse,
+    request?: SentTypes,
   ): Promise<void> {
     // A batch may have a thousand events of a new type. The store is asked again only for the first.
     const known = await cache.find(whose, type, budget) ??
-      (firstUse?.has(type) ? null : await cache.findNow(whose, type, budget));
+      (request?.firstUse?.has(type) ? null : await cache.findNow(whose, type, budget));
     if (known === null) {
-      if (firstUse !== undefined) return await firstUse.admit(type, `${path}type`);
+      if (await request?.admit(whose, type, `${path}type`)) return;
       throw await unknown(whose, type, `${path}type`, budget);
     }
     const { schema } = known, value = plainOf(data), at = `${path}data`;
@@ -112,18 +112,30 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
     );
   }
 
-  const refusing: RequestTypes = { check, firstUse: null, committed: () => Promise.resolve() };
+  class SentTypes implements RequestTypes {
+    firstUse: FirstUse | null = null;
 
-  function registering(sender: Sender): RequestTypes {
-    const firstUse = new FirstUse(d, sender);
-    // An `ApiError` here means that other requests reached the limit first. The type's next event is told so.
-    const register = (name: string): Promise<void> =>
-      firstUse.register(name).catch((error) => error instanceof ApiError ? undefined : deps.failed?.(error));
-    return {
-      firstUse,
-      check: (whose, type, data, path, budget) => check(whose, type, data, path, budget, firstUse),
-      committed: async (events) => void await Promise.all(Array.from(firstUse.usedBy(events), register)),
-    };
+    constructor(readonly sender: Sender) {}
+
+    check(whose: ScopeName, type: string, data: unknown, path?: string, budget?: Budget): Promise<void> {
+      return check(whose, type, data, path, budget, this);
+    }
+
+    admit(whose: ScopeName, name: string, path: string): Promise<boolean> {
+      this.firstUse ??= new FirstUse(d, this.sender, registersByDefault);
+      return this.firstUse.admit(whose, name, path);
+    }
+
+    async committed(events: Iterable<{ type: string; duplicate: boolean }>): Promise<void> {
+      const { firstUse } = this;
+      if (firstUse === null) return;
+      // An `ApiError` here means that other requests reached the limit first.
+      const register = (name: string): Promise<void> =>
+        firstUse.register(name).catch((error) =>
+          error instanceof ApiError ? undefined : deps.failed?.(error)
+        );
+      await Promise.all(Array.from(firstUse.usedBy(events), register));
+    }
   }
 
   async function names(seer: ScopeName): Promise<Set<string>> {
@@ -144,8 +156,11 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
   }
 
   return {
-    registersUnknown,
-    sentBy: (sender) => registersUnknown ? registering(sender) : refusing,
+    async registersUnknown(scope) {
+      const policy = await policyOf(kv, scope);
+      return policy === undefined ? registersByDefault : policy === "register";
+    },
+    sentBy: (sender) => new SentTypes(sender),
     check,
     names,
     registered,

@@ -287,3 +287,19 @@ Deno.test("with unknownTypes: register, a new type is written in the commit of i
     assert.equal((await makePublic(w.store).append(w.store.atomic(), event)).sequence, 3);
   });
 });
+
+Deno.test("a tenant's policy unknown_types overrides the option", async () => {
+  await world(async (w) => {
+    const tenant = await typed(w), event = { tenant: tenant.id, owner: "o", type: "order.new", data: {} };
+    const setPolicy = (unknown_types: string) =>
+      w.store.set(tenantKeys.tenant(tenant.id), { ...tenant, policy: { ...tenant.policy, unknown_types } });
+    await setPolicy("refuse");
+    const registering = makePublic(w.store, { unknownTypes: "register" });
+    await assert.rejects(registering.append(w.store.atomic(), event), /unknown event type/);
+    await setPolicy("register");
+    const outbox = makePublic(w.store), operation = w.store.atomic();
+    await outbox.append(operation, event);
+    await outbox.commit(operation);
+    assert.notEqual((await w.store.get(eventKeys.eventType("platform", "order.new"))).value, null);
+  });
+});

@@ -38,7 +38,7 @@ export async function checkSelection(
   const { scope, types, pathOf, occurs, mayBeNew = false } = selection;
   if (types[0] === "*") return null;
   const { unknown, known, complete } = await searchTypes(d, scope, types, budget);
-  const onlyTypos = mayBeNew || !complete || d.eventTypes.registersUnknown;
+  const onlyTypos = mayBeNew || !complete || unknown.length > 0 && await d.eventTypes.registersUnknown(scope);
   let looks = 0;
   for (const name of unknown) {
     const problem = name === "*" ? 'may be "*" only alone' : typePatternProblem(name);

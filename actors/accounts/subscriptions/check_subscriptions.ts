@@ -78,7 +78,7 @@ async function unknownOf(
 ): Promise<Set<string>> {
   const builtIn = [...d.catalogue.keys()];
   let open = unmatched(patterns, builtIn);
-  if (d.eventTypes.registersUnknown) {
+  if (open.length > 0 && await d.eventTypes.registersUnknown(scope)) {
     const reserved = builtIn.filter((name) => SERVICE_TYPE.test(name));
     open = await budget.run(QUICK_MS, () => mistyped(open, reserved, []));
   }

@@ -18,7 +18,13 @@ import { eventKeys, type EventTypeRow } from "../rows/events.ts";
 import type { ScopeName } from "../rows/tenants.ts";
 
 /** What a type's row tells without its chunks. */
-export type TypeSummary = Pick<EventTypeRow, "name" | "description" | "created_at" | "updated_at">;
+export type TypeSummary = Omit<EventTypeRow, "schema" | "example" | "chunks">;
+
+/** The summary alone, of a row or a stored type. */
+export function summaryOf(type: TypeSummary): TypeSummary {
+  const { name, description, created_at, updated_at, first_use } = type;
+  return { name, description, created_at, updated_at, ...first_use && { first_use } };
+}
 
 export interface StoredType extends TypeSummary {
   /** Compact JSON, with its numbers as they were written. `{}`: any data. */
@@ -39,13 +45,9 @@ export interface TypeEntry {
 const FIELDS = ["schema", "example"] as const;
 
 export function storedType(summary: TypeSummary, schemaText: string, exampleText: string): StoredType {
-  const { name, description, created_at, updated_at } = summary;
   let schema: Record<string, unknown> | undefined, example: unknown;
   return {
-    name,
-    description,
-    created_at,
-    updated_at,
+    ...summaryOf(summary),
     schemaText,
     exampleText,
     get schema() {
@@ -61,8 +63,7 @@ export function storedType(summary: TypeSummary, schemaText: string, exampleText
 export function inlineRow(type: StoredType): EventTypeRow | null {
   // Escapes make a text at most six times as long as its value.
   if (type.schemaText.length + type.exampleText.length > 6 * MAX_VALUE_BYTES) return null;
-  const { name, description, schema, example, created_at, updated_at } = type;
-  const row = { name, description, schema, example, created_at, updated_at };
+  const row = { ...summaryOf(type), schema: type.schema, example: type.example };
   return storedBytes(row) <= MAX_VALUE_BYTES ? row : null;
 }
 
@@ -76,7 +77,7 @@ export function typeWrites(
   form: { inline: EventTypeRow | null; chunked: boolean },
   before: EventTypeRow | null,
 ): Write[] {
-  const { name, description, created_at, updated_at } = type;
+  const { name } = type;
   const writes: Write[] = [], chunks = { schema: 0, example: 0 };
   for (const field of form.chunked ? FIELDS : []) {
     const bytes = new TextEncoder().encode(type[`${field}Text`]);
@@ -86,7 +87,7 @@ export function typeWrites(
     }
   }
   const row = {
-    ...form.inline ?? { name, description, created_at, updated_at },
+    ...form.inline ?? summaryOf(type),
     ...form.chunked && { chunks },
   };
   writes.push(setRow(eventKeys.eventType(whose, name), row));

@@ -104,6 +104,8 @@ export const eventTypeRow = z.object({
   description: z.string(),
   schema: z.record(z.string(), z.unknown()).optional(),
   example: z.unknown().optional(),
+  /** An event registered it, and nobody has defined it since. */
+  first_use: z.literal(true).optional(),
   chunks: z.object({ schema: z.int().positive(), example: z.int().positive() }).optional(),
   created_at: ms,
   updated_at: ms,

@@ -29,6 +29,8 @@ export interface TypesOfPlace {
    * the portal have none.
    */
   mailInUse: boolean;
+  /** Whether an endpoint may name types that were not sent yet: they are registered on first use. */
+  registersUnknown: boolean;
 }
 
 /** What the service sends by itself. The other built-in types come only from an application that has mail. */
@@ -47,6 +49,7 @@ export async function typesFor({ services, visitor }: ConsoleContext, place: Pla
     service: byFamily(builtIn.filter(({ name }) => !isMailType(name))),
     mail: byFamily(builtIn.filter(({ name }) => isMailType(name))),
     mailInUse,
+    registersUnknown: await services.eventTypes.registersUnknown(place.scope),
   };
 }
 

@@ -46,7 +46,9 @@ Deno.test(
         assert.deepEqual(body.warnings, near === null ? undefined : [{ path: "events.1", message }]);
       }
     }
-    Object.defineProperty(api.services.eventTypes, "registersUnknown", { value: true });
+    Object.defineProperty(api.services.eventTypes, "registersUnknown", {
+      value: () => Promise.resolve(true),
+    });
     const own = await call("POST", OWN, { url: URL_OK, events: ["order.payed"] });
     assert.deepEqual(own.body.warnings.map(({ path }: Json) => path), ["events.0"]);
   }),

@@ -113,7 +113,7 @@ Deno.test(
     const { loneKey, lone } = await world(api), own = `/v1/tenants/${lone}/webhooks`;
     const events = ["orders/create", "jira:*", "message.send"];
     assert.notEqual(await subscribe(api, loneKey, events, own), null);
-    Object.assign(api.services.eventTypes, { registersUnknown: true });
+    Object.assign(api.services.eventTypes, { registersUnknown: () => Promise.resolve(true) });
     assert.equal(await subscribe(api, loneKey, events, own), null);
     assert.match((await subscribe(api, loneKey, ["endpoint.failng"], own))!, /"endpoint.failing"/);
   }),

@@ -109,7 +109,6 @@ async function formPage(
               draft={draft}
               types={await typesFor(c, place)}
               custom={place.tenant === null}
-              unsent={c.services.eventTypes.registersUnknown}
               error={error("events")}
             />
             <p class="hint">{limit}</p>

@@ -5,17 +5,14 @@ import type { Draft } from "../endpoint_draft.ts";
 import { MailGroup } from "../mail_group.tsx";
 import type { Family, TypesOfPlace } from "../types.ts";
 
-/**
- * @param custom names of tenants' own types can be written: the endpoint is for many tenants.
- * @param unsent so can those of types that were not sent yet: they are registered on first use.
- */
-export function TypesField({ draft, types, custom, unsent, error }: {
+/** @param custom names of tenants' own types can be written: the endpoint is for many tenants. */
+export function TypesField({ draft, types, custom, error }: {
   draft: Draft;
   types: TypesOfPlace;
   custom: boolean;
-  unsent: boolean;
   error: string | undefined;
 }) {
+  const unsent = types.registersUnknown;
   const all = [...types.own, ...types.service, ...types.mail];
   const listed = new Set(all.flatMap(({ name, types }) => [name, ...types.map(({ name }) => name)]));
   const others = draft.events.filter((name) => !listed.has(name));

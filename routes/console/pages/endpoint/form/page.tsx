@@ -124,7 +124,6 @@ export async function formPage(
                 draft={draft}
                 types={types}
                 custom={place.tenant === null}
-                unsent={c.services.eventTypes.registersUnknown}
                 error={error("events")}
               />
               {types.mailInUse || draft.identities !== ""
