@@ -1,0 +1,61 @@
+/** An event as Svix's API shows a message. Its `id` is the one that receivers get. */
+import * as z from "zod";
+import { JsonText } from "../../../lib/json.ts";
+import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { rfc3339 } from "../../../lib/envelope.ts";
+
+/** The grammar of an `eventId` and of a type's name. */
+export const NAME = /^[A-Za-z0-9_.-]{1,256}$/;
+
+export const messageShown = z.object({
+  id: z.string(),
+  eventType: z.string(),
+  eventId: z.string().nullable(),
+  channels: z.array(z.string()).nullable(),
+  payload: z.record(z.string(), z.unknown()),
+  timestamp: z.string(),
+});
+
+export type ShownMessage = Omit<z.infer<typeof messageShown>, "payload"> & { payload: object };
+
+/** A `StoredEvent`, or an event's row with its id. */
+export type MessageHead = Pick<StoredEvent, "id" | "type" | "at" | "channels">;
+
+/**
+ * @param eventId what `givenIds` has for the event
+ * @param payload from `payloadOf`. The default is for `with_content=false`: typed SDKs require the field.
+ */
+export function showMessage(
+  event: MessageHead,
+  eventId: string | null | undefined,
+  payload: object = {},
+): ShownMessage {
+  return {
+    id: event.id,
+    eventType: event.type,
+    // An `event_id` from /v1 may be any text, and a computed one is the id itself.
+    eventId: eventId && eventId !== event.id && NAME.test(eventId) ? eventId : null,
+    channels: event.channels ? [...event.channels] : null,
+    payload,
+    timestamp: rfc3339(event.at),
+  };
+}
+
+const DATA_KEY = ',"data":';
+const decoder = new TextDecoder();
+
+/** The payload of a stored event, with the producer's own bytes. */
+export function payloadOf({ body, raw_type }: Pick<StoredEvent, "body" | "raw_type">): object {
+  if (body === null) return { expired: true };
+  const envelope = decoder.decode(body);
+  return showPayload(envelope.slice(envelope.indexOf(DATA_KEY) + DATA_KEY.length, -1), raw_type);
+}
+
+/**
+ * A payload is an object to typed SDKs, so any other is shown as `{"raw": "<the body that receivers get>"}`.
+ * @param data the JSON text of an event's data
+ */
+export function showPayload(data: string, rawType: string | undefined): object {
+  if (rawType !== undefined) return { raw: new JsonText(data, undefined) };
+  return data.startsWith("{") ? new JsonText(data, undefined) : { raw: data };
+}
