@@ -287,6 +287,7 @@ export function makeSystem(deps: SystemDeps) {
     sandbox,
     jobs,
     catalogue,
+    endpointsPerTenant: settings.endpointsPerTenant,
     scheduleOf,
 
     owners,

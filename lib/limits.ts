@@ -273,7 +273,12 @@ export const NOTIFICATION_SHOWN_MS = 30 * DAY_MS;
 export const REPLAY_RUN_KEPT_MS = DAY_MS;
 /** An hour's figures: a day, and what a page may look back beyond it. */
 export const HOUR_KEPT_MS = 2 * DAY_MS;
+/** Of a partner, of the platform, and of a tenant by default. */
 export const MAX_ENDPOINTS_PER_SCOPE_OWNER = 20;
+/** The most that `PM_ENDPOINTS_PER_TENANT` or a tenant's policy can allow. */
+export const MAX_ENDPOINTS_PER_TENANT = 200;
+/** An endpoint's `external_id` or `svix_id`. */
+export const MAX_ENDPOINT_NAME_CHARS = 256;
 export const MAX_REPLAY_EVENTS = 1_000;
 export const MAX_REPLAY_IDS = 100;
 /** Events that one commit of an owner takes. */

@@ -2,12 +2,12 @@
  * Endpoints: create, change, rotate the secret, delete. Every change writes the endpoints' revision, so that no isolate goes on
  * with a stale copy (D2), and its audit row, in the same commit.
  */
-import { ApiError, notFound } from "../../lib/errors.ts";
+import { notFound } from "../../lib/errors.ts";
 import type { EndpointId, Ids, PartnerId } from "../../lib/ids.ts";
 import { type Check, type Kv, setRow, type Write } from "../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow, scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
 import { type Scope, scopeName, tenantKeys } from "../../lib/store/rows/tenants.ts";
-import { HOUR_MS, MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../../lib/limits.ts";
+import { HOUR_MS } from "../../lib/limits.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import type { GuardedHttp } from "../../lib/http/guarded_http.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
@@ -26,6 +26,9 @@ import { checkOriginChange, moveUserinfo } from "./credentials/url_credentials.t
 import { withDeliverySettings } from "./settings/delivery_settings.ts";
 import { newRequestFormat, withRequestFormat } from "./settings/request_format.ts";
 import { withChannels } from "./settings/channels.ts";
+import { withLabels } from "./settings/endpoint_labels.ts";
+import { type EndpointLimitDeps, requireRoom } from "./settings/endpoint_limit.ts";
+import { nameChanges } from "./settings/endpoint_names.ts";
 import { checkInput, filterOf, type TypeDeps } from "./endpoint_input.ts";
 import { withOrder } from "./endpoint_order.ts";
 import { settingsOf } from "./endpoint_settings.ts";
@@ -37,7 +40,7 @@ import { type By, type EndpointPatch, platformUrl, withPatch } from "./settings/
 
 export type { EndpointPatch };
 
-export interface EndpointDeps extends TypeDeps {
+export interface EndpointDeps extends TypeDeps, EndpointLimitDeps {
   committer: Committer;
   now(): number;
   ids: Ids;
@@ -47,8 +50,8 @@ export interface EndpointDeps extends TypeDeps {
 }
 
 /**
- * A new endpoint with its signing secret, which nobody sees again. `secret` is one that its receiver has already: `whsec_…`.
- * @throws ApiError 400 for its input, 422 `webhook_limit_reached` for the 21st of a scope owner.
+ * A new endpoint with its signing secret. `secret` is one that its receiver has already: `whsec_…`.
+ * @throws ApiError 400 for its input, 409 for a name that is taken, 422 `webhook_limit_reached`.
  */
 export async function createEndpoint(
   d: EndpointDeps & { sandbox?: Sandbox },
@@ -56,6 +59,7 @@ export async function createEndpoint(
   input: Omit<EndpointPatch, "enabled"> & IntegrationInput & {
     events: string[];
     secret?: string | undefined;
+    svix_id?: string | null | undefined;
   },
   by: Author | null,
   budget?: Budget,
@@ -71,7 +75,6 @@ export async function createEndpoint(
   const row = await change(d.committer, scopeName(scope), async () => {
     const countKey = endpointKeys.endpointCount(scope);
     const count = await d.kv.get(countKey);
-    if ((count.value ?? 0) >= MAX_ENDPOINTS_PER_SCOPE_OWNER) throw limitReached();
     const now = d.now();
     const bare: EndpointRow = {
       id,
@@ -92,8 +95,12 @@ export async function createEndpoint(
       created_at: now,
       updated_at: now,
       deleted_at: null,
+      ...input.svix_id && { svix_id: input.svix_id },
     };
-    const coded = await withFirstCode(d, withDeliverySettings(d.schema, bare, input), input.code, by);
+    // A taken name is reported before the limit, so that a repeated create gets the same 409.
+    const labelled = withLabels(bare, input), names = await nameChanges(d.kv, labelled, null);
+    await requireRoom(d, scope, count.value ?? 0);
+    const coded = await withFirstCode(d, withDeliverySettings(d.schema, labelled, input), input.code, by);
     const order = await withOrder(
       d,
       withChannels(d.schema, withRequestFormat(d.schema, coded.row, format), input.channels),
@@ -107,12 +114,13 @@ export async function createEndpoint(
     const writes: Write[] = [
       setRow(endpointKeys.endpointOfScope(scope, id), true),
       setRow(countKey, (count.value ?? 0) + 1),
+      ...names.writes,
       ...coded.writes,
       ...order.writes,
       ...certificates,
       ...await changed(d, row, "webhook.created", by),
     ];
-    const checks = [{ key: countKey, versionstamp: count.versionstamp }, ...order.checks];
+    const checks = [{ key: countKey, versionstamp: count.versionstamp }, ...order.checks, ...names.checks];
     return { unit: { checks, writes }, result: row };
   });
   return { row, secret };
@@ -139,6 +147,7 @@ export async function updateEndpoint(
     checkOriginChange(old, patch);
     let row = withDeliverySettings(d.schema, withPatch(d, old, patch, filter, by), patch);
     row = withChannels(d.schema, row, patch.channels);
+    row = withLabels(row, patch);
     if (patch.headers !== undefined) row = await withHeaders(d, row, patch.headers);
     row = withRequestFormat(d.schema, row, patch);
     if (patch.signature_versions !== undefined) row = await withVersions(d, row, patch.signature_versions);
@@ -151,6 +160,9 @@ export async function updateEndpoint(
     const order = await withOrder(d, secured.row, old), writes = [...order.writes, ...secured.writes];
     row = order.row;
     const checks: Check[] = [{ key: endpointKeys.endpoint(id), versionstamp }, ...order.checks];
+    const names = await nameChanges(d.kv, row, old);
+    checks.push(...names.checks);
+    writes.push(...names.writes);
     if (patch.enabled === true) {
       row.disabled_reason = null;
       const health = await d.kv.get(endpointKeys.health(id));
@@ -218,6 +230,7 @@ export async function deleteEndpoint(d: EndpointDeps, id: EndpointId, by: By): P
     const writes: Write[] = [
       { op: "delete", key: endpointKeys.endpointOfScope(scope, id) },
       setRow(countKey, Math.max(0, (count.value ?? 1) - 1)),
+      ...(await nameChanges(d.kv, order.row, old)).writes,
       ...order.writes,
       ...await changed(d, order.row, "webhook.deleted", by),
     ];
@@ -256,11 +269,3 @@ export async function changed(d: EndpointDeps, row: EndpointRow, action: string,
     ...auditWrites(d, { action, by, tenant: row.tenant_id, partner, subject: row.id }),
   ];
 }
-
-const limitReached = () =>
-  new ApiError(
-    "webhook_limit_reached",
-    `Cannot create another endpoint: there are ${MAX_ENDPOINTS_PER_SCOPE_OWNER} already.`,
-    "Delete one, or widen the events of one.",
-    { limit: MAX_ENDPOINTS_PER_SCOPE_OWNER },
-  );

@@ -3,7 +3,7 @@
  * simulator and bench start from the defaults, too.
  */
 import { type Heartbeats, IN_PROCESS } from "../store/drivers/driver.ts";
-import { MAX_CHECKS_PER_COMMIT } from "../limits.ts";
+import { MAX_CHECKS_PER_COMMIT, MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../limits.ts";
 import { RELEASE } from "../release.ts";
 import { DEFAULT_SCHEDULE, type RetrySchedule } from "../retries/schedule.ts";
 import type { OpenedStore } from "../store/open_store.ts";
@@ -34,6 +34,8 @@ export interface PipelineSettings {
   hotHandOff: boolean;
   /** How much a tenant may store unless its policy says otherwise, bytes. Null: any amount. */
   storageQuotaBytes: number | null;
+  /** How many endpoints a tenant may have unless its policy says otherwise. */
+  endpointsPerTenant: number;
   /** What becomes of an event whose type is not registered. */
   unknownTypes: "refuse" | "register";
   /** New mail is handed to the Notifier. */
@@ -54,6 +56,7 @@ export const PIPELINE_DEFAULTS: Readonly<PipelineSettings> = {
   doorbell: false,
   hotHandOff: true,
   storageQuotaBytes: null,
+  endpointsPerTenant: MAX_ENDPOINTS_PER_SCOPE_OWNER,
   unknownTypes: "refuse",
   notifications: true,
   userAgent: "PylotaMail",
@@ -77,6 +80,7 @@ export const pipelineOf = (v: Variables) =>
     retrySchedule: v.PM_RETRY_SCHEDULE ?? PIPELINE_DEFAULTS.retrySchedule,
     retryScale: v.PM_RETRY_SCALE ?? PIPELINE_DEFAULTS.retryScale,
     storageQuotaBytes: v.PM_STORAGE_QUOTA_MB === undefined ? null : v.PM_STORAGE_QUOTA_MB * MEGABYTE,
+    endpointsPerTenant: v.PM_ENDPOINTS_PER_TENANT ?? PIPELINE_DEFAULTS.endpointsPerTenant,
     hotHandOff: v.PM_HOT_HANDOFF !== "off",
     unknownTypes: v.PM_UNKNOWN_TYPES ?? PIPELINE_DEFAULTS.unknownTypes,
     notifications: v.PM_NOTIFICATIONS !== "off",

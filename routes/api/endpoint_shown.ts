@@ -28,12 +28,14 @@ import { backlogShown, showBacklog } from "./endpoint_backlog.ts";
 import { showTls, tlsShown, tlsWarningsOf, tlsWarningsShown } from "./endpoint_tls.ts";
 import { retriesShown, scheduleWarnings, showRetries } from "./endpoint_retries.ts";
 import { chatShown, readyWarnings, seesWholeUrls, showChat, urlWarnings } from "./endpoints/chat.ts";
+import { labelsShown, showLabels } from "./endpoints/labels.ts";
 
 const endpointFields = {
   id: idOf("endpoint"),
   scope: z.enum(["tenant", "partner", "platform"]),
   tenant_id: idOf("tenant").nullable(),
   partner_id: idOf("partner").nullable(),
+  ...labelsShown,
   ...chatShown,
   events: z.array(z.string()),
   identity_ids: z.array(idOf("identity")).nullable(),
@@ -68,7 +70,10 @@ const endpointFields = {
   updated_at: instantShown,
 };
 export const endpointShown = z.object(endpointFields);
-const secretShown = z.string().meta({ description: "`whsec_` and its bytes in base64. Shown once." });
+const secretShown = z.string().meta({
+  description:
+    "`whsec_` and its bytes in base64. Shown once, unless the tenant's policy has `readable_secrets`.",
+});
 export const endpointCreated = z.object({ ...endpointFields, secret: secretShown });
 export const warnings = z.array(z.object({
   path: z.string(),
@@ -95,6 +100,7 @@ export const showEndpoint = (
   scope: scopeOfEndpoint(row).level,
   tenant_id: row.tenant_id,
   partner_id: row.partner_id,
+  ...showLabels(row),
   ...showChat(row, key),
   events: row.events,
   identity_ids: row.identity_ids,

@@ -1,4 +1,4 @@
-/** Endpoints: the rows of `/v1/webhooks` and `/v1/tenants/{tenant_id}/webhooks`. A secret is shown once. */
+/** Endpoints: the rows of `/v1/webhooks` and `/v1/tenants/{tenant_id}/webhooks`. */
 import * as z from "zod";
 import { authChange, authGiven } from "../../actors/accounts/credentials/auth_input.ts";
 import { tlsGiven } from "../../actors/accounts/credentials/tls_input.ts";
@@ -22,6 +22,7 @@ import {
 } from "../../actors/accounts/endpoints.ts";
 import { deliverySettings } from "../../actors/accounts/settings/delivery_settings.ts";
 import { requestFormat } from "../../actors/accounts/settings/request_format.ts";
+import { findEndpoint } from "../../actors/accounts/settings/endpoint_names.ts";
 import { settings } from "../../actors/accounts/endpoint_settings.ts";
 import { MAX_SECRET_CHARS, parseSecret } from "../../lib/signing.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../lib/type_names.ts";
@@ -34,6 +35,8 @@ import {
   warningsOf,
 } from "./endpoint_shown.ts";
 import { chatGiven, firstCodeOf } from "./endpoints/chat.ts";
+import { labelsGiven, labelsQuery, svixIdGiven } from "./endpoints/labels.ts";
+import { readBackRoutes } from "./endpoints/read_back.ts";
 import { page, type PageContext } from "../server/cursor.ts";
 import { listOf, listQuery } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
@@ -92,6 +95,8 @@ const createBody = z.strictObject({
   events,
   ...chatGiven,
   secret: ownSecret,
+  ...labelsGiven,
+  svix_id: svixIdGiven,
   identity_ids: identityIds.nullish(),
   channels: endpointChannels,
   filter,
@@ -124,8 +129,14 @@ async function create(ctx: Create, scope: Scope) {
   };
 }
 
-async function list(ctx: PageContext & { services: Services; key: KeyRow }, scope: Scope) {
+type List = PageContext & { services: Services; key: KeyRow; query: { external_id?: string | undefined } };
+
+async function list(ctx: List, scope: Scope) {
   const { services } = ctx, { kv } = services;
+  if (ctx.query.external_id !== undefined) {
+    const row = await findEndpoint(kv, scope, ctx.query.external_id);
+    return { body: { data: row === null ? [] : [await shown(services, row, ctx.key)], next_cursor: null } };
+  }
   return {
     body: await page<true>(ctx, {
       prefix: endpointKeys.endpointsOfScope(scope),
@@ -183,7 +194,7 @@ export const webhookRoutes: Route[] = [
     permission: "webhooks:read",
     scope: { by: "caller" },
     summary: "List the endpoints of the calling key's own scope, newest first.",
-    query: listQuery,
+    query: { ...listQuery, ...labelsQuery },
     response: listOf(endpointShown),
     status: 200,
     handler: (ctx) => list(ctx, scopeOf(ctx.key)),
@@ -195,7 +206,7 @@ export const webhookRoutes: Route[] = [
     scope: { by: "tenant", param: "tenant_id", identityKeys: true },
     summary: "List a tenant's endpoints, newest first.",
     params: { tenant_id: tenantRef },
-    query: listQuery,
+    query: { ...listQuery, ...labelsQuery },
     response: listOf(endpointShown),
     status: 200,
     handler: (ctx) => list(ctx, { level: "tenant", tenant: ctx.tenant.id }),
@@ -221,6 +232,7 @@ export const webhookRoutes: Route[] = [
     body: z.strictObject({
       url: url.optional(),
       events: events.optional(),
+      ...labelsGiven,
       identity_ids: identityIds.nullish(),
       channels: endpointChannels,
       filter,
@@ -291,4 +303,5 @@ export const webhookRoutes: Route[] = [
       return { body: { ...await shown(services, row, key), secret } };
     },
   }),
+  ...readBackRoutes,
 ];

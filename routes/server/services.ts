@@ -150,6 +150,8 @@ export interface Services {
   /** What this instance knows of endpoints and erased events. */
   directory: Pick<Directory, "invalidate" | "refresh" | "endpoint">;
   deliveries: Deliveries;
+  /** `PM_ENDPOINTS_PER_TENANT`. */
+  endpointsPerTenant: number;
   /** The retry schedule in force. */
   scheduleOf: ScheduleOf;
   /** How much waits for each endpoint, and how much it missed. */

@@ -31,6 +31,7 @@ Deno.test(
         endpoint_events: true,
         endpoint_max_per_second: null,
         unknown_types: null,
+        max_endpoints: null,
       },
       storage: { bytes: 0, quota_bytes: null, full: false },
       created_at: "2026-10-09T12:00:00.000Z",
@@ -99,6 +100,7 @@ Deno.test(
       endpoint_events: true,
       endpoint_max_per_second: null,
       unknown_types: null,
+      max_endpoints: null,
     });
     const [event] = (await events()).body.data;
     assert.deepEqual([event.type, event.owner_kind, event.sequence], [

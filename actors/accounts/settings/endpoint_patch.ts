@@ -8,6 +8,7 @@ import type { AuthChange } from "../credentials/auth_input.ts";
 import type { TlsGiven } from "../credentials/tls_input.ts";
 import type { DeliverySettings } from "./delivery_settings.ts";
 import type { RequestFormatPatch } from "./request_format.ts";
+import type { EndpointLabels } from "./endpoint_labels.ts";
 import { type EndpointSettings, settingsOf } from "../endpoint_settings.ts";
 import type { SignatureVersions } from "../endpoint_seals.ts";
 import { withThrottleLifted } from "../../delivery/endpoints/throttle.ts";
@@ -15,7 +16,7 @@ import { withThrottleLifted } from "../../delivery/endpoints/throttle.ts";
 export type By = Pick<KeyRow, "id" | "level"> | null;
 
 export interface EndpointPatch
-  extends Partial<EndpointSettings>, Partial<DeliverySettings>, RequestFormatPatch {
+  extends Partial<EndpointSettings>, Partial<DeliverySettings>, EndpointLabels, RequestFormatPatch {
   url?: string | undefined;
   events?: string[] | undefined;
   identity_ids?: IdentityId[] | null | undefined;

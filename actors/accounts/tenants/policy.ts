@@ -10,6 +10,8 @@ export interface PolicyPatch {
   events_per_second?: number | null | undefined;
   event_bytes_per_second?: number | null | undefined;
   storage_quota_bytes?: number | null | undefined;
+  /** Null: what the service's settings say. */
+  max_endpoints?: number | null | undefined;
   keep_answers?: boolean | undefined;
   readable_secrets?: boolean | undefined;
   endpoint_defaults?: Partial<EndpointDefaults> | undefined;
@@ -32,6 +34,7 @@ export const WHEN_ABSENT = {
   events_per_second: null,
   event_bytes_per_second: null,
   storage_quota_bytes: null,
+  max_endpoints: null,
   keep_answers: true,
   readable_secrets: false,
   endpoint_defaults: { body: "envelope", svix_headers: false },

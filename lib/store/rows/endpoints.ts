@@ -158,12 +158,15 @@ export const endpointKeys = {
     endpoint: EndpointId,
   ): Key<true> => ["endpoint_of", scopeName(scope), endpoint],
   endpointsOfScope: (scope: Scope): Prefix<true> => ["endpoint_of", scopeName(scope)],
+  /** The endpoint with this `external_id` or `svix_id`. It counts only while that endpoint is live. */
+  endpointNamed: (scope: Scope, name: string): Key<EndpointId> => ["endpoint_named", scopeName(scope), name],
+  endpointNames: (scope: Scope): Prefix<EndpointId> => ["endpoint_named", scopeName(scope)],
   /**
    * Written by every change of an endpoint, a tenant's partner or a partner's status, and by what erases
    * events. One read of it tells whether a cache is fresh (`actors/delivery/endpoints/revision.ts`).
    */
   endpointsRevision: (): Key<string> => ["endpoints_revision"],
-  /** How many endpoints a scope has. Its check keeps the limit of 20 when two are made at once. */
+  /** How many endpoints a scope has. Its check keeps the limit when two are made at once. */
   endpointCount: (scope: Scope): Key<number> => ["endpoint_count", scopeName(scope)],
   certificates: (endpoint: EndpointId): Key<CertificatesRow> => ["certificates", endpoint],
   health: (endpoint: EndpointId): Key<HealthRow> => ["health", endpoint],

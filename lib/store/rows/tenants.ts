@@ -12,6 +12,8 @@ export const policy = z.object({
   event_bytes_per_second: z.int().optional(),
   /** How much its events may take. */
   storage_quota_bytes: z.int().optional(),
+  /** How many endpoints it may have. Absent: what `PM_ENDPOINTS_PER_TENANT` says. */
+  max_endpoints: z.int().optional(),
   /** False: what is sent to endpoints and what they answer is not kept. */
   keep_answers: z.boolean().optional(),
   /** True: its endpoints' secrets and header values can be read back. */

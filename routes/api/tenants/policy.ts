@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { settings } from "../../../actors/accounts/endpoint_settings.ts";
 import { WHEN_ABSENT } from "../../../actors/accounts/tenants/policy.ts";
-import { DAY_MS, REPLAY_WINDOW_MS, TEXT_BYTES_MAX } from "../../../lib/limits.ts";
+import { DAY_MS, MAX_ENDPOINTS_PER_TENANT, REPLAY_WINDOW_MS, TEXT_BYTES_MAX } from "../../../lib/limits.ts";
 import { MAX_RATE } from "../../../lib/settings/rates.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { Policy } from "../../../lib/store/rows/tenants.ts";
@@ -30,6 +30,10 @@ export const policyPatch = z.strictObject({
   storage_quota_bytes: z.int().min(0).max(MAX_QUOTA_BYTES).nullable().optional().meta({
     description:
       "How much the tenant's events may take. 0 is any amount, null what the service's setting says.",
+  }),
+  max_endpoints: z.int().min(1).max(MAX_ENDPOINTS_PER_TENANT).nullable().optional().meta({
+    description:
+      "How many endpoints it may have. Null: what the service's setting says. Lowering it deletes none.",
   }),
   keep_answers: z.boolean().optional().meta({
     description:
@@ -61,6 +65,7 @@ export const policyShown = z.object({
   events_per_second: z.int().nullable(),
   event_bytes_per_second: z.int().nullable(),
   storage_quota_bytes: z.int().nullable(),
+  max_endpoints: z.int().nullable(),
   keep_answers: z.boolean(),
   readable_secrets: z.boolean(),
   endpoint_defaults: z.object(endpointDefaults.shape),
@@ -77,7 +82,12 @@ export const showPolicy = (policy: Policy): z.output<typeof policyShown> => ({ .
  * @throws ApiError 403
  */
 export function checkMaySet(key: KeyRow, policy: z.output<typeof policyPatch> = {}): void {
-  const limits = [policy.events_per_second, policy.event_bytes_per_second, policy.storage_quota_bytes];
+  const limits = [
+    policy.events_per_second,
+    policy.event_bytes_per_second,
+    policy.storage_quota_bytes,
+    policy.max_endpoints,
+  ];
   if (limits.some((limit) => limit !== undefined) && key.level !== "platform") {
     throw scopeDenied("the limits of a tenant need a platform-level key");
   }

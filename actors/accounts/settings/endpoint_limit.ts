@@ -1,0 +1,41 @@
+/** How many endpoints a scope may have. Only creating one asks, so a lower limit leaves the existing ones alone. */
+import { ApiError } from "../../../lib/errors.ts";
+import { MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../../../lib/limits.ts";
+import { CHANNELS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
+import type { Kv } from "../../../lib/store/kv.ts";
+import type { Scope } from "../../../lib/store/rows/tenants.ts";
+import { tenantOf } from "../tenancy.ts";
+
+export interface EndpointLimitDeps {
+  kv: Kv;
+  schema: StoreFormat;
+  /** `PM_ENDPOINTS_PER_TENANT`. */
+  endpointsPerTenant?: number;
+}
+
+export async function endpointLimitOf(d: EndpointLimitDeps, scope: Scope): Promise<number> {
+  if (scope.level !== "tenant") return MAX_ENDPOINTS_PER_SCOPE_OWNER;
+  const tenant = await tenantOf(d.kv, scope.tenant);
+  return tenant?.policy.max_endpoints ?? d.endpointsPerTenant ?? MAX_ENDPOINTS_PER_SCOPE_OWNER;
+}
+
+/**
+ * @param count how many the scope has
+ * @throws ApiError 422 `webhook_limit_reached`; 409 for more than release 0.7.0 can deliver to, while it runs
+ */
+export async function requireRoom(d: EndpointLimitDeps, scope: Scope, count: number): Promise<void> {
+  const limit = await endpointLimitOf(d, scope);
+  if (count >= limit) {
+    throw new ApiError(
+      "webhook_limit_reached",
+      `Cannot create another endpoint: there ${count === 1 ? "is" : "are"} ${count} already` +
+        (count > limit ? `, and the limit is ${limit}.` : "."),
+      (count > limit ? `Delete ${count - limit + 1}` : "Delete one") + ", or widen the events of one." +
+        (scope.level === "tenant" ? " The operator can raise the tenant's policy.max_endpoints." : ""),
+      { limit },
+    );
+  }
+  if (count >= MAX_ENDPOINTS_PER_SCOPE_OWNER) {
+    requireVersion(d.schema, CHANNELS_VERSION, `more than ${MAX_ENDPOINTS_PER_SCOPE_OWNER} endpoints`);
+  }
+}

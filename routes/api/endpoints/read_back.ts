@@ -1,0 +1,36 @@
+/** The rows that read an endpoint's secret and header values, for tenants whose policy has `readable_secrets`. */
+import * as z from "zod";
+import { readHeaders, readSecret } from "../../../actors/accounts/credentials/read_back.ts";
+import { idOf, type Route, route } from "../../server/table.ts";
+
+export const readBackRoutes: Route[] = [
+  route({
+    method: "GET",
+    path: "/v1/webhooks/{webhook_id}/secret",
+    permission: "webhooks:manage",
+    scope: { by: "endpoint", param: "webhook_id" },
+    summary: "Read the signing secret, if the tenant's policy has readable_secrets. Each read is audited.",
+    params: { webhook_id: idOf("endpoint") },
+    response: z.object({ secret: z.string().meta({ description: "`whsec_` and its bytes in base64." }) }),
+    status: 200,
+    handler: async ({ endpoint, key, services }) => ({
+      body: { secret: await readSecret(services, endpoint.id, key) },
+    }),
+  }),
+  route({
+    method: "GET",
+    path: "/v1/webhooks/{webhook_id}/headers",
+    permission: "webhooks:manage",
+    scope: { by: "endpoint", param: "webhook_id" },
+    summary: "Read the header values, if the tenant's policy has readable_secrets. Each read is audited.",
+    params: { webhook_id: idOf("endpoint") },
+    response: z.object({
+      headers: z.record(z.string(), z.string()),
+      sensitive: z.array(z.string()).meta({
+        description: "Headers such as `authorization` and `x-api-key`, whose values are never returned.",
+      }),
+    }),
+    status: 200,
+    handler: async ({ endpoint, key, services }) => ({ body: await readHeaders(services, endpoint.id, key) }),
+  }),
+];
