@@ -1,0 +1,80 @@
+/** An endpoint as Svix's API shows it, also one that has settings which that API cannot express. */
+import * as z from "zod";
+import { maskedUrl } from "../../../lib/http/chat/masking.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { isFamily } from "../../../lib/type_names.ts";
+import { seesWholeUrls } from "../../api/endpoints/chat.ts";
+import { instantShown, iso } from "../../server/schemas.ts";
+import type { Services } from "../../server/services.ts";
+import { endpointIdOf } from "./find.ts";
+import { eventTypesOf, subscriptionsOf } from "./subscriptions.ts";
+
+export interface ShowContext {
+  services: Pick<Services, "catalogue" | "eventTypes">;
+  tenant: TenantRow;
+  key: KeyRow;
+}
+
+export const endpointOut = z.object({
+  id: z.string(),
+  uid: z.string().nullable(),
+  url: z.string(),
+  description: z.string(),
+  disabled: z.boolean(),
+  eventTypes: z.array(z.string()).nullable(),
+  filterTypes: z.array(z.string()).nullable(),
+  channels: z.array(z.string()).nullable(),
+  throttleRate: z.int().nullable(),
+  rateLimit: z.int().nullable(),
+  metadata: z.record(z.string(), z.string()),
+  version: z.literal(1),
+  createdAt: instantShown,
+  updatedAt: instantShown,
+});
+export type EndpointOut = z.infer<typeof endpointOut>;
+
+/** The names of the tenant's types, sorted, if one of the endpoints has a wildcard. */
+export async function typesFor(ctx: ShowContext, rows: readonly EndpointRow[]): Promise<string[]> {
+  if (!rows.some(({ events }) => events.some(isFamily))) return [];
+  const { catalogue, eventTypes } = ctx.services;
+  return [...new Set([...catalogue.keys(), ...await eventTypes.names(ctx.tenant.id)])].sort();
+}
+
+export async function showEndpoints(ctx: ShowContext, rows: readonly EndpointRow[]): Promise<EndpointOut[]> {
+  const types = await typesFor(ctx, rows);
+  return rows.map((row) => showWithTypes(row, ctx.key, types));
+}
+
+export const showEndpoint = async (ctx: ShowContext, row: EndpointRow): Promise<EndpointOut> =>
+  (await showEndpoints(ctx, [row]))[0]!;
+
+/** @param types from `typesFor` */
+export function showWithTypes(row: EndpointRow, key: KeyRow, types: readonly string[]): EndpointOut {
+  const eventTypes = eventTypesOf(subscriptionsOf(row.events, types));
+  // Typed SDKs read an integer. Rounded up, it is still a rate that is never exceeded.
+  const throttleRate = row.max_per_second ? Math.ceil(row.max_per_second) : null;
+  return {
+    id: endpointIdOf(row),
+    uid: /^[\w.-]+$/.test(row.external_id ?? "") ? row.external_id! : null,
+    url: showUrl(row, key),
+    description: row.description ?? "",
+    disabled: !row.enabled,
+    eventTypes,
+    filterTypes: eventTypes,
+    channels: row.channels ?? null,
+    throttleRate,
+    rateLimit: throttleRate,
+    metadata: row.metadata ?? {},
+    version: 1,
+    createdAt: iso(row.created_at),
+    updatedAt: iso(row.updated_at),
+  };
+}
+
+/** In ASCII, as a URI must be. A chat service's URL is masked for a key that may not change it. */
+export function showUrl(row: EndpointRow, key: KeyRow): string {
+  const url = seesWholeUrls(key) ? row.url : maskedUrl(row);
+  return /^[!-~]*$/.test(url) ? url : URL.parse(url)?.href ?? url;
+}
