@@ -11,9 +11,9 @@ import { createPrivateKey, createPublicKey, hash, sign } from "node:crypto";
 
 export const SECRET_BYTES = 32;
 const SECRET_PREFIX = "whsec_";
-/** What Standard Webhooks allows a secret to have. */
+/** Standard Webhooks asks for 24 to 64 bytes. Svix takes up to 75, so receivers have such secrets. */
 const MIN_SECRET_BYTES = 24;
-const MAX_SECRET_BYTES = 64;
+const MAX_SECRET_BYTES = 75;
 /** Of `whsec_` and the base64 of the longest. */
 export const MAX_SECRET_CHARS = SECRET_PREFIX.length + 4 * Math.ceil(MAX_SECRET_BYTES / 3);
 const BASE64 = /^[A-Za-z0-9+/]+={0,2}$/;
@@ -23,7 +23,7 @@ export function formatSecret(secret: Uint8Array): string {
   return SECRET_PREFIX + Buffer.from(secret.buffer, secret.byteOffset, secret.byteLength).toString("base64");
 }
 
-/** The 24 to 64 bytes of a `whsec_…` text, or null if it is not one. */
+/** The 24 to 75 bytes of a `whsec_…` text, or null if it is not one. */
 export function parseSecret(text: string): Uint8Array<ArrayBuffer> | null {
   if (!text.startsWith(SECRET_PREFIX)) return null;
   const encoded = text.slice(SECRET_PREFIX.length);
@@ -49,17 +49,16 @@ export function signedContent(
 /** Signs messages with one key. The key is read once, because that costs as much as signing. */
 export type Signer = (webhookId: string, timestamp: number, body: Uint8Array) => string;
 
-/** The block size of SHA-256, which HMAC pads the secret to (RFC 2104). */
-const HMAC_BLOCK = 64;
+/** The block size of SHA-256, which HMAC pads the secret to (RFC 2104). It hashes a longer one first. */
+export const HMAC_BLOCK = 64;
 const DIGEST_BYTES = 32;
 
 /**
  * `v1,` and the base64 of HMAC-SHA256(secret, signed content). HMAC is two hashes that begin with the secret.
  * Each is one call without a `Hash` object, which on Node costs more than hashing a small body does.
- * @throws TypeError if the secret is longer than 64 bytes.
  */
 export function v1Signer(secret: Uint8Array): Signer {
-  if (secret.length > MAX_SECRET_BYTES) throw new TypeError("not a secret of at most 64 bytes");
+  if (secret.length > HMAC_BLOCK) secret = hash("sha256", secret, "buffer");
   const padded = (pad: number, room: number): Buffer => {
     const block = Buffer.alloc(HMAC_BLOCK + room, pad);
     for (const [i, byte] of secret.entries()) block[i] = byte ^ pad;

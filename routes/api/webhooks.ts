@@ -84,10 +84,10 @@ const tls = tlsGiven.nullish().meta({
 });
 const ownSecret = z.string().max(MAX_SECRET_CHARS).refine(
   (text) => parseSecret(text) !== null,
-  "must be whsec_ and then 24 to 64 bytes in base64",
+  "must be whsec_ and then 24 to 75 bytes in base64",
 ).optional().meta({
   description:
-    "A secret that the receiver has already: `whsec_` and 24 to 64 bytes in base64. Without it one is made.",
+    "A secret that the receiver has already: `whsec_` and 24 to 75 bytes in base64. Without it one is made.",
 });
 
 const createBody = z.strictObject({

@@ -57,15 +57,15 @@ Deno.test(
 );
 
 Deno.test(
-  "own secret: only whsec_ with 24 to 64 bytes is one, and a refusal does not repeat it",
+  "own secret: only whsec_ with 24 to 75 bytes is one, and a refusal does not repeat it",
   withApi(async (api) => {
     const { p } = await world(api);
     const base64 = (bytes: number) => btoa("s".repeat(bytes));
     const table: [reason: string, secret: Json, status: number][] = [
       ["24 bytes", `whsec_${base64(24)}`, 201],
-      ["64 bytes", `whsec_${base64(64)}`, 201],
+      ["75 bytes", `whsec_${base64(75)}`, 201],
       ["23 bytes", `whsec_${base64(23)}`, 400],
-      ["65 bytes", `whsec_${base64(65)}`, 400],
+      ["76 bytes", `whsec_${base64(76)}`, 400],
       ["base64 alone: it may be text that only looks so", base64(32), 400],
       ["text", "whsec_my secret of long ago, not base64", 400],
       ["without its padding", `whsec_${base64(32).replaceAll("=", "")}`, 400],

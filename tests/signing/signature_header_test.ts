@@ -127,9 +127,9 @@ Deno.test("signing: a secret string has one spelling; any change of it is anothe
   );
 });
 
-Deno.test("signing: secrets made here have 32 bytes, those read have 24 to 64, both ends included", () => {
+Deno.test("signing: secrets made here have 32 bytes, those read have 24 to 75, both ends included", () => {
   assert.equal(SECRET_BYTES, 32);
-  for (const [length, ok] of [[23, false], [24, true], [32, true], [64, true], [65, false]] as const) {
+  for (const [length, ok] of [[23, false], [24, true], [32, true], [75, true], [76, false]] as const) {
     assert.equal(parseSecret(formatSecret(new Uint8Array(length).fill(7))) !== null, ok, String(length));
   }
 });

@@ -68,7 +68,7 @@ Deno.test("rotation_two_signatures: both during the overlap, new first, one spac
 });
 
 Deno.test("standard_webhooks: an independent verifier takes any body under any secret, and nothing changed", () => {
-  const secret = fc.uint8Array({ minLength: 24, maxLength: 64 });
+  const secret = fc.uint8Array({ minLength: 24, maxLength: 75 });
   // The package refuses old timestamps: signed as of the verifier's own clock.
   const timestamp = Math.floor(Date.now() / 1000);
   fc.assert(
@@ -100,25 +100,24 @@ Deno.test("signing: a body that is part of a larger buffer is signed as that par
 });
 
 Deno.test("signing: one signer signs message after message, each as HMAC-SHA256 of node:crypto does, of a secret of any length", () => {
-  for (const length of [24, 32, 63, 64]) {
+  for (const length of [24, 32, 63, 64, 65, 75]) {
     const secret = new Uint8Array(length).map((_, i) => 255 - i * 3), sign = v1Signer(secret);
     for (const body of ["{}", "", "é".repeat(600)]) {
       const wanted = createHmac("sha256", secret).update(`evt_1.7.${body}`).digest("base64");
       assert.equal(sign("evt_1", 7, encode(body)), `v1,${wanted}`, `${length} bytes, ${body.length} letters`);
     }
   }
-  assert.throws(() => v1Signer(new Uint8Array(65)), TypeError);
 });
 
 Deno.test("signing: a secret goes out and comes back, and what is none is refused", () => {
-  fc.assert(fc.property(fc.uint8Array({ minLength: 24, maxLength: 64 }), (bytes) => {
+  fc.assert(fc.property(fc.uint8Array({ minLength: 24, maxLength: 75 }), (bytes) => {
     assert.deepEqual(parseSecret(formatSecret(bytes)), new Uint8Array(bytes));
   }));
   const good = formatSecret(new Uint8Array(32));
   const bad: [string, string][] = [
     [good.slice(6), "no prefix"],
     ["whsec_" + "A".repeat(28), "21 bytes"],
-    [formatSecret(new Uint8Array(65)), "65 bytes"],
+    [formatSecret(new Uint8Array(76)), "76 bytes"],
     [good.replace("=", ""), "no padding"],
     [good.replace("AAA=", "AAB="), "spare bits set"],
     [good + " ", "white space"],
@@ -129,5 +128,5 @@ Deno.test("signing: a secret goes out and comes back, and what is none is refuse
 });
 
 Deno.test("a secret's text has at most as many characters as the longest secret needs", () => {
-  assert.equal(MAX_SECRET_CHARS, formatSecret(new Uint8Array(64)).length);
+  assert.equal(MAX_SECRET_CHARS, formatSecret(new Uint8Array(75)).length);
 });

@@ -97,7 +97,7 @@ export function SecretField({ text = "", error }: { text?: string; error?: strin
       id="secret"
       label="Own secret"
       error={error}
-      hint="Only if the receiver has one already: whsec_ and 24 to 64 bytes in base64. Empty: a new one is made."
+      hint="Only if the receiver has one already: whsec_ and 24 to 75 bytes in base64. Empty: a new one is made."
     >
       <input
         id="secret"
