@@ -158,7 +158,7 @@ export const MAX_ANSWER_LINES = 512;
 /** In how many pieces a body may come. Each costs a round of the event loop. */
 export const MAX_ANSWER_READS = 64;
 /** The highest `max_per_second` that an endpoint can be given. */
-export const MAX_PER_SECOND = 10_000;
+export const MAX_PER_SECOND = 65_535;
 /** The lowest: one request in about 17 minutes. */
 export const MIN_PER_SECOND = 0.001;
 /** Of the default retry schedule. */
@@ -261,6 +261,9 @@ export const MAX_TOKEN_WAIT_MS = HOUR_MS;
 export const MAX_TOKEN_RENEWALS_PER_MINUTE = 10;
 /** All type names and wildcards of one endpoint or recovery, which share a row with its other settings. */
 export const MAX_TYPE_LIST_CHARS = 25_600;
+/** How many of them one endpoint may have. */
+export const MAX_ENDPOINT_TYPES = 500;
+export const MAX_ENDPOINT_DESCRIPTION_CHARS = 2_000;
 export const LIST_LIMIT_DEFAULT = 25;
 export const LIST_LIMIT_MAX = 100;
 export const CURSOR_TTL_MS = 24 * HOUR_MS;

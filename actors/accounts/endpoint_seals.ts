@@ -28,15 +28,17 @@ export async function withHeaders(
   row: EndpointRow,
   headers: EndpointHeaders | null,
 ): Promise<EndpointRow> {
-  const { headers_enc: _, header_names: __, ...bare } = row;
+  const { headers_enc: _, header_names: __, header_spellings: ___, ...bare } = row;
   const normal = normalHeaders(headers ?? {});
   const names = Object.keys(normal);
   if (names.length === 0) return bare;
   const plain = new TextEncoder().encode(JSON.stringify(normal));
+  const spellings = Object.keys(headers ?? {}).filter((name) => name !== name.toLowerCase());
   return {
     ...bare,
     headers_enc: await d.sealer.seal(plain, secretAad("headers_enc", row.id)),
     header_names: names,
+    ...spellings.length > 0 && { header_spellings: spellings },
   };
 }
 

@@ -29,6 +29,7 @@ import { withChannels } from "./settings/channels.ts";
 import { withLabels } from "./settings/endpoint_labels.ts";
 import { type EndpointLimitDeps, requireRoom } from "./settings/endpoint_limit.ts";
 import { nameChanges } from "./settings/endpoint_names.ts";
+import { changedHeaders } from "./settings/header_changes.ts";
 import { checkInput, filterOf, type TypeDeps } from "./endpoint_input.ts";
 import { withOrder } from "./endpoint_order.ts";
 import { settingsOf } from "./endpoint_settings.ts";
@@ -56,7 +57,7 @@ export interface EndpointDeps extends TypeDeps, EndpointLimitDeps {
 export async function createEndpoint(
   d: EndpointDeps & { sandbox?: Sandbox },
   scope: Scope,
-  input: Omit<EndpointPatch, "enabled"> & IntegrationInput & {
+  input: Omit<EndpointPatch, "header_changes"> & IntegrationInput & {
     events: string[];
     secret?: string | undefined;
     svix_id?: string | null | undefined;
@@ -87,8 +88,8 @@ export async function createEndpoint(
       identity_ids: input.identity_ids ?? null,
       filter,
       ...settingsOf(input),
-      enabled: true,
-      disabled_reason: null,
+      enabled: input.enabled ?? true,
+      disabled_reason: input.enabled === false ? "manual" : null,
       secret_enc: sealed,
       prev_secret_enc: null,
       prev_secret_expires_at: null,
@@ -149,6 +150,9 @@ export async function updateEndpoint(
     row = withChannels(d.schema, row, patch.channels);
     row = withLabels(row, patch);
     if (patch.headers !== undefined) row = await withHeaders(d, row, patch.headers);
+    if (patch.header_changes !== undefined) {
+      row = await withHeaders(d, row, await changedHeaders(d.sealer, row, patch.header_changes));
+    }
     row = withRequestFormat(d.schema, row, patch);
     if (patch.signature_versions !== undefined) row = await withVersions(d, row, patch.signature_versions);
     if (patch.legacy_signature !== undefined) row = await withLegacy(d, row, patch.legacy_signature);
@@ -204,7 +208,7 @@ export async function rotateSecret(
       ...await withRotatedKey(d, old, overlapHours > 0),
       secret_enc: sealed,
       prev_secret_enc: overlapHours === 0 ? null : await resealed(d, old),
-      prev_secret_expires_at: overlapHours === 0 ? null : now + overlapHours * HOUR_MS,
+      prev_secret_expires_at: overlapHours === 0 ? null : now + Math.round(overlapHours * HOUR_MS),
       updated_at: now,
     };
     const writes = await changed(d, row, "webhook.secret_rotated", by);

@@ -10,9 +10,16 @@ import { isDenied } from "./denied_headers.ts";
 
 export const MAX_ENDPOINT_HEADERS = 20;
 export const MAX_HEADER_NAME_CHARS = 64;
-export const MAX_HEADER_VALUE_CHARS = 1_024;
-/** Names and values together. */
-export const MAX_HEADERS_CHARS = 4_096;
+
+export interface HeaderLimits {
+  valueChars: number;
+  /** Names and values together. */
+  totalChars: number;
+}
+/** Of an endpoint's own headers. A value may be a long token, such as a JWT. */
+const STATIC_LIMITS: HeaderLimits = { valueChars: 4_096, totalChars: 8_192 };
+/** Of a transformation's headers, which are stored for each event. */
+export const OUTPUT_LIMITS: HeaderLimits = { valueChars: 1_024, totalChars: 4_096 };
 
 export type EndpointHeaders = Record<string, string>;
 
@@ -28,7 +35,7 @@ const VALUE = /^[\x21-\x7e]([\x20-\x7e]*[\x21-\x7e])?$/;
  * What is wrong with the headers, by field (`headers.x-name`). Empty when they may be
  * set. Never repeats a value.
  */
-export function checkHeaders(headers: EndpointHeaders): FieldError[] {
+export function checkHeaders(headers: EndpointHeaders, limits = STATIC_LIMITS): FieldError[] {
   const errors: FieldError[] = [];
   const seen = new Set<string>();
   let chars = 0;
@@ -38,15 +45,15 @@ export function checkHeaders(headers: EndpointHeaders): FieldError[] {
   }
   for (const [given, value] of entries.slice(0, MAX_ENDPOINT_HEADERS + 1)) {
     const name = given.toLowerCase();
-    const message = fault(name, value, seen);
+    const message = fault(name, value, seen, limits);
     if (message !== null) {
       errors.push({ path: `headers.${given.slice(0, MAX_HEADER_NAME_CHARS)}`, message });
     }
     seen.add(name);
     chars += name.length + value.length;
   }
-  if (chars > MAX_HEADERS_CHARS) {
-    errors.push({ path: "headers", message: `must be at most ${MAX_HEADERS_CHARS} characters in all` });
+  if (chars > limits.totalChars) {
+    errors.push({ path: "headers", message: `must be at most ${limits.totalChars} characters in all` });
   }
   return errors;
 }
@@ -58,11 +65,11 @@ export function nameFault(name: string): string | null {
   return isDenied(name) ? "is left to the delivery itself and to proxies" : null;
 }
 
-function fault(name: string, value: string, seen: ReadonlySet<string>): string | null {
+function fault(name: string, value: string, seen: ReadonlySet<string>, limits: HeaderLimits): string | null {
   const message = nameFault(name);
   if (message !== null) return message;
   if (seen.has(name)) return "is given twice";
-  if (value.length > MAX_HEADER_VALUE_CHARS) return `is over ${MAX_HEADER_VALUE_CHARS} characters`;
+  if (value.length > limits.valueChars) return `is over ${limits.valueChars} characters`;
   return VALUE.test(value) ? null : "must be visible ASCII without a line break or a space at its edge";
 }
 
@@ -71,6 +78,10 @@ export function normalHeaders(headers: EndpointHeaders): EndpointHeaders {
   const entries = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value] as const);
   return Object.fromEntries(entries.sort(([a], [b]) => a < b ? -1 : 1));
 }
+
+/** A stored, lower-case name as it was given: `X-Region` for `x-region`. */
+export const spelledName = (row: { header_spellings?: string[] | undefined }, name: string): string =>
+  row.header_spellings?.find((spelling) => spelling.toLowerCase() === name) ?? name;
 
 /** What is shown of the headers that are sent: `{ "authorization": "***" }` */
 export const maskedHeaders = (names: readonly string[]): EndpointHeaders =>

@@ -10,16 +10,15 @@ import { getAll } from "../../lib/store/kv.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
-import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS, MAX_URL_BYTES } from "../../lib/limits.ts";
+import {
+  DEFAULT_OVERLAP_HOURS,
+  MAX_ENDPOINT_TYPES,
+  MAX_OVERLAP_HOURS,
+  MAX_URL_BYTES,
+} from "../../lib/limits.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import { scopeOf } from "../../actors/accounts/reach.ts";
-import {
-  createEndpoint,
-  deleteEndpoint,
-  live,
-  rotateSecret,
-  updateEndpoint,
-} from "../../actors/accounts/endpoints.ts";
+import { createEndpoint, deleteEndpoint, live, rotateSecret } from "../../actors/accounts/endpoints.ts";
 import { deliverySettings } from "../../actors/accounts/settings/delivery_settings.ts";
 import { requestFormat } from "../../actors/accounts/settings/request_format.ts";
 import { findEndpoint } from "../../actors/accounts/settings/endpoint_names.ts";
@@ -34,6 +33,7 @@ import {
   warnings,
   warningsOf,
 } from "./endpoint_shown.ts";
+import { changeEndpoint } from "./endpoints/change.ts";
 import { chatGiven, firstCodeOf } from "./endpoints/chat.ts";
 import { labelsGiven, labelsQuery, svixIdGiven } from "./endpoints/labels.ts";
 import { readBackRoutes } from "./endpoints/read_back.ts";
@@ -44,7 +44,7 @@ import type { Services } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 
 const url = z.string().min(1).max(MAX_URL_BYTES, `must be at most ${MAX_URL_BYTES} bytes`);
-const events = z.array(z.string().min(1).max(MAX_TYPE_NAME_CHARS)).min(1).max(200).meta({
+const events = z.array(z.string().min(1).max(MAX_TYPE_NAME_CHARS)).min(1).max(MAX_ENDPOINT_TYPES).meta({
   description:
     "`*` alone, or names of event types and of their families: `order.*` takes every type that begins with " +
     "`order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants " +
@@ -250,19 +250,8 @@ export const webhookRoutes: Route[] = [
     }),
     response: endpointShown.extend({ warnings }),
     status: 200,
-    handler: async ({ params, body, endpoint, key, budget, services }) => {
-      const row = await updateEndpoint(services, params.webhook_id, body, key, budget);
-      // If this fails, the sweep finds what is parked under an endpoint that is not paused.
-      if (body.paused === false) await services.deliveries.unpark(row.id);
-      if (
-        row.throttle?.lifts !== endpoint.throttle?.lifts || row.max_per_second !== endpoint.max_per_second
-      ) {
-        await services.deliveries.wake(row.id);
-      }
-      if (endpoint.ordering && (!row.ordering || row.on_dead !== endpoint.on_dead)) {
-        services.deliveries.tend(row.id);
-      }
-      if (row.order !== endpoint.order) await services.deliveries.orderKnown();
+    handler: async ({ body, endpoint, key, budget, services }) => {
+      const row = await changeEndpoint({ key, budget, services }, endpoint, body);
       const reviewed = body.filter !== undefined || body.events !== undefined ||
         Boolean(body.retry_schedule) ||
         body.url !== undefined;

@@ -75,7 +75,7 @@ Deno.test("headers: values are visible ASCII, names are plain, and all of it is 
     ["not ASCII", { "x-a": "naïve" }, "headers.x-a"],
     ["a space at its edge is cut on the way", { "x-a": " 1" }, "headers.x-a"],
     ["empty", { "x-a": "" }, "headers.x-a"],
-    ["too long", { "x-a": "x".repeat(1_025) }, "headers.x-a"],
+    ["too long", { "x-a": "x".repeat(4_097) }, "headers.x-a"],
     ["a name with a space", { "x a": "1" }, "headers.x a"],
     ["a name with a colon", { "x:a": "1" }, "headers.x:a"],
     ["a name with a line break", { "x\r\ny": "1" }, "headers.x\r\ny"],
@@ -89,7 +89,7 @@ Deno.test("headers: values are visible ASCII, names are plain, and all of it is 
     ],
     [
       "too much in all",
-      Object.fromEntries(Array.from({ length: 5 }, (_, i) => [`x-${i}`, "x".repeat(1_000)])),
+      Object.fromEntries(Array.from({ length: 9 }, (_, i) => [`x-${i}`, "x".repeat(1_000)])),
       "headers",
     ],
   ];

@@ -6,6 +6,7 @@ import { type EndpointRow, isTrustedUrl } from "../../../lib/store/rows/endpoint
 import type { LegacySignature } from "../../../lib/legacy_signing.ts";
 import type { AuthChange } from "../credentials/auth_input.ts";
 import type { TlsGiven } from "../credentials/tls_input.ts";
+import type { HeaderChanges } from "./header_changes.ts";
 import type { DeliverySettings } from "./delivery_settings.ts";
 import type { RequestFormatPatch } from "./request_format.ts";
 import type { EndpointLabels } from "./endpoint_labels.ts";
@@ -29,6 +30,8 @@ export interface EndpointPatch
   paused?: boolean | undefined;
   /** All of them anew; null takes them away. */
   headers?: EndpointHeaders | null | undefined;
+  /** In place of `headers`: those that it does not name stay. */
+  header_changes?: HeaderChanges | undefined;
   signature_versions?: SignatureVersions | undefined;
   /** As an old system signed. All of it anew; null takes it away. */
   legacy_signature?: LegacySignature | null | undefined;

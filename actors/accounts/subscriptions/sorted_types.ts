@@ -1,4 +1,4 @@
-/** Finds the types that subscriptions take, by binary search: 200 wildcards may meet 3,000 long names (L1). Pure. */
+/** Finds the types that subscriptions take, by binary search: 500 wildcards may meet 3,000 long names (L1). Pure. */
 
 /** The indexes of the types that a name, a wildcard or `*` takes. They are neighbours in a sorted list. */
 export function rangeOf(sorted: readonly string[], pattern: string): [from: number, to: number] {

@@ -13,7 +13,7 @@ import type { TypeDeps } from "./check_subscriptions.ts";
 import { isTypoOf, nearestPattern } from "./nearest_pattern.ts";
 
 const MAX_EDITS = 2;
-/** Unknown entries times known types that one request compares: all 200 entries against 500 types (L1). */
+/** Unknown entries times known types that one request compares: 200 entries against 500 types (L1). */
 const MAX_COMPARISONS = 100_000;
 
 /** Never fails: the endpoint is saved already, and its response may hold a secret that is shown once. */

@@ -1,6 +1,11 @@
 /** What an endpoint's code makes of an event. All that comes out of the sandbox is a stranger's, and is judged here. */
 import { ApiError } from "../../../lib/errors.ts";
-import { checkHeaders, type EndpointHeaders, normalHeaders } from "../../../lib/http/endpoint_headers.ts";
+import {
+  checkHeaders,
+  type EndpointHeaders,
+  normalHeaders,
+  OUTPUT_LIMITS,
+} from "../../../lib/http/endpoint_headers.ts";
 import { MAX_CODE_ERROR_CHARS, MAX_ENVELOPE_BYTES, OUTPUT_MORE_BYTES } from "../../../lib/limits.ts";
 import type { CodeResult, Sandbox } from "../../../lib/runtime/ports.ts";
 import { quoteNumbers } from "../../../lib/runtime/sandbox/numbers/json_numbers.ts";
@@ -104,7 +109,7 @@ function judged(
     given,
     ([name]) => name.toLowerCase() === "content-type" ? "types" : "others",
   );
-  const headers = Object.fromEntries(others), [fault] = checkHeaders(headers);
+  const headers = Object.fromEntries(others), [fault] = checkHeaders(headers, OUTPUT_LIMITS);
   if (fault) return { error: `${fault.path}: ${fault.message}.` };
 
   const named = [fields.contentType, ...types.map(([, value]) => value)].filter((type) => type !== null);

@@ -68,6 +68,8 @@ export const endpointRow = z.object({
   /** Static headers: JSON of name → value, sealed. `header_names` may be shown. Absent: none. */
   headers_enc: z.string().optional(),
   header_names: z.array(z.string()).optional(),
+  /** The names that were not given in lower case, as given. Only shown. An older release may leave stale ones. */
+  header_spellings: z.array(z.string()).optional(),
   /** Attempts that may begin in a second. A fraction needs store format 5. */
   max_per_second: z.number().positive().nullish(),
   /** Seconds between attempts. Null: the service's schedule. These three are absent until they are first set. */

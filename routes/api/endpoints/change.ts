@@ -1,0 +1,23 @@
+/** Changes an endpoint, and tells the delivery side what the change lets go. */
+import { type EndpointPatch, updateEndpoint } from "../../../actors/accounts/endpoints.ts";
+import type { Budget } from "../../../lib/runtime/budget.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import type { Services } from "../../server/services.ts";
+
+/** @throws ApiError 400, 404, 409 */
+export async function changeEndpoint(
+  { services, key, budget }: { services: Services; key: KeyRow; budget: Budget },
+  old: EndpointRow,
+  patch: EndpointPatch,
+): Promise<EndpointRow> {
+  const { deliveries } = services, row = await updateEndpoint(services, old.id, patch, key, budget);
+  // If this fails, the sweep finds what is parked under an endpoint that is not paused.
+  if (patch.paused === false) await deliveries.unpark(row.id);
+  if (row.throttle?.lifts !== old.throttle?.lifts || row.max_per_second !== old.max_per_second) {
+    await deliveries.wake(row.id);
+  }
+  if (old.ordering && (!row.ordering || row.on_dead !== old.on_dead)) deliveries.tend(row.id);
+  if (row.order !== old.order) await deliveries.orderKnown();
+  return row;
+}
