@@ -82,7 +82,7 @@ const tls = tlsGiven.nullish().meta({
     "Mutual TLS and private authorities. A field that is left out stays, and null removes it, or all of them. " +
     "When `url` moves to another origin, the key must be given again.",
 });
-const ownSecret = z.string().max(MAX_SECRET_CHARS).refine(
+const ownSecret = z.string().max(MAX_SECRET_CHARS, { abort: true }).refine(
   (text) => parseSecret(text) !== null,
   "must be whsec_ and then 24 to 75 bytes in base64",
 ).optional().meta({
