@@ -6,6 +6,8 @@
 --     select pylota.emit('customer_42', 'order-1001', 'order.paid', '{"order_id": 1001, "amount": 42.50}');
 --   commit;
 --
+-- An event may have channels: `pylota.emit(…, channels => array['project_7'])`.
+--
 -- The relay sends the rows to Pylota and deletes them. Events of one owner go out in the order of their commits.
 --
 -- For PostgreSQL 13 and later, without an extension. The file may be run again: it changes what an older one left. It
@@ -30,9 +32,9 @@ declare
       from pg_catalog.pg_proc p where p.proname = 'emit' and p.pronamespace = to_regnamespace('pylota')
   );
 begin
-  if installed > 2 then
+  if installed > 3 then
     raise object_not_in_prerequisite_state using
-      message = format('Cannot install version 2 of the outbox: the database has the newer version %s.', installed),
+      message = format('Cannot install version 3 of the outbox: the database has the newer version %s.', installed),
       hint = 'Keep that version, or install it again with the release that it came from.';
   end if;
   if to_regnamespace('pylota') is null then
@@ -48,6 +50,8 @@ create table if not exists pylota.outbox (
   tenant text not null,
   -- Null: the event has none, and so no order.
   owner text,
+  -- Its channels follow the name: `order.paid channels:project_7,eu`. A relay that knows no channels sends all of that
+  -- as the type, which every service refuses. So the event waits; with a column of their own it would go out without them.
   type text not null,
   -- Sent as it was written.
   data json not null,
@@ -113,6 +117,23 @@ alter table pylota.rounds set (
   autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 2000, autovacuum_vacuum_cost_delay = 0
 );
 
+-- The `type` column of an event with these channels. Null and an empty array are none.
+create or replace function pylota.with_channels(type text, channels text[])
+returns text language plpgsql immutable set search_path = pg_catalog, pg_temp as $$
+begin
+  if coalesce(cardinality(channels), 0) = 0 then return type; end if;
+  if cardinality(channels) > 10 or exists (
+    select from unnest(channels) channel where (channel collate "C" ~ '^[A-Za-z0-9_.:+-]{1,128}$') is not true
+  ) then
+    raise invalid_parameter_value using
+      message = 'Cannot emit the event: its channels are not valid.',
+      hint = 'Give up to 10 names of 1 to 128 letters (A to Z, in either case), digits and - _ . : +, such as '
+        'array[''project_7'']. Or leave them out.';
+  end if;
+  return type collate "C" || ' channels:' || array_to_string(channels collate "C", ',');
+end $$;
+grant execute on function pylota.with_channels(text, text[]) to public;
+
 -- How many bytes an event takes in a request, at the most. It has the rules of Pylota's API, and raises an error that
 -- says what to do. Bytes are those of UTF-8, whatever the database's encoding.
 create or replace function pylota.size_of(tenant text, owner text, type text, data json, id text)
@@ -123,12 +144,22 @@ declare
   tenant_bytes constant bytea := convert_to(size_of.tenant, 'UTF8');
   id_bytes constant bytea := convert_to(size_of.id, 'UTF8');
   bytes int := octet_length(convert_to(size_of.data::text, 'UTF8'));
+  channels_at constant int := strpos(size_of.type collate "C", ' channels:');
+  channel_bytes int := 0;
 begin
-  if (size_of.tenant ~ '^ten_[0-7][0-9A-HJKMNP-TV-Z]{25}$' or octet_length(tenant_bytes) between 1 and 255
+  if channels_at > 0 then
+    -- In JSON they also have quotes and brackets.
+    channel_bytes := length(size_of.type) - channels_at + 30;
+    -- Only what `with_channels` writes is cut off. Anything else is refused below, as part of the name.
+    if pylota.with_channels('', string_to_array(substr(size_of.type, channels_at + 10) collate "C", ',')) <> '' then
+      type := left(size_of.type, channels_at - 1);
+    end if;
+  end if;
+  if (size_of.tenant ~ '^ten_[0-7][0-9A-HJKMNP-TV-Z]{25}$' or octet_length(tenant_bytes) between 1 and 256
       and encode(tenant_bytes, 'hex') !~ control and size_of.tenant !~ '^(ten_.*|[.][.]?)$') is not true then
     raise invalid_parameter_value using
       message = 'Cannot emit the event: its tenant is not valid.',
-      hint = 'Give your own id of the customer: 1 to 255 bytes without control characters, not beginning with ten_. '
+      hint = 'Give your own id of the customer: 1 to 256 bytes without control characters, not beginning with ten_. '
         'Or give the tenant''s id in Pylota: ten_ and a ULID.';
   end if;
   if octet_length(convert_to(size_of.owner, 'UTF8')) not between 1 and 256 then
@@ -143,10 +174,10 @@ begin
       hint = 'Give 1 to 256 letters (A to Z, in either case), digits and . _ - : /, such as order.paid or '
         'orders/create. "." and ".." are not names.';
   end if;
-  if (octet_length(id_bytes) between 1 and 255 and encode(id_bytes, 'hex') !~ control) is false then
+  if (octet_length(id_bytes) between 1 and 256 and encode(id_bytes, 'hex') !~ control) is false then
     raise invalid_parameter_value using
       message = 'Cannot emit the event: its id is not valid.',
-      hint = 'Give 1 to 255 bytes without control characters. Or leave it out.';
+      hint = 'Give 1 to 256 bytes without control characters. Or leave it out.';
   end if;
   if (json_typeof(size_of.data) = 'object') is not true then
     raise invalid_parameter_value using
@@ -162,7 +193,7 @@ begin
       hint = 'Give less than 512 KiB: put the content elsewhere and refer to it.';
   end if;
   -- In JSON a character takes up to six bytes. An event without an id has a UUID.
-  return bytes + 100 + length(size_of.type)
+  return bytes + channel_bytes + 100 + length(size_of.type)
     + 6 * (octet_length(convert_to(concat(size_of.tenant, size_of.owner, size_of.id), 'UTF8')) + 36);
 end $$;
 
@@ -174,7 +205,7 @@ end $$;
 create or replace function pylota.emit(tenant text, owner text, type text, data json, id text default null)
 returns uuid language plpgsql security definer set search_path = pg_catalog, pg_temp as $$
 declare
-  outbox_version constant int := 2;
+  outbox_version constant int := 3;
   -- A relay can serve this outbox if its release installs this version or a later one.
   oldest_relay constant int := 1;
   event uuid := gen_random_uuid();
@@ -208,6 +239,9 @@ end $$;
 -- Each converts its arguments and calls the function above with the caller's rights. So `public` may execute them, and
 -- the grants on that function alone decide who can emit.
 --
+-- `channels` is the last parameter, with or without `id` before it. It has no default, so no call without it finds
+-- these overloads.
+--
 -- Data without a type (a literal, or a parameter that the driver leaves open) must resolve to json, which keeps its text.
 -- PostgreSQL prefers neither json nor jsonb, but it prefers text to a domain over text. So the jsonb overloads declare
 -- `type` as a domain, and lose whenever both fit. An overload for data as text would win instead, and drivers that
@@ -236,16 +270,23 @@ begin
         from unnest(key_types) name
     )
     select
-      format('tenant %s, owner %s, type %s, data %s, id %s', tenant.type, owner.type, data.name_type, data.type, id.type)
+      format('tenant %s, owner %s, type %s, data %s, %s', tenant.type, owner.type, data.name_type, data.type, rest.parameters)
         as parameters,
-      case when id.type = 'pg_catalog.text' then 'default null' end as id_default,
+      case when rest.parameters = 'id pg_catalog.text' then 'default null' end as id_default,
       format(
-        'select pylota.emit(%s, %s, $3::pg_catalog.text, $4::pg_catalog.json, %s)',
-        format(tenant.conversion, '$1'), format(owner.conversion, '$2'), format(id.conversion, '$5')
+        'select pylota.emit(%s, %s, %s, $4::pg_catalog.json, %s)',
+        format(tenant.conversion, '$1'), format(owner.conversion, '$2'),
+        coalesce('pylota.with_channels($3::pg_catalog.text, ' || rest.channels || ')', '$3::pg_catalog.text'), rest.id
       ) as body
-    from keys tenant, keys owner, keys id,
+    from keys tenant, keys owner,
+      (
+        select 'id ' || type, format(conversion, '$5'), null from keys
+        union all select 'id ' || type || ', channels pg_catalog.text[]', format(conversion, '$5'), '$6' from keys
+        union all select 'channels pg_catalog.text[]', 'null::pg_catalog.text', '$5'
+      ) rest (parameters, id, channels),
       (values ('pg_catalog.json', 'pg_catalog.text'), ('pg_catalog.jsonb', 'pylota.type_name')) data (type, name_type)
-    where data.type <> 'pg_catalog.json' or 'pg_catalog.text' <> any (array[tenant.type, owner.type, id.type])
+    where data.type <> 'pg_catalog.json' or 'pg_catalog.text' <> any (array[tenant.type, owner.type])
+      or rest.parameters <> 'id pg_catalog.text'
   loop
     execute format(
       'create or replace function pylota.emit(%s %s) returns pg_catalog.uuid language sql as %L',
@@ -311,11 +352,15 @@ begin
   return null;
 end $$;
 
--- An event that waits may be corrected. It has the rules of a new one, and is tried again at once.
+-- An event that waits may be corrected. It has the rules of a new one, and is tried again at once. A corrected
+-- type keeps the channels, unless it names others.
 create or replace function pylota.correct() returns trigger
 language plpgsql security definer set search_path = pg_catalog, pg_temp as $$
 begin
   if tg_table_schema <> 'pylota' then raise insufficient_privilege; end if;
+  if strpos(new.type, ' channels:') = 0 then
+    new.type := new.type || coalesce(substring(old.type from ' channels:.*'), '');
+  end if;
   new.size := pylota.size_of(new.tenant, new.owner, new.type, new.data, new.event_id);
   if new.position is not null then new.retry_at := now(); end if;
   return new;

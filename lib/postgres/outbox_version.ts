@@ -2,8 +2,11 @@
 import type { Connection } from "./connection.ts";
 import { NewerOutbox } from "./faults.ts";
 
-/** What this release installs. Version 1 is the SQL of releases 0.4.0 and 0.5.0, which declares none. */
-export const OUTBOX_VERSION = 2;
+/**
+ * What this release installs. Version 1 is the SQL of releases 0.4.0 and 0.5.0, which declares none. Version 2, of
+ * 0.6.0 and 0.7.0, has no channels.
+ */
+export const OUTBOX_VERSION = 3;
 
 const declared = (name: string): string =>
   `coalesce(max(substring(p.prosrc from '${name} constant int := ([0-9]+)')::int), 1) as ${name}`;

@@ -43,6 +43,7 @@ export interface Waiting {
   id: string;
   tenant: string;
   owner: string | null;
+  /** With its channels: see `type_column.ts`. */
   type: string;
   data: string;
   event_id: string | null;

@@ -24,6 +24,7 @@ import { inTime } from "../../../lib/runtime/waits.ts";
 import type { OutboxState } from "../outboxes.ts";
 import { isAll, type Kept, Queue, type Refusal, type Waiting } from "./queue.ts";
 import { readState } from "./state.ts";
+import { splitTypeColumn } from "./type_column.ts";
 
 export { isPassing, type Refusal, refusalThere } from "./queue.ts";
 export type { OutboxState } from "../outboxes.ts";
@@ -286,7 +287,12 @@ export class Relay {
 
 /** As an element of `events`. Its data goes as it was written. */
 const jsonOf = ({ id, tenant, owner, type, event_id, data }: Waiting): string => {
-  const head = JSON.stringify({ tenant, ...owner !== null && { owner }, type, event_id: event_id ?? id });
+  const head = JSON.stringify({
+    tenant,
+    ...owner !== null && { owner },
+    ...splitTypeColumn(type),
+    event_id: event_id ?? id,
+  });
   return `${head.slice(0, -1)},"data":${data}}`;
 };
 

@@ -3,6 +3,7 @@ import type { Connection } from "../../../lib/postgres/connection.ts";
 import { readOutboxVersion } from "../../../lib/postgres/outbox_version.ts";
 import type { Refusal } from "./queue.ts";
 import { MAX_REFUSED_SHOWN, type OutboxState } from "../outboxes.ts";
+import { splitTypeColumn } from "./type_column.ts";
 
 const ALL = `select count(refused_at) as refused, count(*) filter (where refused_at is null) as waiting,
   round(extract(epoch from min(created_at) filter (where refused_at is null)) * 1000) as oldest
@@ -29,6 +30,7 @@ export async function readState(connection: Connection): Promise<Omit<OutboxStat
       count: Number(refused),
       events: events.map(({ refusal, since, ...event }) => ({
         ...event,
+        type: splitTypeColumn(event.type).type,
         ...JSON.parse(refusal) as Refusal,
         since: Number(since),
       })),

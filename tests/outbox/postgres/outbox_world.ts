@@ -17,6 +17,7 @@ export interface Event {
   type: string;
   owner: string;
   sequence: number | null;
+  channels?: string[];
   data: { n?: number };
   /** The envelope. */
   text: string;
@@ -113,7 +114,14 @@ class OutboxWorld implements World, AsyncDisposable {
       const event = stored.get(key)!;
       if (event.kind !== "custom") return [];
       const text = new TextDecoder().decode(event.body!), { type, sequence, data } = JSON.parse(text);
-      return [{ type, sequence, data, owner: event.owner, text }];
+      return [{
+        type,
+        sequence,
+        data,
+        owner: event.owner,
+        text,
+        ...event.channels && { channels: event.channels },
+      }];
     });
   }
 

@@ -6,16 +6,18 @@ import { ROOT } from "../../support/runtime.ts";
 import { runProgram } from "../../support/within.ts";
 
 const RELEASE = "3ef2f7e5ad5dd7a71de6e89e074ba4efba4e0972";
+/** Release 0.7.0. */
+export const VERSION_2_RELEASE = "bdf930c533627deda85ae09350cee8d785876809";
 
-/** What releases 0.4.0 and 0.5.0 install. It has no version. */
-export async function releasedSql(): Promise<string> {
-  const { code, stdout } = await runProgram("git", ["show", `${RELEASE}:lib/postgres/outbox.sql`], {
+/** What a release installs. By default that of 0.4.0 and 0.5.0, which has no version. */
+export async function releasedSql(release = RELEASE): Promise<string> {
+  const { code, stdout } = await runProgram("git", ["show", `${release}:lib/postgres/outbox.sql`], {
     cwd: ROOT,
   });
   assert.equal(
     code,
     0,
-    `Cannot test the upgrade: ${RELEASE} is not in this clone. Run: git fetch --unshallow`,
+    `Cannot test the upgrade: ${release} is not in this clone. Run: git fetch --unshallow`,
   );
   return stdout;
 }
