@@ -1,6 +1,9 @@
 /** The library's outbox: `actors/outbox/atomic_outbox.ts` with plain strings and an error of its own. */
+import * as z from "zod";
+import { eventChannels } from "../lib/channels.ts";
 import { ApiError } from "../lib/errors.ts";
 import { aKind, GIVEN_ID_RULE, parseGivenId, parseId } from "../lib/ids.ts";
+import { fieldErrors } from "../lib/json/validate.ts";
 import { realIds, realNow } from "../lib/runtime/ports.ts";
 import { makeOutbox as makeRows } from "../actors/outbox/atomic_outbox.ts";
 import { auditWrites } from "../actors/accounts/audit.ts";
@@ -22,6 +25,10 @@ export interface OutboxEvent {
    * already, you get that event and nothing is appended. Receivers do not see it.
    */
   eventId?: string;
+  /**
+   * Up to 10 names such as `project_7`. An endpoint with channels gets the event only if they have one in common.
+   */
+  channels?: readonly string[] | null;
   /** @deprecated The name of `eventId` up to release 0.3.0. */
   id?: string;
 }
@@ -64,8 +71,8 @@ export interface Outbox {
    * Puts an event on an operation, beside your own checks and writes. Call it once for each event, then
    * commit the operation with {@link Outbox.commit}.
    *
-   * @throws {OutboxError} `invalid_request` for an unknown type, data its schema refuses or a bad key;
-   * `tenant_not_found`.
+   * @throws {OutboxError} `invalid_request` for an unknown type, data its schema refuses or a bad key or
+   * channel; `tenant_not_found`; `invalid_state` for channels while a release before 0.8.0 runs on the store.
    */
   append(operation: Deno.AtomicOperation, event: OutboxEvent): Promise<AppendedEvent>;
   /**
@@ -84,7 +91,7 @@ export class OutboxError extends Error {
   override name = "OutboxError";
   /** Made by {@link Outbox.append}. */
   constructor(
-    /** A code of the HTTP API: `invalid_request`, `tenant_not_found`, `payload_too_large`. */
+    /** A code of the HTTP API: `invalid_request`, `tenant_not_found`, `invalid_state`, `payload_too_large`. */
     readonly code: string,
     message: string,
     /** What to do about it. */
@@ -149,6 +156,7 @@ export function makeOutbox(kv: Deno.Kv, options: OutboxOptions = {}): Outbox {
           type: event.type,
           data: event.data,
           event_id: eventId === undefined ? undefined : givenOf(eventId),
+          channels: event.channels === undefined ? undefined : channelsOf(event),
         });
         return { id, eventId: event_id, type, sequence, occurredAt: new Date(occurred_at), duplicate };
       } catch (error) {
@@ -164,6 +172,15 @@ export function makeOutbox(kv: Deno.Kv, options: OutboxOptions = {}): Outbox {
 const tenantOf = (text: string) =>
   parseId("tenant", text) ?? refuse("tenant", `must be ${aKind("tenant")} id`);
 const givenOf = (text: string) => parseGivenId(text) ?? refuse("eventId", GIVEN_ID_RULE);
+
+const hasChannels = z.object({ channels: eventChannels });
+
+function channelsOf(event: OutboxEvent): string[] | null | undefined {
+  const parsed = hasChannels.safeParse(event);
+  if (parsed.success) return parsed.data.channels;
+  const { path, message } = fieldErrors(parsed.error)[0]!;
+  return refuse(path, message);
+}
 
 function refuse(path: string, message: string): never {
   const text = `Cannot append: ${path} ${message}.`;

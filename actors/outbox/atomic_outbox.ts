@@ -25,7 +25,7 @@ import type { Catalogue } from "./catalogue.ts";
 import { appendCustom, customOwner } from "./custom_owner.ts";
 import { makeEventTypes, type RequestTypes } from "./event_types.ts";
 import type { Sender } from "./types/first_use.ts";
-import { OPEN_TYPES_VERSION } from "../../lib/store/formats.ts";
+import { CHANNELS_VERSION, OPEN_TYPES_VERSION } from "../../lib/store/formats.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";
 import { writableVersion } from "../../lib/store/schema.ts";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
@@ -53,6 +53,8 @@ export interface OutboxEvent {
   type: string;
   data: unknown;
   event_id?: GivenId | undefined;
+  /** Valid by `eventChannels`. */
+  channels?: readonly string[] | null | undefined;
 }
 
 /**
@@ -92,6 +94,7 @@ export function makeOutbox(deps: OutboxDeps) {
     unknownTypes: deps.unknownTypes ?? "refuse",
     registerOption: 'the option unknownTypes: "register"',
   });
+  const turnDeps = { ...deps, schema: format };
   const operations = new WeakMap<Atomic, Carried>();
   let rungUntil = -Infinity;
 
@@ -107,7 +110,7 @@ export function makeOutbox(deps: OutboxDeps) {
       { seqs: new Map(), seen: new Map(), types: new Set(), witness: null, tail: Promise.resolve() };
     operations.set(operation, carried);
     const appended = carried.tail.then(async () => {
-      const { tenant, owner, type, event_id } = event;
+      const { tenant, owner, type, event_id, channels } = event;
       const name = `${tenant} ${owner} ${event_id}`;
       const seen = event_id === undefined ? undefined : carried.seen.get(name);
       if (seen !== undefined) return { ...seen, duplicate: true };
@@ -117,6 +120,7 @@ export function makeOutbox(deps: OutboxDeps) {
       const data = readJson(JSON.stringify(event.data) ?? "", "data");
       const run = <T>(owner: OwnerRef, command: (tx: Tx) => Promise<T> | T) =>
         turnOnto(operation, carried, owner, row, command);
+      if (channels?.length) await readFormat(CHANNELS_VERSION);
       const registers = (row.policy?.unknown_types ?? deps.unknownTypes) === "register";
       const request = sender && registers ? await registering(sender) : undefined,
         types = request ?? eventTypes;
@@ -124,6 +128,7 @@ export function makeOutbox(deps: OutboxDeps) {
         type,
         data,
         event_id,
+        channels,
       });
       if (request?.firstUse?.usedBy([made]).has(type) && !carried.types.has(type)) {
         const { checks, writes } = await request.firstUse.unit(type);
@@ -137,12 +142,15 @@ export function makeOutbox(deps: OutboxDeps) {
     return appended;
   }
 
-  /** The library is no instance of the service, so it reads for itself which names the store takes yet (U1). */
+  /** The library is no instance of the service, so it reads for itself what the store takes yet (U1). */
+  async function readFormat(needed: number): Promise<void> {
+    if (format.version >= needed) return;
+    const { value } = await kv.get(storeKeys.schema());
+    format.version = value === null ? 0 : writableVersion(value, now());
+  }
+
   async function registering(sender: Sender): Promise<RequestTypes> {
-    if (format.version < OPEN_TYPES_VERSION) {
-      const { value } = await kv.get(storeKeys.schema());
-      format.version = value === null ? 0 : writableVersion(value, now());
-    }
+    await readFormat(OPEN_TYPES_VERSION);
     return eventTypes.sentBy(sender);
   }
 
@@ -159,7 +167,7 @@ export function makeOutbox(deps: OutboxDeps) {
     const before = carried.seqs.get(name) ?? { seq: meta.value ?? 0, versionstamp: meta.versionstamp };
     const orders = ordering.value && !carried.seqs.has(name) ? await ordersOf(kv, tenant) : null;
     const turn = new Turn(
-      deps,
+      turnDeps,
       owner,
       tenant,
       before,
