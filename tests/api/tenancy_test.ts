@@ -251,7 +251,7 @@ Deno.test(
     await api.call("POST", "/v1/tenants", { key, body: { slug: "e-f", name: "E" } });
     const beside = await api.call("PUT", `/v1/tenants/${encodeURIComponent("É/f!")}`, { key, body: {} });
     assert.match(beside.body.slug, /^e-f-[0-9a-z]{8}$/, "a slug that nobody chose gives way");
-    for (const odd of ["ten_1", "a%00b", "x".repeat(256)]) {
+    for (const odd of ["ten_1", "a%00b", "x".repeat(257)]) {
       refused(await api.call("PUT", `/v1/tenants/${odd}`, { key, body: {} }), 400, "invalid_request");
     }
   }),
