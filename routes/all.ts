@@ -26,6 +26,7 @@ import type { RouteConfig } from "./server/services.ts";
 import type { Route } from "./server/table.ts";
 import { tenantRoutes } from "./api/tenants.ts";
 import { sendingRoutes } from "./api/send_events.ts";
+import { svixRoutes } from "./svix/all.ts";
 import { traceRoutes } from "./api/trace.ts";
 import { transformationRoutes } from "./api/transformations.ts";
 import { webhookRoutes } from "./api/webhooks.ts";
@@ -53,11 +54,12 @@ const rows: readonly Route[] = [
   ...brandingRoutes,
 ];
 
-/** The configuration decides whether `/metrics` needs a key. */
+/** The configuration decides whether `/metrics` needs a key, and whether `/api/v1` exists. */
 export function allRoutes(config: RouteConfig): Route[] {
-  const document = documentOf(() => all, config.version);
+  const document = documentOf(() => all.filter((row) => !row.dialect), config.version);
   const all: Route[] = [
     ...rows,
+    ...config.svixApi ? svixRoutes : [],
     ...docsRoutes(document),
     ...packageRoutes(config),
     ...platformRoutes(config, document),

@@ -12,6 +12,7 @@ import { Entrance } from "../lib/runtime/fair/entrance.ts";
 import type { KeyRow } from "../lib/store/rows/control.ts";
 import { callerOf, demand } from "./server/auth.ts";
 import { mountConsole } from "./console/console.tsx";
+import type { Dialect } from "./server/dialect.ts";
 import { errorAnswer, faultOf } from "./server/errors.ts";
 import { unknownPackage } from "./packages/packages.ts";
 import { bringsEvents } from "./server/event_admission.ts";
@@ -52,7 +53,9 @@ export function createApp(
   });
 
   const byPath = new Map<string, Route[]>();
-  for (const row of routes) byPath.set(row.path, [...byPath.get(row.path) ?? [], row]);
+  for (const row of routes.filter((row) => !row.dialect)) {
+    byPath.set(row.path, [...byPath.get(row.path) ?? [], row]);
+  }
   // "{" sorts behind letters, so of two paths that fit the literal one comes first.
   const paths = [...byPath.keys()].sort((a, b) => a < b ? -1 : 1);
   for (const path of paths) {
@@ -64,6 +67,9 @@ export function createApp(
       return c.body(null, 204, { allow });
     });
     app.all(pattern(path), (c) => refuse(c, methodNotAllowed(allow), path, services));
+  }
+  for (const [dialect, rows] of Map.groupBy(routes, (row) => row.dialect)) {
+    if (dialect !== undefined) mountDialect(app, dialect, rows, services, limiter);
   }
   mountConsole(app, routes, services, limiter);
   // Whoever opens the bare address in a browser finds the way from there.
@@ -77,6 +83,34 @@ export function createApp(
   });
   app.onError((thrown, c) => refuse(c, thrown, "none", services));
   return app;
+}
+
+function mountDialect(
+  app: Hono<Env>,
+  dialect: Dialect,
+  rows: readonly Route[],
+  services: Services,
+  limiter: RateLimiter,
+): void {
+  const all = `${dialect.prefix}/*`;
+  app.use(all, async (c, next) => {
+    await next();
+    const headers = dialect.corsHeaders(c.req.raw);
+    if (headers !== null) { for (const name in headers) c.res.headers.set(name, headers[name]!); }
+  });
+  for (const row of rows.toSorted((a, b) => a.path < b.path ? -1 : 1)) {
+    const path = pattern(row.path);
+    app.on(row.method, [path, `${path}/`], (c) => answer(c, row, services, limiter));
+  }
+  app.options(all, (c) => {
+    note(c, c.req.method, all, 204, "ok", services, null);
+    return c.body(null, 204);
+  });
+  app.all(all, (c) => {
+    const error = dialect.errorAnswer(dialect.unknownRoute(c.req.path), c.get("requestId"), null);
+    note(c, c.req.method, all, error.status, error.code, services, null);
+    return new Response(error.body, { status: error.status, headers: JSON_HEADERS });
+  });
 }
 
 /** `{name}` → `:name` */
@@ -99,13 +133,14 @@ async function answer(
   const work = async (): Promise<Response> => {
     if (row.permission !== "public") {
       const client = c.env?.address ?? "";
-      key = await callerOf(c.req.raw.headers, client, {
-        now: services.now,
-        kv: services.kv,
-        keyCache: services.keyCache,
-        keyPepper: services.config.keyPepper,
-        limiter,
-      });
+      key = await row.dialect?.callerOf(c.req.raw.headers, client, services, limiter) ??
+        await callerOf(c.req.raw.headers, client, {
+          now: services.now,
+          kv: services.kv,
+          keyCache: services.keyCache,
+          keyPepper: services.config.keyPepper,
+          limiter,
+        });
       if (!bringsEvents(row, key)) Object.assign(headers, limiter.take("key", key.id));
       demand(key, row.permission);
     }
@@ -129,7 +164,7 @@ async function answer(
     if (thrown instanceof ApiError && thrown.code === "rate_limited") {
       await new Promise<void>((resume) => services.timers.after(RATE_LIMITED_PAUSE_MS, resume));
     }
-    return refuse(c, thrown, row.path, services, headers, key);
+    return refuse(c, thrown, row.path, services, headers, key, row);
   }
 }
 
@@ -140,8 +175,9 @@ function refuse(
   services: Services,
   headers: Record<string, string> = {},
   key: KeyRow | null = null,
+  row: Route | null = null,
 ): Response {
-  const error = errorAnswer(thrown, c.get("requestId"));
+  const error = (row?.dialect?.errorAnswer ?? errorAnswer)(thrown, c.get("requestId"), row);
   if (!(thrown instanceof ApiError)) {
     services.log.error("http_failed", { request_id: c.get("requestId"), route: path, ...faultOf(thrown) });
   }

@@ -56,6 +56,7 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
       keyMode: keyModeOf(config.env),
       firstKey: firstKey && parseKey(new TextDecoder().decode(firstKey.bytes)),
       metricsOpen: config.metrics === "open",
+      svixApi: config.svixApi,
       bodyDeadlineMs: BODY_DEADLINE_MS,
       rates: config.rates,
       version: RELEASE,

@@ -201,6 +201,8 @@ export async function createTenant(d: TenancyDeps, input: NewTenant, by: By): Pr
   });
 }
 
+export type TenantPatch = Pick<NewTenant, "name" | "policy" | "external_id" | "svix_id" | "metadata">;
+
 /**
  * Changes a tenant. A changed policy raises `policy_version` and sends
  * `tenant.policy_updated` in the same commit.
@@ -209,7 +211,7 @@ export async function createTenant(d: TenancyDeps, input: NewTenant, by: By): Pr
 export async function updateTenant(
   d: TenancyDeps,
   id: TenantId,
-  patch: Pick<NewTenant, "name" | "policy" | "external_id" | "svix_id" | "metadata">,
+  patch: TenantPatch,
   by: By,
 ): Promise<{ row: TenantRow; event: PlatformAppended | null }> {
   return await change(d.committer, id, async () => {

@@ -8,7 +8,8 @@
 import { ApiError, notFound } from "../../lib/errors.ts";
 import { parseExternalId, type TenantId } from "../../lib/ids.ts";
 import { makeLru } from "../../lib/lru.ts";
-import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
+import { type Scope, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
+import { ulidOfSvixId } from "../../lib/svix_ids.ts";
 import type { Owners } from "../outbox/owner.ts";
 import { partnerOf, type Principal } from "./principal.ts";
 import { createTenant, type NewTenant, type TenancyDeps } from "./tenancy.ts";
@@ -38,6 +39,8 @@ export function makeTenantNames(d: TenancyDeps & { owners: Pick<Owners, "tenantO
   async function idOf(by: Principal, named: string): Promise<TenantId> {
     const { scope } = by, external = parseExternalId(named);
     if (external === null) return named as TenantId;
+    const ulid = ulidOfSvixId("app", named), aliased = ulid === null ? null : await reached(scope, ulid);
+    if (aliased !== null) return aliased;
     if (scope.level === "tenant") {
       const own = await d.owners.tenantOf(scope.tenant);
       return own.external_id === external || own.svix_id === external ? own.id : named as TenantId;
@@ -51,9 +54,21 @@ export function makeTenantNames(d: TenancyDeps & { owners: Pick<Owners, "tenantO
     return value;
   }
 
+  /** `/api/v1` shows `ten_01K6…` as `app_001K6…`. A tenant imported from another instance has such a `svix_id`. */
+  async function reached(scope: Scope, ulid: string): Promise<TenantId | null> {
+    const id = `ten_${ulid}` as TenantId;
+    if (scope.level === "tenant") return scope.tenant === id ? id : null;
+    const tenant = await d.owners.tenantOf(id).catch((error) => {
+      if (error instanceof ApiError && error.status === 404) return null;
+      throw error;
+    });
+    return tenant !== null && (scope.level === "platform" || tenant.partner_id === scope.partner) ? id : null;
+  }
+
   async function make(by: Principal, named: string, like: TenantSettings = {}) {
     const external = parseExternalId(named);
     if (external === null) return null; // it is ours
+    if (ulidOfSvixId("app", named) !== null && await idOf(by, named) !== named) return null;
     if (!by.mayCreateTenants) throw notFound("tenant");
     try {
       const tenant = { ...like, external_id: external, idPath: "tenant_id", partner: partnerOf(by) };

@@ -60,6 +60,8 @@ export interface Settings {
   readonly egress: Egress;
   readonly httpTransport: "undici" | "fetch";
   readonly metrics: "keys" | "open";
+  /** Whether `/api/v1` is served. */
+  readonly svixApi: boolean;
   readonly doorbell: "auto" | "off";
   readonly pipeline: ReturnType<typeof pipelineOf>;
   readonly rates: Rates;
@@ -171,6 +173,7 @@ function settingsOf(
     allowedNetworks: v.PM_ALLOWED_NETWORKS ?? [],
     httpTransport: v.PM_HTTP_TRANSPORT ?? "undici",
     metrics: v.PM_METRICS ?? "keys",
+    svixApi: v.PM_SVIX_API === "on",
     doorbell: v.PM_DOORBELL ?? "auto",
     pipeline: pipelineOf(v),
     rates: ratesOf(v),

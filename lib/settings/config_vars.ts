@@ -178,6 +178,7 @@ export const VARIABLES = z.strictObject({
   ).optional(),
   PM_METRICS: oneOf("keys", "open").optional(),
   PM_UNKNOWN_TYPES: oneOf("refuse", "register").optional(),
+  PM_SVIX_API: oneOf("on", "off").optional(),
   PM_NOTIFICATIONS: oneOf("on", "off").optional(),
   PM_MAX_IN_FLIGHT: whole(1, 10_000).optional(),
   PM_MAX_PER_ENDPOINT: whole(1, 10_000).optional(),

@@ -15,15 +15,14 @@ export interface ErrorAnswer {
 
 /** `{ "error": { code, message, retryable, fix, request_id, details } }`. */
 export function errorAnswer(thrown: unknown, requestId: string): ErrorAnswer {
-  const error = thrown instanceof ApiError
-    ? thrown
-    : storeFault(thrown) !== null
-    ? unavailable()
-    : internal();
+  const error = asApiError(thrown);
   const { code, message, retryable, fix, details } = shownError(error);
   const body = { error: { code, message, retryable, fix, request_id: requestId, details } };
   return { status: error.status, code: error.code, headers: error.headers ?? {}, body: JSON.stringify(body) };
 }
+
+export const asApiError = (thrown: unknown): ApiError =>
+  thrown instanceof ApiError ? thrown : storeFault(thrown) !== null ? unavailable() : internal();
 
 /** A refusal as answers show it. */
 export const shownError = ({ code, message, retryable, fix, details = {} }: ApiError) => ({

@@ -72,7 +72,7 @@ async function receive(call: Call, services: Services, limiter: RateLimiter, adm
   try {
     await admission?.begin(services.owners.tenantOf);
     const params = parseFields(row.params, call.params, "path");
-    const query = parseFields(row.query, queryOf(url), "query");
+    const query = parseFields(row.query, row.dialect?.queryOf(url, row) ?? queryOf(url), "query");
     for (const fields of [params, query]) await findTenant(fields, key, services);
     const newBudget = () => services.budgetOf(key?.tenant_id ?? key?.id ?? "anybody"), budget = newBudget();
     // While others wait for permits, each reads when its turn comes.

@@ -60,6 +60,8 @@ export interface RouteConfig {
   firstKey: ParsedKey | null;
   /** `PM_METRICS=open`: `/metrics` answers without a key. */
   metricsOpen: boolean;
+  /** `PM_SVIX_API=on`. */
+  svixApi?: boolean;
   /** Milliseconds a client may take to send a body. */
   bodyDeadlineMs: number;
   /** How much callers may send. */

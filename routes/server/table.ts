@@ -28,6 +28,7 @@ import type { KeyRow, Permission } from "../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import type { PartnerRow, TenantRow } from "../../lib/store/rows/tenants.ts";
+import type { Dialect } from "./dialect.ts";
 import type { Parts } from "./idempotency/parts.ts";
 import type { Kept } from "./kept.ts";
 import type { Admission } from "../../actors/ingest/admission.ts";
@@ -209,6 +210,8 @@ export interface Route {
   readonly scope: ScopeRule;
   readonly summary: string;
   readonly tag: string;
+  /** Absent for our own API. */
+  readonly dialect?: Dialect;
   readonly params: Fields;
   readonly query: Fields;
   readonly body: z.ZodType | null;

@@ -89,6 +89,8 @@ export interface ApiOptions {
   /** Of ids and keys. An API over another one's rows needs another seed, or it would create them again. */
   seed?: number;
   metricsOpen?: boolean;
+  /** `PM_SVIX_API`. */
+  svixApi?: boolean;
   firstKey?: ParsedKey;
   rates?: Rates;
   ready?: Services["ready"];
@@ -177,6 +179,7 @@ export function serve(
       keyMode: "test",
       firstKey: options.firstKey ?? null,
       metricsOpen: options.metricsOpen ?? false,
+      svixApi: options.svixApi ?? false,
       bodyDeadlineMs: 30_000,
       rates: options.rates ?? ratesOf({}),
       version: "0.0.0",

@@ -1,0 +1,24 @@
+/**
+ * A dialect is another API's conventions for a group of rows: credentials, query syntax and the form of errors.
+ * Permissions, scopes and limits are checked as for any row. Its rows are left out of our OpenAPI document.
+ */
+import type { RateLimiter } from "../../actors/ingest/rate_limiter.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
+import type { ErrorAnswer } from "./errors.ts";
+import type { Services } from "./services.ts";
+import type { Route } from "./table.ts";
+
+export interface Dialect {
+  /** The start of all its paths, such as `/api/v1`. A slash at the end of one is ignored. */
+  prefix: string;
+  /** @param client the caller's address. @throws ApiError 401, 429 */
+  callerOf(headers: Headers, client: string, services: Services, limiter: RateLimiter): Promise<KeyRow>;
+  /** The query's values for the names that the row declares. */
+  queryOf(url: URL, row: Route): Record<string, string>;
+  /** @param row null where none matched */
+  errorAnswer(thrown: unknown, requestId: string, row: Route | null): ErrorAnswer;
+  /** The error for a request under `prefix` that matches no row. */
+  unknownRoute(path: string): Error;
+  /** The CORS headers of any response to this request. */
+  corsHeaders(request: Request): Record<string, string> | null;
+}

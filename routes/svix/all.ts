@@ -1,0 +1,12 @@
+/**
+ * `/api/v1`: the part of Svix's API that its users call, translated to our actors. An application is a tenant, a
+ * message an event. `PM_SVIX_API=on` adds these rows to the route table.
+ */
+import type { Route } from "../server/table.ts";
+import { applicationRoutes } from "./applications/routes.ts";
+import { healthRoutes } from "./health.ts";
+
+export const svixRoutes: readonly Route[] = [
+  ...applicationRoutes,
+  ...healthRoutes,
+];

@@ -1,0 +1,76 @@
+/** Creates the tenant of a Svix application. Messages and portal calls may do so, too. */
+import { principalOf } from "../../../actors/accounts/principal.ts";
+import { createTenant } from "../../../actors/accounts/tenancy.ts";
+import { SVIX_POLICY } from "../../../actors/accounts/tenants/policy.ts";
+import { ApiError, invalidRequest, notFound } from "../../../lib/errors.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { scopeDenied, tenantInReach } from "../../server/scope.ts";
+import type { Services } from "../../server/services.ts";
+import { svixError } from "../dialect/errors.ts";
+import { type ApplicationIn, tenantPatchOf } from "./schemas.ts";
+
+export interface Caller {
+  key: KeyRow;
+  services: Services;
+}
+
+/** The application with this id or uid. Null if the key reaches none. */
+export async function findApplication({ key, services }: Caller, name: string): Promise<TenantRow | null> {
+  try {
+    return await tenantInReach(services.kv, await services.tenantNames.idOf(principalOf(key), name), key);
+  } catch (error) {
+    if (error instanceof ApiError && error.code === "tenant_not_found") return null;
+    throw error;
+  }
+}
+
+/** Null if the uid is taken. @throws ApiError 403 */
+export async function createApplication(
+  { key, services }: Caller,
+  input: ApplicationIn,
+): Promise<TenantRow | null> {
+  if (!principalOf(key).mayCreateTenants) {
+    throw scopeDenied("creating an application needs a platform or partner key with tenants:manage");
+  }
+  const patch = tenantPatchOf(input), policy = { ...SVIX_POLICY, ...patch.policy };
+  try {
+    return await createTenant(services, { ...patch, policy, idPath: "uid", partner: key.partner_id }, key);
+  } catch (error) {
+    if (error instanceof ApiError && error.details?.field === "external_id") return null;
+    throw error;
+  }
+}
+
+export const uidTaken = (): ApiError =>
+  svixError(409, "conflict", "Cannot use this uid: another application has it.");
+
+export async function getOrCreateApplication(
+  caller: Caller,
+  input: ApplicationIn,
+): Promise<{ tenant: TenantRow; created: boolean }> {
+  const find = async (): Promise<TenantRow | null> =>
+    input.uid ? await findApplication(caller, input.uid) : null;
+  const found = await find(), created = found === null ? await createApplication(caller, input) : null;
+  const tenant = found ?? created ?? await find();
+  if (tenant === null) throw uidTaken();
+  return { tenant, created: created !== null };
+}
+
+/**
+ * The application that a path names. A missing one is created from the request's `application`.
+ * @throws ApiError 404 without that; 400 if its uid is not the name in the path
+ */
+export async function applicationOrCreated(
+  caller: Caller,
+  name: string,
+  input: ApplicationIn | null | undefined,
+): Promise<TenantRow> {
+  const found = await findApplication(caller, name);
+  if (found !== null) return found;
+  if (!input || !principalOf(caller.key).mayCreateTenants) throw notFound("tenant");
+  if (input.uid !== name) {
+    throw invalidRequest([{ path: "application.uid", message: "must be the application's uid in the path" }]);
+  }
+  return (await getOrCreateApplication(caller, input)).tenant;
+}

@@ -1,0 +1,55 @@
+/** The list of applications: the tenants that a key reaches. */
+import { principalOf } from "../../../actors/accounts/principal.ts";
+import { scopeOf } from "../../../actors/accounts/reach.ts";
+import { scanTenants } from "../../../actors/accounts/tenants/scan.ts";
+import { parseId, type TenantId } from "../../../lib/ids.ts";
+import { getAll, type Kv } from "../../../lib/store/kv.ts";
+import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { ulidOfSvixId } from "../../../lib/svix_ids.ts";
+import { type Page, pageOf, type PageQuery, unknownIterator } from "../dialect/pages.ts";
+import { appIdOf } from "../dialect/schemas.ts";
+import type { Caller } from "./create.ts";
+
+export interface ApplicationQuery extends PageQuery {
+  exclude_apps_with_no_endpoints: boolean;
+  exclude_apps_with_disabled_endpoints: boolean;
+}
+
+export function listApplications(caller: Caller, query: ApplicationQuery): Promise<Page<TenantRow>> {
+  const { kv } = caller.services;
+  const { exclude_apps_with_no_endpoints: needsAny, exclude_apps_with_disabled_endpoints: needsEnabled } =
+    query;
+  return pageOf<TenantRow>(query, {
+    defaultOrder: "ascending",
+    idOf: appIdOf,
+    async *scan(after, order) {
+      const position = after === null ? null : await positionOf(caller, after);
+      yield* scanTenants(kv, scopeOf(caller.key), position, order === "descending");
+    },
+    async matches(tenant) {
+      if (!needsAny && !needsEnabled) return true;
+      const endpoints = await endpointsOf(kv, tenant.id);
+      return endpoints.length === 0 ? !needsAny : !needsEnabled || endpoints.some(({ enabled }) => enabled);
+    },
+  });
+}
+
+/** A loop that deletes what it lists sends the id of a deleted application. */
+async function positionOf({ key, services }: Caller, iterator: string): Promise<TenantId> {
+  const named = await services.tenantNames.idOf(principalOf(key), iterator);
+  const position = parseId("tenant", named) ?? parseId("tenant", `ten_${ulidOfSvixId("app", iterator)}`);
+  if (position === null) throw unknownIterator();
+  return position;
+}
+
+async function endpointsOf(kv: Kv, tenant: TenantId): Promise<EndpointRow[]> {
+  const listed = await Array.fromAsync(
+    kv.list({ prefix: endpointKeys.endpointsOfScope({ level: "tenant", tenant }) }),
+  );
+  const rows = await getAll(
+    kv,
+    listed.map(({ key }) => endpointKeys.endpoint(key.at(-1) as EndpointRow["id"])),
+  );
+  return rows.flatMap(({ value }) => value === null || value.deleted_at !== null ? [] : [value]);
+}
