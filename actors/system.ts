@@ -19,7 +19,7 @@ import { endpointKeys, type EndpointRow } from "../lib/store/rows/endpoints.ts";
 import { type DeadLetter, jobKeys } from "../lib/store/rows/jobs.ts";
 import { mailKeys } from "../lib/store/rows/mail.ts";
 import { orderKeys } from "../lib/store/rows/order.ts";
-import { type Policy, tenantKeys } from "../lib/store/rows/tenants.ts";
+import { type Policy, tenantKeys, type TenantRow } from "../lib/store/rows/tenants.ts";
 import type { Schema } from "../lib/store/schema.ts";
 import { makeTenantNames } from "./accounts/tenant_names.ts";
 import { makeRoster } from "./accounts/roster.ts";
@@ -325,6 +325,7 @@ export function makeSystem(deps: SystemDeps) {
         previewReplay(endpoint, selection, pipeline),
       unpark: (whose: PartnerId | EndpointId) => makeDue(jobKeys.parkedOf(whose), pipeline),
       wake: (endpoint: EndpointId) => flow.rateLimits.wake(endpoint),
+      wakeTenant: (tenant: TenantRow) => flow.rateLimits.wakeTenant(tenant),
       cancel: (endpoint: EndpointId, choice: CancelChoice, extra?: Write[]) =>
         cancel(endpoint, choice, pipeline, extra),
       previewCancel: (endpoint: EndpointId, choice: CancelChoice) =>

@@ -5,6 +5,7 @@
  * JavaScript uses `standardwebhooks` from npm. The other languages have HMAC, so their code needs no package.
  * Without its secret none of them starts, or each request is refused: an empty key would let everybody sign.
  */
+import { EVENT_TYPE_HEADER } from "../lib/bare_body.ts";
 
 /** What an application's name and types fill in. */
 export interface ReceiverFill {
@@ -14,6 +15,8 @@ export interface ReceiverFill {
   type: string;
   /** A field of its data: `order_id`. Null: the whole data is printed. */
   field: string | null;
+  /** The endpoint has `body: "data"`: the body is the data, and a header names the type. */
+  bare?: boolean;
 }
 
 export interface Framework {
@@ -39,10 +42,16 @@ export function fieldOf(example: unknown): string | null {
   return Object.keys(example).find((name) => /^[a-zA-Z_]\w{0,63}$/.test(name)) ?? null;
 }
 
-const dotted = (field: string | null): string => field === null ? "event.data" : `event.data.${field}`;
-const quoted = (field: string | null): string => `event["data"]${field === null ? "" : `["${field}"]`}`;
+const dotted = (field: string | null, bare = false): string =>
+  `event${bare ? "" : ".data"}${field === null ? "" : `.${field}`}`;
+const quoted = (field: string | null, bare = false): string =>
+  `event${bare ? "" : '["data"]'}${field === null ? "" : `["${field}"]`}`;
 
-const express: Framework["code"] = ({ secretName, type, field }) =>
+const HEADER = `"${EVENT_TYPE_HEADER}"`;
+/** In Python and Ruby. */
+const indexedType = (bare = false): string => bare ? `request.headers[${HEADER}]` : 'event["type"]';
+
+const express: Framework["code"] = ({ secretName, type, field, bare }) =>
   `// receiver.mjs: node --env-file=.env receiver.mjs
 import express from "express";
 import { Webhook } from "standardwebhooks";
@@ -58,14 +67,14 @@ app.post("/hook", express.raw({ type: "*/*" }), (req, res) => {
     return res.sendStatus(400);
   }
   const event = JSON.parse(req.body);
-  if (event.type === "${type}") console.log(${dotted(field)});
+  if (${bare ? `req.get(${HEADER})` : "event.type"} === "${type}") console.log(${dotted(field, bare)});
   res.sendStatus(204);
 });
 
 app.listen(3000);
 `;
 
-const next: Framework["code"] = ({ secretName, type, field }) =>
+const next: Framework["code"] = ({ secretName, type, field, bare }) =>
   `// app/hook/route.js
 import { Webhook } from "standardwebhooks";
 
@@ -78,12 +87,14 @@ export async function POST(request) {
     return new Response(null, { status: 400 });
   }
   const event = JSON.parse(body);
-  if (event.type === "${type}") console.log(${dotted(field)});
+  if (${bare ? `request.headers.get(${HEADER})` : "event.type"} === "${type}") console.log(${
+    dotted(field, bare)
+  });
   return new Response(null, { status: 204 });
 }
 `;
 
-const hono: Framework["code"] = ({ secretName, type, field }) =>
+const hono: Framework["code"] = ({ secretName, type, field, bare }) =>
   `// receiver.ts: deno run --allow-env --allow-net receiver.ts
 import { Hono } from "hono";
 import { Webhook } from "standardwebhooks";
@@ -99,7 +110,7 @@ app.post("/hook", async (c) => {
     return c.body(null, 400);
   }
   const event = JSON.parse(body);
-  if (event.type === "${type}") console.log(${dotted(field)});
+  if (${bare ? `c.req.header(${HEADER})` : "event.type"} === "${type}") console.log(${dotted(field, bare)});
   return c.body(null, 204);
 });
 
@@ -130,7 +141,7 @@ import os
 import time
 `;
 
-const fastapi: Framework["code"] = ({ secretName, type, field }) =>
+const fastapi: Framework["code"] = ({ secretName, type, field, bare }) =>
   `# receiver.py: uvicorn receiver:app --port 3000
 ${PYTHON_IMPORTS}
 from fastapi import FastAPI, Request, Response
@@ -145,12 +156,12 @@ async def hook(request: Request):
     event = verify(request.headers, await request.body())
     if event is None:
         return Response(status_code=400)
-    if event["type"] == "${type}":
-        print(${quoted(field)})
+    if ${indexedType(bare)} == "${type}":
+        print(${quoted(field, bare)})
     return Response(status_code=204)
 `;
 
-const django: Framework["code"] = ({ secretName, type, field }) =>
+const django: Framework["code"] = ({ secretName, type, field, bare }) =>
   `# views.py, and in urls.py: path("hook", views.hook)
 ${PYTHON_IMPORTS}
 from django.http import HttpResponse
@@ -165,12 +176,12 @@ def hook(request):
     event = verify(request.headers, request.body)
     if event is None:
         return HttpResponse(status=400)
-    if event["type"] == "${type}":
-        print(${quoted(field)})
+    if ${indexedType(bare)} == "${type}":
+        print(${quoted(field, bare)})
     return HttpResponse(status=204)
 `;
 
-const flask: Framework["code"] = ({ secretName, type, field }) =>
+const flask: Framework["code"] = ({ secretName, type, field, bare }) =>
   `# receiver.py: flask --app receiver run --port 3000
 ${PYTHON_IMPORTS}
 from flask import Flask, request
@@ -185,12 +196,12 @@ def hook():
     event = verify(request.headers, request.get_data())
     if event is None:
         return "", 400
-    if event["type"] == "${type}":
-        print(${quoted(field)})
+    if ${indexedType(bare)} == "${type}":
+        print(${quoted(field, bare)})
     return "", 204
 `;
 
-const go: Framework["code"] = ({ secretName, type, field }) =>
+const go: Framework["code"] = ({ secretName, type, field, bare }) =>
   `// main.go: go run main.go
 package main
 
@@ -236,12 +247,11 @@ func main() {
 			w.WriteHeader(http.StatusBadRequest)
 			return
 		}
-		var event struct {
-			Type string
-			Data map[string]any
-		}
-		if json.Unmarshal(body, &event) == nil && event.Type == "${type}" {
-			log.Print(event.Data${field === null ? "" : `["${field}"]`})
+		var event ${bare ? "map[string]any" : "struct {\n\t\t\tType string\n\t\t\tData map[string]any\n\t\t}"}
+		if json.Unmarshal(body, &event) == nil && ${
+    bare ? `r.Header.Get(${HEADER})` : "event.Type"
+  } == "${type}" {
+			log.Print(event${bare ? "" : ".Data"}${field === null ? "" : `["${field}"]`})
 		}
 		w.WriteHeader(http.StatusNoContent)
 	})
@@ -249,7 +259,7 @@ func main() {
 }
 `;
 
-const rails: Framework["code"] = ({ secretName, type, field }) =>
+const rails: Framework["code"] = ({ secretName, type, field, bare }) =>
   `# app/controllers/hooks_controller.rb, and in config/routes.rb: post "/hook", to: "hooks#create"
 class HooksController < ActionController::API
   SECRET = Base64.strict_decode64(ENV.fetch("${secretName}").split("whsec_")[1])
@@ -258,7 +268,7 @@ class HooksController < ActionController::API
     return head :bad_request unless verified?
 
     event = JSON.parse(request.raw_post)
-    puts ${quoted(field)} if event["type"] == "${type}"
+    puts ${quoted(field, bare)} if ${indexedType(bare)} == "${type}"
     head :no_content
   end
 
@@ -276,7 +286,12 @@ class HooksController < ActionController::API
 end
 `;
 
-const laravel: Framework["code"] = ({ secretName, type, field }) =>
+function laravelData(field: string | null, bare = false): string {
+  const path = [...bare ? [] : ["data"], ...field === null ? [] : [field]].join(".");
+  return path === "" ? "json()->all()" : `json('${path}')`;
+}
+
+const laravel: Framework["code"] = ({ secretName, type, field, bare }) =>
   `<?php
 // routes/api.php, so the address ends in /api/hook
 // config/services.php: 'webhooks' => ['secret' => env('${secretName}')],
@@ -293,14 +308,19 @@ Route::post('/hook', function (Request $request) {
     $fits = array_filter($given, fn ($signature) => hash_equals($wanted, $signature));
     abort_unless($fits && abs(time() - (int) $timestamp) <= 300, 400);
 
-    if ($request->json('type') === '${type}') {
-        logger()->info('${type}', (array) $request->json('data${field === null ? "" : `.${field}`}'));
+    if ($request->${bare ? `header('${EVENT_TYPE_HEADER}')` : "json('type')"} === '${type}') {
+        logger()->info('${type}', (array) $request->${laravelData(field, bare)});
     }
     return response()->noContent();
 });
 `;
 
-const java: Framework["code"] = ({ secretName, type, field }) =>
+function javaSample(type: string, field: string | null, bare = false): string {
+  const data = `{${field === null ? "" : `"${field}":`}…}`;
+  return bare ? `${data} when ${EVENT_TYPE_HEADER} is ${type}` : `{"type":"${type}","data":${data},…}`;
+}
+
+const java: Framework["code"] = ({ secretName, type, field, bare }) =>
   `// Receiver.java: java Receiver.java
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -341,9 +361,7 @@ public class Receiver {
             byte[] body = exchange.getRequestBody().readAllBytes();
             boolean good = verified(headers.getFirst("webhook-id"), headers.getFirst("webhook-timestamp"),
                 headers.getFirst("webhook-signature"), body);
-            // JSON, for the library that you use: {"type":"${type}","data":{${
-    field === null ? "" : `"${field}":`
-  }…},…}
+            // JSON, for the library that you use: ${javaSample(type, field, bare)}
             if (good) System.out.println(new String(body, UTF_8));
             exchange.sendResponseHeaders(good ? 204 : 400, -1);
             exchange.close();

@@ -3,7 +3,7 @@
  * outside its scope (S1). Where these rules say yes, the endpoint's filter is left to judge the event's data
  * (`actors/delivery/matching/matcher.ts`).
  */
-import type { EndpointId, IdentityId, PartnerId, TenantId } from "./ids.ts";
+import type { EndpointId, EventSource, IdentityId, PartnerId, TenantId } from "./ids.ts";
 import { isFamily } from "./type_names.ts";
 
 export { isFamily };
@@ -17,6 +17,12 @@ export const ENDPOINT_EVENTS: ReadonlySet<string> = new Set([
   "endpoint.deliveries_dead",
 ]);
 
+/** The types of the events that the service creates by itself. An application may have a type of such a name, too. */
+export const SERVICE_TYPES: ReadonlySet<string> = new Set([...ENDPOINT_EVENTS, "tenant.policy_updated"]);
+
+export const isServiceEvent = ({ kind, type }: MatchEvent): boolean =>
+  kind === "platform" && SERVICE_TYPES.has(type);
+
 /** What matching needs of an event. `about` is the endpoint that one of `ENDPOINT_EVENTS` is about. */
 export interface MatchEvent {
   type: string;
@@ -24,6 +30,7 @@ export interface MatchEvent {
   partner: PartnerId | null;
   identity: IdentityId | null;
   about: EndpointId | null;
+  kind?: EventSource;
   /** Absent: it has none. */
   channels?: readonly string[] | undefined;
 }
@@ -36,6 +43,8 @@ export interface MatchEndpoint {
   events: readonly string[];
   identity_ids: readonly IdentityId[] | null;
   channels?: readonly string[] | undefined;
+  /** False: its tenant's policy has `endpoint_events: false`. */
+  service_events?: false;
   enabled: boolean;
   deleted_at: number | null;
 }
@@ -47,6 +56,7 @@ export type Mismatch =
   | "test_events_are_never_fanned_out"
   | "other_scope"
   | "about_itself"
+  | "tenant_policy"
   | "event_type"
   | "identity_filter"
   | "channels";
@@ -68,6 +78,7 @@ export function filtered(event: MatchEvent, endpoint: MatchEndpoint): Mismatch |
   if (event.type === "webhook.test") return "test_events_are_never_fanned_out";
   if (!inScope(event, endpoint)) return "other_scope";
   if (event.about === endpoint.id) return "about_itself";
+  if (endpoint.service_events === false && isServiceEvent(event)) return "tenant_policy";
   if (!takes(endpoint.events, event.type)) return "event_type";
   if (endpoint.identity_ids !== null) {
     if (event.identity === null || !endpoint.identity_ids.includes(event.identity)) return "identity_filter";

@@ -27,6 +27,7 @@ import type { Committer } from "../../lib/store/committer.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import { auditWrites, type By } from "./audit.ts";
 import { change } from "../../lib/store/change.ts";
+import { sameForEndpoints } from "../delivery/model/endpoint_policy.ts";
 import { passIsDue } from "../delivery/retention.ts";
 import {
   asAppended,
@@ -51,6 +52,8 @@ export interface TenancyDeps {
   committer: Committer;
   now(): number;
   ids: Ids;
+  /** Absent where nothing is delivered. */
+  deliveries?: { wakeTenant(tenant: TenantRow): Promise<void> };
 }
 
 /** An id that no tenant has. */
@@ -214,7 +217,8 @@ export async function updateTenant(
   patch: TenantPatch,
   by: By,
 ): Promise<{ row: TenantRow; event: PlatformAppended | null }> {
-  return await change(d.committer, id, async () => {
+  let hasNewRate = false;
+  const updated = await change(d.committer, id, async () => {
     const { value: old, versionstamp } = await d.kv.get(tenantKeys.tenant(id));
     if (old === null) throw notFound("tenant");
     const row: TenantRow = {
@@ -246,6 +250,10 @@ export async function updateTenant(
     if (event !== null) {
       writes.push(...platformEventWrites(event), ...await builtInUseWrites(d.kv, row, POLICY_UPDATED));
     }
+    if (!sameForEndpoints(old.policy, row.policy)) {
+      writes.push(setRow(endpointKeys.endpointsRevision(), d.ids.ulid()));
+    }
+    hasNewRate = fields.includes("endpoint_max_per_second");
     const shorter = row.policy.retention.events_days < old.policy.retention.events_days;
     const also = shorter ? await passIsDue(d) : { checks: [], writes: [] };
     const checks = [{ key: tenantKeys.tenant(id), versionstamp }, ...also.checks, ...called.checks];
@@ -254,6 +262,8 @@ export async function updateTenant(
       result: { row, event: event && asAppended(event) },
     };
   });
+  if (hasNewRate) await d.deliveries?.wakeTenant(updated.row);
+  return updated;
 }
 
 const NAME_FIELDS = ["external_id", "svix_id"] as const;

@@ -3,6 +3,7 @@
  * application.
  */
 import { Buffer } from "node:buffer";
+import { EVENT_TYPE_HEADER } from "../../lib/bare_body.ts";
 import { realNow } from "../../lib/runtime/ports.ts";
 import { DEADLINE_MS, MAX_BODY_BYTES } from "../../lib/limits.ts";
 import { verifySigned } from "../../lib/verify.ts";
@@ -13,7 +14,7 @@ import { SECRET, secretsOf } from "./verify.ts";
 import { onOneLine } from "../../clients/cli/text.js";
 
 /** Headers that are passed on to the application: those that belong to a delivery. */
-const FORWARDED = /^(webhook-.*|content-type|user-agent)$/;
+const FORWARDED = /^(webhook-.*|svix-.*|content-type|user-agent)$/;
 const PORT = 9_000;
 
 export const listenCommand: Command = {
@@ -89,7 +90,7 @@ async function receive(
     at: new Date(realNow()).toISOString(),
     path: new URL(request.url).pathname,
     id: header("webhook-id"),
-    type: typeOf(body),
+    type: header(EVENT_TYPE_HEADER) ?? typeOf(body),
     bytes: body.length,
     valid: verdict.ok,
     fault: verdict.ok ? null : verdict.fault,

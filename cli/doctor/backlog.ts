@@ -1,4 +1,5 @@
 /** What the doctor says of events that nobody has received: those that wait for an endpoint, and those that one missed. */
+import { withPolicies } from "../../actors/accounts/tenants/scope_policy.ts";
 import { throttledUntil } from "../../actors/delivery/endpoints/throttle.ts";
 import { type Backlog, type EndpointBacklog, makeBacklog } from "../../actors/delivery/operator/backlog.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
@@ -16,7 +17,7 @@ const NAMED = 3;
 /** @param rows the endpoints that are not deleted */
 export async function checkBacklog(kv: Kv, rows: readonly EndpointRow[], now = realNow): Promise<Finding[]> {
   const backlog = await makeBacklog({ kv, now, clock: realClock, timers: realTimers }).read();
-  return [waitingOf(backlog, rows), missedOf(backlog, rows)];
+  return [waitingOf(backlog, await withPolicies(kv, rows)), missedOf(backlog, rows)];
 }
 
 function waitingOf({ at, endpoints, unrouted }: Backlog, rows: readonly EndpointRow[]): Finding {

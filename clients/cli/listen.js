@@ -7,7 +7,7 @@ import { block, onOneLine } from "./text.js";
 /** Events that a key sends again: the last nine, by their digits. */
 const KEPT = 9;
 
-export async function listen({ target, service, events }) {
+export async function listen({ target, service, events, format }) {
   const screen = new Screen(process.stdout);
   const shown = new Map();
   let number = 0, last = null, secret = null, isDown = false;
@@ -38,14 +38,14 @@ export async function listen({ target, service, events }) {
     })
   );
   const hear = async () => {
-    for await (const answer of answersOf(service, events, (text) => screen.say(text))) {
+    for await (const answer of answersOf(service, events, (text) => screen.say(text), format)) {
       if (answer.signing_secret !== secret) {
         secret = answer.signing_secret;
         screen.hello({ target, service, events, secret });
       }
       for (const request of answer.requests) {
         last = number++ % KEPT + 1;
-        shown.set(last, { digit: last, type: typeOf(request.body), request });
+        shown.set(last, { digit: last, type: request.type ?? typeOf(request.body), request });
         await next(shown.get(last));
       }
     }
@@ -53,6 +53,7 @@ export async function listen({ target, service, events }) {
   await Promise.race([hear(), quit]);
 }
 
+/** A service before 0.8.0 names the type only in the envelope. */
 function typeOf(body) {
   try {
     return String(JSON.parse(body).type);

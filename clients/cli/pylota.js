@@ -3,7 +3,7 @@
 import process from "node:process";
 import { parseArgs } from "node:util";
 import { listen } from "./listen.js";
-import { Mistake, serviceOf, targetOf } from "./settings.js";
+import { formatOf, Mistake, serviceOf, targetOf } from "./settings.js";
 
 const VERSION = "0.0.0-release";
 
@@ -17,6 +17,9 @@ Options:
   --token TOKEN     instead: a token of the portal  (or PYLOTA_TOKEN)
   --tenant ID       whose events, by our id or yours. A key of one tenant need not say it
   --events TYPES    such as order.*,invoice.paid. Default: all
+  --body FORM       envelope, or data for the event's data alone
+  --svix-headers V  on or off: also svix-id, svix-timestamp and svix-signature
+                    The default of both is what a new endpoint of the tenant gets
   --url URL         the service. Default: where npx got this command (or PYLOTA_URL)
   --help, --version
 
@@ -29,6 +32,8 @@ const OPTIONS = {
   token: { type: "string" },
   tenant: { type: "string" },
   events: { type: "string" },
+  body: { type: "string" },
+  "svix-headers": { type: "string" },
   url: { type: "string" },
   help: { type: "boolean", short: "h" },
   version: { type: "boolean" },
@@ -49,6 +54,7 @@ async function main(args) {
     target: targetOf(target),
     service: serviceOf(values, process.env),
     events: values.events ?? "*",
+    format: formatOf(values),
   });
 }
 

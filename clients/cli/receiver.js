@@ -14,7 +14,11 @@ export function signedNow({ headers, body }, secret) {
     key = Buffer.from(secret.replace("whsec_", ""), "base64");
   const content = `${headers["webhook-id"]}.${time}.${body}`;
   const signature = `v1,${createHmac("sha256", key).update(content).digest("base64")}`;
-  return { headers: { ...headers, "webhook-timestamp": time, "webhook-signature": signature }, body };
+  const svix = "svix-id" in headers && { "svix-timestamp": time, "svix-signature": signature };
+  return {
+    headers: { ...headers, "webhook-timestamp": time, "webhook-signature": signature, ...svix },
+    body,
+  };
 }
 
 /** `{ status, text, ms }`, or `{ fault, ms }` when there was no answer. `down`: nobody listens there. */

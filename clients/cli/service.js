@@ -15,11 +15,12 @@ export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 /**
  * What comes, from now on: first `{ signing_secret, requests: [] }`, then answers with requests.
  * @param said takes a sentence about the connection
+ * @param format `body` and `svix_headers`, where they were given
  */
-export async function* answersOf({ url, credential, tenant }, events, said) {
+export async function* answersOf({ url, credential, tenant }, events, said, format = {}) {
   let after = null, broken = false, wait = FIRST_PAUSE_MS;
   for (;;) {
-    const query = new URLSearchParams({ events });
+    const query = new URLSearchParams({ events, ...format });
     if (tenant !== undefined) query.set("tenant_id", tenant);
     if (after !== null) query.set("after", after);
     const began = Date.now(), answer = await ask(`${url}/v1/listen?${query}`, credential);

@@ -31,6 +31,13 @@ export function serviceOf(options, env) {
   return { url, credential, tenant: options.tenant };
 }
 
+/** The query parameters for `--body` and `--svix-headers`. */
+export function formatOf({ body, "svix-headers": svix }) {
+  if (![undefined, "envelope", "data"].includes(body)) throw new Mistake("--body must be envelope or data.");
+  if (![undefined, "on", "off"].includes(svix)) throw new Mistake("--svix-headers must be on or off.");
+  return { ...body && { body }, ...svix && { svix_headers: String(svix === "on") } };
+}
+
 /** `https://hooks.example.com/pylota-cli-1.2.3.tgz` → `https://hooks.example.com` */
 function originOf(text) {
   if (!text || !/^https?:\/\//i.test(text) || !URL.canParse(text)) return null;

@@ -8,7 +8,7 @@ import type { WebhookEvent } from "./verify.js";
  *
  * @param secret the endpoint's signing secret (`whsec_…`) or its public key (`whpk_…`)
  */
-export function webhook<Event extends WebhookEvent = WebhookEvent>(
+export function webhook<Event = WebhookEvent>(
   secret: string | undefined,
   handle: (event: Event) => unknown,
   // deno-lint-ignore no-explicit-any

@@ -15,7 +15,7 @@ export interface Handler {
  *
  * @param secret the endpoint's signing secret (`whsec_…`) or its public key (`whpk_…`)
  */
-export function webhook<Event extends WebhookEvent = WebhookEvent>(
+export function webhook<Event = WebhookEvent>(
   secret: string | undefined,
   handle: (event: Event) => unknown,
 ): Handler;

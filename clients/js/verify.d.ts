@@ -40,13 +40,14 @@ export type HeadersGiven =
   | Readonly<Record<string, string | readonly string[] | undefined>>;
 
 /**
- * Checks who sent a webhook, and returns its event.
+ * Checks who sent a webhook, and returns its event. At an endpoint with `body: "data"` that is the data alone:
+ * give its type as `Event`, and read the event's type from the header `webhook-event-type`.
  *
  * @param secret the endpoint's signing secret (`whsec_…`, checks `v1`) or its public key (`whpk_…`, checks `v1a`)
  * @param rawBody the body's exact text or bytes, not what a framework parsed
  * @throws VerificationError
  */
-export function verify<Event extends WebhookEvent = WebhookEvent>(
+export function verify<Event = WebhookEvent>(
   secret: string | undefined,
   headers: HeadersGiven,
   rawBody: string | Uint8Array | ArrayBuffer | Promise<string | Uint8Array | ArrayBuffer>,

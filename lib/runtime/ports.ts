@@ -128,6 +128,8 @@ export interface CodeOrder {
   maxBytes: number;
   /** An earlier release stored the code, so what worked then must still work. */
   lenient?: boolean;
+  /** The endpoint has `body: "data"`, so the event as a body means its data. */
+  bare?: boolean;
   /** Whether to return what the code writes to `console`. */
   logs?: boolean;
   /** Whether to look for something in the code that release 0.6.0 lacks. */

@@ -13,6 +13,7 @@ import { attemptOf, newestAttempts } from "../../actors/delivery/attempts/attemp
 import type { Example } from "../../actors/delivery/operator/test_delivery.ts";
 import { typeSeen } from "../../actors/outbox/seen_types.ts";
 import { auditWrites } from "../../actors/accounts/audit.ts";
+import { requestFormatOf } from "../../actors/accounts/settings/request_format.ts";
 import { live, partnerOfEndpoint } from "../../actors/accounts/endpoints.ts";
 import { keysOfIds } from "../../lib/store/events/event_ids.ts";
 import type { StoredRow } from "../../lib/store/events/event_row.ts";
@@ -166,7 +167,8 @@ export const deliveryRoutes: Route[] = [
     handler: async ({ params: { webhook_id, delivery_id }, endpoint, key, services }) => {
       const row = await attemptOf(services.kv, webhook_id, delivery_id);
       const transformed = await showTransformed(services.kv, endpoint, row, key);
-      return { body: { ...await showWithExchange(services, webhook_id, row, key), transformed } };
+      const shown = await showWithExchange(services, webhook_id, row, key);
+      return { body: { ...shown, sent_as: requestFormatOf(row), transformed } };
     },
   }),
   route({

@@ -3,9 +3,11 @@ import * as z from "zod";
 import { settingsOf, settingsShown } from "../../actors/accounts/endpoint_settings.ts";
 import { holds } from "../../actors/accounts/reach.ts";
 import { requestFormat, requestFormatOf } from "../../actors/accounts/settings/request_format.ts";
+import { policyOfScope } from "../../actors/accounts/tenants/scope_policy.ts";
 import { filterWarnings } from "../../actors/accounts/subscriptions/filter_warnings.ts";
 import { typeWarnings } from "../../actors/accounts/subscriptions/type_warnings.ts";
 import { throttledUntil } from "../../actors/delivery/endpoints/throttle.ts";
+import { withPolicy } from "../../actors/delivery/model/endpoint_policy.ts";
 import type { Backlog } from "../../actors/delivery/operator/backlog.ts";
 import type { FilterWarning } from "../../lib/filter/review/review.ts";
 import { withMaskedQuery } from "../../lib/http/auth/token_url.ts";
@@ -21,6 +23,7 @@ import {
   type HealthRow,
   scopeOfEndpoint,
 } from "../../lib/store/rows/endpoints.ts";
+import type { Policy } from "../../lib/store/rows/tenants.ts";
 import { instantShown, iso, isoOrNull } from "../server/schemas.ts";
 import type { Services } from "../server/services.ts";
 import { idOf } from "../server/table.ts";
@@ -43,6 +46,10 @@ const endpointFields = {
   filter: z.record(z.string(), z.unknown()).nullable(),
   ...settingsShown,
   ...retriesShown,
+  effective_max_per_second: z.number().nullable().meta({
+    description:
+      "The rate in force: its own, else its tenant's `policy.endpoint_max_per_second`. Null: none.",
+  }),
   ...requestFormat,
   headers: z.record(z.string(), z.string()).meta({ description: "Names only: every value is `***`." }),
   headers_not_sent: z.array(z.string()).optional().meta({
@@ -95,6 +102,7 @@ export const showEndpoint = (
   health: HealthRow | null,
   backlog: Pick<Backlog, "endpoints">,
   key: KeyRow,
+  policy: Policy | undefined,
 ) => ({
   id: row.id,
   scope: scopeOfEndpoint(row).level,
@@ -108,6 +116,7 @@ export const showEndpoint = (
   filter: JSON.parse(row.filter ?? "null"),
   ...settingsOf(row),
   ...showRetries(services, row),
+  effective_max_per_second: withPolicy(row, policy).max_per_second ?? null,
   ...requestFormatOf(row),
   headers: maskedHeaders(row.header_names ?? []),
   ...(headersNotSent(row.header_names).length > 0
@@ -139,11 +148,12 @@ export async function shown(
   row: EndpointRow,
   key: KeyRow,
 ): Promise<ReturnType<typeof showEndpoint>> {
-  const [health, backlog] = await Promise.all([
+  const [health, backlog, policy] = await Promise.all([
     services.kv.get(endpointKeys.health(row.id)),
     services.backlog.read(),
+    policyOfScope(services.kv, scopeOfEndpoint(row)),
   ]);
-  return showEndpoint(services, row, health.value, backlog, key);
+  return showEndpoint(services, row, health.value, backlog, key, policy);
 }
 
 export async function warningsOf(

@@ -6,6 +6,8 @@ import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { MAX_URL_BYTES } from "../../lib/limits.ts";
 import { checkInput } from "../../actors/accounts/endpoint_input.ts";
 import { isOfPortal } from "../../actors/accounts/portal.ts";
+import { requestFormat } from "../../actors/accounts/settings/request_format.ts";
+import type { Listener } from "../../actors/delivery/listeners/listeners.ts";
 import { tenantInReach } from "../server/scope.ts";
 import { type Route, route } from "../server/table.ts";
 
@@ -33,9 +35,17 @@ export const listenRoutes: Route[] = [
       events: z.string().min(1).max(MAX_URL_BYTES).default("*").meta({
         description: "Event types with commas between them, as an endpoint has them. Default: all.",
       }),
+      body: requestFormat.body.optional().meta({
+        description: "As an endpoint has it. Default: what a new endpoint of the tenant gets.",
+      }),
+      svix_headers: z.enum(["true", "false"]).optional().meta({
+        description: "As an endpoint has it. Default: what a new endpoint of the tenant gets.",
+      }),
     },
     response: z.object({
-      requests: z.array(z.object({ headers: z.record(z.string(), z.string()), body: z.string() })),
+      requests: z.array(
+        z.object({ type: z.string(), headers: z.record(z.string(), z.string()), body: z.string() }),
+      ),
       after: z.string(),
       signing_secret: z.string().meta({ description: "Verifies the requests: `whsec_…`." }),
     }),
@@ -54,11 +64,17 @@ export const listenRoutes: Route[] = [
       if (query.after === undefined) {
         await checkInput(services, { level: "tenant", tenant: tenant.id }, { events }, budget);
       }
-      const listener = {
+      const defaults = tenant.policy.endpoint_defaults;
+      const listener: Listener = {
         tenant: tenant.id,
         name: isOfPortal(key) ? "portal" : key.id,
         events,
         identity: key.identity_id,
+        format: {
+          ...(query.body ?? defaults?.body) === "data" && { body: "data" },
+          ...(query.svix_headers ?? String(defaults?.svix_headers)) === "true" && { svix_headers: true },
+        },
+        serviceEvents: tenant.policy.endpoint_events,
       };
       return { body: await services.listeners.hear(listener, query.after ?? null) };
     },

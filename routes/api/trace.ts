@@ -41,6 +41,7 @@ const RULES = [
   "about_itself",
   "event_type",
   "identity_filter",
+  "tenant_policy",
   "channels",
   "filter",
   "created_after_event",

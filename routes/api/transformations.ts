@@ -64,7 +64,7 @@ function showVersion({ version, code, by, created_at }: TransformationRow, key: 
 }
 
 const transformationShown = z.object({
-  version: z.int().nullable().meta({ description: "The version in use. Null: the envelope is sent." }),
+  version: z.int().nullable().meta({ description: "The version in use. Null: events are sent as they are." }),
   waiting: z.int().meta({ description: "Events that wait because the code has failed on them." }),
   error: z.string().nullable().meta({
     description: "How it failed on the oldest of them. Null: none waits, or the key may not read events.",

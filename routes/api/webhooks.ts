@@ -22,6 +22,7 @@ import { createEndpoint, deleteEndpoint, live, rotateSecret } from "../../actors
 import { deliverySettings } from "../../actors/accounts/settings/delivery_settings.ts";
 import { requestFormat } from "../../actors/accounts/settings/request_format.ts";
 import { findEndpoint } from "../../actors/accounts/settings/endpoint_names.ts";
+import { policyOfScope } from "../../actors/accounts/tenants/scope_policy.ts";
 import { settings } from "../../actors/accounts/endpoint_settings.ts";
 import { MAX_SECRET_CHARS, parseSecret } from "../../lib/signing.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../lib/type_names.ts";
@@ -122,7 +123,14 @@ async function create(ctx: Create, scope: Scope) {
   if (row.ordering) await services.deliveries.orderKnown();
   return {
     body: {
-      ...showEndpoint(services, row, null, { endpoints: new Map() }, key),
+      ...showEndpoint(
+        services,
+        row,
+        null,
+        { endpoints: new Map() },
+        key,
+        await policyOfScope(services.kv, scope),
+      ),
       secret,
       ...await warningsOf(ctx, row, input.code),
     },
@@ -143,13 +151,14 @@ async function list(ctx: List, scope: Scope) {
       at: (id) => endpointKeys.endpointOfScope(scope, id as EndpointId),
       show: async (rows) => {
         const ids = rows.map(({ id }) => id as EndpointId);
-        const [found, health, backlog] = await Promise.all([
+        const [found, health, backlog, policy] = await Promise.all([
           getAll(kv, ids.map(endpointKeys.endpoint)),
           getAll(kv, ids.map(endpointKeys.health)),
           services.backlog.read(),
+          policyOfScope(kv, scope),
         ]);
         return found.map(({ value }, i) =>
-          value === null ? null : showEndpoint(services, value, health[i]!.value, backlog, ctx.key)
+          value === null ? null : showEndpoint(services, value, health[i]!.value, backlog, ctx.key, policy)
         );
       },
     }),

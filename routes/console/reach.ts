@@ -18,6 +18,8 @@ import {
 import { type PartnerRow, type Scope, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../../lib/limits.ts";
 import { scopeOf } from "../../actors/accounts/reach.ts";
+import { withPolicies } from "../../actors/accounts/tenants/scope_policy.ts";
+import { type EffectiveEndpoint, withPolicy } from "../../actors/delivery/model/endpoint_policy.ts";
 import { newestAttempts } from "../../actors/delivery/attempts/attempt_store.ts";
 import { eventsWaiting } from "../../actors/delivery/transform/waiting_for_code.ts";
 import { demand } from "../server/auth.ts";
@@ -83,7 +85,7 @@ export const homeOf = (key: KeyRow): string => {
 
 export interface Endpoint {
   /** A chat's URL is masked, for every visitor. */
-  row: EndpointRow;
+  row: EffectiveEndpoint;
   health: HealthRow | null;
   /** Events wait because its transformation has failed on them. That costs no attempt, so `health` does not show it. */
   codeFails: boolean;
@@ -93,7 +95,7 @@ export interface Endpoint {
 }
 
 /** Pages get this in place of the stored row, so none of them can show a chat's URL. */
-function masked(row: EndpointRow): EndpointRow {
+function masked(row: EffectiveEndpoint): EffectiveEndpoint {
   const url = maskedUrl(row);
   if (url === row.url) return row;
   // These two count only while their copy of the URL is the endpoint's.
@@ -116,9 +118,12 @@ export async function readEndpoints(kv: Kv, ids: EndpointId[]): Promise<Endpoint
     getAll(kv, ids.map(endpointKeys.endpoint)),
     getAll(kv, ids.map(endpointKeys.health)),
   ]);
-  const found = rows.flatMap(({ value }, i) =>
-    value === null ? [] : [{ row: masked(value), health: health[i]!.value, urlProblem: urlProblemOf(value) }]
-  );
+  const healthOf = new Map(ids.map((id, i) => [id, health[i]!.value]));
+  const found = (await withPolicies(kv, rows.flatMap(({ value }) => value ?? []))).map((row) => ({
+    row: masked(row),
+    health: healthOf.get(row.id) ?? null,
+    urlProblem: urlProblemOf(row),
+  }));
   return await Promise.all(
     found.map(async (one) => ({
       ...one,
@@ -140,7 +145,7 @@ export async function endpointOf(r: Reach, id: string): Promise<Endpoint & { pla
     placeOfScope(r, scopeOfEndpoint(row)),
   ]);
   return {
-    row: masked(row),
+    row: masked(withPolicy(row, place.tenant?.policy)),
     health: health.value,
     codeFails: fails,
     onlySkips: await onlySkips(r.kv, row, health.value),

@@ -36,6 +36,7 @@ const WHY: Record<TraceRule, string> = {
   other_scope: "outside what it sees",
   about_itself: "it is about itself",
   event_type: "other event types",
+  tenant_policy: "tenant's policy",
   identity_filter: "other identities",
   channels: "no channel in common",
   filter: "its filter",

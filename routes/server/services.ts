@@ -9,6 +9,7 @@ import type { Committer } from "../../lib/store/committer.ts";
 import type { Away } from "../../lib/store/away.ts";
 import type { Kv, Write } from "../../lib/store/kv.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import type { DeadLetter } from "../../lib/store/rows/jobs.ts";
 import type { Schema } from "../../lib/store/schema.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
@@ -109,6 +110,8 @@ export interface Deliveries {
   unpark(whose: PartnerId | EndpointId): Promise<unknown>;
   /** Makes due what waits for a throttle that was lifted, or for a rate that has changed. */
   wake(endpoint: EndpointId): Promise<void>;
+  /** The same for the endpoints of a tenant whose `endpoint_max_per_second` has changed. */
+  wakeTenant(tenant: TenantRow): Promise<void>;
   /** Ends what waits for an endpoint, each delivery with a dead row. `extra` as above. */
   cancel(endpoint: EndpointId, choice: CancelChoice, extra: Write[]): Promise<Cancelled>;
   /** What `cancel` would end now. Changes nothing. */

@@ -410,7 +410,11 @@ Deno.test(
     assert.deepEqual(log.body.data, [attempt]);
     const one = await api.call("GET", `/v1/webhooks/${made.id}/deliveries/${sent.body.id}`, { key: p.key });
     const { request, response, timing, ...rest } = one.body;
-    assert.deepEqual(rest, { ...attempt, transformed: null });
+    assert.deepEqual(rest, {
+      ...attempt,
+      sent_as: { body: "envelope", svix_headers: false },
+      transformed: null,
+    });
     assert.deepEqual([request.url, request.headers["webhook-signature"]], [good.url, "***"]);
     assert.deepEqual([response.status, response.body, response.same], [204, "", null]);
     assert.equal(timing.connect_ms, null);

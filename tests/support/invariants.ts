@@ -1,5 +1,6 @@
 /** What must hold at the end of every world, whatever happened in it (ARCHITECTURE.md, "Invariants"). */
 import assert from "node:assert/strict";
+import { EVENT_TYPE_HEADER } from "../../lib/bare_body.ts";
 import { entriesOf } from "../../lib/store/events/event_index.ts";
 import { loadEvents } from "../../lib/store/events/event_store.ts";
 import { type EventKey, idOfKey } from "../../lib/ids.ts";
@@ -114,7 +115,7 @@ async function o3SameBytesAndSigned(w: World): Promise<void> {
   for (const request of w.net.received) {
     if (tokenUrls.has(request.url)) continue;
     // Tests of transformations say themselves what is sent.
-    const name = request.id;
+    const name = EVENT_TYPE_HEADER in request.headers ? `the data of ${request.id}` : request.id;
     if (!transformed.has(request.url)) {
       assert.equal(bodies.get(name) ?? request.body, request.body, `O3: ${name} was sent with other bytes`);
       bodies.set(name, request.body);

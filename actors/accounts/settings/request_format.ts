@@ -3,7 +3,8 @@ import * as z from "zod";
 import { CHANNELS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { type Scope, tenantKeys } from "../../../lib/store/rows/tenants.ts";
+import type { Scope } from "../../../lib/store/rows/tenants.ts";
+import { policyOfScope } from "../tenants/scope_policy.ts";
 
 /** What may be given, and what a response holds. */
 export const requestFormat = {
@@ -36,9 +37,7 @@ export async function newRequestFormat(
   scope: Scope,
   given: RequestFormatPatch & { integration?: string | null | undefined },
 ): Promise<RequestFormat> {
-  const defaults = scope.level === "tenant" && !given.integration
-    ? (await kv.get(tenantKeys.tenant(scope.tenant))).value?.policy.endpoint_defaults
-    : undefined;
+  const defaults = given.integration ? undefined : (await policyOfScope(kv, scope))?.endpoint_defaults;
   return {
     body: given.body ?? defaults?.body ?? "envelope",
     svix_headers: given.svix_headers ?? defaults?.svix_headers ?? false,

@@ -3,6 +3,7 @@ import { type AttemptId, type EventKey, idOfKey } from "../../../lib/ids.ts";
 import { inColumn } from "../../../lib/store/events/blocks.ts";
 import type { AttemptBlock, AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { Recorded } from "../model/delivery.ts";
+import { formatOf } from "../model/request_format.ts";
 
 /** @param next when the next attempt comes, Unix ms; null: never. A failure without one is dead. */
 export function attemptRow(result: Recorded, id: AttemptId, next: number | null): AttemptRow {
@@ -23,6 +24,7 @@ export function attemptRow(result: Recorded, id: AttemptId, next: number | null)
     next_attempt_at: next,
     created_at: at,
     ...kind === "failed" && result.cause !== undefined && { cause: result.cause },
+    ...(target.row.body || target.row.svix_headers) && formatOf(target.row),
   };
 }
 
@@ -47,4 +49,6 @@ export const attemptAt = (
   duration_ms: inColumn(block.took, i),
   next_attempt_at: null,
   created_at: since + inColumn(block.lags, i),
+  ...block.bare && inColumn(block.bare, i) && { body: "data" },
+  ...block.svix && inColumn(block.svix, i) && { svix_headers: true },
 });

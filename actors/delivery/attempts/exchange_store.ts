@@ -11,6 +11,7 @@
  * An exchange is written after its attempt, by a commit of its own, so that no delivery depends on it. While attempts point to it, it is
  * looked up once a minute. So one that is not there is written with a later attempt.
  */
+import { EVENT_TYPE_HEADER } from "../../../lib/bare_body.ts";
 import type { EndpointId, ExchangeId, IdentityId } from "../../../lib/ids.ts";
 import { DAY_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { Cache } from "../../../lib/runtime/cache.ts";
@@ -24,6 +25,7 @@ import { attemptKeys, type AttemptRow, type ExchangeRow } from "../../../lib/sto
 import { endpointKeys, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { withMaskedUrl } from "../model/exchange_url.ts";
+import { addSvixHeaders } from "../model/request_format.ts";
 import type { LogContext } from "../model/log_context.ts";
 import {
   addressesOf,
@@ -77,6 +79,20 @@ export async function exchangeRowsOf(kv: Kv, identity: IdentityId): Promise<KvKe
 
 const aadOf = (endpoint: EndpointId, id: ExchangeId): string =>
   sealAad("exchanges", "sealed", `${endpoint}/${id}`);
+
+/** Of attempts with the same response one request is kept. Its headers that differ between attempts are set again. */
+export function headersOfAttempt(kept: Record<string, string>, attempt: AttemptRow): Record<string, string> {
+  const common = Object.entries(kept).filter(([name]) => !name.startsWith("svix-"));
+  const headers: Record<string, string> = {
+    ...Object.fromEntries(common),
+    "webhook-id": attempt.event_id,
+    "webhook-timestamp": String(Math.floor(attempt.created_at / 1_000)),
+  };
+  if (attempt.body === undefined) delete headers[EVENT_TYPE_HEADER];
+  else if (attempt.event_type !== "webhook.test") headers[EVENT_TYPE_HEADER] = attempt.event_type;
+  if (attempt.svix_headers) addSvixHeaders(headers);
+  return headers;
+}
 
 export function makeExchanges(d: ExchangeDeps): Exchanges {
   const { kv, sealer, now } = d;
@@ -144,18 +160,14 @@ export function makeExchanges(d: ExchangeDeps): Exchanges {
       open.delete(done);
     },
     idle: async () => void await Promise.all(open),
-    async of(endpoint, { exchange, event_id, created_at }) {
+    async of(endpoint, attempt) {
+      const { exchange } = attempt;
       if (exchange?.id === undefined) return null;
       const stored = await read(endpoint, exchange.id);
       if (stored === null) return null;
       const { failed_addresses: _ofAnother, ...kept } = stored;
       const { address, failed_addresses, timing, same = null } = exchange;
-      // Of attempts with the same answer one is kept. These two headers are each attempt's own.
-      const headers = {
-        ...kept.request.headers,
-        "webhook-id": event_id,
-        "webhook-timestamp": String(Math.floor(created_at / 1_000)),
-      };
+      const headers = headersOfAttempt(kept.request.headers, attempt);
       return { ...kept, request: { headers }, ...addressesOf(address, failed_addresses), timing, same };
     },
     async latest(endpoint) {

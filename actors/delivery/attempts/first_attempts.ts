@@ -69,6 +69,8 @@ function textOf(rows: readonly AttemptRow[]): string {
     took: column(rows, (row) => row.duration_ms),
     lags: column(rows, (row) => row.created_at - ulidTime(row.event)),
   };
+  if (rows.some((row) => row.body)) block.bare = column(rows, (row) => row.body !== undefined);
+  if (rows.some((row) => row.svix_headers)) block.svix = column(rows, (row) => row.svix_headers === true);
   return JSON.stringify(block);
 }
 

@@ -7,10 +7,11 @@ import type { EndpointId, PartnerId, TenantId } from "../../../lib/ids.ts";
 import { makeLru } from "../../../lib/lru.ts";
 import { getAll, type Kv, type KvEntry } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { type Scope, tenantKeys } from "../../../lib/store/rows/tenants.ts";
+import { type Policy, type Scope, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { ENDPOINT_CACHE_MS } from "../../../lib/limits.ts";
 import type { MatchEvent } from "../../../lib/match.ts";
 import { Cache } from "../../../lib/runtime/cache.ts";
+import { sameForEndpoints, withPolicy } from "../model/endpoint_policy.ts";
 import type { Target } from "../model/target.ts";
 import { throttledBetween } from "./revision.ts";
 
@@ -19,6 +20,12 @@ const FRESH_MS = 50;
 /** Asked again in the background this long before that, so that no attempt waits for that read. */
 const RENEW_MS = 35;
 const MAX_KEPT = 10_000;
+
+interface KeptRow {
+  versionstamp: string;
+  policy: Policy | undefined;
+  row: WeakRef<EndpointRow>;
+}
 
 export interface Directory {
   /** Counts the changes that this isolate has learned of, except throttles. */
@@ -30,7 +37,7 @@ export interface Directory {
   /** Called after a commit of this isolate changed an endpoint, a tenant or a partner. */
   invalidate(): void;
   /** Endpoints of every scope that could see the event, disabled ones included. */
-  candidates(event: MatchEvent): Promise<Target[]>;
+  candidates(event: Pick<MatchEvent, "tenant" | "partner">): Promise<Target[]>;
   /** One endpoint, null when it never was. Deleted ones come with `deleted_at`. */
   endpoint(id: EndpointId): Promise<Target | null>;
 }
@@ -49,7 +56,7 @@ export function makeDirectory(deps: { kv: Kv; now(): number; clock(): number }):
   let waiting: Promise<void> | null = null;
   let renewing = false;
   const lists = new Cache<string, Target[]>(now, ENDPOINT_CACHE_MS);
-  const withFilters = makeLru<EndpointId, { versionstamp: string; row: WeakRef<EndpointRow> }>(MAX_KEPT);
+  const withFilters = makeLru<EndpointId, KeptRow>(MAX_KEPT);
   const single = new Cache<EndpointId, Target | null>(now, ENDPOINT_CACHE_MS);
 
   /** Callers share a read that begins after all of them asked, so that each sees every change made before it asked. */
@@ -106,7 +113,7 @@ export function makeDirectory(deps: { kv: Kv; now(): number; clock(): number }):
     refresh().catch(() => {}).then(() => renewing = false);
   }
 
-  function candidates(event: MatchEvent): Promise<Target[]> {
+  function candidates(event: Pick<MatchEvent, "tenant" | "partner">): Promise<Target[]> {
     const listed = lists.get(`${event.tenant} ${event.partner}`, async () => {
       const scopes: Scope[] = [{ level: "platform" }];
       if (event.partner !== null) scopes.push({ level: "partner", partner: event.partner });
@@ -132,22 +139,28 @@ export function makeDirectory(deps: { kv: Kv; now(): number; clock(): number }):
     for await (const entry of kv.list({ prefix: endpointKeys.endpointsOfScope(scope) })) {
       ids.push(entry.key[2] as EndpointId);
     }
-    const rows = await getAll(kv, ids.map(endpointKeys.endpoint));
+    const [rows, tenant] = await Promise.all([
+      getAll(kv, ids.map(endpointKeys.endpoint)),
+      tenantOf(scope.level === "tenant" && ids.length > 0 ? scope.tenant : null),
+    ]);
     const holder = scope.level === "platform" ? null : partner;
     const suspended = await isSuspended(holder);
+    const common = { tenantUpdatedAt: tenant?.updated_at, partner: holder, suspended, ...loaded };
     return rows.flatMap((found) =>
-      found.value === null ? [] : [{ row: kept(found), partner: holder, suspended, ...loaded }]
+      found.value === null ? [] : [{ row: kept(found, tenant?.policy), ...common }]
     );
   }
 
   /** A row with a filter stays one object while it is in use and unchanged, so that its filter is compiled once. */
-  function kept(found: KvEntry<EndpointRow>): EndpointRow {
-    if (!found.value.filter) return found.value;
-    const before = withFilters.get(found.value.id);
-    const same = before?.versionstamp === found.versionstamp && before.row.deref();
+  function kept(found: KvEntry<EndpointRow>, policy: Policy | undefined): EndpointRow {
+    const row = withPolicy(found.value, policy), { versionstamp } = found;
+    if (!row.filter) return row;
+    const before = withFilters.get(row.id);
+    const same = before?.versionstamp === versionstamp && sameForEndpoints(before.policy, policy) &&
+      before.row.deref();
     if (same) return same;
-    withFilters.set(found.value.id, { versionstamp: found.versionstamp, row: new WeakRef(found.value) });
-    return found.value;
+    withFilters.set(row.id, { versionstamp, policy, row: new WeakRef(row) });
+    return row;
   }
 
   function endpoint(id: EndpointId): Promise<Target | null> {
@@ -155,14 +168,19 @@ export function makeDirectory(deps: { kv: Kv; now(): number; clock(): number }):
       const loaded = { generation, sequence };
       const { value: row } = await kv.get(endpointKeys.endpoint(id));
       if (row === null) return null;
-      const partner = row.partner_id ?? await partnerOf(row.tenant_id);
-      return { row, partner, suspended: await isSuspended(partner), ...loaded };
+      const tenant = await tenantOf(row.tenant_id), partner = row.partner_id ?? tenant?.partner_id ?? null;
+      return {
+        row: withPolicy(row, tenant?.policy),
+        tenantUpdatedAt: tenant?.updated_at,
+        partner,
+        suspended: await isSuspended(partner),
+        ...loaded,
+      };
     });
   }
 
-  async function partnerOf(tenant: TenantId | null): Promise<PartnerId | null> {
-    if (tenant === null) return null;
-    return (await kv.get(tenantKeys.tenant(tenant))).value?.partner_id ?? null;
+  async function tenantOf(id: TenantId | null): Promise<TenantRow | null> {
+    return id === null ? null : (await kv.get(tenantKeys.tenant(id))).value;
   }
 
   async function isSuspended(partner: PartnerId | null): Promise<boolean> {

@@ -5,10 +5,11 @@
  * Nothing is stored of a listener. It keeps its place itself (`place.ts`), and its secret follows from who it is.
  */
 import { createHmac } from "node:crypto";
+import { typeSent } from "../../../lib/bare_body.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import type { EndpointId, EventKey, IdentityId, TenantId } from "../../../lib/ids.ts";
 import { LISTEN_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { filtered } from "../../../lib/match.ts";
+import { filtered, isServiceEvent } from "../../../lib/match.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import { formatSecret, type Signer, v1Signer } from "../../../lib/signing.ts";
@@ -16,6 +17,7 @@ import { behind, eventsIn, type IndexEntry } from "../../../lib/store/events/eve
 import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { addFormatHeaders, bodyFor, type Format } from "../model/request_format.ts";
 import { headersOf } from "../pipeline/request.ts";
 import { ofDeletedOwners } from "../matching/erased_events.ts";
 import { advance, parsePlace, type Place, placeNow, placeText } from "./place.ts";
@@ -29,10 +31,15 @@ export interface Listener {
   events: readonly string[];
   /** Null: it sees the events of all. */
   identity: IdentityId | null;
+  /** Absent: the envelope, without `svix-*` headers. */
+  format?: Format;
+  /** The tenant's `policy.endpoint_events`. */
+  serviceEvents?: boolean | undefined;
 }
 
-/** The request that an endpoint would get. `body` is text: an envelope is UTF-8, so its bytes are the same. */
+/** The request that an endpoint would get. `body` is text: it is UTF-8, so its bytes are the same. */
 export interface ListenedRequest {
+  type: string;
   headers: Record<string, string>;
   body: string;
 }
@@ -147,18 +154,23 @@ export class Listeners {
         }
         const event = events.get(key);
         if (!event?.body || deleted.has(key)) continue; // erased
-        requests.push(this.#requestOf(event, sign));
+        if (listener.serviceEvents === false && isServiceEvent(event)) continue;
+        requests.push(this.#requestOf(event, listener.format ?? {}, sign));
         bytes += event.body.length;
       }
     }
     return { requests, place: advance(place, passed, all, now()), all };
   }
 
-  #requestOf(event: StoredEvent, sign: Signer): ListenedRequest {
+  #requestOf(event: StoredEvent, format: Format, sign: Signer): ListenedRequest {
     const { signingTime, userAgent } = this.d;
+    const body = bodyFor(format, event);
+    const headers = headersOf({ id: event.id, body }, [sign], signingTime(), userAgent);
+    addFormatHeaders(headers, format, event);
     return {
-      headers: headersOf(event, [sign], signingTime(), userAgent),
-      body: new TextDecoder().decode(event.body!),
+      type: typeSent(event),
+      headers,
+      body: new TextDecoder("utf-8", { ignoreBOM: true }).decode(body),
     };
   }
 

@@ -48,6 +48,7 @@ export async function keptOf(
   seen: Seen,
 ): Promise<Kept> {
   const shown: Record<string, string> = { ...headers, "webhook-signature": MASK };
+  if ("svix-signature" in shown) shown["svix-signature"] = MASK;
   for (const name of Object.keys(own ?? {})) shown[name] = MASK;
   const status = tokenRequest?.status ?? (outcome.kind === "ours" ? null : outcome.httpStatus);
   const secrets = [headers["webhook-signature"]!, ...Object.values(own ?? {})].flatMap(secretsIn);

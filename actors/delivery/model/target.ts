@@ -1,10 +1,12 @@
 /** The target of a delivery: an endpoint, with the state of its partner. */
 import type { EndpointId, PartnerId } from "../../../lib/ids.ts";
-import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import type { EffectiveEndpoint } from "./endpoint_policy.ts";
 
 /** An endpoint as the pipeline sees it. */
 export interface Target {
-  row: EndpointRow;
+  row: EffectiveEndpoint;
+  /** When its tenant had last changed, Unix ms. Absent: it has none. */
+  tenantUpdatedAt?: number | undefined;
   /** The partner whose suspension stops its deliveries: its own, or its tenant's. */
   partner: PartnerId | null;
   suspended: boolean;

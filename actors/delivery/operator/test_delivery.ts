@@ -18,6 +18,7 @@ import type { FlowObserver } from "../model/observer.ts";
 import type { DeliverDeps } from "../pipeline/deliver.ts";
 import { request } from "../pipeline/request.ts";
 import { addressesOf, exchangeId } from "../model/exchange.ts";
+import { formatOf } from "../model/request_format.ts";
 import type { Exchanges } from "../attempts/exchange_store.ts";
 import { attemptWrite, stateWrite } from "../attempts/attempt_store.ts";
 import { indexWrites } from "../../../lib/store/events/event_index.ts";
@@ -79,6 +80,7 @@ export async function testDelivery(
     first_attempt: 1,
     next_attempt_at: null,
     created_at: started,
+    ...formatOf(target.row),
   };
   const record = (row: AttemptRow) =>
     d.committer.commit({

@@ -12,11 +12,12 @@ import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { DAY_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { type Mismatch, mismatch } from "../../../lib/match.ts";
+import { isServiceEvent, type Mismatch, mismatch } from "../../../lib/match.ts";
 import type { Jobs } from "../../../lib/store/jobs.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import { throttledUntil } from "../endpoints/throttle.ts";
 import type { Matcher, Verdict } from "../matching/matcher.ts";
+import { withoutPolicy } from "../model/endpoint_policy.ts";
 import { heldBy, type Target } from "../model/target.ts";
 import { codeErrorOf } from "../transform/waiting_for_code.ts";
 import { readAttempts } from "../attempts/attempt_store.ts";
@@ -134,7 +135,7 @@ export async function trace(
     const next = { attempt: standing?.place?.item.attempt ?? 1, at: null, error: null };
     const codeError = isOpen(state) ? await codeErrorOf(d.kv, row, event) : null;
     return {
-      endpoint: row,
+      endpoint: withoutPolicy(row),
       rule: null,
       next: null,
       ...waitsFor === null
@@ -183,7 +184,11 @@ async function attemptsOf(kv: Kv, endpoint: EndpointId, state: DeliveryState | n
   return (await readAttempts(kv, endpoint, ids)).filter((row) => row !== null);
 }
 
-/** A held endpoint whose filter may have changed since the event: its parked row tells what fan-out has decided. */
+/** Whether fan-out may have matched the event by other settings, or by another policy of the tenant. */
+const changedSince = ({ row, tenantUpdatedAt = 0 }: Target, event: StoredEvent): boolean =>
+  row.updated_at > event.at || isServiceEvent(event) && tenantUpdatedAt > event.at;
+
+/** A held endpoint whose filter or policy may have changed since the event: its parked row tells what fan-out has decided. */
 async function whileHeld(
   kv: Kv,
   event: StoredEvent,
@@ -192,14 +197,15 @@ async function whileHeld(
   found: Found,
 ): Promise<Place | null> {
   const { row } = target, holder = heldBy(target);
-  if (holder === null || !row.filter || !row.enabled || row.created_at > event.at) return null;
+  const mayDiffer = Boolean(row.filter) || isServiceEvent(event) && changedSince(target, event);
+  if (holder === null || !mayDiffer || !row.enabled || row.created_at > event.at) return null;
   const [start, end] = ["", "~"].map((rest) => within(jobKeys.parkedOf(holder), event.key + rest));
   for await (const { value } of kv.list({ start: start!, end: end! })) {
     if (value.endpoint !== row.id) continue;
     return verdict && { state: "held", next: { attempt: 1, at: null, error: null } };
   }
   const isLeftOut = found.all && !found.dead && found.fanout === null && !found.deliver.has(row.id);
-  return isLeftOut && verdict === null && row.updated_at > event.at
+  return isLeftOut && verdict === null && changedSince(target, event)
     ? { state: "not_matched", rule: "changed_since" }
     : null;
 }
@@ -226,7 +232,7 @@ function beforeFirst(
       if (!found.all) return { state: "unknown" };
       if (row.filter && event.body === null) return { state: "not_matched", rule: "filter" };
       // Nobody answers for it and nothing was tried: fan-out passed it by under an older version of the endpoint.
-      return row.updated_at > event.at
+      return changedSince(target, event)
         ? { state: "not_matched", rule: "changed_since" }
         : { state: "in_flight", next: { attempt: 1, at: null, error: null } };
     }

@@ -41,12 +41,13 @@ export async function tryOut(
   if (target === null || target.row.deleted_at !== null) throw notFound("webhook");
   const endpoint = target.row, tried: Tried[] = [];
   const lenient = await isLenientCode(d.kv, id, code);
-  async function run(envelope: Uint8Array): Promise<Pick<Tried, "made" | "logs">> {
+  async function run(envelope: Uint8Array, rawType?: string): Promise<Pick<Tried, "made" | "logs">> {
     let logs: string[] = [];
     const made = await runCodeNow(d.sandbox, {
       endpoint,
       code,
       envelope,
+      rawType,
       lenient,
       onLogs: (lines) => logs = lines,
     });
@@ -56,7 +57,9 @@ export async function tryOut(
   const wanted = new Set([...oldest.map(({ key }) => key), ...await newest(target, d)]);
   for (const key of [...wanted].slice(0, MAX_TRIED)) {
     const event = await loadEvent(d.kv, key), waiting = (await eventsWaiting(d.kv, endpoint, key))[0] === key;
-    if (event?.body) tried.push({ id: event.id, type: event.type, waiting, ...await run(event.body) });
+    if (event?.body) {
+      tried.push({ id: event.id, type: event.type, waiting, ...await run(event.body, event.raw_type) });
+    }
   }
   if (tried.length > 0) return tried;
   const head = { id: d.ids.next("event"), occurredAt: d.now(), tenant: endpoint.tenant_id };

@@ -15,7 +15,9 @@ import { type Kept, keptOf, secretsIn } from "../model/exchange.ts";
 import { withMaskedUrl } from "../model/exchange_url.ts";
 import { SEALED_COLUMNS, type Secrets } from "../endpoints/secrets.ts";
 import { identityOf, withClientCause } from "../endpoints/tls.ts";
+import { addFormatHeaders, bodyFor, type Payload } from "../model/request_format.ts";
 import type { Target } from "../model/target.ts";
+import { JSON_TYPE } from "../transform/body.ts";
 import type { Output } from "../transform/output.ts";
 
 export interface RequestDeps {
@@ -48,7 +50,7 @@ export type Requested = Sent & { exchange?: Kept };
  */
 export async function request(
   target: Target,
-  event: Pick<StoredEvent, "id" | "body">,
+  event: Pick<StoredEvent, "id"> & Payload,
   at: number,
   d: RequestDeps,
   { wanted = () => true, test = false, output = null }: How = {},
@@ -57,19 +59,20 @@ export async function request(
   if (secrets === null) return "secret_unavailable";
   const tls = target.row.tls === undefined ? undefined : await identityOf(d.kv, target.row, secrets);
   if (tls === null) return { outcome: { kind: "ours", reason: "certificates_unreadable" }, durationMs: 0 };
-  const body = output?.body ?? event.body!;
+  const body = output?.body ?? bodyFor(target.row, event);
   const signedAt = d.signingTime();
   const userAgent = target.row.integration === "discord" ? discordUserAgent(d.userAgent) : d.userAgent;
   const own = secrets.legacy === null
     ? secrets.headers
     : { ...secrets.headers, ...secrets.legacy(Math.floor(signedAt / 1_000), body) };
-  const headers = {
+  const headers: Record<string, string> = {
     ...(output?.headers["accept"] === undefined && { accept: "*/*" }), // some firewalls refuse a request without it
     ...own, // before ours: none of ours can be overwritten
     ...headersOf({ id: event.id, body }, secrets.signers, signedAt, userAgent),
-    ...(output?.headers["content-type"] && { "content-type": output.headers["content-type"] }),
     ...(test ? { "webhook-test": "true" } : {}),
   };
+  addFormatHeaders(headers, target.row, event);
+  if (output !== null) headers["content-type"] = output.headers["content-type"] ?? JSON_TYPE;
   const { url, id: endpoint } = target.row;
   const stillWanted = async () => {
     const now = await d.directory.current(target);
@@ -124,4 +127,5 @@ export function headersOf(
 /** Whether a request that was made for an endpoint is right for it as it is now. */
 const isSameReceiver = (now: EndpointRow, then: EndpointRow): boolean =>
   now.deleted_at === null && now.url === then.url && isTrustedUrl(now) === isTrustedUrl(then) &&
+  now.body === then.body && now.svix_headers === then.svix_headers &&
   now.tls?.revision === then.tls?.revision && SEALED_COLUMNS.every((column) => now[column] === then[column]);

@@ -1,4 +1,5 @@
 /** What an endpoint's code makes of an event. All that comes out of the sandbox is a stranger's, and is judged here. */
+import { bareBody } from "../../../lib/bare_body.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import {
   checkHeaders,
@@ -35,6 +36,8 @@ export interface Run {
   code: string;
   /** Null: the code is only loaded. */
   envelope: Uint8Array | null;
+  /** The event's `raw_type`. */
+  rawType?: string | undefined;
   /** An earlier release stored the code (`result_fields.ts`). */
   lenient?: boolean;
   /** Gets what the code writes to `console`. Absent: that is dropped in the sandbox (P1). */
@@ -57,6 +60,7 @@ export async function runCode(
     event,
     maxBytes,
     lenient,
+    bare: endpoint.body === "data",
     logs: onLogs !== undefined,
     feature: onFeature !== undefined,
   };
@@ -84,7 +88,7 @@ export async function runCodeNow(sandbox: Sandbox, run: Run): Promise<Made> {
 
 function judged(
   result: CodeResult & { kind: "made" },
-  { endpoint, lenient = false }: Run,
+  { endpoint, envelope, rawType, lenient = false }: Run,
   maxBytes: number,
 ): Made {
   const fields = readFields(result.rest ?? '{"fields":[]}', endpoint.url, lenient);
@@ -116,7 +120,11 @@ function judged(
   if (new Set(named.map((type) => type.toLowerCase())).size > 1) {
     return { error: 'The content type is given twice, with different values. Keep only "contentType".' };
   }
-  let encoded = encodeBody(result.body, named[0] ?? null, fields.encoding);
+  const isAsProduced = fields.unchanged && endpoint.body === "data" && envelope !== null &&
+    (named[0] ?? JSON_TYPE) === JSON_TYPE;
+  let encoded = isAsProduced
+    ? { body: bareBody(envelope.slice(), rawType), contentType: named[0] ?? rawType ?? JSON_TYPE }
+    : encodeBody(result.body, named[0] ?? null, fields.encoding);
   // In an earlier release's code, a `contentType` that does not fit is just another extra field.
   if ("error" in encoded && lenient && types.length === 0) {
     encoded = encodeBody(result.body, null, fields.encoding);

@@ -11,6 +11,7 @@ import { misspells } from "../../../lib/nearest.ts";
 const restSchema = z.object({
   fields: z.array(z.tuple([z.string(), z.string(), z.union([z.string(), z.boolean()])])),
   encoding: z.enum(["form", "bytes"]).optional(),
+  unchanged: z.boolean().optional(),
 });
 
 export interface ResultFields {
@@ -18,6 +19,8 @@ export interface ResultFields {
   contentType: string | null;
   /** The body is a string that came from a `URLSearchParams`, or holds bytes as Latin-1. */
   encoding: "form" | "bytes" | undefined;
+  /** The endpoint has `body: "data"`, and the body is the event's data as the code got it. */
+  unchanged: boolean;
 }
 
 const FIELDS = ["body", "headers", "contentType", "cancel"];
@@ -40,7 +43,8 @@ export function readFields(json: string, url: string, lenient: boolean): ResultF
         "or { body: event.data } for its payload.",
     };
   }
-  const result: ResultFields = { cancel: false, contentType: null, encoding: rest.encoding };
+  const { encoding, unchanged = false } = rest;
+  const result: ResultFields = { cancel: false, contentType: null, encoding, unchanged };
   for (const [name, type, value] of rest.fields) {
     const isEmpty = type === "null" || lenient && !value;
     if (name === "cancel") {

@@ -71,7 +71,7 @@ export function makeTransformer(d: TransformerDeps): Transformer {
       invariant(typeof value?.code === "string", "an endpoint's version is written with its code");
       return { code: value.code, lenient: !value.strict };
     });
-    return { endpoint, ...stored, envelope: event.body };
+    return { endpoint, ...stored, envelope: event.body, rawType: event.raw_type };
   }
 
   async function outputFor(delivery: Delivery): Promise<Output | Result | null> {

@@ -3,6 +3,7 @@ import type { Json } from "../../api.ts";
 import { CommandLineError, type Line, type Option } from "../../command.ts";
 import { authOptions } from "./auth_options.ts";
 import { basicOptions } from "./basic_options.ts";
+import { formatOptions } from "./format_options.ts";
 import type { OptionGroup, ShownLine } from "./option_group.ts";
 import { rateOptions } from "./rate_options.ts";
 import { retryOptions } from "./retry_options.ts";
@@ -11,6 +12,7 @@ import { tlsOptions } from "./tls_options.ts";
 /** In the order of the help and of `show`. */
 const GROUPS: readonly OptionGroup[] = [
   basicOptions,
+  formatOptions,
   rateOptions,
   retryOptions,
   authOptions,

@@ -11,5 +11,7 @@ export const rateOptions: OptionGroup = {
     if (rate === null) throw new CommandLineError("--max-per-second must be a number such as 1000 or 0.5");
     return { max_per_second: rate };
   },
-  show: ({ max_per_second: rate }) => [["rate limit", rate && rateWords(rate)]],
+  show: ({ max_per_second: own, effective_max_per_second: rate = own }) => [
+    ["rate limit", rate && `${rateWords(rate)}${own ? "" : " (the tenant's)"}`],
+  ],
 };

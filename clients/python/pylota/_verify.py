@@ -25,6 +25,8 @@ def verify(
 ) -> Any:
     """Returns the event: a dict with `id`, `type`, `data` and more.
 
+    At an endpoint with `body: "data"` it is the data alone, and the header `webhook-event-type` names the type.
+
     `secret` is the endpoint's signing secret (`whsec_…`, checks `v1`) or its public key (`whpk_…`, checks `v1a`).
     `headers` are those of the request, `body` is its raw body. With `parse_float=Decimal` amounts keep every digit.
 

@@ -68,7 +68,7 @@ export class Guest {
    * @returns the text that `guest/caller.js` describes, with the event's digits restored
    */
   run(
-    { code, event, maxBytes, lenient = false, logs = false, feature = false }: CodeOrder,
+    { code, event, maxBytes, lenient = false, bare = false, logs = false, feature = false }: CodeOrder,
     isOver: () => boolean,
     prepared = (): unknown => null,
   ): string {
@@ -89,7 +89,7 @@ export class Guest {
     const call = (name: string, ...args: QuickJSHandle[]) => context.callMethod(this.#caller, name, args);
     let step = call(
       "prepare",
-      context.newString(JSON.stringify({ maxBytes, lenient, logs, spelled: digits?.values })),
+      context.newString(JSON.stringify({ maxBytes, lenient, bare, logs, spelled: digits?.values })),
     );
     if (!step.error) step = context.evalCode(code, "code.js", { type: "module" });
     if (!step.error) {

@@ -80,6 +80,9 @@ export const attemptRow = z.object({
   next_attempt_at: ms.nullable(),
   created_at: ms,
   exchange: attemptExchange.optional(),
+  /** The endpoint's columns of these names, when the attempt was made. */
+  body: z.literal("data").optional(),
+  svix_headers: z.literal(true).optional(),
 });
 export type AttemptRow = z.infer<typeof attemptRow>;
 
@@ -104,6 +107,9 @@ export const attemptBlock = z.object({
   took: z.array(z.int().nonnegative()).min(1),
   /** From the event's time to `created_at`, ms. With `ends`: from the time in the attempt's id. */
   lags: z.array(z.int().nonnegative()).min(1),
+  /** Whether each attempt has `body`, and `svix_headers`. Absent: none has. */
+  bare: z.array(z.boolean()).min(1).optional(),
+  svix: z.array(z.boolean()).min(1).optional(),
 });
 export type AttemptBlock = z.infer<typeof attemptBlock>;
 

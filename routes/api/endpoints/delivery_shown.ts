@@ -13,6 +13,7 @@ import {
 } from "../../../lib/store/rows/attempts.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { readsAnswers } from "../../../actors/accounts/reach.ts";
+import { requestFormat } from "../../../actors/accounts/settings/request_format.ts";
 import { type GivenIds, givenIds } from "../../../lib/store/events/event_ids.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
 import type { Services } from "../../server/services.ts";
@@ -103,6 +104,9 @@ export const exchangeShown = deliveryShown.extend({
         "Present when the attempt failed for lack of an OAuth2 token: the token URL and its response. " +
         "`request.address` and `timing` are then of that request.",
     }),
+  sent_as: z.object(requestFormat).meta({
+    description: "The endpoint's `body` and `svix_headers` when this attempt was made.",
+  }),
   transformed: transformedShown,
   timing: timing.nullable().meta({
     description: "Milliseconds of each step. Null: there was none, or it did not end.",
@@ -114,7 +118,7 @@ export async function showWithExchange(
   endpoint: EndpointId,
   row: AttemptRow,
   key: KeyRow,
-): Promise<Omit<z.infer<typeof exchangeShown>, "transformed">> {
+): Promise<Omit<z.infer<typeof exchangeShown>, "transformed" | "sent_as">> {
   const [shown, exchange] = await Promise.all([
     showOne(services, endpoint, row),
     readsAnswers(key) ? services.exchanges.of(endpoint, row) : null,

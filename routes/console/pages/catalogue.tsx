@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { catalogue } from "../../../actors/owner_kinds.ts";
 import { notFound } from "../../../lib/errors.ts";
-import { isFamily, isOf, takes } from "../../../lib/match.ts";
+import { isFamily, isOf, SERVICE_TYPES, takes } from "../../../lib/match.ts";
 import { countTakers } from "../../../actors/accounts/subscriptions/sorted_types.ts";
 import { typeSeen } from "../../../actors/outbox/seen_types.ts";
 import { indentJson } from "../../../lib/json/layout.ts";
@@ -124,6 +124,7 @@ export async function typePage(c: ConsoleContext): Promise<PageView> {
   const name = decodeURIComponent(c.params.name!);
   const type = await typeOf(c, name, place);
   const listening = (await listeners(c, place)).filter((endpoint) => listens(endpoint, name));
+  const isBare = place.tenant?.policy.endpoint_defaults?.body === "data";
   return page(
     name,
     <>
@@ -160,12 +161,17 @@ export async function typePage(c: ConsoleContext): Promise<PageView> {
               </Table>
             )}
         </Card>
-        <Card title="Example" hint="The data field of the envelope">
+        <Card
+          title="Example"
+          hint={isBare
+            ? "The request's body, unless the endpoint asks for the envelope"
+            : "The data field of the envelope"}
+        >
           {type.exampleText === "null"
             ? <p class="muted">This type has no example.</p>
             : <JsonCode id="example" json={type.exampleText} label="Example" />}
         </Card>
-        <Card title="Schema" hint="JSON Schema of the data field">
+        <Card title="Schema" hint={`JSON Schema of the ${isBare ? "body" : "data field"}`}>
           {type.schemaText === "{}"
             ? <p class="muted">This type has no schema: its data can be any JSON.</p>
             : <JsonCode id="schema" json={type.schemaText} label="Schema" />}
@@ -195,7 +201,8 @@ async function typeOf(
   const seen = await typeSeen(services.kv, place.scope, name);
   if (seen !== null) return seen.row;
   const known = catalogue.get(name);
-  if (known === undefined) throw notFound("event_type");
+  const isWithheld = place.tenant?.policy.endpoint_events === false && SERVICE_TYPES.has(name);
+  if (known === undefined || isWithheld) throw notFound("event_type");
   const { description, example, data } = known;
   const schema = z.toJSONSchema(data, { io: "output", unrepresentable: "any" });
   return { description, exampleText: JSON.stringify(example), schemaText: JSON.stringify(schema) };

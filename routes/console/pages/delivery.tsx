@@ -1,12 +1,16 @@
 /** One delivery: its attempts, what the open one sent and what came back, and why it failed. */
 import { throttledUntil } from "../../../actors/delivery/endpoints/throttle.ts";
+import { bareBody } from "../../../lib/bare_body.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import { diagnose } from "../../../lib/diagnosis.ts";
 import type { AttemptId } from "../../../lib/ids.ts";
+import { readRows } from "../../../lib/store/events/event_store.ts";
 import type { AttemptRow, DeliveryState } from "../../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { readsAnswers } from "../../../actors/accounts/reach.ts";
 import { attemptOf, readAttempts } from "../../../actors/delivery/attempts/attempt_store.ts";
+import { headersOfAttempt } from "../../../actors/delivery/attempts/exchange_store.ts";
+import { JSON_TYPE } from "../../../actors/delivery/transform/body.ts";
 import { readState } from "../../../actors/delivery/attempts/delivery_state.ts";
 import type { Exchange } from "../../../actors/delivery/model/exchange.ts";
 import { givenOfAttempts } from "../../api/endpoints/delivery_shown.ts";
@@ -130,15 +134,23 @@ const DONE: Record<string, Html> = {
   ),
 };
 
-/** What an attempt sent: the envelope, or what the endpoint's code made of it. `body` null: not to be seen. */
+/** What an attempt sent: the envelope, the data alone, or what the endpoint's code made of it. `body` null: not to be seen. */
 export async function sentBy(
   c: ConsoleContext,
   row: EndpointRow,
   attempt: AttemptRow,
 ): Promise<{ body: string | null; headers?: Record<string, string>; version?: number }> {
   if (row.transformation !== undefined && !readsAnswers(c.visitor.key)) return { body: null };
-  return await showTransformed(c.services.kv, row, attempt, c.visitor.key) ??
-    { body: await bodyOf(c, attempt) };
+  const output = await showTransformed(c.services.kv, row, attempt, c.visitor.key);
+  if (output !== null) return { ...output, headers: { "content-type": JSON_TYPE, ...output.headers } };
+  const envelope = await bodyOf(c, attempt);
+  if (envelope === null || attempt.body === undefined) return { body: envelope };
+  const rawType = (await readRows(c.services.kv, [attempt.event])).get(attempt.event)?.raw_type;
+  const body = bareBody(new TextEncoder().encode(envelope), rawType);
+  return {
+    body: new TextDecoder("utf-8", { ignoreBOM: true }).decode(body),
+    headers: { "content-type": rawType ?? JSON_TYPE },
+  };
 }
 
 /** The event's envelope. Null when it is erased, or out of the visitor's reach. */
@@ -156,12 +168,13 @@ export const headersFor = ({ portal }: Visitor, headers: Record<string, string>)
   Object.fromEntries(Object.entries(headers).filter(([name]) => !portal || name !== "user-agent"));
 
 /** What every request has. Of an attempt that succeeded no more is known. */
-const plainHeaders = (attempt: AttemptRow): Record<string, string> => ({
-  "content-type": "application/json",
-  "webhook-id": attempt.event_id,
-  "webhook-timestamp": String(Math.floor(attempt.created_at / 1_000)),
-  "webhook-signature": "***",
-});
+const plainHeaders = (attempt: AttemptRow): Record<string, string> =>
+  headersOfAttempt({
+    "content-type": JSON_TYPE,
+    "webhook-id": "",
+    "webhook-timestamp": "",
+    "webhook-signature": "***",
+  }, attempt);
 
 async function attemptsOf(
   c: ConsoleContext,

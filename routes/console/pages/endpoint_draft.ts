@@ -6,6 +6,7 @@ import { MAX_FILTER_CHARS } from "../../../lib/limits.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { familiesOf } from "../../../lib/type_names.ts";
 import { pretty } from "../json_text.tsx";
+import { formatBody, type FormatTexts, formatTexts, formatTextsOf } from "./endpoint/form/request_format.tsx";
 import { retryBody, type RetryTexts, retryTexts, retryTextsOf } from "./endpoint/retries.tsx";
 import { type LegacyTexts, legacyTexts, NO_LEGACY } from "./endpoint_legacy.tsx";
 import { settingsBody, type SettingTexts, settingTexts } from "./endpoint_settings.tsx";
@@ -15,6 +16,7 @@ export interface Draft {
   url: string;
   settings: SettingTexts;
   retries: RetryTexts;
+  format: FormatTexts;
   all: boolean;
   events: string[];
   identities: string;
@@ -30,6 +32,7 @@ export const EMPTY_DRAFT: Draft = {
   url: "",
   settings: settingTexts(() => null),
   retries: retryTexts(() => ""),
+  format: formatTexts(() => ""),
   all: true,
   events: [],
   identities: "",
@@ -44,6 +47,7 @@ export const draftOf = (row: EndpointRow): Draft => ({
   url: row.url,
   settings: settingTexts((name) => row[name]),
   retries: retryTextsOf(row),
+  format: formatTextsOf(row),
   all: row.events[0] === "*",
   events: row.events.filter((type) => type !== "*"),
   identities: (row.identity_ids ?? []).join("\n"),
@@ -60,6 +64,7 @@ export function draftFrom(form: URLSearchParams): Draft {
     url: text("url"),
     settings: settingTexts(text),
     retries: retryTexts(text),
+    format: formatTexts(text),
     all: form.get("all") === "1",
     events: withoutCovered([...new Set(form.getAll("events").flatMap(linesOf))]),
     identities: text("identities"),
@@ -118,5 +123,6 @@ export const bodyOf = (draft: Draft) => ({
   filter: JSON.parse(filterOf(draft) ?? "null"),
   ...settingsBody(draft.settings),
   ...retryBody(draft.retries),
+  ...formatBody(draft.format),
   signature_versions: draft.v1a ? ["v1", "v1a"] : ["v1"],
 });

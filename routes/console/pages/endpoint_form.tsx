@@ -2,6 +2,7 @@
 import { maskedUrl } from "../../../lib/http/chat/masking.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import { live } from "../../../actors/accounts/endpoints.ts";
+import { withoutPolicy } from "../../../actors/delivery/model/endpoint_policy.ts";
 import { scopeDenied } from "../../server/scope.ts";
 import { endpointOf, placeOf } from "../reach.ts";
 import type { EndpointCreated } from "../shapes.ts";
@@ -64,7 +65,9 @@ export async function editEndpoint(c: ConsoleContext): Promise<View> {
   const { place, row } = await endpointOf({ kv: c.services.kv, key: c.visitor.key }, c.params.webhook_id!);
   live(row);
   if (!mayManage(c.visitor, { row })) throw scopeDenied("it cannot change this endpoint");
-  if (c.form.size === 0) return await formPage(c, place, draftOf(row), row, await reviewFilterOf(c, row));
+  if (c.form.size === 0) {
+    return await formPage(c, place, draftOf(withoutPolicy(row)), row, await reviewFilterOf(c, row));
+  }
   const draft = draftFrom(c.form);
   try {
     if (c.form.has("try")) {

@@ -2,8 +2,10 @@
 import * as z from "zod";
 import { type SettingName, settingNames, settings } from "../../../actors/accounts/endpoint_settings.ts";
 import { parseRate, rateWords } from "../../../lib/rate_words.ts";
-import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import type { EffectiveEndpoint } from "../../../actors/delivery/model/endpoint_policy.ts";
 import { described, Field } from "../ui.tsx";
+
+const RATE_HINT = "At most so many, retries and replays included: 0.5 is 30 a minute.";
 
 /** `choices`: the words for each value. The empty one is "not set". */
 export const SETTING_WORDS: Record<
@@ -13,8 +15,7 @@ export const SETTING_WORDS: Record<
   description: { label: "Description", hint: "For people: what receives here." },
   max_per_second: {
     label: "Requests a second",
-    hint:
-      "At most so many, retries and replays included: 0.5 is 30 a minute. Empty: as many as it answers quickly.",
+    hint: `${RATE_HINT} Empty: as many as it answers quickly.`,
   },
   ordering: {
     label: "Order",
@@ -53,12 +54,21 @@ export const settingsBody = (texts: SettingTexts) =>
   }));
 
 export function SettingFields(
-  { texts, error }: { texts: SettingTexts; error: (name: string) => string | undefined },
+  { texts, tenantRate, error }: {
+    texts: SettingTexts;
+    /** The tenant's `endpoint_max_per_second`. */
+    tenantRate?: number | undefined;
+    error: (name: string) => string | undefined;
+  },
 ) {
+  const hintOf = (name: SettingName): string =>
+    name === "max_per_second" && tenantRate !== undefined
+      ? `${RATE_HINT} Empty: ${rateWords(tenantRate)}, the default here.`
+      : SETTING_WORDS[name].hint;
   return (
     <>
       {settingNames.map((name) => (
-        <Field id={name} {...SETTING_WORDS[name]} error={error(name)}>
+        <Field id={name} {...SETTING_WORDS[name]} hint={hintOf(name)} error={error(name)}>
           {SETTING_WORDS[name].choices
             ? (
               <select id={name} name={name} {...described(name, error(name))}>
@@ -91,13 +101,16 @@ function wordsFor(name: SettingName, value: string | number): string | number {
   return choices === undefined ? value || "Not set" : choices[value] ?? choices[""]!;
 }
 
-export function SettingRows({ row }: { row: EndpointRow }) {
+export function SettingRows({ row }: { row: EffectiveEndpoint }) {
   return (
     <>
       {IN_ROWS.filter((name) => name !== "on_dead" || row.ordering).map((name) => (
         <>
           <dt>{SETTING_WORDS[name].label}</dt>
-          <dd>{wordsFor(name, row[name] ?? "")}</dd>
+          <dd>
+            {wordsFor(name, row[name] ?? "")}
+            {name === "max_per_second" && row.inherits_rate ? " (default)" : ""}
+          </dd>
         </>
       ))}
     </>

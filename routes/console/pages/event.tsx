@@ -83,6 +83,7 @@ const RULES: Record<TraceRule, string> = {
   other_scope: "The event is outside what the endpoint sees.",
   about_itself: "An endpoint is not told of itself.",
   event_type: "Its event types leave this one out.",
+  tenant_policy: "The tenant's policy keeps the service's own events from its endpoints.",
   identity_filter: "Its identities leave this one out.",
   channels: "The event has none of its channels.",
   filter: "Its filter leaves this one out.",

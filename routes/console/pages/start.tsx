@@ -16,6 +16,7 @@ import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { createListenToken } from "../../../actors/accounts/listen_tokens.ts";
 import { holds, readsAnswers } from "../../../actors/accounts/reach.ts";
+import { requestFormatOf } from "../../../actors/accounts/settings/request_format.ts";
 import { attemptOf, attemptsIn } from "../../../actors/delivery/attempts/attempt_store.ts";
 import { exampleOf } from "../../api/deliveries.ts";
 import { CodeText } from "../code_text.tsx";
@@ -141,6 +142,14 @@ async function commandFor({ services, visitor, url }: ConsoleContext, tenant: Te
   const { consoleOrigin, keyPepper: pepper, version } = services.config;
   const { token } = await createListenToken({ ...services, pepper }, tenant, visitor);
   return listenCommand({ origin: consoleOrigin ?? url.origin, version }, token, "localhost:3000/hook");
+}
+
+/** The options that give `pylota listen` the endpoint's format, where that is not the tenant's default. */
+function listenOptions(row: EndpointRow | null, { tenant }: Place): string {
+  if (row === null) return "";
+  const own = requestFormatOf(row), defaults = tenant?.policy.endpoint_defaults ?? requestFormatOf({});
+  return (own.body === defaults.body ? "" : ` --body ${own.body}`) +
+    (own.svix_headers === defaults.svix_headers ? "" : ` --svix-headers ${own.svix_headers ? "on" : "off"}`);
 }
 
 async function renew(c: ConsoleContext, webhook_id: string): Promise<Done> {
@@ -282,18 +291,24 @@ async function furtherSteps(
     attempt = row === null || sent === null
       ? null
       : await attemptOf(c.services.kv, row.id, sent as AttemptId);
+  const body = row === null ? place.tenant?.policy.endpoint_defaults?.body : row.body;
   const worked = attempt?.status === "succeeded";
   const result = attempt === null ? null : await resultOf(c, row!, attempt, look);
   return (
     <>
       <Step n={2} open={row !== null} done={worked} title="Verify what comes">
-        <ReceiverCode fill={{ secretName, type, field: fieldOf(plainOf(data)) }} />
+        <ReceiverCode fill={{ secretName, type, field: fieldOf(plainOf(data)), bare: body === "data" }} />
         <EgressAddressHint addresses={c.services.config.egressAddresses} />
         <div id="local">
           {command !== undefined
             ? (
               <>
-                <Code id="command" text={command} label="Command for your machine" wrap />
+                <Code
+                  id="command"
+                  text={command + listenOptions(row, place)}
+                  label="Command for your machine"
+                  wrap
+                />
                 <p class="hint">
                   It signs with a secret of its own and prints it. On your machine, set that one as{" "}
                   <code>{secretName}</code>.
@@ -304,6 +319,7 @@ async function furtherSteps(
             ? (
               <PostForm {...formOf(c, place)} inline into="local">
                 <input type="hidden" name="listen" value="1" />
+                {row === null ? null : <input type="hidden" name="endpoint" value={row.id} />}
                 <span class="hint">No public address yet?</span>
                 <button type="submit" class="small-button">Bring the events to localhost</button>
               </PostForm>

@@ -4,6 +4,7 @@
  */
 import { isMailType } from "../../../actors/mail/types.ts";
 import { typesSeen } from "../../../actors/outbox/seen_types.ts";
+import { SERVICE_TYPES } from "../../../lib/match.ts";
 import { familyOf } from "../../../lib/type_names.ts";
 import type { Place } from "../reach.ts";
 import type { ConsoleContext } from "../table.ts";
@@ -43,6 +44,7 @@ export async function typesFor({ services, visitor }: ConsoleContext, place: Pla
   const taken = new Set(own.map(({ name }) => name));
   const builtIn = [...services.catalogue.values()]
     .filter(({ name }) => !taken.has(name))
+    .filter(({ name }) => place.tenant?.policy.endpoint_events !== false || !SERVICE_TYPES.has(name))
     .filter(({ name }) => mailInUse || !visitor.portal || BY_ITSELF.has(familyOf(name)));
   return {
     own: byFamily(own.reverse()),

@@ -11,6 +11,7 @@ import { dueOf } from "../../../../lib/store/jobs.ts";
 import { setRow } from "../../../../lib/store/kv.ts";
 import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
 import { jobKeys } from "../../../../lib/store/rows/jobs.ts";
+import type { TenantRow } from "../../../../lib/store/rows/tenants.ts";
 import type { Directory } from "../../endpoints/directory.ts";
 import { afterThrottle } from "../../endpoints/revision.ts";
 import { type RetryAfter, sharesThrottle, throttleOf, withThrottle } from "../../endpoints/throttle.ts";
@@ -92,10 +93,25 @@ export class RateLimits {
   /** Makes due what waits for a throttle that was lifted, or for a rate that has changed. */
   async wake(endpoint: EndpointId): Promise<void> {
     await this.#refresh(endpoint);
-    await makeDue(jobKeys.jobsOfShard(this.d.jobs.shardOf(endpoint)), this.d, (job, key) => {
-      if (this.#stopped) return null;
-      return job.endpoint === endpoint && job.early && dueOf(key) > this.d.now() ? job.items : [];
-    });
+    await this.#makeDeferredDue(new Set([endpoint]));
+  }
+
+  /** `wake` for each endpoint of a tenant that has no rate of its own, after the tenant's has changed. */
+  async wakeTenant({ id, partner_id }: Pick<TenantRow, "id" | "partner_id">): Promise<void> {
+    await this.d.directory.refresh();
+    const targets = (await this.d.directory.candidates({ tenant: id, partner: partner_id }))
+      .filter(({ row }) => row.tenant_id === id && (row.inherits_rate || !row.max_per_second));
+    for (const target of targets) this.d.lanes.see(target);
+    await this.#makeDeferredDue(new Set(targets.map(({ row }) => row.id)));
+  }
+
+  async #makeDeferredDue(endpoints: ReadonlySet<EndpointId>): Promise<void> {
+    for (const shard of new Set([...endpoints].map((endpoint) => this.d.jobs.shardOf(endpoint)))) {
+      await makeDue(jobKeys.jobsOfShard(shard), this.d, (job, key) => {
+        if (this.#stopped) return null;
+        return endpoints.has(job.endpoint) && job.early && dueOf(key) > this.d.now() ? job.items : [];
+      });
+    }
   }
 
   /** `wake`, for a change that a lane has learned of. */

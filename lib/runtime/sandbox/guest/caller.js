@@ -52,7 +52,12 @@ export default function install(shared, { maxErrorChars }) {
     );
   }
 
-  function describe(made, { maxBytes, lenient }) {
+  /** Whether `json` is the data of the event's text. Compact data needs no second parse. */
+  const isDataOf = (event, json) =>
+    event.endsWith(`,"data":${json}}`) || json === stringify(parse(event).data);
+
+  /** @param given what the code got: `event`, parsed */
+  function describe(made, { maxBytes, lenient, bare }, event, given) {
     if (typeof made !== "object" || made === null) {
       return "!The function must return { body } or { cancel: true }.";
     }
@@ -60,6 +65,7 @@ export default function install(shared, { maxErrorChars }) {
     if (made.cancel === true) return `{}\n${stringify({ fields })}\n`;
     if (!lenient) refuseEmptyJson();
     let { body } = made, encoding;
+    if (bare && body === given) body = given.data;
     if (body instanceof shared.URLSearchParams) [body, encoding] = [body.toString(), "form"];
     else if (!lenient && (body instanceof ArrayBuffer || body instanceof Uint8Array)) {
       [body, encoding] = [binaryOf(body), "bytes"];
@@ -67,7 +73,8 @@ export default function install(shared, { maxErrorChars }) {
     const json = stringify(body) ?? "", headers = stringify(made.headers ?? { __proto__: null }) ?? "null";
     if (headers.length > 10000) return "!The headers are too large.";
     if ((encoding ? body : json).length > maxBytes) return `!The body is over ${maxBytes} bytes.`;
-    return `${headers}\n${stringify({ fields, encoding })}\n${json}`;
+    const unchanged = bare && body === given.data && isDataOf(event, json);
+    return `${headers}\n${stringify({ fields, encoding, unchanged })}\n${json}`;
   }
 
   return {
@@ -82,7 +89,10 @@ export default function install(shared, { maxErrorChars }) {
       const call = ({ default: transform }) => {
         if (typeof transform !== "function") answer = "!The code must export a function as its default.";
         else if (event === null) answer = '{}\n{"fields":[]}\nnull';
-        else when(transform(parse(event)), (made) => answer = describe(made, shared.settings));
+        else {
+          const given = parse(event);
+          when(transform(given), (made) => answer = describe(made, shared.settings, event, given));
+        }
       };
       if (loaded instanceof Promise) when(loaded, call);
       else call(loaded);

@@ -23,7 +23,7 @@ export interface FilterFindings {
 /** @throws ApiError 400, and 403: the counts tell what events hold. */
 export async function tryDraft(
   c: ConsoleContext,
-  { scope }: Place,
+  { scope, tenant }: Place,
   draft: Draft,
   id = "" as EndpointId,
 ): Promise<FilterFindings> {
@@ -36,6 +36,7 @@ export async function tryDraft(
     events,
     identity_ids: identity_ids as IdentityId[] | null,
     filter: filterOf(draft),
+    ...tenant?.policy.endpoint_events === false && { service_events: false },
     enabled: true,
     deleted_at: null,
   };

@@ -9,6 +9,7 @@ import { AUTH_METHODS } from "../authentication/auth_methods.ts";
 import { mayManage, newOnce, SecretField } from "../endpoint_acts.tsx";
 import { legacyShown } from "../endpoint_legacy.tsx";
 import { SettingRows } from "../endpoint_settings.tsx";
+import { FormatRows } from "./form/request_format.tsx";
 import { baseOf, endpointFrame } from "./frame.tsx";
 import { HeaderTags } from "./headers.tsx";
 import { RetryRows } from "./retries.tsx";
@@ -77,6 +78,7 @@ function Settings(
         )}
         <dt>Filter</dt>
         <dd>{row.filter ? <code class="wrap">{row.filter}</code> : "None"}</dd>
+        {row.integration === undefined ? <FormatRows row={row} /> : null}
         <dt>Own headers</dt>
         <dd>
           <HeaderTags row={row} />

@@ -21,6 +21,7 @@ import { TypeWarnings } from "../type_warnings.tsx";
 import { TypesField } from "../types_field.tsx";
 import { typesFor } from "../../types.ts";
 import { refusedBy } from "./refused.ts";
+import { FORMAT_LABELS, FormatFields } from "./request_format.tsx";
 
 const LABELS: Record<string, string> = {
   url: "Address",
@@ -33,6 +34,7 @@ const LABELS: Record<string, string> = {
   ...AUTH_LABELS,
   ...LEGACY_LABELS,
   ...RETRY_LABELS,
+  ...FORMAT_LABELS,
   ...Object.fromEntries(Object.entries(SETTING_WORDS).map(([name, { label }]) => [name, label])),
 };
 
@@ -119,7 +121,11 @@ export async function formPage(
                 />
               </Field>
               <RemoveCredentials row={row} form={c.form} refused={error("url") !== undefined} />
-              <SettingFields texts={draft.settings} error={error} />
+              <SettingFields
+                texts={draft.settings}
+                tenantRate={place.tenant?.policy.endpoint_max_per_second}
+                error={error}
+              />
               <TypesField
                 draft={draft}
                 types={types}
@@ -203,6 +209,7 @@ export async function formPage(
                   {row === null ? <SecretField text={draft.secret} error={error("secret")} /> : null}
                 </div>
               </details>
+              <FormatFields texts={draft.format} place={place} error={error} />
               <RetryFields
                 texts={draft.retries}
                 standard={services.scheduleOf()}
