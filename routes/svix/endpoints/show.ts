@@ -8,7 +8,7 @@ import { isFamily } from "../../../lib/type_names.ts";
 import { seesWholeUrls } from "../../api/endpoints/chat.ts";
 import { instantShown, iso } from "../../server/schemas.ts";
 import type { Services } from "../../server/services.ts";
-import { endpointIdOf } from "./find.ts";
+import { endpointIdOf, isUid } from "./find.ts";
 import { eventTypesOf, subscriptionsOf } from "./subscriptions.ts";
 
 export interface ShowContext {
@@ -57,7 +57,7 @@ export function showWithTypes(row: EndpointRow, key: KeyRow, types: readonly str
   const throttleRate = row.max_per_second ? Math.ceil(row.max_per_second) : null;
   return {
     id: endpointIdOf(row),
-    uid: /^[\w.-]+$/.test(row.external_id ?? "") ? row.external_id! : null,
+    uid: isUid(row.external_id ?? "") ? row.external_id! : null,
     url: showUrl(row, key),
     description: row.description ?? "",
     disabled: !row.enabled,

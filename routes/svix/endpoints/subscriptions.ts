@@ -10,7 +10,7 @@ import { rangeOf } from "../../../actors/accounts/subscriptions/sorted_types.ts"
 import { MAX_TYPE_LIST_CHARS } from "../../../lib/limits.ts";
 import { isFamily, MAX_TYPE_NAME_CHARS } from "../../../lib/type_names.ts";
 
-/** The names that are shown for each entry of `events`. Null: the endpoint takes all types. */
+/** The types that are shown for each entry of `events`. Null: the endpoint takes all types. */
 export type Subscriptions = ReadonlyMap<string, readonly string[]> | null;
 
 const SPELLED: Record<string, string> = { "/": "-slash-", ":": "-colon-", "*": "-any-" };
@@ -25,21 +25,23 @@ export function subscriptionsOf(events: readonly string[], types: readonly strin
   return new Map(events.map((entry) => {
     const [from, to] = isFamily(entry) ? rangeOf(types, entry) : [0, 0];
     for (let i = from; i < to && room >= 0; i++) room -= types[i]!.length;
-    return [entry, (from < to && room >= 0 ? types.slice(from, to) : [entry]).map(spelled)];
+    return [entry, from < to && room >= 0 ? types.slice(from, to) : [entry]];
   }));
 }
 
+export const typesOf = (subscriptions: Subscriptions): string[] => [...subscriptions?.values() ?? []].flat();
+
 export const eventTypesOf = (subscriptions: Subscriptions): string[] | null =>
-  subscriptions && [...new Set([...subscriptions.values()].flat())];
+  subscriptions && [...new Set(typesOf(subscriptions).map(spelled))];
 
 /** The `events` for a list that a caller sends. An entry stays as it is stored while all its shown names are listed. */
 export function eventsOf(eventTypes: readonly string[] | null, before: Subscriptions): string[] {
   if (eventTypes === null) return ["*"];
-  const listed = new Set(eventTypes), entryOf = new Map<string, string[]>();
-  for (const [entry, names] of before ?? []) {
-    const stays = names.every((name) => listed.has(name));
-    if (!stays) continue;
-    for (const name of names) entryOf.set(name, [...entryOf.get(name) ?? [], entry]);
-  }
-  return [...new Set(eventTypes.flatMap((name) => entryOf.get(name) ?? [name]))];
+  const listed = new Set(eventTypes);
+  const isListed = (type: string): boolean => listed.has(spelled(type));
+  const kept = [...before ?? []].flatMap(([entry, types]) =>
+    types.every(isListed) ? entry : types.filter(isListed)
+  );
+  const shown = new Set(eventTypesOf(before));
+  return [...kept, ...[...listed].filter((name) => !shown.has(name))];
 }

@@ -1,0 +1,63 @@
+/** The row that sends a type's example to one endpoint, as a test delivery: one attempt, within the request. */
+import * as z from "zod";
+import { typeSeen } from "../../../actors/outbox/seen_types.ts";
+import { invalidRequest, notFound } from "../../../lib/errors.ts";
+import { elementsOf, type JsonText, membersOf, readJson } from "../../../lib/json.ts";
+import { PIECE_MS } from "../../../lib/limits.ts";
+import type { StoredType } from "../../../lib/store/events/type_row.ts";
+import { audit } from "../../api/deliveries.ts";
+import type { Route } from "../../server/table.ts";
+import { svixError } from "../dialect/errors.ts";
+import { svixRoute } from "../dialect/route.ts";
+import { messageShown, showMessage, showPayload } from "../messages/show.ts";
+import { endpointOf, ONE_ENDPOINT, scopeOfApp } from "./find.ts";
+import { typeName } from "./input.ts";
+import type { WriteContext } from "./write.ts";
+
+/** Svix's API has this type without anybody registering it. */
+const PING = { type: "svix.ping", data: '{"success":true}' };
+
+/** One of the schema's `examples`, else the type's own example. Its numbers keep their digits. */
+function exampleAt({ schemaText, exampleText }: StoredType, index: number): JsonText {
+  const listed = membersOf(readJson(schemaText))?.get("examples");
+  const examples = listed && elementsOf(listed) || [];
+  if (index < examples.length) return examples[index]!;
+  if (examples.length > 0) {
+    throw invalidRequest([{ path: "exampleIndex", message: `must be less than ${examples.length}` }]);
+  }
+  if (exampleText !== "null") return readJson(exampleText);
+  throw svixError(
+    400,
+    "invalid_scheme",
+    'Cannot send an example: the event type has none. Add "examples" to its schema.',
+  );
+}
+
+/** @throws ApiError 400, 404 */
+async function exampleData(ctx: WriteContext, type: string, index: number): Promise<JsonText> {
+  if (type === PING.type) return readJson(PING.data);
+  const seen = await typeSeen(ctx.services.kv, scopeOfApp(ctx.tenant), type);
+  if (seen === null) throw notFound("event_type");
+  return await ctx.budget.run(PIECE_MS, () => exampleAt(seen.row, index));
+}
+
+export const exampleRoutes: Route[] = [
+  svixRoute({
+    ...ONE_ENDPOINT,
+    method: "POST",
+    path: "/api/v1/app/{tenant_id}/endpoint/{endpoint_id}/send-example",
+    permission: "webhooks:manage",
+    summary: "Send an event type's example to the endpoint once.",
+    body: z.object({ eventType: typeName, exampleIndex: z.int().min(0).nullish() }),
+    response: messageShown,
+    status: 202,
+    handler: async (ctx) => {
+      const { services, body: { eventType: type, exampleIndex } } = ctx, endpoint = await endpointOf(ctx);
+      const data = await exampleData(ctx, type, exampleIndex ?? 0);
+      const extra = await audit(services, "webhook.tested", endpoint, ctx.key);
+      const { row } = await services.deliveries.test(endpoint.id, extra, { type, data });
+      const head = { id: row.event_id, type, at: row.created_at };
+      return { body: showMessage(head, null, showPayload(data.text, undefined)) };
+    },
+  }),
+];

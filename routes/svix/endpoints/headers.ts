@@ -1,0 +1,70 @@
+/** The rows that read and set an endpoint's own headers. Names match in any case, and are shown as they were given. */
+import * as z from "zod";
+import { type HeadersRead, readHeaders } from "../../../actors/accounts/credentials/read_back.ts";
+import { holds } from "../../../actors/accounts/reach.ts";
+import { maskedHeaders, spelledName } from "../../../lib/http/endpoint_headers.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { changeEndpoint } from "../../api/endpoints/change.ts";
+import type { Route } from "../../server/table.ts";
+import { svixRoute } from "../dialect/route.ts";
+import { endpointOf, ONE_ENDPOINT } from "./find.ts";
+import { headers, headersPatch } from "./input.ts";
+import type { WriteContext } from "./write.ts";
+
+const path = "/api/v1/app/{tenant_id}/endpoint/{endpoint_id}/headers";
+
+/** For a read-only key every header is sensitive. @throws ApiError 403 without the tenant's policy */
+async function shownHeaders({ services, key }: WriteContext, row: EndpointRow): Promise<HeadersRead> {
+  const read = holds(key, "webhooks:manage")
+    ? await readHeaders(services, row.id, key)
+    : { headers: {}, sensitive: Object.keys(maskedHeaders(row.header_names ?? [])) };
+  return {
+    headers: Object.fromEntries(
+      Object.entries<string>(read.headers).map(([name, value]) => [spelledName(row, name), value]),
+    ),
+    sensitive: read.sensitive.map((name) => spelledName(row, name)),
+  };
+}
+
+export const headerRoutes: Route[] = [
+  svixRoute({
+    ...ONE_ENDPOINT,
+    method: "GET",
+    path,
+    permission: "webhooks:read",
+    summary:
+      "Read an endpoint's headers. Values need webhooks:manage and the tenant's policy, and are audited.",
+    response: z.object({ headers: z.record(z.string(), z.string()), sensitive: z.array(z.string()) }),
+    status: 200,
+    handler: async (ctx) => ({ body: await shownHeaders(ctx, await endpointOf(ctx)) }),
+  }),
+  svixRoute({
+    ...ONE_ENDPOINT,
+    method: "PUT",
+    path,
+    permission: "webhooks:manage",
+    summary: "Replace all headers of an endpoint.",
+    body: z.object({ headers }),
+    status: 204,
+    handler: async (ctx) => {
+      await changeEndpoint(ctx, await endpointOf(ctx), { headers: ctx.body.headers });
+      return {};
+    },
+  }),
+  svixRoute({
+    ...ONE_ENDPOINT,
+    method: "PATCH",
+    path,
+    permission: "webhooks:manage",
+    summary: "Set or remove some headers of an endpoint.",
+    body: headersPatch,
+    status: 204,
+    handler: async (ctx) => {
+      const removed = Object.fromEntries((ctx.body.deleteHeaders ?? []).map((name) => [name, null]));
+      await changeEndpoint(ctx, await endpointOf(ctx), {
+        header_changes: { ...removed, ...ctx.body.headers },
+      });
+      return {};
+    },
+  }),
+];

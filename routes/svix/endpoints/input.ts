@@ -1,0 +1,83 @@
+/** The request bodies of the endpoint routes. Pure. */
+import * as z from "zod";
+import { channelName } from "../../../lib/channels.ts";
+import {
+  MAX_CHANNELS,
+  MAX_ENDPOINT_DESCRIPTION_CHARS,
+  MAX_ENDPOINT_TYPES,
+  MAX_PER_SECOND,
+  MAX_URL_BYTES,
+} from "../../../lib/limits.ts";
+import { metadataInput } from "../../../lib/metadata.ts";
+import { MAX_SECRET_CHARS, parseSecret } from "../../../lib/signing.ts";
+import { MAX_TYPE_NAME_CHARS } from "../../../lib/type_names.ts";
+import { isUid } from "./find.ts";
+
+/** Spaces are tolerated as a URL parser does: dropped at the ends, and percent-encoded within. */
+const url = z.string().trim().min(1).max(MAX_URL_BYTES, `must be at most ${MAX_URL_BYTES} bytes`)
+  .overwrite((text) => text.replaceAll(" ", "%20"));
+
+const UID_RULE =
+  "must be 1 to 256 of A-Z, a-z, 0-9 and - _ ., and must not be or begin like an endpoint's id";
+const endpointUid = z.string().refine(isUid, UID_RULE);
+
+/** Wider than Svix's grammar by `/` and `:`, which a type that was registered through /v1 may have. */
+export const typeName = z.string().max(MAX_TYPE_NAME_CHARS, { abort: true })
+  .regex(/^[\w.:/-]+$/, "must be the name of an event type, of A-Z, a-z, 0-9 and - _ .");
+/** Its length is checked first: one error for each of 100,000 items would block the event loop (L1). */
+const listOf = (item: z.ZodType<string>, max: number) =>
+  z.preprocess(
+    (input) => Array.isArray(input) ? input.slice(0, max + 1) : input,
+    z.array(item).max(max, `must have at most ${max} items`),
+  );
+/** A list that was read may be longer than one that can be stored: it spells out wildcards. */
+const MAX_LISTED_TYPES = 10 * MAX_ENDPOINT_TYPES;
+const eventTypes = listOf(typeName, MAX_LISTED_TYPES).nullish();
+
+const RATE_RULE = `must be a whole number from 1 to ${MAX_PER_SECOND}, or null for no limit`;
+const rate = z.int(RATE_RULE).min(1, RATE_RULE).max(MAX_PER_SECOND, RATE_RULE).nullish();
+
+const SECRET_RULE = "must be 24 to 75 bytes in base64, with or without whsec_ before them";
+/** Any accepted spelling becomes `whsec_` and padded base64. */
+export const secret = z.string().max(MAX_SECRET_CHARS, { error: SECRET_RULE, abort: true })
+  .refine((text) => !/^wh[sp]k1?_/.test(text), {
+    error: "must be a symmetric secret (whsec_): Ed25519 keys cannot be imported",
+    abort: true,
+  })
+  .overwrite((text) => {
+    const base64 = text.replace(/^whsec_/, "");
+    return `whsec_${base64.padEnd(4 * Math.ceil(base64.length / 4), "=")}`;
+  })
+  .refine((text) => parseSecret(text) !== null, SECRET_RULE);
+
+/** HTTP drops white space around a value. The engine judges names and values. */
+const headerValue = z.string().trim();
+export const headers = z.record(z.string(), headerValue);
+export const headersPatch = z.object({
+  headers: z.record(z.string(), headerValue.nullable()).nullish(),
+  deleteHeaders: listOf(z.string(), 1_000).nullish(),
+});
+
+/** The fields of all three requests that write an endpoint. Older SDKs send `secret` in a PATCH, too. */
+export const endpointPatch = z.object({
+  url: url.nullish(),
+  uid: endpointUid.nullish(),
+  description: z.string().max(MAX_ENDPOINT_DESCRIPTION_CHARS, { abort: true })
+    .regex(/^\P{Cc}*$/u, "must not contain control characters").nullish(),
+  disabled: z.boolean().nullish(),
+  eventTypes,
+  filterTypes: eventTypes,
+  channels: listOf(channelName, MAX_CHANNELS).nullish(),
+  throttleRate: rate,
+  rateLimit: rate,
+  metadata: metadataInput.nullish(),
+  secret: secret.nullish(),
+  headers: headers.nullish(),
+  /** Means nothing. With `updatedAt` it tells that the body is an endpoint that was read (`aliases.ts`). */
+  version: z.int().min(1).max(65_535).nullish(),
+  updatedAt: z.unknown().optional(),
+});
+export type EndpointFields = z.output<typeof endpointPatch>;
+
+export const endpointIn = endpointPatch.extend({ url });
+export type EndpointIn = z.output<typeof endpointIn>;

@@ -1,0 +1,55 @@
+/** The rows that read and rotate an endpoint's signing secret. */
+import * as z from "zod";
+import { readSecret } from "../../../actors/accounts/credentials/read_back.ts";
+import { rotateSecret } from "../../../actors/accounts/endpoints.ts";
+import { DEFAULT_OVERLAP_HOURS, HOUR_MS, MAX_OVERLAP_HOURS, SECOND_MS } from "../../../lib/limits.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import type { Route } from "../../server/table.ts";
+import { svixRoute } from "../dialect/route.ts";
+import { endpointOf, ONE_ENDPOINT } from "./find.ts";
+import { secret } from "./input.ts";
+import type { WriteContext } from "./write.ts";
+
+const HOUR_S = HOUR_MS / SECOND_MS;
+
+const rotation = z.object({
+  key: secret.nullish(),
+  gracePeriodSeconds: z.int().min(0).max(MAX_OVERLAP_HOURS * HOUR_S).nullish(),
+});
+
+export async function rotate(
+  ctx: WriteContext,
+  { id }: EndpointRow,
+  { key, gracePeriodSeconds }: z.output<typeof rotation>,
+): Promise<EndpointRow> {
+  const hours = (gracePeriodSeconds ?? DEFAULT_OVERLAP_HOURS * HOUR_S) / HOUR_S;
+  return (await rotateSecret(ctx.services, id, hours, ctx.key, key ?? undefined)).row;
+}
+
+export const secretRoutes: Route[] = [
+  svixRoute({
+    ...ONE_ENDPOINT,
+    method: "GET",
+    path: "/api/v1/app/{tenant_id}/endpoint/{endpoint_id}/secret",
+    permission: "webhooks:manage",
+    summary: "Read an endpoint's signing secret, if the tenant's policy allows it. The read is audited.",
+    response: z.object({ key: z.string() }),
+    status: 200,
+    handler: async (ctx) => ({
+      body: { key: await readSecret(ctx.services, (await endpointOf(ctx)).id, ctx.key) },
+    }),
+  }),
+  svixRoute({
+    ...ONE_ENDPOINT,
+    method: "POST",
+    path: "/api/v1/app/{tenant_id}/endpoint/{endpoint_id}/secret/rotate",
+    permission: "webhooks:manage",
+    summary: "Replace the signing secret. The previous one also signs during the grace period.",
+    body: rotation,
+    status: 204,
+    handler: async (ctx) => {
+      await rotate(ctx, await endpointOf(ctx), ctx.body);
+      return {};
+    },
+  }),
+];

@@ -1,0 +1,133 @@
+/**
+ * Creates and changes an endpoint from a request of Svix's API.
+ *
+ * A field that is sent as it is shown changes nothing. So what that API shows only roughly (a wildcard, a fractional
+ * rate, the reason for being disabled) survives a read-modify-write, and so does what it does not show at all.
+ */
+import { isSameOrigin, storedCredentials } from "../../../actors/accounts/credentials/url_credentials.ts";
+import { createEndpoint, type EndpointPatch } from "../../../actors/accounts/endpoints.ts";
+import { ApiError, invalidRequest } from "../../../lib/errors.ts";
+import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
+import { MAX_ENDPOINT_TYPES } from "../../../lib/limits.ts";
+import type { Budget } from "../../../lib/runtime/budget.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { changeEndpoint } from "../../api/endpoints/change.ts";
+import type { Services } from "../../server/services.ts";
+import { renamingFields } from "../dialect/errors.ts";
+import { aliased, isSame } from "./aliases.ts";
+import { scopeOfApp } from "./find.ts";
+import type { EndpointFields, EndpointIn } from "./input.ts";
+import { type ShowContext, showWithTypes, typesFor } from "./show.ts";
+import { eventsOf, subscriptionsOf, typesOf } from "./subscriptions.ts";
+
+export interface WriteContext extends ShowContext {
+  services: Services;
+  budget: Budget;
+}
+
+/** @throws ApiError 400, 409 for a uid that is taken, 422 at the application's limit */
+export function create(ctx: WriteContext, body: EndpointIn): Promise<EndpointRow> {
+  return inSvixTerms(body, async () => {
+    const events = eventsOf(orAll(aliased("eventTypes", body, null, true)), null);
+    await checkTypes(ctx, events, []);
+    const input = {
+      url: body.url,
+      events,
+      external_id: body.uid,
+      description: body.description || null,
+      enabled: !body.disabled,
+      channels: body.channels,
+      max_per_second: aliased("throttleRate", body, null, true),
+      metadata: body.metadata,
+      secret: body.secret ?? undefined,
+      headers: body.headers,
+      body: "data",
+      svix_headers: true,
+    } as const;
+    return (await createEndpoint(ctx.services, scopeOfApp(ctx.tenant), input, ctx.key, ctx.budget)).row;
+  });
+}
+
+/** @param replaces true for PUT, which resets what is left out. @throws ApiError 400, 404, 409 */
+export function update(
+  ctx: WriteContext,
+  old: EndpointRow,
+  body: EndpointFields,
+  replaces: boolean,
+): Promise<EndpointRow> {
+  return inSvixTerms(body, async () => {
+    const types = await typesFor(ctx, [old]), shown = showWithTypes(old, ctx.key, types);
+    const given = <T>(value: T | undefined): T | null | undefined => replaces ? value ?? null : value;
+    const eventTypes = given(aliased("eventTypes", body, shown, replaces));
+    const rate = given(aliased("throttleRate", body, shown, replaces));
+    const uid = given(body.uid), description = given(body.description);
+    const disabled = body.disabled ?? (replaces ? false : shown.disabled);
+    const patch: EndpointPatch = {
+      ...body.url && body.url !== shown.url && movedTo(body.url, old),
+      ...uid !== shown.uid && { external_id: uid },
+      ...description !== undefined && { description: description || null },
+      ...disabled !== shown.disabled && { enabled: !disabled },
+      ...rate !== shown.throttleRate && { max_per_second: rate },
+      channels: given(body.channels),
+      metadata: given(body.metadata),
+      headers: body.headers ?? undefined,
+    };
+    if (eventTypes !== undefined && !isSame(eventTypes, shown.eventTypes)) {
+      const before = subscriptionsOf(old.events, types);
+      patch.events = eventsOf(orAll(eventTypes), before);
+      await checkTypes(ctx, patch.events, [...old.events, ...typesOf(before)]);
+    }
+    return await changeEndpoint(ctx, old, patch);
+  });
+}
+
+/** svix-react sends `[]` when nothing is selected. */
+const orAll = (eventTypes: string[] | null | undefined): string[] | null =>
+  eventTypes?.length ? eventTypes : null;
+
+/** Stored credentials never follow to another origin. In Svix basic ones are part of the URL, so they go with it. */
+function movedTo(url: string, old: EndpointRow): EndpointPatch {
+  if (isSameOrigin(url, old.url)) return { url };
+  const isBasic = old.auth?.type === "basic";
+  if (storedCredentials(old).some((field) => field !== "auth" || !isBasic)) {
+    throw invalidRequest([{
+      path: "url",
+      message: "cannot move to another scheme, host or port while the endpoint has credentials: " +
+        `change both in the portal, or with PATCH /v1/webhooks/${old.id}`,
+    }]);
+  }
+  return isBasic && splitUserinfo(url) === null ? { url, auth: null } : { url };
+}
+
+/** Stricter than the engine, which takes any name where types are registered on first use. */
+async function checkTypes(ctx: WriteContext, events: string[], subscribed: string[]): Promise<void> {
+  const refuse = (message: string) => invalidRequest([{ path: "events", message }]);
+  if (events.length > MAX_ENDPOINT_TYPES) throw refuse(`must have at most ${MAX_ENDPOINT_TYPES} items`);
+  const accepted = new Set(["*", ...subscribed]), added = events.filter((name) => !accepted.has(name));
+  const known = await ctx.services.eventTypes.registered(ctx.tenant.id, added);
+  const unknown = added.filter((name) => !known.has(name));
+  if (unknown.length > 0) {
+    throw refuse(`has event types that do not exist or are archived: ${unknown.join(", ")}`);
+  }
+}
+
+/** Names the fields of an error as the request did. */
+async function inSvixTerms<T>(body: EndpointFields, work: () => Promise<T>): Promise<T> {
+  const types = body.eventTypes === undefined && body.filterTypes !== undefined
+    ? "filterTypes"
+    : "eventTypes";
+  try {
+    // Credentials come only from the URL here.
+    return await renamingFields({ events: types, external_id: "uid", auth: "url" }, work);
+  } catch (error) {
+    if (!isUidTaken(error)) throw error;
+    throw new ApiError(
+      "already_exists",
+      "Cannot use this uid: another endpoint of the application has it.",
+      "Change that endpoint, or choose another uid.",
+    );
+  }
+}
+
+export const isUidTaken = (error: unknown): boolean =>
+  error instanceof ApiError && error.code === "already_exists";
