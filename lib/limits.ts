@@ -36,6 +36,8 @@ export const TENANT_CACHE_MS = 5 * SECOND_MS;
 export const VISIBILITY_MS = 60 * SECOND_MS;
 export const COMMIT_SLACK_MS = 10 * SECOND_MS;
 export const MAX_ITEMS_PER_JOB = 20;
+/** What one Fanout job makes of a tenant's events that more than 20 endpoints can see. The rest gets jobs of its own. */
+export const MAX_DELIVERIES_PER_FANOUT = 1_000;
 /** Attempts that last longer than this get Deliver jobs of their own, so that the Fanout job can end. */
 export const HANDOVER_AFTER_MS = 2 * SECOND_MS;
 /**
@@ -423,6 +425,10 @@ invariant(
 );
 invariant(FILTER_WAIT_MS < HANDOVER_AFTER_MS, "J3 (a job is opened long before its claim ends)");
 invariant(HANDOVER_AFTER_MS < VISIBILITY_MS, "J1");
+invariant(
+  MAX_ENDPOINTS_PER_TENANT + 2 * MAX_ENDPOINTS_PER_SCOPE_OWNER < MAX_MUTATIONS_PER_COMMIT / 4,
+  "Q1 (an owner's first commit has room for a line at each endpoint)",
+);
 invariant(CONNECT_TIMEOUT_MS < DEADLINE_MS, "D4");
 invariant(JOB_RETRY_MS + DEADLINE_MS < TLS_LOOK_EVERY_MS, "D4"); // a fault of ours comes again before it is no news
 invariant(GRACEFUL_STOP_MS < STOP_KILL_MS, "J2");

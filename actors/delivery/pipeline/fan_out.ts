@@ -3,6 +3,7 @@
  * it), S1 (one match function) and O3 (the stored bytes go on).
  */
 import type { EventKey } from "../../../lib/ids.ts";
+import { MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../../../lib/limits.ts";
 import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { getAll, type Kv } from "../../../lib/store/kv.ts";
 import type { FanoutJob, Job } from "../../../lib/store/rows/jobs.ts";
@@ -16,6 +17,7 @@ import { byRules, type Matcher, type Verdict } from "../matching/matcher.ts";
 import { shareKeyOfEvent } from "../model/share_key.ts";
 import type { Target } from "../model/target.ts";
 import { inLine } from "../order/line.ts";
+import { FanOutSplit } from "./fan_out_split.ts";
 
 export interface FanOutDeps {
   kv: Kv;
@@ -57,14 +59,18 @@ export async function fanOut(claim: OpenClaim<FanoutJob>, hot: Hot | null, d: Fa
   const { generation } = hot ?? d.directory;
   const events = hot?.events ?? [...(await loadEvents(d.kv, claim.job.events)).values()];
   const plain: Offered[] = [], withFilters: Offered[] = [];
+  let split: FanOutSplit | undefined;
   for (const event of events) {
     try {
       const targets = await d.directory.candidates(event);
+      const isWide = targets.length > MAX_ENDPOINTS_PER_SCOPE_OWNER;
+      if (isWide && (split ??= new FanOutSplit()).defers(event, targets)) continue;
       (targets.some(({ row }) => row.filter) ? withFilters : plain).push({ event, targets });
     } catch (error) {
       goOnAlone(event, error);
     }
   }
+  if (split) claim.putOff.push(...split.jobs(hot !== null || Boolean(claim.untouched)));
   const parts = plain.length === 0 ? [] : [partOf(plain, () => make(plain))];
   for (const [whose, some] of Map.groupBy(withFilters, ({ event }) => shareKeyOfEvent(event))) {
     parts.push(partOf(some, () => d.matcher.inTurn(whose, (isLate) => make(some, isLate))));

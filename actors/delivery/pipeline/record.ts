@@ -35,7 +35,7 @@ import type { Gate } from "../order/gate.ts";
 import { RecordLines } from "./record_lines.ts";
 import type { LinesRevision } from "../order/revision.ts";
 import { type LogContext, logContextOf } from "../model/log_context.ts";
-import { checkName, RecordBatch, type Taken } from "./record_batch.ts";
+import { checkName, MAX_RESULTS, RecordBatch, type Taken } from "./record_batch.ts";
 import { RecordJobs, type RecordJobsDeps } from "./record_jobs.ts";
 
 export interface RecorderDeps extends RecordJobsDeps {
@@ -85,6 +85,8 @@ export class Recorder {
   #stopping = false;
   /** Lines in one commit. Fewer while others change the same ones: the fewer, the likelier all are as they were read. */
   #maxLines = Infinity;
+  /** Results in one commit. Halved when they were too large for it, as when many endpoints are disabled at once. */
+  #maxResults = MAX_RESULTS;
   #between: (() => Promise<void>)[] = [];
 
   constructor(readonly d: RecorderDeps) {
@@ -156,9 +158,13 @@ export class Recorder {
         }
       }
     } catch (error) {
-      this.d.failed("record", error, batch.claims.length === 1 ? logContextOf(batch.claims[0]!.job) : {});
       record?.jobs.undo();
       this.#health.forget(batch.endpoints);
+      if (error instanceof CommitTooLargeError && batch.size > 1) {
+        this.#maxResults = Math.floor(batch.size / 2);
+        return batch.restore().forEach((claim) => this.#dirty.add(claim));
+      }
+      this.d.failed("record", error, batch.claims.length === 1 ? logContextOf(batch.claims[0]!.job) : {});
       if (nothingWritten(error) && !this.#stopping) return await this.#keep(batch);
       if (batch.claims.length > 1 && (!asked || error instanceof CommitTooLargeError)) {
         // Nothing was written, and one of them is why: apart, its neighbours pass.
@@ -180,6 +186,7 @@ export class Recorder {
       this.#maxLines,
       this.d.linesRevision,
       this.d.scheduleOf,
+      this.#maxResults,
     );
     for (const claim of this.#dirty) {
       const alone = this.#alone.has(claim);
@@ -248,6 +255,7 @@ export class Recorder {
     if (record.endpoints.events.length > 0) this.d.endpointsChanged();
     record.lines.committed(versionstamp);
     this.#maxLines++;
+    this.#maxResults = Math.min(MAX_RESULTS, Math.ceil(this.#maxResults * 1.1));
     for (const claim of record.jobs.begun) this.d.open({ ...claim, versionstamp });
     this.d.gate.recorded(record.lines.done);
     for (const { endpoint, reason } of record.endpoints.disabled) this.d.disabled(endpoint, reason);

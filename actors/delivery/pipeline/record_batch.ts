@@ -14,7 +14,7 @@ import type { Lanes } from "../scheduling/lanes.ts";
 import type { LinesRevision } from "../order/revision.ts";
 
 /** Far below the commit's limits, so that a record shares its commit with appends. */
-const MAX_RESULTS = 250;
+export const MAX_RESULTS = 250;
 const checksToTake = (checksPerCommit: number) => checksPerCommit - Math.floor(checksPerCommit / 5);
 /** What one result needs at the most: its claim, its state, its line, the lines' revision, its endpoint and the endpoint's health. */
 const MAX_CHECKS_OF_RESULT = 1 + MAX_STATE_CHECKS + 4;
@@ -56,12 +56,13 @@ export class RecordBatch {
     readonly maxLines: number,
     readonly revision: LinesRevision,
     readonly scheduleOf: ScheduleOf,
+    readonly maxResults = MAX_RESULTS,
   ) {
     this.#maxChecked = checksToTake(checksPerCommit);
   }
 
   get full(): boolean {
-    return this.#closed || this.#count >= MAX_RESULTS || this.#checked >= this.#maxChecked;
+    return this.#closed || this.#count >= this.maxResults || this.#checked >= this.#maxChecked;
   }
 
   /** Checks that are left, for endpoints that their attempts change. */
@@ -76,6 +77,11 @@ export class RecordBatch {
 
   get empty(): boolean {
     return this.taken.length === 0;
+  }
+
+  /** Deliveries that it records or hands over. */
+  get size(): number {
+    return this.taken.reduce((sum, { results, handover }) => sum + results.length + handover.length, 0);
   }
 
   get claims(): OpenClaim[] {
@@ -102,7 +108,7 @@ export class RecordBatch {
     this.#checked++; // its own row
     const results: Result[] = [], left: Result[] = [], handover: Delivery[] = [];
     for (const result of claim.results) {
-      const fits = this.#count < MAX_RESULTS && this.#fits(result.delivery, this.#checksOf(result));
+      const fits = this.#count < this.maxResults && this.#fits(result.delivery, this.#checksOf(result));
       (fits ? results : left).push(result);
     }
     claim.results = left;
@@ -127,7 +133,7 @@ export class RecordBatch {
   /** Counts a delivery in, with its line and these checks. If there is no room for it, the batch takes no further claim. */
   #fits({ line }: Delivery, checks: readonly string[]): boolean {
     const newLine = line !== undefined && !this.lines.has(line);
-    if (this.#count < MAX_RESULTS && !(newLine && this.lines.size >= this.maxLines)) {
+    if (this.#count < this.maxResults && !(newLine && this.lines.size >= this.maxLines)) {
       const more = checks.filter((name) => !this.#names.has(name));
       if (newLine && !this.revision.covers(line)) more.push(line.name);
       if (newLine && this.lines.size === 0 && this.revision.check !== null) more.push("lines");

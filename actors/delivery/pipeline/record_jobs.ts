@@ -40,6 +40,7 @@ export class RecordJobs {
   #next: { endpoint: EndpointId; item: DeliverItem }[] = [];
   #later = new Map<string, { job: DeliverJob; due: number }>();
   #undo: (() => void)[] = [];
+  #parts = 0;
 
   constructor(readonly d: RecordJobsDeps) {}
 
@@ -100,8 +101,10 @@ export class RecordJobs {
     return { key: row.key, versionstamp: "", until: row.due, life, job: row.job };
   }
 
+  /** The parts of a split job fall due a millisecond apart, so that they are opened in the order of their events. */
   putOff(job: Job): void {
-    this.#write(job, this.d.now());
+    const isPart = job.kind === "fanout" && job.deliveries !== undefined;
+    this.#write(job, this.d.now() + (isPart ? this.#parts++ : 0));
   }
 
   /** A delivery whose processing threw goes on alone. */

@@ -81,7 +81,7 @@ export class MemoryBudget {
   promise(whose: string, job: Job): () => void {
     const [count, bytes] = job.kind === "deliver"
       ? [job.items.length, job.items.length * ITEM_BYTES]
-      : [Math.min(job.events.length, FANOUT_ROOM), FANOUT_BYTES];
+      : [job.deliveries ?? Math.min(job.events.length, FANOUT_ROOM), FANOUT_BYTES];
     this.#change(whose, count, bytes);
     return () => this.#change(whose, -count, -bytes);
   }

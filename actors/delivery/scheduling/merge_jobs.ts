@@ -14,7 +14,7 @@ const MAX_EVENTS_PER_JOB = 250;
 
 /**
  * Rows of one endpoint go on as one, and so do those with events of one tenant. A backlog then costs fewer rows, reads and commits. What
- * threw before stays alone: one poisoned item holds up no neighbour.
+ * threw before stays alone: one poisoned item holds up no neighbour. So does a part of a job that was split.
  * @param maxRows of a group. Its commit checks each.
  */
 export function groupMergeable<M extends Pick<Move, "row">>(moves: readonly M[], maxRows: number): M[][] {
@@ -22,7 +22,7 @@ export function groupMergeable<M extends Pick<Move, "row">>(moves: readonly M[],
   const open = new Map<string, { moves: M[]; items: number }>();
   for (const move of moves) {
     const job = move.row.value;
-    if (job.throws !== undefined) {
+    if (job.throws !== undefined || job.kind === "fanout" && job.deliveries !== undefined) {
       groups.push([move]);
       continue;
     }

@@ -17,6 +17,8 @@ export const fanoutJob = z.object({
   events: z.array(id<EventKey>()),
   /** The tenant, partner or `platform` whose events they all are. Absent: they may be of several. */
   whose: z.string().optional(),
+  /** About how many deliveries it makes. Only in a part of a job that was split, which is not merged again. */
+  deliveries: z.int().optional(),
   /** Nobody has claimed it yet, so no first attempt of its events is under way. */
   untouched: z.literal(true).optional(),
   /** The instance that holds the claim, while there is one. */
