@@ -7,25 +7,34 @@ import { programOf, startReceiver } from "./support/receivers.ts";
 
 const KEY = new Uint8Array(32).map((_, i) => 251 * i), OTHER = new Uint8Array(32).fill(7);
 const SECRET = formatSecret(KEY);
-const BODY = '{"id":"evt_1","type":"order.paid","data":{"order_id":"ord_Käse"}}';
+const DATA = '{"order_id":"ord_Käse"}', ENVELOPE = `{"id":"evt_1","type":"order.paid","data":${DATA}}`;
 
-for (const framework of FRAMEWORKS) {
+/** One framework of each language is also run with the data alone. */
+const ALSO_BARE = new Set(["hono", "flask", "go", "rails", "laravel"]);
+const CASES = FRAMEWORKS.flatMap((framework) =>
+  (ALSO_BARE.has(framework.id) ? [false, true] : [false]).map((bare) => ({ framework, bare }))
+);
+
+for (const { framework, bare } of CASES) {
+  const BODY = bare ? DATA : ENVELOPE;
   const program = programOf(framework),
     missing = program === null ? " (not installed: see .ci/packages)" : "";
   Deno.test(
-    `a receiver made with ${framework.title} verifies${missing}`,
+    `a receiver made with ${framework.title} verifies${bare ? " the data alone" : ""}${missing}`,
     { ignore: program === null },
     async () => {
       const code = framework.code({
         secretName: "SHOP_WEBHOOK_SECRET",
         type: "order.paid",
         field: "order_id",
+        bare,
       });
       await using receiver = await startReceiver(framework, program!, code, { SHOP_WEBHOOK_SECRET: SECRET });
       const now = Math.floor(Date.now() / 1000);
       const send = async ({ key = KEY, at = now, body = BODY, also = "" } = {}) => {
         const headers = {
           "content-type": "application/json",
+          ...bare && { "webhook-event-type": "order.paid" },
           "webhook-id": "evt_1",
           "webhook-timestamp": String(at),
           "webhook-signature": also + signV1(key, "evt_1", at, new TextEncoder().encode(BODY)),

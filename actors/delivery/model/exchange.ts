@@ -103,13 +103,18 @@ export function without(secrets: readonly string[], text: string): string {
   return text;
 }
 
-/** Equal for answers that are alike: by URL, error, status, body and where a redirect leads. Keyed, so that it tells nothing. */
+/**
+ * Equal for answers that are alike: by URL, content type sent, error, status, body and where a redirect leads.
+ * Keyed, so that it tells nothing.
+ */
 export function printOf(
   hashKey: Uint8Array,
-  { url, answer, token_url }: Kept,
+  { url, request, answer, token_url }: Kept,
   error: AttemptError | null,
 ): string {
   const alike = [token_url ?? url, error, answer?.status, answer?.headers["location"], answer?.body];
+  const type = request.headers["content-type"];
+  if (type !== undefined && type !== "application/json") alike.push(type);
   return createHmac("sha256", hashKey).update(JSON.stringify(alike)).digest("base64url").slice(
     0,
     PRINT_CHARS,
