@@ -102,7 +102,9 @@ const ACTIONS: Record<StepKind, (stage: Stage) => Promise<unknown> | void> = {
         : s.rng.chance(0.5)
         ? { filter: JSON.parse(s.rng.pick(["null", ...FILTERS.keys()])) }
         : { events: s.rng.chance(0.5) ? ["*"] : [s.rng.pick([...TYPES, "message.*"])] };
-      return updateEndpoint(s.isolate.system, row.id, patch, null);
+      // A new filter also gives it channels, or removes those it has.
+      const channels = "filter" in patch ? (row.channels ? null : ["a"]) : undefined;
+      return updateEndpoint(s.isolate.system, row.id, { ...patch, channels }, null);
     }),
   change_retries: (s) => onEndpoint(s, (row) => changeRetries(s, row)),
   delete_endpoint: (s) => onEndpoint(s, (row) => deleteEndpoint(s.isolate.system, row.id, null)),

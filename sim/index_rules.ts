@@ -40,7 +40,7 @@ export class IndexRules {
     const block: EventBlock = JSON.parse(text), keys = keysOf(key, block);
     if (keys[0] !== key[2]) this.#wrong(key, "does not begin with its own event");
     if (new TextEncoder().encode(text).length > MAX_BYTES) this.#wrong(key, "is too large");
-    for (const column of [block.types, block.identities, block.owners]) {
+    for (const column of [block.types, block.identities, block.owners, block.channels ?? [""]]) {
       if (column.length !== 1 && column.length !== keys.length) {
         this.#wrong(key, "has a column of odd length");
       }
@@ -56,7 +56,7 @@ export class IndexRules {
         this.facts.violated("S1", `${key.join(" ")} names ${event} of another`);
       } else if (
         at(block.types, i) !== row.type || at(block.identities, i) !== row.identity ||
-        at(block.owners, i) !== row.owner
+        at(block.owners, i) !== row.owner || at(block.channels ?? [""], i) !== (row.channels ?? []).join()
       ) this.#wrong(key, `tells of ${event} what is not so`);
     }
   }

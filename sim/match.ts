@@ -23,6 +23,10 @@ export const FILTERS = new Map<string, (n: number | undefined) => boolean>([
   ['{"$or":[{"n":{"$gte":5}},{"n":{"$exists":false}}]}', (n) => n === undefined || n >= 5],
 ]);
 
+/** The channels that producers give an event. They follow from its number, so the model need not read them. */
+export const channelsOf = (n: number | undefined): string[] =>
+  n === undefined ? [] : [[], ["a"], ["b"], ["a", "b"], ["c", "a"]][n % 5]!;
+
 /** S1: whether this endpoint may ever see the event. */
 export function mayEverSee(event: Seen, endpoint: EndpointRow): boolean {
   const level = endpoint.tenant_id ? "tenant" : endpoint.partner_id ? "partner" : "platform";
@@ -52,6 +56,9 @@ export function passes(event: Seen, endpoint: EndpointRow): boolean {
   const names = [event.type, "*", ...families];
   if (!names.some((name) => endpoint.events.includes(name))) return false;
   if (endpoint.filter && !FILTERS.get(endpoint.filter)!(event.n)) return false;
+  if (endpoint.channels && new Set(endpoint.channels).isDisjointFrom(new Set(channelsOf(event.n)))) {
+    return false;
+  }
   if (endpoint.identity_ids === null) return true;
   return event.identity !== null && new Set<string>(endpoint.identity_ids).has(event.identity);
 }

@@ -8,6 +8,7 @@ import type { GivenId, IdentityId } from "../lib/ids.ts";
 import { isNobody, ownerKeys, type OwnerRef } from "../lib/store/rows/owners.ts";
 import type { Appended, NewEvent } from "../actors/outbox/owner.ts";
 import type { Isolate } from "./isolate.ts";
+import { channelsOf } from "./match.ts";
 import { CANARY } from "./model.ts";
 import type { World } from "./world.ts";
 import type { Key } from "../lib/store/key.ts";
@@ -75,6 +76,7 @@ export class Producers {
     const events = wanted.map(({ type, identity, event_id, padding, n }): NewEvent => ({
       type,
       identity,
+      channels: channelsOf(n),
       data: { n, text: `${CANARY}-${n}`, padding: "x".repeat(padding ?? 0) },
       ...(event_id === undefined ? {} : { event_id }),
     }));

@@ -103,6 +103,8 @@ export function wantedEndpoint(world: World, cast: Cast, scope: Scope, rng: Rng)
     ...world.config.ordered && rng.chance(world.config.ordered) ? anyOrder(rng) : {},
     ...world.config.ownRetries && rng.chance(world.config.ownRetries) ? anyRetrySettings(rng) : {},
     ...rng.chance(0.1) ? { max_per_second: rng.pick([0.083, 0.5, 0.9, 2.5]) } : {},
+    // Every fifth, and not by chance: a further draw would change what each seed does.
+    ...cast.hosts.length % 5 === 0 ? { channels: ["b", "c"] } : {},
   };
 }
 
