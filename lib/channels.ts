@@ -14,17 +14,33 @@ export const channelName: z.ZodString = z.string("must be a string")
 const names = z.array(channelName, 'must be a list of names, such as ["project_7"]')
   .max(MAX_CHANNELS, `must hold at most ${MAX_CHANNELS} channels`);
 
-export const eventChannels: z.ZodType<string[] | null | undefined> = names.nullish().meta({
-  description:
-    "Names such as `project_7`. An endpoint with `channels` gets the event only if they have one in common. " +
-    "They are not part of the envelope.",
-});
+/** Zod checks every item before the length. One item too many is enough to refuse a list of any length (L1). */
+const shortened = (value: unknown): unknown =>
+  Array.isArray(value) ? value.slice(0, MAX_CHANNELS + 1) : value;
+
+export const eventChannels: z.ZodType<string[] | null | undefined> = z.preprocess(shortened, names).nullish()
+  .meta({
+    description:
+      "Names such as `project_7`. An endpoint with `channels` gets the event only if they have one in common. " +
+      "They are not part of the envelope.",
+  });
 
 /** An empty list is refused: it reads as "no event", and would mean every event. */
-export const endpointChannels: z.ZodType<string[] | null | undefined> = names
-  .min(1, "must hold a channel, or be null for all events").nullish().meta({
-    description: "Only events with one of these channels are sent. Null: events with any channel or none.",
-  });
+export const endpointChannels: z.ZodType<string[] | null | undefined> = z.preprocess(
+  shortened,
+  names.min(1, "must hold a channel, or be null for all events"),
+).nullish().meta({
+  description: "Only events with one of these channels are sent. Null: events with any channel or none.",
+});
+
+/** An endpoint's channels in a query: `project_7,eu`. */
+export const channelsText: z.ZodString = z.string().max(MAX_CHANNELS * (MAX_CHANNEL_CHARS + 1), {
+  abort: true,
+})
+  .refine(
+    (text) => names.safeParse(shortened(text.split(","))).success,
+    `must be up to ${MAX_CHANNELS} names of A-Z, a-z, 0-9 and - _ . : +, separated by commas`,
+  );
 
 /** Channels as rows hold them: each once, in the given order. Undefined: none. */
 export const storedChannels = (given: readonly string[] | null | undefined): string[] | undefined =>

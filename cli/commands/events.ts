@@ -14,6 +14,7 @@ import { onOneLine, visible } from "../../clients/cli/text.js";
 const FILTERS = {
   tenant: { value: "ID", about: "whose events, by your id or ten_… (needed)" },
   type: { value: "TYPE", about: "of this type" },
+  channel: { value: "NAME", about: "with this channel" },
   owner: { value: "ID", about: "of this owner" },
   identity: { value: "IDN", about: "of this identity" },
   "event-id": { value: "ID", about: "with this id, its producer's or the one on the wire" },
@@ -26,6 +27,7 @@ function queryOf(line: Line) {
   const tenant = segment(line.need("tenant"));
   const query = {
     type: line.text("type"),
+    channel: line.text("channel"),
     owner_id: line.text("owner"),
     identity_id: line.id("identity", "identity"),
     event_id: line.text("event-id"),
@@ -33,13 +35,14 @@ function queryOf(line: Line) {
   return { path: `/v1/tenants/${tenant}/events`, query };
 }
 
-const cells = (event: Json) => [
+const cells = (event: Json, withChannels = Boolean(event.channels)) => [
   event.occurred_at,
   event.id,
   event.type,
   event.owner_id,
   event.sequence,
   event.event_id,
+  ...withChannels ? [event.channels?.join(",")] : [],
 ];
 
 export const eventCommands: Command[] = [
@@ -62,7 +65,10 @@ export const eventCommands: Command[] = [
         { ...query, ...window },
         line.whole("limit", 1, 100_000) ?? 25,
       );
-      line.answer({ data }, table(data.map(cells), ["OCCURRED", "ID", "TYPE", "OWNER", "SEQ", "EVENT_ID"]));
+      const head = ["OCCURRED", "ID", "TYPE", "OWNER", "SEQ", "EVENT_ID"];
+      const withChannels = data.some((event) => event.channels);
+      if (withChannels) head.push("CHANNELS");
+      line.answer({ data }, table(data.map((event) => cells(event, withChannels)), head));
     },
   },
   {
@@ -106,8 +112,10 @@ export const eventCommands: Command[] = [
 function traceText({ event, endpoints }: Json): string {
   const lines = [`${event.id} ${event.type}, ${event.occurred_at}${event.erased ? ", payload erased" : ""}`];
   if (event.event_id !== null) lines.push(`its producer calls it ${event.event_id}`);
+  if (event.channels) lines.push(`its channels: ${event.channels.join(", ")}`);
   for (const endpoint of endpoints) {
-    const why = endpoint.rule === null ? "" : `: ${endpoint.rule} ${endpoint.clause ?? ""}`.trimEnd();
+    const detail = endpoint.rule === "channels" ? "(the event has none of the endpoint's)" : endpoint.clause;
+    const why = endpoint.rule === null ? "" : `: ${endpoint.rule} ${detail ?? ""}`.trimEnd();
     lines.push(`${endpoint.webhook_id} (${endpoint.scope}) ${endpoint.state}${why}`);
     for (const attempt of endpoint.attempts) {
       if (attempt.status === "skipped") {

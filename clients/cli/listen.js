@@ -7,7 +7,7 @@ import { block, onOneLine } from "./text.js";
 /** Events that a key sends again: the last nine, by their digits. */
 const KEPT = 9;
 
-export async function listen({ target, service, events, format }) {
+export async function listen({ target, service, events, channels, format }) {
   const screen = new Screen(process.stdout);
   const shown = new Map();
   let number = 0, last = null, secret = null, isDown = false;
@@ -38,10 +38,10 @@ export async function listen({ target, service, events, format }) {
     })
   );
   const hear = async () => {
-    for await (const answer of answersOf(service, events, (text) => screen.say(text), format)) {
+    for await (const answer of answersOf(service, { events, channels }, (text) => screen.say(text), format)) {
       if (answer.signing_secret !== secret) {
         secret = answer.signing_secret;
-        screen.hello({ target, service, events, secret });
+        screen.hello({ target, service, events, channels, secret });
       }
       for (const request of answer.requests) {
         last = number++ % KEPT + 1;
@@ -89,12 +89,15 @@ class Screen {
     this.#coloured = out.isTTY === true && !process.env.NO_COLOR;
   }
 
-  hello({ target, service, events, secret }) {
+  hello({ target, service, events, channels, secret }) {
     const keys = this.#out.isTTY
       ? "\nKeys: r sends the last event again, 1 to 9 the one with that number, q quits.\n"
       : "";
+    const within = channels === undefined ? "" : ` in the channels ${onOneLine(channels)}`;
     this.#write(`
-Listening at ${service.url} for ${events === "*" ? "all events" : onOneLine(events)}, to ${target.href}
+Listening at ${service.url} for ${
+      events === "*" ? "all events" : onOneLine(events)
+    }${within}, to ${target.href}
 
   Your receiver verifies them with this secret. It stays the same here.
   Use it in place of an endpoint's own secret or public key.

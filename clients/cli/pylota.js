@@ -17,6 +17,7 @@ Options:
   --token TOKEN     instead: a token of the portal  (or PYLOTA_TOKEN)
   --tenant ID       whose events, by our id or yours. A key of one tenant need not say it
   --events TYPES    such as order.*,invoice.paid. Default: all
+  --channels NAMES  only events with one of these, such as project_7,eu
   --body FORM       envelope, or data for the event's data alone
   --svix-headers V  on or off: also svix-id, svix-timestamp and svix-signature
                     The default of both is what a new endpoint of the tenant gets
@@ -32,6 +33,7 @@ const OPTIONS = {
   token: { type: "string" },
   tenant: { type: "string" },
   events: { type: "string" },
+  channels: { type: "string" },
   body: { type: "string" },
   "svix-headers": { type: "string" },
   url: { type: "string" },
@@ -54,6 +56,7 @@ async function main(args) {
     target: targetOf(target),
     service: serviceOf(values, process.env),
     events: values.events ?? "*",
+    channels: values.channels,
     format: formatOf(values),
   });
 }

@@ -17,10 +17,11 @@ export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
  * @param said takes a sentence about the connection
  * @param format `body` and `svix_headers`, where they were given
  */
-export async function* answersOf({ url, credential, tenant }, events, said, format = {}) {
+export async function* answersOf({ url, credential, tenant }, { events, channels }, said, format = {}) {
   let after = null, broken = false, wait = FIRST_PAUSE_MS;
   for (;;) {
     const query = new URLSearchParams({ events, ...format });
+    if (channels !== undefined) query.set("channels", channels);
     if (tenant !== undefined) query.set("tenant_id", tenant);
     if (after !== null) query.set("after", after);
     const began = Date.now(), answer = await ask(`${url}/v1/listen?${query}`, credential);

@@ -21,6 +21,8 @@ export type NewEvent<Events = Record<string, unknown>> = {
     owner?: string;
     /** Your id of the event. The same event is accepted once. */
     event_id?: string;
+    /** Up to 10 names, such as `project_7`. An endpoint with channels needs one of them to get the event. */
+    channels?: readonly string[] | null;
   };
 }[keyof Events & string];
 
@@ -59,7 +61,7 @@ export class Pylota<Events = Record<string, unknown>> {
     tenant: string | null | undefined,
     type: Type,
     data: Events[Type],
-    options?: Pick<NewEvent, "owner" | "event_id"> & CallOptions,
+    options?: Pick<NewEvent, "owner" | "event_id" | "channels"> & CallOptions,
   ): Promise<Accepted>;
 
   /**

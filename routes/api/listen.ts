@@ -1,5 +1,6 @@
 /** A tenant's events for who cannot be reached from here. `pylota listen` asks for them on a developer's machine. */
 import * as z from "zod";
+import { channelsText } from "../../lib/channels.ts";
 import { invalidRequest } from "../../lib/errors.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
@@ -35,6 +36,9 @@ export const listenRoutes: Route[] = [
       events: z.string().min(1).max(MAX_URL_BYTES).default("*").meta({
         description: "Event types with commas between them, as an endpoint has them. Default: all.",
       }),
+      channels: channelsText.optional().meta({
+        description: "Channels with commas between them, as an endpoint has them. Default: any or none.",
+      }),
       body: requestFormat.body.optional().meta({
         description: "As an endpoint has it. Default: what a new endpoint of the tenant gets.",
       }),
@@ -69,6 +73,7 @@ export const listenRoutes: Route[] = [
         tenant: tenant.id,
         name: isOfPortal(key) ? "portal" : key.id,
         events,
+        channels: query.channels?.split(","),
         identity: key.identity_id,
         format: {
           ...(query.body ?? defaults?.body) === "data" && { body: "data" },

@@ -36,6 +36,7 @@ export interface EventIndex {
   /** Null: the event has none. */
   owner_id: string | null;
   sequence: number | null;
+  channels: string[] | null;
   occurred_at: string;
   erased: boolean;
 }

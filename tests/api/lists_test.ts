@@ -284,6 +284,7 @@ Deno.test(
       owner_id: "b",
       sequence: 6,
       occurred_at: "2026-10-09T12:00:12.000Z",
+      channels: null,
       erased: false,
     });
   }),

@@ -40,6 +40,7 @@ Deno.test(
       events: ["message.received", "domain.verified"],
       integration: null,
       identity_ids: null,
+      channels: null,
       filter: null,
       description: "main",
       max_per_second: null,

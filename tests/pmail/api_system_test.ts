@@ -97,6 +97,21 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
     assert.equal(receiver.accepted("/in").at(-1)!.error, null);
   });
 
+  await t.step("channels are set, shown and unset, filter a list, and explain a trace", async () => {
+    const printed = async (...args: string[]) => (await pmail(env, ...args)).stdout;
+    assert.deepEqual((await json(env, ["webhooks", "update", hook, "--channels", "eu, us"])).channels, [
+      "eu",
+      "us",
+    ]);
+    assert.match(await printed("webhooks", "show", hook), /channels +eu, us/);
+    const body = { tenant, type: TYPE, data: { n: "asia" }, channels: ["asia", "jp"] };
+    const { id } = (await expecting(201, api("POST", "/v1/events", body))).event;
+    assert.match(await printed("events", "trace", id), /its channels: asia, jp\n.* not_matched: channels \(/);
+    assert.match(await printed("events", "list", "--tenant", tenant), /CHANNELS\n.*asia,jp\n.* -\n/);
+    assert.equal((await json(env, ["events", "list", "--tenant", tenant, "--channel", "jp"])).data.length, 1);
+    assert.equal((await json(env, ["webhooks", "update", hook, "--unset", "channels"])).channels, null);
+  });
+
   await t.step("webhooks update changes only what it is given, and show prints it", async () => {
     const update = (...options: string[]) => json(env, ["webhooks", "update", hook, ...options]);
     const changed = await update("--description", "two words", "--header", "X-Team: hidden", "--pause");
@@ -130,7 +145,7 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
       ...["--permissions", "events:read", "--name", "reader", "--expires-in-days", "3"],
     ]);
     const reader = { ...env, PM_API_KEY: made.secret };
-    assert.equal((await json(reader, ["events", "list", "--tenant", tenant, "--type", TYPE])).data.length, 3);
+    assert.equal((await json(reader, ["events", "list", "--tenant", tenant, "--type", TYPE])).data.length, 4);
     const denied = await pmail(reader, "webhooks", "test", hook);
     assert.deepEqual([denied.code, /webhooks:manage/.test(denied.stderr)], [1, true], denied.stderr);
     const next = await json(env, ["keys", "rotate", made.id, "--overlap-hours", "0"]);

@@ -41,8 +41,8 @@ async function o1IndexedOnce(w: World): Promise<void> {
       }
     }
   }
-  for (const { key, row: { type, identity, owner, tenant, partner } } of await events(w.store)) {
-    const entry = JSON.stringify({ key, type, identity, owner });
+  for (const { key, row: { type, identity, owner, channels, tenant, partner } } of await events(w.store)) {
+    const entry = JSON.stringify({ key, type, identity, owner, channels });
     for (const family of [eventKeys.eventsOfTenant(tenant!), eventKeys.eventsOfPartner(partner!)]) {
       if (family[1] === null) continue;
       assert.ok(named.delete(`${family.join(" ")} ${entry}`), `O1: ${family.join(" ")} misses ${entry}`);

@@ -29,6 +29,7 @@ export interface Listener {
   name: string;
   /** As an endpoint has them. */
   events: readonly string[];
+  channels?: readonly string[] | undefined;
   /** Null: it sees the events of all. */
   identity: IdentityId | null;
   /** Absent: the envelope, without `svix-*` headers. */
@@ -180,14 +181,15 @@ export class Listeners {
 }
 
 /** As an endpoint of the tenant with these settings would. Tests of any endpoint are for who listens, too. */
-function wants({ tenant, events, identity }: Listener, entry: IndexEntry): boolean {
+function wants({ tenant, events, channels, identity }: Listener, entry: IndexEntry): boolean {
   if (entry.type === "webhook.test") return identity === null;
-  const event = { type: entry.type, tenant, partner: null, identity: entry.identity, about: null };
+  const event = { ...entry, tenant, partner: null, about: null };
   return filtered(event, {
     id: "" as EndpointId,
     tenant_id: tenant,
     partner_id: null,
     events,
+    channels,
     identity_ids: identity === null ? null : [identity],
     enabled: true,
     deleted_at: null,

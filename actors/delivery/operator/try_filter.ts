@@ -12,7 +12,7 @@ export interface FilterTried {
   /** Fewer than `EVENTS_TRIED` where there are no more, or the time was up. */
   events: number;
   passed: number;
-  /** Left out before the filter is asked: by their type or identity. */
+  /** Left out before the filter is asked: by their type, channels or identity. */
   others: number;
   tooCostly: number;
   /** How many events each clause said no to. */

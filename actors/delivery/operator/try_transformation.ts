@@ -2,7 +2,7 @@
 import { buildEnvelope } from "../../../lib/envelope.ts";
 import { notFound } from "../../../lib/errors.ts";
 import type { EndpointId, EventId, EventKey, Ids } from "../../../lib/ids.ts";
-import { takes } from "../../../lib/match.ts";
+import { takes, takesChannels } from "../../../lib/match.ts";
 import type { Sandbox } from "../../../lib/runtime/ports.ts";
 import { keysOfScope } from "../../../lib/store/events/event_index.ts";
 import { loadEvent, readRows } from "../../../lib/store/events/event_store.ts";
@@ -72,7 +72,10 @@ async function newest(target: Target, d: ReplayDeps): Promise<EventKey[]> {
   let page: EventKey[] = [], scanned = 0, read = 0;
   const look = async () => {
     const rows = await readRows(d.kv, page);
-    const ofType = page.filter((key) => takes(target.row.events, rows.get(key)?.type ?? ""));
+    const ofType = page.filter((key) =>
+      takes(target.row.events, rows.get(key)?.type ?? "") &&
+      takesChannels(target.row.channels, rows.get(key)?.channels)
+    );
     found.push(...(await receivable(target, ofType, d)).map(({ key }) => key).sort().reverse());
     read += ofType.length;
     page = [];

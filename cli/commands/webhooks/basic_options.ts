@@ -26,6 +26,7 @@ export const basicOptions: OptionGroup = {
     url: { value: "URL", about: "where deliveries go" },
     events: { value: "A,B", about: "event types, or * for all (a new endpoint's default)" },
     identities: { value: "IDN,IDN", about: "only events of these identities" },
+    channels: { value: "A,B", about: "only events with one of these channels" },
     filter: { value: "JSON", about: "only events whose data passes it" },
     description: { value: "TEXT", about: "for people" },
     header: {
@@ -43,6 +44,7 @@ export const basicOptions: OptionGroup = {
   },
   unset: {
     identities: "identity_ids",
+    channels: "channels",
     filter: "filter",
     description: "description",
     header: "headers",
@@ -55,6 +57,7 @@ export const basicOptions: OptionGroup = {
       url: line.text("url"),
       events: line.list("events"),
       identity_ids: line.list("identities"),
+      channels: line.list("channels"),
       filter: filterOf(line.text("filter")),
       description: line.text("description"),
       headers: headers.length > 0 ? Object.fromEntries(headers) : undefined,
@@ -69,6 +72,7 @@ export const basicOptions: OptionGroup = {
     ["description", webhook.description],
     ["events", webhook.events.join(", ")],
     ["identities", webhook.identity_ids?.join(", ")],
+    ["channels", webhook.channels?.join(", ")],
     ["filter", webhook.filter && JSON.stringify(webhook.filter)],
     ["headers", Object.keys(webhook.headers ?? {}).join(", ") || null],
     ["ordered", webhook.ordering && `by ${webhook.ordering}; on dead: ${webhook.on_dead ?? "continue"}`],

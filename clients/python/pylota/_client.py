@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from typing import Any, Dict, Iterable, Iterator, List, Mapping, Optional, Union
+from typing import Any, Dict, Iterable, Iterator, List, Mapping, Optional, Sequence, Union
 
 from ._core import Service
 from ._errors import PylotaError
@@ -46,14 +46,16 @@ class Pylota(Routes):
         owner: Optional[str] = None,
         event_id: Optional[str] = None,
         *,
+        channels: Optional[Sequence[str]] = None,
         idempotency_key: Optional[str] = None,
     ) -> Dict[str, Any]:
         """Sends an event to a tenant's endpoints. Returns `{"tenant_id", "event", "duplicate"}`.
 
         `tenant` is your id of a customer, or `ten_…`. None: the tenant of the key. Events of one `owner`, such as
-        an order, are numbered and arrive in order. With `event_id` the same event is accepted once.
+        an order, are numbered and arrive in order. With `event_id` the same event is accepted once. An
+        endpoint with channels gets the event only if one of them is in `channels`, such as `["project_7"]`.
         """
-        event = {"tenant": tenant, "type": type, "data": data, "owner": owner, "event_id": event_id}
+        event = {"tenant": tenant, "type": type, "data": data, "owner": owner, "event_id": event_id, "channels": channels}
         answer: Dict[str, Any] = self._service.call(
             "POST", ("v1", "events"), body=_event_text(event), idempotency_key=idempotency_key
         )
@@ -62,9 +64,9 @@ class Pylota(Routes):
     def send_batch(self, events: Iterable[Mapping[str, Any]]) -> List[Dict[str, Any]]:
         """Sends any number of events, a thousand in a request.
 
-        Each is `{"tenant", "type", "data"}` and, if you like, `owner` and `event_id`. Each gets an answer, in order:
-        as `send` does, or `{"error": {"code", "message", "fix", "retryable", "details"}}` if it was refused. What a
-        tenant sends too fast goes again when it is time.
+        Each is `{"tenant", "type", "data"}` and, if you like, `owner`, `event_id` and `channels`. Each gets an answer,
+        in order: as `send` does, or `{"error": {"code", "message", "fix", "retryable", "details"}}` if it was refused.
+        What a tenant sends too fast goes again when it is time.
 
         Raises PylotaError if the first request fails as a whole.
         """

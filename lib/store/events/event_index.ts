@@ -81,9 +81,9 @@ function textOf(events: readonly StoredEvent[]): string {
   return JSON.stringify(block);
 }
 
-/** What an event takes in the store, roughly: its envelope, and as much for its rows as for any other's. */
-export const bytesOf = ({ body }: Pick<StoredEvent, "body">): number =>
-  EVENT_OVERHEAD_BYTES + (body?.length ?? 0);
+/** What an event takes in the store, roughly: its envelope and channels, and as much for its rows as for any other's. */
+export const bytesOf = ({ body, channels }: Pick<StoredEvent, "body" | "channels">): number =>
+  EVENT_OVERHEAD_BYTES + (body?.length ?? 0) + 2 * channelChars(channels); // in its row and in the index
 
 /** What `measure` counts for a block without entries, and for its key, at most. */
 const BLOCK_BYTES = 160, KEY_BYTES = 80;

@@ -20,6 +20,7 @@ export interface Draft {
   all: boolean;
   events: string[];
   identities: string;
+  channels: string;
   filter: string;
   headers: string;
   v1a: boolean;
@@ -36,6 +37,7 @@ export const EMPTY_DRAFT: Draft = {
   all: true,
   events: [],
   identities: "",
+  channels: "",
   filter: "",
   headers: "",
   v1a: false,
@@ -51,6 +53,7 @@ export const draftOf = (row: EndpointRow): Draft => ({
   all: row.events[0] === "*",
   events: row.events.filter((type) => type !== "*"),
   identities: (row.identity_ids ?? []).join("\n"),
+  channels: (row.channels ?? []).join(", "),
   filter: row.filter ? indented(row.filter) : "",
   headers: "",
   v1a: row.v1a_public !== undefined,
@@ -68,6 +71,7 @@ export function draftFrom(form: URLSearchParams): Draft {
     all: form.get("all") === "1",
     events: withoutCovered([...new Set(form.getAll("events").flatMap(linesOf))]),
     identities: text("identities"),
+    channels: text("channels"),
     filter: text("suggested_filter") || text("filter"),
     headers: text("headers"),
     v1a: form.get("v1a") === "1",
@@ -116,10 +120,16 @@ function indented(filter: string): string {
   return text.length > MAX_FILTER_CHARS ? filter : text;
 }
 
+export function channelsOf(draft: Draft): string[] | null {
+  const names = linesOf(draft.channels);
+  return names.length === 0 ? null : names;
+}
+
 export const bodyOf = (draft: Draft) => ({
   url: draft.url,
   events: draft.all ? ["*"] : draft.events,
   identity_ids: linesOf(draft.identities).length === 0 ? null : linesOf(draft.identities),
+  channels: channelsOf(draft),
   filter: JSON.parse(filterOf(draft) ?? "null"),
   ...settingsBody(draft.settings),
   ...retryBody(draft.retries),

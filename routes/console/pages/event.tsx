@@ -29,6 +29,7 @@ interface Traced {
     tenant_id: string | null;
     identity_id: string | null;
     sequence: number | null;
+    channels: string[] | null;
     occurred_at: string;
     erased: boolean;
   };
@@ -85,7 +86,7 @@ const RULES: Record<TraceRule, string> = {
   event_type: "Its event types leave this one out.",
   tenant_policy: "The tenant's policy keeps the service's own events from its endpoints.",
   identity_filter: "Its identities leave this one out.",
-  channels: "The event has none of its channels.",
+  channels: "The event has none of this endpoint's channels.",
   filter: "Its filter leaves this one out.",
   created_after_event: "It was created after the event. A replay delivers it.",
   changed_since: "It did not match when the event occurred, and was changed since. A replay delivers it.",
@@ -149,6 +150,14 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
               <>
                 <dt>Sequence</dt>
                 <dd>{event.sequence}</dd>
+              </>
+            )}
+            {event.channels === null ? null : (
+              <>
+                <dt>Channels</dt>
+                <dd>
+                  <ul class="tags">{event.channels.map((name) => <li class="tag wrap">{name}</li>)}</ul>
+                </dd>
               </>
             )}
             <dt>Type</dt>

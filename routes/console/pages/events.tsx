@@ -1,7 +1,7 @@
 /** A tenant's events, newest first. */
 import { MAX_TYPE_NAME_CHARS } from "../../../lib/type_names.ts";
 import { RefusedFilter, TimeRange } from "../filters.tsx";
-import { MAX_OWNER_KEY_BYTES } from "../../../lib/limits.ts";
+import { MAX_CHANNEL_CHARS, MAX_OWNER_KEY_BYTES } from "../../../lib/limits.ts";
 import { fromInputTime } from "../format.ts";
 import { placeOf } from "../reach.ts";
 import type { EventIndex, List } from "../shapes.ts";
@@ -10,7 +10,7 @@ import { Card, Empty, Head, LiveBar, pager, Table, Th, Time } from "../ui.tsx";
 import { refusedFields, warnedFields } from "./deliveries.tsx";
 import { notFound } from "../../../lib/errors.ts";
 
-const FILTERS = ["type", "identity_id", "owner_id", "since", "until"] as const;
+const FILTERS = ["type", "channel", "identity_id", "owner_id", "since", "until"] as const;
 
 export async function eventList(c: ConsoleContext): Promise<PageView> {
   const place = await placeOf({ kv: c.services.kv, key: c.visitor.key }, c.params.scope!);
@@ -25,6 +25,7 @@ export async function eventList(c: ConsoleContext): Promise<PageView> {
       params: { tenant_id: place.tenant.id },
       query: {
         type: given("type"),
+        channel: given("channel"),
         identity_id: given("identity_id"),
         owner_id: given("owner_id"),
         since: fromInputTime(given("since")),
@@ -60,6 +61,17 @@ export async function eventList(c: ConsoleContext): Promise<PageView> {
                   value={given("type")}
                   size={15}
                   maxlength={MAX_TYPE_NAME_CHARS}
+                />
+              </div>
+              <div class="field">
+                <label for="channel">Channel</label>
+                <input
+                  id="channel"
+                  name="channel"
+                  value={given("channel")}
+                  size={15}
+                  maxlength={MAX_CHANNEL_CHARS}
+                  autocapitalize="none"
                 />
               </div>
               {portal && given("owner_id") === "" ? null : (
@@ -151,6 +163,9 @@ export function EventRows(
           </td>
           <td class="mono">
             <span class="type-name">{event.type}</span>
+            {event.channels === null
+              ? null
+              : <span class="sub wrap">Channels: {event.channels.join(", ")}</span>}
           </td>
           {ordered
             ? (

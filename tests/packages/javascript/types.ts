@@ -12,6 +12,7 @@ const secret = process.env.PYLOTA_SECRET;
 export async function send(): Promise<string | null> {
   const accepted: Accepted = await hooks.send("customer_42", "order.paid", { amount: 42.5 }, {
     owner: "order-1",
+    channels: ["eu"],
   });
   const { slug } = await hooks.tenants.put("customer_42", { name: "Acme" });
   const webhook = await hooks.webhooks.create(slug, { url: "https://acme.example/hook", events: ["*"] });

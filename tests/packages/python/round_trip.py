@@ -111,6 +111,8 @@ sent = hooks.send("customer_42", "order.paid", {"amount": Decimal("42.50")}, own
 assert sent["event"]["sequence"] == 1, sent
 assert hooks.send("customer_42", "order.paid", {"amount": Decimal("42.50")}, "ord_1", "pay_1")["duplicate"]
 events = dict(received.get(timeout=60) for _ in frameworks)
+in_eu = hooks.send("customer_43", "order.paid", {"amount": 1}, channels=("eu",))
+assert hooks.events.trace(in_eu["event"]["id"])["event"]["channels"] == ["eu"]
 assert set(events) == set(frameworks), events
 for event in events.values():
     assert event["id"] == sent["event"]["id"] and event["data"] == {"amount": 42.5}, event

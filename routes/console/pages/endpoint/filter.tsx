@@ -3,8 +3,10 @@ import { EVENTS_TRIED, type FilterTried } from "../../../../actors/delivery/oper
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { filterWarnings } from "../../../../actors/accounts/subscriptions/filter_warnings.ts";
 import type { Receiver } from "../../../../actors/delivery/matching/matcher.ts";
+import { storedChannels } from "../../../../lib/channels.ts";
 import type { FilterWarning } from "../../../../lib/filter/review/review.ts";
 import type { EndpointId, IdentityId } from "../../../../lib/ids.ts";
+import { MAX_CHANNELS } from "../../../../lib/limits.ts";
 import { demand } from "../../../server/auth.ts";
 import { count, plural } from "../../format.ts";
 import type { Place } from "../../reach.ts";
@@ -28,13 +30,14 @@ export async function tryDraft(
   id = "" as EndpointId,
 ): Promise<FilterFindings> {
   demand(c.visitor.key, "events:read");
-  const { events, identity_ids } = bodyOf(draft);
+  const { events, identity_ids, channels } = bodyOf(draft);
   const endpoint: Receiver = {
     id,
     tenant_id: scope.level === "tenant" ? scope.tenant : null,
     partner_id: scope.level === "partner" ? scope.partner : null,
     events,
     identity_ids: identity_ids as IdentityId[] | null,
+    channels: storedChannels(channels?.slice(0, MAX_CHANNELS)),
     filter: filterOf(draft),
     ...tenant?.policy.endpoint_events === false && { service_events: false },
     enabled: true,
@@ -116,7 +119,7 @@ function Tried({ events, passed, others, tooCostly, clauses }: FilterTried) {
           {count(n)} left out by <code class="wrap">{clause}</code>
         </p>
       ))}
-      {others > 0 ? <p>{count(others)} left out by type or identity</p> : null}
+      {others > 0 ? <p>{count(others)} left out by type, channel or identity</p> : null}
       {tooCostly > 0
         ? <p>{count(tooCostly)} would be dead: the filter takes too many steps for them</p>
         : null}

@@ -76,6 +76,14 @@ function Settings(
             </dd>
           </>
         )}
+        {row.channels === undefined ? null : (
+          <>
+            <dt>Channels</dt>
+            <dd>
+              <ul class="tags">{row.channels.map((name) => <li class="tag wrap">{name}</li>)}</ul>
+            </dd>
+          </>
+        )}
         <dt>Filter</dt>
         <dd>{row.filter ? <code class="wrap">{row.filter}</code> : "None"}</dd>
         {row.integration === undefined ? <FormatRows row={row} /> : null}

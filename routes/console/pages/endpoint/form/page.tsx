@@ -11,7 +11,7 @@ import { described, Field, Head, Note, PostForm, Refused } from "../../../ui.tsx
 import { AUTH_LABELS, NewAuthFields, SecretsAgain } from "../../authentication/auth_fields.tsx";
 import { moveErrorsToUrl, RemoveCredentials } from "../../authentication/url_change.tsx";
 import { headerList } from "../headers.tsx";
-import type { Draft } from "../../endpoint_draft.ts";
+import { channelsOf, type Draft } from "../../endpoint_draft.ts";
 import { newOnce, SecretField } from "../../endpoint_acts.tsx";
 import { LEGACY_LABELS, LegacyFields } from "../../endpoint_legacy.tsx";
 import { SETTING_WORDS, SettingFields } from "../../endpoint_settings.tsx";
@@ -20,6 +20,7 @@ import { RETRY_LABELS, RetryFields } from "../retries.tsx";
 import { TypeWarnings } from "../type_warnings.tsx";
 import { TypesField } from "../types_field.tsx";
 import { typesFor } from "../../types.ts";
+import { ChannelsField } from "./channels.tsx";
 import { refusedBy } from "./refused.ts";
 import { FORMAT_LABELS, FormatFields } from "./request_format.tsx";
 
@@ -27,6 +28,7 @@ const LABELS: Record<string, string> = {
   url: "Address",
   events: "Event types",
   identities: "Identities",
+  channels: "Channels",
   filter: "Filter",
   headers: "Own headers",
   v1a: "Signatures",
@@ -45,7 +47,7 @@ export async function formPage(
   row: EndpointRow | null,
   { thrown, ...findings }: FilterFindings & { thrown?: unknown } = {},
 ): Promise<PageView> {
-  const refused = thrown === undefined ? null : refusedBy(thrown, draft.events);
+  const refused = thrown === undefined ? null : refusedBy(thrown, draft.events, channelsOf(draft) ?? []);
   if (refused !== null && !c.form.get("auth")) moveErrorsToUrl(refused.errors);
   const error = (id: string) => refused?.errors.get(id);
   const types = await typesFor(c, place);
@@ -152,6 +154,7 @@ export async function formPage(
                   </Field>
                 )
                 : null}
+              <ChannelsField text={draft.channels} error={error("channels")} />
               <FilterField
                 text={draft.filter}
                 error={error("filter")}

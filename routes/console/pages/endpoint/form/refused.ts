@@ -1,5 +1,6 @@
 /** Maps what the API refused to the fields of a form. */
 import { ApiError } from "../../../../../lib/errors.ts";
+import { MAX_CHANNEL_CHARS } from "../../../../../lib/limits.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../../../../lib/type_names.ts";
 import { unknownType } from "../../../../../actors/outbox/catalogue.ts";
 import { fieldErrorsOf } from "../../../field_errors.ts";
@@ -18,10 +19,12 @@ const FIELDS: Record<string, string> = {
 /**
  * What the API refused, by the field of the form. Throws on what no form can mend.
  * @param events as they were sent. The form shows no indexes, so an error names its entry.
+ * @param channels likewise
  */
 export function refusedBy(
   thrown: unknown,
   events: readonly string[] = [],
+  channels: readonly string[] = [],
 ): { title: string; errors: Map<string, string> } {
   if (!(thrown instanceof ApiError) || thrown.status >= 500 || thrown.status === 404) throw thrown;
   const errors = new Map<string, string>();
@@ -29,7 +32,10 @@ export function refusedBy(
     const root = path.split(".")[0]!, own = FIELDS[path], id = own ?? FIELDS[root] ?? root;
     if (errors.has(id)) continue;
     const type = root === "events" ? events[Number(path.split(".")[1])] : undefined;
-    if (type === undefined) {
+    const channel = root === "channels" ? channels[Number(path.split(".")[1])] : undefined;
+    if (channel !== undefined) {
+      errors.set(id, `${JSON.stringify(channel.slice(0, MAX_CHANNEL_CHARS))} ${message}`);
+    } else if (type === undefined) {
       errors.set(id, own || path === root || root in RETRY_LABELS ? message : `${path}: ${message}`);
     } else {
       const name = JSON.stringify(type.slice(0, MAX_TYPE_NAME_CHARS));
