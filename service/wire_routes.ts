@@ -57,6 +57,7 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
       firstKey: firstKey && parseKey(new TextDecoder().decode(firstKey.bytes)),
       metricsOpen: config.metrics === "open",
       svixApi: config.svixApi,
+      svixJwtSecret: config.svixJwtSecret?.bytes,
       bodyDeadlineMs: BODY_DEADLINE_MS,
       rates: config.rates,
       version: RELEASE,

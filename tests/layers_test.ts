@@ -26,6 +26,7 @@ const ROOMS: [name: string, files: RegExp][] = [
   ["routes/server", /^routes\/server\//],
   ["routes/api", /^routes\/api\//],
   ["routes/mail", /^routes\/mail\//],
+  ["routes/svix", /^routes\/svix\//],
   ["routes/docs", /^routes\/docs\//],
   ["routes/console", /^routes\/console\//],
   ["routes/packages", /^routes\/packages\//],

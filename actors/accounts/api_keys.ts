@@ -142,21 +142,25 @@ export async function rotateKey(
   });
 }
 
-/**
- * The row of `PM_FIRST_KEY`. When the store has none, it is made: a platform key with all permissions. Of several
- * instances that make it at once, one does.
- */
-export async function firstKey(d: KeyDeps, key: ParsedKey): Promise<KeyRow> {
+/** The row of `PM_FIRST_KEY`: a platform key with all permissions. */
+export const firstKey = (d: KeyDeps, key: ParsedKey): Promise<KeyRow> =>
+  ensureKey(d, key, { name: "first key", permissions: [...permission.options] });
+
+/** The row of a platform key that the settings define. It is created if it is missing, by one of several instances. */
+export async function ensureKey(
+  d: KeyDeps,
+  key: ParsedKey,
+  spec: Pick<KeyRow, "name" | "permissions">,
+): Promise<KeyRow> {
   return await change(d.committer, key.lookup, async () => {
     const { value } = await d.kv.get(controlKeys.apiKey(key.lookup));
     if (value !== null) return { unit: null, result: value };
     const { row, writes } = stored(d, key, {
-      name: "first key",
+      ...spec,
       level: "platform",
       partner_id: null,
       tenant_id: null,
       identity_id: null,
-      permissions: [...permission.options],
       expires_at: null,
     });
     writes.push(...auditOf(d, "key.created", row, null, null));

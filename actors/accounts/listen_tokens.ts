@@ -47,7 +47,7 @@ export async function createListenToken(
   return { token, expires_at: row.expires_at };
 }
 
-export interface ListenTokenDeps {
+export interface TokenDeps {
   kv: Kv;
   now(): number;
   keyCache: { get(lookup: string): Promise<KeyRow | null> };
@@ -56,13 +56,20 @@ export interface ListenTokenDeps {
 }
 
 /** The key that a token acts as. Null when it has expired, never was, or when the key behind it has ended. */
-export async function keyOfListenToken(d: ListenTokenDeps, token: string): Promise<KeyRow | null> {
-  const { value: session } = await d.kv.get(consoleKeys.session(tokenHash("listen", token, d.pepper)));
+export async function keyOfToken(
+  d: TokenDeps,
+  kind: "listen" | "app",
+  token: string,
+): Promise<KeyRow | null> {
+  const { value: session } = await d.kv.get(consoleKeys.session(tokenHash(kind, token, d.pepper)));
   const now = d.now();
   if (!session?.portal || session.expires_at <= now) return null;
   const maker = await d.keyCache.get(session.lookup);
   return maker !== null && isGood(maker, now) ? portalKey({ ...session, portal: session.portal }) : null;
 }
+
+export const keyOfListenToken = (d: TokenDeps, token: string): Promise<KeyRow | null> =>
+  keyOfToken(d, "listen", token);
 
 const mayNotRead = () =>
   new ApiError(

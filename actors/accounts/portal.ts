@@ -25,7 +25,7 @@ export type PortalMode = "read" | "manage";
 export const PORTAL_SESSION_MS = 8 * HOUR_MS;
 const TOKEN_BYTES = 32;
 
-const GRANTED: Record<PortalMode, readonly Permission[]> = {
+export const GRANTED: Record<PortalMode, readonly Permission[]> = {
   read: ["webhooks:read", "events:read"],
   manage: ["webhooks:read", "webhooks:manage", "events:read"],
 };
@@ -45,8 +45,21 @@ export const newToken = (random: Pick<Random, "bytes">): string =>
   Buffer.from(random.bytes(TOKEN_BYTES)).toString("base64url");
 
 /** What is kept of a session's or a link's token. */
-export const tokenHash = (what: "session" | "portal" | "listen", token: string, pepper: Uint8Array): string =>
-  createHmac("sha256", pepper).update(`${what}:${token}`).digest("hex");
+export const tokenHash = (
+  what: "session" | "portal" | "listen" | "app",
+  token: string,
+  pepper: Uint8Array,
+): string => createHmac("sha256", pepper).update(`${what}:${token}`).digest("hex");
+
+export interface PortalLinkInput {
+  tenant: TenantRow;
+  mode: PortalMode;
+  ttlMs: number;
+  /** Event types with one of these flags are shown. */
+  featureFlags?: string[] | undefined;
+  /** Its session ends with `ttlMs` at the latest. */
+  endsSession?: boolean;
+}
 
 /**
  * Makes a link. Its token is returned once and not stored.
@@ -54,8 +67,9 @@ export const tokenHash = (what: "session" | "portal" | "listen", token: string, 
  */
 export async function createPortalLink(
   d: PortalDeps,
-  input: { tenant: TenantRow; mode: PortalMode; ttlMs: number },
+  input: PortalLinkInput,
   by: KeyRow,
+  extra: (row: PortalLinkRow) => Write[] = () => [],
 ): Promise<{ row: PortalLinkRow; token: string }> {
   const token = newToken(d.random), id = d.ids.next("portalLink");
   const made = await change(d.committer, id, async () => {
@@ -69,11 +83,14 @@ export async function createPortalLink(
       permissions: GRANTED[input.mode].filter((permission) => holds(by, permission)),
       created_at: now,
       expires_at: now + input.ttlMs,
+      ...input.featureFlags && { feature_flags: input.featureFlags },
+      ...input.endsSession && { ends_session: true },
     };
     const key = consoleKeys.portalLink(tokenHash("portal", token, d.pepper));
     const writes: Write[] = [
       setRow(key, row, { expireIn: input.ttlMs }),
       ...auditOf(d, "portal_link.created", row, input.tenant, by),
+      ...extra(row),
     ];
     return { unit: { checks: [{ key, versionstamp: null }], writes }, result: row };
   });
@@ -108,9 +125,14 @@ export async function redeemPortalLink(
   if (maker === null || !isGood(maker, now) || tenant === null) return null;
   const session: SessionRow = {
     lookup: row.lookup,
-    portal: { link: row.id, tenant_id: row.tenant_id, permissions: row.permissions },
+    portal: {
+      link: row.id,
+      tenant_id: row.tenant_id,
+      permissions: row.permissions,
+      ...row.feature_flags && { feature_flags: row.feature_flags },
+    },
     created_at: now,
-    expires_at: now + PORTAL_SESSION_MS,
+    expires_at: Math.min(now + PORTAL_SESSION_MS, row.ends_session ? row.expires_at : Infinity),
   };
   const sessionToken = newToken(d.random);
   const settled = await d.committer.commit({
@@ -144,6 +166,7 @@ export function portalKey(session: SessionRow & { portal: NonNullable<SessionRow
     tenant_id: session.portal.tenant_id,
     identity_id: null,
     permissions: session.portal.permissions,
+    ...session.portal.feature_flags && { feature_flags: session.portal.feature_flags },
     expires_at: session.expires_at,
     revoked_at: null,
     created_at: session.created_at,

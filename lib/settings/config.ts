@@ -62,6 +62,8 @@ export interface Settings {
   readonly metrics: "keys" | "open";
   /** Whether `/api/v1` is served. */
   readonly svixApi: boolean;
+  /** Verifies the HS256 tokens of `/api/v1`. */
+  readonly svixJwtSecret: Secret | null;
   readonly doorbell: "auto" | "off";
   readonly pipeline: ReturnType<typeof pipelineOf>;
   readonly rates: Rates;
@@ -174,6 +176,7 @@ function settingsOf(
     httpTransport: v.PM_HTTP_TRANSPORT ?? "undici",
     metrics: v.PM_METRICS ?? "keys",
     svixApi: v.PM_SVIX_API === "on",
+    svixJwtSecret: v.PM_SVIX_JWT_SECRET ?? null,
     doorbell: v.PM_DOORBELL ?? "auto",
     pipeline: pipelineOf(v),
     rates: ratesOf(v),

@@ -12,6 +12,7 @@ import { storeSetting } from "./store_setting.ts";
 export const faultsBetween = (env: Record<string, string>, storage: Storage): string[] => [
   ...environmentFaults(env),
   ...firstKeyFaults(env),
+  ...jwtSecretFaults(env),
   ...productionFaults(env, storage),
   ...sameSecretFaults(env),
 ];
@@ -52,6 +53,17 @@ function firstKeyFaults({ PM_ENV = "local", PM_FIRST_KEY }: Record<string, strin
   return [
     `PM_FIRST_KEY must look like pmk_${mode}_<16 characters>_<52 characters>; make one with: ` +
     `PM_ENV=${PM_ENV} pmail keys create --level platform --print`,
+  ];
+}
+
+const MIN_JWT_SECRET_CHARS = 16;
+
+/** One token is enough to guess a short secret offline, and the secret reaches every tenant. */
+function jwtSecretFaults({ PM_ENV, PM_SVIX_JWT_SECRET: secret }: Record<string, string>): string[] {
+  if (PM_ENV !== "production" || secret === undefined || secret.length >= MIN_JWT_SECRET_CHARS) return [];
+  return [
+    `PM_SVIX_JWT_SECRET must have at least ${MIN_JWT_SECRET_CHARS} characters in production; ` +
+    "make one with: openssl rand -hex 32",
   ];
 }
 

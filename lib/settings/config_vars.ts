@@ -179,6 +179,7 @@ export const VARIABLES = z.strictObject({
   PM_METRICS: oneOf("keys", "open").optional(),
   PM_UNKNOWN_TYPES: oneOf("refuse", "register").optional(),
   PM_SVIX_API: oneOf("on", "off").optional(),
+  PM_SVIX_JWT_SECRET: z.string().transform((text) => new Secret(new TextEncoder().encode(text))).optional(),
   PM_NOTIFICATIONS: oneOf("on", "off").optional(),
   PM_MAX_IN_FLIGHT: whole(1, 10_000).optional(),
   PM_MAX_PER_ENDPOINT: whole(1, 10_000).optional(),

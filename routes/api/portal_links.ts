@@ -5,6 +5,7 @@ import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { createPortalLink } from "../../actors/accounts/portal.ts";
 import { instantShown, iso } from "../server/schemas.ts";
+import type { RouteConfig } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 
 export const DEFAULT_LINK_MINUTES = 60;
@@ -17,6 +18,14 @@ const noOrigin = () =>
     "Cannot make a portal link: the service does not know its own host name.",
     "Whoever runs it sets PM_CONSOLE_HOST, or PM_API_HOST, to the name that people open.",
   );
+
+/** @throws ApiError 409 */
+export function portalOrigin({ consoleOrigin }: RouteConfig): string {
+  if (consoleOrigin === null) throw noOrigin();
+  return consoleOrigin;
+}
+
+export const portalUrl = (origin: string, token: string): string => `${origin}/console/portal?token=${token}`;
 
 export const portalLinkRoutes: Route[] = [
   route({
@@ -41,15 +50,13 @@ export const portalLinkRoutes: Route[] = [
     status: 201,
     oneTime: ["url"],
     handler: async ({ tenant, body, key, services }) => {
-      const { config } = services;
-      if (config.consoleOrigin === null) throw noOrigin();
+      const { config } = services, origin = portalOrigin(config);
       const { row, token } = await createPortalLink(
         { ...services, pepper: config.keyPepper },
         { tenant, mode: body.mode, ttlMs: body.expires_in_minutes * MINUTE_MS },
         key,
       );
-      const url = `${config.consoleOrigin}/console/portal?token=${token}`;
-      return { body: { id: row.id, url, expires_at: iso(row.expires_at) } };
+      return { body: { id: row.id, url: portalUrl(origin, token), expires_at: iso(row.expires_at) } };
     },
   }),
 ];

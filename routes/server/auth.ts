@@ -80,7 +80,7 @@ export function makeKeyCache(deps: KeyCacheDeps): KeyCache {
  */
 const isFresh = (leftMs: number): boolean => leftMs > 0 && leftMs <= KEY_CACHE_MS;
 
-const bearerOf = (headers: Headers): string =>
+export const bearerOf = (headers: Headers): string =>
   /^bearer +(\S+) *$/i.exec(headers.get("authorization") ?? "")?.[1] ?? "";
 
 /** Counts failures, by client. The server's rate limiter is one. */
@@ -110,11 +110,16 @@ export async function authenticate(headers: Headers, client: string, deps: AuthD
   if (!keyMatches(sent, row?.hash ?? null, deps.keyPepper) || row === null) {
     throw unknownCaller(client, deps.limiter);
   }
+  checkUsable(row, deps.now());
+  return row;
+}
+
+/** @throws ApiError 401 `key_revoked` or `key_expired` */
+export function checkUsable(row: KeyRow, now: number): void {
   if (row.revoked_at !== null) throw refusedKey("key_revoked", "it was revoked");
-  if (row.expires_at !== null && row.expires_at <= deps.now()) {
+  if (row.expires_at !== null && row.expires_at <= now) {
     throw refusedKey("key_expired", "it has expired");
   }
-  return row;
 }
 
 interface CallerDeps extends AuthDeps {
@@ -132,7 +137,7 @@ export async function callerOf(headers: Headers, client: string, deps: CallerDep
 }
 
 /** Only failures count, so a valid key behind the same address still works. */
-function unknownCaller(client: string, limiter: Guesses): ApiError {
+export function unknownCaller(client: string, limiter: Guesses): ApiError {
   limiter.take("failed_auth", networkOf(client));
   return unauthenticated();
 }

@@ -160,6 +160,7 @@ async function run(
     rawBody: body.raw ? body.bytes : null,
     key,
     requestId,
+    headers: request.headers,
     operation: operationOf(row, params, url),
     budget,
     admission,

@@ -63,6 +63,8 @@ export interface RouteConfig {
   metricsOpen: boolean;
   /** `PM_SVIX_API=on`. */
   svixApi?: boolean;
+  /** `PM_SVIX_JWT_SECRET`. */
+  svixJwtSecret?: Uint8Array<ArrayBuffer> | undefined;
   /** Milliseconds a client may take to send a body. */
   bodyDeadlineMs: number;
   /** How much callers may send. */

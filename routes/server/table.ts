@@ -106,6 +106,8 @@ export interface BaseContext<P, Q, B, K> {
   /** The calling key; null on a public route. */
   key: K;
   requestId: Id<"request">;
+  /** Of the request. */
+  headers: Headers;
   /** Method and path of the row plus its filters. A cursor is bound to it. */
   operation: string;
   /** For work whose cost the caller decides (L1). */

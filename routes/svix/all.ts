@@ -5,10 +5,12 @@
 import type { Route } from "../server/table.ts";
 import { applicationRoutes } from "./applications/routes.ts";
 import { endpointRoutes } from "./endpoints/routes.ts";
+import { authRoutes } from "./auth/routes.ts";
 import { healthRoutes } from "./health.ts";
 
 export const svixRoutes: readonly Route[] = [
   ...applicationRoutes,
   ...endpointRoutes,
+  ...authRoutes,
   ...healthRoutes,
 ];

@@ -91,6 +91,7 @@ export interface ApiOptions {
   metricsOpen?: boolean;
   /** `PM_SVIX_API`. */
   svixApi?: boolean;
+  svixJwtSecret?: string;
   firstKey?: ParsedKey;
   rates?: Rates;
   ready?: Services["ready"];
@@ -180,6 +181,7 @@ export function serve(
       firstKey: options.firstKey ?? null,
       metricsOpen: options.metricsOpen ?? false,
       svixApi: options.svixApi ?? false,
+      svixJwtSecret: options.svixJwtSecret ? new TextEncoder().encode(options.svixJwtSecret) : undefined,
       bodyDeadlineMs: 30_000,
       rates: options.rates ?? ratesOf({}),
       version: "0.0.0",

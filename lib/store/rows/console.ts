@@ -16,6 +16,7 @@ export const sessionRow = z.object({
     link: id<Id<"portalLink">>(),
     tenant_id: id<TenantId>(),
     permissions: z.array(permission),
+    feature_flags: z.array(z.string()).optional(),
   }).nullable(),
   created_at: ms,
   expires_at: ms,
@@ -44,8 +45,11 @@ export const portalLinkRow = z.object({
   lookup: z.string(),
   tenant_id: id<TenantId>(),
   permissions: z.array(permission),
+  feature_flags: z.array(z.string()).optional(),
   created_at: ms,
   expires_at: ms,
+  /** Its session does not outlast `expires_at`. */
+  ends_session: z.literal(true).optional(),
 });
 export type PortalLinkRow = z.infer<typeof portalLinkRow>;
 

@@ -1,29 +1,33 @@
 /** Rows of the route table that follow the conventions of Svix's API. */
 import * as z from "zod";
-import { callerOf } from "../../server/auth.ts";
 import type { Dialect } from "../../server/dialect.ts";
 import { type Route, route } from "../../server/table.ts";
+import { svixCallerOf } from "../auth/caller.ts";
+import { corsHeaders } from "../auth/cors.ts";
 import { svixErrorAnswer } from "./errors.ts";
 import { unsupportedRoute } from "./unsupported.ts";
 
-/** Unknown names are dropped. A repeated one is joined by commas, which is the other way that SDKs send a list. */
+/**
+ * Unknown names and empty values are dropped. SDKs send a list as `a=1,2`, `a=1&a=2`, `a[]=1&a[]=2` or
+ * `a[0]=1&a[1]=2`, and each becomes the first.
+ */
 function queryOf({ searchParams }: URL, row: Route): Record<string, string> {
   const values: Record<string, string> = {};
-  for (const name of Object.keys(row.query)) {
-    const value = searchParams.getAll(name).join(",");
-    if (value !== "") values[name] = value;
+  for (const [given, value] of searchParams) {
+    const name = given.replace(/\[\d*\]$/, "");
+    if (value === "" || !Object.hasOwn(row.query, name)) continue;
+    values[name] = Object.hasOwn(values, name) ? `${values[name]},${value}` : value;
   }
   return values;
 }
 
 export const SVIX: Dialect = {
   prefix: "/api/v1",
-  callerOf: (headers, client, services, limiter) =>
-    callerOf(headers, client, { ...services, keyPepper: services.config.keyPepper, limiter }),
+  callerOf: svixCallerOf,
   queryOf,
   errorAnswer: svixErrorAnswer,
   unknownRoute: unsupportedRoute,
-  corsHeaders: () => null,
+  corsHeaders,
 };
 
 /** Like `route`. A row without a schema for its body ignores the body. */

@@ -1,0 +1,36 @@
+/** Authenticates a caller of `/api/v1`: by an API key, an application token or an HS256 token. */
+import { isAppToken, keyOfAppToken } from "../../../actors/accounts/app_tokens.ts";
+import type { RateLimiter } from "../../../actors/ingest/rate_limiter.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import { authenticate, bearerOf, slowGuesses, unknownCaller } from "../../server/auth.ts";
+import type { Services } from "../../server/services.ts";
+import { isJwt, JwtVerifier } from "./jwt.ts";
+
+const verifiers = new WeakMap<Services, JwtVerifier>();
+
+function verifierOf(services: Services): JwtVerifier | null {
+  const secret = services.config.svixJwtSecret;
+  if (!secret) return null;
+  if (!verifiers.has(services)) verifiers.set(services, new JwtVerifier(services, secret));
+  return verifiers.get(services)!;
+}
+
+export async function svixCallerOf(
+  headers: Headers,
+  client: string,
+  services: Services,
+  limiter: RateLimiter,
+): Promise<KeyRow> {
+  const { kv, now, keyCache, config: { keyPepper } } = services, token = bearerOf(headers);
+  let key: KeyRow | null | undefined;
+  if (isAppToken(token)) {
+    slowGuesses(client, limiter);
+    key = await keyOfAppToken({ kv, now, keyCache, pepper: keyPepper }, token);
+  } else if (isJwt(token)) {
+    key = await verifierOf(services)?.keyOf(token);
+  } else {
+    key = await authenticate(headers, client, { now, keyCache, keyPepper, limiter });
+  }
+  if (!key) throw unknownCaller(client, limiter);
+  return key;
+}

@@ -1,0 +1,100 @@
+/**
+ * HS256 tokens that a program signs itself with `PM_SVIX_JWT_SECRET`, as it would for Svix's server.
+ *
+ *   {"sub": "org_…"}                    acts as a platform key
+ *   {"org": "org_…", "sub": "app_…"}    acts as a token of that application
+ *
+ * The platform key is a stored one, derived from the secret and created at first use. So audit rows and rate limits
+ * name it, and revoking it ends every token of the secret.
+ */
+import { createHmac } from "node:crypto";
+import { verify } from "hono/jwt";
+import * as z from "zod";
+import { ensureKey } from "../../../actors/accounts/api_keys.ts";
+import { GRANTED, portalKey } from "../../../actors/accounts/portal.ts";
+import { principalOf } from "../../../actors/accounts/principal.ts";
+import { mintKey, type ParsedKey } from "../../../lib/api_key_text.ts";
+import { type Id, parseExternalId, parseId, PREFIX } from "../../../lib/ids.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { makeLru } from "../../../lib/lru.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import { checkUsable } from "../../server/auth.ts";
+import type { Services } from "../../server/services.ts";
+
+const JWT = /^[\w-]{1,512}\.[\w-]{1,4096}\.[\w-]{43}$/;
+/** How far ahead the signer's clock may be. */
+const CLOCK_SKEW_MS = 15 * MINUTE_MS;
+const MAX_CACHED_TOKENS = 1_000;
+
+const organization = z.string().regex(/^org_/);
+const times = { exp: z.number().nullish(), nbf: z.number().nullish() };
+const claimsSchema = z.union([
+  z.object({ org: organization, sub: z.string(), feature_flags: z.array(z.string()).nullish(), ...times }),
+  z.object({ org: z.null().optional(), sub: organization, ...times }),
+]);
+type Claims = z.output<typeof claimsSchema>;
+
+export const isJwt = (text: string): boolean => JWT.test(text);
+
+export class JwtVerifier {
+  readonly #services: Services;
+  readonly #signingKey: Promise<CryptoKey>;
+  readonly #apiKey: ParsedKey;
+  readonly #verified = makeLru<string, Claims>(MAX_CACHED_TOKENS);
+
+  constructor(services: Services, secret: Uint8Array<ArrayBuffer>) {
+    const { keyPepper, keyMode } = services.config;
+    const bytes = (length: number): Uint8Array =>
+      createHmac("sha256", keyPepper).update(`svix-jwt:${length}:`).update(secret).digest().subarray(
+        0,
+        length,
+      );
+    this.#services = services;
+    this.#signingKey = crypto.subtle.importKey("raw", secret, { name: "HMAC", hash: "SHA-256" }, false, [
+      "verify",
+    ]);
+    this.#apiKey = mintKey(keyMode, { bytes });
+  }
+
+  /** The key that a token acts as. Null for one that is not valid now. @throws ApiError 401 if the key was revoked */
+  async keyOf(token: string): Promise<KeyRow | null> {
+    const claims = this.#verified.get(token) ?? await this.#verify(token), now = this.#services.now();
+    if (claims === null) return null;
+    const expired = (claims.exp ?? Infinity) * SECOND_MS <= now;
+    if (expired || (claims.nbf ?? 0) * SECOND_MS > now + CLOCK_SKEW_MS) return null;
+    const key = await this.#services.keyCache.get(this.#apiKey.lookup) ?? await this.#createKey();
+    checkUsable(key, now);
+    return claims.org ? await this.#applicationKey(key, claims.sub, claims.feature_flags ?? undefined) : key;
+  }
+
+  async #verify(token: string): Promise<Claims | null> {
+    // The library would read the system's clock.
+    const options = { alg: "HS256", exp: false, nbf: false, iat: false } as const;
+    const payload = await verify(token, await this.#signingKey, options).catch(() => null);
+    const claims = claimsSchema.safeParse(payload).data ?? null;
+    if (claims !== null) this.#verified.set(token, claims);
+    return claims;
+  }
+
+  #createKey(): Promise<KeyRow> {
+    const { keyPepper: pepper, keyMode: mode } = this.#services.config;
+    return ensureKey({ ...this.#services, pepper, mode }, this.#apiKey, {
+      name: "PM_SVIX_JWT_SECRET",
+      permissions: ["tenants:manage", "webhooks:read", "webhooks:manage", "events:read", "events:write"],
+    });
+  }
+
+  async #applicationKey(key: KeyRow, application: string, flags?: string[]): Promise<KeyRow | null> {
+    if (parseExternalId(application) === null) return null;
+    const tenant_id = parseId("tenant", await this.#services.tenantNames.idOf(principalOf(key), application));
+    if (tenant_id === null) return null;
+    // Each application has its own id, and so its own rate limit and idempotency keys.
+    const link = tenant_id.replace(PREFIX.tenant, PREFIX.portalLink) as Id<"portalLink">;
+    return portalKey({
+      lookup: this.#apiKey.lookup,
+      portal: { link, tenant_id, permissions: [...GRANTED.manage], ...flags && { feature_flags: flags } },
+      created_at: key.created_at,
+      expires_at: Number.MAX_SAFE_INTEGER,
+    });
+  }
+}

@@ -1,0 +1,99 @@
+/** The rows of `/api/v1/auth`: access to an application's portal, and the end of a token. */
+import * as z from "zod";
+import { createPortalAccess, isAppToken, revokeAppToken } from "../../../actors/accounts/app_tokens.ts";
+import { isOfPortal, type PortalMode } from "../../../actors/accounts/portal.ts";
+import { invalidRequest } from "../../../lib/errors.ts";
+import { DAY_MS, HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { portalOrigin, portalUrl } from "../../api/portal_links.ts";
+import { bearerOf } from "../../server/auth.ts";
+import { scopeDenied } from "../../server/scope.ts";
+import type { Route } from "../../server/table.ts";
+import { applicationOrCreated, type Caller } from "../applications/create.ts";
+import { applicationIn } from "../applications/schemas.ts";
+import { svixRoute } from "../dialect/route.ts";
+import { appRef, uid } from "../dialect/schemas.ts";
+
+const MIN_EXPIRY_SECONDS = HOUR_MS / SECOND_MS, MAX_EXPIRY_SECONDS = 7 * DAY_MS / SECOND_MS;
+const MAX_FEATURE_FLAGS = 100;
+
+/** What managing includes. `ManageEndpoint` implies the capabilities for secrets. */
+const MANAGING = ["ViewBase", "ManageEndpoint", "ManageTransformations", "CreateAttempts"] as const;
+
+const accessIn = z.object({
+  application: applicationIn.nullish(),
+  featureFlags: z.array(uid).max(MAX_FEATURE_FLAGS).nullish(),
+  expiry: z.int().min(MIN_EXPIRY_SECONDS).max(MAX_EXPIRY_SECONDS).nullish(),
+  readOnly: z.boolean().nullish(),
+  capabilities: z.array(z.enum([...MANAGING, "ViewEndpointSecret", "ManageEndpointSecret"])).max(16)
+    .nullish(),
+});
+type AccessIn = z.output<typeof accessIn>;
+
+const accessOut = z.object({ url: z.string(), token: z.string() });
+
+/** The portal either reads or manages. Anything between would grant more than was asked, so it is refused. */
+function modeOf({ readOnly, capabilities }: AccessIn): PortalMode {
+  if (readOnly) return "read";
+  if (!capabilities || MANAGING.every((needed) => capabilities.includes(needed))) return "manage";
+  if (capabilities.every((capability) => capability === "ViewBase")) return "read";
+  throw invalidRequest([{
+    path: "capabilities",
+    message: `must be ViewBase alone, or include ${MANAGING.join(", ")}: the portal either reads or manages`,
+  }]);
+}
+
+async function grantAccess(
+  caller: Caller,
+  application: string,
+  input: AccessIn,
+): Promise<z.output<typeof accessOut>> {
+  const { key, services } = caller;
+  if (isOfPortal(key)) throw scopeDenied("an application's token creates no other token");
+  const mode = modeOf(input), origin = portalOrigin(services.config);
+  const tenant = await applicationOrCreated(caller, application, input.application);
+  if (key.level === "identity") throw scopeDenied("an identity-level key is too narrow");
+  const { linkToken, appToken } = await createPortalAccess(
+    { ...services, pepper: services.config.keyPepper },
+    {
+      tenant,
+      mode,
+      ttlMs: (input.expiry ?? MAX_EXPIRY_SECONDS) * SECOND_MS,
+      featureFlags: input.featureFlags ?? undefined,
+    },
+    key,
+  );
+  return { url: portalUrl(origin, linkToken), token: appToken };
+}
+
+export const authRoutes: Route[] = [
+  ...["app-portal-access", "dashboard-access"].map((name) =>
+    svixRoute({
+      method: "POST",
+      path: `/api/v1/auth/${name}/{app_id}`,
+      permission: "webhooks:manage",
+      scope: { by: "caller" },
+      summary: "Create a link to an application's portal, and a token for that application.",
+      params: { app_id: appRef },
+      body: accessIn.nullable(),
+      response: accessOut,
+      status: 200,
+      oneTime: ["url", "token"],
+      handler: async (ctx) => ({ body: await grantAccess(ctx, ctx.params.app_id, ctx.body ?? {}) }),
+    })
+  ),
+  svixRoute({
+    method: "POST",
+    path: "/api/v1/auth/logout",
+    permission: "webhooks:read",
+    scope: "any",
+    summary: "End the application token of this request.",
+    status: 204,
+    idempotent: false,
+    handler: async ({ headers, services }) => {
+      const token = bearerOf(headers);
+      if (!isAppToken(token)) throw scopeDenied("only a token of app-portal-access can be logged out");
+      await revokeAppToken({ ...services, pepper: services.config.keyPepper }, token);
+      return {};
+    },
+  }),
+];
