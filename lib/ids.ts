@@ -97,6 +97,25 @@ export const idOfKey = (key: EventKey): EventId => `${PREFIX.event}_${key}` as E
 
 const ULID = /^[0-7][0-9A-HJKMNP-TV-Z]{25}$/;
 
+/** An event that was sent through Svix's API has an id of that API's shape: `msg_` and 27 characters. */
+const MESSAGE_PREFIX = "msg_0";
+export const messageIdOfKey = (key: EventKey): EventId => `${MESSAGE_PREFIX}${key}` as EventId;
+
+/** Whether an event's id follows from its key, so that no alias row leads to it. */
+export const followsFromKey = (id: EventId, key: EventKey): boolean =>
+  id === idOfKey(key) || id === messageIdOfKey(key);
+
+/** An event's id in either shape, as the pattern of a JSON Schema. */
+export const EVENT_ID_PATTERN = [`${PREFIX.event}_`, MESSAGE_PREFIX]
+  .map((prefix) => `^${prefix}${ULID.source.slice(1)}`).join("|");
+
+/** The ULID of an event's id in either shape, else null. It is the event's key, unless the id was computed. */
+export function ulidOfEventId(text: string): EventKey | null {
+  const prefix = text.startsWith(MESSAGE_PREFIX) ? MESSAGE_PREFIX : `${PREFIX.event}_`;
+  const ulid = text.slice(prefix.length);
+  return text.startsWith(prefix) && ULID.test(ulid) ? ulid as EventKey : null;
+}
+
 /** The id if `text` is one of this kind, else null. */
 export function parseId<K extends IdKind>(kind: K, text: unknown): Id<K> | null {
   if (typeof text !== "string") return null;

@@ -5,7 +5,7 @@
 import { channelChars, storedChannels } from "../../lib/channels.ts";
 import { invariant } from "../../lib/errors.ts";
 import { buildEnvelope } from "../../lib/envelope.ts";
-import { type EventKey, type GivenId, idOfKey, type Ids, ulidTime } from "../../lib/ids.ts";
+import { type EventKey, type GivenId, idOfKey, type Ids, messageIdOfKey, ulidTime } from "../../lib/ids.ts";
 import { indexRoom } from "../../lib/store/events/event_index.ts";
 import { eventRowOf } from "../../lib/store/events/event_row.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
@@ -108,7 +108,7 @@ export class Draft implements Tx {
       at: ulidTime(key), // so keys are in the order of `occurred_at`, whatever the clock does
       body: null,
     };
-    if (event.channels || event.raw_type !== undefined) this.#extend(stored, event);
+    if (event.asMessage || event.channels || event.raw_type !== undefined) this.#extend(stored, event);
     stored.body = buildEnvelope({
       id: stored.id,
       type: stored.type,
@@ -135,6 +135,10 @@ export class Draft implements Tx {
 
   /** Adds the fields that few events have. @throws ApiError 409 while a release runs that cannot read them (U1) */
   #extend(stored: StoredEvent, event: NewEvent): void {
+    if (event.asMessage) {
+      requireVersion(this.turn.deps.schema, CHANNELS_VERSION, "a message of Svix's API");
+      stored.id = messageIdOfKey(stored.key);
+    }
     const channels = storedChannels(event.channels), { raw_type } = event;
     if (channels === undefined && raw_type === undefined) return;
     const what = channels === undefined ? "a raw payload" : "an event with channels";

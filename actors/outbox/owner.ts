@@ -46,6 +46,8 @@ export interface NewEvent {
   event_id?: GivenId | undefined;
   /** An id of ours that is computed from what happened. It counts like `event_id`, and receivers see it. */
   id?: EventId;
+  /** Its id has the shape of Svix's API (`messageIdOfKey`). */
+  asMessage?: boolean | undefined;
   /** Valid by `eventChannels`. Null and an empty list: none. */
   channels?: readonly string[] | null | undefined;
   /** See `EventRow`. */

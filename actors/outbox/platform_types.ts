@@ -1,5 +1,6 @@
 /** The types of platform events. These have no owner, and their `sequence` is null. */
 import * as z from "zod";
+import { EVENT_ID_PATTERN } from "../../lib/ids.ts";
 import { attemptError } from "../../lib/store/rows/attempts.ts";
 import { disabledReason } from "../../lib/store/rows/endpoints.ts";
 import type { EventType } from "./catalogue.ts";
@@ -7,6 +8,7 @@ import type { EventType } from "./catalogue.ts";
 const ulid = "[0-7][0-9A-HJKMNP-TV-Z]{25}";
 const id = (prefix: string) =>
   z.string().regex(new RegExp(`^${prefix}_${ulid}$`), `must be ${prefix}_ and a ULID`);
+const eventId = z.string().regex(new RegExp(EVENT_ID_PATTERN), "must be evt_ and a ULID");
 const time = z.iso.datetime({ precision: 3 });
 const name = z.string().min(1).max(128);
 
@@ -57,7 +59,7 @@ export const platformTypes: readonly EventType[] = [
   ),
   type(
     "endpoint.deliveries_dead",
-    { ...endpoint, event_id: id("evt"), error: attemptError, http_status: z.int().nullable() },
+    { ...endpoint, event_id: eventId, error: attemptError, http_status: z.int().nullable() },
     {
       ...ENDPOINT,
       event_id: "evt_01JD8T4Y0Z3M5Q7R9S1V2W4X73",

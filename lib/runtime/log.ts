@@ -10,7 +10,7 @@ export type LogLevel = "debug" | "info" | "warn" | "error";
 export type LogValue = string | number | boolean | null | undefined;
 
 /** `evt_…`, a bare ULID, or an instance's name. */
-const ID = /^([a-z]{3}_)?[0-9A-HJKMNP-TV-Z]{26}$|^[0-9a-f-]{8,36}$/;
+const ID = /^([a-z]{3}_|msg_0)?[0-9A-HJKMNP-TV-Z]{26}$|^[0-9a-f-]{8,36}$/;
 /** Names of ours: error codes, metric labels, class names. */
 const CODE = /^[A-Za-z0-9_.:-]{0,96}$/;
 const EVENT_TYPE = /^[A-Za-z0-9_.:/-]{1,256}$/;

@@ -123,7 +123,7 @@ const PARAMS: Record<string, string> = {
   scope: `platform|ptn_${ULID}|ten_${ULID}`,
   webhook_id: `whk_${ULID}`,
   delivery_id: `dlv_${ULID}`,
-  event_id: `evt_${ULID}`,
+  event_id: `(?:evt_|msg_0)${ULID}`,
   recovery_id: `rec_${ULID}`,
   dead_letter_id: `dlq_${ULID}`,
   run: ULID,

@@ -5,6 +5,9 @@
  *   ["ev_alias", "paid-1001", "custom", "ten_1", "order-1001"]   { key: "01K6…E" }
  *   ["ev_given", "01K6…E"]                                       "paid-1001"
  *
+ * The id on the wire is `evt_` and the event's key, or `msg_0` and the key for a message of Svix's API. Either shape
+ * finds such an event.
+ *
  * Up to release 0.3.0 a producer's id looked like `evt_…` and went out itself. Such an event keeps it: the event's
  * row holds it, and there is no `ev_given` row.
  */
@@ -13,11 +16,12 @@ import {
   type EventId,
   type EventKey,
   type EventSource,
+  followsFromKey,
   type GivenId,
   idOfKey,
-  parseId,
   SOURCE_NAMES,
   type TenantId,
+  ulidOfEventId,
 } from "../../ids.ts";
 import { MAX_EVENTS_OF_ID } from "../../limits.ts";
 import { readRows } from "./event_store.ts";
@@ -38,7 +42,7 @@ export async function givenIds(
 ): Promise<GivenIds> {
   const found = new Map<EventKey, GivenId>(), asked = new Set<EventKey>();
   for (const { key, id, given } of events) {
-    if (id !== idOfKey(key)) found.set(key, id);
+    if (!followsFromKey(id, key)) found.set(key, id);
     else if (given) asked.add(key);
   }
   for (const { key, value } of await getAll(kv, [...asked].map(eventKeys.eventGiven))) {
@@ -80,12 +84,12 @@ export async function keysOfEachId(
 ): Promise<EventKey[][]> {
   const tenants = await tenantsOf(kv, scope);
   return await Promise.all(ids.map(async (id) => {
-    const key = parseId("event", id)?.slice(4) as EventKey | undefined;
+    const key = ulidOfEventId(id);
     const [row, given] = await Promise.all([
-      key === undefined ? null : kv.get(eventKeys.event(key)).then(({ value }) => eventRowOf(key, value)),
+      key === null ? null : kv.get(eventKeys.event(key)).then(({ value }) => eventRowOf(key, value)),
       keysOfGiven(kv, id as GivenId, tenants),
     ]);
-    if (row !== null && row.id === undefined && sees(row)) return [key!];
+    if (row !== null && (row.id === undefined || followsFromKey(row.id, key!)) && sees(row)) return [key!];
     if (given.length <= MAX_EVENTS_OF_ID) return given;
     throw invalidRequest(
       [{ path: "event_id", message: `names more than ${MAX_EVENTS_OF_ID} events` }],

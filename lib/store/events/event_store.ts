@@ -6,7 +6,14 @@
  */
 import { invariant } from "../../errors.ts";
 import { encodeEventRow, eventRowOf, type StoredRow } from "./event_row.ts";
-import { type EndpointId, type EventId, type EventKey, type GivenId, idOfKey } from "../../ids.ts";
+import {
+  type EndpointId,
+  type EventId,
+  type EventKey,
+  followsFromKey,
+  type GivenId,
+  idOfKey,
+} from "../../ids.ts";
 import { after } from "../key.ts";
 import { getAll, type Kv, setRow, type Write } from "../kv.ts";
 import { type EventIndexRow, eventKeys, type EventRow } from "../rows/events.ts";
@@ -72,7 +79,7 @@ export function eventWrites(event: StoredEvent, { given, message }: EventAbout =
   if (given !== undefined) {
     writes.push(setRow(eventKeys.eventGiven(key), given, { fresh: true }));
   }
-  const alias = given ?? row.id;
+  const alias = given ?? (row.id === undefined || followsFromKey(row.id, key) ? undefined : row.id);
   if (alias !== undefined && event.tenant !== null) {
     const producer = { kind: event.kind, tenant: event.tenant, id: event.owner };
     writes.push(setRow(eventKeys.eventAlias(alias, producer), { key }));
