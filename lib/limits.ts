@@ -188,6 +188,8 @@ export const MAX_RETRY_AFTER_MS = 24 * HOUR_MS;
 export const CONNECTION_LIMITS = {
   connections: 4_096,
   connectionsPerClient: 512,
+  /** The same where an API's clients open a connection for each call at once (`ListenOptions.burstPrefix`). */
+  burstPerClient: 3_584,
   /** From the start of a connection, or the first byte of a later request, to the end of the request's head. */
   headMs: 10 * SECOND_MS,
   /** The same to the end of its body. A handler gives a body less time, and says so in its answer. */
@@ -310,6 +312,10 @@ export const EVENT_BYTES_PER_SECOND = 10_000_000;
 export const EVENT_BURST_S = 10;
 /** An answer of 429 comes this late. Who asks again and again at once is slowed down by it. */
 export const RATE_LIMITED_PAUSE_MS = SECOND_MS / 4;
+/** Where clients do not retry a 429, a request waits up to so long for its rate limit. Their timeouts are 15 s and more. */
+export const MAX_HOLD_MS = 10 * SECOND_MS;
+/** Requests of one tenant or key that wait so. All together never have twice as many. */
+export const MAX_HELD_REQUESTS = CONNECTION_LIMITS.burstPerClient;
 /** Failed authentications a client address may make. */
 export const FAILED_AUTH_PER_MINUTE = 60;
 /** An answer about the service itself that anybody may ask for is made once for all who ask within this time. */
@@ -326,6 +332,10 @@ export const KEY_CACHE_MS = 5 * SECOND_MS;
  * over.
  */
 export const IDEMPOTENCY_RUNNING_MS = 2 * MINUTE_MS;
+/** How long a key is remembered where requests are not compared (`routes/server/idempotency/first_response.ts`). */
+export const FIRST_RESPONSE_TTL_MS = 12 * HOUR_MS;
+/** A repeat waits so long there for a first request that may have died. That one may be a test delivery. */
+export const FIRST_RESPONSE_LEASE_MS = MAX_DEADLINE_MS + 5 * SECOND_MS;
 export const BODY_DEADLINE_MS = 30 * SECOND_MS;
 export const MAX_OVERLAP_HOURS = 168;
 export const DEFAULT_OVERLAP_HOURS = 24;
@@ -396,6 +406,8 @@ export const TEXT_BYTES_MAX = 65_536;
 export const EVENTS_DAYS_DEFAULT = 30;
 /** An envelope and its index rows are one commit. Large ones are written in chunks. */
 export const MAX_ENVELOPE_BYTES = 512 * 1024;
+/** The data of a message of Svix's API. The rest is for the envelope's other fields, with the longest type. */
+export const MAX_PAYLOAD_BYTES = MAX_ENVELOPE_BYTES - 512;
 /** Nesting of a request's JSON: deep enough for people, shallow enough for recursive readers. */
 export const MAX_JSON_DEPTH = 64;
 /** An event type's schema and example, as compact JSON in UTF-8. GitHub's largest have 103 kB and 27 kB. */
@@ -424,6 +436,11 @@ invariant(
   "a slow body is told why it is refused",
 );
 invariant(FILTER_WAIT_MS < HANDOVER_AFTER_MS, "J3 (a job is opened long before its claim ends)");
+invariant(MAX_HOLD_MS < GRACEFUL_STOP_MS, "a stop waits for a request that is held");
+invariant(
+  CONNECTION_LIMITS.burstPerClient + CONNECTION_LIMITS.connectionsPerClient <= CONNECTION_LIMITS.connections,
+  "F1 (one client's burst leaves room for another client)",
+);
 invariant(HANDOVER_AFTER_MS < VISIBILITY_MS, "J1");
 invariant(
   MAX_ENDPOINTS_PER_TENANT + 2 * MAX_ENDPOINTS_PER_SCOPE_OWNER < MAX_MUTATIONS_PER_COMMIT / 4,

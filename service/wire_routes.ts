@@ -18,6 +18,7 @@ import { consoleOriginOf, type Settings } from "../lib/settings/config.ts";
 import type { Away } from "../lib/store/away.ts";
 import { faultOf } from "../routes/server/errors.ts";
 import { type Services, servicesOf } from "../routes/server/services.ts";
+import { SVIX } from "../routes/svix/dialect/route.ts";
 import type { Host } from "./host.ts";
 import type { Foundation } from "./wire_system.ts";
 
@@ -41,7 +42,9 @@ export function listenSettings(
   settings: Settings,
 ): Omit<ListenOptions, keyof Handlers> {
   const { host, port, trustedProxies: proxies, idleTimeoutMs: idleMs } = settings;
-  return { host, port, proxies, idleMs, timers, clock };
+  // The JavaScript and Go SDKs open a connection for each concurrent call.
+  const burstPrefix = settings.svixApi ? `${SVIX.prefix}/` : undefined;
+  return { host, port, proxies, idleMs, burstPrefix, timers, clock };
 }
 
 export function wireServices(foundation: Foundation, parts: RouteParts): Services {

@@ -9,6 +9,11 @@ export interface ListenOptions {
   proxies: Proxies;
   /** How long a connection stays open between two requests. Default: `IDLE_TIMEOUT_MS`. */
   idleMs?: number | undefined;
+  /**
+   * The paths of an API whose clients do not limit their connections, such as `/api/v1/`. A client may then have
+   * `burstPerClient` connections, and as many requests to these paths. Its other requests keep their limit.
+   */
+  burstPrefix?: string | undefined;
   timers: Timers;
   /** Monotonic ms. */
   clock(): number;

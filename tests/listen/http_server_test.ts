@@ -210,6 +210,21 @@ test("connections: of one client behind a proxy only so many requests are under 
   for (const line of taken) await line.until(/done/);
 });
 
+test("connections: a client may burst on the paths that allow it, and on no other", async () => {
+  const answer = Promise.withResolvers<void>();
+  let asked = 0;
+  await using served = await serve(() => (asked++, answer.promise.then(() => new Response("done"))), {
+    burstPrefix: "/burst/",
+    limits: { ...PATIENT, connectionsPerClient: 1, burstPerClient: 4 },
+  });
+  const taken = [await served.connect(get("/other"))];
+  for (let i = 0; i < 2; i++) taken.push(await served.connect(get("/burst/a")));
+  await eventually("three are under way", () => asked === 3);
+  assert.match(await (await served.connect(get("/other"))).ended(), /^HTTP\/1.1 429/);
+  answer.resolve();
+  for (const line of taken) await line.until(/done/);
+});
+
 test("connections: a fault of ours ends one connection and harms no other", async () => {
   const faults: unknown[] = [];
   await using served = await serve((request) => {

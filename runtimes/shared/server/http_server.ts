@@ -56,8 +56,10 @@ export class HttpServer {
   readonly #server: Server;
   readonly #connections = new Map<Socket, Connection>();
   readonly #seats: Seats;
-  /** Requests under way that came through a proxy. */
-  readonly #passedOn: Seats;
+  /** Requests under way that their client's connections do not limit: behind a proxy, or with `burstPrefix`. */
+  readonly #requests: Seats;
+  /** The same for the paths of `burstPrefix`. */
+  readonly #bursts: Seats;
   readonly #pieces: Entrance;
   readonly #limits: typeof CONNECTION_LIMITS;
   #look: TimerId | null = null;
@@ -69,8 +71,10 @@ export class HttpServer {
 
   constructor(readonly o: HttpServerOptions) {
     const limits = this.#limits = o.limits ?? CONNECTION_LIMITS;
-    this.#seats = new Seats(limits.connections, limits.connectionsPerClient);
-    this.#passedOn = new Seats(limits.connections, limits.connectionsPerClient);
+    const perClient = o.burstPrefix === undefined ? limits.connectionsPerClient : limits.burstPerClient;
+    this.#seats = new Seats(limits.connections, perClient);
+    this.#requests = new Seats(limits.connections, limits.connectionsPerClient);
+    this.#bursts = new Seats(limits.connections, limits.burstPerClient);
     this.#pieces = new Entrance(o.timers, READ_IN_A_ROUND);
     const deadlines = {
       headersTimeout: limits.headMs,
@@ -172,12 +176,13 @@ export class HttpServer {
     await send(res, response, { last: this.#closing || invites, taken });
   }
 
-  /** Who sent a request. Null when a proxy has passed on too many for the same client. */
+  /** Who sent a request. Null when that client has too many under way. */
   #clientOf({ address, proxy }: Connection, req: IncomingMessage, res: ServerResponse): Client | null {
-    if (!proxy) return { address, secure: false };
+    const { burstPrefix } = this.o, mayBurst = burstPrefix !== undefined && req.url!.startsWith(burstPrefix);
+    if (!proxy && (burstPrefix === undefined || mayBurst)) return { address, secure: false };
     const header = (name: string) => String(req.headers[name] ?? "");
-    const client = clientBehind(address, header, this.o.proxies);
-    const seat = this.#passedOn.take(networkOf(client.address), () => {});
+    const client = proxy ? clientBehind(address, header, this.o.proxies) : { address, secure: false };
+    const seat = (mayBurst ? this.#bursts : this.#requests).take(networkOf(client.address), () => {});
     if (seat === null) return null;
     seat.busy();
     res.once("close", seat.leave);
