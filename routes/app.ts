@@ -17,6 +17,7 @@ import { errorAnswer, faultOf } from "./server/errors.ts";
 import { unknownPackage } from "./packages/packages.ts";
 import { bringsEvents } from "./server/event_admission.ts";
 import { JSON_HEADERS, serve } from "./server/pipeline.ts";
+import { HoldingLimiter } from "../actors/ingest/holding_limiter.ts";
 import { makeRateLimiter, type RateLimiter } from "../actors/ingest/rate_limiter.ts";
 import type { Services } from "./server/services.ts";
 import type { Route } from "./server/table.ts";
@@ -100,7 +101,11 @@ function mountDialect(
   });
   for (const row of rows.toSorted((a, b) => a.path < b.path ? -1 : 1)) {
     const path = pattern(row.path);
-    app.on(row.method, [path, `${path}/`], (c) => answer(c, row, services, limiter));
+    app.on(
+      row.method,
+      [path, `${path}/`],
+      (c) => answer(c, row, services, new HoldingLimiter(limiter, services)),
+    );
   }
   app.options(all, (c) => {
     note(c, c.req.method, all, 204, "ok", services, null);
@@ -141,7 +146,7 @@ async function answer(
           keyPepper: services.config.keyPepper,
           limiter,
         });
-      if (!bringsEvents(row, key)) Object.assign(headers, limiter.take("key", key.id));
+      if (!bringsEvents(row, key, c.req.raw)) Object.assign(headers, limiter.take("key", key.id));
       demand(key, row.permission);
     }
     if (endsInTypeName(row.path)) refuseStraySlash(row.path, c.req.url);

@@ -15,6 +15,7 @@ import { makeLru } from "../../lib/lru.ts";
 import { eventRowOf, type StoredRow } from "../../lib/store/events/event_row.ts";
 import type { AttemptId, EndpointId, EventKey, TenantId } from "../../lib/ids.ts";
 import { PREFIX, ulidFloor, ulidTime } from "../../lib/ids.ts";
+import { erasePayload } from "../../lib/store/events/erase_payload.ts";
 import { loadEvent } from "../../lib/store/events/event_store.ts";
 import { after as behind, type KvKey, type Prefix, within } from "../../lib/store/key.ts";
 import { getAll, type Kv, type KvEntry, type KvListSelector, setRow } from "../../lib/store/kv.ts";
@@ -168,10 +169,23 @@ async function* tenantEvents(d: RetentionDeps, after: string | null): AsyncGener
   }
 }
 
-async function* platformEvents(d: RetentionDeps): AsyncGenerator<Step> {
+async function* platformEvents(d: RetentionDeps, after: string | null): AsyncGenerator<Step> {
+  yield* expiredPayloads(d, after === null ? d.now() : Number(after));
   const until = d.now() - PLATFORM_WINDOW_MS;
   yield* events(d, eventKeys.platformEvents(), until);
   yield* outputs(d, null, until);
+}
+
+/** Erases payloads whose producer gave them a shorter life. The pass keeps `until`, so it ends however many follow. */
+async function* expiredPayloads(d: RetentionDeps, until: number): AsyncGenerator<Step> {
+  const due = {
+    prefix: eventKeys.payloadExpiries(),
+    end: eventKeys.payloadExpiry(until + 1, "" as EventKey),
+  };
+  for await (const { key, value: tenant } of d.kv.list(due, { batchSize: PAGE })) {
+    await erasePayload(d, tenant, key.at(-1) as EventKey);
+    yield { rows: [key], done: String(until) };
+  }
 }
 
 /** What code made of events that have left. Those of the last bucket may still be there. */

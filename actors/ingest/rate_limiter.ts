@@ -5,8 +5,9 @@
  * Each instance counts for itself. An address is only a key in a map: it is never logged and never a label.
  */
 import { ApiError } from "../../lib/errors.ts";
-import { EVENT_BURST_S, FAILED_AUTH_PER_MINUTE, SECOND_MS } from "../../lib/limits.ts";
+import { EVENT_BURST_S, FAILED_AUTH_PER_MINUTE, MAX_HELD_REQUESTS, SECOND_MS } from "../../lib/limits.ts";
 import { type Lru, makeLru } from "../../lib/lru.ts";
+import { Shares } from "../../lib/runtime/fair/shares.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import type { Rates } from "../../lib/settings/rates.ts";
 import { FairSemaphore } from "./fair_semaphore.ts";
@@ -33,18 +34,30 @@ interface Bucket {
 
 export interface RateLimiter {
   readonly semaphore: FairSemaphore;
+  /** The requests that wait for room in a bucket (`holding_limiter.ts`), by the bucket's id. */
+  readonly held: Shares;
   /**
    * Fills a bucket that is not full. One that has room for one takes any amount: then it is over-full, and the
    * next ones wait for longer.
    * @param limit of this bucket from now on. Without it the service's counts.
+   * @param hold asked when the bucket is full, with the time until it has room. True: the caller waits that long, and
+   *   the amount is reserved for it.
    * @returns the `RateLimit-*` headers of the answer; none where there is no limit
    * @throws ApiError 429 `rate_limited` with `Retry-After`
    */
-  take(bucket: BucketName, id: string, amount?: number, limit?: number): Record<string, string>;
+  take(
+    bucket: BucketName,
+    id: string,
+    amount?: number,
+    limit?: number,
+    hold?: (ms: number) => boolean,
+  ): Record<string, string>;
   /** Corrects what was taken, once it is known better. @returns how much room there is */
   correct(bucket: BucketName, id: string, by: number): number;
   /** Whether it has no room. */
   spent(bucket: BucketName, id: string): boolean;
+  /** Only a `HoldingLimiter` has it. */
+  wait?(): Promise<unknown> | null;
 }
 
 /** @param counted called with the bucket's name whenever a request is refused. */
@@ -81,13 +94,14 @@ export function makeRateLimiter(
 
   return {
     semaphore: new FairSemaphore(timers),
-    take(name, id, amount = 1, limit = limits[name]) {
+    held: new Shares(MAX_HELD_REQUESTS),
+    take(name, id, amount = 1, limit = limits[name], hold) {
       const bucket = bucketOf(name, id, limit);
       if (limit === 0) return {};
       const { what, per, perS, burstS } = KINDS[name];
       const capacity = capacityOf(name, limit), room = capacity - bucket.filled;
       const headers = { "ratelimit-limit": String(capacity), "ratelimit-policy": `${capacity};w=${burstS}` };
-      if (room >= 1) {
+      if (room >= 1 || hold?.((1 - room) * perS * SECOND_MS / limit)) {
         bucket.filled += amount;
         return { ...headers, "ratelimit-remaining": String(Math.max(0, Math.floor(room - amount))) };
       }

@@ -5,8 +5,9 @@
  *   ["session", "5f…"]           { expires_at: 1790000000000, … }   ends then
  *   ["idem_chunk", "key_1", …]   "…"                                ends with the request's `idem` row
  */
-import type { EndpointId, ExchangeId, Id } from "../ids.ts";
+import { type EndpointId, type EventKey, type ExchangeId, type Id, ulidTime } from "../ids.ts";
 import {
+  FIRST_RESPONSE_TTL_MS,
   HOUR_KEPT_MS,
   HOUR_MS,
   IDEMPOTENCY_TTL_MS,
@@ -37,6 +38,7 @@ const ENDS: Record<string, (row: Row, now: number) => number> = {
   replay_run: ({ value }) => (value as ReplayRunRow).created_at + REPLAY_RUN_KEPT_MS,
   notification: ({ value }) => (value as NotificationRow).created_at + NOTIFICATION_SHOWN_MS,
   idem: ({ value }) => (value as IdempotencyRow).expires_at,
+  ev_request: ({ value }) => ulidTime(value as EventKey) + FIRST_RESPONSE_TTL_MS,
   portal_link: ({ value }) => (value as PortalLinkRow).expires_at,
   session: ({ value }) => {
     const { expires_at, portal } = value as SessionRow;

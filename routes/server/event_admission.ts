@@ -11,8 +11,9 @@ import type { Route } from "./table.ts";
  * Whether a request of this key is let in for its events. All others, and those that lack the permission, count
  * as requests of the key.
  */
-export const bringsEvents = (row: Route, key: KeyRow): boolean =>
-  row.events !== null && row.permission !== "public" && holds(key, row.permission);
+export const bringsEvents = (row: Route, key: KeyRow, request: Request): boolean =>
+  row.events !== null && row.permission !== "public" && holds(key, row.permission) &&
+  (row.getsOrCreates?.(request) ?? true);
 
 /** @param headers of the response: `RateLimit-*` are added to them */
 export function admissionOf(

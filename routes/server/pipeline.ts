@@ -3,6 +3,7 @@
  * answer. The whole order is in `table.ts`.
  */
 import { principalOf } from "../../actors/accounts/principal.ts";
+import type { RequestKey } from "../../actors/ingest/accept_message.ts";
 import type { Admission } from "../../actors/ingest/admission.ts";
 import { type Id, parseId } from "../../lib/ids.ts";
 import { storeFault } from "../../lib/store/store_fault.ts";
@@ -22,6 +23,8 @@ import {
 } from "./idempotency/claims.ts";
 import type { Claimed } from "./idempotency/rows.ts";
 import { Parts } from "./idempotency/parts.ts";
+import { replyOnce } from "./idempotency/reply_once.ts";
+import { requestKeyOf } from "./idempotency/request_key.ts";
 import { keptAnswer } from "./kept.ts";
 import type { RateLimiter } from "../../actors/ingest/rate_limiter.ts";
 import { NO_BODY, operationOf, parseBody, parseFields, queryOf } from "./request.ts";
@@ -53,13 +56,24 @@ export interface Call {
 /** Answers one call. What it throws becomes an error answer in `errors.ts`. */
 export async function serve(call: Call, services: Services, limiter: RateLimiter): Promise<Response> {
   const { row, request, key, headers } = call;
-  const admission = key !== null && bringsEvents(row, key)
+  const admission = key !== null && bringsEvents(row, key, request)
     ? admissionOf(limiter, row, request, key, headers)
     : null;
+  const requestKey = row.dialect && row.idempotent && key !== null ? requestKeyOf(request) : null;
   try {
-    return await run(call, await receive(call, services, limiter, admission), services, admission);
+    if (requestKey === null) {
+      return await run(call, await receive(call, services, limiter, admission), services, admission);
+    }
+    const receiving = receive(call, services, limiter, admission).then((received) => {
+      const context = contextOf(call, received, services, admission, requestKey);
+      return () => row.handler(context);
+    });
+    return render(call, await replyOnce({ row, request, key: key!, requestKey }, receiving, services));
   } finally {
     admission?.end();
+    // For what the handler or a refusal has charged. No permits are held meanwhile.
+    const held = limiter.wait?.();
+    if (held) await held;
   }
 }
 
@@ -81,6 +95,8 @@ async function receive(call: Call, services: Services, limiter: RateLimiter, adm
     const isNew = makesTenant(row) && parseId("tenant", params.tenant_id) === null;
     const named = bodyNamesTenant(row) || isNew ? null : params;
     let found = named === null ? null : await scopeOf(call, named, services, limiter, admission);
+    const held = limiter.wait?.();
+    if (held) await held;
     const reading = {
       raw: row.raw,
       items: row.items,
@@ -93,8 +109,19 @@ async function receive(call: Call, services: Services, limiter: RateLimiter, adm
     const body = BODY_METHODS.has(row.method) ? await readBody(request, reading) : NO_BODY;
     const parsed = await parseBody(row, body, budget);
     await findTenant(parsed, key, services);
-    const idempotencyKey = row.idempotent && key !== null ? idempotencyKeyOf(request.headers) : null;
-    if (isNew) await findTenant(params, key, services, "idOrMade");
+    const idempotencyKey = row.idempotent && !row.dialect && key !== null
+      ? idempotencyKeyOf(request.headers)
+      : null;
+    if (isNew && row.missingTenant) {
+      params.tenant_id = await row.missingTenant({
+        params,
+        body: parsed,
+        json: body.json,
+        key,
+        admission,
+        services,
+      });
+    } else if (isNew) await findTenant(params, key, services, "idOrMade");
     const naming = isNew ? params : parsed as Record<string, unknown>;
     found ??= await scopeOf(call, naming, services, limiter, admission);
     admission?.counted(row.events!.in(parsed));
@@ -120,6 +147,7 @@ async function findTenant(
 }
 
 const makesTenant = (row: Route): boolean =>
+  row.missingTenant !== undefined ||
   typeof row.scope === "object" && row.scope.by === "tenant" && row.scope.made === true;
 
 const bodyNamesTenant = (row: Route): boolean =>
@@ -141,16 +169,14 @@ async function scopeOf(
   return found;
 }
 
-/** Runs the handler, under the request's `Idempotency-Key` if it has one. */
-async function run(
-  call: Call,
-  received: Received,
+function contextOf(
+  { row, key, requestId }: Call,
+  { url, params, query, budget, found, body, parsed }: Received,
   services: Services,
   admission: Admission | null,
-): Promise<Response> {
-  const { row, request, key, headers, requestId } = call;
-  const { url, params, query, budget, found, body, parsed, idempotencyKey } = received;
-  const context = {
+  requestKey: RequestKey | null = null,
+) {
+  return {
     params,
     query,
     body: parsed,
@@ -165,9 +191,22 @@ async function run(
     budget,
     admission,
     parts: null,
+    requestKey,
     services,
     ...found.context,
   };
+}
+
+/** Runs the handler, under the request's `Idempotency-Key` if it has one. */
+async function run(
+  call: Call,
+  received: Received,
+  services: Services,
+  admission: Admission | null,
+): Promise<Response> {
+  const { row, request, key, headers } = call;
+  const { url, budget, found, body, idempotencyKey } = received;
+  const context = contextOf(call, received, services, admission);
   if (idempotencyKey === null || key === null) return render(call, await row.handler(context));
 
   const scope = found.tenant ?? key.partner_id ?? "platform";

@@ -19,7 +19,15 @@
  */
 import * as z from "zod";
 import type { ApiError } from "../../lib/errors.ts";
-import { aKind, type Id, type IdKind, type OwnedThing, PREFIX } from "../../lib/ids.ts";
+import {
+  aKind,
+  EVENT_ID_PATTERN,
+  type Id,
+  type IdKind,
+  type OwnedThing,
+  PREFIX,
+  type TenantId,
+} from "../../lib/ids.ts";
 import type { JsonText } from "../../lib/json.ts";
 import { ruleError } from "../../lib/json/id_schemas.ts";
 import type { ItemList } from "../../lib/json/items.ts";
@@ -31,6 +39,7 @@ import type { PartnerRow, TenantRow } from "../../lib/store/rows/tenants.ts";
 import type { Dialect } from "./dialect.ts";
 import type { Parts } from "./idempotency/parts.ts";
 import type { Kept } from "./kept.ts";
+import type { RequestKey } from "../../actors/ingest/accept_message.ts";
 import type { Admission } from "../../actors/ingest/admission.ts";
 import type { Services } from "./services.ts";
 import { type OtherSuccess, type Success, successesOf, type SuccessStatus } from "./successes.ts";
@@ -116,6 +125,8 @@ export interface BaseContext<P, Q, B, K> {
   admission: Admission | null;
   /** Under an `Idempotency-Key`: how far the request came in an earlier try. */
   parts: Parts | null;
+  /** The idempotency key, for a row with `replay`. */
+  requestKey: RequestKey | null;
   services: Services;
 }
 
@@ -189,6 +200,29 @@ export interface RouteInput<
    * request answers without them.
    */
   oneTime?: readonly string[];
+  /** In a dialect: how long a response is kept for its idempotency key, where the default is too long. */
+  responseKeptMs?: number;
+  /**
+   * In a dialect: the handler records the idempotency key (`requestKey`) in its own commit, and no response is kept.
+   * This finds the reply to an earlier request under the key, for a repeat whose body is refused.
+   */
+  replay?: Route["replay"];
+  /**
+   * Whether the request is a get-or-create, which callers send before each event. Such a request is limited like an
+   * event, and the row's others as requests. The handler charges its tenant (`Admission.shared`).
+   */
+  getsOrCreates?: (request: Request) => boolean;
+  /**
+   * Called when the path names no tenant, once the body is checked.
+   * @returns the tenant that the body says to create
+   * @throws ApiError 404 when it says nothing
+   */
+  missingTenant?: (
+    ctx: Pick<
+      BaseContext<Out<P>, never, B extends z.ZodType ? z.output<B> : undefined, KeyRow>,
+      "params" | "body" | "json" | "key" | "admission" | "services"
+    >,
+  ) => Promise<TenantId>;
   /** How many events a request makes. Default: one where the permission is `events:write` and the path names a tenant or an owner. */
   events?: { atMost: number; in: (body: B extends z.ZodType ? z.output<B> : undefined) => number } | null;
   /** Begins reads that the handler will need, while the scope is looked up. Changes nothing. */
@@ -225,6 +259,13 @@ export interface Route {
   readonly successes: readonly Success[];
   readonly idempotent: boolean;
   readonly oneTime: readonly string[];
+  readonly responseKeptMs?: number | undefined;
+  readonly replay?:
+    | ((key: RequestKey, url: URL, services: Services) => Promise<Reply<number> | null>)
+    | undefined;
+  readonly getsOrCreates?: ((request: Request) => boolean) | undefined;
+  // deno-lint-ignore no-explicit-any
+  readonly missingTenant?: ((ctx: any) => Promise<TenantId>) | undefined;
   /** Null: requests are limited as such. Else they are limited by their events and bytes. */
   // deno-lint-ignore no-explicit-any
   readonly events: { atMost: number; in: (body: any) => number } | null;
@@ -273,7 +314,15 @@ export function route<
     successes: successesOf(input),
     idempotent: input.idempotent ?? input.method === "POST",
     oneTime: input.oneTime ?? [],
-    events: input.events !== undefined ? input.events : makesEvents(input) ? ONE_EVENT : null,
+    responseKeptMs: input.responseKeptMs,
+    replay: input.replay,
+    getsOrCreates: input.getsOrCreates,
+    missingTenant: input.missingTenant,
+    events: input.events !== undefined
+      ? input.events
+      : input.getsOrCreates || makesEvents(input)
+      ? ONE_EVENT
+      : null,
     expect: input.expect,
     handler: input.handler,
   };
@@ -282,7 +331,7 @@ export function route<
 /** Schema of an id in a path, a query or a body. An id of another kind is refused with 400. */
 export function idOf<K extends IdKind>(kind: K): z.ZodType<Id<K>, string> {
   const prefix = PREFIX[kind];
-  const pattern = new RegExp(`^${prefix}_[0-7][0-9A-HJKMNP-TV-Z]{25}$`);
+  const pattern = new RegExp(kind === "event" ? EVENT_ID_PATTERN : `^${prefix}_[0-7][0-9A-HJKMNP-TV-Z]{25}$`);
   return z.string().regex(
     pattern,
     ruleError(`must be ${aKind(kind)} id (${prefix}_ and a ULID)`),

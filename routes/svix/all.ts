@@ -7,10 +7,12 @@ import { applicationRoutes } from "./applications/routes.ts";
 import { endpointRoutes } from "./endpoints/routes.ts";
 import { authRoutes } from "./auth/routes.ts";
 import { healthRoutes } from "./health.ts";
+import { messageRoutes } from "./messages/create.ts";
 
 export const svixRoutes: readonly Route[] = [
   ...applicationRoutes,
   ...endpointRoutes,
   ...authRoutes,
+  ...messageRoutes,
   ...healthRoutes,
 ];

@@ -28,7 +28,7 @@ import type { ScopeName } from "./tenants.ts";
  * this object.
  *
  * - `id` is what receivers know the event by. It is there only when it is not `evt_` and the key: when it was
- *   computed, or when a producer gave it to release 0.3.0 or an earlier one.
+ *   computed, when it has the shape of Svix's API (`messageIdOfKey`), or when a producer gave it to release 0.3.0 or an earlier one.
  * - `given`: its producer gave it an id, which an `ev_given` row holds.
  * - `body` is the envelope's bytes (O3), or the number of `ev_chunk` rows that hold them. Null: the payload
  *   was erased.
@@ -131,6 +131,14 @@ export const eventKeys = {
     tenant: TenantId,
   ): Prefix<EventAlias> => ["ev_alias", id, kind, tenant],
   eventGiven: (key: EventKey): Key<GivenId> => ["ev_given", key],
+  /**
+   * The event that a request under an idempotency key created, written in the event's commit. It counts for
+   * `FIRST_RESPONSE_TTL_MS` from the event's time. `digest`: of the caller's token, the key and the URL.
+   */
+  eventOfRequest: (digest: string): Key<EventKey> => ["ev_request", digest],
+  /** The producer asked that the event's payload be erased at this time (Unix ms). The value is its tenant. */
+  payloadExpiry: (at: number, key: EventKey): Key<TenantId> => ["ev_expiry", at, key],
+  payloadExpiries: (): Prefix<TenantId> => ["ev_expiry"],
   /** `eventIndex`: names events of one commit. `key` is the first of them. */
   eventOfTenant: (tenant: TenantId, key: EventKey): Key<EventIndex> => ["ev_tenant", tenant, key],
   eventsOfTenant: (tenant: TenantId): Prefix<EventIndex> => ["ev_tenant", tenant],

@@ -22,7 +22,7 @@ const CHUNKS_PER_COMMIT = 10, DELETES_PER_COMMIT = 150;
 export interface Claimed {
   id: readonly [keyId: string, scope: string, idempotencyKey: string];
   fingerprint: string;
-  versionstamp: string;
+  versionstamp: string | null;
   /** Unix ms. Two minutes later another request may take the key over. */
   startedAt: number;
   /** The request's command on an owner is written, with what it came to. The row has another version then. */
@@ -68,7 +68,8 @@ export async function writeResponse(
   status: number,
   body: string,
 ): Promise<void> {
-  const key = controlKeys.idempotency(...id), options = { expireIn: IDEMPOTENCY_TTL_MS }, tenant = id[1];
+  const key = controlKeys.idempotency(...id), tenant = id[1];
+  const options = { expireIn: row.expires_at - row.started_at };
   const count = body.length > CHUNK_CHARS ? Math.ceil(body.length / CHUNK_CHARS) : 0;
   const chunks = Array.from(
     { length: count },

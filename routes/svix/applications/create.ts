@@ -2,6 +2,7 @@
 import { principalOf } from "../../../actors/accounts/principal.ts";
 import { createTenant } from "../../../actors/accounts/tenancy.ts";
 import { SVIX_POLICY } from "../../../actors/accounts/tenants/policy.ts";
+import type { Admission } from "../../../actors/ingest/admission.ts";
 import { ApiError, invalidRequest, notFound } from "../../../lib/errors.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
@@ -13,6 +14,8 @@ import { type ApplicationIn, tenantPatchOf } from "./schemas.ts";
 export interface Caller {
   key: KeyRow;
   services: Services;
+  /** Present where the request is limited like an event. */
+  admission?: Admission | null;
 }
 
 /** The application with this id or uid. Null if the key reaches none. */
@@ -27,12 +30,13 @@ export async function findApplication({ key, services }: Caller, name: string): 
 
 /** Null if the uid is taken. @throws ApiError 403 */
 export async function createApplication(
-  { key, services }: Caller,
+  { key, services, admission }: Caller,
   input: ApplicationIn,
 ): Promise<TenantRow | null> {
   if (!principalOf(key).mayCreateTenants) {
     throw scopeDenied("creating an application needs a platform or partner key with tenants:manage");
   }
+  if (key.level === "partner") admission?.createsTenant(); // as with its first event
   const patch = tenantPatchOf(input), policy = { ...SVIX_POLICY, ...patch.policy };
   try {
     return await createTenant(services, { ...patch, policy, idPath: "uid", partner: key.partner_id }, key);

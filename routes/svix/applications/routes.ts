@@ -59,9 +59,12 @@ export const applicationRoutes: Route[] = [
     response: applicationOut,
     status: 201,
     otherSuccesses: { 200: { description: "With `get_if_exists`: the application with this uid." } },
+    getsOrCreates: ({ url }) => /[?&]get_if_exists=true(&|$)/i.test(url),
     handler: async (ctx) => {
       if (ctx.query.get_if_exists) {
         const { tenant, created } = await getOrCreateApplication(ctx, ctx.body);
+        const refusals = await ctx.admission?.shared([{ tenant, events: 1, bytes: ctx.bodyText.length }]);
+        if (!created && refusals?.has(tenant.id)) throw refusals.get(tenant.id);
         return { status: created ? 201 : 200, body: showApplication(tenant) };
       }
       const tenant = await createApplication(ctx, ctx.body);

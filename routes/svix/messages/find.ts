@@ -1,15 +1,14 @@
 /** Finds the message that a path names, by its id or by its `eventId`, within one application. */
-import * as z from "zod";
 import { notFound } from "../../../lib/errors.ts";
-import type { GivenId } from "../../../lib/ids.ts";
+import { type GivenId, idOfKey, ulidOfEventId } from "../../../lib/ids.ts";
 import { findTenantEvent } from "../../../lib/store/events/find_event.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import type { Services } from "../../server/services.ts";
-import { NAME } from "./show.ts";
+import { uid } from "../dialect/schemas.ts";
 
 /** The path parameter `msg_id`. */
-export const messageRef = z.string().regex(NAME, "must be 1 to 256 of A-Z, a-z, 0-9 and - _ .");
+export const messageRef = uid;
 
 export interface FoundMessage {
   event: StoredEvent;
@@ -24,7 +23,10 @@ export async function messageOf(
     params: { msg_id: string };
   },
 ): Promise<FoundMessage> {
-  const found = await findTenantEvent(services.kv, tenant.id, params.msg_id);
-  if (found === null) throw notFound("message");
+  const find = (id: string) => findTenantEvent(services.kv, tenant.id, id);
+  // An event whose id was computed is known by that id alone.
+  const ulid = ulidOfEventId(params.msg_id);
+  const found = await find(params.msg_id) ?? (ulid && await find(idOfKey(ulid)));
+  if (!found) throw notFound("message");
   return { event: found.event, eventId: found.given };
 }

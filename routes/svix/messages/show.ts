@@ -1,11 +1,11 @@
-/** An event as Svix's API shows a message. Its `id` is the one that receivers get. */
+/** An event as Svix's API shows a message. The `id` of one that was sent here is the one that receivers get. */
 import * as z from "zod";
+import { rfc3339 } from "../../../lib/envelope.ts";
+import type { EventId } from "../../../lib/ids.ts";
 import { JsonText } from "../../../lib/json.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { rfc3339 } from "../../../lib/envelope.ts";
-
-/** The grammar of an `eventId` and of a type's name. */
-export const NAME = /^[A-Za-z0-9_.-]{1,256}$/;
+import { svixIdOf } from "../../../lib/svix_ids.ts";
+import { uidShown } from "../dialect/schemas.ts";
 
 export const messageShown = z.object({
   id: z.string(),
@@ -17,6 +17,9 @@ export const messageShown = z.object({
 });
 
 export type ShownMessage = Omit<z.infer<typeof messageShown>, "payload"> & { payload: object };
+
+/** An event's id in the shape of this API, also where it was sent through /v1. */
+export const messageIdOf = (id: EventId): string => svixIdOf("msg", id);
 
 /** A `StoredEvent`, or an event's row with its id. */
 export type MessageHead = Pick<StoredEvent, "id" | "type" | "at" | "channels">;
@@ -31,10 +34,10 @@ export function showMessage(
   payload: object = {},
 ): ShownMessage {
   return {
-    id: event.id,
+    id: messageIdOf(event.id),
     eventType: event.type,
     // An `event_id` from /v1 may be any text, and a computed one is the id itself.
-    eventId: eventId && eventId !== event.id && NAME.test(eventId) ? eventId : null,
+    eventId: eventId === event.id ? null : uidShown(eventId ?? undefined),
     channels: event.channels ? [...event.channels] : null,
     payload,
     timestamp: rfc3339(event.at),

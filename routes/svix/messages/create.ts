@@ -1,0 +1,107 @@
+/** `POST /api/v1/app/{app}/msg`: a translation between Svix's message and `actors/ingest/accept_message.ts`. */
+import { principalOf } from "../../../actors/accounts/principal.ts";
+import { acceptMessage, eventOfRequest, type RequestKey } from "../../../actors/ingest/accept_message.ts";
+import { storedChannels } from "../../../lib/channels.ts";
+import { ApiError, notFound } from "../../../lib/errors.ts";
+import type { EventKey } from "../../../lib/ids.ts";
+import type { JsonText } from "../../../lib/json.ts";
+import { cuttingMs, readingMs } from "../../../lib/json/large.ts";
+import type { Budget } from "../../../lib/runtime/budget.ts";
+import { givenIds } from "../../../lib/store/events/event_ids.ts";
+import { loadEvent } from "../../../lib/store/events/event_store.ts";
+import { REPLAYED } from "../../server/idempotency/reply_once.ts";
+import type { Services } from "../../server/services.ts";
+import type { Reply, Route } from "../../server/table.ts";
+import { applicationOrCreated } from "../applications/create.ts";
+import { renamingFields, svixError } from "../dialect/errors.ts";
+import { svixRoute } from "../dialect/route.ts";
+import { appRef, queryFlag } from "../dialect/schemas.ts";
+import { type Content, contentOf } from "./content.ts";
+import { type MessageIn, messageIn, payloadKeptMs, refuseScheduled } from "./schemas.ts";
+import { messageShown, payloadOf, showMessage, showPayload } from "./show.ts";
+
+const FIELD_NAMES = { type: "eventType", data: "payload" };
+
+export const messageRoutes: Route[] = [
+  svixRoute({
+    method: "POST",
+    path: "/api/v1/app/{tenant_id}/msg",
+    permission: "events:write",
+    scope: { by: "tenant", param: "tenant_id" },
+    summary: "Send a message to an application's endpoints.",
+    params: { tenant_id: appRef },
+    query: { with_content: queryFlag(true) },
+    body: messageIn,
+    response: messageShown,
+    status: 202,
+    replay: (key, { searchParams }, services) =>
+      replay(services, key, searchParams.get("with_content")?.toLowerCase() !== "false"),
+    async missingTenant(ctx) {
+      const { params, body, json, services } = ctx;
+      // A message that is refused creates no application.
+      if (body.application) await checked(body, json!, services, services.budgetOf(ctx.key.id));
+      return (await applicationOrCreated(ctx, params.tenant_id, body.application)).id;
+    },
+    async handler({ body, json, query, key, tenant, budget, requestKey, services }) {
+      let content: Content;
+      try {
+        content = await checked(body, json!, services, budget);
+      } catch (error) {
+        const earlier = error instanceof ApiError && requestKey &&
+          await replay(services, requestKey, query.with_content);
+        if (earlier) return earlier;
+        throw error;
+      }
+      const { eventType: type, eventId } = body, channels = storedChannels(body.channels);
+      const message = {
+        principal: principalOf(key),
+        tenant,
+        event: { type, event_id: eventId ?? undefined, channels, ...content },
+        payloadKeptMs: payloadKeptMs(body, tenant),
+        requestKey,
+        budget,
+      };
+      const result = await renamingFields(FIELD_NAMES, () => acceptMessage(services, message));
+      if (result.kind === "repeated") return await repeated(services, result.key, query.with_content);
+      const { id, occurred_at: at, duplicate } = result.event;
+      if (duplicate) {
+        throw svixError(
+          409,
+          "conflict",
+          "Cannot send the message: this application has one with its eventId.",
+        );
+      }
+      const payload = query.with_content ? showPayload(content.data.text, content.raw_type) : undefined;
+      return { body: showMessage({ id, type, at, channels }, eventId, payload) };
+    },
+  }),
+];
+
+/** What the schema cannot check. @throws ApiError 400, 413 */
+function checked(body: MessageIn, json: JsonText, { now }: Services, budget: Budget): Promise<Content> {
+  const params = body.transformationsParams;
+  return budget.run(cuttingMs(json.text.length) + (params ? readingMs(json.text.length) : 0), () => {
+    refuseScheduled(body, now());
+    return contentOf(json, params);
+  });
+}
+
+async function replay(
+  services: Services,
+  { digest }: RequestKey,
+  withContent: boolean,
+): Promise<Reply | null> {
+  const first = await eventOfRequest(services, digest);
+  return first && await repeated(services, first, withContent);
+}
+
+/** The first response, built again from its event. So no copy outlives a payload that was erased. */
+async function repeated({ kv }: Services, key: EventKey, withContent: boolean): Promise<Reply> {
+  const event = await loadEvent(kv, key);
+  if (event === null) throw notFound("message"); // with its application
+  const given = await givenIds(kv, [{ key, id: event.id, given: true }]);
+  return {
+    body: showMessage(event, given.get(key), withContent ? payloadOf(event) : undefined),
+    headers: REPLAYED,
+  };
+}
