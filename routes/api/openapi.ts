@@ -6,6 +6,7 @@
 import * as z from "zod";
 import type { EventType } from "../../actors/outbox/catalogue.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";
+import { EVENT_TYPE_HEADER } from "../../lib/bare_body.ts";
 import { API_VERSION } from "../../lib/envelope.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
@@ -18,13 +19,20 @@ type Json = Record<string, unknown>;
 export type Document = (timers: Timers) => Promise<Json>;
 
 /** @param all returns every row of the API. @param version the release. */
-export function documentOf(all: () => readonly Route[], version: string): Document {
+export function documentOf(
+  all: () => readonly Route[],
+  version: string,
+): Document {
   let made: Promise<Json> | null = null;
   return (timers) => made ??= make(all(), version, timers);
 }
 
 /** The whole document as a JSON value. Between two rows the event loop goes round, for all of them take long. */
-async function make(routes: readonly Route[], version: string, timers: Timers): Promise<Json> {
+async function make(
+  routes: readonly Route[],
+  version: string,
+  timers: Timers,
+): Promise<Json> {
   const paths: Record<string, Json> = {}, webhooks: Json = {};
   for (const row of routes) {
     (paths[row.path] ??= {})[row.method.toLowerCase()] = operation(row);
@@ -40,23 +48,36 @@ async function make(routes: readonly Route[], version: string, timers: Timers): 
       title: "Pylota webhooks",
       version,
       license: { name: "Apache-2.0", identifier: "Apache-2.0" },
-      description: "Events in the commit of the change that causes them, delivered as signed HTTPS requests.",
+      description:
+        "Events in the commit of the change that causes them, delivered as signed HTTPS requests.",
     },
     jsonSchemaDialect: "https://json-schema.org/draft/2020-12/schema",
-    servers: [{ url: "/", description: "The service that serves this document." }],
+    servers: [{
+      url: "/",
+      description: "The service that serves this document.",
+    }],
     security: [{ key: [] }],
     paths,
     webhooks,
     components: {
       securitySchemes: {
-        key: { type: "http", scheme: "bearer", description: "An API key: `pmk_live_…` or `pmk_test_…`." },
+        key: {
+          type: "http",
+          scheme: "bearer",
+          description: "An API key: `pmk_live_…` or `pmk_test_…`.",
+        },
       },
       schemas: { Error: schemaOf(errorBody, "output") },
       responses: {
         Error: {
-          description: "A refusal: the code, what is in the way, and the way out.",
+          description:
+            "A refusal: the code, what is in the way, and the way out.",
           headers: { "Request-Id": { schema: { type: "string" } } },
-          content: { "application/json": { schema: { $ref: "#/components/schemas/Error" } } },
+          content: {
+            "application/json": {
+              schema: { $ref: "#/components/schemas/Error" },
+            },
+          },
         },
       },
     },
@@ -84,16 +105,27 @@ function operation(row: Route): Json {
     parameters: parametersOf(row),
     ...requestBody(row),
     responses: {
-      ...Object.fromEntries(row.successes.map((success) => [success.status, responseOf(success, row)])),
+      ...Object.fromEntries(
+        row.successes.map((
+          success,
+        ) => [success.status, responseOf(success, row)]),
+      ),
       default: { $ref: "#/components/responses/Error" },
     },
   };
 }
 
-function responseOf({ status, description, response }: Success, row: Route): Json {
+function responseOf(
+  { status, description, response }: Success,
+  row: Route,
+): Json {
   if (status === 304) return { description };
-  const content: Json = Object.fromEntries(row.produces.map((type) => [type, {}]));
-  if (response !== null) content["application/json"] = { schema: schemaOf(response, "output") };
+  const content: Json = Object.fromEntries(
+    row.produces.map((type) => [type, {}]),
+  );
+  if (response !== null) {
+    content["application/json"] = { schema: schemaOf(response, "output") };
+  }
   return {
     description,
     headers: { "Request-Id": { schema: { type: "string" } } },
@@ -103,22 +135,38 @@ function responseOf({ status, description, response }: Success, row: Route): Jso
 
 /** `POST /v1/webhooks/{webhook_id}/test` → `post_webhooks_by_webhook_id_test` */
 export function operationId(row: Pick<Route, "method" | "path">): string {
-  const words = row.path.replace(/^\/v1/, "").replace(/\{([a-z_]+)\}/g, "by_$1").replace(/[^a-z0-9_]+/g, "_");
+  const words = row.path.replace(/^\/v1/, "").replace(/\{([a-z_]+)\}/g, "by_$1")
+    .replace(/[^a-z0-9_]+/g, "_");
   return `${row.method.toLowerCase()}${words}`;
 }
 
 function parametersOf(row: Route): Json[] {
   const parameters: Json[] = [];
   for (const [name, schema] of Object.entries(row.params)) {
-    parameters.push({ name, in: "path", required: true, schema: schemaOf(schema, "input") });
+    parameters.push({
+      name,
+      in: "path",
+      required: true,
+      schema: schemaOf(schema, "input"),
+    });
   }
   for (const [name, schema] of Object.entries(row.query)) {
     const required = !schema.safeParse(undefined).success;
-    parameters.push({ name, in: "query", required, schema: schemaOf(schema, "input") });
+    parameters.push({
+      name,
+      in: "query",
+      required,
+      schema: schemaOf(schema, "input"),
+    });
   }
   if (row.idempotent) {
     const schema = { type: "string", minLength: 1, maxLength: 255 };
-    parameters.push({ name: "Idempotency-Key", in: "header", required: false, schema });
+    parameters.push({
+      name: "Idempotency-Key",
+      in: "header",
+      required: false,
+      schema,
+    });
   }
   return parameters;
 }
@@ -126,15 +174,27 @@ function parametersOf(row: Route): Json[] {
 function requestBody(row: Route): Json {
   if (row.body === null && row.raw.length === 0) return {};
   const content: Record<string, Json> = {};
-  if (row.body !== null) content["application/json"] = { schema: schemaOf(row.body, "input") };
-  for (const type of row.raw) content[type] = { schema: { type: "string", contentMediaType: type } };
-  return { requestBody: { required: row.body !== null && !row.body.safeParse({}).success, content } };
+  if (row.body !== null) {
+    content["application/json"] = { schema: schemaOf(row.body, "input") };
+  }
+  for (const type of row.raw) {
+    content[type] = { schema: { type: "string", contentMediaType: type } };
+  }
+  return {
+    requestBody: {
+      required: row.body !== null && !row.body.safeParse({}).success,
+      content,
+    },
+  };
 }
 
 /** The request that a receiver of this event type gets. */
 function webhook(type: EventType): Json {
   const mailbox = type.owner === "mailbox" || type.name === "identity.deleted";
-  const id = (prefix: string) => ({ type: "string", pattern: `^${prefix}_[0-7][0-9A-HJKMNP-TV-Z]{25}$` });
+  const id = (prefix: string) => ({
+    type: "string",
+    pattern: `^${prefix}_[0-7][0-9A-HJKMNP-TV-Z]{25}$`,
+  });
   const header = (name: string, description: string) => ({
     name,
     in: "header",
@@ -149,9 +209,22 @@ function webhook(type: EventType): Json {
       summary: type.description,
       security: [],
       parameters: [
-        header("webhook-id", "The event's id: the same on every attempt and replay."),
+        header(
+          "webhook-id",
+          "The event's id: the same on every attempt and replay.",
+        ),
         header("webhook-timestamp", "Unix seconds of this attempt."),
-        header("webhook-signature", "`v1,` and the base64 of HMAC-SHA256; two during a rotation's overlap."),
+        header(
+          "webhook-signature",
+          "`v1,` and the base64 of HMAC-SHA256; two during a rotation's overlap.",
+        ),
+        {
+          ...header(
+            EVENT_TYPE_HEADER,
+            'Only with `body: "data"`, where the body is `data` alone. Not signed.',
+          ),
+          required: false,
+        },
       ],
       requestBody: {
         required: true,
@@ -176,8 +249,13 @@ function webhook(type: EventType): Json {
                 occurred_at: { type: "string", format: "date-time" },
                 tenant_id: { ...id("ten"), type: ["string", "null"] },
                 identity_id: mailbox ? id("idn") : { type: "null" },
-                sequence: type.owner === "platform" ? { type: "null" } : { type: "integer", minimum: 1 },
-                data: { ...schemaOf(type.data, "output"), examples: [type.example] },
+                sequence: type.owner === "platform"
+                  ? { type: "null" }
+                  : { type: "integer", minimum: 1 },
+                data: {
+                  ...schemaOf(type.data, "output"),
+                  examples: [type.example],
+                },
               },
             },
           },
@@ -193,7 +271,10 @@ function webhook(type: EventType): Json {
  * would lead nowhere in this document.
  */
 function schemaOf(schema: z.ZodType, io: "input" | "output"): Json {
-  const { $schema: _, $defs, ...made } = z.toJSONSchema(schema, { io, unrepresentable: "any" }) as Json;
+  const { $schema: _, $defs, ...made } = z.toJSONSchema(schema, {
+    io,
+    unrepresentable: "any",
+  }) as Json;
   return ($defs === undefined ? made : withoutRefs(made)) as Json;
 }
 
@@ -201,5 +282,7 @@ function withoutRefs(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutRefs);
   if (typeof value !== "object" || value === null) return value;
   if ("$ref" in value) return {};
-  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withoutRefs(inner)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([key, inner]) => [key, withoutRefs(inner)]),
+  );
 }

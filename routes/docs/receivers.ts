@@ -4,10 +4,20 @@
  */
 import { brandingOf } from "../../actors/accounts/branding.ts";
 import { type ListDeps, typesSeen } from "../../actors/outbox/seen_types.ts";
-import { fieldOf, FRAMEWORKS, secretNameOf } from "../../clients/receiver_code.ts";
+import {
+  fieldOf,
+  FRAMEWORKS,
+  secretNameOf,
+} from "../../clients/receiver_code.ts";
 import { indentJson } from "../../lib/json/layout.ts";
-import { DEFAULT_SCHEDULE, type RetrySchedule } from "../../lib/retries/schedule.ts";
-import { describeSchedule, summarizeSchedule } from "../../lib/retries/schedule_text.ts";
+import {
+  DEFAULT_SCHEDULE,
+  type RetrySchedule,
+} from "../../lib/retries/schedule.ts";
+import {
+  describeSchedule,
+  summarizeSchedule,
+} from "../../lib/retries/schedule_text.ts";
 import type { StoredType } from "../../lib/store/events/type_row.ts";
 import { guideNamed } from "./guides.ts";
 import { literal } from "./markdown.ts";
@@ -28,25 +38,45 @@ interface ShownType {
 
 const RECEIVE = "/docs/receive", TYPES = "/docs/event-types";
 
-const START = { path: RECEIVE, title: "Receive webhooks" }, DETAILS = guideNamed("receive-and-verify");
+const START = { path: RECEIVE, title: "Receive webhooks" },
+  DETAILS = guideNamed("receive-and-verify");
 
 /** What the other half links to. */
-export const FOR_CUSTOMERS = { after: "Build", heading: "For your customers", pages: [START, DETAILS] };
+export const FOR_CUSTOMERS = {
+  after: "Build",
+  heading: "For your customers",
+  pages: [START, DETAILS],
+};
 
 /** The pages of this half. */
-export const RECEIVER_PATHS: ReadonlySet<string> = new Set([START.path, DETAILS.path, TYPES]);
+export const RECEIVER_PATHS: ReadonlySet<string> = new Set([
+  START.path,
+  DETAILS.path,
+  TYPES,
+]);
 
-export async function readReceiverSite(d: ListDeps, schedule: RetrySchedule): Promise<Site> {
+export async function readReceiverSite(
+  d: ListDeps,
+  schedule: RetrySchedule,
+): Promise<Site> {
   const branding = await brandingOf(d.kv, null);
   const types: ShownType[] = [];
   let characters = 0;
   if (branding !== null) {
-    for await (const { value: { row, chunks, read } } of typesSeen(d, { level: "platform" })) {
-      const hasRoom = characters < MAX_TYPES_CHARS, description = hasRoom ? row.description : "";
+    for await (
+      const { value: { row, chunks, read } } of typesSeen(d, {
+        level: "platform",
+      })
+    ) {
+      const hasRoom = characters < MAX_TYPES_CHARS,
+        description = hasRoom ? row.description : "";
       const type = hasRoom && chunks <= MAX_CHUNKS ? await read() : null;
       const indented = type && indentJson(type.exampleText, MAX_EXAMPLE_CHARS);
       characters += description.length;
-      if (type !== null) characters += type.schemaText.length + (indented?.length ?? MAX_EXAMPLE_CHARS);
+      if (type !== null) {
+        characters += type.schemaText.length +
+          (indented?.length ?? MAX_EXAMPLE_CHARS);
+      }
       const details = type && indented !== null
         ? { schema: type.schema, example: type.example, indented }
         : null;
@@ -77,10 +107,17 @@ export function receiverSite(
 /** The guide, with the schedule in force instead of the default. */
 const detailsPage = (schedule: RetrySchedule): Page => ({
   ...DETAILS,
-  markdown: DETAILS.markdown.replace(/(?<=\*\*Retry schedule\.\*\*\s)[^.]+/, describeSchedule(schedule)),
+  markdown: DETAILS.markdown.replace(
+    /(?<=\*\*Retry schedule\.\*\*\s)[^.]+/,
+    describeSchedule(schedule),
+  ),
 });
 
-function startPage(name: string | null, types: readonly ShownType[], schedule: RetrySchedule): Page {
+function startPage(
+  name: string | null,
+  types: readonly ShownType[],
+  schedule: RetrySchedule,
+): Page {
   const secretName = secretNameOf(name ?? ""), first = types[0];
   const fill = {
     secretName,
@@ -88,7 +125,9 @@ function startPage(name: string | null, types: readonly ShownType[], schedule: R
     field: first === undefined ? "order_id" : fieldOf(first.details?.example),
   };
   const code = FRAMEWORKS.map(({ title, language, install, code }) => {
-    const installed = install === null ? "" : `${language === "python" ? "#" : "//"} ${install}\n`;
+    const installed = install === null
+      ? ""
+      : `${language === "python" ? "#" : "//"} ${install}\n`;
     return `\`\`\`${language} ${title}\n${installed}${code(fill)}\`\`\``;
   });
   const whose = name === null ? "an application" : literal(name);
@@ -115,6 +154,8 @@ yet? A command there brings the events to your machine.
       ? "**What fails is not tried again**, but you can send it again from the settings"
       : `**What fails is tried again**: ${summarizeSchedule(schedule)}`
   }.
+- **If your endpoint gets the data alone**, the body has no \`type\` or \`data\` field, and the header
+  \`webhook-event-type\` names the type. Its settings show code for that.
 - **Your endpoint can have its own** timeout and retry schedule, in the same settings.
 
 [Requests, answers and retries](/docs/guides/receive-and-verify) has the details.${
@@ -128,15 +169,27 @@ function typesPage(types: readonly ShownType[]): Page {
   const texts = types.map(({ name, description, details }) => {
     const parts = [`## \`${name}\``, literal(description)];
     if (details === null) {
-      return `${parts.join("\n\n")}\n\nYour webhook settings show its example and fields.\n`;
+      return `${
+        parts.join("\n\n")
+      }\n\nYour webhook settings show its example and fields.\n`;
     }
     const { schema, example, indented } = details;
-    parts.push(example === null ? "This type has no example." : `\`\`\`json\n${indented}\n\`\`\``);
+    parts.push(
+      example === null
+        ? "This type has no example."
+        : `\`\`\`json\n${indented}\n\`\`\``,
+    );
     if (Object.keys(schema).length > 0) {
-      parts.push("<details>\n<summary>Fields</summary>", fieldTable(schema, literal), "</details>");
+      parts.push(
+        "<details>\n<summary>Fields</summary>",
+        fieldTable(schema, literal),
+        "</details>",
+      );
     }
     return `${parts.join("\n\n")}\n`;
   });
-  const markdown = `# Event types\n\nEach example is the event's \`data\`.\n\n${texts.join("\n")}`;
+  const markdown = `# Event types\n\nEach example is the event's \`data\`.\n\n${
+    texts.join("\n")
+  }`;
   return { path: TYPES, title: "Event types", markdown };
 }

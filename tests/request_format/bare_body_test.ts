@@ -14,18 +14,37 @@ Deno.test(
   scene(async ({ w, tenant, call, create, send, eventText, bodies }) => {
     await create({ body: "data" });
     await create({ url: OTHER });
-    const values = [DATA, `{ "long": "${"ä".repeat(100_000)}" }`, "[ ]", '"a \\"text\\""', "1e2", "null"];
+    const values = [
+      DATA,
+      `{ "long": "${"ä".repeat(100_000)}" }`,
+      "[ ]",
+      '"a \\"text\\""',
+      "1e2",
+      "null",
+    ];
     for (const data of values) await send(data);
     await call("POST", "/v1/events/batch", `{"events":[ ${eventText(DATA)} ]}`);
-    await call("POST", `/v1/tenants/${tenant.id}/owners/o/events`, `{"data": ${DATA} ,"type":"order.paid"}`);
+    await call(
+      "POST",
+      `/v1/tenants/${tenant.id}/owners/o/events`,
+      `{"data": ${DATA} ,"type":"order.paid"}`,
+    );
     assert.deepEqual(bodies(), [...values, DATA, DATA]);
     const [bare] = w.net.to(URL), [whole] = w.net.to(OTHER);
     assert.deepEqual([bare!.headers[TYPE], bare!.headers["content-type"]], [
       "order.paid",
       "application/json",
     ]);
-    assert.ok(whole!.body.startsWith(`{"id":"${bare!.id}"`) && whole!.body.endsWith(`"data":${DATA}}`));
-    assert.deepEqual(Object.keys(whole!.headers).filter((name) => name === TYPE || /^svix/.test(name)), []);
+    assert.ok(
+      whole!.body.startsWith(`{"id":"${bare!.id}"`) &&
+        whole!.body.endsWith(`"data":${DATA}}`),
+    );
+    assert.deepEqual(
+      Object.keys(whole!.headers).filter((name) =>
+        name === TYPE || /^svix/.test(name)
+      ),
+      [],
+    );
   }),
 );
 
@@ -36,14 +55,25 @@ Deno.test(
       body: "data",
       filter: { z: 1.5 },
       signature_versions: ["v1", "v1a"],
-      legacy_signature: { header: "x-old", value: "{hex}", signs: "{body}", secret: "an old secret" },
+      legacy_signature: {
+        header: "x-old",
+        value: "{hex}",
+        signs: "{body}",
+        secret: "an old secret",
+      },
     });
     await send('{"z":2}');
     await send();
     const [{ headers, timestamp }, ...others] = w.net.received as Json[];
-    const request = { header: (name: string) => headers[name] ?? null, body: new TextEncoder().encode(DATA) };
+    const request = {
+      header: (name: string) => headers[name] ?? null,
+      body: new TextEncoder().encode(DATA),
+    };
     assert.ok(verifySigned([public_key], request, timestamp).ok);
-    assert.equal(headers["x-old"], createHmac("sha256", "an old secret").update(DATA).digest("hex"));
+    assert.equal(
+      headers["x-old"],
+      createHmac("sha256", "an old secret").update(DATA).digest("hex"),
+    );
     assert.deepEqual(others, []);
   }),
 );
@@ -66,23 +96,48 @@ Deno.test(
 
     await call("PATCH", base, { body: "envelope", svix_headers: false });
     assert.ok(!("body" in await endpointRow(w, id)), "a default is not stored");
-    const attempts: Json[] = (await call("GET", `${base}/deliveries?event_id=${event}`)).data.reverse();
+    const attempts: Json[] =
+      (await call("GET", `${base}/deliveries?event_id=${event}`)).data
+        .reverse();
     const [first, second] = await Promise.all(
       attempts.map((one) => call("GET", `${base}/deliveries/${one.id}`)),
     );
-    assert.deepEqual([first.sent_as.body, first.request.headers[TYPE]], ["envelope", undefined]);
+    assert.deepEqual([first.sent_as.body, first.request.headers[TYPE]], [
+      "envelope",
+      undefined,
+    ]);
     assert.deepEqual(second.sent_as, { body: "data", svix_headers: true });
     const { headers } = second.request; // the two failures share one stored exchange
-    assert.deepEqual([headers[TYPE], headers["svix-id"], headers["svix-signature"]], [
+    assert.deepEqual([
+      headers[TYPE],
+      headers["svix-id"],
+      headers["svix-signature"],
+    ], [
       "order.paid",
       event,
       "***",
     ]);
     const visitor = await portal();
+    await call("PATCH", base, { body: "data" });
+    assert.match(
+      (await visitor.get(`/console/events/${event}`)).text,
+      /Only its <code>data<\/code> is sent to/,
+    );
+    await call("PATCH", base, { body: "envelope" });
     for (const [i, { id: attempt }] of attempts.entries()) {
-      const { text } = await visitor.get(`/console/endpoints/${id}/deliveries/${attempt}`);
-      assert.deepEqual([text.includes("api_version"), text.includes("svix-id:")], [i === 0, i > 0]);
-      if (i === 1) assert.match(text, /svix-id: evt_.*--data-raw &#39;\{ &quot;z&quot;: 1\.50,/s);
+      const { text } = await visitor.get(
+        `/console/endpoints/${id}/deliveries/${attempt}`,
+      );
+      assert.deepEqual([
+        text.includes("api_version"),
+        text.includes("svix-id:"),
+      ], [i === 0, i > 0]);
+      if (i === 1) {
+        assert.match(
+          text,
+          /svix-id: evt_.*--data-raw &#39;\{ &quot;z&quot;: 1\.50,/s,
+        );
+      }
     }
   }),
 );
@@ -90,7 +145,8 @@ Deno.test(
 Deno.test(
   "bare body: first attempts that share a row keep their format",
   scene(async ({ w, tenant, call, create }) => {
-    const { id } = await create({ body: "data", svix_headers: true }), log = `/v1/webhooks/${id}/deliveries`;
+    const { id } = await create({ body: "data", svix_headers: true }),
+      log = `/v1/webhooks/${id}/deliveries`;
     await w.append(tenant, 20);
     await w.advance(1_000);
     for (const attempt of (await call("GET", `${log}?limit=3`)).data) {
@@ -109,7 +165,9 @@ Deno.test(
     await call("POST", `/v1/webhooks/${id}/test`);
     await call("POST", `/v1/webhooks/${id}/test`, { type: "order.paid" });
     assert.deepEqual(
-      w.net.received.map(({ body, headers }) => [body, headers[TYPE], headers["webhook-test"]]),
+      w.net.received.map((
+        { body, headers },
+      ) => [body, headers[TYPE], headers["webhook-test"]]),
       [
         ['{"message":"hello"}', "webhook.test", "true"],
         ['{"order":"ord_1"}', "order.paid", "true"],
@@ -123,31 +181,47 @@ Deno.test(
   scene(async ({ w, tenant, call, create, bodies, portal }) => {
     const { id } = await create({ body: "data" }), xml = '<a b="ü">\n\\</a>';
     await create({ url: OTHER });
-    const [event] = await w.append(tenant, [{ data: xml, raw_type: "application/xml" }]);
+    const [event] = await w.append(tenant, [{
+      data: xml,
+      raw_type: "application/xml",
+    }]);
     await w.advance(100);
     await call("POST", `/v1/webhooks/${id}/replay`, { event_ids: [event!.id] });
-    const attempt = (await call("GET", `/v1/webhooks/${id}/deliveries`)).data.at(-1);
-    const { text } = await (await portal()).get(`/console/endpoints/${id}/deliveries/${attempt.id}`);
-    assert.match(text, /content-type: application\/xml.*--data-raw &#39;&lt;a b=/s);
+    const attempt = (await call("GET", `/v1/webhooks/${id}/deliveries`)).data
+      .at(-1);
+    const { text } = await (await portal()).get(
+      `/console/endpoints/${id}/deliveries/${attempt.id}`,
+    );
+    assert.match(
+      text,
+      /content-type: application\/xml.*--data-raw &#39;&lt;a b=/s,
+    );
     await call("PUT", `/v1/webhooks/${id}/transformation`, {
       code: "export default (e) => ({ body: e.data })",
     });
     await w.append(tenant, [{ data: "", raw_type: "text/plain" }]);
     await w.advance(100);
-    assert.deepEqual(w.net.to(URL).map(({ body, headers }) => [body, headers["content-type"]]), [
-      [xml, "application/xml"],
-      [xml, "application/xml"],
-      ["", "text/plain"],
-    ]);
+    assert.deepEqual(
+      w.net.to(URL).map(({ body, headers }) => [body, headers["content-type"]]),
+      [
+        [xml, "application/xml"],
+        [xml, "application/xml"],
+        ["", "text/plain"],
+      ],
+    );
     assert.equal(JSON.parse(bodies(OTHER)[0]!).data, xml);
-    assert.equal(w.net.to(OTHER)[0]!.headers["content-type"], "application/json");
+    assert.equal(
+      w.net.to(OTHER)[0]!.headers["content-type"],
+      "application/json",
+    );
   }),
 );
 
 Deno.test(
   "raw events: failures with the same response keep their own content types",
   scene(async ({ w, tenant, call, create }) => {
-    const { id } = await create({ body: "data" }), log = `/v1/webhooks/${id}/deliveries`;
+    const { id } = await create({ body: "data" }),
+      log = `/v1/webhooks/${id}/deliveries`;
     w.net.at(URL, 500);
     for (const event of [{ data: "a", raw_type: "text/csv" }, {}]) {
       await w.append(tenant, [event]);
@@ -155,7 +229,10 @@ Deno.test(
     }
     const types: string[] = [];
     for (const attempt of (await call("GET", log)).data) {
-      types.push((await call("GET", `${log}/${attempt.id}`)).request.headers["content-type"]);
+      types.push(
+        (await call("GET", `${log}/${attempt.id}`)).request
+          .headers["content-type"],
+      );
     }
     assert.deepEqual(types, ["application/json", "text/csv"]);
   }),
@@ -169,21 +246,38 @@ Deno.test(
       ["({ body: e.data, headers: { 'x-type': e.type } })", DATA],
       ["({ body: e })", DATA],
       ["({ body: e })", '"text"', '"text"'],
-      ["(e.data.a = 2, { body: e })", '{"a":2,"b":1.50}', '{ "a": 1, "b": 1.50 }'],
+      [
+        "(e.data.a = 2, { body: e })",
+        '{"a":2,"b":1.50}',
+        '{ "a": 1, "b": 1.50 }',
+      ],
       ["({ body: { type: e.type } })", '{"type":"order.paid"}'],
-      ["({ body: e.data, contentType: 'application/x-www-form-urlencoded' })", "a=1", '{ "a": 1 }'],
+      [
+        "({ body: e.data, contentType: 'application/x-www-form-urlencoded' })",
+        "a=1",
+        '{ "a": 1 }',
+      ],
     ];
     for (const [code, sent, data] of table) {
-      await call("PUT", `/v1/webhooks/${id}/transformation`, { code: `export default (e) => ${code}` });
+      await call("PUT", `/v1/webhooks/${id}/transformation`, {
+        code: `export default (e) => ${code}`,
+      });
       await send(data);
       assert.equal(w.net.received.at(-1)!.body, sent, code);
     }
-    assert.deepEqual([w.net.received.length, w.net.received[0]!.headers["x-type"]], [
+    assert.deepEqual([
+      w.net.received.length,
+      w.net.received[0]!.headers["x-type"],
+    ], [
       table.length,
       "order.paid",
     ]);
     const code = "export default (e) => ({ body: e })";
-    const { results } = await call("POST", `/v1/webhooks/${id}/transformation/try`, { code });
+    const { results } = await call(
+      "POST",
+      `/v1/webhooks/${id}/transformation/try`,
+      { code },
+    );
     assert.equal(results[0].output.body, '{ "a": 1 }');
   }),
 );
@@ -192,15 +286,25 @@ Deno.test(
   "request format: other values are refused, and both settings wait for store format 6 (U1)",
   scene(async ({ api, key, create }) => {
     const { id } = await create(),
-      patch = (body: Json) => api.call("PATCH", `/v1/webhooks/${id}`, { key, body });
-    refused(await patch({ body: "raw", svix_headers: "yes" }), 400, "invalid_request", [
-      "body",
-      "svix_headers",
-    ]);
+      patch = (body: Json) =>
+        api.call("PATCH", `/v1/webhooks/${id}`, { key, body });
+    refused(
+      await patch({ body: "raw", svix_headers: "yes" }),
+      400,
+      "invalid_request",
+      [
+        "body",
+        "svix_headers",
+      ],
+    );
     api.services.schema = { version: 5 };
     for (const body of [{ body: "data" }, { svix_headers: true }]) {
       refused(await patch(body), 409, "invalid_state");
     }
-    assert.equal((await patch({ body: "envelope", svix_headers: false })).status, 200, "a form sends both");
+    assert.equal(
+      (await patch({ body: "envelope", svix_headers: false })).status,
+      200,
+      "a form sends both",
+    );
   }),
 );

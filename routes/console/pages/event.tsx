@@ -7,9 +7,16 @@ import { serviceOf } from "../../../lib/http/chat/services.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { rateWords } from "../../../lib/rate_words.ts";
 import { getAll } from "../../../lib/store/kv.ts";
-import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import {
+  endpointKeys,
+  type EndpointRow,
+} from "../../../lib/store/rows/endpoints.ts";
 import { holds } from "../../../actors/accounts/reach.ts";
-import type { EndpointTrace, TraceRule, TraceState } from "../../../actors/delivery/operator/trace.ts";
+import type {
+  EndpointTrace,
+  TraceRule,
+  TraceState,
+} from "../../../actors/delivery/operator/trace.ts";
 import { pretty } from "../json_text.tsx";
 import { nameOf } from "../incident_words.ts";
 import { homeOf, placeOf } from "../reach.ts";
@@ -17,7 +24,17 @@ import type { Delivery } from "../shapes.ts";
 import { outcomeText } from "../status.tsx";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
 import { TracePicture } from "../trace_picture.tsx";
-import { Card, Code, Empty, Head, Pill, Table, Th, Time, type Tone } from "../ui.tsx";
+import {
+  Card,
+  Code,
+  Empty,
+  Head,
+  Pill,
+  Table,
+  Th,
+  Time,
+  type Tone,
+} from "../ui.tsx";
 import { typePath } from "./types.ts";
 import { Act } from "./endpoint/frame.tsx";
 
@@ -69,10 +86,14 @@ const STATES: Record<TraceState, { tone: Tone; word: string }> = {
 };
 
 const STATE_TEXT: Partial<Record<TraceState, string>> = {
-  held: "Its endpoint is paused, or its partner suspended. It is delivered when that is over.",
-  missed: "The endpoint was off. Deliver what it missed on the endpoint's page.",
-  waiting_for_code: "It waits for the next version of the endpoint's transformation.",
-  dead_lettered: "Our own processing of it failed again and again. An operator redrives it.",
+  held:
+    "Its endpoint is paused, or its partner suspended. It is delivered when that is over.",
+  missed:
+    "The endpoint was off. Deliver what it missed on the endpoint's page.",
+  waiting_for_code:
+    "It waits for the next version of the endpoint's transformation.",
+  dead_lettered:
+    "Our own processing of it failed again and again. An operator redrives it.",
   forgotten: "Retention took its rows.",
   unknown: "Too many jobs are waiting to look through. Try again in a moment.",
 };
@@ -84,31 +105,45 @@ const RULES: Record<TraceRule, string> = {
   other_scope: "The event is outside what the endpoint sees.",
   about_itself: "An endpoint is not told of itself.",
   event_type: "Its event types leave this one out.",
-  tenant_policy: "The tenant's policy keeps the service's own events from its endpoints.",
+  tenant_policy:
+    "The tenant's policy keeps the service's own events from its endpoints.",
   identity_filter: "Its identities leave this one out.",
   channels: "The event has none of this endpoint's channels.",
   filter: "Its filter leaves this one out.",
   created_after_event: "It was created after the event. A replay delivers it.",
-  changed_since: "It did not match when the event occurred, and was changed since. A replay delivers it.",
+  changed_since:
+    "It did not match when the event occurred, and was changed since. A replay delivers it.",
 };
 
 export async function eventPage(c: ConsoleContext): Promise<PageView> {
   const { kv } = c.services, params = { event_id: c.params.event_id! };
-  const { event, endpoints } = await c.api.call<Traced>("GET /v1/events/{event_id}/trace", { params });
-  const sent = event.erased ? null : await c.api.text("GET /v1/events/{event_id}", { params });
+  const { event, endpoints } = await c.api.call<Traced>(
+    "GET /v1/events/{event_id}/trace",
+    { params },
+  );
+  const sent = event.erased
+    ? null
+    : await c.api.text("GET /v1/events/{event_id}", { params });
   const reach = { kv, key: c.visitor.key };
   const place = await placeOf(reach, event.tenant_id ?? homeOf(c.visitor.key));
   const rows = await getAll(
     kv,
     endpoints.map((one) => endpointKeys.endpoint(one.webhook_id as EndpointId)),
   );
-  const labels = rows.map(({ value }, i) => labelOf(value, endpoints[i]!.webhook_id));
+  const labels = rows.map(({ value }, i) =>
+    labelOf(value, endpoints[i]!.webhook_id)
+  );
   const transformed = labels.filter((_, i) => {
     const code = rows[i]!.value?.transformation;
-    return code !== undefined && (code.removed_at ?? Infinity) > Date.parse(event.occurred_at) &&
+    return code !== undefined &&
+      (code.removed_at ?? Infinity) > Date.parse(event.occurred_at) &&
       endpoints[i]!.state !== "not_matched";
   });
-  const manage = holds(c.visitor.key, "webhooks:manage") && c.visitor.key.level !== "identity";
+  const bare = labels.filter((_, i) =>
+    rows[i]!.value?.body === "data" && endpoints[i]!.state !== "not_matched"
+  );
+  const manage = holds(c.visitor.key, "webhooks:manage") &&
+    c.visitor.key.level !== "identity";
   const { portal } = c.visitor;
   const live = endpoints.some(({ state }) => !OVER.has(state));
   return page(
@@ -119,7 +154,10 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
         lead={<span class="mono">{event.id}</span>}
         crumbs={place.tenant === null
           ? []
-          : [[`/console/${place.path}`, place.name], [`/console/${place.path}/events`, "Events"]]}
+          : [[`/console/${place.path}`, place.name], [
+            `/console/${place.path}/events`,
+            "Events",
+          ]]}
       />
       <div class="stack">
         <Card title="Facts">
@@ -137,7 +175,9 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
             {portal ? null : (
               <>
                 <dt>Tenant</dt>
-                <dd class="mono">{event.tenant_id ?? "None: a platform event"}</dd>
+                <dd class="mono">
+                  {event.tenant_id ?? "None: a platform event"}
+                </dd>
               </>
             )}
             {event.identity_id === null ? null : (
@@ -156,13 +196,19 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
               <>
                 <dt>Channels</dt>
                 <dd>
-                  <ul class="tags">{event.channels.map((name) => <li class="tag wrap">{name}</li>)}</ul>
+                  <ul class="tags">
+                    {event.channels.map((name) => (
+                      <li class="tag wrap">{name}</li>
+                    ))}
+                  </ul>
                 </dd>
               </>
             )}
             <dt>Type</dt>
             <dd>
-              <a class="mono" href={typePath(place, event.type)}>{event.type}</a>
+              <a class="mono" href={typePath(place, event.type)}>
+                {event.type}
+              </a>
             </dd>
           </dl>
         </Card>
@@ -182,7 +228,11 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
                 <>
                   <TracePicture
                     type={event.type}
-                    lanes={endpoints.map((one, i) => ({ ...one, ...stateOf(one), name: labels[i]!.name }))}
+                    lanes={endpoints.map((one, i) => ({
+                      ...one,
+                      ...stateOf(one),
+                      name: labels[i]!.name,
+                    }))}
                     now={c.now}
                   />
                   <Table
@@ -213,7 +263,9 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
         </Card>
         <Card
           title="Envelope"
-          hint={sent === null ? undefined : `${new TextEncoder().encode(sent).length} bytes`}
+          hint={sent === null
+            ? undefined
+            : `${new TextEncoder().encode(sent).length} bytes`}
         >
           {sent === null
             ? (
@@ -226,16 +278,29 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
                 {transformed.length === 0 ? null : (
                   <p class="small muted above">
                     A transformation decides what is sent to{" "}
-                    {[...new Set(transformed.map(({ name }) => name))].join(", ")}. Each attempt shows its own
-                    request.
+                    {[...new Set(transformed.map(({ name }) => name))].join(
+                      ", ",
+                    )}. Each attempt shows its own request.
                   </p>
                 )}
-                <Code id="pretty" text={pretty(sent)} label="Envelope, indented" />
+                {bare.length === 0 ? null : (
+                  <p class="small muted above">
+                    Only its <code>data</code> is sent to{" "}
+                    {[...new Set(bare.map(({ name }) => name))].join(", ")}.
+                  </p>
+                )}
+                <Code
+                  id="pretty"
+                  text={pretty(sent)}
+                  label="Envelope, indented"
+                />
                 <details class="more">
                   <summary>
-                    {transformed.length === 0
-                      ? "The very bytes that are signed and sent"
-                      : "Its exact bytes, before any transformation"}
+                    {transformed.length > 0
+                      ? "Its exact bytes, before any transformation"
+                      : bare.length > 0
+                      ? "Its exact bytes"
+                      : "The very bytes that are signed and sent"}
                   </summary>
                   <Code id="exact" text={sent} label="Envelope, exact" wrap />
                 </details>
@@ -266,11 +331,17 @@ interface Label {
 function labelOf(row: EndpointRow | null, id: string): Label {
   if (row === null) return { name: id, url: null };
   const url = maskedUrl(row);
-  return row.description || serviceOf(row) ? { name: nameOf(row), url } : { name: url, url: null };
+  return row.description || serviceOf(row)
+    ? { name: nameOf(row), url }
+    : { name: url, url: null };
 }
 
-function stateOf({ state, next, rate_limit }: Traced["endpoints"][number]): { tone: Tone; word: string } {
-  if (next?.error === "endpoint_disabled") return { tone: "warn", word: "Endpoint off" };
+function stateOf(
+  { state, next, rate_limit }: Traced["endpoints"][number],
+): { tone: Tone; word: string } {
+  if (next?.error === "endpoint_disabled") {
+    return { tone: "warn", word: "Endpoint off" };
+  }
   return STATES[state === "in_flight" && rate_limit ? "queued" : state];
 }
 
@@ -281,12 +352,18 @@ const outlook = (error: string | null): string =>
     ? ". If the endpoint is still off then, the event counts as missed, and can be delivered later."
     : ", but its payload will be gone by then.";
 
-function WaitsFor({ id, sequence, stopped }: NonNullable<EndpointTrace["waitsFor"]>) {
+function WaitsFor(
+  { id, sequence, stopped }: NonNullable<EndpointTrace["waitsFor"]>,
+) {
   return (
     <div>
-      Waits for{" "}
-      {id === null ? "an earlier event" : <a class="mono wrap" href={`/console/events/${id}`}>{id}</a>}
-      <span class="sub">That is number {sequence} of its owner{stopped ? ", and has stopped it" : ""}.</span>
+      Waits for {id === null
+        ? "an earlier event"
+        : <a class="mono wrap" href={`/console/events/${id}`}>{id}</a>}
+      <span class="sub">
+        That is number {sequence}{" "}
+        of its owner{stopped ? ", and has stopped it" : ""}.
+      </span>
     </div>
   );
 }
@@ -301,7 +378,8 @@ function TraceRow(
     c: ConsoleContext;
   },
 ) {
-  const { tone, word } = stateOf(one), base = `/console/endpoints/${one.webhook_id}`;
+  const { tone, word } = stateOf(one),
+    base = `/console/endpoints/${one.webhook_id}`;
   const last = one.attempts.at(-1);
   return (
     <tr>
@@ -314,37 +392,50 @@ function TraceRow(
         <Pill tone={tone}>{word}</Pill>
       </td>
       <td class="text">
-        {one.rule !== null
-          ? RULES[one.rule]
-          : STATE_TEXT[one.state] ?? (last === undefined ? "" : outcomeText(last))}
+        {one.rule !== null ? RULES[one.rule] : STATE_TEXT[one.state] ??
+          (last === undefined ? "" : outcomeText(last))}
         {one.clause ? <span class="sub mono wrap">{one.clause}</span> : null}
-        {one.code_error ? <a class="sub wrap" href={`${base}/transformation`}>{one.code_error}</a> : null}
+        {one.code_error
+          ? (
+            <a class="sub wrap" href={`${base}/transformation`}>
+              {one.code_error}
+            </a>
+          )
+          : null}
         {one.waits_for !== null
           ? <WaitsFor {...one.waits_for} />
           : one.next === null
           ? null
           : (
             <span class="sub">
-              Attempt {one.next.attempt}{" "}
-              {one.next.at === null ? (one.rate_limit ? "comes soon" : "comes at any moment") : (
-                <>
-                  is due <Time at={Date.parse(one.next.at)} now={c.now} />
-                </>
-              )}
+              Attempt {one.next.attempt} {one.next.at === null
+                ? (one.rate_limit ? "comes soon" : "comes at any moment")
+                : (
+                  <>
+                    is due <Time at={Date.parse(one.next.at)} now={c.now} />
+                  </>
+                )}
               {outlook(one.next.error)}
             </span>
           )}
         {one.throttled_until
-          ? <span class="sub">It waits because the receiver asked to, with Retry-After.</span>
+          ? (
+            <span class="sub">
+              It waits because the receiver asked to, with Retry-After.
+            </span>
+          )
           : null}
         {one.rate_limit
           ? (
             <span class="sub">
-              It waits its turn: the endpoint's rate limit is {rateWords(one.rate_limit)}.
+              It waits its turn: the endpoint's rate limit is{" "}
+              {rateWords(one.rate_limit)}.
             </span>
           )
           : null}
-        {one.holds_up ? <span class="sub">Later events of its owner wait for it.</span> : null}
+        {one.holds_up
+          ? <span class="sub">Later events of its owner wait for it.</span>
+          : null}
         {one.holds_up && manage
           ? (
             <Act c={c} action={`${base}/skip`} fields={{ event_id: event }}>
@@ -354,12 +445,14 @@ function TraceRow(
           : null}
       </td>
       <td class="nowrap" data-label="Attempts">
-        {last === undefined ? <span class="muted">none</span> : (
-          <a href={`${base}/deliveries/${last.id}`}>
-            {one.attempts.length}
-            <span class="sr">attempts to {name}</span>
-          </a>
-        )}
+        {last === undefined
+          ? <span class="muted">none</span>
+          : (
+            <a href={`${base}/deliveries/${last.id}`}>
+              {one.attempts.length}
+              <span class="sr">attempts to {name}</span>
+            </a>
+          )}
         {last !== undefined && one.replayable_until !== null && manage
           ? <a class="sub" href={`${base}/replay?event_id=${event}`}>Replay</a>
           : null}
