@@ -117,3 +117,14 @@ Deno.test("S1: when several rules keep an event from an endpoint, the first of t
   ];
   for (const [e, t, wanted] of table) assert.equal(mismatch({ ...event, ...e }, { ...to, ...t }), wanted);
 });
+
+Deno.test("S1: an endpoint with channels needs one in common with the event; one without takes any", () => {
+  const event: MatchEvent = { type: "a.b", tenant: null, partner: null, identity: null, about: null };
+  const scope = { tenant_id: null, partner_id: null };
+  const endpoint = { id: ME, ...scope, events: ["*"], identity_ids: null, enabled: true, deleted_at: null };
+  const ofEvents = [undefined, ["a"], ["c"], ["c", "b"], ["A"], ["ab"]];
+  const verdicts = (channels?: string[]) =>
+    ofEvents.map((ofEvent) => mismatch({ ...event, channels: ofEvent }, { ...endpoint, channels }));
+  assert.deepEqual(verdicts(), ofEvents.map(() => null));
+  assert.deepEqual(verdicts(["a", "b"]), ["channels", null, "channels", null, "channels", "channels"]);
+});

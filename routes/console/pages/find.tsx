@@ -144,6 +144,7 @@ async function eventsNamed(c: ConsoleContext, id: string): Promise<EventIndex[]>
       owner_kind: event.kind,
       owner_id: event.owner || null,
       sequence: event.seq,
+      channels: event.channels ?? null,
       occurred_at: new Date(event.at).toISOString(),
       erased: event.body === null,
     }];
