@@ -170,7 +170,7 @@ async function scopeOf(
 }
 
 function contextOf(
-  { row, key, requestId }: Call,
+  { row, request, key, requestId }: Call,
   { url, params, query, budget, found, body, parsed }: Received,
   services: Services,
   admission: Admission | null,
