@@ -15,6 +15,7 @@ const NAMES: Readonly<Record<string, [group: string, method: string]>> = {
   "GET /v1/webhooks": ["webhooks", "listForAll"],
   "POST /v1/webhooks/{webhook_id}/cancellations": ["webhooks", "cancel"],
   "PUT /v1/tenants/{tenant_id}/event-types/{name}": ["eventTypes", "putForTenant"],
+  "PATCH /v1/tenants/{tenant_id}/event-types/{name}": ["eventTypes", "updateForTenant"],
   "GET /v1/tenants/{tenant_id}/event-types/{name}": ["eventTypes", "getForTenant"],
   "DELETE /v1/tenants/{tenant_id}/event-types/{name}": ["eventTypes", "deleteForTenant"],
   "GET /v1/tenants/{tenant_id}/event-types": ["eventTypes", "listForTenant"],

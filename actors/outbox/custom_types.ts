@@ -5,29 +5,41 @@ import { JsonText, plainOf } from "../../lib/json.ts";
 import { compactJson, numbersSurviveParsing } from "../../lib/json/layout.ts";
 import { type CompiledSchema, compileSchema } from "../../lib/json_schema/compile.ts";
 import { MAX_EXAMPLE_BYTES, MAX_SCHEMA_BYTES } from "../../lib/limits.ts";
+import { isObject } from "../../lib/json_schema/run.ts";
 import { typeNameProblem } from "../../lib/type_names.ts";
 import { type Catalogue, isReserved } from "./catalogue.ts";
+import type { TypeLabels } from "./types/labels.ts";
 
 export { MAX_EXAMPLE_BYTES, MAX_SCHEMA_BYTES };
 
 /** Types that one scope may register. */
 export const MAX_CUSTOM_TYPES = 1_000;
-export const MAX_DESCRIPTION_CHARS = 1_000;
+export const MAX_DESCRIPTION_CHARS = 8_000;
+/** Of a description in a list of types (L1), and of one that `pmail types` takes from an OpenAPI document. */
+export const SHORT_DESCRIPTION_CHARS = 1_000;
+export const MAX_SCHEMA_VERSIONS = 100;
 
-/** `schema` and `example` are plain values, or `JsonText`, whose numbers are kept as written. */
-export interface TypeDefinition {
+/** The text, cut with an ellipsis if it is longer. */
+export const shortened = (text: string, maxChars = SHORT_DESCRIPTION_CHARS): string =>
+  text.length <= maxChars ? text : `${text.slice(0, maxChars - 1).replace(/\p{Surrogate}$/u, "")}…`;
+
+/** `schema`, `example` and `schemas` are plain values, or `JsonText`, whose numbers are kept as written. */
+export interface TypeDefinition extends TypeLabels {
   name: string;
-  description?: string;
+  description?: string | undefined;
   /** Absent: any data. */
   schema?: unknown;
   /** Absent or null: none. */
   example?: unknown;
+  /** By version, of any draft. They are stored and shown, and nothing is checked against them. Absent or null: none. */
+  schemas?: unknown;
 }
 
 /** Schema and example as they are stored. */
 export interface TypeTexts {
   schemaText: string;
   exampleText: string;
+  schemasText: string;
   /** Whether parsing the texts would change a number. */
   needsText: boolean;
 }
@@ -53,7 +65,7 @@ export function textsOf(
   catalogue: Catalogue,
   exactTexts: unknown[] = exactTextsOf(definition),
 ): TypeTexts {
-  const { name, schema = {}, example = null } = definition;
+  const { name, schema = {}, example = null, schemas = null } = definition;
   const problem = nameProblem(name, catalogue);
   if (problem !== null) throw invalidRequest([{ path: "name", message: problem }], "Choose another name.");
   const plain = plainOf(schema), asObject = typeof plain === "boolean" ? (plain ? {} : { not: {} }) : schema;
@@ -71,10 +83,32 @@ export function textsOf(
   };
   const schemaText = textOf("schema", asObject, MAX_SCHEMA_BYTES);
   const exampleText = textOf("example", example, MAX_EXAMPLE_BYTES);
+  const schemasText = schemas instanceof JsonText ? compactJson(schemas.text) : JSON.stringify(schemas);
+  checkVersions(plainOf(schemas));
+  const room = MAX_SCHEMA_BYTES - (schemaText === "{}" ? 0 : Buffer.byteLength(schemaText));
+  if (errors.length === 0 && schemasText !== "null" && Buffer.byteLength(schemasText) > room) {
+    const message = `must be at most ${room} bytes of compact JSON, and has ${
+      Buffer.byteLength(schemasText)
+    }`;
+    errors.push({ path: "schemas", message });
+  }
   if (errors.length > 0) {
     throw invalidRequest(errors, "Leave out descriptions and unused definitions, or shorten the example.");
   }
-  return { schemaText, exampleText, needsText };
+  return { schemaText, exampleText, schemasText, needsText };
+}
+
+function checkVersions(schemas: unknown): void {
+  if (schemas === null) return;
+  const versions = isObject(schemas) ? Object.values(schemas) : null;
+  const message = versions === null || versions.some((one) => !isObject(one) && typeof one !== "boolean")
+    ? "must be an object with a JSON Schema for each version"
+    : versions.length > MAX_SCHEMA_VERSIONS
+    ? `must have at most ${MAX_SCHEMA_VERSIONS} versions`
+    : null;
+  if (message !== null) {
+    throw invalidRequest([{ path: "schemas", message }], 'Write it as { "1": { "type": "object" } }.');
+  }
 }
 
 /** @throws ApiError 400 with what is refused in the schema. */

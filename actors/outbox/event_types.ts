@@ -18,7 +18,14 @@ import type { TypeDefinition } from "./custom_types.ts";
 import { type ListDeps, sourcesOf } from "./seen_types.ts";
 import { builtInUse } from "./types/built_in_names.ts";
 import { FirstUse, policyOf, type Sender } from "./types/first_use.ts";
-import { deleteType, putType, type Registered, type RegistryDeps } from "./types/registry.ts";
+import {
+  deleteType,
+  patchType,
+  type PutOptions,
+  putType,
+  type Registered,
+  type RegistryDeps,
+} from "./types/registry.ts";
 import { tooSlow, TypeCache } from "./types/type_cache.ts";
 
 export interface TypeCheck {
@@ -45,14 +52,26 @@ export interface EventTypes extends TypeCheck {
   registersUnknown(scope: Scope): Promise<boolean>;
   sentBy(sender: Sender): RequestTypes;
   /** See `putType`. */
-  put(whose: ScopeName, definition: TypeDefinition, extra?: Write[], budget?: Budget): Promise<Registered>;
+  put(
+    whose: ScopeName,
+    definition: TypeDefinition,
+    extra?: Write[],
+    budget?: Budget,
+    mayReplace?: PutOptions["mayReplace"],
+  ): Promise<Registered>;
+  /** See `patchType`. */
+  patch(whose: ScopeName, change: TypeDefinition, extra?: Write[], budget?: Budget): Promise<Registered>;
   /** See `deleteType`. */
   delete(whose: ScopeName, name: string, extra: Write[]): Promise<void>;
   get(whose: ScopeName, name: string): Promise<StoredType | null>;
   /** Names of the types a scope sees. One that another isolate registered may be missing for some seconds. */
   names(seer: ScopeName): Promise<ReadonlySet<string>>;
-  /** Which of the names are types that the tenant sees now. */
+  /** The same without those that are archived or behind a feature flag: what an error may suggest to anybody. */
+  publicNames(seer: ScopeName): Promise<ReadonlySet<string>>;
+  /** Which of the names are types that the tenant sees now, and that are not archived. */
   registered(tenant: TenantId, names: readonly string[]): Promise<ReadonlySet<string>>;
+  /** Which of the names are archived types, as the scope sees them now. */
+  archived(scope: Scope, names: readonly string[]): Promise<ReadonlySet<string>>;
 }
 
 export interface EventTypeDeps extends Omit<RegistryDeps, "cache">, ListDeps {
@@ -104,7 +123,7 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
       const message = `"${name}" is a built-in type, which custom owners cannot append`;
       return invalidRequest([{ path, message }], "Register a type of another name, and send that.");
     }
-    const known = [...await names(whose)];
+    const known = [...await publicNames(whose)];
     return invalidRequest(
       [{ path, message: await budget.run(QUICK_MS, () => unknownType(name, known)) }],
       "Register the type with PUT /v1/event-types/{name}, or correct its name. " +
@@ -138,21 +157,26 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
     }
   }
 
-  async function names(seer: ScopeName): Promise<Set<string>> {
-    const all = await Promise.all(
-      (await sourcesOf(kv, scopeNamed(seer))).map((whose) => cache.namesOf(whose)),
-    );
+  async function gathered(
+    seer: ScopeName,
+    namesOf: (whose: ScopeName) => Promise<Set<string>>,
+  ): Promise<Set<string>> {
+    const all = await Promise.all((await sourcesOf(kv, scopeNamed(seer))).map(namesOf));
     return new Set(all.flatMap((some) => [...some]));
   }
+  const names = (seer: ScopeName) => gathered(seer, (whose) => cache.namesOf(whose));
+  const publicNames = (seer: ScopeName) => gathered(seer, (whose) => cache.publicNamesOf(whose));
 
-  async function registered(tenant: TenantId, wanted: readonly string[]): Promise<Set<string>> {
-    const found = new Set<string>();
-    for (const whose of await sourcesOf(kv, { level: "tenant", tenant })) {
-      const open = wanted.filter((name) => !found.has(name));
+  async function seenAmong(scope: Scope, wanted: readonly string[], archived: boolean): Promise<Set<string>> {
+    const isArchived = new Map<string, boolean>();
+    for (const whose of wanted.length === 0 ? [] : await sourcesOf(kv, scope)) {
+      const open = wanted.filter((name) => !isArchived.has(name));
       const rows = await getAll(kv, open.map((name) => eventKeys.eventType(whose, name)));
-      for (const [i, { value }] of rows.entries()) if (value !== null) found.add(open[i]!);
+      for (const [i, { value }] of rows.entries()) {
+        if (value !== null) isArchived.set(open[i]!, !!value.archived);
+      }
     }
-    return found;
+    return new Set(wanted.filter((name) => isArchived.get(name) === archived));
   }
 
   return {
@@ -163,8 +187,11 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
     sentBy: (sender) => new SentTypes(sender),
     check,
     names,
-    registered,
-    put: (...args) => putType(d, ...args),
+    publicNames,
+    registered: (tenant, wanted) => seenAmong({ level: "tenant", tenant }, wanted, false),
+    archived: (scope, wanted) => seenAmong(scope, wanted, true),
+    put: (whose, type, extra, budget, mayReplace) => putType(d, whose, type, { extra, budget, mayReplace }),
+    patch: (whose, change, extra, budget) => patchType(d, whose, change, { extra, budget }),
     delete: (...args) => deleteType(d, ...args),
     async get(whose, name) {
       const entry = await kv.get(eventKeys.eventType(whose, name));

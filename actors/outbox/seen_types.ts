@@ -8,6 +8,7 @@ import { getAll, type Kv, type KvListSelector } from "../../lib/store/kv.ts";
 import {
   readType,
   type StoredType,
+  summaryOf,
   type TypeEntry,
   type TypeSummary,
 } from "../../lib/store/events/type_row.ts";
@@ -23,7 +24,7 @@ export interface SeenType {
 export interface ListedType {
   row: TypeSummary;
   whose: ScopeName;
-  /** How many rows hold its schema and example, beside its own. */
+  /** How many rows hold its example and the larger of `schema` and `schemas`, beside its own. */
   chunks: number;
   /** Null: it was deleted meanwhile. */
   read(): Promise<StoredType | null>;
@@ -79,30 +80,38 @@ export async function* typesSeen(
   yield* typesOf(d, await sourcesOf(d.kv, scope), to);
 }
 
-/** The same for the types of these scopes. Of one name, the type of the earlier scope counts. */
+/**
+ * The same for the types of these scopes. Of one name, the type of the earlier scope counts.
+ * @param ascending by name from the first, and only those after the name `to`
+ */
 export async function* typesOf(
   d: ListDeps,
   sources: readonly ScopeName[],
   to?: string,
+  ascending = false,
 ): AsyncGenerator<{ id: string; value: ListedType }> {
   const lists = sources.map((whose) => {
     const prefix = eventKeys.eventTypes(whose);
-    const selector = to === undefined ? { prefix } : { prefix, end: eventKeys.eventType(whose, to) };
-    return { whose, rows: typeRows(d, selector, true) };
+    const selector = to === undefined
+      ? { prefix }
+      : ascending
+      ? { prefix, start: eventKeys.eventType(whose, `${to} `) } // no name has a character below the space
+      : { prefix, end: eventKeys.eventType(whose, to) };
+    return { whose, rows: typeRows(d, selector, !ascending) };
   });
   const heads = await Promise.all(lists.map(({ rows }) => rows.next()));
   const nameAt = (i: number): string => heads[i]!.done ? "" : heads[i]!.value.value.name;
   for (;;) {
     const names = lists.map((_, i) => nameAt(i));
-    const last = names.reduce((a, b) => a > b ? a : b);
-    if (last === "") return;
+    const last = names.filter((name) => name !== "").sort().at(ascending ? 0 : -1);
+    if (last === undefined) return;
     const nearest = names.indexOf(last);
     const { whose } = lists[nearest]!, entry = heads[nearest]!.value!;
-    const { name, description, created_at, updated_at, chunks } = entry.value;
+    const { chunks } = entry.value;
     const value = {
-      row: { name, description, created_at, updated_at },
+      row: summaryOf(entry.value),
       whose,
-      chunks: chunks === undefined ? 0 : chunks.schema + chunks.example,
+      chunks: chunks === undefined ? 0 : Math.max(chunks.schema, chunks.schemas ?? 0) + chunks.example,
       read: () => readType(d.kv, whose, entry),
     };
     yield { id: last, value };

@@ -6,7 +6,7 @@ import type { Definitions } from "../types/definition.ts";
 import { BODY_KINDS, type BodyKind } from "../types/openapi/webhooks.ts";
 import { pythonModule } from "../types/python.ts";
 import { readTypes } from "../types/read_types.ts";
-import { checkRoom, isSame, listTypes, putTypes } from "../types/registry.ts";
+import { checkRoom, isSame, listTypes, putTypes, withDocumentedSchemas } from "../types/registry.ts";
 import { typescriptModule } from "../types/typescript.ts";
 
 const TENANT = { value: "ID", about: "the types of this tenant alone, by your id or ten_…" };
@@ -31,7 +31,54 @@ async function typesOfFile(
   return read;
 }
 
+/** A command that changes one type. @param done the word for the result */
+const changeCommand = (
+  verb: string,
+  done: string,
+  summary: string,
+  method: string,
+  body?: object,
+): Command => ({
+  name: `types ${verb}`,
+  kind: "api",
+  summary,
+  args: ["NAME"],
+  options: { tenant: TENANT },
+  examples: [`pmail types ${verb} order.payed`],
+  async run(line) {
+    const name = line.args[0]!;
+    await openApi(line).call(method, `${collection(line)}/${segment(name)}`, body);
+    line.answer({ name, [done]: true }, `${done} ${name}`);
+  },
+});
+
 export const typeCommands: Command[] = [
+  {
+    name: "types list",
+    kind: "api",
+    summary: "list the event types",
+    options: { tenant: TENANT, archived: { about: "also those that are archived" } },
+    examples: ["pmail types list --archived"],
+    async run(line) {
+      const types = await listTypes(openApi(line), collection(line), line.has("archived"));
+      const data = Array.from(types, ([name, { scope, description, archived, details }]) => (
+        { name, scope, description, archived, deprecated: details.deprecated ?? false }
+      ));
+      const lines = data.map(({ name, archived, deprecated }) =>
+        name + (archived ? " (archived)" : deprecated ? " (deprecated)" : "")
+      );
+      line.answer({ data }, lines.join("\n") || "There is no event type.");
+    },
+  },
+  changeCommand(
+    "archive",
+    "archived",
+    "take a type out of lists; its subscriptions and events go on",
+    "PATCH",
+    { archived: true },
+  ),
+  changeCommand("restore", "restored", "offer an archived type again", "PATCH", { archived: false }),
+  changeCommand("delete", "deleted", "delete a type; its stored events are still delivered", "DELETE"),
   {
     name: "types push",
     kind: "api",
@@ -49,9 +96,11 @@ export const typeCommands: Command[] = [
     ],
     async run(line) {
       const { types, warnings } = await typesOfFile(line, line.args[0]!), api = openApi(line);
-      const there = await listTypes(api, collection(line)), isNew = (name: string) => !there.has(name);
+      const there = await listTypes(api, collection(line), true), isNew = (name: string) => !there.has(name);
       const differing = new Map(
-        [...types].filter(([name, type]) => isNew(name) || !isSame(there.get(name)!, type)),
+        [...types].filter(([name, type]) =>
+          isNew(name) || there.get(name)!.archived || !isSame(there.get(name)!, type)
+        ),
       );
       const changes = [...differing.keys()];
       const answer = {
@@ -64,7 +113,7 @@ export const typeCommands: Command[] = [
         await putTypes(api, collection(line), differing, (more) => {
           line.warn(more);
           warnings.push(...more);
-        });
+        }, there);
       }
       const lines = Object.entries(answer).map(([what, names]) => `${what}: ${names.join(", ") || "none"}`);
       line.answer(warnings.length > 0 ? { ...answer, warnings } : answer, lines.join("\n"));
@@ -89,7 +138,7 @@ export const typeCommands: Command[] = [
     async run(line) {
       const lang = line.need("lang"), from = line.text("from");
       const { types, warnings } = from === undefined
-        ? { types: await listTypes(openApi(line), collection(line)), warnings: [] }
+        ? { types: withDocumentedSchemas(await listTypes(openApi(line), collection(line))), warnings: [] }
         : await typesOfFile(line, from);
       if (types.size === 0) {
         throw new Refused(

@@ -1,5 +1,6 @@
 /** The event types of a running service: lists them, compares them with a file's, and registers what differs. */
 import { MAX_CUSTOM_TYPES } from "../../actors/outbox/custom_types.ts";
+import { latestVersion } from "../../actors/outbox/types/documented.ts";
 import type { FieldError } from "../../lib/errors.ts";
 import { type Api, segment } from "../api.ts";
 import { Refused } from "../command.ts";
@@ -9,18 +10,47 @@ import { type Definition, type Definitions, ofType } from "./definition.ts";
 /** More names than these are counted in a message, not listed. */
 const MAX_NAMES_LISTED = 10;
 
-export type Registered = ReadonlyMap<string, Definition & { scope: "tenant" | "partner" | "platform" }>;
+/** What a type has that no file defines. A push keeps it. */
+interface Details {
+  deprecated?: boolean;
+  group?: string | null;
+  feature_flags?: string[];
+  schemas?: Record<string, unknown> | null;
+}
+
+export interface RegisteredType extends Definition {
+  scope: "tenant" | "partner" | "platform";
+  archived: boolean;
+  /** Empty from a service before release 0.8.0. */
+  details: Details;
+}
+
+export type Registered = ReadonlyMap<string, RegisteredType>;
 
 /** Every type at `path`, by name. */
-export async function listTypes(api: Api, path: string): Promise<Registered> {
-  const rows = await api.list(path, {}, Infinity, parseExact);
+export async function listTypes(api: Api, path: string, withArchived = false): Promise<Registered> {
+  const list = (query = {}) => api.list(path, query, Infinity, parseExact);
+  const rows = await (!withArchived ? list() : list({ include_archived: "true" }).catch((error) => {
+    // A service before release 0.8.0 refuses the name, and has no archived types.
+    if (error instanceof Refused && error.code === "invalid_request") return list();
+    throw error;
+  }));
   rows.sort((a, b) => a.name < b.name ? -1 : 1);
-  return new Map(
-    rows.map((
-      { name, scope, description, schema, example },
-    ) => [name, { scope, description, schema, example }]),
-  );
+  return new Map(rows.map((row) => {
+    const { name, scope, description, schema, example, archived, deprecated, group, feature_flags, schemas } =
+      row;
+    const details = archived === undefined ? {} : { deprecated, group, feature_flags, schemas };
+    return [name, { scope, description, schema, example, archived: archived ?? false, details }];
+  }));
 }
+
+/** The types for generated code. One without a schema has the latest of its unenforced `schemas`. */
+export const withDocumentedSchemas = (types: Registered): Definitions =>
+  new Map(Array.from(types, ([name, type]) => {
+    const schemas = type.details.schemas ?? {}, version = latestVersion(Object.keys(schemas));
+    const lacksSchema = version !== undefined && exactCanonical(type.schema) === "{}";
+    return [name, lacksSchema ? { ...type, schema: schemas[version] } : type];
+  }));
 
 export const isSame = (a: Definition, b: Definition): boolean => comparable(a) === comparable(b);
 
@@ -54,11 +84,13 @@ export async function putTypes(
   path: string,
   types: Definitions,
   warn: (warnings: FieldError[]) => void,
+  registered: Registered = new Map(),
 ): Promise<void> {
   const done: string[] = [];
   for (const [name, { description, schema, example }] of types) {
     try {
-      const response = await api.call("PUT", `${path}/${segment(name)}`, { description, schema, example });
+      const body = { ...registered.get(name)?.details, description, schema, example };
+      const response = await api.call("PUT", `${path}/${segment(name)}`, body);
       warn(ofType(name, response.warnings ?? []));
     } catch (error) {
       if (!(error instanceof Refused)) throw error;

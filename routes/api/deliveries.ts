@@ -12,6 +12,8 @@ import { MAX_FIRST_LAG_MS, MAX_REPLAY_IDS } from "../../lib/limits.ts";
 import { attemptOf, newestAttempts } from "../../actors/delivery/attempts/attempt_store.ts";
 import type { Example } from "../../actors/delivery/operator/test_delivery.ts";
 import { typeSeen } from "../../actors/outbox/seen_types.ts";
+import { documented } from "../../actors/outbox/types/documented.ts";
+import { isShownTo, type Viewer } from "../../actors/outbox/types/labels.ts";
 import { auditWrites } from "../../actors/accounts/audit.ts";
 import { requestFormatOf } from "../../actors/accounts/settings/request_format.ts";
 import { live, partnerOfEndpoint } from "../../actors/accounts/endpoints.ts";
@@ -63,16 +65,24 @@ const testBody = z.strictObject({
   }),
 });
 
-/** A type's example, as the scope sees the type. @throws ApiError 400 */
+/**
+ * A type's example, as the scope sees the type.
+ * @param viewer who asks. A type that they are not shown is unknown.
+ * @throws ApiError 400
+ */
 export async function exampleOf(
   { kv, catalogue, eventTypes }: Pick<Services, "kv" | "catalogue" | "eventTypes">,
   scope: Scope,
   type: string,
+  viewer?: Viewer,
 ): Promise<Example> {
   const own = (await typeSeen(kv, scope, type))?.row, builtIn = catalogue.get(type);
-  if (own !== undefined) return { type, data: own.exampleText === "null" ? {} : readJson(own.exampleText) };
+  if (own !== undefined && (viewer === undefined || isShownTo(viewer, own))) {
+    const { exampleText } = documented(own);
+    return { type, data: exampleText === "null" ? {} : readJson(exampleText) };
+  }
   if (builtIn !== undefined) return { type, data: builtIn.example };
-  const near = nearest(type, await eventTypes.names(scopeName(scope)));
+  const near = nearest(type, await eventTypes.publicNames(scopeName(scope)));
   const hint = near === null ? "" : `; the nearest is "${near}"`;
   throw invalidRequest([{ path: "type", message: `is no type that this endpoint could get${hint}` }]);
 }
@@ -249,7 +259,7 @@ export const deliveryRoutes: Route[] = [
       live(endpoint);
       const example = type === undefined
         ? undefined
-        : await exampleOf(services, scopeOfEndpoint(endpoint), type);
+        : await exampleOf(services, scopeOfEndpoint(endpoint), type, key);
       const extra = await audit(services, "webhook.tested", endpoint, key);
       const { row, answer } = await services.deliveries.test(webhook_id, extra, example);
       const until = throttledUntil(endpoint, services.now());

@@ -3,126 +3,95 @@
  * a partner key for the partner's. A tenant's own type of the same name counts instead for that tenant.
  */
 import { Buffer } from "node:buffer";
-import * as z from "zod";
-import { notFound } from "../../lib/errors.ts";
-import { MAX_DESCRIPTION_CHARS } from "../../actors/outbox/custom_types.ts";
-import { MAX_TYPE_NAME_CHARS } from "../../lib/type_names.ts";
+import type * as z from "zod";
+import { scopeOf } from "../../actors/accounts/reach.ts";
 import { type SeenType, sourcesOf, typeSeen, typesOf } from "../../actors/outbox/seen_types.ts";
-import type { PartnerId, TenantId } from "../../lib/ids.ts";
+import { isShownTo } from "../../actors/outbox/types/labels.ts";
+import { notFound } from "../../lib/errors.ts";
+import { type JsonText, membersOf } from "../../lib/json.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
-import type { Budget } from "../../lib/runtime/budget.ts";
-import type { KeyRow } from "../../lib/store/rows/control.ts";
-import { JsonText, membersOf } from "../../lib/json.ts";
 import { cuttingMs } from "../../lib/json/large.ts";
 import { MAX_TYPE_PAGE_BYTES } from "../../lib/limits.ts";
-import { type ScopeName, scopeNamed } from "../../lib/store/rows/tenants.ts";
-import { auditWrites } from "../../actors/accounts/audit.ts";
-import { scopeOf } from "../../actors/accounts/reach.ts";
+import type { Budget } from "../../lib/runtime/budget.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
+import type { ScopeName, TenantRow } from "../../lib/store/rows/tenants.ts";
 import { makeCursor, openCursor, type PageContext } from "../server/cursor.ts";
-import { instantShown, iso, listOf, listQuery } from "../server/schemas.ts";
+import { listOf } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
 import type { Services } from "../server/services.ts";
 import { type Route, route } from "../server/table.ts";
-
-const name = z.string().min(1).max(MAX_TYPE_NAME_CHARS);
-const description = z.string().max(MAX_DESCRIPTION_CHARS);
-const schema = z.union([z.record(z.string(), z.unknown()), z.boolean()]).meta({
-  description: "A JSON Schema of the data. Absent or `{}`: any data is accepted.",
-});
-
-const typeShown = z.object({
+import { TypeChanges, type TypeOwner } from "./event_types/changes.ts";
+import {
   name,
-  scope: z.enum(["tenant", "partner", "platform"]).meta({ description: "Whose type it is." }),
-  description,
-  schema,
-  example: z.unknown(),
-  created_at: instantShown,
-  updated_at: instantShown,
-});
-
-const typePut = typeShown.extend({
-  warnings: z.array(z.object({ path: z.string(), message: z.string() })).optional().meta({
-    description: "Keywords of the schema that are unknown, and so are ignored.",
-  }),
-});
-
-const showType = ({ row, whose }: SeenType) => ({
-  name: row.name,
-  scope: scopeNamed(whose).level,
-  description: row.description,
-  // Only the texts go out, so they are not parsed.
-  schema: new JsonText(row.schemaText, undefined),
-  example: new JsonText(row.exampleText, undefined),
-  created_at: iso(row.created_at),
-  updated_at: iso(row.updated_at),
-});
+  showType,
+  typeDefinition,
+  typeListQuery,
+  typePatch,
+  typeShown,
+  typeWritten,
+} from "./event_types/schemas.ts";
 
 const params = { tenant_id: tenantRef, name };
-const definition = z.strictObject({
-  schema: schema.optional(),
-  example: z.unknown().optional().meta({ description: "Must satisfy the schema. Absent or null: none." }),
-  description: description.default(""),
-});
 
-interface Put {
+interface Change {
   params: { name: string };
-  body: z.output<typeof definition>;
+  body: z.output<typeof typePatch>;
   json: JsonText | null;
   key: KeyRow;
   services: Services;
   budget: Budget;
 }
 
-/** A tenant, a partner's tenants, or (both null) all. */
-interface Whose {
-  tenant: TenantId | null;
-  partner: PartnerId | null;
-}
-
-function scopeOfKey(key: KeyRow): Whose {
+function scopeOfKey(key: KeyRow): TypeOwner {
   if (key.tenant_id === null) return { tenant: null, partner: key.partner_id };
   throw scopeDenied("a tenant's own types are registered under /v1/tenants/{tenant_id}");
 }
 
-async function put({ params: { name }, body, json, key, services, budget }: Put, { tenant, partner }: Whose) {
-  const audit = auditWrites(services, { action: "event_type.put", by: key, tenant, partner, subject: name });
+const scopeOfTenant = ({ id, partner_id }: TenantRow): TypeOwner => ({ tenant: id, partner: partner_id });
+
+async function write(how: "put" | "patch", ctx: Change, owner: TypeOwner) {
+  const { params: { name }, body, json, budget } = ctx, changes = new TypeChanges(ctx, owner);
   const written = json && await budget.run(cuttingMs(json.text.length), () => membersOf(json));
-  const [schema, example] = [written?.get("schema"), written?.get("example")];
-  const whose = tenant ?? partner ?? "platform";
-  const given = { name, description: body.description, schema, example };
-  const { row, created, warnings } = await services.eventTypes.put(whose, given, audit, budget);
+  const [schema, example, schemas] = ["schema", "example", "schemas"].map((field) => written?.get(field));
+  const { row, created, warnings } = await changes[how]({ ...body, name, schema, example, schemas });
   return {
     status: created ? 201 as const : 200 as const,
-    body: { ...showType({ row, whose }), ...warnings.length > 0 && { warnings } },
+    body: { ...showType({ row, whose: changes.whose }), ...warnings.length > 0 && { warnings } },
   };
 }
 
-async function remove(
-  { params: { name }, key, services }: Pick<Put, "params" | "key" | "services">,
-  { tenant, partner }: Whose,
-) {
-  const action = "event_type.deleted";
-  const audit = auditWrites(services, { action, by: key, tenant, partner, subject: name });
-  await services.eventTypes.delete(tenant ?? partner ?? "platform", name, audit);
+async function remove(ctx: Omit<Change, "body" | "json">, owner: TypeOwner) {
+  await new TypeChanges(ctx, owner).delete(ctx.params.name);
   return {};
+}
+
+function shown(seen: SeenType | null, key: KeyRow) {
+  if (seen === null || !isShownTo(key, seen.row)) throw notFound("event_type");
+  return { body: showType(seen) };
 }
 
 /** One page of the types of these scopes. It is shorter than `limit` when they are large (L1). */
 async function pageOf(
-  { query, operation, key, services }: PageContext & { services: Services },
+  { query, operation, key, services }: PageContext & {
+    services: Services;
+    query: { include_archived?: string | undefined };
+    key: KeyRow;
+  },
   sources: readonly ScopeName[],
 ) {
   const { now, config } = services, scope = { hashKey: config.hashKey, operation, keyId: key.id };
   const to = query.cursor === undefined ? undefined : openCursor(query.cursor, now(), scope);
   const data: ReturnType<typeof showType>[] = [];
   let bytes = 0;
-  for await (const { value: { whose, read } } of typesOf(services, sources, to)) {
+  for await (const { value: { row: summary, whose, read } } of typesOf(services, sources, to)) {
+    if (summary.archived && query.include_archived !== "true" || !isShownTo(key, summary)) continue;
     if (data.length === query.limit || bytes >= MAX_TYPE_PAGE_BYTES) {
       return { data, next_cursor: makeCursor(data.at(-1)!.name, now(), scope) };
     }
     const row = await read();
     if (row === null) continue;
-    bytes += Buffer.byteLength(row.schemaText) + Buffer.byteLength(row.exampleText);
+    bytes += Buffer.byteLength(row.schemaText) + Buffer.byteLength(row.exampleText) +
+      Buffer.byteLength(row.schemasText);
     data.push(showType({ row, whose }));
   }
   return { data, next_cursor: null };
@@ -138,12 +107,26 @@ export const eventTypeRoutes: Route[] = [
       "Register or replace an event type for every tenant (platform key) or a partner's (partner key).",
     tag: "event-types",
     params: { name },
-    body: definition,
-    response: typePut,
+    body: typeDefinition,
+    response: typeWritten,
     status: 200,
     otherSuccesses: { 201: { description: "The type is new." } },
     events: null,
-    handler: (ctx) => put(ctx, scopeOfKey(ctx.key)),
+    handler: (ctx) => write("put", ctx, scopeOfKey(ctx.key)),
+  }),
+  route({
+    method: "PATCH",
+    path: "/v1/event-types/{name}",
+    permission: "events:write",
+    scope: { by: "caller" },
+    summary: "Change, archive or restore an event type of the calling key's scope. Absent fields stay.",
+    tag: "event-types",
+    params: { name },
+    body: typePatch,
+    response: typeWritten,
+    status: 200,
+    events: null,
+    handler: async (ctx) => ({ body: (await write("patch", ctx, scopeOfKey(ctx.key))).body }),
   }),
   route({
     method: "DELETE",
@@ -167,11 +150,8 @@ export const eventTypeRoutes: Route[] = [
     params: { name },
     response: typeShown,
     status: 200,
-    handler: async ({ params, key, services }) => {
-      const seen = await typeSeen(services.kv, scopeOf(key), params.name);
-      if (seen === null) throw notFound("event_type");
-      return { body: showType(seen) };
-    },
+    handler: async ({ params, key, services }) =>
+      shown(await typeSeen(services.kv, scopeOf(key), params.name), key),
   }),
   route({
     method: "GET",
@@ -180,7 +160,7 @@ export const eventTypeRoutes: Route[] = [
     scope: { by: "caller" },
     summary: "List the event types that the calling key's scope sees, by name from the last.",
     tag: "event-types",
-    query: listQuery,
+    query: typeListQuery,
     response: listOf(typeShown),
     status: 200,
     handler: async (ctx) => ({
@@ -195,12 +175,26 @@ export const eventTypeRoutes: Route[] = [
     summary: "Register or replace an event type. Its example must satisfy its schema.",
     tag: "event-types",
     params,
-    body: definition,
-    response: typePut,
+    body: typeDefinition,
+    response: typeWritten,
     status: 200,
     otherSuccesses: { 201: { description: "The type is new." } },
     events: null,
-    handler: (ctx) => put(ctx, { tenant: ctx.tenant.id, partner: ctx.tenant.partner_id }),
+    handler: (ctx) => write("put", ctx, scopeOfTenant(ctx.tenant)),
+  }),
+  route({
+    method: "PATCH",
+    path: "/v1/tenants/{tenant_id}/event-types/{name}",
+    permission: "events:write",
+    scope: { by: "tenant", param: "tenant_id" },
+    summary: "Change, archive or restore an event type of the tenant's own. Absent fields stay.",
+    tag: "event-types",
+    params,
+    body: typePatch,
+    response: typeWritten,
+    status: 200,
+    events: null,
+    handler: async (ctx) => ({ body: (await write("patch", ctx, scopeOfTenant(ctx.tenant))).body }),
   }),
   route({
     method: "DELETE",
@@ -212,7 +206,7 @@ export const eventTypeRoutes: Route[] = [
     params,
     status: 204,
     events: null,
-    handler: (ctx) => remove(ctx, { tenant: ctx.tenant.id, partner: ctx.tenant.partner_id }),
+    handler: (ctx) => remove(ctx, scopeOfTenant(ctx.tenant)),
   }),
   route({
     method: "GET",
@@ -224,10 +218,9 @@ export const eventTypeRoutes: Route[] = [
     params,
     response: typeShown,
     status: 200,
-    handler: async ({ params, services, tenant }) => {
+    handler: async ({ params, key, services, tenant }) => {
       const row = await services.eventTypes.get(tenant.id, params.name);
-      if (row === null) throw notFound("event_type");
-      return { body: showType({ row, whose: tenant.id }) };
+      return shown(row && { row, whose: tenant.id }, key);
     },
   }),
   route({
@@ -238,7 +231,7 @@ export const eventTypeRoutes: Route[] = [
     summary: "List the tenant's own event types, by name from the last.",
     tag: "event-types",
     params: { tenant_id: tenantRef },
-    query: listQuery,
+    query: typeListQuery,
     response: listOf(typeShown),
     status: 200,
     handler: async (ctx) => ({ body: await pageOf(ctx, [ctx.tenant.id]) }),

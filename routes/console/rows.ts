@@ -27,6 +27,7 @@ import { settingsPage } from "./pages/endpoint/settings.tsx";
 import { editEndpoint, newEndpoint } from "./pages/endpoint_form.tsx";
 import { endpointList } from "./pages/endpoint_list.tsx";
 import { eventPage } from "./pages/event.tsx";
+import { changeType } from "./pages/event_type/actions.tsx";
 import { eventList } from "./pages/events.tsx";
 import { find } from "./pages/find.tsx";
 import { livePage } from "./pages/live.tsx";
@@ -119,6 +120,7 @@ export const consoleRows: readonly ConsoleRow[] = [
   get("/{scope}/live", "events:read", livePage),
   get("/{scope}/catalogue", "events:read", cataloguePage),
   get("/{scope}/catalogue/{name}", "events:read", typePage),
+  post("/{scope}/catalogue/{name}", "events:read", changeType),
   get("/{scope}/audit", "audit:read", auditPage),
   get("/{scope}/branding", "webhooks:manage", brandingPage),
   post("/{scope}/branding", "webhooks:manage", brandingPage),

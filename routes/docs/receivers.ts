@@ -4,21 +4,13 @@
  */
 import { brandingOf } from "../../actors/accounts/branding.ts";
 import { type ListDeps, typesSeen } from "../../actors/outbox/seen_types.ts";
-import {
-  fieldOf,
-  FRAMEWORKS,
-  secretNameOf,
-} from "../../clients/receiver_code.ts";
+import { documented } from "../../actors/outbox/types/documented.ts";
+import { isPublic } from "../../actors/outbox/types/labels.ts";
+import { fieldOf, FRAMEWORKS, secretNameOf } from "../../clients/receiver_code.ts";
 import { indentJson } from "../../lib/json/layout.ts";
-import {
-  DEFAULT_SCHEDULE,
-  type RetrySchedule,
-} from "../../lib/retries/schedule.ts";
-import {
-  describeSchedule,
-  summarizeSchedule,
-} from "../../lib/retries/schedule_text.ts";
-import type { StoredType } from "../../lib/store/events/type_row.ts";
+import { DEFAULT_SCHEDULE, type RetrySchedule } from "../../lib/retries/schedule.ts";
+import { describeSchedule, summarizeSchedule } from "../../lib/retries/schedule_text.ts";
+import { type StoredType, storedType } from "../../lib/store/events/type_row.ts";
 import { guideNamed } from "./guides.ts";
 import { literal } from "./markdown.ts";
 import { fieldTable } from "./reference.ts";
@@ -63,14 +55,12 @@ export async function readReceiverSite(
   const types: ShownType[] = [];
   let characters = 0;
   if (branding !== null) {
-    for await (
-      const { value: { row, chunks, read } } of typesSeen(d, {
-        level: "platform",
-      })
-    ) {
-      const hasRoom = characters < MAX_TYPES_CHARS,
-        description = hasRoom ? row.description : "";
-      const type = hasRoom && chunks <= MAX_CHUNKS ? await read() : null;
+    for await (const { value: { row, chunks, read } } of typesSeen(d, { level: "platform" })) {
+      if (!isPublic(row)) continue;
+      const hasRoom = characters < MAX_TYPES_CHARS, description = hasRoom ? row.description : "";
+      const stored = hasRoom && chunks <= MAX_CHUNKS ? await read() : null,
+        texts = stored && documented(stored);
+      const type = texts && storedType(row, texts.schemaText, texts.exampleText);
       const indented = type && indentJson(type.exampleText, MAX_EXAMPLE_CHARS);
       characters += description.length;
       if (type !== null) {

@@ -29,6 +29,13 @@ const EVENT_TYPE: Case[] = [
   ["an example its schema refuses", { schema: { type: "string" } }, { example: "must be of type string" }],
 ];
 
+const EVENT_TYPE_PATCH: Case[] = [
+  ["archived as text", { archived: "yes" }, { archived: "must be true or false" }],
+  ["a space in a flag", { feature_flags: ["a b"] }, {
+    "feature_flags.0": "must be letters, digits and . _ -",
+  }],
+];
+
 const TABLE: Record<string, Case[]> = {
   "POST /v1/tenants": [
     ["nothing", { slug: undefined, name: undefined }, { slug: "is required", name: "is required" }],
@@ -352,6 +359,8 @@ const TABLE: Record<string, Case[]> = {
   ],
   "PUT /v1/tenants/{tenant_id}/event-types/{name}": EVENT_TYPE,
   "PUT /v1/event-types/{name}": EVENT_TYPE,
+  "PATCH /v1/tenants/{tenant_id}/event-types/{name}": EVENT_TYPE_PATCH,
+  "PATCH /v1/event-types/{name}": EVENT_TYPE_PATCH,
   "POST /v1/erasure-requests": [
     ["no reason", { reason: undefined }, { reason: "is required" }],
     ["an id of another scope", { thread_id: "thr_7ZZZZZZZZZZZZZZZZZZZZZZZZZ" }, {
@@ -663,7 +672,7 @@ Deno.test(
 );
 
 /** Fields that may hold anything: what stands there is the caller's own. */
-const FREE = ["schema", "example", "data", "headers", "metrics", "filter"];
+const FREE = ["schema", "schemas", "example", "data", "headers", "metrics", "filter"];
 
 Deno.test(
   "refused inputs: no object of any body takes a field it does not name",

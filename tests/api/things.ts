@@ -238,6 +238,12 @@ const PARTICULARS: Record<string, Particular> = {
   "POST /v1/domains/{domain_id}/checks": { body: () => ({ result: "healthy" }) },
   "PUT /v1/tenants/{tenant_id}/event-types/{name}": { body: () => ({ schema: true, example: 1 }) },
   "PUT /v1/event-types/{name}": { with: { name: SHARED }, body: () => ({ schema: true, example: 1 }) },
+  "PATCH /v1/event-types/{name}": {
+    with: { name: SHARED },
+    first: (ids) => ["PUT", `/v1/event-types/${ids[SHARED]}`],
+    body: () => ({ archived: true }),
+  },
+  "PATCH /v1/tenants/{tenant_id}/event-types/{name}": { body: () => ({ archived: true }) },
   "GET /v1/event-types/{name}": { with: { name: SHARED } },
   "DELETE /v1/event-types/{name}": {
     with: { name: SHARED },

@@ -113,6 +113,27 @@ Deno.test("types push: a file's types are registered, and what is wrong is said 
     });
   }
 
+  await t.step(
+    "a type is archived, restored and deleted, and a push keeps what no file defines",
+    async () => {
+      const path = "/v1/event-types/order.payed", schemas = { 1: { properties: { of_version_1: {} } } };
+      await expecting(201, api("PUT", path, { schemas, feature_flags: ["beta"] }));
+      const output = async (...args: string[]) => (await pmail(env, "types", ...args)).stdout;
+      assert.equal(await output("archive", "order.payed"), "archived order.payed\n");
+      assert.doesNotMatch(await output("generate", "--lang", "ts"), /order\.payed/);
+      assert.match(await output("list", "--archived"), /^order\.payed \(archived\)$/m);
+      await output("restore", "order.payed");
+      assert.match(await output("generate", "--lang", "ts"), /of_version_1/);
+      await output("archive", "order.payed");
+      await write({ "order.payed": {} });
+      assert.deepEqual((await json(env, ["types", "push", file])).changed, ["order.payed"]);
+      const { archived, feature_flags } = await expecting(200, api("GET", path));
+      assert.deepEqual([archived, feature_flags], [false, ["beta"]]);
+      await output("delete", "order.payed");
+      assert.equal((await pmail(env, "types", "delete", "order.payed")).code, 1);
+    },
+  );
+
   await t.step("a long number is stored as written, and its last digit is a change", async () => {
     const withId = (id: string) => Deno.writeTextFile(file, `{"order.long": {"example": {"id": ${id}}}}`);
     await withId("1234567890123456789");

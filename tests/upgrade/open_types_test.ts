@@ -61,3 +61,21 @@ Deno.test("U1: new names, large types and new keywords wait until release 0.5.0 
   for (const type of OF_FORMAT_4) assert.equal((await put(type)).created, true, type.name);
   await firstUse("orders/paid");
 });
+
+Deno.test("U1: what release 0.7.0 would ignore in a type waits for store format 6", async () => {
+  using kv = await Deno.openKv(":memory:");
+  await kv.set(storeKeys.schema(), { version: 5, job_shards: 1 });
+  const w = new World(kv, 1), deps = { kv, now: w.now, jobShards: 1 };
+  const { system } = await w.isolate({ schema: await openSchema(deps) }), name = "order.paid";
+  await w.done(
+    system.eventTypes.put("platform", { name, archived: false, feature_flags: [], schemas: null }),
+  );
+  for (
+    const change of [{ archived: true }, { deprecated: true }, { feature_flags: ["a"] }, { schemas: {} }]
+  ) {
+    await assert.rejects(w.done(system.eventTypes.patch("platform", { name, ...change })), {
+      code: "invalid_state",
+    });
+  }
+  await w.done(system.stop(0));
+});

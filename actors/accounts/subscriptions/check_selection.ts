@@ -5,7 +5,7 @@
 import type { FieldError } from "../../../lib/errors.ts";
 import { PIECE_MS, QUICK_MS } from "../../../lib/limits.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
-import { type Scope, scopeName } from "../../../lib/store/rows/tenants.ts";
+import { type Scope, type ScopeName, scopeName } from "../../../lib/store/rows/tenants.ts";
 import { isFamily, typePatternProblem } from "../../../lib/type_names.ts";
 import { unknownType } from "../../outbox/catalogue.ts";
 import { typeSeen } from "../../outbox/seen_types.ts";
@@ -70,13 +70,14 @@ export async function searchTypes(
 ): Promise<{ unknown: string[]; known: Set<string>; complete: boolean }> {
   const builtIn = [...d.catalogue.keys()], known = new Set<string>();
   let unknown = unmatched(types, builtIn);
-  const strike = async (names: ReadonlySet<string>): Promise<void> => {
-    for (const name of names) if (known.size < MAX_SUGGESTED) known.add(name);
+  const strike = async (seer: ScopeName): Promise<void> => {
+    const [names, suggested] = await Promise.all([d.eventTypes.names(seer), d.eventTypes.publicNames(seer)]);
+    for (const name of suggested) if (known.size < MAX_SUGGESTED) known.add(name);
     unknown = await budget.run(QUICK_MS, () => unmatched(unknown, [...names]));
   };
-  if (unknown.length > 0) await strike(await d.eventTypes.names(scopeName(scope)));
+  if (unknown.length > 0) await strike(scopeName(scope));
   const tenants = unknown.length === 0 || scope.level === "tenant" ? [] : await newestTenants(d.kv, scope);
-  for (const tenant of tenants) if (unknown.length > 0) await strike(await d.eventTypes.names(tenant));
+  for (const tenant of tenants) if (unknown.length > 0) await strike(tenant);
   const hasMail = unknown.length > 0 && await d.mail.inUse();
   for (const name of builtIn) if (hasMail || !d.mail.isType(name)) known.add(name);
   return { unknown, known, complete: tenants.length < MAX_TENANTS_SEARCHED };

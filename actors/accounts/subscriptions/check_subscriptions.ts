@@ -24,7 +24,7 @@ import type { EventTypes } from "../../outbox/event_types.ts";
 export interface TypeDeps {
   kv: Kv;
   catalogue: Catalogue;
-  eventTypes: Pick<EventTypes, "names" | "registered" | "registersUnknown">;
+  eventTypes: Pick<EventTypes, "names" | "publicNames" | "registered" | "archived" | "registersUnknown">;
   /** Where there is no mail, its types are suggested only for a name that is almost one of them. */
   mail: { inUse(): Promise<boolean>; isType(name: string): boolean };
   schema: StoreFormat;
@@ -36,7 +36,7 @@ export const MAX_TENANTS_SEARCHED = 100;
 const SERVICE_TYPE = /^(webhook|endpoint)\./;
 
 /**
- * @param subscribed the entries that the endpoint has already. They stay acceptable after their type is deleted.
+ * @param subscribed the entries that the endpoint has already. They stay acceptable after their type is archived or deleted.
  * @throws ApiError 400 for a list too long to store; 409 for a wildcard that a running older release would misread
  */
 export async function checkSubscriptions(
@@ -49,7 +49,11 @@ export async function checkSubscriptions(
   if (events.length === 1 && events[0] === "*") return [];
   requireStorablePatterns(d.schema, events, "events");
   const valid = events.filter((name) => typePatternProblem(name) === null);
-  const unknown = await unknownOf(d, scope, valid.filter((name) => !subscribed.includes(name)), budget);
+  const added = valid.filter((name) => !subscribed.includes(name));
+  const [unknown, archived] = await Promise.all([
+    unknownOf(d, scope, added, budget),
+    d.eventTypes.archived(scope, added.filter((name) => !isFamily(name))),
+  ]);
   const errors: FieldError[] = [], seen = new Set<string>(), families = valid.filter(isFamily);
   let searched = false;
   for (const [i, name] of events.entries()) {
@@ -58,7 +62,9 @@ export async function checkSubscriptions(
     if (name === "*") errors.push({ path, message: '"*" stands alone' });
     else if (seen.has(name)) errors.push({ path, message: "is listed twice" });
     else if (problem !== null && name.includes("*")) errors.push({ path, message: problem });
-    else if (problem !== null || unknown.has(name)) {
+    else if (archived.has(name)) {
+      errors.push({ path, message: `"${name}" is archived, and takes no new subscription` });
+    } else if (problem !== null || unknown.has(name)) {
       // One search for the nearest name a request (L1).
       const message = searched ? unknownType(name) : await withNearest(d, scope, name, budget);
       errors.push({ path, message: problem === null ? message : `${message}. A name ${problem}` });
@@ -135,7 +141,7 @@ async function withNearest(d: TypeDeps, scope: Scope, name: string, budget: Budg
   const builtIn = [...d.catalogue.keys()].filter((type) =>
     hasMail || !d.mail.isType(type) || misspells(lowerCase, [type])
   );
-  const types = [...builtIn, ...await d.eventTypes.names(scopeName(scope))];
+  const types = [...builtIn, ...await d.eventTypes.publicNames(scopeName(scope))];
   const near = await budget.run(isFamily(name) ? PIECE_MS : QUICK_MS, () => nearestPattern(name, types));
   return unknownType(name, near === null ? [] : [near]);
 }

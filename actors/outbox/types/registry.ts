@@ -1,25 +1,29 @@
-/** Writes the registered types: register, replace, delete. Rows that an older release would misread wait (U1). */
+/** Writes the registered types: register, replace, change, delete. Rows that an older release would misread wait (U1). */
 import { type ApiError, type FieldError, invalidRequest, notFound } from "../../../lib/errors.ts";
-import { plainOf } from "../../../lib/json.ts";
-import { compileSchemaInPieces } from "../../../lib/json_schema/compile.ts";
+import { type JsonText, plainOf } from "../../../lib/json.ts";
+import { readLargeJson } from "../../../lib/json/large.ts";
+import { type CompiledSchema, compileSchemaInPieces } from "../../../lib/json_schema/compile.ts";
 import { PIECE_MS } from "../../../lib/limits.ts";
 import { type Budget, UNBOUNDED, untimed } from "../../../lib/runtime/budget.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import {
   inlineRow,
+  readType,
   type StoredType,
   storedType,
   typeDeletes,
+  type TypeSummary,
   typeWrites,
 } from "../../../lib/store/events/type_row.ts";
 import {
   allowsVersion,
+  CHANNELS_VERSION,
   OPEN_TYPES_VERSION,
   requireVersion,
   type StoreFormat,
 } from "../../../lib/store/formats.ts";
 import type { Kv, Write } from "../../../lib/store/kv.ts";
-import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { eventKeys, type EventTypeRow } from "../../../lib/store/rows/events.ts";
 import { type ScopeName, scopeNamed } from "../../../lib/store/rows/tenants.ts";
 import { isFormat3Name } from "../../../lib/type_names.ts";
 import type { Catalogue } from "../catalogue.ts";
@@ -30,8 +34,10 @@ import {
   MAX_CUSTOM_TYPES,
   textsOf,
   type TypeDefinition,
+  type TypeTexts,
 } from "../custom_types.ts";
 import { builtInUse } from "./built_in_names.ts";
+import { isPublic, labelsOf } from "./labels.ts";
 import { tooSlow, type TypeCache } from "./type_cache.ts";
 
 export interface RegistryDeps {
@@ -50,44 +56,123 @@ export interface Registered {
   warnings: FieldError[];
 }
 
+export interface PutOptions {
+  /** Committed with the type: its audit rows. */
+  extra?: Write[] | undefined;
+  budget?: Budget | undefined;
+  /** Is shown the row that would be replaced, and throws to keep it. */
+  mayReplace?: ((before: EventTypeRow) => void) | undefined;
+}
+
+/** A definition that has passed every check that needs no store. */
+interface CheckedType extends TypeTexts {
+  compiled: CompiledSchema;
+}
+
+async function checked(d: RegistryDeps, definition: TypeDefinition, budget: Budget): Promise<CheckedType> {
+  const { run } = untimed(budget), { name, schema = {} } = definition;
+  const exactTexts = await run(PIECE_MS, () => exactTextsOf(definition));
+  const texts = await run(PIECE_MS, () => textsOf(definition, d.catalogue, exactTexts));
+  const compiled = acceptedSchema(await compileSchemaInPieces(plainOf(schema), run));
+  await budget.run(PIECE_MS, () => checkExample(definition, compiled), () => tooSlow("example", name));
+  if (!compiled.isFormat3) requireVersion(d.schema, OPEN_TYPES_VERSION, "a schema with these keywords");
+  return { ...texts, compiled };
+}
+
 /**
- * Registers or replaces a type. The `extra` writes (audit) are in the same commit.
+ * Registers or replaces a type.
  * @throws ApiError 400 that names every fault; 409 while an older release would misread the type.
  */
 export async function putType(
   d: RegistryDeps,
   whose: ScopeName,
   definition: TypeDefinition,
-  extra: Write[] = [],
-  budget: Budget = UNBOUNDED,
+  options: PutOptions = {},
 ): Promise<Registered> {
-  const { name, description = "" } = definition, key = eventKeys.eventType(whose, name);
-  const { run } = untimed(budget), { schema: given = {} } = definition;
-  const exactTexts = await run(PIECE_MS, () => exactTextsOf(definition));
-  const { schemaText, exampleText, needsText } = await run(
-    PIECE_MS,
-    () => textsOf(definition, d.catalogue, exactTexts),
-  );
-  const schema = acceptedSchema(await compileSchemaInPieces(plainOf(given), run));
-  await budget.run(PIECE_MS, () => checkExample(definition, schema), () => tooSlow("example", name));
-  if (!schema.isFormat3) requireVersion(d.schema, OPEN_TYPES_VERSION, "a schema with these keywords");
+  const { name, description = "" } = definition;
+  const type = await checked(d, definition, options.budget ?? UNBOUNDED);
   for (;;) {
-    const { value: before, versionstamp } = await d.kv.get(key), now = d.now();
-    const summary = { name, description, created_at: before?.created_at ?? now, updated_at: now };
-    const row = storedType(summary, schemaText, exampleText);
-    // Beside an older release, exact numbers are stored next to the values that it reads.
-    const textAlone = needsText && allowsVersion(d.schema, OPEN_TYPES_VERSION);
-    const inline = textAlone ? null : await run(PIECE_MS, () => inlineRow(row));
-    if (inline === null) requireVersion(d.schema, OPEN_TYPES_VERSION, "a type of this size");
-    const writes = typeWrites(whose, row, { inline, chunked: inline === null || needsText }, before);
-    if (before === null) await checkNewName(d, whose, name, "name");
-    const commit = () =>
-      d.committer.commit({ checks: [{ key, versionstamp }], writes: [...writes, ...extra] });
-    const settled = await (before === null ? withinLimit(d, whose, name, "name", commit) : commit());
-    if (!settled.ok) continue; // another change of the same type came first
-    d.cache.registered(whose, name, { schema, chars: schemaText.length, versionstamp: settled.versionstamp });
-    return { row, created: before === null, warnings: schema.warnings };
+    const before = await d.kv.get(eventKeys.eventType(whose, name)), now = d.now();
+    if (before.value !== null) options.mayReplace?.(before.value);
+    const created_at = before.value?.created_at ?? now;
+    const summary = { name, description, created_at, updated_at: now, ...labelsOf(definition) };
+    const row = await commitType(d, whose, summary, type, before, options);
+    if (row !== null) return { row, created: before.value === null, warnings: type.compiled.warnings };
   }
+}
+
+/**
+ * Changes the fields of a type that `change` has. An example must still satisfy the schema.
+ * @throws ApiError 404 unless the type is the scope's own; else as `putType`.
+ */
+export async function patchType(
+  d: RegistryDeps,
+  whose: ScopeName,
+  change: TypeDefinition,
+  options: Omit<PutOptions, "mayReplace"> = {},
+): Promise<Registered> {
+  const { name } = change, { budget = UNBOUNDED } = options;
+  const read = (text: string): Promise<JsonText> => readLargeJson(text, untimed(budget).run);
+  for (;;) {
+    const before = await d.kv.get(eventKeys.eventType(whose, name));
+    const old = before.value && await readType(d.kv, whose, before);
+    if (old === null) throw notFound("event_type");
+    const { schemaText, exampleText, schemasText, created_at } = old;
+    // Archiving must work whatever the stored schema is, so that is compiled only for a change of the texts.
+    const type = [change.schema, change.example, change.schemas].every((json) => json === undefined)
+      ? {
+        schemaText,
+        exampleText,
+        schemasText,
+        needsText: before.value!.chunks !== undefined,
+        compiled: null,
+      }
+      : await checked(d, {
+        name,
+        schema: change.schema ?? await read(schemaText),
+        example: change.example === undefined ? await read(exampleText) : change.example,
+        schemas: change.schemas === undefined ? await read(schemasText) : change.schemas,
+      }, budget);
+    const { description = old.description } = change;
+    const summary = { name, description, created_at, updated_at: d.now(), ...labelsOf(change, old) };
+    const row = await commitType(d, whose, summary, type, before, options);
+    if (row !== null) return { row, created: false, warnings: type.compiled?.warnings ?? [] };
+  }
+}
+
+/** @returns null when another change of the same type came first */
+async function commitType(
+  d: RegistryDeps,
+  whose: ScopeName,
+  summary: TypeSummary,
+  type: TypeTexts & { compiled: CompiledSchema | null },
+  { value: before, versionstamp }: { value: EventTypeRow | null; versionstamp: string | null },
+  { extra = [], budget = UNBOUNDED }: PutOptions,
+): Promise<StoredType | null> {
+  const { name } = summary, { schemaText, needsText, compiled } = type;
+  const row = storedType(summary, schemaText, type.exampleText, type.schemasText);
+  if (Object.keys(labelsOf(row)).length > 0 || row.schemasText !== "null") {
+    const what = row.archived
+      ? "an archived type"
+      : "a type with schemas, a group, feature flags or deprecated";
+    requireVersion(d.schema, CHANNELS_VERSION, what);
+  }
+  // Beside an older release, exact numbers are stored next to the values that it reads.
+  const textAlone = needsText && allowsVersion(d.schema, OPEN_TYPES_VERSION);
+  const inline = textAlone ? null : await untimed(budget).run(PIECE_MS, () => inlineRow(row));
+  if (inline === null) requireVersion(d.schema, OPEN_TYPES_VERSION, "a type of this size");
+  const writes = typeWrites(whose, row, { inline, chunked: inline === null || needsText }, before);
+  if (before === null) await checkNewName(d, whose, name, "name");
+  const checks = [{ key: eventKeys.eventType(whose, name), versionstamp }];
+  const commit = () => d.committer.commit({ checks, writes: [...writes, ...extra] });
+  const settled = await (before === null ? withinLimit(d, whose, name, "name", commit) : commit());
+  if (!settled.ok) return null;
+  if (compiled !== null) {
+    const loaded = { schema: compiled, chars: schemaText.length, versionstamp: settled.versionstamp };
+    d.cache.registered(whose, name, loaded);
+  }
+  if (!isPublic(row) || before !== null && !isPublic(before)) await d.cache.labelled(whose, row);
+  return row;
 }
 
 /**

@@ -11,10 +11,11 @@ import { ENDPOINT_CACHE_MS, PIECE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { makeLru } from "../../../lib/lru.ts";
 import { type Budget, untimed } from "../../../lib/runtime/budget.ts";
 import { Cache } from "../../../lib/runtime/cache.ts";
-import { readType, type TypeEntry } from "../../../lib/store/events/type_row.ts";
+import { readType, type TypeEntry, type TypeSummary } from "../../../lib/store/events/type_row.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { type ScopeName, scopeNamed } from "../../../lib/store/rows/tenants.ts";
 import { type ListDeps, sourcesOf, typeRows } from "../seen_types.ts";
+import { isPublic } from "./labels.ts";
 
 export interface Compiled {
   schema: CompiledSchema;
@@ -41,7 +42,8 @@ export class TypeCache {
   readonly #absent = makeLru<string, number>(MAX_ABSENT);
   /** Whose types a tenant sees. The tenant itself is not among them while it has none. */
   readonly #sources: Cache<ScopeName, ScopeName[]>;
-  readonly #names: Cache<ScopeName, Set<string>>;
+  /** `withheld`: those of the names that are archived or behind a feature flag. */
+  readonly #names: Cache<ScopeName, { all: Set<string>; withheld: Set<string> }>;
 
   constructor(readonly d: ListDeps & { now(): number }) {
     this.#sources = new Cache(d.now, ENDPOINT_CACHE_MS);
@@ -74,14 +76,14 @@ export class TypeCache {
   }
 
   /** The names of a scope's own types. Whoever registers or deletes one updates the set. */
-  namesOf(whose: ScopeName): Promise<Set<string>> {
-    return this.#names.get(whose, async () => {
-      const found = new Set<string>();
-      for await (const { value } of typeRows(this.d, { prefix: eventKeys.eventTypes(whose) })) {
-        found.add(value.name);
-      }
-      return found;
-    });
+  async namesOf(whose: ScopeName): Promise<Set<string>> {
+    return (await this.#listed(whose)).all;
+  }
+
+  /** Those of them that may be suggested to anybody. */
+  async publicNamesOf(whose: ScopeName): Promise<Set<string>> {
+    const { all, withheld } = await this.#listed(whose);
+    return withheld.size === 0 ? all : all.difference(withheld);
   }
 
   /** After a commit of this isolate. */
@@ -94,7 +96,27 @@ export class TypeCache {
   /** After a commit of this isolate. */
   async deleted(whose: ScopeName, name: string): Promise<void> {
     this.#loaded.delete(idOf(whose, name));
-    (await this.namesOf(whose)).delete(name);
+    const { all, withheld } = await this.#listed(whose);
+    all.delete(name);
+    withheld.delete(name);
+  }
+
+  /** After a commit of this isolate. */
+  async labelled(whose: ScopeName, type: TypeSummary): Promise<void> {
+    const { withheld } = await this.#listed(whose);
+    if (isPublic(type)) withheld.delete(type.name);
+    else withheld.add(type.name);
+  }
+
+  #listed(whose: ScopeName): Promise<{ all: Set<string>; withheld: Set<string> }> {
+    return this.#names.get(whose, async () => {
+      const all = new Set<string>(), withheld = new Set<string>();
+      for await (const { value } of typeRows(this.d, { prefix: eventKeys.eventTypes(whose) })) {
+        all.add(value.name);
+        if (!isPublic(value)) withheld.add(value.name);
+      }
+      return { all, withheld };
+    });
   }
 
   async #findSources(whose: ScopeName): Promise<ScopeName[]> {

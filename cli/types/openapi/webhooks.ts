@@ -1,5 +1,5 @@
 /** Turns the `webhooks` of an OpenAPI 3.1 document, and the `x-webhooks` of a 3.0 one, into event types. */
-import { MAX_DESCRIPTION_CHARS, nameProblem } from "../../../actors/outbox/custom_types.ts";
+import { nameProblem, SHORT_DESCRIPTION_CHARS, shortened } from "../../../actors/outbox/custom_types.ts";
 import { catalogue } from "../../../actors/owner_kinds.ts";
 import { typeNameProblem } from "../../../lib/type_names.ts";
 import { isMapping } from "../../files/exact_numbers.ts";
@@ -115,9 +115,9 @@ class WebhookReader {
   #describe(name: string, places: readonly Place[]): string {
     const texts = places.flatMap((place) => [place.text("description"), place.text("summary")]);
     const text = texts.find((text) => text?.trim())?.trim() ?? "";
-    if (text.length <= MAX_DESCRIPTION_CHARS) return text;
-    this.#warn(name, `has a description that is cut to ${MAX_DESCRIPTION_CHARS} characters`);
-    return `${text.slice(0, MAX_DESCRIPTION_CHARS - 1).replace(/\p{Surrogate}$/u, "")}…`;
+    if (text.length <= SHORT_DESCRIPTION_CHARS) return text;
+    this.#warn(name, `has a description that is cut to ${SHORT_DESCRIPTION_CHARS} characters`);
+    return shortened(text);
   }
 
   async #examplesOfMedia(name: string, media: Place): Promise<unknown[]> {

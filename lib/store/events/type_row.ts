@@ -22,8 +22,19 @@ export type TypeSummary = Omit<EventTypeRow, "schema" | "example" | "chunks">;
 
 /** The summary alone, of a row or a stored type. */
 export function summaryOf(type: TypeSummary): TypeSummary {
-  const { name, description, created_at, updated_at, first_use } = type;
-  return { name, description, created_at, updated_at, ...first_use && { first_use } };
+  const { name, description, created_at, updated_at } = type;
+  const { first_use, archived, deprecated, group, feature_flags } = type;
+  return {
+    name,
+    description,
+    created_at,
+    updated_at,
+    ...first_use && { first_use },
+    ...archived && { archived },
+    ...deprecated && { deprecated },
+    ...group && { group },
+    ...feature_flags && { feature_flags },
+  };
 }
 
 export interface StoredType extends TypeSummary {
@@ -31,6 +42,8 @@ export interface StoredType extends TypeSummary {
   readonly schemaText: string;
   /** The same. `null`: there is no example. */
   readonly exampleText: string;
+  /** The same, of an object with a schema for each version, which nothing is checked against. `null`: none. */
+  readonly schemasText: string;
   /** Parsed on first use. Numbers are doubles. */
   readonly schema: Record<string, unknown>;
   readonly example: unknown;
@@ -42,14 +55,21 @@ export interface TypeEntry {
   versionstamp: string;
 }
 
-const FIELDS = ["schema", "example"] as const;
+const FIELDS = ["schema", "example", "schemas"] as const;
+type ChunkCounts = NonNullable<EventTypeRow["chunks"]>;
 
-export function storedType(summary: TypeSummary, schemaText: string, exampleText: string): StoredType {
+export function storedType(
+  summary: TypeSummary,
+  schemaText: string,
+  exampleText: string,
+  schemasText = "null",
+): StoredType {
   let schema: Record<string, unknown> | undefined, example: unknown;
   return {
     ...summaryOf(summary),
     schemaText,
     exampleText,
+    schemasText,
     get schema() {
       return schema ??= JSON.parse(schemaText);
     },
@@ -61,6 +81,7 @@ export function storedType(summary: TypeSummary, schemaText: string, exampleText
 
 /** The type as one row that every release reads, or null when no value of the store holds it. */
 export function inlineRow(type: StoredType): EventTypeRow | null {
+  if (type.schemasText !== "null") return null;
   // Escapes make a text at most six times as long as its value.
   if (type.schemaText.length + type.exampleText.length > 6 * MAX_VALUE_BYTES) return null;
   const row = { ...summaryOf(type), schema: type.schema, example: type.example };
@@ -78,12 +99,14 @@ export function typeWrites(
   before: EventTypeRow | null,
 ): Write[] {
   const { name } = type;
-  const writes: Write[] = [], chunks = { schema: 0, example: 0 };
+  const writes: Write[] = [], chunks: ChunkCounts = { schema: 0, example: 0 };
   for (const field of form.chunked ? FIELDS : []) {
+    if (field === "schemas" && type.schemasText === "null") continue;
     const bytes = new TextEncoder().encode(type[`${field}Text`]);
-    for (let at = 0; at < bytes.length; at += MAX_CHUNK_BYTES) {
-      const key = eventKeys.eventTypeChunk(whose, name, field, chunks[field]++);
-      writes.push(setRow(key, bytes.slice(at, at + MAX_CHUNK_BYTES)));
+    const count = chunks[field] = Math.ceil(bytes.length / MAX_CHUNK_BYTES);
+    for (let i = 0; i < count; i++) {
+      const key = eventKeys.eventTypeChunk(whose, name, field, i);
+      writes.push(setRow(key, bytes.slice(i * MAX_CHUNK_BYTES, (i + 1) * MAX_CHUNK_BYTES)));
     }
   }
   const row = {
@@ -105,7 +128,7 @@ const chunkKeys = (whose: ScopeName, { name, chunks }: EventTypeRow, field: type
 const chunkDeletes = (
   whose: ScopeName,
   row: EventTypeRow,
-  kept: Record<"schema" | "example", number>,
+  kept: ChunkCounts,
 ): Write[] =>
   FIELDS.flatMap((field) => chunkKeys(whose, row, field).slice(kept[field]))
     .map((key) => ({ op: "delete", key }));
@@ -125,6 +148,8 @@ export async function readType(kv: Kv, whose: ScopeName, entry: TypeEntry): Prom
     invariant(value !== null, "O1 (a type and its chunks are one commit)");
     return value;
   });
-  const textOf = (some: Uint8Array[]): string => Buffer.concat(some).toString("utf8");
-  return storedType(row, textOf(bytes.slice(0, row.chunks.schema)), textOf(bytes.slice(row.chunks.schema)));
+  const [schema, example, schemas] = FIELDS.map((field) =>
+    Buffer.concat(bytes.splice(0, row.chunks![field] ?? 0)).toString("utf8")
+  );
+  return storedType(row, schema!, example!, schemas || "null");
 }

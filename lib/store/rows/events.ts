@@ -106,7 +106,18 @@ export const eventTypeRow = z.object({
   example: z.unknown().optional(),
   /** An event registered it, and nobody has defined it since. */
   first_use: z.literal(true).optional(),
-  chunks: z.object({ schema: z.int().positive(), example: z.int().positive() }).optional(),
+  /** No endpoint newly subscribes to it, and lists leave it out. */
+  archived: z.literal(true).optional(),
+  deprecated: z.literal(true).optional(),
+  group: z.string().optional(),
+  /** Only customers with one of these are shown it. */
+  feature_flags: z.array(z.string()).optional(),
+  /** `schemas`: by version, and not enforced. They are always in chunks. */
+  chunks: z.object({
+    schema: z.int().positive(),
+    example: z.int().positive(),
+    schemas: z.int().positive().optional(),
+  }).optional(),
   created_at: ms,
   updated_at: ms,
 });
@@ -158,7 +169,7 @@ export const eventKeys = {
   eventTypeChunk: (
     whose: ScopeName,
     name: string,
-    field: "schema" | "example",
+    field: "schema" | "example" | "schemas",
     index: number,
   ): Key<Uint8Array> => ["event_type_chunk", whose, name, field, index],
   /** A tenant of the scope has had a platform event of this family, such as `member`. */

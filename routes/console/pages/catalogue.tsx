@@ -4,7 +4,10 @@ import { catalogue } from "../../../actors/owner_kinds.ts";
 import { notFound } from "../../../lib/errors.ts";
 import { isFamily, isOf, SERVICE_TYPES, takes } from "../../../lib/match.ts";
 import { countTakers } from "../../../actors/accounts/subscriptions/sorted_types.ts";
+import { shortened } from "../../../actors/outbox/custom_types.ts";
 import { typeSeen } from "../../../actors/outbox/seen_types.ts";
+import { documented, versionsOf } from "../../../actors/outbox/types/documented.ts";
+import { isShownTo } from "../../../actors/outbox/types/labels.ts";
 import { indentJson } from "../../../lib/json/layout.ts";
 import type { StoredType } from "../../../lib/store/events/type_row.ts";
 import { plural } from "../format.ts";
@@ -12,9 +15,10 @@ import { nameOf } from "../incident_words.ts";
 import { type Endpoint, endpointsOf, type Place, placeOf } from "../reach.ts";
 import { HealthPill } from "../status.tsx";
 import { type ConsoleContext, type Html, page, type PageView } from "../table.ts";
-import { Card, Code, Empty, Head, Prose, Table, Th } from "../ui.tsx";
+import { Card, Code, Empty, Head, Note, Pill, Prose, Table, Th } from "../ui.tsx";
 import { holds } from "../../../actors/accounts/reach.ts";
 import { type Family, typePath, typesFor } from "./types.ts";
+import { TypeActions, TypeNotes } from "./event_type/actions.tsx";
 import { MailGroup } from "./mail_group.tsx";
 
 const listens = ({ row }: Endpoint, type: string): boolean =>
@@ -41,6 +45,7 @@ export async function cataloguePage(c: ConsoleContext): Promise<PageView> {
     <>
       <Head title="Event types" lead="Everything that can be delivered." />
       <div class="stack">
+        {c.query.get("done") === "deleted" ? <Note tone="ok" title="The type is deleted." /> : null}
         <Card title="Application" hint={countOf(types.own)} flush>
           {types.own.length > 0 ? table("Application", types.own) : (
             <Empty title="None yet">
@@ -55,6 +60,14 @@ export async function cataloguePage(c: ConsoleContext): Promise<PageView> {
             </Empty>
           )}
         </Card>
+        {types.archived.length === 0 ? null : (
+          <details class="card">
+            <summary>
+              Archived <span class="muted">{countOf(types.archived)}</span>
+            </summary>
+            {table("Archived", types.archived)}
+          </details>
+        )}
         <Card title="This service" hint={countOf(types.service)} flush>
           {table("This service", types.service)}
         </Card>
@@ -100,10 +113,18 @@ function TypeTable({ label, families, place, endpoints }: {
               <th scope="rowgroup" colspan={2}>{family.name}</th>
             </tr>
           )}
-          {family.types.map(({ name, description }) => (
+          {family.types.map(({ name, description, deprecated }) => (
             <tr>
               <th scope="row">
                 <a class="mono wrap" href={typePath(place, name)}>{name}</a>
+                {deprecated
+                  ? (
+                    <>
+                      {" "}
+                      <Pill tone="warn">Deprecated</Pill>
+                    </>
+                  )
+                  : null}
                 {description === "" ? null : (
                   <span class="sub">
                     <Prose text={description} />
@@ -122,7 +143,14 @@ function TypeTable({ label, families, place, endpoints }: {
 export async function typePage(c: ConsoleContext): Promise<PageView> {
   const place = await placeOf({ kv: c.services.kv, key: c.visitor.key }, c.params.scope!);
   const name = decodeURIComponent(c.params.name!);
-  const type = await typeOf(c, name, place);
+  const seen = await typeSeen(c.services.kv, place.scope, name);
+  if (seen !== null && (!isShownTo(c.visitor.key, seen.row) || seen.row.archived && c.visitor.portal)) {
+    throw notFound("event_type");
+  }
+  const type = seen === null
+    ? builtInType(name)
+    : { ...seen.row, exampleText: documented(seen.row).exampleText };
+  const versions = seen === null ? [] : versionsOf(seen.row);
   const listening = (await listeners(c, place)).filter((endpoint) => listens(endpoint, name));
   const isBare = place.tenant?.policy.endpoint_defaults?.body === "data";
   return page(
@@ -132,8 +160,11 @@ export async function typePage(c: ConsoleContext): Promise<PageView> {
         title={name}
         lead={type.description === "" ? undefined : <Prose text={type.description} />}
         crumbs={[[`/console/${place.path}`, place.name], [`/console/${place.path}/catalogue`, "Event types"]]}
-      />
+      >
+        {seen?.row.group === undefined ? null : <span class="muted wrap">Group: {seen.row.group}</span>}
+      </Head>
       <div class="stack">
+        {seen === null ? null : <TypeNotes c={c} seen={seen} />}
         <Card title="Who listens" hint={`Enabled endpoints of ${place.name}`} flush>
           {listening.length === 0
             ? <Empty title="Nobody listens here">Endpoints of a wider or narrower scope may.</Empty>
@@ -171,11 +202,26 @@ export async function typePage(c: ConsoleContext): Promise<PageView> {
             ? <p class="muted">This type has no example.</p>
             : <JsonCode id="example" json={type.exampleText} label="Example" />}
         </Card>
-        <Card title="Schema" hint={`JSON Schema of the ${isBare ? "body" : "data field"}`}>
-          {type.schemaText === "{}"
-            ? <p class="muted">This type has no schema: its data can be any JSON.</p>
-            : <JsonCode id="schema" json={type.schemaText} label="Schema" />}
-        </Card>
+        {type.schemaText === "{}" && versions.length > 0
+          ? null
+          : (
+            <Card title="Schema" hint={`JSON Schema of the ${isBare ? "body" : "data field"}`}>
+              {type.schemaText === "{}"
+                ? <p class="muted">This type has no schema: its data can be any JSON.</p>
+                : <JsonCode id="schema" json={type.schemaText} label="Schema" />}
+            </Card>
+          )}
+        {versions.map(([version, json], i) => (
+          <Card title={`Schema, version ${shortened(version, 40)}`} hint="Events are not checked against it">
+            <JsonCode
+              id={`schema-${i}`}
+              json={json}
+              label={`Schema ${i + 1}`}
+              maxChars={MAX_SHOWN_CHARS / versions.length}
+            />
+          </Card>
+        ))}
+        {seen === null ? null : <TypeActions c={c} place={place} seen={seen} />}
       </div>
     </>,
     { place, nav: "catalogue" },
@@ -192,14 +238,7 @@ function takenBy(events: readonly string[], name: string): Html {
   );
 }
 
-/** The application's type of the name, else the built-in one. */
-async function typeOf(
-  { services }: ConsoleContext,
-  name: string,
-  place: Place,
-): Promise<Pick<StoredType, "description" | "exampleText" | "schemaText">> {
-  const seen = await typeSeen(services.kv, place.scope, name);
-  if (seen !== null) return seen.row;
+function builtInType(name: string): Pick<StoredType, "description" | "exampleText" | "schemaText"> {
   const known = catalogue.get(name);
   const isWithheld = place.tenant?.policy.endpoint_events === false && SERVICE_TYPES.has(name);
   if (known === undefined || isWithheld) throw notFound("event_type");
@@ -211,8 +250,15 @@ async function typeOf(
 /** A longer text takes too long to lay out and to escape (L1). */
 const MAX_SHOWN_CHARS = 320_000;
 
-function JsonCode({ id, json, label }: { id: string; json: string; label: string }): Html {
-  const text = indentJson(json, MAX_SHOWN_CHARS);
+function JsonCode(
+  { id, json, label, maxChars = MAX_SHOWN_CHARS }: {
+    id: string;
+    json: string;
+    label: string;
+    maxChars?: number;
+  },
+): Html {
+  const text = indentJson(json, maxChars);
   if (text !== null) return <Code id={id} text={text} label={label} />;
   return (
     <p class="muted">

@@ -286,7 +286,7 @@ async function furtherSteps(
     .flatMap((family) => family.types.map(({ name }) => name))
     .filter((name) => row === null || takes(row.events, name));
   const asked = c.query.get("type") ?? "", type = types.includes(asked) ? asked : types[0] ?? "webhook.test";
-  const { data } = await exampleOf(c.services, place.scope, type);
+  const { data } = await exampleOf(c.services, place.scope, type, c.visitor.key);
   const sent = c.query.get("sent"),
     attempt = row === null || sent === null
       ? null

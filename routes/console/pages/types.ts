@@ -3,8 +3,10 @@
  * what the service tells of itself, then mail.
  */
 import { isMailType } from "../../../actors/mail/types.ts";
+import { shortened } from "../../../actors/outbox/custom_types.ts";
 import { typesSeen } from "../../../actors/outbox/seen_types.ts";
 import { SERVICE_TYPES } from "../../../lib/match.ts";
+import { isShownTo } from "../../../actors/outbox/types/labels.ts";
 import { familyOf } from "../../../lib/type_names.ts";
 import type { Place } from "../reach.ts";
 import type { ConsoleContext } from "../table.ts";
@@ -12,6 +14,7 @@ import type { ConsoleContext } from "../table.ts";
 export interface TypeShort {
   name: string;
   description: string;
+  deprecated?: true | undefined;
 }
 
 /** The types that begin with the same word. */
@@ -23,6 +26,8 @@ export interface Family {
 
 export interface TypesOfPlace {
   own: Family[];
+  /** The application's archived types. Empty in the portal. */
+  archived: Family[];
   service: Family[];
   mail: Family[];
   /**
@@ -38,16 +43,21 @@ export interface TypesOfPlace {
 const BY_ITSELF: ReadonlySet<string | null> = new Set(["webhook.*", "endpoint.*", "tenant.*"]);
 
 export async function typesFor({ services, visitor }: ConsoleContext, place: Place): Promise<TypesOfPlace> {
-  const own: TypeShort[] = [];
-  for await (const { value: { row } } of typesSeen(services, place.scope)) own.push(row);
+  const own: TypeShort[] = [], archived: TypeShort[] = [], taken = new Set<string>();
+  for await (const { value: { row } } of typesSeen(services, place.scope)) {
+    taken.add(row.name);
+    if (!isShownTo(visitor.key, row)) continue;
+    if (!row.archived) own.push(row);
+    else if (!visitor.portal) archived.push(row);
+  }
   const mailInUse = await services.mail.inUse();
-  const taken = new Set(own.map(({ name }) => name));
   const builtIn = [...services.catalogue.values()]
     .filter(({ name }) => !taken.has(name))
     .filter(({ name }) => place.tenant?.policy.endpoint_events !== false || !SERVICE_TYPES.has(name))
     .filter(({ name }) => mailInUse || !visitor.portal || BY_ITSELF.has(familyOf(name)));
   return {
     own: byFamily(own.reverse()),
+    archived: byFamily(archived.reverse()),
     service: byFamily(builtIn.filter(({ name }) => !isMailType(name))),
     mail: byFamily(builtIn.filter(({ name }) => isMailType(name))),
     mailInUse,
@@ -61,7 +71,11 @@ export const typePath = (place: Place, name: string): string =>
 
 /** Types without a family come first, so that they stand under no family's heading. */
 function byFamily(types: readonly TypeShort[]): Family[] {
-  const short = types.map(({ name, description }) => ({ name, description }));
+  const short = types.map(({ name, description, deprecated }) => ({
+    name,
+    description: shortened(description),
+    deprecated,
+  }));
   return [...Map.groupBy(short, ({ name }) => familyOf(name))]
     .map(([name, types]) => ({ name, types }))
     .sort((a, b) => Number(a.name !== null) - Number(b.name !== null));

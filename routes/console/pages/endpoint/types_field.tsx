@@ -103,10 +103,10 @@ const FamilyField = ({ name, types, chosen }: Choice & { name: string }) => (
 
 const Checks = ({ types, chosen }: Choice) => (
   <div class="checks">
-    {types.map(({ name }) => (
+    {types.map(({ name, deprecated }) => (
       <label class="check">
         <input type="checkbox" name="events" value={name} checked={chosen.includes(name)} />
-        {name}
+        {deprecated ? `${name} (deprecated)` : name}
       </label>
     ))}
   </div>

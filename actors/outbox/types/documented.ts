@@ -1,0 +1,46 @@
+/**
+ * The schema and the example that readers of a type are shown. Those that it lacks come from the latest version of its
+ * `schemas`, which no event is checked against. Texts are cut, never parsed, so numbers keep their digits. Pure.
+ */
+import { elementsOf, JsonText, membersOf } from "../../../lib/json.ts";
+import { MAX_EXAMPLE_BYTES } from "../../../lib/limits.ts";
+import type { StoredType } from "../../../lib/store/events/type_row.ts";
+
+export interface DocumentedType {
+  schemaText: string;
+  exampleText: string;
+}
+
+const byNumber = new Intl.Collator("en", { numeric: true });
+
+/** The last of the versions, with numbers compared by value: "10" is after "9". */
+export const latestVersion = (versions: readonly string[]): string | undefined =>
+  versions.toSorted(byNumber.compare).at(-1);
+
+/** @param text compact JSON */
+const memberTexts = (text: string): Map<string, JsonText> =>
+  text.startsWith("{") ? membersOf(new JsonText(text, {}))! : new Map();
+
+/** The text of each version's schema, the latest first. */
+export function versionsOf({ schemasText }: Pick<StoredType, "schemasText">): [string, string][] {
+  return Array.from(memberTexts(schemasText), ([version, { text }]): [string, string] => [version, text])
+    .sort(([a], [b]) => byNumber.compare(b, a));
+}
+
+export function documented(
+  type: Pick<StoredType, "schemaText" | "exampleText" | "schemasText">,
+): DocumentedType {
+  const latest = versionsOf(type)[0]?.[1] ?? "{}";
+  return {
+    schemaText: type.schemaText === "{}" && latest.startsWith("{") ? latest : type.schemaText,
+    exampleText: type.exampleText === "null" ? exampleIn(latest) : type.exampleText,
+  };
+}
+
+/** The first of a schema's `examples`, else OpenAPI's `example`. */
+function exampleIn(schemaText: string): string {
+  const members = memberTexts(schemaText), listed = members.get("examples")?.text;
+  const example = (listed?.startsWith("[") ? elementsOf(new JsonText(listed, []))![0] : undefined) ??
+    members.get("example");
+  return example === undefined || example.text.length > MAX_EXAMPLE_BYTES ? "null" : example.text;
+}

@@ -1,0 +1,44 @@
+/** Registers, changes and deletes an event type for a key, each with its audit entry. */
+import { auditWrites } from "../../../actors/accounts/audit.ts";
+import type { TypeDefinition } from "../../../actors/outbox/custom_types.ts";
+import type { PutOptions, Registered } from "../../../actors/outbox/types/registry.ts";
+import type { PartnerId, TenantId } from "../../../lib/ids.ts";
+import type { Budget } from "../../../lib/runtime/budget.ts";
+import type { Write } from "../../../lib/store/kv.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { ScopeName } from "../../../lib/store/rows/tenants.ts";
+import type { Services } from "../../server/services.ts";
+
+/** A tenant, a partner's tenants, or (both null) all. */
+export interface TypeOwner {
+  tenant: TenantId | null;
+  partner: PartnerId | null;
+}
+
+export class TypeChanges {
+  readonly whose: ScopeName;
+
+  constructor(readonly ctx: { key: KeyRow; services: Services; budget: Budget }, readonly owner: TypeOwner) {
+    this.whose = owner.tenant ?? owner.partner ?? "platform";
+  }
+
+  put(definition: TypeDefinition, mayReplace?: PutOptions["mayReplace"]): Promise<Registered> {
+    const { services, budget } = this.ctx, extra = this.#audit("event_type.put", definition.name);
+    return services.eventTypes.put(this.whose, definition, extra, budget, mayReplace);
+  }
+
+  patch(change: TypeDefinition): Promise<Registered> {
+    const { services, budget } = this.ctx;
+    const action = change.archived === undefined ? "updated" : change.archived ? "archived" : "restored";
+    const extra = this.#audit(`event_type.${action}`, change.name);
+    return services.eventTypes.patch(this.whose, change, extra, budget);
+  }
+
+  delete(name: string): Promise<void> {
+    return this.ctx.services.eventTypes.delete(this.whose, name, this.#audit("event_type.deleted", name));
+  }
+
+  #audit(action: string, subject: string): Write[] {
+    return auditWrites(this.ctx.services, { action, by: this.ctx.key, ...this.owner, subject });
+  }
+}
