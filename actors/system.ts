@@ -31,6 +31,7 @@ import { tryFilter } from "./delivery/operator/try_filter.ts";
 import { Flow } from "./delivery/flow.ts";
 import { roomOf } from "./delivery/pipeline/hand_off.ts";
 import { Listeners } from "./delivery/listeners/listeners.ts";
+import { History } from "./delivery/history/history.ts";
 import { makeBacklog } from "./delivery/operator/backlog.ts";
 import { cancel, type CancelChoice, previewCancel } from "./delivery/operator/cancel.ts";
 import { Recoveries } from "./delivery/operator/recoveries.ts";
@@ -218,6 +219,7 @@ export function makeSystem(deps: SystemDeps) {
   });
   const betweenRecords = <T>(work: () => Promise<T>) => flow.recorder.between(work);
   const pipeline = { ...shared, poke, betweenRecords };
+  const backlog = makeBacklog({ kv, now, clock, timers });
   const listeners = new Listeners({ ...shared, instances: () => heartbeat.living });
   const recoveries = new Recoveries({ ...pipeline, failed: observer.failed });
 
@@ -306,7 +308,8 @@ export function makeSystem(deps: SystemDeps) {
     flow,
     directory,
     chores,
-    backlog: makeBacklog({ kv, now, clock, timers }),
+    backlog,
+    history: new History({ ...shared, backlog }),
     exchanges,
     listeners,
     lanes: flow.lanes,

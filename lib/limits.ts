@@ -408,6 +408,8 @@ export const EVENTS_DAYS_DEFAULT = 30;
 export const MAX_ENVELOPE_BYTES = 512 * 1024;
 /** The data of a message of Svix's API. The rest is for the envelope's other fields, with the longest type. */
 export const MAX_PAYLOAD_BYTES = MAX_ENVELOPE_BYTES - 512;
+/** A page of events with their payloads ends once it has this much. */
+export const MAX_PAGE_PAYLOAD_BYTES = 8 * 2 ** 20;
 /** Nesting of a request's JSON: deep enough for people, shallow enough for recursive readers. */
 export const MAX_JSON_DEPTH = 64;
 /** An event type's schema and example, as compact JSON in UTF-8. GitHub's largest have 103 kB and 27 kB. */

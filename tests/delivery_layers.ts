@@ -10,6 +10,7 @@ const FOLDERS = [
   "pipeline", // hand-off, fan-out, deliver, record
   "listeners", // long polling
   "operator", // replay, recovery, cancel, trace
+  "history", // lists and counts of past events and attempts
 ];
 
 export const DELIVERY_LAYERS: [name: string, files: RegExp][] = [

@@ -35,6 +35,7 @@ import type { Recoveries } from "../../actors/delivery/operator/recoveries.ts";
 import type { Selection } from "../../actors/delivery/operator/replay.ts";
 import type { Listeners } from "../../actors/delivery/listeners/listeners.ts";
 import type { Lanes } from "../../actors/delivery/scheduling/lanes.ts";
+import type { History } from "../../actors/delivery/history/history.ts";
 import type { Backlog } from "../../actors/delivery/operator/backlog.ts";
 import type { CancelChoice, Cancelled } from "../../actors/delivery/operator/cancel.ts";
 import type { Example, Tested } from "../../actors/delivery/operator/test_delivery.ts";
@@ -164,7 +165,9 @@ export interface Services {
   /** How much waits for each endpoint, and how much it missed. */
   backlog: { read(): Promise<Backlog> };
   /** What was sent to endpoints, and what came back. */
-  exchanges: Pick<Exchanges, "of" | "latest">;
+  exchanges: Pick<Exchanges, "of" | "latest" | "erase">;
+  /** Where many deliveries stand, counts of attempts, and the erasure of an event's content. */
+  history: Pick<History, "endpointsOf" | "progressAt" | "counts" | "erase">;
   /** Events for developers' own machines. */
   listeners: Pick<Listeners, "hear">;
   /** The pace of each endpoint. */

@@ -12,14 +12,20 @@
  * looked up once a minute. So one that is not there is written with a later attempt.
  */
 import { EVENT_TYPE_HEADER } from "../../../lib/bare_body.ts";
-import type { EndpointId, ExchangeId, IdentityId } from "../../../lib/ids.ts";
-import { DAY_MS, MINUTE_MS } from "../../../lib/limits.ts";
+import {
+  type EndpointId,
+  type EventKey,
+  type ExchangeId,
+  type IdentityId,
+  ulidTime,
+} from "../../../lib/ids.ts";
+import { DAY_MS, MINUTE_MS, REPLAY_WINDOW_MS } from "../../../lib/limits.ts";
 import { Cache } from "../../../lib/runtime/cache.ts";
 import { sealAad, type Sealer, SealError } from "../../../lib/runtime/seal.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import type { KvKey } from "../../../lib/store/key.ts";
+import { type KvKey, within } from "../../../lib/store/key.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { attemptKeys, type AttemptRow, type ExchangeRow } from "../../../lib/store/rows/attempts.ts";
 import { endpointKeys, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
@@ -58,6 +64,14 @@ export interface Exchanges {
   count(endpoint: EndpointId, row: AttemptRow, kept: Kept, health: HealthRow): HealthRow;
   /** Stores an exchange unless it is there. Never rejects. */
   keep(endpoint: EndpointId, id: ExchangeId, event: StoredEvent, kept: Kept): Promise<void>;
+  /**
+   * Erases the response of an attempt, also for the attempts that share it because they got the same one.
+   * @param url the endpoint's, masked, for an exchange that is not stored yet
+   * @param extra rows (audit) for its commit
+   */
+  erase(endpoint: EndpointId, attempt: AttemptRow, url: string, extra?: Write[]): Promise<void>;
+  /** Erases the responses that were stored with an event's attempts. */
+  eraseOfEvent(endpoint: EndpointId, event: EventKey): Promise<void>;
   /** Resolves once all that is to be kept is stored. */
   idle(): Promise<void>;
 }
@@ -120,12 +134,23 @@ export function makeExchanges(d: ExchangeDeps): Exchanges {
     if (expireIn <= 0) return;
     const sealed = await sealer.seal(new TextEncoder().encode(JSON.stringify(kept)), aadOf(endpoint, id));
     const writes: Write[] = [setRow(key, { sealed, expires_at } satisfies ExchangeRow, { expireIn })];
-    if (identity === null) return void await d.committer.commit({ checks: [], writes });
-    // An erasure looks for exchanges once it has erased the events. The check keeps it from missing one.
+    // An erasure looks for exchanges once it has erased the events. The checks keep it from missing one.
     if (eventRowOf(event.key, source!.value)?.erased ?? true) return;
-    writes.push(setRow(attemptKeys.exchangeOfIdentity(identity, endpoint, id), true, { expireIn }));
+    if (identity !== null) {
+      writes.push(setRow(attemptKeys.exchangeOfIdentity(identity, endpoint, id), true, { expireIn }));
+    }
     const { versionstamp } = source!;
-    await d.committer.commit({ checks: [{ key: eventKeys.event(event.key), versionstamp }], writes });
+    const checks = [{ key, versionstamp: null }, { key: eventKeys.event(event.key), versionstamp }];
+    await d.committer.commit({ checks, writes });
+  }
+
+  /** The row stays without its response, so that `store` does not write that again. */
+  async function erasedRow(endpoint: EndpointId, id: ExchangeId, request: Kept): Promise<Write[]> {
+    const key = attemptKeys.exchange(endpoint, id);
+    const expires_at = (await kv.get(key)).value?.expires_at ?? ulidTime(id) + REPLAY_WINDOW_MS + GRACE_MS;
+    const text = JSON.stringify({ ...request, answer: null, erased: true } satisfies Kept);
+    const sealed = await sealer.seal(new TextEncoder().encode(text), aadOf(endpoint, id));
+    return [setRow(key, { sealed, expires_at }, { expireIn: Math.max(1, expires_at - now()) })];
   }
 
   async function read(endpoint: EndpointId, id: ExchangeId): Promise<Kept | null> {
@@ -158,6 +183,23 @@ export function makeExchanges(d: ExchangeDeps): Exchanges {
       open.add(done);
       await done;
       open.delete(done);
+    },
+    async erase(endpoint, { exchange }, url, extra = []) {
+      if (exchange?.id === undefined) return;
+      const { id, timing, address } = exchange;
+      const kept = await read(endpoint, id) ??
+        { url, request: { headers: {} }, answer: null, timing, address };
+      if (kept.erased) return;
+      await d.committer.commit({ checks: [], writes: [...await erasedRow(endpoint, id, kept), ...extra] });
+    },
+    async eraseOfEvent(endpoint, event) {
+      const [start, end] = [".", "/"].map((rest) => within(attemptKeys.exchangesOf(endpoint), event + rest));
+      for await (const { key } of kv.list({ start: start!, end: end! })) {
+        const id = key.at(-1) as ExchangeId, kept = await read(endpoint, id);
+        if (kept?.erased) continue;
+        const writes: Write[] = kept === null ? [{ op: "delete", key }] : await erasedRow(endpoint, id, kept);
+        await d.committer.commit({ checks: [], writes });
+      }
     },
     idle: async () => void await Promise.all(open),
     async of(endpoint, attempt) {

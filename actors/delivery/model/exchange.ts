@@ -18,6 +18,8 @@ export interface Exchange {
   answer: { status: number; headers: Record<string, string>; body: string } | null;
   /** There was no OAuth2 token: `answer`, `timing` and `address` are of the request to this URL. */
   token_url?: string;
+  /** The response was erased on request, and `answer` is null. */
+  erased?: true;
   timing: Timing;
   /** The address that was dialled. Null: none. */
   address: string | null;

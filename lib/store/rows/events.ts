@@ -130,6 +130,8 @@ export const eventKeys = {
   /** Of an owner that is being erased. None of its events is sent any more. */
   eventsDeleted: (o: OwnerRef): Key<true> => ["ev_deleted", o.kind, o.tenant, o.id],
   allEventsDeleted: (): Prefix<true> => ["ev_deleted"],
+  /** The newest of applications' events whose payload was erased on request. */
+  newestErased: (): Key<EventKey> => ["ev_erased"],
   /**
    * An event by the id that its producer gave it, or that was computed. Each owner has ids of its own (O4), and so
    * have the platform events of a tenant.

@@ -1,0 +1,66 @@
+/** Pages of the events that an application sent for a tenant. The service's own events are left out. */
+import { type EventKey, type TenantId, ulidFloor } from "../../../lib/ids.ts";
+import { MAX_PAGE_PAYLOAD_BYTES } from "../../../lib/limits.ts";
+import { takesChannels } from "../../../lib/match.ts";
+import { eventsIn, type IndexEntry } from "../../../lib/store/events/event_index.ts";
+import type { StoredRow } from "../../../lib/store/events/event_row.ts";
+import { loadEvent, readRows } from "../../../lib/store/events/event_store.ts";
+import type { Kv } from "../../../lib/store/kv.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { type Page, type PageRequest, rangeOf, readPage, type TimeWindow } from "./page.ts";
+
+export interface EventFilter extends TimeWindow {
+  /** Exact names. */
+  types?: ReadonlySet<string> | undefined;
+  channel?: string | undefined;
+}
+
+export interface ListedEvent {
+  key: EventKey;
+  row: StoredRow;
+}
+
+export const fitsEvent = (
+  { types, channel }: EventFilter,
+  event: Pick<StoredRow, "type"> & { channels?: readonly string[] | undefined },
+): boolean =>
+  (types === undefined || types.has(event.type)) &&
+  takesChannels(channel === undefined ? undefined : [channel], event.channels);
+
+/** @param select filters a batch further, and may add to its items */
+export function listEvents<T extends ListedEvent>(
+  kv: Kv,
+  tenant: TenantId,
+  filter: EventFilter,
+  request: PageRequest,
+  select: (events: ListedEvent[]) => Promise<T[]> | T[],
+): Promise<Page<T>> {
+  // An event's key holds its time, so these bounds are exact.
+  const [from, to] = [filter.since, filter.until].map((at) => at === undefined ? at : ulidFloor(at));
+  return readPage<IndexEntry, T>({
+    candidates: eventsIn(kv, eventKeys.eventsOfTenant(tenant), rangeOf(request, { from, to })),
+    positionOf: ({ key }) => key,
+    fits: (entry) => fitsEvent(filter, entry),
+    async load(entries) {
+      const rows = await readRows(kv, entries.map(({ key }) => key));
+      return await select([...rows].flatMap(([key, row]) => row.kind === "custom" ? { key, row } : []));
+    },
+  }, request.limit);
+}
+
+/**
+ * The envelopes of the first events, in order; null for an erased one. It stops after `MAX_PAGE_PAYLOAD_BYTES`, and
+ * the page has to end there.
+ */
+export async function* envelopesOf(
+  kv: Kv,
+  events: readonly ListedEvent[],
+): AsyncGenerator<Uint8Array<ArrayBuffer> | null> {
+  let bytes = 0;
+  for (const { key, row } of events) {
+    if (bytes >= MAX_PAGE_PAYLOAD_BYTES) return;
+    const body = typeof row.body === "number" ? (await loadEvent(kv, key))?.body ?? null : row.body;
+    bytes += body?.length ?? 0;
+    yield body;
+  }
+}

@@ -1,0 +1,127 @@
+/**
+ * Where the deliveries of many events stand, in short: what lists show. `operator/trace.ts` explains one event.
+ *
+ * A delivery with an attempt has a state, and a missed one has a row. Without either, the event waits if the
+ * endpoint receives it (J1). An endpoint that has changed since the event no longer tells that, so job rows do.
+ */
+import type { EndpointId, EventKey } from "../../../lib/ids.ts";
+import { filtered } from "../../../lib/match.ts";
+import type { StoredRow } from "../../../lib/store/events/event_row.ts";
+import { loadEvent } from "../../../lib/store/events/event_store.ts";
+import { getAll, type Kv } from "../../../lib/store/kv.ts";
+import type { AttemptRow, DeliveryState } from "../../../lib/store/rows/attempts.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
+import { readAttempts } from "../attempts/attempt_store.ts";
+import { readStates } from "../attempts/delivery_state.ts";
+import { throttledUntil } from "../endpoints/throttle.ts";
+import type { Matcher } from "../matching/matcher.ts";
+import { heldBy, type Target } from "../model/target.ts";
+import type { ListedEvent } from "./list_events.ts";
+import { type OpenDeliveries, readOpenDeliveries } from "./open_deliveries.ts";
+
+/** How an attempt ended. `failed` includes the last attempt of a dead delivery. */
+export type AttemptOutcome = "succeeded" | "failed" | "cancelled" | "skipped";
+
+/**
+ * By the latest run of the delivery. `waiting`: it has no attempt yet, whatever holds it up. `retrying`: it has one,
+ * and a retry or a replay is to come. `failed`: none is to come.
+ */
+export type DeliveryStatus = AttemptOutcome | "waiting" | "retrying" | "missed";
+
+export interface Progress {
+  status: DeliveryStatus;
+  /** Unix ms. Null: no attempt is to come, or its time is not known. */
+  nextAttemptAt: number | null;
+}
+
+export interface ProgressDeps {
+  kv: Kv;
+  now(): number;
+  matcher: Pick<Matcher, "verdict">;
+}
+
+export const outcomeOf = ({ status, error }: Pick<AttemptRow, "status" | "error">): AttemptOutcome =>
+  error === "cancelled" ? "cancelled" : status === "dead" ? "failed" : status;
+
+const untimed = (status: DeliveryStatus): Progress => ({ status, nextAttemptAt: null });
+
+/** Serves one request, which reads job rows once at most. */
+export class ProgressReader {
+  #open: Promise<OpenDeliveries> | null = null;
+  readonly #targets: ReadonlyMap<EndpointId, Target>;
+
+  constructor(readonly d: ProgressDeps, targets: readonly Target[]) {
+    this.#targets = new Map(targets.map((target) => [target.row.id, target]));
+  }
+
+  /** One for each event. Null: it was not for this endpoint. */
+  async at(endpoint: EndpointId, events: readonly ListedEvent[]): Promise<(Progress | null)[]> {
+    const target = this.#targets.get(endpoint);
+    if (target === undefined) return events.map(() => null);
+    const found = await this.#recorded(target, events.map(({ key }) => key));
+    const unknown = events.filter(({ key, row }) => !found.has(key) && target.row.created_at <= row.at);
+    const unsure = unknown.filter(({ row }) => !rulesDecide(target.row, row));
+    let open: OpenDeliveries | null = null;
+    if (unsure.length > 0) {
+      open = await (this.#open ??= readOpenDeliveries(this.d.kv, [...this.#targets.values()]));
+      // A delivery may have ended, and left its job row, since its state was read.
+      for (const late of await this.#recorded(target, unsure.map(({ key }) => key))) found.set(...late);
+    }
+    for (const event of unknown) {
+      if (found.has(event.key)) continue;
+      if (await this.#waits(target.row, event, open)) found.set(event.key, untimed("waiting"));
+    }
+    return events.map(({ key }) => found.get(key) ?? null);
+  }
+
+  async #waits(endpoint: EndpointRow, { key, row }: ListedEvent, open: OpenDeliveries | null) {
+    if (open !== null && !rulesDecide(endpoint, row)) {
+      if (open.byEndpoint.get(endpoint.id)!.has(key)) return true;
+      if (open.complete && !open.unrouted.has(key)) return false;
+    }
+    const { type, tenant, partner, identity, channels } = row;
+    if (filtered({ type, tenant, partner, identity, channels, about: null }, endpoint) !== null) return false;
+    if (!endpoint.filter) return true;
+    const event = await loadEvent(this.d.kv, key);
+    return event !== null && await this.d.matcher.verdict(event, endpoint) === null;
+  }
+
+  /** Those of the events that have a state or were missed. */
+  async #recorded(target: Target, events: readonly EventKey[]): Promise<Map<EventKey, Progress>> {
+    const { kv } = this.d, { id } = target.row;
+    const [states, missed] = await Promise.all([
+      readStates(kv, id, events),
+      getAll(kv, events.map((event) => recoveryKeys.missed(id, event))),
+    ]);
+    const lastIds = states.flatMap(({ row }) => row !== null && needsLastAttempt(row) ? row.ids.at(-1)! : []);
+    const attempts = new Map((await readAttempts(kv, id, lastIds)).map((row) => [row?.event, row]));
+    const found = new Map<EventKey, Progress>();
+    for (const [i, event] of events.entries()) {
+      const state = states[i]!.row;
+      if (missed[i]!.value !== null) found.set(event, untimed("missed"));
+      else if (state !== null) found.set(event, this.#ofState(target, state, attempts.get(event) ?? null));
+    }
+    return found;
+  }
+
+  #ofState(target: Target, state: DeliveryState, last: AttemptRow | null): Progress {
+    if (state.status === null) return untimed("waiting");
+    if (state.attempt < state.first) return untimed("retrying");
+    const due = last?.next_attempt_at ?? null;
+    if (due === null) return untimed(outcomeOf(last ?? { status: state.status, error: null }));
+    if (heldBy(target) !== null) return untimed("retrying");
+    return {
+      status: "retrying",
+      nextAttemptAt: Math.max(due, throttledUntil(target.row, this.d.now()) ?? 0),
+    };
+  }
+}
+
+/** Only the attempt's row has the time of the retry, and tells a cancelled delivery from a dead one. */
+const needsLastAttempt = ({ status, final }: DeliveryState): boolean =>
+  status === "failed" || status === "dead" && final === true;
+
+/** Whether the endpoint's present rules say what fan-out has decided. A filter needs the payload for that. */
+const rulesDecide = (endpoint: EndpointRow, event: StoredRow): boolean =>
+  endpoint.updated_at < event.at && !(endpoint.filter && event.erased);
