@@ -8,11 +8,13 @@ import { endpointRoutes } from "./endpoints/routes.ts";
 import { authRoutes } from "./auth/routes.ts";
 import { healthRoutes } from "./health.ts";
 import { messageRoutes } from "./messages/create.ts";
+import { historyRoutes } from "./history/routes.ts";
 
 export const svixRoutes: readonly Route[] = [
   ...applicationRoutes,
   ...endpointRoutes,
   ...authRoutes,
   ...messageRoutes,
+  ...historyRoutes,
   ...healthRoutes,
 ];

@@ -1,0 +1,59 @@
+/** Erasing content: a message's payload, and the response that an attempt got. */
+import { auditWrites } from "../../../actors/accounts/audit.ts";
+import { maskedUrl } from "../../../lib/http/chat/masking.ts";
+import { invalidState } from "../../../lib/errors.ts";
+import type { Write } from "../../../lib/store/kv.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
+import type { Services } from "../../server/services.ts";
+import type { Route } from "../../server/table.ts";
+import { svixRoute } from "../dialect/route.ts";
+import { appRef } from "../dialect/schemas.ts";
+import { messageOf, messageRef } from "../messages/find.ts";
+import { attemptOf, attemptParams } from "./attempts.ts";
+
+const auditOf = (
+  { services, tenant, key }: { services: Services; tenant: TenantRow; key: KeyRow },
+  action: string,
+  subject: string,
+): Write[] =>
+  auditWrites(services, { action, by: key, tenant: tenant.id, partner: tenant.partner_id, subject });
+
+export const expungeRoutes: Route[] = [
+  svixRoute({
+    method: "DELETE",
+    path: "/api/v1/app/{tenant_id}/msg/{msg_id}/content",
+    permission: "tenants:manage",
+    scope: { by: "tenant", param: "tenant_id" },
+    summary: "Erase a message's payload. It is not delivered any more.",
+    params: { tenant_id: appRef, msg_id: messageRef },
+    status: 204,
+    handler: async (ctx) => {
+      const { event } = await messageOf(ctx);
+      if (event.kind !== "custom" && event.type !== "webhook.test") {
+        throw invalidState(
+          "Cannot erase this payload: it belongs to one of the service's own events.",
+          "It is deleted when the tenant's retention ends, or by an erasure request.",
+        );
+      }
+      const extra = auditOf(ctx, "event.payload_erased", event.id);
+      await ctx.services.history.erase({ ...event, tenant: ctx.tenant.id }, extra);
+      return {};
+    },
+  }),
+  svixRoute({
+    method: "DELETE",
+    path: "/api/v1/app/{tenant_id}/msg/{msg_id}/attempt/{attempt_id}/content",
+    permission: "tenants:manage",
+    scope: { by: "tenant", param: "tenant_id" },
+    summary: "Erase the response that an attempt got.",
+    params: attemptParams,
+    status: 204,
+    handler: async (ctx) => {
+      const { endpoint, row } = await attemptOf(ctx);
+      const extra = auditOf(ctx, "delivery.response_erased", row.id);
+      await ctx.services.exchanges.erase(endpoint.id, row, maskedUrl(endpoint), extra);
+      return {};
+    },
+  }),
+];

@@ -1,0 +1,82 @@
+/** The query of a list of messages or attempts, and its pages in Svix's form. */
+import * as z from "zod";
+import type { EventFilter } from "../../../actors/delivery/history/list_events.ts";
+import type { Page as ScannedPage, PageRequest } from "../../../actors/delivery/history/page.ts";
+import { channelName } from "../../../lib/channels.ts";
+import { PREFIX } from "../../../lib/ids.ts";
+import { svixIdOf, ulidOfSvixId } from "../../../lib/svix_ids.ts";
+import { instant } from "../../server/schemas.ts";
+import { type Page, pageQuery, unknownIterator } from "../dialect/pages.ts";
+import { queryFlag, queryList } from "../dialect/schemas.ts";
+
+const oneOf = (numbers: readonly number[]): z.ZodType<number | undefined, string | undefined> =>
+  z.string()
+    .refine((text) => numbers.map(String).includes(text), `must be one of: ${numbers.join(", ")}`)
+    .transform(Number).optional();
+
+export const historyQuery = {
+  limit: pageQuery.limit,
+  iterator: pageQuery.iterator,
+  channel: channelName.optional(),
+  tag: z.string().refine(() => false, "cannot be used as a filter, because tags are not stored").optional(),
+  event_types: queryList,
+  before: instant.optional(),
+  after: instant.optional(),
+  with_content: queryFlag(true),
+};
+export type HistoryQuery = z.output<z.ZodObject<typeof historyQuery>>;
+
+export const statusQuery = { status: oneOf([0, 1, 2, 3, 4]), expanded_statuses: queryFlag(false) };
+export const statusCodeClass = oneOf([0, 100, 200, 300, 400, 500]);
+
+export const filterOf = ({ event_types, channel, after, before }: HistoryQuery): EventFilter => ({
+  types: event_types?.length ? new Set(event_types) : undefined,
+  channel,
+  since: after,
+  until: before,
+});
+
+/** What the engine's position has in front of its ULID, and what our own id has. */
+const KINDS = {
+  msg: { position: "", own: `${PREFIX.event}_` },
+  atmpt: { position: `${PREFIX.delivery}_`, own: `${PREFIX.delivery}_` },
+} as const;
+type Kind = keyof typeof KINDS;
+
+/** An event's key or an attempt's id, from an id in either form. Null for any other text. */
+export function positionOf(kind: Kind, id: string): string | null {
+  const { position, own } = KINDS[kind];
+  const ulid = ulidOfSvixId(kind, id.startsWith(own) ? `${kind}_0${id.slice(own.length)}` : id);
+  return ulid === null ? null : position + ulid;
+}
+
+/** @throws ApiError 400 for an iterator of another form */
+export function requestOf(kind: Kind, { limit, iterator }: HistoryQuery): PageRequest {
+  if (iterator === undefined) return { limit, reverse: true };
+  const backwards = iterator.startsWith("-"), start = positionOf(kind, iterator.slice(backwards ? 1 : 0));
+  if (start === null) throw unknownIterator();
+  return { limit, start, reverse: !backwards };
+}
+
+/**
+ * The page, newest first. An empty one that is not done has the iterators of the place where the scan stopped.
+ * @param shown the page's first items, in its order. If they are fewer than it has, the list goes on behind them.
+ */
+export function showPage<Item, Shown>(
+  kind: Kind,
+  { reverse }: PageRequest,
+  page: ScannedPage<Item>,
+  positionOfItem: (item: Item) => string,
+  shown: Shown[],
+): Page<Shown> {
+  const positions = page.items.slice(0, shown.length).map(positionOfItem);
+  const done = page.done && shown.length === page.items.length;
+  if (!done && positions.length === 0) positions.push(page.scannedTo!);
+  const [first, last] = reverse ? [positions[0], positions.at(-1)] : [positions.at(-1), positions[0]];
+  return {
+    data: reverse ? shown : shown.toReversed(),
+    iterator: last === undefined ? null : svixIdOf(kind, last),
+    prevIterator: first === undefined ? null : `-${svixIdOf(kind, first)}`,
+    done,
+  };
+}

@@ -1,0 +1,96 @@
+/** Attempts as Svix's API shows them. */
+import * as z from "zod";
+import { readsAnswers } from "../../../actors/accounts/reach.ts";
+import { inBatches, type ListedAttempt } from "../../../actors/delivery/history/list_attempts.ts";
+import { outcomeOf } from "../../../actors/delivery/history/progress.ts";
+import type { Exchange } from "../../../actors/delivery/model/exchange.ts";
+import { explain } from "../../../lib/diagnosis.ts";
+import { maskedUrl } from "../../../lib/http/chat/masking.ts";
+import type { EventKey } from "../../../lib/ids.ts";
+import { readRows } from "../../../lib/store/events/event_store.ts";
+import type { Kv } from "../../../lib/store/kv.ts";
+import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { svixIdOf } from "../../../lib/svix_ids.ts";
+import { instantShown, iso } from "../../server/schemas.ts";
+import type { Services } from "../../server/services.ts";
+import { endpointIdOf } from "../endpoints/find.ts";
+import { showUrl } from "../endpoints/show.ts";
+import { messageShown, type ShownMessage } from "../messages/show.ts";
+import { showMessages } from "./messages.ts";
+import { showStatus, statusOut, type StatusQuery } from "./statuses.ts";
+
+const SCHEDULED = 0, MANUAL = 1;
+
+export const attemptOut = z.object({
+  id: z.string(),
+  msgId: z.string(),
+  endpointId: z.string(),
+  url: z.string(),
+  response: z.string(),
+  responseStatusCode: z.int(),
+  responseDurationMs: z.int(),
+  ...statusOut,
+  triggerType: z.literal([SCHEDULED, MANUAL]),
+  timestamp: instantShown,
+  msg: messageShown.optional(),
+});
+export type AttemptOut = Omit<z.infer<typeof attemptOut>, "msg"> & { msg?: ShownMessage | undefined };
+
+export interface AttemptView extends StatusQuery {
+  with_content?: boolean;
+  with_msg?: boolean;
+}
+
+export async function showAttempts(
+  { services, key }: { services: Pick<Services, "kv" | "exchanges">; key: KeyRow },
+  attempts: readonly ListedAttempt[],
+  view: AttemptView,
+): Promise<AttemptOut[]> {
+  const messages = view.with_msg ? await messagesOf(services.kv, attempts) : null;
+  const withContent = (view.with_content ?? true) && readsAnswers(key);
+  // Attempts that got the same response share an exchange.
+  const exchanges = new Map<string, Promise<Exchange | null>>();
+  return await inBatches(attempts, async ({ endpoint, row }): Promise<AttemptOut> => {
+    const name = `${endpoint.id} ${row.exchange?.id}`;
+    if (!exchanges.has(name)) exchanges.set(name, services.exchanges.of(endpoint.id, row));
+    const exchange = await exchanges.get(name)!;
+    return {
+      id: svixIdOf("atmpt", row.id),
+      msgId: svixIdOf("msg", row.event_id),
+      endpointId: endpointIdOf(endpoint),
+      url: urlOf(endpoint, exchange, key),
+      response: withContent ? responseOf(row, exchange) : "",
+      responseStatusCode: row.http_status ?? 0,
+      responseDurationMs: row.duration_ms,
+      ...showStatus(outcomeOf(row), view),
+      triggerType: isManual(row) ? MANUAL : SCHEDULED,
+      timestamp: iso(row.created_at),
+      msg: messages?.get(row.event),
+    };
+  });
+}
+
+async function messagesOf(kv: Kv, attempts: readonly ListedAttempt[]): Promise<Map<EventKey, ShownMessage>> {
+  const rows = await readRows(kv, [...new Set(attempts.map(({ row }) => row.event))]);
+  const events = Array.from(rows, ([key, row]) => ({ key, row }));
+  return new Map((await showMessages(kv, events, false)).map((message, i) => [events[i]!.key, message]));
+}
+
+/** Only an exchange keeps the URL that was dialled, and it has a chat's URL masked. */
+function urlOf(endpoint: EndpointRow, exchange: Exchange | null, key: KeyRow): string {
+  const isSame = exchange === null || exchange.url === maskedUrl(endpoint);
+  return isSame ? showUrl(endpoint, key) : URL.parse(exchange.url)?.href ?? exchange.url;
+}
+
+/** Without a response it says why there was none. The token URL's response is not the endpoint's. */
+function responseOf(row: AttemptRow, exchange: Exchange | null): string {
+  if (exchange?.erased) return "EXPUNGED";
+  if (exchange?.answer && exchange.token_url === undefined) return exchange.answer.body;
+  return row.http_status === null ? explain(row) ?? "" : "";
+}
+
+/** A test, or the attempt that begins a replay. The retries of a replay are scheduled. */
+const isManual = ({ event_type, attempt, first_attempt }: AttemptRow): boolean =>
+  event_type === "webhook.test" || attempt > 1 && attempt === first_attempt;
