@@ -12,30 +12,52 @@ export function targetOf(text) {
     : `http://${text}`;
   const url = URL.canParse(full) ? new URL(full) : null;
   if (url === null || url.username || url.password) {
-    throw new Mistake(`${text} is no address of a receiver. Give a port, localhost:3000/hook or a URL.`);
+    throw new Mistake(
+      `${text} is no address of a receiver. Give a port, localhost:3000/hook or a URL.`,
+    );
   }
   return url;
 }
 
 /** The service, with the credentials for it. */
 export function serviceOf(options, env) {
-  const credential = options.token ?? options.key ?? env.PYLOTA_TOKEN ?? env.PYLOTA_KEY;
+  const credential = options.token ?? options.key ?? env.PYLOTA_TOKEN ??
+    env.PYLOTA_KEY;
   if (!credential) {
-    throw new Mistake("Give an API key with --key or PYLOTA_KEY, or a token of the portal with --token.");
+    throw new Mistake(
+      "Give an API key with --key or PYLOTA_KEY, or a token of the portal with --token.",
+    );
   }
-  if (!/^[\w-]+$/.test(credential)) throw new Mistake("The key or token has other characters than one has.");
+  if (!/^[\w-]+$/.test(credential)) {
+    throw new Mistake("The key or token has other characters than one has.");
+  }
   // npx tells its commands which package they are from. That is the address that was typed.
-  const from = options.url ?? env.PYLOTA_URL ?? originOf(env.npm_config_package);
+  const from = options.url ?? env.PYLOTA_URL ??
+    originOf(env.npm_config_package);
   const url = originOf(from);
-  if (url === null) throw new Mistake("Give the address of the service with --url or PYLOTA_URL.");
+  if (url === null) {
+    throw new Mistake(
+      "Give the address of the service with --url or PYLOTA_URL.",
+    );
+  }
   return { url, credential, tenant: options.tenant };
 }
 
-/** The query parameters for `--body` and `--svix-headers`. */
+/**
+ * The query parameters for `--body` and `--svix-headers`.
+ * @param {{ body?: string | undefined, "svix-headers"?: string | undefined }} options
+ */
 export function formatOf({ body, "svix-headers": svix }) {
-  if (![undefined, "envelope", "data"].includes(body)) throw new Mistake("--body must be envelope or data.");
-  if (![undefined, "on", "off"].includes(svix)) throw new Mistake("--svix-headers must be on or off.");
-  return { ...body && { body }, ...svix && { svix_headers: String(svix === "on") } };
+  if (![undefined, "envelope", "data"].includes(body)) {
+    throw new Mistake("--body must be envelope or data.");
+  }
+  if (![undefined, "on", "off"].includes(svix)) {
+    throw new Mistake("--svix-headers must be on or off.");
+  }
+  return {
+    ...body && { body },
+    ...svix && { svix_headers: String(svix === "on") },
+  };
 }
 
 /** `https://hooks.example.com/pylota-cli-1.2.3.tgz` → `https://hooks.example.com` */
