@@ -34,6 +34,8 @@ export interface ListedEndpoint {
   /** A chat's is masked. */
   url: string;
   description: string | null;
+  external_id?: string | undefined;
+  svix_id?: string | undefined;
   enabled: boolean;
 }
 
@@ -57,9 +59,18 @@ async function readRoster(kv: Kv): Promise<Roster> {
   for await (const { value } of kv.list({ prefix: endpointKeys.endpoints() }, newest)) {
     read++;
     if (value.deleted_at !== null) continue;
-    const { id, tenant_id: tenant, partner_id, description, enabled } = value;
+    const { id, tenant_id: tenant, partner_id, description, enabled, external_id, svix_id } = value;
     const partner = partner_id ?? (tenant === null ? null : partners.get(tenant) ?? null);
-    endpoints.push({ id, tenant, partner, url: maskedUrl(value), description, enabled });
+    endpoints.push({
+      id,
+      tenant,
+      partner,
+      url: maskedUrl(value),
+      description,
+      enabled,
+      ...external_id && { external_id },
+      ...svix_id && { svix_id },
+    });
   }
   return { tenants, endpoints, complete: tenants.length < MAX_LISTED && read < MAX_LISTED };
 }

@@ -42,7 +42,7 @@ const bytesOf = (text: string) => new TextEncoder().encode(text);
 const EARLY_HINTS = bytesOf("HTTP/1.1 103 Early Hints\r\n\r\n".repeat(2_000));
 const UNFINISHED = bytesOf("HTTP/1.1 200 OK\r\ncontent-length: 1000\r\n\r\n.");
 
-/** Twenty endpoints, as many as a tenant may have. */
+/** Twenty endpoints, as many as a tenant may have by default. */
 async function twenty(world: World, type: string, filter?: unknown): Promise<void> {
   for (let i = 0; i < 20; i++) await endpointFor(world, type, `/${i}`, filter);
 }

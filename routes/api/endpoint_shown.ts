@@ -81,7 +81,13 @@ const secretShown = z.string().meta({
   description:
     "`whsec_` and its bytes in base64. Shown once, unless the tenant's policy has `readable_secrets`.",
 });
-export const endpointCreated = z.object({ ...endpointFields, secret: secretShown });
+export const endpointCreated = z.object({
+  ...endpointFields,
+  secret: secretShown,
+  secret_readable: z.literal(true).optional().meta({
+    description: "Present when the secret can be read again.",
+  }),
+});
 export const warnings = z.array(z.object({
   path: z.string(),
   message: z.string(),

@@ -37,7 +37,7 @@ import {
 import { changeEndpoint } from "./endpoints/change.ts";
 import { chatGiven, firstCodeOf } from "./endpoints/chat.ts";
 import { labelsGiven, labelsQuery, svixIdGiven } from "./endpoints/labels.ts";
-import { readBackRoutes } from "./endpoints/read_back.ts";
+import { readBackRoutes, secretReadable } from "./endpoints/read_back.ts";
 import { page, type PageContext } from "../server/cursor.ts";
 import { listOf, listQuery } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
@@ -119,6 +119,7 @@ interface Create {
 async function create(ctx: Create, scope: Scope) {
   const { body, key, budget, services } = ctx;
   const input = { ...body, code: firstCodeOf(body.transformation) };
+  const readable = await secretReadable(services.kv, scope.level === "tenant" ? scope.tenant : null);
   const { row, secret } = await createEndpoint(services, scope, input, key, budget);
   if (row.ordering) await services.deliveries.orderKnown();
   return {
@@ -132,6 +133,7 @@ async function create(ctx: Create, scope: Scope) {
         await policyOfScope(services.kv, scope),
       ),
       secret,
+      ...readable,
       ...await warningsOf(ctx, row, input.code),
     },
   };
@@ -295,10 +297,11 @@ export const webhookRoutes: Route[] = [
     response: endpointCreated,
     status: 200,
     oneTime: ["secret"],
-    handler: async ({ params, body, key, services }) => {
+    handler: async ({ params, body, endpoint, key, services }) => {
       const { overlap_hours, secret: given } = body;
+      const readable = await secretReadable(services.kv, endpoint.tenant_id);
       const { row, secret } = await rotateSecret(services, params.webhook_id, overlap_hours, key, given);
-      return { body: { ...await shown(services, row, key), secret } };
+      return { body: { ...await shown(services, row, key), secret, ...readable } };
     },
   }),
   ...readBackRoutes,

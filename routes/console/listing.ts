@@ -35,6 +35,8 @@ export function named<T>(items: readonly T[], words: string, texts: (item: T) =>
 /** What an endpoint is found by. */
 export const textsOf = (one: Roster["endpoints"][number]): (string | null)[] => [
   one.description,
+  one.external_id ?? null,
+  one.svix_id ?? null,
   one.url.replace(/^https?:\/\//, ""),
   one.url,
 ];

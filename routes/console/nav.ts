@@ -37,6 +37,12 @@ const OF_PLACE = {
     where: (place, visitor) => ofTenant(place) && notOfIdentity(place, visitor) && !visitor.portal,
   },
   branding: { text: "Customer portal", path: "/branding", needs: "webhooks:manage", where: ownsPortal },
+  settings: {
+    text: "Tenant settings",
+    path: "/settings",
+    needs: "tenants:manage",
+    where: (place, visitor) => ofTenant(place) && notOfIdentity(place, visitor),
+  },
   audit: { text: "Audit", path: "/audit", needs: "audit:read", where: notOfIdentity },
 } as const satisfies Record<string, Entry>;
 

@@ -16,7 +16,7 @@ import {
   scopeOfEndpoint,
 } from "../../lib/store/rows/endpoints.ts";
 import { type PartnerRow, type Scope, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
-import { MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../../lib/limits.ts";
+import { MAX_ENDPOINTS_PER_TENANT } from "../../lib/limits.ts";
 import { scopeOf } from "../../actors/accounts/reach.ts";
 import { withPolicies } from "../../actors/accounts/tenants/scope_policy.ts";
 import { type EffectiveEndpoint, withPolicy } from "../../actors/delivery/model/endpoint_policy.ts";
@@ -158,7 +158,7 @@ export async function endpointOf(r: Reach, id: string): Promise<Endpoint & { pla
 export async function endpointsOf(r: Reach, place: Place): Promise<Endpoint[]> {
   demand(r.key, "webhooks:read");
   const ids: EndpointId[] = [];
-  const options = { reverse: true, limit: 2 * MAX_ENDPOINTS_PER_SCOPE_OWNER };
+  const options = { reverse: true, limit: MAX_ENDPOINTS_PER_TENANT };
   for await (const entry of r.kv.list({ prefix: endpointKeys.endpointsOfScope(place.scope) }, options)) {
     ids.push(entry.key.at(-1) as EndpointId);
   }

@@ -5,6 +5,7 @@ import { accessPage } from "./pages/access.tsx";
 import { attemptsPage } from "./pages/attempts.tsx";
 import { auditPage } from "./pages/audit.tsx";
 import { authenticationPage, saveAuthentication } from "./pages/authentication/page.tsx";
+import { reveal } from "./pages/authentication/reveal.tsx";
 import { brandingPage } from "./pages/branding.tsx";
 import { cataloguePage, typePage } from "./pages/catalogue.tsx";
 import { addChat } from "./pages/chat/add_chat.tsx";
@@ -39,6 +40,7 @@ import { replayProgress } from "./pages/replay_progress.tsx";
 import { scopesPage } from "./pages/scopes.tsx";
 import { signInRows, signOutRows } from "./pages/sign_in.tsx";
 import { firstPage, startPage } from "./pages/start.tsx";
+import { tenantSettingsPage } from "./pages/tenant/settings.tsx";
 import { changeTransformation, transformationPage } from "./pages/transformation/page.tsx";
 import { homeOf } from "./reach.ts";
 import type { ConsoleRow, OpenRow } from "./table.ts";
@@ -95,6 +97,7 @@ export const consoleRows: readonly ConsoleRow[] = [
   get(`${ENDPOINT}/transformation`, "webhooks:read", transformationPage),
   post(`${ENDPOINT}/transformation`, "webhooks:manage", changeTransformation),
   post(`${ENDPOINT}/test`, "webhooks:manage", sendTest),
+  post(`${ENDPOINT}/reveal`, "webhooks:manage", reveal),
   post(`${ENDPOINT}/rotate-secret`, "webhooks:manage", rotate),
   post(`${ENDPOINT}/delete`, "webhooks:manage", removeEndpoint),
   get(`${ENDPOINT}/replay`, "webhooks:manage", replayForm),
@@ -122,6 +125,8 @@ export const consoleRows: readonly ConsoleRow[] = [
   get("/{scope}/catalogue/{name}", "events:read", typePage),
   post("/{scope}/catalogue/{name}", "events:read", changeType),
   get("/{scope}/audit", "audit:read", auditPage),
+  get("/{scope}/settings", "tenants:manage", tenantSettingsPage),
+  post("/{scope}/settings", "tenants:manage", tenantSettingsPage),
   get("/{scope}/branding", "webhooks:manage", brandingPage),
   post("/{scope}/branding", "webhooks:manage", brandingPage),
   get("/{scope}/access", "webhooks:manage", accessPage),

@@ -45,7 +45,11 @@ const WHY: Record<TraceRule, string> = {
 };
 
 export function TracePicture({ type, lanes, now }: { type: string; lanes: readonly Lane[]; now: number }) {
-  const shown = lanes.slice(0, MAX_LANES), more = lanes.length - shown.length;
+  // When some must be left out, those that do not receive the event go first.
+  const ranked = lanes.length <= MAX_LANES
+    ? lanes
+    : lanes.toSorted((a, b) => Number(a.rule !== null) - Number(b.rule !== null));
+  const shown = ranked.slice(0, MAX_LANES), more = lanes.length - shown.length;
   return (
     <div class="inset trace">
       <Drawing shape="wide" type={type} lanes={shown} more={more} now={now} />

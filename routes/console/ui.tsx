@@ -165,7 +165,7 @@ export const CopyId = ({ id }: { id: string }) => (
   </>
 );
 
-/** A secret. This is the only time it is shown. */
+/** A secret, with a button that copies it. */
 export function Secret({ id, text }: { id: string; text: string }) {
   return (
     <div class="secret">

@@ -125,7 +125,7 @@ function startPage(
 
 When something happens, ${whose} sends a signed \`POST\` to your server.
 
-**1. Keep the secret.** Add your endpoint's address in the webhook settings of ${whose}. Its secret is shown once. Keep
+**1. Keep the secret.** Add your endpoint's address in the webhook settings of ${whose}. Its secret may be shown only once. Keep
 it in your server's environment as \`${secretName}\`.
 
 **2. Verify what comes.** Choose your framework:

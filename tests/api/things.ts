@@ -64,6 +64,10 @@ export async function things(api: Api): Promise<Things> {
     (await made("POST", `${mailbox}/addresses`, { address: `${name}@example.com` }, "address")).id;
   const active = await address("second");
   await made("POST", `${mailbox}/addresses/${active}/activate`);
+  await api.call("PATCH", `/v1/tenants/${tenant}`, {
+    key: w.platform,
+    body: { policy: { readable_secrets: true } },
+  });
   const endpoint = await made("POST", `/v1/tenants/${tenant}/webhooks`, { url: URL_OK, events: ["*"] });
   const delivery = await made("POST", `/v1/webhooks/${endpoint.id}/test`);
   await made("PUT", `/v1/tenants/${tenant}/event-types/order.paid`, { schema: true, example: 1 });

@@ -62,6 +62,9 @@ Deno.test(
     assert.match(secret, /^whsec_[A-Za-z0-9+/]{43}=$/);
     assert.deepEqual(shown, {
       id: shown.id,
+      external_id: null,
+      svix_id: null,
+      metadata: {},
       scope: "tenant",
       tenant_id: p.tenant,
       partner_id: null,

@@ -15,7 +15,7 @@ const withFewChecks =
   (body: (w: World, tenant: TenantRow, endpoints: EndpointRow[]) => Promise<void>) => () =>
     world(async (w) => {
       const tenant = await w.tenant(), endpoints: EndpointRow[] = [];
-      // A tenant has 20 endpoints at the most.
+      // A tenant has 20 endpoints by default.
       for (let i = 0; i < ENDPOINTS; i++) {
         endpoints.push(await w.endpoint(i < 20 ? tenant : null, url(i), { events: [TYPE] }));
       }

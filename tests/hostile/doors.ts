@@ -178,6 +178,8 @@ async function inForm(path: string, text: string, world: World): Promise<void> {
     "filter",
     "headers",
     "description",
+    "metadata",
+    "external_id",
     "since",
     "until",
     "ids",

@@ -41,6 +41,21 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
     assert.ok(!listed.stdout.includes("whsec_"));
   });
 
+  await t.step("webhooks commands take an external id, and secret follows the tenant's policy", async () => {
+    const named = ["billing", "--tenant", tenant];
+    await json(env, ["webhooks", "update", hook, "--external-id", "billing", "--metadata", "query=a=b"]);
+    const shown = await pmail(env, "webhooks", "show", ...named);
+    assert.match(shown.stdout, new RegExp(`^id +${hook}$[^]*^metadata +{"query":"a=b"}$`, "m"));
+    assert.match((await pmail(env, "webhooks", "show", "billing")).stderr, /external id with --tenant/);
+    assert.match((await pmail(env, "webhooks", "secret", hook)).stderr, /readable_secrets/);
+    await expecting(200, api("PATCH", `/v1/tenants/${tenant}`, { policy: { readable_secrets: true } }));
+    assert.equal(
+      (await pmail(env, "webhooks", "secret", ...named)).stdout,
+      `${receiver.secrets.get("/in")}\n`,
+    );
+    await expecting(200, api("PATCH", `/v1/tenants/${tenant}`, { policy: { readable_secrets: false } }));
+  });
+
   await t.step("webhooks test answers the attempt, and exits 1 when it does not succeed", async () => {
     assert.equal((await json(env, ["webhooks", "test", hook])).status, "succeeded");
     assert.equal(receiver.accepted("/in").at(-1)!.error, null);

@@ -1,10 +1,17 @@
 /** Options and API paths that the `webhooks` and `dlq` commands share. */
-import { segment } from "../../api.ts";
-import type { Line, Option } from "../../command.ts";
+import { openApi, segment } from "../../api.ts";
+import { type Line, type Option, Refused } from "../../command.ts";
 
 export const TENANT: Option = {
   value: "ID",
   about: "of this tenant, by your id or ten_… (default: of your key's own scope)",
+};
+/** For commands whose first argument names an endpoint. */
+export const IN_TENANT: Record<string, Option> = {
+  tenant: {
+    value: "ID",
+    about: "the tenant in which WEBHOOK_ID is an external id (default: your key's own scope)",
+  },
 };
 export const LIMIT: Option = { value: "N", about: "at most this many, newest first (default 100)" };
 
@@ -16,5 +23,16 @@ export function collectionPath(line: Line): string {
   return tenant === undefined ? "/v1/webhooks" : `/v1/tenants/${segment(tenant)}/webhooks`;
 }
 
-/** The path of the endpoint that the first argument names. */
-export const endpointPath = (line: Line): string => `/v1/webhooks/${segment(line.args[0]!)}`;
+/** The path of the endpoint that the first argument names, by its id, `external_id` or `svix_id`. @throws Refused */
+export async function endpointPath(line: Line): Promise<string> {
+  const name = line.args[0]!;
+  if (name.startsWith("whk_") && !line.has("tenant")) return `/v1/webhooks/${segment(name)}`;
+  const query = new URLSearchParams({ external_id: name });
+  const { data: [found] } = await openApi(line).call("GET", `${collectionPath(line)}?${query}`);
+  if (found !== undefined) return `/v1/webhooks/${found.id}`;
+  throw new Refused(
+    "webhook_not_found",
+    `Cannot find the endpoint ${JSON.stringify(name)}.`,
+    "Give its id (whk_…), or its external id with --tenant.",
+  );
+}

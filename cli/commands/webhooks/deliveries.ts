@@ -3,7 +3,7 @@ import { realNow } from "../../../lib/runtime/ports.ts";
 import { attemptStatus } from "../../../lib/store/rows/attempts.ts";
 import { isoOf, openApi } from "../../api.ts";
 import { type Command, CommandLineError } from "../../command.ts";
-import { endpointPath } from "./common.ts";
+import { endpointPath, IN_TENANT } from "./common.ts";
 
 export const deliveryCommands: Command[] = [
   {
@@ -11,10 +11,10 @@ export const deliveryCommands: Command[] = [
     kind: "api",
     summary: "send one webhook.test now; exit 1 when it does not succeed",
     args: ["WEBHOOK_ID"],
-    options: {},
+    options: IN_TENANT,
     examples: ["pmail webhooks test whk_01K…"],
     async run(line) {
-      const attempt = await openApi(line).call("POST", `${endpointPath(line)}/test`);
+      const attempt = await openApi(line).call("POST", `${await endpointPath(line)}/test`);
       if (attempt.status === "skipped") {
         line.answer(attempt, `skipped by the code: nothing was sent (${attempt.event_id})`);
         return 0;
@@ -40,6 +40,7 @@ export const deliveryCommands: Command[] = [
     summary: "deliver events again, by ids or by a window of their time",
     args: ["WEBHOOK_ID"],
     options: {
+      ...IN_TENANT,
       event: { value: "ID", about: "the event of this id, on the wire or its producer's", many: true },
       since: { value: "TIME", about: "from this time on, or this age (2h)" },
       until: { value: "TIME", about: "before this time (default now)" },
@@ -59,7 +60,7 @@ export const deliveryCommands: Command[] = [
         until: isoOf(line.time("until") ?? realNow()),
         status: line.text("status"),
       };
-      const answer = await openApi(line).call("POST", `${endpointPath(line)}/replay`, body);
+      const answer = await openApi(line).call("POST", `${await endpointPath(line)}/replay`, body);
       line.warn(answer.warnings);
       line.answer(answer, `${answer.queued} queued`);
     },
@@ -69,10 +70,10 @@ export const deliveryCommands: Command[] = [
     kind: "api",
     summary: "skip one event at an ordered endpoint, so that its owner goes on",
     args: ["WEBHOOK_ID", "EVENT_ID"],
-    options: {},
+    options: IN_TENANT,
     examples: ["pmail webhooks skip whk_01K… evt_01K…"],
     async run(line) {
-      const event = await openApi(line).call("POST", `${endpointPath(line)}/skip`, {
+      const event = await openApi(line).call("POST", `${await endpointPath(line)}/skip`, {
         event_id: line.args[1],
       });
       line.answer(

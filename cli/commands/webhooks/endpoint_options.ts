@@ -4,6 +4,7 @@ import { CommandLineError, type Line, type Option } from "../../command.ts";
 import { authOptions } from "./auth_options.ts";
 import { basicOptions } from "./basic_options.ts";
 import { formatOptions } from "./format_options.ts";
+import { labelOptions } from "./label_options.ts";
 import type { OptionGroup, ShownLine } from "./option_group.ts";
 import { rateOptions } from "./rate_options.ts";
 import { retryOptions } from "./retry_options.ts";
@@ -17,6 +18,7 @@ const GROUPS: readonly OptionGroup[] = [
   retryOptions,
   authOptions,
   tlsOptions,
+  labelOptions,
 ];
 
 export const ENDPOINT_OPTIONS: Readonly<Record<string, Option>> = Object.fromEntries(

@@ -1,10 +1,10 @@
-/** `pmail webhooks create`, `list`, `show`, `update` and `rotate`: endpoints and their settings. */
+/** `pmail webhooks create`, `list`, `show`, `update`, `rotate` and `secret`: endpoints and their settings. */
 import { onOneLine } from "../../../clients/cli/text.js";
 import { MAX_OVERLAP_HOURS } from "../../../lib/limits.ts";
 import { type Json, openApi } from "../../api.ts";
 import { type Command, CommandLineError, type Line, table } from "../../command.ts";
 import { CHAT_OPTIONS, chatFields, shownUrl } from "./chat_options.ts";
-import { collectionPath, endpointPath, LIMIT, limitOf, TENANT } from "./common.ts";
+import { collectionPath, endpointPath, IN_TENANT, LIMIT, limitOf, TENANT } from "./common.ts";
 import { ENDPOINT_OPTIONS, endpointFields, settingLines, UNSET } from "./endpoint_options.ts";
 import type { ShownLine } from "./option_group.ts";
 import { readSecret, secretOptions } from "./secret_option.ts";
@@ -40,6 +40,15 @@ function describe(webhook: Json): string {
   return lines.map(([label, value]) => `${label.padEnd(width)}  ${onOneLine(String(value))}`).join("\n");
 }
 
+const secretNote = (webhook: Json): string =>
+  webhook.secret_readable ? "pmail webhooks secret shows it again" : "shown this once";
+
+const headerLines = ({ headers, sensitive }: Json): string =>
+  [
+    ...Object.entries(headers).map(([name, value]) => `${name}: ${value}`),
+    ...sensitive.map((name: string) => `${name}: ***`),
+  ].join("\n");
+
 function printWarnings(line: Line, webhook: Json): void {
   line.warn(webhook.warnings);
   const meant = webhook.warnings?.find((warning: Json) => warning.suggestion)?.suggestion;
@@ -56,7 +65,7 @@ export const endpointCommands: Command[] = [
   {
     name: "webhooks create",
     kind: "api",
-    summary: "make an endpoint; its secret is shown once",
+    summary: "make an endpoint and print its secret",
     options: { tenant: TENANT, ...ENDPOINT_OPTIONS, ...CHAT_OPTIONS, ...SECRET },
     examples: [
       "pmail webhooks create --tenant customer_42 --url https://hooks.example.com/in",
@@ -75,7 +84,7 @@ export const endpointCommands: Command[] = [
       const key = webhook.public_key ? `\npublic key ${webhook.public_key}` : "";
       line.answer(
         webhook,
-        `${webhook.id} → ${shownUrl(webhook)}\nsecret ${webhook.secret} (shown this once)${key}`,
+        `${webhook.id} → ${shownUrl(webhook)}\nsecret ${webhook.secret} (${secretNote(webhook)})${key}`,
       );
     },
   },
@@ -87,10 +96,17 @@ export const endpointCommands: Command[] = [
     examples: ["pmail webhooks list --tenant customer_42"],
     async run(line) {
       const data = await openApi(line).list(collectionPath(line), {}, limitOf(line));
-      const rows = data.map((
-        hook,
-      ) => [hook.id, stateOf(hook), hook.consecutive_failures, hook.events.join(), shownUrl(hook)]);
-      line.answer({ data }, table(rows, ["ID", "STATE", "FAILURES", "EVENTS", "URL"]));
+      const named = data.some((hook) => hook.external_id);
+      const rows = data.map((hook) => [
+        hook.id,
+        stateOf(hook),
+        hook.consecutive_failures,
+        hook.events.join(),
+        shownUrl(hook),
+        ...named ? [hook.external_id ?? "-"] : [],
+      ]);
+      const head = ["ID", "STATE", "FAILURES", "EVENTS", "URL", ...named ? ["EXTERNAL ID"] : []];
+      line.answer({ data }, table(rows, head));
     },
   },
   {
@@ -98,10 +114,10 @@ export const endpointCommands: Command[] = [
     kind: "api",
     summary: "show an endpoint's settings and state",
     args: ["WEBHOOK_ID"],
-    options: {},
-    examples: ["pmail webhooks show whk_01K…"],
+    options: IN_TENANT,
+    examples: ["pmail webhooks show whk_01K…", "pmail webhooks show billing --tenant customer_42"],
     async run(line) {
-      const webhook = await openApi(line).call("GET", endpointPath(line));
+      const webhook = await openApi(line).call("GET", await endpointPath(line));
       line.warn(webhook.warnings);
       line.answer(webhook, describe(webhook));
     },
@@ -112,6 +128,7 @@ export const endpointCommands: Command[] = [
     summary: "change an endpoint; settings that are not named stay",
     args: ["WEBHOOK_ID"],
     options: {
+      ...IN_TENANT,
       ...ENDPOINT_OPTIONS,
       unset: UNSET,
       "no-v1a": { about: "sign with HMAC alone" },
@@ -134,7 +151,7 @@ export const endpointCommands: Command[] = [
       if (Object.values(body).every((value) => value === undefined)) {
         throw new CommandLineError("give at least one option to change");
       }
-      const webhook = await openApi(line).call("PATCH", endpointPath(line), body);
+      const webhook = await openApi(line).call("PATCH", await endpointPath(line), body);
       printWarnings(line, webhook);
       line.answer(webhook, describe(webhook));
     },
@@ -144,16 +161,29 @@ export const endpointCommands: Command[] = [
     kind: "api",
     summary: "make a new secret; the old one signs beside it for the overlap",
     args: ["WEBHOOK_ID"],
-    options: { "overlap-hours": { value: "N", about: "0 to 168 (default 24)" }, ...SECRET },
+    options: { ...IN_TENANT, "overlap-hours": { value: "N", about: "0 to 168 (default 24)" }, ...SECRET },
     examples: ["pmail webhooks rotate whk_01K… --overlap-hours 48"],
     async run(line) {
-      const webhook = await openApi(line).call("POST", `${endpointPath(line)}/rotate-secret`, {
+      const webhook = await openApi(line).call("POST", `${await endpointPath(line)}/rotate-secret`, {
         overlap_hours: line.whole("overlap-hours", 0, MAX_OVERLAP_HOURS),
         secret: await readSecret(line, "secret"),
       });
       const until = webhook.previous_secret_expires_at;
       const old = until === null ? "the old one is gone" : `the old one signs beside it until ${until}`;
-      line.answer(webhook, `secret ${webhook.secret} (shown this once); ${old}`);
+      line.answer(webhook, `secret ${webhook.secret} (${secretNote(webhook)}); ${old}`);
+    },
+  },
+  {
+    name: "webhooks secret",
+    kind: "api",
+    summary: "print the secret, if the tenant's policy has readable_secrets; each read is audited",
+    args: ["WEBHOOK_ID"],
+    options: { ...IN_TENANT, headers: { about: "print the header values instead" } },
+    examples: ["pmail webhooks secret whk_01K…", "pmail webhooks secret billing --tenant customer_42"],
+    async run(line) {
+      const what = line.has("headers") ? "headers" : "secret";
+      const read = await openApi(line).call("GET", `${await endpointPath(line)}/${what}`);
+      line.answer(read, read.secret ?? headerLines(read));
     },
   },
 ];

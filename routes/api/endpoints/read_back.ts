@@ -1,7 +1,18 @@
 /** The rows that read an endpoint's secret and header values, for tenants whose policy has `readable_secrets`. */
 import * as z from "zod";
-import { readHeaders, readSecret } from "../../../actors/accounts/credentials/read_back.ts";
+import {
+  hasReadableSecrets,
+  readHeaders,
+  readSecret,
+} from "../../../actors/accounts/credentials/read_back.ts";
+import { tenantOf } from "../../../actors/accounts/tenancy.ts";
+import type { Kv } from "../../../lib/store/kv.ts";
+import type { TenantId } from "../../../lib/ids.ts";
 import { idOf, type Route, route } from "../../server/table.ts";
+
+/** For a response with a new secret. Ask before the change, so that a failed read cannot lose the secret. */
+export const secretReadable = async (kv: Kv, tenant: TenantId | null): Promise<{ secret_readable?: true }> =>
+  hasReadableSecrets(await tenantOf(kv, tenant)) ? { secret_readable: true } : {};
 
 export const readBackRoutes: Route[] = [
   route({

@@ -10,12 +10,14 @@ const SHOWN = 50;
 /** So many endpoints are looked at, the worst first, and so many attempts of each are shown: none hides the others. */
 const MAX_ENDPOINTS = 50, OF_EACH = 10;
 
+const lastFailure = ({ health }: Endpoint): number => health?.last_failure_at ?? 0;
+
 export async function attemptsPage(c: ConsoleContext): Promise<PageView> {
   const reach = { kv: c.services.kv, key: c.visitor.key };
   const place = await placeOf(reach, c.params.scope!), wide = place.tenant === null;
   const endpoints: Pick<Endpoint, "row">[] = wide
     ? (await nowOf(c.services, place)).found
-    : await endpointsOf(reach, place);
+    : (await endpointsOf(reach, place)).sort((a, b) => lastFailure(b) - lastFailure(a));
   const looked = endpoints.slice(0, MAX_ENDPOINTS);
   const attempts = await newestOf(
     reach.kv,

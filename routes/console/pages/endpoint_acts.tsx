@@ -1,4 +1,5 @@
 /** What the buttons on an endpoint's page do: each runs the API's own row and leads to the next page. */
+import { hasReadableSecrets } from "../../../actors/accounts/credentials/read_back.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import { holds } from "../../../actors/accounts/reach.ts";
 import { EgressAddressHint } from "../egress_addresses.tsx";
@@ -112,7 +113,7 @@ export function SecretField({ text = "", error }: { text?: string; error?: strin
   );
 }
 
-/** Shows the new secret in this very answer. It cannot be read later, so there is no page to lead to. */
+/** Shows the new secret in this very answer. For most tenants it cannot be read later, so there is no page to lead to. */
 export async function rotate(c: ConsoleContext): Promise<View> {
   const hours = Number(c.form.get("overlap_hours"));
   if (!Number.isInteger(hours)) {
@@ -129,7 +130,7 @@ export async function rotate(c: ConsoleContext): Promise<View> {
   return secretPage("New signing secret", lead, made, row.url, place);
 }
 
-/** The only page that ever shows a secret. */
+/** Shows a new secret. */
 export function secretPage(
   title: string,
   lead: string,
@@ -138,7 +139,7 @@ export function secretPage(
   place: Place,
   egressAddresses?: readonly string[],
 ): PageView {
-  const { warnings = [] } = made;
+  const { warnings = [] } = made, readable = hasReadableSecrets(place.tenant);
   return page(
     title,
     <>
@@ -147,13 +148,21 @@ export function secretPage(
         {made.secret === undefined
           ? (
             <Note tone="warn" title="This form was sent before, and the secret was shown then.">
-              <p>A secret is shown once. If it was not kept, rotate it to get a new one.</p>
+              <p>
+                {readable
+                  ? "You can reveal it in the endpoint's settings."
+                  : "A secret is shown once. If it was not kept, rotate it to get a new one."}
+              </p>
             </Note>
           )
           : (
             <>
               <Note tone="ok" title={lead}>
-                <p>Copy the secret now: it is shown this once. Receivers verify each delivery with it.</p>
+                <p>
+                  {readable
+                    ? "Copy the secret, or reveal it later in the endpoint's settings."
+                    : "Copy the secret now: it is shown this once."} Receivers verify each delivery with it.
+                </p>
               </Note>
               <Secret id="secret" text={made.secret} />
             </>

@@ -14,6 +14,7 @@ import { mayManage, ownSecret, secretPage } from "./endpoint_acts.tsx";
 import { mayCreate } from "./endpoint_list.tsx";
 import { legacyBody } from "./endpoint_legacy.tsx";
 import { reviewFilterOf, tryDraft } from "./endpoint/filter.tsx";
+import { labelsBody } from "./endpoint/form/labels.tsx";
 import { formPage } from "./endpoint/form/page.tsx";
 
 export async function newEndpoint(c: ConsoleContext): Promise<View> {
@@ -36,6 +37,7 @@ export async function newEndpoint(c: ConsoleContext): Promise<View> {
       body: {
         ...bodyOf(draft),
         ...(Object.keys(headers).length === 0 ? {} : { headers }),
+        ...labelsBody(c),
         ...ownSecret(draft.secret),
         ...newAuthBody(c.form),
         ...legacyBody(draft.legacy),
@@ -82,6 +84,7 @@ export async function editEndpoint(c: ConsoleContext): Promise<View> {
         params: { webhook_id: row.id },
         body: {
           ...bodyOf(draft),
+          ...labelsBody(c),
           ...headers,
           ...removed,
           ...legacyBody(draft.legacy),

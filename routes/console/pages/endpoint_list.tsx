@@ -1,4 +1,5 @@
 /** The endpoints of a place and below it, each with its health and its last 24 hours. */
+import { hasReadableSecrets } from "../../../actors/accounts/credentials/read_back.ts";
 import { serviceOf } from "../../../lib/http/chat/services.ts";
 import type { TenantId } from "../../../lib/ids.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
@@ -71,7 +72,7 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
         {all.length === 0 ? null : (
           <form class="filters" method="get" role="search" aria-label="Endpoints">
             <div class="field">
-              <label for="q">Name or address</label>
+              <label for="q">Name, address or external id</label>
               <input id="q" name="q" type="search" value={words} size={30} />
             </div>
             <div class="field">
@@ -124,7 +125,9 @@ const emptyText = (place: Place, may: boolean): string =>
   place.scope.level === "partner" && !may
     ? "A partner's endpoints are made with a key of the partner."
     : may
-    ? "An endpoint is an https address of yours that receives signed events. The secret to verify them is shown once, when you create it."
+    ? `An endpoint is an https address of yours that receives signed events. The secret to verify them is shown${
+      hasReadableSecrets(place.tenant) ? "" : " once,"
+    } when you create it.`
     : "You can look but not create: that needs a key with webhooks:manage.";
 
 /** @param owners names of the endpoints' tenants, where there are several. */

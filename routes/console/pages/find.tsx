@@ -1,5 +1,5 @@
 /**
- * The search of every page. It finds a tenant by its name, slug or either id, an endpoint by its name, address or id, and an event
+ * The search of every page. It finds a tenant by its name, slug or either id, an endpoint by its name, address or any of its ids, and an event
  * by either of its ids. What has one hit is opened at once.
  */
 import { ApiError } from "../../../lib/errors.ts";

@@ -20,13 +20,18 @@ import { EventRows } from "./events.tsx";
 
 const SHOWN = 20;
 
+/** The page renews itself, so of many endpoints it reads only those that were tried last. */
+const lastAttempt = ({ health }: Endpoint): number =>
+  Math.max(health?.last_success_at ?? 0, health?.last_failure_at ?? 0);
+
 export async function livePage(c: ConsoleContext): Promise<PageView> {
   const reach = { kv: c.services.kv, key: c.visitor.key };
   const place = await placeOf(reach, c.params.scope!);
   const endpoints = holds(reach.key, "webhooks:read") ? await endpointsOf(reach, place) : [];
+  const active = endpoints.toSorted((a, b) => lastAttempt(b) - lastAttempt(a)).slice(0, 2 * SHOWN);
   const [events, attempts] = await Promise.all([
     newestEvents(reach, place),
-    newestOf(reach.kv, endpoints, SHOWN),
+    newestOf(reach.kv, active, SHOWN),
   ]);
   const wide = place.tenant === null;
   const owners = wide

@@ -23,6 +23,8 @@ import { EndpointRows, mayCreate } from "./endpoint_list.tsx";
 import { IncidentRows } from "./incident_rows.tsx";
 import { StorageCard, StorageWarning, storedAt } from "./storage.tsx";
 
+const MAX_ENDPOINTS_SHOWN = 20;
+
 export async function overview(c: ConsoleContext): Promise<PageView> {
   const reach = { kv: c.services.kv, key: c.visitor.key };
   const place = await placeOf(reach, c.params.scope!);
@@ -76,6 +78,9 @@ export async function overview(c: ConsoleContext): Promise<PageView> {
         {wide ? null : (
           <Card
             title="Endpoints"
+            hint={endpoints.length > MAX_ENDPOINTS_SHOWN
+              ? `The newest ${MAX_ENDPOINTS_SHOWN} of ${endpoints.length}`
+              : undefined}
             flush
             footer={<a href={`/console/${place.path}/endpoints`}>All endpoints, filters and new ones</a>}
           >
@@ -90,7 +95,13 @@ export async function overview(c: ConsoleContext): Promise<PageView> {
                   Create one to have events delivered to a server of yours.
                 </Empty>
               )
-              : <EndpointRows endpoints={endpoints} lists={lists} now={c.now} />}
+              : (
+                <EndpointRows
+                  endpoints={endpoints.slice(0, MAX_ENDPOINTS_SHOWN)}
+                  lists={lists}
+                  now={c.now}
+                />
+              )}
           </Card>
         )}
         {c.visitor.portal && (stored.usage?.quota ?? null) === null ? null : <StorageCard stored={stored} />}

@@ -75,6 +75,7 @@ export async function scopesPage(c: ConsoleContext): Promise<PageView> {
                     <Th>Your id</Th>
                     <Th>Partner</Th>
                     <Th>Created</Th>
+                    <Th>Settings</Th>
                   </>
                 }
               >
@@ -95,6 +96,11 @@ export async function scopesPage(c: ConsoleContext): Promise<PageView> {
                     </td>
                     <td class="nowrap">
                       <Time at={Date.parse(tenant.created_at)} now={c.now} />
+                    </td>
+                    <td>
+                      <a href={`/console/${tenant.id}/settings`} aria-label={`Settings of ${tenant.name}`}>
+                        Settings
+                      </a>
                     </td>
                   </tr>
                 ))}

@@ -2,6 +2,7 @@
  * "Get started": a customer's first page, until an endpoint of his works. Three steps: an endpoint and its secret, code that
  * verifies, and a real type's example that is sent there and back before his eyes.
  */
+import { hasReadableSecrets } from "../../../actors/accounts/credentials/read_back.ts";
 import { listenCommand } from "../../../clients/command.ts";
 import { plainOf } from "../../../lib/json.ts";
 import { diagnose } from "../../../lib/diagnosis.ts";
@@ -28,6 +29,7 @@ import { type Look, lookOf, PLAIN } from "../look.ts";
 import { type Endpoint, endpointsOf, type Place, placeOf } from "../reach.ts";
 import type { EndpointCreated } from "../shapes.ts";
 import { type ConsoleContext, type Html, page, redirect, type View } from "../table.ts";
+import { RevealButton } from "./authentication/reveal.tsx";
 import { Code, described, Field, Head, Note, PostForm, Secret } from "../ui.tsx";
 import { AddChatLinks, UrlNotice } from "./chat/parts.tsx";
 import { headersFor, sentBy } from "./delivery.tsx";
@@ -62,7 +64,7 @@ async function works(kv: Kv, { row, health }: Endpoint): Promise<boolean> {
 }
 const FIRST_ATTEMPTS = 50;
 
-/** What a form has done. A secret is shown in the answer to its own form, and never again. */
+/** What a form has done. A secret is shown in the answer to its own form, and not on the next page. */
 interface Done {
   endpoint?: string;
   secret?: string | undefined;
@@ -235,13 +237,26 @@ function KeepSecret({ c, place, row, name, done }: {
   name: string;
   done: Done;
 }) {
+  const readable = hasReadableSecrets(place.tenant);
   if (done.secret !== undefined) {
     return (
       <>
         <Secret id="secret" text={`${name}=${done.secret}`} />
         <p class="hint">
-          Put it where your server keeps its settings. It is shown this once; the next page no longer has it.
+          Put it where your server keeps its settings. {readable
+            ? "You can reveal it again later."
+            : "It is shown this once; the next page no longer has it."}
         </p>
+      </>
+    );
+  }
+  if (readable) {
+    return (
+      <>
+        <p>
+          You keep it as <code>{name}</code>.
+        </p>
+        <RevealButton c={c} id={row.id} />
       </>
     );
   }

@@ -1,4 +1,4 @@
-/** An endpoint's own headers by name, and which of them are not sent. Values are never shown. */
+/** An endpoint's own headers by name, and which of them are not sent. Values are not shown here. */
 import { headersNotSent } from "../../../../lib/http/endpoint_headers.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import type { Html } from "../../table.ts";

@@ -1,4 +1,5 @@
 /** The settings of an endpoint, its signing secret, and its removal. */
+import { hasReadableSecrets } from "../../../../actors/accounts/credentials/read_back.ts";
 import { CHAT_SERVICES } from "../../../../lib/http/chat/services.ts";
 import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../../lib/limits.ts";
 import type { RetrySchedule } from "../../../../lib/retries/schedule.ts";
@@ -6,10 +7,12 @@ import { type Endpoint, endpointOf, type Place } from "../../reach.ts";
 import type { ConsoleContext, PageView } from "../../table.ts";
 import { Card, PostForm, Time } from "../../ui.tsx";
 import { AUTH_METHODS } from "../authentication/auth_methods.ts";
+import { RevealButton } from "../authentication/reveal.tsx";
 import { mayManage, newOnce, SecretField } from "../endpoint_acts.tsx";
 import { legacyShown } from "../endpoint_legacy.tsx";
 import { SettingRows } from "../endpoint_settings.tsx";
 import { FormatRows } from "./form/request_format.tsx";
+import { LabelRows } from "./form/labels.tsx";
 import { baseOf, endpointFrame } from "./frame.tsx";
 import { HeaderTags } from "./headers.tsx";
 import { RetryRows } from "./retries.tsx";
@@ -28,6 +31,7 @@ export async function settingsPage(c: ConsoleContext): Promise<PageView> {
         place={found.place}
         now={c.now}
         manage={manage}
+        portal={c.visitor.portal}
         schedule={c.services.scheduleOf(found.row)}
       />
       {manage ? <Secrets c={c} base={base} endpoint={found} /> : null}
@@ -37,11 +41,12 @@ export async function settingsPage(c: ConsoleContext): Promise<PageView> {
 }
 
 function Settings(
-  { endpoint: { row, health }, place, now, manage, schedule }: {
+  { endpoint: { row, health }, place, now, manage, portal, schedule }: {
     endpoint: Endpoint;
     place: Place;
     now: number;
     manage: boolean;
+    portal: boolean;
     schedule: RetrySchedule;
   },
 ) {
@@ -52,6 +57,7 @@ function Settings(
       <dl class="facts wide">
         <dt>Id</dt>
         <dd class="mono">{row.id}</dd>
+        <LabelRows row={row} portal={portal} />
         <dt>Belongs to</dt>
         <dd>{place.name}</dd>
         {row.integration === undefined ? null : (
@@ -137,29 +143,44 @@ function Settings(
   );
 }
 
-function Secrets({ c, base, endpoint }: { c: ConsoleContext; base: string; endpoint: Endpoint }) {
+function Secrets(
+  { c, base, endpoint }: { c: ConsoleContext; base: string; endpoint: Endpoint & { place: Place } },
+) {
+  const readable = hasReadableSecrets(endpoint.place.tenant);
   return (
-    <Card title="Signing secret" hint={`Of ${new URL(endpoint.row.url).host} alone; never shown again`}>
-      <PostForm action={`${base}/rotate-secret`} csrf={c.csrf} once={newOnce(c)} label="Rotate the secret">
-        <div class="field">
-          <label for="overlap">Let the old secret sign beside the new one for</label>
-          <select id="overlap" name="overlap_hours" aria-describedby="overlap-hint">
-            {[0, 1, DEFAULT_OVERLAP_HOURS, 72, MAX_OVERLAP_HOURS].map((hours) => (
-              <option value={String(hours)} selected={hours === DEFAULT_OVERLAP_HOURS}>
-                {hours === 0 ? "no time: it stops at once" : hours < 48 ? `${hours} h` : `${hours / 24} days`}
-              </option>
-            ))}
-          </select>
-          <div class="hint" id="overlap-hint">
-            During the overlap each delivery carries two signatures, so that receivers can change over without
-            a gap.
+    <Card
+      title="Signing secret"
+      hint={`Of ${new URL(endpoint.row.url).host} alone; ${
+        readable ? "each reveal is audited" : "never shown again"
+      }`}
+    >
+      <div class="stack">
+        {readable ? <RevealButton c={c} id={endpoint.row.id} /> : null}
+        <PostForm action={`${base}/rotate-secret`} csrf={c.csrf} once={newOnce(c)} label="Rotate the secret">
+          <div class="field">
+            <label for="overlap">Let the old secret sign beside the new one for</label>
+            <select id="overlap" name="overlap_hours" aria-describedby="overlap-hint">
+              {[0, 1, DEFAULT_OVERLAP_HOURS, 72, MAX_OVERLAP_HOURS].map((hours) => (
+                <option value={String(hours)} selected={hours === DEFAULT_OVERLAP_HOURS}>
+                  {hours === 0
+                    ? "no time: it stops at once"
+                    : hours < 48
+                    ? `${hours} h`
+                    : `${hours / 24} days`}
+                </option>
+              ))}
+            </select>
+            <div class="hint" id="overlap-hint">
+              During the overlap each delivery carries two signatures, so that receivers can change over
+              without a gap.
+            </div>
           </div>
-        </div>
-        <SecretField />
-        <div>
-          <button type="submit">Rotate the secret</button>
-        </div>
-      </PostForm>
+          <SecretField />
+          <div>
+            <button type="submit">Rotate the secret</button>
+          </div>
+        </PostForm>
+      </div>
     </Card>
   );
 }

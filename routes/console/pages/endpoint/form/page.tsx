@@ -1,4 +1,5 @@
 /** The form that creates or edits an endpoint, with each error beside its field. */
+import { hasReadableSecrets } from "../../../../../actors/accounts/credentials/read_back.ts";
 import { hasMask } from "../../../../../lib/http/chat/masking.ts";
 import { maskUserinfo } from "../../../../../lib/http/auth/userinfo.ts";
 import { MAX_URL_BYTES } from "../../../../../lib/limits.ts";
@@ -21,6 +22,7 @@ import { TypeWarnings } from "../type_warnings.tsx";
 import { TypesField } from "../types_field.tsx";
 import { typesFor } from "../../types.ts";
 import { ChannelsField } from "./channels.tsx";
+import { LABEL_WORDS, LabelFields } from "./labels.tsx";
 import { refusedBy } from "./refused.ts";
 import { FORMAT_LABELS, FormatFields } from "./request_format.tsx";
 
@@ -33,6 +35,7 @@ const LABELS: Record<string, string> = {
   headers: "Own headers",
   v1a: "Signatures",
   secret: "Own secret",
+  ...LABEL_WORDS,
   ...AUTH_LABELS,
   ...LEGACY_LABELS,
   ...RETRY_LABELS,
@@ -56,6 +59,7 @@ export async function formPage(
     ? []
     : await typeWarnings(services, row, services.budgetOf(key.tenant_id ?? key.id));
   const action = row === null ? `/console/${place.path}/endpoints/new` : `/console/endpoints/${row.id}/edit`;
+  const readable = hasReadableSecrets(place.tenant);
   const title = row === null ? "New endpoint" : "Edit endpoint";
   return page(
     title,
@@ -63,7 +67,9 @@ export async function formPage(
       <Head
         title={title}
         lead={row === null
-          ? `In ${place.name}. The secret to verify deliveries is shown once, after this.`
+          ? `In ${place.name}. The secret to verify deliveries is shown${
+            readable ? "" : " once,"
+          } after this.`
           : row.url}
         crumbs={[[`/console/${place.path}`, place.name], [`/console/${place.path}/endpoints`, "Endpoints"]]}
       />
@@ -174,10 +180,14 @@ export async function formPage(
                     label="Own headers"
                     error={error("headers")}
                     hint={row !== null && (row.header_names ?? []).length > 0
-                      ? `Set now: ${
-                        headerList(row)
-                      }. Values are never shown. What you write here replaces them all; empty keeps them.`
-                      : "Sent with every delivery, one Name: value a line. Values are sealed and never shown again."}
+                      ? `Set now: ${headerList(row)}. ${
+                        readable ? "The settings page can reveal values" : "Values are never shown"
+                      }. What you write here replaces them all; empty keeps them.`
+                      : `Sent with every delivery, one Name: value a line. Values are sealed${
+                        readable
+                          ? ". The settings page can reveal them, except for credentials"
+                          : " and never shown again"
+                      }.`}
                   >
                     <textarea
                       id="headers"
@@ -225,6 +235,7 @@ export async function formPage(
                 removed={c.form.has("no_legacy")}
                 error={error}
               />
+              <LabelFields c={c} row={row} error={error} />
               <div class="actions">
                 <button type="submit" class="primary" data-busy="Saving …">
                   {row === null ? "Create the endpoint" : "Save"}

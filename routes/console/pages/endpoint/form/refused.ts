@@ -42,6 +42,7 @@ export function refusedBy(
       errors.set(id, message.startsWith(unknownType(type)) ? message : `${name} ${message}`);
     }
   }
+  if (thrown.details?.field === "external_id") errors.set("external_id", "belongs to another endpoint");
   return {
     title: thrown.code === "invalid_request"
       ? "Not saved. Some fields need another look."

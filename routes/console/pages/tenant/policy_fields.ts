@@ -1,0 +1,77 @@
+/** The policy fields of a tenant's settings page: their words, who may change them, and their texts in both directions. */
+import type { PolicyPatch } from "../../../../actors/accounts/tenants/policy.ts";
+import { MAX_ENDPOINTS_PER_TENANT } from "../../../../lib/limits.ts";
+import { parseRate } from "../../../../lib/rate_words.ts";
+import type { KeyLevel } from "../../../../lib/store/rows/control.ts";
+import type { Policy } from "../../../../lib/store/rows/tenants.ts";
+import { showPolicy } from "../../../api/tenants/policy.ts";
+import { editedText } from "../endpoint/form/edited_fields.tsx";
+
+interface PolicyField {
+  label: string;
+  hint: string;
+  choices?: Record<string, string>;
+  /** The keys that get an input. Absent: all. The API decides what is saved. */
+  levels?: readonly KeyLevel[];
+}
+
+/** By their path in the policy. */
+export const POLICY_FIELDS: Record<string, PolicyField> = {
+  max_endpoints: {
+    label: "Endpoint limit",
+    hint:
+      `1 to ${MAX_ENDPOINTS_PER_TENANT}. Empty: the service's setting. A lower limit deletes no endpoint. ` +
+      "Needs a platform key.",
+    levels: ["platform"],
+  },
+  readable_secrets: {
+    label: "Signing secrets and header values",
+    hint: "Whoever may change an endpoint can then read them, in the portal too. Each read is audited. " +
+      "Needs a platform or partner key.",
+    choices: { false: "Shown once", true: "Can be revealed again" },
+    levels: ["platform", "partner"],
+  },
+  "endpoint_defaults.body": {
+    label: "Request body of new endpoints",
+    hint: "Existing endpoints keep theirs.",
+    choices: { envelope: "Envelope: id, type and data", data: "The data alone" },
+  },
+  "endpoint_defaults.svix_headers": {
+    label: "Header names of new endpoints",
+    hint: "Receivers written for Svix read the svix-* names.",
+    choices: { false: "webhook-*", true: "webhook-* and svix-*" },
+  },
+  endpoint_max_per_second: {
+    label: "Requests a second",
+    hint: "For each endpoint without a rate limit of its own: 0.5 is 30 a minute. Empty: no limit.",
+  },
+  endpoint_events: {
+    label: "Events about endpoints",
+    hint: "Such as endpoint.failing. Endpoints of the partner and the platform get them either way.",
+    choices: { true: "Sent to the tenant's endpoints", false: "Not sent to them" },
+  },
+  unknown_types: {
+    label: "Events of an unknown type",
+    hint: "Refusing them catches typos.",
+    choices: { "": "The service's setting", refuse: "Are refused", register: "Register their type" },
+  },
+};
+
+export function policyText(policy: Policy, path: string): string {
+  const child = (value: unknown, name: string): unknown => (value as Record<string, unknown>)[name];
+  return String(path.split(".").reduce(child, showPolicy(policy)) ?? "");
+}
+
+const LITERALS = new Map([["", null], ["true", true], ["false", false]]);
+
+/** The edited fields. Text that is no value of its field goes as it is, for the API to refuse. */
+export function policyBody(form: URLSearchParams): PolicyPatch {
+  const policy: Record<string, unknown> = {};
+  for (const path of Object.keys(POLICY_FIELDS)) {
+    const text = editedText(form, path), [name, inner] = path.split(".") as [string, string?];
+    if (text === undefined) continue;
+    const value = LITERALS.has(text) ? LITERALS.get(text) : parseRate(text) ?? text;
+    policy[name] = inner === undefined ? value : { ...policy[name] as object, [inner]: value };
+  }
+  return policy;
+}
