@@ -1,6 +1,7 @@
 /** The request bodies of the endpoint routes. Pure. */
 import * as z from "zod";
 import { channelName } from "../../../lib/channels.ts";
+import { MAX_ENDPOINT_HEADERS } from "../../../lib/http/endpoint_headers.ts";
 import {
   MAX_CHANNELS,
   MAX_ENDPOINT_DESCRIPTION_CHARS,
@@ -14,7 +15,10 @@ import { MAX_TYPE_NAME_CHARS } from "../../../lib/type_names.ts";
 import { isUid } from "./find.ts";
 
 /** Spaces are tolerated as a URL parser does: dropped at the ends, and percent-encoded within. */
-const url = z.string().trim().min(1).max(MAX_URL_BYTES, `must be at most ${MAX_URL_BYTES} bytes`)
+const url = z.string().trim().min(1).max(MAX_URL_BYTES, {
+  error: `must be at most ${MAX_URL_BYTES} bytes`,
+  abort: true,
+})
   .overwrite((text) => text.replaceAll(" ", "%20"));
 
 const UID_RULE =
@@ -52,10 +56,18 @@ export const secret = z.string().max(MAX_SECRET_CHARS, { error: SECRET_RULE, abo
 
 /** HTTP drops white space around a value. The engine judges names and values. */
 const headerValue = z.string().trim();
-export const headers = z.record(z.string(), headerValue);
+/** More than an endpoint can have, since a PATCH may also name headers to remove. */
+const MAX_NAMED_HEADERS = 200;
+/** Counted first, as `listOf` does. */
+const headersOf = <T>(value: z.ZodType<T>) =>
+  z.unknown().refine(
+    (input) => typeof input !== "object" || Object.keys(input ?? {}).length <= MAX_NAMED_HEADERS,
+    `must be at most ${MAX_ENDPOINT_HEADERS}`,
+  ).pipe(z.record(z.string(), value));
+export const headers = headersOf(headerValue);
 export const headersPatch = z.object({
-  headers: z.record(z.string(), headerValue.nullable()).nullish(),
-  deleteHeaders: listOf(z.string(), 1_000).nullish(),
+  headers: headersOf(headerValue.nullable()).nullish(),
+  deleteHeaders: listOf(z.string(), MAX_NAMED_HEADERS).nullish(),
 });
 
 /** The fields of all three requests that write an endpoint. Older SDKs send `secret` in a PATCH, too. */

@@ -20,6 +20,9 @@ import type { EndpointFields, EndpointIn } from "./input.ts";
 import { type ShowContext, showWithTypes, typesFor } from "./show.ts";
 import { eventsOf, subscriptionsOf, typesOf } from "./subscriptions.ts";
 
+/** In one error message. */
+const MAX_NAMED_TYPES = 20;
+
 export interface WriteContext extends ShowContext {
   services: Services;
   budget: Budget;
@@ -106,9 +109,10 @@ async function checkTypes(ctx: WriteContext, events: string[], subscribed: strin
   const accepted = new Set(["*", ...subscribed]), added = events.filter((name) => !accepted.has(name));
   const known = await ctx.services.eventTypes.registered(ctx.tenant.id, added);
   const unknown = added.filter((name) => !known.has(name));
-  if (unknown.length > 0) {
-    throw refuse(`has event types that do not exist or are archived: ${unknown.join(", ")}`);
-  }
+  if (unknown.length === 0) return;
+  const names = unknown.slice(0, MAX_NAMED_TYPES).join(", ") +
+    (unknown.length > MAX_NAMED_TYPES ? ", …" : "");
+  throw refuse(`has event types that do not exist or are archived: ${names}`);
 }
 
 /** Names the fields of an error as the request did. */

@@ -101,7 +101,7 @@ Deno.test(
         /readable_secrets/,
       );
     }
-    const actions: string[] = (await api.v1("GET", "/audit")).data.map(({ action }: Json) => action);
+    const actions: string[] = (await api.v1("GET", "/audit-events")).data.map(({ action }: Json) => action);
     assert.deepEqual(actions.filter((action) => action.endsWith("_read")), [
       "webhook.headers_read",
       "webhook.secret_read",
