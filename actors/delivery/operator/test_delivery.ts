@@ -9,7 +9,7 @@ import { ApiError, notFound } from "../../../lib/errors.ts";
 import { WITHDRAWN } from "../../../lib/http/guarded_http.ts";
 import { isOwnFault, OWN_FAULTS } from "../../../lib/http/own_faults.ts";
 import { buildEnvelope } from "../../../lib/envelope.ts";
-import { type EndpointId, idAt, type Ids } from "../../../lib/ids.ts";
+import { type EndpointId, idAt, type Ids, messageIdOfKey } from "../../../lib/ids.ts";
 import type { Write } from "../../../lib/store/kv.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
@@ -46,6 +46,8 @@ export interface Tested {
 export interface Example {
   type: string;
   data: unknown;
+  /** Its id has the shape of Svix's API. Needs store format 6. */
+  asMessage?: boolean;
 }
 export const HELLO: Example = { type: "webhook.test", data: { message: "hello" } };
 
@@ -66,6 +68,7 @@ export async function testDelivery(
     partner: target.partner,
     data: example.data,
   });
+  if (example.asMessage) event.id = messageIdOfKey(event.key);
   const head = { id: event.id, occurredAt: event.at, tenant: tenant_id, identity: null, sequence: null };
   event.body = buildEnvelope({ ...head, ...example });
   const output = await d.transformer.outputForTest(target.row, event);

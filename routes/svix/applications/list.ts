@@ -3,12 +3,11 @@ import { principalOf } from "../../../actors/accounts/principal.ts";
 import { scopeOf } from "../../../actors/accounts/reach.ts";
 import { scanTenants } from "../../../actors/accounts/tenants/scan.ts";
 import { parseId, type TenantId } from "../../../lib/ids.ts";
-import { getAll, type Kv } from "../../../lib/store/kv.ts";
-import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { ulidOfSvixId } from "../../../lib/svix_ids.ts";
 import { type Page, pageOf, type PageQuery, unknownIterator } from "../dialect/pages.ts";
 import { appIdOf } from "../dialect/schemas.ts";
+import { endpointsOf } from "../endpoints/find.ts";
 import type { Caller } from "./create.ts";
 
 export interface ApplicationQuery extends PageQuery {
@@ -29,7 +28,7 @@ export function listApplications(caller: Caller, query: ApplicationQuery): Promi
     },
     async matches(tenant) {
       if (!needsAny && !needsEnabled) return true;
-      const endpoints = await endpointsOf(kv, tenant.id);
+      const endpoints = await endpointsOf(kv, tenant);
       return endpoints.length === 0 ? !needsAny : !needsEnabled || endpoints.some(({ enabled }) => enabled);
     },
   });
@@ -41,15 +40,4 @@ async function positionOf({ key, services }: Caller, iterator: string): Promise<
   const position = parseId("tenant", named) ?? parseId("tenant", `ten_${ulidOfSvixId("app", iterator)}`);
   if (position === null) throw unknownIterator();
   return position;
-}
-
-async function endpointsOf(kv: Kv, tenant: TenantId): Promise<EndpointRow[]> {
-  const listed = await Array.fromAsync(
-    kv.list({ prefix: endpointKeys.endpointsOfScope({ level: "tenant", tenant }) }),
-  );
-  const rows = await getAll(
-    kv,
-    listed.map(({ key }) => endpointKeys.endpoint(key.at(-1) as EndpointRow["id"])),
-  );
-  return rows.flatMap(({ value }) => value === null || value.deleted_at !== null ? [] : [value]);
 }

@@ -1,10 +1,13 @@
 /** The row that sends a type's example to one endpoint, as a test delivery: one attempt, within the request. */
 import * as z from "zod";
 import { typeSeen } from "../../../actors/outbox/seen_types.ts";
+import { documented } from "../../../actors/outbox/types/documented.ts";
+import { isShownTo } from "../../../actors/outbox/types/labels.ts";
 import { invalidRequest, notFound } from "../../../lib/errors.ts";
-import { elementsOf, type JsonText, membersOf, readJson } from "../../../lib/json.ts";
+import { elementsOf, JsonText, membersOf, readJson } from "../../../lib/json.ts";
 import { PIECE_MS } from "../../../lib/limits.ts";
 import type { StoredType } from "../../../lib/store/events/type_row.ts";
+import { allowsVersion, CHANNELS_VERSION } from "../../../lib/store/formats.ts";
 import { audit } from "../../api/deliveries.ts";
 import type { Route } from "../../server/table.ts";
 import { svixError } from "../dialect/errors.ts";
@@ -18,10 +21,11 @@ import type { WriteContext } from "./write.ts";
 const PING = { type: "svix.ping", data: '{"success":true}' };
 
 /** One of the schema's `examples`, else the type's own example. Its numbers keep their digits. */
-function exampleAt({ schemaText, exampleText }: StoredType, index: number): JsonText {
-  const listed = membersOf(readJson(schemaText))?.get("examples");
-  const examples = listed && elementsOf(listed) || [];
-  if (index < examples.length) return examples[index]!;
+function exampleAt(type: StoredType, index: number): JsonText {
+  const { schemaText, exampleText } = documented(type);
+  const listed = membersOf(new JsonText(schemaText, {}))?.get("examples")?.text;
+  const examples = listed?.startsWith("[") ? elementsOf(new JsonText(listed, []))! : [];
+  if (index < examples.length) return readJson(examples[index]!.text);
   if (examples.length > 0) {
     throw invalidRequest([{ path: "exampleIndex", message: `must be less than ${examples.length}` }]);
   }
@@ -37,7 +41,7 @@ function exampleAt({ schemaText, exampleText }: StoredType, index: number): Json
 async function exampleData(ctx: WriteContext, type: string, index: number): Promise<JsonText> {
   if (type === PING.type) return readJson(PING.data);
   const seen = await typeSeen(ctx.services.kv, scopeOfApp(ctx.tenant), type);
-  if (seen === null) throw notFound("event_type");
+  if (seen === null || !isShownTo(ctx.key, seen.row)) throw notFound("event_type");
   return await ctx.budget.run(PIECE_MS, () => exampleAt(seen.row, index));
 }
 
@@ -54,8 +58,9 @@ export const exampleRoutes: Route[] = [
     handler: async (ctx) => {
       const { services, body: { eventType: type, exampleIndex } } = ctx, endpoint = await endpointOf(ctx);
       const data = await exampleData(ctx, type, exampleIndex ?? 0);
+      const asMessage = allowsVersion(services.schema, CHANNELS_VERSION);
       const extra = await audit(services, "webhook.tested", endpoint, ctx.key);
-      const { row } = await services.deliveries.test(endpoint.id, extra, { type, data });
+      const { row } = await services.deliveries.test(endpoint.id, extra, { type, data, asMessage });
       const head = { id: row.event_id, type, at: row.created_at };
       return { body: showMessage(head, null, showPayload(data.text, undefined)) };
     },

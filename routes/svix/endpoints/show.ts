@@ -35,11 +35,11 @@ export const endpointOut = z.object({
 });
 export type EndpointOut = z.infer<typeof endpointOut>;
 
-/** The names of the tenant's types, sorted, if one of the endpoints has a wildcard. */
+/** The names of the types that the tenant is offered, sorted, if one of the endpoints has a wildcard. */
 export async function typesFor(ctx: ShowContext, rows: readonly EndpointRow[]): Promise<string[]> {
   if (!rows.some(({ events }) => events.some(isFamily))) return [];
   const { catalogue, eventTypes } = ctx.services;
-  return [...new Set([...catalogue.keys(), ...await eventTypes.names(ctx.tenant.id)])].sort();
+  return [...new Set([...catalogue.keys(), ...await eventTypes.publicNames(ctx.tenant.id)])].sort();
 }
 
 export async function showEndpoints(ctx: ShowContext, rows: readonly EndpointRow[]): Promise<EndpointOut[]> {

@@ -135,6 +135,7 @@ Deno.test(
 Deno.test(
   "bad input is a 422 at the field that the request used, and creates nothing",
   withApp(async (api) => {
+    await api.v1("PUT", "/event-types/order.old", { archived: true });
     const table: [fields: Json, location: string][] = [
       [{ url: undefined }, "url"],
       [{ url: "http://hooks.example.com/" }, "url"],
@@ -142,6 +143,7 @@ Deno.test(
       [{ url: "https://a:b@hooks.example.com/", headers: { Authorization: "x" } }, "url"],
       [{ eventTypes: ["order.payed"] }, "eventTypes"],
       [{ filterTypes: ["order.paid", "endpoint.failing"] }, "filterTypes"],
+      [{ eventTypes: ["order.old"] }, "eventTypes"],
       [{ eventTypes: ["order.*"] }, "eventTypes.0"],
       [{ eventTypes: ["order.paid"], filterTypes: ["order.sent"] }, "eventTypes"],
       [{ eventTypes: Array.from({ length: 501 }, (_, i) => `t${i}`) }, "eventTypes"],

@@ -12,6 +12,7 @@ Deno.test(
   "S1: a read-modify-write changes nothing else of an endpoint with settings that Svix's API lacks",
   withApp(async (api) => {
     await api.v1("PUT", `/event-types/${encodeURIComponent("shop/opened")}`, {});
+    await api.v1("PUT", "/event-types/order.hidden", { feature_flags: ["beta"] });
     const { id } = await api.v1("POST", "/tenants/acme/webhooks", {
       url: `${URL_OK}/ä`,
       events: ["order.*", "shop/opened", "later.*"],

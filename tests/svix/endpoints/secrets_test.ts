@@ -113,7 +113,8 @@ Deno.test(
   "an example goes to that endpoint alone, with the digits of its numbers",
   withApp(async (api) => {
     const second = '{"n":9007199254740993}';
-    await api.v1("PUT", "/event-types/order.paid", `{"schema":{"examples":[{"n":1},${second}]}}`);
+    await api.v1("PUT", "/event-types/order.paid", `{"schemas":{"1":{"examples":[{"n":1},${second}]}}}`);
+    await api.v1("PUT", "/event-types/beta", { example: { n: 4 }, feature_flags: ["beta"] });
     await api.v1("PUT", "/event-types/order.sent", { example: { n: 3 } });
     await api.create({ url: `${URL_OK}/other` });
     const { id } = await api.create({ eventTypes: ["user.created"] });
@@ -130,6 +131,8 @@ Deno.test(
     ]);
     failed(await send({ eventType: "user.created" }), 400, "invalid_scheme");
     failed(await send({ eventType: "nothing" }), 404, "not_found");
+    const { token } = succeeded(await api.svix("POST", "/auth/app-portal-access/acme", {}));
+    failed(await api.ep("POST", `/${id}/send-example`, { eventType: "beta" }, token), 404, "not_found");
     assert.deepEqual(api.dialled.map((request) => [request.url.href, text(request)]), [
       [URL_OK, second],
       [URL_OK, '{"n":1}'],
