@@ -1,5 +1,5 @@
 /** An event type as a file defines it, and the checks that it passes before anything is sent. */
-import { defineType, MAX_DESCRIPTION_CHARS } from "../../actors/outbox/custom_types.ts";
+import { defineType, SHORT_DESCRIPTION_CHARS } from "../../actors/outbox/custom_types.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";
 import { ApiError, type FieldError } from "../../lib/errors.ts";
 import { withDoubles } from "../files/exact_numbers.ts";
@@ -37,8 +37,8 @@ export const ofType = (name: string, errors: readonly FieldError[]): FieldError[
 
 /** What the service would refuse, as far as that does not depend on what it has stored. */
 export function faultsOf(name: string, { description, schema, example }: Definition): FieldError[] {
-  const faults = description.length > MAX_DESCRIPTION_CHARS
-    ? [{ path: "description", message: `must be at most ${MAX_DESCRIPTION_CHARS} characters` }]
+  const faults = description.length > SHORT_DESCRIPTION_CHARS
+    ? [{ path: "description", message: `must be at most ${SHORT_DESCRIPTION_CHARS} characters` }]
     : [];
   try {
     defineType({ name, schema: withDoubles(schema), example: withDoubles(example) }, catalogue);

@@ -36,6 +36,10 @@ const EVENT_TYPE_PATCH: Case[] = [
   }],
 ];
 
+const EVENT_TYPE_LIST: Case[] = [
+  ["no boolean", "include_archived=1", { include_archived: "must be one of: true, false" }],
+];
+
 const TABLE: Record<string, Case[]> = {
   "POST /v1/tenants": [
     ["nothing", { slug: undefined, name: undefined }, { slug: "is required", name: "is required" }],
@@ -360,6 +364,8 @@ const TABLE: Record<string, Case[]> = {
   "PUT /v1/tenants/{tenant_id}/event-types/{name}": EVENT_TYPE,
   "PUT /v1/event-types/{name}": EVENT_TYPE,
   "PATCH /v1/tenants/{tenant_id}/event-types/{name}": EVENT_TYPE_PATCH,
+  "GET /v1/tenants/{tenant_id}/event-types": EVENT_TYPE_LIST,
+  "GET /v1/event-types": EVENT_TYPE_LIST,
   "PATCH /v1/event-types/{name}": EVENT_TYPE_PATCH,
   "POST /v1/erasure-requests": [
     ["no reason", { reason: undefined }, { reason: "is required" }],

@@ -148,7 +148,7 @@ export async function typePage(c: ConsoleContext): Promise<PageView> {
     throw notFound("event_type");
   }
   const type = seen === null
-    ? builtInType(name)
+    ? builtInType(name, place)
     : { ...seen.row, exampleText: documented(seen.row).exampleText };
   const versions = seen === null ? [] : versionsOf(seen.row);
   const listening = (await listeners(c, place)).filter((endpoint) => listens(endpoint, name));
@@ -238,7 +238,10 @@ function takenBy(events: readonly string[], name: string): Html {
   );
 }
 
-function builtInType(name: string): Pick<StoredType, "description" | "exampleText" | "schemaText"> {
+function builtInType(
+  name: string,
+  place: Place,
+): Pick<StoredType, "description" | "exampleText" | "schemaText"> {
   const known = catalogue.get(name);
   const isWithheld = place.tenant?.policy.endpoint_events === false && SERVICE_TYPES.has(name);
   if (known === undefined || isWithheld) throw notFound("event_type");
