@@ -1,5 +1,6 @@
 /** Decodes a text file as `lib/json/encoding.ts` does, and gives it `\n` as its line end. Pure. */
 import { decodeText as decode } from "../../lib/json/encoding.ts";
+import { positionIn } from "../../lib/text_position.ts";
 
 /** The text, or why there is none: "it is not valid UTF-8: line 2, column 13: …". */
 export type Decoded = { text: string } | { problem: string };
@@ -12,10 +13,4 @@ export function decodeText(bytes: Uint8Array): Decoded {
   return {
     problem: `it has a zero byte at ${positionIn(text, zero)}, so it is binary or mixes UTF-8 with UTF-16`,
   };
-}
-
-/** `line 3, column 14`, both counted from 1. */
-export function positionIn(text: string, offset: number): string {
-  const lines = text.slice(0, offset).split("\n");
-  return `line ${lines.length}, column ${lines.at(-1)!.length + 1}`;
 }

@@ -2,14 +2,7 @@
  * JSON values whose numbers keep their digits. A number that a double would change, such as `1234567890123456789` or
  * `42.50`, is a `JSON.rawJSON` object, which `JSON.stringify` writes as it was read.
  */
-import { isObject } from "../../lib/json_schema/run.ts";
-
-// The standard library's types do not know these yet; V8 does.
-const raw = JSON as unknown as { rawJSON(text: string): unknown; isRawJSON(value: unknown): boolean };
-
-/** @param text a number in JSON's syntax */
-export const exactNumber = (text: string): unknown =>
-  JSON.stringify(Number(text)) === text ? Number(text) : raw.rawJSON(text);
+import { exactNumber, isMapping } from "../../lib/json/exact_numbers.ts";
 
 /** `JSON.parse` that keeps each number's digits. @throws SyntaxError */
 export const parseExact = (text: string): unknown =>
@@ -21,10 +14,6 @@ export const parseExact = (text: string): unknown =>
 
 /** The value with plain numbers, as a schema validator reads it. */
 export const withDoubles = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
-
-/** Whether the value is a JSON object, which an exact number is not. */
-export const isMapping = (value: unknown): value is Record<string, unknown> =>
-  isObject(value) && !raw.isRawJSON(value);
 
 /** A text that is the same for equal values, whatever the order of keys. `42.50` equals `42.5`; no digit is rounded. */
 export function exactCanonical(value: unknown): string {

@@ -1,8 +1,9 @@
 /** Event types as a Python module (3.9 and later), for who sends events and who receives them. */
 import { docText, pythonOf } from "../../lib/json_schema/python.ts";
+import { namer } from "../../lib/namer.ts";
 import { withDoubles } from "../files/exact_numbers.ts";
 import type { Definitions } from "./definition.ts";
-import { identifierOf, inNamingOrder, namer } from "./names.ts";
+import { identifierOf, inNamingOrder } from "./names.ts";
 
 /** @param decimals whether numbers with a fraction are `Decimal`, not `float` */
 export function pythonModule(types: Definitions, decimals: boolean): string {

@@ -1,8 +1,9 @@
 /** Event types as a TypeScript module, for who sends events and who receives them. */
 import { comment, typescriptDeclarations } from "../../lib/json_schema/typescript.ts";
+import { namer } from "../../lib/namer.ts";
 import { withDoubles } from "../files/exact_numbers.ts";
 import type { Definitions } from "./definition.ts";
-import { identifierOf, inNamingOrder, namer } from "./names.ts";
+import { identifierOf, inNamingOrder } from "./names.ts";
 
 export function typescriptModule(types: Definitions): string {
   const nameFor = namer(["Array", "Record", "EventData", "EventType", "WebhookEvent"]);

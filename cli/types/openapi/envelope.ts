@@ -3,8 +3,8 @@
  * in its own, so only the schema of `data` is registered. Otherwise receivers would get `data.data`.
  */
 import { isText } from "../../../lib/json_schema/run.ts";
-import type { Place } from "./place.ts";
-import type { Resolver } from "./resolver.ts";
+import type { Place } from "../../../actors/outbox/openapi/place.ts";
+import type { Resolver } from "../../../actors/outbox/openapi/resolver.ts";
 
 export interface Envelope {
   /** The event's type, if the body states it. */

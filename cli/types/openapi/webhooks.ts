@@ -2,35 +2,36 @@
 import { nameProblem, SHORT_DESCRIPTION_CHARS, shortened } from "../../../actors/outbox/custom_types.ts";
 import { catalogue } from "../../../actors/owner_kinds.ts";
 import { typeNameProblem } from "../../../lib/type_names.ts";
-import { isMapping } from "../../files/exact_numbers.ts";
+import { isMapping } from "../../../lib/json/exact_numbers.ts";
 import { type Definition, faultsOf, type Findings } from "../definition.ts";
-import { bundleSchema } from "./bundle_schema.ts";
+import { bundleSchema } from "../../../actors/outbox/openapi/bundle_schema.ts";
 import { envelopesOf, partsOf, resemblesEnvelope, TYPE_FIELDS } from "./envelope.ts";
-import type { Place } from "./place.ts";
-import { Resolver, WebhookFault } from "./resolver.ts";
+import type { Place } from "../../../actors/outbox/openapi/place.ts";
+import { Resolver, WebhookFault } from "../../../actors/outbox/openapi/resolver.ts";
+import {
+  addWebhooks,
+  descriptionOf,
+  examplesOfMedia,
+  isBeforeVersion31,
+  operationOf,
+  WEBHOOK_SECTIONS,
+} from "../../../actors/outbox/openapi/webhooks.ts";
+import { fileLoader } from "./load_file.ts";
 
 /** What a documented request body is: an event's data, an envelope around it, or whichever it looks like. */
 export const BODY_KINDS = ["auto", "data", "envelope"] as const;
 export type BodyKind = typeof BODY_KINDS[number];
 
-const METHODS = ["post", "put", "patch", "delete", "get"];
-/** From the best to the worst. */
-const JSON_MEDIA = [/^application\/json\s*(;|$)/i, /[/+]json\s*(;|$)/i, /^(\*|application)\/\*/];
-
 export async function readWebhooks(document: Place, body: BodyKind, findings: Findings): Promise<void> {
-  const reader = new WebhookReader(document, body, findings), webhooks: Place[] = [];
-  for (const key of ["webhooks", "x-webhooks"]) {
-    await reporting(key, findings, async () => {
-      const section = (await reader.resolver.chain(document.at(key))).at(-1)!;
-      // Some generators write both sections, for old and new readers.
-      webhooks.push(...section.children.filter(({ key }) => !webhooks.some((known) => known.key === key)));
-    });
+  const reader = new WebhookReader(document, body, findings), webhooks = new Map<string, Place>();
+  for (const key of WEBHOOK_SECTIONS) {
+    await reporting(key, findings, () => addWebhooks(document.at(key), reader.resolver, webhooks));
   }
-  if (webhooks.length === 0) {
+  if (webhooks.size === 0) {
     findings.faults.push({ path: "webhooks", message: "is missing or empty, and so is x-webhooks" });
   }
-  const keys = webhooks.map(({ key }) => key);
-  for (const webhook of webhooks) await reporting(webhook.key, findings, () => reader.read(webhook, keys));
+  const keys = [...webhooks.keys()];
+  for (const [key, webhook] of webhooks) await reporting(key, findings, () => reader.read(webhook, keys));
 }
 
 async function reporting(path: string, findings: Findings, work: () => Promise<void>): Promise<void> {
@@ -47,27 +48,19 @@ class WebhookReader {
   readonly #isBefore31: boolean;
 
   constructor(document: Place, readonly body: BodyKind, readonly findings: Findings) {
-    this.resolver = new Resolver(document);
-    this.#isBefore31 = /^"?3(\.0|"?$)/.test(JSON.stringify(document.at("openapi").value));
+    this.resolver = new Resolver(document, fileLoader(document));
+    this.#isBefore31 = isBeforeVersion31(document);
   }
 
   /** @param webhooks the keys of all @throws WebhookFault */
   async read(webhook: Place, webhooks: readonly string[]): Promise<void> {
-    const item = await this.resolver.chain(webhook);
-    const [operation, ...others] = METHODS.flatMap((method) => item.map((link) => link.at(method)))
-      .filter(({ value }) => isMapping(value));
-    if (operation === undefined) throw new WebhookFault("has no operation, such as post");
-    const request = await this.resolver.chain(
-      (await this.resolver.chain(operation)).at(-1)!.at("requestBody"),
-    );
+    const { operation, hasOthers, media, hasBody, described } = await operationOf(webhook, this.resolver);
     const name = this.#nameOf(webhook, operation);
-    if (others.length > 0) this.#warn(name, `has several operations; only ${operation.key} is read`);
-    const content = request.at(-1)!.at("content").children;
-    const [media] = JSON_MEDIA.flatMap((form) => content.filter(({ key }) => form.test(key)));
-    if (media === undefined && content.length > 0) this.#warn(name, "has no JSON body, so it gets no schema");
+    if (hasOthers) this.#warn(name, `has several operations; only ${operation.key} is read`);
+    if (media === undefined && hasBody) this.#warn(name, "has no JSON body, so it gets no schema");
     const schema = media?.at("schema");
     const parts = schema?.exists ? await partsOf(schema, this.resolver) : [];
-    const description = this.#describe(name, [operation, ...item, ...request, ...parts]);
+    const description = this.#describe(name, [...described, ...parts]);
     const examples = [
       ...media ? await this.#examplesOfMedia(name, media) : [],
       ...parts.flatMap(examplesOfSchema),
@@ -113,25 +106,15 @@ class WebhookReader {
   }
 
   #describe(name: string, places: readonly Place[]): string {
-    const texts = places.flatMap((place) => [place.text("description"), place.text("summary")]);
-    const text = texts.find((text) => text?.trim())?.trim() ?? "";
+    const text = descriptionOf(places);
     if (text.length <= SHORT_DESCRIPTION_CHARS) return text;
     this.#warn(name, `has a description that is cut to ${SHORT_DESCRIPTION_CHARS} characters`);
     return shortened(text);
   }
 
-  async #examplesOfMedia(name: string, media: Place): Promise<unknown[]> {
-    const values = [media.at("example").value];
-    for (const example of media.at("examples").children) {
-      try {
-        const target = (await this.resolver.chain(example)).at(-1)!;
-        values.push(target.at("value").value ?? target.at("dataValue").value);
-      } catch (error) {
-        if (!(error instanceof WebhookFault)) throw error;
-        this.#warn(name, `has an example that is skipped: it ${error.message}`);
-      }
-    }
-    return values.filter((value) => value !== undefined);
+  #examplesOfMedia(name: string, media: Place): Promise<unknown[]> {
+    const skipped = ({ message }: Error) => this.#warn(name, `has an example that is skipped: it ${message}`);
+    return examplesOfMedia(media, this.resolver, skipped);
   }
 
   #bundle(parts: readonly Place[]): Promise<unknown> {

@@ -7,9 +7,9 @@
  */
 import { isAlias, isMap, isScalar, parseAllDocuments } from "yaml";
 import type { ParsedNode, Scalar, YAMLMap } from "yaml";
-import { MAX_JSON_DEPTH } from "../../lib/limits.ts";
-import { positionIn } from "./decode_text.ts";
-import { exactNumber, isMapping } from "./exact_numbers.ts";
+import { MAX_JSON_DEPTH } from "../../../lib/limits.ts";
+import { positionIn } from "../../../lib/text_position.ts";
+import { exactNumber, isMapping } from "../../../lib/json/exact_numbers.ts";
 
 /** What all aliases together may stand for. A few lines of nested aliases can stand for gigabytes. */
 const MAX_ALIASED_CHARS = 10_000_000;

@@ -1,5 +1,5 @@
 /** A value together with its place in a document, which a `$ref` inside it is relative to. */
-import { isMapping } from "../../files/exact_numbers.ts";
+import { isMapping } from "../../../lib/json/exact_numbers.ts";
 
 export class Place {
   /** @param file the document's path @param key under which `parent` holds the value */

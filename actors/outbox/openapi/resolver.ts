@@ -1,24 +1,22 @@
-/**
- * Follows the `$ref`s of an OpenAPI document: pointers, anchors, `$id`s and relative files. No URL is fetched. What a
- * reference reaches is published in the catalogue, so a file must be below the document's folder or the working folder.
- */
-import { realpath } from "node:fs/promises";
-import { dirname, isAbsolute, relative, resolve, sep } from "node:path";
+/** Follows the `$ref`s of an OpenAPI document: pointers, anchors, `$id`s and relative files. No URL is fetched. */
 import { splitFragment } from "../../../lib/json_schema/references.ts";
-import { Refused } from "../../command.ts";
-import { readDocuments } from "../../files/read_documents.ts";
-import { Place } from "./place.ts";
+import type { Place } from "./place.ts";
+
+/** Gives the document at a path that is relative to `from`. @throws WebhookFault */
+export type LoadFile = (from: Place, path: string, ref: string) => Promise<Place>;
 
 /** A webhook cannot be read. The message continues a sentence that begins with its name. */
 export class WebhookFault extends Error {}
 
 export class Resolver {
   readonly #main: Place;
-  readonly #files = new Map<string, Promise<Place>>();
+  readonly #loadFile: LoadFile | undefined;
   /** The schemas with an `$id` in each document that was searched for one. */
   readonly #ids = new Map<Place, Place[]>();
 
-  constructor(main: Place) {
+  /** @param loadFile absent: the document must be self-contained */
+  constructor(main: Place, loadFile?: LoadFile) {
+    this.#loadFile = loadFile;
     this.#main = main;
   }
 
@@ -27,7 +25,7 @@ export class Resolver {
     const chain = [place];
     for (let ref = place.text("$ref"); ref !== undefined; ref = place.text("$ref")) {
       place = await this.resolve(place, ref);
-      if (chain.some(({ value }) => value === place.value)) throw fault(ref, "leads back to itself");
+      if (chain.some(({ value }) => value === place.value)) throw referenceFault(ref, "leads back to itself");
       chain.push(place);
     }
     return chain;
@@ -44,7 +42,7 @@ export class Resolver {
       // The OpenAPI document as a whole is no schema.
       if (found?.exists && found !== this.#main) return found;
     }
-    throw fault(ref, "points to nothing");
+    throw referenceFault(ref, "points to nothing");
   }
 
   #withId(from: Place, address: string): Place | undefined {
@@ -59,32 +57,18 @@ export class Resolver {
   }
 
   async #file(from: Place, address: string, ref: string): Promise<Place> {
+    if (this.#loadFile === undefined) {
+      throw referenceFault(ref, "leads outside the document, and is not followed");
+    }
     if (/^([a-z][a-z\d+.-]+:|\/\/)/i.test(address)) {
-      throw fault(ref, "is a URL, and none is fetched: save its target beside the document");
+      throw referenceFault(ref, "is a URL, and none is fetched: save its target beside the document");
     }
-    const path = await realpath(resolve(dirname(from.file), percentDecoded(address))).catch(() => {
-      throw fault(ref, "names a file that does not exist");
-    });
-    if (path === await realpath(this.#main.file).catch(() => null)) return this.#main;
-    const folders = await Promise.all([dirname(this.#main.file), "."].map((folder) => realpath(folder)));
-    if (!folders.some((folder) => isBelow(folder, path))) {
-      throw fault(ref, "names a file outside the document's folder and the working folder");
-    }
-    if (!this.#files.has(path)) this.#files.set(path, load(path, ref));
-    return await this.#files.get(path)!;
+    return await this.#loadFile(from, percentDecoded(address), ref);
   }
 }
 
-const fault = (ref: string, what: string): WebhookFault =>
+export const referenceFault = (ref: string, what: string): WebhookFault =>
   new WebhookFault(`has the $ref ${JSON.stringify(ref)}, which ${what}`);
-
-async function load(path: string, ref: string): Promise<Place> {
-  const documents = await readDocuments(path).catch((error) => {
-    throw error instanceof Refused ? fault(ref, `cannot be used. ${error.message}`) : error;
-  });
-  if (documents.length > 1) throw fault(ref, "names a file with several YAML documents");
-  return new Place(documents[0], path);
-}
 
 /**
  * What `#` may mean, in order: the schema around it with an `$id`, then the document. Last come the other schemas
@@ -112,11 +96,6 @@ const baseUri = (place: Place): string =>
     (base, around) => URL.parse(splitFragment(around.text("$id") ?? "")[0], base)?.href ?? base,
     "https://document.invalid/",
   );
-
-function isBelow(folder: string, path: string): boolean {
-  const way = relative(folder, path);
-  return !isAbsolute(way) && way.split(sep)[0] !== "..";
-}
 
 function percentDecoded(text: string): string {
   try {

@@ -1,9 +1,8 @@
 /** Makes a schema of an OpenAPI document self-contained: what it references is copied into its own `$defs`. */
-import { basename, extname } from "node:path";
 import { referenceOf } from "../../../lib/json_schema/keywords/discriminator.ts";
 import { HOLD_NAMED_SCHEMAS, HOLD_SCHEMAS } from "../../../lib/json_schema/references.ts";
-import { isMapping } from "../../files/exact_numbers.ts";
-import { namer } from "../names.ts";
+import { isMapping } from "../../../lib/json/exact_numbers.ts";
+import { namer } from "../../../lib/namer.ts";
 import type { Place } from "./place.ts";
 import { type Resolver, WebhookFault } from "./resolver.ts";
 
@@ -30,7 +29,8 @@ export async function bundleSchema(
   return definitions.length === 0 ? root : { ...root as object, $defs: Object.fromEntries(definitions) };
 }
 
-const nameOf = ({ key, file }: Place): string => key || basename(file, extname(file));
+const nameOf = ({ key, file }: Place): string =>
+  key || file.split(/[\\/]/).at(-1)!.replace(/(?<=.)\.[^.]*$/, "");
 
 class Bundler {
   readonly #nameFor = namer([]);

@@ -1,0 +1,39 @@
+/**
+ * Loads the files that the `$ref`s of an OpenAPI document name. What a reference reaches is published in the catalogue,
+ * so a file must be below the document's folder or the working folder.
+ */
+import { realpath } from "node:fs/promises";
+import { dirname, isAbsolute, relative, resolve, sep } from "node:path";
+import { Place } from "../../../actors/outbox/openapi/place.ts";
+import { type LoadFile, referenceFault } from "../../../actors/outbox/openapi/resolver.ts";
+import { Refused } from "../../command.ts";
+import { readDocuments } from "../../files/read_documents.ts";
+
+export function fileLoader(main: Place): LoadFile {
+  const files = new Map<string, Promise<Place>>();
+  return async (from, address, ref) => {
+    const path = await realpath(resolve(dirname(from.file), address)).catch(() => {
+      throw referenceFault(ref, "names a file that does not exist");
+    });
+    if (path === await realpath(main.file).catch(() => null)) return main;
+    const folders = await Promise.all([dirname(main.file), "."].map((folder) => realpath(folder)));
+    if (!folders.some((folder) => isBelow(folder, path))) {
+      throw referenceFault(ref, "names a file outside the document's folder and the working folder");
+    }
+    if (!files.has(path)) files.set(path, load(path, ref));
+    return await files.get(path)!;
+  };
+}
+
+async function load(path: string, ref: string): Promise<Place> {
+  const documents = await readDocuments(path).catch((error) => {
+    throw error instanceof Refused ? referenceFault(ref, `cannot be used. ${error.message}`) : error;
+  });
+  if (documents.length > 1) throw referenceFault(ref, "names a file with several YAML documents");
+  return new Place(documents[0], path);
+}
+
+function isBelow(folder: string, path: string): boolean {
+  const way = relative(folder, path);
+  return !isAbsolute(way) && way.split(sep)[0] !== "..";
+}
