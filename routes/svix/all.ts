@@ -6,6 +6,7 @@ import type { Route } from "../server/table.ts";
 import { applicationRoutes } from "./applications/routes.ts";
 import { endpointRoutes } from "./endpoints/routes.ts";
 import { authRoutes } from "./auth/routes.ts";
+import { eventTypeRoutes } from "./event_types/routes.ts";
 import { healthRoutes } from "./health.ts";
 import { messageRoutes } from "./messages/create.ts";
 import { historyRoutes } from "./history/routes.ts";
@@ -16,5 +17,6 @@ export const svixRoutes: readonly Route[] = [
   ...authRoutes,
   ...messageRoutes,
   ...historyRoutes,
+  ...eventTypeRoutes,
   ...healthRoutes,
 ];

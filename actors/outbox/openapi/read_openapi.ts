@@ -1,0 +1,129 @@
+/**
+ * Reads an untrusted OpenAPI document into event types, as a job of the side thread (L1). A webhook's body is the
+ * event's data, and its schema is only documented. No file or URL is opened.
+ */
+import { type FieldError, invalidRequest } from "../../../lib/errors.ts";
+import { parseJson } from "../../../lib/json.ts";
+import { isMapping } from "../../../lib/json/exact_numbers.ts";
+import { isText } from "../../../lib/json_schema/run.ts";
+import { SIDE_WORK_MS } from "../../../lib/limits.ts";
+import type { SideJob } from "../../../lib/runtime/workers/side_work.ts";
+import { MAX_CUSTOM_TYPES, MAX_DESCRIPTION_CHARS, shortened } from "../custom_types.ts";
+import { LABEL, MAX_FEATURE_FLAGS, MAX_LABEL_CHARS } from "../types/labels.ts";
+import { bundleSchema } from "./bundle_schema.ts";
+import { parseYaml } from "./parse_yaml.ts";
+import { Place } from "./place.ts";
+import { Resolver, WebhookFault } from "./resolver.ts";
+import {
+  addWebhooks,
+  descriptionOf,
+  examplesOfMedia,
+  isBeforeVersion31,
+  operationOf,
+  WEBHOOK_SECTIONS,
+} from "./webhooks.ts";
+
+export interface DocumentedWebhook {
+  name: string;
+  description: string;
+  deprecated: boolean;
+  /** Absent: the document does not say. */
+  group: string | undefined;
+  feature_flags: string[] | undefined;
+  /** Compact JSON, self-contained. Null: it has no JSON body. */
+  schemaText: string | null;
+}
+
+/** Each schema has a copy of what it references, so a small document can stand for gigabytes. */
+export const MAX_BUNDLED_CHARS = 10_000_000;
+const MAX_FAULTS = 20;
+
+/** `text` is JSON or YAML. `path` is its field in the request, for errors. @throws ApiError 400 */
+export const readOpenApi: SideJob<{ text: string; path: string }, DocumentedWebhook[]> = {
+  name: "read_openapi",
+  // Aliases and references make the work independent of the text's size.
+  worstMs: () => SIDE_WORK_MS,
+  async run({ text, path }) {
+    const document = new Place(parseDocument(text, path), ""), resolver = new Resolver(document);
+    const webhooks = new Map<string, Place>(), types = new Map<string, DocumentedWebhook>();
+    const faults: FieldError[] = [];
+    const reporting = (name: string, work: Promise<void>): Promise<void> =>
+      work.catch((error) => {
+        if (!(error instanceof WebhookFault)) throw error;
+        faults.push({ path, message: shortened(`${JSON.stringify(shortened(name, 300))} ${error.message}`) });
+      });
+    for (const key of WEBHOOK_SECTIONS) {
+      await reporting(key, addWebhooks(document.at(key), resolver, webhooks));
+    }
+    if (faults.length === 0 && webhooks.size === 0) throw refusal(path, "has no webhooks and no x-webhooks");
+    if (webhooks.size > MAX_CUSTOM_TYPES) throw refusal(path, `has more than ${MAX_CUSTOM_TYPES} webhooks`);
+    let chars = 0;
+    const add = (type: DocumentedWebhook): void => {
+      if (types.has(type.name)) throw new WebhookFault(`would be a second type named ${type.name}`);
+      types.set(type.name, type);
+      chars += type.description.length + (type.schemaText?.length ?? 0);
+    };
+    for (const [key, webhook] of webhooks) {
+      if (faults.length < MAX_FAULTS) await reporting(key, readWebhook(webhook, resolver).then(add));
+      if (chars > MAX_BUNDLED_CHARS) {
+        throw refusal(
+          path,
+          `has schemas of over ${MAX_BUNDLED_CHARS / 1_000_000} MB, with their references copied in`,
+        );
+      }
+    }
+    if (faults.length > 0) throw invalidRequest(faults, FIX);
+    return [...types.values()];
+  },
+};
+
+const FIX = "Correct the document. Nothing was imported.";
+const refusal = (path: string, message: string) => invalidRequest([{ path, message }], FIX);
+
+function parseDocument(sent: string, path: string): unknown {
+  const text = sent.replace(/^\ufeff/, "");
+  let documents: unknown[];
+  try {
+    // Faulty JSON is often valid YAML with another meaning, so YAML is never a second attempt.
+    documents = /^\s*\{\s*"/.test(text) ? [parseJson(text, path)] : parseYaml(text.replace(/\r\n?/g, "\n"));
+  } catch (error) {
+    throw error instanceof SyntaxError ? refusal(path, shortened(error.message)) : error;
+  }
+  if (documents.length !== 1 || !isMapping(documents[0])) throw refusal(path, "must be one OpenAPI document");
+  return documents[0];
+}
+
+const isLabel = (value: unknown): value is string =>
+  isText(value) && value.length <= MAX_LABEL_CHARS && LABEL.test(value);
+
+async function readWebhook(webhook: Place, resolver: Resolver): Promise<DocumentedWebhook> {
+  const { operation, media, described } = await operationOf(webhook, resolver);
+  const name = [webhook.key, operation.text("operationId")].find(isLabel);
+  if (name === undefined) {
+    throw new WebhookFault("needs a name or an operationId of letters, digits and . _ -");
+  }
+  const group = operation.at("x-svix-group-name").value ?? undefined;
+  const given = operation.at("x-svix-feature-flags").value ?? operation.at("x-svix-feature-flag").value;
+  const flags = given === undefined || given === null ? undefined : [given].flat();
+  if (group !== undefined && !isLabel(group) || flags !== undefined && !flags.every(isLabel)) {
+    throw new WebhookFault("has a group name or feature flag that is not letters, digits and . _ -");
+  }
+  if (flags !== undefined && flags.length > MAX_FEATURE_FLAGS) {
+    throw new WebhookFault(`has more than ${MAX_FEATURE_FLAGS} feature flags`);
+  }
+  return {
+    name,
+    description: shortened(descriptionOf(described), MAX_DESCRIPTION_CHARS),
+    deprecated: operation.at("deprecated").value === true,
+    group,
+    feature_flags: flags,
+    schemaText: media?.at("schema").exists ? JSON.stringify(await schemaOf(media, resolver)) : null,
+  };
+}
+
+/** The body's examples join its schema, where test deliveries find them. */
+async function schemaOf(media: Place, resolver: Resolver): Promise<unknown> {
+  const schema = await bundleSchema([media.at("schema")], resolver, isBeforeVersion31(media.document));
+  const examples = await examplesOfMedia(media, resolver);
+  return isMapping(schema) && examples.length > 0 ? { ...schema, examples } : schema;
+}

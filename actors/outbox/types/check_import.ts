@@ -1,0 +1,39 @@
+/** Checks many definitions before the first is written, so that a refused import changes nothing. */
+import { ApiError, type FieldError, invalidRequest } from "../../../lib/errors.ts";
+import { PIECE_MS } from "../../../lib/limits.ts";
+import { type Budget, untimed } from "../../../lib/runtime/budget.ts";
+import { CHANNELS_VERSION, requireVersion } from "../../../lib/store/formats.ts";
+import type { ScopeName } from "../../../lib/store/rows/tenants.ts";
+import { MAX_CUSTOM_TYPES, textsOf, type TypeDefinition } from "../custom_types.ts";
+import { checkNewName, type RegistryDeps, tooManyTypes } from "./registry.ts";
+
+/**
+ * @param types without an enforced schema
+ * @param existing the names of the scope's own types
+ * @throws ApiError 400 at `path`, which names the type; 409 while an older release runs
+ */
+export async function checkImport(
+  d: Pick<RegistryDeps, "kv" | "catalogue" | "schema">,
+  { whose, types, existing, path }: {
+    whose: ScopeName;
+    types: readonly TypeDefinition[];
+    existing: ReadonlySet<string>;
+    path: string;
+  },
+  budget: Budget,
+): Promise<void> {
+  requireVersion(d.schema, CHANNELS_VERSION, "an import of event types");
+  const added = types.filter(({ name }) => !existing.has(name)).length;
+  if (added > 0 && existing.size + added > MAX_CUSTOM_TYPES) throw tooManyTypes(path);
+  for (const type of types) {
+    try {
+      await untimed(budget).run(PIECE_MS, () => textsOf(type, d.catalogue));
+      if (!existing.has(type.name)) await checkNewName(d, whose, type.name, "name");
+    } catch (error) {
+      if (!(error instanceof ApiError) || error.code !== "invalid_request") throw error;
+      const [first] = error.details!.errors as FieldError[];
+      const message = `"${type.name}": its ${first!.path} ${first!.message}`;
+      throw invalidRequest([{ path, message }], `${error.fix} Nothing was imported.`);
+    }
+  }
+}

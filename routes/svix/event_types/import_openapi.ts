@@ -1,0 +1,84 @@
+/** `POST /event-type/import/openapi`: the webhooks of an OpenAPI document become event types. */
+import * as z from "zod";
+import type { TypeDefinition } from "../../../actors/outbox/custom_types.ts";
+import type { DocumentedWebhook } from "../../../actors/outbox/openapi/read_openapi.ts";
+import { typesOf } from "../../../actors/outbox/seen_types.ts";
+import { checkImport } from "../../../actors/outbox/types/check_import.ts";
+import { labelsOf } from "../../../actors/outbox/types/labels.ts";
+import { JsonText } from "../../../lib/json.ts";
+import type { TypeSummary } from "../../../lib/store/events/type_row.ts";
+import type { TypeChanges } from "../../api/event_types/changes.ts";
+import { svixError } from "../dialect/errors.ts";
+import { uid } from "../dialect/schemas.ts";
+import { asVersion1, eventTypeOut } from "./schemas.ts";
+
+export const importIn = z.object({
+  spec: z.record(z.string(), z.unknown()).nullish(),
+  specRaw: z.string().nullish(),
+  dryRun: z.boolean().nullish(),
+  replaceAll: z.boolean().nullish(),
+});
+
+export const importOut = z.object({
+  data: z.object({
+    modified: z.array(uid),
+    to_modify: z.array(eventTypeOut.omit({ archived: true, createdAt: true, updatedAt: true })).optional(),
+  }),
+});
+
+/** They share commits, and other requests wait behind no more than these (F1). */
+const WRITTEN_AT_ONCE = 10;
+
+/** @param spec the body's `spec` as written */
+export async function importOpenApi(changes: TypeChanges, input: z.output<typeof importIn>, spec?: JsonText) {
+  const { whose, ctx: { key, services, budget } } = changes, path = input.spec ? "spec" : "specRaw";
+  if (Boolean(input.spec) === (typeof input.specRaw === "string")) {
+    throw svixError(
+      400,
+      "generic_error",
+      "Cannot import: the request must have exactly one of spec and specRaw.",
+    );
+  }
+  // Loaded here, so that a service that imports nothing does not load the YAML library.
+  const { readOpenApi } = await import("../../../actors/outbox/openapi/read_openapi.ts");
+  const text = input.specRaw ?? spec!.text;
+  const webhooks = await services.sideWork.run(readOpenApi, { text, path }, { stranger: key.id, budget });
+  const existing = new Map<string, TypeSummary>();
+  for await (const { id, value } of typesOf(services, [whose])) existing.set(id, value.row);
+  const types = webhooks.map((webhook) => definitionOf(webhook, existing.get(webhook.name)));
+  await checkImport(services, { whose, types, existing: new Set(existing.keys()), path }, budget);
+
+  const modified = types.map(({ name }) => name);
+  if (input.dryRun) return { data: { modified, to_modify: types.map(showPlanned) } };
+  await inBatches(types, (type) => changes.put(type));
+  if (input.replaceAll) {
+    for (const name of modified) existing.delete(name);
+    const others = [...existing.values()].filter(({ archived }) => !archived);
+    await inBatches(others, ({ name }) => changes.patch({ name, archived: true }));
+  }
+  return { data: { modified } };
+}
+
+/** A type keeps its group and feature flags unless the document has some, so an import never reveals it by accident. */
+function definitionOf(webhook: DocumentedWebhook, before: TypeSummary | undefined): TypeDefinition {
+  const { name, description, schemaText } = webhook;
+  // The text goes to the store unparsed. The value says only that it has one version.
+  const schemas = schemaText === null ? null : new JsonText(asVersion1(schemaText), { 1: {} });
+  return { name, description, schemas, ...labelsOf({ ...webhook, archived: false }, before) };
+}
+
+const showPlanned = ({ name, description, schemas, deprecated, group, feature_flags }: TypeDefinition) => ({
+  name,
+  description,
+  schemas,
+  deprecated: deprecated ?? false,
+  groupName: group ?? null,
+  featureFlag: feature_flags?.[0] ?? null,
+  featureFlags: feature_flags ?? null,
+});
+
+async function inBatches<T>(items: readonly T[], write: (item: T) => Promise<unknown>): Promise<void> {
+  for (let i = 0; i < items.length; i += WRITTEN_AT_ONCE) {
+    await Promise.all(items.slice(i, i + WRITTEN_AT_ONCE).map(write));
+  }
+}

@@ -1,0 +1,62 @@
+/** `GET /event-type`: the application's types that the key sees, by name. */
+import { scopeOf } from "../../../actors/accounts/reach.ts";
+import { type ListedType, sourcesOf, typesOf } from "../../../actors/outbox/seen_types.ts";
+import { isShownTo } from "../../../actors/outbox/types/labels.ts";
+import { MAX_TYPE_PAGE_BYTES } from "../../../lib/limits.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { Services } from "../../server/services.ts";
+import { type Page, pageOf, type PageQuery, type PageSource, unknownIterator } from "../dialect/pages.ts";
+import { uidShown } from "../dialect/schemas.ts";
+import { schemasTextOf, showEventType } from "./schemas.ts";
+
+type Shown = ReturnType<typeof showEventType>;
+
+/** An iterator that begins with `-` pages backwards, so such a name gets a prefix that no name has. */
+const iteratorOf = (name: string): string => name.startsWith("-") ? `~${name}` : name;
+
+export async function listEventTypes(
+  { key, services }: { key: KeyRow; services: Services },
+  query: PageQuery & { include_archived: boolean; with_content: boolean },
+): Promise<Page<Shown>> {
+  const sources = await sourcesOf(services.kv, scopeOf(key));
+  const source: PageSource<ListedType> = {
+    defaultOrder: "ascending",
+    async *scan(after, order) {
+      const name = after?.replace(/^~/, "");
+      if (name !== undefined && uidShown(name) === null) throw unknownIterator();
+      for await (const { value } of typesOf(services, sources, name, order === "ascending")) {
+        // Filtered here, so that no iterator names a hidden type. Svix's names have no slash or colon.
+        const { row } = value, isListed = query.include_archived || !row.archived;
+        if (isListed && isShownTo(key, row) && uidShown(row.name) !== null) yield value;
+      }
+    },
+    idOf: ({ row }) => iteratorOf(row.name),
+  };
+  const page = await pageOf(query, source);
+  if (!query.with_content) return { ...page, data: page.data.map(({ row }) => showEventType(row, "null")) };
+  return await withContent(page, query.iterator?.startsWith("-") ?? false);
+}
+
+/** The page ends early when the schemas are large (L1). */
+async function withContent(page: Page<ListedType>, backwards: boolean): Promise<Page<Shown>> {
+  const data: Shown[] = [];
+  let chars = 0, done = page.done;
+  for (const { read } of backwards ? page.data.toReversed() : page.data) {
+    if (chars >= MAX_TYPE_PAGE_BYTES) {
+      done = false;
+      break;
+    }
+    const type = await read();
+    if (type === null) continue;
+    data.push(showEventType(type, schemasTextOf(type)));
+    chars += type.schemaText.length + type.schemasText.length + type.exampleText.length;
+  }
+  if (data.length === 0) return { ...page, data };
+  if (backwards) data.reverse();
+  return {
+    data,
+    iterator: iteratorOf(data.at(-1)!.name),
+    prevIterator: `-${iteratorOf(data[0]!.name)}`,
+    done,
+  };
+}

@@ -1,0 +1,165 @@
+/** The rows of `/api/v1/event-type`. A type belongs to the calling key's scope. Built-in types are not among them. */
+import type * as z from "zod";
+import { scopeOf } from "../../../actors/accounts/reach.ts";
+import type { TypeDefinition } from "../../../actors/outbox/custom_types.ts";
+import { typeSeen } from "../../../actors/outbox/seen_types.ts";
+import { isShownTo } from "../../../actors/outbox/types/labels.ts";
+import { notFound } from "../../../lib/errors.ts";
+import { type JsonText, membersOf } from "../../../lib/json.ts";
+import { cuttingMs } from "../../../lib/json/large.ts";
+import type { StoredType } from "../../../lib/store/events/type_row.ts";
+import { TypeChanges } from "../../api/event_types/changes.ts";
+import { scopeDenied } from "../../server/scope.ts";
+import type { Route } from "../../server/table.ts";
+import { svixError } from "../dialect/errors.ts";
+import { pageQuery, pageSchema } from "../dialect/pages.ts";
+import { svixRoute } from "../dialect/route.ts";
+import { queryFlag, uid } from "../dialect/schemas.ts";
+import { importIn, importOpenApi, importOut } from "./import_openapi.ts";
+import { listEventTypes } from "./list.ts";
+import {
+  definitionOf,
+  eventTypeIn,
+  eventTypeOut,
+  eventTypePatch,
+  eventTypeUpdate,
+  schemasTextOf,
+  showEventType,
+} from "./schemas.ts";
+
+type Caller = TypeChanges["ctx"];
+type WithBody = Caller & { json: JsonText | null };
+
+async function changesOf(ctx: Caller): Promise<TypeChanges> {
+  const { level, tenant_id: tenant, partner_id } = ctx.key;
+  if (level === "identity") throw scopeDenied("an identity's key cannot change event types");
+  const partner = tenant === null ? partner_id : (await ctx.services.owners.tenantOf(tenant)).partner_id;
+  return new TypeChanges(ctx, { tenant, partner });
+}
+
+/** A field of the body as it was written. */
+async function written({ json, budget }: WithBody, field: string): Promise<JsonText | undefined> {
+  return json === null
+    ? undefined
+    : (await budget.run(cuttingMs(json.text.length), () => membersOf(json)))?.get(field);
+}
+
+const definitionIn = async (
+  ctx: WithBody & { body: z.output<typeof eventTypePatch> },
+  name: string,
+): Promise<TypeDefinition> => definitionOf(name, ctx.body, await written(ctx, "schemas"));
+
+const shown = (type: StoredType) => showEventType(type, schemasTextOf(type));
+
+const TYPES = "/api/v1/event-type", TYPE = `${TYPES}/{name}`, params = { name: uid };
+
+export const eventTypeRoutes: Route[] = [
+  svixRoute({
+    method: "POST",
+    path: TYPES,
+    permission: "events:write",
+    scope: { by: "caller" },
+    summary:
+      "Create an event type. It replaces one that is archived, or that was only registered by first use.",
+    body: eventTypeIn,
+    response: eventTypeOut,
+    status: 201,
+    handler: async (ctx) => {
+      const { name } = ctx.body, changes = await changesOf(ctx);
+      const { row } = await changes.put(await definitionIn(ctx, name), ({ archived, first_use }) => {
+        if (archived || first_use) return;
+        throw svixError(409, "event_type_exists", `Cannot create the event type: "${name}" exists already.`);
+      });
+      return { body: shown(row) };
+    },
+  }),
+  svixRoute({
+    method: "GET",
+    path: TYPES,
+    permission: "events:read",
+    scope: { by: "caller" },
+    summary: "List event types.",
+    query: { ...pageQuery, include_archived: queryFlag(false), with_content: queryFlag(false) },
+    response: pageSchema(eventTypeOut),
+    status: 200,
+    handler: async (ctx) => ({ body: await listEventTypes(ctx, ctx.query) }),
+  }),
+  svixRoute({
+    method: "POST",
+    path: `${TYPES}/import/openapi`,
+    permission: "events:write",
+    scope: { by: "caller" },
+    summary: "Create or replace event types from the webhooks of an OpenAPI document.",
+    body: importIn,
+    response: importOut,
+    status: 200,
+    handler: async (ctx) => ({
+      body: await importOpenApi(await changesOf(ctx), ctx.body, await written(ctx, "spec")),
+    }),
+  }),
+  svixRoute({
+    method: "GET",
+    path: TYPE,
+    permission: "events:read",
+    scope: { by: "caller" },
+    summary: "Read an event type.",
+    params,
+    response: eventTypeOut,
+    status: 200,
+    handler: async ({ params, key, services }) => {
+      const seen = await typeSeen(services.kv, scopeOf(key), params.name);
+      if (seen === null || !isShownTo(key, seen.row)) throw notFound("event_type");
+      return { body: shown(seen.row) };
+    },
+  }),
+  svixRoute({
+    method: "PUT",
+    path: TYPE,
+    permission: "events:write",
+    scope: { by: "caller" },
+    summary: "Create or replace an event type.",
+    params,
+    body: eventTypeUpdate,
+    response: eventTypeOut,
+    status: 200,
+    otherSuccesses: { 201: { description: "The type is new." } },
+    handler: async (ctx) => {
+      const changes = await changesOf(ctx);
+      let wasDefined = false;
+      const { row } = await changes.put(await definitionIn(ctx, ctx.params.name), ({ first_use }) => {
+        wasDefined = !first_use;
+      });
+      return { status: wasDefined ? 200 : 201, body: shown(row) };
+    },
+  }),
+  svixRoute({
+    method: "PATCH",
+    path: TYPE,
+    permission: "events:write",
+    scope: { by: "caller" },
+    summary: "Change the given fields of an event type.",
+    params,
+    body: eventTypePatch,
+    response: eventTypeOut,
+    status: 200,
+    handler: async (ctx) => {
+      const { row } = await (await changesOf(ctx)).patch(await definitionIn(ctx, ctx.params.name));
+      return { body: shown(row) };
+    },
+  }),
+  svixRoute({
+    method: "DELETE",
+    path: TYPE,
+    permission: "events:write",
+    scope: { by: "caller" },
+    summary: "Archive an event type, or with `expunge` delete it.",
+    params,
+    query: { expunge: queryFlag(false) },
+    status: 204,
+    handler: async (ctx) => {
+      const { name } = ctx.params, changes = await changesOf(ctx);
+      await (ctx.query.expunge ? changes.delete(name) : changes.patch({ name, archived: true }));
+      return {};
+    },
+  }),
+];
