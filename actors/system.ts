@@ -2,6 +2,7 @@
  * The running system without its HTTP side. `createService`, the simulator, the bench and the tests all build it here, each from its own ports.
  * Nothing in it reaches for the clock, the network or a file.
  */
+import { ApiError } from "../lib/errors.ts";
 import type { EndpointId, Id, PartnerId, TenantId } from "../lib/ids.ts";
 import { DAY_MS, MINUTE_MS, REPLAY_WINDOW_MS, TENANT_CACHE_MS } from "../lib/limits.ts";
 import { Authenticator } from "../lib/http/auth/authenticator.ts";
@@ -19,8 +20,11 @@ import { endpointKeys, type EndpointRow } from "../lib/store/rows/endpoints.ts";
 import { type DeadLetter, jobKeys } from "../lib/store/rows/jobs.ts";
 import { mailKeys } from "../lib/store/rows/mail.ts";
 import { orderKeys } from "../lib/store/rows/order.ts";
-import { type Policy, tenantKeys, type TenantRow } from "../lib/store/rows/tenants.ts";
+import { deletionKeys, type Policy, tenantKeys, type TenantRow } from "../lib/store/rows/tenants.ts";
 import type { Schema } from "../lib/store/schema.ts";
+import { deleteTenant } from "./accounts/deletion/delete_tenant.ts";
+import { purgeTenants } from "./accounts/deletion/purge.ts";
+import type { By } from "./accounts/audit.ts";
 import { makeTenantNames } from "./accounts/tenant_names.ts";
 import { makeRoster } from "./accounts/roster.ts";
 import { makeDirectory } from "./delivery/endpoints/directory.ts";
@@ -237,6 +241,11 @@ export function makeSystem(deps: SystemDeps) {
     if (write.op === "enqueue") return;
     if (write.key[0] === endpointKeys.endpointsRevision()[0]) directory.invalidate();
     if (write.key[0] === orderKeys.ordering()[0]) owners.forgetTenants();
+    if (
+      write.key[0] === deletionKeys.deletionsUsed()[0] && write.op === "set" && write.value === "announced"
+    ) {
+      owners.forgetTenants();
+    }
     if (write.key[0] === PREFERENCES) notifier.forget(write.key[1] as TenantId);
     if (write.key[0] === tenantKeys.tenants()[0]) {
       owners.forgetTenant(write.key[1] as TenantId);
@@ -253,14 +262,24 @@ export function makeSystem(deps: SystemDeps) {
     lines: (d: ChoreDeps) => tender.run(d.stopping),
     deleted: (d: ChoreDeps) => endDeleted(pipeline, d.stopping),
     recoveries: () => recoveries.goOn(),
+    tenant_deletions: (d: ChoreDeps) => purgeTenants({ ...pipeline, stopping: d.stopping }),
   };
   const chores = new Chores({ ...ofOwners, ...ofDelivery }, {
     kv,
     owners,
     now,
     jobs,
-    failed: observer.failed,
+    failed(name, error) {
+      // A chore met an owner of a deleted tenant. The deletion removes the row that led there.
+      if (!(error instanceof ApiError && error.code === "tenant_not_found")) observer.failed(name, error);
+    },
   });
+
+  /** Resolves when no other instance uses a tenant that it cached before now. */
+  async function tenantCachesExpired(): Promise<void> {
+    await heartbeat.recover(); // counts them anew
+    if (heartbeat.living > 1) await new Promise<void>((resolve) => timers.after(TENANT_CACHE_MS, resolve));
+  }
   let retaining = false, stopped = false;
   /** By the name that a fault is told under. */
   const ofSweep: [name: string, chore: () => Promise<unknown>][] = [
@@ -317,6 +336,12 @@ export function makeSystem(deps: SystemDeps) {
     roster: makeRoster({ kv, clock, timers }),
     outboxes: makeOutboxes({ kv, committer, now, hashKey }),
     tenantNames: makeTenantNames({ kv, committer: watched, now, ids, owners }),
+    async deleteTenant(tenant: TenantId, by: By) {
+      const d = { kv, committer: watched, now, ids, schema: deps.schema, tenantCachesExpired };
+      const deletion = await deleteTenant(d, tenant, by);
+      chores.begin("tenant_deletions");
+      return deletion;
+    },
     deliveries: {
       test: (endpoint: EndpointId, extra?: Write[], example?: Example) =>
         testDelivery(endpoint, pipeline, extra, example),
@@ -340,12 +365,7 @@ export function makeSystem(deps: SystemDeps) {
         tender.changed(endpoint);
         chores.begin("lines");
       },
-      async orderKnown(): Promise<void> {
-        await heartbeat.recover(); // counts them anew
-        if (heartbeat.living > 1) {
-          await new Promise<void>((resolve) => timers.after(TENANT_CACHE_MS, resolve));
-        }
-      },
+      orderKnown: tenantCachesExpired,
       redrive,
     },
     /** Why the store did not take this instance's last sign of life. Null: it did. */

@@ -11,6 +11,7 @@ export interface ClientName {
 
 /** Names that no rule makes as a person would guess them. */
 const NAMES: Readonly<Record<string, [group: string, method: string]>> = {
+  "GET /v1/tenant-deletions/{deleted_tenant_id}": ["tenants", "getDeletion"],
   "POST /v1/webhooks": ["webhooks", "createForAll"],
   "GET /v1/webhooks": ["webhooks", "listForAll"],
   "POST /v1/webhooks/{webhook_id}/cancellations": ["webhooks", "cancel"],

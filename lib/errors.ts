@@ -49,6 +49,7 @@ export type ApiErrorCode = keyof typeof REFUSALS | `${NotFoundThing}_not_found`;
 export type NotFoundThing =
   | "webhook"
   | "tenant"
+  | "tenant_deletion"
   | "partner"
   | OwnedThing
   | "event"
@@ -104,6 +105,7 @@ export function notFound(thing: NotFoundThing): ApiError {
 
 const WAYS_TO_FIND: { readonly [thing in NotFoundThing]?: string } = {
   route: "Check the method and the path. /docs/api lists all.",
+  tenant_deletion: "Use the ten_… id that the deletion returned.",
   tenant: "Check the id and the key's reach. A tenant that is new is made by PUT /v1/tenants/{your id}.",
 };
 

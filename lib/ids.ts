@@ -58,6 +58,7 @@ export type OwnerKind = Exclude<EventSource, "platform">;
 export type OwnedThing = Exclude<(typeof EVENT_SOURCES)[OwnerKind], null>;
 
 export const SOURCE_NAMES = Object.keys(EVENT_SOURCES) as EventSource[];
+export const OWNER_KIND_NAMES: OwnerKind[] = SOURCE_NAMES.filter((name) => name !== "platform");
 
 /** A kind in a sentence: `an event`, `a dead letter`. */
 export function aKind(kind: IdKind): string {

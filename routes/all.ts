@@ -25,6 +25,7 @@ import { recoveryRoutes } from "./api/recoveries.ts";
 import type { RouteConfig } from "./server/services.ts";
 import type { Route } from "./server/table.ts";
 import { tenantRoutes } from "./api/tenants.ts";
+import { tenantDeletionRoutes } from "./api/tenants/deletion.ts";
 import { sendingRoutes } from "./api/send_events.ts";
 import { svixRoutes } from "./svix/all.ts";
 import { traceRoutes } from "./api/trace.ts";
@@ -33,6 +34,7 @@ import { webhookRoutes } from "./api/webhooks.ts";
 
 const rows: readonly Route[] = [
   ...tenantRoutes,
+  ...tenantDeletionRoutes,
   ...partnerRoutes,
   ...keyRoutes,
   ...webhookRoutes,

@@ -177,7 +177,7 @@ export async function readKey(kv: Kv, id: Id<"key">, by: KeyRow | null) {
   const { value: lookup } = await kv.get(controlKeys.apiKeyById(id));
   const { value: row, versionstamp } = await kv.get(controlKeys.apiKey(lookup ?? ""));
   const tenant = await tenantOf(kv, row?.tenant_id);
-  if (lookup === null || row === null) throw notFound("key");
+  if (lookup === null || row === null || row.tenant_id !== null && tenant === null) throw notFound("key");
   if (by !== null && !reachesKey(by, row, tenant)) throw notFound("key");
   return { row, lookup, versionstamp, tenant };
 }

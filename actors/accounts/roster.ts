@@ -60,6 +60,7 @@ async function readRoster(kv: Kv): Promise<Roster> {
     read++;
     if (value.deleted_at !== null) continue;
     const { id, tenant_id: tenant, partner_id, description, enabled, external_id, svix_id } = value;
+    if (tenant !== null && !partners.has(tenant) && tenants.length < MAX_LISTED) continue; // being deleted
     const partner = partner_id ?? (tenant === null ? null : partners.get(tenant) ?? null);
     endpoints.push({
       id,

@@ -2,8 +2,8 @@
  * Tenants by what an application calls its customers: `customer_42` beside `ten_01K6…`.
  *
  * Such a name is unique among the tenants of a partner, or among those of no partner, and nobody else can ask for
- * it. So a platform key names its own customers by it, and those of its partners by `ten_…`. It never changes, so
- * what was found once is kept.
+ * it. So a platform key names its own customers by it, and those of its partners by `ten_…`. It moves to
+ * another tenant only when its tenant is deleted, so requests that bring events use what was found before.
  */
 import { ApiError, notFound } from "../../lib/errors.ts";
 import { parseExternalId, type TenantId } from "../../lib/ids.ts";
@@ -25,6 +25,11 @@ export interface TenantNames {
    */
   idOf(by: Principal, named: string): Promise<TenantId>;
   /**
+   * The same without a read, so it may be a deleted tenant's id. Only for events: their commit checks the tenant, and
+   * after a refusal the caller asks `idOf`.
+   */
+  cachedIdOf(by: Principal, named: string): Promise<TenantId>;
+  /**
    * The same for a name that nobody had a moment ago: the tenant is made. @throws ApiError 404 when the caller may make
    * none
    */
@@ -36,7 +41,7 @@ export interface TenantNames {
 export function makeTenantNames(d: TenancyDeps & { owners: Pick<Owners, "tenantOf"> }): TenantNames {
   const kept = makeLru<string, TenantId>(MAX_KEPT);
 
-  async function idOf(by: Principal, named: string): Promise<TenantId> {
+  async function idOf(by: Principal, named: string, mayBeCached = false): Promise<TenantId> {
     const { scope } = by, external = parseExternalId(named);
     if (external === null) return named as TenantId;
     const ulid = ulidOfSvixId("app", named), aliased = ulid === null ? null : await reached(scope, ulid);
@@ -46,12 +51,12 @@ export function makeTenantNames(d: TenancyDeps & { owners: Pick<Owners, "tenantO
       return own.external_id === external || own.svix_id === external ? own.id : named as TenantId;
     }
     const row = tenantKeys.tenantExternal(scope, external), name = row.join(" ");
-    const known = kept.get(name);
+    const known = mayBeCached ? kept.get(name) : undefined;
     if (known !== undefined) return known;
     const { value } = await d.kv.get(row);
-    if (value === null) return named as TenantId;
-    kept.set(name, value);
-    return value;
+    if (value === null) kept.delete(name);
+    else kept.set(name, value);
+    return value ?? named as TenantId;
   }
 
   /** `/api/v1` shows `ten_01K6…` as `app_001K6…`. A tenant imported from another instance has such a `svix_id`. */
@@ -80,7 +85,8 @@ export function makeTenantNames(d: TenancyDeps & { owners: Pick<Owners, "tenantO
   }
 
   return {
-    idOf,
+    idOf: (by, named) => idOf(by, named),
+    cachedIdOf: (by, named) => idOf(by, named, true),
     make,
     idOrMade: async (by, named) => (await make(by, named))?.id ?? await idOf(by, named),
   };

@@ -195,7 +195,7 @@ async function* outputs(d: RetentionDeps, tenant: TenantId | null, until: number
 }
 
 /** An event with the index row that names it. */
-interface Indexed {
+export interface Indexed {
   key: EventKey;
   /** The first event of the row: the last part of its key. */
   first: EventKey;
@@ -223,7 +223,7 @@ async function* events(d: RetentionDeps, family: Prefix<EventIndex>, until: numb
  * Every row the events were written with, but the owner's counter (O2), in an order that may break off anywhere: what leads to a row
  * goes after it. A partner's block has the key and the events of the tenant's; old index rows are blocks of one in this.
  */
-async function rowsOfEvents(kv: Kv, family: KvKey, page: readonly Indexed[]): Promise<KvKey[]> {
+export async function rowsOfEvents(kv: Kv, family: KvKey, page: readonly Indexed[]): Promise<KvKey[]> {
   const found = await getAll(kv, page.map(({ key }) => eventKeys.event(key)));
   const stored = page.map(({ key }, i) => eventRowOf(key, found[i]!.value));
   const there = page.flatMap(({ key }, i): [EventKey, StoredRow][] => stored[i] ? [[key, stored[i]]] : []);

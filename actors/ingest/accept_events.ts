@@ -27,6 +27,8 @@ import { type ParsedEvent, parseEvent } from "./event_schema.ts";
 import {
   createNamedTenant,
   findTenant,
+  mayBeOfDeletedTenant,
+  outdatedNames,
   resolveTenants,
   type TenantDeps,
   type Tenants,
@@ -66,13 +68,27 @@ export interface IngestRequest {
  * @throws ApiError 429 when no event names a tenant in reach and the principal is over its request limit. Also what
  * the store throws: some events may have been accepted then.
  */
-export async function acceptEvents(
+export function acceptEvents(
   d: IngestDeps,
   request: IngestRequest,
   events: readonly JsonText[],
 ): Promise<IngestResult[]> {
+  return acceptRest(d, request, events, new Map(request.refused), MAX_TRIES);
+}
+
+/** Each further try needs another deletion of a tenant during the request. */
+const MAX_TRIES = 4;
+
+/** @param results of the events that need no further work */
+async function acceptRest(
+  d: IngestDeps,
+  request: IngestRequest,
+  events: readonly JsonText[],
+  results: Map<number, IngestResult>,
+  tries: number,
+): Promise<IngestResult[]> {
   const { admission, newBudget, checkpoints } = request;
-  const results = new Map<number, IngestResult>(request.refused), parsed = new Map<number, ParsedEvent>();
+  const parsed = new Map<number, ParsedEvent>();
   for (const { places, result } of await checkpoints?.earlier<AcceptedEvent[]>() ?? []) {
     places.forEach((index, i) => results.set(index, result[i]!));
   }
@@ -116,7 +132,16 @@ export async function acceptEvents(
   if (types.firstUse !== null) {
     await types.committed(appended.values().flatMap((result) => result instanceof ApiError ? [] : [result]));
   }
-  return events.map((_, index) => (appended.get(index) ?? results.get(index))!);
+  const all = events.map((_, index) => (appended.get(index) ?? results.get(index))!);
+  if (tries === 1 || !all.some(mayBeOfDeletedTenant)) return all;
+
+  // A cached name may belong to a new tenant by now. Then the events that the old one refused are that one's.
+  const refused = [...parsed].filter(([index]) => mayBeOfDeletedTenant(all[index]));
+  const outdated = await outdatedNames(d, admission.principal, tenants, refused.map(([, event]) => event));
+  if (outdated.size === 0) return all;
+  const final = new Map(all.entries());
+  for (const [index, { tenant }] of refused) if (outdated.has(tenant)) final.delete(index);
+  return await acceptRest(d, request, events, final, tries - 1);
 }
 
 /** Checks owner and type before the tenant exists, so that a refused event creates no tenant. @throws ApiError */

@@ -10,6 +10,8 @@ import { type EventKey, ulidTime } from "../../lib/ids.ts";
 import { FIRST_RESPONSE_TTL_MS, SECOND_MS } from "../../lib/limits.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import { KeyedMutex } from "../../lib/runtime/keyed_mutex.ts";
+import { withoutDeletedTenants } from "../../lib/store/events/deleted_tenants.ts";
+import { readRows } from "../../lib/store/events/event_store.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import { nobody } from "../../lib/store/rows/owners.ts";
@@ -80,12 +82,16 @@ export async function eventOfRequest(
   digest: string,
 ): Promise<EventKey | null> {
   const { value } = await d.kv.get(eventKeys.eventOfRequest(digest));
-  return counts(value, d.now()) ? value : null;
+  return counts(value, d.now()) && await isStored(d.kv, value) ? value : null;
 }
 
 /** A store removes expired rows late. */
 const counts = (event: EventKey | null, now: number): event is EventKey =>
   event !== null && ulidTime(event) + FIRST_RESPONSE_TTL_MS > now;
+
+/** A tenant that takes a deleted one's name has the same URLs, and so the same digests, but none of its events. */
+const isStored = async (kv: Kv, event: EventKey): Promise<boolean> =>
+  (await withoutDeletedTenants(kv, await readRows(kv, [event]))).size > 0;
 
 async function appendOnce(
   d: MessageDeps,
@@ -96,13 +102,13 @@ async function appendOnce(
 ): Promise<MessageResult> {
   const key = eventKeys.eventOfRequest(digest);
   const { value, versionstamp } = likelyNew ? { value: null, versionstamp: null } : await d.kv.get(key);
-  if (counts(value, d.now())) return { kind: "repeated", key: value };
+  if (counts(value, d.now()) && await isStored(d.kv, value)) return { kind: "repeated", key: value };
   let runs = 0;
   const command = async (tx: Tx): Promise<MessageResult> => {
     if (runs++ === 0) tx.check({ key, versionstamp });
     else {
       const first = await tx.get(key);
-      if (counts(first, tx.now)) {
+      if (counts(first, tx.now) && await isStored(d.kv, first)) {
         keys.lookFirstUntil = tx.now + LOOK_FIRST_MS;
         return { kind: "repeated", key: first };
       }

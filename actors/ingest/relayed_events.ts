@@ -9,7 +9,7 @@ import { MAX_SENT_EVENTS } from "../../lib/limits.ts";
 import { type Budget, untimed } from "../../lib/runtime/budget.ts";
 import type { Away } from "../../lib/store/away.ts";
 import type { Principal } from "../accounts/principal.ts";
-import { refusalThere, type RelayDeps } from "../outbox/relay/relay.ts";
+import { refusalToKeep, type RelayDeps } from "../outbox/relay/relay.ts";
 import { acceptEvents, type IngestDeps } from "./accept_events.ts";
 import { Admission } from "./admission.ts";
 import { refusal } from "./append_events.ts";
@@ -46,7 +46,7 @@ export function makeRelayedEvents(d: RelayedEventsDeps, limiter: RateLimiter): R
     const request = { admission, newBudget: () => budget, inOrder: true, refused };
     try {
       const results = await d.away.unless("write", () => acceptEvents(d, request, events));
-      return results.map((result) => result instanceof ApiError ? refusalThere(result) : null);
+      return results.map((result) => result instanceof ApiError ? refusalToKeep(result) : null);
     } finally {
       admission.end();
     }

@@ -1,9 +1,10 @@
 /** Resolves the tenants that events name: by our id or the application's own, within the principal's scope (S1). */
-import { type ApiError, invalidRequest, notFound } from "../../lib/errors.ts";
+import { ApiError, invalidRequest, notFound } from "../../lib/errors.ts";
 import { parseId, type TenantId } from "../../lib/ids.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { refuseLookalike } from "../../lib/json/lookalike_ids.ts";
+import { readDeletion } from "../accounts/deletion/delete_tenant.ts";
 import type { Principal } from "../accounts/principal.ts";
 import type { TenantNames } from "../accounts/tenant_names.ts";
 import { tenantOf } from "../accounts/tenancy.ts";
@@ -54,7 +55,7 @@ export async function findTenant(
   name: TenantName,
 ): Promise<TenantRow | null> {
   const { scope } = principal, own = scope.level === "tenant" ? scope.tenant : null;
-  const id = name === undefined ? own : await d.tenantNames.idOf(principal, name);
+  const id = name === undefined ? own : await d.tenantNames.cachedIdOf(principal, name);
   if (id === null) {
     throw invalidRequest([{ path: "tenant", message: "is required: the key reaches several tenants" }]);
   }
@@ -62,11 +63,49 @@ export async function findTenant(
     refuseLookalike(id, "tenant");
     if (principal.mayCreateTenants) return null;
   }
-  if (scope.level === "platform" || id === own) return await d.owners.tenantOf(id);
-  // Not from the cache: the response time must not reveal whether a tenant out of reach exists.
-  const tenant = await tenantOf(d.kv, id);
-  if (scope.level === "partner" && tenant?.partner_id === scope.partner) return tenant;
-  throw notFound("tenant");
+  try {
+    if (scope.level === "platform" || id === own) return await d.owners.tenantOf(id);
+    // Not from the cache: the response time must not reveal whether a tenant out of reach exists.
+    const tenant = await tenantOf(d.kv, id);
+    if (scope.level === "partner" && tenant?.partner_id === scope.partner) return tenant;
+    throw notFound("tenant");
+  } catch (error) {
+    if (refusal(error).code !== "tenant_not_found" || name === undefined || own !== null) throw error;
+    if (name !== id && await d.tenantNames.idOf(principal, name) !== id) {
+      return await findTenant(d, principal, name);
+    }
+    throw await readDeletion(d.kv, id, scope) === null ? error : tenantDeleted();
+  }
+}
+
+/** A relay drops an event with this refusal: nobody can correct it. */
+const tenantDeleted = (): ApiError =>
+  new ApiError(
+    "tenant_not_found",
+    "Cannot find this tenant: it was deleted.",
+    "Drop the event, or send it to another tenant.",
+    { deleted: true },
+  );
+
+/** Whether a refusal may come from a cached tenant that another instance has deleted. A 429 must stay cheap. */
+export const mayBeOfDeletedTenant = (error: unknown): boolean =>
+  error instanceof ApiError && error.status < 500 && error.code !== "rate_limited";
+
+/** Those of the names whose tenant, as it was found, has been deleted since. */
+export async function outdatedNames(
+  d: TenantDeps,
+  principal: Principal,
+  found: Tenants,
+  events: Iterable<{ tenant?: TenantName }>,
+): Promise<Set<TenantName>> {
+  const outdated = new Set<TenantName>();
+  await resolveTenants(events, async (name) => {
+    const used = found.get(name);
+    if (name === undefined || !used || used instanceof ApiError || used.id === name) return null;
+    if (await d.tenantNames.idOf(principal, name) !== used.id) outdated.add(name);
+    return null;
+  });
+  return outdated;
 }
 
 /** Creates a tenant on first use. For a partner that counts as a request against its rate limit. */

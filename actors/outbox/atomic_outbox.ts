@@ -12,7 +12,7 @@ import { eventKeys } from "../../lib/store/rows/events.ts";
 import { type FanoutJob, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { orderKeys } from "../../lib/store/rows/order.ts";
 import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
-import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
+import { deletionKeys, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { invariant, notFound } from "../../lib/errors.ts";
 import { readJson } from "../../lib/json.ts";
@@ -75,6 +75,8 @@ interface Carried {
   types: Set<string>;
   /** An event on the operation. Its row tells later whether the operation was written. */
   witness: EventKey | null;
+  /** The operation checks that no tenant was deleted since its first event. */
+  guarded?: true;
   /** The last append of the operation. The next one waits for it. */
   tail: Promise<unknown>;
 }
@@ -100,13 +102,13 @@ export function makeOutbox(deps: OutboxDeps) {
 
   /**
    * Puts the event on the operation. Nothing is written before the caller commits it.
-   * When that commit fails, another writer took the sequence number.
+   * When that commit fails, another writer took the sequence number, or a tenant was deleted.
    * Then the operation is built again from the start.
    * @throws ApiError 400 for an unknown type, data its schema refuses or a bad owner key
    * @throws ApiError 404 for an unknown tenant.
    */
   function append(operation: Atomic, event: OutboxEvent): Promise<Appended> {
-    const carried = operations.get(operation) ??
+    const carried: Carried = operations.get(operation) ??
       { seqs: new Map(), seen: new Map(), types: new Set(), witness: null, tail: Promise.resolve() };
     operations.set(operation, carried);
     const appended = carried.tail.then(async () => {
@@ -114,7 +116,10 @@ export function makeOutbox(deps: OutboxDeps) {
       const name = `${tenant} ${owner} ${event_id}`;
       const seen = event_id === undefined ? undefined : carried.seen.get(name);
       if (seen !== undefined) return { ...seen, duplicate: true };
-      const { value: row } = await kv.get(tenantKeys.tenant(tenant));
+      const [{ value: row }, deletions] = await kv.getMany([
+        tenantKeys.tenant(tenant),
+        deletionKeys.deletionsUsed(),
+      ]);
       if (row === null) throw notFound("tenant"); // else the error would be about the type
       // The data as JSON has it: dates are text, undefined members are gone.
       const data = readJson(JSON.stringify(event.data) ?? "", "data");
@@ -134,6 +139,11 @@ export function makeOutbox(deps: OutboxDeps) {
         const { checks, writes } = await request.firstUse.unit(type);
         writeAll(operation.check(...checks), writes);
         carried.types.add(type);
+      }
+      if (deletions.value !== null && !made.duplicate && !carried.guarded) {
+        // The commit fails if a tenant is deleted before it. One check covers all tenants of the operation.
+        operation.check({ key: deletions.key, versionstamp: deletions.versionstamp });
+        carried.guarded = true;
       }
       if (event_id !== undefined) carried.seen.set(name, made);
       return made;

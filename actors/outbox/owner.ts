@@ -7,6 +7,7 @@
  * Commands of one owner run one after another. Those that wait are one turn (`turn.ts`) and one commit.
  * When two isolates write to one owner, the check on its meta row lets one win.
  * The other runs its commands again.
+ * On a store where tenants are deleted, the commit also checks the tenant's row, which is cached here.
  * Keeps O1: an event exists if and only if its state change committed.
  * Keeps O2: `sequence` strictly increases and is never reused.
  */
@@ -16,7 +17,7 @@ import type { Key, KvKey } from "../../lib/store/key.ts";
 import type { Check, Kv } from "../../lib/store/kv.ts";
 import { orderKeys, type OrdersRow } from "../../lib/store/rows/order.ts";
 import { isNobody, ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
-import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
+import { deletionKeys, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import {
   MAX_MUTATIONS_PER_COMMIT,
   MAX_READS_OF_OTHERS,
@@ -96,7 +97,10 @@ export interface Tx {
 }
 
 export interface Owners {
-  /** Rows of others that a command may read on this store. Every store takes `MAX_READS_OF_OTHERS`. */
+  /**
+   * Rows of others that a command may read on this store. Every store takes `MAX_READS_OF_OTHERS`. Once tenants are
+   * deleted on it, an owner with a counter may read one fewer.
+   */
   readonly maxReads: number;
   /**
    * Runs a command on its owner, one at a time per owner. Resolves once its commit is durable.
@@ -151,6 +155,8 @@ interface Known {
   /** The ordered endpoints that see it, and the same as a text. */
   orders: OrdersRow | null;
   ordersName: string;
+  /** The check of the tenant's row. Null until the store's first deletion of a tenant. */
+  guard: Check | null;
 }
 
 interface Actor {
@@ -170,6 +176,9 @@ export function makeOwners(deps: OwnerDeps): Owners {
   const tenants = new Cache<TenantId, Known>(deps.now, TENANT_CACHE_MS);
   /** Until then no meta row is kept for the next command, Unix ms. One that is old costs a commit. */
   let sharedUntil = -Infinity;
+  const maxReads = deps.maxReads ?? MAX_READS_OF_OTHERS;
+  /** The tenant's check needs a slot. Events without an owner have that of the meta row. */
+  const guardedDeps = { ...deps, maxReads: maxReads - 1 };
 
   function run<T>(owner: OwnerRef, command: (tx: Tx) => Promise<T> | T): Promise<T> {
     const actor = actorOf(owner);
@@ -211,7 +220,7 @@ export function makeOwners(deps: OwnerDeps): Owners {
     let batch: Waiting[] = [];
     try {
       if (actor.meta === null) expect(actor.owner); // both reads at once
-      const known = await knownOf(actor.owner.tenant);
+      let known = await knownOf(actor.owner.tenant);
       for (let conflicts = 0;; conflicts++) {
         const before = batch;
         batch = [];
@@ -232,7 +241,14 @@ export function makeOwners(deps: OwnerDeps): Owners {
           results.push(result);
         } while (actor.waiting.length > 0 && !turn.exceeds(TURN_MUTATIONS, TURN_BYTES));
         const unit = turn.unit();
+        if (known.guard !== null) unit?.checks.push(known.guard);
         const settled = unit === null ? null : await deps.committer.commit(unit);
+        // Also without a commit: a duplicate of a deleted tenant's event must not be acknowledged.
+        if (known.guard !== null && !settled?.ok && !await stillHolds(known.guard)) {
+          tenants.delete(actor.owner.tenant);
+          known = await knownOf(actor.owner.tenant);
+          if (conflicts < MAX_CONFLICTS) continue;
+        }
         if (settled?.ok) {
           actor.meta = { seq: turn.seq, versionstamp: settled.versionstamp };
           actor.lined = known.ordersName;
@@ -240,7 +256,7 @@ export function makeOwners(deps: OwnerDeps): Owners {
         if (settled === null || settled.ok) return results.forEach((settle) => settle());
         actor.meta = null;
         sharedUntil = deps.now() + SHARED_MS;
-        if (conflicts === MAX_CONFLICTS) {
+        if (conflicts >= MAX_CONFLICTS) {
           throw new ApiError(
             "unavailable",
             "Cannot commit: others keep changing this owner.",
@@ -255,12 +271,17 @@ export function makeOwners(deps: OwnerDeps): Owners {
     }
   }
 
-  async function startTurn(actor: Actor, { tenant, orders, ordersName }: Known): Promise<Turn> {
+  async function startTurn(actor: Actor, { tenant, orders, ordersName, guard }: Known): Promise<Turn> {
     actor.meta ??= await (actor.expected ?? metaOf(actor.owner));
     actor.expected = null;
     invariant(Number.isSafeInteger(actor.meta.seq), "O2");
     const { owner, meta } = actor, lined = orders === null || actor.lined === ordersName || isNobody(owner);
-    return new Turn(deps, owner, tenant, meta, lined ? [] : await newLines(deps.kv, orders, owner, meta));
+    const lines = lined ? [] : await newLines(deps.kv, orders, owner, meta);
+    return new Turn(guard === null || isNobody(owner) ? deps : guardedDeps, owner, tenant, meta, lines);
+  }
+
+  async function stillHolds({ key, versionstamp }: Check): Promise<boolean> {
+    return (await deps.kv.get(key)).versionstamp === versionstamp;
   }
 
   async function metaOf(owner: OwnerRef): Promise<Meta> {
@@ -271,15 +292,17 @@ export function makeOwners(deps: OwnerDeps): Owners {
 
   const knownOf = (tenant: TenantId): Promise<Known> =>
     tenants.get(tenant, async () => {
-      const [{ value }, usage, ordering] = await deps.kv.getMany([
+      const [{ key, value, versionstamp }, usage, ordering, deletions] = await deps.kv.getMany([
         tenantKeys.tenant(tenant),
         tenantKeys.usage(tenant),
         orderKeys.ordering(),
+        deletionKeys.deletionsUsed(),
       ]);
       if (value === null) throw notFound("tenant");
       deps.storage?.met(value, usage.value);
       const orders = ordering.value && await ordersOf(deps.kv, value);
-      return { tenant: value, orders, ordersName: JSON.stringify(orders) };
+      const guard = deletions.value === null ? null : { key, versionstamp };
+      return { tenant: value, orders, ordersName: JSON.stringify(orders), guard };
     });
 
   function expect(owner: OwnerRef): void {
@@ -290,7 +313,7 @@ export function makeOwners(deps: OwnerDeps): Owners {
   }
 
   return {
-    maxReads: deps.maxReads ?? MAX_READS_OF_OTHERS,
+    maxReads,
     run,
     expect,
     tenantOf: (tenant) => knownOf(tenant).then((known) => known.tenant),

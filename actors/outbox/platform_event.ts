@@ -1,6 +1,8 @@
 /**
  * Platform events: what happens to the platform, a tenant or an endpoint. They have no owner and no sequence.
  */
+import { notFound } from "../../lib/errors.ts";
+import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { buildEnvelope } from "../../lib/envelope.ts";
 import {
   type EndpointId,
@@ -92,7 +94,12 @@ export async function appendPlatformEvent(
   const tenantRow = await d.owners.tenantOf(tenant), partner = tenantRow.partner_id;
   const alias = given && eventKeys.eventAlias(given, { kind: "platform", tenant, id: "platform" });
   return await change(d.committer, alias?.join(" ") ?? d.ids.ulid(), async () => {
-    const seen = alias && await d.kv.get(alias), first = seen?.value?.key;
+    const [current, seen] = await Promise.all([
+      d.kv.get(tenantKeys.tenant(tenant)),
+      alias && d.kv.get(alias),
+    ]);
+    if (current.value === null) throw notFound("tenant"); // deleted, and still cached here
+    const first = seen?.value?.key;
     const row = first && eventRowOf(first, (await d.kv.get(eventKeys.event(first))).value);
     if (row) return { unit: null, result: asAppended({ key: first, type: row.type }, given, true) };
     const full = d.storage.refusal({ id: tenant });
@@ -105,7 +112,7 @@ export async function appendPlatformEvent(
     const event = platformEvent(d.ids.next("event"), { type, tenant, partner, data });
     const writes = [...platformEventWrites(event, given), ...markers];
     return {
-      unit: { checks: seen ? [seen] : [], writes, carry: [event], tenant },
+      unit: { checks: seen ? [current, seen] : [current], writes, carry: [event], tenant },
       result: asAppended(event, given),
     };
   });

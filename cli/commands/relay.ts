@@ -3,7 +3,7 @@ import {
   isPassing,
   type OutboxState,
   type Refusal,
-  refusalThere,
+  refusalToKeep,
   Relay,
 } from "../../actors/outbox/relay/relay.ts";
 import { readState } from "../../actors/outbox/relay/state.ts";
@@ -91,7 +91,7 @@ async function send(api: Api, events: readonly string[]): Promise<(Refusal | nul
   );
   return data.map(({ error }: { error?: Refusal }, place: number) => {
     const refusal = unreadable.get(place) ?? error;
-    return refusal === undefined ? null : refusalThere(refusal);
+    return refusal === undefined ? null : refusalToKeep(refusal);
   });
 }
 

@@ -1,6 +1,7 @@
 /** Finds the event that a path names: by its id on the wire, or by the one its producer gave it. */
 import { ApiError, notFound } from "../../lib/errors.ts";
 import { type EventKey, type GivenId, idOfKey, SOURCE_NAMES } from "../../lib/ids.ts";
+import { withoutDeletedTenants } from "../../lib/store/events/deleted_tenants.ts";
 import { type GivenIds, givenIdsOf, keysOfIds } from "../../lib/store/events/event_ids.ts";
 import type { StoredRow } from "../../lib/store/events/event_row.ts";
 import { loadEvent, readRows, type StoredEvent } from "../../lib/store/events/event_store.ts";
@@ -67,6 +68,7 @@ export async function eventNamed(
     for (const [at, row] of await readRows(kv, wanted.slice(i, i + MAX_NAMED))) {
       if (sees(row)) found.set(at, row);
     }
+    await withoutDeletedTenants(kv, found);
   }
   const given = await givenIdsOf(kv, found);
   // Up to release 0.3.0 a producer's id went out itself.

@@ -11,6 +11,7 @@ import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { HOUR_MS, PORTAL_REMEMBERED_MS } from "../../lib/limits.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import { isGood, newToken, portalKey, tokenHash } from "../../actors/accounts/portal.ts";
+import { hasLostItsTenant } from "../server/deleted_tenants.ts";
 import type { Services } from "../server/services.ts";
 import type { Visitor } from "./table.ts";
 
@@ -74,6 +75,7 @@ export async function visitorOf(services: Services, token: string): Promise<Visi
   const row: KeyRow | null = await services.keyCache.get(session.lookup);
   if (row === null || !isGood(row, now)) return null;
   const { portal } = session;
+  if (await hasLostItsTenant(services.kv, portal ?? row)) return null;
   if (portal === null) return { key: row, session, portal: false };
   return { key: portalKey({ ...session, portal }), session, portal: true };
 }

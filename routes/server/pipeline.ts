@@ -5,12 +5,13 @@
 import { principalOf } from "../../actors/accounts/principal.ts";
 import type { RequestKey } from "../../actors/ingest/accept_message.ts";
 import type { Admission } from "../../actors/ingest/admission.ts";
-import { type Id, parseId } from "../../lib/ids.ts";
+import { type Id, parseId, type TenantId } from "../../lib/ids.ts";
 import { storeFault } from "../../lib/store/store_fault.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { stringify } from "../../lib/json.ts";
 import { readBody } from "./body.ts";
+import { type NamedTenant, refuseIfTenantDeleted, requestToRepeat } from "./deleted_tenants.ts";
 import { admissionOf, bringsEvents } from "./event_admission.ts";
 import {
   abandon,
@@ -28,7 +29,7 @@ import { requestKeyOf } from "./idempotency/request_key.ts";
 import { keptAnswer } from "./kept.ts";
 import type { RateLimiter } from "../../actors/ingest/rate_limiter.ts";
 import { NO_BODY, operationOf, parseBody, parseFields, queryOf } from "./request.ts";
-import { type Found, resolveScope } from "./scope.ts";
+import { type Found, resolveScope, tenantInReach } from "./scope.ts";
 import type { Services } from "./services.ts";
 import type { Reply, Route } from "./table.ts";
 
@@ -51,6 +52,8 @@ export interface Call {
   requestId: Id<"request">;
   /** Headers every answer to this request carries. */
   headers: Record<string, string>;
+  /** Noted while a request with events is received. */
+  named?: NamedTenant | undefined;
 }
 
 /** Answers one call. What it throws becomes an error answer in `errors.ts`. */
@@ -59,6 +62,8 @@ export async function serve(call: Call, services: Services, limiter: RateLimiter
   const admission = key !== null && bringsEvents(row, key, request)
     ? admissionOf(limiter, row, request, key, headers)
     : null;
+  if (admission === null && key?.tenant_id) await refuseIfTenantDeleted(services.kv, key);
+  let repeat: Request | null;
   const requestKey = row.dialect && row.idempotent && key !== null ? requestKeyOf(request) : null;
   try {
     if (requestKey === null) {
@@ -69,12 +74,16 @@ export async function serve(call: Call, services: Services, limiter: RateLimiter
       return () => row.handler(context);
     });
     return render(call, await replyOnce({ row, request, key: key!, requestKey }, receiving, services));
+  } catch (thrown) {
+    repeat = admission && await requestToRepeat({ request, key: key!, named: call.named }, thrown, services);
+    if (repeat === null) throw thrown;
   } finally {
     admission?.end();
     // For what the handler or a refusal has charged. No permits are held meanwhile.
     const held = limiter.wait?.();
     if (held) await held;
   }
+  return await serve({ ...call, request: repeat, named: undefined }, services, limiter);
 }
 
 type Received = Awaited<ReturnType<typeof receive>>;
@@ -87,7 +96,12 @@ async function receive(call: Call, services: Services, limiter: RateLimiter, adm
     await admission?.begin(services.owners.tenantOf);
     const params = parseFields(row.params, call.params, "path");
     const query = parseFields(row.query, row.dialect?.queryOf(url, row) ?? queryOf(url), "query");
-    for (const fields of [params, query]) await findTenant(fields, key, services);
+    const name = params.tenant_id;
+    await findTenant(params, key, services, admission === null ? "idOf" : "cachedIdOf");
+    if (name !== params.tenant_id) {
+      call.named = { name: name as string, id: params.tenant_id as TenantId, body: null };
+    }
+    await findTenant(query, key, services);
     const newBudget = () => services.budgetOf(key?.tenant_id ?? key?.id ?? "anybody"), budget = newBudget();
     // While others wait for permits, each reads when its turn comes.
     if (key !== null && !limiter.semaphore.hasWaiters) row.expect?.(params, services, key);
@@ -107,6 +121,7 @@ async function receive(call: Call, services: Services, limiter: RateLimiter, adm
       ...admission && { arrived: (bytes: number) => admission.arrived(bytes) },
     };
     const body = BODY_METHODS.has(row.method) ? await readBody(request, reading) : NO_BODY;
+    if (call.named) call.named.body = body.bytes;
     const parsed = await parseBody(row, body, budget);
     await findTenant(parsed, key, services);
     const idempotencyKey = row.idempotent && !row.dialect && key !== null
@@ -137,7 +152,7 @@ async function findTenant(
   fields: unknown,
   key: KeyRow | null,
   { tenantNames }: Services,
-  find: "idOf" | "idOrMade" = "idOf",
+  find: "idOf" | "cachedIdOf" | "idOrMade" = "idOf",
 ): Promise<void> {
   const named = fields as { tenant_id?: unknown } | undefined;
   if (key === null || typeof named?.tenant_id !== "string") return;
@@ -219,6 +234,11 @@ async function run(
   const id = [key.id, scope, idempotencyKey] as const;
   return await whileRunning(services, id, async (isAlone) => {
     const begun = await begin(services, id, print, { resumable: row.items !== undefined, isAlone });
+    // What was accepted for a tenant that is deleted since must not be reported as accepted again.
+    const isRepeat = begun.kind === "replay" || begun.claim.ran !== null;
+    if (isRepeat && admission !== null && found.tenant !== null) {
+      await tenantInReach(services.kv, found.tenant, key);
+    }
     if (begun.kind === "replay") {
       return new Response(begun.body === "" ? null : begun.body, {
         status: begun.status,

@@ -95,7 +95,8 @@ export async function partnerInReach(kv: Kv, id: PartnerId, key: KeyRow): Promis
 async function endpointInReach(kv: Kv, id: EndpointId, key: KeyRow): Promise<EndpointRow> {
   const { value } = await kv.get(endpointKeys.endpoint(id));
   const tenant = await tenantOf(kv, value?.tenant_id);
-  if (value === null || !reachesEndpoint(key, value, tenant)) throw notFound("webhook");
+  if (value === null || value.tenant_id !== null && tenant === null) throw notFound("webhook");
+  if (!reachesEndpoint(key, value, tenant)) throw notFound("webhook");
   return value;
 }
 

@@ -178,6 +178,8 @@ export interface Services {
   outboxes: Outboxes;
   /** Tenants by what the application calls them. */
   tenantNames: TenantNames;
+  /** Deletes a tenant, and begins to remove its rows. */
+  deleteTenant: System["deleteTenant"];
   /** The names of all tenants and endpoints. */
   roster: { read(): Promise<Roster> };
   /** The built-in event types. */

@@ -3,6 +3,7 @@
  * message an event. `PM_SVIX_API=on` adds these rows to the route table.
  */
 import type { Route } from "../server/table.ts";
+import { applicationDeletionRoutes } from "./applications/delete.ts";
 import { applicationRoutes } from "./applications/routes.ts";
 import { endpointRoutes } from "./endpoints/routes.ts";
 import { authRoutes } from "./auth/routes.ts";
@@ -12,6 +13,7 @@ import { messageRoutes } from "./messages/create.ts";
 import { historyRoutes } from "./history/routes.ts";
 
 export const svixRoutes: readonly Route[] = [
+  ...applicationDeletionRoutes,
   ...applicationRoutes,
   ...endpointRoutes,
   ...authRoutes,

@@ -8,6 +8,7 @@ import assert from "node:assert/strict";
 import * as z from "zod";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { recoveryKeys, type RecoveryRow } from "../../lib/store/rows/recoveries.ts";
+import { deletionKeys } from "../../lib/store/rows/tenants.ts";
 import type { Route } from "../../routes/server/table.ts";
 import { fromSchema } from "./requests/from_schema.ts";
 import { eventually } from "../support/within.ts";
@@ -113,7 +114,15 @@ export async function things(api: Api): Promise<Things> {
   const expired = await keyOf({ level: "tenant", tenant_id: tenant, expires_at: api.now + 1 });
   api.now += 2;
   const sibling = await api.tenant(w.p.key, "pp-two");
+  const deleted = api.services.ids.next("tenant");
+  await api.kv.set(deletionKeys.deletion(deleted), {
+    tenant_id: deleted,
+    partner_id: w.p.id,
+    requested_at: api.now,
+    completed_at: api.now,
+  });
   const ids: Things["ids"] = {
+    deleted_tenant_id: deleted,
     tenant_id: tenant,
     partner_id: w.p.id,
     identity_id: own,

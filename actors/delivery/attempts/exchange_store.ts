@@ -30,6 +30,7 @@ import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { attemptKeys, type AttemptRow, type ExchangeRow } from "../../../lib/store/rows/attempts.ts";
 import { endpointKeys, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { withMaskedUrl } from "../model/exchange_url.ts";
 import { addSvixHeaders } from "../model/request_format.ts";
 import type { LogContext } from "../model/log_context.ts";
@@ -128,7 +129,9 @@ export function makeExchanges(d: ExchangeDeps): Exchanges {
 
   async function store(endpoint: EndpointId, id: ExchangeId, event: StoredEvent, kept: Kept): Promise<void> {
     const key = attemptKeys.exchange(endpoint, id), { identity } = event;
-    const [there, source] = await kv.getMany([key, eventKeys.event(event.key)]);
+    const ofTenant = event.tenant === null ? [] : [tenantKeys.tenant(event.tenant)];
+    const [there, source, tenant] = await kv.getMany([key, eventKeys.event(event.key), ...ofTenant]);
+    if (tenant?.value === null) return; // its deletion may have passed this event's exchanges already
     if (there!.value !== null || !await d.keepsAnswers(event)) return;
     const expires_at = event.at + await d.windowOf(event) + GRACE_MS, expireIn = expires_at - now();
     if (expireIn <= 0) return;
@@ -141,7 +144,7 @@ export function makeExchanges(d: ExchangeDeps): Exchanges {
     }
     const { versionstamp } = source!;
     const checks = [{ key, versionstamp: null }, { key: eventKeys.event(event.key), versionstamp }];
-    await d.committer.commit({ checks, writes });
+    await d.committer.commit({ checks: tenant ? [...checks, tenant] : checks, writes });
   }
 
   /** The row stays without its response, so that `store` does not write that again. */

@@ -143,6 +143,7 @@ export function makeDirectory(deps: { kv: Kv; now(): number; clock(): number }):
       getAll(kv, ids.map(endpointKeys.endpoint)),
       tenantOf(scope.level === "tenant" && ids.length > 0 ? scope.tenant : null),
     ]);
+    if (scope.level === "tenant" && tenant === null) return []; // it has no endpoints, or is deleted
     const holder = scope.level === "platform" ? null : partner;
     const suspended = await isSuspended(holder);
     const common = { tenantUpdatedAt: tenant?.updated_at, partner: holder, suspended, ...loaded };
@@ -169,6 +170,8 @@ export function makeDirectory(deps: { kv: Kv; now(): number; clock(): number }):
       const { value: row } = await kv.get(endpointKeys.endpoint(id));
       if (row === null) return null;
       const tenant = await tenantOf(row.tenant_id), partner = row.partner_id ?? tenant?.partner_id ?? null;
+      // The endpoints of a deleted tenant are deleted at once, although their rows go later (D2).
+      if (row.tenant_id !== null && tenant === null) row.deleted_at ??= now();
       return {
         row: withPolicy(row, tenant?.policy),
         tenantUpdatedAt: tenant?.updated_at,

@@ -21,6 +21,7 @@ import { ofDeletedOwners } from "../matching/erased_events.ts";
 import type { Matcher } from "../matching/matcher.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
 import { keysOfScope } from "../../../lib/store/events/event_index.ts";
+import { withoutDeletedTenants } from "../../../lib/store/events/deleted_tenants.ts";
 import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { hasNoAttempt, MAX_STATE_CHECKS, readStates, stateChecks } from "../attempts/delivery_state.ts";
 import type { StateRead } from "../model/delivery.ts";
@@ -144,7 +145,9 @@ export async function fit(
   d: ReplayDeps,
 ): Promise<StoredEvent[]> {
   const events: StoredEvent[] = [], deleted = await ofDeletedOwners(d.kv, page);
-  for (const event of page) {
+  const byKey = new Map(page.map((event) => [event.key, event]));
+  if (target.row.tenant_id === null) await withoutDeletedTenants(d.kv, byKey);
+  for (const event of byKey.values()) {
     if (event.body === null || deleted.has(event.key)) continue;
     if (await d.matcher.verdict(event, target.row) !== null) continue;
     if (event.at >= d.now() - await d.windowOf(event)) events.push({ ...event, body: null });

@@ -95,7 +95,7 @@ const remove = (ref: LineRef, place: PlaceRow, d: LineDeps): Promise<boolean> =>
   });
 
 /** The line's row stays, and says that it has ended: an instance may still work on it. */
-async function dissolve(ref: LineRef, d: TendDeps, stopping: () => boolean): Promise<void> {
+export async function dissolve(ref: LineRef, d: LineDeps, stopping: () => boolean): Promise<void> {
   while (!stopping()) {
     const { row, versionstamp } = await readLine(d.kv, ref), key = orderKeys.line(ref);
     const places = await Array.fromAsync(

@@ -24,9 +24,9 @@ export interface RequestDeps {
 
 /** More would hold up others, who share the commit. */
 const MAX_EVENTS_PER_COMMIT = 40;
-/** Events erased in one commit. Each is a row of another owner's, and so is the tenant's usage. */
+/** Events erased in one commit. Each is a row of another owner's, and so are the tenant's row and its usage. */
 export const eventsPerCommit = ({ owners }: RequestDeps): number =>
-  Math.min(MAX_EVENTS_PER_COMMIT, owners.maxReads - 1);
+  Math.min(MAX_EVENTS_PER_COMMIT, owners.maxReads - 2);
 
 export const requestKey = (owner: OwnerRef): Key<RequestRow> => ownerKeys.ownerState(owner, "job");
 

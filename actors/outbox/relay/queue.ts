@@ -35,6 +35,11 @@ export const refusalThere = ({ code, message, fix }: Refusal): Refusal => ({
   fix: fix === SEND_AGAIN ? "Correct the event in the outbox, or drop it." : fix,
 });
 
+/** The same, or null for an event of a deleted tenant. That one leaves the outbox like an accepted one. */
+export const refusalToKeep = (
+  error: Refusal & { details?: Record<string, unknown> | undefined },
+): Refusal | null => error.code === "tenant_not_found" && error.details?.deleted ? null : refusalThere(error);
+
 /** Whether it ends soon, and nobody has to do anything about it. */
 export const isPassing = ({ code }: Refusal): boolean => code === "rate_limited" || code === "held_back";
 

@@ -26,7 +26,7 @@ import { isAll, type Kept, Queue, type Refusal, type Waiting } from "./queue.ts"
 import { readState } from "./state.ts";
 import { splitTypeColumn } from "./type_column.ts";
 
-export { isPassing, type Refusal, refusalThere } from "./queue.ts";
+export { isPassing, type Refusal, refusalThere, refusalToKeep } from "./queue.ts";
 export type { OutboxState } from "../outboxes.ts";
 
 export interface RelayDeps {

@@ -87,6 +87,8 @@ export type ReplayRunRow = z.infer<typeof replayRunRow>;
 
 export const consoleKeys = {
   session: (hash: string): Key<SessionRow> => ["session", hash],
+  sessions: (): Prefix<SessionRow> => ["session"],
+  portalLinks: (): Prefix<PortalLinkRow> => ["portal_link"],
   portalLink: (hash: string): Key<PortalLinkRow> => ["portal_link", hash],
   branding: (whose: PartnerId | "platform"): Key<BrandingRow> => ["branding", whose],
   /**
@@ -95,5 +97,6 @@ export const consoleKeys = {
    */
   hour: (subject: string, hour: number, instance: string): Key<HourRow> => ["hour", subject, hour, instance],
   hoursOf: (subject: string): Prefix<HourRow> => ["hour", subject],
+  replayRunsOf: (endpoint: EndpointId): Prefix<ReplayRunRow> => ["replay_run", endpoint],
   replayRun: (endpoint: EndpointId, run: string): Key<ReplayRunRow> => ["replay_run", endpoint, run],
 };

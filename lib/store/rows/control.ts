@@ -109,6 +109,8 @@ export const controlKeys = {
     scope: string,
     idempotencyKey: string,
   ): Prefix<IdempotencyPart> => ["idem_part", key, scope, idempotencyKey],
+  /** The three families of idempotent requests. Their keys continue with the calling key and the scope. */
+  idempotencyFamilies: (): Prefix<unknown>[] => [["idem"], ["idem_chunk"], ["idem_part"]],
   audit: (scope: Scope, audit: Id<"audit">): Key<AuditRow> => ["audit", scopeName(scope), audit],
   auditOf: (scope: Scope): Prefix<AuditRow> => ["audit", scopeName(scope)],
 };

@@ -14,6 +14,7 @@ import {
   type EventSource,
   type GivenId,
   type IdentityId,
+  type OwnerKind,
   type PartnerId,
   SOURCE_NAMES,
   type TenantId,
@@ -129,6 +130,7 @@ export const eventKeys = {
   eventChunk: (key: EventKey, index: number): Key<Uint8Array> => ["ev_chunk", key, index],
   /** Of an owner that is being erased. None of its events is sent any more. */
   eventsDeleted: (o: OwnerRef): Key<true> => ["ev_deleted", o.kind, o.tenant, o.id],
+  eventsDeletedOf: (kind: OwnerKind, tenant: TenantId): Prefix<true> => ["ev_deleted", kind, tenant],
   allEventsDeleted: (): Prefix<true> => ["ev_deleted"],
   /** The newest of applications' events whose payload was erased on request. */
   newestErased: (): Key<EventKey> => ["ev_erased"],
@@ -174,6 +176,8 @@ export const eventKeys = {
     field: "schema" | "example" | "schemas",
     index: number,
   ): Key<Uint8Array> => ["event_type_chunk", whose, name, field, index],
+  eventTypeChunks: (whose: ScopeName): Prefix<Uint8Array> => ["event_type_chunk", whose],
+  builtInUses: (whose: ScopeName): Prefix<true> => ["built_in_use", whose],
   /** A tenant of the scope has had a platform event of this family, such as `member`. */
   builtInUse: (whose: ScopeName, family: string): Key<true> => ["built_in_use", whose, family],
 };

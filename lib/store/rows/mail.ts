@@ -49,6 +49,7 @@ export type NotificationRow = z.infer<typeof notificationRow>;
 export const mailKeys = {
   /** Which identity and address take a tenant's mail for an address (lower case). */
   mailAddress: (tenant: TenantId, address: string): Key<MailAddressRow> => ["mail_address", tenant, address],
+  mailAddresses: (tenant: TenantId): Prefix<MailAddressRow> => ["mail_address", tenant],
   /** A former primary address, by when to retire it (Unix ms). The value is the mailbox's `OwnerRef`. */
   retireDue: (
     at: number,
@@ -58,6 +59,7 @@ export const mailKeys = {
   retireDues: (): Prefix<OwnerRef> => ["retire_due"],
   /** Which domain of a tenant has a name. */
   domainName: (tenant: TenantId, name: string): Key<string> => ["domain_name", tenant, name],
+  domainNames: (tenant: TenantId): Prefix<string> => ["domain_name", tenant],
   notificationPref: (
     tenant: TenantId,
     user: Id<"user">,
@@ -65,6 +67,7 @@ export const mailKeys = {
   notificationPrefs: (tenant: TenantId): Prefix<NotificationPref> => ["notify_pref", tenant],
   /** What is gathered for a user. */
   notify: (tenant: TenantId, user: Id<"user">): Key<NotifyRow> => ["notify", tenant, user],
+  notifiesOf: (tenant: TenantId): Prefix<NotifyRow> => ["notify", tenant],
   /** A user, by when to look next at what is gathered (Unix ms). */
   notifyDue: (
     due: number,

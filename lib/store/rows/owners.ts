@@ -42,6 +42,8 @@ export const ownerKeys = {
   ): KvKey => ["own", o.kind, o.tenant, o.id, part, ...rest],
   /** All rows of an owner's state. */
   ownerStates: (o: OwnerRef): Prefix<unknown> => ["own", o.kind, o.tenant, o.id],
+  /** The state of all of a tenant's owners of one kind. */
+  ownerStatesOf: (kind: OwnerKind, tenant: TenantId): Prefix<unknown> => ["own", kind, tenant],
   /** The `OwnerRef` of an identity, a domain or a request. */
   ownerOf: (ownerId: string): Key<OwnerRef> => ["owner_of", ownerId],
   ownersOfTenant: (tenant: TenantId, kind: OwnerKind): Prefix<ListedOwner> => ["owners", tenant, kind],

@@ -76,6 +76,7 @@ export const recoveryKeys = {
     recovery: Id<"recovery">,
     page: number,
   ): Key<EventKey[]> => ["recovery_page", endpoint, recovery, page],
+  recoveryPagesOf: (endpoint: EndpointId): Prefix<EventKey[]> => ["recovery_page", endpoint],
   /** Recoveries that are running. */
   running: (endpoint: EndpointId, recovery: Id<"recovery">): Key<true> => ["recovering", endpoint, recovery],
   allRunning: (): Prefix<true> => ["recovering"],

@@ -1,6 +1,6 @@
 /** Partners, tenants, their policies and storage use, and the scopes that they form. */
 import * as z from "zod";
-import { type ExternalId, parseId, type PartnerId, type TenantId } from "../../ids.ts";
+import { type EndpointId, type ExternalId, parseId, type PartnerId, type TenantId } from "../../ids.ts";
 import type { Key, Prefix } from "../key.ts";
 import { id, metadata, ms } from "./columns.ts";
 
@@ -69,6 +69,34 @@ export const usageRow = z.object({
 });
 export type UsageRow = z.infer<typeof usageRow>;
 
+/** The record of a deleted tenant. It stays, so that a relay can tell such a tenant from a mistyped id. */
+export const deletionRow = z.object({
+  tenant_id: id<TenantId>(),
+  partner_id: id<PartnerId>().nullable(),
+  requested_at: ms,
+  /** Null: rows of the tenant may be left. */
+  completed_at: ms.nullable(),
+});
+export type DeletionRow = z.infer<typeof deletionRow>;
+
+/** A deletion that is not complete (`actors/accounts/deletion/purge.ts`). */
+export const purgeRow = z.object({
+  /** `scan`: it waits for a scan of the shared families. `own`: the rows under its own keys are removed. */
+  stage: z.enum(["scan", "own"]),
+  /** The second round removes what was written by work in flight at the deletion. */
+  round: z.union([z.literal(1), z.literal(2)]),
+  due: ms,
+});
+export type PurgeRow = z.infer<typeof purgeRow>;
+
+/** The scan that several deletions share. It resumes in the `family`-th family, at the key `from`. */
+export const purgeScanRow = z.object({
+  tenants: z.array(id<TenantId>()),
+  family: z.int().nonnegative(),
+  from: z.array(z.union([z.string(), z.number()])).nullable(),
+});
+export type PurgeScanRow = z.infer<typeof purgeScanRow>;
+
 /** Whose a set of endpoints, audit rows or keys is. */
 export type Scope =
   | { level: "platform" }
@@ -103,4 +131,25 @@ export const tenantKeys = {
   ): Key<TenantId> => ["tenant_external", scopeName(scope), external],
   tenantOfPartner: (partner: PartnerId, tenant: TenantId): Key<true> => ["tenant_of", partner, tenant],
   tenantsOfPartner: (partner: PartnerId): Prefix<true> => ["tenant_of", partner],
+};
+
+export const deletionKeys = {
+  /**
+   * Absent until the first deletion, and rewritten by each. While it exists, commits of events check their tenant's
+   * row. `announced`: another instance may not have read it yet.
+   */
+  deletionsUsed: (): Key<"announced" | "known"> => ["tenant_deletions_used"],
+  deletion: (tenant: TenantId): Key<DeletionRow> => ["tenant_deletion", tenant],
+  purge: (tenant: TenantId): Key<PurgeRow> => ["tenant_purge", tenant],
+  purges: (): Prefix<PurgeRow> => ["tenant_purge"],
+  purgeScan: (): Key<PurgeScanRow> => ["tenant_purge_scan"],
+  /**
+   * An endpoint that has rows of a deleted tenant: its `own`, or a deleted one of a `wider` scope. It outlives the
+   * endpoint's row until the deletion is complete.
+   */
+  purgedEndpoint: (
+    tenant: TenantId,
+    endpoint: EndpointId,
+  ): Key<"own" | "wider"> => ["tenant_purge_endpoint", tenant, endpoint],
+  purgedEndpoints: (tenant: TenantId): Prefix<"own" | "wider"> => ["tenant_purge_endpoint", tenant],
 };

@@ -7,6 +7,7 @@ import { holds, reachesEvent } from "../../../actors/accounts/reach.ts";
 import { newestAttempts } from "../../../actors/delivery/attempts/attempt_store.ts";
 import { givenIdsOf } from "../../../lib/store/events/event_ids.ts";
 import { keysOfScope } from "../../../lib/store/events/event_index.ts";
+import { withoutDeletedTenants } from "../../../lib/store/events/deleted_tenants.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
 import { showEventRow } from "../../api/event_named.ts";
 import { span } from "../format.ts";
@@ -88,7 +89,8 @@ async function newestEvents(reach: Reach, place: Place): Promise<EventIndex[]> {
   for await (const key of keysOfScope(reach.kv, place.scope, { reverse: true })) {
     if (found.push(key) === limit) break;
   }
-  const rows = [...await readRows(reach.kv, found)].filter(([, row]) => reachesEvent(reach.key, row));
+  const stored = await withoutDeletedTenants(reach.kv, await readRows(reach.kv, found));
+  const rows = [...stored].filter(([, row]) => reachesEvent(reach.key, row));
   const shown = rows.slice(0, SHOWN), given = await givenIdsOf(reach.kv, shown);
   return shown.map(([key, row]) => showEventRow(key, row, given));
 }

@@ -2,6 +2,7 @@
 import { html } from "hono/html";
 import { ApiError } from "../../../lib/errors.ts";
 import { parseKey } from "../../../lib/api_key_text.ts";
+import { refuseIfTenantDeleted } from "../../server/deleted_tenants.ts";
 import { authenticate } from "../../server/auth.ts";
 import { CSRF_FIELD } from "../csrf.ts";
 import { Brand, pageText } from "../layout.tsx";
@@ -126,7 +127,13 @@ async function signIn(c: OpenContext) {
   try {
     const headers = new Headers({ authorization: `Bearer ${text.replace(/[^\x21-\x7e]/g, "?")}` });
     const { keyCache, now, config } = services;
-    await authenticate(headers, c.client, { now, keyCache, keyPepper: config.keyPepper, limiter });
+    const key = await authenticate(headers, c.client, {
+      now,
+      keyCache,
+      keyPepper: config.keyPepper,
+      limiter,
+    });
+    await refuseIfTenantDeleted(services.kv, key);
   } catch (thrown) {
     if (!(thrown instanceof ApiError)) throw thrown;
     return signInPage(c, next, sayWhy(thrown), thrown.status);

@@ -37,6 +37,11 @@ const NAMED: Record<string, { id: string; reached: Who[]; denied?: Who[] }> = {
   "POST /v1/keys": { id: "identity_id", reached: [...OF_TENANT, "own identity"] },
   "GET /v1/keys": { id: "tenant_id", reached: [...OF_TENANT, ...IDENTITIES] },
   "PUT /v1/tenants/{tenant_id}": { id: "tenant_id", reached: OF_TENANT, denied: IDENTITIES },
+  "GET /v1/tenant-deletions/{deleted_tenant_id}": {
+    id: "deleted_tenant_id",
+    reached: ["platform", "own partner"],
+    denied: ["own tenant", "sibling tenant", "other partner's tenant", "nobody's tenant", ...IDENTITIES],
+  },
   "GET /v1/listen": { id: "tenant_id", reached: [...OF_TENANT, ...IDENTITIES] },
   "GET /v1/audit-events": { id: "tenant_id", reached: OF_TENANT, denied: IDENTITIES },
   "POST /v1/events": { id: "tenant_id", reached: OF_TENANT, denied: IDENTITIES },

@@ -1,0 +1,82 @@
+/**
+ * Deletes a tenant. One commit removes its row and frees its names; `purge.ts` removes all else in the background.
+ * Until then the missing row is what stops its keys, endpoints and events:
+ *
+ * - a request reads it, unless it brings events;
+ * - a commit of events checks it (`outbox/owner.ts`), so no instance accepts an event by a stale cache;
+ * - the endpoint directory treats an endpoint without its tenant as deleted (D2).
+ */
+import { notFound } from "../../../lib/errors.ts";
+import type { TenantId } from "../../../lib/ids.ts";
+import { change } from "../../../lib/store/change.ts";
+import { CHANNELS_VERSION, requireVersion } from "../../../lib/store/formats.ts";
+import type { KvKey } from "../../../lib/store/key.ts";
+import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
+import {
+  deletionKeys,
+  type DeletionRow,
+  type Scope,
+  scopeNamed,
+  tenantKeys,
+  type TenantRow,
+} from "../../../lib/store/rows/tenants.ts";
+import { auditWrites, type By } from "../audit.ts";
+import type { TenancyDeps } from "../tenancy.ts";
+
+export interface DeleteTenantDeps extends TenancyDeps {
+  /** Resolves when no other instance uses a tenant that it cached before now. */
+  tenantCachesExpired(): Promise<void>;
+}
+
+/** @throws ApiError 404; 409 while an older release runs on the store */
+export async function deleteTenant(d: DeleteTenantDeps, id: TenantId, by: By): Promise<DeletionRow> {
+  requireVersion(d.schema, CHANNELS_VERSION, "the deletion of a tenant");
+  await announceDeletions(d);
+  return await change(d.committer, id, async () => {
+    const { key, value: tenant, versionstamp } = await d.kv.get(tenantKeys.tenant(id));
+    if (tenant === null) throw notFound("tenant");
+    const now = d.now(), partner = tenant.partner_id;
+    const deletion = { tenant_id: id, partner_id: partner, requested_at: now, completed_at: null };
+    const writes: Write[] = [
+      ...[key, ...indexKeysOf(tenant)].map((key): Write => ({ op: "delete", key })),
+      setRow(deletionKeys.deletion(id), deletion),
+      setRow(deletionKeys.purge(id), { stage: "scan", round: 1, due: 0 }),
+      setRow(deletionKeys.deletionsUsed(), "known"),
+      setRow(endpointKeys.endpointsRevision(), d.ids.ulid()),
+      ...auditWrites(d, { action: "tenant.deleted", by, tenant: id, partner, subject: id }),
+    ];
+    return { unit: { checks: [{ key, versionstamp }], writes }, result: deletion };
+  });
+}
+
+/** Commits of events check their tenant only on a store that uses deletions. The first one waits until all do. */
+async function announceDeletions(d: DeleteTenantDeps): Promise<void> {
+  const state = await change(d.committer, "tenant deletions", async () => {
+    const { key, value, versionstamp } = await d.kv.get(deletionKeys.deletionsUsed());
+    const unit = {
+      checks: [{ key, versionstamp }],
+      writes: [setRow(deletionKeys.deletionsUsed(), "announced")],
+    };
+    return { unit: value === null ? unit : null, result: value };
+  });
+  if (state !== "known") await d.tenantCachesExpired();
+}
+
+function indexKeysOf({ id, partner_id, slug, external_id, svix_id }: TenantRow): KvKey[] {
+  const namesakes = scopeNamed(partner_id ?? "platform");
+  const names = [...new Set([external_id, svix_id])].filter((name) => name !== undefined);
+  return [
+    tenantKeys.tenantSlug(namesakes, slug),
+    ...names.map((name) => tenantKeys.tenantExternal(namesakes, name)),
+    ...partner_id === null ? [] : [tenantKeys.tenantOfPartner(partner_id, id)],
+  ];
+}
+
+/** Null: the tenant was not deleted, or was outside the scope. */
+export async function readDeletion(kv: Kv, id: TenantId, scope: Scope): Promise<DeletionRow | null> {
+  const { value } = await kv.get(deletionKeys.deletion(id));
+  const isReached = scope.level === "platform" ||
+    scope.level === "partner" && value?.partner_id === scope.partner;
+  return isReached ? value : null;
+}

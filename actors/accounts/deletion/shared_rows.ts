@@ -1,0 +1,102 @@
+/**
+ * The rows of deleted tenants in families that all tenants share, where only a scan finds them. Each family is read
+ * page by page, and a page may be read again after a crash.
+ */
+import type { PartnerId, TenantId } from "../../../lib/ids.ts";
+import { after, type KvKey, type Prefix } from "../../../lib/store/key.ts";
+import { getAll, type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
+import { consoleKeys, type SessionRow } from "../../../lib/store/rows/console.ts";
+import { controlKeys } from "../../../lib/store/rows/control.ts";
+import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { mailKeys } from "../../../lib/store/rows/mail.ts";
+import { ownerKeys } from "../../../lib/store/rows/owners.ts";
+import { deletionKeys } from "../../../lib/store/rows/tenants.ts";
+import { type PurgeDeps, remove } from "./progress.ts";
+import { endWaiting } from "./waiting_rows.ts";
+
+export interface Scanned {
+  /** Each with its partner. */
+  tenants: ReadonlyMap<TenantId | null | undefined, PartnerId | null>;
+  /** The events of some of them are gone already. */
+  isFinal: boolean;
+}
+
+/** Reads the page at `from`, or the first. `next` is null after the last. */
+type Family = (
+  d: PurgeDeps,
+  scanned: Scanned,
+  from: KvKey | null,
+) => Promise<{ writes: Write[]; next: KvKey | null }>;
+
+type Visit<T> = (d: PurgeDeps, scanned: Scanned, rows: KvEntry<T>[]) => Write[] | Promise<Write[]>;
+
+const PAGE = 100;
+/** A job names up to a thousand events, which may all be read. */
+const JOB_PAGE = 20;
+
+function readPage<T>(d: PurgeDeps, prefix: Prefix<T>, start: KvKey | null, size: number) {
+  const selector = start === null ? { prefix } : { prefix, start };
+  return Array.fromAsync(d.kv.list<T>(selector, { limit: size, batchSize: size }));
+}
+
+const family = <T>(prefix: Prefix<T>, visit: Visit<T>, size = PAGE): Family => async (d, scanned, from) => {
+  const rows = await readPage(d, prefix, from, size + 1), next = rows.length > size ? rows.pop()!.key : null;
+  return { writes: await visit(d, scanned, rows), next };
+};
+
+/** A family whose rows name their tenant. */
+const named = <T>(prefix: Prefix<T>, tenantOf: (row: KvEntry<T>) => TenantId): Family =>
+  family(
+    prefix,
+    (_, { tenants }, rows) => rows.flatMap((row) => tenants.has(tenantOf(row)) ? remove(row.key) : []),
+  );
+
+/** Notes the endpoints for `own_rows.ts`: one that was deleted earlier is in no index. */
+const endpoints: Visit<EndpointRow> = (_, { tenants }, rows) =>
+  rows.flatMap(({ value: { id, tenant_id, partner_id, deleted_at } }) => {
+    if (tenants.has(tenant_id)) return setRow(deletionKeys.purgedEndpoint(tenant_id!, id), "own");
+    if (tenant_id !== null || deleted_at === null) return [];
+    const seen = [...tenants].filter(([, partner]) => partner_id === null || partner_id === partner);
+    return seen.map(([tenant]) => setRow(deletionKeys.purgedEndpoint(tenant!, id), "wider"));
+  });
+
+/** A session without a portal belongs to its key's tenant. One whose key is gone belonged to a deleted tenant. */
+const sessions: Visit<SessionRow> = async (d, { tenants }, rows) => {
+  const keys = await getAll(d.kv, rows.map(({ value }) => controlKeys.apiKey(value.lookup)));
+  return rows.flatMap(({ key, value: { portal } }, i) => {
+    const maker = keys[i]!.value;
+    return maker === null || tenants.has(maker.tenant_id) || tenants.has(portal?.tenant_id)
+      ? remove(key)
+      : [];
+  });
+};
+
+/** Keys are `[family, calling key, scope, …]`. A skip scan: the rows of other scopes are not read through. */
+const idempotent = (prefix: Prefix<unknown>): Family => async (d, { tenants }, from) => {
+  const rows = await readPage(d, prefix, from, PAGE);
+  const writes = rows.flatMap(({ key }) => tenants.has(key[2] as TenantId) ? remove(key) : []);
+  if (rows.length < PAGE) return { writes, next: null };
+  const last = rows.at(-1)!.key, caller = last.slice(0, 2), scope = last[2] as TenantId;
+  if (tenants.has(scope)) return { writes, next: last };
+  const [following] = [...tenants.keys()].filter((tenant) => tenant! > scope).sort();
+  return { writes, next: following ? [...caller, following] : after(caller) };
+};
+
+/** A stored scan names its family by the index here, so new ones go at the end. */
+export const SHARED_FAMILIES: readonly Family[] = [
+  // First what would make a chore work for the tenant.
+  named(ownerKeys.ownersDue("job"), ({ value }) => value.tenant),
+  named(ownerKeys.ownersDue("domain"), ({ value }) => value.tenant),
+  named(mailKeys.retireDues(), ({ value }) => value.tenant),
+  named(mailKeys.notifyDues(), ({ key }) => key[2] as TenantId),
+  family(endpointKeys.endpoints(), endpoints),
+  family(consoleKeys.sessions(), sessions),
+  named(consoleKeys.portalLinks(), ({ value }) => value.tenant_id),
+  family(jobKeys.parkedAll(), endWaiting, JOB_PAGE),
+  family(jobKeys.deadLetters(), endWaiting, JOB_PAGE),
+  family(jobKeys.jobs(), endWaiting, JOB_PAGE),
+  ...controlKeys.idempotencyFamilies().map(idempotent),
+  named(eventKeys.payloadExpiries(), ({ value }) => value),
+];
