@@ -200,8 +200,8 @@ export interface RouteInput<
    * request answers without them.
    */
   oneTime?: readonly string[];
-  /** In a dialect: how long a response is kept for its idempotency key, where the default is too long. */
-  responseKeptMs?: number;
+  /** In a dialect: whether a response kept for an idempotency key is still of use. If not, a repeat runs again. */
+  isUsable?: Route["isUsable"];
   /**
    * In a dialect: the handler records the idempotency key (`requestKey`) in its own commit, and no response is kept.
    * This finds the reply to an earlier request under the key, for a repeat whose body is refused.
@@ -259,7 +259,7 @@ export interface Route {
   readonly successes: readonly Success[];
   readonly idempotent: boolean;
   readonly oneTime: readonly string[];
-  readonly responseKeptMs?: number | undefined;
+  readonly isUsable?: ((response: string, services: Services) => Promise<boolean>) | undefined;
   readonly replay?:
     | ((key: RequestKey, url: URL, services: Services) => Promise<Reply<number> | null>)
     | undefined;
@@ -314,7 +314,7 @@ export function route<
     successes: successesOf(input),
     idempotent: input.idempotent ?? input.method === "POST",
     oneTime: input.oneTime ?? [],
-    responseKeptMs: input.responseKeptMs,
+    isUsable: input.isUsable,
     replay: input.replay,
     getsOrCreates: input.getsOrCreates,
     missingTenant: input.missingTenant,

@@ -16,6 +16,7 @@ import { setRow } from "../../../lib/store/kv.ts";
 import { controlKeys, type IdempotencyRow, type KeyRow } from "../../../lib/store/rows/control.ts";
 import { storeFault } from "../../../lib/store/store_fault.ts";
 import type { Services } from "../services.ts";
+import type { Route } from "../table.ts";
 import { abandon } from "./claims.ts";
 import type { SecretRequestKey } from "./request_key.ts";
 import { type Claimed, readResponse, writeResponse } from "./rows.ts";
@@ -34,20 +35,18 @@ export interface Outcome {
 export class FirstResponse {
   readonly #id: Claimed["id"];
 
-  /** @param keptMs less than the default where a response stops being of use earlier */
   constructor(
     readonly d: Services,
     key: KeyRow,
     readonly requestKey: SecretRequestKey,
-    readonly keptMs = FIRST_RESPONSE_TTL_MS,
+    readonly isUsable: Route["isUsable"],
   ) {
     this.#id = ["digest", key.tenant_id ?? key.partner_id ?? "platform", requestKey.digest];
   }
 
   /** The response that an earlier request got. Null: there is none, or it still runs. */
   async kept(): Promise<Outcome | null> {
-    const { row } = await this.#read();
-    return row?.response ? await this.#open(row.response) : null;
+    return (await this.#read()).outcome;
   }
 
   /** Runs the request unless an earlier one has a response. */
@@ -70,8 +69,8 @@ export class FirstResponse {
   /** For a get-or-create, which is safe to repeat: it takes no lease, and only a 201 costs a commit. */
   onceIfCreated(request: () => Promise<Outcome>): Promise<Outcome> {
     return this.#alone(async () => {
-      const { row, versionstamp } = await this.#read();
-      if (row?.response) return await this.#open(row.response);
+      const found = await this.#read(), { versionstamp } = found;
+      if (found.outcome !== null) return found.outcome;
       const outcome = await request();
       if (outcome.status === 201) await this.#keep(this.#claimOf(versionstamp), outcome);
       return outcome;
@@ -84,18 +83,20 @@ export class FirstResponse {
     return running.run(this.requestKey.digest, work);
   }
 
-  async #read(): Promise<{ row: IdempotencyRow | null; versionstamp: string | null }> {
+  async #read(): Promise<{ outcome: Outcome | null; isRunning: boolean; versionstamp: string | null }> {
     const { value, versionstamp } = await this.d.kv.get(controlKeys.idempotency(...this.#id));
-    return { row: value !== null && value.expires_at > this.d.now() ? value : null, versionstamp };
+    const row = value !== null && value.expires_at > this.d.now() ? value : null;
+    const outcome = row?.response ? await this.#open(row.response) : null;
+    return { outcome, isRunning: row?.response === null, versionstamp };
   }
 
   /** Takes the key's lease, or returns the response of the request that had it. */
   async #claim(): Promise<Claimed | Outcome> {
     const key = controlKeys.idempotency(...this.#id);
     for (let waitedMs = 0; waitedMs <= FIRST_RESPONSE_LEASE_MS + SECOND_MS;) {
-      const { row, versionstamp } = await this.#read();
-      if (row?.response) return await this.#open(row.response);
-      if (row === null) {
+      const found = await this.#read(), { versionstamp } = found;
+      if (found.outcome !== null) return found.outcome;
+      if (!found.isRunning) {
         const lease = setRow(key, this.#row(FIRST_RESPONSE_LEASE_MS), { expireIn: FIRST_RESPONSE_TTL_MS });
         const unit = { tenant: this.#id[1], checks: [{ key, versionstamp }], writes: [lease] };
         const settled = await this.d.committer.commit(unit);
@@ -125,15 +126,16 @@ export class FirstResponse {
   async #keep(claim: Claimed, { status, body }: Outcome): Promise<void> {
     try {
       const sealed = await this.#sealer().seal(encoder.encode(body), this.requestKey.digest);
-      await writeResponse(this.d.committer, claim, this.#row(this.keptMs), status, sealed);
+      await writeResponse(this.d.committer, claim, this.#row(FIRST_RESPONSE_TTL_MS), status, sealed);
     } catch {
       this.d.log.error("idempotency_not_kept");
     }
   }
 
-  async #open(response: NonNullable<IdempotencyRow["response"]>): Promise<Outcome> {
+  async #open(response: NonNullable<IdempotencyRow["response"]>): Promise<Outcome | null> {
     const sealed = await readResponse(this.d.kv, this.#id, response);
     const body = decoder.decode(await this.#sealer().open(sealed, this.requestKey.digest));
+    if (await this.isUsable?.(body, this.d) === false) return null;
     return { status: response.status, body, replayed: true };
   }
 

@@ -31,7 +31,7 @@ export async function replyOnce(
   receiving: Promise<Handler>,
   services: Services,
 ): Promise<Reply<number>> {
-  const first = (): FirstResponse => new FirstResponse(services, key, requestKey, row.responseKeptMs);
+  const first = (): FirstResponse => new FirstResponse(services, key, requestKey, row.isUsable);
   let handler: Handler;
   try {
     handler = await receiving;

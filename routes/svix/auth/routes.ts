@@ -1,12 +1,18 @@
 /** The rows of `/api/v1/auth`: access to an application's portal, and the end of a token. */
 import * as z from "zod";
-import { createPortalAccess, isAppToken, revokeAppToken } from "../../../actors/accounts/app_tokens.ts";
-import { isOfPortal, type PortalMode } from "../../../actors/accounts/portal.ts";
+import {
+  createPortalAccess,
+  isAppToken,
+  keyOfAppToken,
+  revokeAppToken,
+} from "../../../actors/accounts/app_tokens.ts";
+import { findPortalLink, isOfPortal, type PortalMode } from "../../../actors/accounts/portal.ts";
 import { invalidRequest } from "../../../lib/errors.ts";
 import { DAY_MS, HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { portalOrigin, portalUrl } from "../../api/portal_links.ts";
 import { bearerOf } from "../../server/auth.ts";
 import { scopeDenied } from "../../server/scope.ts";
+import type { Services } from "../../server/services.ts";
 import type { Route } from "../../server/table.ts";
 import { applicationOrCreated, type Caller } from "../applications/create.ts";
 import { applicationIn } from "../applications/schemas.ts";
@@ -65,6 +71,14 @@ async function grantAccess(
   return { url: portalUrl(origin, linkToken), token: appToken };
 }
 
+/** A link is good for one sign-in, so a repeated call gets the first response only while nothing of it has ended. */
+async function isUnused(response: string, services: Services): Promise<boolean> {
+  const { url, token } = accessOut.parse(JSON.parse(response));
+  const d = { ...services, pepper: services.config.keyPepper };
+  const found = [findPortalLink(d, new URL(url).searchParams.get("token")!), keyOfAppToken(d, token)];
+  return !(await Promise.all(found)).includes(null);
+}
+
 export const authRoutes: Route[] = [
   ...["app-portal-access", "dashboard-access"].map((name) =>
     svixRoute({
@@ -77,7 +91,7 @@ export const authRoutes: Route[] = [
       body: accessIn.nullable(),
       response: accessOut,
       status: 200,
-      oneTime: ["url", "token"],
+      isUsable: isUnused,
       handler: async (ctx) => ({ body: await grantAccess(ctx, ctx.params.app_id, ctx.body ?? {}) }),
     })
   ),

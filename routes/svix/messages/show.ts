@@ -1,5 +1,6 @@
 /** An event as Svix's API shows a message. The `id` of one that was sent here is the one that receivers get. */
 import * as z from "zod";
+import { bareBody } from "../../../lib/bare_body.ts";
 import { rfc3339 } from "../../../lib/envelope.ts";
 import type { EventId } from "../../../lib/ids.ts";
 import { JsonText } from "../../../lib/json.ts";
@@ -44,14 +45,12 @@ export function showMessage(
   };
 }
 
-const DATA_KEY = ',"data":';
 const decoder = new TextDecoder();
 
 /** The payload of a stored event, with the producer's own bytes. */
 export function payloadOf({ body, raw_type }: Pick<StoredEvent, "body" | "raw_type">): object {
   if (body === null) return { expired: true };
-  const envelope = decoder.decode(body);
-  return showPayload(envelope.slice(envelope.indexOf(DATA_KEY) + DATA_KEY.length, -1), raw_type);
+  return showPayload(decoder.decode(bareBody(body)), raw_type);
 }
 
 /**

@@ -1,8 +1,10 @@
 import assert from "node:assert/strict";
-import { FIRST_RESPONSE_LEASE_MS, FIRST_RESPONSE_TTL_MS } from "../../../lib/limits.ts";
+import { redeemPortalLink } from "../../../actors/accounts/portal.ts";
+import { FIRST_RESPONSE_LEASE_MS, FIRST_RESPONSE_TTL_MS, HOUR_MS } from "../../../lib/limits.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { svixRoute } from "../../../routes/svix/dialect/route.ts";
+import { URL_OK } from "../../api/support.ts";
 import { eventually } from "../../support/within.ts";
 import { failed, succeeded, withSvixApi } from "../support/api.ts";
 import { keyed, MESSAGE, messageCount, rowsOf, send, withSecondInstance } from "./support.ts";
@@ -127,6 +129,26 @@ Deno.test(
           : Promise.resolve({ run: runs, secret: "top secret", long: "ä".repeat(60_000) })
       ),
     ],
+  }),
+);
+
+Deno.test(
+  "a repeated portal call gets the first response while that works, and a token's own calls have keys, too",
+  withSvixApi(async (api) => {
+    await api.app("acme");
+    const access = async () =>
+      succeeded(await keyed(api, "k", "/auth/app-portal-access/acme", { expiry: 3_600 }));
+    const first = await access();
+    assert.deepEqual(await access(), first);
+    const create = () => keyed(api, "k", "/app/acme/endpoint", { url: URL_OK }, first.token);
+    assert.deepEqual(succeeded(await create(), 201), succeeded(await create(), 201));
+    const link = new URL(first.url).searchParams.get("token")!;
+    assert.ok(await redeemPortalLink({ ...api.services, pepper: api.services.config.keyPepper }, link));
+    const second = await access();
+    assert.notEqual(second.url, first.url);
+    assert.deepEqual(await access(), second);
+    api.now += HOUR_MS;
+    succeeded(await api.svix("GET", "/app/acme", undefined, (await access()).token));
   }),
 );
 
