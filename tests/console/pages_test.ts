@@ -273,7 +273,7 @@ Deno.test(
     }
     assert.equal(items, 40);
     assert.equal(
-      (await visitor.post(`${base}/replay`, { ...fields, event_id: "x".repeat(256) })).status,
+      (await visitor.post(`${base}/replay`, { ...fields, event_id: "x".repeat(257) })).status,
       400,
     );
   }),
