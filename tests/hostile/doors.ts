@@ -40,6 +40,8 @@ const PARTICULAR: Record<string, Door["send"]> = {
     await ask(world, "PUT", ownPath(world, "/event-types/hostile.batch"), JSON.stringify({ schema }));
     return await ask(world, "POST", "/v1/events/batch", `{"events":[${events.join()}]}`);
   },
+  /** The text is the body of a message of Svix's API. */
+  message: (text, world) => ask(world, "POST", `/api/v1/app/${world.attacker.tenant}/msg`, text),
   /** The text is the JSON of a schema. */
   schema: (text, world) =>
     ask(world, "PUT", ownPath(world, "/event-types/hostile.schema"), `{"schema":${text},"example":1}`),

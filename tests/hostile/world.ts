@@ -42,7 +42,7 @@ export async function openWorld(
 ): Promise<World> {
   await using stack = new AsyncDisposableStack();
   const receiver = stack.use(hostileReceiver());
-  const place = stack.use(await makePlace({ PM_PORT: "0", ...env }));
+  const place = stack.use(await makePlace({ PM_PORT: "0", PM_SVIX_API: "on", ...env }));
   place.env.PM_ALLOWED_TARGETS = `${receiver.target},${neighbour}`;
   const process = stack.use(startScript(script, place.env));
   const victim = await firstLine<Victim>("the service is ready", process);
