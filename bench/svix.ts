@@ -1,0 +1,124 @@
+/**
+ * `deno task bench:svix [--rounds N] [--requests N] [--callers N]`: the rate of Svix's `message.create` against that of
+ * `POST /v1/events`, over HTTP to one real process on a file. Exits 1 when a target is missed.
+ *
+ * Every way of sending runs in each round, in an order that is reversed from round to round, so a drift of the machine
+ * or of the store's size hits all alike. No endpoint listens: deliveries would cost both sides the same, and move the
+ * ratios towards 1.
+ */
+import { parseArgs } from "node:util";
+import { Pool } from "undici";
+import { expecting, makeApi } from "../tests/process/support/api.ts";
+import { FIRST_KEY, makePlace, startService } from "../tests/process/support/process.ts";
+import { judge, type Measure, of, quotient, type Round } from "./measures.ts";
+import { EVENT_TYPE, inParallel, invoice } from "./payload.ts";
+import { report, say } from "./report.ts";
+import type { Found } from "./roles/role.ts";
+
+const APP = "customer_42", TARGET_RATIO = 0.9;
+
+interface Way {
+  path: string;
+  body(data: object, id: string): object;
+  /** What a random idempotency key begins with. Absent: it sends none. */
+  keyPrefix?: string;
+}
+
+const EVENTS: Way = { path: "/v1/events", body: (data) => ({ tenant: APP, type: EVENT_TYPE, data }) };
+/** As the SDKs send it since 1.99. Earlier ones get the payload back. */
+const MESSAGES: Way = {
+  path: `/api/v1/app/${APP}/msg?with_content=false`,
+  body: (payload) => ({ eventType: EVENT_TYPE, payload }),
+};
+const WAYS: Record<string, Way> = {
+  events: EVENTS,
+  messages: MESSAGES,
+  messages_auto: { ...MESSAGES, keyPrefix: "auto_" },
+  messages_content: { ...MESSAGES, path: `/api/v1/app/${APP}/msg` },
+  messages_key: { ...MESSAGES, keyPrefix: "own_" },
+  events_key: { ...EVENTS, keyPrefix: "own_" },
+  messages_id: { ...MESSAGES, body: (data, eventId) => ({ ...MESSAGES.body(data, eventId), eventId }) },
+  events_id: { ...EVENTS, body: (data, event_id) => ({ ...EVENTS.body(data, event_id), event_id }) },
+};
+
+const against = (name: string, way: string, other: string): Measure => ({
+  name,
+  unit: "/s",
+  value: of(way, "perSecond"),
+  ratio: quotient(of(way, "perSecond"), of(other, "perSecond")),
+  target: { kind: "at least", bound: TARGET_RATIO },
+});
+
+const MEASURES: Measure[] = [
+  { name: "POST /v1/events", unit: "/s", value: of("events", "perSecond") },
+  against("message.create / events", "messages", "events"),
+  against("with the SDK's key / events without a key", "messages_auto", "events"),
+  against("with the payload in the response / events", "messages_content", "events"),
+  against("both with an idempotency key", "messages_key", "events_key"),
+  against("both with an event id", "messages_id", "events_id"),
+  ...Object.keys(WAYS).map((way): Measure => ({
+    name: `CPU time of the service: ${way}`,
+    unit: "µs",
+    value: of(way, "cpuUs"),
+    ratio: quotient(of(way, "cpuUs"), of("events", "cpuUs")),
+  })),
+];
+
+/** What all threads of a process have computed (Linux). */
+function cpuUs(pid: number): number {
+  const threads = Array.from(Deno.readDirSync(`/proc/${pid}/task`), ({ name }) => name);
+  const ns = (thread: string): number =>
+    Number(Deno.readTextFileSync(`/proc/${pid}/task/${thread}/schedstat`).split(" ")[0]);
+  return threads.reduce((sum, thread) => sum + ns(thread), 0) / 1_000;
+}
+
+async function flood(pool: Pool, pid: number, way: Way, requests: number, callers: number): Promise<Found> {
+  const began = performance.now(), cpuBefore = cpuUs(pid);
+  await inParallel(requests, callers, async (i) => {
+    const id = crypto.randomUUID();
+    const headers = {
+      authorization: `Bearer ${FIRST_KEY}`,
+      "content-type": "application/json",
+      ...way.keyPrefix && { "idempotency-key": way.keyPrefix + id },
+    };
+    const body = JSON.stringify(way.body(invoice(i), id));
+    const response = await pool.request({ method: "POST", path: way.path, headers, body });
+    const text = await response.body.text();
+    if (response.statusCode >= 300) throw new Error(`Cannot trust this run: ${way.path} answered ${text}`);
+  });
+  return {
+    perSecond: 1_000 * requests / (performance.now() - began),
+    cpuUs: (cpuUs(pid) - cpuBefore) / requests,
+  };
+}
+
+async function measure(rounds: number, requests: number, callers: number): Promise<Round[]> {
+  await using place = await makePlace();
+  const limits = { PM_EVENTS_PER_SECOND: "0", PM_EVENT_BYTES_PER_SECOND: "0" };
+  await using service = await startService({ ...place.env, ...limits, PM_SVIX_API: "on", PM_LOG: "warn" });
+  const port = place.env.PM_PORT!, pool = new Pool(`http://127.0.0.1:${port}`, { connections: callers });
+  await expecting(201, makeApi(port, FIRST_KEY)("POST", "/api/v1/app", { name: APP, uid: APP }));
+  const found: Round[] = [], ways = Object.entries(WAYS);
+  // Round 0 is the warm-up.
+  for (let index = 0; index <= rounds; index++, ways.reverse()) {
+    const round: Round = { bare: [], phases: {} };
+    for (const [name, way] of ways) {
+      round.phases[name] = await flood(pool, service.child.pid, way, requests, callers);
+      if (index > 0) say({ round: index, phase: name, ...round.phases[name] });
+    }
+    if (index > 0) found.push(round);
+  }
+  await pool.close();
+  return found;
+}
+
+const { values: flags } = parseArgs({
+  args: Deno.args,
+  options: {
+    rounds: { type: "string", default: "8" },
+    requests: { type: "string", default: "3000" },
+    callers: { type: "string", default: "32" },
+  },
+});
+const rounds = await measure(Number(flags.rounds), Number(flags.requests), Number(flags.callers));
+Deno.exit(report(judge(MEASURES, rounds)).length > 0 ? 1 : 0);
