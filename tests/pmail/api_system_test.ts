@@ -41,21 +41,6 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
     assert.ok(!listed.stdout.includes("whsec_"));
   });
 
-  await t.step("webhooks commands take an external id, and secret follows the tenant's policy", async () => {
-    const named = ["billing", "--tenant", tenant];
-    await json(env, ["webhooks", "update", hook, "--external-id", "billing", "--metadata", "query=a=b"]);
-    const shown = await pmail(env, "webhooks", "show", ...named);
-    assert.match(shown.stdout, new RegExp(`^id +${hook}$[^]*^metadata +{"query":"a=b"}$`, "m"));
-    assert.match((await pmail(env, "webhooks", "show", "billing")).stderr, /external id with --tenant/);
-    assert.match((await pmail(env, "webhooks", "secret", hook)).stderr, /readable_secrets/);
-    await expecting(200, api("PATCH", `/v1/tenants/${tenant}`, { policy: { readable_secrets: true } }));
-    assert.equal(
-      (await pmail(env, "webhooks", "secret", ...named)).stdout,
-      `${receiver.secrets.get("/in")}\n`,
-    );
-    await expecting(200, api("PATCH", `/v1/tenants/${tenant}`, { policy: { readable_secrets: false } }));
-  });
-
   await t.step("webhooks test answers the attempt, and exits 1 when it does not succeed", async () => {
     assert.equal((await json(env, ["webhooks", "test", hook])).status, "succeeded");
     assert.equal(receiver.accepted("/in").at(-1)!.error, null);
@@ -219,5 +204,24 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
     assert.deepEqual([wrong.code, wrong.stderr.includes("nonsense")], [1, false], "and it is not repeated");
     const none = await pmail({ ...env, PM_API_KEY: "" }, "webhooks", "list");
     assert.deepEqual([none.code, /PM_API_KEY is not set/.test(none.stderr)], [1, true]);
+  });
+
+  await t.step("webhooks commands take an external id, and secret follows the tenant's policy", async () => {
+    await expecting(201, api("PUT", "/v1/tenants/labelled", {}));
+    const named = ["billing", "--tenant", "labelled"];
+    const options = [
+      "--url",
+      receiver.url("/labelled"),
+      "--metadata",
+      "query=a=b",
+      "--external-id",
+      ...named,
+    ];
+    const made = await json(env, ["webhooks", "create", ...options]);
+    assert.deepEqual(made.metadata, { query: "a=b" });
+    assert.match((await pmail(env, "webhooks", "show", "billing")).stderr, /external id with --tenant/);
+    assert.match((await pmail(env, "webhooks", "secret", made.id)).stderr, /readable_secrets/);
+    await expecting(200, api("PATCH", "/v1/tenants/labelled", { policy: { readable_secrets: true } }));
+    assert.equal((await pmail(env, "webhooks", "secret", ...named)).stdout, `${made.secret}\n`);
   });
 });

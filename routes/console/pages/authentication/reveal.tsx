@@ -49,18 +49,18 @@ export async function reveal(c: ConsoleContext): Promise<PageView> {
 function HeaderValues({ headers, sensitive }: HeadersRead): Html {
   return (
     <Card title="Own headers">
-      <ul>
+      <div>
         {Object.entries(headers).map(([name, value]) => (
-          <li>
+          <p>
             <code class="wrap">{name}: {value}</code>
-          </li>
+          </p>
         ))}
         {sensitive.map((name) => (
-          <li>
+          <p>
             <code class="wrap">{name}: ***</code> <span class="muted">a credential, never shown</span>
-          </li>
+          </p>
         ))}
-      </ul>
+      </div>
     </Card>
   );
 }
