@@ -23,7 +23,9 @@ export type ShownMessage = Omit<z.infer<typeof messageShown>, "payload"> & { pay
 export const messageIdOf = (id: EventId): string => svixIdOf("msg", id);
 
 /** A `StoredEvent`, or an event's row with its id. */
-export type MessageHead = Pick<StoredEvent, "id" | "type" | "at" | "channels">;
+export type MessageHead =
+  & Pick<StoredEvent, "id" | "type" | "at" | "channels">
+  & Partial<Pick<StoredEvent, "body">>;
 
 /**
  * @param eventId what `givenIds` has for the event
@@ -36,7 +38,7 @@ export function showMessage(
 ): ShownMessage {
   return {
     id: messageIdOf(event.id),
-    eventType: event.type,
+    eventType: typeOf(event),
     // An `event_id` from /v1 may be any text, and a computed one is the id itself.
     eventId: eventId === event.id ? null : uidShown(eventId ?? undefined),
     channels: event.channels ? [...event.channels] : null,
@@ -46,6 +48,12 @@ export function showMessage(
 }
 
 const decoder = new TextDecoder();
+
+/** An example is stored as a `webhook.test`. Only its envelope has the type that it was sent as. */
+function typeOf({ type, body }: MessageHead): string {
+  if (type !== "webhook.test" || !body) return type;
+  return /,"type":"([^"]+)"/.exec(decoder.decode(body))?.[1] ?? type;
+}
 
 /** The payload of a stored event, with the producer's own bytes. */
 export function payloadOf({ body, raw_type }: Pick<StoredEvent, "body" | "raw_type">): object {

@@ -123,6 +123,7 @@ Deno.test(
     assert.equal(succeeded(answer, 202).eventType, "order.paid");
     assert.match(answer.body.id, /^msg_[A-Za-z0-9]{27}$/);
     assert.equal(api.dialled[0]!.headers["svix-id"], answer.body.id);
+    assert.equal((await api.svix("GET", `/app/acme/msg/${answer.body.id}`)).text, answer.text);
     assert.ok(answer.text.includes(`"payload":${second}`), answer.text);
     succeeded(await send({ eventType: "order.paid" }), 202);
     succeeded(await send({ eventType: "order.sent", exampleIndex: 4 }), 202);
