@@ -11,6 +11,7 @@ import { relayCommand } from "./relay.ts";
 import { secretCommands } from "./secrets.ts";
 import { serviceCommands } from "./serve.ts";
 import { storeCommand } from "./store.ts";
+import { tenantCommands } from "./tenants.ts";
 import { typeCommands } from "./types.ts";
 import { verifyCommand } from "./verify.ts";
 import { webhookCommands } from "./webhooks.ts";
@@ -18,6 +19,7 @@ import { webhookCommands } from "./webhooks.ts";
 export const COMMANDS: readonly Command[] = [
   ...serviceCommands,
   ...keyCommands,
+  ...tenantCommands,
   ...webhookCommands,
   ...eventCommands,
   ...typeCommands,

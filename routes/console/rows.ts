@@ -40,6 +40,7 @@ import { replayProgress } from "./pages/replay_progress.tsx";
 import { scopesPage } from "./pages/scopes.tsx";
 import { signInRows, signOutRows } from "./pages/sign_in.tsx";
 import { firstPage, startPage } from "./pages/start.tsx";
+import { deleteTenantPage, tenantDeletionPage } from "./pages/tenant/delete.tsx";
 import { tenantSettingsPage } from "./pages/tenant/settings.tsx";
 import { changeTransformation, transformationPage } from "./pages/transformation/page.tsx";
 import { homeOf } from "./reach.ts";
@@ -74,6 +75,7 @@ export const consoleRows: readonly ConsoleRow[] = [
   get("/outboxes", "platform:ops", outboxesPage),
   post("/outboxes/register", "platform:ops", registerType),
   post("/outboxes/forget", "platform:ops", forgetOutbox),
+  get("/tenant-deletions/{deleted_tenant_id}", "tenants:manage", tenantDeletionPage),
   get("/events/{event_id}", "events:read", eventPage),
 
   get(ENDPOINT, "webhooks:read", endpointPage),
@@ -127,6 +129,8 @@ export const consoleRows: readonly ConsoleRow[] = [
   get("/{scope}/audit", "audit:read", auditPage),
   get("/{scope}/settings", "tenants:manage", tenantSettingsPage),
   post("/{scope}/settings", "tenants:manage", tenantSettingsPage),
+  get("/{scope}/delete", "tenants:manage", deleteTenantPage),
+  post("/{scope}/delete", "tenants:manage", deleteTenantPage),
   get("/{scope}/branding", "webhooks:manage", brandingPage),
   post("/{scope}/branding", "webhooks:manage", brandingPage),
   get("/{scope}/access", "webhooks:manage", accessPage),

@@ -121,6 +121,7 @@ const ULID = "[0-7][0-9A-HJKMNP-TV-Z]{25}";
 /** What each parameter of a path looks like; anything else is not found. */
 const PARAMS: Record<string, string> = {
   scope: `platform|ptn_${ULID}|ten_${ULID}`,
+  deleted_tenant_id: `ten_${ULID}`,
   webhook_id: `whk_${ULID}`,
   delivery_id: `dlv_${ULID}`,
   event_id: `(?:evt_|msg_0)${ULID}`,

@@ -6,6 +6,7 @@ import home from "../../docs/README.md" with { type: "text" };
 import authentication from "../../docs/authentication.md" with { type: "text" };
 import chat from "../../docs/chat.md" with { type: "text" };
 import command from "../../docs/command.md" with { type: "text" };
+import deleteTenants from "../../docs/delete-tenants.md" with { type: "text" };
 import denoDeploy from "../../docs/deno-deploy.md" with { type: "text" };
 import deploy from "../../docs/deploy.md" with { type: "text" };
 import endpoints from "../../docs/endpoints.md" with { type: "text" };
@@ -67,6 +68,7 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
       command,
       deploy,
       operate: withMetrics(operate, METRICS),
+      "delete-tenants": deleteTenants,
       secure,
       scale,
       upgrade,

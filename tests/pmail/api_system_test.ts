@@ -193,6 +193,18 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
     );
   });
 
+  await t.step("tenants delete needs --yes, and deletion follows it", async () => {
+    const { id } = await expecting(201, api("PUT", "/v1/tenants/a%2Fb", {}));
+    assert.match((await pmail(env, "tenants", "delete", "a/b")).stderr, /--yes is needed/);
+    assert.match((await pmail(env, "tenants", "list")).stdout, new RegExp(`${id} +a/b`));
+    assert.match(
+      (await pmail(env, "tenants", "delete", "a/b", "--yes")).stdout,
+      new RegExp(`^${id} is deleted`),
+    );
+    assert.equal((await json(env, ["tenants", "deletion", id])).tenant_id, id);
+    assert.ok(!(await pmail(env, "tenants", "list")).stdout.includes(id));
+  });
+
   await t.step("a service that cannot be reached, and a key that is none", async () => {
     const away = await pmail({ ...env, PM_URL: "http://127.0.0.1:1" }, "webhooks", "list");
     assert.deepEqual(

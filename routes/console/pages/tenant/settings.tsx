@@ -9,6 +9,7 @@ import { Card, Head, Note, PostForm, Refused } from "../../ui.tsx";
 import { EditedField, METADATA_HINT, metadataBody, metadataText } from "../endpoint/form/edited_fields.tsx";
 import { refusedBy } from "../endpoint/form/refused.ts";
 import { newOnce } from "../endpoint_acts.tsx";
+import { DeleteTenantCard } from "./delete.tsx";
 import { POLICY_FIELDS, policyBody, policyText } from "./policy_fields.ts";
 
 type Refusal = ReturnType<typeof refusedBy>;
@@ -78,6 +79,7 @@ export async function tenantSettingsPage(c: ConsoleContext): Promise<View> {
             </div>
           </PostForm>
         </Card>
+        <DeleteTenantCard c={c} tenant={tenant} />
       </div>
     </>,
     { place, nav: "settings", ...refused && { status: 400 } },
