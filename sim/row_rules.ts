@@ -9,7 +9,7 @@
  * - P1: content is in no other rows.
  */
 import { eventRowOf } from "../lib/store/events/event_row.ts";
-import type { EventKey } from "../lib/ids.ts";
+import { type EventKey, ulidTime } from "../lib/ids.ts";
 import type { KvKey } from "../lib/store/key.ts";
 import type { AttemptRow } from "../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../lib/store/rows/endpoints.ts";
@@ -152,7 +152,8 @@ export class RowRules {
       this.facts.violated("O1", `${id} (${type}) follows from nothing`);
     }
     const name = `${about} ${type}`, last = this.#toldAt.get(name) ?? -Infinity, now = this.facts.d.now();
-    this.#toldAt.set(name, now);
+    // The id has the time of the cause. The clock may have jumped between that and this commit.
+    this.#toldAt.set(name, Math.min(now, ulidTime(id)));
     if (now + this.facts.d.discord() - last < (PAUSES[type] ?? 0)) {
       this.facts.violated("told", `${id} (${type}) comes too soon after the one before`);
     }
