@@ -23,6 +23,13 @@ inBrowser(
       return await response.json();
     };
     for (const name of [...REAL_NAMES, LONGEST_NAME]) await call("PUT", `/v1/event-types/${name}`, {});
+    await call("PUT", "/v1/event-types/order.old", { deprecated: true });
+    await call("PUT", "/v1/event-types/order.payed", {
+      archived: true,
+      group: "g".repeat(256),
+      feature_flags: ["beta", "f".repeat(256)],
+      schemas: { 1: { type: "object" }, 2: { required: ["id"], examples: [{ id: 1 }] } },
+    });
     await call("PUT", "/v1/branding", { name: "Shop" });
     const { id } = await call("POST", `/v1/tenants/${tenant}/webhooks`, {
       url: `${receiver}/in`,
@@ -45,6 +52,7 @@ inBrowser(
       const pages = {
         catalogue: `/console/${tenant}/catalogue`,
         type: `/console/${tenant}/catalogue/${LONGEST_NAME}`,
+        archived: `/console/${tenant}/catalogue/order.payed`,
         endpoints: `/console/${tenant}/endpoints`,
         events: `/console/${tenant}/events`,
         event: `/console/events/${event.id}`,
