@@ -82,6 +82,7 @@ const refusal = (path: string, message: string) => invalidRequest([{ path, messa
 
 function parseDocument(sent: string, path: string): unknown {
   const text = sent.replace(/^\ufeff/, "");
+  if (text.trimStart().startsWith("```")) throw refusal(path, "begins with a Markdown code fence (```)");
   let documents: unknown[];
   try {
     // Faulty JSON is often valid YAML with another meaning, so YAML is never a second attempt.

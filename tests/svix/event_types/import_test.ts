@@ -78,6 +78,7 @@ Deno.test(
     const refusals: [request: object, message: RegExp][] = [
       [{ specRaw: "a: [" }, /not valid YAML: line 1/],
       [{ specRaw: '{"webhooks": }' }, /not valid JSON/],
+      [{ specRaw: "```yaml\nwebhooks: {}\n```" }, /code fence/],
       [{ specRaw: "" }, /must be one OpenAPI document/],
       [{ spec: { paths: {} }, replaceAll: true }, /has no webhooks/],
       [withGood("no name", { post: {} }), /"no name" needs a name/],

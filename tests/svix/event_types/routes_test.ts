@@ -47,7 +47,11 @@ Deno.test(
       succeeded(await send(api, name), 202);
       succeeded(await create(api, name, { schemas: { 1: { required: ["id"] } } }), 201);
       failed(await create(api, name), 409, "event_type_exists");
+      const endpoint = { url: "https://hooks.example.com/in", eventTypes: [name] };
+      const { id } = succeeded(await api.svix("POST", "/app/a/endpoint", endpoint), 201);
       succeeded(await api.svix("DELETE", `/event-type/${name}`), 204);
+      succeeded(await api.svix("POST", "/app/a/endpoint", endpoint), 422);
+      succeeded(await api.svix("PUT", `/app/a/endpoint/${id}`, { ...endpoint, description: "Edited." }));
       succeeded(await send(api, name), 202);
       assert.equal(succeeded(await api.svix("GET", `/event-type/${name}`)).archived, true);
       succeeded(await api.svix("DELETE", `/event-type/${name}?expunge=true`), 204);
