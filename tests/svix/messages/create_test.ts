@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { retain } from "../../../actors/delivery/retention.ts";
-import { DAY_MS, HOUR_MS, MAX_PAYLOAD_BYTES } from "../../../lib/limits.ts";
+import { DAY_MS, HOUR_MS, MAX_PAYLOAD_BYTES, TENANT_CACHE_MS } from "../../../lib/limits.ts";
 import { START, world } from "../../api/support.ts";
 import { failed, invalidFields, succeeded, withSvixApi } from "../support/api.ts";
-import { MESSAGE, messageCount, rowsOf, send, storedEvent, withSecondInstance } from "./support.ts";
+import { keyed, MESSAGE, messageCount, rowsOf, send, storedEvent, withSecondInstance } from "./support.ts";
 
 const text = (bytes: Uint8Array | null): string => new TextDecoder().decode(bytes!);
 
@@ -158,5 +158,21 @@ Deno.test(
     assert.deepEqual(await keptAfter(2 * HOUR_MS), [false, true, true]);
     assert.deepEqual(await keptAfter(5 * DAY_MS), [false, false, true]);
     assert.deepEqual(await rowsOf(api, "ev_expiry"), []);
+  }),
+);
+
+Deno.test(
+  "an instance that has cached a deleted application sends nothing to it, and can create it again",
+  withSvixApi(async (api) => {
+    const old = await api.app("acme");
+    await withSecondInstance(api, async (second) => {
+      succeeded(await send(second, { eventId: "e" }), 202);
+      succeeded(await api.svix("DELETE", "/app/acme"), 204);
+      api.now = second.now += TENANT_CACHE_MS;
+      const message = { ...MESSAGE, eventId: "e", application: { name: "Again", uid: "acme" } };
+      const { id } = succeeded(await keyed(second, "auto_1", "/app/acme/msg", message), 202);
+      assert.equal(succeeded(await api.svix("GET", "/app/acme/msg/e")).id, id);
+      failed(await send(second, {}, old.id), 404, "not_found");
+    });
   }),
 );

@@ -108,28 +108,30 @@ const secretRoute = (handler: () => Promise<object>) =>
     handler: async () => ({ body: await handler() }),
   });
 
-let runs = 0;
 Deno.test(
   "any other POST keeps its first 2xx for 12 hours, whole and not in the clear",
-  withSvixApi(async (api) => {
-    const call = () => keyed(api, "k", "/secret", {});
-    failed(await call(), 500, "server_error");
-    const first = succeeded(await call());
-    assert.deepEqual(succeeded(await call()), first);
-    assert.deepEqual(succeeded(await keyed(api, "k", "/secret", "{")), first);
-    const stored = JSON.stringify([await rowsOf(api, "idem"), await rowsOf(api, "idem_chunk")]);
-    assert.ok(stored.length > 100_000 && !stored.includes("top secret") && !stored.includes(api.token));
-    api.now += FIRST_RESPONSE_TTL_MS;
-    assert.equal(succeeded(await call()).run, first.run + 1);
-  }, {
-    extra: [
-      secretRoute(() =>
-        runs++ === 0
-          ? Promise.reject(new Error("broken"))
-          : Promise.resolve({ run: runs, secret: "top secret", long: "ä".repeat(60_000) })
-      ),
-    ],
-  }),
+  () => {
+    let runs = 0;
+    return withSvixApi(async (api) => {
+      const call = () => keyed(api, "k", "/secret", {});
+      failed(await call(), 500, "server_error");
+      const first = succeeded(await call());
+      assert.deepEqual(succeeded(await call()), first);
+      assert.deepEqual(succeeded(await keyed(api, "k", "/secret", "{")), first);
+      const stored = JSON.stringify([await rowsOf(api, "idem"), await rowsOf(api, "idem_chunk")]);
+      assert.ok(stored.length > 100_000 && !stored.includes("top secret") && !stored.includes(api.token));
+      api.now += FIRST_RESPONSE_TTL_MS;
+      assert.equal(succeeded(await call()).run, first.run + 1);
+    }, {
+      extra: [
+        secretRoute(() =>
+          runs++ === 0
+            ? Promise.reject(new Error("broken"))
+            : Promise.resolve({ run: runs, secret: "top secret", long: "ä".repeat(60_000) })
+        ),
+      ],
+    })();
+  },
 );
 
 Deno.test(
@@ -152,28 +154,30 @@ Deno.test(
   }),
 );
 
-const stuck = Promise.withResolvers<object>();
-let started = false;
 Deno.test(
   "a repeat waits for a first request on another instance, and takes over when that one's lease has ended",
-  withSvixApi(async (api) => {
-    const first = keyed(api, "k", "/secret", {});
-    await eventually("the first one runs", () => started);
-    let polls = 0;
-    await withSecondInstance(api, async (second) => {
-      const repeat = keyed(second, "k", "/secret", {});
-      await eventually("the repeat waits", () => polls > 1);
-      second.now += FIRST_RESPONSE_LEASE_MS;
-      assert.deepEqual(succeeded(await repeat), { by: "second" });
-    }, {
-      extra: [secretRoute(() => Promise.resolve({ by: "second" }))],
-      timers: {
-        ...realTimers,
-        after: (ms, run) => (ms > 0 && ms < 1_000 && polls++, realTimers.after(ms, run)),
-      },
-    });
-    stuck.resolve({ by: "first" });
-    await first;
-    assert.deepEqual(succeeded(await keyed(api, "k", "/secret", {})), { by: "second" });
-  }, { extra: [secretRoute(() => (started = true, stuck.promise))] }),
+  () => {
+    const stuck = Promise.withResolvers<object>();
+    let started = false;
+    return withSvixApi(async (api) => {
+      const first = keyed(api, "k", "/secret", {});
+      await eventually("the first one runs", () => started);
+      let polls = 0;
+      await withSecondInstance(api, async (second) => {
+        const repeat = keyed(second, "k", "/secret", {});
+        await eventually("the repeat waits", () => polls > 1);
+        second.now += FIRST_RESPONSE_LEASE_MS;
+        assert.deepEqual(succeeded(await repeat), { by: "second" });
+      }, {
+        extra: [secretRoute(() => Promise.resolve({ by: "second" }))],
+        timers: {
+          ...realTimers,
+          after: (ms, run) => (ms > 0 && ms < 1_000 && polls++, realTimers.after(ms, run)),
+        },
+      });
+      stuck.resolve({ by: "first" });
+      await first;
+      assert.deepEqual(succeeded(await keyed(api, "k", "/secret", {})), { by: "second" });
+    }, { extra: [secretRoute(() => (started = true, stuck.promise))] })();
+  },
 );
