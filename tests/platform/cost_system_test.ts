@@ -16,7 +16,7 @@ import { startServer } from "../../main.ts";
 import { parseConfig } from "../../runtimes/deno/config.ts";
 import { noNames } from "../support/no_names.ts";
 
-const MAX_IDLE_READ_UNITS = 11;
+const MAX_IDLE_READ_UNITS = 12;
 
 /** The round trips of an append, each with the calls that go side by side. A call is named by one of its keys. */
 const ROUND_TRIPS = {

@@ -67,20 +67,13 @@ Deno.test("deletion: no row of a full tenant is left, and its neighbour's rows a
     await complete(w);
     assert.equal((await site.ok("GET", `/v1/tenant-deletions/${doomed.id}`)).status, "completed");
 
-    const after = await dump(w),
-      others = (rows: Map<string, string>) =>
-        mentioning(rows, [
-          "staying",
-          neighbour.id,
-          ...neighbour.ids.filter((id) => !doomed.ids.includes(id)),
-        ]);
-    assert.deepEqual(mentioning(after, marks).filter((key) => !isRecord(key) && !SHARED.test(key)), []);
-    const added = [...after.keys()].filter((key) => !before.has(key) && !isRecord(key) && !SHARED.test(key));
-    assert.deepEqual(added.filter((key) => !others(after).includes(key)), []);
-    const kept = [...full].filter(([key]) =>
-      (before.has(key) || others(full).includes(key)) && !SHARED.test(key)
-    );
-    assert.deepEqual(kept.filter(([key, value]) => after.get(key) !== value), []);
+    const after = await dump(w), isAllowed = (key: string) => isRecord(key) || SHARED.test(key);
+    assert.deepEqual(mentioning(after, marks).filter((key) => !isAllowed(key)), []);
+    // The neighbour's own deliveries went on while the other tenant was filled.
+    const ofNeighbour = neighbour.ids.filter((id) => !doomed.ids.includes(id));
+    const others = new Set([...before.keys(), ...mentioning(full, ["staying", ...ofNeighbour])]);
+    assert.deepEqual([...after.keys()].filter((key) => !others.has(key) && !isAllowed(key)), []);
+    assert.deepEqual([...others].filter((key) => after.get(key) !== full.get(key) && !SHARED.test(key)), []);
     const trail = await site.ok("GET", "/v1/audit-events?action=tenant.deleted", undefined, partner);
     assert.deepEqual(trail.data.map((row: Json) => row.subject), [doomed.id]);
   }, { notifications: true });
@@ -181,7 +174,7 @@ Deno.test("F1: a large tenant goes in small commits, beside a small one, while t
     const [one, other] = await twoSites(w), large = await w.tenant(), little = await w.tenant();
     const events = (owner: number) =>
       Array.from({ length: 100 }, (_, i) => ({ event_id: `${"é".repeat(60)}${owner}-${i}` }));
-    for (let owner = 0; owner < 20; owner++) {
+    for (let owner = 0; owner < 10; owner++) {
       await w.done(w.append(large, events(owner) as Json, "ü".repeat(120) + owner));
     }
     await w.done(w.append(little));

@@ -72,8 +72,10 @@ export async function dump(w: World): Promise<Map<string, string>> {
 export const familyOf = (key: string): string => key.split(" ")[0]!;
 
 /** The keys of the rows that have one of the texts in their key or value. */
-export const mentioning = (rows: Map<string, string>, texts: readonly string[]): string[] =>
-  [...rows].filter((row) => texts.some((text) => row.join(" ").includes(text))).map(([key]) => key);
+export function mentioning(rows: Map<string, string>, texts: readonly string[]): string[] {
+  const pattern = new RegExp(texts.join("|"));
+  return [...rows].filter(([key, value]) => pattern.test(key) || pattern.test(value)).map(([key]) => key);
+}
 
 /** What stays of any deleted tenant: its record, and the audit trails of the platform and its partner. */
 export const isRecord = (key: string): boolean => /^(tenant_deletion |audit (platform|ptn_))/.test(key);

@@ -8,6 +8,9 @@ import { type ConsoleContext, page, redirect, type View } from "../../table.ts";
 import { Card, described, Field, Head, Note, PostForm, Refused, Time } from "../../ui.tsx";
 import { newOnce } from "../endpoint_acts.tsx";
 
+/** Far longer than any name. Normalizing takes quadratic time in the worst case (L1). */
+const MAX_TYPED_CHARS = 2_000;
+
 const mayDelete = ({ level }: KeyRow): boolean => level === "platform" || level === "partner";
 
 /** A name as a page shows it, and as a person can type it. */
@@ -30,7 +33,7 @@ export async function deleteTenantPage(c: ConsoleContext): Promise<View> {
   const { services: { kv }, visitor: { key }, form } = c;
   const place = await placeOf({ kv, key }, c.params.scope!), { tenant } = place;
   if (tenant === null || !mayDelete(key)) throw notFound("route");
-  const name = confirmationOf(tenant), typed = form.get("name") ?? "";
+  const name = confirmationOf(tenant), typed = (form.get("name") ?? "").slice(0, MAX_TYPED_CHARS);
   if (asTyped(typed) === name) {
     await c.api.call("DELETE /v1/tenants/{tenant_id}", { params: { tenant_id: tenant.id } });
     return redirect(`/console/tenant-deletions/${tenant.id}`);
