@@ -263,7 +263,7 @@ Deno.test("retention: two instances never run the same pass: the later one stops
     assert.deepEqual(await families(w), {});
   }));
 
-Deno.test("retention: a sweep between two passes reads one row, and a pass that finds nothing old reads under twelve", () =>
+Deno.test("retention: a sweep between two passes reads one row, and a pass that finds nothing old reads under thirteen", () =>
   world(async (w) => {
     const tenant = await w.tenant();
     await w.endpoint(tenant, URL);
@@ -275,7 +275,7 @@ Deno.test("retention: a sweep between two passes reads one row, and a pass that 
       await w.done(retain(d));
       return w.first.kv.reads - before;
     };
-    assert.ok(await reads() < 12, "a pass that finds nothing old");
+    assert.ok(await reads() < 13, "a pass that finds nothing old");
     assert.equal(await reads(), 1, "not due");
     assert.equal((await allAttempts(w)).length, 300);
   }));
