@@ -67,7 +67,7 @@ Deno.test(
     ]);
     refused(await post({ type: "order.paid" }), 400, "invalid_request", ["data"]);
     refused(await post({ type: "order.paid", data: {}, x: 1 }), 400, "invalid_request");
-    refused(await post({ type: "order.paid", data: {}, event_id: "x".repeat(256) }), 400, "invalid_request", [
+    refused(await post({ type: "order.paid", data: {}, event_id: "x".repeat(257) }), 400, "invalid_request", [
       "event_id",
     ]);
     refused(await post('{"type":"order.paid","data":{"amount":1,"amount":2}}'), 400, "invalid_request", [
