@@ -5,7 +5,14 @@
 import { setRow, type Write } from "../../lib/store/kv.ts";
 import { consoleKeys, type PortalLinkRow, type SessionRow } from "../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
-import { createPortalLink, newToken, type PortalDeps, type PortalLinkInput, tokenHash } from "./portal.ts";
+import {
+  createPortalLink,
+  newToken,
+  type PortalDeps,
+  type PortalLinkInput,
+  portalOfLink,
+  tokenHash,
+} from "./portal.ts";
 import { keyOfToken, type TokenDeps } from "./listen_tokens.ts";
 
 const PREFIX = "pma_";
@@ -16,19 +23,18 @@ export const isAppToken = (text: string): boolean => TOKEN.test(text);
 /** Creates a portal link and a token with the same rights and lifetime, in one commit. Both are returned once. */
 export async function createPortalAccess(
   d: PortalDeps,
-  input: PortalLinkInput,
+  { sessionId, ...input }: Omit<PortalLinkInput, "grant"> & { sessionId?: string | undefined },
   by: KeyRow,
 ): Promise<{ linkToken: string; appToken: string }> {
   const appToken = PREFIX + newToken(d.random);
   const tokenWrites = (link: PortalLinkRow): Write[] => {
-    const { id, lookup, tenant_id, permissions, feature_flags, created_at, expires_at } = link;
-    const portal = { link: id, tenant_id, permissions, ...feature_flags && { feature_flags } };
-    const row: SessionRow = { lookup, portal, created_at, expires_at };
+    const { lookup, created_at, expires_at } = link;
+    const row: SessionRow = { lookup, portal: portalOfLink(link), created_at, expires_at };
     return [
       setRow(consoleKeys.session(tokenHash("app", appToken, d.pepper)), row, { expireIn: input.ttlMs }),
     ];
   };
-  const { token } = await createPortalLink(d, { ...input, endsSession: true }, by, tokenWrites);
+  const { token } = await createPortalLink(d, { ...input, grant: { sessionId } }, by, tokenWrites);
   return { linkToken: token, appToken };
 }
 

@@ -10,6 +10,7 @@ import { type Kv, setRow } from "../../lib/store/kv.ts";
 import { consoleKeys, type SessionRow } from "../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { isGood, newToken, PORTAL_SESSION_MS, type PortalDeps, portalKey, tokenHash } from "./portal.ts";
+import { isGranted } from "./portal_grants.ts";
 import { holds } from "./reach.ts";
 
 const PREFIX = "pml_";
@@ -35,6 +36,7 @@ export async function createListenToken(
       link: by.session.portal?.link ?? d.ids.next("portalLink"),
       tenant_id: tenant,
       permissions: ["events:read"],
+      ...by.session.portal?.has_grant && { has_grant: true },
     },
     created_at: now,
     expires_at: now + PORTAL_SESSION_MS,
@@ -64,6 +66,7 @@ export async function keyOfToken(
   const { value: session } = await d.kv.get(consoleKeys.session(tokenHash(kind, token, d.pepper)));
   const now = d.now();
   if (!session?.portal || session.expires_at <= now) return null;
+  if (!await isGranted(d.kv, session.portal, now)) return null;
   const maker = await d.keyCache.get(session.lookup);
   return maker !== null && isGood(maker, now) ? portalKey({ ...session, portal: session.portal }) : null;
 }

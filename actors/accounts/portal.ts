@@ -1,7 +1,7 @@
 /**
  * Portal links: a way into the console for a tenant's own customers, without an API key.
  *
- * A link is good for one sign-in. Only a keyed hash of its token is stored. It never grants more than the key
+ * A link is good for one browser. Only a keyed hash of its token is stored. It never grants more than the key
  * that made it has. When that key ends, the sessions of its links end, too.
  */
 import { Buffer } from "node:buffer";
@@ -9,7 +9,12 @@ import { createHmac } from "node:crypto";
 import { ApiError } from "../../lib/errors.ts";
 import { type Ids, parseId } from "../../lib/ids.ts";
 import { type Kv, setRow, type Write } from "../../lib/store/kv.ts";
-import { consoleKeys, type PortalLinkRow, type SessionRow } from "../../lib/store/rows/console.ts";
+import {
+  type Appearance,
+  consoleKeys,
+  type PortalLinkRow,
+  type SessionRow,
+} from "../../lib/store/rows/console.ts";
 import { controlKeys, type KeyRow, type Permission } from "../../lib/store/rows/control.ts";
 import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { HOUR_MS, PORTAL_REMEMBERED_MS } from "../../lib/limits.ts";
@@ -17,6 +22,7 @@ import { holds } from "./reach.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import type { Random } from "../../lib/runtime/ports.ts";
 import { auditWrites } from "./audit.ts";
+import { isGranted } from "./portal_grants.ts";
 import { change } from "../../lib/store/change.ts";
 
 export type PortalMode = "read" | "manage";
@@ -46,7 +52,7 @@ export const newToken = (random: Pick<Random, "bytes">): string =>
 
 /** What is kept of a session's or a link's token. */
 export const tokenHash = (
-  what: "session" | "portal" | "listen" | "app",
+  what: "session" | "portal" | "used" | "browser" | "listen" | "app",
   token: string,
   pepper: Uint8Array,
 ): string => createHmac("sha256", pepper).update(`${what}:${token}`).digest("hex");
@@ -57,8 +63,8 @@ export interface PortalLinkInput {
   ttlMs: number;
   /** Event types with one of these flags are shown. */
   featureFlags?: string[] | undefined;
-  /** Its session ends with `ttlMs` at the latest. */
-  endsSession?: boolean;
+  /** The link gets a grant: its sessions end with `ttlMs` at the latest, and can be ended earlier. */
+  grant?: { sessionId: string | undefined };
 }
 
 /**
@@ -84,12 +90,16 @@ export async function createPortalLink(
       created_at: now,
       expires_at: now + input.ttlMs,
       ...input.featureFlags && { feature_flags: input.featureFlags },
-      ...input.endsSession && { ends_session: true },
+      ...input.grant && { ends_session: true },
+      ...input.grant?.sessionId && { session_id: input.grant.sessionId },
     };
     const key = consoleKeys.portalLink(tokenHash("portal", token, d.pepper));
     const writes: Write[] = [
       setRow(key, row, { expireIn: input.ttlMs }),
       ...auditOf(d, "portal_link.created", row, input.tenant, by),
+      ...input.grant
+        ? [setRow(consoleKeys.portalGrant(row.tenant_id, id), row, { expireIn: input.ttlMs })]
+        : [],
       ...extra(row),
     ];
     return { unit: { checks: [{ key, versionstamp: null }], writes }, result: row };
@@ -97,55 +107,82 @@ export async function createPortalLink(
   return { row: made, token };
 }
 
-/** A link that was not used yet. Null when there is none. Looking does not use it up. */
-export async function findPortalLink(
-  d: Pick<PortalDeps, "kv" | "now" | "pepper">,
-  token: string,
-): Promise<PortalLinkRow | null> {
-  const { value } = await d.kv.get(consoleKeys.portalLink(tokenHash("portal", token, d.pepper)));
-  return value !== null && value.expires_at > d.now() ? value : null;
+type LinkDeps = Pick<PortalDeps, "kv" | "now" | "pepper">;
+
+/** @param browser a secret of the asking browser. With it, a link that this browser has used is found, too. */
+async function readLink(d: LinkDeps, token: string, browser: string | undefined) {
+  for (const kind of browser === undefined ? ["portal"] as const : ["portal", "used"] as const) {
+    const key = consoleKeys.portalLink(tokenHash(kind, token, d.pepper));
+    const { value: row, versionstamp } = await d.kv.get(key);
+    if (row === null || row.expires_at <= d.now()) continue;
+    if (kind === "used" && row.browser !== tokenHash("browser", browser!, d.pepper)) return null;
+    return await isGranted(d.kv, portalOfLink(row), d.now()) ? { key, row, versionstamp } : null;
+  }
+  return null;
 }
+
+/** A link that can be used. Null when there is none. Looking does not use it up. */
+export async function findPortalLink(
+  d: LinkDeps,
+  token: string,
+  browser?: string,
+): Promise<PortalLinkRow | null> {
+  return (await readLink(d, token, browser))?.row ?? null;
+}
+
+/** What a session or a token of this link may do. */
+export const portalOfLink = (link: PortalLinkRow): NonNullable<SessionRow["portal"]> => ({
+  link: link.id,
+  tenant_id: link.tenant_id,
+  permissions: link.permissions,
+  ...link.feature_flags && { feature_flags: link.feature_flags },
+  ...link.ends_session && { has_grant: true },
+});
 
 /**
  * Uses a link up: one commit deletes its row and makes the session. Null when the link was used before, has
  * expired or never was, or when the key that made it is no longer good.
+ *
+ * A link with a grant stays usable for the browser that used it first: a page may load its frame again at any time,
+ * even before the session's cookie has arrived.
  */
 export async function redeemPortalLink(
   d: PortalDeps,
   token: string,
+  { browser, appearance }: { browser?: string; appearance?: Appearance | undefined } = {},
 ): Promise<{ session: SessionRow; sessionToken: string } | null> {
-  const key = consoleKeys.portalLink(tokenHash("portal", token, d.pepper));
-  const { value: row, versionstamp } = await d.kv.get(key);
-  const now = d.now();
-  if (row === null || row.expires_at <= now) return null;
-  const [{ value: maker }, { value: tenant }] = await Promise.all([
-    d.kv.get(controlKeys.apiKey(row.lookup)),
-    d.kv.get(tenantKeys.tenant(row.tenant_id)),
-  ]);
-  if (maker === null || !isGood(maker, now) || tenant === null) return null;
-  const session: SessionRow = {
-    lookup: row.lookup,
-    portal: {
-      link: row.id,
-      tenant_id: row.tenant_id,
-      permissions: row.permissions,
-      ...row.feature_flags && { feature_flags: row.feature_flags },
-    },
-    created_at: now,
-    expires_at: Math.min(now + PORTAL_SESSION_MS, row.ends_session ? row.expires_at : Infinity),
-  };
-  const sessionToken = newToken(d.random);
-  const settled = await d.committer.commit({
-    checks: [{ key, versionstamp }],
-    writes: [
-      { op: "delete", key },
+  const link_hash = tokenHash("used", token, d.pepper);
+  return await change(d.committer, link_hash, async () => {
+    const found = await readLink(d, token, browser), now = d.now();
+    if (found === null) return { unit: null, result: null };
+    const { key, row, versionstamp } = found;
+    const [{ value: maker }, { value: tenant }] = await Promise.all([
+      d.kv.get(controlKeys.apiKey(row.lookup)),
+      d.kv.get(tenantKeys.tenant(row.tenant_id)),
+    ]);
+    if (maker === null || !isGood(maker, now) || tenant === null) return { unit: null, result: null };
+    const session: SessionRow = {
+      lookup: row.lookup,
+      portal: { ...portalOfLink(row), link_hash, ...appearance && { appearance } },
+      created_at: now,
+      expires_at: Math.min(now + PORTAL_SESSION_MS, row.ends_session ? row.expires_at : Infinity),
+    };
+    const sessionToken = newToken(d.random);
+    const writes: Write[] = [
       setRow(consoleKeys.session(tokenHash("session", sessionToken, d.pepper)), session, {
         expireIn: PORTAL_REMEMBERED_MS,
       }),
       ...auditOf(d, "portal_link.used", row, tenant, { id: row.id as unknown as KeyRow["id"] }),
-    ],
+    ];
+    if (row.browser === undefined) writes.push({ op: "delete", key });
+    if (row.browser === undefined && row.ends_session && browser !== undefined) {
+      const used = { ...row, browser: tokenHash("browser", browser, d.pepper) };
+      writes.push(
+        setRow(consoleKeys.portalLink(link_hash), used, { expireIn: Math.max(1, row.expires_at - now) }),
+      );
+    }
+    return { unit: { checks: [{ key, versionstamp }], writes }, result: { session, sessionToken } };
   });
-  return settled.ok ? { session, sessionToken } : null;
 }
 
 /** Neither revoked nor expired. */

@@ -23,9 +23,9 @@ import type { Services } from "../server/services.ts";
 import type { Route } from "../server/table.ts";
 import { makeApiClient, rowMap } from "./api.ts";
 import { csrfToken, demandOwnForm, demandOwnPage } from "./csrf.ts";
-import { CONSOLE_HEADERS, portalHeaders } from "./headers.ts";
+import { CONSOLE_HEADERS, noticeHeaders, portalHeaders } from "./headers.ts";
 import { Frame, pageText } from "./layout.tsx";
-import { type Look, lookOf } from "./look.ts";
+import { isInFrame, type Look, lookOf } from "./look.ts";
 import { portalBanner } from "./pages/endpoint/banner.tsx";
 import { ErrorBody } from "./pages/error.tsx";
 import { nowOf } from "./incidents.ts";
@@ -124,7 +124,14 @@ class ConsoleRequest {
     const known = cookieOf(this.c.req.raw.headers, name);
     const guest = known ?? this.services.ids.ulid() + this.services.ids.ulid();
     const csrf = csrfToken(guest, this.services.config.hashKey);
-    const form = await this.#form(row.method, known === null ? null : csrf, MAX_OPEN_FORM_BYTES);
+    let form: URLSearchParams;
+    try {
+      form = await this.#form(row.method, known === null ? null : csrf, MAX_OPEN_FORM_BYTES);
+    } catch (thrown) {
+      const forged = thrown instanceof ApiError && thrown.status === 403;
+      if (!forged || !row.refusedInFrame || !isInFrame(this.c.req.raw)) throw thrown;
+      return row.refusedInFrame(this.url, known !== null);
+    }
     return await row.handler({
       request: this.c.req.raw,
       url: this.url,
@@ -133,7 +140,10 @@ class ConsoleRequest {
       services: this.services,
       client: (this.c.env as Partial<Client> | undefined)?.address ?? "",
       csrf,
-      cookie: (framed) => known === null ? setCookie(name, guest, GUEST_COOKIE_S, this.secure, framed) : null,
+      cookie: (framed, maxAgeS) =>
+        known === null || maxAgeS
+          ? setCookie(name, guest, maxAgeS ?? GUEST_COOKIE_S, this.secure, framed)
+          : null,
       secure: this.secure,
       limiter: this.limiter,
     });
@@ -143,7 +153,8 @@ class ConsoleRequest {
     const token = cookieOf(this.c.req.raw.headers, sessionCookie(this.secure));
     const visitor = token === null ? null : await visitorOf(this.services, token);
     if (token === null || visitor === null) return await this.#toSignIn(token);
-    if (visitor.portal) this.look = await lookOf(this.services.kv, visitor.key.tenant_id!);
+    const { portal } = visitor.session;
+    if (portal) this.look = { ...await lookOf(this.services.kv, portal.tenant_id), ...portal.appearance };
     this.visitor = visitor;
     this.csrf = csrfToken(token, this.services.config.hashKey);
     const found = find(ROWS, this.url.pathname, method);
@@ -207,7 +218,9 @@ class ConsoleRequest {
   async #render(view: View): Promise<Response> {
     if (view.kind === "file") return keptAnswer(view.kept, this.c.req.raw);
     if (view.kind !== "page") this.look ??= view.look ?? null;
-    const headers = new Headers(portalHeaders(this.look?.embed_origins ?? []));
+    const headers = new Headers(
+      view.kind === "bare" && view.notice ? noticeHeaders() : portalHeaders(this.look?.embed_origins ?? []),
+    );
     if (view.kind === "redirect") {
       headers.set("location", view.to);
       if (view.cookie !== undefined) headers.append("set-cookie", view.cookie);

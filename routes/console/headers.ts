@@ -27,6 +27,9 @@ export const CONSOLE_HEADERS: Readonly<Record<string, string>> = {
   "cache-control": "no-store",
 };
 
+/** For a notice without data or a form, which any page may show in a frame. */
+export const noticeHeaders = (): Readonly<Record<string, string>> => portalHeaders(["*"]);
+
 /** The same for the portal, which pages of these origins may show in a frame. */
 export function portalHeaders(origins: readonly string[]): Readonly<Record<string, string>> {
   if (origins.length === 0) return CONSOLE_HEADERS;

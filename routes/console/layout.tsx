@@ -34,11 +34,16 @@ export const ICON_PATH = "/console/assets/icon.svg";
 export function Document({ title, look, children }: { title: string; look: Look | null; children?: Html }) {
   const color = look?.color ?? null;
   return (
-    <html lang="en" {...(color === null ? {} : { class: "themed" })}>
+    <html
+      lang="en"
+      {...(color === null ? {} : { class: "themed" })}
+      data-scheme={look?.scheme}
+      data-embed-origins={look?.embed_origins.join(" ") || undefined}
+    >
       <head>
         <meta charset="utf-8" />
         <meta name="viewport" content="width=device-width, initial-scale=1" />
-        <meta name="color-scheme" content="light dark" />
+        <meta name="color-scheme" content={look?.scheme ?? "light dark"} />
         <title>{title} · {look?.name ?? "Pylota webhooks"}</title>
         {look === null
           ? <link rel="icon" href={ICON_PATH} type="image/svg+xml" />

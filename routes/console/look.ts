@@ -2,10 +2,10 @@
 import { brandingOf } from "../../actors/accounts/branding.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import type { Kv } from "../../lib/store/kv.ts";
-import type { BrandingRow } from "../../lib/store/rows/console.ts";
+import type { Appearance, BrandingRow } from "../../lib/store/rows/console.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 
-export type Look = Omit<BrandingRow, "updated_at">;
+export type Look = Omit<BrandingRow, "updated_at"> & Pick<Appearance, "scheme">;
 
 /** Where nobody has said anything. */
 export const PLAIN: Look = {
@@ -22,6 +22,9 @@ export async function lookOf(kv: Kv, tenant: TenantId): Promise<Look> {
   return (await brandingOf(kv, value?.partner_id ?? null))?.row ?? PLAIN;
 }
 
-/** Whether the page goes into a frame that the application allows. Browsers say so themselves. */
+/** Whether the page goes into a frame. Browsers say so themselves. */
+export const isInFrame = (request: Request): boolean => request.headers.get("sec-fetch-dest") === "iframe";
+
+/** Whether the page goes into a frame, and the application allows frames. */
 export const isFramed = (request: Request, { embed_origins }: Look): boolean =>
-  embed_origins.length > 0 && request.headers.get("sec-fetch-dest") === "iframe";
+  embed_origins.length > 0 && isInFrame(request);

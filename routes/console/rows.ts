@@ -34,7 +34,7 @@ import { find } from "./pages/find.tsx";
 import { livePage } from "./pages/live.tsx";
 import { forgetOutbox, outboxesPage, registerType } from "./pages/outboxes.tsx";
 import { overview } from "./pages/overview.tsx";
-import { portalRows } from "./pages/portal.tsx";
+import { portalRows } from "./pages/portal/entry.tsx";
 import { replayForm, runReplay } from "./pages/replay.tsx";
 import { replayProgress } from "./pages/replay_progress.tsx";
 import { scopesPage } from "./pages/scopes.tsx";

@@ -9,8 +9,8 @@ import { setRow } from "../../lib/store/kv.ts";
 import { consoleKeys, type SessionRow } from "../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { HOUR_MS, PORTAL_REMEMBERED_MS } from "../../lib/limits.ts";
-import type { TenantId } from "../../lib/ids.ts";
 import { isGood, newToken, portalKey, tokenHash } from "../../actors/accounts/portal.ts";
+import { isGranted } from "../../actors/accounts/portal_grants.ts";
 import { hasLostItsTenant } from "../server/deleted_tenants.ts";
 import type { Services } from "../server/services.ts";
 import type { Visitor } from "./table.ts";
@@ -77,25 +77,28 @@ export async function visitorOf(services: Services, token: string): Promise<Visi
   const { portal } = session;
   if (await hasLostItsTenant(services.kv, portal ?? row)) return null;
   if (portal === null) return { key: row, session, portal: false };
+  if (!await isGranted(services.kv, portal, now)) return null;
   return { key: portalKey({ ...session, portal }), session, portal: true };
 }
 
 /**
- * The tenant whose portal a browser with this token is in, or was in last. Such a row outlives its session, so that
+ * The portal that a browser with this token is in, or was in last. Such a row outlives its session, so that
  * the page behind it still has the application's name, and the way back to it.
  */
-export async function portalOf(services: Services, token: string): Promise<TenantId | null> {
+export async function portalOf(services: Services, token: string): Promise<SessionRow["portal"]> {
   const key = consoleKeys.session(tokenHash("session", token, services.config.keyPepper));
-  return (await services.kv.get(key)).value?.portal?.tenant_id ?? null;
+  return (await services.kv.get(key)).value?.portal ?? null;
 }
 
 export async function closeSession(services: Services, token: string, session: SessionRow): Promise<void> {
   const key = consoleKeys.session(tokenHash("session", token, services.config.keyPepper));
-  const over = { ...session, expires_at: services.now() };
+  const over = { ...session, expires_at: services.now() }, usedLink = session.portal?.link_hash;
   await services.committer.commit({
     checks: [],
     writes: [
       session.portal === null ? { op: "delete", key } : setRow(key, over, { expireIn: PORTAL_REMEMBERED_MS }),
+      // Else the browser's history would sign in again.
+      ...usedLink ? [{ op: "delete", key: consoleKeys.portalLink(usedLink) } as const] : [],
     ],
   });
 }

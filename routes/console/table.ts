@@ -78,6 +78,8 @@ export interface BareView {
   html?: string;
   /** Of the application, for a page of its portal. */
   look?: Look;
+  /** Any page may show it in a frame. So it must have no data and no form. */
+  notice?: true;
 }
 
 export type View = PageView | RedirectView | FileView | BareView;
@@ -101,8 +103,11 @@ export interface OpenContext {
   client: string;
   /** The token of this browser's forms. It is bound to the browser's guest cookie. */
   csrf: string;
-  /** Makes the `Set-Cookie` of a new guest cookie, which the answer must carry. Null when the browser has one. */
-  cookie(framed?: boolean): string | null;
+  /**
+   * Makes the `Set-Cookie` of a new guest cookie, which the answer must carry. Null when the browser has one, unless
+   * `maxAgeS` renews it.
+   */
+  cookie(framed?: boolean, maxAgeS?: number): string | null;
   /** Whether cookies are `Secure` and named `__Host-…`. */
   secure: boolean;
   /** Counts failed sign-ins of an address; throws 429. */
@@ -114,6 +119,8 @@ export interface OpenRow {
   readonly path: string;
   /** Its GET needs the store. */
   readonly reads?: true;
+  /** What a frame shows instead of the 403 for a form that does not match the guest cookie. It changes nothing. */
+  readonly refusedInFrame?: (url: URL, hasCookie: boolean) => View;
   readonly handler: (c: OpenContext) => Promise<View> | View;
 }
 

@@ -131,6 +131,11 @@ Deno.test(
       403,
     ]);
 
+    const allowedOrigin = async (key: string) =>
+      (await api.call("GET", "/api/v1/app/a", { key, headers: { origin: "https://app.example.com" } }))
+        .headers.get("access-control-allow-origin");
+    assert.deepEqual([await allowedOrigin(ofApp), await allowedOrigin(token)], ["*", null]);
+
     const refused: Record<string, string> = {
       "another secret": jwt({ sub: ORG }, "other"),
       "another algorithm": jwt({ sub: ORG }, SECRET, "none"),

@@ -5,6 +5,10 @@ import type { Key, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
 import { permission } from "./control.ts";
 
+/** What the URL of a portal link asked for. `color` is like `#0f766e`. */
+const appearance = z.object({ scheme: z.enum(["light", "dark"]).optional(), color: z.string().optional() });
+export type Appearance = z.infer<typeof appearance>;
+
 /**
  * A browser that signed in, under a keyed hash of its cookie. `lookup` names the API key it signed in with:
  * when that key is revoked or expires, the session ends, too. `portal` narrows it to what a portal link
@@ -17,6 +21,11 @@ export const sessionRow = z.object({
     tenant_id: id<TenantId>(),
     permissions: z.array(permission),
     feature_flags: z.array(z.string()).optional(),
+    /** It ends with the grant of its link. */
+    has_grant: z.literal(true).optional(),
+    /** The hash of the used link that it came from. Absent up to release 0.7.0. */
+    link_hash: z.string().optional(),
+    appearance: appearance.optional(),
   }).nullable(),
   created_at: ms,
   expires_at: ms,
@@ -39,7 +48,10 @@ export const brandingRow = z.object({
 });
 export type BrandingRow = z.infer<typeof brandingRow>;
 
-/** A portal link that was not used yet, under a keyed hash of its token. `lookup`: the key that made it. */
+/**
+ * A portal link that was not used yet, under a keyed hash of its token. `lookup`: the key that made it. The grant and
+ * the used form of a link are copies in the same family, so they expire and are deleted like links.
+ */
 export const portalLinkRow = z.object({
   id: id<Id<"portalLink">>(),
   lookup: z.string(),
@@ -48,8 +60,12 @@ export const portalLinkRow = z.object({
   feature_flags: z.array(z.string()).optional(),
   created_at: ms,
   expires_at: ms,
-  /** Its session does not outlast `expires_at`. */
+  /** It has a grant (`actors/accounts/portal_grants.ts`), and its sessions do not outlast `expires_at`. */
   ends_session: z.literal(true).optional(),
+  /** The application's name for the user, by which the grant can be ended. */
+  session_id: z.string().optional(),
+  /** Of a used link: a hash that names the only browser that may use it again. */
+  browser: z.string().optional(),
 });
 export type PortalLinkRow = z.infer<typeof portalLinkRow>;
 
@@ -90,6 +106,11 @@ export const consoleKeys = {
   sessions: (): Prefix<SessionRow> => ["session"],
   portalLinks: (): Prefix<PortalLinkRow> => ["portal_link"],
   portalLink: (hash: string): Key<PortalLinkRow> => ["portal_link", hash],
+  portalGrants: (tenant: TenantId): Prefix<PortalLinkRow> => ["portal_link", tenant],
+  portalGrant: (
+    tenant: TenantId,
+    link: Id<"portalLink">,
+  ): Key<PortalLinkRow> => ["portal_link", tenant, link],
   branding: (whose: PartnerId | "platform"): Key<BrandingRow> => ["branding", whose],
   /**
    * `subject`: an endpoint, a partner (its own and its tenants' endpoints) or `all`. `hour`: its start, Unix

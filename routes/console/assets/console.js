@@ -128,8 +128,8 @@ function sendInto(form) {
   });
 }
 
-/** `data-at-once`: a form that needs nobody, where the browser keeps the cookie that it is bound to. */
-const sendAtOnce = (form) => navigator.cookieEnabled && form.requestSubmit();
+/** `data-at-once`: a form that needs nobody. `navigator.cookieEnabled` does not tell whether a partitioned cookie is kept. */
+const sendAtOnce = (form) => form.requestSubmit();
 
 addEventListener("pageshow", (event) => {
   if (event.persisted) location.reload();
@@ -176,6 +176,26 @@ function keepPreview(theme) {
   }
 }
 
+/**
+ * `data-embed-origins`: in a frame, tells the embedding page how high the content is, as svix-react's `fullSize`
+ * expects. The browser has already refused any parent that is not one of these origins.
+ */
+function reportHeight(root) {
+  const main = document.getElementById("main"), minHeight = 650;
+  if (parent === self || main === null) return;
+  root.classList.add("embedded");
+  const listed = root.dataset.embedOrigins.split(" "), actual = location.ancestorOrigins?.[0];
+  const origins = listed.includes(actual) ? [actual] : listed;
+  const observer = new ResizeObserver(() => {
+    const top = document.querySelector(".app") === null ? 0 : main.getBoundingClientRect().top + scrollY;
+    const height = Math.max(minHeight, Math.ceil(top + main.getBoundingClientRect().height));
+    for (const origin of origins) {
+      parent.postMessage({ type: "svix.iframe-resizer-height", payload: { height } }, origin);
+    }
+  });
+  document.querySelectorAll("#main, .side").forEach((part) => observer.observe(part));
+}
+
 function wire(part) {
   part.querySelectorAll("[data-copy]").forEach(offerCopy);
   part.querySelectorAll("[data-all]").forEach(bindAll);
@@ -186,4 +206,5 @@ wire(document);
 document.querySelectorAll("[data-live]").forEach(keepLive);
 document.querySelectorAll("[data-file-for]").forEach(readInto);
 document.querySelectorAll("#preview-theme").forEach(keepPreview);
+document.querySelectorAll("[data-embed-origins]").forEach(reportHeight);
 document.querySelectorAll("[data-at-once]").forEach(sendAtOnce);

@@ -4,15 +4,18 @@
  */
 import { isAppToken } from "../../../actors/accounts/app_tokens.ts";
 import { bearerOf } from "../../server/auth.ts";
+import { claimsApplication } from "./jwt.ts";
 
 const ALLOWED = {
   "access-control-allow-origin": "*",
   "access-control-expose-headers": "request-id, retry-after",
 };
 
+const isForBrowsers = (token: string): boolean => isAppToken(token) || claimsApplication(token);
+
 export function corsHeaders({ method, headers }: Request): Record<string, string> | null {
   if (!headers.has("origin")) return null;
-  if (method !== "OPTIONS") return isAppToken(bearerOf(headers)) ? ALLOWED : null;
+  if (method !== "OPTIONS") return isForBrowsers(bearerOf(headers)) ? ALLOWED : null;
   return {
     "access-control-allow-origin": "*",
     "access-control-allow-methods": "GET, POST, PUT, PATCH, DELETE",

@@ -8,7 +8,7 @@
  * name it, and revoking it ends every token of the secret.
  */
 import { createHmac } from "node:crypto";
-import { verify } from "hono/jwt";
+import { decode, verify } from "hono/jwt";
 import * as z from "zod";
 import { ensureKey } from "../../../actors/accounts/api_keys.ts";
 import { GRANTED, portalKey } from "../../../actors/accounts/portal.ts";
@@ -35,6 +35,15 @@ const claimsSchema = z.union([
 type Claims = z.output<typeof claimsSchema>;
 
 export const isJwt = (text: string): boolean => JWT.test(text);
+
+/** Whether a token says that it is an application's. Its signature is not verified. */
+export function claimsApplication(token: string): boolean {
+  try {
+    return isJwt(token) && typeof decode(token).payload.org === "string";
+  } catch {
+    return false;
+  }
+}
 
 export class JwtVerifier {
   readonly #services: Services;

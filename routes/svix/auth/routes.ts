@@ -1,4 +1,4 @@
-/** The rows of `/api/v1/auth`: access to an application's portal, and the end of a token. */
+/** The rows of `/api/v1/auth`: access to an application's portal, and the end of tokens. */
 import * as z from "zod";
 import {
   createPortalAccess,
@@ -7,6 +7,7 @@ import {
   revokeAppToken,
 } from "../../../actors/accounts/app_tokens.ts";
 import { findPortalLink, isOfPortal, type PortalMode } from "../../../actors/accounts/portal.ts";
+import { endGrants } from "../../../actors/accounts/portal_grants.ts";
 import { invalidRequest } from "../../../lib/errors.ts";
 import { DAY_MS, HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { portalOrigin, portalUrl } from "../../api/portal_links.ts";
@@ -25,10 +26,15 @@ const MAX_FEATURE_FLAGS = 100;
 /** What managing includes. `ManageEndpoint` implies the capabilities for secrets. */
 const MANAGING = ["ViewBase", "ManageEndpoint", "ManageTransformations", "CreateAttempts"] as const;
 
+const MAX_GRACE_SECONDS = 3 * DAY_MS / SECOND_MS, MAX_SESSION_IDS = 1_000;
+
+const sessionId = z.string().min(1).max(256);
+
 const accessIn = z.object({
   application: applicationIn.nullish(),
   featureFlags: z.array(uid).max(MAX_FEATURE_FLAGS).nullish(),
   expiry: z.int().min(MIN_EXPIRY_SECONDS).max(MAX_EXPIRY_SECONDS).nullish(),
+  sessionId: sessionId.nullish(),
   readOnly: z.boolean().nullish(),
   capabilities: z.array(z.enum([...MANAGING, "ViewEndpointSecret", "ManageEndpointSecret"])).max(16)
     .nullish(),
@@ -56,14 +62,15 @@ async function grantAccess(
   const { key, services } = caller;
   if (isOfPortal(key)) throw scopeDenied("an application's token creates no other token");
   const mode = modeOf(input), origin = portalOrigin(services.config);
-  const tenant = await applicationOrCreated(caller, application, input.application);
   if (key.level === "identity") throw scopeDenied("an identity-level key is too narrow");
+  const tenant = await applicationOrCreated(caller, application, input.application);
   const { linkToken, appToken } = await createPortalAccess(
     { ...services, pepper: services.config.keyPepper },
     {
       tenant,
       mode,
       ttlMs: (input.expiry ?? MAX_EXPIRY_SECONDS) * SECOND_MS,
+      sessionId: input.sessionId ?? undefined,
       featureFlags: input.featureFlags ?? undefined,
     },
     key,
@@ -71,7 +78,7 @@ async function grantAccess(
   return { url: portalUrl(origin, linkToken), token: appToken };
 }
 
-/** A link is good for one sign-in, so a repeated call gets the first response only while nothing of it has ended. */
+/** A link is good for one browser, so a repeated call gets the first response only while nothing of it has ended. */
 async function isUnused(response: string, services: Services): Promise<boolean> {
   const { url, token } = accessOut.parse(JSON.parse(response));
   const d = { ...services, pepper: services.config.keyPepper };
@@ -95,6 +102,25 @@ export const authRoutes: Route[] = [
       handler: async (ctx) => ({ body: await grantAccess(ctx, ctx.params.app_id, ctx.body ?? {}) }),
     })
   ),
+  svixRoute({
+    method: "POST",
+    path: "/api/v1/auth/app/{tenant_id}/expire-all",
+    permission: "webhooks:manage",
+    scope: { by: "tenant", param: "tenant_id" },
+    summary: "End an application's tokens, portal links and portal visits, or those of some sessions.",
+    params: { tenant_id: appRef },
+    body: z.object({
+      expiry: z.int().min(0).max(MAX_GRACE_SECONDS).nullish(),
+      sessionIds: z.array(sessionId).max(MAX_SESSION_IDS).nullish(),
+    }).nullable(),
+    status: 204,
+    handler: async ({ key, tenant, body, services }) => {
+      if (isOfPortal(key)) throw scopeDenied("an application's token ends no other token");
+      const ending = { inMs: (body?.expiry ?? 0) * SECOND_MS, sessionIds: body?.sessionIds ?? [] };
+      await endGrants(services, tenant, ending, key);
+      return {};
+    },
+  }),
   svixRoute({
     method: "POST",
     path: "/api/v1/auth/logout",
