@@ -84,6 +84,7 @@ async function serve(): Promise<Served> {
     PM_PORT: "0",
     PM_STORE: ":memory:",
     PM_LOG: "off",
+    PM_SVIX_API: "on",
     PM_ALLOWED_TARGETS: target,
     PM_MASTER_KEY: secret(),
     PM_KEY_PEPPER: secret(),
