@@ -91,10 +91,11 @@ Deno.test("D2: claimed deliveries of a deleted tenant are not dialled, and the o
     const endpoint = await w.endpoint(tenant, url, { max_per_second: 1 });
     w.net.at(url, () => w.later(900, 500));
     await w.done(w.append(tenant, 3, "owner", site.isolate));
+    await withoutPurge(deleter, site);
     await deleter.ok("DELETE", `/v1/tenants/${tenant.id}`);
     await w.advance(6_000);
     assert.equal(w.net.received.length, 1);
-    await complete(w);
+    await complete(w, await w.isolate());
     assert.deepEqual(mentioning(await dump(w), [tenant.id, endpoint.id]).filter((key) => !isRecord(key)), []);
   });
 });

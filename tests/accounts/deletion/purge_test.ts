@@ -128,13 +128,13 @@ async function small(w: World, site: Site): Promise<string[]> {
     events: ["*"],
     retry_schedule: [36_000],
   });
-  await site.key({ level: "tenant", tenant_id: id });
+  const { row: key } = await site.key({ level: "tenant", tenant_id: id });
   const event = { type: "order.paid", data: "doomed", event_id: "doomed" };
   const sent = await site.ok("POST", "/v1/tenants/doomed/owners/doomed/events", event, undefined, {
     "idempotency-key": "doomed",
   });
   await w.settle();
-  return [id, endpoint.id, sent.event.id.slice(4), "doomed"];
+  return [id, key.id, endpoint.id, sent.event.id.slice(4), "doomed"];
 }
 
 Deno.test("deletion: after a crash behind any of its commits, another instance completes it", async () => {
