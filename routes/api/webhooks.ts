@@ -98,6 +98,7 @@ const createBody = z.strictObject({
   secret: ownSecret,
   ...labelsGiven,
   svix_id: svixIdGiven,
+  enabled: z.boolean().optional().meta({ description: "False creates it disabled. Default: true." }),
   identity_ids: identityIds.nullish(),
   channels: endpointChannels,
   filter,
@@ -254,6 +255,9 @@ export const webhookRoutes: Route[] = [
           "`false` also ends the wait that its receiver asked for (`throttled_until`).",
       }),
       headers,
+      header_changes: z.record(z.string(), z.string().nullable()).optional().meta({
+        description: "Sets these headers, or removes those that are null. The others stay.",
+      }),
       signature_versions: signatureVersions.optional(),
       legacy_signature: legacySignature,
       auth: changedAuth,
