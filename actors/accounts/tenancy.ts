@@ -132,7 +132,7 @@ export async function updatePartner(
 }
 
 /** A slug made of what the application calls the tenant. `customer_42` → `customer-42` */
-function slugOf(external: string): string {
+export function slugOf(external: string): string {
   const slug = external.normalize("NFKD").toLowerCase().replace(/[^a-z0-9]+/g, "-").slice(0, 54);
   return slug.replace(/^-+|-+$/g, "") || "tenant";
 }

@@ -1,5 +1,6 @@
 /** Every command, in the order of the help. */
 import type { Command } from "../command.ts";
+import { importCommand } from "../import/command.ts";
 import { backupCommands } from "./backup.ts";
 import { completionCommand } from "./completion.ts";
 import { doctorCommand } from "./doctor.ts";
@@ -23,6 +24,7 @@ export const COMMANDS: readonly Command[] = [
   ...webhookCommands,
   ...eventCommands,
   ...typeCommands,
+  importCommand,
   ...outboxCommands,
   relayCommand,
   ...secretCommands,

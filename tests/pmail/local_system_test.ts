@@ -195,6 +195,7 @@ Deno.test("completion: bash offers commands, their options and an option's value
   const script = (await pmail({}, "completion", "bash")).stdout;
   const cases: [string[], string, string[]][] = [
     [["pmail", "web"], "", ["webhooks"]],
+    [["pmail", "import", ""], "", ["svix"]],
     [["pmail", "webhooks", ""], "", ["create", "list", "show", "update", "rotate", "test", "replay", "skip"]],
     [["pmail", "webhooks", "rotate", "--o"], "", ["--overlap-hours"]],
     [["pmail", "webhooks", "rotate", "whk_1", "--o"], "", ["--overlap-hours"]],

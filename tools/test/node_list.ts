@@ -82,6 +82,7 @@ export const ON_NEWEST_NODE: readonly string[] = [
   "tests/process/dev_system_test.ts",
   "tests/pmail/api_system_test.ts",
   "tests/pmail/command_system_test.ts",
+  "tests/pmail/import/command_system_test.ts",
   "tests/pmail/store_system_test.ts",
 
   // The whole service

@@ -1,0 +1,106 @@
+/** Creates or updates the tenant of one application. */
+import { SVIX_POLICY } from "../../actors/accounts/tenants/policy.ts";
+import { MAX_TENANT_NAME_CHARS } from "../../lib/limits.ts";
+import { applicationIn, tenantPatchOf } from "../../routes/svix/applications/schemas.ts";
+import type { Json } from "../api.ts";
+import { Refused } from "../command.ts";
+import { type ImportContext, write } from "./context.ts";
+import { differences, mergedMetadata, optional, required, singleLine } from "./fields.ts";
+import { Findings } from "./findings.ts";
+import type { Subject } from "./report.ts";
+import type { Tenants } from "./tenants.ts";
+
+/** A tenant after its import. */
+export interface ImportedTenant {
+  /** In a dry run a new tenant has none, and this is the application's. */
+  id: string;
+  isNew: boolean;
+  hasReadableSecrets: boolean;
+}
+
+interface Wanted {
+  name: string;
+  /** Undefined: none, or one that is refused. */
+  external_id: string | undefined;
+  metadata: Record<string, string> | null | undefined;
+  rate: number | null;
+}
+
+/** @throws Refused */
+export async function importTenant(
+  ctx: ImportContext,
+  tenants: Tenants,
+  app: Json,
+  subject: Subject,
+): Promise<ImportedTenant> {
+  const found = new Findings(), wanted = wantedOf(app, found), namesake = tenants.named(wanted.external_id);
+  const here = tenants.named(app.id) ?? (namesake?.svix_id === null ? namesake : undefined);
+  if (namesake !== undefined && namesake !== here) {
+    wanted.external_id = undefined;
+    found.problems.push({
+      reason: `Imported without its uid: the tenant ${namesake.id} has it, and gets the messages sent to it.`,
+      fix: "Delete that tenant if it is obsolete, then run the import again.",
+    });
+  }
+  let tenant: ImportedTenant;
+  if (here === undefined) {
+    const { rate, ...fields } = wanted, slug = tenants.claimSlug(wanted.external_id ?? wanted.name, app.id);
+    const policy = { ...SVIX_POLICY, endpoint_max_per_second: rate };
+    const created = await write(ctx, "POST", "/v1/tenants", { ...fields, slug, svix_id: app.id, policy });
+    ctx.report.count("applications", "created");
+    tenant = { id: created?.id ?? app.id, isNew: true, hasReadableSecrets: true };
+  } else {
+    const patch = patchOf(ctx, here, app, wanted, found), { policy = {}, ...others } = patch;
+    const fields = [...Object.keys(others), ...Object.keys(policy).map((field) => `policy.${field}`)];
+    if (fields.length > 0) await write(ctx, "PATCH", `/v1/tenants/${here.id}`, patch);
+    ctx.report.compared("applications", subject, fields);
+    tenant = {
+      id: here.id,
+      isNew: false,
+      hasReadableSecrets: { ...here.policy, ...policy }.readable_secrets,
+    };
+  }
+  found.addTo(ctx.report, subject);
+  return tenant;
+}
+
+function wantedOf(app: Json, found: Findings): Wanted {
+  const uid = optional(applicationIn.shape.uid, app, "uid", found);
+  const { name, external_id, metadata, policy } = tenantPatchOf(required(applicationIn, {
+    name: singleLine(app, "name", MAX_TENANT_NAME_CHARS, found) || uid || app.id,
+    uid,
+    metadata: optional(applicationIn.shape.metadata, app, "metadata", found),
+    throttleRate: app.throttleRate,
+    rateLimit: app.rateLimit,
+  }, "application"));
+  return { name: name!, external_id, metadata, rate: policy?.endpoint_max_per_second ?? null };
+}
+
+/** The policy is set once. What an operator changes in it afterwards stays. @throws Refused */
+function patchOf(ctx: ImportContext, here: Json, app: Json, wanted: Wanted, found: Findings): Json {
+  const adoption = here.svix_id === null ? differences(here.policy, SVIX_POLICY) : {};
+  if (Object.keys(adoption).length > 0 && !ctx.options.adopt) {
+    throw new Refused(
+      "tenant_exists",
+      `Cannot import the application: the tenant ${here.id} has its uid, and another policy.`,
+      `--adopt merges them. That changes the tenant's ${Object.keys(adoption).join(", ")} for /v1 too, ` +
+        "and its endpoints and the application's get each other's events.",
+    );
+  }
+  if (here.external_id !== null && here.external_id !== (app.uid ?? null) && here.external_id !== app.id) {
+    const reason = `Its uid has changed in Svix, and stays ${here.external_id} here.`;
+    const fix = `Use its id, or delete the tenant ${here.id} and run the import again.`;
+    if (app.uid) found.problems.push({ reason, fix });
+    else found.notes.push(reason);
+  }
+  const policy = { ...adoption, ...differences(here.policy, { endpoint_max_per_second: wanted.rate }) };
+  return {
+    ...differences(here, {
+      name: wanted.name,
+      external_id: here.external_id ?? wanted.external_id,
+      svix_id: app.id,
+      metadata: mergedMetadata(here.metadata, wanted.metadata, found),
+    }),
+    ...Object.keys(policy).length > 0 && { policy },
+  };
+}

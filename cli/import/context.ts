@@ -1,0 +1,45 @@
+/** What the steps of an import share, and which errors end it. */
+import type { Api, Json } from "../api.ts";
+import { Refused } from "../command.ts";
+import { FIX_IN_SVIX } from "./findings.ts";
+import type { Problem, Report } from "./report.ts";
+import type { SvixClient } from "./source/client.ts";
+
+export interface ImportOptions {
+  dryRun: boolean;
+  /** Gives Svix's policy to a tenant that has an application's uid and another policy. */
+  adopt: boolean;
+  /** Svix's ids of endpoints that are enabled although they lack something, or `all`. */
+  enableAnyway: readonly string[];
+}
+
+export interface ImportContext {
+  svix: SvixClient;
+  api: Api;
+  options: ImportOptions;
+  report: Report;
+  notice(text: string): void;
+}
+
+/** Every change goes through here. @returns the response; null in a dry run */
+export const write = (ctx: ImportContext, method: string, path: string, body: unknown): Promise<Json> =>
+  ctx.options.dryRun ? Promise.resolve(null) : ctx.api.call(method, path, body);
+
+/** Every later request would fail in the same way. */
+const FATAL_CODES: ReadonlySet<string> = new Set([
+  "unreachable",
+  "unauthenticated",
+  "key_revoked",
+  "key_expired",
+  "permission_denied",
+  "rate_limited",
+  "svix_token",
+  "svix_down",
+]);
+
+/** A refusal that concerns one row, for the report. @throws the error itself if it ends the import */
+export function problemOf(error: unknown): Problem {
+  if (!(error instanceof Refused) || FATAL_CODES.has(error.code)) throw error;
+  const fix = error.code === "invalid_request" ? FIX_IN_SVIX : error.fix;
+  return { reason: error.message, fix };
+}

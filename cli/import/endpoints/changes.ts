@@ -1,0 +1,58 @@
+/** The PATCH that makes an imported endpoint follow Svix. Settings that Svix does not have are never in it. Pure. */
+import { isSameOrigin } from "../../../actors/accounts/credentials/url_credentials.ts";
+import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
+import type { EndpointHeaders } from "../../../lib/http/endpoint_headers.ts";
+import type { Json } from "../../api.ts";
+import { differences, mergedMetadata } from "../fields.ts";
+import type { Findings } from "../findings.ts";
+import type { WantedEndpoint } from "./translate.ts";
+
+export interface Comparison {
+  /** As `/v1` shows it. */
+  here: Json;
+  /** The header values that the service shows, by lower-case name. */
+  headersHere: EndpointHeaders;
+  wanted: WantedEndpoint;
+  /** The names of all its headers in Svix. */
+  headerNames: readonly string[];
+  /** Svix changed it after we did. Only then are values that cannot be read back written again. */
+  isSvixNewer: boolean;
+}
+
+export function patchOf(comparison: Comparison, found: Findings): Json {
+  const { here, wanted } = comparison, { url: _, secret: __, headers: ___, ...plain } = wanted;
+  const isDisabledByService = !here.enabled && here.disabled_reason !== "manual";
+  if (isDisabledByService && wanted.enabled) {
+    found.notes.push(`It stays disabled: the service disabled it (${here.disabled_reason}).`);
+  }
+  return {
+    ...urlChange(comparison),
+    ...differences(here, {
+      ...plain,
+      metadata: mergedMetadata(here.metadata, wanted.metadata, found),
+      enabled: wanted.enabled && !isDisabledByService,
+    }),
+    ...headerChanges(comparison, found),
+  };
+}
+
+/** `user:password@` is stored as credentials, and goes with the URL's origin. */
+function urlChange({ here, wanted: { url }, isSvixNewer }: Comparison): object {
+  const split = splitUserinfo(url), isBasic = here.auth?.type === "basic";
+  if (split !== null) return split.url !== here.url || !here.auth || isBasic && isSvixNewer ? { url } : {};
+  if (url === here.url) return {};
+  return isBasic && !isSameOrigin(url, here.url) ? { url, auth: null } : { url };
+}
+
+function headerChanges(comparison: Comparison, found: Findings): object {
+  const { here, headersHere, wanted, headerNames, isSvixNewer } = comparison;
+  const inSvix = new Set(headerNames.map((name) => name.toLowerCase()));
+  const kept = Object.keys(here.headers).filter((name) => !inSvix.has(name));
+  if (kept.length > 0) found.notes.push(`Kept headers that are not in Svix: ${kept.join(", ")}.`);
+  const changed = Object.entries(wanted.headers).filter(([given, value]) => {
+    const name = given.toLowerCase();
+    if (!Object.hasOwn(here.headers, name)) return true;
+    return Object.hasOwn(headersHere, name) ? headersHere[name] !== value : isSvixNewer;
+  });
+  return changed.length === 0 ? {} : { header_changes: Object.fromEntries(changed) };
+}

@@ -1,0 +1,131 @@
+/**
+ * Gaps: the reasons why an endpoint's receiver would get more, or something else, than it gets from Svix. An endpoint
+ * with a gap is kept disabled. A gap closes when the user supplies the missing part here. Pure.
+ */
+import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
+import { nameFault } from "../../../lib/http/endpoint_headers.ts";
+import type { Json } from "../../api.ts";
+import type { Problem } from "../report.ts";
+import type { EndpointDetails, Feature } from "../source/endpoint_details.ts";
+import { splitHeaders, type WantedEndpoint } from "./translate.ts";
+
+/** Stands for our id of the endpoint in a `fix`, until it has one. */
+export const WEBHOOK_ID = "WEBHOOK_ID";
+
+export interface GapInput {
+  row: Json;
+  details: EndpointDetails;
+  wanted: WantedEndpoint;
+  /** As `/v1` shows it. Undefined before its first import. */
+  here: Json | undefined;
+  hasTransformation: boolean;
+  /** The tenant's endpoints. */
+  siblings: readonly Json[];
+}
+
+const FEATURES: Record<Feature, Problem & { isSupplied(input: GapInput): boolean }> = {
+  transformation: {
+    reason: "It has a transformation, whose code does not run here.",
+    fix: `Rewrite it (PUT /v1/webhooks/${WEBHOOK_ID}/transformation)`,
+    isSupplied: ({ hasTransformation }) => hasTransformation,
+  },
+  oauth: {
+    reason: "It uses OAuth, and Svix does not show the client's secret.",
+    fix:
+      `Set it (pmail webhooks update ${WEBHOOK_ID} --token-url URL --client-id ID --client-secret-file FILE)`,
+    isSupplied: ({ here }) => here?.auth?.type === "oauth2",
+  },
+  mtls: {
+    reason: "It uses mutual TLS, and Svix does not show the key.",
+    fix: `Set it (pmail webhooks update ${WEBHOOK_ID} --client-certificate FILE --client-key FILE)`,
+    isSupplied: ({ here }) => Boolean(here?.tls?.client_certificate),
+  },
+  ca: {
+    reason: "It trusts a private certificate authority.",
+    fix: `Set it (pmail webhooks update ${WEBHOOK_ID} --ca FILE)`,
+    isSupplied: ({ here }) => Boolean(here?.tls?.ca),
+  },
+};
+
+/** Each `fix` is the start of a sentence. */
+export const gapsOf = (input: GapInput): Problem[] => [
+  ...secretGaps(input),
+  ...headerGaps(input),
+  ...featureGaps(input),
+  ...audienceGaps(input),
+];
+
+function secretGaps({ details: { secret }, wanted }: GapInput): Problem[] {
+  if (wanted.secret !== undefined) return [];
+  const cause = secret === null
+    ? "Svix does not show its secret to this token"
+    : /^wh[sp]k1?_/.test(secret)
+    ? "It signs with an asymmetric (Ed25519) key, which cannot be imported"
+    : "Its secret is not 24 to 75 bytes in base64";
+  return [{
+    reason: `${cause}, so it has another secret here (pmail webhooks secret ${WEBHOOK_ID}).`,
+    fix: secret === null ? "Use a token that may read secrets" : "Rotate it to a whsec_ secret in Svix",
+  }];
+}
+
+function headerGaps({ details, wanted, here }: GapInput): Problem[] {
+  if (details.headers === null) {
+    return [{
+      reason: "Svix does not show its headers to this token.",
+      fix: "Use a token that may read them",
+    }];
+  }
+  const { refused } = splitHeaders(details), hidden: string[] = [];
+  for (const name of details.headers.sensitive.toSorted()) {
+    const fault = nameFault(name.toLowerCase());
+    if (fault === null) hidden.push(name);
+    else refused.push([name, fault]);
+  }
+  const hasOwnCredentials = Boolean(here?.auth) && splitUserinfo(wanted.url) === null;
+  const isMissing = (name: string): boolean =>
+    !Object.hasOwn(here?.headers ?? {}, name.toLowerCase()) &&
+    !(hasOwnCredentials && name.toLowerCase() === "authorization");
+  return [
+    ...hidden.filter(isMissing).map((name) => ({
+      reason: `Svix does not show the value of its header ${name}.`,
+      fix: `Set it (pmail webhooks update ${WEBHOOK_ID} --header '${name}: VALUE')`,
+    })),
+    ...refused.filter(([name]) => isMissing(name)).map(([name, why]) => ({
+      reason: `Its header ${name} cannot be sent: ${why}.`,
+      fix: "Change or remove the header in Svix",
+    })),
+  ];
+}
+
+function featureGaps(input: GapInput): Problem[] {
+  const { features, unknownFeatures } = input.details;
+  const gaps: Problem[] = features.map((name) => FEATURES[name]).filter((gap) => !gap.isSupplied(input));
+  // Missing credentials make deliveries fail. A missing transformation could disclose data.
+  if (unknownFeatures.includes("transformation") && !input.hasTransformation) {
+    gaps.push({
+      reason: "Svix does not tell this token whether it has a transformation.",
+      fix: "Use a token that may read transformations",
+    });
+  }
+  return gaps;
+}
+
+function audienceGaps({ row, wanted, here, siblings }: GapInput): Problem[] {
+  const gaps: Problem[] = [];
+  if ([row.eventTypes ?? row.filterTypes, row.channels].some((list) => list?.length === 0)) {
+    gaps.push({
+      reason: "Its list of event types or channels is empty, which would mean all of them here.",
+      fix: "Fill or remove the list in Svix",
+    });
+  }
+  const twin = siblings.find(({ svix_id, url, enabled }) =>
+    svix_id === null && enabled && url === wanted.url
+  );
+  if (twin !== undefined && !here?.enabled) {
+    gaps.push({
+      reason: `The endpoint ${twin.id} has the same URL, so the receiver would get messages twice.`,
+      fix: "Delete that one",
+    });
+  }
+  return gaps;
+}

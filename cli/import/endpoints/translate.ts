@@ -1,0 +1,71 @@
+/** An endpoint of Svix as the body of `POST /v1/tenants/{tenant_id}/webhooks`, by the rules of `/api/v1`. Pure. */
+import { checkHeaders, type EndpointHeaders } from "../../../lib/http/endpoint_headers.ts";
+import { MAX_ENDPOINT_DESCRIPTION_CHARS, MAX_ENDPOINT_TYPES } from "../../../lib/limits.ts";
+import type { Metadata } from "../../../lib/metadata.ts";
+import { endpointIn, secret } from "../../../routes/svix/endpoints/input.ts";
+import { eventsOf } from "../../../routes/svix/endpoints/subscriptions.ts";
+import type { Json } from "../../api.ts";
+import { Refused } from "../../command.ts";
+import { optional, required, singleLine } from "../fields.ts";
+import { type Findings, FIX_IN_SVIX } from "../findings.ts";
+import type { EndpointDetails } from "../source/endpoint_details.ts";
+
+export interface WantedEndpoint {
+  url: string;
+  events: string[];
+  /** Undefined: refused. */
+  external_id: string | null | undefined;
+  description: string | null;
+  channels: string[] | null;
+  max_per_second: number | null;
+  metadata: Metadata | null | undefined;
+  /** Undefined: hidden or refused. */
+  secret: string | undefined;
+  /** Those that can be sent. */
+  headers: EndpointHeaders;
+  enabled: boolean;
+}
+
+/** @throws Refused when a field that decides what it receives is refused */
+export function translate(row: Json, details: EndpointDetails, found: Findings): WantedEndpoint {
+  const input = required(endpointIn, {
+    url: row.url,
+    disabled: row.disabled,
+    eventTypes: row.eventTypes ?? row.filterTypes,
+    channels: row.channels,
+    throttleRate: (row.throttleRate ?? row.rateLimit) || null,
+  }, "endpoint");
+  const events = eventsOf(input.eventTypes?.length ? input.eventTypes : null, null);
+  if (events.length > MAX_ENDPOINT_TYPES) {
+    const message = `Cannot import the endpoint: it lists more than ${MAX_ENDPOINT_TYPES} event types.`;
+    throw new Refused("invalid_request", message, FIX_IN_SVIX);
+  }
+  return {
+    url: input.url,
+    events,
+    external_id: optional(endpointIn.shape.uid, row, "uid", found),
+    description: singleLine(row, "description", MAX_ENDPOINT_DESCRIPTION_CHARS, found) || null,
+    channels: input.channels?.length ? [...new Set(input.channels)] : null,
+    max_per_second: input.throttleRate ?? null,
+    metadata: optional(endpointIn.shape.metadata, row, "metadata", found),
+    secret: secret.safeParse(details.secret).data,
+    headers: splitHeaders(details).accepted,
+    enabled: !input.disabled,
+  };
+}
+
+/** The headers that Svix shows: those that can be sent together, and why each other one cannot. */
+export function splitHeaders(
+  details: EndpointDetails,
+): { accepted: EndpointHeaders; refused: [name: string, why: string][] } {
+  let accepted: EndpointHeaders = {};
+  const refused: [string, string][] = [];
+  // Svix lists them in any order, and the same ones must fit each time.
+  const entries = Object.entries(details.headers?.headers ?? {}).sort(([a], [b]) => a < b ? -1 : 1);
+  for (const [name, value] of entries) {
+    const more = { ...accepted, [name]: value.trim() }, [error] = checkHeaders(more);
+    if (error === undefined) accepted = more;
+    else refused.push([name, error.path === "headers" ? `headers ${error.message}` : error.message]);
+  }
+  return { accepted, refused };
+}

@@ -1,0 +1,14 @@
+/** What is found out about one row on the way, and goes into the report once the row is written. */
+import type { Problem, Report, Subject } from "./report.ts";
+
+export const FIX_IN_SVIX = "Change it in Svix, then run the import again.";
+
+export class Findings {
+  readonly notes: string[] = [];
+  readonly problems: Problem[] = [];
+
+  addTo(report: Report, subject: Subject): void {
+    for (const note of this.notes) report.note(subject, note);
+    for (const problem of this.problems) report.problem(subject, problem);
+  }
+}

@@ -1,0 +1,124 @@
+/** What an import did, could not do, and wants its user to know. */
+import { onOneLine } from "../../clients/cli/text.js";
+
+export type Kind = "event_types" | "applications" | "endpoints";
+export type Result = "created" | "updated" | "unchanged" | "failed";
+
+/** By Svix's ids. Empty: the whole import. */
+export interface Subject {
+  event_type?: string;
+  application?: string;
+  application_uid?: string;
+  endpoint?: string;
+  /** Of the endpoint's URL, whose other parts may be credentials. */
+  origin?: string;
+}
+
+export interface Problem {
+  reason: string;
+  fix: string;
+}
+
+const TITLES: Record<Kind, string> = {
+  event_types: "Event types",
+  applications: "Applications",
+  endpoints: "Endpoints",
+};
+
+const noResults = (): Record<Result, number> => ({ created: 0, updated: 0, unchanged: 0, failed: 0 });
+
+export class Report {
+  readonly counts: Record<Kind, Record<Result, number>> = {
+    event_types: noResults(),
+    applications: noResults(),
+    endpoints: noResults(),
+  };
+  readonly updates: (Subject & { fields: string[] })[] = [];
+  readonly notes: (Subject & { note: string })[] = [];
+  readonly problems: (Subject & Problem)[] = [];
+  /** False until every application has had its turn. */
+  isComplete = false;
+
+  constructor(readonly isDryRun: boolean) {}
+
+  count(kind: Kind, result: Result): void {
+    this.counts[kind][result]++;
+  }
+
+  /** Counts an existing row as updated, or without fields as unchanged. */
+  compared(kind: Kind, subject: Subject, fields: string[]): void {
+    this.count(kind, fields.length > 0 ? "updated" : "unchanged");
+    if (fields.length > 0) this.updates.push({ ...subject, fields });
+  }
+
+  note(subject: Subject, note: string): void {
+    this.notes.push({ ...subject, note });
+  }
+
+  /** A note about the whole import. */
+  noteOnce(note: string): void {
+    if (!this.notes.some((earlier) => earlier.note === note)) this.note({}, note);
+  }
+
+  problem(subject: Subject, { reason, fix }: Problem): void {
+    this.problems.push({ ...subject, reason, fix });
+  }
+
+  get hasChanges(): boolean {
+    return this.updates.length > 0 || Object.values(this.counts).some(({ created }) => created > 0);
+  }
+
+  toJSON(): object {
+    return {
+      dry_run: this.isDryRun,
+      complete: this.isComplete,
+      changed: this.hasChanges,
+      ...this.counts,
+      updates: sorted(this.updates),
+      notes: sorted(this.notes),
+      problems: sorted(this.problems),
+    };
+  }
+
+  toString(): string {
+    const section = <T extends Subject>(title: string, rows: T[], text: (row: T) => string): string[] =>
+      rows.length === 0
+        ? []
+        : [`${title}:`, ...sorted(rows).map((row) => `  ${nameOf(row)}${text(row)}`), ""];
+    const [created, updated] = this.isDryRun ? ["to create", "to update"] : ["created", "updated"];
+    return [
+      ...section(this.isDryRun ? "To update" : "Updated", this.updates, ({ fields }) => fields.join(", ")),
+      ...section("Notes", this.notes, ({ note }) => note),
+      ...section("Problems", this.problems, ({ reason, fix }) => `${reason} ${fix}`),
+      ...Object.entries(this.counts).map(([kind, n]) =>
+        `${TITLES[kind as Kind]}: ${n.created} ${created}, ${n.updated} ${updated}, ` +
+        `${n.unchanged} unchanged, ${n.failed} failed.`
+      ),
+      this.#conclusion(),
+    ].map(onOneLine).join("\n");
+  }
+
+  #conclusion(): string {
+    const { length } = this.problems;
+    return [
+      !this.isComplete && "The import stopped early.",
+      this.isDryRun ? "Dry run: nothing was changed." : !this.hasChanges && "Nothing changed.",
+      length > 0 && `${length} ${length === 1 ? "problem is" : "problems are"} listed above.`,
+    ].filter(Boolean).join(" ") || "Done.";
+  }
+}
+
+function nameOf({ event_type, application, application_uid, endpoint, origin }: Subject): string {
+  const part = (kind: string, id?: string, alias?: string): string[] =>
+    id === undefined ? [] : [`${kind} ${id}${alias === undefined ? "" : ` (${alias})`}`];
+  const parts = [
+    ...part("event type", event_type),
+    ...part("application", application, application_uid),
+    ...part("endpoint", endpoint, origin),
+  ];
+  return parts.length === 0 ? "" : `${parts.join(", ")}: `;
+}
+
+/** Applications finish in any order. */
+const sorted = <T extends Subject>(rows: readonly T[]): T[] =>
+  rows.toSorted((a, b) => (a.application ?? "").localeCompare(b.application ?? "", "en"));

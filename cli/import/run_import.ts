@@ -1,0 +1,102 @@
+/**
+ * An import from Svix: event types, then each application with its endpoints.
+ *
+ * It keeps no state. Every row is found again by its `svix_id`, compared, and written in one request, so a run may be
+ * killed at any point and repeated.
+ */
+import { SECOND_MS } from "../../lib/limits.ts";
+import { realClock } from "../../lib/runtime/ports.ts";
+import type { Json } from "../api.ts";
+import { Refused } from "../command.ts";
+import { importTenant } from "./application.ts";
+import { type ImportContext, problemOf } from "./context.ts";
+import { importEndpoints } from "./endpoints/application_endpoints.ts";
+import type { EndpointContext } from "./endpoints/endpoint.ts";
+import { UrlCheck } from "./endpoints/url_check.ts";
+import { EventTypeImport } from "./event_types.ts";
+import type { Subject } from "./report.ts";
+import { EndpointReader } from "./source/endpoint_details.ts";
+import { listApplications, listEndpoints, listEventTypes } from "./source/lists.ts";
+import { Tenants } from "./tenants.ts";
+
+/** Applications at once. */
+const CONCURRENCY = 4;
+const PROGRESS_EVERY_MS = 2 * SECOND_MS;
+
+/** Fills `ctx.report`. @throws Refused when it cannot go on */
+export async function runImport(ctx: ImportContext): Promise<void> {
+  // Both sides are read before anything is written, so a wrong URL, token or key changes nothing.
+  const tenants = await Tenants.read(ctx.api), types = await EventTypeImport.open(ctx);
+  ctx.notice(`Reading ${ctx.svix.origin} …`);
+  const apps = await listApplications(ctx.svix), typeRows = await listEventTypes(ctx.svix);
+  if (apps.some(({ id }) => tenants.includes(id))) throw sameService();
+  ctx.notice(`Found in Svix: event types ${typeRows.length}, applications ${apps.length}.`);
+
+  await types.importAll(typeRows);
+  const full = { ...ctx, types, reader: new EndpointReader(ctx.svix), urls: new UrlCheck(ctx.api) };
+  let done = 0, shownAt = realClock();
+  try {
+    await forEachConcurrently(apps, async (app) => {
+      await importApplication(full, tenants, app);
+      if (++done < apps.length && realClock() - shownAt < PROGRESS_EVERY_MS) return;
+      shownAt = realClock();
+      ctx.notice(`Applications: ${done} of ${apps.length}.`);
+    });
+  } catch (error) {
+    // If this fails too, the next run archives them.
+    await types.archiveAgain().catch(() => {});
+    throw error;
+  }
+  await types.archiveAgain();
+
+  const inSvix = new Set(apps.map(({ id }) => id));
+  for (const { id, svix_id, external_id } of tenants.own) {
+    if (svix_id === null || inSvix.has(svix_id)) continue;
+    const note = `It is not in this Svix, and is kept here. To delete it: DELETE /v1/tenants/${id}`;
+    ctx.report.note(subjectOf(svix_id, external_id), note);
+  }
+  ctx.report.isComplete = true;
+}
+
+export const sameService = (): Refused =>
+  new Refused(
+    "same_service",
+    "Cannot import: --url and PM_URL are the same service.",
+    "Set --url to Svix, and PM_URL to the service that takes its place.",
+  );
+
+const subjectOf = (application: string, uid: unknown): Subject => ({
+  application,
+  ...typeof uid === "string" && { application_uid: uid },
+});
+
+async function importApplication(ctx: EndpointContext, tenants: Tenants, app: Json): Promise<void> {
+  const { report } = ctx, subject = subjectOf(app.id, app.uid);
+  let rows: Json[] | null = null, hasTenant = false;
+  try {
+    rows = await listEndpoints(ctx.svix, app.id);
+    if (rows === null) {
+      return report.note(subject, "It was deleted in Svix during the import, and is left out.");
+    }
+    const tenant = await importTenant(ctx, tenants, app, subject);
+    hasTenant = true;
+    await importEndpoints(ctx, tenant, subject, rows);
+  } catch (error) {
+    report.problem(subject, problemOf(error));
+    if (hasTenant) return;
+    report.count("applications", "failed");
+    report.counts.endpoints.failed += rows?.length ?? 0;
+  }
+}
+
+/** After an error no item is started, and those under way finish before it is thrown. */
+async function forEachConcurrently<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
+  const errors: unknown[] = [];
+  let next = 0;
+  await Promise.all(Array.from({ length: CONCURRENCY }, async () => {
+    while (next < items.length && errors.length === 0) {
+      await work(items[next++]!).catch((e) => errors.push(e));
+    }
+  }));
+  if (errors.length > 0) throw errors[0];
+}

@@ -1,0 +1,82 @@
+/** Reads what Svix's list of endpoints leaves out: the secret, the headers, and the features of its cloud. */
+import * as z from "zod";
+import { type Json, segment } from "../../api.ts";
+import type { SvixClient, SvixResponse } from "./client.ts";
+
+export type Feature = "transformation" | "oauth" | "mtls" | "ca";
+
+export interface EndpointDetails {
+  /** Null: Svix does not show it to this token. */
+  secret: string | null;
+  /** Null: likewise. `sensitive` has the names whose values Svix hides. */
+  headers: z.output<typeof headersOut> | null;
+  /** Those that the endpoint uses. */
+  features: Feature[];
+  /** Those that Svix does not tell this token about. */
+  unknownFeatures: Feature[];
+}
+
+const headersOut = z.object({
+  headers: z.record(z.string(), z.string()),
+  sensitive: z.array(z.string()).nullish().transform((names) => names ?? []),
+});
+
+type Probe = [route: string, isOn: (body: Json) => boolean];
+const isEnabled = (body: Json): boolean => body.enabled === true;
+
+/** The first route that exists decides. `oauth` and `mtls` respond only for an endpoint that has them. */
+const PROBES: Record<Feature, Probe[]> = {
+  transformation: [["transformation", isEnabled]],
+  oauth: [["oauth-config", isEnabled], ["oauth", (body) => Boolean(body.tokenUrl)]],
+  mtls: [["mtls-config", isEnabled], ["mtls", () => true]],
+  ca: [["ca", (body) => Boolean(body.cert)]],
+};
+
+const isAbsent = ({ status }: SvixResponse): boolean => [204, 404, 405, 501].includes(status);
+
+export class EndpointReader {
+  /** Routes that this server lacks. Each is asked once, so the open server costs two requests an endpoint. */
+  readonly #missingRoutes = new Set<string>();
+
+  constructor(readonly svix: SvixClient) {}
+
+  /** Null if the endpoint was deleted. @throws Refused */
+  async read(appId: string, endpointId: string): Promise<EndpointDetails | null> {
+    const path = `/app/${segment(appId)}/endpoint/${segment(endpointId)}`;
+    const features: Feature[] = [], unknownFeatures: Feature[] = [];
+    for (const feature of Object.keys(PROBES) as Feature[]) {
+      const isUsed = await this.#uses(path, feature);
+      if (isUsed !== false) (isUsed ? features : unknownFeatures).push(feature);
+    }
+    const headers = await this.#headers(path);
+    // Last, because it shows that no earlier 404 meant a deleted endpoint.
+    const response = await this.svix.get(`${path}/secret`), { status, body } = response;
+    if (status === 404 && body) return null;
+    if (status !== 403 && (status !== 200 || typeof body?.key !== "string")) {
+      throw this.svix.unexpected(response, "the secret");
+    }
+    return { secret: status === 200 ? body.key : null, headers, features, unknownFeatures };
+  }
+
+  async #headers(path: string): Promise<EndpointDetails["headers"]> {
+    const response = await this.svix.get(`${path}/headers`);
+    if (response.status === 403) return null;
+    if (isAbsent(response)) return { headers: {}, sensitive: [] };
+    const { data } = headersOut.safeParse(response.body);
+    if (response.status !== 200 || data === undefined) throw this.svix.unexpected(response, "the headers");
+    return data;
+  }
+
+  /** Null: unknown. */
+  async #uses(path: string, feature: Feature): Promise<boolean | null> {
+    for (const [route, isOn] of PROBES[feature]) {
+      if (this.#missingRoutes.has(route)) continue;
+      const response = await this.svix.get(`${path}/${route}`), { status, body } = response;
+      if (status === 200 && body) return isOn(body);
+      if (!isAbsent(response)) return null;
+      // A 404 with an error object is about this endpoint alone.
+      if (status === 404 ? body === undefined : status !== 204) this.#missingRoutes.add(route);
+    }
+    return false;
+  }
+}

@@ -1,0 +1,73 @@
+/** `pmail import svix` as a process, into a real service. */
+import assert from "node:assert/strict";
+import { Svix, Webhook } from "svix-1.99";
+import { FIRST_KEY, makePlace, startService } from "../../process/support/process.ts";
+import { eventually } from "../../support/within.ts";
+import { json, pmail } from "../support.ts";
+import { MockSvix, secretOf, TOKEN } from "./mock_svix.ts";
+
+Deno.test("pmail import svix: an old receiver verifies what the SDK sends to the old application id", async () => {
+  const received: { body: string; headers: Record<string, string> }[] = [];
+  await using receiver = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
+    received.push({ body: await request.text(), headers: Object.fromEntries(request.headers) });
+    return new Response(null, { status: 204 });
+  });
+  const target = `127.0.0.1:${receiver.addr.port}`;
+  await using svix = new MockSvix();
+  const app = svix.app("acme"), secret = secretOf("o");
+  svix.type("order.paid");
+  svix.endpoint(app, { url: `http://${target}/in` }, { secret, headers: { "X-Region": "eu" } });
+
+  await using place = await makePlace({ PM_ALLOWED_TARGETS: target });
+  const serverUrl = `http://127.0.0.1:${place.env.PM_PORT}`;
+  const env = { PM_URL: serverUrl, PM_API_KEY: FIRST_KEY, PMAIL_SVIX_TOKEN: TOKEN };
+  const args = ["import", "svix", "--url", `${svix.url}/`, "--token-env", "PMAIL_SVIX_TOKEN"];
+  {
+    await using _withoutSvixApi = await startService(place.env);
+    const planned = await json(env, [...args, "--dry-run"]);
+    assert.deepEqual([planned.dry_run, planned.endpoints.created], [true, 1]);
+    const first = await pmail(env, ...args);
+    assert.equal(first.code, 0, first.stderr);
+    assert.match(first.stdout, /Endpoints: 1 created/);
+    assert.match(first.stderr, /Applications: 1 of 1/);
+
+    // A changed policy is an event of the service, which the receiver must not get.
+    app.row.throttleRate = 50;
+    const refused = svix.endpoint(app, { url: "http://hooks.example.com/in" });
+    const { problems, endpoints } = await json(env, args, 1);
+    assert.deepEqual([problems.length, problems[0].endpoint, endpoints.unchanged], [1, refused.row.id, 1]);
+
+    const wrong = await pmail(env, ...args.slice(0, 4), "--token", "wrong-token");
+    assert.deepEqual([wrong.code, wrong.stdout], [1, ""]);
+    assert.match(wrong.stderr, /^(?![^]*wrong-token)[^]*does not accept the token/);
+  }
+  await using _service = await startService({ ...place.env, PM_SVIX_API: "on" });
+  const payload = { total: 42 };
+  const { id } = await new Svix(FIRST_KEY, { serverUrl }).message.create(app.row.id, {
+    eventType: "order.paid",
+    payload,
+  });
+  await eventually("the delivery", () => received.some(({ headers }) => headers["svix-id"] === id));
+  assert.deepEqual(received.map(({ body }) => body), [JSON.stringify(payload)]);
+  const { body, headers } = received[0]!;
+  new Webhook(secret).verify(
+    body,
+    Object.fromEntries(Object.entries(headers).filter(([name]) => name.startsWith("svix-"))),
+  );
+  assert.equal(headers["x-region"], "eu");
+});
+
+Deno.test("pmail import svix: there is no default for the URL or the token, and no import into itself", async () => {
+  await using svix = new MockSvix();
+  const cases: [args: string[], code: number, message: RegExp][] = [
+    [["--token", TOKEN], 2, /--url is needed/],
+    [["--url", svix.url], 2, /--token-env is needed/],
+    [["--url", `${svix.url}/api/v1`, "--token", TOKEN], 1, /same service/],
+  ];
+  for (const [args, code, message] of cases) {
+    const ran = await pmail({ PM_URL: svix.url, PM_API_KEY: FIRST_KEY }, "import", "svix", ...args, "--json");
+    assert.equal(ran.code, code);
+    assert.match(JSON.parse(ran.stderr).error.message, message);
+  }
+  assert.deepEqual(svix.requests, []);
+});
