@@ -65,7 +65,16 @@ export function update(
     const rate = given(aliased("throttleRate", body, shown, replaces));
     const uid = given(body.uid), description = given(body.description);
     const disabled = body.disabled ?? (replaces ? false : shown.disabled);
+    // A PUT also writes what it leaves as it is. Else two at once could leave a mix of both.
+    const unchanged = replaces &&
+      {
+        url: old.url,
+        events: old.events,
+        external_id: old.external_id ?? null,
+        max_per_second: old.max_per_second ?? null,
+      };
     const patch: EndpointPatch = {
+      ...unchanged,
       ...body.url && body.url !== shown.url && movedTo(body.url, old),
       ...uid !== shown.uid && { external_id: uid },
       ...description !== undefined && { description: description || null },

@@ -167,3 +167,21 @@ Deno.test(
     assert.deepEqual(succeeded(await api.ep("GET", "")).data, []);
   }),
 );
+
+Deno.test(
+  "concurrent PUTs leave the fields of one request, not a mix",
+  withApp(async (api) => {
+    const first = { url: URL_OK, eventTypes: ["order.paid"], throttleRate: 1 };
+    const bodies = [
+      { ...first, url: `${URL_OK}/other`, description: "0" },
+      { ...first, eventTypes: ["order.sent"], description: "1" },
+      { ...first, throttleRate: 2, description: "2" },
+    ];
+    await api.create({ ...first, uid: "old" });
+    for (const path of ["/old", "/new"]) {
+      await Promise.all(bodies.map((body) => api.ep("PUT", path, body)));
+      const { url, eventTypes, throttleRate, description } = succeeded(await api.ep("GET", path));
+      assert.deepEqual({ url, eventTypes, throttleRate, description }, bodies[description]);
+    }
+  }),
+);
