@@ -179,3 +179,21 @@ Deno.test(
     }
   }),
 );
+
+Deno.test(
+  "a loop that deletes what it lists gets past imported applications",
+  withSvixApi(async (api) => {
+    const ids = ["app_2srOrx2ZWZBpBUvZwXKQmoEYga2", "app_07ZZZZZZZZZZZZZZZZZZZZZZZZZ"];
+    for (const [i, svix_id] of ids.entries()) {
+      succeeded(await api.call("PUT", `/v1/tenants/u${i}`, { key: api.token, body: { svix_id } }), 201);
+    }
+    ids.push((await api.app("last")).id);
+    let iterator = "";
+    for (const id of ids) {
+      const page = succeeded(await api.svix("GET", `/app?limit=1&iterator=${iterator}`));
+      assert.equal(page.data[0]?.id, id);
+      succeeded(await api.svix("DELETE", `/app/${id}`), 204);
+      iterator = page.iterator;
+    }
+  }),
+);

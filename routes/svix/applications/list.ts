@@ -4,9 +4,8 @@ import { scopeOf } from "../../../actors/accounts/reach.ts";
 import { scanTenants } from "../../../actors/accounts/tenants/scan.ts";
 import { parseId, type TenantId } from "../../../lib/ids.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { ulidOfSvixId } from "../../../lib/svix_ids.ts";
+import { svixIdOf, ulidOfSvixId } from "../../../lib/svix_ids.ts";
 import { type Page, pageOf, type PageQuery, unknownIterator } from "../dialect/pages.ts";
-import { appIdOf } from "../dialect/schemas.ts";
 import { endpointsOf } from "../endpoints/find.ts";
 import type { Caller } from "./create.ts";
 
@@ -15,13 +14,14 @@ export interface ApplicationQuery extends PageQuery {
   exclude_apps_with_disabled_endpoints: boolean;
 }
 
+/** An iterator is the tenant's own id, also for an imported one, so it still works when that one is deleted. */
 export function listApplications(caller: Caller, query: ApplicationQuery): Promise<Page<TenantRow>> {
   const { kv } = caller.services;
   const { exclude_apps_with_no_endpoints: needsAny, exclude_apps_with_disabled_endpoints: needsEnabled } =
     query;
   return pageOf<TenantRow>(query, {
     defaultOrder: "ascending",
-    idOf: appIdOf,
+    idOf: ({ id }) => svixIdOf("app", id),
     async *scan(after, order) {
       const position = after === null ? null : await positionOf(caller, after);
       yield* scanTenants(kv, scopeOf(caller.key), position, order === "descending");

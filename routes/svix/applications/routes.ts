@@ -39,9 +39,7 @@ async function update(
     }
   }
   try {
-    const { row } = await updateTenant(services, old.id, tenantPatchOf(input, old), key);
-    services.owners.forgetTenant(row.id);
-    return row;
+    return (await updateTenant(services, old.id, tenantPatchOf(input, old), key)).row;
   } catch (error) {
     throw error instanceof ApiError && error.code === "already_exists" ? uidTaken() : error;
   }
