@@ -32,8 +32,8 @@ export interface HeadersRead {
   sensitive: string[];
 }
 
-/** `authorization`, `x-api-key`, `x-auth-token` and the like. */
-const SENSITIVE_NAME = /authorization|authenticate|api[-_]?key|auth[-_]?token/;
+/** Those that Svix hides, and no more: a program that reads the headers and writes them back would lose the others. */
+const SENSITIVE_NAMES = new Set(["authorization", "www-authenticate", "x-api-key", "x-auth-token"]);
 
 /** @param tenant null for an endpoint of a partner or the platform */
 export const hasReadableSecrets = (tenant: Pick<TenantRow, "policy"> | null): boolean =>
@@ -52,8 +52,8 @@ export function readHeaders(d: ReadBackDeps, id: EndpointId, by: By): Promise<He
     const json = new TextDecoder().decode(await open(d, row.id, "headers_enc", row.headers_enc));
     const sent = Object.entries<string>(JSON.parse(json)).filter(([name]) => !isDenied(name));
     return {
-      headers: Object.fromEntries(sent.filter(([name]) => !SENSITIVE_NAME.test(name))),
-      sensitive: sent.map(([name]) => name).filter((name) => SENSITIVE_NAME.test(name)),
+      headers: Object.fromEntries(sent.filter(([name]) => !SENSITIVE_NAMES.has(name))),
+      sensitive: sent.map(([name]) => name).filter((name) => SENSITIVE_NAMES.has(name)),
     };
   });
 }

@@ -1,6 +1,10 @@
 /** The rows that read and set an endpoint's own headers. Names match in any case, and are shown as they were given. */
 import * as z from "zod";
-import { type HeadersRead, readHeaders } from "../../../actors/accounts/credentials/read_back.ts";
+import {
+  hasReadableSecrets,
+  type HeadersRead,
+  readHeaders,
+} from "../../../actors/accounts/credentials/read_back.ts";
 import { holds } from "../../../actors/accounts/reach.ts";
 import { maskedHeaders, spelledName } from "../../../lib/http/endpoint_headers.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
@@ -13,9 +17,9 @@ import type { WriteContext } from "./write.ts";
 
 const path = "/api/v1/app/{tenant_id}/endpoint/{endpoint_id}/headers";
 
-/** For a read-only key every header is sensitive. @throws ApiError 403 without the tenant's policy */
-async function shownHeaders({ services, key }: WriteContext, row: EndpointRow): Promise<HeadersRead> {
-  const read = holds(key, "webhooks:manage")
+/** For a read-only key, and without the tenant's policy, every header is sensitive. */
+async function shownHeaders({ services, key, tenant }: WriteContext, row: EndpointRow): Promise<HeadersRead> {
+  const read = holds(key, "webhooks:manage") && hasReadableSecrets(tenant)
     ? await readHeaders(services, row.id, key)
     : { headers: {}, sensitive: Object.keys(maskedHeaders(row.header_names ?? [])) };
   return {

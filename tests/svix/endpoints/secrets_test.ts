@@ -79,8 +79,9 @@ Deno.test(
       "eu",
       undefined,
     ]);
-    succeeded(await api.ep("PUT", path, { headers: { "x-region": "us" } }), 204);
-    assert.deepEqual(succeeded(await api.ep("GET", path)), { headers: { "x-region": "us" }, sensitive: [] });
+    const readable = { "x-region": "us", "X-Shop-Api-Key": "k" };
+    succeeded(await api.ep("PUT", path, { headers: { ...readable, "X-API-Key": "k" } }), 204);
+    assert.deepEqual(succeeded(await api.ep("GET", path)), { headers: readable, sensitive: ["X-API-Key"] });
   }),
 );
 
@@ -95,12 +96,14 @@ Deno.test(
     });
     for (const part of ["secret", "headers"]) succeeded(await api.ep("GET", `/${id}/${part}`));
     await api.v1("PATCH", "/tenants/acme", { policy: { readable_secrets: false } });
-    for (const part of ["secret", "headers"]) {
-      assert.match(
-        failed(await api.ep("GET", `/${id}/${part}`), 403, "insufficient access"),
-        /readable_secrets/,
-      );
-    }
+    assert.match(
+      failed(await api.ep("GET", `/${id}/secret`), 403, "insufficient access"),
+      /readable_secrets/,
+    );
+    assert.deepEqual(succeeded(await api.ep("GET", `/${id}/headers`)), {
+      headers: {},
+      sensitive: ["X-Region"],
+    });
     const actions: string[] = (await api.v1("GET", "/audit-events")).data.map(({ action }: Json) => action);
     assert.deepEqual(actions.filter((action) => action.endsWith("_read")), [
       "webhook.headers_read",
