@@ -1,4 +1,4 @@
-import type { WebhookEvent } from "./verify.js";
+import type { BareEvent, WebhookEvent } from "./verify.js";
 
 /**
  * A handler that verifies a webhook and passes its event on. It answers 204, or 400 to what is not signed. What
@@ -7,9 +7,10 @@ import type { WebhookEvent } from "./verify.js";
  *     app.post("/hook", webhook(process.env.PYLOTA_SECRET, async (event) => { … })); // above express.json()
  *
  * @param secret the endpoint's signing secret (`whsec_…`) or its public key (`whpk_…`)
+ * @param handle at an endpoint with `body: "data"` it gets the data, and then the event's id and type
  */
 export function webhook<Event = WebhookEvent>(
   secret: string | undefined,
-  handle: (event: Event) => unknown,
+  handle: (event: Event, bare?: BareEvent) => unknown,
   // deno-lint-ignore no-explicit-any
 ): (request: any, response: any, next: (error?: unknown) => void) => Promise<void>;

@@ -8,7 +8,8 @@ const MAX_BODY_BYTES = 2_000_000;
 export const webhook = (secret, handle) => async (request, response, next) => {
   try {
     const event = await verify(secret, request.headers, await rawBody(request));
-    await handle(event);
+    const { "webhook-id": id, "webhook-event-type": type } = request.headers;
+    await (type ? handle(event, { id, type }) : handle(event));
     response.statusCode = 204;
     response.end();
   } catch (error) {

@@ -1,4 +1,4 @@
-import type { WebhookEvent } from "./verify.js";
+import type { BareEvent, WebhookEvent } from "./verify.js";
 
 export interface Handler {
   (context: { req: { raw: Request } }): Promise<Response>;
@@ -14,8 +14,9 @@ export interface Handler {
  *     Deno.serve(webhook(secret, async (event) => { … }));
  *
  * @param secret the endpoint's signing secret (`whsec_…`) or its public key (`whpk_…`)
+ * @param handle at an endpoint with `body: "data"` it gets the data, and then the event's id and type
  */
 export function webhook<Event = WebhookEvent>(
   secret: string | undefined,
-  handle: (event: Event) => unknown,
+  handle: (event: Event, bare?: BareEvent) => unknown,
 ): Handler;

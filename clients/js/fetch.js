@@ -11,6 +11,7 @@ export const webhook = (secret, handle) => async (given) => {
     if (!(error instanceof VerificationError)) throw error;
     return new Response(error.message, { status: 400 });
   }
-  await handle(event);
+  const id = request.headers.get("webhook-id"), type = request.headers.get("webhook-event-type");
+  await (type ? handle(event, { id, type }) : handle(event));
   return new Response(null, { status: 204 });
 };

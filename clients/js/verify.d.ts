@@ -14,6 +14,14 @@ export interface WebhookEvent<Data = unknown, Type extends string = string> {
   data: Data;
 }
 
+/** What the headers say about a body that is the data alone (`body: "data"`). */
+export interface BareEvent {
+  /** The same on every attempt and replay. */
+  id: string;
+  /** Such as `order.paid`. The signature does not cover it. */
+  type: string;
+}
+
 export type VerificationCode =
   | "malformed_secret"
   | "malformed_signature"
@@ -44,6 +52,7 @@ export type HeadersGiven =
  * give its type as `Event`, and read the event's type from the header `webhook-event-type`.
  *
  * @param secret the endpoint's signing secret (`whsec_…`, checks `v1`) or its public key (`whpk_…`, checks `v1a`)
+ * @param headers with the three `webhook-*` headers, or else the three `svix-*` headers
  * @param rawBody the body's exact text or bytes, not what a framework parsed
  * @throws VerificationError
  */

@@ -40,6 +40,7 @@ function bytesOf(body) {
 }
 
 const NAMES = ["webhook-id", "webhook-timestamp", "webhook-signature"];
+const SVIX_NAMES = ["svix-id", "svix-timestamp", "svix-signature"];
 
 /** From `Headers`, from Node's `request.headers`, or from a plain object with names in any case. */
 function headersOf(headers) {
@@ -49,6 +50,8 @@ function headersOf(headers) {
   const values = NAMES.map((name) => String(get(name) ?? ""));
   const missing = NAMES.filter((_, i) => values[i] === "");
   if (missing.length === 0) return values;
+  const fromSvix = SVIX_NAMES.map((name) => String(get(name) ?? ""));
+  if (!fromSvix.includes("")) return fromSvix;
   throw new VerificationError(
     "missing_header",
     `${

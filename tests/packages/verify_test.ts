@@ -1,6 +1,8 @@
 /** `verify` of the JavaScript client, against the published vectors' signer and everybody's mistakes. */
 import assert from "node:assert/strict";
 import { Webhook } from "standardwebhooks";
+import { webhook as forExpress } from "../../clients/js/express.js";
+import { webhook } from "../../clients/js/fetch.js";
 import { type VerificationCode, VerificationError, verify } from "../../clients/js/verify.js";
 
 const SECRET = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
@@ -61,4 +63,31 @@ Deno.test("client verify: each mistake has its code, and the message says what t
     });
   }
   assert.deepEqual(await verify(SECRET, signed(SECRET, 290), BODY), EVENT, "within the five minutes");
+});
+
+Deno.test("client verify: takes any JSON as the body, and the svix-* headers alone", async () => {
+  for (const body of ["[1]", "null", '{"amount":1}']) {
+    const headers = Object.fromEntries(
+      Object.entries(signed(SECRET, 0, body)).map((
+        [name, value],
+      ) => [name.replace("webhook", "svix"), value]),
+    );
+    assert.deepEqual(await verify(SECRET, headers, body), JSON.parse(body));
+    await assert.rejects(verify(OTHER, headers, body), { code: "signature_mismatch" });
+    await assert.rejects(verify(SECRET, { ...headers, "svix-id": "" }, body), { code: "missing_header" });
+  }
+});
+
+Deno.test("client adapters: a handler gets the id and type beside a bare body, and an envelope alone", async () => {
+  const table: [body: string, more: Record<string, string>, given: unknown[]][] = [
+    ["[1]", { "webhook-event-type": "order.paid" }, [[1], { id: "evt_1", type: "order.paid" }]],
+    [BODY, {}, [EVENT]],
+  ];
+  for (const [body, more, given] of table) {
+    const headers = { ...signed(SECRET, 0, body), ...more }, calls: unknown[][] = [];
+    const handle = (...args: unknown[]): number => calls.push(args);
+    await webhook(SECRET, handle)(new Request("http://localhost/", { method: "POST", headers, body }));
+    await forExpress(SECRET, handle)({ headers, body }, { end() {} }, assert.ifError);
+    assert.deepEqual(calls, [given, given]);
+  }
 });

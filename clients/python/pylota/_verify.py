@@ -14,6 +14,7 @@ TOLERANCE_S = 300
 """How far the sender's clock and this one may differ, as Standard Webhooks says."""
 
 _NAMES = ("webhook-id", "webhook-timestamp", "webhook-signature")
+_SVIX_NAMES = ("svix-id", "svix-timestamp", "svix-signature")
 
 
 def verify(
@@ -60,6 +61,8 @@ def _raw(body: Any) -> bytes:
 def _signed_headers(headers: Mapping[str, str]) -> Tuple[str, ...]:
     given = {name.lower(): value for name, value in headers.items()}
     missing = [name for name in _NAMES if not given.get(name)]
+    if missing and all(given.get(name) for name in _SVIX_NAMES):
+        return tuple(given[name] for name in _SVIX_NAMES)
     if missing:
         raise VerificationError(
             "missing_header",

@@ -33,6 +33,12 @@ class Verify(unittest.TestCase):
         for body in (BODY, BODY.encode(), bytearray(BODY.encode())):
             self.assertEqual(verify(SECRET, headers, body)["data"]["name"], "Grüße")
 
+    def test_a_bare_body_under_the_header_names_of_svix(self):
+        headers = {name.replace("webhook", "svix"): value for name, value in sign("[1]").items()}
+        self.assertEqual(verify(SECRET, headers, "[1]"), [1])
+        self.refused("signature_mismatch", headers=headers, body="[2]")
+        self.refused("missing_header", headers={**headers, "svix-id": ""}, body="[1]")
+
     def test_amounts_keep_their_digits_if_asked(self):
         event = verify(SECRET, sign(), BODY, parse_float=Decimal)
         self.assertEqual(str(event["data"]["amount"]), "42.50")
