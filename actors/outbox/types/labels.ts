@@ -36,15 +36,15 @@ export function labelsOf(change: TypeLabels, before: StoredLabels = {}): StoredL
 /** A key, a portal session or a token. `feature_flags` are those that it was granted. */
 export type Viewer = Pick<KeyRow, "id" | "tenant_id" | "permissions" | "feature_flags">;
 
-/**
- * Whether a type is shown to a viewer. One with feature flags is shown to the application itself, and to a customer
- * who has one of them. A customer is a portal session, or a tenant's key that cannot send events.
- */
+/** A portal session, or a tenant's key that cannot send events. */
+export const isCustomer = (viewer: Viewer): boolean =>
+  parseId("portalLink", viewer.id) !== null ||
+  viewer.tenant_id !== null && !viewer.permissions.includes("events:write");
+
+/** A type with feature flags is shown to the application itself, and to a customer who has one of them. */
 export function isShownTo(viewer: Viewer, { feature_flags }: StoredLabels): boolean {
   if (feature_flags === undefined) return true;
-  const isCustomer = parseId("portalLink", viewer.id) !== null ||
-    viewer.tenant_id !== null && !viewer.permissions.includes("events:write");
-  return !isCustomer || feature_flags.some((flag) => viewer.feature_flags?.includes(flag));
+  return !isCustomer(viewer) || feature_flags.some((flag) => viewer.feature_flags?.includes(flag));
 }
 
 /** Whether a type is offered to anybody: neither archived nor behind a feature flag. */

@@ -1,7 +1,7 @@
 /** `GET /event-type`: the application's types that the key sees, by name. */
 import { scopeOf } from "../../../actors/accounts/reach.ts";
 import { type ListedType, sourcesOf, typesOf } from "../../../actors/outbox/seen_types.ts";
-import { isShownTo } from "../../../actors/outbox/types/labels.ts";
+import { isCustomer, isShownTo } from "../../../actors/outbox/types/labels.ts";
 import { MAX_TYPE_PAGE_BYTES } from "../../../lib/limits.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { Services } from "../../server/services.ts";
@@ -13,6 +13,10 @@ type Shown = ReturnType<typeof showEventType>;
 
 /** An iterator that begins with `-` pages backwards, so such a name gets a prefix that no name has. */
 const iteratorOf = (name: string): string => name.startsWith("-") ? `~${name}` : name;
+
+/** A type that was only registered by first use may stem from another application's message. */
+export const isVisible = (key: KeyRow, { row, whose }: Pick<ListedType, "row" | "whose">): boolean =>
+  isShownTo(key, row) && !(row.first_use && whose !== key.tenant_id && isCustomer(key));
 
 export async function listEventTypes(
   { key, services }: { key: KeyRow; services: Services },
@@ -27,7 +31,7 @@ export async function listEventTypes(
       for await (const { value } of typesOf(services, sources, name, order === "ascending")) {
         // Filtered here, so that no iterator names a hidden type. Svix's names have no slash or colon.
         const { row } = value, isListed = query.include_archived || !row.archived;
-        if (isListed && isShownTo(key, row) && uidShown(row.name) !== null) yield value;
+        if (isListed && isVisible(key, value) && uidShown(row.name) !== null) yield value;
       }
     },
     idOf: ({ row }) => iteratorOf(row.name),

@@ -3,7 +3,6 @@ import type * as z from "zod";
 import { scopeOf } from "../../../actors/accounts/reach.ts";
 import type { TypeDefinition } from "../../../actors/outbox/custom_types.ts";
 import { typeSeen } from "../../../actors/outbox/seen_types.ts";
-import { isShownTo } from "../../../actors/outbox/types/labels.ts";
 import { notFound } from "../../../lib/errors.ts";
 import { type JsonText, membersOf } from "../../../lib/json.ts";
 import { cuttingMs } from "../../../lib/json/large.ts";
@@ -16,7 +15,7 @@ import { pageQuery, pageSchema } from "../dialect/pages.ts";
 import { svixRoute } from "../dialect/route.ts";
 import { queryFlag, uid } from "../dialect/schemas.ts";
 import { importIn, importOpenApi, importOut } from "./import_openapi.ts";
-import { listEventTypes } from "./list.ts";
+import { isVisible, listEventTypes } from "./list.ts";
 import {
   definitionOf,
   eventTypeIn,
@@ -108,7 +107,7 @@ export const eventTypeRoutes: Route[] = [
     status: 200,
     handler: async ({ params, key, services }) => {
       const seen = await typeSeen(services.kv, scopeOf(key), params.name);
-      if (seen === null || !isShownTo(key, seen.row)) throw notFound("event_type");
+      if (seen === null || !isVisible(key, seen)) throw notFound("event_type");
       return { body: shown(seen.row) };
     },
   }),

@@ -108,6 +108,8 @@ Deno.test(
     for (const app of ["a", "b"]) {
       await api.call("PUT", `/v1/tenants/${app}/event-types/of.${app}`, { key: api.token });
     }
+    succeeded(await api.svix("POST", "/app/b/msg", { eventType: "sent.to.b", payload: {} }), 202);
+    assert.ok(namesOf(succeeded(await api.svix("GET", "/event-type"))).includes("sent.to.b"));
     const seen: [featureFlags: string[], names: string[]][] = [
       [[], ["of.a", "open"]],
       [["gamma"], ["beta.two", "of.a", "open"]],
@@ -115,7 +117,7 @@ Deno.test(
     for (const [featureFlags, names] of seen) {
       const { token } = succeeded(await api.svix("POST", "/auth/app-portal-access/a", { featureFlags }));
       assert.deepEqual(namesOf(succeeded(await api.svix("GET", "/event-type", undefined, token))), names);
-      for (const name of ["beta.one", "of.b", "endpoint.failing"]) {
+      for (const name of ["beta.one", "of.b", "sent.to.b", "endpoint.failing"]) {
         failed(await api.svix("GET", `/event-type/${name}`, undefined, token), 404, "not_found");
       }
       failed(await create(api, "new", {}, token), 403, "insufficient access");
