@@ -21,7 +21,6 @@ import {
 } from "../../../lib/store/rows/tenants.ts";
 import { MAX_CUSTOM_TYPES, nameProblem, schemaOf } from "../custom_types.ts";
 import { sourcesOf } from "../seen_types.ts";
-import { builtInUse } from "./built_in_names.ts";
 import { checkNewName, type RegistryDeps, tooManyTypes, withinLimit } from "./registry.ts";
 
 export const FIRST_USE_ACTION = "event_type.first_used";
@@ -80,10 +79,10 @@ export class FirstUse {
       this.#names.add(name);
       return true;
     }
-    // The built-in type of the name may be in use by other tenants of the scope. This one can still send it.
     await checkNewName(this.d, tenant, name, path);
-    const skipped = this.#unregistered.has(name) || await this.#isFull(name, MAX_TYPES_BY_POLICY) ||
-      await builtInUse(this.d, this.sender.scope, name) !== null;
+    // One tenant's event must not take a built-in name, and so its feature, from the others of the scope.
+    const skipped = this.#unregistered.has(name) || this.#whose !== tenant && this.d.catalogue.has(name) ||
+      await this.#isFull(name, MAX_TYPES_BY_POLICY);
     (skipped ? this.#unregistered : this.#names).add(name);
     return true;
   }

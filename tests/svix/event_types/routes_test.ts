@@ -75,6 +75,25 @@ Deno.test(
 );
 
 Deno.test(
+  "a message with a built-in name keeps no other tenant from the feature of that name",
+  withSvixApi(async (api) => {
+    await api.app("a"), await api.app("b");
+    const key = api.token, user_id = "usr_01JD8T4Y0Z3M5Q7R9S1V2W4X6Y";
+    for (const round of ["before", "after"]) {
+      for (const name of ["message.sent", "member.removed"]) succeeded(await send(api, name), 202);
+      const calls = {
+        identities: { display_name: round },
+        "platform-events": { type: "member.removed", data: { user_id } },
+      };
+      for (const [path, body] of Object.entries(calls)) {
+        const { status, text } = await api.call("POST", `/v1/tenants/b/${path}`, { key, body });
+        assert.ok(status < 300, text);
+      }
+    }
+  }),
+);
+
+Deno.test(
   "a list pages in both directions and orders, over names that begin with a hyphen and large schemas",
   withSvixApi(async (api) => {
     const list = async (query: string) => succeeded(await api.svix("GET", `/event-type?${query}`));
