@@ -224,6 +224,7 @@ export function makeSystem(deps: SystemDeps) {
   const betweenRecords = <T>(work: () => Promise<T>) => flow.recorder.between(work);
   const pipeline = { ...shared, poke, betweenRecords };
   const backlog = makeBacklog({ kv, now, clock, timers });
+  const history = new History({ ...shared, backlog });
   const listeners = new Listeners({ ...shared, instances: () => heartbeat.living });
   const recoveries = new Recoveries({ ...pipeline, failed: observer.failed });
 
@@ -290,7 +291,7 @@ export function makeSystem(deps: SystemDeps) {
     ["schema", async () => await deps.schema?.raise()],
     ["notifications", () => notifier.sweep()],
     ["retention", async () => { // late: it may take long
-      if (isTimeForOld() || retaining) retaining = await retain({ kv, committer, now, storage }) > 0;
+      if (isTimeForOld() || retaining) retaining = await retain({ kv, committer, now, storage, history }) > 0;
     }],
     ["storage", () => storage.catchUp()],
   ];
@@ -328,7 +329,7 @@ export function makeSystem(deps: SystemDeps) {
     directory,
     chores,
     backlog,
-    history: new History({ ...shared, backlog }),
+    history,
     exchanges,
     listeners,
     lanes: flow.lanes,

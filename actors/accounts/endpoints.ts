@@ -233,6 +233,7 @@ export async function deleteEndpoint(d: EndpointDeps, id: EndpointId, by: By): P
     ];
     const writes: Write[] = [
       { op: "delete", key: endpointKeys.endpointOfScope(scope, id) },
+      setRow(endpointKeys.deletedEndpoint(scope, id), now),
       setRow(countKey, Math.max(0, (count.value ?? 1) - 1)),
       ...(await nameChanges(d.kv, order.row, old)).writes,
       ...order.writes,

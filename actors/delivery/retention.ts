@@ -20,7 +20,7 @@ import { loadEvent } from "../../lib/store/events/event_store.ts";
 import { after as behind, type KvKey, type Prefix, within } from "../../lib/store/key.ts";
 import { getAll, type Kv, type KvEntry, type KvListSelector, setRow } from "../../lib/store/kv.ts";
 import { attemptKeys } from "../../lib/store/rows/attempts.ts";
-import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import { endpointKeys, type EndpointRow, scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
 import { type EventIndex, eventKeys } from "../../lib/store/rows/events.ts";
 import { orderKeys } from "../../lib/store/rows/order.ts";
 import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
@@ -43,6 +43,8 @@ export interface RetentionDeps {
   now(): number;
   /** Adds up anew what a tenant stores. */
   storage?: { renew(tenant: TenantRow): Promise<void> };
+  /** Erases the stored responses to an event whose payload has expired. */
+  history?: { eraseResponses(event: EventKey): Promise<void> };
 }
 
 export interface RetentionLimits {
@@ -183,7 +185,9 @@ async function* expiredPayloads(d: RetentionDeps, until: number): AsyncGenerator
     end: eventKeys.payloadExpiry(until + 1, "" as EventKey),
   };
   for await (const { key, value: tenant } of d.kv.list(due, { batchSize: PAGE })) {
-    await erasePayload(d, tenant, key.at(-1) as EventKey);
+    const event = key.at(-1) as EventKey;
+    await erasePayload(d, tenant, event);
+    await d.history?.eraseResponses(event);
     yield { rows: [key], done: String(until) };
   }
 }
@@ -280,7 +284,7 @@ async function* deliveries(d: RetentionDeps, after: string | null): AsyncGenerat
     yield* missed(d, id, d.now() - window);
     yield* endedLines(d, endpoint);
     const until = d.now() - window - STATE_GRACE_MS;
-    if (deleted_at !== null && deleted_at < until) yield* everythingOf(d, id);
+    if (deleted_at !== null && deleted_at < until) yield* everythingOf(d, endpoint);
     else {
       yield* withState(d, endpoint, until);
       yield* withoutState(d, id, until);
@@ -354,7 +358,8 @@ async function withoutStateRow(kv: Kv, endpoint: EndpointId, page: readonly Shar
   return page.filter((row) => !row.events.some((event) => kept.has(event))).map(({ key }) => key);
 }
 
-async function* everythingOf(d: RetentionDeps, endpoint: EndpointId): AsyncGenerator<Step> {
+async function* everythingOf(d: RetentionDeps, row: EndpointRow): AsyncGenerator<Step> {
+  const endpoint = row.id;
   const families = [
     transformationKeys.transformationsOf,
     attemptKeys.attemptsOf,
@@ -373,6 +378,7 @@ async function* everythingOf(d: RetentionDeps, endpoint: EndpointId): AsyncGener
       endpointKeys.certificates(endpoint),
       endpointKeys.lastRequest(endpoint),
       recoveryKeys.replays(endpoint),
+      endpointKeys.deletedEndpoint(scopeOfEndpoint(row), endpoint),
       endpointKeys.endpoint(endpoint),
     ],
   };

@@ -61,6 +61,7 @@ export async function* ownRows(d: PurgeDeps, deletion: DeletionRow, isFinal: boo
   yield* allUnder(kv, [
     transformationKeys.outputsOf(tenant),
     endpointKeys.endpointsOfScope(scope),
+    endpointKeys.deletedEndpoints(scope),
     endpointKeys.endpointNames(scope),
     eventKeys.eventTypes(tenant),
     eventKeys.eventTypeChunks(tenant),

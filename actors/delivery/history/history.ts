@@ -1,11 +1,11 @@
 /** What routes ask about the past of a tenant's deliveries, and the erasure of one event's content. */
-import { type EndpointId, type Ids, type TenantId, ulidTime } from "../../../lib/ids.ts";
+import { type EndpointId, type EventKey, type Ids, type TenantId, ulidTime } from "../../../lib/ids.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import { erasePayload } from "../../../lib/store/events/erase_payload.ts";
-import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { readRows, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { Write } from "../../../lib/store/kv.ts";
-import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { scopeNamed, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import type { Exchanges } from "../attempts/exchange_store.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import { announceErasure } from "../matching/erased_events.ts";
@@ -80,8 +80,22 @@ export class History {
       return { checks, writes: [...writes, ...extra] };
     });
     d.directory.invalidate();
-    const targets = await d.directory.candidates(event);
-    await inBatches(targets, ({ row }) => d.exchanges.eraseOfEvent(row.id, event.key));
+    await this.eraseResponses(event.key);
+  }
+
+  /** At every endpoint that may have received the event, deleted ones included. Call it once the payload is erased. */
+  async eraseResponses(key: EventKey): Promise<void> {
+    const { kv, directory, exchanges } = this.d, event = (await readRows(kv, [key])).get(key);
+    if (event === undefined) return;
+    // The live ones first, so that one that is deleted meanwhile is in either list.
+    const endpoints = (await directory.candidates(event)).map(({ row }) => row.id);
+    const scopes = ["platform" as const, event.partner, event.tenant].filter((name) => name !== null);
+    for (const scope of scopes.map(scopeNamed)) {
+      for await (const deleted of kv.list({ prefix: endpointKeys.deletedEndpoints(scope) })) {
+        if (deleted.value >= event.at) endpoints.push(deleted.key.at(-1) as EndpointId);
+      }
+    }
+    await inBatches(endpoints, (endpoint) => exchanges.eraseOfEvent(endpoint, key));
   }
 
   async #targetsOf({ id, partner_id }: TenantRef): Promise<Target[]> {

@@ -160,6 +160,12 @@ export const endpointKeys = {
     endpoint: EndpointId,
   ): Key<true> => ["endpoint_of", scopeName(scope), endpoint],
   endpointsOfScope: (scope: Scope): Prefix<true> => ["endpoint_of", scopeName(scope)],
+  /** When it was deleted, Unix ms. Its stored responses outlive it, and an erasure finds them through this row. */
+  deletedEndpoint: (
+    scope: Scope,
+    endpoint: EndpointId,
+  ): Key<number> => ["endpoint_deleted", scopeName(scope), endpoint],
+  deletedEndpoints: (scope: Scope): Prefix<number> => ["endpoint_deleted", scopeName(scope)],
   /** The endpoint with this `external_id` or `svix_id`. It counts only while that endpoint is live. */
   endpointNamed: (scope: Scope, name: string): Key<EndpointId> => ["endpoint_named", scopeName(scope), name],
   endpointNames: (scope: Scope): Prefix<EndpointId> => ["endpoint_named", scopeName(scope)],

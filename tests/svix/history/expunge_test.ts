@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { MINUTE_MS } from "../../../lib/limits.ts";
+import { retain } from "../../../actors/delivery/retention.ts";
+import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import type { Json } from "../../api/support.ts";
 import { failed, succeeded } from "../support/api.ts";
 import { responseWith, type Scene, scene, urlOf } from "./scene.ts";
@@ -41,6 +42,28 @@ Deno.test(
     assert.equal(audit.body.data.length, 2);
   }),
 );
+
+for (const way of ["expunged", "past its retention"]) {
+  Deno.test(
+    `a payload that is ${way} leaves no response that repeats it, also at a deleted endpoint`,
+    scene(async (s) => {
+      const endpoints = [await s.endpoint("live"), await s.endpoint("deleted")];
+      for (const { url } of endpoints) s.w.net.at(url, () => responseWith(500, "got PRIVATE"));
+      const message = { eventType: "a.b", payload: { text: "PRIVATE" }, payloadRetentionHours: 1 };
+      const { id } = succeeded(await s.call("POST", "/msg", message), 202);
+      await s.w.advance(1_000);
+      succeeded(await s.call("DELETE", `/endpoint/${endpoints[1]!.id}`), 204);
+      const copies = async () => {
+        const kept = await Promise.all(endpoints.map(({ id }) => s.api.services.exchanges.latest(id)));
+        return JSON.stringify(kept).match(/PRIVATE/g)?.length ?? 0;
+      };
+      assert.equal(await copies(), 2);
+      if (way === "expunged") succeeded(await s.call("DELETE", `/msg/${id}/content`), 204);
+      else await s.w.done(retain({ ...s.w.first.system, now: () => s.w.now() + HOUR_MS }));
+      assert.deepEqual([await copies(), await familiesWith(s, "PRIVATE")], [0, []]);
+    }),
+  );
+}
 
 Deno.test(
   "a delivery that waits in memory is not sent after its payload was expunged",
