@@ -3,27 +3,19 @@
  * order), every error through one mapper, and every answer has a `Request-Id`. Only the path decides the
  * route: an absolute-form request target or a foreign `Host` changes nothing.
  */
-import { type Context as HonoContext, Hono } from "hono";
+import { Hono } from "hono";
 import { ApiError, invalidRequest, notFound } from "../lib/errors.ts";
-import type { Id } from "../lib/ids.ts";
-import type { Client } from "../lib/listen/client.ts";
-import { RATE_LIMITED_PAUSE_MS } from "../lib/limits.ts";
 import { Entrance } from "../lib/runtime/fair/entrance.ts";
-import type { KeyRow } from "../lib/store/rows/control.ts";
-import { callerOf, demand } from "./server/auth.ts";
 import { mountConsole } from "./console/console.tsx";
-import type { Dialect } from "./server/dialect.ts";
-import { errorAnswer, faultOf } from "./server/errors.ts";
+import { errorAnswer } from "./server/errors.ts";
 import { unknownPackage } from "./packages/packages.ts";
-import { bringsEvents } from "./server/event_admission.ts";
-import { JSON_HEADERS, serve } from "./server/pipeline.ts";
-import { HoldingLimiter } from "../actors/ingest/holding_limiter.ts";
 import { makeRateLimiter, type RateLimiter } from "../actors/ingest/rate_limiter.ts";
 import type { Services } from "./server/services.ts";
 import type { Route } from "./server/table.ts";
-import { endsInTypeName, refuseStraySlash, withTypeNamePattern } from "./server/paths/type_name.ts";
-
-type Env = { Bindings: Partial<Client>; Variables: { requestId: Id<"request">; started: number } };
+import { JSON_HEADERS } from "./server/stages/render.ts";
+import { type Env, note, tell } from "./server/stages/request_log.ts";
+import { answer, pattern, refuse } from "./server/stages/answer.ts";
+import { mountDialect } from "./server/dialects/mount.ts";
 
 /** Requests that begin in one round of the event loop. Each takes well under a millisecond until it first waits for something. */
 const BEGIN_IN_A_ROUND = 16;
@@ -86,143 +78,10 @@ export function createApp(
   return app;
 }
 
-function mountDialect(
-  app: Hono<Env>,
-  dialect: Dialect,
-  rows: readonly Route[],
-  services: Services,
-  limiter: RateLimiter,
-): void {
-  const all = `${dialect.prefix}/*`;
-  app.use(all, async (c, next) => {
-    await next();
-    const headers = dialect.corsHeaders(c.req.raw);
-    if (headers !== null) { for (const name in headers) c.res.headers.set(name, headers[name]!); }
-  });
-  for (const row of rows.toSorted((a, b) => a.path < b.path ? -1 : 1)) {
-    const path = pattern(row.path);
-    app.on(
-      row.method,
-      [path, `${path}/`],
-      (c) => answer(c, row, services, new HoldingLimiter(limiter, services)),
-    );
-  }
-  app.options(all, (c) => {
-    note(c, c.req.method, all, 204, "ok", services, null);
-    return c.body(null, 204);
-  });
-  app.all(all, (c) => {
-    const error = dialect.errorAnswer(dialect.unknownRoute(c.req.path), c.get("requestId"), null);
-    note(c, c.req.method, all, error.status, error.code, services, null);
-    return new Response(error.body, { status: error.status, headers: JSON_HEADERS });
-  });
-}
-
-/** `{name}` → `:name` */
-const pattern = (path: string): string => withTypeNamePattern(path).replace(/\{([a-z_]+)\}/g, ":$1");
-
 function allowed(rows: readonly Route[]): string {
   const methods = rows.map((row) => row.method as string);
   if (methods.includes("GET")) methods.push("HEAD");
   return [...methods, "OPTIONS"].join(", ");
-}
-
-async function answer(
-  c: HonoContext<Env>,
-  row: Route,
-  services: Services,
-  limiter: RateLimiter,
-): Promise<Response> {
-  const headers: Record<string, string> = {};
-  let key: KeyRow | null = null;
-  const work = async (): Promise<Response> => {
-    if (row.permission !== "public") {
-      const client = c.env?.address ?? "";
-      key = await row.dialect?.callerOf(c.req.raw.headers, client, services, limiter) ??
-        await callerOf(c.req.raw.headers, client, {
-          now: services.now,
-          kv: services.kv,
-          keyCache: services.keyCache,
-          keyPepper: services.config.keyPepper,
-          limiter,
-        });
-      if (!bringsEvents(row, key, c.req.raw)) Object.assign(headers, limiter.take("key", key.id));
-      demand(key, row.permission);
-    }
-    if (endsInTypeName(row.path)) refuseStraySlash(row.path, c.req.url);
-    const call = {
-      row,
-      request: c.req.raw,
-      params: c.req.param() as Record<string, string>,
-      key,
-      requestId: c.get("requestId"),
-      headers,
-    };
-    return await serve(call, services, limiter);
-  };
-  try {
-    const kind = row.method === "GET" ? "read" : "write";
-    const response = row.permission === "public" ? await work() : await services.away.unless(kind, work);
-    note(c, row.method, row.path, response.status, "ok", services, key);
-    return response;
-  } catch (thrown) {
-    if (thrown instanceof ApiError && thrown.code === "rate_limited") {
-      await new Promise<void>((resume) => services.timers.after(RATE_LIMITED_PAUSE_MS, resume));
-    }
-    return refuse(c, thrown, row.path, services, headers, key, row);
-  }
-}
-
-function refuse(
-  c: HonoContext<Env>,
-  thrown: unknown,
-  path: string,
-  services: Services,
-  headers: Record<string, string> = {},
-  key: KeyRow | null = null,
-  row: Route | null = null,
-): Response {
-  const error = (row?.dialect?.errorAnswer ?? errorAnswer)(thrown, c.get("requestId"), row);
-  if (!(thrown instanceof ApiError)) {
-    services.log.error("http_failed", { request_id: c.get("requestId"), route: path, ...faultOf(thrown) });
-  }
-  note(c, c.req.method, path, error.status, error.code, services, key);
-  return new Response(error.body, {
-    status: error.status,
-    headers: { ...headers, ...JSON_HEADERS, ...error.headers },
-  });
-}
-
-function note(
-  c: HonoContext<Env>,
-  method: string,
-  route: string,
-  status: number,
-  code: string,
-  services: Services,
-  key: KeyRow | null,
-): void {
-  const ms = Math.max(0, services.now() - c.get("started"));
-  tell({ id: c.get("requestId"), method, route, status, code, ms, key_id: key?.id }, services);
-}
-
-interface Answered {
-  id: Id<"request">;
-  method: string;
-  route: string;
-  status: number;
-  code: string;
-  ms: number;
-  key_id?: string | undefined;
-}
-
-/** Writes one log line and two metrics for a request. They name the route's pattern, never the path itself. */
-function tell({ id, method, route, status, code, ms, key_id }: Answered, { metrics, log }: Services): void {
-  const known = KNOWN_METHODS.has(method) ? method : "other";
-  const labels = { route, method: known, status: `${Math.floor(status / 100)}xx`, code };
-  metrics.count("http_requests_total", labels);
-  metrics.observe("http_ms", ms, labels);
-  log.info("http_request", { request_id: id, route, method: known, status, code, ms, key_id });
 }
 
 /** The answer to a request that is refused on its way in, before there is a route. */
@@ -243,8 +102,6 @@ export function refuseEarly(status: 400 | 429, method: string, services: Service
   tell({ id, method, route: "none", status, code, ms: 0 }, services);
   return new Response(body, { status, headers: { ...JSON_HEADERS, ...headers, "request-id": id } });
 }
-
-const KNOWN_METHODS = new Set(["GET", "HEAD", "OPTIONS", "POST", "PUT", "PATCH", "DELETE"]);
 
 const methodNotAllowed = (allow: string) =>
   new ApiError(

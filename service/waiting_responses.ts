@@ -5,7 +5,7 @@ import { RELEASE } from "../lib/release.ts";
 import type { Log } from "../lib/runtime/log.ts";
 import type { Settings } from "../lib/settings/config.ts";
 import { errorAnswer, faultOf } from "../routes/server/errors.ts";
-import { JSON_HEADERS } from "../routes/server/pipeline.ts";
+import { JSON_HEADERS } from "../routes/server/stages/render.ts";
 import type { Handlers } from "./wire_routes.ts";
 
 export interface WaitingDeps {

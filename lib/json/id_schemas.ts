@@ -34,7 +34,7 @@ export const givenId = idText
 
 /**
  * A tenant as a caller names it: by our id, or by the application's own. In a `tenant_id` field the server resolves
- * it (`routes/server/pipeline.ts`), so a handler always has ours.
+ * it (`routes/server/stages/receive.ts`), so a handler always has ours.
  */
 export const tenantRef = idText
   .refine(

@@ -17,7 +17,7 @@ import { whyStopped } from "../../actors/outbox/outboxes.ts";
 import { auditWrites } from "../../actors/accounts/audit.ts";
 import { page } from "../server/cursor.ts";
 import type { Document } from "./openapi.ts";
-import { JSON_TYPE } from "../server/pipeline.ts";
+import { JSON_TYPE } from "../server/stages/render.ts";
 import { keep, type Kept, PUBLIC } from "../server/kept.ts";
 import { instantShown, iso, listOf, listQuery } from "../server/schemas.ts";
 import type { ReadyCheck, RouteConfig, Services } from "../server/services.ts";

@@ -19,15 +19,7 @@
  */
 import * as z from "zod";
 import type { ApiError } from "../../lib/errors.ts";
-import {
-  aKind,
-  EVENT_ID_PATTERN,
-  type Id,
-  type IdKind,
-  type OwnedThing,
-  PREFIX,
-  type TenantId,
-} from "../../lib/ids.ts";
+import { aKind, EVENT_ID_PATTERN, type Id, type IdKind, type OwnedThing, PREFIX } from "../../lib/ids.ts";
 import type { JsonText } from "../../lib/json.ts";
 import { ruleError } from "../../lib/json/id_schemas.ts";
 import type { ItemList } from "../../lib/json/items.ts";
@@ -36,13 +28,14 @@ import type { KeyRow, Permission } from "../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import type { PartnerRow, TenantRow } from "../../lib/store/rows/tenants.ts";
-import type { Dialect } from "./dialect.ts";
+import type { Dialect } from "./dialects/dialect.ts";
 import type { Parts } from "./idempotency/parts.ts";
 import type { Kept } from "./kept.ts";
 import type { RequestKey } from "../../actors/ingest/accept_message.ts";
 import type { Admission } from "../../actors/ingest/admission.ts";
 import type { Services } from "./services.ts";
 import { type OtherSuccess, type Success, successesOf, type SuccessStatus } from "./successes.ts";
+import type { DialectOptions } from "./dialects/row_options.ts";
 
 export type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
 
@@ -160,7 +153,7 @@ export interface RouteInput<
   S extends ScopeRule,
   Usual extends SuccessStatus,
   Other extends SuccessStatus,
-> {
+> extends DialectOptions<Out<P>, B extends z.ZodType ? z.output<B> : undefined> {
   method: Method;
   /** `/v1/tenants/{tenant_id}/webhooks` */
   path: string;
@@ -200,29 +193,6 @@ export interface RouteInput<
    * request answers without them.
    */
   oneTime?: readonly string[];
-  /** In a dialect: whether a response kept for an idempotency key is still of use. If not, a repeat runs again. */
-  isUsable?: Route["isUsable"];
-  /**
-   * In a dialect: the handler records the idempotency key (`requestKey`) in its own commit, and no response is kept.
-   * This finds the reply to an earlier request under the key, for a repeat whose body is refused.
-   */
-  replay?: Route["replay"];
-  /**
-   * Whether the request is a get-or-create, which callers send before each event. Such a request is limited like an
-   * event, and the row's others as requests. The handler charges its tenant (`Admission.shared`).
-   */
-  getsOrCreates?: (request: Request) => boolean;
-  /**
-   * Called when the path names no tenant, once the body is checked.
-   * @returns the tenant that the body says to create
-   * @throws ApiError 404 when it says nothing
-   */
-  missingTenant?: (
-    ctx: Pick<
-      BaseContext<Out<P>, never, B extends z.ZodType ? z.output<B> : undefined, KeyRow>,
-      "params" | "body" | "json" | "key" | "admission" | "services"
-    >,
-  ) => Promise<TenantId>;
   /** How many events a request makes. Default: one where the permission is `events:write` and the path names a tenant or an owner. */
   events?: { atMost: number; in: (body: B extends z.ZodType ? z.output<B> : undefined) => number } | null;
   /** Begins reads that the handler will need, while the scope is looked up. Changes nothing. */
@@ -239,7 +209,8 @@ export interface RouteInput<
 }
 
 /** A row with its types erased, as the server uses it. */
-export interface Route {
+// deno-lint-ignore no-explicit-any
+export interface Route extends Readonly<DialectOptions<any, any>> {
   readonly method: Method;
   readonly path: string;
   readonly permission: Permission | "public";
@@ -259,13 +230,6 @@ export interface Route {
   readonly successes: readonly Success[];
   readonly idempotent: boolean;
   readonly oneTime: readonly string[];
-  readonly isUsable?: ((response: string, services: Services) => Promise<boolean>) | undefined;
-  readonly replay?:
-    | ((key: RequestKey, url: URL, services: Services) => Promise<Reply<number> | null>)
-    | undefined;
-  readonly getsOrCreates?: ((request: Request) => boolean) | undefined;
-  // deno-lint-ignore no-explicit-any
-  readonly missingTenant?: ((ctx: any) => Promise<TenantId>) | undefined;
   /** Null: requests are limited as such. Else they are limited by their events and bytes. */
   // deno-lint-ignore no-explicit-any
   readonly events: { atMost: number; in: (body: any) => number } | null;

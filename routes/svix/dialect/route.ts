@@ -1,6 +1,6 @@
 /** Rows of the route table that follow the conventions of Svix's API. */
 import * as z from "zod";
-import type { Dialect } from "../../server/dialect.ts";
+import type { Dialect } from "../../server/dialects/dialect.ts";
 import { type Route, route } from "../../server/table.ts";
 import { svixCallerOf } from "../auth/caller.ts";
 import { corsHeaders } from "../auth/cors.ts";

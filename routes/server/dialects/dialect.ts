@@ -3,11 +3,11 @@
  * Permissions, scopes and limits are checked as for any row, but a request over a rate limit is held briefly
  * (`holding_limiter.ts`), and idempotency keys follow `first_response.ts`. Its rows are left out of our OpenAPI document.
  */
-import type { RateLimiter } from "../../actors/ingest/rate_limiter.ts";
-import type { KeyRow } from "../../lib/store/rows/control.ts";
-import type { ErrorAnswer } from "./errors.ts";
-import type { Services } from "./services.ts";
-import type { Route } from "./table.ts";
+import type { RateLimiter } from "../../../actors/ingest/rate_limiter.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { ErrorAnswer } from "../errors.ts";
+import type { Services } from "../services.ts";
+import type { Route } from "../table.ts";
 
 export interface Dialect {
   /** The start of all its paths, such as `/api/v1`. A slash at the end of one is ignored. */

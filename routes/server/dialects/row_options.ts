@@ -1,0 +1,32 @@
+/** What only the rows of a dialect declare. */
+import type { RequestKey } from "../../../actors/ingest/accept_message.ts";
+import type { TenantId } from "../../../lib/ids.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { Services } from "../services.ts";
+import type { BaseContext, Reply } from "../table.ts";
+
+type BeforeScope<Params, Body> = Pick<
+  BaseContext<Params, never, Body, KeyRow>,
+  "params" | "body" | "json" | "key" | "admission" | "services"
+>;
+
+export interface DialectOptions<Params, Body> {
+  /** Whether a response kept for an idempotency key is still of use. If not, a repeat runs again. */
+  isUsable?: ((response: string, services: Services) => Promise<boolean>) | undefined;
+  /**
+   * The handler records the idempotency key (`requestKey`) in its own commit, and no response is kept.
+   * This finds the reply to an earlier request under the key, for a repeat whose body is refused.
+   */
+  replay?: ((key: RequestKey, url: URL, services: Services) => Promise<Reply<number> | null>) | undefined;
+  /**
+   * Whether the request is a get-or-create, which callers send before each event. Such a request is limited like an
+   * event, and the row's others as requests. The handler charges its tenant (`Admission.shared`).
+   */
+  getsOrCreates?: ((request: Request) => boolean) | undefined;
+  /**
+   * Called when the path names no tenant, once the body is checked.
+   * @returns the tenant that the body says to create
+   * @throws ApiError 404 when it says nothing
+   */
+  missingTenant?: ((ctx: BeforeScope<Params, Body>) => Promise<TenantId>) | undefined;
+}

@@ -1,0 +1,45 @@
+/** The log line and the metrics of each request. */
+import type { Context as HonoContext } from "hono";
+import type { Id } from "../../../lib/ids.ts";
+import type { Client } from "../../../lib/listen/client.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { Services } from "../services.ts";
+
+export type Env = { Bindings: Partial<Client>; Variables: { requestId: Id<"request">; started: number } };
+
+const KNOWN_METHODS = new Set(["GET", "HEAD", "OPTIONS", "POST", "PUT", "PATCH", "DELETE"]);
+
+export function note(
+  c: HonoContext<Env>,
+  method: string,
+  route: string,
+  status: number,
+  code: string,
+  services: Services,
+  key: KeyRow | null,
+): void {
+  const ms = Math.max(0, services.now() - c.get("started"));
+  tell({ id: c.get("requestId"), method, route, status, code, ms, key_id: key?.id }, services);
+}
+
+interface Answered {
+  id: Id<"request">;
+  method: string;
+  route: string;
+  status: number;
+  code: string;
+  ms: number;
+  key_id?: string | undefined;
+}
+
+/** Writes one log line and two metrics for a request. They name the route's pattern, never the path itself. */
+export function tell(
+  { id, method, route, status, code, ms, key_id }: Answered,
+  { metrics, log }: Services,
+): void {
+  const known = KNOWN_METHODS.has(method) ? method : "other";
+  const labels = { route, method: known, status: `${Math.floor(status / 100)}xx`, code };
+  metrics.count("http_requests_total", labels);
+  metrics.observe("http_ms", ms, labels);
+  log.info("http_request", { request_id: id, route, method: known, status, code, ms, key_id });
+}
