@@ -341,7 +341,7 @@ const TABLE: Record<string, Case[]> = {
     ["another identity's key", { data: { identity_id: NOBODY, kid: "k" } }, {
       "data.identity_id": "is not the identity of the path",
     }],
-    ["an id that is too long", { event_id: "ä".repeat(128) }, { event_id: GIVEN_ID_RULE }],
+    ["an id that is too long", { event_id: "ä".repeat(129) }, { event_id: GIVEN_ID_RULE }],
   ],
   "POST /v1/tenants/{tenant_id}/domains": [
     ["no name", { name: undefined }, { name: "is required" }],
@@ -453,7 +453,7 @@ async function refuse(
   const before = await rowsOf(api);
   const { method, path, body } = request;
   const answer = await api.call(method, path, { key, headers, ...(body === undefined ? {} : { body }) });
-  assert.equal(await rowsOf(api), before, `${method} ${path} was refused and has an effect`);
+  assert.equal(await rowsOf(api), before, `${method} ${path} answered ${answer.status} and has an effect`);
   return answer;
 }
 
