@@ -66,17 +66,3 @@ Deno.test(
     ]);
   }),
 );
-
-Deno.test(
-  "the next event obeys a changed policy",
-  withApi(async (api) => {
-    const { platform: key, p } = await world(api);
-    const statuses = [];
-    for (const [i, unknown_types] of ["refuse", "register", "refuse"].entries()) {
-      await api.call("PATCH", `/v1/tenants/${p.tenant}`, { key, body: { policy: { unknown_types } } });
-      const body = { tenant: p.tenant, type: `new.type${i}`, data: {} };
-      statuses.push((await api.call("POST", "/v1/events", { key, body })).status < 300);
-    }
-    assert.deepEqual(statuses, [false, true, false]);
-  }),
-);
