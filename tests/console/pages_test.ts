@@ -1,6 +1,8 @@
 /** What pages show and what their forms do. */
 import assert from "node:assert/strict";
 import type { GivenId } from "../../lib/ids.ts";
+import type { TenantId } from "../../lib/ids.ts";
+import { deletionKeys } from "../../lib/store/rows/tenants.ts";
 import { consoleKeys } from "../../lib/store/rows/console.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { consoleRows, openRows } from "../../routes/console/rows.ts";
@@ -12,10 +14,13 @@ const CSP =
   "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self' data:; connect-src 'self'; " +
   "form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
 
+const DELETED = "ten_7ZZZZZZZZZZZZZZZZZZZZZZZZZ" as TenantId;
+
 /** The address of every page, for a visitor who sees everything. */
 function addresses({ acme, endpoints, attempts, events }: Seeded): string[] {
   const values: Record<string, string> = {
     scope: acme.id,
+    deleted_tenant_id: DELETED,
     webhook_id: endpoints.healthy.id,
     delivery_id: attempts[0]!.id,
     event_id: events[0]!.id,
@@ -31,6 +36,8 @@ Deno.test(
   "console pages: every answer carries the policy, and no page has a script, a style or an address from outside",
   withApi(async (api) => {
     const seeded = await seed(api.services), { healthy } = seeded.endpoints;
+    const deletion = { tenant_id: DELETED, partner_id: null, requested_at: api.now, completed_at: null };
+    await api.kv.set(deletionKeys.deletion(DELETED), deletion);
     await api.kv.set(consoleKeys.replayRun(healthy.id, "7ZZZZZZZZZZZZZZZZZZZZZZZZZ"), {
       endpoint: healthy.id,
       events: [],
