@@ -42,6 +42,11 @@ const PARTICULAR: Record<string, Door["send"]> = {
   },
   /** The text is the body of a message of Svix's API. */
   message: (text, world) => ask(world, "POST", `/api/v1/app/${world.attacker.tenant}/msg`, text),
+  /** The text is the body of a portal call of Svix's API, and of the call that ends its tokens. */
+  async "portal call"(text, world) {
+    await ask(world, "POST", `/api/v1/auth/app-portal-access/${world.attacker.tenant}`, text);
+    return await ask(world, "POST", `/api/v1/auth/app/${world.attacker.tenant}/expire-all`, text);
+  },
   /** The text is the JSON of a schema. */
   schema: (text, world) =>
     ask(world, "PUT", ownPath(world, "/event-types/hostile.schema"), `{"schema":${text},"example":1}`),
