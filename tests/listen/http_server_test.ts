@@ -225,6 +225,28 @@ test("connections: a client may burst on the paths that allow it, and on no othe
   for (const line of taken) await line.until(/done/);
 });
 
+test("connections: behind a proxy a client's burst gives way to another client", async () => {
+  const answer = Promise.withResolvers<void>();
+  let asked = 0;
+  await using served = await serve(() => (asked++, answer.promise.then(() => new Response("done"))), {
+    proxies: [rangeOf("127.0.0.1")!],
+    burstPrefix: "/burst/",
+    limits: { ...PATIENT, connections: 5, connectionsPerClient: 1, burstPerClient: 3 },
+  });
+  const from = (address: string, path: string) =>
+    served.connect(get(path, `X-Forwarded-For: ${address}\r\n`));
+  const taken = [];
+  for (let i = 1; i <= 3; i++) {
+    taken.push(await from("192.0.2.7", "/burst/a"));
+    await eventually("it is under way", () => asked === i);
+  }
+  assert.match(await (await from("192.0.2.7", "/other")).ended(), /^HTTP\/1.1 429/);
+  taken.push(await from("192.0.2.8", "/burst/a"));
+  assert.equal(await taken.shift()!.ended(), "");
+  answer.resolve();
+  for (const line of taken) await line.until(/done/);
+});
+
 test("connections: a fault of ours ends one connection and harms no other", async () => {
   const faults: unknown[] = [];
   await using served = await serve((request) => {

@@ -58,7 +58,7 @@ export class HttpServer {
   readonly #seats: Seats;
   /** Requests under way that their client's connections do not limit: behind a proxy, or with `burstPrefix`. */
   readonly #requests: Seats;
-  /** The same for the paths of `burstPrefix`. */
+  /** With `burstPrefix`: all requests behind a proxy. They leave connections free for a new client to arrive on. */
   readonly #bursts: Seats;
   readonly #pieces: Entrance;
   readonly #limits: typeof CONNECTION_LIMITS;
@@ -72,9 +72,9 @@ export class HttpServer {
   constructor(readonly o: HttpServerOptions) {
     const limits = this.#limits = o.limits ?? CONNECTION_LIMITS;
     const perClient = o.burstPrefix === undefined ? limits.connectionsPerClient : limits.burstPerClient;
-    this.#seats = new Seats(limits.connections, perClient);
+    this.#seats = new Seats(limits.connections, perClient, limits.connectionsPerClient);
     this.#requests = new Seats(limits.connections, limits.connectionsPerClient);
-    this.#bursts = new Seats(limits.connections, limits.burstPerClient);
+    this.#bursts = new Seats(limits.burstPerClient, limits.burstPerClient, limits.connectionsPerClient);
     this.#pieces = new Entrance(o.timers, READ_IN_A_ROUND);
     const deadlines = {
       headersTimeout: limits.headMs,
@@ -182,11 +182,15 @@ export class HttpServer {
     if (!proxy && (burstPrefix === undefined || mayBurst)) return { address, secure: false };
     const header = (name: string) => String(req.headers[name] ?? "");
     const client = proxy ? clientBehind(address, header, this.o.proxies) : { address, secure: false };
-    const seat = (mayBurst ? this.#bursts : this.#requests).take(networkOf(client.address), () => {});
-    if (seat === null) return null;
-    seat.busy();
-    res.once("close", seat.leave);
-    return client;
+    const admit = (seats: Seats): boolean => {
+      const seat = seats.take(networkOf(client.address), () => req.socket.destroy());
+      if (seat === null) return false;
+      seat.busy();
+      res.once("close", seat.leave);
+      return true;
+    };
+    if (!mayBurst && !admit(this.#requests)) return null;
+    return !proxy || burstPrefix === undefined || admit(this.#bursts) ? client : null;
   }
 
   #answered(connection: Connection, req: IncomingMessage): void {
