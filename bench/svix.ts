@@ -64,12 +64,13 @@ const MEASURES: Measure[] = [
   })),
 ];
 
-/** What all threads of a process have computed (Linux). */
+const TICK_US = 10_000;
+
+/** The CPU time of a process, with that of its threads that have ended (Linux). */
 function cpuUs(pid: number): number {
-  const threads = Array.from(Deno.readDirSync(`/proc/${pid}/task`), ({ name }) => name);
-  const ns = (thread: string): number =>
-    Number(Deno.readTextFileSync(`/proc/${pid}/task/${thread}/schedstat`).split(" ")[0]);
-  return threads.reduce((sum, thread) => sum + ns(thread), 0) / 1_000;
+  const fields = Deno.readTextFileSync(`/proc/${pid}/stat`).split(") ").at(-1)!.split(" ");
+  const [user, system] = fields.slice(11, 13).map(Number);
+  return (user! + system!) * TICK_US;
 }
 
 async function flood(pool: Pool, pid: number, way: Way, requests: number, callers: number): Promise<Found> {
