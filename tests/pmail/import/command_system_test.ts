@@ -71,3 +71,17 @@ Deno.test("pmail import svix: there is no default for the URL or the token, and 
   }
   assert.deepEqual(svix.requests, []);
 });
+
+Deno.test("pmail import svix: at the service's rate limit it waits, and says what to raise", async () => {
+  await using svix = new MockSvix();
+  await using service = new MockSvix();
+  service.intercept = () =>
+    service.requests.length === 1
+      ? Response.json({ error: { code: "rate_limited" } }, { status: 429, headers: { "retry-after": "1" } })
+      : Response.json({ data: [], next_cursor: null });
+  const env = { PM_URL: service.url, PM_API_KEY: TOKEN };
+  const { code, stdout, stderr } = await pmail(env, "import", "svix", "--url", svix.url, "--token", TOKEN);
+  assert.equal(code, 0, stderr);
+  assert.match(stderr, /Waiting 1 s.*PM_REQUESTS_PER_MINUTE/);
+  assert.match(stdout, /Nothing changed/);
+});
