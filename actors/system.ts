@@ -224,7 +224,7 @@ export function makeSystem(deps: SystemDeps) {
   const betweenRecords = <T>(work: () => Promise<T>) => flow.recorder.between(work);
   const pipeline = { ...shared, poke, betweenRecords };
   const backlog = makeBacklog({ kv, now, clock, timers });
-  const history = new History({ ...shared, backlog });
+  const history = new History({ ...shared, schema: deps.schema, backlog });
   const listeners = new Listeners({ ...shared, instances: () => heartbeat.living });
   const recoveries = new Recoveries({ ...pipeline, failed: observer.failed });
 
@@ -336,7 +336,7 @@ export function makeSystem(deps: SystemDeps) {
     recoveries,
     roster: makeRoster({ kv, clock, timers }),
     outboxes: makeOutboxes({ kv, committer, now, hashKey }),
-    tenantNames: makeTenantNames({ kv, committer: watched, now, ids, owners }),
+    tenantNames: makeTenantNames({ kv, committer: watched, now, ids, owners, schema: deps.schema }),
     async deleteTenant(tenant: TenantId, by: By) {
       const d = { kv, committer: watched, now, ids, schema: deps.schema, tenantCachesExpired };
       const deletion = await deleteTenant(d, tenant, by);

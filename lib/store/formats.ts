@@ -17,15 +17,21 @@ export type StoreFormat = Pick<Schema, "version"> | undefined;
 export const allowsVersion = (format: StoreFormat, version: number): boolean =>
   format === undefined || format.version >= version;
 
+/** A refusal that ends by itself, once the store's version has risen. */
+export class VersionPendingError extends ApiError {
+  constructor(what: string) {
+    super(
+      "invalid_state",
+      `Cannot take ${what} yet: a release that does not know it still runs on this store.`,
+      "Try again some minutes after the older release has ended.",
+    );
+  }
+}
+
 /**
  * @param what what is to be stored, such as "a filter"
  * @throws ApiError 409 until the store has that version
  */
 export function requireVersion(format: StoreFormat, version: number, what: string): void {
-  if (allowsVersion(format, version)) return;
-  throw new ApiError(
-    "invalid_state",
-    `Cannot take ${what} yet: a release that does not know it still runs on this store.`,
-    "Try again some minutes after the older release has ended.",
-  );
+  if (!allowsVersion(format, version)) throw new VersionPendingError(what);
 }

@@ -3,6 +3,7 @@ import { type EndpointId, type EventKey, type Ids, type TenantId, ulidTime } fro
 import type { Committer } from "../../../lib/store/committer.ts";
 import { erasePayload } from "../../../lib/store/events/erase_payload.ts";
 import { readRows, type StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { CHANNELS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
 import type { Write } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { scopeNamed, type TenantRow } from "../../../lib/store/rows/tenants.ts";
@@ -19,6 +20,7 @@ import { type ProgressDeps, ProgressReader } from "./progress.ts";
 
 export interface HistoryDeps extends ProgressDeps {
   committer: Committer;
+  schema: StoreFormat;
   ids: Ids;
   directory: Directory;
   exchanges: Pick<Exchanges, "eraseOfEvent">;
@@ -72,9 +74,11 @@ export class History {
    * Erases an application's event: its payload, what code made of it, and the responses that were kept with it, which
    * may repeat it. No attempt begins afterwards. Safe to repeat.
    * @param extra rows (audit) for the commit that erases the payload
+   * @throws ApiError 409 while a release runs that would still send the payload from its memory (U1)
    */
   async erase(event: StoredEvent & { tenant: TenantId }, extra: Write[] = []): Promise<void> {
     const { d } = this;
+    requireVersion(d.schema, CHANNELS_VERSION, "the erasure of a payload");
     await erasePayload(d, event.tenant, event.key, async () => {
       const { checks, writes } = await announceErasure(d, event.key);
       return { checks, writes: [...writes, ...extra] };
