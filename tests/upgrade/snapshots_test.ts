@@ -93,8 +93,9 @@ for (const release of RELEASES) {
       w.time.now = facts.now;
       await w.isolate();
       const received: Record<string, string[]> = {};
-      // These have a test of their own, in format_5/snapshots_test.ts.
+      // These have tests of their own, in format_5/ and format_6/.
       const apart = new Set(facts.receivers?.flatMap(({ url, token }) => [url, token?.url]));
+      for (const url of Object.keys(facts.application?.owed ?? {})) apart.add(url);
       answerAsReceivers(w, facts);
       const take = () => {
         for (const request of w.net.received.splice(0).filter(({ url }) => !apart.has(url))) {

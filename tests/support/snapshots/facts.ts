@@ -41,6 +41,28 @@ export interface Facts {
   types?: { tenant: string; name: string; sha256: string; refused: unknown }[];
   /** From 0.7.0: endpoints in the forms of store format 5. They are in none of the lists above. */
   receivers?: ReceiverFacts[];
+  /** From 0.8.0: the forms of store format 6. Their endpoints are in none of the lists above. */
+  application?: ApplicationFacts;
+}
+
+/** An application of `/api/v1`, and the tenants that were deleted beside it. */
+export interface ApplicationFacts {
+  uid: string;
+  /** A platform key, an application token and an unused portal link. */
+  key: string;
+  token: string;
+  link: string;
+  secret: string;
+  /** The responses to GET requests, by their path. */
+  shown: Record<string, unknown>;
+  /** The requests that each URL still has to get. */
+  owed: Record<string, { id: string; body: string; contentType: string }[]>;
+  /** Requests under an idempotency key, and the id in their first response. */
+  repeats: { path: string; body: object; idempotencyKey: string; id: string }[];
+  /** A message whose payload is erased an hour after it was sent. */
+  expiring: string;
+  /** Their deletions are not complete. */
+  deleted: { id: string; name: string }[];
 }
 
 export const attemptFacts = ({ event_id, status, error, cause, exchange }: AttemptRow) => ({

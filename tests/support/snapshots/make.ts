@@ -5,7 +5,8 @@
  *
  * The store is that of a service killed at a bad moment. One event is not fanned out yet, one is in flight,
  * one is to be retried, some are parked for a suspended partner, and one is a dead letter. One endpoint is
- * amid a rotation. `receiver_settings.ts` adds those of format 5. All is sealed under the tests' own master key.
+ * amid a rotation. `receiver_settings.ts` adds the forms of format 5, and `application.ts` those of format 6.
+ * All is sealed under the tests' own master key.
  */
 import assert from "node:assert/strict";
 import { rotateSecret } from "../../../actors/accounts/endpoints.ts";
@@ -30,6 +31,7 @@ import { mail, NOOR } from "../../mail/support.ts";
 import { manyFields } from "../large_types.ts";
 import { events, jobs, parked } from "../rows.ts";
 import { World } from "../world.ts";
+import { application } from "./application.ts";
 import { dump } from "./dump.ts";
 import { digestOf, type Facts } from "./facts.ts";
 import { receiverSettings } from "./receiver_settings.ts";
@@ -102,6 +104,7 @@ async function fill(w: World): Promise<Facts> {
   await w.advance(SECOND_MS);
   assert.equal((await parked(w)).length, 2);
   const letter = await giveUpOn(w, endpoints[OPS]!, first!);
+  const app = await application(w);
   const receivers = await receiverSettings(w);
 
   // The last thing: killed while one attempt is open, and before another event has been told to anybody.
@@ -125,6 +128,7 @@ async function fill(w: World): Promise<Facts> {
     ...await whoHasWhat(w, endpoints, heldEvents.map((event) => event.id)),
     types,
     receivers,
+    application: app,
     deadLetter: { id: letter, url: OPS, event: first!.id },
     bodies: Object.fromEntries(
       w.net.received.filter(({ url }) => url in endpoints)

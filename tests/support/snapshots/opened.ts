@@ -11,6 +11,9 @@ const HERE = new URL("./", import.meta.url);
 const STORED = [...Deno.readDirSync(HERE)].flatMap(({ name }) => /^(.+)\.jsonl$/.exec(name)?.[1] ?? []);
 export const RELEASES: string[] = [...new Set([...STORED, RELEASE])].sort();
 
+export const releasesFrom = (first: string): string[] =>
+  RELEASES.filter((release) => release.localeCompare(first, "en", { numeric: true }) >= 0);
+
 let unreleased: ReturnType<typeof makeSnapshot> | undefined;
 
 async function read(release: string): ReturnType<typeof makeSnapshot> {

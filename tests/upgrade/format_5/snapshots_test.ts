@@ -8,7 +8,7 @@ import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { checkInvariants } from "../../support/invariants.ts";
 import { attempts, endpointRow } from "../../support/rows.ts";
 import { attemptFacts, type ReceiverFacts } from "../../support/snapshots/facts.ts";
-import { answerAsReceivers, opened, RELEASES } from "../../support/snapshots/opened.ts";
+import { answerAsReceivers, opened, releasesFrom } from "../../support/snapshots/opened.ts";
 import { World } from "../../support/world.ts";
 
 /** Every request as the dialer got it. Call it before the world has an isolate. */
@@ -69,9 +69,7 @@ async function checkSchedule(w: World, facts: ReceiverFacts, schedule: number[])
   }
 }
 
-for (
-  const release of RELEASES.filter((release) => release.localeCompare("0.7.0", "en", { numeric: true }) >= 0)
-) {
+for (const release of releasesFrom("0.7.0")) {
   Deno.test(`upgrade from ${release}: endpoints keep their history, credentials, limits and code`, (t) =>
     opened(release, async (kv, facts) => {
       const w = new World(kv, 1), dials = recordDials(w), receivers = facts.receivers!;
