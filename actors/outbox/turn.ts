@@ -93,7 +93,10 @@ export class Turn {
       throw new ApiError(
         "payload_too_large",
         `Cannot commit: the change holds ${bytes} bytes in ${mutations} rows, more than one commit takes.`,
-        "Send fewer or smaller events in one request.",
+        "Send fewer or smaller events in one request." +
+          (draft.events.some(({ channels }) => channels)
+            ? " Channels count up to five times, since they are indexed."
+            : ""),
       );
     }
     for (const [name, written] of draft.writes) this.#writes.set(name, written);

@@ -97,6 +97,9 @@ Deno.test(
       (await call("POST", `${base}/owners/o/events/batch`, { events: events.slice(50) })).data.length,
       50,
     );
+    const { error } = await call("POST", `${base}/owners/o/events/batch`, { events });
+    assert.equal(error.code, "payload_too_large");
+    assert.match(error.fix, /^Send fewer .+ Channels count up to five times/);
     assert.equal((await listed("&channel=n99")).length, 4);
   }),
 );
