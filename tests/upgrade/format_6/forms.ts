@@ -75,6 +75,7 @@ export function gatedForms({ url, endpoint, event }: Scene): Form[] {
     ["a message of a new type", "POST", `${APP}/msg`, { ...message, eventType: "order.new" }],
     ["a message with its application", "POST", "/api/v1/app/new/msg", { ...message, application }],
     ["an application token", "POST", "/api/v1/auth/app-portal-access/acme", {}],
+    ["the end of tokens", "POST", "/api/v1/auth/app/acme/expire-all", {}],
     ["an erased payload", "DELETE", `${APP}/msg/${event}/content`],
     ["schemas", "POST", TYPES, { name: "order.sent", description: "", schemas: { 1: {} } }],
     ["an import", "POST", `${TYPES}/import/openapi`, { spec }],
