@@ -196,7 +196,17 @@ Deno.test("completion: bash offers commands, their options and an option's value
   const cases: [string[], string, string[]][] = [
     [["pmail", "web"], "", ["webhooks"]],
     [["pmail", "import", ""], "", ["svix"]],
-    [["pmail", "webhooks", ""], "", ["create", "list", "show", "update", "rotate", "test", "replay", "skip"]],
+    [["pmail", "webhooks", ""], "", [
+      "create",
+      "list",
+      "show",
+      "update",
+      "rotate",
+      "secret",
+      "test",
+      "replay",
+      "skip",
+    ]],
     [["pmail", "webhooks", "rotate", "--o"], "", ["--overlap-hours"]],
     [["pmail", "webhooks", "rotate", "whk_1", "--o"], "", ["--overlap-hours"]],
     [["pmail", "backup", "file.db", "--js"], "", ["--json"]],
