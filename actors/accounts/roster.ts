@@ -24,6 +24,7 @@ export interface ListedTenant {
   slug: string;
   /** What the application calls it. */
   external: string | null;
+  svix_id?: string | undefined;
 }
 
 export interface ListedEndpoint {
@@ -51,9 +52,9 @@ async function readRoster(kv: Kv): Promise<Roster> {
   const partners = new Map<TenantId, PartnerId | null>();
   const tenants: ListedTenant[] = [], endpoints: ListedEndpoint[] = [];
   for await (const { value } of kv.list({ prefix: tenantKeys.tenants() }, newest)) {
-    const { id, partner_id: partner, name, slug, external_id: external = null } = value;
+    const { id, partner_id: partner, name, slug, external_id: external = null, svix_id } = value;
     partners.set(id, partner);
-    tenants.push({ id, partner, name, slug, external });
+    tenants.push({ id, partner, name, slug, external, ...svix_id && { svix_id } });
   }
   let read = 0;
   for await (const { value } of kv.list({ prefix: endpointKeys.endpoints() }, newest)) {

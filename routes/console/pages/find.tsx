@@ -5,6 +5,7 @@
 import { ApiError } from "../../../lib/errors.ts";
 import { parseGivenId, type TenantId } from "../../../lib/ids.ts";
 import { withoutInvisible } from "../../../lib/json/invisible.ts";
+import { svixIdOf, type SvixPrefix } from "../../../lib/svix_ids.ts";
 import { holds } from "../../../actors/accounts/reach.ts";
 import type { Roster } from "../../../actors/accounts/roster.ts";
 import { eventNamed } from "../../api/event_named.ts";
@@ -123,6 +124,13 @@ async function listed(c: ConsoleContext, words: string): Promise<Roster> {
   const { key } = c.visitor, reach = { kv: c.services.kv, key };
   if (words === "" || !holds(key, "webhooks:read")) return { tenants: [], endpoints: [], complete: true };
   const all = await listedIn(c.services, reach, await placeOf(reach, homeOf(key)));
+  // An id as `/api/v1` shows it.
+  const withId = <T extends { id: string; svix_id?: string | undefined }>(
+    rows: readonly T[],
+    prefix: SvixPrefix,
+  ): T[] => rows.filter(({ id, svix_id }) => words === svix_id || words === svixIdOf(prefix, id));
+  const tenants = withId(all.tenants, "app"), endpoints = withId(all.endpoints, "ep");
+  if (tenants.length + endpoints.length > 0) return { tenants, endpoints, complete: all.complete };
   return {
     tenants: named(all.tenants, words, ({ name, slug, external }) => [name, slug, external ?? ""]),
     endpoints: named(all.endpoints, words, textsOf),
