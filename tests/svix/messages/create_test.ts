@@ -2,8 +2,11 @@ import assert from "node:assert/strict";
 import { retain } from "../../../actors/delivery/retention.ts";
 import { DAY_MS, HOUR_MS, MAX_PAYLOAD_BYTES, TENANT_CACHE_MS } from "../../../lib/limits.ts";
 import { START, world } from "../../api/support.ts";
-import { failed, invalidFields, succeeded, withSvixApi } from "../support/api.ts";
+import { failed, invalidFields, succeeded, type SvixApi, withSvixApi } from "../support/api.ts";
 import { keyed, MESSAGE, messageCount, rowsOf, send, storedEvent, withSecondInstance } from "./support.ts";
+
+const runRetention = ({ services: { kv, committer, now } }: SvixApi): Promise<number> =>
+  retain({ kv, committer, now });
 
 const text = (bytes: Uint8Array | null): string => new TextDecoder().decode(bytes!);
 
@@ -121,6 +124,19 @@ Deno.test(
 );
 
 Deno.test(
+  "an eventId stays taken when its payload is expunged, and is free once retention has removed the message",
+  withSvixApi(async (api) => {
+    await api.app("acme");
+    succeeded(await send(api, { eventId: "e" }), 202);
+    succeeded(await api.svix("DELETE", "/app/acme/msg/e/content"), 204);
+    failed(await send(api, { eventId: "e" }), 409, "conflict");
+    api.now += 31 * DAY_MS;
+    await runRetention(api);
+    succeeded(await send(api, { eventId: "e" }), 202);
+  }),
+);
+
+Deno.test(
   "only `application` creates an application, and only for a key that may",
   withSvixApi(async (api) => {
     const { p, q } = await world(api), application = { name: "New", uid: "new" };
@@ -151,7 +167,7 @@ Deno.test(
     for (const fields of asked) ids.push(succeeded(await send(api, fields), 202).id);
     const keptAfter = async (ms: number) => {
       api.now = START + ms;
-      await retain(api.services);
+      await runRetention(api);
       return await Promise.all(ids.map(async (id) => (await storedEvent(api, id)).body !== null));
     };
     assert.deepEqual(await keptAfter(HOUR_MS), [true, true, true]);

@@ -64,6 +64,25 @@ for (const key of ["auto_1", "k".repeat(2_000)]) {
   );
 }
 
+Deno.test(
+  "another instance repeats a message's first response byte for byte",
+  withSvixApi(async (api) => {
+    await api.app("acme");
+    const bodies = [
+      '{"eventType":"a","payload":{\r\n "ä😀" : "\\u0000", "a": 1.0, "b": 12345678901234567890 }}',
+      '{"eventType":"a","payload":{ },"tags":["t"]}',
+      { ...MESSAGE, transformationsParams: { rawPayload: "\ufeff\0\n" } },
+    ];
+    await withSecondInstance(api, async (second) => {
+      for (const [i, body] of bodies.entries()) {
+        const first = await keyed(api, `auto_${i}`, MSG, body);
+        const { status, text } = await keyed(second, `auto_${i}`, MSG, body);
+        assert.deepEqual([status, text], [202, first.text]);
+      }
+    });
+  }),
+);
+
 const calls = { reads: 0, commits: 0 };
 const counting = (kv: Deno.Kv): Kv =>
   new Proxy(kv, {
