@@ -94,6 +94,7 @@ export const ON_NEWEST_NODE: readonly string[] = [
   "tests/transformations/time_zone_system_test.ts",
   "tests/process/hostile_mail_system_test.ts",
   "tests/svix/event_types/import_system_test.ts",
+  "tests/svix/sdks/sdks_system_test.ts",
   "tests/process/outbox_system_test.ts",
   "tests/process/pooler_system_test.ts",
   "tests/mutual_tls/nginx_system_test.ts",
