@@ -1,6 +1,6 @@
 /** An API whose store tells what is read of it, and whether a request changed it. */
 import { watch, type WatchedKv } from "../../support/watched_kv.ts";
-import { type Api, withApi } from "../support.ts";
+import { type Api, type ApiOptions, withApi } from "../support.ts";
 
 interface Watched {
   kv: WatchedKv;
@@ -10,12 +10,15 @@ interface Watched {
 
 const watched = new WeakMap<Api, Watched>();
 
-export function withWatchedApi(body: (api: Api, kv: WatchedKv) => Promise<void>): () => Promise<void> {
+export function withWatchedApi(
+  body: (api: Api, kv: WatchedKv) => Promise<void>,
+  options: ApiOptions = {},
+): () => Promise<void> {
   let kv!: WatchedKv;
   return withApi((api) => {
     watched.set(api, { kv, listed: null });
     return body(api, kv);
-  }, { wrap: (store) => kv = watch(store) });
+  }, { ...options, wrap: (store) => kv = watch(store) });
 }
 
 /**
