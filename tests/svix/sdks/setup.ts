@@ -136,6 +136,10 @@ export const portalAccess: Scenario = async ({ svix, clientOf, name, receiver })
   await rejects(customer.application.delete(own.id), 403, "insufficient access");
   await customer.authentication.logout();
   await rejects(customer.endpoint.list(own.id), 401, "authentication_failed");
+  const later = clientOf((await svix.authentication.appPortalAccess(own.id, {})).token);
+  assert.equal((await later.application.get(own.id)).id, own.id);
+  await svix.authentication.expireAll(own.id, {});
+  await rejects(later.application.get(own.id), 401, "authentication_failed");
   if (svix.authentication.dashboardAccess) {
     const old = await svix.authentication.dashboardAccess(own.id);
     assert.deepEqual(idsOf(await clientOf(old.token).endpoint.list(own.id)), [id]);
