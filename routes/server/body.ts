@@ -23,6 +23,8 @@ export interface Body {
 export interface Reading {
   /** Media types accepted besides JSON. */
   raw: readonly string[];
+  /** Read the body as JSON, whatever its Content-Type says. */
+  alwaysJson?: boolean | undefined;
   items?: ItemList | undefined;
   timers: Timers;
   /** How long the client may take to send the body. */
@@ -38,13 +40,22 @@ export interface Reading {
 
 export async function readBody(
   request: Request,
-  { raw, items, timers, deadlineMs, budget, newBudget = () => budget, most = MAX_BODY_BYTES, arrived }:
-    Reading,
+  {
+    raw,
+    alwaysJson,
+    items,
+    timers,
+    deadlineMs,
+    budget,
+    newBudget = () => budget,
+    most = MAX_BODY_BYTES,
+    arrived,
+  }: Reading,
 ): Promise<Body> {
   const declared = Number(request.headers.get("content-length") ?? "0");
   if (declared > most) throw tooLarge(most);
   const type = mediaType(request);
-  const accepted = type === "application/json" || raw.includes(type);
+  const accepted = alwaysJson || type === "application/json" || raw.includes(type);
   // A wrong type is refused before the body is read. A missing type is only wrong when there is a body.
   if (!accepted && type !== "") throw unsupported(raw);
   const bytes = await readBytes(request, timers, deadlineMs, most);
@@ -80,7 +91,7 @@ const SINGLE_BYTE = /^(us-ascii|ascii|iso-8859-15?|latin-?1|windows-1252|cp1252)
 /** Decodes a JSON body. A declared charset must agree with what the bytes are. */
 function textOf(bytes: Uint8Array, { headers }: Request): string {
   const decoded = decodeText(bytes);
-  const charset = /;\s*charset="?([^";\s]{0,40})/.exec(headers.get("content-type")!.toLowerCase())?.[1];
+  const charset = /;\s*charset="?([^";\s]{0,40})/.exec(headers.get("content-type")?.toLowerCase() ?? "")?.[1];
   if (charset === undefined || /^utf-?8$/.test(charset)) {
     if ("problem" in decoded) throw malformed(decoded.problem);
     return decoded.text;

@@ -197,3 +197,15 @@ Deno.test(
     }
   }),
 );
+
+Deno.test(
+  "a body is JSON whatever its Content-Type says, and without one",
+  withSvixApi(async (api) => {
+    for (const type of ["text/plain;charset=UTF-8", "application/x-www-form-urlencoded", null]) {
+      const headers = { authorization: `Bearer ${api.token}`, ...type && { "content-type": type } };
+      const init = { method: "POST", headers, body: new TextEncoder().encode('{"name":"Müller"}') };
+      const response = await api.fetch(new Request("http://api.pylota.dev/api/v1/app", init));
+      assert.deepEqual([response.status, (await response.json()).name], [201, "Müller"], String(type));
+    }
+  }),
+);

@@ -12,6 +12,8 @@ import type { Route } from "../table.ts";
 export interface Dialect {
   /** The start of all its paths, such as `/api/v1`. A slash at the end of one is ignored. */
   prefix: string;
+  /** Whether a body is read as JSON whatever its Content-Type says. */
+  alwaysJson: boolean;
   /** @param client the caller's address. @throws ApiError 401, 429 */
   callerOf(headers: Headers, client: string, services: Services, limiter: RateLimiter): Promise<KeyRow>;
   /** The query's values for the names that the row declares. */

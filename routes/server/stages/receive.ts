@@ -62,6 +62,7 @@ export async function receive(
     if (held) await held;
     const reading = {
       raw: row.raw,
+      alwaysJson: row.dialect?.alwaysJson,
       items: row.items,
       timers: services.timers,
       deadlineMs: services.config.bodyDeadlineMs,

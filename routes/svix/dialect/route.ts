@@ -23,6 +23,8 @@ function queryOf({ searchParams }: URL, row: Route): Record<string, string> {
 
 export const SVIX: Dialect = {
   prefix: "/api/v1",
+  // Svix's server ignores the header, and its npm SDK 1.61 sends text/plain.
+  alwaysJson: true,
   callerOf: svixCallerOf,
   queryOf,
   errorAnswer: svixErrorAnswer,
