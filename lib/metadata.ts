@@ -11,7 +11,9 @@ function problemOf(input: unknown): string | null {
   // A record schema would drop this key silently.
   if (Object.hasOwn(input, "__proto__")) return "must not have the key __proto__";
   let bytes = 0;
-  for (const [key, value] of Object.entries(input)) {
+  // Listing the entries of 100,000 keys cannot be interrupted, and takes several times as long (L1).
+  for (const key of Object.keys(input)) {
+    const value = (input as Record<string, unknown>)[key];
     bytes += encoder.encode(key).length + (typeof value === "string" ? encoder.encode(value).length : 0);
     if (bytes > MAX_METADATA_BYTES) return `must have at most ${MAX_METADATA_BYTES} bytes of keys and values`;
   }

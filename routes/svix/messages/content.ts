@@ -2,14 +2,16 @@
 import { Buffer } from "node:buffer";
 import * as z from "zod";
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
-import { JsonText, membersOf, readValue } from "../../../lib/json.ts";
+import { JsonText, membersOf } from "../../../lib/json.ts";
+import { cuttingMs, read, readingMs } from "../../../lib/json/large.ts";
 import { MAX_PAYLOAD_BYTES } from "../../../lib/limits.ts";
+import type { Budget } from "../../../lib/runtime/budget.ts";
 
 const JSON_TYPE = "application/json";
 const MAX_MEDIA_TYPE_CHARS = 255;
 /** `type/subtype`, and parameters in printable ASCII. It goes into a header as it is. */
 const MEDIA_TYPE = /^[\w!#$%&'*+.^`|~-]+\/[\w!#$%&'*+.^`|~-]+(?: *;[\x20-\x7e]*)?$/;
-const HEADERS_PATH = "transformationsParams.headers";
+const HEADERS_PATH = "transformationsParams.headers", RAW_PATH = "transformationsParams.rawPayload";
 
 /** Its other members are input for Svix's transformations, which do not exist here. */
 export const transformationsParams = z.object({
@@ -28,30 +30,42 @@ export interface Content {
  * @param request the whole body. `data` is another name of `payload`, which Svix's open server accepts.
  * @throws ApiError 400 without a payload or with a header that cannot be sent; 413
  */
-export function contentOf(request: JsonText, params: Params | null | undefined): Content {
-  const members = membersOf(request)!, payload = members.get("payload") ?? members.get("data");
-  if (payload === undefined || !payload.text.startsWith("{")) {
-    throw invalidRequest([{ path: "payload", message: payload ? "must be an object" : "is required" }]);
-  }
-  const content = params ? withParams(payload, params) : { data: payload };
+export async function contentOf(
+  request: JsonText,
+  params: Params | null | undefined,
+  budget: Budget,
+): Promise<Content> {
+  const { length } = request.text;
+  const { payload, type } = await budget.run(cuttingMs(length) + (params ? readingMs(length) : 0), () => {
+    const members = membersOf(request)!, payload = members.get("payload") ?? members.get("data");
+    if (payload === undefined || !payload.text.startsWith("{")) {
+      throw invalidRequest([{ path: "payload", message: payload ? "must be an object" : "is required" }]);
+    }
+    return { payload, type: params?.headers ? mediaTypeOf(params.headers) : JSON_TYPE };
+  });
+  const raw = params?.rawPayload, sent = raw ?? payload.text;
+  const json = type !== JSON_TYPE ? null : typeof raw === "string" ? await exactJson(raw, budget) : payload;
+  const content = json ? { data: json } : { data: new JsonText(JSON.stringify(sent), sent), raw_type: type };
   const { text } = content.data;
   if (3 * text.length > MAX_PAYLOAD_BYTES && Buffer.byteLength(text) > MAX_PAYLOAD_BYTES) throw tooLarge();
   return content;
 }
 
-function withParams(payload: JsonText, { rawPayload, headers }: Params): Content {
-  const type = mediaTypeOf(headers ?? {}), text = rawPayload ?? payload.text;
-  const json = type !== JSON_TYPE ? null : typeof rawPayload === "string" ? exactJson(rawPayload) : payload;
-  return json ? { data: json } : { data: new JsonText(JSON.stringify(text), text), raw_type: type };
-}
-
-/** The text as an event's data, which filters and transformations can read. Null: its bytes would not survive that. */
-function exactJson(text: string): JsonText | null {
+/**
+ * The text as an event's data, which filters and transformations can read. Null: its bytes would not survive that.
+ * It is read in pieces, because `JSON.parse` cannot be interrupted (L1).
+ */
+async function exactJson(text: string, budget: Budget): Promise<JsonText | null> {
   if (text !== text.trim()) return null;
+  let isLate = false;
+  const tooSlow = (): ApiError => {
+    isLate = true;
+    return invalidRequest([{ path: RAW_PATH, message: "takes too long to read: it holds very many values" }]);
+  };
   try {
-    return new JsonText(text, readValue(text, 1));
+    return new JsonText(text, await read(text, 1, (worstMs, work) => budget.run(worstMs, work, tooSlow)));
   } catch (error) {
-    if (error instanceof ApiError) return null;
+    if (!isLate && error instanceof ApiError && error.code === "invalid_request") return null;
     throw error;
   }
 }

@@ -5,7 +5,6 @@ import { storedChannels } from "../../../lib/channels.ts";
 import { ApiError, notFound } from "../../../lib/errors.ts";
 import type { EventKey } from "../../../lib/ids.ts";
 import type { JsonText } from "../../../lib/json.ts";
-import { cuttingMs, readingMs } from "../../../lib/json/large.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import { givenIds } from "../../../lib/store/events/event_ids.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";
@@ -79,11 +78,8 @@ export const messageRoutes: Route[] = [
 
 /** What the schema cannot check. @throws ApiError 400, 413 */
 function checked(body: MessageIn, json: JsonText, { now }: Services, budget: Budget): Promise<Content> {
-  const params = body.transformationsParams;
-  return budget.run(cuttingMs(json.text.length) + (params ? readingMs(json.text.length) : 0), () => {
-    refuseScheduled(body, now());
-    return contentOf(json, params);
-  });
+  refuseScheduled(body, now());
+  return contentOf(json, body.transformationsParams, budget);
 }
 
 async function replay(

@@ -192,3 +192,18 @@ Deno.test(
     });
   }),
 );
+
+Deno.test(
+  "L1: a large rawPayload is JSON only if all of it is, and one nested too deep is text",
+  withSvixApi(async (api) => {
+    await api.app("acme");
+    const list = `[${'{"a":1},'.repeat(5_000)}1]`, deep = "[".repeat(50_000) + "]".repeat(50_000);
+    for (const rawPayload of [list, `${list}]`, deep]) {
+      const { id } = succeeded(await send(api, { transformationsParams: { rawPayload } }), 202);
+      assert.equal(
+        (await storedEvent(api, id)).raw_type,
+        rawPayload === list ? undefined : "application/json",
+      );
+    }
+  }),
+);
