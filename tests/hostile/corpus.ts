@@ -22,8 +22,8 @@ export function writeCorpus(corpus: Corpus): void {
   Deno.writeTextFileSync(FILE, `{\n${doors.join(",\n")}\n}\n`);
 }
 
-/** What the rows look like does not depend on the settings. */
-export const doors = (): Door[] => doorsOf(allRoutes({} as RouteConfig));
+/** No other setting changes what the rows look like. */
+export const doors = (): Door[] => doorsOf(allRoutes({ svixApi: true } as RouteConfig));
 
 /** Doors without a text, and texts without a door. */
 export function corpusProblems(): string[] {

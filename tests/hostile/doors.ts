@@ -15,6 +15,8 @@ import {
   writeAll,
 } from "./attacker.ts";
 import { goodRequest } from "../api/things.ts";
+import { svixRequest } from "../svix/support/requests.ts";
+import { collectionDoors, svixNamesOf } from "./svix_doors.ts";
 import { MAX_TEXT } from "./recipe.ts";
 import { type TextField, textFieldsOf, withValue } from "./texts.ts";
 import type { World } from "./world.ts";
@@ -141,6 +143,7 @@ export function doorsOf(routes: readonly Route[]): Door[] {
     };
     doors.push({ name: `field ${name}`, send });
   }
+  doors.push(...collectionDoors(routes));
   for (const { method, path } of [...openRows, ...consoleRows]) {
     if (method !== "POST") continue;
     doors.push({ name: `form ${path}`, send: (text, world) => inForm(path, text, world) });
@@ -159,7 +162,8 @@ async function inField(
   text: string,
   world: World,
 ): Promise<void> {
-  const { ids } = world.victim, { method, path, body } = goodRequest(row, ids);
+  const ids = row.dialect ? svixNamesOf(world) : world.victim.ids;
+  const { method, path, body } = row.dialect ? svixRequest(row, ids, Date.now()) : goodRequest(row, ids);
   const short = encodeURIComponent(text.slice(0, MAX_URL_TEXT).toWellFormed());
   if (place === "path") {
     const other = row.path.replace(/\{(\w+)\}/g, (_, param) => param === name ? short : ids[param] ?? "x");

@@ -26,7 +26,8 @@ export function textFieldsOf(row: Route): TextField[] {
   };
   for (const [name, schema] of Object.entries(row.params)) add("path", schema, [name]);
   for (const [name, schema] of Object.entries(row.query)) add("query", schema, [name]);
-  if (row.body !== null) add("body", row.body, []);
+  // A dialect's row without a schema ignores its body.
+  if (row.body !== null && !(row.dialect && row.body instanceof z.ZodUnknown)) add("body", row.body, []);
   return fields;
 }
 
@@ -43,7 +44,7 @@ function* textsIn(schema: Schema, steps: string[]): Iterable<string[]> {
   }
   if (schema.items) yield* textsIn(schema.items, [...steps, "0"]);
   if (schema.additionalProperties) yield* textsIn(schema.additionalProperties, [...steps, "x-any"]);
-  const free = schema.type === "string" && !ID.test(schema.pattern ?? "");
+  const free = [schema.type].flat().includes("string") && !ID.test(schema.pattern ?? "");
   const anything = Object.keys(schema).every((key) => key === "$schema" || key === "description");
   if (free || anything) yield steps;
 }
