@@ -50,7 +50,8 @@ export function verify({ sdk }: Session, secret: string, { body, headers }: Arri
 /** Every item of a list, one a page. */
 export async function allOf(list: (options: Json) => Promise<Json>): Promise<Json[]> {
   const items: Json[] = [];
-  for (let iterator; items.length < 100;) {
+  let iterator: string | undefined;
+  while (items.length < 100) {
     const page: Json = await list({ limit: 1, ...iterator && { iterator } });
     items.push(...page.data);
     if (page.done) return items;
