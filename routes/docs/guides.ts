@@ -26,6 +26,7 @@ import secure from "../../docs/secure.md" with { type: "text" };
 import startDeno from "../../docs/start-deno.md" with { type: "text" };
 import startNode from "../../docs/start-node.md" with { type: "text" };
 import startPython from "../../docs/start-python.md" with { type: "text" };
+import svix from "../../docs/svix.md" with { type: "text" };
 import transformations from "../../docs/transformations.md" with { type: "text" };
 import typeFiles from "../../docs/type-files.md" with { type: "text" };
 import upgrade from "../../docs/upgrade.md" with { type: "text" };
@@ -60,6 +61,7 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
       transformations,
       chat,
       "move-in": moveIn,
+      svix,
     },
   },
   {
