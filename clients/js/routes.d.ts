@@ -14,8 +14,12 @@ export interface Routes {
     get(tenant: string): Promise<Tenant>;
     /** Make the tenant that you call so, or change it. */
     put(tenant: string, body?: TenantPut): Promise<TenantPutAnswer>;
-    /** Change a tenant's name or policy. A changed policy sends tenant.policy_updated. */
+    /** Change a tenant's name, metadata or policy. A changed policy sends tenant.policy_updated. */
     update(tenant: string, body?: TenantUpdate): Promise<TenantPutAnswer>;
+    /** Delete a tenant with its events, endpoints and keys. It is gone at once and cannot be restored. Its data is removed in the background. */
+    delete(tenant: string): Promise<TenantDeleteAnswer>;
+    /** See whether all data of a deleted tenant is removed. */
+    getDeletion(deletedTenantId: string): Promise<TenantDeleteAnswer>;
   };
   readonly partners: {
     /** Create a partner. */
@@ -55,6 +59,8 @@ export interface Routes {
     listForAll(query?: {
       limit?: number;
       cursor?: string;
+      /** Only the endpoint with this `external_id`, `svix_id` or id. */
+      external_id?: string;
     }): Pages<Webhook>;
     /** Create a tenant endpoint. */
     create(tenant: string, body: WebhookCreate, options?: CallOptions): Promise<WebhookCreateAnswer>;
@@ -62,6 +68,8 @@ export interface Routes {
     list(tenant: string, query?: {
       limit?: number;
       cursor?: string;
+      /** Only the endpoint with this `external_id`, `svix_id` or id. */
+      external_id?: string;
     }): Pages<Webhook>;
     /** Read an endpoint. */
     get(webhookId: string): Promise<Webhook>;
@@ -75,6 +83,8 @@ export interface Routes {
       body?: WebhookRotateSecret,
       options?: CallOptions,
     ): Promise<WebhookRotateSecretAnswer>;
+    /** Read the signing secret, if the tenant's policy has readable_secrets. Each read is audited. */
+    secret(webhookId: string): Promise<WebhookSecretAnswer>;
     /** Deliver events again, by ids or by a window of occurred_at. */
     replay(webhookId: string, body: WebhookReplay, options?: CallOptions): Promise<WebhookReplayAnswer>;
     /** Cancel what waits for an endpoint, by types and by a window of occurred_at. */
@@ -85,6 +95,10 @@ export interface Routes {
     order(webhookId: string): Promise<WebhookOrderAnswer>;
     /** Skip one event at an ordered endpoint, so that its owner goes on. It can be replayed. */
     skip(webhookId: string, body: WebhookSkip, options?: CallOptions): Promise<WebhookSkipAnswer>;
+  };
+  readonly headers: {
+    /** Read the header values, if the tenant's policy has readable_secrets. Each read is audited. */
+    list(webhookId: string): Promise<Header>;
   };
   readonly deliveries: {
     /** List an endpoint's attempts, newest first, also after it was deleted. */
@@ -145,6 +159,8 @@ export interface Routes {
       type?: string;
       identity_id?: string;
       owner_id?: string;
+      /** Only events that have this channel. */
+      channel?: string;
       event_id?: string;
       /** From this time on. A date alone means 00:00 UTC. */
       since?: string;
@@ -159,6 +175,12 @@ export interface Routes {
       after?: string;
       /** Event types with commas between them, as an endpoint has them. Default: all. */
       events?: string;
+      /** Channels with commas between them, as an endpoint has them. Default: any or none. */
+      channels?: string;
+      /** As an endpoint has it. Default: what a new endpoint of the tenant gets. */
+      body?: "envelope" | "data";
+      /** As an endpoint has it. Default: what a new endpoint of the tenant gets. */
+      svix_headers?: "true" | "false";
     }): Promise<EventListenAnswer>;
     /** Explain an event: which endpoints receive it and why others do not, its attempts, what comes next. */
     trace(eventId: string): Promise<EventTraceAnswer>;
@@ -166,6 +188,8 @@ export interface Routes {
   readonly eventTypes: {
     /** Register or replace an event type for every tenant (platform key) or a partner's (partner key). */
     put(name: string, body?: EventTypePut): Promise<EventTypePutAnswer>;
+    /** Change, archive or restore an event type of the calling key's scope. Absent fields stay. */
+    update(name: string, body?: EventTypePut): Promise<EventTypePutAnswer>;
     /** Delete an event type of the calling key's scope. Its events are still delivered. */
     delete(name: string): Promise<void>;
     /** Read an event type as the calling key's scope sees it. */
@@ -174,9 +198,13 @@ export interface Routes {
     list(query?: {
       limit?: number;
       cursor?: string;
+      /** Also list archived types. */
+      include_archived?: "true" | "false";
     }): Pages<EventType>;
     /** Register or replace an event type. Its example must satisfy its schema. */
     putForTenant(tenant: string, name: string, body?: EventTypePut): Promise<EventTypePutAnswer>;
+    /** Change, archive or restore an event type of the tenant's own. Absent fields stay. */
+    updateForTenant(tenant: string, name: string, body?: EventTypePut): Promise<EventTypePutAnswer>;
     /** Delete an event type of the tenant's own. Its events are still delivered. */
     deleteForTenant(tenant: string, name: string): Promise<void>;
     /** Read an event type of the tenant's own. */
@@ -185,6 +213,8 @@ export interface Routes {
     listForTenant(tenant: string, query?: {
       limit?: number;
       cursor?: string;
+      /** Also list archived types. */
+      include_archived?: "true" | "false";
     }): Pages<EventType>;
   };
   readonly owners: {
@@ -389,6 +419,9 @@ export type Tenant = {
   partner_id: string | null;
   slug: string;
   name: string;
+  /** Its id in the Svix that it was imported from. */
+  svix_id: string | null;
+  metadata: Record<string, string>;
   policy: {
     webhook_text_bytes: number;
     retention: {
@@ -397,7 +430,16 @@ export type Tenant = {
     events_per_second: number | null;
     event_bytes_per_second: number | null;
     storage_quota_bytes: number | null;
+    max_endpoints: number | null;
     keep_answers: boolean;
+    readable_secrets: boolean;
+    endpoint_defaults: {
+      body: "envelope" | "data";
+      svix_headers: boolean;
+    };
+    endpoint_events: boolean;
+    endpoint_max_per_second: number | null;
+    unknown_types: "refuse" | "register" | null;
   };
   storage: {
     /** What the tenant's events take, some minutes late at the most. */
@@ -448,11 +490,17 @@ export type Webhook = {
   scope: "tenant" | "partner" | "platform";
   tenant_id: string | null;
   partner_id: string | null;
+  /** Your own id of the endpoint. */
+  external_id: string | null;
+  /** Its id in the Svix that it was imported from. */
+  svix_id: string | null;
+  metadata: Record<string, string>;
   /** A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`. */
   url: string;
   integration: "slack" | "teams" | "discord" | null;
   events: Array<string>;
   identity_ids: Array<string> | null;
+  channels: Array<string> | null;
   filter: Record<string, unknown> | null;
   description: string | null;
   max_per_second: number | null;
@@ -468,6 +516,12 @@ export type Webhook = {
   effective_retry_schedule: Array<number>;
   /** The timeout in force. */
   effective_timeout_seconds: number;
+  /** The rate in force: its own, else its tenant's `policy.endpoint_max_per_second`. Null: none. */
+  effective_max_per_second: number | null;
+  /** `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another. */
+  body: "envelope" | "data";
+  /** Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another. */
+  svix_headers: boolean;
   /** Names only: every value is `***`. */
   headers: Record<string, string>;
   /** Names that an earlier release stored and that are refused now. Absent when there is none. */
@@ -626,6 +680,13 @@ export type Delivery = {
     headers: Record<string, string>;
     body: string;
   };
+  /** The endpoint's `body` and `svix_headers` when this attempt was made. */
+  sent_as: {
+    /** `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another. */
+    body: "envelope" | "data";
+    /** Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another. */
+    svix_headers: boolean;
+  };
   /** What the endpoint's transformation made, and was sent in place of the envelope. Null: the envelope was sent, its payload is gone, or the key may not read events, or is of one identity. */
   transformed: {
     /** With `content-type`, unless that is `application/json`. */
@@ -667,7 +728,7 @@ export type Recovery = {
 };
 
 export type Transformation = {
-  /** The version in use. Null: the envelope is sent. */
+  /** The version in use. Null: events are sent as they are. */
   version: number | null;
   /** Events that wait because the code has failed on them. */
   waiting: number;
@@ -853,6 +914,16 @@ export type EventType = {
   /** A JSON Schema of the data. Absent or `{}`: any data is accepted. */
   schema: Record<string, unknown> | boolean;
   example: unknown;
+  /** Lists leave it out, and no endpoint newly subscribes to it. Its events are still accepted. */
+  archived: boolean;
+  /** Pages mark it so. Nothing else changes. */
+  deprecated: boolean;
+  /** The name of a group of types, shown on its page. */
+  group: string | null;
+  /** If there are any, only customers with one of them are shown the type. Deliveries do not change. */
+  feature_flags: Array<string>;
+  /** JSON Schemas by version, of any draft. They are shown, and no event is checked against them. */
+  schemas: Record<string, unknown> | null;
   created_at: string;
   updated_at: string;
 };
@@ -874,6 +945,9 @@ export type TenantCreate = {
   name: string;
   /** Your own id of the tenant. It works wherever the tenant's id does, and never changes. A new one must not start or end with white space, nor hold an invisible character. */
   external_id?: string;
+  /** Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes. */
+  svix_id?: string;
+  metadata?: Record<string, string> | null;
   policy?: {
     webhook_text_bytes?: number;
     retention?: {
@@ -885,8 +959,23 @@ export type TenantCreate = {
     event_bytes_per_second?: number | null;
     /** How much the tenant's events may take. 0 is any amount, null what the service's setting says. */
     storage_quota_bytes?: number | null;
+    /** How many endpoints it may have. Null: what the service's setting says. Lowering it deletes none. */
+    max_endpoints?: number | null;
     /** Whether failed attempts and tests keep what was sent and what the endpoint answered. True unless it is set. */
     keep_answers?: boolean;
+    /** Whether the secrets and header values of its endpoints can be read back. Each read is audited. */
+    readable_secrets?: boolean;
+    /** What a new endpoint of the tenant gets unless it is given something else. */
+    endpoint_defaults?: {
+      body?: "envelope" | "data";
+      svix_headers?: boolean;
+    };
+    /** Whether its own endpoints get the service's events, such as `endpoint.failing`. Default: true. */
+    endpoint_events?: boolean;
+    /** The `max_per_second` of each of its endpoints that has none. */
+    endpoint_max_per_second?: number | null;
+    /** What becomes of an event whose type is not registered. Null: what the service's settings say. */
+    unknown_types?: "refuse" | "register" | null;
   };
 };
 
@@ -947,11 +1036,17 @@ export type WebhookCreateAnswer = {
   scope: "tenant" | "partner" | "platform";
   tenant_id: string | null;
   partner_id: string | null;
+  /** Your own id of the endpoint. */
+  external_id: string | null;
+  /** Its id in the Svix that it was imported from. */
+  svix_id: string | null;
+  metadata: Record<string, string>;
   /** A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`. */
   url: string;
   integration: "slack" | "teams" | "discord" | null;
   events: Array<string>;
   identity_ids: Array<string> | null;
+  channels: Array<string> | null;
   filter: Record<string, unknown> | null;
   description: string | null;
   max_per_second: number | null;
@@ -967,6 +1062,12 @@ export type WebhookCreateAnswer = {
   effective_retry_schedule: Array<number>;
   /** The timeout in force. */
   effective_timeout_seconds: number;
+  /** The rate in force: its own, else its tenant's `policy.endpoint_max_per_second`. Null: none. */
+  effective_max_per_second: number | null;
+  /** `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another. */
+  body: "envelope" | "data";
+  /** Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another. */
+  svix_headers: boolean;
   /** Names only: every value is `***`. */
   headers: Record<string, string>;
   /** Names that an earlier release stored and that are refused now. Absent when there is none. */
@@ -1053,8 +1154,10 @@ export type WebhookCreateAnswer = {
   };
   created_at: string;
   updated_at: string;
-  /** `whsec_` and its bytes in base64. Shown once. */
+  /** `whsec_` and its bytes in base64. Shown once, unless the tenant's policy has `readable_secrets`. */
   secret: string;
+  /** Present when the secret can be read again. */
+  secret_readable?: true;
 };
 
 export type WebhookCreate = {
@@ -1069,9 +1172,19 @@ export type WebhookCreate = {
     /** In place of `code`: a ready one. */
     ready?: "slack" | "teams" | "discord";
   } | null;
-  /** A secret that the receiver has already: `whsec_` and 24 to 64 bytes in base64. Without it one is made. */
+  /** A secret that the receiver has already: `whsec_` and 24 to 75 bytes in base64. Without it one is made. */
   secret?: string;
+  /** Your own id of the endpoint, unique among the endpoints of its scope. Null removes it. */
+  external_id?: string | null;
+  /** Your own notes, never sent to the receiver. It replaces all of them; null and `{}` remove them. */
+  metadata?: Record<string, string> | null;
+  /** Its id in the Svix that it is imported from. It names the endpoint as `external_id` does, and never changes. */
+  svix_id?: string | null;
+  /** False creates it disabled. Default: true. */
+  enabled?: boolean;
   identity_ids?: Array<string> | null;
+  /** Only events with one of these channels are sent. Null: events with any channel or none. */
+  channels?: Array<string> | null;
   /** Only events whose `data` passes it are sent: `{ "amount": { "$gte": 100 } }`. Null and `{}`: all. */
   filter?: Record<string, unknown> | null;
   description?: string | null;
@@ -1087,6 +1200,10 @@ export type WebhookCreate = {
   timeout_seconds?: number | null;
   /** Statuses that count as delivered in addition to 2xx: any 3xx or 4xx except 401, 407, 408, 410 and 429. A redirect is never followed. */
   success_statuses?: Array<number> | null;
+  /** `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another. */
+  body?: "envelope" | "data";
+  /** Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another. */
+  svix_headers?: boolean;
   headers?: Record<string, string> | null;
   signature_versions?: Array<"v1" | "v1a">;
   /** A second signature, as the system before signed, until all receivers verify `webhook-signature`. */
@@ -1193,6 +1310,8 @@ export type EventCreate = {
   data: unknown;
   /** An id of your own, made from what happened. Seen before by this owner, nothing is appended and the first event is answered. Receivers do not see it. */
   event_id?: string;
+  /** Names such as `project_7`. An endpoint with `channels` gets the event only if they have one in common. They are not part of the envelope. */
+  channels?: Array<string> | null;
   /** The tenant: its id (`ten_…`) or your own id of it. One that is new is made, if the key may and the id has no white space at an end and no invisible character. A tenant's own key can leave it out. */
   tenant?: string;
   /** What the event happened to, such as an order. Its events are numbered. Without it there is no order. */
@@ -1577,6 +1696,9 @@ export type PortalLinkCreate = {
 
 export type TenantPut = {
   name?: string;
+  /** Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes. */
+  svix_id?: string;
+  metadata?: Record<string, string> | null;
   policy?: {
     webhook_text_bytes?: number;
     retention?: {
@@ -1588,8 +1710,23 @@ export type TenantPut = {
     event_bytes_per_second?: number | null;
     /** How much the tenant's events may take. 0 is any amount, null what the service's setting says. */
     storage_quota_bytes?: number | null;
+    /** How many endpoints it may have. Null: what the service's setting says. Lowering it deletes none. */
+    max_endpoints?: number | null;
     /** Whether failed attempts and tests keep what was sent and what the endpoint answered. True unless it is set. */
     keep_answers?: boolean;
+    /** Whether the secrets and header values of its endpoints can be read back. Each read is audited. */
+    readable_secrets?: boolean;
+    /** What a new endpoint of the tenant gets unless it is given something else. */
+    endpoint_defaults?: {
+      body?: "envelope" | "data";
+      svix_headers?: boolean;
+    };
+    /** Whether its own endpoints get the service's events, such as `endpoint.failing`. Default: true. */
+    endpoint_events?: boolean;
+    /** The `max_per_second` of each of its endpoints that has none. */
+    endpoint_max_per_second?: number | null;
+    /** What becomes of an event whose type is not registered. Null: what the service's settings say. */
+    unknown_types?: "refuse" | "register" | null;
   };
 };
 
@@ -1600,6 +1737,9 @@ export type TenantPutAnswer = {
   partner_id: string | null;
   slug: string;
   name: string;
+  /** Its id in the Svix that it was imported from. */
+  svix_id: string | null;
+  metadata: Record<string, string>;
   policy: {
     webhook_text_bytes: number;
     retention: {
@@ -1608,7 +1748,16 @@ export type TenantPutAnswer = {
     events_per_second: number | null;
     event_bytes_per_second: number | null;
     storage_quota_bytes: number | null;
+    max_endpoints: number | null;
     keep_answers: boolean;
+    readable_secrets: boolean;
+    endpoint_defaults: {
+      body: "envelope" | "data";
+      svix_headers: boolean;
+    };
+    endpoint_events: boolean;
+    endpoint_max_per_second: number | null;
+    unknown_types: "refuse" | "register" | null;
   };
   storage: {
     /** What the tenant's events take, some minutes late at the most. */
@@ -1634,6 +1783,9 @@ export type TenantUpdate = {
   name?: string;
   /** Your own id of the tenant. It works wherever the tenant's id does, and never changes. A new one must not start or end with white space, nor hold an invisible character. */
   external_id?: string;
+  /** Its id in the Svix that it is imported from. It names the tenant like `external_id`, and never changes. */
+  svix_id?: string;
+  metadata?: Record<string, string> | null;
   policy?: {
     webhook_text_bytes?: number;
     retention?: {
@@ -1645,9 +1797,33 @@ export type TenantUpdate = {
     event_bytes_per_second?: number | null;
     /** How much the tenant's events may take. 0 is any amount, null what the service's setting says. */
     storage_quota_bytes?: number | null;
+    /** How many endpoints it may have. Null: what the service's setting says. Lowering it deletes none. */
+    max_endpoints?: number | null;
     /** Whether failed attempts and tests keep what was sent and what the endpoint answered. True unless it is set. */
     keep_answers?: boolean;
+    /** Whether the secrets and header values of its endpoints can be read back. Each read is audited. */
+    readable_secrets?: boolean;
+    /** What a new endpoint of the tenant gets unless it is given something else. */
+    endpoint_defaults?: {
+      body?: "envelope" | "data";
+      svix_headers?: boolean;
+    };
+    /** Whether its own endpoints get the service's events, such as `endpoint.failing`. Default: true. */
+    endpoint_events?: boolean;
+    /** The `max_per_second` of each of its endpoints that has none. */
+    endpoint_max_per_second?: number | null;
+    /** What becomes of an event whose type is not registered. Null: what the service's settings say. */
+    unknown_types?: "refuse" | "register" | null;
   };
+};
+
+export type TenantDeleteAnswer = {
+  tenant_id: string;
+  partner_id: string | null;
+  /** `running`: the tenant is gone, and its data is being removed. */
+  status: "running" | "completed";
+  requested_at: string;
+  completed_at: string | null;
 };
 
 export type PartnerUpdate = {
@@ -1663,7 +1839,13 @@ export type WebhookUpdate = {
   url?: string;
   /** `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. */
   events?: Array<string>;
+  /** Your own id of the endpoint, unique among the endpoints of its scope. Null removes it. */
+  external_id?: string | null;
+  /** Your own notes, never sent to the receiver. It replaces all of them; null and `{}` remove them. */
+  metadata?: Record<string, string> | null;
   identity_ids?: Array<string> | null;
+  /** Only events with one of these channels are sent. Null: events with any channel or none. */
+  channels?: Array<string> | null;
   /** Only events whose `data` passes it are sent: `{ "amount": { "$gte": 100 } }`. Null and `{}`: all. */
   filter?: Record<string, unknown> | null;
   description?: string | null;
@@ -1679,10 +1861,16 @@ export type WebhookUpdate = {
   timeout_seconds?: number | null;
   /** Statuses that count as delivered in addition to 2xx: any 3xx or 4xx except 401, 407, 408, 410 and 429. A redirect is never followed. */
   success_statuses?: Array<number> | null;
+  /** `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another. */
+  body?: "envelope" | "data";
+  /** Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another. */
+  svix_headers?: boolean;
   enabled?: boolean;
   /** A paused endpoint gets nothing, loses nothing and uses up no attempts. `false` also ends the wait that its receiver asked for (`throttled_until`). */
   paused?: boolean;
   headers?: Record<string, string> | null;
+  /** Sets these headers, or removes those that are null. The others stay. */
+  header_changes?: Record<string, string | null>;
   signature_versions?: Array<"v1" | "v1a">;
   /** A second signature, as the system before signed, until all receivers verify `webhook-signature`. */
   legacy_signature?: {
@@ -1735,11 +1923,17 @@ export type WebhookUpdateAnswer = {
   scope: "tenant" | "partner" | "platform";
   tenant_id: string | null;
   partner_id: string | null;
+  /** Your own id of the endpoint. */
+  external_id: string | null;
+  /** Its id in the Svix that it was imported from. */
+  svix_id: string | null;
+  metadata: Record<string, string>;
   /** A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`. */
   url: string;
   integration: "slack" | "teams" | "discord" | null;
   events: Array<string>;
   identity_ids: Array<string> | null;
+  channels: Array<string> | null;
   filter: Record<string, unknown> | null;
   description: string | null;
   max_per_second: number | null;
@@ -1755,6 +1949,12 @@ export type WebhookUpdateAnswer = {
   effective_retry_schedule: Array<number>;
   /** The timeout in force. */
   effective_timeout_seconds: number;
+  /** The rate in force: its own, else its tenant's `policy.endpoint_max_per_second`. Null: none. */
+  effective_max_per_second: number | null;
+  /** `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another. */
+  body: "envelope" | "data";
+  /** Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another. */
+  svix_headers: boolean;
   /** Names only: every value is `***`. */
   headers: Record<string, string>;
   /** Names that an earlier release stored and that are refused now. Absent when there is none. */
@@ -1845,7 +2045,7 @@ export type WebhookUpdateAnswer = {
 
 export type WebhookRotateSecret = {
   overlap_hours?: number;
-  /** A secret that the receiver has already: `whsec_` and 24 to 64 bytes in base64. Without it one is made. */
+  /** A secret that the receiver has already: `whsec_` and 24 to 75 bytes in base64. Without it one is made. */
   secret?: string;
 };
 
@@ -1854,11 +2054,17 @@ export type WebhookRotateSecretAnswer = {
   scope: "tenant" | "partner" | "platform";
   tenant_id: string | null;
   partner_id: string | null;
+  /** Your own id of the endpoint. */
+  external_id: string | null;
+  /** Its id in the Svix that it was imported from. */
+  svix_id: string | null;
+  metadata: Record<string, string>;
   /** A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`. */
   url: string;
   integration: "slack" | "teams" | "discord" | null;
   events: Array<string>;
   identity_ids: Array<string> | null;
+  channels: Array<string> | null;
   filter: Record<string, unknown> | null;
   description: string | null;
   max_per_second: number | null;
@@ -1874,6 +2080,12 @@ export type WebhookRotateSecretAnswer = {
   effective_retry_schedule: Array<number>;
   /** The timeout in force. */
   effective_timeout_seconds: number;
+  /** The rate in force: its own, else its tenant's `policy.endpoint_max_per_second`. Null: none. */
+  effective_max_per_second: number | null;
+  /** `data`: a request's body is the event's data alone, byte for byte. A change applies from the next attempt on. The default is `envelope`, unless the tenant's `policy.endpoint_defaults` has another. */
+  body: "envelope" | "data";
+  /** Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another. */
+  svix_headers: boolean;
   /** Names only: every value is `***`. */
   headers: Record<string, string>;
   /** Names that an earlier release stored and that are refused now. Absent when there is none. */
@@ -1958,7 +2170,14 @@ export type WebhookRotateSecretAnswer = {
   };
   created_at: string;
   updated_at: string;
-  /** `whsec_` and its bytes in base64. Shown once. */
+  /** `whsec_` and its bytes in base64. Shown once, unless the tenant's policy has `readable_secrets`. */
+  secret: string;
+  /** Present when the secret can be read again. */
+  secret_readable?: true;
+};
+
+export type WebhookSecretAnswer = {
+  /** `whsec_` and its bytes in base64. */
   secret: string;
 };
 
@@ -2080,6 +2299,12 @@ export type WebhookSkipAnswer = {
   skipped: boolean;
 };
 
+export type Header = {
+  headers: Record<string, string>;
+  /** Headers such as `authorization` and `x-api-key`, whose values are never returned. */
+  sensitive: Array<string>;
+};
+
 export type DeliveryListItem = {
   id: string;
   webhook_id: string;
@@ -2184,6 +2409,8 @@ export type EventCreateBatch = {
     data: unknown;
     /** An id of your own, made from what happened. Seen before by this owner, nothing is appended and the first event is answered. Receivers do not see it. */
     event_id?: string;
+    /** Names such as `project_7`. An endpoint with `channels` gets the event only if they have one in common. They are not part of the envelope. */
+    channels?: Array<string> | null;
     /** The tenant: its id (`ten_…`) or your own id of it. One that is new is made, if the key may and the id has no white space at an end and no invisible character. A tenant's own key can leave it out. */
     tenant?: string;
     /** What the event happened to, such as an order. Its events are numbered. Without it there is no order. */
@@ -2230,6 +2457,7 @@ export type EventListItem = {
   /** Null: the event has no owner, and so no order. */
   owner_id: string | null;
   sequence: number | null;
+  channels: Array<string> | null;
   occurred_at: string;
   /** The payload is gone; the event can no longer be read or replayed. */
   erased: boolean;
@@ -2237,6 +2465,7 @@ export type EventListItem = {
 
 export type EventListenAnswer = {
   requests: Array<{
+    type: string;
     headers: Record<string, string>;
     body: string;
   }>;
@@ -2255,6 +2484,7 @@ export type EventTraceAnswer = {
     tenant_id: string | null;
     identity_id: string | null;
     sequence: number | null;
+    channels: Array<string> | null;
     occurred_at: string;
     erased: boolean;
   };
@@ -2271,6 +2501,8 @@ export type EventTraceAnswer = {
       | "about_itself"
       | "event_type"
       | "identity_filter"
+      | "tenant_policy"
+      | "channels"
       | "filter"
       | "created_after_event"
       | "changed_since"
@@ -2381,9 +2613,19 @@ export type EventTraceAnswer = {
 export type EventTypePut = {
   /** A JSON Schema of the data. Absent or `{}`: any data is accepted. */
   schema?: Record<string, unknown> | boolean;
-  /** Must satisfy the schema. Absent or null: none. */
+  /** Must satisfy the schema. Null: none. */
   example?: unknown;
   description?: string;
+  /** Lists leave it out, and no endpoint newly subscribes to it. Its events are still accepted. */
+  archived?: boolean;
+  /** Pages mark it so. Nothing else changes. */
+  deprecated?: boolean;
+  /** The name of a group of types, shown on its page. */
+  group?: string | null;
+  /** If there are any, only customers with one of them are shown the type. Deliveries do not change. */
+  feature_flags?: Array<string>;
+  /** JSON Schemas by version, of any draft. They are shown, and no event is checked against them. */
+  schemas?: Record<string, unknown> | null;
 };
 
 export type EventTypePutAnswer = {
@@ -2394,6 +2636,16 @@ export type EventTypePutAnswer = {
   /** A JSON Schema of the data. Absent or `{}`: any data is accepted. */
   schema: Record<string, unknown> | boolean;
   example: unknown;
+  /** Lists leave it out, and no endpoint newly subscribes to it. Its events are still accepted. */
+  archived: boolean;
+  /** Pages mark it so. Nothing else changes. */
+  deprecated: boolean;
+  /** The name of a group of types, shown on its page. */
+  group: string | null;
+  /** If there are any, only customers with one of them are shown the type. Deliveries do not change. */
+  feature_flags: Array<string>;
+  /** JSON Schemas by version, of any draft. They are shown, and no event is checked against them. */
+  schemas: Record<string, unknown> | null;
   created_at: string;
   updated_at: string;
   /** Keywords of the schema that are unknown, and so are ignored. */
@@ -2409,6 +2661,8 @@ export type OwnerSend = {
   data: unknown;
   /** An id of your own, made from what happened. Seen before by this owner, nothing is appended and the first event is answered. Receivers do not see it. */
   event_id?: string;
+  /** Names such as `project_7`. An endpoint with `channels` gets the event only if they have one in common. They are not part of the envelope. */
+  channels?: Array<string> | null;
 };
 
 export type Owner = {
@@ -2435,6 +2689,8 @@ export type OwnerSendBatch = {
     data: unknown;
     /** An id of your own, made from what happened. Seen before by this owner, nothing is appended and the first event is answered. Receivers do not see it. */
     event_id?: string;
+    /** Names such as `project_7`. An endpoint with `channels` gets the event only if they have one in common. They are not part of the envelope. */
+    channels?: Array<string> | null;
   }>;
 };
 

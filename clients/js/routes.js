@@ -7,6 +7,8 @@ export const routesOf = ({ call, list }) => ({
     get: (tenant) => call("GET", ["v1", "tenants", tenant]),
     put: (tenant, body) => call("PUT", ["v1", "tenants", tenant], { body }),
     update: (tenant, body) => call("PATCH", ["v1", "tenants", tenant], { body }),
+    delete: (tenant) => call("DELETE", ["v1", "tenants", tenant]),
+    getDeletion: (deletedTenantId) => call("GET", ["v1", "tenant-deletions", deletedTenantId]),
   },
   partners: {
     create: (body, options) => call("POST", ["v1", "partners"], { body, ...options }),
@@ -32,6 +34,7 @@ export const routesOf = ({ call, list }) => ({
     delete: (webhookId) => call("DELETE", ["v1", "webhooks", webhookId]),
     rotateSecret: (webhookId, body, options) =>
       call("POST", ["v1", "webhooks", webhookId, "rotate-secret"], { body, ...options }),
+    secret: (webhookId) => call("GET", ["v1", "webhooks", webhookId, "secret"]),
     replay: (webhookId, body, options) =>
       call("POST", ["v1", "webhooks", webhookId, "replay"], { body, ...options }),
     cancel: (webhookId, body, options) =>
@@ -41,6 +44,9 @@ export const routesOf = ({ call, list }) => ({
     order: (webhookId) => call("GET", ["v1", "webhooks", webhookId, "order"]),
     skip: (webhookId, body, options) =>
       call("POST", ["v1", "webhooks", webhookId, "skip"], { body, ...options }),
+  },
+  headers: {
+    list: (webhookId) => call("GET", ["v1", "webhooks", webhookId, "headers"]),
   },
   deliveries: {
     list: (webhookId, query) => list(["v1", "webhooks", webhookId, "deliveries"], query),
@@ -73,11 +79,14 @@ export const routesOf = ({ call, list }) => ({
   },
   eventTypes: {
     put: (name, body) => call("PUT", ["v1", "event-types", name], { body }),
+    update: (name, body) => call("PATCH", ["v1", "event-types", name], { body }),
     delete: (name) => call("DELETE", ["v1", "event-types", name]),
     get: (name) => call("GET", ["v1", "event-types", name]),
     list: (query) => list(["v1", "event-types"], query),
     putForTenant: (tenant, name, body) =>
       call("PUT", ["v1", "tenants", tenant, "event-types", name], { body }),
+    updateForTenant: (tenant, name, body) =>
+      call("PATCH", ["v1", "tenants", tenant, "event-types", name], { body }),
     deleteForTenant: (tenant, name) => call("DELETE", ["v1", "tenants", tenant, "event-types", name]),
     getForTenant: (tenant, name) => call("GET", ["v1", "tenants", tenant, "event-types", name]),
     listForTenant: (tenant, query) => list(["v1", "tenants", tenant, "event-types"], query),

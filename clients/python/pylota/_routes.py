@@ -25,8 +25,17 @@ class Tenants(Group):
         return self._call("PUT", ("v1", "tenants", tenant), body=body)
 
     def update(self, tenant: str, body: Optional[Mapping[str, Any]] = None) -> Any:
-        """Change a tenant's name or policy. A changed policy sends tenant.policy_updated."""
+        """Change a tenant's name, metadata or policy. A changed policy sends tenant.policy_updated."""
         return self._call("PATCH", ("v1", "tenants", tenant), body=body)
+
+    def delete(self, tenant: str) -> Any:
+        """Delete a tenant with its events, endpoints and keys. It is gone at once and cannot be restored.
+        Its data is removed in the background."""
+        return self._call("DELETE", ("v1", "tenants", tenant))
+
+    def get_deletion(self, deleted_tenant_id: str) -> Any:
+        """See whether all data of a deleted tenant is removed."""
+        return self._call("GET", ("v1", "tenant-deletions", deleted_tenant_id))
 
 
 class Partners(Group):
@@ -95,9 +104,18 @@ class Webhooks(Group):
         """Create a platform endpoint (platform key) or a partner endpoint (partner key)."""
         return self._call("POST", ("v1", "webhooks"), body=body, idempotency_key=idempotency_key)
 
-    def list_for_all(self, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
+    def list_for_all(
+        self,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[str] = None,
+        external_id: Optional[str] = None,
+    ) -> Pages:
         """List the endpoints of the calling key's own scope, newest first."""
-        return self._list(("v1", "webhooks"), query={"limit": limit, "cursor": cursor})
+        return self._list(
+            ("v1", "webhooks"),
+            query={"limit": limit, "cursor": cursor, "external_id": external_id},
+        )
 
     def create(self, tenant: str, body: Mapping[str, Any], *, idempotency_key: Optional[str] = None) -> Any:
         """Create a tenant endpoint."""
@@ -108,9 +126,19 @@ class Webhooks(Group):
             idempotency_key=idempotency_key,
         )
 
-    def list(self, tenant: str, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
+    def list(
+        self,
+        tenant: str,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[str] = None,
+        external_id: Optional[str] = None,
+    ) -> Pages:
         """List a tenant's endpoints, newest first."""
-        return self._list(("v1", "tenants", tenant, "webhooks"), query={"limit": limit, "cursor": cursor})
+        return self._list(
+            ("v1", "tenants", tenant, "webhooks"),
+            query={"limit": limit, "cursor": cursor, "external_id": external_id},
+        )
 
     def get(self, webhook_id: str) -> Any:
         """Read an endpoint."""
@@ -138,6 +166,10 @@ class Webhooks(Group):
             body=body,
             idempotency_key=idempotency_key,
         )
+
+    def secret(self, webhook_id: str) -> Any:
+        """Read the signing secret, if the tenant's policy has readable_secrets. Each read is audited."""
+        return self._call("GET", ("v1", "webhooks", webhook_id, "secret"))
 
     def replay(
         self,
@@ -196,6 +228,12 @@ class Webhooks(Group):
             body=body,
             idempotency_key=idempotency_key,
         )
+
+
+class Headers(Group):
+    def list(self, webhook_id: str) -> Any:
+        """Read the header values, if the tenant's policy has readable_secrets. Each read is audited."""
+        return self._call("GET", ("v1", "webhooks", webhook_id, "headers"))
 
 
 class Deliveries(Group):
@@ -322,6 +360,7 @@ class Events(Group):
         type: Optional[str] = None,
         identity_id: Optional[str] = None,
         owner_id: Optional[str] = None,
+        channel: Optional[str] = None,
         event_id: Optional[str] = None,
         since: Optional[str] = None,
         until: Optional[str] = None,
@@ -335,6 +374,7 @@ class Events(Group):
                 "type": type,
                 "identity_id": identity_id,
                 "owner_id": owner_id,
+                "channel": channel,
                 "event_id": event_id,
                 "since": since,
                 "until": until,
@@ -347,13 +387,23 @@ class Events(Group):
         tenant_id: Optional[str] = None,
         after: Optional[str] = None,
         events: Optional[str] = None,
+        channels: Optional[str] = None,
+        body: Optional[str] = None,
+        svix_headers: Optional[str] = None,
     ) -> Any:
         """Wait up to 25 s for a tenant's new events. Each comes as the request that an endpoint would get,
         signed with a secret that this key always has here."""
         return self._call(
             "GET",
             ("v1", "listen"),
-            query={"tenant_id": tenant_id, "after": after, "events": events},
+            query={
+                "tenant_id": tenant_id,
+                "after": after,
+                "events": events,
+                "channels": channels,
+                "body": body,
+                "svix_headers": svix_headers,
+            },
         )
 
     def trace(self, event_id: str) -> Any:
@@ -367,6 +417,10 @@ class EventTypes(Group):
         """Register or replace an event type for every tenant (platform key) or a partner's (partner key)."""
         return self._call("PUT", ("v1", "event-types", name), body=body)
 
+    def update(self, name: str, body: Optional[Mapping[str, Any]] = None) -> Any:
+        """Change, archive or restore an event type of the calling key's scope. Absent fields stay."""
+        return self._call("PATCH", ("v1", "event-types", name), body=body)
+
     def delete(self, name: str) -> None:
         """Delete an event type of the calling key's scope. Its events are still delivered."""
         self._call("DELETE", ("v1", "event-types", name))
@@ -375,13 +429,26 @@ class EventTypes(Group):
         """Read an event type as the calling key's scope sees it."""
         return self._call("GET", ("v1", "event-types", name))
 
-    def list(self, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
+    def list(
+        self,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[str] = None,
+        include_archived: Optional[str] = None,
+    ) -> Pages:
         """List the event types that the calling key's scope sees, by name from the last."""
-        return self._list(("v1", "event-types"), query={"limit": limit, "cursor": cursor})
+        return self._list(
+            ("v1", "event-types"),
+            query={"limit": limit, "cursor": cursor, "include_archived": include_archived},
+        )
 
     def put_for_tenant(self, tenant: str, name: str, body: Optional[Mapping[str, Any]] = None) -> Any:
         """Register or replace an event type. Its example must satisfy its schema."""
         return self._call("PUT", ("v1", "tenants", tenant, "event-types", name), body=body)
+
+    def update_for_tenant(self, tenant: str, name: str, body: Optional[Mapping[str, Any]] = None) -> Any:
+        """Change, archive or restore an event type of the tenant's own. Absent fields stay."""
+        return self._call("PATCH", ("v1", "tenants", tenant, "event-types", name), body=body)
 
     def delete_for_tenant(self, tenant: str, name: str) -> None:
         """Delete an event type of the tenant's own. Its events are still delivered."""
@@ -397,9 +464,13 @@ class EventTypes(Group):
         *,
         limit: Optional[int] = None,
         cursor: Optional[str] = None,
+        include_archived: Optional[str] = None,
     ) -> Pages:
         """List the tenant's own event types, by name from the last."""
-        return self._list(("v1", "tenants", tenant, "event-types"), query={"limit": limit, "cursor": cursor})
+        return self._list(
+            ("v1", "tenants", tenant, "event-types"),
+            query={"limit": limit, "cursor": cursor, "include_archived": include_archived},
+        )
 
 
 class Owners(Group):
@@ -854,6 +925,7 @@ class Routes:
         self.partners = Partners(call)
         self.keys = Keys(call)
         self.webhooks = Webhooks(call)
+        self.headers = Headers(call)
         self.deliveries = Deliveries(call)
         self.recoveries = Recoveries(call)
         self.transformations = Transformations(call)
