@@ -48,8 +48,7 @@ async function make(
       title: "Pylota webhooks",
       version,
       license: { name: "Apache-2.0", identifier: "Apache-2.0" },
-      description:
-        "Events in the commit of the change that causes them, delivered as signed HTTPS requests.",
+      description: "Events in the commit of the change that causes them, delivered as signed HTTPS requests.",
     },
     jsonSchemaDialect: "https://json-schema.org/draft/2020-12/schema",
     servers: [{
@@ -70,8 +69,7 @@ async function make(
       schemas: { Error: schemaOf(errorBody, "output") },
       responses: {
         Error: {
-          description:
-            "A refusal: the code, what is in the way, and the way out.",
+          description: "A refusal: the code, what is in the way, and the way out.",
           headers: { "Request-Id": { schema: { type: "string" } } },
           content: {
             "application/json": {
@@ -249,9 +247,7 @@ function webhook(type: EventType): Json {
                 occurred_at: { type: "string", format: "date-time" },
                 tenant_id: { ...id("ten"), type: ["string", "null"] },
                 identity_id: mailbox ? id("idn") : { type: "null" },
-                sequence: type.owner === "platform"
-                  ? { type: "null" }
-                  : { type: "integer", minimum: 1 },
+                sequence: type.owner === "platform" ? { type: "null" } : { type: "integer", minimum: 1 },
                 data: {
                   ...schemaOf(type.data, "output"),
                   examples: [type.example],

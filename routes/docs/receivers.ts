@@ -115,9 +115,7 @@ function startPage(
     field: first === undefined ? "order_id" : fieldOf(first.details?.example),
   };
   const code = FRAMEWORKS.map(({ title, language, install, code }) => {
-    const installed = install === null
-      ? ""
-      : `${language === "python" ? "#" : "//"} ${install}\n`;
+    const installed = install === null ? "" : `${language === "python" ? "#" : "//"} ${install}\n`;
     return `\`\`\`${language} ${title}\n${installed}${code(fill)}\`\`\``;
   });
   const whose = name === null ? "an application" : literal(name);
@@ -159,15 +157,11 @@ function typesPage(types: readonly ShownType[]): Page {
   const texts = types.map(({ name, description, details }) => {
     const parts = [`## \`${name}\``, literal(description)];
     if (details === null) {
-      return `${
-        parts.join("\n\n")
-      }\n\nYour webhook settings show its example and fields.\n`;
+      return `${parts.join("\n\n")}\n\nYour webhook settings show its example and fields.\n`;
     }
     const { schema, example, indented } = details;
     parts.push(
-      example === null
-        ? "This type has no example."
-        : `\`\`\`json\n${indented}\n\`\`\``,
+      example === null ? "This type has no example." : `\`\`\`json\n${indented}\n\`\`\``,
     );
     if (Object.keys(schema).length > 0) {
       parts.push(
@@ -178,8 +172,6 @@ function typesPage(types: readonly ShownType[]): Page {
     }
     return `${parts.join("\n\n")}\n`;
   });
-  const markdown = `# Event types\n\nEach example is the event's \`data\`.\n\n${
-    texts.join("\n")
-  }`;
+  const markdown = `# Event types\n\nEach example is the event's \`data\`.\n\n${texts.join("\n")}`;
   return { path: TYPES, title: "Event types", markdown };
 }

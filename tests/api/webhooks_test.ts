@@ -2,31 +2,14 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { secretAad } from "../../actors/delivery/endpoints/secrets.ts";
-import {
-  type EndpointId,
-  type EventId,
-  type EventKey,
-  type JobId,
-  ulidFloor,
-} from "../../lib/ids.ts";
-import {
-  endpointKeys,
-  type EndpointRow,
-  type HealthRow,
-} from "../../lib/store/rows/endpoints.ts";
+import { type EndpointId, type EventId, type EventKey, type JobId, ulidFloor } from "../../lib/ids.ts";
+import { endpointKeys, type EndpointRow, type HealthRow } from "../../lib/store/rows/endpoints.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
 import type { DialRequest } from "../../lib/runtime/ports.ts";
 import { iso } from "../../routes/server/schemas.ts";
-import {
-  type Api,
-  type Json,
-  refused,
-  URL_OK,
-  withApi,
-  world,
-} from "./support.ts";
+import { type Api, type Json, refused, URL_OK, withApi, world } from "./support.ts";
 
 const good = { url: URL_OK, events: ["*"] };
 
@@ -292,38 +275,37 @@ Deno.test(
     });
     const own = { path: `/v1/tenants/${p.tenant}/webhooks`, key: p.tenantKey };
     const all = { path: "/v1/webhooks", key: platform };
-    const table: [events: string[], at: typeof own, refused: RegExp | null][] =
+    const table: [events: string[], at: typeof own, refused: RegExp | null][] = [
+      [["order.*", "webhook.*"], own, null],
+      [["order.item.*"], own, null],
       [
-        [["order.*", "webhook.*"], own, null],
-        [["order.item.*"], own, null],
-        [
-          ["order.paid.*"],
-          own,
-          /events\.0.*unknown event type.*the nearest is "order\.item\.\*"/,
-        ],
-        [["ordr.*"], own, /events\.0.*the nearest is "order\.\*"/],
-        [["parcel.*"], all, null],
-        [["endpoints.*"], all, /events\.0.*the nearest is "endpoint\.\*"/],
-        [
-          ["*.paid"],
-          own,
-          /events\.0.*may have "\*" as its last word only, as in "order\.\*"/,
-        ],
-        [["order*"], all, /events\.0.*may have "\*" as its last word only/],
-        [["order.*.*"], all, /events\.0.*may have "\*" as its last word only/],
-        [[".*"], all, /events\.0.*unknown event type/],
-        [
-          ["order.item.sent", "order.*"],
-          own,
-          /events\.0.*is already in "order\.\*"/,
-        ],
-        [
-          ["order.*", "order.item.*"],
-          own,
-          /events\.1.*is already in "order\.\*"/,
-        ],
-        [["order.*", "order.*"], own, /events\.1.*is listed twice/],
-      ];
+        ["order.paid.*"],
+        own,
+        /events\.0.*unknown event type.*the nearest is "order\.item\.\*"/,
+      ],
+      [["ordr.*"], own, /events\.0.*the nearest is "order\.\*"/],
+      [["parcel.*"], all, null],
+      [["endpoints.*"], all, /events\.0.*the nearest is "endpoint\.\*"/],
+      [
+        ["*.paid"],
+        own,
+        /events\.0.*may have "\*" as its last word only, as in "order\.\*"/,
+      ],
+      [["order*"], all, /events\.0.*may have "\*" as its last word only/],
+      [["order.*.*"], all, /events\.0.*may have "\*" as its last word only/],
+      [[".*"], all, /events\.0.*unknown event type/],
+      [
+        ["order.item.sent", "order.*"],
+        own,
+        /events\.0.*is already in "order\.\*"/,
+      ],
+      [
+        ["order.*", "order.item.*"],
+        own,
+        /events\.1.*is already in "order\.\*"/,
+      ],
+      [["order.*", "order.*"], own, /events\.1.*is listed twice/],
+    ];
     for (const [events, { path, key }, wanted] of table) {
       const answer = await api.call("POST", path, {
         key,
@@ -560,8 +542,7 @@ Deno.test(
   "webhooks: every change writes the revision and an audit row in the same commit",
   withApi(async (api) => {
     const { p } = await world(api);
-    const revision = async () =>
-      (await api.kv.get(endpointKeys.endpointsRevision())).value;
+    const revision = async () => (await api.kv.get(endpointKeys.endpointsRevision())).value;
     const seen = [await revision()];
     const { body: made } = await api.call(
       "POST",
@@ -709,8 +690,7 @@ Deno.test(
       key,
       body: { schema: true, example },
     });
-    const test = (type: string) =>
-      api.call("POST", `/v1/webhooks/${id}/test`, { key, body: { type } });
+    const test = (type: string) => api.call("POST", `/v1/webhooks/${id}/test`, { key, body: { type } });
     const { body: sent } = await test("order.paid");
     const [{ headers, body }] = api.dialled as [DialRequest];
     assert.equal(headers["webhook-test"], "true");
@@ -750,8 +730,7 @@ Deno.test(
       await api.call("POST", path, { key: p.key, body: good }),
       await api.call("POST", path, { key: p.key, body: good }),
     ];
-    const event = (minutes: number) =>
-      ulidFloor(api.now + minutes * 60_000) as EventKey;
+    const event = (minutes: number) => ulidFloor(api.now + minutes * 60_000) as EventKey;
     const item = (minutes: number) => {
       const key = event(minutes), id = `evt_${key}` as EventId;
       return {

@@ -40,9 +40,7 @@ Deno.test(
         whole!.body.endsWith(`"data":${DATA}}`),
     );
     assert.deepEqual(
-      Object.keys(whole!.headers).filter((name) =>
-        name === TYPE || /^svix/.test(name)
-      ),
+      Object.keys(whole!.headers).filter((name) => name === TYPE || /^svix/.test(name)),
       [],
     );
   }),
@@ -96,9 +94,8 @@ Deno.test(
 
     await call("PATCH", base, { body: "envelope", svix_headers: false });
     assert.ok(!("body" in await endpointRow(w, id)), "a default is not stored");
-    const attempts: Json[] =
-      (await call("GET", `${base}/deliveries?event_id=${event}`)).data
-        .reverse();
+    const attempts: Json[] = (await call("GET", `${base}/deliveries?event_id=${event}`)).data
+      .reverse();
     const [first, second] = await Promise.all(
       attempts.map((one) => call("GET", `${base}/deliveries/${one.id}`)),
     );
@@ -286,8 +283,7 @@ Deno.test(
   "request format: other values are refused, and both settings wait for store format 6 (U1)",
   scene(async ({ api, key, create }) => {
     const { id } = await create(),
-      patch = (body: Json) =>
-        api.call("PATCH", `/v1/webhooks/${id}`, { key, body });
+      patch = (body: Json) => api.call("PATCH", `/v1/webhooks/${id}`, { key, body });
     refused(
       await patch({ body: "raw", svix_headers: "yes" }),
       400,

@@ -7,16 +7,9 @@ import { serviceOf } from "../../../lib/http/chat/services.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { rateWords } from "../../../lib/rate_words.ts";
 import { getAll } from "../../../lib/store/kv.ts";
-import {
-  endpointKeys,
-  type EndpointRow,
-} from "../../../lib/store/rows/endpoints.ts";
+import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { holds } from "../../../actors/accounts/reach.ts";
-import type {
-  EndpointTrace,
-  TraceRule,
-  TraceState,
-} from "../../../actors/delivery/operator/trace.ts";
+import type { EndpointTrace, TraceRule, TraceState } from "../../../actors/delivery/operator/trace.ts";
 import { pretty } from "../json_text.tsx";
 import { nameOf } from "../incident_words.ts";
 import { homeOf, placeOf } from "../reach.ts";
@@ -24,17 +17,7 @@ import type { Delivery } from "../shapes.ts";
 import { outcomeText } from "../status.tsx";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
 import { TracePicture } from "../trace_picture.tsx";
-import {
-  Card,
-  Code,
-  Empty,
-  Head,
-  Pill,
-  Table,
-  Th,
-  Time,
-  type Tone,
-} from "../ui.tsx";
+import { Card, Code, Empty, Head, Pill, Table, Th, Time, type Tone } from "../ui.tsx";
 import { typePath } from "./types.ts";
 import { Act } from "./endpoint/frame.tsx";
 
@@ -86,14 +69,10 @@ const STATES: Record<TraceState, { tone: Tone; word: string }> = {
 };
 
 const STATE_TEXT: Partial<Record<TraceState, string>> = {
-  held:
-    "Its endpoint is paused, or its partner suspended. It is delivered when that is over.",
-  missed:
-    "The endpoint was off. Deliver what it missed on the endpoint's page.",
-  waiting_for_code:
-    "It waits for the next version of the endpoint's transformation.",
-  dead_lettered:
-    "Our own processing of it failed again and again. An operator redrives it.",
+  held: "Its endpoint is paused, or its partner suspended. It is delivered when that is over.",
+  missed: "The endpoint was off. Deliver what it missed on the endpoint's page.",
+  waiting_for_code: "It waits for the next version of the endpoint's transformation.",
+  dead_lettered: "Our own processing of it failed again and again. An operator redrives it.",
   forgotten: "Retention took its rows.",
   unknown: "Too many jobs are waiting to look through. Try again in a moment.",
 };
@@ -105,14 +84,12 @@ const RULES: Record<TraceRule, string> = {
   other_scope: "The event is outside what the endpoint sees.",
   about_itself: "An endpoint is not told of itself.",
   event_type: "Its event types leave this one out.",
-  tenant_policy:
-    "The tenant's policy keeps the service's own events from its endpoints.",
+  tenant_policy: "The tenant's policy keeps the service's own events from its endpoints.",
   identity_filter: "Its identities leave this one out.",
   channels: "The event has none of this endpoint's channels.",
   filter: "Its filter leaves this one out.",
   created_after_event: "It was created after the event. A replay delivers it.",
-  changed_since:
-    "It did not match when the event occurred, and was changed since. A replay delivers it.",
+  changed_since: "It did not match when the event occurred, and was changed since. A replay delivers it.",
 };
 
 export async function eventPage(c: ConsoleContext): Promise<PageView> {
@@ -121,18 +98,14 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
     "GET /v1/events/{event_id}/trace",
     { params },
   );
-  const sent = event.erased
-    ? null
-    : await c.api.text("GET /v1/events/{event_id}", { params });
+  const sent = event.erased ? null : await c.api.text("GET /v1/events/{event_id}", { params });
   const reach = { kv, key: c.visitor.key };
   const place = await placeOf(reach, event.tenant_id ?? homeOf(c.visitor.key));
   const rows = await getAll(
     kv,
     endpoints.map((one) => endpointKeys.endpoint(one.webhook_id as EndpointId)),
   );
-  const labels = rows.map(({ value }, i) =>
-    labelOf(value, endpoints[i]!.webhook_id)
-  );
+  const labels = rows.map(({ value }, i) => labelOf(value, endpoints[i]!.webhook_id));
   const transformed = labels.filter((_, i) => {
     const code = rows[i]!.value?.transformation;
     return code !== undefined &&
@@ -152,12 +125,10 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
       <Head
         title={event.type}
         lead={<span class="mono">{event.id}</span>}
-        crumbs={place.tenant === null
-          ? []
-          : [[`/console/${place.path}`, place.name], [
-            `/console/${place.path}/events`,
-            "Events",
-          ]]}
+        crumbs={place.tenant === null ? [] : [[`/console/${place.path}`, place.name], [
+          `/console/${place.path}/events`,
+          "Events",
+        ]]}
       />
       <div class="stack">
         <Card title="Facts">
@@ -197,9 +168,7 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
                 <dt>Channels</dt>
                 <dd>
                   <ul class="tags">
-                    {event.channels.map((name) => (
-                      <li class="tag wrap">{name}</li>
-                    ))}
+                    {event.channels.map((name) => <li class="tag wrap">{name}</li>)}
                   </ul>
                 </dd>
               </>
@@ -263,9 +232,7 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
         </Card>
         <Card
           title="Envelope"
-          hint={sent === null
-            ? undefined
-            : `${new TextEncoder().encode(sent).length} bytes`}
+          hint={sent === null ? undefined : `${new TextEncoder().encode(sent).length} bytes`}
         >
           {sent === null
             ? (
@@ -331,9 +298,7 @@ interface Label {
 function labelOf(row: EndpointRow | null, id: string): Label {
   if (row === null) return { name: id, url: null };
   const url = maskedUrl(row);
-  return row.description || serviceOf(row)
-    ? { name: nameOf(row), url }
-    : { name: url, url: null };
+  return row.description || serviceOf(row) ? { name: nameOf(row), url } : { name: url, url: null };
 }
 
 function stateOf(
@@ -357,12 +322,10 @@ function WaitsFor(
 ) {
   return (
     <div>
-      Waits for {id === null
-        ? "an earlier event"
-        : <a class="mono wrap" href={`/console/events/${id}`}>{id}</a>}
+      Waits for{" "}
+      {id === null ? "an earlier event" : <a class="mono wrap" href={`/console/events/${id}`}>{id}</a>}
       <span class="sub">
-        That is number {sequence}{" "}
-        of its owner{stopped ? ", and has stopped it" : ""}.
+        That is number {sequence} of its owner{stopped ? ", and has stopped it" : ""}.
       </span>
     </div>
   );
@@ -408,13 +371,12 @@ function TraceRow(
           ? null
           : (
             <span class="sub">
-              Attempt {one.next.attempt} {one.next.at === null
-                ? (one.rate_limit ? "comes soon" : "comes at any moment")
-                : (
-                  <>
-                    is due <Time at={Date.parse(one.next.at)} now={c.now} />
-                  </>
-                )}
+              Attempt {one.next.attempt}{" "}
+              {one.next.at === null ? (one.rate_limit ? "comes soon" : "comes at any moment") : (
+                <>
+                  is due <Time at={Date.parse(one.next.at)} now={c.now} />
+                </>
+              )}
               {outlook(one.next.error)}
             </span>
           )}
@@ -428,14 +390,11 @@ function TraceRow(
         {one.rate_limit
           ? (
             <span class="sub">
-              It waits its turn: the endpoint's rate limit is{" "}
-              {rateWords(one.rate_limit)}.
+              It waits its turn: the endpoint's rate limit is {rateWords(one.rate_limit)}.
             </span>
           )
           : null}
-        {one.holds_up
-          ? <span class="sub">Later events of its owner wait for it.</span>
-          : null}
+        {one.holds_up ? <span class="sub">Later events of its owner wait for it.</span> : null}
         {one.holds_up && manage
           ? (
             <Act c={c} action={`${base}/skip`} fields={{ event_id: event }}>
@@ -445,14 +404,12 @@ function TraceRow(
           : null}
       </td>
       <td class="nowrap" data-label="Attempts">
-        {last === undefined
-          ? <span class="muted">none</span>
-          : (
-            <a href={`${base}/deliveries/${last.id}`}>
-              {one.attempts.length}
-              <span class="sr">attempts to {name}</span>
-            </a>
-          )}
+        {last === undefined ? <span class="muted">none</span> : (
+          <a href={`${base}/deliveries/${last.id}`}>
+            {one.attempts.length}
+            <span class="sr">attempts to {name}</span>
+          </a>
+        )}
         {last !== undefined && one.replayable_until !== null && manage
           ? <a class="sub" href={`${base}/replay?event_id=${event}`}>Replay</a>
           : null}
