@@ -90,8 +90,9 @@ async function deletions(w: World, site: Site): Promise<ApplicationFacts["delete
     await site.ok("POST", `/api/v1/app/${name}/msg`, { eventType: "cart.saved", payload: { name } });
     await w.settle();
     assert.equal(w.net.to(url).length, 1);
+    // Unlike the route, the actor starts no purge.
     if (name === "half-purged") await site.ok("DELETE", `/v1/tenants/${id}`);
-    else await deleteTenant(site.services, id, null); // unlike the route, it starts no purge
+    else await deleteTenant({ ...site.services, tenantCachesExpired: () => Promise.resolve() }, id, null);
     await w.settle();
     deleted.push({ id, name });
   }

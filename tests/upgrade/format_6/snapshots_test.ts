@@ -110,7 +110,7 @@ for (const release of releasesFrom("0.8.0")) {
         const payload = async () => (await site.ok("GET", `${at}/msg/${app.expiring}`)).payload;
         assert.deepEqual(await payload(), { n: 0 });
         await w.jump(2 * HOUR_MS);
-        await w.done(retain(site.services));
+        await w.done(retain(w.first.system));
         assert.deepEqual(await payload(), { expired: true });
       });
       assert.deepEqual(w.first.failures, []);
