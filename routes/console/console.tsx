@@ -13,6 +13,7 @@ import type { Id } from "../../lib/ids.ts";
 import type { Client } from "../../lib/listen/client.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
 import { storeFault } from "../../lib/store/store_fault.ts";
+import { newToken } from "../../actors/accounts/portal.ts";
 import { holds } from "../../actors/accounts/reach.ts";
 import { demand } from "../server/auth.ts";
 import { readBody } from "../server/body.ts";
@@ -122,7 +123,7 @@ class ConsoleRequest {
     this.route = row.path;
     const name = guestCookie(this.secure);
     const known = cookieOf(this.c.req.raw.headers, name);
-    const guest = known ?? this.services.ids.ulid() + this.services.ids.ulid();
+    const guest = known ?? newToken(this.services.random);
     const csrf = csrfToken(guest, this.services.config.hashKey);
     let form: URLSearchParams;
     try {

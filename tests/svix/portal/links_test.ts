@@ -46,6 +46,17 @@ Deno.test(
 );
 
 Deno.test(
+  "the cookie that binds a portal URL to its browser does not follow from an id of the same moment",
+  withSvixApi(async (api) => {
+    const { url, path } = await access(api, "a"), visitor = new Visitor(api);
+    const requestId = (await visitor.get(path)).headers.get("request-id")!;
+    await visitor.enter(url);
+    // Ids of one millisecond differ only in their last characters.
+    assert.ok(!visitor.cookies.get("pm_guest")!.includes(requestId.slice("req_".length, -4)));
+  }),
+);
+
+Deno.test(
   "a URL that has ended never leads to the portal of another one",
   withSvixApi(async (api) => {
     await allowFrames(api, [PARENT]);
