@@ -42,7 +42,7 @@ function parentOf({ headers }: Request): string | null {
 export function isRefusedFrame(request: Request, { embed_origins }: Look): boolean {
   if (!isInFrame(request)) return false;
   const parent = parentOf(request);
-  return !embed_origins.some((origin) => parent === null || origin === parent || origin.includes("*"));
+  return !embed_origins.some((origin) => parent === null || origin === parent);
 }
 
 export const notEmbeddable = (request: Request, query: URLSearchParams): BareView =>
