@@ -2,6 +2,7 @@
 import { parseRetryAfter } from "../../../lib/http/retry_after.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { realNow, realTimers, type Timers } from "../../../lib/runtime/ports.ts";
+import { cleanValue } from "../../../lib/settings/clean_text.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import { type Json, whyFetchFailed } from "../../api.ts";
 import { CommandLineError, Refused } from "../../command.ts";
@@ -48,9 +49,12 @@ export class SvixClient {
 
   /** @param serverUrl from `serverUrlOf` @throws CommandLineError for a token that no header can carry */
   constructor(readonly serverUrl: string, token: string, readonly options: SvixClientOptions) {
-    const bare = token.trim().replace(/^Bearer +/i, "");
+    // `svix-server jwt generate` prints the second prefix.
+    const bare = cleanValue(token).replace(/^(Bearer|Token \(Bearer\):) +/i, "");
     // The error of `fetch` would quote it.
-    if (!/^[!-~]+$/.test(bare)) throw new CommandLineError("the token must be one word of visible ASCII");
+    if (!/^[!-~]+$/.test(bare)) {
+      throw new CommandLineError("the token must be one word of visible ASCII, with no other line");
+    }
     this.origin = new URL(serverUrl).origin;
     this.#authorization = `Bearer ${bare}`;
   }

@@ -41,6 +41,13 @@ Deno.test("import source: a URL or token that cannot be used is refused without 
   }
 });
 
+Deno.test("import source: a token may be quoted, or be the line that Svix's server prints", async () => {
+  await using svix = new MockSvix();
+  for (const token of [`Bearer ${TOKEN}\n`, `"${TOKEN}"`, `Token (Bearer): ${TOKEN}\r\n`]) {
+    assert.deepEqual(await listApplications(clientOf(svix.url, [], token)), [], token);
+  }
+});
+
 Deno.test("import source: retries are bounded, and each wrong response has its own message", async () => {
   await using svix = new MockSvix();
   await using elsewhere = new MockSvix();
@@ -81,7 +88,7 @@ Deno.test("import source: a passing fault is waited out, a silent server times o
   svix.app("acme");
   const faults = [429, 503];
   svix.intercept = () => faults.length > 0 ? svixFailure(faults.shift()!) : undefined;
-  assert.equal((await listApplications(clientOf(svix.url, [], `Bearer ${TOKEN}\n`))).length, 1);
+  assert.equal((await listApplications(clientOf(svix.url))).length, 1);
 
   svix.intercept = () => svixFailure(502);
   const client = clientOf(svix.url), codes: string[] = [];
