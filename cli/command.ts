@@ -170,9 +170,12 @@ export function idOf<K extends IdKind>(kind: K, name: string, value: string) {
   return id;
 }
 
-/** Words of a command line for a message. One that may be a URL with a password is left out. */
+/** Longer than our ids, and not a path. */
+const LIKE_A_TOKEN = /^[\w.-]{36,}$/;
+
+/** Words of a command line for a message. One that may be a token, or a URL with a password, is left out. */
 export const quotable = (words: readonly string[]): string =>
-  words.map((word) => mayHoldSecret(word) ? "…" : word).join(" ");
+  words.map((word) => mayHoldSecret(word) || LIKE_A_TOKEN.test(word) ? "…" : word).join(" ");
 
 /** After such an option, a stray word may be the rest of an unquoted secret. */
 const takesSecret = ({ options }: Command, name: string): boolean =>

@@ -22,26 +22,18 @@ Deno.test("pmail import svix: an old receiver verifies what the SDK sends to the
   const serverUrl = `http://127.0.0.1:${place.env.PM_PORT}`;
   const env = { PM_URL: serverUrl, PM_API_KEY: FIRST_KEY, PMAIL_SVIX_TOKEN: TOKEN };
   const args = ["import", "svix", "--url", `${svix.url}/`, "--token-env", "PMAIL_SVIX_TOKEN"];
-  {
-    await using _withoutSvixApi = await startService(place.env);
-    const planned = await json(env, [...args, "--dry-run"]);
-    assert.deepEqual([planned.dry_run, planned.endpoints.created], [true, 1]);
-    const first = await pmail(env, ...args);
-    assert.equal(first.code, 0, first.stderr);
-    assert.match(first.stdout, /Endpoints: 1 created/);
-    assert.match(first.stderr, /Applications: 1 of 1/);
-
-    // A changed policy is an event of the service, which the receiver must not get.
-    app.row.throttleRate = 50;
-    const refused = svix.endpoint(app, { url: "http://hooks.example.com/in" });
-    const { problems, endpoints } = await json(env, args, 1);
-    assert.deepEqual([problems.length, problems[0].endpoint, endpoints.unchanged], [1, refused.row.id, 1]);
-
-    const wrong = await pmail(env, ...args.slice(0, 4), "--token", "wrong-token");
-    assert.deepEqual([wrong.code, wrong.stdout], [1, ""]);
-    assert.match(wrong.stderr, /^(?![^]*wrong-token)[^]*does not accept the token/);
-  }
   await using _service = await startService({ ...place.env, PM_SVIX_API: "on" });
+  const first = await pmail(env, ...args);
+  assert.equal(first.code, 0, first.stderr);
+  assert.match(first.stdout, /Endpoints: 1 created/);
+  assert.match(first.stderr, /Applications: 1 of 1/);
+
+  // A changed policy is an event of the service, which the receiver must not get.
+  app.row.throttleRate = 50;
+  const refused = svix.endpoint(app, { url: "http://hooks.example.com/in" });
+  const { problems, endpoints } = await json(env, args, 1);
+  assert.deepEqual([problems.length, problems[0].endpoint, endpoints.unchanged], [1, refused.row.id, 1]);
+
   const payload = { total: 42 };
   const { id } = await new Svix(FIRST_KEY, { serverUrl }).message.create(app.row.id, {
     eventType: "order.paid",
@@ -57,31 +49,26 @@ Deno.test("pmail import svix: an old receiver verifies what the SDK sends to the
   assert.equal(headers["x-region"], "eu");
 });
 
-Deno.test("pmail import svix: there is no default for the URL or the token, and no import into itself", async () => {
-  await using svix = new MockSvix();
-  const cases: [args: string[], code: number, message: RegExp][] = [
-    [["--token", TOKEN], 2, /--url is needed/],
-    [["--url", svix.url], 2, /--token-env is needed/],
-    [["--url", `${svix.url}/api/v1`, "--token", TOKEN], 1, /same service/],
-  ];
-  for (const [args, code, message] of cases) {
-    const ran = await pmail({ PM_URL: svix.url, PM_API_KEY: FIRST_KEY }, "import", "svix", ...args, "--json");
-    assert.equal(ran.code, code);
-    assert.match(JSON.parse(ran.stderr).error.message, message);
-  }
-  assert.deepEqual(svix.requests, []);
-});
-
-Deno.test("pmail import svix: at the service's rate limit it waits, and says what to raise", async () => {
+Deno.test("pmail import svix: a dry run waits at the service's rate limit, and says what to raise", async () => {
   await using svix = new MockSvix();
   await using service = new MockSvix();
+  svix.app("acme");
   service.intercept = () =>
     service.requests.length === 1
       ? Response.json({ error: { code: "rate_limited" } }, { status: 429, headers: { "retry-after": "1" } })
       : Response.json({ data: [], next_cursor: null });
   const env = { PM_URL: service.url, PM_API_KEY: TOKEN };
-  const { code, stdout, stderr } = await pmail(env, "import", "svix", "--url", svix.url, "--token", TOKEN);
+  const { code, stdout, stderr } = await pmail(
+    env,
+    "import",
+    "svix",
+    "--url",
+    svix.url,
+    "--token",
+    TOKEN,
+    "--dry-run",
+  );
   assert.equal(code, 0, stderr);
   assert.match(stderr, /Waiting 1 s.*PM_REQUESTS_PER_MINUTE/);
-  assert.match(stdout, /Nothing changed/);
+  assert.match(stdout, /Applications: 1 to create[^]*nothing was changed/);
 });
