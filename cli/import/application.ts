@@ -42,6 +42,13 @@ export async function importTenant(
       fix: "Delete that tenant if it is obsolete, then run the import again.",
     });
   }
+  if (here?.svix_id === null && tenants.missing.length > 0 && !ctx.options.adopt) {
+    throw new Refused(
+      "tenant_exists",
+      `Cannot import the application: the tenant ${here.id} has its uid, and may belong to another Svix environment.`,
+      "Import each environment with its own partner key. If it is the same customer, --adopt merges them.",
+    );
+  }
   let tenant: ImportedTenant;
   if (here === undefined) {
     const { rate, ...fields } = wanted, slug = tenants.claimSlug(wanted.external_id ?? wanted.name, app.id);

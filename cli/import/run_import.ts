@@ -14,7 +14,7 @@ import { importEndpoints } from "./endpoints/application_endpoints.ts";
 import type { EndpointContext } from "./endpoints/endpoint.ts";
 import { UrlCheck } from "./endpoints/url_check.ts";
 import { EventTypeImport } from "./event_types.ts";
-import type { Subject } from "./report.ts";
+import type { Report, Subject } from "./report.ts";
 import { EndpointReader } from "./source/endpoint_details.ts";
 import { listApplications, listEndpoints, listEventTypes } from "./source/lists.ts";
 import { Tenants } from "./tenants.ts";
@@ -30,6 +30,7 @@ export async function runImport(ctx: ImportContext): Promise<void> {
   ctx.notice(`Reading ${ctx.svix.origin} …`);
   const apps = await listApplications(ctx.svix), typeRows = await listEventTypes(ctx.svix);
   if (apps.some(({ id }) => tenants.includes(id))) throw sameService();
+  tenants.compareWith(apps);
   ctx.notice(`Found in Svix: event types ${typeRows.length}, applications ${apps.length}.`);
 
   await types.importAll(typeRows);
@@ -49,13 +50,22 @@ export async function runImport(ctx: ImportContext): Promise<void> {
   }
   await types.archiveAgain();
 
-  const inSvix = new Set(apps.map(({ id }) => id));
-  for (const { id, svix_id, external_id } of tenants.own) {
-    if (svix_id === null || inSvix.has(svix_id)) continue;
-    const note = `It is not in this Svix, and is kept here. To delete it: DELETE /v1/tenants/${id}`;
-    ctx.report.note(subjectOf(svix_id, external_id), note);
-  }
+  noteMissing(ctx.report, tenants);
   ctx.report.isComplete = true;
+}
+
+function noteMissing(report: Report, { own, missing }: Tenants): void {
+  if (missing.length > 0 && missing.length === own.filter(({ svix_id }) => svix_id !== null).length) {
+    return report.note(
+      {},
+      "None of the applications that were imported before is in this Svix. They are kept. Check --url and the " +
+        "token. To keep two environments apart, import each with its own partner key.",
+    );
+  }
+  for (const { id, svix_id, external_id } of missing) {
+    const note = `It was deleted in Svix or imported from another one, and is kept here as ${id}.`;
+    report.note(subjectOf(svix_id, external_id), note);
+  }
 }
 
 export const sameService = (): Refused =>

@@ -8,6 +8,8 @@ export class Tenants {
   readonly #byName = new Map<string, Json>();
   readonly #slugs: Set<string>;
   readonly #ids: Set<string>;
+  /** Imported tenants that this Svix lacks: deleted there, or imported from another one. Set by `compareWith`. */
+  missing: readonly Json[] = [];
 
   /** @param own those among which a new tenant's names must be unique */
   constructor(all: readonly Json[], readonly own: readonly Json[]) {
@@ -22,6 +24,12 @@ export class Tenants {
   static async read(api: Api): Promise<Tenants> {
     const all = await api.list("/v1/tenants", {}, Infinity), partner = await partnerOfKey(api, all);
     return new Tenants(all, all.filter(({ partner_id }) => partner_id === partner));
+  }
+
+  /** @param apps all that Svix has */
+  compareWith(apps: readonly Json[]): void {
+    const inSvix = new Set(apps.map(({ id }) => id));
+    this.missing = this.own.filter(({ svix_id }) => svix_id !== null && !inSvix.has(svix_id));
   }
 
   /** By `external_id` or `svix_id`. */

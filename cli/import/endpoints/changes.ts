@@ -46,13 +46,21 @@ function urlChange({ here, wanted: { url }, isSvixNewer }: Comparison): object {
 
 function headerChanges(comparison: Comparison, found: Findings): object {
   const { here, headersHere, wanted, headerNames, isSvixNewer } = comparison;
-  const inSvix = new Set(headerNames.map((name) => name.toLowerCase()));
-  const kept = Object.keys(here.headers).filter((name) => !inSvix.has(name));
-  if (kept.length > 0) found.notes.push(`Kept headers that are not in Svix: ${kept.join(", ")}.`);
+  const isMoved = !isSameOrigin(here.url, wanted.url);
+  // A value that Svix does not show may be a credential for the previous origin.
+  const inSvix = new Set(
+    (isMoved ? Object.keys(wanted.headers) : headerNames).map((name) => name.toLowerCase()),
+  );
+  const others = Object.keys(here.headers).filter((name) => !inSvix.has(name));
+  if (others.length > 0) {
+    const what = isMoved ? "Removed headers of its previous origin" : "Kept headers that are not in Svix";
+    found.notes.push(`${what}: ${others.join(", ")}.`);
+  }
   const changed = Object.entries(wanted.headers).filter(([given, value]) => {
     const name = given.toLowerCase();
     if (!Object.hasOwn(here.headers, name)) return true;
-    return Object.hasOwn(headersHere, name) ? headersHere[name] !== value : isSvixNewer;
+    return Object.hasOwn(headersHere, name) ? headersHere[name] !== value : isSvixNewer || isMoved;
   });
-  return changed.length === 0 ? {} : { header_changes: Object.fromEntries(changed) };
+  const changes = [...changed, ...isMoved ? others.map((name) => [name, null]) : []];
+  return changes.length === 0 ? {} : { header_changes: Object.fromEntries(changes) };
 }

@@ -2,6 +2,7 @@
  * Gaps: the reasons why an endpoint's receiver would get more, or something else, than it gets from Svix. An endpoint
  * with a gap is kept disabled. A gap closes when the user supplies the missing part here. Pure.
  */
+import { isSameOrigin } from "../../../actors/accounts/credentials/url_credentials.ts";
 import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
 import { nameFault } from "../../../lib/http/endpoint_headers.ts";
 import type { Json } from "../../api.ts";
@@ -81,9 +82,11 @@ function headerGaps({ details, wanted, here }: GapInput): Problem[] {
     if (fault === null) hidden.push(name);
     else refused.push([name, fault]);
   }
-  const hasOwnCredentials = Boolean(here?.auth) && splitUserinfo(wanted.url) === null;
+  // What was supplied here does not move to another origin.
+  const supplied = here !== undefined && isSameOrigin(here.url, wanted.url) ? here : undefined;
+  const hasOwnCredentials = Boolean(supplied?.auth) && splitUserinfo(wanted.url) === null;
   const isMissing = (name: string): boolean =>
-    !Object.hasOwn(here?.headers ?? {}, name.toLowerCase()) &&
+    !Object.hasOwn(supplied?.headers ?? {}, name.toLowerCase()) &&
     !(hasOwnCredentials && name.toLowerCase() === "authorization");
   return [
     ...hidden.filter(isMissing).map((name) => ({
@@ -118,9 +121,8 @@ function audienceGaps({ row, wanted, here, siblings }: GapInput): Problem[] {
       fix: "Fill or remove the list in Svix",
     });
   }
-  const twin = siblings.find(({ svix_id, url, enabled }) =>
-    svix_id === null && enabled && url === wanted.url
-  );
+  const target = splitUserinfo(wanted.url)?.url ?? wanted.url;
+  const twin = siblings.find(({ svix_id, url, enabled }) => svix_id === null && enabled && url === target);
   if (twin !== undefined && !here?.enabled) {
     gaps.push({
       reason: `The endpoint ${twin.id} has the same URL, so the receiver would get messages twice.`,

@@ -189,7 +189,7 @@ Deno.test(
   withScene(async (scene) => {
     const { svix, api } = scene, { p } = await world(api), acme = svix.app("acme"), early = svix.app("early");
     svix.endpoint(acme);
-    const twin = svix.endpoint(early, { url: URL_OK });
+    const twin = svix.endpoint(early, { url: URL_OK.replace("//", "//me:secret@") });
     const before = await scene.v1("PUT", "/tenants/acme", { metadata: { own: "1" } });
     await api.app("early");
     await api.svix("POST", "/app/early/endpoint", { url: URL_OK });
@@ -220,6 +220,7 @@ Deno.test(
     for (let i = 0; i < count; i++) svix.endpoint(svix.app(`app-${i}`));
     assert.equal((await scene.run()).endpoints.created, count);
     assert.equal(scene.requests.length, 2 + 2 * count);
+    assert.ok(scene.requests.every((line) => line.includes(" /v1/")), "PM_SVIX_API may be off");
     // Each of four workers may find out that six routes are missing.
     assert.ok(svix.requests.length <= 2 + 3 * count + 4 * 6, String(svix.requests.length));
     await assertSettled(scene);

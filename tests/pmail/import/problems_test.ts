@@ -166,3 +166,59 @@ Deno.test(
     assert.ok(!text.includes("\x1b") && !text.includes("\u202e"));
   }),
 );
+
+Deno.test(
+  "import: an endpoint that moves to another origin takes along only the headers that Svix shows",
+  withScene(async (scene) => {
+    const { svix } = scene, app = svix.app("acme");
+    const dropped = svix.endpoint(app, {}, { headers: { "X-Token": "old", "X-A": "1" } });
+    const [hidden, basic] = [0, 1].map(() => svix.endpoint(app, {}, { headers: { Authorization: "x" } }));
+    await scene.run();
+    const supplied: [MockEndpoint, object][] = [
+      [hidden!, { headers: { Authorization: "old" } }],
+      [basic!, { auth: { type: "basic", username: "me", password: "old" } }],
+    ];
+    for (const [endpoint, patch] of supplied) {
+      await scene.v1("PATCH", `/webhooks/${(await scene.imported(app, endpoint)).id}`, patch);
+    }
+    assert.deepEqual((await scene.run()).problems, []);
+
+    for (const { row } of app.endpoints) row.url = `https://hooks.example.com:8443/${row.id}`;
+    dropped.headers = { "X-A": "1" };
+    assert.match((await scene.run()).text, /Removed headers.*: x-token\./);
+    const moved = await Promise.all(app.endpoints.map((endpoint) => scene.imported(app, endpoint)));
+    assert.deepEqual(moved.map(({ enabled, headers, auth }) => [enabled, Object.keys(headers), auth]), [
+      [true, ["x-a"], null],
+      [false, [], null],
+      [false, [], null],
+    ]);
+    await assertSettled(scene);
+  }),
+);
+
+Deno.test(
+  "import: an empty or another Svix disables nothing, and joins no application to a tenant by its uid",
+  withScene(async (scene) => {
+    const { svix, api } = scene, app = svix.app("acme"), endpoint = svix.endpoint(app);
+    await scene.run();
+    await api.app("late");
+
+    svix.apps = [];
+    const { text } = await scene.run();
+    assert.deepEqual(writesOf(scene), []);
+    assert.match(text, /None of the applications that were imported before .* Check --url/);
+    assert.doesNotMatch(text, /DELETE/);
+
+    for (const uid of ["acme", "late"]) svix.endpoint(svix.app(uid, { id: `app_staging${uid}` }));
+    for (const _ of ["first", "repeated"]) {
+      const { problems } = await scene.run();
+      assert.match(problems[0].reason, /without its uid/);
+      assert.match(problems[1].reason, /may belong to another Svix environment/);
+      assert.deepEqual((await shown(scene, "/app/late/endpoint")).data, []);
+    }
+    const { data } = await shown(scene, "/app/acme/endpoint");
+    assert.deepEqual(data.map(({ id, disabled }: Json) => [id, disabled]), [[endpoint.row.id, false]]);
+    await scene.run({ adopt: true });
+    assert.equal((await shown(scene, "/app/late/endpoint")).data.length, 1);
+  }),
+);
