@@ -22,7 +22,7 @@ export const importIn = z.object({
 export const importOut = z.object({
   data: z.object({
     modified: z.array(uid),
-    to_modify: z.array(eventTypeOut.omit({ archived: true, createdAt: true, updatedAt: true })).optional(),
+    to_modify: z.array(eventTypeOut.omit({ archived: true, createdAt: true, updatedAt: true })),
   }),
 });
 
@@ -56,7 +56,8 @@ export async function importOpenApi(changes: TypeChanges, input: z.output<typeof
     const others = [...existing.values()].filter(({ archived }) => !archived);
     await inBatches(others, ({ name }) => changes.patch({ name, archived: true }));
   }
-  return { data: { modified } };
+  // The npm SDK 1.61 cannot read a response without the list.
+  return { data: { modified, to_modify: [] } };
 }
 
 /** A type keeps its group and feature flags unless the document has some, so an import never reveals it by accident. */

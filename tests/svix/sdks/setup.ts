@@ -54,6 +54,7 @@ export const eventTypes: Scenario = async ({ svix: { eventType }, name: prefix }
   const { data } = await eventType.importOpenapi({ spec: { openapi: "3.1.0", webhooks } });
   const type = await eventType.get(imported);
   assert.deepEqual([data.modified, type.description], [[imported], "From a document"]);
+  assert.deepEqual(data.toModify, [], "1.61 requires the list");
   assert.deepEqual(type.schemas[1].required, ["id"]);
 };
 
