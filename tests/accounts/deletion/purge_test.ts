@@ -1,5 +1,6 @@
 /** What is left in the store after a tenant's deletion, also when instances crash or work on it together. */
 import assert from "node:assert/strict";
+import { deleteTenant } from "../../../actors/accounts/deletion/delete_tenant.ts";
 import { SETTLE_MS } from "../../../actors/accounts/deletion/purge.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
@@ -178,16 +179,19 @@ Deno.test("F1: a large tenant goes in small commits, beside a small one, while t
       await w.done(w.append(large, events(owner) as Json, "ü".repeat(120) + owner));
     }
     await w.done(w.append(little));
-    await one.ok("DELETE", `/v1/tenants/${large.id}`);
+    // Both are deleted before the purge begins, so they share its scan.
+    const deps = { ...one.isolate.system, tenantCachesExpired: () => Promise.resolve() };
+    for (const { id } of [large, little]) await w.done(deleteTenant(deps, id, null));
     let largest = 0, leftOfLarge = -1;
     for (const { isolate } of [one, other]) {
       isolate.kv.afterCommit = async (ok, keys) => {
         if (keys.some(([family]) => family === "tenant_purge")) largest = Math.max(largest, keys.length);
         if (!ok || !keys.some((key) => key[0] === "ev_tenant" && key[1] === little.id)) return;
         leftOfLarge = (await Array.fromAsync(w.store.list({ prefix: ["ev_tenant", large.id] }))).length;
+        other.isolate.system.chores.begin("tenant_deletions");
       };
     }
-    await other.ok("DELETE", `/v1/tenants/${little.id}`);
+    one.isolate.system.chores.begin("tenant_deletions");
     await w.settle();
     await w.jump(SETTLE_MS);
     for (const { isolate } of [one, other]) isolate.system.chores.begin("tenant_deletions");
