@@ -3,11 +3,12 @@
  * removed. Those of their events to a platform's or partner's endpoint become due, and end there as
  * `event_unavailable`, so that its figures stay complete (T1).
  */
-import type { EventKey, TenantId } from "../../../lib/ids.ts";
+import { type EndpointId, type EventKey, parseId } from "../../../lib/ids.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
 import { getAll, type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import type { DeadLetter, DeliverJob, Job } from "../../../lib/store/rows/jobs.ts";
+import { deletionKeys } from "../../../lib/store/rows/tenants.ts";
 import { mayEnd } from "../../delivery/scheduling/make_due.ts";
 import { PURGE_QUEUE, type PurgeDeps, remove } from "./progress.ts";
 import type { Scanned } from "./shared_rows.ts";
@@ -26,18 +27,30 @@ export async function endWaiting(d: PurgeDeps, { tenants, isFinal }: Scanned, ro
     const job = jobOf(row);
     if (job.kind === "fanout") {
       // A job row of several tenants ends by itself when it is due. A dead letter would stay.
-      const mayBeOver = isFinal && job.events.length > 0 &&
-        ("job" in row.value || tenants.has(job.whose as TenantId));
-      if (mayBeOver && (await goneAmong(d, job.events)).size === job.events.length) {
+      const tenant = parseId("tenant", job.whose ?? "");
+      const mayBeTheirs = tenant === null ? "job" in row.value : tenants.has(tenant);
+      if (
+        isFinal && mayBeTheirs && job.events.length > 0 &&
+        (await goneAmong(d, job.events)).size === job.events.length
+      ) {
         writes.push(remove(row.key));
       }
       continue;
     }
     const endpoint = endpoints.get(job.endpoint);
-    if (!endpoint || tenants.has(endpoint.tenant_id)) writes.push(remove(row.key));
-    else if (endpoint.tenant_id === null && isFinal) await endWithoutEvent(d, row, job);
+    const isTheirs = endpoint
+      ? tenants.has(endpoint.tenant_id)
+      : isFinal && await wasPurged(d, tenants, job.endpoint);
+    if (isTheirs) writes.push(remove(row.key));
+    else if (endpoint?.tenant_id === null && isFinal) await endWithoutEvent(d, row, job);
   }
   return writes;
+}
+
+/** Whether the first round removed the endpoint. Retention also removes those of tenants that stay. */
+async function wasPurged(d: PurgeDeps, tenants: Scanned["tenants"], endpoint: EndpointId): Promise<boolean> {
+  const keys = Array.from(tenants.keys(), (tenant) => deletionKeys.purgedEndpoint(tenant!, endpoint));
+  return (await getAll(d.kv, keys)).some(({ value }) => value === "own");
 }
 
 async function goneAmong(d: PurgeDeps, events: readonly EventKey[]): Promise<Set<EventKey>> {
