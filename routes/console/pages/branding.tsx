@@ -21,7 +21,9 @@ interface Control {
   rows?: number;
 }
 
-const CONTROLS: Record<keyof Look, Control> = {
+type Field = Exclude<keyof Look, "scheme">;
+
+const CONTROLS: Record<Field, Control> = {
   name: {
     label: "Name",
     hint: "Your application's, as its customers know it. Their secret's name is made of it.",
@@ -79,7 +81,7 @@ export async function brandingPage(c: ConsoleContext): Promise<View> {
     }
   }
   const found = await brandingOf(kv, place.partner?.id ?? null), look = found?.row ?? PLAIN;
-  const textOf = (name: keyof Look): string => {
+  const textOf = (name: Field): string => {
     if (refused !== null) return given[name]!;
     return found === null ? "" : name === "embed_origins" ? look.embed_origins.join("\n") : look[name] ?? "";
   };
@@ -99,7 +101,7 @@ export async function brandingPage(c: ConsoleContext): Promise<View> {
             title={refused.title}
             errors={[...refused.errors].map(([id, message]) => ({
               id,
-              message: `${CONTROLS[id as keyof Look]?.label ?? id}: ${message}`,
+              message: `${CONTROLS[id as Field]?.label ?? id}: ${message}`,
             }))}
           />
         )}
@@ -116,7 +118,7 @@ export async function brandingPage(c: ConsoleContext): Promise<View> {
             <div class="body">
               <PostForm action={here} csrf={c.csrf} once={newOnce(c)} label="Customer portal">
                 {Object.entries(CONTROLS).map(([name, { label, hint, type = "text", placeholder, rows }]) => {
-                  const error = refused?.errors.get(name), value = textOf(name as keyof Look);
+                  const error = refused?.errors.get(name), value = textOf(name as Field);
                   const common = { id: name, name, placeholder, ...described(name, error) };
                   return (
                     <Field id={name} label={label} hint={hint} error={error}>
