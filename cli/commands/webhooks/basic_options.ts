@@ -3,14 +3,8 @@ import { jsonProblem } from "../../../lib/json/diagnose.ts";
 import { withoutBom } from "../../../lib/json/encoding.ts";
 import { CommandLineError, type Line } from "../../command.ts";
 import { shownUrl } from "./chat_options.ts";
+import { headersOf } from "./header_options.ts";
 import type { OptionGroup } from "./option_group.ts";
-
-/** A header from `Name: value` or `Name=value`. */
-function headerOf(text: string): [string, string] {
-  const [, name, value] = /^([^:=\s]+)\s*[:=]\s*(.*)$/s.exec(text) ?? [];
-  if (!name) throw new CommandLineError('--header must be "Name: value"');
-  return [name, value!];
-}
 
 function filterOf(given: string | undefined): unknown {
   if (given === undefined) return undefined;
@@ -52,7 +46,7 @@ export const basicOptions: OptionGroup = {
     "on-dead": "on_dead",
   },
   fields(line: Line): Record<string, unknown> {
-    const headers = line.all("header").map(headerOf);
+    const headers = headersOf(line, "header");
     return {
       url: line.text("url"),
       events: line.list("events"),

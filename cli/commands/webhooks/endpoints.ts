@@ -6,6 +6,7 @@ import { type Command, CommandLineError, type Line, table } from "../../command.
 import { CHAT_OPTIONS, chatFields, shownUrl } from "./chat_options.ts";
 import { collectionPath, endpointPath, IN_TENANT, LIMIT, limitOf, TENANT } from "./common.ts";
 import { ENDPOINT_OPTIONS, endpointFields, settingLines, UNSET } from "./endpoint_options.ts";
+import { HEADER_CHANGE_OPTIONS, headerChangesOf } from "./header_options.ts";
 import type { ShownLine } from "./option_group.ts";
 import { readSecret, secretOptions } from "./secret_option.ts";
 
@@ -130,6 +131,7 @@ export const endpointCommands: Command[] = [
     options: {
       ...IN_TENANT,
       ...ENDPOINT_OPTIONS,
+      ...HEADER_CHANGE_OPTIONS,
       unset: UNSET,
       "no-v1a": { about: "sign with HMAC alone" },
       enable: { about: "deliver to a disabled endpoint again" },
@@ -140,11 +142,13 @@ export const endpointCommands: Command[] = [
     examples: [
       "pmail webhooks update whk_01K… --url https://hooks.example.com/v2 --enable",
       "pmail webhooks update whk_01K… --events order.paid --unset filter",
+      "pmail webhooks update whk_01K… --set-header 'X-Team: billing' --remove-header X-Old",
     ],
     async run(line) {
       const body = {
         ...await endpointFields(line),
         ...(switchOf(line, "v1a", "no-v1a") === false ? { signature_versions: ["v1"] } : {}),
+        header_changes: headerChangesOf(line),
         enabled: switchOf(line, "enable", "disable"),
         paused: switchOf(line, "pause", "resume"),
       };

@@ -6,6 +6,7 @@ import { isSameOrigin } from "../../../actors/accounts/credentials/url_credentia
 import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
 import { nameFault } from "../../../lib/http/endpoint_headers.ts";
 import type { Json } from "../../api.ts";
+import { shellWord } from "../findings.ts";
 import type { Problem } from "../report.ts";
 import type { EndpointDetails, Feature } from "../source/endpoint_details.ts";
 import { splitHeaders, type WantedEndpoint } from "./translate.ts";
@@ -91,7 +92,7 @@ function headerGaps({ details, wanted, here }: GapInput): Problem[] {
   return [
     ...hidden.filter(isMissing).map((name) => ({
       reason: `Svix does not show the value of its header ${name}.`,
-      fix: `Set it (pmail webhooks update ${WEBHOOK_ID} --header '${name}: VALUE')`,
+      fix: `Set it (pmail webhooks update ${WEBHOOK_ID} --set-header ${shellWord(`${name}: VALUE`)})`,
     })),
     ...refused.filter(([name]) => isMissing(name)).map(([name, why]) => ({
       reason: `Its header ${name} cannot be sent: ${why}.`,

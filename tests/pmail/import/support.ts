@@ -1,12 +1,15 @@
 /** An import from a mock of Svix into the in-process service. */
 import assert from "node:assert/strict";
 import { openApi } from "../../../cli/api.ts";
+import { CommandLineError, Line, readLine } from "../../../cli/command.ts";
+import { endpointCommands } from "../../../cli/commands/webhooks/endpoints.ts";
 import type { ImportOptions } from "../../../cli/import/context.ts";
 import { Report } from "../../../cli/import/report.ts";
 import { runImport } from "../../../cli/import/run_import.ts";
 import { SvixClient } from "../../../cli/import/source/client.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import { ratesOf } from "../../../lib/settings/rates.ts";
+import type { ProcessHost } from "../../../service/host.ts";
 import type { Json } from "../../api/support.ts";
 import { listen, succeeded, type SvixApi, withSvixApi } from "../../svix/support/api.ts";
 import { type MockApp, type MockEndpoint, MockSvix, TOKEN } from "./mock_svix.ts";
@@ -27,6 +30,8 @@ export interface Scene {
   requestsLeft: number;
   /** The report as `--json` prints it, with its `text`. */
   run(options?: RunOptions): Promise<Json>;
+  /** Runs a command of `pmail webhooks` without output. @returns 2 for a wrong command line */
+  pmail(...words: string[]): Promise<number>;
   v1(method: string, path: string, body?: unknown): Promise<Json>;
   /** The imported endpoint as `/v1` shows it. */
   imported(app: MockApp, endpoint: MockEndpoint): Promise<Json>;
@@ -63,6 +68,18 @@ export function withScene(test: (scene: Scene) => Promise<void>): () => Promise<
           notice,
         });
         return { ...report.toJSON(), text: report.toString() };
+      },
+      async pmail(...words) {
+        const command = endpointCommands.find(({ name }) => name === words.slice(0, 2).join(" "))!;
+        const host = { env: () => ({ PM_URL: server.serverUrl, PM_API_KEY: api.token }) };
+        try {
+          const { values, args } = readLine(command, words.slice(2));
+          const line = new Line(values, args, host as unknown as ProcessHost);
+          return await command.run(Object.assign(line, { answer() {} })) ?? 0;
+        } catch (error) {
+          if (error instanceof CommandLineError) return 2;
+          throw error;
+        }
       },
       async v1(method, path, body) {
         const answer = await api.call(method, `/v1${path}`, { key: api.token, body });
