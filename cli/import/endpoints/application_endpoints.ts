@@ -8,10 +8,7 @@ import type { ImportedTenant } from "../application.ts";
 import { problemOf, write } from "../context.ts";
 import type { Subject } from "../report.ts";
 import { type Destination, type EndpointContext, importEndpoint } from "./endpoint.ts";
-import { urlFaultOf } from "./url_check.ts";
-
-const URL_FIX = "Give it a public https:// URL in Svix, or list its host and port in the service's " +
-  "PM_ALLOWED_TARGETS, then run the import again.";
+import { urlFixOf } from "./url_check.ts";
 
 /** @param rows all that the application has in Svix @throws Refused */
 export async function importEndpoints(
@@ -67,7 +64,7 @@ async function importOrReport(
     await importEndpoint(ctx, to, { subject, row, details, here });
   } catch (error) {
     let { reason, fix } = problemOf(error);
-    if (error instanceof Refused && urlFaultOf(error) !== undefined) fix = URL_FIX;
+    if (error instanceof Refused) fix = urlFixOf(error) ?? fix;
     const isLasting = ["invalid_request", "already_exists"].includes((error as Refused).code);
     if (isLasting && here !== undefined) {
       if (here.enabled) {

@@ -29,7 +29,8 @@ export interface WantedEndpoint {
 /** @throws Refused when a field that decides what it receives is refused */
 export function translate(row: Json, details: EndpointDetails, found: Findings): WantedEndpoint {
   const input = required(endpointIn, {
-    url: row.url,
+    // A fragment is never sent.
+    url: typeof row.url === "string" ? row.url.split("#")[0] : row.url,
     disabled: row.disabled,
     eventTypes: row.eventTypes ?? row.filterTypes,
     channels: row.channels,

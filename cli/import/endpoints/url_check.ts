@@ -13,7 +13,20 @@ const NO_SETTINGS: UrlRules = {
   allowedTargets: new Set(),
 };
 /** The rules that no setting lifts, and that an origin alone does not show. */
-const TEXT_RULES: ReadonlySet<string> = new Set(["length", "characters", "fragment", "invalid_url"]);
+const TEXT_RULES: ReadonlySet<string> = new Set(["length", "characters", "invalid_url"]);
+
+const PRIVATE_FIX =
+  "Give it a public URL in Svix. Or, for a receiver in your private network, list that in the " +
+  "service's PM_ALLOWED_NETWORKS and use a platform key. Then run the import again.";
+const HOST_FIX = "Give it a URL with a full host name in Svix, then run the import again.";
+/** By the rule that the service names in parentheses. */
+const FIXES: Readonly<Record<string, string>> = {
+  scheme: "Give it an https:// URL in Svix, then run the import again.",
+  ip_literal: HOST_FIX,
+  single_label: HOST_FIX,
+  refused_name: PRIVATE_FIX,
+  private_address: PRIVATE_FIX,
+};
 
 export class UrlCheck {
   readonly #faultOfOrigin = new Map<string, Promise<string | undefined>>();
@@ -54,5 +67,11 @@ export class UrlCheck {
   }
 }
 
-export const urlFaultOf = ({ details }: Refused): string | undefined =>
+const urlFaultOf = ({ details }: Refused): string | undefined =>
   (details as { errors?: FieldError[] } | undefined)?.errors?.find(({ path }) => path === "url")?.message;
+
+/** Undefined if the URL was not refused, or the reason says what to change. */
+export function urlFixOf(error: Refused): string | undefined {
+  const fault = urlFaultOf(error);
+  return Object.entries(FIXES).find(([rule]) => fault?.includes(`(${rule})`))?.[1];
+}

@@ -34,3 +34,29 @@ Deno.test(
     assert.deepEqual(Object.keys((await scene.imported(app, endpoint)).headers), ["x-b"]);
   }),
 );
+
+Deno.test(
+  "import: a fragment is dropped, and the advice for a refused URL fits its cause",
+  withScene(async (scene) => {
+    const { svix, api } = scene, app = svix.app("acme");
+    api.dns.set("inner.example.com", { a: ["10.0.0.1"], aaaa: [] });
+    const cases: [url: string, fix: RegExp][] = [
+      ["http://hooks.example.com/", /an https:\/\/ URL/],
+      ["https://10.0.0.1/", /full host name/],
+      ["https://orders/", /full host name/],
+      ["https://orders.internal/", /PM_ALLOWED_NETWORKS/],
+      ["https://inner.example.com/", /PM_ALLOWED_NETWORKS/],
+      ["https://hooks.example.com:25/", /^Change it in Svix/],
+      [`https://hooks.example.com/${"x".repeat(5_000)}`, /^Change it in Svix/],
+    ];
+    for (const [url] of cases) svix.endpoint(app, { url });
+    const endpoint = svix.endpoint(app, { url: "https://hooks.example.com/in?a=%23#part#2" });
+    for (const dryRun of [true, false]) {
+      const { problems } = await scene.run({ dryRun });
+      assert.equal(problems.length, cases.length);
+      for (const [i, [url, fix]] of cases.entries()) assert.match(problems[i].fix, fix, url);
+    }
+    assert.equal((await scene.imported(app, endpoint)).url, "https://hooks.example.com/in?a=%23");
+    assert.equal((await scene.run()).changed, false);
+  }),
+);

@@ -10,7 +10,6 @@ const CASES: [row: object, more: Partial<MockEndpoint>, outcome: Outcome, reason
   [{ url: "http://hooks.example.com/hidden" }, {}, "absent", /must use https/],
   [{ url: "https://me:hidden@10.0.0.1/" }, {}, "absent", /IP address/],
   [{ url: "https://inner.example.com/?hidden" }, {}, "absent", /private_address/],
-  [{ url: "https://hooks.example.com/#hidden" }, {}, "absent", /url: /],
   [{ eventTypes: ["order.*"] }, {}, "absent", /eventTypes/],
   [{ channels: ["a b"] }, {}, "absent", /channels/],
   [{ eventTypes: [] }, {}, "disabled", /is empty/],
