@@ -35,10 +35,12 @@ export async function runImport(ctx: ImportContext): Promise<void> {
 
   await types.importAll(typeRows);
   const full = { ...ctx, types, reader: new EndpointReader(ctx.svix), urls: new UrlCheck(ctx.api) };
-  let done = 0, shownAt = realClock();
+  let done = 0, shownAt = realClock(), lastTurn = Promise.resolve();
   try {
     await forEachConcurrently(apps, async (app) => {
-      await importApplication(full, tenants, app);
+      const { promise, resolve } = Promise.withResolvers<void>(), turn = { start: lastTurn, end: resolve };
+      lastTurn = turn.start.then(() => promise);
+      await importApplication(full, tenants, app, turn).finally(turn.end);
       if (++done < apps.length && realClock() - shownAt < PROGRESS_EVERY_MS) return;
       shownAt = realClock();
       ctx.notice(`Applications: ${done} of ${apps.length}.`);
@@ -80,7 +82,18 @@ const subjectOf = (application: string, uid: unknown): Subject => ({
   ...typeof uid === "string" && { application_uid: uid },
 });
 
-async function importApplication(ctx: EndpointContext, tenants: Tenants, app: Json): Promise<void> {
+/** Tenants are written one after the other, because they are listed in the order of their creation. */
+interface Turn {
+  start: Promise<void>;
+  end(): void;
+}
+
+async function importApplication(
+  ctx: EndpointContext,
+  tenants: Tenants,
+  app: Json,
+  turn: Turn,
+): Promise<void> {
   const { report } = ctx, subject = subjectOf(app.id, app.uid);
   let rows: Json[] | null = null, hasTenant = false;
   try {
@@ -88,7 +101,8 @@ async function importApplication(ctx: EndpointContext, tenants: Tenants, app: Js
     if (rows === null) {
       return report.note(subject, "It was deleted in Svix during the import, and is left out.");
     }
-    const tenant = await importTenant(ctx, tenants, app, subject);
+    await turn.start;
+    const tenant = await importTenant(ctx, tenants, app, subject).finally(turn.end);
     hasTenant = true;
     await importEndpoints(ctx, tenant, subject, rows);
   } catch (error) {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type Json, URL_OK, world } from "../../api/support.ts";
 import { listen, succeeded, withSvixApi } from "../../svix/support/api.ts";
-import { secretOf } from "./mock_svix.ts";
+import { secretOf, svixFailure } from "./mock_svix.ts";
 import { assertSettled, pathOf, type Scene, shown, withScene, writesOf } from "./support.ts";
 
 const TYPE = {
@@ -225,5 +225,24 @@ Deno.test(
     assert.ok(svix.requests.length <= 2 + 3 * count + 4 * 6, String(svix.requests.length));
     await assertSettled(scene);
     assert.equal(scene.requests.length, 2 + 2 * count);
+  }),
+);
+
+Deno.test(
+  "import: applications keep their order, whichever Svix responds for first",
+  withScene(async (scene) => {
+    const { svix } = scene, apps = Array.from({ length: 12 }, (_, i) => svix.app(`app-${i}`));
+    const fourthIsAsked = Promise.withResolvers<void>();
+    svix.intercept = ({ pathname }) => {
+      if (pathname.includes(apps[3]!.row.id)) fourthIsAsked.resolve();
+      if (pathname.includes(apps[1]!.row.id)) return svixFailure(404);
+      if (!pathname.includes(apps[0]!.row.id)) return undefined;
+      return fourthIsAsked.promise.then(() => Response.json({ data: [], done: true }));
+    };
+    await scene.run();
+    assert.deepEqual(
+      (await shown(scene, "/app")).data.map(({ id }: Json) => id),
+      apps.toSpliced(1, 1).map(({ row }) => row.id),
+    );
   }),
 );
