@@ -106,7 +106,12 @@ function patchOf(ctx: ImportContext, here: Json, app: Json, wanted: Wanted, foun
       name: wanted.name,
       external_id: here.external_id ?? wanted.external_id,
       svix_id: app.id,
-      metadata: mergedMetadata(here.metadata, wanted.metadata, found),
+      metadata: mergedMetadata(
+        here.metadata,
+        wanted.metadata,
+        `PATCH /v1/tenants/${here.id} with {"metadata":{}}`,
+        found,
+      ),
     }),
     ...Object.keys(policy).length > 0 && { policy },
   };

@@ -39,10 +39,23 @@ export function singleLine(row: Json, field: string, maxChars: number, found: Fi
   return cleanLine(text.replace(/\p{Cc}/gu, " "), maxChars);
 }
 
-/** Svix's keys win. One that exists only here may have been added here, so it stays. */
-export function mergedMetadata(here: Metadata, svix: Metadata | null | undefined, found: Findings): Metadata {
+/**
+ * Svix's keys win. One that exists only here may have been added here, so it stays.
+ * @param clear the command or request that removes all of them
+ */
+export function mergedMetadata(
+  here: Metadata,
+  svix: Metadata | null | undefined,
+  clear: string,
+  found: Findings,
+): Metadata {
   const kept = Object.keys(here).filter((key) => !Object.hasOwn(svix ?? {}, key));
-  if (kept.length > 0) found.notes.push(`Kept metadata that is not in Svix: ${kept.join(", ")}.`);
+  if (kept.length > 0) {
+    found.notes.push(
+      `Kept metadata that was removed in Svix or added here: ${kept.join(", ")}. ` +
+        `To have only Svix's, clear it (${clear}) and run the import again.`,
+    );
+  }
   return { ...here, ...svix };
 }
 

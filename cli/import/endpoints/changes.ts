@@ -4,7 +4,7 @@ import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
 import type { EndpointHeaders } from "../../../lib/http/endpoint_headers.ts";
 import type { Json } from "../../api.ts";
 import { differences, mergedMetadata } from "../fields.ts";
-import type { Findings } from "../findings.ts";
+import { type Findings, shellWord } from "../findings.ts";
 import type { WantedEndpoint } from "./translate.ts";
 
 export interface Comparison {
@@ -19,22 +19,39 @@ export interface Comparison {
   isSvixNewer: boolean;
 }
 
+const updateCommand = (here: Json, options: string): string => `pmail webhooks update ${here.id} ${options}`;
+
 export function patchOf(comparison: Comparison, found: Findings): Json {
   const { here, wanted } = comparison, { url: _, secret: __, headers: ___, ...plain } = wanted;
   const isDisabledByService = !here.enabled && here.disabled_reason !== "manual";
   if (isDisabledByService && wanted.enabled) {
     found.notes.push(`It stays disabled: the service disabled it (${here.disabled_reason}).`);
   }
+  if (keepsBasicAuth(comparison)) {
+    found.notes.push(
+      "It still sends a user name and password that were removed from its URL in Svix or added here. " +
+        `To remove them: ${updateCommand(here, "--unset auth")}`,
+    );
+  }
   return {
     ...urlChange(comparison),
     ...differences(here, {
       ...plain,
-      metadata: mergedMetadata(here.metadata, wanted.metadata, found),
+      metadata: mergedMetadata(
+        here.metadata,
+        wanted.metadata,
+        updateCommand(here, "--unset metadata"),
+        found,
+      ),
       enabled: wanted.enabled && !isDisabledByService,
     }),
     ...headerChanges(comparison, found),
   };
 }
+
+const keepsBasicAuth = ({ here, wanted: { url }, headerNames }: Comparison): boolean =>
+  here.auth?.type === "basic" && splitUserinfo(url) === null && isSameOrigin(url, here.url) &&
+  !headerNames.some((name) => name.toLowerCase() === "authorization");
 
 /** `user:password@` is stored as credentials, and goes with the URL's origin. */
 function urlChange({ here, wanted: { url }, isSvixNewer }: Comparison): object {
@@ -53,8 +70,12 @@ function headerChanges(comparison: Comparison, found: Findings): object {
   );
   const others = Object.keys(here.headers).filter((name) => !inSvix.has(name));
   if (others.length > 0) {
-    const what = isMoved ? "Removed headers of its previous origin" : "Kept headers that are not in Svix";
-    found.notes.push(`${what}: ${others.join(", ")}.`);
+    const remove = updateCommand(here, others.map((name) => `--remove-header ${shellWord(name)}`).join(" "));
+    found.notes.push(
+      isMoved
+        ? `Removed headers of its previous origin: ${others.join(", ")}.`
+        : `It still sends headers that were removed in Svix or added here. To remove them: ${remove}`,
+    );
   }
   const changed = Object.entries(wanted.headers).filter(([given, value]) => {
     const name = given.toLowerCase();

@@ -60,3 +60,23 @@ Deno.test(
     assert.equal((await scene.run()).changed, false);
   }),
 );
+
+Deno.test(
+  "import: each note about what was removed in Svix names what removes it here",
+  withScene(async (scene) => {
+    const { svix } = scene, app = svix.app("acme", { metadata: { a: "1", b: "2" } });
+    const fields = { url: "https://me:pass@hooks.example.com/", metadata: { a: "1", b: "2" } };
+    const endpoint = svix.endpoint(app, fields, { headers: { "X-A": "1", "X-B": "2", "X-$'": "3" } });
+    await scene.run();
+    app.row.metadata = endpoint.row.metadata = { a: "1" };
+    endpoint.row.url = "https://hooks.example.com/";
+    endpoint.headers = { "X-A": "1" };
+    const { text } = await scene.run(), [, path, body] = /PATCH \/v1(\S+) with (.*?)\)/.exec(text)!;
+    await scene.v1("PATCH", path!, JSON.parse(body!));
+    for (const command of commandsIn(text)) assert.equal(await scene.pmail(...command), 0);
+    assert.deepEqual((await scene.run()).notes, []);
+    const { headers, metadata, auth } = await scene.imported(app, endpoint);
+    assert.deepEqual([Object.keys(headers), metadata, auth], [["x-a"], { a: "1" }, null]);
+    assert.deepEqual((await scene.v1("GET", "/tenants/acme")).metadata, { a: "1" });
+  }),
+);
