@@ -26,7 +26,11 @@ async function shownHeaders({ services, key, tenant }: WriteContext, row: Endpoi
     headers: Object.fromEntries(
       Object.entries<string>(read.headers).map(([name, value]) => [spelledName(row, name), value]),
     ),
-    sensitive: read.sensitive.map((name) => spelledName(row, name)),
+    // Credentials are shown nowhere else here, and a copy of the endpoint would lose them unnoticed.
+    sensitive: [
+      ...read.sensitive.map((name) => spelledName(row, name)),
+      ...row.auth ? ["Authorization"] : [],
+    ],
   };
 }
 

@@ -35,11 +35,11 @@ Deno.test(
     const given = { ...ENDPOINT, secret: secretOf("s"), headers: { "X-Region": "eu" } };
     const endpoint = succeeded(await other.svix("POST", "/app/acme/endpoint", given), 201);
     await using source = listen(other);
-    const assertEqualRows = async (scene: Scene, ...hidden: string[]): Promise<void> => {
+    const assertEqualRows = async (scene: Scene): Promise<void> => {
       for (const path of ["/tenants/acme", "/tenants/acme/webhooks", "/event-types/order.paid"]) {
         const theirs = (await other.call("GET", `/v1${path}`, { key: other.token })).body;
         const [a, b] = [await scene.v1("GET", path), theirs]
-          .map((body) => without(body.data?.[0] ?? body, "id", "tenant_id", "svix_id", ...hidden));
+          .map((body) => without(body.data?.[0] ?? body, "id", "tenant_id", "svix_id"));
         assert.deepEqual(a, b, path);
       }
       assert.deepEqual(await shown(scene, "/app/acme/endpoint/main/secret"), { key: secretOf("s") });
@@ -56,8 +56,13 @@ Deno.test(
     })();
     await withScene(async (scene) => {
       const from = { url: source.serverUrl, token: other.token };
+      // /api/v1 never shows a URL's password.
+      const { problems } = await scene.run(from),
+        [{ id }] = (await scene.v1("GET", "/tenants/acme/webhooks")).data;
+      assert.deepEqual(problems.map(({ reason }: Json) => /header Authorization/.test(reason)), [true]);
+      await scene.v1("PATCH", `/webhooks/${id}`, { url: ENDPOINT.url });
       assert.deepEqual((await scene.run(from)).problems, []);
-      await assertEqualRows(scene, "auth"); // /api/v1 never shows a URL's password
+      await assertEqualRows(scene);
       assert.deepEqual(await shown(scene, `/app/${app.id}/endpoint/${endpoint.id}`), endpoint);
       await assertSettled(scene, from);
       await assert.rejects(
