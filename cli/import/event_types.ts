@@ -9,9 +9,13 @@ import { listTypes, type Registered, type RegisteredType } from "../types/regist
 import { type ImportContext, problemOf, write } from "./context.ts";
 import { differences, required } from "./fields.ts";
 import { FIX_IN_SVIX } from "./findings.ts";
+import type { Problem } from "./report.ts";
 
 const TYPES = "/v1/event-types";
 const MAX_NAMES_LISTED = 10;
+const RENAME_FIX =
+  "Use another name in Svix, in the subscriptions and in your code, then run the import again.";
+const hasRefusedName = (name: string): boolean => nameProblem(name, catalogue) !== null;
 const pathOf = (name: string): string => `${TYPES}/${segment(name)}`;
 
 export class EventTypeImport {
@@ -33,7 +37,10 @@ export class EventTypeImport {
       try {
         await this.#import(row);
       } catch (error) {
-        report.problem({ event_type: row.name }, problemOf(error));
+        report.problem({ event_type: row.name }, {
+          ...problemOf(error),
+          ...hasRefusedName(row.name) && { fix: RENAME_FIX },
+        });
         report.count("event_types", "failed");
       }
     }
@@ -47,8 +54,21 @@ export class EventTypeImport {
     );
   }
 
-  isKnown(name: string): boolean {
-    return this.#isArchived.has(name);
+  /** For an endpoint that subscribes to these types. */
+  subscriptionProblems(names: readonly string[]): Problem[] {
+    const unknown = names.filter((name) => name !== "*" && !this.#isArchived.has(name));
+    const problem = (some: string[], what: string, fix: string): Problem[] =>
+      some.length === 0
+        ? []
+        : [{ reason: `It subscribes to event types that ${what}: ${some.join(", ")}. It keeps them.`, fix }];
+    return [
+      ...problem(unknown.filter(hasRefusedName), "cannot have their names here", RENAME_FIX),
+      ...problem(
+        unknown.filter((name) => !hasRefusedName(name)),
+        "are not registered",
+        "Register them in Svix or here, or remove them from the endpoint.",
+      ),
+    ];
   }
 
   /** An archived type takes no new subscription, so it is restored until `archiveAgain`, or the next import. */

@@ -10,6 +10,9 @@ export interface Subject {
   application?: string;
   application_uid?: string;
   endpoint?: string;
+  endpoint_uid?: string;
+  /** Its start, for an endpoint without a uid. */
+  description?: string;
   /** Of the endpoint's URL, whose other parts may be credentials. */
   origin?: string;
 }
@@ -108,13 +111,18 @@ export class Report {
   }
 }
 
-function nameOf({ event_type, application, application_uid, endpoint, origin }: Subject): string {
+function nameOf(subject: Subject): string {
+  const { event_type, application, application_uid, endpoint, endpoint_uid, description, origin } = subject;
   const part = (kind: string, id?: string, alias?: string): string[] =>
-    id === undefined ? [] : [`${kind} ${id}${alias === undefined ? "" : ` (${alias})`}`];
+    id === undefined ? [] : [`${kind} ${id}${alias ? ` (${alias})` : ""}`];
   const parts = [
     ...part("event type", event_type),
     ...part("application", application, application_uid),
-    ...part("endpoint", endpoint, origin),
+    ...part(
+      "endpoint",
+      endpoint,
+      [endpoint_uid, description && `"${description}"`, origin].filter(Boolean).join(", "),
+    ),
   ];
   return parts.length === 0 ? "" : `${parts.join(", ")}: `;
 }

@@ -2,6 +2,7 @@
  * Imports the endpoints of one application, each by itself. An imported endpoint that can no longer follow Svix, because
  * it was deleted there or its new settings are refused, is disabled: its receiver no longer asks for what it would get.
  */
+import { cleanLine } from "../../../lib/text.ts";
 import type { Json } from "../../api.ts";
 import { Refused } from "../../command.ts";
 import type { ImportedTenant } from "../application.ts";
@@ -9,6 +10,9 @@ import { problemOf, write } from "../context.ts";
 import type { Subject } from "../report.ts";
 import { type Destination, type EndpointContext, importEndpoint } from "./endpoint.ts";
 import { urlFixOf } from "./url_check.ts";
+
+/** Of a description. */
+const MAX_SHOWN_CHARS = 40;
 
 /** @param rows all that the application has in Svix @throws Refused */
 export async function importEndpoints(
@@ -23,21 +27,30 @@ export async function importEndpoints(
   );
   const needed = endpoints.length + rows.filter(({ id }) => !imported.has(id)).length;
   const to: Destination = { ...tenant, endpoints, count: endpoints.length, needed };
-  const subjectOf = (endpoint: string, url: unknown): Subject => {
-    const origin = URL.parse(String(url))?.origin;
-    return { ...app, endpoint, ...origin && { origin } };
-  };
   for (const [id, here] of imported) {
     // A uid that has passed to another endpoint is freed first.
     const hasLostUid = here.external_id !== null &&
       rows.some((row) => row.uid === here.external_id && row.id !== id);
     const patch = hasLostUid ? { external_id: null } : {};
-    if (!rows.some((row) => row.id === id)) await retire(ctx, subjectOf(id, here.url), here, patch);
-    else if (hasLostUid) await write(ctx, "PATCH", `/v1/webhooks/${here.id}`, patch);
+    if (!rows.some((row) => row.id === id)) {
+      await retire(ctx, subjectOf(app, { ...here, id, uid: here.external_id }), here, patch);
+    } else if (hasLostUid) await write(ctx, "PATCH", `/v1/webhooks/${here.id}`, patch);
   }
   for (const row of rows) {
-    await importOrReport(ctx, to, subjectOf(row.id, row.url), row, imported.get(row.id));
+    await importOrReport(ctx, to, subjectOf(app, row), row, imported.get(row.id));
   }
+}
+
+function subjectOf(app: Subject, { id, uid, description, url }: Json): Subject {
+  const origin = URL.parse(String(url))?.origin;
+  const start = typeof description === "string" &&
+    cleanLine(description.replace(/\s+/g, " "), MAX_SHOWN_CHARS);
+  return {
+    ...app,
+    endpoint: id,
+    ...typeof uid === "string" ? { endpoint_uid: uid } : start && { description: start },
+    ...origin && { origin },
+  };
 }
 
 async function importOrReport(

@@ -13,6 +13,9 @@ import { gapsOf, WEBHOOK_ID } from "./gaps.ts";
 import { translate, type WantedEndpoint } from "./translate.ts";
 import type { UrlCheck } from "./url_check.ts";
 
+/** Room above its imported endpoints for a tenant whose limit is raised. */
+const SPARE_ENDPOINTS = 20;
+
 export interface EndpointContext extends ImportContext {
   reader: EndpointReader;
   types: EventTypeImport;
@@ -48,13 +51,7 @@ export async function importEndpoint(ctx: EndpointContext, to: Destination, job:
   const isWaived = [row.id, "all"].some((id) => ctx.options.enableAnyway.includes(id));
   if (gaps.length > 0 && !isWaived) wanted.enabled = false;
 
-  const unknown = wanted.events.filter((name) => name !== "*" && !ctx.types.isKnown(name));
-  if (unknown.length > 0) {
-    found.problems.push({
-      reason: `It subscribes to event types that are not registered: ${unknown.join(", ")}. It keeps them.`,
-      fix: "Register them in Svix or here, or remove them from the endpoint.",
-    });
-  }
+  found.problems.push(...ctx.types.subscriptionProblems(wanted.events));
   const namesake = to.endpoints.find((other) =>
     wanted.external_id && other.svix_id === null && other.external_id === wanted.external_id
   );
@@ -118,7 +115,7 @@ async function raiseLimit(
   reached: Refused,
   found: Findings,
 ): Promise<void> {
-  const max_endpoints = Math.min(to.needed, MAX_ENDPOINTS_PER_TENANT);
+  const max_endpoints = Math.min(to.needed + SPARE_ENDPOINTS, MAX_ENDPOINTS_PER_TENANT);
   try {
     await write(ctx, "PATCH", `/v1/tenants/${to.id}`, { policy: { max_endpoints } });
   } catch (error) {

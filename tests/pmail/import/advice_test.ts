@@ -80,3 +80,16 @@ Deno.test(
     assert.deepEqual((await scene.v1("GET", "/tenants/acme")).metadata, { a: "1" });
   }),
 );
+
+Deno.test(
+  "import: a line names its endpoint, and nobody is told to register a reserved type",
+  withScene(async (scene) => {
+    const { svix } = scene, app = svix.app("acme"), eventTypes = ["endpoint.disabled"];
+    svix.type("endpoint.disabled");
+    svix.endpoint(app, { eventTypes, uid: "billing", description: "Unused" });
+    svix.endpoint(app, { eventTypes, description: `Two\nlines ${"x".repeat(100)}` });
+    const { text, problems } = await scene.run();
+    assert.match(text, /\(billing, https:\/\/hooks\.example\.com\)[^]*\("Two lines x{1,30}…?", https:/);
+    assert.deepEqual(problems.map(({ fix }: Json) => /^Use another name/.test(fix)), [true, true, true]);
+  }),
+);

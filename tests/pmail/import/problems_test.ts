@@ -103,7 +103,7 @@ Deno.test(
     const { problems } = await scene.run({ key: p.key });
     assert.deepEqual(problems.map(({ fix }: Json) => /PM_ENDPOINTS_PER_TENANT/.test(fix)), [true]);
     assert.equal((await scene.run()).endpoints.created, 21);
-    assert.equal((await scene.v1("GET", "/tenants/acme")).policy.max_endpoints, 21);
+    assert.equal((await scene.v1("GET", "/tenants/acme")).policy.max_endpoints, 41);
 
     const large = svix.app("large");
     for (let i = 0; i <= MAX_ENDPOINTS_PER_TENANT; i++) svix.endpoint(large);
