@@ -1,6 +1,7 @@
 /** Reads what Svix's list of endpoints leaves out: the secret, the headers, and the features of its cloud. */
 import * as z from "zod";
 import { type Json, segment } from "../../api.ts";
+import { Refused } from "../../command.ts";
 import type { SvixClient, SvixResponse } from "./client.ts";
 
 export type Feature = "transformation" | "oauth" | "mtls" | "ca";
@@ -34,9 +35,15 @@ const PROBES: Record<Feature, Probe[]> = {
 
 const isAbsent = ({ status }: SvixResponse): boolean => [204, 404, 405, 501].includes(status);
 
+/** A 404 with an error object is about one endpoint alone. */
+const deniesRoute = ({ status, body }: SvixResponse): boolean =>
+  status === 404 ? body === undefined : status === 405 || status === 501;
+
 export class EndpointReader {
   /** Routes that this server lacks. Each is asked once, so the open server costs two requests an endpoint. */
   readonly #missingRoutes = new Set<string>();
+  /** Routes that have responded with 200. They never count as missing. */
+  readonly #workingRoutes = new Set<string>();
 
   constructor(readonly svix: SvixClient) {}
 
@@ -58,8 +65,20 @@ export class EndpointReader {
     return { secret: status === 200 ? body.key : null, headers, features, unknownFeatures };
   }
 
+  /** @throws Refused when a route that has worked seems to be missing, as behind a proxy during a deployment */
+  async #get(path: string, route: string): Promise<SvixResponse> {
+    const response = await this.svix.get(`${path}/${route}`);
+    if (response.status === 200 && response.body) this.#workingRoutes.add(route);
+    if (!deniesRoute(response) || !this.#workingRoutes.has(route)) return response;
+    throw new Refused(
+      "svix_response",
+      `Cannot read its ${route} from ${this.svix.origin}: status ${response.status}, from a route that has worked.`,
+      "Run the import again.",
+    );
+  }
+
   async #headers(path: string): Promise<EndpointDetails["headers"]> {
-    const response = await this.svix.get(`${path}/headers`);
+    const response = await this.#get(path, "headers");
     if (response.status === 403) return null;
     if (isAbsent(response)) return { headers: {}, sensitive: [] };
     const { data } = headersOut.safeParse(response.body);
@@ -70,12 +89,11 @@ export class EndpointReader {
   /** Null: unknown. */
   async #uses(path: string, feature: Feature): Promise<boolean | null> {
     for (const [route, isOn] of PROBES[feature]) {
-      if (this.#missingRoutes.has(route)) continue;
-      const response = await this.svix.get(`${path}/${route}`), { status, body } = response;
+      if (this.#missingRoutes.has(route) && !this.#workingRoutes.has(route)) continue;
+      const response = await this.#get(path, route), { status, body } = response;
       if (status === 200 && body) return isOn(body);
       if (!isAbsent(response)) return null;
-      // A 404 with an error object is about this endpoint alone.
-      if (status === 404 ? body === undefined : status !== 204) this.#missingRoutes.add(route);
+      if (deniesRoute(response)) this.#missingRoutes.add(route);
     }
     return false;
   }

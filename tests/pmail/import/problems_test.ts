@@ -221,3 +221,20 @@ Deno.test(
     assert.equal((await shown(scene, "/app/late/endpoint")).data.length, 1);
   }),
 );
+
+Deno.test(
+  "import: a route that has worked does not count as missing after a bare 404",
+  withScene(async (scene) => {
+    const { svix } = scene, app = svix.app("acme");
+    svix.isCloud = true;
+    svix.endpoint(app);
+    const [coded] = [0, 1].map(() => svix.endpoint(app, {}, { features: ["transformation"] }));
+    const guarded = svix.endpoint(app, {}, { headers: { Authorization: "x" } });
+    const ends = [`${coded!.row.id}/transformation`, `${guarded.row.id}/headers`];
+    svix.intercept = ({ pathname }) =>
+      ends.some((end) => pathname.endsWith(end)) ? new Response("Not Found", { status: 404 }) : undefined;
+    assert.equal((await scene.run()).endpoints.failed, 2);
+    const states = await Promise.all(app.endpoints.map(async (e) => (await scene.imported(app, e))?.enabled));
+    assert.deepEqual(states, [true, undefined, false, undefined]);
+  }),
+);
