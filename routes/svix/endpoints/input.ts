@@ -2,6 +2,7 @@
 import * as z from "zod";
 import { channelName } from "../../../lib/channels.ts";
 import { MAX_ENDPOINT_HEADERS } from "../../../lib/http/endpoint_headers.ts";
+import { withoutFragment } from "../../../lib/http/fragment.ts";
 import {
   MAX_CHANNELS,
   MAX_ENDPOINT_DESCRIPTION_CHARS,
@@ -14,12 +15,12 @@ import { MAX_SECRET_CHARS, parseSecret } from "../../../lib/signing.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../../lib/type_names.ts";
 import { isUid } from "./find.ts";
 
-/** Spaces are tolerated as a URL parser does: dropped at the ends, and percent-encoded within. */
+/** Spaces are tolerated as a URL parser does: dropped at the ends, and percent-encoded within. A fragment is dropped. */
 const url = z.string().trim().min(1).max(MAX_URL_BYTES, {
   error: `must be at most ${MAX_URL_BYTES} bytes`,
   abort: true,
 })
-  .overwrite((text) => text.replaceAll(" ", "%20"));
+  .overwrite((text) => withoutFragment(text).replaceAll(" ", "%20"));
 
 const UID_RULE =
   "must be 1 to 256 of A-Z, a-z, 0-9 and - _ ., and must not be or begin like an endpoint's id";
