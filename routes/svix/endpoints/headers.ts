@@ -13,7 +13,7 @@ import type { Route } from "../../server/table.ts";
 import { svixRoute } from "../dialect/route.ts";
 import { endpointOf, ONE_ENDPOINT } from "./find.ts";
 import { headers, headersPatch } from "./input.ts";
-import type { WriteContext } from "./write.ts";
+import { replacedPassword, type WriteContext } from "./write.ts";
 
 const path = "/api/v1/app/{tenant_id}/endpoint/{endpoint_id}/headers";
 
@@ -55,7 +55,8 @@ export const headerRoutes: Route[] = [
     body: z.object({ headers }),
     status: 204,
     handler: async (ctx) => {
-      await changeEndpoint(ctx, await endpointOf(ctx), { headers: ctx.body.headers });
+      const old = await endpointOf(ctx), { headers } = ctx.body;
+      await changeEndpoint(ctx, old, { headers, ...replacedPassword(headers, old) });
       return {};
     },
   }),
@@ -69,8 +70,10 @@ export const headerRoutes: Route[] = [
     status: 204,
     handler: async (ctx) => {
       const removed = Object.fromEntries((ctx.body.deleteHeaders ?? []).map((name) => [name, null]));
-      await changeEndpoint(ctx, await endpointOf(ctx), {
+      const old = await endpointOf(ctx);
+      await changeEndpoint(ctx, old, {
         header_changes: { ...removed, ...ctx.body.headers },
+        ...replacedPassword(ctx.body.headers, old),
       });
       return {};
     },

@@ -8,6 +8,7 @@ import { isSameOrigin, storedCredentials } from "../../../actors/accounts/creden
 import { createEndpoint, type EndpointPatch } from "../../../actors/accounts/endpoints.ts";
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
 import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
+import { maskedUrl } from "../../../lib/http/chat/masking.ts";
 import { MAX_ENDPOINT_TYPES } from "../../../lib/limits.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
@@ -83,6 +84,7 @@ export function update(
       channels: given(body.channels),
       metadata: given(body.metadata),
       headers: body.headers ?? undefined,
+      ...replacedPassword(body.headers, old),
     };
     if (eventTypes !== undefined && !isSame(eventTypes, shown.eventTypes)) {
       const before = subscriptionsOf(old.events, types);
@@ -97,11 +99,14 @@ export function update(
 const orAll = (eventTypes: string[] | null | undefined): string[] | null =>
   eventTypes?.length ? eventTypes : null;
 
-/** Stored credentials never follow to another origin. In Svix basic ones are part of the URL, so they go with it. */
+/** In Svix basic credentials are part of the URL, so they go with it. Others never follow to another origin. */
 function movedTo(url: string, old: EndpointRow): EndpointPatch {
-  if (isSameOrigin(url, old.url)) return { url };
+  // A client may spell the URL that it read in another way, such as with a slash after the host.
+  if ([old.url, maskedUrl(old)].some((shown) => URL.parse(shown)?.href === URL.parse(url)?.href)) {
+    return { url };
+  }
   const isBasic = old.auth?.type === "basic";
-  if (storedCredentials(old).some((field) => field !== "auth" || !isBasic)) {
+  if (!isSameOrigin(url, old.url) && storedCredentials(old).some((field) => field !== "auth" || !isBasic)) {
     throw invalidRequest([{
       path: "url",
       message: "cannot move to another scheme, host or port while the endpoint has credentials: " +
@@ -109,6 +114,16 @@ function movedTo(url: string, old: EndpointRow): EndpointPatch {
     }]);
   }
   return isBasic && splitUserinfo(url) === null ? { url, auth: null } : { url };
+}
+
+/** An `Authorization` header replaces basic credentials, which this API does not show. */
+export function replacedPassword(
+  headers: Record<string, string | null> | null | undefined,
+  old: EndpointRow,
+): EndpointPatch {
+  const isSet = Object.entries(headers ?? {})
+    .some(([name, value]) => name.toLowerCase() === "authorization" && value !== null);
+  return isSet && old.auth?.type === "basic" ? { auth: null } : {};
 }
 
 /** Stricter than the engine, which takes any name where types are registered on first use. */

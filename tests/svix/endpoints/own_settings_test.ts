@@ -81,7 +81,7 @@ Deno.test(
       succeeded(await api.ep("PUT", `/${made.id}`, { url }));
       return (await api.ping(made.id)).headers.authorization;
     };
-    assert.equal(await authorizationAt(`${URL_OK}/2`), `Basic ${btoa("ann:pass")}`);
+    assert.equal(await authorizationAt(URL_OK), `Basic ${btoa("ann:pass")}`);
     assert.equal(await authorizationAt("https://bob:word@two.example.com/"), `Basic ${btoa("bob:word")}`);
     assert.equal(await authorizationAt("https://three.example.com/"), undefined);
 
@@ -90,5 +90,32 @@ Deno.test(
     assert.deepEqual([chat.url, masked.url], [url, url.replace("abcdefghijkl", "***")]);
     succeeded(await api.ep("PUT", `/${chat.id}`, masked));
     assert.equal((await api.v1("GET", pathOf(chat))).url, url);
+  }),
+);
+
+Deno.test(
+  "a URL's password ends with another URL or an Authorization header, and with nothing else",
+  withApp(async (api) => {
+    const url = "https://hooks.example.com", basic = `Basic ${btoa("ann:pass")}`;
+    const headers = { Authorization: "Bearer new" };
+    const table: [method: string, path: string, body: unknown, sent: string | undefined][] = [
+      ["PUT", "", { url, description: "read and written" }, basic],
+      ["PUT", "", { url: `${url}/#top` }, basic],
+      ["PATCH", "", { description: "no URL" }, basic],
+      ["PUT", "/headers", { headers: { "x-a": "1" } }, basic],
+      ["PATCH", "/headers", { headers: { authorization: null } }, basic],
+      ["PUT", "", { url: `${url}/other` }, undefined],
+      ["PATCH", "", { url: `${url}?other` }, undefined],
+      ["PATCH", "", { url: "https://bob:word@hooks.example.com" }, `Basic ${btoa("bob:word")}`],
+      ["PUT", "/headers", { headers }, "Bearer new"],
+      ["PATCH", "/headers", { headers }, "Bearer new"],
+      ["PUT", "", { url, headers }, "Bearer new"],
+    ];
+    for (const [method, path, body, sent] of table) {
+      const { id } = await api.create({ url: "https://ann:pass@hooks.example.com" });
+      succeeded(await api.ep(method, `/${id}${path}`, body), path ? 204 : 200);
+      const received = new Headers((await api.ping(id)).headers).get("authorization") ?? undefined;
+      assert.equal(received, sent, JSON.stringify([method, path, body]));
+    }
   }),
 );
