@@ -9,6 +9,10 @@ import { TEXT_BYTES_DEFAULT, TEXT_BYTES_MAX } from "./limits.ts";
 export const text = (max: number) =>
   z.string().min(1).max(max).regex(/^[^\p{Cc}]*$/u, "must not contain control characters");
 
+/** Like `text`, with tabs and line breaks. */
+export const multilineText = (max: number): z.ZodString =>
+  z.string().min(1).max(max).regex(/^[\P{Cc}\t\n\r]*$/u, "must not contain control characters");
+
 const encoder = new TextEncoder();
 
 /**

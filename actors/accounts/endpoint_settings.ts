@@ -8,11 +8,11 @@
 import * as z from "zod";
 import { endpointRow } from "../../lib/store/rows/endpoints.ts";
 import { MAX_ENDPOINT_DESCRIPTION_CHARS, MAX_PER_SECOND, MIN_PER_SECOND } from "../../lib/limits.ts";
-import { text } from "../../lib/text.ts";
+import { multilineText } from "../../lib/text.ts";
 
 /** What may be given. */
 export const settings = {
-  description: text(MAX_ENDPOINT_DESCRIPTION_CHARS).nullable(),
+  description: multilineText(MAX_ENDPOINT_DESCRIPTION_CHARS).nullable(),
   max_per_second: z.number("must be a number such as 1000 or 0.5").min(
     MIN_PER_SECOND,
     `must be at least ${MIN_PER_SECOND}`,

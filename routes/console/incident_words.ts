@@ -40,7 +40,7 @@ const inAWord = (last: AttemptRow): string =>
 
 /** What people call an endpoint: its description, else its chat service, else where it is. */
 export function nameOf(row: Pick<EndpointRow, "description" | "url" | "integration">): string {
-  if (row.description) return row.description;
+  if (row.description) return row.description.replace(/[\t\n\r]+/g, " ");
   const service = serviceOf(row);
   if (service !== null) return CHAT_SERVICES[service].title;
   const { host, pathname } = new URL(maskedUrl(row));

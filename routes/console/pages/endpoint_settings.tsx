@@ -77,6 +77,13 @@ export function SettingFields(
                 ))}
               </select>
             )
+            // An input would drop the line breaks. HTML drops the first one of a textarea.
+            : /[\n\r]/.test(texts[name])
+            ? (
+              <textarea id={name} name={name} rows={3} {...inputOf(name)} {...described(name, error(name))}>
+                {`\n${texts[name]}`}
+              </textarea>
+            )
             : (
               <input
                 id={name}

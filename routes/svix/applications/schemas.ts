@@ -5,8 +5,8 @@ import { type ExternalId, parseExternalId } from "../../../lib/ids.ts";
 import { MAX_PER_SECOND, MAX_TENANT_NAME_CHARS } from "../../../lib/limits.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { ulidOfSvixId } from "../../../lib/svix_ids.ts";
-import { instantShown, iso, text } from "../../server/schemas.ts";
-import { appIdOf, metadata, uid, uidShown } from "../dialect/schemas.ts";
+import { instantShown, iso } from "../../server/schemas.ts";
+import { appIdOf, freeText, metadata, uid, uidShown } from "../dialect/schemas.ts";
 
 const MAX_THROTTLE_RATE = 65_535;
 
@@ -21,7 +21,7 @@ const appUid = uid
 const rate = z.int().min(0).max(MAX_THROTTLE_RATE).nullish();
 
 export const applicationIn = z.object({
-  name: text(MAX_TENANT_NAME_CHARS),
+  name: freeText(MAX_TENANT_NAME_CHARS).min(1).overwrite((name) => name.replace(/\p{Cc}+/gu, " ")),
   uid: appUid.nullish(),
   metadata: metadata.nullish(),
   throttleRate: rate,

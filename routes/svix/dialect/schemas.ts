@@ -17,6 +17,12 @@ export const uid: z.ZodString = z.string().regex(
 export const uidShown = (id: string | undefined): string | null =>
   id !== undefined && UID.test(id) ? id : null;
 
+/** A name or a description. Svix refuses only the first nine control characters. */
+export const freeText = (max: number): z.ZodString =>
+  z.string().max(max, { abort: true })
+    // deno-lint-ignore no-control-regex -- they are what it refuses
+    .regex(/^[^\x00-\x08]*$/, "must not contain the control characters U+0000 to U+0008");
+
 export const metadata: z.ZodType<Metadata> = metadataInput;
 
 /** An application in a path: its id in either form, or its uid. */

@@ -13,6 +13,7 @@ import {
 import { metadataInput } from "../../../lib/metadata.ts";
 import { MAX_SECRET_CHARS, parseSecret } from "../../../lib/signing.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../../lib/type_names.ts";
+import { freeText } from "../dialect/schemas.ts";
 import { isUid } from "./find.ts";
 
 /** Spaces are tolerated as a URL parser does: dropped at the ends, and percent-encoded within. A fragment is dropped. */
@@ -75,8 +76,8 @@ export const headersPatch = z.object({
 export const endpointPatch = z.object({
   url: url.nullish(),
   uid: endpointUid.nullish(),
-  description: z.string().max(MAX_ENDPOINT_DESCRIPTION_CHARS, { abort: true })
-    .regex(/^\P{Cc}*$/u, "must not contain control characters").nullish(),
+  description: freeText(MAX_ENDPOINT_DESCRIPTION_CHARS)
+    .overwrite((text) => text.replace(/[^\P{Cc}\t\n\r]/gu, " ")).nullish(),
   disabled: z.boolean().nullish(),
   eventTypes,
   filterTypes: eventTypes,

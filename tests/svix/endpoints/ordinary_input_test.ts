@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { URL_OK } from "../../api/support.ts";
 import { invalidFields, succeeded } from "../support/api.ts";
-import { withApp } from "./support.ts";
+import { pathOf, withApp } from "./support.ts";
 
 Deno.test(
   "a URL's fragment is dropped, unless the # is in a password",
@@ -17,5 +17,33 @@ Deno.test(
       const answer = await api.ep("POST", "", { url: `https://${userinfo}@hooks.example.com/` });
       assert.deepEqual(invalidFields(answer), ["body.url"]);
     }
+  }),
+);
+
+Deno.test(
+  "descriptions and metadata keep tabs and line breaks, and a name becomes one line",
+  withApp(async (api) => {
+    const lines = "one\r\n\ttwo\n", metadata = { [lines]: `${lines}\x1b`, empty: "" };
+    const table: [given: string, shown: string][] = [[lines, lines], ["", ""], ["a\x1b[2J\x85b", "a [2J b"]];
+    for (const [description, shown] of table) {
+      const made = await api.create({ description, metadata });
+      assert.deepEqual([made.description, made.metadata], [shown, metadata]);
+      for (const method of ["PUT", "PATCH"]) {
+        const changed = succeeded(await api.ep(method, `/${made.id}`, { url: URL_OK, description }));
+        assert.equal(changed.description, shown);
+      }
+      const ours = await api.v1("GET", pathOf(made));
+      await api.v1("PATCH", pathOf(made), { description: ours.description });
+      const type = succeeded(await api.svix("PUT", "/event-type/order.paid", { description }));
+      assert.equal(type.description, description);
+    }
+    for (const [method, path, status] of [["POST", "/app", 201], ["PATCH", "/app/acme", 200]] as const) {
+      const app = succeeded(await api.svix(method, path, { name: "Acme\r\n\tEU", metadata }), status);
+      assert.deepEqual([app.name, app.metadata], ["Acme EU", metadata]);
+      assert.deepEqual(invalidFields(await api.svix(method, path, { name: "a\x08" })), ["body.name"]);
+    }
+    assert.deepEqual(invalidFields(await api.ep("POST", "", { url: URL_OK, description: "\0" })), [
+      "body.description",
+    ]);
   }),
 );
