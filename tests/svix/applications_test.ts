@@ -157,7 +157,11 @@ Deno.test(
       const named = detail.match(/(GET|POST|PUT|PATCH) \/[\w/{}-]+/g) ?? assert.fail(detail);
       assert.deepEqual(named.filter((route) => !ours.includes(route)), []);
     }
-    failed(await api.svix("DELETE", "/app"), 501, "not_implemented");
+    const pages = failed(await api.svix("DELETE", "/app"), 501, "not_implemented").match(/\/docs[\w/]*/g)!;
+    assert.equal(pages.length, 2);
+    for (const page of pages) {
+      assert.equal((await api.fetch(new Request(`http://localhost${page}`))).status, 200, page);
+    }
     for (const method of ["GET", "HEAD"]) {
       for (const path of ["/api/v1/health", "/api/v1/health/ping/"]) {
         succeeded(await api.call(method, path), 204);
