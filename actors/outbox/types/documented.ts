@@ -38,7 +38,7 @@ export function documented(
 }
 
 /** The first of a schema's `examples`, else OpenAPI's `example`. */
-function exampleIn(schemaText: string): string {
+export function exampleIn(schemaText: string): string {
   const members = memberTexts(schemaText), listed = members.get("examples")?.text;
   const example = (listed?.startsWith("[") ? elementsOf(new JsonText(listed, []))![0] : undefined) ??
     members.get("example");

@@ -1,7 +1,7 @@
 /** The row that sends a type's example to one endpoint, as a test delivery: one attempt, within the request. */
 import * as z from "zod";
 import { typeSeen } from "../../../actors/outbox/seen_types.ts";
-import { documented } from "../../../actors/outbox/types/documented.ts";
+import { documented, exampleIn, versionsOf } from "../../../actors/outbox/types/documented.ts";
 import { isShownTo } from "../../../actors/outbox/types/labels.ts";
 import { invalidRequest, notFound } from "../../../lib/errors.ts";
 import { elementsOf, JsonText, membersOf, readJson } from "../../../lib/json.ts";
@@ -20,16 +20,26 @@ import type { WriteContext } from "./write.ts";
 /** Svix's API has this type without anybody registering it. */
 const PING = { type: "svix.ping", data: '{"success":true}' };
 
-/** One of the schema's `examples`, else the type's own example. Its numbers keep their digits. */
-function exampleAt(type: StoredType, index: number): JsonText {
-  const { schemaText, exampleText } = documented(type);
+/** One of the schema's `examples`, else the single example. Null if there is neither. */
+function exampleOf(schemaText: string, exampleText: string, index: number): JsonText | null {
   const listed = membersOf(new JsonText(schemaText, {}))?.get("examples")?.text;
   const examples = listed?.startsWith("[") ? elementsOf(new JsonText(listed, []))! : [];
   if (index < examples.length) return readJson(examples[index]!.text);
   if (examples.length > 0) {
     throw invalidRequest([{ path: "exampleIndex", message: `must be less than ${examples.length}` }]);
   }
-  if (exampleText !== "null") return readJson(exampleText);
+  return exampleText === "null" ? null : readJson(exampleText);
+}
+
+/** From the type as it is documented, else from the latest version that has any. Its numbers keep their digits. */
+function exampleAt(type: StoredType, index: number): JsonText {
+  const { schemaText, exampleText } = documented(type);
+  const current = exampleOf(schemaText, exampleText, index);
+  if (current !== null) return current;
+  for (const [, schema] of versionsOf(type)) {
+    const example = schema.startsWith("{") ? exampleOf(schema, exampleIn(schema), index) : null;
+    if (example !== null) return example;
+  }
   throw svixError(
     400,
     "invalid_scheme",

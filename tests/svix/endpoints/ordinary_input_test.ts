@@ -47,3 +47,22 @@ Deno.test(
     ]);
   }),
 );
+
+Deno.test(
+  "send-example uses the latest version that has examples",
+  withApp(async (api) => {
+    const { id } = await api.create();
+    const schemas = {
+      9: { examples: [{ v: 9 }] },
+      10: { examples: [{ v: 10 }, { v: 10.5 }] },
+      11: { examples: [] },
+      12: {},
+    };
+    succeeded(await api.svix("PUT", "/event-type/order.paid", { description: "", schemas }));
+    const send = (exampleIndex?: number) =>
+      api.ep("POST", `/${id}/send-example`, { eventType: "order.paid", exampleIndex });
+    assert.deepEqual(succeeded(await send(), 202).payload, { v: 10 });
+    assert.deepEqual(succeeded(await send(1), 202).payload, { v: 10.5 });
+    assert.deepEqual(invalidFields(await send(2)), ["body.exampleIndex"]);
+  }),
+);
