@@ -107,9 +107,12 @@ export class ProgressReader {
 
   #ofState(target: Target, state: DeliveryState, last: AttemptRow | null): Progress {
     if (state.status === null) return untimed("waiting");
-    if (state.attempt < state.first) return untimed("retrying");
+    // What comes due at a disabled endpoint ends without a request.
+    const { enabled } = target.row;
+    if (state.attempt < state.first) return untimed(enabled ? "retrying" : "failed");
     const due = last?.next_attempt_at ?? null;
     if (due === null) return untimed(outcomeOf(last ?? { status: state.status, error: null }));
+    if (!enabled) return untimed("failed");
     if (heldBy(target) !== null) return untimed("retrying");
     return {
       status: "retrying",

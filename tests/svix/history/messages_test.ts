@@ -131,6 +131,8 @@ Deno.test(
       ok: await s.endpoint("ok"),
       retrying: await s.endpoint("retrying"),
       dead: await s.endpoint("dead", { retry_schedule: [] }),
+      gone: await s.endpoint("gone"),
+      disabledLater: await s.endpoint("disabled"),
       cancelled: await s.endpoint("cancelled"),
       skipped: await s.endpoint("skipped", { code }),
       paused: await s.endpoint("paused"),
@@ -142,7 +144,8 @@ Deno.test(
       filtered: await s.endpoint("filtered", { filter: { n: 7 } as never }),
     };
     await w.endpoint(null, urlOf("platform"));
-    for (const name of ["retrying", "dead", "cancelled"]) w.net.at(urlOf(name), 500);
+    for (const name of ["retrying", "dead", "cancelled", "disabled"]) w.net.at(urlOf(name), 500);
+    w.net.at(urlOf("gone"), 410);
     const inFlight = Promise.withResolvers<number>();
     w.net.at(urlOf("hangs"), inFlight.promise);
     await s.patch(endpoints.paused, { paused: true });
@@ -152,6 +155,7 @@ Deno.test(
     await w.advance(2_600);
     succeeded(await cancel(endpoints.cancelled.id), 202);
     await s.patch(endpoints.narrowedWhilePaused, { channels: ["eu"] });
+    await s.patch(endpoints.disabledLater, { enabled: false });
     await s.patch(endpoints.widenedLater, { channels: null });
     await w.advance(1_000);
     const all = { ...endpoints, createdLater: await s.endpoint("late") };
@@ -159,6 +163,8 @@ Deno.test(
       ok: ["success"],
       retrying: ["sending"],
       dead: ["fail"],
+      gone: ["fail"],
+      disabledLater: ["fail"],
       cancelled: ["fail", "canceled"],
       skipped: ["success", "canceled"],
       paused: ["pending"],
