@@ -103,6 +103,7 @@ Deno.test(
 );
 
 const SECRET = "a PUBLIC looking secret";
+const UNVERIFIED = /its signature cannot be verified\. .*PM_SVIX_JWT_SECRET/;
 const ORG = "org_23rb8YdGqMT0qIzpgGwdXfHirMu";
 
 function jwt(claims: Json, secret = SECRET, alg = "HS256"): string {
@@ -161,11 +162,37 @@ Deno.test(
   "without a secret no HS256 token is accepted",
   withSvixApi(async (api) => {
     for (const secret of [SECRET, ""]) {
-      failed(
-        await api.svix("GET", "/app", undefined, jwt({ sub: ORG }, secret)),
-        401,
-        "authentication_failed",
-      );
+      const answer = await api.svix("GET", "/app", undefined, jwt({ sub: ORG }, secret));
+      assert.match(failed(answer, 401, "authentication_failed"), UNVERIFIED);
     }
   }),
+);
+
+Deno.test(
+  "a refused token is told why, but a guess learns nothing",
+  withSvixApi(async (api) => {
+    await api.app("a");
+    const seconds = START / 1_000, ended = await access(api, "a");
+    succeeded(await api.svix("POST", "/auth/logout", undefined, ended.token), 204);
+    const table: [token: string, words: RegExp][] = [
+      [jwt({ sub: ORG, exp: seconds }), /has expired\. Sign/],
+      [jwt({ sub: ORG, nbf: seconds + 3_600 }), /nbf/],
+      [jwt({}), /claims/],
+      [jwt({ org: ORG, sub: "b" }), /application does not exist/],
+      [jwt({ org: ORG, sub: "b", exp: seconds }, "other"), UNVERIFIED],
+      [jwt({}, "other"), UNVERIFIED],
+      [ended.token, /was ended or is unknown.*portal call/],
+      [`pma_${"a".repeat(43)}`, /was ended or is unknown.*portal call/],
+    ];
+    for (const [token, words] of table) {
+      const answer = await api.svix("GET", "/app/a", undefined, token);
+      assert.match(failed(answer, 401, "authentication_failed"), words);
+      assert.equal(answer.headers.get("www-authenticate"), "Bearer");
+    }
+    const { token } = await access(api, "a", { readOnly: true });
+    const denied = async (path: string) =>
+      failed(await api.svix("GET", path, undefined, token), 403, "insufficient access");
+    assert.match(await denied("/app/a/endpoint/e/secret"), /read-only.*readOnly/);
+    assert.match(await denied("/app"), /token of one application/);
+  }, { svixJwtSecret: SECRET }),
 );

@@ -30,8 +30,11 @@ export async function requireRoom(d: EndpointLimitDeps, scope: Scope, count: num
       "webhook_limit_reached",
       `Cannot create another endpoint: there ${count === 1 ? "is" : "are"} ${count} already` +
         (count > limit ? `, and the limit is ${limit}.` : "."),
-      (count > limit ? `Delete ${count - limit + 1}` : "Delete one") + ", or widen the events of one." +
-        (scope.level === "tenant" ? " The operator can raise the tenant's policy.max_endpoints." : ""),
+      (count > limit ? `Delete ${count - limit + 1}` : "Delete one") +
+        ", or subscribe one to more event types." +
+        (scope.level === "tenant"
+          ? " The operator can raise the tenant's policy.max_endpoints, or PM_ENDPOINTS_PER_TENANT for tenants without it."
+          : ""),
       { limit },
     );
   }

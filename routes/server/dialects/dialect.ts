@@ -5,6 +5,7 @@
  */
 import type { RateLimiter } from "../../../actors/ingest/rate_limiter.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { demand } from "../auth.ts";
 import type { ErrorAnswer } from "../errors.ts";
 import type { Services } from "../services.ts";
 import type { Route } from "../table.ts";
@@ -16,6 +17,8 @@ export interface Dialect {
   alwaysJson: boolean;
   /** @param client the caller's address. @throws ApiError 401, 429 */
   callerOf(headers: Headers, client: string, services: Services, limiter: RateLimiter): Promise<KeyRow>;
+  /** The usual check of a permission, in the dialect's words. @throws ApiError 403 */
+  demand: typeof demand;
   /** The query's values for the names that the row declares. */
   queryOf(url: URL, row: Route): Record<string, string>;
   /** @param row null where none matched */

@@ -38,7 +38,7 @@ export async function answer(
           limiter,
         });
       if (!bringsEvents(row, key, c.req.raw)) Object.assign(headers, limiter.take("key", key.id));
-      demand(key, row.permission);
+      (row.dialect?.demand ?? demand)(key, row.permission);
     }
     if (endsInTypeName(row.path)) refuseStraySlash(row.path, c.req.url);
     const call = {

@@ -5,6 +5,7 @@ import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { authenticate, bearerOf, slowGuesses, unknownCaller } from "../../server/auth.ts";
 import type { Services } from "../../server/services.ts";
 import { isJwt, JwtVerifier } from "./jwt.ts";
+import { type Refusal, refusedToken } from "./refusals.ts";
 
 const verifiers = new WeakMap<Services, JwtVerifier>();
 
@@ -22,15 +23,15 @@ export async function svixCallerOf(
   limiter: RateLimiter,
 ): Promise<KeyRow> {
   const { kv, now, keyCache, config: { keyPepper } } = services, token = bearerOf(headers);
-  let key: KeyRow | null | undefined;
+  let key: KeyRow | Refusal;
   if (isAppToken(token)) {
     slowGuesses(client, limiter);
-    key = await keyOfAppToken({ kv, now, keyCache, pepper: keyPepper }, token);
+    key = await keyOfAppToken({ kv, now, keyCache, pepper: keyPepper }, token) ?? "ended";
   } else if (isJwt(token)) {
-    key = await verifierOf(services)?.keyOf(token);
+    key = await verifierOf(services)?.keyOf(token) ?? "unverified";
   } else {
     key = await authenticate(headers, client, { now, keyCache, keyPepper, limiter });
   }
-  if (!key) throw unknownCaller(client, limiter);
+  if (typeof key === "string") throw refusedToken(key, unknownCaller(client, limiter));
   return key;
 }

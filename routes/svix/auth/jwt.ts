@@ -34,6 +34,9 @@ const claimsSchema = z.union([
 ]);
 type Claims = z.output<typeof claimsSchema>;
 
+/** Why a token is refused. Every reason but `unverified` is told only after the signature has been verified. */
+export type JwtRefusal = "unverified" | "claims" | "expired" | "early" | "application";
+
 export const isJwt = (text: string): boolean => JWT.test(text);
 
 /** Whether a token says that it is an application's. Its signature is not verified. */
@@ -65,23 +68,26 @@ export class JwtVerifier {
     this.#apiKey = mintKey(keyMode, { bytes });
   }
 
-  /** The key that a token acts as. Null for one that is not valid now. @throws ApiError 401 if the key was revoked */
-  async keyOf(token: string): Promise<KeyRow | null> {
+  /** The key that a token acts as. @throws ApiError 401 if the key was revoked */
+  async keyOf(token: string): Promise<KeyRow | JwtRefusal> {
     const claims = this.#verified.get(token) ?? await this.#verify(token), now = this.#services.now();
-    if (claims === null) return null;
-    const expired = (claims.exp ?? Infinity) * SECOND_MS <= now;
-    if (expired || (claims.nbf ?? 0) * SECOND_MS > now + CLOCK_SKEW_MS) return null;
+    if (typeof claims === "string") return claims;
+    if ((claims.exp ?? Infinity) * SECOND_MS <= now) return "expired";
+    if ((claims.nbf ?? 0) * SECOND_MS > now + CLOCK_SKEW_MS) return "early";
     const key = await this.#services.keyCache.get(this.#apiKey.lookup) ?? await this.#createKey();
     checkUsable(key, now);
-    return claims.org ? await this.#applicationKey(key, claims.sub, claims.feature_flags ?? undefined) : key;
+    if (!claims.org) return key;
+    return await this.#applicationKey(key, claims.sub, claims.feature_flags ?? undefined) ?? "application";
   }
 
-  async #verify(token: string): Promise<Claims | null> {
+  async #verify(token: string): Promise<Claims | JwtRefusal> {
     // The library would read the system's clock.
     const options = { alg: "HS256", exp: false, nbf: false, iat: false } as const;
     const payload = await verify(token, await this.#signingKey, options).catch(() => null);
-    const claims = claimsSchema.safeParse(payload).data ?? null;
-    if (claims !== null) this.#verified.set(token, claims);
+    if (payload === null) return "unverified";
+    const claims = claimsSchema.safeParse(payload).data;
+    if (claims === undefined) return "claims";
+    this.#verified.set(token, claims);
     return claims;
   }
 

@@ -4,6 +4,7 @@ import type { Dialect } from "../../server/dialects/dialect.ts";
 import { type Route, route } from "../../server/table.ts";
 import { svixCallerOf } from "../auth/caller.ts";
 import { corsHeaders } from "../auth/cors.ts";
+import { demandOfCaller } from "../auth/refusals.ts";
 import { svixErrorAnswer } from "./errors.ts";
 import { unsupportedRoute } from "./unsupported.ts";
 
@@ -26,6 +27,7 @@ export const SVIX: Dialect = {
   // Svix's server ignores the header, and its npm SDK 1.61 sends text/plain.
   alwaysJson: true,
   callerOf: svixCallerOf,
+  demand: demandOfCaller,
   queryOf,
   errorAnswer: svixErrorAnswer,
   unknownRoute: unsupportedRoute,

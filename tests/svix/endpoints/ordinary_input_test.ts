@@ -66,3 +66,13 @@ Deno.test(
     assert.deepEqual(invalidFields(await send(2)), ["body.exampleIndex"]);
   }),
 );
+
+Deno.test(
+  "an endpoint over the limit gets a 400 that names the settings",
+  withApp(async (api) => {
+    await api.v1("PATCH", "/tenants/acme", { policy: { max_endpoints: 1 } });
+    await api.create();
+    const { detail } = succeeded(await api.ep("POST", "", { url: URL_OK }), 400);
+    assert.match(detail, /policy\.max_endpoints.*PM_ENDPOINTS_PER_TENANT/);
+  }),
+);
