@@ -15,6 +15,7 @@ import type { Route } from "./server/table.ts";
 import { JSON_HEADERS } from "./server/stages/render.ts";
 import { type Env, note, tell } from "./server/stages/request_log.ts";
 import { answer, pattern, refuse } from "./server/stages/answer.ts";
+import type { Dialect } from "./server/dialects/dialect.ts";
 import { mountDialect } from "./server/dialects/mount.ts";
 
 /** Requests that begin in one round of the event loop. Each takes well under a millisecond until it first waits for something. */
@@ -85,7 +86,12 @@ function allowed(rows: readonly Route[]): string {
 }
 
 /** The answer to a request that is refused on its way in, before there is a route. */
-export function refuseEarly(status: 400 | 429, method: string, services: Services): Response {
+export function refuseEarly(
+  status: 400 | 429,
+  method: string,
+  services: Services,
+  dialect?: Dialect,
+): Response {
   const error = status === 400
     ? invalidRequest([{
       path: "path",
@@ -98,7 +104,8 @@ export function refuseEarly(status: 400 | 429, method: string, services: Service
       undefined,
       { "retry-after": "1" },
     );
-  const id = services.ids.next("request"), { code, headers, body } = errorAnswer(error, id);
+  const id = services.ids.next("request");
+  const { code, headers, body } = dialect?.errorAnswer(error, id, null) ?? errorAnswer(error, id);
   tell({ id, method, route: "none", status, code, ms: 0 }, services);
   return new Response(body, { status, headers: { ...JSON_HEADERS, ...headers, "request-id": id } });
 }

@@ -24,6 +24,7 @@ import { openSchema } from "../migrations/versions.ts";
 import { allRoutes } from "../routes/all.ts";
 import { measure } from "../routes/api/platform.ts";
 import { createApp, limiterOf, refuseEarly } from "../routes/app.ts";
+import { dialectAt } from "../routes/server/dialects/dialect.ts";
 import { faultOf } from "../routes/server/errors.ts";
 import type { Services } from "../routes/server/services.ts";
 import { deliveriesMs, type Host } from "./host.ts";
@@ -78,7 +79,8 @@ export async function createService(
     proxyHealth,
     state,
   });
-  const limiter = limiterOf(services), app = createApp(allRoutes(services.config), services, limiter);
+  const routes = allRoutes(services.config);
+  const limiter = limiterOf(services), app = createApp(routes, services, limiter);
   const relays = wireRelays(foundation, services, limiter);
   const answer = async (request: Request, client?: Client): Promise<Response> =>
     await options.before?.(request) ?? await app.fetch(request, client);
@@ -87,7 +89,8 @@ export async function createService(
     return await listen(host.serve, {
       ...listenSettings(host, config),
       answer,
-      refuse: (status, method) => refuseEarly(status, method, services),
+      refuse: (status, method, target = "") =>
+        refuseEarly(status, method, services, dialectAt(routes, target)),
       failed: (error) => log.error("http_failed", faultOf(error)),
     });
   };

@@ -115,7 +115,7 @@ export class Startup {
     return this.#server ??= this.host.serve({
       ...listenSettings(this.host, this.config),
       answer: (request, client) => this.#handlers.answer(request, client),
-      refuse: (status, method) => this.#handlers.refuse(status, method),
+      refuse: (status, method, target) => this.#handlers.refuse(status, method, target),
       failed: (error) => this.#handlers.failed(error),
     });
   }

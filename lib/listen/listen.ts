@@ -19,7 +19,7 @@ export interface ListenOptions {
   clock(): number;
   answer(request: Request, client: Client): Promise<Response>;
   /** The answer to a request that nothing is made of: one that cannot be read (400), or one too many of its client (429). */
-  refuse(status: 400 | 429, method: string): Response;
+  refuse(status: 400 | 429, method: string, target?: string): Response;
   /** A request could not be answered, which is a fault of ours. Its connection ends. */
   failed(error: unknown): void;
 }

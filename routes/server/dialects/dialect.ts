@@ -28,3 +28,9 @@ export interface Dialect {
   /** The CORS headers of any response to this request. */
   corsHeaders(request: Request): Record<string, string> | null;
 }
+
+/** The dialect that a request is for. @param target as in the request line: a path or a whole URL */
+export function dialectAt(routes: readonly Route[], target: string): Dialect | undefined {
+  const path = `${target.replace(/^https?:\/\/[^/]*/i, "").split("?", 1)[0]}/`;
+  return routes.find(({ dialect }) => dialect && path.startsWith(`${dialect.prefix}/`))?.dialect;
+}

@@ -62,7 +62,8 @@ function translate(error: ApiError, requestId: string, row: Route | null): { sta
   if (error instanceof SvixError) {
     return { status: error.svixStatus, body: { code: error.svixCode, detail: error.message } };
   }
-  if (error.code === "invalid_request") {
+  // Without a row the request itself is malformed, which is a 400.
+  if (error.code === "invalid_request" && row !== null) {
     const errors = fieldErrorsOf(error) ?? [{ path: "body", message: error.message }];
     const fix = error.fix === SEND_AGAIN ? "" : `. ${error.fix}`;
     const detail = errors.map(({ path, message }) => ({

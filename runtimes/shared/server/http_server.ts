@@ -159,7 +159,7 @@ export class HttpServer {
     invites: boolean,
   ): Promise<void> {
     const refuse = (status: 400 | 429) =>
-      send(res, this.o.refuse(status, req.method!), { last: true, taken() {} });
+      send(res, this.o.refuse(status, req.method!, req.url), { last: true, taken() {} });
     const client = this.#clientOf(connection, req, res);
     if (client === null) return await refuse(429);
     const invite = () => {
