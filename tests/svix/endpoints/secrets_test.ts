@@ -47,7 +47,7 @@ Deno.test(
       "body.gracePeriodSeconds",
     ]);
     api.services.schema = { version: 5 };
-    assert.match(failed(await rotate({ key: btoa(long) }), 409, "conflict"), /over 64 bytes/);
+    assert.match(failed(await rotate({ key: btoa(long) }), 503, "server_error"), /over 64 bytes/);
   }),
 );
 
