@@ -49,7 +49,9 @@ function inputOf(name: SettingName) {
 export const settingsBody = (texts: SettingTexts) =>
   Object.fromEntries(settingNames.map((name) => {
     if (name === "max_per_second") return [name, parseRate(texts[name]) ?? (texts[name].trim() || null)];
-    const text = texts[name], number = inputOf(name).type === "number" ? Number(text) : NaN;
+    // A browser sends each line break as CRLF.
+    const text = texts[name].replaceAll("\r\n", "\n"),
+      number = inputOf(name).type === "number" ? Number(text) : NaN;
     return [name, text === "" ? null : Number.isFinite(number) ? number : text];
   }));
 

@@ -1,6 +1,8 @@
 /** Input that Svix accepts, and that our own API would refuse. */
 import assert from "node:assert/strict";
+import { settingsBody, settingTexts } from "../../../routes/console/pages/endpoint_settings.tsx";
 import { URL_OK } from "../../api/support.ts";
+import { signedIn } from "../../console/support.ts";
 import { invalidFields, succeeded } from "../support/api.ts";
 import { pathOf, withApp } from "./support.ts";
 
@@ -74,5 +76,16 @@ Deno.test(
     await api.create();
     const { detail } = succeeded(await api.ep("POST", "", { url: URL_OK }), 400);
     assert.match(detail, /policy\.max_endpoints.*PM_ENDPOINTS_PER_TENANT/);
+  }),
+);
+
+Deno.test(
+  "the endpoint's form keeps the lines of a description",
+  withApp(async (api) => {
+    const made = await api.create({ description: "one\n</textarea>" }),
+      browser = await signedIn(api, api.token);
+    const { text } = await browser.get(`/console/endpoints/whk_${made.id.slice(-26)}/edit`);
+    assert.match(text, /<textarea id="description"[^>]*>\none\n&lt;\/textarea&gt;<\/textarea>/);
+    assert.equal(settingsBody({ ...settingTexts(() => null), description: "a\r\nb" }).description, "a\nb");
   }),
 );
