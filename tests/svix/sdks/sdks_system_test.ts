@@ -4,6 +4,8 @@
  * `SVIX_STORE` names an empty store to use instead of a file.
  */
 import assert from "node:assert/strict";
+import { get } from "node:http";
+import { json } from "node:stream/consumers";
 import * as v145 from "svix-1.45";
 import * as v199 from "svix-1.99";
 import * as v28 from "svix-2.8";
@@ -117,6 +119,15 @@ Deno.test("Svix's SDKs drive every route of a running service, and each response
     assert.deepEqual(rowsWithoutSuccess(responses), []);
     const errors = new Set(responses.map(({ status }) => status).filter((status) => status >= 400));
     assert.deepEqual([...errors].sort(), [400, 401, 403, 404, 409, 413, 422, 429, 501]);
+  });
+
+  await t.step("a path that the HTTP server refuses gets the same form of error", async () => {
+    // fetch would replace the backslash.
+    const target = { host: "127.0.0.1", port: place.env.PM_PORT, path: "/api/v1/app/a\\b", agent: false };
+    const body = new Promise<Json>((resolve, reject) =>
+      get(target, (response) => resolve(json(response))).on("error", reject)
+    );
+    assert.equal((await within("the refusal", body)).code, "generic_error");
   });
 
   const files = Deno.env.get("SVIX_OPENAPI")?.split(":").filter(Boolean) ?? [];
