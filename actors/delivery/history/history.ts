@@ -61,7 +61,9 @@ export class History {
     if (target === null) return counts;
     const open = await readOpenDeliveries(this.d.kv, [target]), items = open.byEndpoint.get(endpoint)!;
     for (const { event, attempt } of items.values()) {
-      if (isInWindow(ulidTime(event), window)) counts[attempt === 1 ? "waiting" : "retrying"]++;
+      if (!isInWindow(ulidTime(event), window)) continue;
+      if (attempt === 1) counts.waiting++;
+      else if (target.row.enabled) counts.retrying++;
     }
     const backlog = open.complete ? undefined : (await this.d.backlog.read()).endpoints.get(endpoint);
     if (backlog !== undefined && (backlog.oldest_waiting_at ?? Infinity) < window.until) {

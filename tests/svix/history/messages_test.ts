@@ -191,6 +191,10 @@ Deno.test(
         assert.deepEqual(data.map((one: Json) => one.status), text === expanded ? [status] : [], name);
       }
     }
+    for (const name of ["retrying", "gone", "disabledLater"] as const) {
+      const { sending } = await s.get(`/endpoint/${endpoints[name].id}/stats`);
+      assert.equal(sending > 0, name === "retrying", name);
+    }
     inFlight.resolve(200);
   }),
 );
