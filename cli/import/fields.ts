@@ -31,7 +31,7 @@ export function optional<T>(schema: z.ZodType<T>, row: Json, field: string, foun
   return result.data;
 }
 
-/** Svix takes any text as a name or description. Ours are one line. */
+/** Svix takes any text as a name or description. This makes one fit. */
 export function singleLine(row: Json, field: string, maxChars: number, found: Findings): string {
   const text = typeof row[field] === "string" ? row[field] : "";
   if (text.length <= maxChars && !/\p{Cc}/u.test(text)) return text;

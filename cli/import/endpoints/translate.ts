@@ -29,8 +29,7 @@ export interface WantedEndpoint {
 /** @throws Refused when a field that decides what it receives is refused */
 export function translate(row: Json, details: EndpointDetails, found: Findings): WantedEndpoint {
   const input = required(endpointIn, {
-    // A fragment is never sent.
-    url: typeof row.url === "string" ? row.url.split("#")[0] : row.url,
+    url: row.url,
     disabled: row.disabled,
     eventTypes: row.eventTypes ?? row.filterTypes,
     channels: row.channels,
@@ -45,7 +44,7 @@ export function translate(row: Json, details: EndpointDetails, found: Findings):
     url: input.url,
     events,
     external_id: optional(endpointIn.shape.uid, row, "uid", found),
-    description: singleLine(row, "description", MAX_ENDPOINT_DESCRIPTION_CHARS, found) || null,
+    description: descriptionOf(row, found) || null,
     channels: input.channels?.length ? [...new Set(input.channels)] : null,
     max_per_second: input.throttleRate ?? null,
     metadata: optional(endpointIn.shape.metadata, row, "metadata", found),
@@ -54,6 +53,10 @@ export function translate(row: Json, details: EndpointDetails, found: Findings):
     enabled: !input.disabled,
   };
 }
+
+const descriptionOf = (row: Json, found: Findings): string =>
+  endpointIn.shape.description.safeParse(row.description).data ??
+    singleLine(row, "description", MAX_ENDPOINT_DESCRIPTION_CHARS, found);
 
 /** The headers that Svix shows: those that can be sent together, and why each other one cannot. */
 export function splitHeaders(

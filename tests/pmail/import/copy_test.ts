@@ -96,7 +96,7 @@ Deno.test(
     assert.deepEqual([here.events, here.max_per_second, here.description, here.enabled], [
       ["old"],
       2,
-      "a b",
+      "a\r\nb",
       true,
     ]);
     assert.deepEqual([old.archived, old.featureFlags], [true, ["beta"]]);
