@@ -40,6 +40,12 @@ const EVENT_TYPE_LIST: Case[] = [
   ["no boolean", "include_archived=1", { include_archived: "must be one of: true, false" }],
 ];
 
+const ENDPOINT_LIST: Case[] = [
+  ["an empty name", "external_id=", {
+    external_id: "must be 1 to 256 characters",
+  }],
+];
+
 const TABLE: Record<string, Case[]> = {
   "POST /v1/tenants": [
     ["nothing", { slug: undefined, name: undefined }, { slug: "is required", name: "is required" }],
@@ -137,6 +143,8 @@ const TABLE: Record<string, Case[]> = {
   "POST /v1/keys/{key_id}/rotate": [
     ["an overlap over a week", { overlap_hours: 169 }, { overlap_hours: "must be at most 168" }],
   ],
+  "GET /v1/webhooks": ENDPOINT_LIST,
+  "GET /v1/tenants/{tenant_id}/webhooks": ENDPOINT_LIST,
   "POST /v1/webhooks": [
     ["nothing", { url: undefined, events: undefined }, { url: "is required", events: "is required" }],
     ["a slip in a built-in type", { events: ["order.paid", "message.recieved"] }, {
@@ -678,7 +686,17 @@ Deno.test(
 );
 
 /** Fields that may hold anything: what stands there is the caller's own. */
-const FREE = ["schema", "schemas", "example", "data", "headers", "metrics", "filter"];
+const FREE = [
+  "schema",
+  "schemas",
+  "example",
+  "data",
+  "headers",
+  "metrics",
+  "filter",
+  "metadata",
+  "header_changes",
+];
 
 Deno.test(
   "refused inputs: no object of any body takes a field it does not name",

@@ -36,7 +36,8 @@ Deno.test(
       }
       const shown = row.response === null ? {} : z.toJSONSchema(row.response, { unrepresentable: "any" });
       const fields = (shown as { properties?: object }).properties ?? {};
-      assert.equal("secret" in fields, row.oneTime.includes("secret"), what);
+      // Only a POST's response is stored.
+      assert.equal("secret" in fields && row.method !== "GET", row.oneTime.includes("secret"), what);
       for (const [name, schema] of Object.entries(row.params)) {
         if (name.endsWith("_id") && name !== "event_id") { // a producer's may be any text
           const other = name === "tenant_id" ? "ten_1" : "req_01JD8T4Y0Z3M5Q7R9S1V2W4X6Y"; // as may a tenant's

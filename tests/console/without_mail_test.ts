@@ -46,7 +46,9 @@ async function shop(api: Api) {
     event_id: event.id,
     name: "order.paid",
     run: RUN,
+    deleted_tenant_id: await api.tenant(key, "gone"),
   };
+  await made("DELETE", `/v1/tenants/${things.deleted_tenant_id}`);
   const platform = await signedIn(api, key);
   return {
     tenant,

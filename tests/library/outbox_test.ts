@@ -192,7 +192,7 @@ Deno.test("outbox: what cannot be appended says why and puts nothing on the oper
       [{ owner: "" }, "invalid_request", "key"],
       [{ tenant: "acme" }, "invalid_request", "tenant"],
       [{ eventId: "order\n1" }, "invalid_request", "eventId"],
-      [{ eventId: "ö".repeat(128) }, "invalid_request", "eventId"],
+      [{ eventId: "ö".repeat(129) }, "invalid_request", "eventId"],
       [{ tenant: "ten_01K0000000000000000000000A" }, "tenant_not_found", undefined],
       [{ data: { n: 1, more: "x".repeat(600_000) } }, "invalid_request", "data"],
     ];

@@ -40,6 +40,7 @@ Deno.test(
       /^DELETE/,
       /^DELETE .v1.webhooks.{webhook_id}$/,
       /^DELETE .v1.identities/,
+      /^DELETE .v1.tenants.{tenant_id}$/,
     ];
     const last = (name: string) => ends.findLastIndex((end) => end.test(name));
     const rows = api.rows.filter((row) => row.method !== "GET" && row.path.startsWith("/v1/"))
