@@ -120,13 +120,16 @@ alter table pylota.rounds set (
 -- The `type` column of an event with these channels. Null and an empty array are none.
 create or replace function pylota.with_channels(type text, channels text[])
 returns text language plpgsql immutable set search_path = pg_catalog, pg_temp as $$
+declare
+  problem text;
 begin
   if coalesce(cardinality(channels), 0) = 0 then return type; end if;
-  if cardinality(channels) > 10 or exists (
-    select from unnest(channels) channel where (channel collate "C" ~ '^[A-Za-z0-9_.:+-]{1,128}$') is not true
-  ) then
+  select format('its channel %s is not valid', coalesce(to_json(left(channel, 140))::text, 'null')) into problem
+    from unnest(channels) channel where (channel collate "C" ~ '^[A-Za-z0-9_.:+-]{1,128}$') is not true limit 1;
+  if cardinality(channels) > 10 then problem := format('it has %s channels', cardinality(channels)); end if;
+  if problem is not null then
     raise invalid_parameter_value using
-      message = 'Cannot emit the event: its channels are not valid.',
+      message = format('Cannot emit the event: %s.', problem),
       hint = 'Give up to 10 names of 1 to 128 letters (A to Z, in either case), digits and - _ . : +, such as '
         'array[''project_7'']. Or leave them out.';
   end if;
@@ -222,6 +225,13 @@ begin
       message = 'Cannot emit the event: triggers are off in this session, so it would never be sent.',
       hint = 'Say first: set session_replication_role = origin';
   end if;
+  -- An array without a type arrives here as text. It stays a valid id, so this only warns. `{GUID}` is a usual id.
+  if emit.id collate "C" ~ '^[{]( *("[A-Za-z0-9_.:+-]+"|[A-Za-z0-9_.:+-]+) *(,|(?=[}])))*[}]$'
+    and emit.id collate "C" !~ '^[{][0-9A-Fa-f-]{32,36}[}]$' then
+    raise warning using
+      message = format('The event''s id %s looks like channels. Later events of its owner with this id are not sent.', emit.id),
+      hint = 'The fifth argument is the id. Pass channels by name: channels => array[''eu''].';
+  end if;
   if batch = '' then
     batch := place;
     owners := ',';
@@ -235,12 +245,21 @@ begin
   return event;
 end $$;
 
+create or replace function pylota.refuse_array_id() returns uuid language plpgsql as $$
+begin
+  raise invalid_parameter_value using
+    message = 'Cannot emit the event: its fifth argument is its id, and cannot be an array.',
+    hint = 'Pass channels by name: channels => array[''eu''].';
+end $$;
+grant execute on function pylota.refuse_array_id() to public;
+
 -- Overloads of `emit`: tenant, owner and id as text, uuid or a number, and data as json or jsonb, in every combination.
 -- Each converts its arguments and calls the function above with the caller's rights. So `public` may execute them, and
 -- the grants on that function alone decide who can emit.
 --
 -- `channels` is the last parameter, with or without `id` before it. It has no default, so no call without it finds
--- these overloads.
+-- these overloads. A fifth argument without a type is the id, so channels must not seem to work in that position: an
+-- overload with `id text[]` refuses them. The one for `channels =>` without an id takes varchar[], to differ from it.
 --
 -- Data without a type (a literal, or a parameter that the driver leaves open) must resolve to json, which keeps its text.
 -- PostgreSQL prefers neither json nor jsonb, but it prefers text to a domain over text. So the jsonb overloads declare
@@ -273,16 +292,17 @@ begin
       format('tenant %s, owner %s, type %s, data %s, %s', tenant.type, owner.type, data.name_type, data.type, rest.parameters)
         as parameters,
       case when rest.parameters = 'id pg_catalog.text' then 'default null' end as id_default,
-      format(
+      case when rest.id is null then 'select pylota.refuse_array_id()' else format(
         'select pylota.emit(%s, %s, %s, $4::pg_catalog.json, %s)',
         format(tenant.conversion, '$1'), format(owner.conversion, '$2'),
         coalesce('pylota.with_channels($3::pg_catalog.text, ' || rest.channels || ')', '$3::pg_catalog.text'), rest.id
-      ) as body
+      ) end as body
     from keys tenant, keys owner,
       (
         select 'id ' || type, format(conversion, '$5'), null from keys
         union all select 'id ' || type || ', channels pg_catalog.text[]', format(conversion, '$5'), '$6' from keys
-        union all select 'channels pg_catalog.text[]', 'null::pg_catalog.text', '$5'
+        union all select 'channels pg_catalog.varchar[]', 'null::pg_catalog.text', '$5::pg_catalog.text[]'
+        union all select 'id pg_catalog.text[]', null, null
       ) rest (parameters, id, channels),
       (values ('pg_catalog.json', 'pg_catalog.text'), ('pg_catalog.jsonb', 'pylota.type_name')) data (type, name_type)
     where data.type <> 'pg_catalog.json' or 'pg_catalog.text' <> any (array[tenant.type, owner.type])

@@ -1,5 +1,6 @@
 /** `pylota.emit` with channels: its call forms, its rules, and relays and outboxes of other versions. */
 import assert from "node:assert/strict";
+import pg from "pg";
 import { eventChannels } from "../../../lib/channels.ts";
 import sql from "../../../lib/postgres/outbox.sql" with { type: "text" };
 import { eventually } from "../../support/within.ts";
@@ -20,7 +21,9 @@ Deno.test(
     const forms: [args: string, channels: string[] | undefined][] = [
       [`${HEAD}, ${data}, channels => array['a', 'B:+.-_']`, ["a", "B:+.-_"]],
       [`${HEAD}, ${data}, channels => '{a,a}'`, ["a"]],
-      [`${HEAD}, ${data}, array['a']::varchar[]`, ["a"]],
+      [`${HEAD}, ${data}, channels => array['a']::varchar[]`, ["a"]],
+      [`${HEAD}, ${data}, channels => array[7, 8]::text[]`, ["7", "8"]],
+      [`${HEAD}, ${data}, channels => array['a' collate blind]`, ["a"]],
       [`${HEAD}, ${data}, null, '{a}'`, ["a"]],
       [`${HEAD}, ${data}, 'id-1', array['a' collate blind]`, ["a"]],
       [`${HEAD}, ${data}, channels => array['a'], id => 7`, ["a"]],
@@ -68,7 +71,12 @@ Deno.test(
         [JSON.stringify(channels)],
       );
       if (eventChannels.safeParse(channels).success) await emitted;
-      else await assert.rejects(emitted, /its channels are not valid/, JSON.stringify(channels));
+      else {
+        const cause = channels.length > 10
+          ? "it has 11 channels"
+          : `channel ${JSON.stringify(channels[0])} is not`;
+        await assert.rejects(emitted, (error: Error) => error.message.includes(cause), cause);
+      }
     }
     for (const type of ["order paid", "order.paid channels:a", ""]) {
       const emitted = app.rows("select pylota.emit('c', 'o', $1, '{}', channels => '{b}')", [type]);
@@ -79,6 +87,48 @@ Deno.test(
     w.relay({ send: (events) => (sent.push(...events), w.send(events)) });
     assert.deepEqual((await w.all(1))[0]!.channels, names(10));
     assert.ok(sent[0]!.length <= Number(row!.size));
+  }),
+);
+
+Deno.test(
+  "outbox in PostgreSQL: channels in the position of the id are refused, or warned of when they have no type",
+  postgres,
+  outbox(async (w) => {
+    const client = new pg.Client(w.server.url()), hints: string[] = [];
+    client.on("notice", ({ hint }: { hint?: string }) => hints.push(hint ?? ""));
+    await client.connect();
+    try {
+      const call = (last: string, value: unknown) =>
+        client.query(`select pylota.emit($1, $2, $3, $4, ${last})`, [
+          "c",
+          "o",
+          "order.paid",
+          { n: 1 },
+          value,
+        ]);
+      await assert.rejects(call("$5::text[]", ["eu"]), { hint: /channels =>/ });
+      for (const head of [`${HEAD}, '{}'`, `7, ${UUID}, 'order.paid', '{}'::jsonb`]) {
+        await assert.rejects(client.query(`select pylota.emit(${head}, array['eu'])`), {
+          hint: /channels =>/,
+        });
+      }
+      const ids = ["{5F0C1A52-7C1F-4B0E-9D2E-0C6F4F6F9B11}", '{"order":1}', "eu", null];
+      for (const id of ids) await call("$5", id);
+      await call("channels => $5", ["eu", 7]);
+      assert.equal(hints.length, 0);
+      for (const array of [["eu"], ["eu", "us"], [7], [], "{eu}", "{eu, us}"]) {
+        await call("$5", array);
+        assert.match(hints.pop() ?? "", /channels =>/, String(array));
+      }
+      const { rows } = await client.query("select type, event_id from pylota.outbox order by place");
+      assert.deepEqual(rows.slice(0, 6), [
+        ...ids.map((event_id) => ({ type: "order.paid", event_id })),
+        { type: "order.paid channels:eu,7", event_id: null },
+        { type: "order.paid", event_id: '{"eu"}' },
+      ]);
+    } finally {
+      await client.end();
+    }
   }),
 );
 
