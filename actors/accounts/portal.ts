@@ -29,6 +29,8 @@ export type PortalMode = "read" | "manage";
 
 /** How long a browser that came through a link stays signed in. */
 export const PORTAL_SESSION_MS = 8 * HOUR_MS;
+/** Begins the token of a portal session. It grants nothing: it chooses the page once the session's row is gone. */
+export const PORTAL_SESSION_PREFIX = "portal_";
 const TOKEN_BYTES = 32;
 
 export const GRANTED: Record<PortalMode, readonly Permission[]> = {
@@ -167,7 +169,7 @@ export async function redeemPortalLink(
       created_at: now,
       expires_at: Math.min(now + PORTAL_SESSION_MS, row.ends_session ? row.expires_at : Infinity),
     };
-    const sessionToken = newToken(d.random);
+    const sessionToken = PORTAL_SESSION_PREFIX + newToken(d.random);
     const writes: Write[] = [
       setRow(consoleKeys.session(tokenHash("session", sessionToken, d.pepper)), session, {
         expireIn: PORTAL_REMEMBERED_MS,

@@ -32,7 +32,7 @@ import { ErrorBody } from "./pages/error.tsx";
 import { nowOf } from "./incidents.ts";
 import { homeOf, type Place, placeOf } from "./reach.ts";
 import { consoleRows, openRows } from "./rows.ts";
-import { cookieOf, isSecure, portalOf, sessionCookie, setCookie, visitorOf } from "./session.ts";
+import { cookieOf, isSecure, sessionCookie, setCookie, visitorOf, wasInPortal } from "./session.ts";
 import {
   type ConsoleContext,
   type ConsoleRow,
@@ -193,7 +193,7 @@ class ConsoleRequest {
    * ended, the sign-in says so. Who was in a portal has no key to sign in with, and is told the way back.
    */
   async #toSignIn(token: string | null): Promise<View> {
-    if (token !== null && await portalOf(this.services, token) !== null) return redirect("/console/portal");
+    if (token !== null && await wasInPortal(this.services, token)) return redirect("/console/portal");
     const to = new URLSearchParams();
     if (this.c.req.method === "GET" && this.url.pathname !== "/console") {
       to.set("next", this.url.pathname + this.url.search);

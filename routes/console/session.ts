@@ -9,7 +9,13 @@ import { setRow } from "../../lib/store/kv.ts";
 import { consoleKeys, type SessionRow } from "../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { HOUR_MS, PORTAL_REMEMBERED_MS } from "../../lib/limits.ts";
-import { isGood, newToken, portalKey, tokenHash } from "../../actors/accounts/portal.ts";
+import {
+  isGood,
+  newToken,
+  PORTAL_SESSION_PREFIX,
+  portalKey,
+  tokenHash,
+} from "../../actors/accounts/portal.ts";
 import { isGranted } from "../../actors/accounts/portal_grants.ts";
 import { hasLostItsTenant } from "../server/deleted_tenants.ts";
 import type { Services } from "../server/services.ts";
@@ -89,6 +95,10 @@ export async function portalOf(services: Services, token: string): Promise<Sessi
   const key = consoleKeys.session(tokenHash("session", token, services.config.keyPepper));
   return (await services.kv.get(key)).value?.portal ?? null;
 }
+
+/** Also after the tenant's deletion has removed the row. Tokens from before release 0.8.0 have no prefix. */
+export const wasInPortal = async (services: Services, token: string): Promise<boolean> =>
+  token.startsWith(PORTAL_SESSION_PREFIX) || await portalOf(services, token) !== null;
 
 export async function closeSession(services: Services, token: string, session: SessionRow): Promise<void> {
   const key = consoleKeys.session(tokenHash("session", token, services.config.keyPepper));
