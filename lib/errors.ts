@@ -105,6 +105,7 @@ export function notFound(thing: NotFoundThing): ApiError {
 
 const WAYS_TO_FIND: { readonly [thing in NotFoundThing]?: string } = {
   route: "Check the method and the path. /docs/api lists all.",
+  event_type: "Check its name and its scope: a type belongs to the platform, a partner or one tenant.",
   tenant_deletion: "Use the ten_… id that the deletion returned.",
   tenant: "Check the id and the key's reach. A tenant that is new is made by PUT /v1/tenants/{your id}.",
 };

@@ -1,7 +1,7 @@
 /** `pmail types …`: the event types of a file become known to the service, and types of a programming language. */
 import type { FieldError } from "../../lib/errors.ts";
 import { openApi, segment } from "../api.ts";
-import { type Command, type Line, Refused } from "../command.ts";
+import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
 import type { Definitions } from "../types/definition.ts";
 import { BODY_KINDS, type BodyKind } from "../types/openapi/webhooks.ts";
 import { pythonModule } from "../types/python.ts";
@@ -52,6 +52,13 @@ const changeCommand = (
   },
 });
 
+const deleteCommand = changeCommand(
+  "delete",
+  "deleted",
+  "delete a type; its stored events are still delivered",
+  "DELETE",
+);
+
 export const typeCommands: Command[] = [
   {
     name: "types list",
@@ -78,7 +85,20 @@ export const typeCommands: Command[] = [
     { archived: true },
   ),
   changeCommand("restore", "restored", "offer an archived type again", "PATCH", { archived: false }),
-  changeCommand("delete", "deleted", "delete a type; its stored events are still delivered", "DELETE"),
+  {
+    ...deleteCommand,
+    options: { ...deleteCommand.options, yes: { about: "confirm: this cannot be undone" } },
+    examples: ["pmail types delete order.payed --yes"],
+    async run(line) {
+      if (!line.has("yes")) {
+        const audience = line.has("tenant") ? "this tenant" : "every tenant that your key reaches";
+        throw new CommandLineError(
+          `--yes is needed: the type is deleted for ${audience}, and cannot be restored ("types archive" can be undone)`,
+        );
+      }
+      await deleteCommand.run(line);
+    },
+  },
   {
     name: "types push",
     kind: "api",

@@ -129,8 +129,11 @@ Deno.test("types push: a file's types are registered, and what is wrong is said 
       assert.deepEqual((await json(env, ["types", "push", file])).changed, ["order.payed"]);
       const { archived, feature_flags } = await expecting(200, api("GET", path));
       assert.deepEqual([archived, feature_flags], [false, ["beta"]]);
-      await output("delete", "order.payed");
-      assert.equal((await pmail(env, "types", "delete", "order.payed")).code, 1);
+      assert.match((await pmail(env, "types", "delete", "order.payed")).stderr, /--yes is needed/);
+      assert.equal(await output("delete", "order.payed", "--yes"), "deleted order.payed\n");
+      const again = await pmail(env, "types", "delete", "order.payed", "--yes");
+      assert.equal(again.code, 1);
+      assert.match(again.stderr, /Check its name and its scope/);
     },
   );
 
