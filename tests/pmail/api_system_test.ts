@@ -235,5 +235,20 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
     assert.match((await pmail(env, "webhooks", "secret", made.id)).stderr, /readable_secrets/);
     await expecting(200, api("PATCH", "/v1/tenants/labelled", { policy: { readable_secrets: true } }));
     assert.equal((await pmail(env, "webhooks", "secret", ...named)).stdout, `${made.secret}\n`);
+    const typo = await pmail(env, "webhooks", "show", "biling", "--tenant", "labelled");
+    assert.match(typo.stderr, /the tenant "labelled" has none/);
+    for (const scope of [["--tenant", "labelled"], []]) {
+      const url = receiver.url("/prefixed");
+      const { id } = await json(env, [
+        "webhooks",
+        "create",
+        "--url",
+        url,
+        "--external-id",
+        "whk_123",
+        ...scope,
+      ]);
+      assert.equal((await json(env, ["webhooks", "show", "whk_123", ...scope])).id, id);
+    }
   });
 });

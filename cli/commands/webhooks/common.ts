@@ -1,4 +1,5 @@
 /** Options and API paths that the `webhooks` and `dlq` commands share. */
+import { parseId } from "../../../lib/ids.ts";
 import { openApi, segment } from "../../api.ts";
 import { type Line, type Option, Refused } from "../../command.ts";
 
@@ -25,11 +26,20 @@ export function collectionPath(line: Line): string {
 
 /** The path of the endpoint that the first argument names, by its id, `external_id` or `svix_id`. @throws Refused */
 export async function endpointPath(line: Line): Promise<string> {
-  const name = line.args[0]!;
-  if (name.startsWith("whk_") && !line.has("tenant")) return `/v1/webhooks/${segment(name)}`;
+  const name = line.args[0]!, tenant = line.text("tenant");
+  if (parseId("endpoint", name) !== null && tenant === undefined) return `/v1/webhooks/${segment(name)}`;
   const query = new URLSearchParams({ external_id: name });
   const { data: [found] } = await openApi(line).call("GET", `${collectionPath(line)}?${query}`);
   if (found !== undefined) return `/v1/webhooks/${found.id}`;
+  if (tenant !== undefined) {
+    throw new Refused(
+      "webhook_not_found",
+      `Cannot find the endpoint ${JSON.stringify(name)}: the tenant ${
+        JSON.stringify(tenant)
+      } has none with this id or external id.`,
+      "Check the spelling. `pmail webhooks list` with the same --tenant shows its endpoints.",
+    );
+  }
   throw new Refused(
     "webhook_not_found",
     `Cannot find the endpoint ${JSON.stringify(name)}.`,
