@@ -2,12 +2,14 @@
 import * as z from "zod";
 import { checkSelection } from "../../actors/accounts/subscriptions/check_selection.ts";
 import { type FieldError, invalidRequest } from "../../lib/errors.ts";
-import { inScope } from "../../lib/match.ts";
+import type { EventKey } from "../../lib/ids.ts";
+import { filtered, inScope, type Mismatch } from "../../lib/match.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import { keysOfEachId } from "../../lib/store/events/event_ids.ts";
-import type { StoredRow } from "../../lib/store/events/event_row.ts";
-import type { Kv } from "../../lib/store/kv.ts";
+import { eventRowOf, type StoredRow } from "../../lib/store/events/event_row.ts";
+import { getAll, type Kv } from "../../lib/store/kv.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
 import { isFamily } from "../../lib/type_names.ts";
 import { listOf } from "./schemas.ts";
@@ -49,8 +51,25 @@ export async function eventIdWarnings(
   const sees = (event: StoredRow): boolean => inScope({ ...event, about: null }, endpoint);
   const found = await keysOfEachId(kv, ids, scopeOfEndpoint(endpoint), sees);
   const message = "names no stored event in the endpoint's scope";
-  return found.flatMap((keys, index) => keys.length > 0 ? [] : [{ path: `event_ids.${index}`, message }]);
+  const all = [...new Set(found.flat())], entries = await getAll(kv, all.map(eventKeys.event));
+  const events = new Map(all.map((key, i) => [key, eventRowOf(key, entries[i]!.value)]));
+  const ruleOf = (key: EventKey): string | undefined => {
+    const event = events.get(key), rule = event && filtered({ ...event, about: null }, endpoint);
+    return rule ? LEFT_OUT_BY[rule] : undefined;
+  };
+  return found.flatMap((keys, index) => {
+    const path = `event_ids.${index}`, rules = keys.map(ruleOf);
+    if (keys.length === 0) return [{ path, message }];
+    if (rules.includes(undefined)) return [];
+    return [{ path, message: `names an event that the endpoint's ${rules[0]} leave out` }];
+  });
 }
+
+const LEFT_OUT_BY: { [rule in Mismatch]?: string } = {
+  channels: "channels",
+  event_type: "event types",
+  identity_filter: "identities",
+};
 
 /**
  * For a list's filter by type, once its first page has turned out empty. Lists only warn: a program may poll for a type

@@ -45,7 +45,9 @@ Deno.test(
     assert.equal((await w.done(w.first.system.recoveries.start(id, { what: ["missed"] }))).count, 2);
     await w.advance(10_000);
     assert.deepEqual(numbers(bodies()), [3]);
-    await call("POST", `${base}/replay`, { event_ids: events.map(({ id }) => id) });
+    const { warnings } = await call("POST", `${base}/replay`, { event_ids: events.map(({ id }) => id) });
+    const message = "names an event that the endpoint's channels leave out";
+    assert.deepEqual(warnings, [0, 1, 4].map((i) => ({ path: `event_ids.${i}`, message })));
     assert.deepEqual(numbers(bodies()), [2, 3, 3]);
   }),
 );
