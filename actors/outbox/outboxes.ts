@@ -11,6 +11,7 @@ import type { Committer } from "../../lib/store/committer.ts";
 import { type Kv, setRow } from "../../lib/store/kv.ts";
 import { outboxKeys, type OutboxRow } from "../../lib/store/rows/outboxes.ts";
 import { capUtf8 } from "../../lib/text.ts";
+import { isForUnknownType } from "./catalogue.ts";
 
 /** An outbox as its relay sees it. */
 export type OutboxState = Omit<OutboxRow, "told_at" | "unseen">;
@@ -112,12 +113,14 @@ export function makeOutboxes(
 
 /** SQL that corrects an event where it waits. It is tried again at once. */
 export function correction(
-  { id, tenant, type, message }: Record<"id" | "tenant" | "type" | "message", string>,
+  { id, tenant, message }: Record<"id" | "tenant" | "message", string>,
 ): string {
   const problem = invisibleProblem(tenant);
   const change = problem !== null && message.includes(problem)
     ? `tenant = ${sqlText(withoutInvisible(tenant))}`
-    : `type = ${sqlText(type)}, data = '{…}'`;
+    : isForUnknownType(message) || /(^|: )type: /.test(message)
+    ? "type = '…'"
+    : "data = '{…}'";
   return `update pylota.outbox set ${change} where id = ${sqlText(id)};`;
 }
 

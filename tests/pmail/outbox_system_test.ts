@@ -142,6 +142,7 @@ Deno.test(
       });
       assert.deepEqual([refused.count, refused.events[0].type], [1, "order.refunded"]);
       assert.match((await pmail(env, "outbox", "status")).stdout, /1 refused\n\n.*order\.refunded/s);
+      assert.match((await pmail(env, "outbox", "status")).stdout, /set type = '…' where/);
       const { id } = refused.events[0];
       assert.deepEqual(await json(env, ["outbox", "drop", id]), { dropped: [id] });
       assert.match((await pmail(env, "outbox", "drop", id)).stderr, /no such event was refused/);
@@ -155,6 +156,7 @@ Deno.test(
         return status.refused.count > 0 && status;
       });
       assert.match(refused.events[0].message, /same key twice/);
+      assert.match((await pmail(env, "outbox", "status")).stdout, /set data = '\{…\}' where/);
       await json(env, ["outbox", "drop", refused.events[0].id]);
     });
 
