@@ -74,7 +74,7 @@ export const eventCommands: Command[] = [
   {
     name: "events show",
     kind: "api",
-    summary: "print an event's envelope: the very bytes that are signed and sent",
+    summary: "print an event's envelope, as an endpoint gets it by default",
     args: ["EVENT_ID"],
     options: {},
     examples: ["pmail events show evt_01K… | jq .data"],

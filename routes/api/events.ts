@@ -38,8 +38,8 @@ export const eventRoutes: Route[] = [
     permission: "events:read",
     scope: { by: "event", param: "event_id" },
     summary:
-      "Read an event's envelope: the very bytes that are signed and sent. The header `event-id` has its " +
-      "producer's id, percent-encoded.",
+      "Read an event's envelope: the bytes that are sent, unless an endpoint's `body` or code changes them. " +
+      "The header `event-id` has its producer's id, percent-encoded.",
     params: { event_id: givenId },
     response: envelope,
     status: 200,
