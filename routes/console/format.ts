@@ -71,3 +71,7 @@ export function toInputTime(text: string): string {
   const time = parseTime(text, "utc");
   return "ms" in time ? new Date(time.ms).toISOString().replace(/(:00)?\.\d+Z$/, "") : text;
 }
+
+/** `a\u202eb`: shows the characters that would reorder the text around them. In a JSON string the value stays the same. */
+export const escapeBidi = (text: string): string =>
+  text.replace(/\p{Bidi_Control}/gu, (mark) => `\\u${mark.charCodeAt(0).toString(16).padStart(4, "0")}`);

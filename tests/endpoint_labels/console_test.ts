@@ -123,3 +123,59 @@ Deno.test(
     assert.match((await admin.get(`/console/${t.id}`)).text, /The newest 20 of 56/);
   }),
 );
+
+Deno.test(
+  "portal: the endpoint limit is said before a form, and without the operator's terms",
+  withTenant(async (t) => {
+    await t.setPolicy({ max_endpoints: 2 });
+    await t.created({ channels: ["eu", "us", "asia"] });
+    const list = `/console/${t.id}/endpoints`, customer = await portal(t, "manage");
+    const pages = [list, `${list}/new`, `${list}/new/slack`];
+    for (const path of pages) assert.doesNotMatch((await customer.get(path)).text, /is reached/);
+    assert.match((await customer.get(list)).text, /Channels: eu, us and 1 more/);
+    await t.created();
+    for (const path of pages) {
+      const { text } = await customer.get(path);
+      assert.match(text, /The limit of 2 endpoints is reached/);
+      assert.doesNotMatch(text, /name="url"|endpoints\/new"|platform key/);
+    }
+    const late = await customer.post(`${list}/new`, { url: URL_OK, all: "1" });
+    assert.match(late.text, /The limit of 2 endpoints is reached/);
+    assert.ok(late.text.includes(URL_OK) && !late.text.includes("max_endpoints"));
+  }),
+);
+
+Deno.test(
+  "console: a direction mark in metadata is shown as its escape, and survives an edit",
+  withTenant(async (t) => {
+    const text = "a\u202eb", metadata = { note: text }, { id } = await t.created({ metadata });
+    await t.call("PATCH", `/v1/tenants/${t.id}`, { metadata });
+    const admin = await signedIn(t.api, t.w.platform), base = `/console/endpoints/${id}`;
+    for (
+      const path of [
+        `${base}/settings`,
+        `${base}/edit`,
+        `/console/${t.id}/settings`,
+      ]
+    ) {
+      const page = (await admin.get(path)).text;
+      assert.ok(page.includes("a\\u202eb") && !page.includes("\u202e"), path);
+    }
+    await admin.post(`${base}/edit`, { url: URL_OK, all: "1", metadata: '{"note": "a\\u202eb", "n": "1"}' });
+    assert.deepEqual((await t.call("GET", `/v1/webhooks/${id}`)).body.metadata, { ...metadata, n: "1" });
+  }),
+);
+
+Deno.test(
+  "console: a platform type's page does not say that nobody listens while a tenant does",
+  withTenant(async (t) => {
+    assert.equal(
+      (await t.api.call("PUT", "/v1/event-types/order.shipped", { key: t.w.platform, body: {} })).status,
+      201,
+    );
+    await t.created({ events: ["order.shipped"] });
+    const admin = await signedIn(t.api, t.w.platform);
+    const { text } = await admin.get("/console/platform/catalogue/order.shipped");
+    assert.match(text, /No endpoint of the platform itself listens.*endpoints may subscribe/s);
+  }),
+);

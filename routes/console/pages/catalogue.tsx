@@ -140,6 +140,9 @@ function TypeTable({ label, families, place, endpoints }: {
   );
 }
 
+const TENANTS_NOT_LISTED =
+  "Tenants' endpoints may subscribe to this type. Each tenant's page of the type lists them.";
+
 export async function typePage(c: ConsoleContext): Promise<PageView> {
   const place = await placeOf({ kv: c.services.kv, key: c.visitor.key }, c.params.scope!);
   const name = decodeURIComponent(c.params.name!);
@@ -165,9 +168,27 @@ export async function typePage(c: ConsoleContext): Promise<PageView> {
       </Head>
       <div class="stack">
         {seen === null ? null : <TypeNotes c={c} seen={seen} />}
-        <Card title="Who listens" hint={`Enabled endpoints of ${place.name}`} flush>
+        <Card
+          title="Who listens"
+          hint={`Enabled endpoints of ${place.name}${
+            place.tenant === null ? ", without those of tenants" : ""
+          }`}
+          flush
+        >
           {listening.length === 0
-            ? <Empty title="Nobody listens here">Endpoints of a wider or narrower scope may.</Empty>
+            ? (
+              <Empty
+                title={`No endpoint of ${
+                  place.tenant === null ? `the ${place.scope.level} itself` : place.name
+                } listens`}
+              >
+                {place.tenant === null
+                  ? TENANTS_NOT_LISTED
+                  : c.visitor.portal
+                  ? "Choose this type in an endpoint's settings to receive it."
+                  : "Endpoints of a wider scope may."}
+              </Empty>
+            )
             : (
               <Table
                 label="Endpoints"

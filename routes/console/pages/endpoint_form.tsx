@@ -16,6 +16,7 @@ import { legacyBody } from "./endpoint_legacy.tsx";
 import { reviewFilterOf, tryDraft } from "./endpoint/filter.tsx";
 import { labelsBody } from "./endpoint/form/labels.tsx";
 import { formPage } from "./endpoint/form/page.tsx";
+import { limitPage } from "./endpoint/limit.tsx";
 
 export async function newEndpoint(c: ConsoleContext): Promise<View> {
   const place = await placeOf({ kv: c.services.kv, key: c.visitor.key }, c.params.scope!);
@@ -26,7 +27,7 @@ export async function newEndpoint(c: ConsoleContext): Promise<View> {
       place.scope.level === "partner" ? "Use a key of the partner." : "Use a key with webhooks:manage.",
     );
   }
-  if (c.form.size === 0) return await formPage(c, place, EMPTY_DRAFT, null);
+  if (c.form.size === 0) return await limitPage(c, place) ?? await formPage(c, place, EMPTY_DRAFT, null);
   const draft = draftFrom(c.form);
   try {
     if (c.form.has("try")) {

@@ -16,6 +16,7 @@ import { HealthPill } from "../status.tsx";
 import { type ConsoleContext, page, type PageView, type Visitor } from "../table.ts";
 import { Card, Empty, Head, Note, pager, Table, Th, Time } from "../ui.tsx";
 import { AddChatLinks } from "./chat/parts.tsx";
+import { limitNote } from "./endpoint/limit.tsx";
 
 const STATES = {
   all: "All",
@@ -48,7 +49,8 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
   const shown = await readEndpoints(kv, fits.slice(from, from + PAGE).map(({ id }) => id));
   const lists = await Promise.all(shown.map(({ row }) => readHours(kv, row.id, c.now)));
   const owners = wide ? await tenantNames(kv, shown.map(({ row }) => row.tenant_id)) : null;
-  const create = mayCreate(place, c.visitor)
+  const atLimit = mayCreate(place, c.visitor) ? await limitNote(c, place) : null;
+  const create = mayCreate(place, c.visitor) && atLimit === null
     ? <a class="button primary" href={`/console/${place.path}/endpoints/new`}>New endpoint</a>
     : null;
   return page(
@@ -69,6 +71,7 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
         {c.query.get("done") === "deleted"
           ? <Note tone="ok" title="Deleted. What was pending for it is dropped." />
           : null}
+        {atLimit}
         {all.length === 0 ? null : (
           <form class="filters" method="get" role="search" aria-label="Endpoints">
             <div class="field">
@@ -160,6 +163,7 @@ export function EndpointRows(
             <th scope="row" class="wrap">
               <a href={`/console/endpoints/${row.id}`}>{nameOf(row)}</a>
               <span class="sub">{belowName(row, owners)}</span>
+              {row.channels ? <span class="sub">Channels: {firstOf(row.channels)}</span> : null}
             </th>
             <td>
               <HealthPill endpoint={endpoint} now={now} />
@@ -189,8 +193,7 @@ function belowName(row: EndpointRow, owners: ReadonlyMap<TenantId, string> | nul
 }
 
 export const eventsText = (events: readonly string[]): string =>
-  events[0] === "*"
-    ? "All event types"
-    : events.length <= 2
-    ? events.join(", ")
-    : `${events.slice(0, 2).join(", ")} and ${events.length - 2} more`;
+  events[0] === "*" ? "All event types" : firstOf(events);
+
+const firstOf = (names: readonly string[]): string =>
+  names.length <= 2 ? names.join(", ") : `${names.slice(0, 2).join(", ")} and ${names.length - 2} more`;

@@ -8,6 +8,7 @@ import type { EndpointCreated } from "../../shapes.ts";
 import { type ConsoleContext, page, type PageView, redirect, type View } from "../../table.ts";
 import { Card, described, Field, Head, PostForm, Refused } from "../../ui.tsx";
 import { crumbsOf } from "../endpoint/frame.tsx";
+import { limitPage } from "../endpoint/limit.tsx";
 import { isTypeWarning } from "../endpoint/type_warnings.tsx";
 import { TypesField } from "../endpoint/types_field.tsx";
 import { newOnce } from "../endpoint_acts.tsx";
@@ -29,7 +30,9 @@ export async function addChat(c: ConsoleContext, integration: Integration): Prom
       place.scope.level === "partner" ? "Use a key of the partner." : "Use a key with webhooks:manage.",
     );
   }
-  if (c.form.size === 0) return await formPage(c, place, integration, EMPTY_DRAFT);
+  if (c.form.size === 0) {
+    return await limitPage(c, place) ?? await formPage(c, place, integration, EMPTY_DRAFT);
+  }
   const draft = draftFrom(c.form);
   const body = {
     integration,

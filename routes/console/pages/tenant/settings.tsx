@@ -6,6 +6,7 @@ import { fieldErrorsOf } from "../../field_errors.ts";
 import { placeOf } from "../../reach.ts";
 import { type ConsoleContext, page, redirect, type View } from "../../table.ts";
 import { Card, Head, Note, PostForm, Refused } from "../../ui.tsx";
+import { escapeBidi } from "../../format.ts";
 import { EditedField, METADATA_HINT, metadataBody, metadataText } from "../endpoint/form/edited_fields.tsx";
 import { refusedBy } from "../endpoint/form/refused.ts";
 import { newOnce } from "../endpoint_acts.tsx";
@@ -46,7 +47,7 @@ export async function tenantSettingsPage(c: ConsoleContext): Promise<View> {
             {ids.filter(([, id]) => id).map(([label, id]) => (
               <>
                 <dt>{label}</dt>
-                <dd class="mono wrap">{id}</dd>
+                <dd class="mono wrap">{escapeBidi(id!)}</dd>
               </>
             ))}
             <dt>Endpoints</dt>

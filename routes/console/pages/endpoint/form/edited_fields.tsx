@@ -5,6 +5,7 @@
 import { malformed, readJson } from "../../../../../lib/json.ts";
 import { MAX_METADATA_BYTES } from "../../../../../lib/limits.ts";
 import type { Metadata } from "../../../../../lib/metadata.ts";
+import { escapeBidi } from "../../../format.ts";
 import type { Html } from "../../../table.ts";
 import { described, Field } from "../../../ui.tsx";
 
@@ -59,7 +60,7 @@ export const METADATA_HINT =
 
 /** JSON, because keys and values may hold line breaks and any separator. */
 export const metadataText = (metadata: Metadata | undefined): string =>
-  metadata === undefined ? "" : JSON.stringify(metadata, null, 2);
+  metadata === undefined ? "" : escapeBidi(JSON.stringify(metadata, null, 2));
 
 /** With escapes and indentation. A longer text is not read (L1). */
 const MAX_METADATA_TEXT_CHARS = 16 * MAX_METADATA_BYTES;

@@ -3,6 +3,7 @@
  * changes neither and shows only the id.
  */
 import type { EndpointRow } from "../../../../../lib/store/rows/endpoints.ts";
+import { escapeBidi } from "../../../format.ts";
 import type { ConsoleContext, Html } from "../../../table.ts";
 import { EditedField, editedText, METADATA_HINT, metadataBody, metadataText } from "./edited_fields.tsx";
 
@@ -62,7 +63,7 @@ export function LabelRows({ row, portal }: { row: EndpointRow; portal: boolean }
         <>
           <dt>{label}</dt>
           <dd>
-            <code class="wrap">{text}</code>
+            <code class="wrap">{escapeBidi(text!)}</code>
           </dd>
         </>
       ))}

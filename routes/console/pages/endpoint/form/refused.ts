@@ -4,6 +4,7 @@ import { MAX_CHANNEL_CHARS } from "../../../../../lib/limits.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../../../../lib/type_names.ts";
 import { unknownType } from "../../../../../actors/outbox/catalogue.ts";
 import { fieldErrorsOf } from "../../../field_errors.ts";
+import { plural } from "../../../format.ts";
 import { AUTH_FIELDS } from "../../authentication/auth_fields.tsx";
 import { LEGACY_FIELDS } from "../../endpoint_legacy.tsx";
 import { RETRY_LABELS } from "../retries.tsx";
@@ -46,6 +47,8 @@ export function refusedBy(
   return {
     title: thrown.code === "invalid_request"
       ? "Not saved. Some fields need another look."
+      : thrown.code === "webhook_limit_reached"
+      ? `Not saved. The limit of ${plural(Number(thrown.details?.limit), "endpoint")} is reached.`
       : `${thrown.message} ${thrown.fix}`,
     errors,
   };

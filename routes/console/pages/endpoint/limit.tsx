@@ -1,0 +1,46 @@
+/** Says that a scope has as many endpoints as it may have, before anybody fills in a form. */
+import { endpointLimitOf } from "../../../../actors/accounts/settings/endpoint_limit.ts";
+import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
+import { count, plural } from "../../format.ts";
+import type { Place } from "../../reach.ts";
+import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
+import { Head, Note } from "../../ui.tsx";
+import { crumbsOf } from "./frame.tsx";
+
+/** Null while there is room for another endpoint. */
+export async function limitNote({ services, visitor }: ConsoleContext, place: Place): Promise<Html | null> {
+  const [limit, { value }] = await Promise.all([
+    endpointLimitOf(services, place.scope),
+    services.kv.get(endpointKeys.endpointCount(place.scope)),
+  ]);
+  const excess = (value ?? 0) - limit;
+  if (excess < 0) return null;
+  return (
+    <Note tone="warn" title={`The limit of ${plural(limit, "endpoint")} is reached.`}>
+      <p>
+        To add another, delete {excess === 0 ? "one" : count(excess + 1)}{" "}
+        first. One endpoint can receive many event types. {visitor.portal
+          ? "If you need more endpoints, ask support."
+          : place.tenant && "A platform key can raise the limit in the tenant's settings."}
+      </p>
+    </Note>
+  );
+}
+
+/** The page in place of a form that adds an endpoint. Null while there is room. */
+export async function limitPage(c: ConsoleContext, place: Place): Promise<PageView | null> {
+  const note = await limitNote(c, place);
+  return note === null ? null : page(
+    "New endpoint",
+    <>
+      <Head title="New endpoint" crumbs={crumbsOf(place)} />
+      <div class="stack">
+        {note}
+        <div>
+          <a class="button" href={`/console/${place.path}/endpoints`}>Show the endpoints</a>
+        </div>
+      </div>
+    </>,
+    { place, nav: "endpoints" },
+  );
+}
