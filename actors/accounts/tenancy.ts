@@ -7,22 +7,19 @@
  * ever, because a replay selects by it. Suspending a partner holds the deliveries to its own endpoints and
  * to those of its tenants.
  */
-import { ApiError, invalidState, notFound } from "../../lib/errors.ts";
+import { notFound } from "../../lib/errors.ts";
 import type { ExternalId, Ids, PartnerId, TenantId } from "../../lib/ids.ts";
 import { type Check, type Kv, setRow, type Write } from "../../lib/store/kv.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import {
   type PartnerRow,
   type Policy,
-  type Scope,
   scopeName,
-  scopeNamed,
   tenantKeys,
   type TenantRow,
 } from "../../lib/store/rows/tenants.ts";
 import { type Metadata, sameMetadata, storedMetadata } from "../../lib/metadata.ts";
 import { CHANNELS_VERSION, requireVersion, type StoreFormat } from "../../lib/store/formats.ts";
-import { refuseLookalike } from "../../lib/json/lookalike_ids.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import { auditWrites, type By } from "./audit.ts";
@@ -36,6 +33,7 @@ import {
   platformEventWrites,
 } from "../outbox/platform_event.ts";
 import { builtInUseWrites, takenNames } from "../outbox/types/built_in_names.ts";
+import { claimNames, namesakesOf, taken } from "./tenants/claim_names.ts";
 import {
   changedFields,
   DEFAULT_POLICY,
@@ -136,9 +134,6 @@ export function slugOf(external: string): string {
   const slug = external.normalize("NFKD").toLowerCase().replace(/[^a-z0-9]+/g, "-").slice(0, 54);
   return slug.replace(/^-+|-+$/g, "") || "tenant";
 }
-
-/** Whose names are unique among each other: a partner's tenants, or those of no partner. */
-const namesakesOf = (partner: PartnerId | null): Scope => scopeNamed(partner ?? "platform");
 
 export interface NewTenant {
   /** Absent: made of `external_id`, or of `name`. */
@@ -266,36 +261,6 @@ export async function updateTenant(
   return updated;
 }
 
-const NAME_FIELDS = ["external_id", "svix_id"] as const;
-type Names = Pick<NewTenant, typeof NAME_FIELDS[number]>;
-
-/**
- * The index rows of the names that a tenant gets. It may get each one once.
- * @param path where the request has the `external_id`
- * @throws ApiError 409
- */
-async function claimNames(
-  kv: Kv,
-  tenant: Pick<TenantRow, "id" | "partner_id"> & Names,
-  wanted: Names,
-  path = "external_id",
-): Promise<{ checks: Check[]; writes: Write[] }> {
-  const checks: Check[] = [], writes: Write[] = [], held = new Set([tenant.external_id, tenant.svix_id]);
-  for (const field of NAME_FIELDS) {
-    const name = wanted[field];
-    if (name === undefined || name === tenant[field]) continue;
-    if (tenant[field] !== undefined) throw keepsItsId(field);
-    if (held.has(name)) continue;
-    held.add(name);
-    const key = tenantKeys.tenantExternal(namesakesOf(tenant.partner_id), name);
-    if ((await kv.get(key)).value !== null) throw taken(field);
-    refuseLookalike(name, field === "external_id" ? path : field);
-    checks.push({ key, versionstamp: null });
-    writes.push(setRow(key, tenant.id));
-  }
-  return { checks, writes };
-}
-
 /** @throws ApiError 409 for a field that an older release on the store would ignore */
 function checkedPolicy(d: TenancyDeps, base: Policy, patch: PolicyPatch | undefined): Policy {
   const policy = patchedPolicy(base, patch), field = newerField(policy);
@@ -321,17 +286,3 @@ function policyUpdated(d: TenancyDeps, tenant: TenantRow, fields: readonly strin
     data,
   });
 }
-
-const taken = (field: "slug" | keyof Names) =>
-  new ApiError(
-    "already_exists",
-    `Cannot name the tenant so: its ${field} is taken.`,
-    `Choose another ${field}.`,
-    { field },
-  );
-
-const keepsItsId = (field: keyof Names) =>
-  invalidState(
-    `Cannot change the tenant's ${field}: others know it by the one it has.`,
-    `Leave ${field} out.`,
-  );

@@ -1,0 +1,53 @@
+/** A tenant's `external_id` and `svix_id`: names in one index, each unique among the tenants of a partner. */
+import { ApiError, invalidState } from "../../../lib/errors.ts";
+import type { ExternalId, PartnerId } from "../../../lib/ids.ts";
+import { refuseLookalike } from "../../../lib/json/lookalike_ids.ts";
+import { type Check, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { type Scope, scopeNamed, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
+
+/** Whose names are unique among each other: a partner's tenants, or those of no partner. */
+export const namesakesOf = (partner: PartnerId | null): Scope => scopeNamed(partner ?? "platform");
+
+const NAME_FIELDS = ["external_id", "svix_id"] as const;
+type Names = { [field in typeof NAME_FIELDS[number]]?: ExternalId | undefined };
+
+/**
+ * The index rows of the names that a tenant gets. It may get each one once.
+ * @param path where the request has the `external_id`
+ * @throws ApiError 409
+ */
+export async function claimNames(
+  kv: Kv,
+  tenant: Pick<TenantRow, "id" | "partner_id"> & Names,
+  wanted: Names,
+  path = "external_id",
+): Promise<{ checks: Check[]; writes: Write[] }> {
+  const checks: Check[] = [], writes: Write[] = [], held = new Set([tenant.external_id, tenant.svix_id]);
+  for (const field of NAME_FIELDS) {
+    const name = wanted[field];
+    if (name === undefined || name === tenant[field]) continue;
+    if (tenant[field] !== undefined) throw keepsItsId(field);
+    if (held.has(name)) continue;
+    held.add(name);
+    const key = tenantKeys.tenantExternal(namesakesOf(tenant.partner_id), name);
+    if ((await kv.get(key)).value !== null) throw taken(field);
+    refuseLookalike(name, field === "external_id" ? path : field);
+    checks.push({ key, versionstamp: null });
+    writes.push(setRow(key, tenant.id));
+  }
+  return { checks, writes };
+}
+
+export const taken = (field: "slug" | keyof Names): ApiError =>
+  new ApiError(
+    "already_exists",
+    `Cannot name the tenant so: its ${field} is taken.`,
+    `Choose another ${field}.`,
+    { field },
+  );
+
+const keepsItsId = (field: keyof Names): ApiError =>
+  invalidState(
+    `Cannot change the tenant's ${field}: others know it by the one it has.`,
+    `Leave ${field} out.`,
+  );
