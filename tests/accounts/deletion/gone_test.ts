@@ -76,9 +76,6 @@ Deno.test("deletion: nothing of the tenant answers on another instance, which ha
     await w.done(site.isolate.system.sweep());
     await w.advance(2_000);
     assert.equal(w.net.received.length, requests, "D2: no retry is dialled");
-    assert.equal((await doomed.portal.get(`/console/${doomed.id}`)).location, "/console/portal");
-    assert.match((await doomed.portal.get("/console/portal")).text, /This visit is over/);
-    assert.match((await doomed.console.get(`/console/${doomed.id}`)).location ?? "", /^\/console\/sign-in/);
     const names = { slug: "doomed", name: "New", external_id: "doomed", svix_id: "app_doomed" };
     assert.notEqual((await site.ok("POST", "/v1/tenants", names)).id, doomed.id);
     await complete(w, await w.isolate());

@@ -77,6 +77,12 @@ Deno.test("deletion: no row of a full tenant is left, and its neighbour's rows a
     assert.deepEqual([...others].filter((key) => after.get(key) !== full.get(key) && !SHARED.test(key)), []);
     const trail = await site.ok("GET", "/v1/audit-events?action=tenant.deleted", undefined, partner);
     assert.deepEqual(trail.data.map((row: Json) => row.subject), [doomed.id]);
+
+    // Without the sessions' rows, each browser still gets the page that is meant for it.
+    const home = `/console/${doomed.id}`;
+    assert.equal((await doomed.portal.get(home)).location, "/console/portal");
+    assert.match((await doomed.portal.get("/console/portal")).text, /This visit is over/);
+    assert.match((await doomed.console.get(home)).location ?? "", /^\/console\/sign-in/);
   }, { notifications: true });
 });
 
