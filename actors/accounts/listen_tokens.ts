@@ -10,7 +10,7 @@ import { type Kv, setRow } from "../../lib/store/kv.ts";
 import { consoleKeys, type SessionRow } from "../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { isGood, newToken, PORTAL_SESSION_MS, type PortalDeps, portalKey, tokenHash } from "./portal.ts";
-import { isGranted } from "./portal_grants.ts";
+import { isGranted } from "./portal_access/grants.ts";
 import { holds } from "./reach.ts";
 
 const PREFIX = "pml_";

@@ -22,7 +22,7 @@ import { holds } from "./reach.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import type { Random } from "../../lib/runtime/ports.ts";
 import { auditWrites } from "./audit.ts";
-import { isGranted } from "./portal_grants.ts";
+import { isGranted } from "./portal_access/grants.ts";
 import { change } from "../../lib/store/change.ts";
 
 export type PortalMode = "read" | "manage";

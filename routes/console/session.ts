@@ -16,7 +16,7 @@ import {
   portalKey,
   tokenHash,
 } from "../../actors/accounts/portal.ts";
-import { isGranted } from "../../actors/accounts/portal_grants.ts";
+import { isGranted } from "../../actors/accounts/portal_access/grants.ts";
 import { hasLostItsTenant } from "../server/deleted_tenants.ts";
 import type { Services } from "../server/services.ts";
 import type { Visitor } from "./table.ts";

@@ -1,14 +1,14 @@
 /** The options that `pmail webhooks create` and `update` share. A feature adds its `OptionGroup` to `GROUPS`. */
 import type { Json } from "../../api.ts";
 import { CommandLineError, type Line, type Option } from "../../command.ts";
-import { authOptions } from "./auth_options.ts";
-import { basicOptions } from "./basic_options.ts";
-import { formatOptions } from "./format_options.ts";
-import { labelOptions } from "./label_options.ts";
+import { authOptions } from "./options/auth_options.ts";
+import { basicOptions } from "./options/basic_options.ts";
+import { formatOptions } from "./options/format_options.ts";
+import { labelOptions } from "./options/label_options.ts";
 import type { OptionGroup, ShownLine } from "./option_group.ts";
-import { rateOptions } from "./rate_options.ts";
-import { retryOptions } from "./retry_options.ts";
-import { tlsOptions } from "./tls_options.ts";
+import { rateOptions } from "./options/rate_options.ts";
+import { retryOptions } from "./options/retry_options.ts";
+import { tlsOptions } from "./options/tls_options.ts";
 
 /** In the order of the help and of `show`. */
 const GROUPS: readonly OptionGroup[] = [

@@ -3,10 +3,10 @@ import { onOneLine } from "../../../clients/cli/text.js";
 import { MAX_OVERLAP_HOURS } from "../../../lib/limits.ts";
 import { type Json, openApi } from "../../api.ts";
 import { type Command, CommandLineError, type Line, table } from "../../command.ts";
-import { CHAT_OPTIONS, chatFields, shownUrl } from "./chat_options.ts";
+import { CHAT_OPTIONS, chatFields, shownUrl } from "./options/chat_options.ts";
 import { collectionPath, endpointPath, IN_TENANT, LIMIT, limitOf, TENANT } from "./common.ts";
 import { ENDPOINT_OPTIONS, endpointFields, settingLines, UNSET } from "./endpoint_options.ts";
-import { HEADER_CHANGE_OPTIONS, headerChangesOf } from "./header_options.ts";
+import { HEADER_CHANGE_OPTIONS, headerChangesOf } from "./options/header_options.ts";
 import type { ShownLine } from "./option_group.ts";
 import { readSecret, secretOptions } from "./secret_option.ts";
 

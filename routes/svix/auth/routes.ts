@@ -5,9 +5,9 @@ import {
   isAppToken,
   keyOfAppToken,
   revokeAppToken,
-} from "../../../actors/accounts/app_tokens.ts";
+} from "../../../actors/accounts/portal_access/app_tokens.ts";
 import { findPortalLink, isOfPortal, type PortalMode } from "../../../actors/accounts/portal.ts";
-import { endGrants } from "../../../actors/accounts/portal_grants.ts";
+import { endGrants } from "../../../actors/accounts/portal_access/grants.ts";
 import { invalidRequest } from "../../../lib/errors.ts";
 import { DAY_MS, HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { portalOrigin, portalUrl } from "../../api/portal_links.ts";

@@ -1,7 +1,7 @@
 /** An endpoint's rate limit on the command line. */
-import { parseRate, rateWords } from "../../../lib/rate_words.ts";
-import { CommandLineError, type Line } from "../../command.ts";
-import type { OptionGroup } from "./option_group.ts";
+import { parseRate, rateWords } from "../../../../lib/rate_words.ts";
+import { CommandLineError, type Line } from "../../../command.ts";
+import type { OptionGroup } from "../option_group.ts";
 
 export const rateOptions: OptionGroup = {
   options: { "max-per-second": { value: "N", about: "requests a second at most; 0.5 is 30 a minute" } },

@@ -1,9 +1,9 @@
 /** What only `pmail webhooks create` takes: a chat service, and code that applies from the first event on. */
-import { maskedUrl } from "../../../lib/http/chat/masking.ts";
-import { INTEGRATIONS } from "../../../lib/http/chat/services.ts";
-import type { Json } from "../../api.ts";
-import type { Line, Option } from "../../command.ts";
-import { readText } from "../../files/read_file.ts";
+import { maskedUrl } from "../../../../lib/http/chat/masking.ts";
+import { INTEGRATIONS } from "../../../../lib/http/chat/services.ts";
+import type { Json } from "../../../api.ts";
+import type { Line, Option } from "../../../command.ts";
+import { readText } from "../../../files/read_file.ts";
 
 export const CHAT_OPTIONS: Readonly<Record<string, Option>> = {
   integration: {

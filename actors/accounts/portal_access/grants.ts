@@ -2,15 +2,15 @@
  * Grants: one row for each portal call of `/api/v1`, under its tenant. The call's link and token, and every session and
  * listen token that came from the link, work only while it lasts. So shortening it ends them all.
  */
-import type { Ids } from "../../lib/ids.ts";
-import { LEAST_CHECKS_PER_COMMIT } from "../../lib/limits.ts";
-import { change } from "../../lib/store/change.ts";
-import type { Committer } from "../../lib/store/committer.ts";
-import { CHANNELS_VERSION, requireVersion, type StoreFormat } from "../../lib/store/formats.ts";
-import { type Kv, setRow, type Write } from "../../lib/store/kv.ts";
-import { consoleKeys, type PortalLinkRow, type SessionRow } from "../../lib/store/rows/console.ts";
-import type { TenantRow } from "../../lib/store/rows/tenants.ts";
-import { auditWrites, type By } from "./audit.ts";
+import type { Ids } from "../../../lib/ids.ts";
+import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
+import { change } from "../../../lib/store/change.ts";
+import type { Committer } from "../../../lib/store/committer.ts";
+import { CHANNELS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
+import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { consoleKeys, type PortalLinkRow, type SessionRow } from "../../../lib/store/rows/console.ts";
+import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { auditWrites, type By } from "../audit.ts";
 
 export async function isGranted(
   kv: Kv,

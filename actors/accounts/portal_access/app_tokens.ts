@@ -2,10 +2,10 @@
  * Application tokens: what a portal link grants, as a bearer token for one tenant's browser. Only `/api/v1` accepts
  * them. A token is stored like a session, under its keyed hash, and ends with the key that created it.
  */
-import { CHANNELS_VERSION, requireVersion, type StoreFormat } from "../../lib/store/formats.ts";
-import { setRow, type Write } from "../../lib/store/kv.ts";
-import { consoleKeys, type PortalLinkRow, type SessionRow } from "../../lib/store/rows/console.ts";
-import type { KeyRow } from "../../lib/store/rows/control.ts";
+import { CHANNELS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
+import { setRow, type Write } from "../../../lib/store/kv.ts";
+import { consoleKeys, type PortalLinkRow, type SessionRow } from "../../../lib/store/rows/console.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import {
   createPortalLink,
   newToken,
@@ -13,8 +13,8 @@ import {
   type PortalLinkInput,
   portalOfLink,
   tokenHash,
-} from "./portal.ts";
-import { keyOfToken, type TokenDeps } from "./listen_tokens.ts";
+} from "../portal.ts";
+import { keyOfToken, type TokenDeps } from "../listen_tokens.ts";
 
 const PREFIX = "pma_";
 const TOKEN = /^pma_[\w-]{43}$/;

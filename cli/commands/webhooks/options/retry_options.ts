@@ -1,9 +1,13 @@
 /** An endpoint's retry schedule, timeout and success statuses on the command line. */
-import { describeSchedule, parseDuration, parseSchedule } from "../../../lib/retries/schedule_text.ts";
-import { describeStatuses, parseStatuses, STATUS_LIST_RULE } from "../../../lib/retries/success_statuses.ts";
-import { CommandLineError } from "../../command.ts";
-import type { OptionGroup, ShownLine } from "./option_group.ts";
-import type { Json } from "../../api.ts";
+import { describeSchedule, parseDuration, parseSchedule } from "../../../../lib/retries/schedule_text.ts";
+import {
+  describeStatuses,
+  parseStatuses,
+  STATUS_LIST_RULE,
+} from "../../../../lib/retries/success_statuses.ts";
+import { CommandLineError } from "../../../command.ts";
+import type { OptionGroup, ShownLine } from "../option_group.ts";
+import type { Json } from "../../../api.ts";
 
 function scheduleOf(text: string | undefined): number[] | undefined {
   if (text === undefined) return undefined;

@@ -1,6 +1,6 @@
 /** An endpoint's `external_id` and `metadata` on the command line. */
-import { CommandLineError, type Line } from "../../command.ts";
-import type { OptionGroup } from "./option_group.ts";
+import { CommandLineError, type Line } from "../../../command.ts";
+import type { OptionGroup } from "../option_group.ts";
 
 function entryOf(text: string): [string, string] {
   const at = text.indexOf("=");

@@ -1,5 +1,5 @@
 /** An endpoint's own headers on the command line. */
-import { CommandLineError, type Line, type Option } from "../../command.ts";
+import { CommandLineError, type Line, type Option } from "../../../command.ts";
 
 /** For `update`. */
 export const HEADER_CHANGE_OPTIONS: Readonly<Record<string, Option>> = {

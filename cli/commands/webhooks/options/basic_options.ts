@@ -1,10 +1,10 @@
 /** An endpoint's URL, subscriptions, headers, ordering and signatures on the command line. */
-import { jsonProblem } from "../../../lib/json/diagnose.ts";
-import { withoutBom } from "../../../lib/json/encoding.ts";
-import { CommandLineError, type Line } from "../../command.ts";
+import { jsonProblem } from "../../../../lib/json/diagnose.ts";
+import { withoutBom } from "../../../../lib/json/encoding.ts";
+import { CommandLineError, type Line } from "../../../command.ts";
 import { shownUrl } from "./chat_options.ts";
 import { headersOf } from "./header_options.ts";
-import type { OptionGroup } from "./option_group.ts";
+import type { OptionGroup } from "../option_group.ts";
 
 function filterOf(given: string | undefined): unknown {
   if (given === undefined) return undefined;

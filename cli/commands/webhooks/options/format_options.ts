@@ -1,5 +1,5 @@
 /** An endpoint's `body` and `svix_headers` on the command line. */
-import type { OptionGroup } from "./option_group.ts";
+import type { OptionGroup } from "../option_group.ts";
 
 export const formatOptions: OptionGroup = {
   options: {

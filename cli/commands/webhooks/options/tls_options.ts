@@ -1,11 +1,11 @@
 /** An endpoint's `tls` on the command line. The service reads the PEM, and says what is wrong with it. */
 import { Buffer } from "node:buffer";
-import type { Json } from "../../api.ts";
-import { CommandLineError, type Line } from "../../command.ts";
-import { decodeText } from "../../files/decode_text.ts";
-import { readBytes, STDIN } from "../../files/read_file.ts";
-import type { OptionGroup, ShownLine } from "./option_group.ts";
-import { checkSecretFile, readSecret } from "./secret_option.ts";
+import type { Json } from "../../../api.ts";
+import { CommandLineError, type Line } from "../../../command.ts";
+import { decodeText } from "../../../files/decode_text.ts";
+import { readBytes, STDIN } from "../../../files/read_file.ts";
+import type { OptionGroup, ShownLine } from "../option_group.ts";
+import { checkSecretFile, readSecret } from "../secret_option.ts";
 
 const FILES = ["client-certificate", "client-key", "ca"];
 

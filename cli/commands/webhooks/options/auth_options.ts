@@ -1,8 +1,8 @@
 /** An endpoint's `auth` on the command line. The options that are given decide its type. */
-import type { Json } from "../../api.ts";
-import { CommandLineError, type Line } from "../../command.ts";
-import type { OptionGroup } from "./option_group.ts";
-import { readSecret, secretOptions } from "./secret_option.ts";
+import type { Json } from "../../../api.ts";
+import { CommandLineError, type Line } from "../../../command.ts";
+import type { OptionGroup } from "../option_group.ts";
+import { readSecret, secretOptions } from "../secret_option.ts";
 
 const OPTIONS = {
   basic: {
