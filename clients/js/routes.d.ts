@@ -150,7 +150,7 @@ export interface Routes {
     create(body: EventCreate, options?: CallOptions): Promise<EventCreateAnswer>;
     /** Send up to 1000 events of any tenants and owners. Each is answered by itself, in their order. */
     createBatch(body: EventCreateBatch, options?: CallOptions): Promise<EventCreateBatchAnswer>;
-    /** Read an event's envelope: the very bytes that are signed and sent. The header `event-id` has its producer's id, percent-encoded. */
+    /** Read an event's envelope: the bytes that are sent, unless an endpoint's `body` or code changes them. The header `event-id` has its producer's id, percent-encoded. */
     get(eventId: string): Promise<Event>;
     /** List a tenant's events, newest first. An identity-level key sees its identity's alone. */
     list(tenant: string, query?: {

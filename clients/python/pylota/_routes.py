@@ -347,8 +347,8 @@ class Events(Group):
         return self._call("POST", ("v1", "events", "batch"), body=body, idempotency_key=idempotency_key)
 
     def get(self, event_id: str) -> Any:
-        """Read an event's envelope: the very bytes that are signed and sent. The header `event-id` has its
-        producer's id, percent-encoded."""
+        """Read an event's envelope: the bytes that are sent, unless an endpoint's `body` or code changes
+        them. The header `event-id` has its producer's id, percent-encoded."""
         return self._call("GET", ("v1", "events", event_id))
 
     def list(
