@@ -6,7 +6,7 @@
 --     select pylota.emit('customer_42', 'order-1001', 'order.paid', '{"order_id": 1001, "amount": 42.50}');
 --   commit;
 --
--- An event may have channels: `pylota.emit(…, channels => array['project_7'])`.
+-- An event may have channels: `pylota.emit(..., channels => array['project_7'])`.
 --
 -- The relay sends the rows to Pylota and deletes them. Events of one owner go out in the order of their commits.
 --

@@ -38,7 +38,7 @@ const OF_PLACE = {
   },
   branding: { text: "Customer portal", path: "/branding", needs: "webhooks:manage", where: ownsPortal },
   settings: {
-    text: "Tenant settings",
+    text: "Manage tenant",
     path: "/settings",
     needs: "tenants:manage",
     where: (place, visitor) => ofTenant(place) && notOfIdentity(place, visitor),

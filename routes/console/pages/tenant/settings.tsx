@@ -28,9 +28,9 @@ export async function tenantSettingsPage(c: ConsoleContext): Promise<View> {
   ]);
   const ids = [["Id", tenant.id], ["Your id", tenant.external_id], ["Id in Svix", tenant.svix_id]];
   return page(
-    "Tenant settings",
+    "Manage tenant",
     <>
-      <Head title="Tenant settings" lead={tenant.name} />
+      <Head title="Manage tenant" lead={tenant.name} />
       <div class="stack">
         {c.query.get("done") === "saved" ? <Note tone="ok" title="Saved." /> : null}
         {refused === undefined ? null : (
