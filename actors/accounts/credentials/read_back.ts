@@ -107,6 +107,6 @@ function notReadable(what: Readable, hasTenant: boolean): ApiError {
         ? "the tenant's policy does not have readable_secrets."
         : "only a tenant's policy can have readable_secrets, and this endpoint has no tenant."),
     hasTenant ? `${instead}, or set policy.readable_secrets with a platform or partner key.` : `${instead}.`,
-    { policy: "readable_secrets" },
+    { required: "policy.readable_secrets" },
   );
 }
