@@ -16,7 +16,7 @@ import { legacyBody } from "./endpoint_legacy.tsx";
 import { reviewFilterOf, tryDraft } from "./endpoint/filter.tsx";
 import { labelsBody } from "./endpoint/form/labels.tsx";
 import { formPage } from "./endpoint/form/page.tsx";
-import { limitPage } from "./endpoint/limit.tsx";
+import { limitPage } from "./endpoint/form/limit_page.tsx";
 
 export async function newEndpoint(c: ConsoleContext): Promise<View> {
   const place = await placeOf({ kv: c.services.kv, key: c.visitor.key }, c.params.scope!);

@@ -8,7 +8,7 @@ import type { EndpointCreated } from "../../shapes.ts";
 import { type ConsoleContext, page, type PageView, redirect, type View } from "../../table.ts";
 import { Card, described, Field, Head, PostForm, Refused } from "../../ui.tsx";
 import { crumbsOf } from "../endpoint/frame.tsx";
-import { limitPage } from "../endpoint/limit.tsx";
+import { limitPage } from "../endpoint/form/limit_page.tsx";
 import { isTypeWarning } from "../endpoint/type_warnings.tsx";
 import { TypesField } from "../endpoint/types_field.tsx";
 import { newOnce } from "../endpoint_acts.tsx";

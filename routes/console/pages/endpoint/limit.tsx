@@ -3,9 +3,8 @@ import { endpointLimitOf } from "../../../../actors/accounts/settings/endpoint_l
 import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
 import { count, plural } from "../../format.ts";
 import type { Place } from "../../reach.ts";
-import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
-import { Head, Note } from "../../ui.tsx";
-import { crumbsOf } from "./frame.tsx";
+import type { ConsoleContext, Html } from "../../table.ts";
+import { Note } from "../../ui.tsx";
 
 /** Null while there is room for another endpoint. */
 export async function limitNote({ services, visitor }: ConsoleContext, place: Place): Promise<Html | null> {
@@ -24,23 +23,5 @@ export async function limitNote({ services, visitor }: ConsoleContext, place: Pl
           : place.tenant && "A platform key can raise the limit in the tenant's settings."}
       </p>
     </Note>
-  );
-}
-
-/** The page in place of a form that adds an endpoint. Null while there is room. */
-export async function limitPage(c: ConsoleContext, place: Place): Promise<PageView | null> {
-  const note = await limitNote(c, place);
-  return note === null ? null : page(
-    "New endpoint",
-    <>
-      <Head title="New endpoint" crumbs={crumbsOf(place)} />
-      <div class="stack">
-        {note}
-        <div>
-          <a class="button" href={`/console/${place.path}/endpoints`}>Show the endpoints</a>
-        </div>
-      </div>
-    </>,
-    { place, nav: "endpoints" },
   );
 }
