@@ -52,11 +52,10 @@ const against = (name: string, way: string, other: string): Measure => ({
 const MEASURES: Measure[] = [
   { name: "POST /v1/events", unit: "/s", value: of("events", "perSecond") },
   against("message.create / events", "messages", "events"),
+  against("with the SDK's key / events without a key", "messages_auto", "events"),
   against("with the payload in the response / events", "messages_content", "events"),
   against("both with an idempotency key", "messages_key", "events_key"),
   against("both with an event id", "messages_id", "events_id"),
-  // Not like for like: it shows what the key's row costs.
-  { ...against("with the SDK's key / events without a key", "messages_auto", "events"), target: undefined },
   ...Object.keys(WAYS).map((way): Measure => ({
     name: `CPU time of the service: ${way}`,
     unit: "µs",
