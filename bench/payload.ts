@@ -106,6 +106,7 @@ export async function atRate(
     const wait = start + i * 1_000 / perSecond - performance.now();
     if (wait > 0.5) await sleep(wait);
     open.push(one(i));
+    open.at(-1)!.catch(() => {}); // rejects below: unhandled, it would end the process before it has cleaned up
   }
   await Promise.all(open);
 }

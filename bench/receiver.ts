@@ -5,11 +5,15 @@
  * `POST /hook/…` answers 204. `/hang/…` takes the request and never answers. `/hold/…` counts and never answers.
  * `GET /stats` → `Stats`, `GET /stats?skip=N` with `first` after the first N. `GET /arrived?unique=N` answers when N different
  * deliveries have arrived, so that nobody has to ask again and again while the machine is measured. `POST /reset` forgets.
+ * `POST /slow/…` answers 204 after 100 ms. `POST /listen?count=N[&certificates=FOLDER]` opens N more ports, with TLS if
+ * given certificates, and returns them.
  * One signature in 64 is checked with the real secret.
  */
 import { Buffer } from "node:buffer";
 import { createHmac } from "node:crypto";
+import { readFileSync } from "node:fs";
 import net from "node:net";
+import tls from "node:tls";
 import { nowMs, SECRET, type Spread, spread } from "./payload.ts";
 
 export interface Stats {
@@ -29,6 +33,7 @@ export interface Stats {
 }
 
 const NO_CONTENT = Buffer.from("HTTP/1.1 204 No Content\r\n\r\n");
+const SLOW_MS = 100;
 const SENT_AT = Buffer.from('"sent_at":');
 
 let seen: Set<string>, latencies: number[], receipts: number[];
@@ -93,15 +98,24 @@ function answer(socket: net.Socket, path: string, head: string, body: Buffer): v
     tellArrived();
   } else if (path.startsWith("/stats") || path === "/reset") {
     if (path === "/reset") reset();
-    const text = JSON.stringify(stats(Number(path.split("skip=")[1] ?? 0)));
-    socket.write(
-      `HTTP/1.1 200 OK\r\ncontent-type: application/json\r\ncontent-length: ${text.length}\r\n\r\n${text}`,
-    );
+    writeJson(socket, stats(Number(path.split("skip=")[1] ?? 0)));
+  } else if (path.startsWith("/listen?")) {
+    const query = new URLSearchParams(path.split("?")[1]);
+    const ports = Array.from({ length: Number(query.get("count")) }, () => listen(query.get("certificates")));
+    void Promise.all(ports).then((all) => writeJson(socket, all));
   } else if (path.startsWith("/hang/")) counts.hung++;
   else {
     count(path, head, body);
-    if (!path.startsWith("/hold/")) socket.write(NO_CONTENT);
+    if (path.startsWith("/slow/")) setTimeout(() => socket.write(NO_CONTENT), SLOW_MS);
+    else if (!path.startsWith("/hold/")) socket.write(NO_CONTENT);
   }
+}
+
+function writeJson(socket: net.Socket, value: unknown): void {
+  const text = JSON.stringify(value);
+  socket.write(
+    `HTTP/1.1 200 OK\r\ncontent-type: application/json\r\ncontent-length: ${text.length}\r\n\r\n${text}`,
+  );
 }
 
 function serve(socket: net.Socket): void {
@@ -125,13 +139,18 @@ function serve(socket: net.Socket): void {
   });
 }
 
+/** Opens a free port. @param certificates for TLS, a folder with `cert.pem` and `key.pem` */
+function listen(certificates: string | null): Promise<number> {
+  const pem = (name: string) => readFileSync(`${certificates}/${name}.pem`);
+  const server = certificates === null
+    ? net.createServer({ noDelay: true }, serve)
+    : tls.createServer({ noDelay: true, cert: pem("cert"), key: pem("key") }, serve);
+  return new Promise((resolve) =>
+    server.listen(0, "127.0.0.1", 1_024, () => resolve((server.address() as net.AddressInfo).port))
+  );
+}
+
 if (import.meta.main) {
   reset();
-  const server = net.createServer({ noDelay: true }, serve);
-  server.listen(
-    0,
-    "127.0.0.1",
-    1_024,
-    () => console.log(`READY ${(server.address() as net.AddressInfo).port}`),
-  );
+  console.log(`READY ${await listen(null)}`);
 }

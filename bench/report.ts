@@ -58,7 +58,7 @@ function range({ median, min, max }: Line["value"]): string {
 }
 
 /** Three figures that count, thousands apart. */
-function figure(x: number): string {
+export function figure(x: number): string {
   if (Math.abs(x) >= 100) return Math.round(x).toLocaleString("en-US");
   return x.toFixed(Math.abs(x) >= 10 ? 1 : 2);
 }

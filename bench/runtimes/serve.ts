@@ -45,13 +45,19 @@ export async function overBacklog(side: Side, target: Target, seconds: number): 
 
 interface Serving {
   child: Deno.ChildProcess;
+  port: number;
   readyMs: number;
   assertRunning(): void;
 }
 
-async function serve(side: Side, { file, origin }: Target): Promise<Serving> {
+/** Starts the service and waits until it is ready. @param env more settings */
+export async function serve(
+  side: Side,
+  { file, origin }: Target,
+  env: Record<string, string> = {},
+): Promise<Serving> {
   const port = freePort(), start = performance.now();
-  const child = spawn({ ...side.serve, env: { ...serviceEnv(file, origin), PM_PORT: `${port}` } });
+  const child = spawn({ ...side.serve, env: { ...serviceEnv(file, origin), ...env, PM_PORT: `${port}` } });
   void child.stdout.pipeTo(new WritableStream()).catch(() => {});
   let status: Deno.CommandStatus | null = null;
   void child.status.then((ended) => status = ended);
@@ -67,7 +73,7 @@ async function serve(side: Side, { file, origin }: Target): Promise<Serving> {
     }
     await sleep(POLL_MS);
   }
-  return { child, readyMs: Math.round(performance.now() - start), assertRunning };
+  return { child, port, readyMs: Math.round(performance.now() - start), assertRunning };
 }
 
 async function isReady(port: number): Promise<boolean> {

@@ -1,15 +1,17 @@
 /** The two runtimes as the benchmark starts them. */
-import config from "../../deno.json" with { type: "json" };
-import { bundle } from "../../tools/build/bundle.ts";
+import { pathToFileURL } from "node:url";
+import { type bundle, ROOT } from "../../tools/build/bundle.ts";
 import { findNodes, type NodeBinary, requireNode } from "../../tools/test/nodes.ts";
 import { deno, type Spawn, spawn, type StartEngine } from "../children.ts";
+import type { Runtime } from "./faster.ts";
+import type { Runtimes } from "./flags.ts";
 
 export interface Side {
-  name: "deno" | "node";
+  name: Runtime;
   version: string;
   engine: StartEngine;
   /** The service, as a user starts it. */
-  serve: Pick<Spawn, "command" | "args">;
+  serve: Pick<Spawn, "command" | "args" | "cwd">;
 }
 
 /** @param path of a binary; by default the newest one that the tests would use. @throws when there is none */
@@ -26,18 +28,39 @@ export function findNode(path: string | undefined): NodeBinary {
 
 /** Builds the package's bundle in `dist/`, and Node's engine in `dir`. Deno's side comes first. */
 export async function buildSides(node: NodeBinary, dir: string): Promise<[Side, Side]> {
-  const build = await deno("tools/build.ts").output();
-  if (!build.success) throw new Error("Cannot measure: deno task build failed.");
-  const { main } = await bundle("bench/runtimes/node_engine.ts", `${dir}/engine`);
-  return [{
+  return [denoSide(), await buildNodeSide(node, dir)];
+}
+
+/** The chosen runtimes, Deno first. */
+export async function sidesOf({ runtimes, node }: Runtimes, dir: string): Promise<Side[]> {
+  return await Promise.all(runtimes.map((name) => name === "deno" ? denoSide() : buildNodeSide(node!, dir)));
+}
+
+/** @param root the project's folder, when it is another copy than this one */
+export function denoSide(root: string = ROOT): Side {
+  const { tasks } = JSON.parse(Deno.readTextFileSync(`${root}deno.json`));
+  // A shell would take the quotes off.
+  const args = tasks.start.replaceAll("'", "").split(" ").slice(1);
+  return {
     name: "deno",
     version: Deno.version.deno,
-    engine: (args, env) => deno("bench/engine.ts", args, env),
-    serve: { command: Deno.execPath(), args: config.tasks.start.split(" ").slice(1) },
-  }, {
+    engine: (args, env) => deno("bench/engine.ts", args, env, root),
+    serve: { command: Deno.execPath(), args, cwd: root },
+  };
+}
+
+/** Builds with the tools of the copy in `root`: its package in its `dist/`, and its engine in `dir`. */
+export async function buildNodeSide(node: NodeBinary, dir: string, root: string = ROOT): Promise<Side> {
+  const tools: { bundle: typeof bundle } = await import(pathToFileURL(`${root}tools/build/bundle.ts`).href);
+  const [build, { main }] = await Promise.all([
+    deno("tools/build.ts", [], {}, root).output(),
+    tools.bundle("bench/runtimes/node_engine.ts", `${dir}/engine`),
+  ]);
+  if (!build.success) throw new Error("Cannot measure: deno task build failed.");
+  return {
     name: "node",
     version: node.version,
     engine: (args, env = {}) => spawn({ command: node.path, args: [main, ...args], env }),
-    serve: { command: node.path, args: ["bin/pylota-webhooks.cjs", "serve"] },
-  }];
+    serve: { command: node.path, args: ["bin/pylota-webhooks.cjs", "serve"], cwd: root },
+  };
 }

@@ -1,0 +1,80 @@
+/**
+ * The load generator: HTTP/1.1 by hand on keep-alive sockets, because it shares the cores with what it measures. One
+ * request at a time on a connection, and a new connection when none is idle.
+ */
+import { Buffer } from "node:buffer";
+
+const READ_BYTES = 64 * 1_024;
+const LAST_CHUNK = "\r\n0\r\n\r\n";
+
+export interface Post {
+  path: string;
+  /** The API key. */
+  key: string;
+  body: string;
+  idempotencyKey?: string | undefined;
+  /** Any other status fails the run. */
+  status: number;
+}
+
+interface Connection {
+  socket: Deno.TcpConn;
+  input: Buffer;
+}
+
+export class Producer implements Disposable {
+  readonly #idle: Connection[] = [];
+
+  constructor(readonly port: number) {}
+
+  /** @returns the response, head and body, as it came. @throws on an unexpected status */
+  async post({ path, key, body, idempotencyKey, status }: Post): Promise<string> {
+    const connection = this.#idle.pop() ?? await this.#connect();
+    const request = Buffer.from(
+      `POST ${path} HTTP/1.1\r\nhost: 127.0.0.1:${this.port}\r\nauthorization: Bearer ${key}\r\n` +
+        (idempotencyKey === undefined ? "" : `idempotency-key: ${idempotencyKey}\r\n`) +
+        "user-agent: bench/1\r\naccept: application/json\r\ncontent-type: application/json\r\n" +
+        `content-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`,
+    );
+    try {
+      for (let at = 0; at < request.length;) at += await connection.socket.write(request.subarray(at));
+      const response = await readResponse(connection);
+      if (!response.startsWith(`HTTP/1.1 ${status} `)) {
+        throw new Error(`Cannot trust this run: POST ${path} got ${response.slice(0, 1_500)}`);
+      }
+      this.#idle.push(connection);
+      return response;
+    } catch (error) {
+      connection.socket.close();
+      throw error;
+    }
+  }
+
+  [Symbol.dispose](): void {
+    for (const { socket } of this.#idle.splice(0)) socket.close();
+  }
+
+  async #connect(): Promise<Connection> {
+    const socket = await Deno.connect({ hostname: "127.0.0.1", port: this.port });
+    socket.setNoDelay(true);
+    return { socket, input: Buffer.allocUnsafeSlow(READ_BYTES) };
+  }
+}
+
+async function readResponse({ socket, input }: Connection): Promise<string> {
+  let text = "";
+  do {
+    const read = await socket.read(input);
+    if (read === null) throw new Error(`Cannot trust this run: the connection was closed after "${text}"`);
+    text += input.toString("latin1", 0, read);
+  } while (!isComplete(text));
+  return text;
+}
+
+/** Whether `text`, a character a byte, is a whole response: of the length it states, or up to its last chunk. */
+export function isComplete(text: string): boolean {
+  const end = text.indexOf("\r\n\r\n");
+  if (end < 0) return false;
+  const length = /\r\ncontent-length: *(\d+)/i.exec(text.slice(0, end));
+  return length === null ? text.endsWith(LAST_CHUNK) : text.length >= end + 4 + Number(length[1]);
+}

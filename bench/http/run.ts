@@ -1,0 +1,78 @@
+/** The HTTP phases of `deno task bench`: each runtime on each store and the forwarder, in alternating order. */
+import { PgServer, PSQL } from "../../tests/support/postgres.ts";
+import { bundle } from "../../tools/build/bundle.ts";
+import { startReceiver, stop } from "../children.ts";
+import { inDatabase } from "../databases.ts";
+import { type Round, slot } from "../measures.ts";
+import { removeStore } from "../ours.ts";
+import { quiet } from "../quiet.ts";
+import { say } from "../report.ts";
+import type { Found } from "../roles/role.ts";
+import { RUNTIME_NAMES } from "../runtimes/faster.ts";
+import type { Runtimes } from "../runtimes/flags.ts";
+import { sidesOf } from "../runtimes/sides.ts";
+import { type HttpSizes, measureForwarder, measureService, openReceivers } from "./session.ts";
+import { FORWARDER, sideName, type Store } from "./targets.ts";
+
+const DURABLE = { fsync: "on", synchronous_commit: "on", shared_buffers: "256MB", max_wal_size: "4GB" };
+
+export interface HttpPlan extends HttpSizes, Runtimes {
+  rounds: number;
+  phases: string[];
+  stores: Store[];
+}
+
+export interface HttpRun {
+  rounds: Round[];
+  /** Of what was measured, for people. */
+  versions: string[];
+}
+
+export async function measureHttp(plan: HttpPlan, dir: string, signal: AbortSignal): Promise<HttpRun> {
+  const { node, phases } = plan, sides = await sidesOf(plan, dir);
+  const versions = sides.map(({ name, version }) => `${RUNTIME_NAMES[name]} ${version}`);
+  await using postgres = plan.stores.includes("postgres")
+    ? await PgServer.start({ settings: DURABLE })
+    : null;
+  if (postgres !== null) versions.push(`PostgreSQL ${await postgresVersion()}`);
+  const { origin, child } = await startReceiver(), receivers = await openReceivers(origin, phases, dir);
+
+  const rounds: Round[] = [];
+  const note = (phase: string, side: string, found: Found): void => {
+    rounds.at(-1)!.phases[slot(phase, side)] = found;
+    say({ round: rounds.length, phase, side, ...found });
+  };
+  const turns = plan.stores.flatMap((store) =>
+    sides.map((side) => () => {
+      const measure = async (at: string): Promise<void> => {
+        for await (const [phase, found] of measureService(side, at, receivers, phases, plan)) {
+          note(phase, sideName(side.name, store), found);
+        }
+      };
+      if (store === "postgres") return inDatabase(postgres!.url(), measure);
+      return measure(`${dir}/http.db`).finally(() => removeStore(`${dir}/http.db`));
+    })
+  );
+  if (node !== null && phases.includes("http")) {
+    const { main } = await bundle("bench/http/forwarder.ts", `${dir}/forwarder`);
+    // Between the two runtimes on a file, which are held against it.
+    turns.splice(1, 0, async () => {
+      await quiet(plan.quietMs);
+      note("http", FORWARDER, await measureForwarder(node.path, main, origin, plan.n));
+    });
+  }
+  for (; rounds.length < plan.rounds; turns.reverse()) {
+    rounds.push({ bare: [], phases: {} });
+    for (const turn of turns) {
+      signal.throwIfAborted();
+      await turn();
+    }
+  }
+  await stop(child);
+  return { rounds, versions };
+}
+
+async function postgresVersion(): Promise<string> {
+  const { stdout } = await new Deno.Command(PSQL, { args: ["--version"] }).output();
+  return /\d[\d.]*/.exec(new TextDecoder().decode(stdout))?.[0] ?? "of an unknown version";
+}

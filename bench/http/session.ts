@@ -1,0 +1,107 @@
+/**
+ * One real `serve` process on a new store, through the chosen HTTP phases in turn. It has its default settings, with
+ * logging and fsync. Only the rate limits are lifted, and the receiver is allowed.
+ */
+import { mintKey } from "../../lib/api_key_text.ts";
+import { realRandom } from "../../lib/runtime/ports.ts";
+import { makeApi } from "../../tests/process/support/api.ts";
+import { lineOf, spawn, stop } from "../children.ts";
+import { warmUp } from "../payload.ts";
+import { quiet } from "../quiet.ts";
+import type { Found } from "../roles/role.ts";
+import { serve } from "../runtimes/serve.ts";
+import type { Side } from "../runtimes/sides.ts";
+import { drive, LOADS } from "./loads.ts";
+import { addOrigins, createCertificates } from "./receivers.ts";
+import { createEventType, createTenants } from "./tenants.ts";
+
+const TLS_RECEIVERS = 20, TENANTS = 1_000;
+const NO_LIMITS = {
+  PM_EVENTS_PER_SECOND: "0",
+  PM_EVENT_BYTES_PER_SECOND: "0",
+  PM_REQUESTS_PER_MINUTE: "0",
+  PM_TENANT_REQUESTS_PER_MINUTE: "0",
+};
+
+export interface HttpSizes {
+  /** Events of a phase that sends as fast as it can. */
+  n: number;
+  /** Length of a phase at a fixed rate. */
+  seconds: number;
+  quietMs: number;
+}
+
+/** The receiving side of a run. */
+export interface Receivers {
+  origin: string;
+  /** The endpoints' URLs, by a load's `receivers`. */
+  urls: Record<"one" | "tls" | "tenants", string[]>;
+  /** What makes a runtime trust the TLS receivers. */
+  env: Record<string, string>;
+}
+
+export async function openReceivers(
+  origin: string,
+  phases: readonly string[],
+  dir: string,
+): Promise<Receivers> {
+  const receivers: Receivers = { origin, urls: { one: [`${origin}/hook/0`], tls: [], tenants: [] }, env: {} };
+  const needed = phases.map((phase) => LOADS[phase]!.receivers);
+  if (needed.includes("tls")) {
+    await createCertificates(dir);
+    receivers.urls.tls = (await addOrigins(origin, TLS_RECEIVERS, dir)).map((at) => `${at}/slow/0`);
+    receivers.env = { DENO_CERT: `${dir}/ca.pem`, NODE_EXTRA_CA_CERTS: `${dir}/ca.pem` };
+  }
+  if (needed.includes("tenants")) {
+    receivers.urls.tenants = (await addOrigins(origin, TENANTS)).map((at) => `${at}/hook/0`);
+  }
+  return receivers;
+}
+
+/** @param store as `PM_STORE` names it. @returns what each phase found, as it ends */
+export async function* measureService(
+  side: Side,
+  store: string,
+  { origin, urls, env }: Receivers,
+  phases: readonly string[],
+  { n, seconds, quietMs }: HttpSizes,
+): AsyncGenerator<[phase: string, found: Found]> {
+  const platformKey = mintKey("test", realRandom).text;
+  const PM_ALLOWED_TARGETS = Object.values(urls).flat().map((url) => new URL(url).host).join(",");
+  const settings = { ...env, ...NO_LIMITS, PM_FIRST_KEY: platformKey, PM_ALLOWED_TARGETS };
+  const { child, port } = await serve(side, { file: store, origin }, settings);
+  try {
+    const call = makeApi(port, platformKey);
+    await createEventType(call);
+    const keys = await createTenants(call, "warm", urls.one);
+    await drive({ child, port, keys }, origin, LOADS.http!, warmUp(n));
+    for (const phase of phases) {
+      const load = LOADS[phase]!, events = load.perSecond === undefined ? n : load.perSecond * seconds;
+      const subject = { child, port, keys: await createTenants(call, phase, urls[load.receivers ?? "one"]) };
+      await quiet(quietMs);
+      // Compiles what only this phase runs, opens its connections, and lets the endpoints' concurrency rise.
+      await drive(subject, origin, load, Math.ceil(events / 4));
+      yield [phase, await drive(subject, origin, load, events)];
+    }
+  } finally {
+    await stop(child);
+  }
+}
+
+/** The phase `http` on the forwarder, after the same warm-up. @param main its bundle */
+export async function measureForwarder(
+  node: string,
+  main: string,
+  origin: string,
+  n: number,
+): Promise<Found> {
+  const child = spawn({ command: node, args: [main, origin] });
+  try {
+    const [, port] = await lineOf(child, /READY (\d+)/);
+    const subject = { child, port: Number(port), keys: [mintKey("test", realRandom).text] };
+    await drive(subject, origin, LOADS.http!, warmUp(n) + Math.ceil(n / 4));
+    return await drive(subject, origin, LOADS.http!, n);
+  } finally {
+    await stop(child);
+  }
+}

@@ -1,0 +1,40 @@
+/** The flags that several benchmarks share. A bad value is refused before anything is started. */
+import { hasNode, type NodeBinary } from "../../tools/test/nodes.ts";
+import { type Runtime, RUNTIMES } from "./faster.ts";
+import { findNode } from "./sides.ts";
+
+/** A whole number, 1 or more; `otherwise` if the flag is absent. */
+export function countOf(flag: string, text: string | undefined, otherwise: number): number {
+  if (text === undefined) return otherwise;
+  if (/^[1-9]\d*$/.test(text)) return Number(text);
+  throw new Error(`Cannot use --${flag} "${text}": give a whole number, 1 or more.`);
+}
+
+/** Those of `known` that a list with commas names, in the order of `known`. Undefined if the flag is absent. */
+export function choiceOf<T extends string>(
+  flag: string,
+  text: string | undefined,
+  known: readonly T[],
+): T[] | undefined {
+  const names = text?.split(",");
+  const unknown = names?.find((name) => !known.includes(name as T));
+  if (unknown !== undefined) {
+    throw new Error(`Cannot use --${flag} "${unknown}": choose from ${known.join(", ")}.`);
+  }
+  return names && known.filter((name) => names.includes(name));
+}
+
+export interface Runtimes {
+  runtimes: Runtime[];
+  /** Null: the machine has none, and none was asked for. */
+  node: NodeBinary | null;
+}
+
+/** `--runtimes` and `--node`. By default both, or Deno alone on a machine without Node. */
+export function runtimesOf(flags: { runtimes?: string | undefined; node?: string | undefined }): Runtimes {
+  const chosen = choiceOf("runtimes", flags.runtimes, RUNTIMES);
+  const node = flags.node !== undefined || chosen?.includes("node") || hasNode()
+    ? findNode(flags.node)
+    : null;
+  return { runtimes: chosen ?? (node === null ? ["deno"] : [...RUNTIMES]), node };
+}

@@ -1,0 +1,80 @@
+/** The command line of `deno task bench`, and what it asks for. */
+import { parseArgs } from "node:util";
+import { whyNoPostgres } from "../../tests/support/postgres.ts";
+import { HTTP_PHASES } from "../http/loads.ts";
+import type { HttpPlan } from "../http/run.ts";
+import { STORES } from "../http/targets.ts";
+import { choiceOf, countOf, runtimesOf } from "../runtimes/flags.ts";
+import { ENGINE_PHASES, type EnginePlan } from "./engine_rounds.ts";
+
+/** In `--only`, each stands for several phases. */
+const GROUPS: Record<string, readonly string[]> = { serve: HTTP_PHASES, engine: ENGINE_PHASES };
+
+const FULL = {
+  rounds: 5,
+  http: { n: 20_000, seconds: 10 },
+  engine: { n: 20_000, steadyS: 15, noisyS: 30, backlog: 1_000_000, missed: 100_000, memoryS: 20 },
+  quietMs: 6_000,
+};
+const QUICK = {
+  rounds: 1,
+  http: { n: 2_000, seconds: 1 },
+  engine: { n: 6_000, steadyS: 3, noisyS: 3, backlog: 100_000, missed: 10_000, memoryS: 2 },
+  quietMs: 0,
+};
+
+const TEXT = { type: "string" } as const;
+const OPTIONS = {
+  quick: { type: "boolean" },
+  rounds: TEXT,
+  only: TEXT,
+  runtimes: TEXT,
+  stores: TEXT,
+  node: TEXT,
+  events: TEXT,
+  seconds: TEXT,
+  missed: TEXT,
+  /** Empty: the last release. */
+  against: TEXT,
+} as const;
+
+export type Flags = { quick?: boolean } & { [name in Exclude<keyof typeof OPTIONS, "quick">]?: string };
+
+export function parseFlags(args: readonly string[]): Flags {
+  // `parseArgs` has no optional values.
+  const isBare = (arg: string, i: number) => arg === "--against" && (args[i + 1]?.startsWith("--") ?? true);
+  return parseArgs({ args: args.map((arg, i) => isBare(arg, i) ? "--against=" : arg), options: OPTIONS })
+    .values;
+}
+
+export function planOf(flags: Flags): { http: HttpPlan; engine: EnginePlan } {
+  const { http, engine, quietMs, ...sizes } = flags.quick ? QUICK : FULL;
+  const rounds = countOf("rounds", flags.rounds, sizes.rounds);
+  const names = choiceOf("only", flags.only, [...Object.keys(GROUPS), ...HTTP_PHASES, ...ENGINE_PHASES]);
+  const only = names?.flatMap((name) => GROUPS[name] ?? name);
+  const wanted = (phase: string): boolean => only?.includes(phase) ?? true;
+  const stores = choiceOf("stores", flags.stores, STORES) ??
+    (flags.quick || whyNoPostgres !== null ? ["file" as const] : [...STORES]);
+  if (stores.includes("postgres") && whyNoPostgres !== null) {
+    throw new Error(`Cannot use --stores "postgres": ${whyNoPostgres}`);
+  }
+  const common = { rounds, quietMs };
+  return {
+    http: {
+      ...common,
+      ...runtimesOf(flags),
+      stores,
+      phases: HTTP_PHASES.filter(wanted),
+      n: countOf("events", flags.events, http.n),
+      seconds: countOf("seconds", flags.seconds, http.seconds),
+    },
+    engine: {
+      ...common,
+      ...engine,
+      phases: ENGINE_PHASES.filter(wanted),
+      n: countOf("events", flags.events, engine.n),
+      steadyS: countOf("seconds", flags.seconds, engine.steadyS),
+      missed: countOf("missed", flags.missed, engine.missed),
+    },
+  };
+}
