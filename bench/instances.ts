@@ -1,4 +1,5 @@
 /** Several instances that share a database, and the work of a phase. */
+import type { StartEngine } from "./children.ts";
 import { refusedIn } from "./databases.ts";
 import type { Found } from "./roles/role.ts";
 import type { Ours } from "./ours.ts";
@@ -9,6 +10,8 @@ export interface Shared {
   n: number;
   instances: number;
   owners?: number;
+  /** Another runtime's engine in place of Deno's. */
+  engine?: StartEngine;
   /** URL of an empty database. */
   file: string;
   /** The receiver's. */

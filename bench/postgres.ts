@@ -1,10 +1,11 @@
 /**
- * `deno task bench:postgres [--quick] [--rounds N] [--events N] [--only arrivals,instances,store,outbox]`: what
- * PostgreSQL costs at once, over time and between instances, on a server of its own (fsync on). Two sides in turn, in
- * each round. Exits 1 when a target is missed.
+ * `deno task bench:postgres [--quick] [--rounds N] [--events N] [--only arrivals,instances,store,outbox]
+ * [--runtimes deno,node] [--node PATH]`: what PostgreSQL costs at once, over time and between instances, on a server of
+ * its own (fsync on). Two sides in turn, in each round. Exits 1 when a target is missed.
  *
  * - arrivals: from a commit in an application's database to the receiver, and through the API
- * - instances: two instances on one database, and one
+ * - instances: two instances on one database, and one, on each runtime. `--shared N` sets their events
+ * - contention: of those, only the flood of 1,000 owners
  * - store: a database through which a million events went, and an empty one
  * - outbox: the same for the outbox in an application's database
  */
@@ -16,10 +17,13 @@ import { createDatabase, inDatabase } from "./databases.ts";
 import type { Found } from "./roles/role.ts";
 import { inFolder } from "./folder.ts";
 import { share } from "./instances.ts";
-import { judge, type Measure, of, quotient, type Round } from "./measures.ts";
+import { judge, type Measure, of, quotient, type Round, slot } from "./measures.ts";
 import { makeOurs } from "./ours.ts";
 import { quiet } from "./quiet.ts";
 import { report, say } from "./report.ts";
+import { onFaster, type Runtime } from "./runtimes/faster.ts";
+import { choiceOf, countOf, runtimesOf } from "./runtimes/flags.ts";
+import { sidesOf } from "./runtimes/sides.ts";
 
 const FULL = { rounds: 3, n: 20_000, shared: 60_000, events: 1_000_000, quietMs: 6_000 };
 const QUICK = { rounds: 1, n: 2_000, shared: 2_000, events: 20_000, quietMs: 0 };
@@ -32,29 +36,37 @@ const { values: flags } = parseArgs({
     quick: { type: "boolean", default: false },
     rounds: { type: "string" },
     events: { type: "string" },
+    shared: { type: "string" },
     only: { type: "string" },
+    runtimes: { type: "string" },
+    node: { type: "string" },
   },
 });
 const sizes = flags.quick ? QUICK : FULL;
-const rounds = Number(flags.rounds ?? sizes.rounds), events = Number(flags.events ?? sizes.events);
-const wanted = (part: string): boolean => flags.only?.split(",").includes(part) ?? true;
+const rounds = countOf("rounds", flags.rounds, sizes.rounds),
+  events = countOf("events", flags.events, sizes.events);
+const shared = countOf("shared", flags.shared, sizes.shared);
+const only = choiceOf("only", flags.only, ["arrivals", "instances", "contention", "store", "outbox"]);
+const wanted = (part: NonNullable<typeof only>[number]): boolean => only?.includes(part) ?? true;
 
-/** What instances do together. Those that write to the same owners at the same moment get in each other's way. */
+/** What instances do together. Those that write to the same owners at the same moment contend for them. */
 const TOGETHER = [
-  { name: "flood", phase: "flood", owners: 50_000, target: { kind: "at least", bound: 1 } },
-  { name: "flood of 1,000 owners", phase: "flood", owners: 1_000 },
-  { name: "drain", phase: "drain", target: { kind: "at least", bound: 1 } },
+  { part: "instances", name: "flood", phase: "flood", owners: 50_000, least: 1 },
+  { part: "contention", name: "flood of 1,000 owners", phase: "flood", owners: 1_000, least: 0.9 },
+  { part: "instances", name: "drain", phase: "drain", least: 1 },
 ] as const;
 
-function together({ name, ...more }: typeof TOGETHER[number]): Measure {
-  const [one, two] = [1, 2].map((instances) => of(`${name} by ${instances}`, "perSecond"));
-  return {
+/** Two instances against one of the same runtime. The target holds for the runtime whose two are faster. */
+function together({ name, least }: typeof TOGETHER[number], measured: readonly Round[]): Measure[] {
+  const rate = (instances: number) => (runtime: Runtime) =>
+    of(slot(`${name} by ${instances}`, runtime), "perSecond");
+  return onFaster({
     name: `${name}: two instances / one`,
     unit: "/s",
-    value: two!,
-    ratio: quotient(two!, one!),
-    ..."target" in more && { target: more.target },
-  };
+    value: rate(2),
+    yardstick: (round, runtime) => rate(1)(runtime)(round),
+    target: { kind: "at least", bound: least },
+  }, measured);
 }
 
 /** The rate in a database that is old, and in an empty one. */
@@ -66,7 +78,7 @@ const cost = (what: string, old: Measure["value"], empty: Measure["value"]): Mea
   target: { kind: "at most", bound: 1.2 },
 });
 
-const MEASURES: Measure[] = [
+const measuresOf = (measured: readonly Round[]): Measure[] => [
   {
     name: "commit to receipt at 200/s, p50: outbox / API",
     unit: "ms",
@@ -74,7 +86,7 @@ const MEASURES: Measure[] = [
     ratio: quotient(of("arrivals", "outboxMs"), of("arrivals", "apiMs")),
     target: { kind: "at most", bound: 3 },
   },
-  ...TOGETHER.map(together),
+  ...TOGETHER.flatMap((one) => together(one, measured)),
   cost("store: append", of("store", "appendOther"), of("store", "append")),
   cost("store: append and drain", of("store", "drainOther"), of("store", "drain")),
   ...["emit", "relay"].map((phase) =>
@@ -83,10 +95,12 @@ const MEASURES: Measure[] = [
 ];
 
 const missed = await inFolder(async (dir) => {
+  const shares = TOGETHER.filter(({ part }) => wanted("instances") || wanted(part));
+  const sides = shares.length === 0 ? [] : await sidesOf(runtimesOf(flags), dir);
   await using server = await PgServer.start({
     settings: { fsync: "on", shared_buffers: "256MB", max_wal_size: "4GB", synchronous_commit: "on" },
   });
-  const { origin } = await startReceiver(), ours = makeOurs(dir, origin), { n, shared } = sizes;
+  const { origin } = await startReceiver(), ours = makeOurs(dir, origin), { n } = sizes;
   const old = { store: await createDatabase(server.url()), outbox: await createDatabase(server.url()) };
   for (const [part, role] of [["store", "flood"], ["outbox", "outbox_flow"]] as const) {
     for (let i = 1; wanted(part) && i <= PARTS; i++) {
@@ -106,17 +120,16 @@ const missed = await inFolder(async (dir) => {
     };
     if (wanted("arrivals")) await inDatabase(server.url(), (url) => measure("arrivals", () => arrivals(url)));
     /** The first of the two is another one each time. */
-    const inTurn = <T>(sides: T[]): T[] => index % 2 === 1 ? sides : sides.toReversed();
-    for (const { name, phase, ...more } of wanted("instances") ? TOGETHER : []) {
-      for (const instances of inTurn([1, 2])) {
-        await measure(
-          `${name} by ${instances}`,
-          () =>
-            inDatabase(
-              server.url(),
-              (file) => share(phase, ours, { ...more, n: shared, instances, file, origin }),
-            ),
-        );
+    const inTurn = <T>(both: T[]): T[] => index % 2 === 1 ? both : both.toReversed();
+    for (const { name, phase, ...more } of shares) {
+      for (const { name: runtime, engine } of inTurn(sides)) {
+        for (const instances of inTurn([1, 2])) {
+          const options = { ...more, n: shared, instances, origin, engine };
+          await measure(
+            slot(`${name} by ${instances}`, runtime),
+            () => inDatabase(server.url(), (file) => share(phase, ours, { ...options, file })),
+          );
+        }
       }
     }
     if (wanted("store")) {
@@ -134,6 +147,6 @@ const missed = await inFolder(async (dir) => {
       await (age === "old" ? both(old.outbox) : inDatabase(server.url(), both));
     }
   }
-  return report(judge(MEASURES, measured));
+  return report(judge(measuresOf(measured), measured));
 });
 Deno.exit(missed.length > 0 ? 1 : 0);

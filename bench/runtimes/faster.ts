@@ -13,8 +13,8 @@ export interface Contest {
   /** Of a rate (`/s`) more is faster; of anything else, less. */
   unit: string;
   value(runtime: Runtime): Measure["value"];
-  /** What `value` is divided by, in each round. */
-  yardstick: Measure["value"];
+  /** What `value` is divided by, in each round. It may be the runtime's own. */
+  yardstick(round: Round, runtime: Runtime): number | undefined;
   target: NonNullable<Measure["target"]>;
 }
 
@@ -31,7 +31,7 @@ export function onFaster(
     name: `${name}: ${RUNTIME_NAMES[runtime]}`,
     unit,
     value: value(runtime),
-    ratio: quotient(value(runtime), yardstick),
+    ratio: quotient(value(runtime), (round) => yardstick(round, runtime)),
     ...runtime === faster && { target },
   }));
   if (faster === undefined || other === undefined) return lines;
