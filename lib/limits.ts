@@ -28,6 +28,13 @@ export const MAX_GET_MANY_KEYS = 10;
  * (`actors/outbox/turn.ts`). So a command fits every store.
  */
 export const MAX_READS_OF_OTHERS = LEAST_CHECKS_PER_COMMIT - 1;
+/**
+ * Rows that an instance has reserved at once (`Kv.reserve`). All sessions of a PostgreSQL server share one lock table,
+ * by default with 64 entries for each connection. An instance has five connections, so it stays within its share.
+ */
+export const MAX_RESERVATIONS = 256;
+/** How long a reservation waits for another instance's. After that the commit's check decides. */
+export const RESERVATION_WAIT_MS = 100;
 /** How long an instance appends by what it has read of a tenant and of the orders that see it. */
 export const TENANT_CACHE_MS = 5 * SECOND_MS;
 

@@ -6,7 +6,8 @@
  *
  * Commands of one owner run one after another. Those that wait are one turn (`turn.ts`) and one commit.
  * When two isolates write to one owner, the check on its meta row lets one win.
- * The other runs its commands again.
+ * The other runs its commands again. For a while it then reads each meta row before use, and reserves it where the
+ * store can: a failed check refuses a whole group commit, but a reservation delays only its own owner.
  * On a store where tenants are deleted, the commit also checks the tenant's row, which is cached here.
  * Keeps O1: an event exists if and only if its state change committed.
  * Keeps O2: `sequence` strictly increases and is never reused.
@@ -14,7 +15,7 @@
 import { ApiError, invariant, notFound } from "../../lib/errors.ts";
 import type { EventId, EventKey, GivenId, IdentityId, Ids, TenantId } from "../../lib/ids.ts";
 import type { Key, KvKey } from "../../lib/store/key.ts";
-import type { Check, Kv } from "../../lib/store/kv.ts";
+import type { Check, Kv, KvEntryMaybe } from "../../lib/store/kv.ts";
 import { orderKeys, type OrdersRow } from "../../lib/store/rows/order.ts";
 import { isNobody, ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { deletionKeys, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
@@ -132,7 +133,7 @@ export interface OwnerDeps {
 
 const MAX_ACTORS = 20_000;
 const MAX_CONFLICTS = 32;
-/** For so long after a conflict other isolates are taken to write to any owner. */
+/** For so long after another isolate wrote to one of our owners, others are taken to write to any. */
 const SHARED_MS = 10 * SECOND_MS;
 /** Past these a turn takes no further command, so that the last one still fits its commit. */
 const TURN_MUTATIONS = MAX_MUTATIONS_PER_COMMIT / 4;
@@ -167,9 +168,15 @@ interface Actor {
   meta: Meta | null;
   /** The meta row, read before its command came. It may be old: the commit checks it. */
   expected: Promise<Meta> | null;
+  /** The meta row's version after its last commit here. Another version means that another isolate wrote. */
+  committed: string | null;
+  /** Ends the reservation of the meta row, which lasts until no command waits. */
+  release: (() => void) | null;
   /** The `ordersName` at its last commit: it has a line in each of those. */
   lined: string;
 }
+
+const toMeta = ({ value, versionstamp }: KvEntryMaybe<number>): Meta => ({ seq: value ?? 0, versionstamp });
 
 export function makeOwners(deps: OwnerDeps): Owners {
   const actors = new Map<string, Actor>();
@@ -193,7 +200,17 @@ export function makeOwners(deps: OwnerDeps): Owners {
     let actor = actors.get(name);
     if (actor === undefined) {
       if (actors.size >= MAX_ACTORS) forgetIdle();
-      actors.set(name, actor = { owner, waiting: [], busy: false, meta: null, expected: null, lined: "" });
+      actor = {
+        owner,
+        waiting: [],
+        busy: false,
+        meta: null,
+        expected: null,
+        committed: null,
+        release: null,
+        lined: "",
+      };
+      actors.set(name, actor);
     }
     if (!actor.busy && deps.now() < sharedUntil) actor.meta = null;
     return actor;
@@ -212,6 +229,8 @@ export function makeOwners(deps: OwnerDeps): Owners {
     actor.busy = true;
     await undefined; // callers of the same tick share the turn
     while (actor.waiting.length > 0) await takeTurn(actor);
+    actor.release?.();
+    actor.release = null;
     actor.busy = false;
   }
 
@@ -251,6 +270,7 @@ export function makeOwners(deps: OwnerDeps): Owners {
         }
         if (settled?.ok) {
           actor.meta = { seq: turn.seq, versionstamp: settled.versionstamp };
+          actor.committed = settled.versionstamp;
           actor.lined = known.ordersName;
         }
         if (settled === null || settled.ok) return results.forEach((settle) => settle());
@@ -272,7 +292,7 @@ export function makeOwners(deps: OwnerDeps): Owners {
   }
 
   async function startTurn(actor: Actor, { tenant, orders, ordersName, guard }: Known): Promise<Turn> {
-    actor.meta ??= await (actor.expected ?? metaOf(actor.owner));
+    actor.meta ??= await loadMeta(actor);
     actor.expected = null;
     invariant(Number.isSafeInteger(actor.meta.seq), "O2");
     const { owner, meta } = actor, lined = orders === null || actor.lined === ordersName || isNobody(owner);
@@ -284,10 +304,24 @@ export function makeOwners(deps: OwnerDeps): Owners {
     return (await deps.kv.get(key)).versionstamp === versionstamp;
   }
 
+  async function loadMeta(actor: Actor): Promise<Meta> {
+    const { owner, committed } = actor;
+    const reserved = shouldReserve(actor) && await deps.kv.reserve!(ownerKeys.ownerMeta(owner));
+    if (reserved) actor.release = reserved.release;
+    const meta = reserved ? toMeta(reserved.entry) : await (actor.expected ?? metaOf(owner));
+    // Without this, sharing would end whenever conflicts were avoided for long enough.
+    if (committed !== null && meta.versionstamp !== committed && !isNobody(owner)) {
+      sharedUntil = deps.now() + SHARED_MS;
+    }
+    return meta;
+  }
+
+  const shouldReserve = ({ owner, release }: Actor): boolean =>
+    deps.kv.reserve !== undefined && release === null && deps.now() < sharedUntil && !isNobody(owner);
+
   async function metaOf(owner: OwnerRef): Promise<Meta> {
     if (isNobody(owner)) return { seq: 0, versionstamp: null };
-    const { value, versionstamp } = await deps.kv.get(ownerKeys.ownerMeta(owner));
-    return { seq: value ?? 0, versionstamp };
+    return toMeta(await deps.kv.get(ownerKeys.ownerMeta(owner)));
   }
 
   const knownOf = (tenant: TenantId): Promise<Known> =>
@@ -307,7 +341,8 @@ export function makeOwners(deps: OwnerDeps): Owners {
 
   function expect(owner: OwnerRef): void {
     const actor = actorOf(owner);
-    if (actor.meta === null) actor.expected ??= metaOf(owner);
+    // A reservation waits for the command: without one, nobody would release it.
+    if (actor.meta === null && !shouldReserve(actor)) actor.expected ??= metaOf(owner);
     // What fails here fails for the command, too.
     Promise.all([actor.expected, knownOf(owner.tenant)]).catch(() => actor.expected = null);
   }

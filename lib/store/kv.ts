@@ -15,6 +15,12 @@ export interface KvEntry<T> {
 }
 export type KvEntryMaybe<T> = KvEntry<T> | { key: KvKey; value: null; versionstamp: null };
 
+export interface Reserved<T> {
+  entry: KvEntryMaybe<T>;
+  /** To be called when the commit has ended, or none will follow. Calling it again does nothing. */
+  release(): void;
+}
+
 /** A range of keys. `start` is part of it; `end` and the prefix itself are not. */
 export type KvListSelector<T = unknown> =
   | { prefix: Prefix<T> }
@@ -36,6 +42,12 @@ export interface Kv {
     keys: readonly [...{ [K in keyof T]: Key<T[K]> }],
   ): Promise<{ [K in keyof T]: KvEntryMaybe<T[K]> }>;
   list<T = unknown>(selector: KvListSelector<T>, options?: KvListOptions): AsyncIterableIterator<KvEntry<T>>;
+  /**
+   * Reads a row that the caller is about to change, and makes other instances that reserve it wait until `release`.
+   * It only avoids conflicts: it stops no write, so the commit must check the row all the same. Null: it is not reserved,
+   * and the caller reads it with `get`. Absent where the store has no means for it.
+   */
+  reserve?<T = unknown>(key: Key<T>): Promise<Reserved<T> | null>;
   atomic(): Atomic;
   /** Only where the store has a queue. Settles when the store is closed. */
   listenQueue(handler: (message: unknown) => Promise<void> | void): Promise<void>;

@@ -27,6 +27,7 @@ export function overNetwork(
     atomic: () => commits.atomic(),
     close: () => (answers.close(), kv.close()),
   };
+  if (kv.reserve) port.reserve = kv.reserve.bind(kv); // it has deadlines of its own, and must not be repeated
   return { kv: port, answers };
 }
 

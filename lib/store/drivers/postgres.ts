@@ -11,6 +11,7 @@ import { Expiry } from "./postgres/expiry.ts";
 import { explain } from "./postgres/explain.ts";
 import { PgKv } from "./postgres/kv.ts";
 import { Pool } from "./postgres/pool.ts";
+import { Reservations } from "./postgres/reservations.ts";
 import { migrate } from "./postgres/schema.ts";
 import { ServerClock } from "./postgres/clock.ts";
 import { Session } from "./postgres/session.ts";
@@ -93,5 +94,6 @@ async function connect(url: string, storePorts: StorePorts, sockets: Sockets): P
   const time = new ServerClock(readers, ports);
   await time.start();
   const expiry = new Expiry(writers, { ...ports, now: time.now });
-  return new PgKv({ readers, writers, bells, expiry, time });
+  const reservations = new Reservations(readers.sessions[0]!, ports);
+  return new PgKv({ readers, writers, reservations, bells, expiry, time });
 }

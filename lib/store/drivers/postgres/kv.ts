@@ -6,7 +6,7 @@
 import { Buffer } from "node:buffer";
 import { arrayOf, BYTEA } from "../../../postgres/arrays.ts";
 import type { KvKey } from "../../key.ts";
-import type { Atomic, Kv, KvEntry, KvEntryMaybe, KvListOptions, KvListSelector } from "../../kv.ts";
+import type { Atomic, Kv, KvEntry, KvEntryMaybe, KvListOptions, KvListSelector, Reserved } from "../../kv.ts";
 import { boundsOf, decodeKey, encodeKey } from "../key_bytes.ts";
 import { refuseKey, refuseKeys } from "../refusals.ts";
 import type { Bells } from "./bells.ts";
@@ -15,18 +15,18 @@ import { faultOf } from "./faults.ts";
 import { Operation } from "./operation.ts";
 import type { Pool } from "./pool.ts";
 import type { ServerClock } from "./clock.ts";
-import { decodeValue } from "./values.ts";
-import { stampOf } from "./versions.ts";
+import type { Reservations } from "./reservations.ts";
+import { decodeValue, type Row, stampOf } from "./values.ts";
 
 export interface PgKvDeps {
   readers: Pool;
   writers: Pool;
+  reservations: Reservations;
   bells: Bells;
   expiry: Expiry;
   time: ServerClock;
 }
 
-type Row = [key: Buffer, value: Buffer, version: string];
 /** Rows by their encoded keys. */
 type Found = Map<string, Row>;
 
@@ -47,6 +47,13 @@ export class PgKv implements Kv {
   async getMany(keys: readonly KvKey[]): Promise<any> {
     refuseKeys(keys.length);
     return await Promise.all(keys.map((key) => this.get(key)));
+  }
+
+  async reserve<T>(key: KvKey): Promise<Reserved<T> | null> {
+    const encoded = encodeKey(key);
+    refuseKey(encoded, "read");
+    const reserved = await this.d.reservations.reserve(encoded);
+    return reserved && { entry: entryOf(key, reserved.row), release: reserved.release };
   }
 
   /** One page: as many rows as `limit` says. */
@@ -70,9 +77,8 @@ export class PgKv implements Kv {
   }
 
   close(): void {
-    for (const part of [this.d.readers, this.d.writers, this.d.bells, this.d.expiry, this.d.time]) {
-      part.close();
-    }
+    const { reservations, readers, writers, bells, expiry, time } = this.d;
+    for (const part of [reservations, readers, writers, bells, expiry, time]) part.close();
   }
 
   /** All keys that one turn asks for travel in one query. */

@@ -11,8 +11,7 @@ import { type Bells, refuseMessage } from "./bells.ts";
 import { hourAfter, NEVER } from "./expiry.ts";
 import { faultOf } from "./faults.ts";
 import type { Pool } from "./pool.ts";
-import { countedBytes, encodeValue } from "./values.ts";
-import { stampOf, versionOf } from "./versions.ts";
+import { countedBytes, encodeValue, stampOf, versionOf } from "./values.ts";
 
 /** SQLSTATE of a commit whose check failed (`schema.sql`). */
 const CHECK_FAILED = "PY409";

@@ -114,6 +114,11 @@ export class Session {
     }
   }
 
+  /** Ends the connection, and with it all that the server keeps for the session. Another one replaces it. */
+  reconnect(): void {
+    this.#connection?.connection.close();
+  }
+
   close(): void {
     this.#closed = true;
     this.#connection?.connection.close();

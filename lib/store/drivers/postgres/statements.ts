@@ -53,6 +53,21 @@ export const READ_ONLY = "25006";
 const COLUMNS = "key, value, version";
 const ARRAYS = Array.from({ length: 16 }, (_, i) => `$${i + 1}`).join(", ");
 
+/** The first half of the advisory locks of `reservations.ts`. The number is any that nobody else takes. */
+const RESERVATION_LOCKS = 1887005808;
+
+/**
+ * Takes the locks $2 and reads the rows $1, and releases the locks $3. Only in a session of our own: the locks outlast
+ * the transaction.
+ */
+const RESERVE =
+  `select c.position::int, pg_try_advisory_lock(${RESERVATION_LOCKS}, c.lock)::int, r.value, r.version
+    from unnest($1::bytea[], $2::int[]) with ordinality as c(key, lock, position)
+    left join pylota_store.rows r on r.key = c.key
+  union all
+  select null, null, null, null from unnest($3::int[]) as c(lock)
+    where pg_advisory_unlock(${RESERVATION_LOCKS}, c.lock) is null`;
+
 const STATEMENTS = {
   get: `select ${COLUMNS} from pylota_store.rows where key = any($1::bytea[])`,
   list: `select ${COLUMNS} from pylota_store.rows where key >= $1 and key < $2 order by key limit $3::int`,
@@ -101,6 +116,7 @@ async function prepareDirect(connection: Connection): Promise<Caller> {
   await connection.rows(NO_TIME_LIMIT);
   await connection.run(`begin; ${LOCK_VERSIONS}; select ${SKIP_VERSIONS}; commit`);
   for (const [name, sql] of Object.entries(STATEMENTS)) await connection.prepare(name, sql);
+  await connection.prepare("reserve", RESERVE);
   return (name, values) => connection.call(name, values);
 }
 
@@ -115,6 +131,7 @@ async function preparePooled(connection: Connection): Promise<Caller> {
   const statements: Record<string, string> = { ...STATEMENTS, commit };
   const calls = new PooledCalls(connection, BEGIN_POOLED);
   return async (name, values) => {
+    if (name === "reserve") return [];
     const rows = await calls.call({ sql: statements[name]!, isRead: READS.includes(name) }, values);
     if (name === "commit" && rows.length === 0) throw calls.abandon("the pooler leads to another server now");
     return rows;

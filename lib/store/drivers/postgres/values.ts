@@ -1,10 +1,13 @@
 /**
- * Values as bytes. The first says how they are written. Most rows are plain data, and JSON is several times as fast
- * as the serializer that takes everything.
+ * Values and versions as bytes. A value's first byte says how it is written. Most rows are plain data, and JSON is
+ * several times as fast as the serializer that takes everything.
  */
 import { Buffer } from "node:buffer";
 import { MAX_VALUE_BYTES } from "../../../limits.ts";
 import { deserializeValue, serializeForPostgres } from "../v8_values.ts";
+
+/** A row of the table, as the reading statements return it. */
+export type Row = [key: Buffer, value: Buffer, version: string];
 
 const JSON_TEXT = 74, BYTES = 66, SERIALIZED = 86;
 /** Deeper data goes to the serializer, which also takes what holds itself. */
@@ -38,6 +41,11 @@ export function countedBytes(value: unknown, encoded: Buffer): number {
   if (encoded[0] !== JSON_TEXT || bytes * MAX_GROWTH < MAX_VALUE_BYTES) return bytes;
   return serializeForPostgres(value).length;
 }
+
+/** A version as Deno KV shows one: 10 bytes in hex. @param version a `bigint` in decimal */
+export const stampOf = (version: string): string => BigInt(version).toString(16).padStart(20, "0");
+/** @returns the `bigint` in binary form */
+export const versionOf = (stamp: string): Buffer => Buffer.from(stamp.slice(4), "hex");
 
 /** Whether JSON gives back the same value. */
 function isPlain(value: unknown, depth: number): boolean {
