@@ -198,7 +198,10 @@ export class Flow {
     }
     return await fanOut(claim as OpenClaim<FanoutJob>, hot, {
       ...this.d,
-      fanned: (event) => observer.fanned(event, claim.takenAt),
+      fanned: (event, deliveries) => {
+        this.memory.fannedOut(event, deliveries);
+        observer.fanned(event, claim.takenAt);
+      },
       failed: (event_key, error) => observer.failed("fan_out", error, { event_key }),
     });
   }

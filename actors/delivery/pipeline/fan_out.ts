@@ -24,7 +24,7 @@ export interface FanOutDeps {
   directory: Directory;
   matcher: Matcher;
   /** Told of every event that was fanned out, once all of its deliveries are made. */
-  fanned(event: StoredEvent): void;
+  fanned(event: StoredEvent, deliveries: number): void;
   /** Told of an event whose fan-out threw. */
   failed(event: EventKey, error: unknown): void;
 }
@@ -100,8 +100,9 @@ export async function fanOut(claim: OpenClaim<FanoutJob>, hot: Hot | null, d: Fa
           : await d.matcher.verdicts(event, targets);
         const ofEvent = targets.map((target, i) => deliveryOf(event, target, verdicts[i] ?? null));
         if (event.kind === "platform") claim.platform.push(event.key);
+        const before = deliveries.length;
         for (const delivery of ofEvent) if (delivery !== null) deliveries.push(delivery);
-        d.fanned(event);
+        d.fanned(event, deliveries.length - before);
       } catch (error) {
         goOnAlone(event, error);
       }

@@ -4,9 +4,10 @@
  * the backlog is.
  */
 import { MAX_COMMIT_BYTES, MAX_ENVELOPE_BYTES } from "../../../lib/limits.ts";
+import { makeLru } from "../../../lib/lru.ts";
 import { Shares } from "../../../lib/runtime/fair/shares.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import type { Job } from "../../../lib/store/rows/jobs.ts";
+import type { FanoutJob, Job } from "../../../lib/store/rows/jobs.ts";
 import type { Delivery } from "../model/delivery.ts";
 import { shareKeyOfEndpoint, shareKeyOfEvent } from "../model/share_key.ts";
 
@@ -16,15 +17,19 @@ const IN_MEMORY_FACTOR = 4;
 const IN_MEMORY_BYTES = 32 * 1024 * 1024;
 /** A job that was taken on may have more deliveries than it was promised room for: so often its tenant's room counts for them. */
 const OVERSHOOT = 4;
-/** Until it is opened a Fanout job counts as this many deliveries, and as the payload one commit can write. */
+/** Until it is opened a Fanout job counts as this many deliveries or as its tenant's events suggest, and as the payload one commit can write. */
 const FANOUT_ROOM = 64;
 const FANOUT_BYTES = MAX_COMMIT_BYTES;
 /** The payload an item of a Deliver job counts as, until it is read. */
 const ITEM_BYTES = MAX_ENVELOPE_BYTES / 2;
+/** Tenants whose fan-out is remembered. */
+const MAX_WIDTHS = 10_000;
 
 export class MemoryBudget {
   #deliveries: Shares;
   #bytes = new Shares(IN_MEMORY_BYTES);
+  /** Deliveries per event, smoothed, of tenants that have had more than one. */
+  #widths = makeLru<string, { average: number }>(MAX_WIDTHS);
 
   /** @param freed told when room was given back. */
   constructor(maxInFlight: number, readonly freed: () => void) {
@@ -81,9 +86,28 @@ export class MemoryBudget {
   promise(whose: string, job: Job): () => void {
     const [count, bytes] = job.kind === "deliver"
       ? [job.items.length, job.items.length * ITEM_BYTES]
-      : [job.deliveries ?? Math.min(job.events.length, FANOUT_ROOM), FANOUT_BYTES];
+      : [job.deliveries ?? this.#expected(whose, job), FANOUT_BYTES];
     this.#change(whose, count, bytes);
     return () => this.#change(whose, -count, -bytes);
+  }
+
+  /** An event was fanned out to so many deliveries. */
+  fannedOut(event: StoredEvent, deliveries: number): void {
+    const whose = shareKeyOfEvent(event), width = this.#widths.get(whose);
+    if (width !== undefined) width.average += (deliveries - width.average) / 8;
+    else if (deliveries > 1) this.#widths.set(whose, { average: deliveries });
+  }
+
+  /**
+   * With too low a guess the pump opens more jobs than fit, and their deliveries return to the store, where each costs
+   * several times as much. A guess leaves half of the free room to others (F1).
+   */
+  #expected(whose: string, { events }: FanoutJob): number {
+    const likely = events.length * (this.#widths.get(whose)?.average ?? 1);
+    return Math.max(
+      Math.min(events.length, FANOUT_ROOM),
+      Math.floor(Math.min(likely, this.#deliveries.free / 2)),
+    );
   }
 
   #change(whose: string, count: number, bytes: number): void {
