@@ -135,6 +135,8 @@ export const DNS_CHECK_MS = 3 * SECOND_MS;
  * connection.
  */
 export const KEEP_ALIVE_MS = 4 * SECOND_MS;
+/** An idle connection is closed this long before the timeout that its receiver has announced. */
+export const KEEP_ALIVE_MARGIN_MS = 2 * SECOND_MS;
 /** Connection pools: one per origin and judged address. */
 export const MAX_POOLS = 1_024;
 export const POOL_IDLE_MS = 60 * SECOND_MS;
@@ -160,7 +162,7 @@ export const MAX_RESPONSE_HEAD_BYTES = 307_200;
 export const MAX_RESPONSE_HEAD_LINES = 5_120;
 /** In how many small pieces a head may arrive. Each costs a round of the event loop. */
 export const MAX_RESPONSE_HEAD_READS = 256;
-/** The longest head that undici parses. A longer one is skimmed, and its connection is not reused. */
+/** The longest head that counts as strict. A longer one is skimmed, and its connection is not reused. */
 export const MAX_ANSWER_HEAD_BYTES = 16_384;
 /** A body on the wire, with its framing. */
 export const MAX_ANSWER_BYTES = 24_576;

@@ -1,5 +1,5 @@
 /**
- * A connection with Deno's own TLS, as the stream that undici wants. It is for when `node:tls` fails (`runtimes/shared/dialer/dialer_connect.ts`), and not for every day:
+ * A connection with Deno's own TLS, as the stream that a `Connection` wants. It is for when `node:tls` fails (`runtimes/shared/dialer/dialer_connect.ts`), and not for every day:
  * Deno closes such a connection only when the far side has ended the handshake and read what was written to it. A receiver that hangs would cost a
  * file descriptor an attempt. So there is a limit to how many may wait for their far side.
  */
@@ -44,7 +44,7 @@ export async function startTls(
     stream.destroy();
     throw error;
   }
-  return stream as Duplex as Socket; // undici's HTTP/1.1 client uses it as a stream alone
+  return stream as Duplex as Socket; // a `Connection` uses it as a stream alone
 }
 
 const READ_BYTES = 16_384; // one TLS record

@@ -57,7 +57,7 @@ test("no_redirects_and_caps: 15 s without an answer is a timeout and the connect
 });
 
 test("no_redirects_and_caps: the deadline also ends a connection that was never made", async () => {
-  // A TLS handshake that never starts: the socket is open, undici not yet connected and deaf to an abort.
+  // A TLS handshake that never starts: the socket is open, and the connector still waits.
   await using rx = await receiver(() => {});
   const timers = new ManualTimers();
   await using dialer = testDialer({ timers });

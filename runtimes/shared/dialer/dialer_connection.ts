@@ -1,135 +1,172 @@
 /**
- * One connection to a receiver, used for one request after the other.
+ * One HTTP/1.1 connection to a receiver, used for one request after the other.
  *
- * All that arrives passes the `ResponseFilter` of the request that was written last, which keeps L1. Bytes that arrive
- * between two requests close the connection, so they are never taken for the next response.
+ * A request is written once. If the socket turns out to be closed before that, a new one is opened; afterwards the
+ * request fails. All that arrives goes to the `ResponseReader` of the request that was written last, which keeps L1.
+ * Bytes that arrive between two requests close the socket, so they are never taken for the next response.
  */
-import { type buildConnector, Client } from "undici";
+import { Buffer } from "node:buffer";
+import type { Socket } from "node:net";
+import type { ResponseReader } from "../../../lib/http/response/response_reader.ts";
+import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
 import type { Connector } from "./dialer_connect.ts";
-import type { ResponseFilter } from "../../../lib/http/response/response_filter.ts";
-import { KEEP_ALIVE_MS, MAX_ANSWER_HEAD_BYTES } from "../../../lib/limits.ts";
 
 /** What is parsed at once. Before the next piece it is known whether more is wanted. */
 const PIECE_BYTES = 4_096;
+/** Up to here, copying a request into one buffer costs less than writing two. */
+const JOINED_BYTES = 4_000;
 
-export interface Reader {
-  /** All that has arrived was read, and the answer goes on. */
+/** A request, and who hears what becomes of it. */
+export interface Exchange {
+  /** One character is one byte. */
+  readonly head: string;
+  readonly body: Uint8Array;
+  /** The socket is ready. Null: nothing is to be sent any more. */
+  begin(): ResponseReader | null;
+  /** All that has arrived was read, and the body goes on. */
   waits(): void;
+  /** The socket could not be opened, or has ended. */
+  fail(error: unknown): void;
+}
+
+export interface ConnectionDeps {
+  connect(done: Parameters<Connector>[1], told: Parameters<Connector>[2]): void;
+  /** Monotonic ms. */
+  clock(): number;
+  timers: Timers;
+  /** Resolves when the next piece of a long head may be parsed. All connections take turns (L1). */
+  turn(): Promise<unknown>;
+  /** Calls `write` of the connection once the event loop has looked at the sockets. */
+  afterPoll(connection: Connection): void;
 }
 
 export class Connection {
-  readonly client: Client;
-  /** Told each time when no more has arrived. */
-  reader: Reader | null = null;
   /** When it was made for the present request, on `clock`: begun, TCP, ready for use. NaN: not, or not yet. */
   readonly opened = { begun: NaN, tcp: NaN, ready: NaN };
-  /**
-   * The socket's first error during the present request. In TLS 1.3 a client certificate is refused by an alert after the
-   * handshake, and undici reports only the close that follows it.
-   */
-  firstError: Error | null = null;
   #socket: Socket | null = null;
-  #filter: ResponseFilter | null = null;
-  /** A request was written to the socket. */
-  #used = false;
+  #exchange: Exchange | null = null;
+  /** Null until the request is written. */
+  #reader: ResponseReader | null = null;
+  #hasTurn = false;
+  /** When an idle socket is closed, on `clock`. The timer is not moved with it, and may fire earlier. */
+  #idleUntil = 0;
+  #idleTimer: TimerId | null = null;
 
-  /** @param turn resolves when the next piece of a long head may be parsed. All connections take turns (L1). */
-  constructor(
-    origin: string,
-    connect: Connector,
-    clock: () => number,
-    readonly turn: () => Promise<unknown>,
-  ) {
-    this.client = new Client(origin, {
-      connect: (target, done) =>
-        connect(target, (...[error, socket]) => {
-          if (error !== null) return done(error, null);
-          this.opened.ready = clock();
-          done(null, this.#filtered(socket));
-        }, (step) => this.opened[step] = clock()),
-      pipelining: 1,
-      keepAliveTimeout: KEEP_ALIVE_MS,
-      keepAliveMaxTimeout: KEEP_ALIVE_MS,
-      headersTimeout: 0, // the attempt's own deadline covers both
-      bodyTimeout: 0,
-      maxHeaderSize: MAX_ANSWER_HEAD_BYTES,
+  constructor(readonly d: ConnectionDeps) {}
+
+  send(exchange: Exchange): void {
+    this.#exchange = exchange;
+    this.opened.begun = this.opened.tcp = this.opened.ready = NaN;
+    // A close or stray bytes that have arrived on an idle socket are noticed before anything is written to it.
+    if (this.#socket === null) this.#open();
+    else this.d.afterPoll(this);
+  }
+
+  write(): void {
+    const exchange = this.#exchange, socket = this.#socket;
+    if (exchange === null) return;
+    if (socket === null || socket.destroyed) return this.#open();
+    if ((this.#reader = exchange.begin()) === null) return;
+    const { head, body } = exchange;
+    if (head.length + body.length <= JOINED_BYTES) {
+      const bytes = Buffer.allocUnsafe(head.length + body.length);
+      bytes.set(body, bytes.write(head, "latin1"));
+      socket.write(bytes);
+    } else {
+      socket.cork();
+      socket.write(head, "latin1");
+      socket.write(body);
+      socket.uncork();
+    }
+  }
+
+  /** The response is whole. The socket is closed unless another request comes within `ms`. */
+  keepAlive(ms: number): void {
+    this.#exchange = this.#reader = null;
+    const until = this.d.clock() + ms;
+    if (until < this.#idleUntil) this.#cancelIdleTimer();
+    this.#idleUntil = until;
+    this.#idleTimer ??= this.d.timers.after(ms, () => this.#checkIdle());
+  }
+
+  #checkIdle(): void {
+    this.#idleTimer = null;
+    if (this.#reader !== null) return;
+    const ms = Math.ceil(this.#idleUntil - this.d.clock());
+    if (ms > 0) this.#idleTimer = this.d.timers.after(ms, () => this.#checkIdle());
+    else this.#closeSocket();
+  }
+
+  #cancelIdleTimer(): void {
+    if (this.#idleTimer !== null) this.d.timers.cancel(this.#idleTimer);
+    this.#idleTimer = null;
+  }
+
+  /** Ends it at once, also a socket that is still being opened. Resolves when the socket is closed. */
+  destroy(): Promise<void> {
+    const socket = this.#socket;
+    this.#exchange = this.#reader = null;
+    this.#closeSocket();
+    return new Promise((closed) =>
+      socket?.closed === false ? socket.once("close", () => closed()) : closed()
+    );
+  }
+
+  #open(): void {
+    const exchange = this.#exchange!;
+    this.#closeSocket();
+    this.d.connect((...[error, socket]) => {
+      socket?.on("error", (error) => this.#ended(socket, error));
+      if (this.#exchange !== exchange) return void socket?.destroy();
+      if (error !== null) return exchange.fail(error);
+      this.opened.ready = this.d.clock();
+      if (socket.destroyed) return exchange.fail(socket.errored ?? CLOSED);
+      this.#socket = socket;
+      const closed = () => this.#ended(socket, CLOSED);
+      // Data flows from the next tick on, so what a server says first is read as the response.
+      socket.on("end", closed).on("close", closed).on("data", (chunk: Buffer) => this.#read(socket, chunk));
+      socket.resume();
+      this.write();
+    }, (step) => this.opened[step] = this.d.clock());
+  }
+
+  #read(socket: Socket, chunk: Uint8Array): void {
+    for (let at = 0; at < chunk.length && socket === this.#socket;) {
+      const reader = this.#reader, hasTurn = this.#hasTurn;
+      if (reader === null) return this.#closeSocket();
+      const piece = chunk.length > PIECE_BYTES || at > 0 ? chunk.subarray(at, at + PIECE_BYTES) : chunk;
+      this.#hasTurn = false;
+      reader.push(piece, hasTurn);
+      at += piece.length - reader.unread;
+      if (reader.unread > 0 && !reader.inBody && reader === this.#reader) {
+        return this.#awaitTurn(socket, chunk.subarray(at));
+      }
+    }
+    if (this.#reader?.inBody && socket.readableLength === 0) this.#exchange!.waits();
+  }
+
+  #awaitTurn(socket: Socket, unread: Uint8Array): void {
+    socket.pause();
+    socket.unshift(unread);
+    void this.d.turn().then(() => {
+      this.#hasTurn = true;
+      socket.resume();
     });
   }
 
-  /** Before each request. */
-  renew(): void {
-    this.opened.begun = this.opened.tcp = this.opened.ready = NaN;
+  /** The first error counts: in TLS 1.3 a client certificate is refused by an alert, and a close follows it. */
+  #ended(socket: Socket, error: Error): void {
+    if (socket !== this.#socket) return;
+    this.#closeSocket();
+    if (this.#reader !== null) this.#exchange!.fail(error);
   }
 
-  /**
-   * Ends it at once. The socket goes first, with an error that is made already: undici would make one, and Node then writes
-   * a stack trace for each, which takes a millisecond. Without any error undici would take the answer for complete.
-   */
-  async destroy(): Promise<void> {
-    this.#socket?.destroy(DROPPED);
-    await this.client.destroy();
-  }
-
-  /** The request is about to be written: what arrives from now on is its response. */
-  expect(filter: ResponseFilter): void {
-    this.#filter = filter;
-    this.#used = true;
-    this.firstError = null;
-  }
-
-  /** Nothing more is expected. */
-  forget(): void {
-    this.#filter = this.reader = null;
-  }
-
-  /** undici takes what has arrived by `read()`, until there is no more. */
-  #filtered(socket: Socket): Socket {
-    this.#socket = socket;
-    this.#filter = null;
-    this.#used = false;
-    socket.on("error", (error: Error) => this.firstError ??= error);
-    const read = socket.read.bind(socket);
-    let paused = false, hasTurn = false;
-    const resume = () => {
-      paused = false;
-      hasTurn = true;
-      socket.emit("readable");
-    };
-    socket.read = (size?: number) => {
-      // The stream calls `read(0)` itself. What a server says first on a new connection waits for the request.
-      if (size === 0 || !this.#used) return read(0);
-      while (!socket.destroyed && !paused) {
-        const chunk: Uint8Array | null = socket.readableLength > PIECE_BYTES ? read(PIECE_BYTES) : read();
-        if (chunk === null) {
-          this.reader?.waits();
-          break;
-        }
-        const filter = this.#filter;
-        if (filter === null) {
-          socket.destroy(UNSOLICITED);
-          break;
-        }
-        const bytes = filter.push(chunk, hasTurn);
-        hasTurn = false;
-        if (filter.unread > 0) socket.unshift(chunk.subarray(-filter.unread));
-        if (bytes) return bytes;
-        paused = filter.unread > 0 && filter.inHead;
-        if (paused) void this.turn().then(resume);
-      }
-      return null;
-    };
-    return socket;
+  #closeSocket(): void {
+    this.#cancelIdleTimer();
+    this.#socket?.destroy();
+    this.#socket = null;
   }
 }
 
-/** With this code undici fails a request that was written, and opens a new connection for one that was not. */
-const UNSOLICITED = Object.assign(new Error("bytes that belong to no request"), {
-  code: "UND_ERR_SOCKET",
-  stack: "",
-});
-const DROPPED = Object.assign(new Error("the connection is not needed any more"), {
-  code: "dropped",
-  stack: "",
-});
-
-type Socket = Extract<Parameters<buildConnector.Callback>, [null, unknown]>[1];
+/** With undici's code for it, like the errors of its connector. */
+const CLOSED = Object.assign(new Error("the other side closed the connection"), { code: "UND_ERR_SOCKET" });

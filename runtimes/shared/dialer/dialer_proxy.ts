@@ -1,4 +1,4 @@
-/** A tunnel through the egress proxy, as the stream that undici and `node:tls` take. */
+/** A tunnel through the egress proxy, as the stream that a `Connection` and `node:tls` take. */
 import { once } from "node:events";
 import net from "node:net";
 import { ProxyError } from "../../../lib/http/proxy/faults.ts";

@@ -3,14 +3,13 @@
  * (D3), while the name stays in SNI, in `Host` and in the certificate check. Least recently used pools make room. An endpoint with its
  * own TLS settings has pools of its own, by the id of its `TlsIdentity`.
  *
- * A pool hands out whole connections, an undici `Client` each, for one request at a time, instead of using undici's `Pool`: a `Pool` without a cap opens
- * a second connection while the first is a tick away from being free, and one with a cap queues an attempt behind others
- * while its deadline runs. How many connections are open is bounded by the attempts in flight.
+ * A pool hands out whole connections, for one request at a time, and never queues an attempt behind others while its
+ * deadline runs. How many connections are open is bounded by the attempts in flight.
  */
 import { Entrance } from "../../../lib/runtime/fair/entrance.ts";
 import type { Timers, TlsIdentity } from "../../../lib/runtime/ports.ts";
-import { Connection } from "./dialer_connection.ts";
-import { type Connector, makeConnector, type TlsOptions, withIdentity } from "./dialer_connect.ts";
+import { Connection, type ConnectionDeps } from "./dialer_connection.ts";
+import { makeConnector, type TlsOptions, withIdentity } from "./dialer_connect.ts";
 import { withDateCheck } from "./handshake_causes.ts";
 import { literalOf } from "../../../lib/http/ssrf/url.ts";
 import { MAX_POOLS, POOL_IDLE_MS } from "../../../lib/limits.ts";
@@ -29,11 +28,17 @@ const OPEN_IN_A_ROUND = 4;
 /** Steps of handshakes with an endpoint's own TLS settings. Each costs up to tens of milliseconds (L1). */
 const HANDSHAKE_STEPS_IN_A_ROUND = 1;
 
+/** What all pools of a dialer share. */
+interface Shared {
+  entrance: Entrance;
+  handshakes: Entrance;
+  afterPoll: ConnectionDeps["afterPoll"];
+}
+
 /** The connections to one judged address of one origin. */
 export class AddressPool {
   usedAt = 0;
-  readonly #connector: Connector;
-  readonly #turn: () => Promise<unknown>;
+  readonly #deps: ConnectionDeps;
   readonly #idle: Connection[] = [];
   readonly #busy = new Set<Connection>();
   #retired = false;
@@ -41,9 +46,8 @@ export class AddressPool {
   constructor(
     readonly url: URL,
     readonly address: string,
-    readonly options: Pick<PoolOptions, keyof TlsOptions | "clock">,
-    entrance: Entrance,
-    handshakes: Entrance,
+    readonly options: Pick<PoolOptions, keyof TlsOptions | "clock" | "timers">,
+    { entrance, handshakes, afterPoll }: Shared,
     identity?: TlsIdentity,
   ) {
     const plain = makeConnector(url, address, options);
@@ -51,30 +55,38 @@ export class AddressPool {
       ? plain
       : withIdentity(plain, url, identity, options, () => handshakes.pass(partsOf(url).origin));
     const connect = options.hidesCertificateDates ? withDateCheck(verified, plain) : verified;
-    this.#turn = () => entrance.pass(partsOf(url).origin);
-    this.#connector = (target, done, told) => void this.#turn().then(() => connect(target, done, told));
+    const turn = () => entrance.pass(partsOf(url).origin);
+    const { host, hostname, protocol, port } = url;
+    const target = { host, hostname: literalOf(hostname) ?? hostname, protocol, port };
+    this.#deps = {
+      connect: (done, told) =>
+        void turn().then(() => connect(target, done, told)).catch((error) => done(error, null)),
+      clock: options.clock,
+      timers: options.timers,
+      turn,
+      afterPoll,
+    };
   }
 
   /** The one used last, which is the most likely to be alive, or a new one. */
   take(): Connection {
-    const connection = this.#idle.pop() ??
-      new Connection(partsOf(this.url).origin, this.#connector, this.options.clock, this.#turn);
-    connection.renew();
+    const connection = this.#idle.pop() ?? new Connection(this.#deps);
     this.#busy.add(connection);
     return connection;
   }
 
-  /** Takes a connection back. After anything but a complete answer (`clean`) it is not used again. */
-  release(connection: Connection, clean: boolean): void {
+  /** Takes a connection back. @param keepAliveMs how long it may wait for another request; 0: not at all */
+  release(connection: Connection, keepAliveMs: number): void {
     this.#busy.delete(connection);
-    if (clean && !this.#retired) this.#idle.push(connection);
-    else queueMicrotask(() => drop(connection)); // undici is still at work on it when it reports an error
+    if (keepAliveMs === 0 || this.#retired) return void connection.destroy();
+    connection.keepAlive(keepAliveMs);
+    this.#idle.push(connection);
   }
 
   /** Closes idle connections now and busy ones when they are done. */
   retire(): void {
     this.#retired = true;
-    for (const connection of this.#idle.splice(0)) drop(connection);
+    for (const connection of this.#idle.splice(0)) void connection.destroy();
   }
 
   async destroy(): Promise<void> {
@@ -87,13 +99,19 @@ export class AddressPool {
   }
 }
 
-const parts = new WeakMap<URL, { origin: string; path: string }>();
+interface UrlParts {
+  origin: string;
+  host: string;
+  path: string;
+}
+
+const parts = new WeakMap<URL, UrlParts>();
 
 /** What a request needs of a URL. A `URL` cuts its text anew each time it is asked, and the same few are asked all the time. */
-export function partsOf(url: URL): { origin: string; path: string } {
+export function partsOf(url: URL): UrlParts {
   let known = parts.get(url);
   if (known === undefined) {
-    known = { origin: url.origin, path: url.pathname + url.search };
+    known = { origin: url.origin, host: url.host, path: url.pathname + url.search };
     parts.set(url, known);
   }
   return known;
@@ -102,13 +120,21 @@ export function partsOf(url: URL): { origin: string; path: string } {
 export class Pools {
   readonly #pools = new Map<string, AddressPool>(); // in order of use
   readonly #retired = new Set<AddressPool>();
-  readonly #entrance: Entrance;
-  readonly #handshakes: Entrance;
+  readonly #shared: Shared;
+  /** Connections whose requests are written at the end of this round of the event loop. */
+  readonly #unwritten: Connection[] = [];
   #sweptAt: number;
 
   constructor(readonly options: PoolOptions) {
-    this.#entrance = new Entrance(options.timers, OPEN_IN_A_ROUND);
-    this.#handshakes = new Entrance(options.timers, HANDSHAKE_STEPS_IN_A_ROUND);
+    this.#shared = {
+      entrance: new Entrance(options.timers, OPEN_IN_A_ROUND),
+      handshakes: new Entrance(options.timers, HANDSHAKE_STEPS_IN_A_ROUND),
+      afterPoll: (connection) => {
+        if (this.#unwritten.push(connection) > 1) return;
+        // deno-lint-ignore layers/effects -- the end of this round, not a time
+        setImmediate(() => this.#unwritten.splice(0).forEach((one) => one.write()));
+      },
+    };
     this.#sweptAt = options.clock();
   }
 
@@ -126,7 +152,7 @@ export class Pools {
       if (!this.#permitted(url, address) || (identity !== undefined && url.protocol !== "https:")) {
         return null;
       }
-      pool = new AddressPool(url, address, this.options, this.#entrance, this.#handshakes, identity);
+      pool = new AddressPool(url, address, this.options, this.#shared, identity);
     }
     pool.usedAt = now;
     this.#pools.set(key, pool);
@@ -169,6 +195,3 @@ export class Pools {
     if (pool.isBusy) this.#retired.add(pool); // so that `destroy` finds its sockets
   }
 }
-
-/** A connection that fails to be destroyed holds no socket any more. */
-const drop = (connection: Connection): void => void connection.destroy().catch(() => {});

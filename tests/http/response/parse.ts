@@ -1,8 +1,9 @@
-/** Runs pieces of a response through a real `Connection`, filter and undici, on a stream instead of a socket. */
+/** Runs pieces of a response through a real `Connection` and reader, on a stream instead of a socket. */
 import { Buffer } from "node:buffer";
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
-import { ResponseFilter } from "../../../lib/http/response/response_filter.ts";
+import { ResponseReader } from "../../../lib/http/response/response_reader.ts";
+import { realTimers } from "../../../lib/runtime/ports.ts";
 import { Connection } from "../../../runtimes/shared/dialer/dialer_connection.ts";
 import { turn } from "../../support/within.ts";
 
@@ -14,8 +15,6 @@ export interface Parsed {
   fault: string | null;
   /** The connection would carry another request. */
   reusable: boolean;
-  /** undici rejected a head that the filter took for strict, or read another status in it. */
-  disagreed: boolean;
 }
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString("latin1");
@@ -23,7 +22,6 @@ const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString("latin1"
 /** Each piece is a read of its own. After the last one the receiver closes the connection. */
 export async function parse(
   pieces: readonly string[],
-  inspect: boolean,
   pace = () => Promise.resolve(),
 ): Promise<Parsed> {
   const parsed: Parsed = {
@@ -32,53 +30,38 @@ export async function parse(
     body: "",
     fault: null,
     reusable: false,
-    disagreed: false,
   };
   const stream = new Duplex({ read() {}, write: (_data, _encoding, done) => done() });
-  const connection = new Connection(
-    "http://hooks.example.com",
-    (_, done) => queueMicrotask(() => done(null, stream as Socket)),
-    () => 0,
-    pace,
-  );
+  const connection = new Connection({
+    connect: (done) => queueMicrotask(() => done(null, stream as Socket)),
+    clock: () => 0,
+    timers: realTimers,
+    turn: pace,
+    afterPoll() {},
+  });
   let over = false, clean = false;
-  const end = () => {
+  const end = (keepAliveMs = 0) => {
     over = true;
-    connection.forget();
+    clean = keepAliveMs > 0;
+    if (clean) connection.keepAlive(keepAliveMs);
+    else void connection.destroy();
   };
-  const takeHead = (status: number, fields: readonly (readonly string[])[]) => {
-    parsed.status = status;
-    parsed.retryAfter = fields.find(([name]) => name!.toLowerCase() === "retry-after")?.[1]?.trim() ?? null;
-  };
-  const takeBody = (data: Uint8Array) => (parsed.body += over ? "" : text(data), true);
-  const filter = new ResponseFilter({ takeHead, takeBody, stop: (fault) => (parsed.fault = fault, end()) }, {
-    inspect,
+  const reader = new ResponseReader({
+    takeHead(status, fields) {
+      parsed.status = status;
+      parsed.retryAfter = fields().find(([name]) => name === "retry-after")?.[1] ?? null;
+    },
+    takeBody: (data) => parsed.body += text(data),
+    complete: end,
+    stop: (fault) => (parsed.fault = fault, end()),
   });
   await new Promise<void>((written) =>
-    connection.client.dispatch({ method: "POST", path: "/", body: "{}" }, {
-      onConnect: () => (connection.expect(filter), written()),
-      onHeaders(status, raw) {
-        const decoder = new TextDecoder("latin1"), words = raw.map((bytes) => decoder.decode(bytes));
-        if (parsed.status === 0) {
-          takeHead(
-            status,
-            words.flatMap((name, i) => i % 2 ? [] : [[name, words[i + 1]!]]),
-          );
-        }
-        parsed.disagreed ||= status !== parsed.status;
-        return true;
-      },
-      onData: takeBody,
-      onComplete() {
-        clean = !filter.overran;
-        end();
-      },
-      onError(error) {
-        if (over) return;
-        filter.finish();
-        parsed.disagreed ||= parsed.status === 0 && (error as { code?: string }).code !== "UND_ERR_SOCKET";
-        end();
-      },
+    connection.send({
+      head: "POST / HTTP/1.1\r\n\r\n",
+      body: new Uint8Array(0),
+      begin: () => (written(), reader),
+      waits() {},
+      fail: () => (reader.finish(), end()),
     })
   );
   for (const piece of pieces) {

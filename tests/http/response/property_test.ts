@@ -59,14 +59,13 @@ function write({ status, seconds, chunks, chunked, padding, flaws }: Model): str
 
 test("a response is read as it was meant, and keeps its connection only without a flaw", () =>
   fc.assert(
-    fc.asyncProperty(model, cuts, fc.boolean(), async (meant, at, inspect) => {
-      assert.deepEqual(await parse(split(write(meant), at), inspect), {
+    fc.asyncProperty(model, cuts, async (meant, at) => {
+      assert.deepEqual(await parse(split(write(meant), at)), {
         status: meant.status,
         retryAfter: String(meant.seconds),
         body: meant.chunks.join(""),
         fault: null,
         reusable: meant.flaws.length === 0,
-        disagreed: false,
       });
     }),
     runs(200),
@@ -101,11 +100,10 @@ const damaged = mutated(
   insertion,
 );
 
-test("damaged bytes give the same result however they are split, and undici agrees with the filter", () =>
+test("damaged bytes give the same result however they are split", () =>
   fc.assert(
-    fc.asyncProperty(damaged, cuts, fc.boolean(), async (response, at, inspect) => {
-      const whole = await parse([response], inspect), pieces = await parse(split(response, at), inspect);
-      assert.equal(whole.disagreed, false);
+    fc.asyncProperty(damaged, cuts, async (response, at) => {
+      const whole = await parse([response]), pieces = await parse(split(response, at));
       // Line breaks after a last chunk are harmless, and are noticed only when they arrive by themselves.
       assert.deepEqual(pieces, { ...whole, reusable: whole.reusable && pieces.reusable });
       if (whole.status > 0) assert.match(response, new RegExp(`HTTP/ ?[\\d.]+[ \\t]+${whole.status}`, "i"));
@@ -117,7 +115,7 @@ test("L1: a long head waits for its turn every few KB, and a short one never", a
   for (const [length, expected] of [[3_000, 0], [41_000, 9]] as const) {
     let turns = 0;
     const pace = () => Promise.resolve(void turns++);
-    const { status } = await parse([`HTTP/1.1 200 OK\r\nA: ${"x".repeat(length)}\r\n\r\n`], false, pace);
+    const { status } = await parse([`HTTP/1.1 200 OK\r\nA: ${"x".repeat(length)}\r\n\r\n`], pace);
     assert.deepEqual([status, turns], [200, expected]);
   }
 });
@@ -126,7 +124,7 @@ test("L1: an untidy head waits for its turn after its first packet", async () =>
   for (const [interim, expected] of [[1, 0], [200, 1]] as const) {
     let turns = 0;
     const pace = () => Promise.resolve(void turns++);
-    const { status } = await parse(["HTTP/1.1 100\n\n".repeat(interim) + "HTTP/1.1 204\n\n"], false, pace);
+    const { status } = await parse(["HTTP/1.1 100\n\n".repeat(interim) + "HTTP/1.1 204\n\n"], pace);
     assert.deepEqual([status, turns], [204, expected]);
   }
 });
