@@ -34,7 +34,7 @@ export const MAX_READS_OF_OTHERS = LEAST_CHECKS_PER_COMMIT - 1;
  */
 export const MAX_RESERVATIONS = 256;
 /** How long a reservation waits for another instance's. After that the commit's check decides. */
-export const RESERVATION_WAIT_MS = 100;
+export const RESERVATION_WAIT_MS = 250;
 /** How long an instance appends by what it has read of a tenant and of the orders that see it. */
 export const TENANT_CACHE_MS = 5 * SECOND_MS;
 

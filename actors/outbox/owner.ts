@@ -238,7 +238,7 @@ export function makeOwners(deps: OwnerDeps): Owners {
   async function takeTurn(actor: Actor) {
     let batch: Waiting[] = [];
     try {
-      if (actor.meta === null) expect(actor.owner); // both reads at once
+      if (actor.meta === null && !shouldReserve(actor)) expect(actor.owner); // both reads at once
       let known = await knownOf(actor.owner.tenant);
       for (let conflicts = 0;; conflicts++) {
         const before = batch;

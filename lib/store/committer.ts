@@ -149,6 +149,12 @@ export function makeCommitter(kv: Kv, options: CommitterOptions): Committer {
       inFlight.add(batch);
       void run(batch).then(async () => {
         for (let hop = 0; hop < GATHER_HOPS && inFlight.has(batch); hop++) await undefined;
+        // Callers who reserve their rows first come back a read later. A commit that is half full does not wait.
+        const reserving = inFlight.has(batch) && forming.entries.length < maxChecks / 2 && kv.reserving?.();
+        if (reserving) {
+          await reserving;
+          for (let hop = 0; hop < GATHER_HOPS && inFlight.has(batch); hop++) await undefined;
+        }
         free(batch);
       });
       waiting.offer(ask);

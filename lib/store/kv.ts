@@ -48,6 +48,8 @@ export interface Kv {
    * and the caller reads it with `get`. Absent where the store has no means for it.
    */
   reserve?<T = unknown>(key: Key<T>): Promise<Reserved<T> | null>;
+  /** Resolves when the call that is under way for new reservations has ended. Null: there is none. Never rejects. */
+  reserving?(): Promise<void> | null;
   atomic(): Atomic;
   /** Only where the store has a queue. Settles when the store is closed. */
   listenQueue(handler: (message: unknown) => Promise<void> | void): Promise<void>;

@@ -44,9 +44,13 @@ Deno.test(
   async () => {
     const server = await sharedPostgres();
     using first = await open(server.url()), second = await open(server.url());
-    const held = (await first.reserve(KEY))!;
+    const asked = first.reserve(KEY);
+    await Promise.resolve();
+    assert.notEqual(first.kv.reserving!(), null);
+    const held = (await asked)!;
     assert.deepEqual(held.entry, { key: KEY, value: null, versionstamp: null });
     const waiting = second.reserve(KEY), other = (await second.reserve(OTHER))!;
+    await eventually("only new requests count as under way", () => second.kv.reserving!() === null);
     await first.kv.atomic().check(held.entry).set(KEY, 1).commit();
     held.release();
     const next = (await waiting)!;

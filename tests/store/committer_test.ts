@@ -4,7 +4,7 @@ import { COMBINE_MUTATIONS } from "../../lib/store/commit_batch.ts";
 import { CommitTooLargeError, makeCommitter, type Settled, type Unit } from "../../lib/store/committer.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { MAX_CHECKS_PER_COMMIT, MAX_MUTATIONS_PER_COMMIT } from "../../lib/limits.ts";
-import { within } from "../support/within.ts";
+import { turn, within } from "../support/within.ts";
 
 /** A KV that counts its commits; `hold` keeps the first one from starting until it is released. */
 function counted(kv: Deno.Kv, onCommit: (n: number) => Promise<void> | void = () => {}) {
@@ -348,6 +348,25 @@ Deno.test("committer: callers that go on after a result share the next commit, a
       await committer.commit(set(`second ${caller}`));
     }));
     assert.equal(stats.commits, 2);
+  }));
+
+Deno.test("committer: callers that reserve a row first share the next commit, unless it is half full", () =>
+  withKv(async (kv) => {
+    for (const [waiting, commits] of [[4, 2], [5, 3]] as const) {
+      let reserving: Promise<void> | null = null;
+      const others: Promise<Settled>[] = [];
+      const { port, stats } = counted(kv, (n) => {
+        for (let i = 0; n === 1 && i < waiting; i++) others.push(committer.commit(set(`other ${i}`)));
+      });
+      const committer = makeCommitter({ ...port, reserving: () => reserving }, {
+        maxInFlight: 1,
+        maxChecks: 10,
+      });
+      await committer.commit(set("first"));
+      await (reserving = turn().then(() => void (reserving = null)));
+      await within("all are committed", Promise.all([committer.commit(set("second")), ...others]));
+      assert.equal(stats.commits, commits, `${waiting} wait`);
+    }
   }));
 
 Deno.test("committer: several in flight on a remote KV, never two that touch each other", () =>

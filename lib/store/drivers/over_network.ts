@@ -28,6 +28,7 @@ export function overNetwork(
     close: () => (answers.close(), kv.close()),
   };
   if (kv.reserve) port.reserve = kv.reserve.bind(kv); // it has deadlines of its own, and must not be repeated
+  if (kv.reserving) port.reserving = kv.reserving.bind(kv);
   return { kv: port, answers };
 }
 

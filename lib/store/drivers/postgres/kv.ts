@@ -56,6 +56,10 @@ export class PgKv implements Kv {
     return reserved && { entry: entryOf(key, reserved.row), release: reserved.release };
   }
 
+  reserving(): Promise<void> | null {
+    return this.d.reservations.reserving;
+  }
+
   /** One page: as many rows as `limit` says. */
   async *list<T>(
     selector: KvListSelector,

@@ -17,7 +17,9 @@ import type { Session, SessionPorts } from "./session.ts";
 import type { Row } from "./values.ts";
 
 /** Releases and repeated requests wait so long for a new request to share a statement with. */
-const POLL_MS = 10;
+const POLL_MS = 2;
+/** While locks are held, a statement will follow for their release. Repeated requests wait for that, up to this long. */
+const BUSY_POLL_MS = 25;
 /** A statement without a response by then counts as failed. */
 const RESPONSE_MS = 2 * SECOND_MS;
 /** Nothing is reserved for so long after a failure: the role may lack the permission, or the server the memory. */
@@ -41,6 +43,8 @@ interface Request {
 type Result = [position: number, granted: 0 | 1, value: Buffer | null, version: string | null];
 
 export class Reservations {
+  /** See `Kv.reserving`. */
+  reserving: Promise<void> | null = null;
   #requests: Request[] = [];
   #releases: number[] = [];
   /** Requests whose lock the session holds, or may come to hold. */
@@ -79,8 +83,7 @@ export class Reservations {
 
   #release(request: Request): void {
     if (!this.#active.delete(request)) return;
-    this.#releases.push(request.lock);
-    this.#schedulePoll();
+    if (this.#releases.push(request.lock) === 1) this.#schedulePoll();
   }
 
   get #isIdle(): boolean {
@@ -89,7 +92,9 @@ export class Reservations {
 
   #schedulePoll(): void {
     if (this.#isSending || this.#isIdle) return;
-    this.#poll ??= this.ports.timers.after(POLL_MS, () => void this.#send());
+    this.#cancelPoll();
+    const isReleaseAhead = this.#releases.length === 0 && this.#active.size > this.#requests.length;
+    this.#poll = this.ports.timers.after(isReleaseAhead ? BUSY_POLL_MS : POLL_MS, () => void this.#send());
   }
 
   #cancelPoll(): void {
@@ -102,9 +107,12 @@ export class Reservations {
     this.#cancelPoll();
     this.#isSending = true;
     do {
+      const exchange = this.#exchange(this.#requests.splice(0), this.#releases.splice(0));
+      this.reserving = this.#hasNewRequests ? exchange : null;
       this.#hasNewRequests = false;
-      await this.#exchange(this.#requests.splice(0), this.#releases.splice(0));
+      await exchange;
     } while (this.#hasNewRequests);
+    this.reserving = null;
     this.#isSending = false;
     this.#schedulePoll();
   }
