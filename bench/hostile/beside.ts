@@ -2,7 +2,8 @@
  * What stands beside the service under attack, as a program: `idle` does nothing, `neighbour` is another customer. It appends events, gets
  * them at a receiver of its own, and asks `/health`. `GET /` answers a `Beside` and begins anew.
  *
- * The neighbour gets the service's port, its own tenant and key, and the port it listens on as arguments.
+ * The neighbour gets the service's port, its own tenant and key, the port it listens on, and optionally the ms between two
+ * events as arguments.
  */
 import { CONNECTION_LIMITS } from "../../lib/limits.ts";
 import { makeApi, makeEndpoint, makeTenantType, TYPE } from "../../tests/process/support/api.ts";
@@ -15,6 +16,8 @@ export interface Beside {
   /** Answers of `/health`, and from an event's request to its receipt, ms. */
   health: Spread;
   delivery: Spread;
+  /** Each time that `delivery` summarizes, unrounded. */
+  deliveryMs: number[];
 }
 
 export interface Spread {
@@ -35,7 +38,7 @@ function spread(values: number[]): Spread {
 
 if (import.meta.main) {
   endWithParent();
-  const [role, port, tenant, key, own = "0"] = Deno.args;
+  const [role, port, tenant, key, own = "0", eventEveryMs = EVENT_EVERY_MS] = Deno.args;
   const timer = new LateTimer(), health: number[] = [], delivery: number[] = [];
   const sentAt = new Map<string, number>();
   /** What is still under way counts with its age, so that an answer that never comes shows, too. */
@@ -50,10 +53,12 @@ if (import.meta.main) {
         sentAt.delete(data.n);
         return new Response(null, { status: 204 });
       }
+      const deliveryMs = [...delivery.splice(0), ...open(sentAt.values())];
       const found: Beside = {
         stall: timer.take(),
         health: spread([...health.splice(0), ...open(asked.values())]),
-        delivery: spread([...delivery.splice(0), ...open(sentAt.values())]),
+        delivery: spread([...deliveryMs]),
+        deliveryMs,
       };
       return Response.json(found);
     },
@@ -72,7 +77,7 @@ if (import.meta.main) {
       const { status } = await call("POST", `/v1/tenants/${tenant}/owners/o${turn % 50}/events`, body);
       appending--;
       if (status !== 201) console.error(`the neighbour's event was answered ${status}`);
-    }, EVENT_EVERY_MS);
+    }, Number(eventEveryMs));
     setInterval(async () => {
       if (asked.size >= MAX_UNDER_WAY) return;
       const id = turn++, began = performance.now();
