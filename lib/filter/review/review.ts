@@ -47,7 +47,7 @@ export function reviewFilter(text: string, evidence: Evidence): FilterWarning[] 
     // Then the warnings stand without a guess.
     if (error !== OUT_OF_STEPS && !(error instanceof ApiError)) throw error;
   }
-  return review.found.slice(0, MAX_WARNINGS).map(({ path, message, fixed }) =>
+  return review.found.map(({ path, message, fixed }) =>
     fixed && suggestion !== undefined ? { path, message, suggestion } : { path, message }
   );
 }
@@ -79,6 +79,7 @@ class Review {
   }
 
   #warn(path: string, message: string, fixed: boolean): void {
+    if (this.found.length === MAX_WARNINGS) return;
     if (this.found.some((one) => one.path === path && one.message === message)) return;
     this.found.push({ path, message, fixed });
   }
