@@ -8,6 +8,7 @@ import { DAY_MS, MINUTE_MS, REPLAY_WINDOW_MS, TENANT_CACHE_MS } from "../lib/lim
 import { Authenticator } from "../lib/http/auth/authenticator.ts";
 import { type GuardedHttp, makeGuardedHttp } from "../lib/http/guarded_http.ts";
 import type { UrlRules } from "../lib/http/ssrf/url.ts";
+import { Pacer } from "../lib/runtime/fair/pacer.ts";
 import { Cache } from "../lib/runtime/cache.ts";
 import type { Ports, Sandbox } from "../lib/runtime/ports.ts";
 import type { Sealer } from "../lib/runtime/seal.ts";
@@ -146,6 +147,7 @@ export function makeSystem(deps: SystemDeps) {
     ids,
     failed: (event, error) => told.handOffFailed?.(event, error),
   });
+  const pacer = new Pacer(timers, clock);
   const observer: FlowObserver = {
     ...told,
     appended(events) {
@@ -155,6 +157,7 @@ export function makeSystem(deps: SystemDeps) {
     },
     fanned(event, since) {
       told.fanned(event, since);
+      if (event.tenant !== null) pacer.sawEventOf(event.tenant);
       indexer.see(event);
       if (settings.notifications) notifier.take(event);
     },
@@ -203,7 +206,7 @@ export function makeSystem(deps: SystemDeps) {
     timers,
     ids,
     directory,
-    matcher: new Matcher({ timers, clock, cpu: deps.ports.cpu }),
+    matcher: new Matcher({ timers, clock, cpu: deps.ports.cpu, pacer }),
     secrets,
     sandbox,
     transformer: makeTransformer({ kv, committer, now, sandbox, directory, windowOf, schema: deps.schema }),
@@ -380,6 +383,7 @@ export function makeSystem(deps: SystemDeps) {
     }),
     flow,
     directory,
+    pacer,
     chores,
     backlog,
     /** When this instance last came across a job or a parked delivery, Unix ms. */

@@ -405,6 +405,23 @@ export const BUSY_PIECE_MS = 75;
 export const ROUND_MS = 5;
 /** What takes less at the worst is not watched. */
 export const QUICK_MS = 1;
+/** Of a tenant's work while another tenant has events (F1). */
+export const PACING = {
+  /** A tenant counts as active for so long after an event. */
+  activeMs: 10 * SECOND_MS,
+  /** So much of one request's or event's work is not paced, unless its input is larger than `freeBytes`. */
+  freeMs: 2,
+  freeBytes: 65_536,
+  /** After a slice of work the tenant rests so many times as long. */
+  sliceMs: 0.5,
+  rest: 4,
+  /** A slice that asks for more has probably spanned a pause of the process. */
+  maxRestMs: 200,
+  /** Changes of endpoints: a few at once, and then as many as a tenant's default rate limit allows. */
+  changeBurst: 4,
+  changeEveryMs: MINUTE_MS / TENANT_REQUESTS_PER_MINUTE,
+  maxChangeWaitMs: 3 * SECOND_MS,
+} as const;
 
 /** One piece of work in a thread of its own (a large mail). It holds up no request but those that wait for the same thread. */
 export const SIDE_WORK_MS = 5 * SECOND_MS;

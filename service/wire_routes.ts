@@ -76,7 +76,8 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
     metrics,
     timers,
     asyncContext: foundation.host.asyncContext,
-    budgetOf: makeBudgets({ timers, clock, cpu }),
+    budgetOf: makeBudgets({ timers, clock, cpu, pacer: system.pacer }),
+    paceChange: (tenant) => system.pacer.change(tenant),
     sideWork: makeSideWork(thread),
     ready: askedOnce(
       () =>

@@ -88,6 +88,12 @@ const isOneOf = orAnElement<Set<unknown>>((
   spend,
 ) => (spendOn(value, spend), wanted.has(value)));
 
+/** The only values other than lists that pass a test. Null: it is no test for equality with plain values. */
+export function valuesPassing(test: Test<never>, operand: unknown): unknown[] | null {
+  if (test === isOneOf) return [...operand as Set<unknown>];
+  return (test === isOrHolds || test === isSame) && isPlain(operand) ? [operand] : null;
+}
+
 const contains: Test = (operand, value, spend) => {
   if (Array.isArray(value)) return isOrHolds(operand, value, spend);
   if (typeof value !== "string" || typeof operand !== "string") return false;

@@ -7,11 +7,13 @@
  * - Work runs at once while there is room in this round of the event loop. Else it waits for another one, and
  *   strangers take turns.
  * - What may take long has a gate of its own, and leaves the event loop to others for about as long as it had it.
+ * - While other tenants have events, a request that has had its first milliseconds is paced (`fair/pacer.ts`).
  * - A piece that lasts too long is ended from outside, and the request is refused.
  */
 import { ApiError } from "../errors.ts";
 import { BUSY_PIECE_MS, PIECE_MS, QUICK_MS, REQUEST_BUDGET_MS, ROUND_MS } from "../limits.ts";
 import { type CpuGuard, LATE } from "./cpu_guard.ts";
+import { headStartMs, type Pacer } from "./fair/pacer.ts";
 import { Turns } from "./fair/turns.ts";
 import type { Timers } from "./ports.ts";
 
@@ -26,6 +28,8 @@ export interface Budget {
   run<T>(worstMs: number, work: () => T, refusal?: () => ApiError): Promise<T>;
   /** See `untimed`. Absent: `run` stands in. */
   runUntimed?<T>(worstMs: number, work: () => T): Promise<T>;
+  /** Announces the size of the input that the next pieces read. A large one is paced from its first piece. */
+  willRead?(bytes: number): void;
 }
 
 /**
@@ -34,6 +38,7 @@ export interface Budget {
  */
 export const untimed = (budget: Budget): Budget => ({
   run: (worstMs, work) => budget.runUntimed?.(worstMs, work) ?? budget.run(worstMs, work),
+  willRead: (bytes) => budget.willRead?.(bytes),
 });
 
 export interface BudgetDeps {
@@ -41,32 +46,39 @@ export interface BudgetDeps {
   /** Monotonic ms. */
   clock(): number;
   cpu: CpuGuard;
+  pacer?: Pacer;
 }
 
 /** For work that nobody else waits for: an application's own process. */
 export const UNBOUNDED: Budget = { run: async (_worstMs, work) => work() };
 
 /** Makes the budgets of a process. @returns the budget of one request; `stranger` names who sent it: a tenant, an address. */
-export function makeBudgets({ timers, clock, cpu }: BudgetDeps): (stranger: string) => Budget {
+export function makeBudgets({ timers, clock, cpu, pacer }: BudgetDeps): (stranger: string) => Budget {
   const { processorTime, runWithin } = cpu;
   const quick = new Gate(timers), slow = new Gate(timers);
   return (stranger) => {
-    let leftMs = REQUEST_BUDGET_MS;
+    let leftMs = REQUEST_BUDGET_MS, usedMs = 0;
     let dearest = { ms: 0, refusal: tooLong };
     return {
+      willRead: (bytes) => void (usedMs += headStartMs(bytes)),
       async runUntimed(worstMs, work) {
+        const turn = pacer?.turn(stranger, usedMs), endTurn = turn && await turn;
         const gate = worstMs > QUICK_MS ? slow : quick, opened = gate.enter(stranger);
         if (opened !== null) await opened;
         const began = clock();
         try {
           return work();
         } finally {
-          gate.leave(clock() - began);
+          const tookMs = clock() - began;
+          gate.leave(tookMs);
+          endTurn?.(tookMs);
+          usedMs += tookMs;
         }
       },
       async run(worstMs, work, refusal) {
         const watched = worstMs > QUICK_MS, gate = watched ? slow : quick;
         for (let patienceMs = PIECE_MS;; patienceMs = BUSY_PIECE_MS) {
+          const turn = pacer?.turn(stranger, usedMs), endTurn = turn && await turn;
           const opened = gate.enter(stranger);
           if (opened !== null) await opened;
           const began = clock(), used = watched ? processorTime() : 0;
@@ -80,6 +92,8 @@ export function makeBudgets({ timers, clock, cpu }: BudgetDeps): (stranger: stri
           } finally {
             const tookMs = clock() - began;
             gate.leave(tookMs);
+            endTurn?.(tookMs);
+            usedMs += tookMs;
             const costMs = Math.min(tookMs, watched ? processorTime() - used + TICK_MS : QUICK_MS);
             if (refusal !== undefined && costMs > dearest.ms) dearest = { ms: costMs, refusal };
             leftMs -= costMs;

@@ -64,6 +64,7 @@ export async function readBody(
   if (!accepted) throw unsupported(raw);
   if (raw.includes(type)) return { bytes, json: null, raw: true };
   const text = textOf(bytes, request), worstMs = readingMs(text.length);
+  budget.willRead?.(bytes.length);
   const inPieces = runIn(budget), newRun = () => runIn(newBudget());
   if (items !== undefined) return { bytes, ...await readItems(text, items, inPieces, newRun), raw: false };
   const json = worstMs <= QUICK_MS

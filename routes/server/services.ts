@@ -205,6 +205,8 @@ export interface Services {
   ready(): Promise<ReadyCheck[]>;
   /** The budget of one request. `stranger` names whom its work is done for. */
   budgetOf(stranger: string): Budget;
+  /** Spaces a tenant's changes of endpoints while others have events. Absent, or null: no wait. */
+  paceChange?(tenant: string): Promise<void> | null;
   /** For work that may take longer than the event loop may stand still. */
   sideWork: SideWork;
   /** Runs endpoints' own code. */
@@ -216,7 +218,16 @@ export interface Services {
 /** What `System` does not have. `timers` are those of requests. */
 export type ServiceParts = Pick<
   Services,
-  "config" | "log" | "metrics" | "timers" | "ready" | "away" | "budgetOf" | "sideWork" | "asyncContext"
+  | "config"
+  | "log"
+  | "metrics"
+  | "timers"
+  | "ready"
+  | "away"
+  | "budgetOf"
+  | "paceChange"
+  | "sideWork"
+  | "asyncContext"
 >;
 
 export function servicesOf(system: System, parts: ServiceParts): Services {

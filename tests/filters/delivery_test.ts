@@ -175,3 +175,20 @@ Deno.test(
     assert.deepEqual(inOrder(bodies()), [...Array(60).keys()]);
   }, { workedMs: () => workedMs += 4 }),
 );
+
+Deno.test(
+  "F1: once another tenant has an event, saves of filters and code are paced, and reads are not",
+  scene(async ({ w, api, tenant, base, call, set }) => {
+    const { pacer } = w.first.system, paced: string[] = [];
+    const isPaced = (): boolean => Array.from({ length: 10 }, () => pacer.change(tenant.id)).some(Boolean);
+    await w.done(w.append(tenant));
+    assert.equal(isPaced(), false);
+    await w.done(w.append(await w.tenant()));
+    assert.equal(isPaced(), true);
+    api.services.paceChange = (whose) => (paced.push(whose), null);
+    await call("PATCH", base, { filter: { n: 1 } });
+    await set(FAILS_ON_FIRST);
+    await call("GET", base);
+    assert.deepEqual(paced, [tenant.id, tenant.id]);
+  }),
+);

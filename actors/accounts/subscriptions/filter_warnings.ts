@@ -94,7 +94,11 @@ async function recentData({ kv }: TypeDeps, endpoint: Receiver, budget: Budget):
   }
   let loadedBytes = 0, parsedBytes = 0;
   while (keys.length > 0 && found.length < MAX_EVENTS && loadedBytes < MAX_LOADED_BYTES) {
-    const page = [...(await loadEvents(kv, keys.splice(0, MAX_GET_MANY_KEYS))).values()];
+    if (parsedBytes > MAX_PARSED_BYTES) break;
+    // One large event is all that is parsed, so the first is loaded alone.
+    const page = [
+      ...(await loadEvents(kv, keys.splice(0, loadedBytes === 0 ? 1 : MAX_GET_MANY_KEYS))).values(),
+    ];
     const deleted = await ofDeletedOwners(kv, page);
     for (const event of page) {
       loadedBytes += event.body?.length ?? 0;
@@ -102,6 +106,7 @@ async function recentData({ kv }: TypeDeps, endpoint: Receiver, budget: Budget):
       if (endpoint.events[0] === "*" && event.kind === "platform") continue;
       if (parsedBytes > MAX_PARSED_BYTES) return found;
       parsedBytes += event.body.length;
+      budget.willRead?.(event.body.length);
       const envelope = await readLargeJson(new TextDecoder().decode(event.body), budget.run);
       found.push((envelope.value as { data: unknown }).data);
     }

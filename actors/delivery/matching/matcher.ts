@@ -1,14 +1,16 @@
 /**
  * Whether endpoints receive an event, by the rules of `lib/match.ts` and then by their filters. Fan-out, replay, recovery and trace ask here
  * (S1). An event's data is read once for all endpoints, and only if a filter needs it. The work is done in short pieces (L1), and tenants
- * take turns (F1).
+ * take turns (F1). A long list of endpoints is indexed by its filters, so that an event is judged by few of them.
  */
 import { compileFilter } from "../../../lib/filter/compile.ts";
+import { FilterIndex } from "../../../lib/filter/filter_index.ts";
 import { type Clause, type FilterVerdict, Judge } from "../../../lib/filter/judge.ts";
-import { readLargeJson } from "../../../lib/json/large.ts";
-import { FILTER_ROUND_MS, FILTER_WAIT_MS } from "../../../lib/limits.ts";
+import { readLargeJson, type Run } from "../../../lib/json/large.ts";
+import { FILTER_ROUND_MS, FILTER_WAIT_MS, PIECE_MS, QUICK_MS } from "../../../lib/limits.ts";
 import { filtered, type MatchEndpoint, type Mismatch } from "../../../lib/match.ts";
 import { type BudgetDeps, Gate } from "../../../lib/runtime/budget.ts";
+import { headStartMs } from "../../../lib/runtime/fair/pacer.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { shareKeyOfEvent } from "../model/share_key.ts";
@@ -16,17 +18,22 @@ import { shareKeyOfEvent } from "../model/share_key.ts";
 /** What says no. Null: the endpoint receives the event. No filter says no to an event whose payload is gone. */
 export type Verdict = FilterVerdict | { rule: Mismatch };
 export type Receiver = MatchEndpoint & Pick<EndpointRow, "filter">;
+type Targets = readonly { row: Receiver }[];
 
 /** A piece of work ends after so many steps, or when it has compiled a filter. */
 const PIECE_STEPS = 300;
 /** Costly filters get a fifth of the time. */
 const REST = 4;
+/** Fewer endpoints are judged about as quickly one by one. */
+const MIN_INDEXED = 50;
 const decoder = new TextDecoder();
 
 export class Matcher {
   readonly #gate: Gate;
   /** Each lives as long as the directory keeps its endpoint. */
   readonly #compiled = new WeakMap<Receiver, Clause>();
+  /** Each lives as long as the directory keeps its list. Null: the list has come once. */
+  readonly #indexes = new WeakMap<Targets, FilterIndex<number> | null>();
   /** By tenant: the last work that `inTurn` was given. */
   readonly #last = new Map<string, Promise<unknown>>();
 
@@ -40,26 +47,28 @@ export class Matcher {
   }
 
   /** One for each endpoint. */
-  async verdicts(event: StoredEvent, targets: readonly { row: Receiver }[]): Promise<Verdict[]> {
-    const whose = shareKeyOfEvent(event), { body } = event;
-    if (body === null || !targets.some(({ row }) => row.filter && filtered(event, row) === null)) {
-      return targets.map(({ row }) => byRules(event, row));
+  async verdicts(event: StoredEvent, targets: Targets): Promise<Verdict[]> {
+    if (!needsData(event, targets)) return targets.map(({ row }) => byRules(event, row));
+    const run = this.#runnerFor(event);
+    return await this.#judge(event, await dataOf(event, run), targets, run);
+  }
+
+  /**
+   * The same, but it may leave out unordered endpoints that do not receive the event. The others keep their order.
+   * @param all is indexed when the same list comes again, and must not change
+   */
+  async shortlist<T extends { row: EndpointRow }>(
+    event: StoredEvent,
+    all: readonly T[],
+  ): Promise<{ targets: readonly T[]; verdicts: Verdict[] }> {
+    if (all.length < MIN_INDEXED || !needsData(event, all)) {
+      return { targets: all, verdicts: await this.verdicts(event, all) };
     }
-    const { data } = await this.#read(whose, decoder.decode(body)) as { data: unknown };
-    const verdicts = new Array<Verdict>(targets.length);
-    let i = 0;
-    const judgeSome = () => {
-      for (const judge = new Judge(); i < targets.length && judge.steps < PIECE_STEPS; i++) {
-        const { row } = targets[i]!;
-        verdicts[i] = byRules(event, row);
-        if (verdicts[i] !== null || !row.filter) continue;
-        const filter = this.#compiled.get(row);
-        if (filter === undefined) return void this.#compiled.set(row, compileFilter(row.filter));
-        verdicts[i] = judge.verdict(filter, data);
-      }
-    };
-    while (i < targets.length) await this.#piece(whose, judgeSome);
-    return verdicts;
+    const run = this.#runnerFor(event),
+      data = await dataOf(event, run),
+      index = await this.#indexOf(all, run);
+    const targets = index?.candidates(data).sort((a, b) => a - b).map((i) => all[i]!) ?? all;
+    return { targets, verdicts: await this.#judge(event, data, targets, run) };
   }
 
   async verdict(event: StoredEvent, endpoint: Receiver): Promise<Verdict> {
@@ -78,24 +87,74 @@ export class Matcher {
     }
   }
 
-  async #read(whose: string, envelope: string): Promise<unknown> {
-    try {
-      return (await readLargeJson(envelope, (_, work) => this.#piece(whose, work))).value;
-    } catch {
-      // Code that appends without a request may store what no request could hold, such as one more level.
-      return await this.#piece(whose, () => JSON.parse(envelope));
-    }
+  async #judge(event: StoredEvent, data: unknown, targets: Targets, run: Run): Promise<Verdict[]> {
+    const verdicts = new Array<Verdict>(targets.length);
+    let i = 0;
+    const judgeSome = () => {
+      for (const judge = new Judge(); i < targets.length && judge.steps < PIECE_STEPS; i++) {
+        const { row } = targets[i]!;
+        verdicts[i] = byRules(event, row);
+        if (verdicts[i] !== null || !row.filter) continue;
+        const filter = this.#compiled.get(row);
+        if (filter === undefined) return void this.#compile(row);
+        verdicts[i] = judge.verdict(filter, data);
+      }
+    };
+    while (i < targets.length) await run(PIECE_MS, judgeSome);
+    return verdicts;
   }
 
-  async #piece<T>(whose: string, work: () => T): Promise<T> {
-    const opened = this.#gate.enter(whose);
-    if (opened !== null) await opened;
-    const began = this.d.clock();
-    try {
-      return work();
-    } finally {
-      this.#gate.leave(this.d.clock() - began);
+  /** The positions of a list by their filters. Null at first: some lists are made for one event, and repay no index. */
+  async #indexOf(all: readonly { row: EndpointRow }[], run: Run): Promise<FilterIndex<number> | null> {
+    const known = this.#indexes.get(all);
+    if (known === undefined) this.#indexes.set(all, null);
+    if (known !== null) return known ?? null;
+    const index = new FilterIndex<number>();
+    for (const [i, { row }] of all.entries()) {
+      // An ordered endpoint's line also records the events that it does not receive.
+      await run(QUICK_MS, () => index.add(i, row.filter && !row.ordering ? this.#compile(row) : null));
     }
+    this.#indexes.set(all, index);
+    return index;
+  }
+
+  #compile(row: Receiver): Clause {
+    const filter = this.#compiled.get(row) ?? compileFilter(row.filter!);
+    this.#compiled.set(row, filter);
+    return filter;
+  }
+
+  /** Runs the pieces of one event's work. */
+  #runnerFor(event: StoredEvent): Run {
+    const whose = shareKeyOfEvent(event);
+    let usedMs = headStartMs(event.body?.length ?? 0);
+    return async (_worstMs, work) => {
+      const turn = this.d.pacer?.turn(whose, usedMs), endTurn = turn && await turn;
+      const opened = this.#gate.enter(whose);
+      if (opened !== null) await opened;
+      const began = this.d.clock();
+      try {
+        return work();
+      } finally {
+        const tookMs = this.d.clock() - began;
+        this.#gate.leave(tookMs);
+        endTurn?.(tookMs);
+        usedMs += tookMs;
+      }
+    };
+  }
+}
+
+const needsData = (event: StoredEvent, targets: Targets): boolean =>
+  event.body !== null && targets.some(({ row }) => row.filter && filtered(event, row) === null);
+
+async function dataOf({ body }: StoredEvent, run: Run): Promise<unknown> {
+  const envelope = decoder.decode(body!);
+  try {
+    return ((await readLargeJson(envelope, run)).value as { data: unknown }).data;
+  } catch {
+    // Code that appends without a request may store what no request could hold, such as one more level.
+    return await run(PIECE_MS, () => JSON.parse(envelope).data);
   }
 }
 

@@ -84,7 +84,7 @@ export async function fanOut(claim: OpenClaim<FanoutJob>, hot: Hot | null, d: Fa
 
   async function make(some: readonly Offered[], isLate = () => false): Promise<Delivery[]> {
     const deliveries: Delivery[] = [];
-    for (const [i, { event, targets }] of some.entries()) {
+    for (const [i, { event, targets: all }] of some.entries()) {
       if (isLate()) {
         claim.putOff.push({
           v: 1,
@@ -95,9 +95,9 @@ export async function fanOut(claim: OpenClaim<FanoutJob>, hot: Hot | null, d: Fa
         break;
       }
       try {
-        const verdicts = some === plain
-          ? targets.map(({ row }) => byRules(event, row))
-          : await d.matcher.verdicts(event, targets);
+        const { targets, verdicts } = some === plain
+          ? { targets: all, verdicts: all.map(({ row }) => byRules(event, row)) }
+          : await d.matcher.shortlist(event, all);
         const ofEvent = targets.map((target, i) => deliveryOf(event, target, verdicts[i] ?? null));
         if (event.kind === "platform") claim.platform.push(event.key);
         const before = deliveries.length;

@@ -131,7 +131,12 @@ async function scopeOf(
   const found = await resolveScope(services.kv, row.scope, named, key, known);
   const tenant = found.context.tenant as TenantRow | undefined;
   if (admission !== null) { if (tenant !== undefined) admission.found(tenant); }
-  else if (found.tenant !== null) limiter.take("tenant", found.tenant);
+  else if (found.tenant !== null) {
+    limiter.take("tenant", found.tenant);
+    if (row.permission === "webhooks:manage" && row.method !== "GET") {
+      await services.paceChange?.(found.tenant);
+    }
+  }
   return found;
 }
 
