@@ -1,93 +1,112 @@
 /**
- * `deno task bench --against COMMIT`: the working tree and another commit, phase by phase in turn, so that a drift of the
- * machine's speed hits both alike. Each side runs its own engine from a folder of its own.
+ * `deno task bench --against [COMMIT]`: the working tree and another commit in turn, so that a drift of the machine's
+ * speed hits both alike. Each side runs its own engine and its own service; today's load generator drives both.
  */
-import { type Change, compare, SIDES } from "./changes.ts";
+import { compare, fanCpuTargets, pairedOn } from "./changes.ts";
 import { startReceiver } from "./children.ts";
 import { inFolder } from "./folder.ts";
-import { PHASES, type Round, slot } from "./measures.ts";
-import { makeOurs } from "./ours.ts";
+import { HTTP_PHASES } from "./http/loads.ts";
+import { type HttpSizes, measureService, openReceivers } from "./http/session.ts";
+import { judge, PHASES, type Round, slot } from "./measures.ts";
+import { removeStore } from "./ours.ts";
 import { quiet } from "./quiet.ts";
-import { reportChanges, say } from "./report.ts";
-import { copyWorkingTree, findCommit, makeCacheIn, unpackCommit } from "./snapshots.ts";
+import { report, reportChanges, say } from "./report.ts";
+import type { Found } from "./roles/role.ts";
+import { RUNTIME_NAMES } from "./runtimes/faster.ts";
+import { countOf, type Runtimes, runtimesOf } from "./runtimes/flags.ts";
+import { commitHas, findCommit, listTags } from "./snapshots.ts";
+import { prepareCopies } from "./suite/copies.ts";
+import type { Flags } from "./suite/plan.ts";
+import { lastRelease } from "./suite/releases.ts";
 
 /** Many short rounds tell more than a few long ones: what disturbs a machine comes and goes. */
 const FULL = { rounds: 8, n: 10_000, seconds: 8, quietMs: 3_000 };
 const QUICK = { rounds: 6, n: 3_000, seconds: 3, quietMs: 1_000 };
+/** A delivery of a fan-out may cost no more CPU than in this commit. */
+const FAN_BASELINE = "770e7d599b0f91d1337af6f858037d4e8e3e9b05";
 
-export interface Flags {
-  quick?: boolean;
-  rounds?: string;
-  only?: string;
-}
-
-/** The exit code: 0 when nothing is worse, 1 when something is, 2 when it could not be measured. */
-export async function against(commit: string, flags: Flags): Promise<number> {
-  try {
-    const sizes = flags.quick ? QUICK : FULL;
-    const rounds = Number(flags.rounds ?? sizes.rounds);
-    if (!(rounds >= 1)) throw new Error(`Cannot measure ${flags.rounds} rounds: 1 is the least.`);
-    const phases = flags.only?.split(",") ?? [...PHASES];
-    const unknown = phases.find((phase) => !(PHASES as readonly string[]).includes(phase));
-    if (unknown !== undefined) {
-      throw new Error(`Cannot compare "${unknown}": the phases are ${PHASES.join(", ")}.`);
-    }
-    const id = await findCommit(commit);
-    const changes = await inFolder((dir, signal) => measure(id, { ...sizes, rounds, phases, dir, signal }));
-    return reportChanges(changes, id.slice(0, 7)).length > 0 ? 1 : 0;
-  } catch (error) {
-    console.error((error as Error).message);
-    return 2;
-  }
-}
-
-interface Plan {
+interface Plan extends HttpSizes, Runtimes {
   rounds: number;
-  n: number;
-  seconds: number;
-  quietMs: number;
   phases: string[];
-  dir: string;
-  signal: AbortSignal;
 }
 
-async function measure(id: string, plan: Plan): Promise<Change[]> {
-  const { dir, signal } = plan;
-  await Promise.all([copyWorkingTree(`${dir}/now/`), unpackCommit(id, `${dir}/before/`)]);
-  Deno.env.set("DENO_DIR", await makeCacheIn(dir));
-  signal.throwIfAborted();
-  const { origin } = await startReceiver();
-  // The stores of both come to lie in one folder, and so on the same part of the disk.
-  const sides = SIDES.map((name) => ({ name, ours: makeOurs(dir, origin, `${dir}/${name}/`) }));
-  // Fetches and compiles what a side needs, and fails before anything is measured when its engine cannot run.
-  for (const { ours } of sides) {
-    signal.throwIfAborted();
-    await ours.phase("append", { n: 64 });
+/** @param commit empty for the last release. @returns the exit code: 1 when something is worse, else 0 */
+export async function against(commit: string, flags: Flags): Promise<number> {
+  if (flags.stores !== undefined) {
+    throw new Error("Cannot use --stores with --against: it compares on a file.");
   }
+  const sizes = flags.quick ? QUICK : FULL, known = [...PHASES, ...HTTP_PHASES];
+  const only = flags.only?.split(",").flatMap((name) =>
+    name === "serve" ? HTTP_PHASES : name === "engine" ? PHASES : name
+  );
+  const unknown = only?.find((phase) => !known.includes(phase));
+  if (unknown !== undefined) {
+    throw new Error(`Cannot compare "${unknown}": the phases are ${known.join(", ")}.`);
+  }
+  const id = await findCommit(commit || lastRelease(await listTags())), short = id.slice(0, 7);
+  const possible = await commitHas(id, "routes/api/send_events.ts") ? known : [...PHASES];
+  const absent = only?.find((phase) => !possible.includes(phase));
+  if (absent !== undefined) throw new Error(`Cannot compare "${absent}": ${short} has no POST /v1/events.`);
+  const plan: Plan = {
+    ...runtimesOf(flags),
+    rounds: countOf("rounds", flags.rounds, sizes.rounds),
+    n: countOf("events", flags.events, sizes.n),
+    seconds: countOf("seconds", flags.seconds, sizes.seconds),
+    quietMs: sizes.quietMs,
+    phases: only ?? possible,
+  };
+  const rounds = await inFolder((dir, signal) => measure(id, plan, dir, signal));
+  const failed = plan.runtimes.flatMap((runtime) => {
+    const paired = pairedOn(runtime, rounds);
+    const before = `${short} on ${RUNTIME_NAMES[paired.before]}`;
+    return reportChanges(compare(paired.rounds), before, `this tree on ${RUNTIME_NAMES[runtime]}`);
+  });
+  if (id === FAN_BASELINE && plan.phases.includes("fan")) {
+    failed.push(...report(judge(fanCpuTargets(short, rounds), rounds)));
+  }
+  return failed.length > 0 ? 1 : 0;
+}
+
+async function measure(id: string, plan: Plan, dir: string, signal: AbortSignal): Promise<Round[]> {
+  const { origin } = await startReceiver();
+  const copies = await prepareCopies(id, plan, { dir, origin, signal });
+  const isHttp = (phase: string): boolean => HTTP_PHASES.includes(phase);
+  const receivers = await openReceivers(origin, plan.phases.filter(isHttp), dir);
 
   const measured: Round[] = [];
-  const measureRounds = async (phases: string[]) => {
-    for (let i = 0; i < plan.rounds; i++) {
-      const round: Round = { bare: [], phases: {} };
-      // Who goes second may find the machine warmer, or the disk busier.
-      const inTurn = measured.push(round) % 2 === 1 ? sides : sides.toReversed();
-      for (const phase of phases) {
-        for (const { name, ours } of inTurn) {
+  const note = (phase: string, side: string, found: Found): void => {
+    measured.at(-1)!.phases[slot(phase, side)] = found;
+    say({ round: measured.length, phase, side, ...found });
+  };
+  const measureRounds = async (phases: string[]): Promise<void> => {
+    const overHttp = phases.filter(isHttp);
+    // Who goes second may find the machine warmer, or the disk busier.
+    for (let i = 0; i < plan.rounds; i++, copies.reverse()) {
+      measured.push({ bare: [], phases: {} });
+      for (const phase of phases.filter((phase) => !isHttp(phase))) {
+        for (const { name, side: { engine }, ours } of copies) {
           await quiet(plan.quietMs);
           signal.throwIfAborted();
-          const found = await ours.phase(phase, plan);
-          round.phases[slot(phase, name)] = found;
-          say({ round: measured.length, phase, side: name, ...found });
+          note(phase, name, await ours.phase(phase, { n: plan.n, seconds: plan.seconds, engine }));
         }
+      }
+      for (const { name, side, ours } of overHttp.length > 0 ? copies : []) {
+        signal.throwIfAborted();
+        const file = ours.newFile();
+        for await (const [phase, found] of measureService(side, file, receivers, overHttp, plan)) {
+          note(phase, name, found);
+        }
+        await removeStore(file);
       }
     }
   };
   await measureRounds(plan.phases);
   // One look is too few to call a thing worse: among so many measures, chance alone makes one look so.
-  const again = new Set(compare(measured).filter(({ held }) => held === "NO").map(({ phase }) => phase));
-  if (again.size > 0) {
-    say({ again: [...again] });
-    await measureRounds([...again]);
+  const changes = plan.runtimes.flatMap((runtime) => compare(pairedOn(runtime, measured).rounds));
+  const again = [...new Set(changes.filter(({ held }) => held === "NO").map(({ phase }) => phase))];
+  if (again.length > 0) {
+    say({ again });
+    await measureRounds(again);
   }
-  return compare(measured);
+  return measured;
 }

@@ -1,5 +1,7 @@
 /** What `--against` compares, and when it calls something worse. */
+import { HTTP_PHASES, LOADS } from "./http/loads.ts";
 import { judge, type Line, type Measure, of, type Round, slot } from "./measures.ts";
+import { onFaster, type Runtime } from "./runtimes/faster.ts";
 
 /** The two sides: the working tree, and the commit it is held against. */
 export const SIDES = ["now", "before"] as const;
@@ -39,7 +41,46 @@ const COMPARED = [
   )),
   { name: "append to receipt at 200/s, p50", phase: "steady", field: "p50Ms", unit: "ms" },
   { name: "append to receipt at 200/s, p99", phase: "steady", field: "p99Ms", unit: "ms" },
+  ...HTTP_PHASES.flatMap((phase) => {
+    const name = `HTTP, ${LOADS[phase]!.name}`;
+    return [
+      { name, phase, field: "perSecond", unit: "/s" },
+      { name: `${name}: p50`, phase, field: "p50Ms", unit: "ms" },
+      { name: `${name}: p99`, phase, field: "p99Ms", unit: "ms" },
+      { name: `${name}: CPU an event`, phase, field: "cpuUs", unit: "µs" },
+    ];
+  }),
 ];
+
+/**
+ * From rounds with sides such as `now/node`, those that `compare` takes: the tree on `runtime`, and the commit on the
+ * same one or, if it did not run there, on Deno.
+ */
+export function pairedOn(runtime: Runtime, rounds: readonly Round[]): { before: Runtime; rounds: Round[] } {
+  const ran = rounds.some(({ phases }) =>
+    Object.keys(phases).some((at) => at.endsWith(` before/${runtime}`))
+  );
+  const before = ran ? runtime : "deno";
+  const renamed = (at: string): string =>
+    at.replace(` now/${runtime}`, " now").replace(` before/${before}`, " before");
+  return {
+    before,
+    rounds: rounds.map(({ bare, phases }) => ({
+      bare,
+      phases: Object.fromEntries(Object.entries(phases).map(([at, found]) => [renamed(at), found])),
+    })),
+  };
+}
+
+/** The target against the commit whose fan-out is the yardstick. It ran on Deno only. */
+export const fanCpuTargets = (commit: string, rounds: readonly Round[]): Measure[] =>
+  onFaster({
+    name: `one event to 10 endpoints, CPU a delivery / ${commit}`,
+    unit: "µs",
+    value: (runtime) => of(slot("fan", `now/${runtime}`), "cpuUs"),
+    yardstick: of(slot("fan", "before/deno"), "cpuUs"),
+    target: { kind: "at most", bound: 1 },
+  }, rounds);
 
 /** Every measure that the rounds have of both sides. */
 export function compare(rounds: readonly Round[]): Change[] {

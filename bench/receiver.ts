@@ -21,6 +21,8 @@ export interface Stats {
   /** Different (path, webhook-id). */
   unique: number;
   repeats: number;
+  /** Of the bodies of the unique ones. */
+  bytes: number;
   checked: number;
   bad: number;
   hung: number;
@@ -44,7 +46,7 @@ function reset(): void {
   seen = new Set();
   latencies = [];
   receipts = [];
-  counts = { posts: 0, repeats: 0, checked: 0, bad: 0, hung: 0, firstRepeat: 0 };
+  counts = { posts: 0, repeats: 0, bytes: 0, checked: 0, bad: 0, hung: 0, firstRepeat: 0 };
 }
 
 const stats = (skip: number): Stats => ({
@@ -75,6 +77,7 @@ function count(path: string, head: string, body: Buffer): void {
     return;
   }
   seen.add(name);
+  counts.bytes += body.length;
   receipts.push(at);
   if (waiting.some(({ unique }) => unique === seen.size)) tellArrived();
   const mark = body.indexOf(SENT_AT);

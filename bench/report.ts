@@ -20,7 +20,7 @@ export function report(lines: readonly Line[]): string[] {
 }
 
 /** Prints the table of two sides; returns the names of what is worse than it may be. */
-export function reportChanges(changes: readonly Change[], commit: string): string[] {
+export function reportChanges(changes: readonly Change[], commit: string, tree: string): string[] {
   const rows = changes.map(({ name, unit, now, before, cost, held }) => [
     name,
     `${figure(now.median)} ${unit}`,
@@ -29,7 +29,7 @@ export function reportChanges(changes: readonly Change[], commit: string): strin
     held,
   ]);
   console.log(
-    "\n" + table([["measure", "this tree", commit, "median change [over the rounds]", "held"], ...rows]),
+    "\n" + table([["measure", tree, commit, "median change [over the rounds]", "held"], ...rows]),
   );
   if (changes.some(({ held }) => held === "unsure")) {
     console.log("unsure: the rounds are too far apart to tell; a quieter machine or more rounds can.");

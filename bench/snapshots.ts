@@ -12,13 +12,18 @@ export async function findCommit(name: string): Promise<string> {
     throw new Error(`Cannot measure against "${name}": no commit of this repository has that name.`);
   }
   const id = found.trim();
-  if (await git("cat-file", "-e", `${id}:${ENGINE}`) === null) {
+  if (!await commitHas(id, ENGINE)) {
     throw new Error(
       `Cannot measure against "${name}": that commit has no ${ENGINE}, which is what is run there.`,
     );
   }
   return id;
 }
+
+export const commitHas = async (id: string, path: string): Promise<boolean> =>
+  await git("cat-file", "-e", `${id}:${path}`) !== null;
+
+export const listTags = async (): Promise<string[]> => (await git("tag", "--list", "v*"))?.split("\n") ?? [];
 
 /**
  * A commit's files, with its packages in the cache. They are fetched here, where the environment says which
@@ -46,14 +51,16 @@ export async function copyWorkingTree(folder: string): Promise<void> {
 }
 
 /**
- * A `DENO_DIR` in `dir`: what processes compile goes with the folder. Packages stay where they are, and are not
- * fetched again.
+ * A `DENO_DIR` in `dir`: what processes compile goes with the folder. Packages and the bundler stay where they are, and
+ * are not fetched again.
  */
 export async function makeCacheIn(dir: string): Promise<string> {
-  const { npmCache } = JSON.parse(await run(Deno.execPath(), "info", "--json"));
+  const { npmCache, denoDir } = JSON.parse(await run(Deno.execPath(), "info", "--json"));
   await Deno.mkdir(`${dir}/deno`);
-  await Deno.mkdir(npmCache, { recursive: true });
-  await Deno.symlink(npmCache, `${dir}/deno/npm`);
+  for (const [name, kept] of Object.entries({ npm: npmCache, dl: `${denoDir}/dl` })) {
+    await Deno.mkdir(kept, { recursive: true });
+    await Deno.symlink(kept, `${dir}/deno/${name}`);
+  }
   return `${dir}/deno`;
 }
 

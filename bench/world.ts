@@ -160,42 +160,54 @@ export async function openWorld(options: WorldOptions): Promise<World> {
 /** The type of the events that endpoint `i` alone receives. */
 export const typeOf = (i: number): string => `${EVENT_TYPE}_${i}`;
 
+export const tenantRow = (id: TenantId): TenantRow => ({
+  id,
+  partner_id: null,
+  slug: "bench",
+  name: "Bench",
+  policy: { webhook_text_bytes: 16_384, retention: { events_days: 30 } },
+  created_at: 0,
+  updated_at: 0,
+});
+
+/** An endpoint that receives every event of its tenant. */
+export const endpointRow = (
+  id: EndpointId,
+  tenant: TenantId,
+  url: string,
+  sealedSecret: string,
+): EndpointRow => ({
+  id,
+  tenant_id: tenant,
+  partner_id: null,
+  url,
+  events: ["*"],
+  identity_ids: null,
+  description: null,
+  enabled: true,
+  disabled_reason: null,
+  secret_enc: sealedSecret,
+  prev_secret_enc: null,
+  prev_secret_expires_at: null,
+  created_at: 0,
+  updated_at: 0,
+  deleted_at: null,
+});
+
 async function seedEndpoints(
   kv: Kv,
   { origin, paths, inTurn, ordered }: WorldOptions,
   seal: (bytes: Uint8Array<ArrayBuffer>, aad: string) => Promise<string>,
 ): Promise<void> {
-  const tenant: TenantRow = {
-    id: TENANT,
-    partner_id: null,
-    slug: "bench",
-    name: "Bench",
-    policy: { webhook_text_bytes: 16_384, retention: { events_days: 30 } },
-    created_at: 0,
-    updated_at: 0,
-  };
-  const commit = kv.atomic().set(tenantKeys.tenant(TENANT), tenant).set(
+  const commit = kv.atomic().set(tenantKeys.tenant(TENANT), tenantRow(TENANT)).set(
     endpointKeys.endpointsRevision(),
     crypto.randomUUID(),
   );
   for (const [i, path] of paths.entries()) {
     const id = endpointId(i);
     const row: EndpointRow = {
-      id,
-      tenant_id: TENANT,
-      partner_id: null,
-      url: origin + path,
-      events: [inTurn ? typeOf(i) : "*"],
-      identity_ids: null,
-      description: null,
-      enabled: true,
-      disabled_reason: null,
-      secret_enc: await seal(SECRET, secretAad("secret_enc", id)),
-      prev_secret_enc: null,
-      prev_secret_expires_at: null,
-      created_at: 0,
-      updated_at: 0,
-      deleted_at: null,
+      ...endpointRow(id, TENANT, origin + path, await seal(SECRET, secretAad("secret_enc", id))),
+      ...inTurn && { events: [typeOf(i)] },
       ...ordered && { ordering: "owner", order: 1 },
     };
     commit.set(endpointKeys.endpoint(id), row);

@@ -16,11 +16,13 @@ export interface Contest {
   /** What `value` is divided by, in each round. It may be the runtime's own. */
   yardstick(round: Round, runtime: Runtime): number | undefined;
   target: NonNullable<Measure["target"]>;
+  /** The slower runtime has no target. */
+  fasterOnly?: true;
 }
 
 /** A line for each runtime that the rounds have, with the target on the faster one's; then the other against it. */
 export function onFaster(
-  { name, unit, value, yardstick, target }: Contest,
+  { name, unit, value, yardstick, target, fasterOnly }: Contest,
   rounds: readonly Round[],
 ): Measure[] {
   const valuesOf = (runtime: Runtime) => rounds.map(value(runtime)).filter((one) => one !== undefined);
@@ -34,7 +36,7 @@ export function onFaster(
     ratio: quotient(value(runtime), (round) => yardstick(round, runtime)),
     ...runtime === faster && { target },
   }));
-  if (faster === undefined || other === undefined) return lines;
+  if (faster === undefined || other === undefined || fasterOnly) return lines;
   return [...lines, {
     name: `${name}: speed of ${RUNTIME_NAMES[other]} / ${RUNTIME_NAMES[faster]}`,
     unit,

@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { findCommit, makeCacheIn, unpackCommit } from "../../bench/snapshots.ts";
+import { RELEASES } from "../../bench/suite/releases.ts";
 import { checkShapes } from "../support/row_shapes.ts";
 import { eventually } from "../support/within.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
@@ -25,21 +26,6 @@ import {
 import { startReceiver } from "../process/support/receiver.ts";
 import { checkAttempts, jobRows } from "../process/support/store.ts";
 import { drain } from "../process/support/drain.ts";
-
-/**
- * Each release with its last commit, before work on the next one began. 0.2.0 was named long before that, but
- * its rows had not all their forms yet.
- */
-const RELEASES = {
-  "0.2.0": "a0ff384fea0c58c7b82074b92b8bd0ade00c7384",
-  "0.3.0": "fce466abaac7ca1d3264eb0dbe4f2059fa545494",
-  "0.4.0": "3ef2f7e5ad5dd7a71de6e89e074ba4efba4e0972",
-  "0.5.0": "311cfa51292b47814dba2d27d55041b7e8cad4d9",
-  "0.6.0": "ae3017ee50f9d9403dfa73833a063784c38f2977",
-  "0.7.0": "bdf930c533627deda85ae09350cee8d785876809",
-  "0.8.0": "037c6c383548bf7587a9b37a17807bf0128489a4",
-  "0.9.0": "2cb6e228745904b635b6f1e7fa4cd2b9c8b0e1f0",
-};
 
 const RUNS = [
   { why: "an upgrade", first: "earlier", signal: "SIGTERM" },

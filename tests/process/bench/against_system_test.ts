@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { ended, eventually, runProgram } from "../support/within.ts";
+import { ended, eventually, runProgram } from "../../support/within.ts";
 
-const ROOT = fileURLToPath(new URL("../../", import.meta.url));
+const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const MAIN = `${ROOT}bench/main.ts`;
 /** A copy of the files alone has no commits to measure. */
 const ignore = !existsSync(`${ROOT}.git`);

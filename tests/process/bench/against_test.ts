@@ -1,8 +1,8 @@
 /** `deno task bench --against`: what it calls worse. Nothing is measured here. */
 import assert from "node:assert/strict";
-import { type Change, compare } from "../../bench/changes.ts";
-import { type Round, slot } from "../../bench/measures.ts";
-import { change } from "../../bench/report.ts";
+import { type Change, compare } from "../../../bench/changes.ts";
+import { type Round, slot } from "../../../bench/measures.ts";
+import { change } from "../../../bench/report.ts";
 
 /** Rounds of one phase, from what each side found of one thing. */
 const rounds = (phase: string, name: string, pairs: [now: number, before: number][]): Round[] =>
