@@ -1,9 +1,10 @@
 /**
  * The load generator: HTTP/1.1 by hand on keep-alive sockets, because it shares the cores with what it measures. One
- * request at a time on a connection, and a new connection when none is idle.
+ * request at a time on a connection, and a new connection when none is idle, up to the size of a client's pool.
  */
 import { Buffer } from "node:buffer";
 
+const MAX_CONNECTIONS = 64;
 const READ_BYTES = 64 * 1_024;
 const LAST_CHUNK = "\r\n0\r\n\r\n";
 
@@ -24,11 +25,25 @@ interface Connection {
 
 export class Producer implements Disposable {
   readonly #idle: Connection[] = [];
+  readonly #waiting: (() => void)[] = [];
+  #busy = 0;
 
   constructor(readonly port: number) {}
 
   /** @returns the response, head and body, as it came. @throws on an unexpected status */
-  async post({ path, key, body, idempotencyKey, status }: Post): Promise<string> {
+  async post(post: Post): Promise<string> {
+    if (this.#busy < MAX_CONNECTIONS) this.#busy++;
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    try {
+      return await this.#exchange(post);
+    } finally {
+      const next = this.#waiting.shift();
+      if (next === undefined) this.#busy--;
+      else next();
+    }
+  }
+
+  async #exchange({ path, key, body, idempotencyKey, status }: Post): Promise<string> {
     const connection = this.#idle.pop() ?? await this.#connect();
     const request = Buffer.from(
       `POST ${path} HTTP/1.1\r\nhost: 127.0.0.1:${this.port}\r\nauthorization: Bearer ${key}\r\n` +
@@ -40,13 +55,13 @@ export class Producer implements Disposable {
       for (let at = 0; at < request.length;) at += await connection.socket.write(request.subarray(at));
       const response = await readResponse(connection);
       if (!response.startsWith(`HTTP/1.1 ${status} `)) {
-        throw new Error(`Cannot trust this run: POST ${path} got ${response.slice(0, 1_500)}`);
+        throw new Error(`the response is ${response.slice(0, 1_500)}`);
       }
       this.#idle.push(connection);
       return response;
     } catch (error) {
       connection.socket.close();
-      throw error;
+      throw new Error(`Cannot trust this run: POST ${path}: ${(error as Error).message}`, { cause: error });
     }
   }
 
@@ -65,7 +80,7 @@ async function readResponse({ socket, input }: Connection): Promise<string> {
   let text = "";
   do {
     const read = await socket.read(input);
-    if (read === null) throw new Error(`Cannot trust this run: the connection was closed after "${text}"`);
+    if (read === null) throw new Error(`the connection was closed after "${text}"`);
     text += input.toString("latin1", 0, read);
   } while (!isComplete(text));
   return text;

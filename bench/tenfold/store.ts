@@ -12,7 +12,7 @@ import { denoSide } from "../runtimes/sides.ts";
 import { seedPending, seedTenants, type Shape } from "./seed.ts";
 
 /** Between two parts an interrupt is noticed. */
-const PART = 50_000;
+const PART = 20_000, SIGNAL_MS = 20;
 
 /** Creates the store or refills it, so that `shape.pending` deliveries are due. @returns how many it added */
 export async function fillStore(
@@ -25,7 +25,7 @@ export async function fillStore(
   const { shards, pending } = await prepare(file, shape, origins);
   const missing = Math.max(0, shape.pending - pending);
   for (let added = 0; added < missing; added += PART) {
-    await sleep(0);
+    await sleep(SIGNAL_MS);
     signal.throwIfAborted();
     seedPending(file, shape, shards, Math.min(PART, missing - added));
   }
