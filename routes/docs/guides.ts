@@ -24,6 +24,7 @@ import operate from "../../docs/operate.md" with { type: "text" };
 import filters from "../../docs/filters.md" with { type: "text" };
 import order from "../../docs/order.md" with { type: "text" };
 import outages from "../../docs/outages.md" with { type: "text" };
+import performanceGuide from "../../docs/performance.md" with { type: "text" };
 import portal from "../../docs/portal.md" with { type: "text" };
 import postgres from "../../docs/postgres.md" with { type: "text" };
 import produce from "../../docs/produce-events.md" with { type: "text" };
@@ -91,6 +92,7 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
       erase,
       secure,
       scale,
+      performance: performanceGuide,
       upgrade,
       "deno-deploy": denoDeploy,
       changelog,
