@@ -52,6 +52,9 @@ export type Signer = (webhookId: string, timestamp: number, body: Uint8Array) =>
 /** The block size of SHA-256, which HMAC pads the secret to (RFC 2104). It hashes a longer one first. */
 export const HMAC_BLOCK = 64;
 const DIGEST_BYTES = 32;
+/** Where the inner hash's input is put together, by one signer after the other. */
+const scratch = new Uint8Array(64 * 1024);
+const encoder = new TextEncoder();
 
 /**
  * `v1,` and the base64 of HMAC-SHA256(secret, signed content). HMAC is two hashes that begin with the secret.
@@ -66,11 +69,23 @@ export function v1Signer(secret: Uint8Array): Signer {
   };
   const innerPad = padded(0x36, 0), outer = padded(0x5c, DIGEST_BYTES);
   return (webhookId, timestamp, body) => {
-    const inner = Buffer.concat([innerPad, Buffer.from(prefix(webhookId, timestamp)), body]);
-    outer.write(hash("sha256", inner, "hex"), HMAC_BLOCK, "hex");
-    inner.fill(0, 0, HMAC_BLOCK); // it may lie in the buffer pool
+    const head = prefix(webhookId, timestamp), most = HMAC_BLOCK + 3 * head.length + body.length;
+    const inner = most <= scratch.length ? scratch : new Uint8Array(most);
+    inner.set(innerPad);
+    const bodyAt = HMAC_BLOCK + encoder.encodeInto(head, inner.subarray(HMAC_BLOCK)).written;
+    inner.set(body, bodyAt);
+    const digest = hash("sha256", inner.subarray(0, bodyAt + body.length), "hex");
+    for (let i = 0; i < DIGEST_BYTES; i++) {
+      outer[HMAC_BLOCK + i] = hexDigit(digest, 2 * i) << 4 | hexDigit(digest, 2 * i + 1);
+    }
     return "v1," + hash("sha256", outer, "base64");
   };
+}
+
+/** Of lower-case hex. On Deno, decoding with `Buffer` takes about as long as the hash. */
+function hexDigit(text: string, at: number): number {
+  const code = text.charCodeAt(at);
+  return code < 97 ? code - 48 : code - 87;
 }
 
 export const signV1 = (secret: Uint8Array, webhookId: string, timestamp: number, body: Uint8Array): string =>

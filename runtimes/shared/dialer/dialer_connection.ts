@@ -15,6 +15,7 @@ import type { Connector } from "./dialer_connect.ts";
 const PIECE_BYTES = 4_096;
 /** Up to here, copying a request into one buffer costs less than writing two. */
 const JOINED_BYTES = 4_000;
+const encoder = new TextEncoder();
 
 /** A request, and who hears what becomes of it. */
 export interface Exchange {
@@ -70,7 +71,10 @@ export class Connection {
     const { head, body } = exchange;
     if (head.length + body.length <= JOINED_BYTES) {
       const bytes = Buffer.allocUnsafe(head.length + body.length);
-      bytes.set(body, bytes.write(head, "latin1"));
+      // UTF-8 is the same for ASCII, and much faster on Deno.
+      const { read, written } = encoder.encodeInto(head, bytes);
+      if (read !== head.length || written !== read) bytes.write(head, "latin1");
+      bytes.set(body, head.length);
       socket.write(bytes);
     } else {
       socket.cork();
