@@ -4,7 +4,9 @@ import type { Network } from "../../private_networks.ts";
 import { literalOf, type UrlVerdict } from "../ssrf/url.ts";
 
 /** URL verdicts are pure, so they may be kept; DNS answers never are. */
-const MAX_KEPT_VERDICTS = 1_024;
+const MAX_KEPT_CHARS = 2_000_000;
+/** What a verdict counts beside its URL. So 10,000 endpoints with URLs of 70 characters fit. */
+const VERDICT_CHARS = 128;
 
 export interface Rules {
   judge(url: string): Judged;
@@ -17,7 +19,10 @@ type Judged =
   | Extract<UrlVerdict, { ok: true }> & { literal: string | null };
 
 export function keepVerdicts(judge: (url: string) => UrlVerdict): (url: string) => Judged {
-  const kept = makeLru<string, Judged>(MAX_KEPT_VERDICTS);
+  const kept = makeLru<string, Judged>(
+    MAX_KEPT_CHARS,
+    (judged) => VERDICT_CHARS + (judged.ok ? judged.url.href.length : 0),
+  );
   return (url) => {
     const known = kept.get(url);
     if (known) return known;
