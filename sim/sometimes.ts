@@ -75,6 +75,8 @@ export const SOMETIMES: readonly string[] = [
   ...[
     "recorded_alone",
     "recorded_in_a_block",
+    "recorded_in_a_late_block",
+    "recorded_by_pointers",
     "recorded_under_a_replay",
   ],
   ...["claim", "deliver", "fan_out", "heartbeat", "open", "pump", "record", "secret", "sweep", "give_back"]

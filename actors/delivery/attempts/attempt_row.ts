@@ -1,6 +1,6 @@
 /** The row of an attempt, as its result tells it: what the delivery log shows. */
-import { type AttemptId, type EventKey, idOfKey } from "../../../lib/ids.ts";
-import { inColumn } from "../../../lib/store/events/blocks.ts";
+import { type AttemptId, type EventKey, idOfKey, ulidTime } from "../../../lib/ids.ts";
+import { column, inColumn } from "../../../lib/store/events/blocks.ts";
 import type { AttemptBlock, AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { Recorded } from "../model/delivery.ts";
 import { formatOf } from "../model/request_format.ts";
@@ -30,6 +30,23 @@ export function attemptRow(result: Recorded, id: AttemptId, next: number | null)
     ...early_attempts > 0 && { early_attempts },
     ...kind === "failed" && result.cause !== undefined && { cause: result.cause },
     ...(target.row.body || target.row.svix_headers) && formatOf(target.row),
+  };
+}
+
+/** The columns of a block, which `attemptAt` reads. @param since the id whose time an attempt's lag counts from */
+export function columnsOf(
+  rows: readonly AttemptRow[],
+  since: "event" | "id",
+): Omit<AttemptBlock, "events" | "ends"> {
+  return {
+    ids: column(rows, ({ event, event_id }) => event_id === idOfKey(event) ? null : event_id),
+    types: column(rows, (row) => row.event_type),
+    tenants: column(rows, (row) => row.tenant_id),
+    http: column(rows, (row) => row.http_status),
+    took: column(rows, (row) => row.duration_ms),
+    lags: column(rows, (row) => row.created_at - ulidTime(row[since])),
+    ...rows.some((row) => row.body) && { bare: column(rows, (row) => row.body !== undefined) },
+    ...rows.some((row) => row.svix_headers) && { svix: column(rows, (row) => row.svix_headers === true) },
   };
 }
 

@@ -17,7 +17,7 @@ import {
   type StoredAttempt,
 } from "../../../lib/store/rows/attempts.ts";
 import { type Blocks, entriesIn, type Range } from "../../../lib/store/events/blocks.ts";
-import { pointersOf } from "./earlier_attempts.ts";
+import { pointersOf } from "./late_attempts.ts";
 import { attemptsOfRow } from "./first_attempts.ts";
 
 export const attemptWrite = (

@@ -16,13 +16,11 @@ import {
   type EndpointId,
   type EventKey,
   firstAttemptId,
-  idOfKey,
   PREFIX,
   ulidTime,
 } from "../../../lib/ids.ts";
 import {
   BUCKET_CHARS,
-  column,
   inBlocks,
   joined,
   parts,
@@ -36,12 +34,12 @@ import {
   type AttemptRow,
   type StoredAttempt,
 } from "../../../lib/store/rows/attempts.ts";
-import { attemptAt } from "./attempt_row.ts";
-import { lateAttempts, pointersOf } from "./earlier_attempts.ts";
+import { attemptAt, columnsOf } from "./attempt_row.ts";
+import { lateAttempts, pointersOf } from "./late_attempts.ts";
 
 const DELIVERY = `${PREFIX.delivery}_`;
 /** From so many on attempts share a row: one alone would need as many rows. */
-const WORTH_A_BLOCK = 2;
+export const WORTH_A_BLOCK = 2;
 
 /** The mark that is written with the block that has the event's first attempt. */
 export const markOf = (event: EventKey): string => DELIVERY + event.slice(0, BUCKET_CHARS);
@@ -60,18 +58,8 @@ export function firstWrites(endpoint: EndpointId, attempts: readonly AttemptRow[
 }
 
 function textOf(rows: readonly AttemptRow[]): string {
-  const block: AttemptBlock = {
-    events: joined(rows, (row) => row.event.slice(BUCKET_CHARS)),
-    ids: column(rows, ({ event, event_id }) => event_id === idOfKey(event) ? null : event_id),
-    types: column(rows, (row) => row.event_type),
-    tenants: column(rows, (row) => row.tenant_id),
-    http: column(rows, (row) => row.http_status),
-    took: column(rows, (row) => row.duration_ms),
-    lags: column(rows, (row) => row.created_at - ulidTime(row.event)),
-  };
-  if (rows.some((row) => row.body)) block.bare = column(rows, (row) => row.body !== undefined);
-  if (rows.some((row) => row.svix_headers)) block.svix = column(rows, (row) => row.svix_headers === true);
-  return JSON.stringify(block);
+  const events = joined(rows, (row) => row.event.slice(BUCKET_CHARS));
+  return JSON.stringify({ events, ...columnsOf(rows, "event") } satisfies AttemptBlock);
 }
 
 function attemptsOfBlock(endpoint: EndpointId, position: string, block: AttemptBlock): AttemptRow[] {

@@ -21,7 +21,13 @@ import type { Claim } from "../../../lib/store/jobs.ts";
 import { nothingWritten } from "../../../lib/store/store_fault.ts";
 import { attemptRow } from "../attempts/attempt_row.ts";
 import { attemptWrite, stateWrite } from "../attempts/attempt_store.ts";
-import { isNamedByEvent, isSuperseded, NO_STATE, recordChecks } from "../attempts/delivery_state.ts";
+import {
+  isNamedByEvent,
+  isSuperseded,
+  NO_STATE,
+  onlyReplaysInterfere,
+  recordChecks,
+} from "../attempts/delivery_state.ts";
 import {
   isEarly,
   type Retry,
@@ -30,6 +36,7 @@ import {
   scheduledAttemptOfItem,
 } from "../attempts/early_retries.ts";
 import { firstWrites } from "../attempts/first_attempts.ts";
+import { lateWrites } from "../attempts/late_writes.ts";
 import type { ScheduleOf } from "../attempts/retry_schedule.ts";
 import type { Delivery, OpenClaim, Recorded, Result } from "../model/delivery.ts";
 import { type Cause, EndpointChanges } from "../endpoints/endpoint_changes.ts";
@@ -300,7 +307,7 @@ class RecordCommit {
   #checks = new Map<string, Check>();
   #writes: Write[] = [];
   /** First attempts that are the state of their deliveries themselves, by endpoint. */
-  #firsts = new Map<EndpointId, AttemptRow[]>();
+  #firsts = new Map<EndpointId, { named: AttemptRow[]; late: AttemptRow[] }>();
   #health = new Map<EndpointId, HealthRow>();
   #deliveries = new Set<string>();
 
@@ -338,7 +345,10 @@ class RecordCommit {
 
   unit(): Unit {
     this.jobs.end();
-    for (const [endpoint, firsts] of this.#firsts) this.#writes.push(...firstWrites(endpoint, firsts));
+    for (const [endpoint, { named, late }] of this.#firsts) {
+      if (named.length > 0) this.#writes.push(...firstWrites(endpoint, named));
+      if (late.length > 0) this.#writes.push(...lateWrites(endpoint, late));
+    }
     const health = this.healthCache.write(this.#health), endpoints = this.endpoints.end();
     return {
       checks: [...this.#checks.values(), ...this.lines.checks, ...health.checks, ...endpoints.checks],
@@ -426,11 +436,11 @@ class RecordCommit {
     if (result.kind === "failed" && result.exchange !== undefined) {
       health = this.d.exchanges.count(endpoint, row, result.exchange, health, result.requestIds);
     }
-    if (named && row.status === "succeeded") {
+    if (row.status === "succeeded" && (named || item.attempt === 1 && onlyReplaysInterfere(delivery))) {
       // Such a first attempt is the delivery's state itself: it needs no state row.
-      const firsts = this.#firsts.get(endpoint);
-      if (firsts === undefined) this.#firsts.set(endpoint, [row]);
-      else firsts.push(row);
+      let firsts = this.#firsts.get(endpoint);
+      if (firsts === undefined) this.#firsts.set(endpoint, firsts = { named: [], late: [] });
+      (named ? firsts.named : firsts.late).push(row);
     } else {
       const before = delivery.state?.row ?? null;
       this.#writes.push(attemptWrite(endpoint, row), stateWrite(endpoint, item.event, before, row));

@@ -96,7 +96,7 @@ export type AttemptRow = z.infer<typeof attemptRow>;
 
 /**
  * First attempts that succeeded, in one row, as JSON text. Like `eventBlock`, with an example in
- * `actors/delivery/attempts/first_attempts.ts`. Releases 0.2.0 and 0.3.0 also wrote blocks with `ends`.
+ * `actors/delivery/attempts/first_attempts.ts`. `late_attempts.ts` has one with `ends`.
  */
 export const attemptBlock = z.object({
   /**

@@ -8,10 +8,17 @@ import {
   readAttempts,
 } from "../../../actors/delivery/attempts/attempt_store.ts";
 import { firstWrites, markOf, readFirsts } from "../../../actors/delivery/attempts/first_attempts.ts";
+import { readStates } from "../../../actors/delivery/attempts/delivery_state.ts";
+import { lateWrites } from "../../../actors/delivery/attempts/late_writes.ts";
 import type { Range } from "../../../lib/store/events/blocks.ts";
 import { writeAll } from "../../../lib/store/commit_batch.ts";
 import type { Write } from "../../../lib/store/kv.ts";
-import { attemptKeys, type StoredAttempt, storedAttempt } from "../../../lib/store/rows/attempts.ts";
+import {
+  attemptKeys,
+  type AttemptRow,
+  type StoredAttempt,
+  storedAttempt,
+} from "../../../lib/store/rows/attempts.ts";
 import type { AttemptId, EventId, EventKey, TenantId } from "../../../lib/ids.ts";
 import { MAX_FIRST_LAG_MS, MAX_VALUE_BYTES } from "../../../lib/limits.ts";
 import { ENDPOINT, firstOf, START, ulidAt } from "./attempts.ts";
@@ -113,6 +120,30 @@ Deno.test("D1: first attempts and the marks of their buckets are found among man
   );
   const again = await readFirsts(kv, ENDPOINT, [untried]);
   assert.notEqual(again.marks.get(markOf(untried)), stamps[0], "who looked before can tell that more came");
+});
+
+Deno.test("D1: late first attempts are listed as they were recorded, and are the state of their deliveries", async () => {
+  await fc.assert(
+    fc.asyncProperty(drawn, async (attempts) => {
+      using kv = await Deno.openKv(":memory:");
+      const late = attempts.map(({ commit, row }, n) => {
+        const ms = 10_000 + row.duration_ms % 100, id = `dlv_${ulidAt(ms, n)}` as AttemptId;
+        const first: AttemptRow = { ...row, id, created_at: START + ms, attempt: 1, status: "succeeded" };
+        return { commit, row: n % 3 === 0 ? { ...first, body: "data" as const } : first };
+      });
+      for (const some of Map.groupBy(late, ({ commit }) => commit).values()) {
+        await write(kv, lateWrites(ENDPOINT, some.map(({ row }) => row)));
+      }
+      const rows = late.map(({ row }) => row).sort((a, b) => a.id < b.id ? -1 : 1);
+      assert.deepEqual(await Array.fromAsync(attemptsIn(kv, ENDPOINT)), rows);
+      const states = await readStates(kv, ENDPOINT, rows.map(({ event }) => event));
+      assert.deepEqual(
+        states.map(({ row }) => [row?.succeeded, row?.ids]),
+        rows.map(({ id }) => [true, [id]]),
+      );
+    }),
+    { numRuns: 40 },
+  );
 });
 
 Deno.test("blocks: each fits a value, however different its attempts are", async () => {

@@ -1,5 +1,5 @@
 /**
- * First attempts that began late, as releases 0.2.0 and 0.3.0 stored several of one commit. This release reads these rows and writes none.
+ * Reads first attempts that began over 3 s after their event, and share rows. `late_writes.ts` writes them.
  *
  *   ["attempt", "whk_1", "dlv_01K6H0Q2VA3B…+"]   '{"events":"01K6G…01K6G…","ends":"A3B…C7D…",…}'   a block: `ends` are of the attempts' ids
  *   ["attempt", "whk_1", "dlv_01K6G0Q2VE5F…-"]   '{"of":"E5F…G9H…","at":"01K6H…01K6H…"}'           pointers: which attempt is whose
