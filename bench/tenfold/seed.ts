@@ -63,7 +63,7 @@ export function seedPending(file: string, shape: Shape, shards: number, count: n
       const event = eventOf(i, shape, tail, ids), job = jobWrite(event, i % shape.tenants, i % shards, ids);
       for (const write of [...eventWrites(event), ...indexWrites([event]), job]) {
         const { key, value } = write as SetWrite, { bytes, encoding } = encodeValue(value);
-        insert.run(encodeKey(key), bytes, encoding);
+        insert.run(Buffer.from(encodeKey(key), "latin1"), bytes, encoding);
       }
     }
     db.exec("commit; pragma journal_mode = wal");
