@@ -35,9 +35,10 @@ export async function bundle(entry: string, folder: string): Promise<Bundle> {
   const names = Array.from(files, (file) => basename(file));
   const twice = names.find((name, i) => names.indexOf(name) !== i);
   if (twice !== undefined) throw new Error(`Cannot bundle ${entry}: two of its threads are named ${twice}.`);
-  await Promise.all(
-    Array.from(files, (file) => deno("bundle", "--code-splitting", "--outdir", folder, file)),
-  );
+  const bundleFile = (file: string) => deno("bundle", "--code-splitting", "--outdir", folder, file);
+  const [main, ...threads] = files;
+  await bundleFile(main!); // alone: Deno downloads its bundler at the first use, and two downloads collide
+  await Promise.all(threads.map(bundleFile));
   for await (const { name } of Deno.readDir(folder)) {
     const path = join(folder, name), text = await Deno.readTextFile(path);
     await Deno.writeTextFile(path, text.replace(THREAD_FILE, 'new URL("./$2.js", import.meta.url)'));
