@@ -23,6 +23,8 @@ export interface ParsedKey {
 const ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz";
 const LOOKUP_BYTES = 10;
 const SECRET_BYTES = 32;
+/** As long as a hash, and equal to none. */
+const NO_HASH = "-".repeat(64);
 const KEY = /^pmk_(live|test)_([0-9a-hjkmnp-tv-z]{16})_([0-9a-hjkmnp-tv-z]{52})$/;
 
 /** A new key. `text` is shown once; keep `hashKey(text)` under `lookup`. */
@@ -44,14 +46,11 @@ export function hashKey(text: string, pepper: Uint8Array): string {
 
 /**
  * Whether a presented key is the one whose hash is stored. It takes the same time whatever is wrong, also
- * for an unknown key (`kept` is null). Both sides are hashed once more, so that their lengths are equal and
- * no prefix can be guessed.
+ * for an unknown key (`kept` is null). The comparison takes constant time, so no prefix can be guessed.
  */
 export function keyMatches(text: string, kept: string | null, pepper: Uint8Array): boolean {
-  const presented = hashKey(text, pepper);
-  const left = createHmac("sha256", pepper).update(presented).digest();
-  const right = createHmac("sha256", pepper).update(kept ?? "").digest();
-  return timingSafeEqual(left, right) && kept !== null;
+  const presented = Buffer.from(hashKey(text, pepper)), expected = Buffer.from(kept ?? NO_HASH);
+  return presented.length === expected.length && timingSafeEqual(presented, expected);
 }
 
 /** Crockford base32, most significant bits first, the last character padded with zero bits. */
