@@ -10,18 +10,7 @@
 import { invalidRequest, InvariantError } from "./errors.ts";
 import { jsonProblem } from "./json/diagnose.ts";
 import { withoutBom } from "./json/encoding.ts";
-import {
-  CLOSE_ARRAY,
-  CLOSE_OBJECT,
-  COMMA,
-  nextPart,
-  OPEN_ARRAY,
-  OPEN_OBJECT,
-  QUOTE,
-  skipSpace,
-  stringEnd,
-  valueEnd,
-} from "./json/scan.ts";
+import { skipSpace, stringEnd, valueEnd } from "./json/scan.ts";
 import { MAX_JSON_DEPTH } from "./limits.ts";
 
 /**
@@ -61,7 +50,7 @@ export function readJson(sent: string, path = "body"): JsonText {
  */
 export function readValue(text: string, depth: number, path = "body"): unknown {
   const value = parse(text, path);
-  const problem = audit(text, depth);
+  const problem = audit(text, value, depth);
   if (problem !== null) throw malformed(problem, path);
   return value;
 }
@@ -84,12 +73,24 @@ type Reviver = (this: unknown, key: string, value: unknown, context?: { source?:
 const rawJson = JSON as unknown as { rawJSON(text: string): unknown; isRawJSON(value: unknown): boolean };
 
 /** The JSON text of a value that may hold `JsonText` or `JSON.rawJSON` parts at any depth. */
-export function stringify(value: unknown): string {
+export const stringify = (value: unknown): string =>
+  needsOwnWriter(value) ? writeByParts(value) : JSON.stringify(value) ?? "null";
+
+/** Whether it holds a `JsonText`, or anything else that `JSON.stringify` would write differently. */
+function needsOwnWriter(value: unknown): boolean {
+  if (!isObject(value)) return typeof value === "function" || typeof value === "symbol";
+  if (value instanceof JsonText) return true;
+  if (Array.isArray(value)) return value.some(needsOwnWriter);
+  for (const name in value) if (needsOwnWriter(value[name])) return true;
+  return false;
+}
+
+function writeByParts(value: unknown): string {
   if (value instanceof JsonText) return value.text;
-  if (Array.isArray(value)) return `[${value.map((item) => stringify(item ?? null)).join(",")}]`;
+  if (Array.isArray(value)) return `[${value.map((item) => writeByParts(item ?? null)).join(",")}]`;
   if (isObject(value) && !rawJson.isRawJSON(value) && typeof value.toJSON !== "function") {
     const members = Object.entries(value).filter(([, member]) => member !== undefined);
-    return `{${members.map(([key, member]) => `${JSON.stringify(key)}:${stringify(member)}`).join(",")}}`;
+    return `{${members.map(([key, member]) => `${JSON.stringify(key)}:${writeByParts(member)}`).join(",")}}`;
   }
   return JSON.stringify(value) ?? "null";
 }
@@ -106,7 +107,8 @@ export function membersOf(json: JsonText): Map<string, JsonText> | null {
   let at = skipSpace(text, skipSpace(text, 0) + 1);
   while (text[at] !== "}") {
     const keyEnd = stringEnd(text, at);
-    const key = JSON.parse(text.slice(at, keyEnd)) as string;
+    const written = text.slice(at + 1, keyEnd - 1);
+    const key = written.includes("\\") ? JSON.parse(`"${written}"`) as string : written;
     const from = skipSpace(text, skipSpace(text, keyEnd) + 1);
     const to = valueEnd(text, from);
     members.set(key, new JsonText(text.slice(from, to), json.value[key]));
@@ -146,50 +148,48 @@ function parse(text: string, path: string): unknown {
   }
 }
 
-/**
- * The first thing that is refused in a text of valid grammar, or null. One pass.
- * No search through the whole text may stand before the loop. V8's optimizer moves such a call into the loop and
- * makes it again for each character: a megabyte of numbers then took a minute.
- */
-function audit(text: string, depth: number): string | null {
-  if (!text.isWellFormed()) return "holds a lone surrogate, which is not Unicode";
-  const open: (Set<string> | null)[] = [];
-  let keyNext = false;
-  for (let at = 0; at < text.length; at++) {
-    switch (text.charCodeAt(at)) {
-      case OPEN_OBJECT:
-      case OPEN_ARRAY:
-        keyNext = text.charCodeAt(at) === OPEN_OBJECT;
-        open.push(keyNext ? new Set() : null);
-        if (depth + open.length > MAX_JSON_DEPTH) return `is nested deeper than ${MAX_JSON_DEPTH} levels`;
-        break;
-      case CLOSE_OBJECT:
-      case CLOSE_ARRAY:
-        open.pop();
-        keyNext = false;
-        break;
-      case COMMA:
-        keyNext = open.at(-1) !== null;
-        break;
-      case QUOTE: {
-        const end = stringEnd(text, at);
-        let inner = text.slice(at + 1, end - 1);
-        if (inner.includes("\\")) {
-          inner = JSON.parse(text.slice(at, end));
-          if (!inner.isWellFormed()) return "holds a lone surrogate, which is not Unicode";
-        }
-        const seen = open.at(-1);
-        if (keyNext && seen) {
-          if (seen.has(inner)) return "has an object with the same key twice";
-          seen.add(inner);
-          keyNext = false;
-        }
-        at = end - 1;
-        break;
-      }
-      default:
-        at = nextPart(text, at) - 1;
+/** What is refused in a text of valid grammar, or null. @param value what `JSON.parse` made of it */
+function audit(text: string, value: unknown, depth: number): string | null {
+  if (!text.isWellFormed()) return LONE_SURROGATE;
+  const members = countMembers(value, depth);
+  if (typeof members === "string") return members;
+  // `JSON.parse` keeps one member of each name.
+  return members === countNames(text) ? null : "has an object with the same key twice";
+}
+
+const LONE_SURROGATE = "holds a lone surrogate, which is not Unicode";
+
+/** The members of all objects in a value, or why the value is refused. */
+function countMembers(value: unknown, depth: number): number | string {
+  if (typeof value === "string") return value.isWellFormed() ? 0 : LONE_SURROGATE;
+  if (!isObject(value)) return 0;
+  if (depth >= MAX_JSON_DEPTH) return `is nested deeper than ${MAX_JSON_DEPTH} levels`;
+  let count = 0;
+  if (Array.isArray(value)) {
+    for (let i = 0; i < value.length; i++) {
+      const inner = countMembers(value[i], depth + 1);
+      if (typeof inner === "string") return inner;
+      count += inner;
     }
+    return count;
   }
-  return null;
+  for (const name in value) {
+    const inner = name.isWellFormed() ? countMembers(value[name], depth + 1) : LONE_SURROGATE;
+    if (typeof inner === "string") return inner;
+    count += 1 + inner;
+  }
+  return count;
+}
+
+/**
+ * The strings that a colon follows. No search through the whole text may stand before the loop. V8's optimizer moves
+ * such a call into the loop and makes it again in each pass: a megabyte then took a minute.
+ */
+function countNames(text: string): number {
+  let count = 0;
+  for (let at = 0; (at = text.indexOf('"', at)) !== -1;) {
+    at = skipSpace(text, stringEnd(text, at));
+    if (text[at] === ":") count++;
+  }
+  return count;
 }

@@ -6,6 +6,8 @@
  * A field that is not on the list is not written, nor one that does not look like an id, a code, a number or
  * a host name. So content cannot reach a log by mistake (P1).
  */
+import { rfc3339 } from "../envelope.ts";
+
 export type LogLevel = "debug" | "info" | "warn" | "error";
 export type LogValue = string | number | boolean | null | undefined;
 
@@ -110,19 +112,17 @@ export function makeLog(level: LogLevel | "off", now: () => number, write: (line
 
 /** One line: time, level, event and the fields that pass. `dropped` counts those that do not. */
 function logLine(level: LogLevel, event: string, fields: LogFields, now: number): string {
-  const line: Record<string, LogValue> = {
-    time: new Date(now).toISOString(),
-    level,
-    event: EVENT.test(event) ? event : "unnamed",
-  };
+  let line = `{"time":"${rfc3339(now)}","level":"${level}","event":"${
+    EVENT.test(event) ? event : "unnamed"
+  }"`;
   let dropped = 0;
-  for (const [name, value] of Object.entries(fields)) {
+  for (const name in fields) {
+    const value = fields[name as LogField];
     if (value === undefined || value === null) continue;
-    if (passes(name, value)) line[name] = value;
+    if (passes(name, value)) line += `,"${name}":${JSON.stringify(value)}`;
     else dropped++;
   }
-  if (dropped > 0) line.dropped = dropped;
-  return JSON.stringify(line);
+  return dropped > 0 ? `${line},"dropped":${dropped}}` : `${line}}`;
 }
 
 function passes(name: string, value: LogValue): boolean {

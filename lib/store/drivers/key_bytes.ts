@@ -19,7 +19,7 @@ const LONG_NEGATIVE = 0x0b, LONG_POSITIVE = 0x1d;
 export function encodeKey(key: KvKey): string {
   let text = "";
   for (const part of key) {
-    if (typeof part === "string") text += "\x02" + escaped(utf8(part));
+    if (typeof part === "string") text += PLAIN.test(part) ? `\x02${part}\x00` : "\x02" + escaped(utf8(part));
     else if (typeof part === "number") text += "\x21" + double(part);
     else if (part instanceof Uint8Array) text += "\x01" + escaped(Buffer.from(part).toString("latin1"));
     else if (typeof part === "bigint") text += bigint(part);
@@ -31,10 +31,10 @@ export function encodeKey(key: KvKey): string {
 
 // deno-lint-ignore no-control-regex -- NUL ends a part, so it is escaped inside one
 const NUL = /\x00/g;
-// deno-lint-ignore no-control-regex -- ASCII is its own UTF-8
-const ASCII = /^[\x00-\x7f]*$/;
+// deno-lint-ignore no-control-regex -- ASCII is its own UTF-8, and only NUL needs an escape
+const PLAIN = /^[\x01-\x7f]*$/;
 const escaped = (bytes: string) => bytes.replace(NUL, "\x00\xff") + "\x00";
-const utf8 = (text: string) => ASCII.test(text) ? text : Buffer.from(text, "utf8").toString("latin1");
+const utf8 = (text: string) => Buffer.from(text, "utf8").toString("latin1");
 
 const view = new DataView(new ArrayBuffer(8));
 
