@@ -14,9 +14,11 @@ import type { Services } from "./server/services.ts";
 import type { Route } from "./server/table.ts";
 import { JSON_HEADERS } from "./server/stages/render.ts";
 import { type Env, note, tell } from "./server/stages/request_log.ts";
-import { answer, pattern, refuse } from "./server/stages/answer.ts";
+import { answerInRouter, pattern, refuse, routedOf } from "./server/stages/answer.ts";
 import type { Dialect } from "./server/dialects/dialect.ts";
 import { mountDialect } from "./server/dialects/mount.ts";
+import { eventShortcut } from "./server/paths/event_shortcut.ts";
+import type { AnswerPlain } from "../lib/listen/listen.ts";
 
 /** Requests that begin in one round of the event loop. Each takes well under a millisecond until it first waits for something. */
 const BEGIN_IN_A_ROUND = 16;
@@ -29,12 +31,14 @@ export const limiterOf = (services: Services): RateLimiter =>
     (bucket) => services.metrics.count("rate_limited_total", { bucket }),
   );
 
+export type App = Hono<Env> & { answerPlain: AnswerPlain };
+
 /** The server over the rows. `app.fetch(request, client)` answers a request of that client. */
 export function createApp(
   routes: readonly Route[],
   services: Services,
   limiter = limiterOf(services),
-): Hono<Env> {
+): App {
   const app = new Hono<Env>();
 
   const entrance = new Entrance(services.timers, BEGIN_IN_A_ROUND);
@@ -54,13 +58,15 @@ export function createApp(
   const paths = [...byPath.keys()].sort((a, b) => a < b ? -1 : 1);
   for (const path of paths) {
     const rows = byPath.get(path)!;
-    for (const row of rows) app.on(row.method, pattern(path), (c) => answer(c, row, services, limiter));
+    for (const row of rows) {
+      app.on(row.method, pattern(path), (c) => answerInRouter(c, row, services, limiter));
+    }
     const allow = allowed(rows);
     app.options(pattern(path), (c) => {
-      note(c, c.req.method, path, 204, "ok", services, null);
+      note(c.var, c.req.method, path, 204, "ok", services, null);
       return c.body(null, 204, { allow });
     });
-    app.all(pattern(path), (c) => refuse(c, methodNotAllowed(allow), path, services));
+    app.all(pattern(path), (c) => refuse(routedOf(c), methodNotAllowed(allow), path, services));
   }
   for (const [dialect, rows] of Map.groupBy(routes, (row) => row.dialect)) {
     if (dialect !== undefined) mountDialect(app, dialect, rows, services, limiter);
@@ -68,15 +74,15 @@ export function createApp(
   mountConsole(app, routes, services, limiter);
   // Whoever opens the bare address in a browser finds the way from there.
   app.get("/", (c) => {
-    note(c, c.req.method, "/", 302, "ok", services, null);
+    note(c.var, c.req.method, "/", 302, "ok", services, null);
     return c.redirect("/docs");
   });
   app.notFound((c) => {
     const error = unknownPackage(c.req.path, services.config.version) ?? notFound("route");
-    return refuse(c, error, "none", services);
+    return refuse(routedOf(c), error, "none", services);
   });
-  app.onError((thrown, c) => refuse(c, thrown, "none", services));
-  return app;
+  app.onError((thrown, c) => refuse(routedOf(c), thrown, "none", services));
+  return Object.assign(app, { answerPlain: eventShortcut(routes, services, limiter, entrance) });
 }
 
 function allowed(rows: readonly Route[]): string {

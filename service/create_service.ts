@@ -92,6 +92,7 @@ export async function createService(
     return await listen(host.serve, {
       ...listenSettings(host, config),
       answer,
+      answerPlain: options.before ? undefined : app.answerPlain,
       refuse: (status, method, target = "") =>
         refuseEarly(status, method, services, dialectAt(routes, target)),
       failed: (error) => log.error("http_failed", faultOf(error)),

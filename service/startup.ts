@@ -115,6 +115,7 @@ export class Startup {
     return this.#server ??= this.host.serve({
       ...listenSettings(this.host, this.config),
       answer: (request, client) => this.#handlers.answer(request, client),
+      answerPlain: (request, client) => this.#handlers.answerPlain?.(request, client) ?? null,
       refuse: (status, method, target) => this.#handlers.refuse(status, method, target),
       failed: (error) => this.#handlers.failed(error),
     });

@@ -34,7 +34,7 @@ export interface RouteParts {
 }
 
 /** What the HTTP server does with requests. */
-export type Handlers = Pick<ListenOptions, "answer" | "refuse" | "failed">;
+export type Handlers = Pick<ListenOptions, "answer" | "answerPlain" | "refuse" | "failed">;
 
 /** Where and how the HTTP server listens. */
 export function listenSettings(

@@ -89,7 +89,7 @@ async function acceptRest(
 ): Promise<IngestResult[]> {
   const { admission, newBudget, checkpoints } = request;
   const parsed = new Map<number, ParsedEvent>();
-  for (const { places, result } of await checkpoints?.earlier<AcceptedEvent[]>() ?? []) {
+  for (const { places, result } of checkpoints ? await checkpoints.earlier<AcceptedEvent[]>() : []) {
     places.forEach((index, i) => results.set(index, result[i]!));
   }
   for (const [index, json] of events.entries()) {
@@ -100,10 +100,10 @@ async function acceptRest(
   }
 
   const types = d.eventTypes.sentBy(senderOf(d, admission.principal, request.registersTypes));
-  const known = await resolveTenants(parsed.values(), (name) => findTenant(d, admission.principal, name));
+  const tenants = await resolveTenants(parsed.values(), (name) => findTenant(d, admission.principal, name));
   const ofNewTenants: ParsedEvent[] = [];
   for (const [index, event] of parsed) {
-    if (known.get(event.tenant) !== null) continue;
+    if (tenants.get(event.tenant) !== null) continue;
     try {
       await checkForNewTenant(types, request, event);
       ofNewTenants.push(event);
@@ -112,8 +112,10 @@ async function acceptRest(
       parsed.delete(index);
     }
   }
-  const created = await resolveTenants(ofNewTenants, (name) => createNamedTenant(d, admission, name!));
-  const tenants = new Map([...known, ...created]);
+  if (ofNewTenants.length > 0) {
+    const created = await resolveTenants(ofNewTenants, (name) => createNamedTenant(d, admission, name!));
+    for (const [name, tenant] of created) tenants.set(name, tenant);
+  }
 
   const overLimit = await admission.shared(sharesOf(parsed, events, tenants));
   const admitted = new Map<number, SentEvent>();
@@ -121,7 +123,7 @@ async function acceptRest(
     const tenant = tenants.get(event.tenant)!;
     if (tenant instanceof ApiError) results.set(index, tenant);
     else if (overLimit.has(tenant.id)) results.set(index, overLimit.get(tenant.id)!);
-    else admitted.set(index, { ...event, tenant: tenant.id });
+    else admitted.set(index, ofTenant(event, tenant.id));
   }
 
   const blocked = request.inOrder ? new BlockedOwners(events.map(ownerNamedIn)) : undefined;
@@ -143,6 +145,15 @@ async function acceptRest(
   for (const [index, { tenant }] of refused) if (outdated.has(tenant)) final.delete(index);
   return await acceptRest(d, request, events, final, tries - 1);
 }
+
+const ofTenant = ({ type, data, event_id, channels, owner }: ParsedEvent, tenant: TenantId): SentEvent => ({
+  type,
+  data,
+  event_id,
+  channels,
+  owner,
+  tenant,
+});
 
 /** Checks owner and type before the tenant exists, so that a refused event creates no tenant. @throws ApiError */
 function checkForNewTenant(

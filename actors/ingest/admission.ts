@@ -82,11 +82,14 @@ export class Admission {
   }
 
   /** The body is there. Waits for permits to work on it. */
-  async arrived(bytes: number): Promise<void> {
+  arrived(bytes: number): Promise<void> | undefined {
     if (this.#tenant !== null) {
       this.#correct(this.#events, bytes);
-      await this.#acquire(this.#tenant, this.#events, bytes);
-    } else if (readingMs(bytes) > QUICK_MS) await this.#acquire(this.principal.id, this.atMost.events, bytes);
+      return this.#acquire(this.#tenant, this.#events, bytes);
+    }
+    return readingMs(bytes) > QUICK_MS
+      ? this.#acquire(this.principal.id, this.atMost.events, bytes)
+      : undefined;
   }
 
   async #acquire(queue: string, events: number, bytes: number): Promise<void> {

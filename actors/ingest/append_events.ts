@@ -107,6 +107,10 @@ export async function appendEvents(
     last.set(owner, done);
     return done;
   };
+  if (groups.length === 1) {
+    await start(groups[0]!);
+    return results;
+  }
   for (let i = 0; i < groups.length; i += AT_ONCE) {
     const done = await Promise.allSettled(
       groups.slice(i, i + AT_ONCE).map(start),

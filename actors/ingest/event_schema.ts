@@ -48,5 +48,7 @@ export function parseEvent(json: JsonText): ParsedEvent | ApiError {
   }
   const data = membersOf(json)!.get("data");
   if (data === undefined) return invalidRequest([{ path: "data", message: "is required" }]);
-  return { ...result.data as ParsedEvent, data };
+  const event = result.data as ParsedEvent; // zod's copy
+  event.data = data;
+  return event;
 }

@@ -28,6 +28,8 @@ export class FairSemaphore {
   #inProgress = new Map<string, number>();
   /** By tenant. */
   #waiting = new Turns<Waiting>();
+  /** They have their permits, and start together once the event loop has gone round. */
+  #starting: Waiting[] = [];
 
   constructor(readonly timers: Timers) {}
 
@@ -61,7 +63,11 @@ export class FairSemaphore {
       !this.#inProgress.has(whose) || this.#taken + size <= PERMITS;
     for (let next = this.#waiting.next(fits); next !== undefined; next = this.#waiting.next(fits)) {
       this.#take(next.tenant, next.size);
-      this.timers.after(0, next.start); // not before the event loop has gone round
+      if (this.#starting.push(next) === 1) this.timers.after(0, () => this.#start());
     }
+  }
+
+  #start(): void {
+    for (const { start } of this.#starting.splice(0)) start();
   }
 }

@@ -100,10 +100,14 @@ export function makeRateLimiter(
       if (limit === 0) return {};
       const { what, per, perS, burstS } = KINDS[name];
       const capacity = capacityOf(name, limit), room = capacity - bucket.filled;
-      const headers = { "ratelimit-limit": String(capacity), "ratelimit-policy": `${capacity};w=${burstS}` };
+      const headers = {
+        "ratelimit-limit": String(capacity),
+        "ratelimit-policy": `${capacity};w=${burstS}`,
+        "ratelimit-remaining": String(Math.max(0, Math.floor(room - amount))),
+      };
       if (room >= 1 || hold?.((1 - room) * perS * SECOND_MS / limit)) {
         bucket.filled += amount;
-        return { ...headers, "ratelimit-remaining": String(Math.max(0, Math.floor(room - amount))) };
+        return headers;
       }
       counted(name);
       const retryS = Math.max(1, Math.ceil((1 - room) * perS / limit));

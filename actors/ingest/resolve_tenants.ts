@@ -32,14 +32,15 @@ export async function resolveTenants(
   events: Iterable<{ tenant?: TenantName }>,
   find: (name: TenantName) => Promise<TenantRow | null>,
 ): Promise<Tenants> {
-  const names = [...new Set(Array.from(events, ({ tenant }) => tenant))];
-  const found: Tenants = new Map();
+  const found: Tenants = new Map(), names: TenantName[] = [];
+  for (const { tenant } of events) {
+    if (!found.has(tenant)) names.push(tenant);
+    found.set(tenant, null);
+  }
+  if (names.length === 1) return found.set(names[0], await find(names[0]).catch(refusal));
+  const lookUp = async (name: TenantName) => void found.set(name, await find(name).catch(refusal));
   for (let i = 0; i < names.length; i += LOOKED_UP_AT_ONCE) {
-    await Promise.all(
-      names.slice(i, i + LOOKED_UP_AT_ONCE).map(async (name) => {
-        found.set(name, await find(name).catch(refusal));
-      }),
-    );
+    await Promise.all(names.slice(i, i + LOOKED_UP_AT_ONCE).map(lookUp));
   }
   return found;
 }

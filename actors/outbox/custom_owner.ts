@@ -3,6 +3,7 @@
  * They only append events.
  * Such an owner has no row but its sequence. So it exists from its first event on and costs nothing before.
  */
+import { Buffer } from "node:buffer";
 import { invalidRequest } from "../../lib/errors.ts";
 import type { GivenId, TenantId } from "../../lib/ids.ts";
 import type { JsonText } from "../../lib/json.ts";
@@ -27,14 +28,12 @@ export interface CustomOwnerDeps {
   budget?: Budget;
 }
 
-const encoder = new TextEncoder();
-
 /**
  * The owner under an application's key.
  * @throws ApiError 400 at `path`: empty, over 256 bytes of UTF-8, or not well-formed Unicode.
  */
 export function customOwner(tenant: TenantId, key: string, path = "key"): OwnerRef {
-  if (key === "" || !key.isWellFormed() || encoder.encode(key).length > MAX_OWNER_KEY_BYTES) {
+  if (key === "" || !key.isWellFormed() || Buffer.byteLength(key) > MAX_OWNER_KEY_BYTES) {
     throw invalidRequest(
       [{ path, message: `must be 1 to ${MAX_OWNER_KEY_BYTES} bytes of UTF-8` }],
       path === "key" ? "Percent-encode the key as one segment of the path." : undefined,

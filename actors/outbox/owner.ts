@@ -344,7 +344,8 @@ export function makeOwners(deps: OwnerDeps): Owners {
     // A reservation waits for the command: without one, nobody would release it.
     if (actor.meta === null && !shouldReserve(actor)) actor.expected ??= metaOf(owner);
     // What fails here fails for the command, too.
-    Promise.all([actor.expected, knownOf(owner.tenant)]).catch(() => actor.expected = null);
+    actor.expected?.catch(() => actor.expected = null);
+    knownOf(owner.tenant); // the cache handles its failure
   }
 
   return {

@@ -2,6 +2,10 @@
 import { OperatorError } from "../errors.ts";
 import type { Timers } from "../runtime/ports.ts";
 import type { Client, Proxies } from "./client.ts";
+import type { AnyResponse, PlainRequest } from "./plain_messages.ts";
+
+/** Null, with the body untouched: the request is one for `answer`. */
+export type AnswerPlain = (request: PlainRequest, client: Client) => Promise<AnyResponse> | null;
 
 export interface ListenOptions {
   host: string;
@@ -18,6 +22,8 @@ export interface ListenOptions {
   /** Monotonic ms. */
   clock(): number;
   answer(request: Request, client: Client): Promise<Response>;
+  /** Asked first by a host for which a `Request` is costly. The response is the same as that of `answer`. */
+  answerPlain?: AnswerPlain | undefined;
   /** The answer to a request that nothing is made of: one that cannot be read (400), or one too many of its client (429). */
   refuse(status: 400 | 429, method: string, target?: string): Response;
   /** A request could not be answered, which is a fault of ours. Its connection ends. */

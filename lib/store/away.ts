@@ -41,11 +41,11 @@ export class Away {
    * Settles as `work` does, unless the store is away and stays so for 5 s. `work` goes on then.
    * @throws ApiError 503 `unavailable`
    */
-  async unless<T>(kind: CallKind, work: () => Promise<T>): Promise<T> {
-    if (this.d.silence === undefined) return await work();
-    if (this.#underWay >= MAX_UNDER_WAY && this.#isAway(kind)) throw unavailable(kind);
+  unless<T>(kind: CallKind, work: () => Promise<T>): Promise<T> {
+    if (this.d.silence === undefined) return work();
+    if (this.#underWay >= MAX_UNDER_WAY && this.#isAway(kind)) return Promise.reject(unavailable(kind));
     this.#underWay++;
-    return await new Promise((resolve, reject) => {
+    return new Promise((resolve, reject) => {
       const waiting = { kind, since: this.d.clock(), giveUp: () => reject(unavailable(kind)) };
       this.#waiting.add(waiting);
       work().then(resolve, reject).finally(() => {

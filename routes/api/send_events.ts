@@ -1,6 +1,6 @@
 /** `POST /v1/events` and its batch form: a translation between HTTP and `actors/ingest/accept_events.ts`. */
 import * as z from "zod";
-import { acceptEvents } from "../../actors/ingest/accept_events.ts";
+import { acceptEvents, type IngestRequest } from "../../actors/ingest/accept_events.ts";
 import type { IngestResult } from "../../actors/ingest/append_events.ts";
 import { eventBudgets } from "../../actors/ingest/event_budgets.ts";
 import { sentEvent } from "../../actors/ingest/event_schema.ts";
@@ -8,7 +8,6 @@ import { ApiError } from "../../lib/errors.ts";
 import { elementsOf, type JsonText, membersOf } from "../../lib/json.ts";
 import { cuttingMs } from "../../lib/json/large.ts";
 import { MAX_SENT_EVENTS } from "../../lib/limits.ts";
-import type { Budget } from "../../lib/runtime/budget.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { shownError } from "../server/errors.ts";
 import { scopeDenied } from "../server/scope.ts";
@@ -30,12 +29,10 @@ const refused = z.object({
   }),
 });
 
-type Context =
-  & Pick<
-    BaseContext<unknown, unknown, unknown, KeyRow>,
-    "key" | "services" | "admission" | "parts" | "refusedItems"
-  >
-  & { newBudget(): Budget };
+type Context = Pick<
+  BaseContext<unknown, unknown, unknown, KeyRow>,
+  "key" | "services" | "admission" | "refusedItems"
+>;
 type Answer = z.input<typeof taken> | ApiError;
 
 export const sendingRoutes: Route[] = [
@@ -53,8 +50,8 @@ export const sendingRoutes: Route[] = [
       200: { description: "An event with this `event_id` exists already. Nothing is written." },
     },
     events: { atMost: 1, in: () => 1 },
-    handler: async ({ json, budget, ...context }) => {
-      const [answer] = await send([json!], { ...context, newBudget: () => budget, parts: null });
+    handler: async (context) => {
+      const [answer] = await send([context.json!], context, { newBudget: () => context.budget });
       if (answer instanceof ApiError) throw answer;
       return { status: answer!.duplicate ? 200 : 201, body: answer };
     },
@@ -82,14 +79,14 @@ export const sendingRoutes: Route[] = [
     response: z.object({ data: z.array(z.union([taken, refused])) }),
     status: 200,
     events: { atMost: MAX_SENT_EVENTS, in: (body) => body.events.length },
-    handler: async ({ json, body, budget, ...context }) => {
+    handler: async (context) => {
+      const { json, body, budget, services, key, parts } = context;
       const events = await budget.run(
         cuttingMs(2 * json!.text.length),
         () => elementsOf(membersOf(json!)!.get("events")!)!,
       );
-      const { services, key } = context;
       const newBudget = eventBudgets(() => services.budgetOf(key.tenant_id ?? key.id), services.now);
-      const answers = await send(events, { ...context, newBudget }, body.in_order);
+      const answers = await send(events, context, { newBudget, inOrder: body.in_order, checkpoints: parts });
       const data = answers.map((one) => one instanceof ApiError ? { error: shownError(one) } : one);
       return { body: { data } };
     },
@@ -99,16 +96,16 @@ export const sendingRoutes: Route[] = [
 /** Accepts the events for the request's key, and shows each result as the API does. */
 async function send(
   events: readonly JsonText[],
-  { key, services, newBudget, admission, parts, refusedItems: refused }: Context,
-  inOrder?: boolean,
+  { key, services, admission, refusedItems: refused }: Context,
+  { newBudget, inOrder, checkpoints = null }: Omit<IngestRequest, "admission">,
 ): Promise<Answer[]> {
   if (key.level === "identity") throw scopeDenied("an identity-level key is too narrow");
-  const request = { admission: admission!, newBudget, inOrder, checkpoints: parts, refused };
+  const request = { admission: admission!, newBudget, inOrder, checkpoints, refused };
   return (await acceptEvents(services, request, events)).map(shown);
 }
 
 function shown(result: IngestResult): Answer {
   if (result instanceof ApiError) return result;
-  const { tenant, duplicate, ...event } = result;
-  return { tenant_id: tenant, event, duplicate };
+  const { tenant, id, event_id, type, sequence, duplicate } = result;
+  return { tenant_id: tenant, event: { id, event_id, type, sequence }, duplicate };
 }

@@ -11,6 +11,7 @@ import { serve } from "../server/pipeline.ts";
 import type { RateLimiter } from "../../actors/ingest/rate_limiter.ts";
 import type { Services } from "../server/services.ts";
 import type { Route } from "../server/table.ts";
+import { toResponse } from "../../lib/listen/plain_messages.ts";
 
 export interface ApiCall {
   params?: Record<string, string>;
@@ -64,11 +65,8 @@ export function makeApiClient(d: ApiClientDeps): ApiClient {
     if (body !== undefined) init.body = body instanceof JsonText ? body.text : JSON.stringify(body);
     const request = new Request(url, init);
     const { key, requestId, isClientGone } = d;
-    return await serve(
-      { row, request, params, key, requestId, headers: {}, isClientGone },
-      d.services,
-      d.limiter,
-    );
+    const asked = { row, request, params, key, requestId, headers: {}, isClientGone };
+    return toResponse(await serve(asked, d.services, d.limiter));
   }
 
   return {

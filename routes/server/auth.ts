@@ -4,6 +4,7 @@
  * Unknown, wrong and malformed keys get the same bytes, but for the request id. For each of them a hash is
  * computed and compared in constant time. Failures are limited per client address.
  */
+import { hash } from "node:crypto";
 import { ApiError } from "../../lib/errors.ts";
 import { keyMatches, parseKey } from "../../lib/api_key_text.ts";
 import { networkOf } from "../../lib/listen/client.ts";
@@ -13,6 +14,7 @@ import { controlKeys, type KeyRow, type Permission } from "../../lib/store/rows/
 import { KEY_CACHE_MS } from "../../lib/limits.ts";
 import { isListenToken, keyOfListenToken } from "../../actors/accounts/listen_tokens.ts";
 import { holds } from "../../actors/accounts/reach.ts";
+import type { HeaderReader } from "../../lib/listen/plain_messages.ts";
 
 const MAX_CACHED_KEYS = 10_000;
 
@@ -80,7 +82,7 @@ export function makeKeyCache(deps: KeyCacheDeps): KeyCache {
  */
 const isFresh = (leftMs: number): boolean => leftMs > 0 && leftMs <= KEY_CACHE_MS;
 
-export const bearerOf = (headers: Headers): string =>
+export const bearerOf = (headers: HeaderReader): string =>
   /^bearer +(\S+) *$/i.exec(headers.get("authorization") ?? "")?.[1] ?? "";
 
 /** Counts failures, by client. The server's rate limiter is one. */
@@ -102,16 +104,25 @@ export interface AuthDeps {
  * @throws ApiError 401 `unauthenticated`, `key_revoked` or `key_expired`; 429 after too many
  *   failures from one address
  */
-export async function authenticate(headers: Headers, client: string, deps: AuthDeps): Promise<KeyRow> {
+export async function authenticate(headers: HeaderReader, client: string, deps: AuthDeps): Promise<KeyRow> {
   const sent = bearerOf(headers);
   const parsed = parseKey(sent);
   if (parsed !== null && !deps.keyCache.knows(parsed.lookup)) slowGuesses(client, deps.limiter);
   const row = parsed === null ? null : await deps.keyCache.get(parsed.lookup);
-  if (!keyMatches(sent, row?.hash ?? null, deps.keyPepper) || row === null) {
-    throw unknownCaller(client, deps.limiter);
-  }
+  if (!isKeyOf(row, sent, deps.keyPepper)) throw unknownCaller(client, deps.limiter);
   checkUsable(row, deps.now());
   return row;
+}
+
+/** The SHA-256 of the key that a cached row has matched. It costs a fraction of an HMAC, and goes with the row. */
+const MATCHED = new WeakMap<KeyRow, string>();
+
+function isKeyOf(row: KeyRow | null, sent: string, pepper: Uint8Array): row is KeyRow {
+  const digest = hash("sha256", sent, "base64");
+  if (row !== null && MATCHED.get(row) === digest) return true;
+  if (!keyMatches(sent, row?.hash ?? null, pepper) || row === null) return false;
+  MATCHED.set(row, digest);
+  return true;
 }
 
 /** @throws ApiError 401 `key_revoked` or `key_expired` */
@@ -127,9 +138,12 @@ interface CallerDeps extends AuthDeps {
 }
 
 /** The same for an API that also takes tokens to listen with. A token acts as a key of its tenant that reads events. */
-export async function callerOf(headers: Headers, client: string, deps: CallerDeps): Promise<KeyRow> {
+export function callerOf(headers: HeaderReader, client: string, deps: CallerDeps): Promise<KeyRow> {
   const token = bearerOf(headers);
-  if (!isListenToken(token)) return await authenticate(headers, client, deps);
+  return isListenToken(token) ? listenerOf(token, client, deps) : authenticate(headers, client, deps);
+}
+
+async function listenerOf(token: string, client: string, deps: CallerDeps): Promise<KeyRow> {
   slowGuesses(client, deps.limiter);
   const key = await keyOfListenToken({ ...deps, pepper: deps.keyPepper }, token);
   if (key === null) throw unknownCaller(client, deps.limiter);

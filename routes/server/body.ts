@@ -10,6 +10,7 @@ import { type ItemList, readItems } from "../../lib/json/items.ts";
 import { readingMs, readLargeJson, type Run } from "../../lib/json/large.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import { MAX_BODY_BYTES, QUICK_MS } from "../../lib/limits.ts";
+import type { PlainRequest } from "../../lib/listen/plain_messages.ts";
 
 /** A body as it came. `json` is null for an empty or a raw one. */
 export interface Body {
@@ -35,11 +36,11 @@ export interface Reading {
   /** Bytes that are taken. */
   most?: number;
   /** Called with its bytes, before anything is done with them. */
-  arrived?(bytes: number): Promise<void>;
+  arrived?(bytes: number): Promise<void> | undefined;
 }
 
 export async function readBody(
-  request: Request,
+  request: PlainRequest,
   {
     raw,
     alwaysJson,
@@ -58,7 +59,9 @@ export async function readBody(
   const accepted = alwaysJson || type === "application/json" || raw.includes(type);
   // A wrong type is refused before the body is read. A missing type is only wrong when there is a body.
   if (!accepted && type !== "") throw unsupported(raw);
-  const bytes = await readBytes(request, timers, deadlineMs, most);
+  const { body } = request;
+  const bytes = body instanceof Uint8Array ? body : await readBytes(body, timers, deadlineMs, most);
+  if (bytes.length > most) throw tooLarge(most);
   await arrived?.(bytes.length);
   if (bytes.length === 0) return { bytes, json: null, raw: raw.includes(type) };
   if (!accepted) throw unsupported(raw);
@@ -74,7 +77,7 @@ export async function readBody(
 }
 
 /** The bare media type in lower case; "" when there is none. Refuses any Content-Encoding. */
-function mediaType(request: Request): string {
+function mediaType(request: PlainRequest): string {
   const coding = request.headers.get("content-encoding") ?? "identity";
   if (coding.trim().toLowerCase() !== "identity") {
     throw new ApiError(
@@ -90,7 +93,7 @@ function mediaType(request: Request): string {
 const SINGLE_BYTE = /^(us-ascii|ascii|iso-8859-15?|latin-?1|windows-1252|cp1252)$/;
 
 /** Decodes a JSON body. A declared charset must agree with what the bytes are. */
-function textOf(bytes: Uint8Array, { headers }: Request): string {
+function textOf(bytes: Uint8Array, { headers }: PlainRequest): string {
   const decoded = decodeText(bytes);
   const charset = /;\s*charset="?([^";\s]{0,40})/.exec(headers.get("content-type")?.toLowerCase() ?? "")?.[1];
   if (charset === undefined || /^utf-?8$/.test(charset)) {
@@ -110,13 +113,13 @@ function textOf(bytes: Uint8Array, { headers }: Request): string {
 }
 
 async function readBytes(
-  request: Request,
+  body: ReadableStream<Uint8Array> | null,
   timers: Timers,
   deadlineMs: number,
   most: number,
 ): Promise<Uint8Array<ArrayBuffer>> {
-  if (request.body === null) return new Uint8Array(0);
-  const reader = request.body.getReader();
+  if (body === null) return new Uint8Array(0);
+  const reader = body.getReader();
   const parts: Uint8Array[] = [];
   let size = 0, late = false;
   const timer = timers.after(deadlineMs, () => {

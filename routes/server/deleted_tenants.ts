@@ -10,6 +10,7 @@ import type { Kv } from "../../lib/store/kv.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import type { Services } from "./services.ts";
+import type { PlainRequest } from "../../lib/listen/plain_messages.ts";
 
 /** Whether a key, or a session that acts as one, belongs to a tenant that is deleted. */
 export async function hasLostItsTenant(kv: Kv, { tenant_id }: Pick<KeyRow, "tenant_id">): Promise<boolean> {
@@ -39,14 +40,16 @@ export interface NamedTenant {
  * @throws ApiError 401 if the key's tenant is deleted
  */
 export async function requestToRepeat(
-  { request, key, named }: { request: Request; key: KeyRow; named: NamedTenant | undefined },
+  { request, key, named }: { request: PlainRequest; key: KeyRow; named: NamedTenant | undefined },
   thrown: unknown,
   { kv, tenantNames }: Services,
-): Promise<Request | null> {
+): Promise<PlainRequest | null> {
   if (!mayBeOfDeletedTenant(thrown)) return null;
   await refuseIfTenantDeleted(kv, key);
   if (named === undefined || key.tenant_id !== null) return null;
   if (await tenantNames.idOf(principalOf(key), named.name) === named.id) return null;
-  if (named.body === null) return request.bodyUsed ? null : request;
-  return new Request(request.url, { method: request.method, headers: request.headers, body: named.body });
+  if (named.body === null) {
+    return request.body instanceof ReadableStream && request.body.locked ? null : request;
+  }
+  return { method: request.method, url: request.url, headers: request.headers, body: named.body };
 }

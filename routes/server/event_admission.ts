@@ -6,12 +6,13 @@ import type { RateLimiter } from "../../actors/ingest/rate_limiter.ts";
 import { MAX_BODY_BYTES } from "../../lib/limits.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import type { Route } from "./table.ts";
+import type { PlainRequest } from "../../lib/listen/plain_messages.ts";
 
 /**
  * Whether a request of this key is let in for its events. All others, and those that lack the permission, count
  * as requests of the key.
  */
-export const bringsEvents = (row: Route, key: KeyRow, request: Request): boolean =>
+export const bringsEvents = (row: Route, key: KeyRow, request: PlainRequest): boolean =>
   row.events !== null && row.permission !== "public" && holds(key, row.permission) &&
   (row.getsOrCreates?.(request) ?? true);
 
@@ -19,7 +20,7 @@ export const bringsEvents = (row: Route, key: KeyRow, request: Request): boolean
 export function admissionOf(
   limiter: RateLimiter,
   row: Route,
-  request: Request,
+  request: PlainRequest,
   key: KeyRow,
   headers: Record<string, string>,
 ): Admission {
@@ -27,7 +28,7 @@ export function admissionOf(
   return new Admission(limiter, principalOf(key), atMost, headers);
 }
 
-function mostBytesOf({ body, headers }: Request): number {
+function mostBytesOf({ body, headers }: PlainRequest): number {
   if (body === null) return 0;
   const declared = headers.get("content-length") ?? "";
   return /^\d+$/.test(declared) ? Math.min(Number(declared), MAX_BODY_BYTES) : MAX_BODY_BYTES;

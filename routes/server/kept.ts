@@ -6,6 +6,7 @@ import { Buffer } from "node:buffer";
 import { hash } from "node:crypto";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
+import type { PlainRequest } from "../../lib/listen/plain_messages.ts";
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
@@ -46,7 +47,7 @@ export const PUBLIC = {
 } as const;
 
 /** The answer to one request, as it accepts it. */
-export function keptAnswer(kept: Kept, request: Request): Response {
+export function keptAnswer(kept: Kept, request: PlainRequest): Response {
   const { plain, zipped, headers } = kept;
   const tags = request.headers.get("if-none-match")?.split(",").map((tag) => tag.trim());
   if (tags?.includes(headers.etag!)) return new Response(null, { status: 304, headers });
@@ -54,5 +55,5 @@ export function keptAnswer(kept: Kept, request: Request): Response {
   return new Response(zipped, { headers: { ...headers, "content-encoding": "gzip" } });
 }
 
-const acceptsGzip = (request: Request): boolean =>
+const acceptsGzip = (request: PlainRequest): boolean =>
   /(^|,)\s*gzip\s*(;\s*q=(1|0\.0*[1-9])[\d.]*\s*)?(,|$)/i.test(request.headers.get("accept-encoding") ?? "");

@@ -17,17 +17,18 @@ import type { Services } from "./services.ts";
 import type { Reply } from "./table.ts";
 import { type Call, contextOf, receive, type Received } from "./stages/receive.ts";
 import { bodyText, JSON_HEADERS, render } from "./stages/render.ts";
+import type { AnyResponse, PlainRequest } from "../../lib/listen/plain_messages.ts";
 
 const HASHED_BYTES_PER_MS = 250_000;
 
 /** Answers one call. What it throws becomes an error answer in `errors.ts`. */
-export async function serve(call: Call, services: Services, limiter: RateLimiter): Promise<Response> {
+export async function serve(call: Call, services: Services, limiter: RateLimiter): Promise<AnyResponse> {
   const { row, request, key, headers } = call;
   const admission = key !== null && bringsEvents(row, key, request)
     ? admissionOf(limiter, row, request, key, headers)
     : null;
   if (admission === null && key?.tenant_id) await refuseIfTenantDeleted(services.kv, key);
-  let repeat: Request | null;
+  let repeat: PlainRequest | null;
   const requestKey = row.dialect && row.idempotent && key !== null ? requestKeyOf(request) : null;
   try {
     if (requestKey === null) {
@@ -56,7 +57,7 @@ async function run(
   received: Received,
   services: Services,
   admission: Admission | null,
-): Promise<Response> {
+): Promise<AnyResponse> {
   const { row, request, key, headers } = call;
   const { url, budget, found, body, idempotencyKey } = received;
   const context = contextOf(call, received, services, admission);
@@ -93,7 +94,7 @@ async function runClaimed(
   context: unknown,
   claim: Claimed,
   services: Services,
-): Promise<Response> {
+): Promise<AnyResponse> {
   const { row } = call;
   let reply: Reply<number>;
   try {

@@ -14,7 +14,7 @@ import type { Route } from "./table.ts";
 export const NO_BODY: Body = { bytes: new Uint8Array(0), json: null, raw: false };
 
 /** The JSON body as its schema returns it. A row without a schema takes no body, or an empty object. */
-export async function parseBody(row: Route, body: Body, budget: Budget): Promise<unknown> {
+export function parseBody(row: Route, body: Body, budget: Budget): Promise<unknown> | undefined {
   if (body.raw) return undefined;
   if (row.body === null) {
     const sent = body.json?.value;
@@ -28,7 +28,7 @@ export async function parseBody(row: Route, body: Body, budget: Budget): Promise
     throw invalidRequest(unknown.map((name) => ({ path: name || "body", message: "is not a known field" })));
   }
   const schema = row.body, sent = body.json === null ? {} : body.json.value;
-  return await budget.run(readingMs(body.bytes.length), () => {
+  return budget.run(readingMs(body.bytes.length), () => {
     const result = validate(schema, sent);
     if (result.success) return result.data;
     const errors = fieldErrors(result.error, "", schema);
@@ -71,6 +71,7 @@ export function parseFields(
 
 export function queryOf(url: URL): Record<string, string> {
   const values: Record<string, string> = {};
+  if (url.search === "") return values;
   for (const [name, value] of url.searchParams) {
     if (Object.hasOwn(values, name)) {
       throw invalidRequest([{ path: name || "query", message: "is given twice" }]);

@@ -36,6 +36,7 @@ import type { Admission } from "../../actors/ingest/admission.ts";
 import type { Services } from "./services.ts";
 import { type OtherSuccess, type Success, successesOf, type SuccessStatus } from "./successes.ts";
 import type { DialectOptions } from "./dialects/row_options.ts";
+import type { HeaderReader } from "../../lib/listen/plain_messages.ts";
 
 export type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
 
@@ -109,7 +110,7 @@ export interface BaseContext<P, Q, B, K> {
   key: K;
   requestId: Id<"request">;
   /** Of the request. */
-  headers: Headers;
+  headers: HeaderReader;
   /** Long work that only reads may stop then. Absent where the server cannot tell. */
   isClientGone?: (() => boolean) | undefined;
   /** Method and path of the row plus its filters. A cursor is bound to it. */

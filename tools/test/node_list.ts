@@ -41,6 +41,7 @@ export const IN_PROCESS: readonly string[] = [
   "tests/mail/hostile_mails_system_test.ts",
   // HTTP server
   "tests/listen/deadlines_system_test.ts",
+  "tests/listen/event_shortcut_test.ts",
   "tests/listen/http_server_test.ts",
   "tests/listen/service_test.ts",
   "tests/listen/streaming_test.ts",

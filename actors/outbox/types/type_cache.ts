@@ -58,8 +58,10 @@ export class TypeCache {
       early = [seer, "platform" as const].map((whose) => this.#load(whose, name, budget).catch(() => {}));
       return this.#findSources(seer);
     });
-    await Promise.all(early);
+    if (early.length > 0) await Promise.all(early);
     for (const whose of all) {
+      const hit = this.#loaded.get(idOf(whose, name));
+      if (hit !== undefined && hit.until > this.d.now()) return hit;
       const type = await this.#load(whose, name, budget);
       if (type !== null) return type;
     }

@@ -14,10 +14,11 @@ export class Entrance {
   constructor(readonly timers: Timers, readonly room: number) {}
 
   /** Resolves when one may begin. @param whose anything that tells apart who causes the work */
-  async pass(whose: string): Promise<void> {
+  pass(whose: string): Promise<void> {
     this.#planNext();
-    if (this.#begun < this.room) this.#begun++;
-    else await new Promise<void>((begin) => this.#waiting.add(whose, begin));
+    if (this.#begun >= this.room) return new Promise((begin) => this.#waiting.add(whose, begin));
+    this.#begun++;
+    return Promise.resolve();
   }
 
   #planNext(): void {

@@ -9,6 +9,7 @@ import type { demand } from "../auth.ts";
 import type { ErrorAnswer } from "../errors.ts";
 import type { Services } from "../services.ts";
 import type { Route } from "../table.ts";
+import type { HeaderReader } from "../../../lib/listen/plain_messages.ts";
 
 export interface Dialect {
   /** The start of all its paths, such as `/api/v1`. A slash at the end of one is ignored. */
@@ -16,7 +17,7 @@ export interface Dialect {
   /** Whether a body is read as JSON whatever its Content-Type says. */
   alwaysJson: boolean;
   /** @param client the caller's address. @throws ApiError 401, 429 */
-  callerOf(headers: Headers, client: string, services: Services, limiter: RateLimiter): Promise<KeyRow>;
+  callerOf(headers: HeaderReader, client: string, services: Services, limiter: RateLimiter): Promise<KeyRow>;
   /** The usual check of a permission, in the dialect's words. @throws ApiError 403 */
   demand: typeof demand;
   /** The query's values for the names that the row declares. */

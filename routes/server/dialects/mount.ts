@@ -7,7 +7,7 @@ import type { Services } from "../services.ts";
 import type { Route } from "../table.ts";
 import { JSON_HEADERS } from "../stages/render.ts";
 import { type Env, note } from "../stages/request_log.ts";
-import { answer, pattern } from "../stages/answer.ts";
+import { answerInRouter, pattern } from "../stages/answer.ts";
 
 export function mountDialect(
   app: Hono<Env>,
@@ -27,16 +27,16 @@ export function mountDialect(
     app.on(
       row.method,
       [path, `${path}/`],
-      (c) => answer(c, row, services, new HoldingLimiter(limiter, services)),
+      (c) => answerInRouter(c, row, services, new HoldingLimiter(limiter, services)),
     );
   }
   app.options(all, (c) => {
-    note(c, c.req.method, all, 204, "ok", services, null);
+    note(c.var, c.req.method, all, 204, "ok", services, null);
     return c.body(null, 204);
   });
   app.all(all, (c) => {
     const error = dialect.errorAnswer(dialect.unknownRoute(c.req.path), c.get("requestId"), null);
-    note(c, c.req.method, all, error.status, error.code, services, null);
+    note(c.var, c.req.method, all, error.status, error.code, services, null);
     return new Response(error.body, { status: error.status, headers: JSON_HEADERS });
   });
 }

@@ -4,6 +4,7 @@ import type { TenantId } from "../../../lib/ids.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { Services } from "../services.ts";
 import type { BaseContext, Reply } from "../table.ts";
+import type { PlainRequest } from "../../../lib/listen/plain_messages.ts";
 
 type BeforeScope<Params, Body> = Pick<
   BaseContext<Params, never, Body, KeyRow>,
@@ -22,7 +23,7 @@ export interface DialectOptions<Params, Body> {
    * Whether the request is a get-or-create, which callers send before each event. Such a request is limited like an
    * event, and the row's others as requests. The handler charges its tenant (`Admission.shared`).
    */
-  getsOrCreates?: ((request: Request) => boolean) | undefined;
+  getsOrCreates?: ((request: PlainRequest) => boolean) | undefined;
   /**
    * Called when the path names no tenant, once the body is checked.
    * @returns the tenant that the body says to create

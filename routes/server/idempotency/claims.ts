@@ -32,6 +32,7 @@ import {
   writeResponse,
 } from "./rows.ts";
 import type { Services } from "../services.ts";
+import type { HeaderReader } from "../../../lib/listen/plain_messages.ts";
 
 export type Begun = { kind: "run"; claim: Claimed } | { kind: "replay"; status: number; body: string };
 
@@ -41,7 +42,7 @@ type Deps = Pick<Services, "kv" | "committer" | "now">;
  * The header's value, checked.
  * @throws ApiError 400 at path `Idempotency-Key`
  */
-export function idempotencyKeyOf(headers: Headers): string | null {
+export function idempotencyKeyOf(headers: HeaderReader): string | null {
   const value = headers.get("idempotency-key");
   if (value === null) return null;
   if (!/^[\x20-\x7e]{1,255}$/.test(value)) {

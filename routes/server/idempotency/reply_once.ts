@@ -6,6 +6,7 @@ import type { Services } from "../services.ts";
 import type { Reply, Route } from "../table.ts";
 import { FirstResponse, type Outcome } from "./first_response.ts";
 import type { SecretRequestKey } from "./request_key.ts";
+import type { PlainRequest } from "../../../lib/listen/plain_messages.ts";
 
 export const REPLAYED = { "idempotent-replayed": "true" } as const;
 
@@ -18,7 +19,7 @@ const BODY_REFUSALS = new Set<ApiErrorCode>([
 
 interface KeyedCall {
   row: Route;
-  request: Request;
+  request: PlainRequest;
   key: KeyRow;
   requestKey: SecretRequestKey;
 }

@@ -1,6 +1,7 @@
 /** The idempotency key of a request to a dialect's row. Its scope is the caller's token and the URL. */
 import { hash } from "node:crypto";
 import type { RequestKey } from "../../../actors/ingest/accept_message.ts";
+import type { PlainRequest } from "../../../lib/listen/plain_messages.ts";
 
 /** 132 bits. */
 const DIGEST_CHARS = 22;
@@ -13,7 +14,7 @@ export interface SecretRequestKey extends RequestKey {
 }
 
 /** Any text of any length is a key. Null: the request has none. */
-export function requestKeyOf({ headers, url }: Request): SecretRequestKey | null {
+export function requestKeyOf({ headers, url }: PlainRequest): SecretRequestKey | null {
   const key = headers.get("idempotency-key");
   if (!key) return null;
   const target = url.slice(url.indexOf("/", "https://".length));

@@ -13,60 +13,93 @@ import type { Route } from "../table.ts";
 import { endsInTypeName, refuseStraySlash, withTypeNamePattern } from "../paths/type_name.ts";
 import { JSON_HEADERS } from "./render.ts";
 import { type Env, note } from "./request_log.ts";
+import { type AnyResponse, type PlainRequest, toResponse } from "../../../lib/listen/plain_messages.ts";
+import type { Client } from "../../../lib/listen/client.ts";
+import type { Id } from "../../../lib/ids.ts";
 
 /** `{name}` → `:name` */
 export const pattern = (path: string): string => withTypeNamePattern(path).replace(/\{([a-z_]+)\}/g, ":$1");
 
-export async function answer(
+/** A request whose row is found. */
+export interface Routed {
+  request: PlainRequest;
+  /** Path parameters, decoded. */
+  params: Record<string, string>;
+  client: Partial<Client> | undefined;
+  requestId: Id<"request">;
+  /** Unix ms. */
+  started: number;
+}
+
+export const routedOf = (c: HonoContext<Env>): Routed => ({
+  request: c.req.raw,
+  get params() {
+    return c.req.param() as Record<string, string>;
+  },
+  client: c.env,
+  requestId: c.get("requestId"),
+  started: c.get("started"),
+});
+
+/** `answer` as a handler of the router. */
+export const answerInRouter = async (
   c: HonoContext<Env>,
   row: Route,
   services: Services,
   limiter: RateLimiter,
-): Promise<Response> {
+): Promise<Response> => toResponse(await answer(routedOf(c), row, services, limiter));
+
+export async function answer(
+  routed: Routed,
+  row: Route,
+  services: Services,
+  limiter: RateLimiter,
+): Promise<AnyResponse> {
+  const { request, requestId } = routed;
   const headers: Record<string, string> = {};
   let key: KeyRow | null = null;
-  const work = async (): Promise<Response> => {
+  const work = async (): Promise<AnyResponse> => {
     if (row.permission !== "public") {
-      const client = c.env?.address ?? "";
+      const client = routed.client?.address ?? "";
       key = row.dialect
-        ? await row.dialect.callerOf(c.req.raw.headers, client, services, limiter)
-        : await callerOf(c.req.raw.headers, client, {
+        ? await row.dialect.callerOf(request.headers, client, services, limiter)
+        : await callerOf(request.headers, client, {
           now: services.now,
           kv: services.kv,
           keyCache: services.keyCache,
           keyPepper: services.config.keyPepper,
           limiter,
         });
-      if (!bringsEvents(row, key, c.req.raw)) Object.assign(headers, limiter.take("key", key.id));
+      if (!bringsEvents(row, key, request)) Object.assign(headers, limiter.take("key", key.id));
       (row.dialect?.demand ?? demand)(key, row.permission);
     }
-    if (endsInTypeName(row.path)) refuseStraySlash(row.path, c.req.url);
+    if (endsInTypeName(row.path)) refuseStraySlash(row.path, request.url);
     const call = {
       row,
-      request: c.req.raw,
-      params: c.req.param() as Record<string, string>,
+      request,
+      params: routed.params,
       key,
-      requestId: c.get("requestId"),
+      requestId,
       headers,
-      isClientGone: c.env?.isGone,
+      isClientGone: routed.client?.isGone,
     };
     return await serve(call, services, limiter);
   };
   try {
     const kind = row.method === "GET" ? "read" : "write";
     const response = row.permission === "public" ? await work() : await services.away.unless(kind, work);
-    note(c, row.method, row.path, response.status, "ok", services, key);
+    note(routed, row.method, row.path, response.status, "ok", services, key);
     return response;
   } catch (thrown) {
     if (thrown instanceof ApiError && thrown.code === "rate_limited") {
       await new Promise<void>((resume) => services.timers.after(RATE_LIMITED_PAUSE_MS, resume));
     }
-    return refuse(c, thrown, row.path, services, headers, key, row);
+    return refuse(routed, thrown, row.path, services, headers, key, row);
   }
 }
 
 export function refuse(
-  c: HonoContext<Env>,
+  routed: Routed,
   thrown: unknown,
   path: string,
   services: Services,
@@ -74,11 +107,11 @@ export function refuse(
   key: KeyRow | null = null,
   row: Route | null = null,
 ): Response {
-  const error = (row?.dialect?.errorAnswer ?? errorAnswer)(thrown, c.get("requestId"), row);
+  const error = (row?.dialect?.errorAnswer ?? errorAnswer)(thrown, routed.requestId, row);
   if (!(thrown instanceof ApiError)) {
-    services.log.error("http_failed", { request_id: c.get("requestId"), route: path, ...faultOf(thrown) });
+    services.log.error("http_failed", { request_id: routed.requestId, route: path, ...faultOf(thrown) });
   }
-  note(c, c.req.method, path, error.status, error.code, services, key);
+  note(routed, routed.request.method, path, error.status, error.code, services, key);
   return new Response(error.body, {
     status: error.status,
     headers: { ...headers, ...JSON_HEADERS, ...error.headers },

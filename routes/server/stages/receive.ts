@@ -13,13 +13,14 @@ import { NO_BODY, operationOf, parseBody, parseFields, queryOf } from "../reques
 import { type Found, resolveScope } from "../scope.ts";
 import type { Services } from "../services.ts";
 import type { Route } from "../table.ts";
+import type { PlainRequest } from "../../../lib/listen/plain_messages.ts";
 
 const BODY_METHODS = new Set(["POST", "PUT", "PATCH"]);
 
 /** One request to one row. */
 export interface Call {
   row: Route;
-  request: Request;
+  request: PlainRequest;
   /** Path parameters, decoded. */
   params: Record<string, string>;
   key: KeyRow | null;
@@ -69,7 +70,7 @@ export async function receive(
       deadlineMs: services.config.bodyDeadlineMs,
       budget,
       newBudget,
-      ...admission && { arrived: (bytes: number) => admission.arrived(bytes) },
+      arrived: (bytes: number) => admission?.arrived(bytes),
     };
     const body = BODY_METHODS.has(row.method) ? await readBody(request, reading) : NO_BODY;
     if (call.named) call.named.body = body.bytes;
@@ -98,18 +99,18 @@ export async function receive(
   }
 }
 
-/** Puts our id where a request names a tenant by the application's own (`tenantRef`). */
-async function findTenant(
+/** Puts our id where a request names a tenant by the application's own (`tenantRef`). Null: it names none so. */
+function findTenant(
   fields: unknown,
   key: KeyRow | null,
   { tenantNames }: Services,
   find: "idOf" | "cachedIdOf" | "idOrMade" = "idOf",
-): Promise<void> {
+): Promise<unknown> | null {
   const named = fields as { tenant_id?: unknown } | undefined;
-  if (key === null || typeof named?.tenant_id !== "string") return;
-  if (parseId("tenant", named.tenant_id) === null) {
-    named.tenant_id = await tenantNames[find](principalOf(key), named.tenant_id);
+  if (key === null || typeof named?.tenant_id !== "string" || parseId("tenant", named.tenant_id) !== null) {
+    return null;
   }
+  return tenantNames[find](principalOf(key), named.tenant_id).then((id) => named.tenant_id = id);
 }
 
 const makesTenant = (row: Route): boolean =>
@@ -159,7 +160,7 @@ export function contextOf(
     requestId,
     headers: request.headers,
     isClientGone,
-    operation: operationOf(row, params, url),
+    operation: admission === null ? operationOf(row, params, url) : "", // events have no pages
     budget,
     admission,
     parts: null,

@@ -1,5 +1,4 @@
 /** The log line and the metrics of each request. */
-import type { Context as HonoContext } from "hono";
 import type { Id } from "../../../lib/ids.ts";
 import type { Client } from "../../../lib/listen/client.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
@@ -10,7 +9,7 @@ export type Env = { Bindings: Partial<Client>; Variables: { requestId: Id<"reque
 const KNOWN_METHODS = new Set(["GET", "HEAD", "OPTIONS", "POST", "PUT", "PATCH", "DELETE"]);
 
 export function note(
-  c: HonoContext<Env>,
+  { requestId, started }: Env["Variables"],
   method: string,
   route: string,
   status: number,
@@ -18,8 +17,8 @@ export function note(
   services: Services,
   key: KeyRow | null,
 ): void {
-  const ms = Math.max(0, services.now() - c.get("started"));
-  tell({ id: c.get("requestId"), method, route, status, code, ms, key_id: key?.id }, services);
+  const ms = Math.max(0, services.now() - started);
+  tell({ id: requestId, method, route, status, code, ms, key_id: key?.id }, services);
 }
 
 interface Answered {

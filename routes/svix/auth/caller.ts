@@ -6,6 +6,7 @@ import { authenticate, bearerOf, slowGuesses, unknownCaller } from "../../server
 import type { Services } from "../../server/services.ts";
 import { isJwt, JwtVerifier } from "./jwt.ts";
 import { type Refusal, refusedToken } from "./refusals.ts";
+import type { HeaderReader } from "../../../lib/listen/plain_messages.ts";
 
 const verifiers = new WeakMap<Services, JwtVerifier>();
 
@@ -17,7 +18,7 @@ function verifierOf(services: Services): JwtVerifier | null {
 }
 
 export async function svixCallerOf(
-  headers: Headers,
+  headers: HeaderReader,
   client: string,
   services: Services,
   limiter: RateLimiter,

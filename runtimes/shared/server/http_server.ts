@@ -16,8 +16,9 @@ import type { Listening, ListenOptions } from "../../../lib/listen/listen.ts";
 import { Entrance } from "../../../lib/runtime/fair/entrance.ts";
 import type { TimerId } from "../../../lib/runtime/ports.ts";
 import { type Client, clientBehind, isProxy, networkOf } from "../../../lib/listen/client.ts";
-import { discard, requestOf, send } from "./messages.ts";
+import { discard, plainRequestOf, requestOf, send } from "./messages.ts";
 import { type Seat, Seats } from "../../../lib/listen/seats.ts";
+import type { AnyResponse, PlainRequest } from "../../../lib/listen/plain_messages.ts";
 
 export interface HttpServerOptions extends ListenOptions {
   limits?: typeof CONNECTION_LIMITS;
@@ -167,14 +168,23 @@ export class HttpServer {
       invites = false;
     };
     const turn = () => this.#pieces.pass(client.address);
-    const request = await requestOf(req, { secure: client.secure, invite, turn });
-    if (request === null) return await refuse(400);
     client.isGone = () => req.socket.destroyed;
-    const response = await this.o.answer(request, client);
+    const request = await plainRequestOf(req, { secure: client.secure, invite, turn });
+    const answering = request && this.#route(request, req, client);
+    if (answering === null) return await refuse(400);
+    const response = await answering;
     const taken = () => void (connection.sendingSince = this.o.clock());
     taken();
     // A client that was not invited may leave the body out, and nobody could tell where its next request begins.
     await send(res, response, { last: this.#closing || invites, taken });
+  }
+
+  /** Null when no `Request` can be like this one. */
+  #route(plain: PlainRequest, req: IncomingMessage, client: Client): Promise<AnyResponse> | null {
+    const direct = this.o.answerPlain?.(plain, client);
+    if (direct) return direct;
+    const request = requestOf(plain, req);
+    return request && this.o.answer(request, client);
   }
 
   /** Who sent a request. Null when that client has too many under way. */

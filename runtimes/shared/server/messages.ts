@@ -1,8 +1,16 @@
-/** Node's request as a `Request`, and a `Response` as Node's answer. */
+/** Node's request as a `PlainRequest` or a `Request`, and a response as Node's. */
 import { Buffer } from "node:buffer";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { ANSWER_PIECE_BYTES } from "../../../lib/limits.ts";
 import { isStreamed } from "../../../lib/listen/listen.ts";
+import {
+  type AnyResponse,
+  type HeaderReader,
+  isText,
+  type PlainRequest,
+  type TextResponse,
+  toResponse,
+} from "../../../lib/listen/plain_messages.ts";
 
 /**
  * Routes go by the path alone. No URL has the host that the client named, so that nothing is made from it by
@@ -11,6 +19,8 @@ import { isStreamed } from "../../../lib/listen/listen.ts";
 const HOST = "service.invalid";
 /** So much of a body is read at once. */
 const PIECE_BYTES = 65_536;
+/** A character takes at most three bytes. */
+const ONE_PIECE_CHARS = ANSWER_PIECE_BYTES / 3;
 
 export interface Receiving {
   /** The client spoke TLS. */
@@ -27,24 +37,53 @@ export interface Receiving {
  */
 const LEADS_ELSEWHERE = /^[^?]*(\\|\/(\.|%2e){1,2}([/?]|$))/i;
 
-/** @returns null when no `Request` can be like this one, as with the method TRACE */
-export async function requestOf(
+/** @returns null when its path is refused */
+export async function plainRequestOf(
   req: IncomingMessage,
-  { secure, ...receiving }: Receiving,
-): Promise<Request | null> {
-  const headers: [string, string][] = [], { method = "GET", rawHeaders } = req;
+  receiving: Receiving,
+): Promise<PlainRequest | null> {
   if (LEADS_ELSEWHERE.test(req.url!)) return null;
+  const { method = "GET" } = req, headers = new HeaderMap(req.rawHeaders);
+  const url = `${receiving.secure ? "https" : "http"}://${HOST}${targetOf(req.url!)}`;
+  if (method === "GET" || method === "HEAD" || !hasBody(req)) return { method, url, headers, body: null };
+  await null; // now the body is parsed, as far as it came with the head. Node may mark its end only later
+  const isWhole = req.complete || req.readableLength === Number(req.headers["content-length"]);
+  return { method, url, headers, body: isWhole ? wholeOf(req) : bodyOf(req, receiving) };
+}
+
+/** @returns null when no `Request` can be like this one, as with the method TRACE */
+export function requestOf(
+  { method, url, body }: PlainRequest,
+  { rawHeaders }: IncomingMessage,
+): Request | null {
+  const headers: [string, string][] = [];
   for (let i = 0; i < rawHeaders.length; i += 2) headers.push([rawHeaders[i]!, rawHeaders[i + 1]!]);
-  const url = `${secure ? "https" : "http"}://${HOST}${targetOf(req.url!)}`;
+  // `duplex` is what the standard demands with a stream.
+  const init = { method, headers, body, duplex: "half" };
   try {
-    if (method === "GET" || method === "HEAD" || !hasBody(req)) return new Request(url, { method, headers });
-    await null; // now all is parsed that came with the head
-    if (req.complete) return new Request(url, { method, headers, body: wholeOf(req) });
-    // `duplex` is what the standard demands with a stream.
-    const init = { method, headers, body: bodyOf(req, receiving), duplex: "half" };
     return new Request(url, init);
   } catch {
     return null;
+  }
+}
+
+/** Joins the values of a repeated header, as `Headers` does. Node's own object would keep only the first of some. */
+class HeaderMap implements HeaderReader {
+  readonly #values = new Map<string, string>();
+
+  constructor(rawHeaders: readonly string[]) {
+    for (let i = 0; i < rawHeaders.length; i += 2) {
+      const name = rawHeaders[i]!.toLowerCase(), value = rawHeaders[i + 1]!, before = this.#values.get(name);
+      this.#values.set(name, before === undefined ? value : `${before}, ${value}`);
+    }
+  }
+
+  get(name: string): string | null {
+    return this.#values.get(name) ?? null;
+  }
+
+  has(name: string): boolean {
+    return this.#values.has(name);
   }
 }
 
@@ -120,7 +159,13 @@ export interface Sending {
 }
 
 /** Sends an answer, a piece at a time when it is long. Resolves when all is handed over or the client is gone. */
-export async function send(res: ServerResponse, response: Response, { last, taken }: Sending): Promise<void> {
+export async function send(
+  res: ServerResponse,
+  answer: AnyResponse,
+  { last, taken }: Sending,
+): Promise<void> {
+  if (isText(answer) && answer.text.length <= ONE_PIECE_CHARS) return sendText(res, answer, last);
+  const response = toResponse(answer);
   const { status } = response, headers: string[] = [];
   for (const [name, value] of response.headers) headers.push(name, value);
   if (last) headers.push("connection", "close");
@@ -140,6 +185,14 @@ export async function send(res: ServerResponse, response: Response, { last, take
     taken();
   }
   res.end(bytes.subarray(at));
+}
+
+/** Node writes the head and a text in one call. */
+function sendText(res: ServerResponse, { status, headers, text }: TextResponse, last: boolean): void {
+  const list = ["content-length", String(Buffer.byteLength(text))];
+  for (const name in headers) list.push(name, headers[name]!);
+  if (last) list.push("connection", "close");
+  res.writeHead(status, list).end(text);
 }
 
 /** Chunked, with backpressure. If the stream fails, the last chunk is never sent, which tells the client. */

@@ -1,0 +1,64 @@
+/**
+ * Takes requests that bring events straight to their row, past the router and its middleware. They run through the same
+ * stages as any other. What is unusual about a request (an escape in its path, an `Origin`) is left to the router.
+ */
+import { HoldingLimiter } from "../../../actors/ingest/holding_limiter.ts";
+import type { RateLimiter } from "../../../actors/ingest/rate_limiter.ts";
+import type { Client } from "../../../lib/listen/client.ts";
+import type { AnswerPlain } from "../../../lib/listen/listen.ts";
+import { type AnyResponse, type PlainRequest, setHeader } from "../../../lib/listen/plain_messages.ts";
+import type { Entrance } from "../../../lib/runtime/fair/entrance.ts";
+import type { Services } from "../services.ts";
+import { answer } from "../stages/answer.ts";
+import type { Route } from "../table.ts";
+
+/** A path parameter that neither URL parsing nor decoding would change. The server has refused `.` and `..`. */
+const PARAMETER = "[\\w.~:@-]+";
+
+interface Shortcut {
+  row: Route;
+  /** Of the whole URL, with a named group for each path parameter. */
+  url: RegExp;
+}
+
+function shortcutOf(row: Route): Shortcut {
+  const path = row.path.replace(/\{([a-z_]+)\}/g, `(?<$1>${PARAMETER})`);
+  return { row, url: new RegExp(`^https?://[^/]+${path}${row.dialect ? "/?" : ""}(?:\\?[\\w=&.-]*)?$`) };
+}
+
+/** @param entrance the one that the router's requests pass */
+export function eventShortcut(
+  routes: readonly Route[],
+  services: Services,
+  limiter: RateLimiter,
+  entrance: Entrance,
+): AnswerPlain {
+  const shortcuts = routes
+    .filter((row) => row.method === "POST" && row.events !== null && row.getsOrCreates === undefined)
+    .toSorted((a, b) => a.path.length - b.path.length)
+    .map(shortcutOf);
+
+  async function respond(
+    row: Route,
+    params: Record<string, string>,
+    request: PlainRequest,
+    client: Partial<Client>,
+  ): Promise<AnyResponse> {
+    const requestId = services.ids.next("request"), started = services.now();
+    await entrance.pass(request.headers.get("authorization")!);
+    const limits = row.dialect ? new HoldingLimiter(limiter, services) : limiter;
+    const response = await answer({ request, params, client, requestId, started }, row, services, limits);
+    setHeader(response, "request-id", requestId);
+    return response;
+  }
+
+  return (request, client) => {
+    const { method, url, headers } = request;
+    if (method !== "POST" || !headers.has("authorization") || headers.has("origin")) return null;
+    for (const shortcut of shortcuts) {
+      const match = shortcut.url.exec(url);
+      if (match !== null) return respond(shortcut.row, match.groups ?? {}, request, client);
+    }
+    return null;
+  };
+}
