@@ -52,11 +52,19 @@ export interface BudgetDeps {
 /** For work that nobody else waits for: an application's own process. */
 export const UNBOUNDED: Budget = { run: async (_worstMs, work) => work() };
 
-/** Makes the budgets of a process. @returns the budget of one request; `stranger` names who sent it: a tenant, an address. */
-export function makeBudgets({ timers, clock, cpu, pacer }: BudgetDeps): (stranger: string) => Budget {
+/**
+ * The budget of one request.
+ * @param stranger who sent it: a tenant, an address
+ * @param bringsEvents it is never paced: admission control shares the event loop among such requests
+ */
+export type BudgetOf = (stranger: string, bringsEvents?: boolean) => Budget;
+
+/** Makes the budgets of a process. */
+export function makeBudgets({ timers, clock, cpu, pacer: shared }: BudgetDeps): BudgetOf {
   const { processorTime, runWithin } = cpu;
   const quick = new Gate(timers), slow = new Gate(timers);
-  return (stranger) => {
+  return (stranger, bringsEvents = false) => {
+    const pacer = bringsEvents ? undefined : shared;
     let leftMs = REQUEST_BUDGET_MS, usedMs = 0;
     let dearest = { ms: 0, refusal: tooLong };
     return {

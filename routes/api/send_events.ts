@@ -85,7 +85,7 @@ export const sendingRoutes: Route[] = [
         cuttingMs(2 * json!.text.length),
         () => elementsOf(membersOf(json!)!.get("events")!)!,
       );
-      const newBudget = eventBudgets(() => services.budgetOf(key.tenant_id ?? key.id), services.now);
+      const newBudget = eventBudgets(() => services.budgetOf(key.tenant_id ?? key.id, true), services.now);
       const answers = await send(events, context, { newBudget, inOrder: body.in_order, checkpoints: parts });
       const data = answers.map((one) => one instanceof ApiError ? { error: shownError(one) } : one);
       return { body: { data } };

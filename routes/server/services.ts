@@ -12,7 +12,7 @@ import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import type { DeadLetter } from "../../lib/store/rows/jobs.ts";
 import type { Schema } from "../../lib/store/schema.ts";
-import type { Budget } from "../../lib/runtime/budget.ts";
+import type { BudgetOf } from "../../lib/runtime/budget.ts";
 import type { Rates } from "../../lib/settings/rates.ts";
 import type { Log } from "../../lib/runtime/log.ts";
 import type { Metrics } from "../../lib/runtime/metrics.ts";
@@ -203,8 +203,7 @@ export interface Services {
   jobs: Pick<Jobs, "shards" | "head">;
   keyCache: KeyCache;
   ready(): Promise<ReadyCheck[]>;
-  /** The budget of one request. `stranger` names whom its work is done for. */
-  budgetOf(stranger: string): Budget;
+  budgetOf: BudgetOf;
   /** Spaces a tenant's changes of endpoints while others have events. Absent, or null: no wait. */
   paceChange?(tenant: string): Promise<void> | null;
   /** For work that may take longer than the event loop may stand still. */

@@ -21,10 +21,16 @@ function setUp(...withEvents: string[]) {
     do await setImmediate(); while (time.step(Infinity));
   }
   /** When each piece of 1 ms began, of concurrent requests. */
-  async function pieces(whose: string, requests: number, each: number, bytes = 0): Promise<number[]> {
+  async function pieces(
+    whose: string,
+    requests: number,
+    each: number,
+    bytes = 0,
+    bringsEvents = false,
+  ): Promise<number[]> {
     const began: number[] = [];
     Array.from({ length: requests }, async () => {
-      const budget = budgetOf(whose);
+      const budget = budgetOf(whose, bringsEvents);
       budget.willRead!(bytes);
       for (let i = 0; i < each; i++) await budget.run(QUICK_MS, () => began.push(time.now++));
     });
@@ -48,6 +54,10 @@ Deno.test("F1: beside another tenant, a request rests after each slice once its 
 
 Deno.test("F1: large requests of one tenant share one pace from their first piece", async () => {
   assert.deepEqual(await setUp(OTHER).pieces(BUSY, 2, 2, PACING.freeBytes + 1), [0, 5, 10, 15]);
+});
+
+Deno.test("a large batch of events is not paced", async () => {
+  assert.deepEqual(await setUp(OTHER).pieces(BUSY, 1, 4, PACING.freeBytes + 1, true), [0, 1, 2, 3]);
 });
 
 Deno.test("F1: nothing is paced for a tenant that is alone, nor for the platform", async () => {
