@@ -2,6 +2,9 @@
 import config from "../../deno.json" with { type: "json" };
 import { LAUNCH_VARIABLE } from "../shared/launch.ts";
 
+/** Without them V8 lets a busy service's heap grow to four times what is live, as on Node (`../node/heap.ts`). */
+const HEAP_FLAGS: string[] = config.tasks.start.split(" ").filter((flag) => flag.startsWith("--v8-flags="));
+
 /** No configuration file is read: the one in the working directory is the user's. */
 export function denoFlags(): string[] {
   const { env, ...others } = config.permissions.service;
@@ -11,6 +14,7 @@ export function denoFlags(): string[] {
   const unstable = config.unstable.map((feature) => `--unstable-${feature}`);
   return [
     "--quiet",
+    ...HEAP_FLAGS,
     "--no-config",
     "--no-prompt",
     "--no-remote",
