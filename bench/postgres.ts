@@ -22,7 +22,7 @@ import { makeOurs } from "./ours.ts";
 import { quiet } from "./quiet.ts";
 import { report, say } from "./report.ts";
 import { onFaster, type Runtime } from "./runtimes/faster.ts";
-import { choiceOf, countOf, runtimesOf } from "./runtimes/flags.ts";
+import { choiceOf, countOf, orExit, runtimesOf } from "./runtimes/flags.ts";
 import { sidesOf } from "./runtimes/sides.ts";
 
 const FULL = { rounds: 3, n: 20_000, shared: 60_000, events: 1_000_000, quietMs: 6_000 };
@@ -30,23 +30,29 @@ const QUICK = { rounds: 1, n: 2_000, shared: 2_000, events: 20_000, quietMs: 0 }
 /** The events that make a database old go in so many parts, each by a new process. */
 const PARTS = 10;
 
-const { values: flags } = parseArgs({
-  args: Deno.args,
-  options: {
-    quick: { type: "boolean", default: false },
-    rounds: { type: "string" },
-    events: { type: "string" },
-    shared: { type: "string" },
-    only: { type: "string" },
-    runtimes: { type: "string" },
-    node: { type: "string" },
-  },
+const { sizes, rounds, events, shared, only, runtimes } = orExit(() => {
+  const { values: flags } = parseArgs({
+    args: Deno.args,
+    options: {
+      quick: { type: "boolean", default: false },
+      rounds: { type: "string" },
+      events: { type: "string" },
+      shared: { type: "string" },
+      only: { type: "string" },
+      runtimes: { type: "string" },
+      node: { type: "string" },
+    },
+  });
+  const sizes = flags.quick ? QUICK : FULL;
+  return {
+    sizes,
+    rounds: countOf("rounds", flags.rounds, sizes.rounds),
+    events: countOf("events", flags.events, sizes.events),
+    shared: countOf("shared", flags.shared, sizes.shared),
+    only: choiceOf("only", flags.only, ["arrivals", "instances", "contention", "store", "outbox"]),
+    runtimes: runtimesOf(flags),
+  };
 });
-const sizes = flags.quick ? QUICK : FULL;
-const rounds = countOf("rounds", flags.rounds, sizes.rounds),
-  events = countOf("events", flags.events, sizes.events);
-const shared = countOf("shared", flags.shared, sizes.shared);
-const only = choiceOf("only", flags.only, ["arrivals", "instances", "contention", "store", "outbox"]);
 const wanted = (part: NonNullable<typeof only>[number]): boolean => only?.includes(part) ?? true;
 
 /** What instances do together. Those that write to the same owners at the same moment contend for them. */
@@ -96,7 +102,7 @@ const measuresOf = (measured: readonly Round[]): Measure[] => [
 
 const missed = await inFolder(async (dir) => {
   const shares = TOGETHER.filter(({ part }) => wanted("instances") || wanted(part));
-  const sides = shares.length === 0 ? [] : await sidesOf(runtimesOf(flags), dir);
+  const sides = shares.length === 0 ? [] : await sidesOf(runtimes, dir);
   await using server = await PgServer.start({
     settings: { fsync: "on", shared_buffers: "256MB", max_wal_size: "4GB", synchronous_commit: "on" },
   });

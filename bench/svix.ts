@@ -13,6 +13,7 @@ import { FIRST_KEY, makePlace, startService } from "../tests/process/support/pro
 import { judge, type Measure, of, quotient, type Round } from "./measures.ts";
 import { EVENT_TYPE, inParallel, invoice } from "./payload.ts";
 import { report, say } from "./report.ts";
+import { countOf, orExit } from "./runtimes/flags.ts";
 import type { Found } from "./roles/role.ts";
 
 const APP = "customer_42", TARGET_RATIO = 0.9;
@@ -113,13 +114,17 @@ async function measure(rounds: number, requests: number, callers: number): Promi
   return found;
 }
 
-const { values: flags } = parseArgs({
-  args: Deno.args,
-  options: {
-    rounds: { type: "string", default: "8" },
-    requests: { type: "string", default: "3000" },
-    callers: { type: "string", default: "32" },
-  },
+const sizes = orExit(() => {
+  const text = { type: "string" } as const;
+  const { values: flags } = parseArgs({
+    args: Deno.args,
+    options: { rounds: text, requests: text, callers: text },
+  });
+  return [
+    countOf("rounds", flags.rounds, 8),
+    countOf("requests", flags.requests, 3_000),
+    countOf("callers", flags.callers, 32),
+  ] as const;
 });
-const rounds = await measure(Number(flags.rounds), Number(flags.requests), Number(flags.callers));
+const rounds = await measure(...sizes);
 Deno.exit(report(judge(MEASURES, rounds)).length > 0 ? 1 : 0);

@@ -3,6 +3,16 @@ import { hasNode, type NodeBinary } from "../../tools/test/nodes.ts";
 import { type Runtime, RUNTIMES } from "./faster.ts";
 import { findNode } from "./sides.ts";
 
+/** What `read` makes of the command line. If it throws, prints the message alone and exits with 2: 1 is a missed target. */
+export function orExit<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    console.error((error as Error).message);
+    return Deno.exit(2);
+  }
+}
+
 /** A whole number, 1 or more; `otherwise` if the flag is absent. */
 export function countOf(flag: string, text: string | undefined, otherwise: number): number {
   if (text === undefined) return otherwise;
