@@ -115,6 +115,7 @@ test("an unusual request with events is left to the router, with its whole body"
   const cases = [
     ["an escape in the path", 201, "/v1/tenants/acme/owners/a%2Fb/events", s.usual, JSON.stringify(EVENT)],
     ["an origin", 201, "/v1/events", [...s.usual, ["origin", "https://app.example.com"]], event],
+    ["an application", 200, "/api/v1/app?get_if_exists=true", s.usual, '{"name":"Acme","uid":"acme"}'],
     ["no key", 401, "/v1/events", s.usual.slice(1), event],
     ["a final slash", 404, "/v1/events/", s.usual, event],
   ];
