@@ -49,6 +49,8 @@ export class Connection {
   /** Null until the request is written. */
   #reader: ResponseReader | null = null;
   #hasTurn = false;
+  /** Of the request that was written last. */
+  #requestBytes = 0;
   /** When an idle socket is closed, on `clock`. The timer is not moved with it, and may fire earlier. */
   #idleUntil = 0;
   #idleTimer: TimerId | null = null;
@@ -69,8 +71,9 @@ export class Connection {
     if (socket === null || socket.destroyed) return this.#open();
     if ((this.#reader = exchange.begin()) === null) return;
     const { head, body } = exchange;
-    if (head.length + body.length <= JOINED_BYTES) {
-      const bytes = Buffer.allocUnsafe(head.length + body.length);
+    this.#requestBytes = head.length + body.length;
+    if (this.#requestBytes <= JOINED_BYTES) {
+      const bytes = Buffer.allocUnsafe(this.#requestBytes);
       // UTF-8 is the same for ASCII, and much faster on Deno.
       const { read, written } = encoder.encodeInto(head, bytes);
       if (read !== head.length || written !== read) bytes.write(head, "latin1");
@@ -87,6 +90,8 @@ export class Connection {
   /** The response is whole. The socket is closed unless another request comes within `ms`. */
   keepAlive(ms: number): void {
     this.#exchange = this.#reader = null;
+    // L1: the receiver responded to a request that still waits behind another, so more would pile up in memory.
+    if ((this.#socket?.writableLength ?? 0) > this.#requestBytes) return this.#closeSocket();
     const until = this.d.clock() + ms;
     if (until < this.#idleUntil) this.#cancelIdleTimer();
     this.#idleUntil = until;

@@ -78,3 +78,24 @@ test("bytes on an idle connection are not taken for the next response", async ()
   const result = await dialer.dial(request(rx.port));
   assert.equal(result.kind === "response" && result.status, 204);
 });
+
+test("L1: requests do not pile up on a connection whose receiver responds without reading", async () => {
+  const sockets: Socket[] = [];
+  await using rx = await receiver(() => {}, {
+    onConnection: (socket) => {
+      sockets.push(socket.pause());
+      socket.write(OK);
+    },
+  });
+  await using dialer = testDialer({ timers: new ManualTimers() });
+  const body = new Uint8Array(32 * 1024 * 1024); // more than the kernel buffers
+  const respondAgain = (): boolean => {
+    sockets[0]!.write(OK);
+    return true;
+  };
+  await dialer.dial(request(rx.port, { body }));
+  await dialer.dial(request(rx.port, { body, mayWrite: respondAgain }));
+  assert.equal(rx.connections(), 1, "one early response is legitimate: its body may still be read");
+  await dialer.dial(request(rx.port, { body, mayWrite: respondAgain }));
+  assert.equal(rx.connections(), 2);
+});
