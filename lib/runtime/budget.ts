@@ -55,16 +55,16 @@ export const UNBOUNDED: Budget = { run: async (_worstMs, work) => work() };
 /**
  * The budget of one request.
  * @param stranger who sent it: a tenant, an address
- * @param bringsEvents it is never paced: admission control shares the event loop among such requests
+ * @param isBatch of events. It is large by nature, so it is left to admission control and not paced
  */
-export type BudgetOf = (stranger: string, bringsEvents?: boolean) => Budget;
+export type BudgetOf = (stranger: string, isBatch?: boolean) => Budget;
 
 /** Makes the budgets of a process. */
 export function makeBudgets({ timers, clock, cpu, pacer: shared }: BudgetDeps): BudgetOf {
   const { processorTime, runWithin } = cpu;
   const quick = new Gate(timers), slow = new Gate(timers);
-  return (stranger, bringsEvents = false) => {
-    const pacer = bringsEvents ? undefined : shared;
+  return (stranger, isBatch = false) => {
+    const pacer = isBatch ? undefined : shared;
     let leftMs = REQUEST_BUDGET_MS, usedMs = 0;
     let dearest = { ms: 0, refusal: tooLong };
     return {

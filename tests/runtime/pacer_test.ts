@@ -26,11 +26,11 @@ function setUp(...withEvents: string[]) {
     requests: number,
     each: number,
     bytes = 0,
-    bringsEvents = false,
+    isBatch = false,
   ): Promise<number[]> {
     const began: number[] = [];
     Array.from({ length: requests }, async () => {
-      const budget = budgetOf(whose, bringsEvents);
+      const budget = budgetOf(whose, isBatch);
       budget.willRead!(bytes);
       for (let i = 0; i < each; i++) await budget.run(QUICK_MS, () => began.push(time.now++));
     });

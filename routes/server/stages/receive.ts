@@ -53,8 +53,8 @@ export async function receive(
       call.named = { name: name as string, id: params.tenant_id as TenantId, body: null };
     }
     await findTenant(query, key, services);
-    const sender = key?.tenant_id ?? key?.id ?? "anybody";
-    const newBudget = () => services.budgetOf(sender, admission !== null), budget = newBudget();
+    const sender = key?.tenant_id ?? key?.id ?? "anybody", isBatch = (admission?.atMost.events ?? 0) > 1;
+    const newBudget = () => services.budgetOf(sender, isBatch), budget = newBudget();
     // While others wait for permits, each reads when its turn comes.
     if (key !== null && !limiter.semaphore.hasWaiters) row.expect?.(params, services, key);
     // A tenant that is new is made when all of the request is judged. What is refused changes nothing.
