@@ -13,22 +13,26 @@ import type { Runtime } from "../../../tests/support/runtime.ts";
 import { pause } from "../../../tests/support/within.ts";
 import { type Load, loads, type Round } from "./loads.ts";
 import { openService } from "./service.ts";
+import { countOf, orExit } from "../../runtimes/flags.ts";
 
 const MAX_RATIO = 2;
 /** Code that is not compiled yet would make the first calm time slow, and its ratios small. */
 const WARM_UP_MS = 3 * SECOND_MS;
 
-const { values: flags } = parseArgs({
-  args: Deno.args,
-  options: {
-    runtime: { type: "string" },
-    row: { type: "string" },
-    only: { type: "string", default: "" },
-    rounds: { type: "string", default: "5" },
-    seconds: { type: "string", default: "3" },
-  },
-});
-const rounds = Number(flags.rounds), seconds = Number(flags.seconds);
+const { values: flags } = orExit(() =>
+  parseArgs({
+    args: Deno.args,
+    options: {
+      runtime: { type: "string" },
+      row: { type: "string" },
+      only: { type: "string", default: "" },
+      rounds: { type: "string" },
+      seconds: { type: "string" },
+    },
+  })
+);
+const rounds = orExit(() => countOf("rounds", flags.rounds, 5));
+const seconds = orExit(() => countOf("seconds", flags.seconds, 3));
 const runtimes = (["deno", "node"] as const).filter((name) => name === (flags.runtime ?? name));
 const chosenLoads = (): Load[] =>
   loads().filter(({ name, row }) => row === (flags.row ?? row) && name.includes(flags.only));
@@ -92,7 +96,7 @@ function report(name: string, calm: Samples, loaded: Samples): boolean {
   return ratio <= MAX_RATIO;
 }
 
-if (runtimes.length === 0 || chosenLoads().length === 0 || !(rounds >= 1 && seconds > 0)) {
+if (runtimes.length === 0 || chosenLoads().length === 0) {
   console.error(
     "Usage: [--runtime deno|node] [--row saves|fan-out] [--only WORDS] [--rounds N] [--seconds S]",
   );
