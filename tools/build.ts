@@ -13,9 +13,10 @@ const FOLDER = join(ROOT, "dist", "bundle");
 const PROGRAMS = ["node", "deno", "launcher"];
 
 await rm(FOLDER, { recursive: true, force: true });
-const bundles = await Promise.all(
-  PROGRAMS.map((name) => bundle(`runtimes/${name}/main.ts`, join(FOLDER, name))),
-);
+const bundleProgram = (name: string): Promise<Bundle> =>
+  bundle(`runtimes/${name}/main.ts`, join(FOLDER, name));
+const [first, ...others] = PROGRAMS; // one alone, for Deno may still have to download its bundler
+const bundles = [await bundleProgram(first!), ...await Promise.all(others.map(bundleProgram))];
 const notices = await noticesOf(bundles.flatMap(({ packages }) => packages));
 await Deno.writeTextFile(join(FOLDER, "THIRD_PARTY_NOTICES.txt"), notices);
 await unlinkTemporaryClone(ROOT, Deno.env.toObject());
