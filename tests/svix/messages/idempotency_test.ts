@@ -94,7 +94,7 @@ const counting = (kv: Deno.Kv): Kv =>
           return Object.assign(atomic, { commit: () => (calls.commits++, commit()) });
         };
       }
-      return kv[name].bind(kv);
+      return kv[name]?.bind(kv);
     },
   });
 
