@@ -4,7 +4,7 @@
  */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { bundle, ROOT } from "./build/bundle.ts";
+import { type Bundle, bundle, ROOT } from "./build/bundle.ts";
 import { unlinkTemporaryClone } from "./build/global_git_install.ts";
 import { noticesOf } from "./build/notices.ts";
 
