@@ -109,6 +109,15 @@ Deno.test("signing: one signer signs message after message, each as HMAC-SHA256 
   }
 });
 
+Deno.test("signing: a body around the size of the shared buffer is signed whole", () => {
+  const secret = new Uint8Array(32).fill(5), sign = v1Signer(secret);
+  for (let bytes = 65_400; bytes <= 65_540; bytes += 5) {
+    const body = "x".repeat(bytes);
+    const wanted = createHmac("sha256", secret).update(`evt_1.7.${body}`).digest("base64");
+    assert.equal(sign("evt_1", 7, encode(body)), `v1,${wanted}`, `${bytes} bytes`);
+  }
+});
+
 Deno.test("signing: a secret goes out and comes back, and what is none is refused", () => {
   fc.assert(fc.property(fc.uint8Array({ minLength: 24, maxLength: 75 }), (bytes) => {
     assert.deepEqual(parseSecret(formatSecret(bytes)), new Uint8Array(bytes));

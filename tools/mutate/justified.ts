@@ -18,6 +18,7 @@ const HOUSEKEEPING =
   "when passed buckets are forgotten changes nothing but memory: what has passed never rings";
 const BATCH = "how many rows a read fetches at once changes its speed alone";
 const NO_TIMER = "cancelling no timer, or one that has run, does nothing";
+const SCRATCH = "whether the shared buffer or a new one is used changes the speed alone";
 const COUNTED = "only whether it has changed is looked at, not by how much";
 
 export const JUSTIFIED: readonly Justified[] = [
@@ -44,6 +45,54 @@ export const JUSTIFIED: readonly Justified[] = [
     was: "if (!BASE64.test(encoded)) return null;",
     is: "if (!BASE64.test(encoded)) ;",
     reason: ROUND_TRIP,
+  },
+  {
+    file: "lib/signing.ts",
+    was: "export const MAX_SECRET_CHARS = SECRET_PREFIX.length + 4 * Math.ceil(MAX_SECRET_BYTES / 3);",
+    is: "export const MAX_SECRET_CHARS = SECRET_PREFIX.length + 4 * Math.floor(MAX_SECRET_BYTES / 3);",
+    reason: "the longest secret has a multiple of three bytes",
+  },
+  {
+    file: "lib/signing.ts",
+    was: "const scratch = new Uint8Array(64 * 1024);",
+    is: "const scratch = new Uint8Array(65 * 1024);",
+    reason: SCRATCH,
+  },
+  {
+    file: "lib/signing.ts",
+    was: "const scratch = new Uint8Array(64 * 1024);",
+    is: "const scratch = new Uint8Array(64 / 1024);",
+    reason: SCRATCH,
+  },
+  {
+    file: "lib/signing.ts",
+    was: "const scratch = new Uint8Array(64 * 1024);",
+    is: "const scratch = new Uint8Array(64 * 1025);",
+    reason: SCRATCH,
+  },
+  {
+    file: "lib/signing.ts",
+    was: "const innerPad = padded(0x36, 0), outer = padded(0x5c, DIGEST_BYTES);",
+    is: "const innerPad = padded(0x36, 1), outer = padded(0x5c, DIGEST_BYTES);",
+    reason: "the signed content overwrites what follows the pad",
+  },
+  {
+    file: "lib/signing.ts",
+    was: "const head = prefix(webhookId, timestamp), most = HMAC_BLOCK + 3 * head.length + body.length;",
+    is: "const head = prefix(webhookId, timestamp), most = HMAC_BLOCK + 4 * head.length + body.length;",
+    reason: SCRATCH,
+  },
+  {
+    file: "lib/signing.ts",
+    was: "const inner = most <= scratch.length ? scratch : new Uint8Array(most);",
+    is: "const inner = most < scratch.length ? scratch : new Uint8Array(most);",
+    reason: SCRATCH,
+  },
+  {
+    file: "lib/signing.ts",
+    was: "for (let i = 0; i < DIGEST_BYTES; i++) {",
+    is: "for (let i = 0; i <= DIGEST_BYTES; i++) {",
+    reason: "a typed array ignores a write past its end",
   },
   {
     file: "actors/accounts/reach.ts",

@@ -265,3 +265,16 @@ Deno.test("demand: what a key lacks is named", () => {
     );
   }
 });
+
+Deno.test("keys: a key that has matched needs no HMAC while its row is cached, and lets no other secret in", () =>
+  withCache(async (c) => {
+    const { text, lookup } = mintKey("test", realRandom), row = rowOf(text);
+    const other = text.slice(0, -52) + mintKey("test", realRandom).text.slice(-52);
+    await c.store.set(controlKeys.apiKey(lookup), row);
+    assert.equal(await c.ask(`Bearer ${text}`), row.id);
+    assert.equal(await c.ask(`Bearer ${other}`), "unauthenticated");
+    c.deps.keyPepper = new Uint8Array(32); // no HMAC under it matches
+    assert.equal(await c.ask(`Bearer ${text}`), row.id);
+    c.cache.forget(lookup);
+    assert.equal(await c.ask(`Bearer ${text}`), "unauthenticated");
+  }));
