@@ -53,7 +53,8 @@ export const COSTLY_BODIES: CostlyBody[] = [
   {
     name: "a large value compared very often",
     schema: { allOf: Array.from({ length: 1_500 }, () => ({ uniqueItems: true })) },
-    body: event(`[${fill("[1,2,3],", 200_000)}1]`, "slow.type"),
+    // No item twice: the first few errors would end the check, on a fast machine within its deadline.
+    body: event(JSON.stringify(Array.from({ length: 16_000 }, (_, i) => [i, 2, 3])), "slow.type"),
   },
 ];
 
