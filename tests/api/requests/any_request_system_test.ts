@@ -107,6 +107,8 @@ async function ask(api: Api, world: Fixture, asked: Asked): Promise<void> {
   if (!recovers && (response.status >= 400 || ["GET", "HEAD", "OPTIONS"].includes(asked.method))) {
     assert.equal(await dump(api.kv), before, `${response.status} changed the store`);
   }
+  // A `Request` resolves dot segments, so another route has responded. The HTTP server refuses such a path.
+  if (/\/\.{1,2}([/?]|$)/.test(asked.path)) return;
   const row = ROWS.find((row) => nameOf(row) === asked.route)!;
   const success = row.successes.find(({ status }) => status === response.status);
   if (asked.method === row.method && response.status < 400) {
