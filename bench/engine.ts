@@ -9,20 +9,15 @@ import { seed, seedDue } from "./roles/backlog.ts";
 import { beside } from "./roles/beside.ts";
 import { memory } from "./roles/memory.ts";
 import { missed } from "./roles/missed.ts";
-import { noisy, steady } from "./roles/latency.ts";
-import { backlog, drainShare, floodShare } from "./roles/shared.ts";
+import { noisy } from "./roles/latency.ts";
+import { PORTABLE_ROLES } from "./roles/portable.ts";
 import { emit, outboxFlow, relay } from "./roles/outbox.ts";
 import { type Roles, runRole } from "./roles/role.ts";
-import { append, drain, due, fan, flood, floodSpread } from "./roles/throughput.ts";
+import { due } from "./roles/throughput.ts";
 import { useHost } from "./world.ts";
 
 const ROLES: Roles = {
-  append,
-  flood,
-  flood_spread: floodSpread,
-  drain,
-  fan,
-  steady,
+  ...PORTABLE_ROLES,
   calm: (options) => noisy(options, false),
   noisy: (options) => noisy(options, true),
   due,
@@ -30,9 +25,6 @@ const ROLES: Roles = {
   seed_due: seedDue,
   memory,
   missed,
-  flood_share: floodShare,
-  backlog,
-  drain_share: drainShare,
   beside,
   emit,
   relay,
