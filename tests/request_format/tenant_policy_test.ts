@@ -87,7 +87,8 @@ Deno.test(
     const second = await w.isolate(), events = ["order.paid"];
     await create({ events });
     await create({ events, url: OTHER, max_per_second: 100 });
-    await w.append(tenant, 1, "a", second); // it has the endpoints in its cache now
+    await w.append(tenant, 1, "a", second);
+    await w.settle(); // it has the endpoints in its cache now, and this event uses no request slot
     await setPolicy({ endpoint_max_per_second: 0.01 });
     await w.append(tenant, 6, "a", second);
     await w.advance(5 * SECOND_MS);
