@@ -134,7 +134,9 @@ Deno.test("Q1: more gaps than a line keeps lose no event", () =>
 Deno.test("order: an event that was gone before its fan-out is not waited for without end", () =>
   world(async (w) => {
     const o = await ordered(w);
-    await o.append("a", 1, { at: await slowInstance(w) });
+    const slow = await slowInstance(w);
+    await o.append("a", 1, { at: slow });
+    await w.done(slow.system.stop(0)); // or a jump may make it look dead, which starts the chores early
     await w.store.delete(eventKeys.event(o.events.get("a1")!.key));
     await o.append("a");
     await w.jump(HOUR_MS);

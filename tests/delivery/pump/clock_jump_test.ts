@@ -59,9 +59,11 @@ for (const [way, byMs] of JUMPS) {
     world(async (w) => {
       const tenant = await w.tenant();
       await w.endpoint(tenant, URL);
-      w.net.at(URL, () => (w.first.crash(), 200));
+      w.net.at(URL, "hang");
       await w.append(tenant, 3);
-      while (w.net.to(URL).length < 3) await w.settle(); // all are signed before the clock jumps
+      await w.settle();
+      assert.equal(w.net.to(URL).length, 3, "all are signed before the clock jumps");
+      w.first.crash();
       w.skewMs += byMs;
       w.net.at(URL, 200);
       const heir = await w.isolate();
