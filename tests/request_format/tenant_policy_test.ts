@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { SECOND_MS } from "../../lib/limits.ts";
 import type { Json } from "../api/support.ts";
 import { endpointRow } from "../support/rows.ts";
+import { rest } from "../support/within.ts";
 import { OTHER, scene, URL } from "./support.ts";
 
 const PARTNER = "https://partner.example.com/in", PLATFORM = "https://platform.example.com/in";
@@ -78,6 +79,21 @@ Deno.test(
     await setPolicy({ endpoint_events: true });
     assert.equal(types(URL).at(-1), "tenant.policy_updated");
     assert.deepEqual(await traced(), ["not_matched", "changed_since"]);
+  }),
+);
+
+Deno.test(
+  "endpoint_events: the event that announces a change of it is matched by the new policy, however slow its commit",
+  scene(async ({ w, create, send, setPolicy, bodies }) => {
+    await create();
+    await send(); // the endpoint is in the cache now
+    w.first.kv.beforeCommit = () => rest(() => w.first.kv.busy > 1); // every read ends before the commit
+    const types = (): string[] => bodies().map((body) => JSON.parse(body).type);
+    await setPolicy({ endpoint_events: false });
+    assert.deepEqual(types(), ["order.paid"]);
+    await send();
+    await setPolicy({ endpoint_events: true });
+    assert.deepEqual(types(), ["order.paid", "order.paid", "tenant.policy_updated"]);
   }),
 );
 

@@ -2,6 +2,7 @@
  * What each commit with events gets beside them: their index, and Fanout job rows. Events of tenants that have room go on in memory, and
  * their row is written claimed. Those of each other tenant get a row that is due now, for the pump, so that nobody else's wait with them (F1).
  */
+import { isServiceEvent } from "../../../lib/match.ts";
 import type { Room as CommitRoom } from "../../../lib/store/commit_batch.ts";
 import type { Combined } from "../../../lib/store/committer.ts";
 import { indexRoom, indexWrites } from "../../../lib/store/events/event_index.ts";
@@ -69,8 +70,7 @@ export class HandOff {
   #goOn(events: readonly StoredEvent[]): Required<Combined> {
     const written = this.d.jobs.writeClaimed(untouched(events)), life = this.d.life();
     const release = this.d.memory.promiseEvents(events);
-    const { generation } = this.d.directory, refreshed = this.d.directory.refresh();
-    refreshed.catch(() => {}); // said where it is awaited, if the commit lands
+    const { generation } = this.d.directory, refreshed = this.#refresh();
     const settled = (versionstamp: string | null) => {
       if (versionstamp === null) {
         release();
@@ -78,9 +78,17 @@ export class HandOff {
       }
       const { key, due } = written.row;
       const claim = { key, versionstamp, until: due, life, job: written.row.job as FanoutJob };
-      this.d.open(claim, { events, generation, refreshed }, release);
+      // The service's own events share a commit with the change that they announce, and are matched by its result.
+      const current = events.some(isServiceEvent) ? this.#refresh() : refreshed;
+      this.d.open(claim, { events, generation, refreshed: current }, release);
     };
     return { writes: written.writes, settled };
+  }
+
+  #refresh(): Promise<void> {
+    const refreshed = this.d.directory.refresh();
+    refreshed.catch(() => {}); // said where it is awaited, if the commit lands
+    return refreshed;
   }
 
   /** They wait in the store. */
