@@ -2,7 +2,7 @@
  * Markdown as HTML. Every page of /docs is Markdown first, so people, tools and the search read the same text.
  * Code blocks with different labels that follow each other say the same thing: they become tabs.
  */
-import { Marked, type Token, type Tokens } from "marked";
+import { Marked, Renderer, type Token, type Tokens } from "marked";
 import { operationId } from "../api/openapi.ts";
 import type { Method } from "../server/table.ts";
 
@@ -60,6 +60,10 @@ function makeMarked(): Marked {
       },
       code(block) {
         return "same" in block ? tabsOf(block.same as Tokens.Code[], `tabs-${++tabs}`) : codeOf(block);
+      },
+      table(table) {
+        // It may scroll, so keyboards must reach it.
+        return `<div class="table" tabindex="0">${Renderer.prototype.table.call(this, table)}</div>\n`;
       },
     },
   });

@@ -31,12 +31,33 @@ async function strictly(
   assert.deepEqual(loaded.filter((url) => !url.endsWith("/favicon.ico")), urls, "a page is one request");
 }
 
+/** Figures and short words in tables that stand on two lines. Code may break anywhere. */
+const BROKEN_WORDS = `[...document.querySelectorAll("th, td")]
+  .flatMap((cell) => [...cell.childNodes].filter((node) => node.nodeType === Node.TEXT_NODE))
+  .flatMap((node) => [...node.data.matchAll(/\\w+(,\\d+|\\.\\d+)*/g)].filter(({ 0: word, index }) => {
+    const range = document.createRange();
+    range.setStart(node, index);
+    range.setEnd(node, index + word.length);
+    return word.length <= 8 && range.getClientRects().length > 1;
+  }).map(([word]) => word))`;
+
+async function brokenWords(page: Page): Promise<string[]> {
+  const broken: string[] = [];
+  for (const width of [390, 1280]) {
+    await page.setViewportSize({ width, height: 900 });
+    const words = await page.evaluate<string[]>(BROKEN_WORDS);
+    if (words.length > 0) broken.push(`${page.url()}, ${width} px: a table breaks ${words.slice(0, 5)}`);
+  }
+  return broken;
+}
+
 inBrowser("docs: every page in a browser, light and wide, dark and narrow", async (browser, { origin }) => {
   const urls = [...await pathsOf(origin), "/docs/search?q=replay"].map((path) => origin + path);
   const wrong: string[] = [];
   await strictly(await browser.newContext(), urls, async (page) => {
     wrong.push(
       ...await faults(page, new URL(page.url()).pathname.slice(1), [["light", 1440], ["dark", 390]]),
+      ...await brokenWords(page),
     );
   });
   assert.deepEqual(wrong, []);
