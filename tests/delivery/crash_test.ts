@@ -79,6 +79,7 @@ Deno.test("J3: an instance that stood still sends nothing that others took over 
     w.net.at(URL, ({ from }) => from === other.name ? 200 : answer.promise);
     const events = 20;
     for (let i = 0; i < events; i++) await w.append(tenant);
+    await w.settle();
     assert.ok(w.first.system.flow.lanes.waiting > 0);
     const goOn = w.first.freeze();
     await w.advance(10_000);
