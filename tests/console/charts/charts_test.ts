@@ -171,15 +171,16 @@ Deno.test(
   "charts: two instances take one backlog sample a minute, and none while idle",
   withApi(async (api) => {
     const { platform, p, q, a, b, other } = await shop(api);
-    let waiting: [EndpointId, number][] = [], passes = 0, active = false;
-    const read = () => {
+    let waiting: [EndpointId, number][] = [], passes = 0, active = false, winner = 0;
+    const readBy = (instance: number) => () => {
       passes++;
+      winner = instance;
       return Promise.resolve({
         endpoints: new Map(waiting.map(([id, waiting]) => [id, { ...NOTHING, waiting }])),
       });
     };
-    const samplers = [1, 2].map(() =>
-      new BacklogSampler({ ...api.services, backlog: { read }, isActive: () => active })
+    const samplers = [0, 1].map((i) =>
+      new BacklogSampler({ ...api.services, backlog: { read: readBy(i) }, isActive: () => active })
     );
     for (
       const minute of [
@@ -191,8 +192,8 @@ Deno.test(
       ] as [boolean, typeof waiting][]
     ) {
       [active, waiting] = minute;
-      // The second instance learns of the empty backlog a minute later.
-      await Promise.all(samplers.slice(0, active ? 2 : 1).map((sampler) => sampler.sample()));
+      // Either may win the claim. The winner goes on alone: the other learns of the empty backlog a minute later.
+      await Promise.all((active ? samplers : [samplers[winner]]).map((sampler) => sampler.sample()));
       api.now += MINUTE_MS;
     }
     assert.equal(passes, 3);
