@@ -12,7 +12,9 @@ Deno.test("deliveries of a backlog for ten endpoints do not return to the store 
       const { url } = await w.endpoint(tenant, `https://hooks${i}.example.com/in`, { events: [TYPE] });
       w.net.at(url, () => w.later(10, 200));
     }
-    for (let i = 0; i < 40; i++) await w.append(tenant, Array.from({ length: 1 }, () => ({ type: TYPE })));
+    // One at a time: until it is fanned out, an event that is handed over in memory counts as one delivery.
+    for (let i = 0; i < 40; i++) await w.done(w.append(tenant, [{ type: TYPE }]));
+    assert.ok(w.first.system.flow.memory.size < 100, "most of the 400 deliveries wait in the store");
     for (let step = 0; step < 30; step++) {
       await w.advance(10);
       assert.deepEqual((await jobs(w)).filter(({ job }) => job.kind === "deliver"), []);
