@@ -3,6 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { attempts, heartbeats, jobs } from "../support/rows.ts";
+import { within } from "../support/within.ts";
 import { world } from "../support/world.ts";
 import { HOUR_MS, VISIBILITY_MS } from "../../lib/limits.ts";
 import { StoreError } from "../../lib/store/store_fault.ts";
@@ -97,9 +98,15 @@ for (const [when, clockJumps] of [["", 0], [" and after the clock jumped", HOUR_
       const tenant = await w.tenant(), answer = Promise.withResolvers<void>();
       await w.isolate();
       await w.endpoint(tenant, URL);
-      w.first.kv.afterCommit = (_, keys) => keys.some((key) => key[0] === "ev") ? answer.promise : undefined;
+      const committed = Promise.withResolvers<void>();
+      w.first.kv.afterCommit = (_, keys) => {
+        if (!keys.some((key) => key[0] === "ev")) return;
+        committed.resolve();
+        return answer.promise;
+      };
       w.time.now += clockJumps;
       const goOn = w.first.freeze(), appended = w.append(tenant);
+      await within("the commit", committed.promise); // `advance` does not wait for a frozen instance
       await w.advance(10_000);
       assert.equal(w.net.to(URL).length, 1);
       goOn();
