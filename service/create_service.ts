@@ -19,6 +19,7 @@ import { SideThread } from "../lib/runtime/workers/side_thread.ts";
 import { completeConfig, notesOf, type ParsedConfig, secretsInStore } from "../lib/settings/config.ts";
 import { isNewFile } from "../lib/settings/store_setting.ts";
 import { Away } from "../lib/store/away.ts";
+import { firstDue } from "../lib/store/jobs.ts";
 import { openStoreIn } from "../lib/store/open_store.ts";
 import { openSchema } from "../migrations/versions.ts";
 import { allRoutes } from "../routes/all.ts";
@@ -40,6 +41,10 @@ export interface Service extends Stoppable {
   fetch(request: Request): Promise<Response>;
   /** Every minute: the chores, and on a host without background timers what they set going. */
   sweep(): Promise<void>;
+  /** Whether it has work under way beside requests. A host that sleeps stops it only when it has none. */
+  busy(): boolean;
+  /** When the earliest job is due, Unix ms. Infinity: none waits. */
+  nextDueAt(): Promise<number>;
 }
 
 export interface ServiceOptions {
@@ -138,6 +143,8 @@ export async function createService(
     services,
     system,
     fetch: answer,
+    busy,
+    nextDueAt: () => firstDue(opened.kv, schema.jobShards),
     async sweep() {
       if (!state.working) return; // the cron runs until the process ends
       const ms = opened.time?.aheadMs() ?? 0;

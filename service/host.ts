@@ -10,7 +10,7 @@ import type { AsyncContext } from "../lib/runtime/async_context.ts";
 import type { CpuGuard } from "../lib/runtime/cpu_guard.ts";
 import type { LogOutputDeps } from "../lib/runtime/log_output.ts";
 import type { Mailer } from "../lib/runtime/mailer.ts";
-import type { CodeOrder, Dialer, Ports } from "../lib/runtime/ports.ts";
+import type { CodeOrder, Dialer, Ports, Sandbox } from "../lib/runtime/ports.ts";
 import type { Process } from "../lib/runtime/process_end.ts";
 import type { Ran } from "../lib/runtime/sandbox/sandbox.ts";
 import type { SideAnswer, SideOrder } from "../lib/runtime/workers/side_thread.ts";
@@ -40,6 +40,8 @@ export interface Host
   asyncContext?: AsyncContext;
   /** Null: side work and transformations run on the event loop, within their budgets. */
   threads: Threads | null;
+  /** Runs transformations in place of QuickJS, on a host that cannot load it. */
+  sandbox?: Sandbox;
   /** Takes log lines in batches. Null: each is one call of `console.log`. */
   stdout: LogOutputDeps["to"] | null;
   lifetime: Lifetime;

@@ -150,3 +150,9 @@ export async function headOfShard(
   for await (const row of kv.list(selector, { limit, batchSize })) rows.push(row);
   return rows;
 }
+
+/** When the earliest job row of any shard is due, Unix ms. Infinity: there is none. */
+export async function firstDue(kv: Kv, shards: number): Promise<number> {
+  const heads = await Promise.all(Array.from({ length: shards }, (_, shard) => headOfShard(kv, shard, 1)));
+  return Math.min(...heads.flat().map(({ key }) => dueOf(key)));
+}

@@ -62,7 +62,7 @@ function packagesIn({ modules, npmPackages }: Graph): string[] {
   return Array.from(ids, (id) => npmPackages[id]!.localPath);
 }
 
-async function deno(command: string, ...args: string[]): Promise<string> {
+export async function deno(command: string, ...args: string[]): Promise<string> {
   const { success, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
     args: [command, "--config", join(ROOT, "deno.json"), ...args],
     cwd: ROOT,
