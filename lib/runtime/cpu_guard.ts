@@ -1,6 +1,8 @@
 /** The port that L1 rests on: synchronous work is measured, and ended at a deadline. */
 
 export interface CpuGuard {
+  /** Work can be neither measured nor ended, so it is bounded by its size and its steps. Absent: it can. */
+  isClockStill?: true;
   /** Time that this thread has had the processor, in ms, to the next 10. While others have it, it stands still. */
   processorTime(): number;
   /**
@@ -13,3 +15,10 @@ export interface CpuGuard {
 
 /** What `runWithin` throws when the work was ended. */
 export const LATE = new Error("the work was ended");
+
+/** For a host whose clock advances only with I/O and timers, and which cannot end running code. */
+export const STILL_CLOCK: CpuGuard = {
+  isClockStill: true,
+  processorTime: () => 0,
+  runWithin: (_ms, work) => work(),
+};

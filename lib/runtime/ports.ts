@@ -148,6 +148,8 @@ export type CodeResult =
 export interface Sandbox {
   /** @param whose a tenant @param line what takes turns among the tenant's own */
   run(order: CodeOrder, whose: string, line: string): Promise<CodeResult>;
+  /** Why it runs only the built-in templates, for people. Absent: it runs any code. */
+  whyNoOwnCode?: string;
 }
 
 export interface Ports {

@@ -42,6 +42,8 @@ export interface PipelineSettings {
   notifications: boolean;
   /** The `User-Agent` of each delivery. */
   userAgent: string;
+  /** All the memory that the instance may use, bytes. Caches, queues and pages shrink to fit. Null: no limit is known. */
+  memoryBytes: number | null;
 }
 
 export const PIPELINE_DEFAULTS: Readonly<PipelineSettings> = {
@@ -60,6 +62,7 @@ export const PIPELINE_DEFAULTS: Readonly<PipelineSettings> = {
   unknownTypes: "refuse",
   notifications: true,
   userAgent: "PylotaMail",
+  memoryBytes: null,
 };
 
 /** The settings that the store decides. */
