@@ -197,6 +197,8 @@ export const TELL_DEAD_EVERY_MS = HOUR_MS;
 export const ENDPOINT_CACHE_MS = 30 * SECOND_MS;
 export const SECRET_CACHE_MS = 60 * SECOND_MS;
 export const REPLAY_WINDOW_MS = 30 * DAY_MS;
+/** What is old can wait. While there is something to delete, retention goes on every minute. */
+export const RETENTION_LOOK_MINUTES = 10;
 /** How long the status of a completed erasure can be read. */
 export const PAYLOAD_ERASURE_KEPT_MS = 30 * DAY_MS;
 export const MAX_RETRY_AFTER_MS = 24 * HOUR_MS;

@@ -29,6 +29,8 @@ export interface Host
    * `PM_HTTP_TRANSPORT=fetch`.
    */
   pinnedDialer: ((options: DialerOptions) => Dialer) | null;
+  /** Makes the only dialer of a platform that resolves names and refuses private addresses by itself. */
+  platformDialer?(options: Pick<DialerOptions, "timers" | "clock">): Dialer;
   /** For `PM_HTTP_TRANSPORT=fetch`. */
   fetch: typeof fetch;
   /** To the databases of `PM_OUTBOX`, and for probes of the egress proxy. */

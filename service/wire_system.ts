@@ -42,7 +42,8 @@ export interface WiredSystem {
 
 /** @returns what makes the dialer that the settings ask for. @throws ConfigError when the host has none such (D3). */
 export function dialerFactory(host: Host, settings: Settings): () => Dialer {
-  const { timers, clock, pinnedDialer } = host;
+  const { timers, clock, pinnedDialer, platformDialer } = host;
+  if (platformDialer !== undefined) return () => platformDialer({ timers, clock });
   if (settings.httpTransport === "fetch") {
     return () => makeFetchDialer({ fetch: host.fetch, timers, permits: permits(settings) });
   }
@@ -70,9 +71,10 @@ export function wireSystem(foundation: Foundation, dialer: Dialer, email: System
   const queue = config.doorbell === "auto" && can.queue;
   const { successesLogged } = config;
   const observer = makeObserver({ metrics, log, now, spans, successesLogged });
-  const disk = can.file ? diskOf(host, config.store, log) : undefined;
+  const disk = can.file ? diskOf(host, config.store, log) : opened.room;
   const runner = threads === null ? onEventLoop(timers, cpu) : inThread(timers, threads.sandbox);
-  const sandbox = new FairSandbox(runner, timers, (error) => observer.failed("sandbox", error));
+  const ownSandbox = new FairSandbox(runner, timers, (error) => observer.failed("sandbox", error));
+  const sandbox = host.sandbox ?? ownSandbox;
   const system = makeSystem({
     kv,
     schema,
@@ -104,7 +106,7 @@ export function wireSystem(foundation: Foundation, dialer: Dialer, email: System
     backlog: system.backlog,
     isActive,
   });
-  return { system, stats, sampler, dialer, sandbox };
+  return { system, stats, sampler, dialer, sandbox: ownSandbox };
 }
 
 function diskOf({ storage: { files } }: Host, path: string, log: Log): Ports["disk"] {

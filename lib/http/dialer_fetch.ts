@@ -10,16 +10,20 @@ import { failure, headersToKeep } from "./dial_result.ts";
 import { fromFetchError } from "./fetch_failure.ts";
 import { USES_FETCH, withoutIdentities } from "./without_identities.ts";
 import { Shares } from "../runtime/fair/shares.ts";
-import type { Dialer, DialRequest, Timers } from "../runtime/ports.ts";
+import type { Dialer, DialRequest, DialResult, Timers } from "../runtime/ports.ts";
 
 export interface FetchDialerOptions {
   fetch: typeof globalThis.fetch;
   timers: Timers;
   permits: (url: URL, address: string) => boolean;
+  /** What an error of `fetch` means. Default: as on Deno and Node. */
+  fromError?: (error: unknown) => DialResult;
+  /** False: `fetch` adds no `Accept-Encoding` of its own. */
+  inflates?: boolean;
 }
 
 export function makeFetchDialer(options: FetchDialerOptions): Dialer {
-  const { timers } = options;
+  const { timers, fromError = fromFetchError } = options;
   const open = new Set<AbortController>();
   const drains = new Shares(MAX_DRAINING_PER_ADDRESS);
   let closed = false;
@@ -39,11 +43,11 @@ export function makeFetchDialer(options: FetchDialerOptions): Dialer {
       };
       let response: Response;
       try {
-        response = await post(request, options.fetch, stop.signal);
+        response = await post(request, options, stop.signal);
       } catch (error) {
         over();
         if (closed) return failure("connect", "shutdown");
-        return stop.signal.aborted ? failure("timeout", "deadline") : fromFetchError(error);
+        return stop.signal.aborted ? failure("timeout", "deadline") : fromError(error);
       }
       if (response.ok && request.maxBodyBytes !== undefined) {
         const body = await readCapped(response.body, request.maxBodyBytes).finally(over);
@@ -77,10 +81,11 @@ export function makeFetchDialer(options: FetchDialerOptions): Dialer {
   });
 }
 
-const post = (request: DialRequest, fetch: typeof globalThis.fetch, signal: AbortSignal) =>
+const post = (request: DialRequest, { fetch, inflates = true }: FetchDialerOptions, signal: AbortSignal) =>
   fetch(request.url, {
     method: "POST",
-    headers: { ...request.headers, "accept-encoding": "identity" }, // else the platform unpacks what comes
+    // Else the platform unpacks what comes.
+    headers: inflates ? { ...request.headers, "accept-encoding": "identity" } : request.headers,
     body: request.body as Uint8Array<ArrayBuffer>,
     redirect: "manual",
     credentials: "omit",

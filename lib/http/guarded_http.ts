@@ -107,6 +107,7 @@ export function makeGuardedHttp(deps: GuardedHttpDeps): GuardedHttp {
       if (!verdict.ok) return refused(verdict);
       const { url, allowed } = verdict;
       if (allowed) return { ok: true, url, resolved: "allowed" };
+      if (dialer.resolvesNames) return { ok: true, url, resolved: "unknown" };
       const answer = await lookUp(url.hostname, DNS_CHECK_MS, d);
       if (answer.kind !== "answers") return { ok: true, url, resolved: "unknown" };
       const all = [...answer.a, ...answer.aaaa];

@@ -79,6 +79,7 @@ const OUR_CODES = new Set([
   "shutdown",
   ...Object.keys(PROXY_FAULTS),
   "tls_settings_unsupported",
+  "platform_fault",
 ]);
 
 /** True for a code of our own making (D4). */

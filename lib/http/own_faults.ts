@@ -3,7 +3,7 @@ import type { EndpointId } from "../ids.ts";
 import { MAX_REMEMBERED_HOSTS, NETWORK_FAULT_SHOWN_MS } from "../limits.ts";
 import { makeLru } from "../lru.ts";
 import { DNS_FAULTS } from "./dns_failure.ts";
-import { NO_ROUTE } from "./guard/request.ts";
+import { NO_ROUTE, PLATFORM_FAULT } from "./guard/request.ts";
 import type { Outcome } from "./outcome.ts";
 import { PROXY_FAULTS } from "./proxy/faults.ts";
 
@@ -14,6 +14,10 @@ export const OWN_FAULTS = {
   [NO_ROUTE]: {
     what: "This machine has no route to its receivers",
     fix: "Check its network interfaces and default route.",
+  },
+  [PLATFORM_FAULT]: {
+    what: "The platform fails to send requests",
+    fix: "Check its status page, and the account's limits on requests and subrequests.",
   },
 } as const;
 

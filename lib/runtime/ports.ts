@@ -102,6 +102,8 @@ export interface Dialer {
   dial(request: DialRequest): Promise<DialResult>;
   /** It obeys `mayWrite`, so one request may be dialled at several addresses at once. */
   asksBeforeWriting?: boolean;
+  /** The platform resolves the name and refuses private addresses, so `address` is the URL's host, and nothing is looked up. */
+  resolvesNames?: boolean;
   /**
    * Makes a TLS handshake with this address and sends nothing. True when TLS itself fails: not when the address is out of reach, and not for a
    * certificate of a private authority. Absent where the platform makes the connections.

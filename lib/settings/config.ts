@@ -62,6 +62,8 @@ export interface Settings {
   /** Null: no e-mail alerts are sent. */
   readonly smtp: Smtp | null;
   readonly httpTransport: "undici" | "fetch";
+  /** The platform resolves names and refuses private addresses by itself. Only a host sets it. */
+  readonly platformGuards?: boolean;
   readonly metrics: "keys" | "open";
   /** Whether `/api/v1` is served. */
   readonly svixApi: boolean;
@@ -255,7 +257,7 @@ export function notesOf(config: ParsedConfig, storage: Storage): string[] {
   if (consoleOriginOf(config, config.port) === null) {
     notes.push("Neither PM_CONSOLE_HOST nor PM_API_HOST is set: no portal links can be created.");
   }
-  if (config.httpTransport === "fetch") {
+  if (config.httpTransport === "fetch" && !config.platformGuards) {
     notes.push(
       "Deliveries leave through fetch: an address is checked, but a rebinding name server could still change it.",
     );

@@ -45,6 +45,7 @@ export function attempt(
   const verdict = judge(request.url);
   if (!verdict.ok) return undialled(failed(verdict.rule === "invalid_url" ? "invalid_url" : "ssrf_blocked"));
   const one = new Attempt(request, verdict.url, startedAt, d);
+  if (d.dialer.resolvesNames) return one.atLiteral(verdict.url.hostname);
   if (verdict.literal !== null) return one.atLiteral(verdict.literal);
   if (verdict.allowed && verdict.url.hostname === "localhost") return one.atAnyOf(LOCALHOST);
   return one.byName(verdict.allowed ? null : letIn);
@@ -180,7 +181,7 @@ class Attempt {
     if (kind === "ours" || kind === "succeeded" && !request.inspect) return reached;
     const headers = result.kind === "response" ? result.headers ?? {} : null;
     const timing = { lookup_ms: this.#lookupMs, ...result.steps ?? NO_STEPS };
-    const seen: Seen = { address, timing, headers };
+    const seen: Seen = { address: this.d.dialer.resolvesNames ? null : address, timing, headers };
     if (others.length > 0) seen.failedAddresses = others.map(failedAddress);
     return { ...reached, seen };
   }

@@ -31,6 +31,8 @@ export const TLS_FAILS = "tls_fails";
 export const STOOD_STILL = "stood_still";
 /** The outcome's reason when this machine has no route to any address of the host. */
 export const NO_ROUTE = "no_route";
+/** The outcome's reason when the platform that makes the requests has failed. */
+export const PLATFORM_FAULT = "platform_fault";
 
 export interface Sent {
   outcome: Outcome;

@@ -4,7 +4,7 @@
  */
 import type { Ids } from "../../ids.ts";
 import { SECOND_MS } from "../../limits.ts";
-import type { Random, Timers } from "../../runtime/ports.ts";
+import type { DiskRoom, Random, Timers } from "../../runtime/ports.ts";
 import type { CallKind, Kv } from "../kv.ts";
 import type { StoreFault } from "../store_fault.ts";
 
@@ -55,6 +55,8 @@ export interface Opened {
   silence?(kind: CallKind): Silence;
   /** The time that all its instances go by. Absent where they share a machine's clock, or the store tells no time. */
   time?: StoreTime;
+  /** How much it may still grow. Absent for a file, whose disk the host is asked about, and where there is no limit. */
+  room?: () => Promise<DiskRoom>;
 }
 
 export interface StoreTime {

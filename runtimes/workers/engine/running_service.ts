@@ -1,0 +1,65 @@
+/** One life of the service inside the engine, from a wake to the next sleep. */
+import type { ListenOptions } from "../../../lib/listen/listen.ts";
+import { firstDue } from "../../../lib/store/jobs.ts";
+import type { Kv } from "../../../lib/store/kv.ts";
+import { jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { storeKeys } from "../../../lib/store/rows/store.ts";
+import { JOB_SHARDS_BEFORE } from "../../../lib/store/schema.ts";
+import { createService, type Service } from "../../../service/create_service.ts";
+import { workersHost } from "../host.ts";
+import type { Env } from "../platform.ts";
+import { workerSettings } from "../settings.ts";
+import { ObjectKv } from "../store/kv.ts";
+import type { Table } from "../store/table.ts";
+import { clientOf, forPlatform } from "./messages.ts";
+
+export interface RunningService extends Pick<Service, "sweep" | "busy" | "nextDueAt"> {
+  /** @returns `nextDueAt` as the stop has left it */
+  stop(): Promise<number>;
+  respond(request: Request): Promise<Response>;
+}
+
+/** @throws OperatorError when the settings or the store cannot be used */
+export async function startService(env: Env, table: Table): Promise<RunningService> {
+  let server: ListenOptions;
+  const host = workersHost({
+    table,
+    senders: env.SENDER,
+    async serve(options) {
+      server = options;
+      return { port: options.port, async close() {}, end() {} };
+    },
+  });
+  const config = workerSettings(env, host.storage);
+  const kv = new ObjectKv(table, host);
+  await endEarlierInstances(kv);
+  const service = await createService(host, config);
+  return {
+    sweep: () => service.sweep(),
+    busy: () => service.busy(),
+    nextDueAt: () => service.nextDueAt(),
+    async stop() {
+      const [dueAt, before] = await Promise.all([service.nextDueAt(), firstJobDue(kv)]);
+      await service.stop();
+      const after = await firstJobDue(kv);
+      return after < before ? after : dueAt;
+    },
+    async respond(request) {
+      const client = clientOf(request, server.proxies);
+      return forPlatform(await (server.answerPlain?.(request, client) ?? server.answer(request, client)));
+    },
+  };
+}
+
+/** Unlike `nextDueAt` it needs no service, and does not know whether jobs may run. */
+async function firstJobDue(kv: Kv): Promise<number> {
+  const { value: schema } = await kv.get(storeKeys.schema());
+  return await firstDue(kv, schema?.job_shards ?? JOB_SHARDS_BEFORE);
+}
+
+/** An object has one instance at a time. So any heartbeat is that of a dead one, whose claims are free at once. */
+async function endEarlierInstances(kv: Kv): Promise<void> {
+  for await (const { key, value } of kv.list({ prefix: jobKeys.heartbeats() })) {
+    await kv.atomic().set(key, { ...value, dead_after: 0 }).commit();
+  }
+}

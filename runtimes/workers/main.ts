@@ -1,0 +1,26 @@
+/** The entry on Cloudflare Workers. The Worker itself only passes requests on to the one engine. */
+import { Engine, REVIVE_URL } from "./engine/engine.ts";
+import { unavailable } from "./engine/messages.ts";
+import type { Env } from "./platform.ts";
+import { Sender } from "./sending/sender.ts";
+
+export { Engine, Sender };
+
+/** The name is part of the store's identity: another one is a new, empty store. */
+const engineOf = ({ ENGINE }: Env): ReturnType<Env["ENGINE"]["getByName"]> => ENGINE.getByName("engine");
+
+export default {
+  async fetch(request: Request, env: Env): Promise<Response> {
+    try {
+      return await engineOf(env).fetch(request);
+    } catch {
+      return unavailable(
+        "Cannot complete the request: the engine was restarted or is overloaded.",
+        "Send it again with the same Idempotency-Key. It may have been applied.",
+      );
+    }
+  },
+  async scheduled(_controller: unknown, env: Env): Promise<void> {
+    await engineOf(env).fetch(REVIVE_URL);
+  },
+};

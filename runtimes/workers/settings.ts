@@ -1,0 +1,57 @@
+/** The `PM_*` settings on Workers: its defaults, and what it refuses by name. */
+import { ConfigError, type Hosting, type ParsedConfig, parseSettings } from "../../lib/settings/config.ts";
+import { MAX_MEMORY_BYTES } from "./platform.ts";
+import { OBJECT_STORE } from "./store/driver.ts";
+
+/** Of new tenants. An object stores 10 GB at most. */
+const EVENTS_DAYS = 7;
+
+const OWN_STORAGE =
+  "the store is the engine's Durable Object, and neither a file nor PostgreSQL can be used. " +
+  "Unset it, and bring the data with: pmail store copy";
+
+/** Why a setting cannot be kept, and the one value that it may have. */
+const REFUSED: Record<string, { why: string; unless?: string }> = {
+  PM_STORE: { why: OWN_STORAGE, unless: OBJECT_STORE },
+  PM_KV_PATH: { why: OWN_STORAGE },
+  PM_OUTBOX: {
+    why: "the PostgreSQL relay needs a process. Unset it, and run beside your database: pmail relay",
+  },
+  PM_ALLOWED_NETWORKS: { why: "the platform refuses private networks. Unset it." },
+  PM_EGRESS_PROXY: { why: "deliveries cannot go through a proxy. Unset it." },
+  PM_HTTP_TRANSPORT: { why: "deliveries always leave through fetch. Unset it.", unless: "fetch" },
+};
+
+/** `wrangler.json` may give a variable as a number. Bindings are objects, and are left out unless they have our prefix. */
+const textsOf = (env: Readonly<Record<string, unknown>>): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(env).filter(([name]) => /^pm/i.test(name)).map(([name, value]) => [name, String(value)]),
+  );
+
+/** @param env the Worker's variables, secrets and bindings @throws ConfigError */
+export function workerSettings(
+  env: Readonly<Record<string, unknown>>,
+  storage: Hosting["storage"],
+): ParsedConfig {
+  const texts = textsOf(env), refusals: string[] = [];
+  for (const [name, { why, unless = "" }] of Object.entries(REFUSED)) {
+    if (!["", unless].includes(texts[name]?.trim() ?? "")) {
+      refusals.push(`${name} must not be set on Cloudflare Workers: ${why}`);
+    }
+    delete texts[name];
+  }
+  const defaults = (): ReturnType<Hosting["defaults"]> => ({
+    store: OBJECT_STORE,
+    host: "127.0.0.1",
+    apiHost: null,
+  });
+  let config: ParsedConfig;
+  try {
+    config = parseSettings({ ...texts, PM_STORE: OBJECT_STORE }, { storage, defaults });
+  } catch (error) {
+    throw error instanceof ConfigError ? new ConfigError([...refusals, ...error.faults]) : error;
+  }
+  if (refusals.length > 0) throw new ConfigError(refusals);
+  const pipeline = { ...config.pipeline, eventsDays: EVENTS_DAYS, memoryBytes: MAX_MEMORY_BYTES };
+  return { ...config, httpTransport: "fetch", platformGuards: true, pipeline };
+}
