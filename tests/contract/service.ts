@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { type Call, expecting, type Json, makeApi } from "../process/support/api.ts";
-import { FIRST_KEY, makePlace, startService } from "../process/support/process.ts";
+import { type Env, FIRST_KEY, makePlace, startService } from "../process/support/process.ts";
 import { type Arrival, type Receiver, startReceiver } from "../process/support/receiver.ts";
 import { eventually } from "../support/within.ts";
 
@@ -26,6 +26,13 @@ const SETTINGS = {
   PM_TENANT_REQUESTS_PER_MINUTE: "0",
 };
 
+let start: (env: Env) => Promise<AsyncDisposable> = startService;
+
+/** For a runtime that is no process of ours. Call it before the test files are imported. */
+export function startWith(other: typeof start): void {
+  start = other;
+}
+
 /**
  * Starts a service before a file's tests and ends it after them.
  * @param alsoAllowed `host:port` of targets beside the receiver
@@ -38,7 +45,7 @@ export function running({ alsoAllowed = [] }: { alsoAllowed?: string[] } = {}): 
     const { env } = used.use(await makePlace({ ...SETTINGS, PM_ALLOWED_TARGETS: allowed }));
     at.port = env.PM_PORT!;
     at.call = makeApi(at.port, FIRST_KEY);
-    used.use(await startService(env));
+    used.use(await start(env));
   });
   Deno.test.afterAll(() => used.disposeAsync());
   return at;

@@ -69,7 +69,7 @@ export class ObjectKv implements Kv {
   async *list<T>(selector: KvListSelector, options: KvListOptions = {}): AsyncGenerator<KvEntry<T>> {
     const bounds = boundsOf(selector), { reverse = false } = options;
     let { limit: left = Infinity, batchSize: pageRows = options.limit ?? PAGE_ROWS } = options;
-    if (!(left > 0)) throw new Error(`Limit must be positive: received ${left}`);
+    if (!(left > 0)) throw new Error(`Limit must be a positive integer: received ${left}`);
     while (left > 0) {
       if (this.#readBytes >= READ_BYTES_PER_TURN) await this.#yield();
       const limit = Math.min(left, pageRows, 5 * PAGE_ROWS);

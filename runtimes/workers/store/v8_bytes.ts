@@ -15,9 +15,10 @@ const withLength = (bytes: number): number => 1 + varintBytes(bytes) + bytes;
 
 function bytesOf(value: unknown): number {
   if (typeof value === "string") return withLength(WIDE.test(value) ? 2 * value.length : value.length);
-  if (typeof value === "number") return (value | 0) === value ? 1 + varintBytes(2 * Math.abs(value)) : 9;
+  if (typeof value === "number") return Number.isInteger(value) ? 2 : 9;
   if (typeof value !== "object" || value === null) return 1;
   if (value instanceof Uint8Array) return withLength(value.length);
+  if (value instanceof Map) return bytesOf([...value].flat());
   let bytes = 3;
   if (Symbol.iterator in value) { for (const item of value as Iterable<unknown>) bytes += bytesOf(item); }
   else for (const [name, field] of Object.entries(value)) bytes += name.length + bytesOf(field);

@@ -1,4 +1,5 @@
 /** A Worker in the real workerd, as a process that listens on 127.0.0.1 and reaches nothing else. */
+import { mkdirSync } from "node:fs";
 import { type WranglerConfig, writeWorkerdConfig } from "../../../tools/workers/workerd_config.ts";
 import { workerdProgram } from "../../../tools/workers/workerd_program.ts";
 import { type Env, Process, spawnUnread } from "../../process/support/process.ts";
@@ -15,6 +16,7 @@ export interface TestWorker {
 
 /** Does not wait for it, and sends it no request. A signal reaches workerd itself. */
 export function spawnWorkerd({ script, wrangler, port, folder, env }: TestWorker): Process {
+  mkdirSync(folder, { recursive: true });
   const args = writeWorkerdConfig(folder, {
     script,
     wrangler,
