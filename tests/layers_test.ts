@@ -21,6 +21,7 @@ const ROOMS: [name: string, files: RegExp][] = [
   ["actors/alerts", /^actors\/alerts\//],
   ["actors/search", /^actors\/search\//],
   ["actors/ingest", /^actors\/ingest\//],
+  ["actors/doctor", /^actors\/doctor\//],
   ["kinds of owners", /^actors\/[^/]+\//], // every further folder
   ["actors", /^actors\/[^/]+$/],
   ["migrations", /^migrations\//],

@@ -14,7 +14,7 @@ import type { Storage } from "../../lib/store/storage.ts";
 import { exists } from "../../runtimes/shared/files.ts";
 import type { ProcessHost } from "../../service/host.ts";
 import { type Command, CommandLineError, openStore, Refused } from "../command.ts";
-import { signsOfLife } from "../doctor/store.ts";
+import { liveHeartbeats } from "../../actors/doctor/store.ts";
 import { storeArgument, storeOption } from "../store_argument.ts";
 
 const SAID_EVERY_MS = 5 * SECOND_MS, LOOK_MS = SECOND_MS / 4;
@@ -123,9 +123,14 @@ async function mustExist(storage: Storage, store: string): Promise<void> {
 
 /** An instance that was killed, or that lived when a backup was made, seems to live for some seconds. That is waited for. */
 async function mustBeStopped({ kv, shown }: Place): Promise<void> {
-  const first = await signsOfLife(kv), known = new Set(first.map(({ versionstamp }) => versionstamp));
+  const first = await liveHeartbeats(kv, realNow),
+    known = new Set(first.map(({ versionstamp }) => versionstamp));
   const until = realClock() + Math.max(0, ...first.map(({ value }) => deadAfterOf(value)));
-  for (let signs = first; signs.length > 0 && realClock() < until; signs = await signsOfLife(kv)) {
+  for (
+    let signs = first;
+    signs.length > 0 && realClock() < until;
+    signs = await liveHeartbeats(kv, realNow)
+  ) {
     if (signs.some(({ versionstamp }) => !known.has(versionstamp))) {
       throw new Refused(
         "in_use",

@@ -4,7 +4,7 @@ import { judgeUrl, literalOf } from "../../lib/http/ssrf/url.ts";
 import type { Resolver } from "../../lib/runtime/ports.ts";
 import type { Settings } from "../../lib/settings/config.ts";
 import { type EndpointRow, isTrustedUrl } from "../../lib/store/rows/endpoints.ts";
-import { failed, type Finding, ok, warning } from "./finding.ts";
+import { failed, type Finding, ok, warning } from "../../actors/doctor/finding.ts";
 
 const MAX_NAMES = 8;
 

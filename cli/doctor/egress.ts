@@ -3,7 +3,7 @@ import { PROXY_FAULTS } from "../../lib/http/proxy/faults.ts";
 import { checkProxy } from "../../lib/http/proxy/sockets.ts";
 import type { Settings } from "../../lib/settings/config.ts";
 import type { Host } from "../../service/host.ts";
-import { failed, type Finding, ok, warning } from "./finding.ts";
+import { failed, type Finding, ok, warning } from "../../actors/doctor/finding.ts";
 
 export async function checkEgress(
   settings: Settings,

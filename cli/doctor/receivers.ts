@@ -6,35 +6,19 @@ import { isProxyFault, PROXY_FAULTS, ProxyError } from "../../lib/http/proxy/fau
 import { closeQuietly, HandshakeRetry, type Socket, type TlsOptions } from "../../lib/postgres/sockets.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
 import type { Host } from "../../service/host.ts";
-import { type EndpointRow, isTrustedTokenUrl, isTrustedUrl } from "../../lib/store/rows/endpoints.ts";
+import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { CONNECT_TIMEOUT_MS, MAX_ADDRESSES_PER_ATTEMPT } from "../../lib/limits.ts";
 import { judgeAnswers } from "../../lib/http/ssrf/address.ts";
-import { wayOut } from "../../lib/http/ssrf/way_out.ts";
-import { judgeUrl, literalOf } from "../../lib/http/ssrf/url.ts";
-import type { TlsOf } from "./certificates.ts";
-import { failed, type Finding, ok, warning } from "./finding.ts";
+import { literalOf } from "../../lib/http/ssrf/url.ts";
+import type { TlsOf } from "./endpoint_tls.ts";
+import { failed, type Finding, ok } from "../../actors/doctor/finding.ts";
+import { checkDisabled, judgeTarget, type Target, targetsOf } from "../../actors/doctor/targets.ts";
 
 type Network = Pick<Host, "resolver" | "sockets" | "timers"> & { tlsOf?: TlsOf };
 
 /** Connections tried at once. */
 const AT_ONCE = 8;
 const TOO_LATE = `no connection within ${CONNECT_TIMEOUT_MS} ms`;
-
-/** A URL that an endpoint's deliveries need. */
-interface Target {
-  row: EndpointRow;
-  url: string;
-  trusted: boolean;
-  /** Of a token server only the port is tried. */
-  isTokenUrl: boolean;
-}
-
-function targetsOf(row: EndpointRow): Target[] {
-  const own = { row, url: row.url, trusted: isTrustedUrl(row), isTokenUrl: false };
-  if (row.auth?.type !== "oauth2") return [own];
-  const trusted = isTrustedTokenUrl(row);
-  return [own, { row, url: row.auth.token_url, trusted, isTokenUrl: true }];
-}
 
 /**
  * One finding for each URL of an enabled endpoint, and for each endpoint that the service disabled. Those that a fault
@@ -52,17 +36,14 @@ export async function checkReceivers(
     for (let row = waiting.shift(); row !== undefined; row = waiting.shift()) {
       if (row.enabled) {
         for (const target of targetsOf(row)) {
-          const result = await knock(target, config, network);
+          const result = await checkTarget(target, config, network);
           if (typeof result !== "string") findings.push(result);
           else {
             dnsFault = result;
             unchecked.add(row);
           }
         }
-      } else if (row.disabled_reason !== "manual") {
-        const mend = "When its receiver is fixed, enable it (PATCH enabled: true) and replay what it missed.";
-        findings.push(warning("endpoint", `${row.id} was disabled: ${row.disabled_reason}`, mend));
-      }
+      } else findings.push(...checkDisabled(row));
     }
   };
   await Promise.all(Array.from({ length: AT_ONCE }, worker));
@@ -71,17 +52,10 @@ export async function checkReceivers(
   return [...findings, failed("endpoints", what, DNS_FAULTS[dnsFault].fix)];
 }
 
-async function knock(target: Target, config: Settings, network: Network): Promise<Finding | DnsFault> {
+async function checkTarget(target: Target, config: Settings, network: Network): Promise<Finding | DnsFault> {
+  const verdict = judgeTarget(target, config);
+  if (!verdict.ok) return verdict.finding;
   const { row, isTokenUrl } = target, letIn = target.trusted ? config.allowedNetworks : [];
-  const verdict = judgeUrl(target.url, config, letIn.length > 0);
-  if (!verdict.ok) {
-    const way = wayOut(target.url, verdict.rule, config, letIn.length > 0);
-    return failed(
-      "endpoint",
-      `${row.id}: its ${isTokenUrl ? "token URL" : "URL"} ${verdict.message}`,
-      `Give it another URL: every attempt is refused. ${way}`.trimEnd(),
-    );
-  }
   const { url, allowed } = verdict,
     where = `${row.id}${isTokenUrl ? ", its token server" : ""} at ${url.host}`;
   const literal = allowed ? literalOf(url.hostname) : null;

@@ -1,12 +1,12 @@
 /** The doctor's words for a check that passes, and for its summary. */
 import assert from "node:assert/strict";
-import { checkSeals } from "../../cli/doctor/endpoints.ts";
-import { summaryLine } from "../../cli/doctor/finding.ts";
+import { SealCheck } from "../../actors/doctor/endpoints.ts";
+import { summaryLine } from "../../actors/doctor/finding.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
 import { makeSealer } from "../../lib/runtime/seal.ts";
 
-Deno.test("the doctor counts in standard terms, and its check keeps the name that scripts know", async () => {
-  const [finding] = await checkSeals([], makeSealer(new Uint8Array(32), null, realRandom), false);
+Deno.test("the doctor counts in standard terms, and its check keeps the name that scripts know", () => {
+  const [finding] = new SealCheck(makeSealer(new Uint8Array(32), null, realRandom), false).summary();
   assert.deepEqual([finding!.check, finding!.found], [
     "sealed values",
     "no encrypted secrets are stored yet",

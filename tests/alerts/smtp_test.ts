@@ -1,7 +1,7 @@
 /** The mailer against a real SMTP server: TLS, login, replies and aborts. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkEmail } from "../../cli/doctor/email.ts";
+import { checkEmail } from "../../actors/doctor/email.ts";
 import type { Email } from "../../lib/runtime/mailer.ts";
 import { realTimers, type Timers } from "../../lib/runtime/ports.ts";
 import { smtpOf, smtpUrl } from "../../lib/settings/smtp/smtp.ts";

@@ -6,8 +6,7 @@ import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { showBacklog } from "../../routes/api/endpoint_backlog.ts";
 import { iso } from "../../routes/server/schemas.ts";
 import { measure } from "../../routes/api/platform.ts";
-import { checkBacklog } from "../../cli/doctor/backlog.ts";
-import { liveEndpoints } from "../../cli/doctor/endpoints.ts";
+import { checkBacklog } from "../../actors/doctor/backlog.ts";
 import { HASH_KEY } from "../support/isolate.ts";
 import { endpointRow, health } from "../support/rows.ts";
 import { seriesOf } from "../support/scrape.ts";
@@ -47,7 +46,7 @@ async function backlogOf(w: World, endpoint: EndpointId) {
 }
 
 const doctor = async (w: World) =>
-  (await checkBacklog(w.store, await liveEndpoints(w.store), w.now)).map((
+  (await checkBacklog(w.store, await w.done(w.first.system.backlog.read()))).map((
     { status, found },
   ) => [status, found]);
 

@@ -4,7 +4,7 @@ import { OUTBOX_VERSION } from "../../lib/postgres/outbox_version.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { whyStopped } from "../../actors/outbox/outboxes.ts";
 import { iso } from "../../routes/server/schemas.ts";
-import { checkOutboxes } from "../../cli/doctor/outboxes.ts";
+import { checkOutboxes } from "../../actors/doctor/outboxes.ts";
 import { seedOutboxes } from "../console/outboxes.ts";
 import { refused, START, withApi, world } from "./support.ts";
 
@@ -80,7 +80,7 @@ Deno.test(
         "app_outbox_refused_events 4",
       ]
     ) assert.ok(text.includes(`\n${line}\n`), line);
-    const findings = await checkOutboxes(api.kv, api.now);
+    const findings = checkOutboxes(await api.services.outboxes.list(), api.now);
     assert.deepEqual(findings.map(({ status }) => status).sort(), ["failed", "ok", "warning"]);
   }),
 );

@@ -1,6 +1,6 @@
 /** The doctor's storage figure includes events that no instance has added up yet. */
 import assert from "node:assert/strict";
-import { checkQuotas } from "../../cli/doctor/storage.ts";
+import { checkQuotas } from "../../actors/doctor/storage.ts";
 import { currentTotal } from "../../lib/store/events/usage.ts";
 import { byteSize } from "../../lib/text.ts";
 import { world } from "../support/world.ts";

@@ -1,7 +1,7 @@
 /** The API, the console and doctor say why a throttled endpoint waits, and take a rate with a fraction. */
 import assert from "node:assert/strict";
 import { withThrottle } from "../../../actors/delivery/endpoints/throttle.ts";
-import { checkBacklog } from "../../../cli/doctor/backlog.ts";
+import { checkBacklog } from "../../../actors/doctor/backlog.ts";
 import type { EventKey, JobId } from "../../../lib/ids.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import { parseRate, rateWords } from "../../../lib/rate_words.ts";
@@ -11,7 +11,7 @@ import { START, URL_OK, withApi, world as apiWorld } from "../../api/support.ts"
 import { incidentsOn } from "../../console/incidents.ts";
 import { signedIn, Visitor } from "../../console/support.ts";
 import { response } from "../../support/network.ts";
-import { endpointRow, events } from "../../support/rows.ts";
+import { events } from "../../support/rows.ts";
 import { world } from "../../support/world.ts";
 import { checkInput } from "../../../actors/accounts/endpoint_input.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";
@@ -96,15 +96,15 @@ Deno.test(
 Deno.test("throttled: the trace and doctor name the receiver's request as the cause", () =>
   world(async (w) => {
     const tenant = await w.tenant(),
-      { id } = await w.endpoint(tenant, URL_OK),
       until = w.now() + 30 * MINUTE_MS;
+    await w.endpoint(tenant, URL_OK);
     w.net.at(URL_OK, response(429, "1800"));
     for (let i = 0; i < 2; i++) await w.done(w.append(tenant));
     await w.jump(11 * MINUTE_MS);
     const event = await loadEvent(w.store, (await events(w.store)).at(-1)!.key);
     const [trace] = await w.first.system.deliveries.trace(event!, () => true);
     assert.deepEqual([trace!.state, trace!.next?.at, trace!.throttledUntil], ["queued", until, until]);
-    const [waiting] = await checkBacklog(w.store, [await endpointRow(w, id)], w.now);
+    const [waiting] = await checkBacklog(w.store, await w.done(w.first.system.backlog.read()));
     assert.match(JSON.stringify(waiting), /whose receiver asked to wait until 00:30 UTC: 2.*uses no attempt/);
   }));
 

@@ -1,6 +1,6 @@
 /** The outbox SQL has a version. The relay and the doctor check it, and the installer never goes back. */
 import assert from "node:assert/strict";
-import { checkOutboxVersions } from "../../../cli/doctor/outboxes.ts";
+import { checkOutboxVersions } from "../../../cli/doctor/outbox_versions.ts";
 import sql from "../../../lib/postgres/outbox.sql" with { type: "text" };
 import { OUTBOX_VERSION, readOutboxVersion } from "../../../lib/postgres/outbox_version.ts";
 import { postgresPorts } from "../../../runtimes/deno/sockets.ts";

@@ -1,9 +1,5 @@
-/**
- * What the doctor checks of the store: how fast it commits, its version, the clock against the times in it,
- * and the jobs that wait.
- */
+/** Checks of the store: its version, the clock against the times in it, stuck jobs and dead letters. */
 import { dueOf, headOfShard } from "../../lib/store/jobs.ts";
-import { realNow } from "../../lib/runtime/ports.ts";
 import { ulidTime } from "../../lib/ids.ts";
 import type { StoreTime } from "../../lib/store/drivers/driver.ts";
 import type { Kv, KvEntry } from "../../lib/store/kv.ts";
@@ -11,52 +7,28 @@ import { eventKeys } from "../../lib/store/rows/events.ts";
 import { deadAfterOf, type Heartbeat, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { type SchemaRow, schemaRow, storeKeys } from "../../lib/store/rows/store.ts";
 import { JOB_SHARDS_BEFORE } from "../../lib/store/schema.ts";
-import { VERSIONS } from "../../migrations/versions.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { failed, type Finding, ok, warning } from "./finding.ts";
 
-const PROBES = 20;
-/** A commit waits for the disk once. If that takes longer than this, everything is held up. */
-const SLOW_COMMIT_MS = 50;
 const CLOCK_SLACK_MS = 2 * SECOND_MS;
 /** The sweep finds every due job within a minute. One that waits longer than this is stuck. */
 const STUCK_MS = 2 * MINUTE_MS;
-const MAX_COUNTED = 10_000;
-
-/** Commits a probe row several times, waiting for the disk each time, and deletes it. */
-export async function checkWrites(kv: Kv): Promise<Finding> {
-  const key = storeKeys.probe(), times: number[] = [];
-  for (let i = 0; i < PROBES; i++) {
-    const start = performance.now();
-    await kv.atomic().set(key, i).commit();
-    times.push(performance.now() - start);
-  }
-  await kv.atomic().delete(key).commit();
-  times.sort((a, b) => a - b);
-  const median = times[PROBES / 2]!, slowest = times.at(-1)!;
-  const found = `a commit takes ${median.toFixed(2)} ms (median of ${PROBES}), ${
-    slowest.toFixed(2)
-  } ms at most`;
-  return median <= SLOW_COMMIT_MS ? ok("writes", found) : warning(
-    "writes",
-    found,
-    "Put the store on a local disk that confirms a flush sooner, and see what else writes to it.",
-  );
-}
+const MAX_COUNTED = 10_000, PAGE_ROWS = 100;
 
 /** The row about the store itself. A store where no service has started yet has none. */
 async function schemaOf(kv: Kv): Promise<SchemaRow> {
   return schemaRow.safeParse((await kv.get(storeKeys.schema())).value).data ?? { version: 0 };
 }
 
-export async function checkSchema(kv: Kv): Promise<Finding> {
+/** @param known the newest version that this release knows */
+export async function checkSchema(kv: Kv, known: number): Promise<Finding> {
   const { version, unfinished } = await schemaOf(kv);
   if (unfinished) {
     return failed("schema", "a copy into the store has not finished", "Run it again: pmail store copy.");
   }
-  const found = `the store has version ${version}, this code knows ${VERSIONS.length}`;
-  if (version === VERSIONS.length) return ok("schema", found);
-  return version < VERSIONS.length
+  const found = `the store has version ${version}, this code knows ${known}`;
+  if (version === known) return ok("schema", found);
+  return version < known
     ? warning(
       "schema",
       found,
@@ -69,17 +41,21 @@ export async function checkSchema(kv: Kv): Promise<Finding> {
     );
 }
 
-/** The last sign of life of each instance that lives. */
-export async function signsOfLife(kv: Kv, now = realNow): Promise<KvEntry<Heartbeat>[]> {
+/** The last heartbeat of each running instance. @param now Unix ms */
+export async function liveHeartbeats(kv: Kv, now: () => number): Promise<KvEntry<Heartbeat>[]> {
   const rows = await Array.fromAsync(kv.list({ prefix: jobKeys.heartbeats() }));
   return rows.filter(({ value }) => now() - value.at <= deadAfterOf(value));
 }
+
+/** @param name of the store, for people */
+export const storeOpens = (name: string, instances: number): Finding =>
+  ok("store", `${name} opens; ${instances === 1 ? "1 service runs" : `${instances} services run`} on it`);
 
 const SET_CLOCKS =
   "Set the clock by NTP on every machine of the service. Receivers refuse signatures over 5 minutes off.";
 
 /** Compares this machine's clock with the store's, and finds times in the store that lie in the future. */
-export async function checkClock(kv: Kv, time?: StoreTime): Promise<Finding> {
+export async function checkClock(kv: Kv, now: () => number, time?: StoreTime): Promise<Finding> {
   const off = time?.aheadMs() ?? 0;
   if (off !== 0) {
     const seconds = Math.round(Math.abs(off) / SECOND_MS);
@@ -91,7 +67,7 @@ export async function checkClock(kv: Kv, time?: StoreTime): Promise<Finding> {
   }
   let ahead = -Infinity, what = "";
   const note = (at: number, of: string) => {
-    if (at - realNow() > ahead) [ahead, what] = [at - realNow(), of];
+    if (at - now() > ahead) [ahead, what] = [at - now(), of];
   };
   for await (const { value } of kv.list({ prefix: jobKeys.heartbeats() })) {
     note(value.at, "an instance's heartbeat");
@@ -106,12 +82,17 @@ export async function checkClock(kv: Kv, time?: StoreTime): Promise<Finding> {
       SET_CLOCKS,
     );
   }
-  return ok("clock", `${new Date(realNow()).toISOString()}, nothing in the store is ahead of it`);
+  return ok("clock", `${new Date(now()).toISOString()}, nothing in the store is ahead of it`);
 }
 
 export async function checkDeadLetters(kv: Kv): Promise<Finding> {
   let count = 0, error = "";
-  for await (const { value } of kv.list({ prefix: jobKeys.deadLetters() }, { limit: MAX_COUNTED })) {
+  for await (
+    const { value } of kv.list({ prefix: jobKeys.deadLetters() }, {
+      limit: MAX_COUNTED,
+      batchSize: PAGE_ROWS,
+    })
+  ) {
     count++;
     error = value.error;
   }
@@ -124,7 +105,7 @@ export async function checkDeadLetters(kv: Kv): Promise<Finding> {
 }
 
 /** Finds jobs that are long due, and jobs in shards that no service reads. */
-export async function checkJobs(kv: Kv, living: number, now = realNow): Promise<Finding[]> {
+export async function checkJobs(kv: Kv, instances: number, now: () => number): Promise<Finding[]> {
   const { job_shards: shards = JOB_SHARDS_BEFORE } = await schemaOf(kv);
   const findings: Finding[] = [];
   let oldest = Infinity;
@@ -133,7 +114,7 @@ export async function checkJobs(kv: Kv, living: number, now = realNow): Promise<
   }
   const late = now() - oldest, age = `the oldest due job has waited ${Math.round(late / SECOND_MS)} s`;
   if (late <= STUCK_MS) findings.push(ok("jobs", "services take each when it is due"));
-  else if (living === 0) {
+  else if (instances === 0) {
     findings.push(warning("jobs", `${age}; no service runs`, "Start one: pylota-webhooks serve."));
   } else findings.push(failed("jobs", age, "See the service's log for faults of its own, then restart it."));
 

@@ -1,10 +1,16 @@
-/** What the doctor checks of e-mail alerts. It logs in to the SMTP server, and sends nothing. */
-import type { MailFaultReason } from "../../lib/runtime/mailer.ts";
+/** Checks e-mail alerts: logs in to the SMTP server, and sends nothing. */
+import type { Mailer, MailFaultReason } from "../../lib/runtime/mailer.ts";
+import type { Timers } from "../../lib/runtime/ports.ts";
 import type { Settings } from "../../lib/settings/config.ts";
+import type { Smtp } from "../../lib/settings/smtp/smtp.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { alertKeys } from "../../lib/store/rows/alerts.ts";
-import type { Host } from "../../service/host.ts";
 import { failed, type Finding, ok, warning } from "./finding.ts";
+
+export interface MailPorts {
+  mailer?(smtp: Smtp, timers: Timers): Mailer;
+  timers: Timers;
+}
 
 type Words = [what: string, fix: string];
 
@@ -36,7 +42,7 @@ const FAULTS: Partial<Record<MailFaultReason, Words>> = {
 
 export async function checkEmail(
   { smtp }: Pick<Settings, "smtp">,
-  host: Pick<Host, "mailer" | "timers">,
+  host: MailPorts,
   kv: Kv,
 ): Promise<Finding[]> {
   if (smtp === null || !host.mailer) {

@@ -1,5 +1,5 @@
-/** What the doctor checks of stored endpoints: whether their secrets open, and their headers are sent. */
-import { SEALED_COLUMNS, secretAad } from "../../actors/delivery/endpoints/secrets.ts";
+/** Checks of stored endpoints: whether their secrets can be decrypted, and their headers are sent. */
+import { SEALED_COLUMNS, secretAad } from "../delivery/endpoints/secrets.ts";
 import { headersNotSent } from "../../lib/http/endpoint_headers.ts";
 import { type Sealer, SealError } from "../../lib/runtime/seal.ts";
 import type { Kv } from "../../lib/store/kv.ts";
@@ -17,24 +17,28 @@ export async function liveEndpoints(kv: Kv): Promise<EndpointRow[]> {
   return rows;
 }
 
-/** @param rotating whether PM_MASTER_KEY_NEXT is set. */
-export async function checkSeals(
-  rows: readonly EndpointRow[],
-  sealer: Sealer,
-  rotating: boolean,
-): Promise<Finding[]> {
-  const findings: Finding[] = [];
-  let values = 0, old = 0;
-  for (const row of rows) {
+/** Decrypts the secrets of one endpoint after another, and keeps only counts. */
+export class SealCheck {
+  #values = 0;
+  #underOldKey = 0;
+  #faults = 0;
+
+  /** @param rotating whether PM_MASTER_KEY_NEXT is set */
+  constructor(readonly sealer: Pick<Sealer, "open" | "isCurrent">, readonly rotating: boolean) {}
+
+  /** One finding for each value that cannot be decrypted. */
+  async check(row: EndpointRow): Promise<Finding[]> {
+    const findings: Finding[] = [];
     for (const column of SEALED_COLUMNS) {
       const sealed = row[column];
       if (typeof sealed !== "string") continue;
-      values++;
-      if (!sealer.isCurrent(sealed)) old++;
+      this.#values++;
+      if (!this.sealer.isCurrent(sealed)) this.#underOldKey++;
       try {
-        await sealer.open(sealed, secretAad(column, row.id));
+        await this.sealer.open(sealed, secretAad(column, row.id));
       } catch (error) {
         if (!(error instanceof SealError)) throw error;
+        this.#faults++;
         findings.push(failed(
           "sealed values",
           `${column} of ${row.id} cannot be decrypted: ${error.code}`,
@@ -45,20 +49,26 @@ export async function checkSeals(
         ));
       }
     }
+    return findings;
   }
-  if (findings.length === 0) {
-    const found = values === 0
-      ? "no encrypted secrets are stored yet"
-      : `${values} encrypted secret${values === 1 ? "" : "s"} can be decrypted`;
-    findings.push(ok("sealed values", found));
+
+  /** About all endpoints that were checked. */
+  summary(): Finding[] {
+    const findings: Finding[] = [], values = this.#values;
+    if (this.#faults === 0) {
+      const found = values === 0
+        ? "no encrypted secrets are stored yet"
+        : `${values} encrypted secret${values === 1 ? "" : "s"} can be decrypted`;
+      findings.push(ok("sealed values", found));
+    }
+    if (this.rotating && this.#underOldKey > 0) {
+      findings.push(warning("master key", `${this.#underOldKey} values are still under the old one`, ROTATE));
+    } else if (this.rotating) {
+      const mend = "Give PM_MASTER_KEY its value, unset PM_MASTER_KEY_NEXT and restart the services.";
+      findings.push(warning("master key", "everything is encrypted with PM_MASTER_KEY_NEXT", mend));
+    }
+    return findings;
   }
-  if (rotating && old > 0) {
-    findings.push(warning("master key", `${old} values are still under the old one`, ROTATE));
-  } else if (rotating) {
-    const mend = "Give PM_MASTER_KEY its value, unset PM_MASTER_KEY_NEXT and restart the services.";
-    findings.push(warning("master key", "everything is encrypted with PM_MASTER_KEY_NEXT", mend));
-  }
-  return findings;
 }
 
 /** One warning for each endpoint with stored headers that are not sent. */

@@ -1,4 +1,4 @@
-/** What the doctor says of one thing. */
+/** The result of one check of `pmail doctor`. It holds ids, host names and counts, never content or secrets. */
 
 /** `failed`: deliveries suffer now, and the exit code is 1. `warning`: somebody should look at it. */
 export interface Finding {

@@ -1,0 +1,64 @@
+/** Checks of free space: in the store, and in the tenants' quotas. */
+import { DISK_WARNING_SHARE, QUOTA_WARNING_SHARE } from "../../lib/limits.ts";
+import type { DiskRoom, Timers } from "../../lib/runtime/ports.ts";
+import { pause } from "../../lib/runtime/waits.ts";
+import { currentTotal } from "../../lib/store/events/usage.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import { tenantKeys } from "../../lib/store/rows/tenants.ts";
+import { byteSize } from "../../lib/text.ts";
+import { type Finding, ok, warning } from "./finding.ts";
+
+/** So many tenants are named. */
+const NAMED = 5;
+const TENANTS_PER_TURN = 20;
+
+/** @param isFile false: the limit is the store's own, and cannot be raised */
+export function checkRoom({ free, size }: DiskRoom, isFile: boolean): Finding {
+  const check = isFile ? "disk" : "room", found = `${byteSize(free)} of ${byteSize(size)} are free`;
+  return free > DISK_WARNING_SHARE * size ? ok(check, found) : warning(
+    check,
+    found,
+    `${isFile ? "Enlarge it, or shorten" : "Shorten"} retention.events_days of the largest tenants. ` +
+      "Under a tenth, a tenant that stores more than is left is refused.",
+  );
+}
+
+/** For a caller that shares its event loop with deliveries. */
+export interface QuotaBounds {
+  tenants: number;
+  /** Index rows that are read of each tenant. */
+  rows: number;
+  timers: Timers;
+}
+
+/** Which tenants are near their quota. @param quotaBytes the setting's */
+export async function checkQuotas(kv: Kv, quotaBytes: number | null, bounds?: QuotaBounds): Promise<Finding> {
+  let largest = 0, isExact = true, tenants = 0, scope = "";
+  const full: string[] = [];
+  for await (const { value: tenant } of kv.list({ prefix: tenantKeys.tenants() })) {
+    if (tenants === bounds?.tenants) {
+      scope = `; only the first ${tenants.toLocaleString("en")} tenants were checked`;
+      break;
+    }
+    if (++tenants % TENANTS_PER_TURN === 0 && bounds) await pause(0, bounds.timers);
+    const quota = tenant.policy.storage_quota_bytes ?? quotaBytes;
+    // The stored figure is minutes behind, and absent for a new tenant.
+    const { value: usage } = await kv.get(tenantKeys.usage(tenant.id));
+    const { bytes, complete } = await currentTotal(kv, tenant.id, usage, bounds?.rows);
+    isExact &&= complete;
+    largest = Math.max(largest, bytes);
+    if (quota && bytes >= QUOTA_WARNING_SHARE * quota) {
+      full.push(`${tenant.id} (${byteSize(bytes)} of ${byteSize(quota)})`);
+    }
+  }
+  if (full.length === 0) {
+    const size = `${isExact ? "" : "at least "}${byteSize(largest)}`;
+    return ok("quotas", `the largest tenant's events take ${size}${scope}`);
+  }
+  const more = full.length > NAMED ? ` and ${full.length - NAMED} more` : "";
+  return warning(
+    "quotas",
+    `nearly full: ${full.slice(0, NAMED).join(", ")}${more}${scope}`,
+    "Raise policy.storage_quota_bytes, or shorten policy.retention.events_days: PATCH /v1/tenants/{id}.",
+  );
+}

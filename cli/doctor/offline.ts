@@ -1,0 +1,153 @@
+/** The doctor on the store itself, with the settings and the network of this machine. It writes a probe row and deletes it. */
+import { makeBacklog } from "../../actors/delivery/operator/backlog.ts";
+import { checkBacklog } from "../../actors/doctor/backlog.ts";
+import { checkCertificates } from "../../actors/doctor/certificates.ts";
+import { checkEmail } from "../../actors/doctor/email.ts";
+import { checkHeaders, liveEndpoints, SealCheck } from "../../actors/doctor/endpoints.ts";
+import { failed, type Finding, ok, warning } from "../../actors/doctor/finding.ts";
+import { checkOutboxes } from "../../actors/doctor/outboxes.ts";
+import { checkQuotas, checkRoom } from "../../actors/doctor/storage.ts";
+import {
+  checkClock,
+  checkDeadLetters,
+  checkJobs,
+  checkSchema,
+  liveHeartbeats,
+  storeOpens,
+} from "../../actors/doctor/store.ts";
+import { outboxesIn } from "../../actors/outbox/outboxes.ts";
+import { tunnelledSockets } from "../../lib/http/proxy/sockets.ts";
+import { USES_FETCH } from "../../lib/http/without_identities.ts";
+import { PgError } from "../../lib/postgres/connection.ts";
+import { ignoredParameterNotices } from "../../lib/postgres/url/notices.ts";
+import { realRandom } from "../../lib/runtime/ports.ts";
+import { makeSealer } from "../../lib/runtime/seal.ts";
+import { completeConfig, ConfigError, type ParsedConfig, parseSettings } from "../../lib/settings/config.ts";
+import { LocalSecretsError, secretsPath } from "../../lib/settings/local_secrets.ts";
+import { storeSetting } from "../../lib/settings/store_setting.ts";
+import { driverIn } from "../../lib/store/open_store.ts";
+import type { Files } from "../../lib/store/storage.ts";
+import { FAULT_WORDS, storeFault } from "../../lib/store/store_fault.ts";
+import { VERSIONS } from "../../migrations/versions.ts";
+import { exists } from "../../runtimes/shared/files.ts";
+import type { ProcessHost } from "../../service/host.ts";
+import { openStore } from "../command.ts";
+import { checkDns } from "./dns.ts";
+import { checkEgress } from "./egress.ts";
+import { tlsReader } from "./endpoint_tls.ts";
+import { checkOutboxVersions } from "./outbox_versions.ts";
+import { checkReceivers } from "./receivers.ts";
+import { checkWrites } from "./writes.ts";
+
+/** Runs all checks in order. A check that an earlier fault makes impossible is left out. */
+export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string>): Promise<Finding[]> {
+  const findings: Finding[] = [], { storage } = host;
+  const parsed = await configured(host, findings);
+  if (parsed === null) return findings;
+  let opened;
+  try {
+    opened = await openStore(host, parsed.store);
+  } catch (error) {
+    return [...findings, failed("store", (error as Error).message, "See above.")];
+  }
+  const { kv, name, can, time } = opened;
+  try {
+    const now = time?.now ?? host.now, { length: instances } = await liveHeartbeats(kv, now);
+    findings.push(storeOpens(can.file ? parsed.store : name, instances), await checkWrites(kv));
+    findings.push(await checkSchema(kv, VERSIONS.length), await checkClock(kv, host.now, time));
+    findings.push(...await checkJobs(kv, instances, now), await checkDeadLetters(kv));
+    const rows = await liveEndpoints(kv);
+    findings.push(...await checkBacklog(kv, await makeBacklog({ ...host, kv }).read()));
+    findings.push(...checkOutboxes(await outboxesIn(kv), host.now()));
+    findings.push(...await checkOutboxVersions(kv, parsed.outboxes, host));
+    if (can.file && storage.files) findings.push(await checkDisk(storage.files, parsed.store));
+    findings.push(await checkQuotas(kv, parsed.pipeline.storageQuotaBytes));
+    const { masterKey, masterKeyNext } = (await completeConfig(parsed, kv, realRandom, storage)).secrets;
+    const sealer = makeSealer(masterKey.bytes, masterKeyNext?.bytes ?? null, realRandom);
+    const seals = new SealCheck(sealer, masterKeyNext !== null);
+    for (const row of rows) findings.push(...await seals.check(row));
+    findings.push(...seals.summary(), ...checkHeaders(rows));
+    const whyNoTls = parsed.httpTransport === "fetch" ? USES_FETCH : undefined;
+    findings.push(...checkCertificates(rows, host.now(), whyNoTls));
+    if (!skip.has("dns")) findings.push(await checkDns(rows, parsed, host));
+    if (!skip.has("smtp")) findings.push(...await checkEmail(parsed, host, kv));
+    const egress = await checkEgress(parsed, host), { proxy } = parsed.egress;
+    findings.push(...egress);
+    if (!skip.has("endpoints") && !egress.some(({ status }) => status === "failed")) {
+      const sockets = proxy === null ? host.sockets : tunnelledSockets(host.sockets, proxy);
+      findings.push(
+        ...await checkReceivers(rows, parsed, { ...host, sockets, tlsOf: tlsReader(kv, sealer) }),
+      );
+    }
+    return findings;
+  } catch (error) {
+    const fault = storeFault(error);
+    if (fault !== null) {
+      const { what, fix } = FAULT_WORDS[fault];
+      const { cause } = error as Error;
+      const said = fault === "refused" && cause instanceof PgError ? `: ${cause.message}` : "";
+      return [...findings, failed("store", `it ${what}${said}`, fix)];
+    }
+    if (!(error instanceof LocalSecretsError)) throw error;
+    return [...findings, failed("secrets", error.message, "See above.")];
+  } finally {
+    kv.close();
+  }
+}
+
+async function checkDisk(files: Files, path: string): Promise<Finding> {
+  const disk = files.disk(path);
+  return "room" in disk ? checkRoom(await disk.room(), true) : warning(
+    "disk",
+    "there is no permission to read its free space",
+    "Start Deno with --allow-sys=statfs, as the tasks do.",
+  );
+}
+
+/** The settings, or null when something is missing without which nothing can be looked at. Makes no file. */
+async function configured(host: ProcessHost, findings: Finding[]): Promise<ParsedConfig | null> {
+  const env = host.env();
+  try {
+    const parsed = parseSettings(env, host),
+      { store, secrets } = parsed,
+      driver = driverIn(host.storage, store);
+    findings.push(ok("configuration", `PM_ENV=${parsed.env}, store ${driver.name}`));
+    for (const text of parsed.warnings) findings.push(warning("configuration", text, "Correct it."));
+    for (const notice of ignoredParameterNotices([store, ...parsed.outboxes])) {
+      findings.push(
+        warning("configuration", notice, "Remove them, unless another program needs the same URL."),
+      );
+    }
+    if (parsed.allowedTargets.size > 0) {
+      const open = [...parsed.allowedTargets].join(",");
+      findings.push(
+        warning("guard", `PM_ALLOWED_TARGETS opens it for ${open}`, "Unset it anywhere but in development."),
+      );
+    }
+    if (!driver.can.file) return parsed;
+    if (!await exists(store)) {
+      findings.push(
+        failed(
+          "store",
+          `${store} is not there`,
+          `Start the service once, or correct ${storeSetting(env).name}.`,
+        ),
+      );
+      return null;
+    }
+    const given = secrets.masterKey && secrets.keyPepper && secrets.hashKey;
+    if (!given && !await exists(secretsPath(store))) {
+      const mend =
+        "Restore it, or set PM_MASTER_KEY, PM_KEY_PEPPER and PM_HASH_KEY to the values that the store was created with.";
+      findings.push(failed("secrets", `${secretsPath(store)} is not there`, mend));
+      return null;
+    }
+    return parsed;
+  } catch (error) {
+    const faults = error instanceof ConfigError ? error.faults : [(error as Error).message];
+    for (const fault of faults) {
+      findings.push(failed("configuration", fault, "Correct it; .env.example lists all variables."));
+    }
+    return null;
+  }
+}
