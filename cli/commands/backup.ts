@@ -6,7 +6,7 @@ import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { secretsPath } from "../../lib/settings/local_secrets.ts";
 import { exists, FOLDER_MODE, hasCode, PRIVATE_MODE } from "../../runtimes/shared/files.ts";
-import { schemaRow, storeKeys } from "../../lib/store/rows/store.ts";
+import { schemaOfRows, schemaRow, storeKeys } from "../../lib/store/rows/store.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
 import type { ProcessHost } from "../../service/host.ts";
 import { copyStore, mustBeFile } from "../backup/copy_store.ts";
@@ -127,7 +127,8 @@ const keepSecrets = (): string =>
 async function schemaOf(host: ProcessHost, path: string): Promise<number> {
   const { kv } = await openStore(host, path);
   try {
-    return schemaRow.safeParse((await kv.get(storeKeys.schema())).value).data?.version ?? 0;
+    const row = schemaRow.safeParse((await kv.get(storeKeys.schema())).value).data;
+    return row === undefined ? 0 : schemaOfRows(row).version;
   } finally {
     kv.close();
   }

@@ -10,9 +10,10 @@ import { isDeepStrictEqual } from "node:util";
 import { MAX_COMMIT_BYTES, MAX_COMMIT_KEY_BYTES, MAX_MUTATIONS_PER_COMMIT } from "../limits.ts";
 import { writeAll } from "./commit_batch.ts";
 import { endOf, endsByItself } from "./ends.ts";
+import type { KvKey } from "./key.ts";
 import { type Kv, type KvEntry, setRow, type Write } from "./kv.ts";
 import { jobKeys } from "./rows/jobs.ts";
-import { type LocalSecretsRow, type SchemaRow, storeKeys } from "./rows/store.ts";
+import { type LocalSecretsRow, NO_VERSION, schemaOfRows, type SchemaRow, storeKeys } from "./rows/store.ts";
 import { keyBytes, storedBytes } from "./measure.ts";
 import type { OpenedStore } from "./open_store.ts";
 
@@ -43,19 +44,21 @@ export class CopyDiffersError extends Error {
 const OWN = [
   storeKeys.schema(),
   storeKeys.localSecrets(),
+  storeKeys.lastImport(),
   jobKeys.heartbeats(),
   storeKeys.probe(),
   storeKeys.witness("", 0),
 ]
   .map(([family]) => family);
-/** Releases that do not know `unfinished` refuse this version. */
-const NO_VERSION = 1_000_000;
 const PAGE = 500;
+
+/** Whether a row stays behind when its store is copied. */
+export const staysBehind = ([family]: KvKey): boolean => OWN.includes(family as string);
 
 /** Every row that belongs to the service. */
 async function* rowsOf(kv: Kv): AsyncGenerator<Row> {
   for await (const row of kv.list({ prefix: [] }, { batchSize: PAGE })) {
-    if (!OWN.includes(row.key[0] as string)) yield row;
+    if (!staysBehind(row.key)) yield row;
   }
 }
 
@@ -79,7 +82,8 @@ export async function copyRows(from: Kv, to: OpenedStore, d: CopyDeps): Promise<
 
 /** From now on services start on the target. */
 export async function finishCopy(from: Kv, to: Kv): Promise<void> {
-  await to.atomic().set(storeKeys.schema(), (await from.get(storeKeys.schema())).value!).commit();
+  const schema = schemaOfRows((await from.get(storeKeys.schema())).value!);
+  await to.atomic().set(storeKeys.schema(), schema).commit();
 }
 
 async function* removals(kv: Kv): AsyncGenerator<Write> {

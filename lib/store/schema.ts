@@ -9,12 +9,13 @@
  * - Each sign of life checks that the row is still the same. So an instance that the sweep did not see, because
  *   it was starting or hung, learns of the raise within seconds. If its release is too old, it ends.
  * - New forms are written from a minute after the raise. By then that has happened everywhere.
+ * - A transfer (`transfer/`) is announced in the same row, so every instance learns of it in the same way.
  */
 import { invariant, OperatorError } from "../errors.ts";
 import { GRACEFUL_STOP_MS, MAX_HEARTBEAT_MS, MINUTE_MS, STOP_EXTENSION_MS } from "../limits.ts";
 import type { Check, Kv } from "./kv.ts";
 import { jobKeys } from "./rows/jobs.ts";
-import { type SchemaRow, schemaRow, storeKeys } from "./rows/store.ts";
+import { schemaOfRows, type SchemaRow, schemaRow, storeKeys } from "./rows/store.ts";
 
 export interface StoreVersion {
   /** 1, 2, 3 … */
@@ -67,14 +68,30 @@ export class UnfinishedStoreError extends OperatorError {
   }
 }
 
+/** The store is frozen, or is being imported over the API. A service waits on it; a command cannot use it. */
+export class StoreInTransferError extends OperatorError {
+  override name = "StoreInTransferError";
+  constructor(readonly state: "frozen" | "importing") {
+    super(
+      state === "frozen"
+        ? "Cannot use this store: it is frozen for a copy. Use the copy, or run: pmail store thaw"
+        : "Cannot use this store: an import into it has not finished. Run the same pmail store copy again.",
+    );
+  }
+}
+
 /** The version whose forms may be written at the time `now`. */
-export const writableVersion = ({ version, raised_at = -Infinity }: SchemaRow, now: number): number =>
-  now < raised_at + SETTLED_AFTER_MS ? version - 1 : version;
+export function writableVersion(row: SchemaRow, now: number): number {
+  const { version, raised_at = -Infinity } = schemaOfRows(row);
+  return now < raised_at + SETTLED_AFTER_MS ? version - 1 : version;
+}
 
 export class Schema {
   #row: SchemaRow;
   #versionstamp: string | null;
   readonly #outgrown = Promise.withResolvers<SchemaTooNewError>();
+  readonly #transferBegun = Promise.withResolvers<void>();
+  #inTransfer = false;
 
   private constructor(readonly d: SchemaDeps, row: SchemaRow, versionstamp: string | null) {
     this.#row = row;
@@ -85,12 +102,17 @@ export class Schema {
    * Reads the row. An empty store gets one with the newest version.
    * @throws SchemaTooNewError
    * @throws UnfinishedStoreError
+   * @throws StoreInTransferError
    */
   static async open(d: SchemaDeps): Promise<Schema> {
     const newest = d.versions.length;
     for (;;) {
       const { value, versionstamp } = await d.kv.get(storeKeys.schema());
       const row = value === null ? null : schemaRow.parse(value);
+      const transfer = row?.transfer;
+      if (transfer?.state === "frozen" || transfer?.direct === false) {
+        throw new StoreInTransferError(transfer.state);
+      }
       if (row?.unfinished) throw new UnfinishedStoreError();
       if (row !== null && row.version > newest) throw new SchemaTooNewError(row.version, newest);
       if (row?.job_shards !== undefined && row.version >= ALWAYS_WRITTEN) {
@@ -124,6 +146,11 @@ export class Schema {
     return this.#outgrown.promise;
   }
 
+  /** Resolves when `refresh` finds the store frozen or being imported. The pipeline has to stop then. */
+  get transferBegun(): Promise<void> {
+    return this.#transferBegun.promise;
+  }
+
   /** A commit with this check fails once the row has changed. `refresh` is due then. */
   check(): Check {
     return { key: storeKeys.schema(), versionstamp: this.#versionstamp };
@@ -131,8 +158,13 @@ export class Schema {
 
   async refresh(): Promise<void> {
     const { value, versionstamp } = await this.d.kv.get(storeKeys.schema());
-    this.#row = schemaRow.parse(value);
+    const row = schemaRow.parse(value);
     this.#versionstamp = versionstamp;
+    if (row.transfer !== undefined) { // what is still in flight is written in the forms it began with
+      this.#inTransfer = true;
+      return this.#transferBegun.resolve();
+    }
+    this.#row = row;
     const { version } = this.#row, newest = this.d.versions.length;
     if (version > newest) this.#outgrown.resolve(new SchemaTooNewError(version, newest));
   }
@@ -144,6 +176,7 @@ export class Schema {
     for await (const { value } of this.d.kv.list({ prefix: jobKeys.heartbeats() })) {
       if (isBefore(value.release ?? UNNAMED_RELEASE, next.release)) return;
     }
+    if (this.#inTransfer) return; // the row must keep saying so
     const raised: SchemaRow = { ...this.#row, version: next.version, raised_at: this.d.now() };
     await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), raised).commit();
     await this.refresh();

@@ -1,19 +1,62 @@
-/** Rows about the store itself: its format, local secrets, the progress of maintenance, and commit markers. */
+/** Rows about the store itself: its format, transfers, local secrets, the progress of maintenance, and commit markers. */
 import * as z from "zod";
 import type { EndpointId } from "../../ids.ts";
-import type { Key } from "../key.ts";
+import type { Bound, Key, KvKey, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
 
 /** `schema.ts` explains it. Release 0.2.0 wrote the version alone. */
-export const schemaRow = z.object({
+export const storeSchema = z.object({
   version: z.int().positive(),
   /** How many parts the job rows are spread over. It never changes. */
   job_shards: z.int().positive().optional(),
   raised_at: ms.optional(),
+});
+export type StoreSchema = z.infer<typeof storeSchema>;
+
+/** A store that stands still for an export. `schema` is restored when it is thawed. */
+const freeze = z.object({ state: z.literal("frozen"), id: z.string(), schema: storeSchema });
+export type Freeze = z.infer<typeof freeze>;
+
+/** An import under way. `actors/accounts/transfer/import.ts` explains its phases. */
+const storeImport = z.object({
+  state: z.literal("importing"),
+  id: z.string(),
+  /** Identifies the store that is copied, so that a repeated command resumes. */
+  source: z.string(),
+  /** The source's. The store gets it when the import is finished. */
+  schema: storeSchema,
+  /** What the store was before: its own schema, and its freeze if it had one. */
+  before: z.object({ schema: storeSchema, freeze: z.string().nullable() }),
+  /** `pmail` has opened the store itself, so no service waits on it. */
+  direct: z.boolean(),
+  phase: z.enum(["draining", "clearing", "writing", "written", "discarding"]),
+  /** How far the phase has come. Null: it is at the start. */
+  cursor: z.string().nullable(),
+  /** Of the last page that was written. */
+  checksum: z.string().nullable(),
+  rows: z.int(),
+  bytes: z.int(),
+});
+export type StoreImport = z.infer<typeof storeImport>;
+export const importPhase = storeImport.shape.phase;
+
+/** The import that filled this store, so that a repeated request to finish it succeeds. */
+export const lastImportRow = storeImport.pick({ id: true, source: true, rows: true, bytes: true });
+export type LastImportRow = z.infer<typeof lastImportRow>;
+
+/** The version of a store that no service may run on. Every release refuses it, also one that knows no transfer (U1). */
+export const NO_VERSION = 1_000_000;
+
+export const schemaRow = storeSchema.extend({
+  /** The store is frozen, or is being imported. `version` is `NO_VERSION` meanwhile. */
+  transfer: z.discriminatedUnion("state", [freeze, storeImport]).optional(),
   /** `pmail store copy` has not finished this store (`copy.ts`). No service starts on it. */
   unfinished: z.literal(true).optional(),
 });
 export type SchemaRow = z.infer<typeof schemaRow>;
+
+/** The schema of a store's rows, also during a transfer. */
+export const schemaOfRows = (row: SchemaRow): StoreSchema => row.transfer?.schema ?? row;
 
 /**
  * The secrets of a store that is not a file, in base64. Outside production alone: a production store has no
@@ -42,6 +85,13 @@ export type MasterRotationRow = z.infer<typeof masterRotationRow>;
 export const storeKeys = {
   schema: (): Key<SchemaRow> => ["schema"],
   localSecrets: (): Key<LocalSecretsRow> => ["local_secrets"],
+  lastImport: (): Key<LastImportRow> => ["last_import"],
+  /** Every row of the store. */
+  all: (): Prefix<unknown> => [],
+  /** The position right after a key. No key lies between the two. */
+  behind: (key: KvKey): Bound<unknown> => [...key, new Uint8Array()],
+  /** The position after all keys that begin with this part. */
+  behindFamily: (family: string): Bound<unknown> => [`${family}\x01`],
   retention: (): Key<RetentionRow> => ["retention"],
   masterRotation: (): Key<MasterRotationRow> => ["master_rotation"],
   /** Number of the last commit that went through a slot of a process (`drivers/known_commits.ts`). */
