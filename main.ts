@@ -25,7 +25,7 @@ export async function startServer(
   options: ServerOptions = {},
 ): Promise<Server> {
   const service = await createService({ ...denoHost(parsed), ...options.host }, parsed, options);
-  return { ...service, onDeploy: parsed.onDeploy ?? false };
+  return Object.assign(service, { onDeploy: parsed.onDeploy ?? false });
 }
 
 // At the top level, with nothing awaited before it: Deno Deploy reads the cron's schedule before anything runs.

@@ -7,7 +7,7 @@ import { Hono } from "hono";
 import { ApiError, invalidRequest, notFound } from "../lib/errors.ts";
 import { Entrance } from "../lib/runtime/fair/entrance.ts";
 import { mountConsole } from "./console/console.tsx";
-import { errorAnswer } from "./server/errors.ts";
+import { errorAnswer, methodNotAllowed } from "./server/errors.ts";
 import { unknownPackage } from "./packages/packages.ts";
 import { makeRateLimiter, type RateLimiter } from "../actors/ingest/rate_limiter.ts";
 import type { Services } from "./server/services.ts";
@@ -115,12 +115,3 @@ export function refuseEarly(
   tell({ id, method, route: "none", status, code, ms: 0 }, services);
   return new Response(body, { status, headers: { ...JSON_HEADERS, ...headers, "request-id": id } });
 }
-
-const methodNotAllowed = (allow: string) =>
-  new ApiError(
-    "method_not_allowed",
-    "Cannot use this method here.",
-    `Use one of: ${allow}.`,
-    { allow: allow.split(", ") },
-    { allow },
-  );

@@ -1,17 +1,16 @@
 /**
  * Builds the service from a host's capabilities: store → secrets → system → routes → HTTP server, and the graceful
- * stop. It only wires: the pipeline is in `actors/delivery/`, the routes are in `routes/`.
+ * stop. It only wires: the pipeline is in `actors/delivery/`, the routes are in `routes/`. While the store is in a
+ * transfer, a standby runs in place of all that (`modes/`).
  */
 import { STOP_EXTENSION_MS } from "../lib/limits.ts";
 import { resolve } from "node:path";
-import type { System } from "../actors/system.ts";
 import type { Client } from "../lib/listen/client.ts";
 import { listen, type Listening } from "../lib/listen/listen.ts";
 import { RELEASE } from "../lib/release.ts";
 import { LogOutput } from "../lib/runtime/log_output.ts";
 import { logIgnoredParameters } from "../lib/postgres/url/notices.ts";
 import { realIds } from "../lib/runtime/ports.ts";
-import type { Stoppable } from "../lib/runtime/process_end.ts";
 import { exporting } from "../lib/runtime/spans.ts";
 import { makeTelemetry } from "../lib/runtime/telemetry.ts";
 import { inTime, untilIdle } from "../lib/runtime/waits.ts";
@@ -21,31 +20,22 @@ import { isNewFile } from "../lib/settings/store_setting.ts";
 import { Away } from "../lib/store/away.ts";
 import { firstDue } from "../lib/store/jobs.ts";
 import { openStoreIn } from "../lib/store/open_store.ts";
+import { Schema, StoreInTransferError } from "../lib/store/schema.ts";
 import { openSchema } from "../migrations/versions.ts";
 import { allRoutes } from "../routes/all.ts";
 import { measure } from "../routes/api/platform.ts";
 import { createApp, limiterOf, refuseEarly } from "../routes/app.ts";
 import { dialectAt } from "../routes/server/dialects/dialect.ts";
 import { faultOf } from "../routes/server/errors.ts";
-import type { Services } from "../routes/server/services.ts";
 import { deliveriesMs, type Host } from "./host.ts";
+import type { Mode, OpenFoundation, Service } from "./modes/mode.ts";
+import { startStandby } from "./modes/standby.ts";
+import { Supervisor } from "./modes/supervisor.ts";
 import { requireMailer, wireAlerts } from "./wire_alerts.ts";
 import { listenSettings, wireRelays, wireServices } from "./wire_routes.ts";
 import { dialerFactory, type Foundation, proxyHealthOf, wireSystem } from "./wire_system.ts";
 
-export interface Service extends Stoppable {
-  readonly port: number;
-  readonly services: Services;
-  readonly system: System;
-  /** Answers a request as the socket would. */
-  fetch(request: Request): Promise<Response>;
-  /** Every minute: the chores, and on a host without background timers what they set going. */
-  sweep(): Promise<void>;
-  /** Whether it has work under way beside requests. A host that sleeps stops it only when it has none. */
-  busy(): boolean;
-  /** When the earliest job is due, Unix ms. Infinity: none waits. */
-  nextDueAt(): Promise<number>;
-}
+export type { Service };
 
 export interface ServiceOptions {
   /** Answers before the routes do; null passes the request on. The receiver of `deno task dev`. */
@@ -56,19 +46,28 @@ export interface ServiceOptions {
 
 /**
  * Starts everything, and has the host listen on `PM_HOST:PM_PORT` (0: any free port). It does not wait
- * for a store that is away: `runService` does.
+ * for a store that is away: `runService` does. On a store that is frozen or being imported it starts in standby.
  * @throws OperatorError when the settings, the store or the address cannot be used.
  */
-export async function createService(
+export function createService(
   host: Host,
   parsed: ParsedConfig,
   options: ServiceOptions = {},
 ): Promise<Service> {
+  return Supervisor.start(host, parsed, (host) => startMode(host, parsed, options));
+}
+
+/** Opens the store, and starts what its state calls for. */
+async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptions): Promise<Mode> {
   const { timers, clock, lifetime, stopTimes, storage } = host;
   const makeDialer = dialerFactory(host, parsed);
   requireMailer(host, parsed);
   const newFile = isNewFile(parsed.store, storage) ? resolve(parsed.store) : undefined;
-  const { output, ...foundation } = await openFoundation(host, parsed, options);
+  const { output, ...found } = await openFoundation(host, parsed, options);
+  if (found.schema instanceof StoreInTransferError) {
+    return await startStandby(found, found.schema.state, output);
+  }
+  const foundation: Foundation = { ...found, schema: found.schema };
   const { config, opened, schema, telemetry: { log } } = foundation;
   const proxyHealth = proxyHealthOf(host, config);
   const { system, stats, sampler, dialer, sandbox } = wireSystem(
@@ -139,10 +138,10 @@ export async function createService(
   });
 
   return {
-    port: server.port,
-    services,
-    system,
-    fetch: answer,
+    store: foundation,
+    pipeline: { services, system },
+    refresh: () => schema.refresh(),
+    outdated: schema.transferBegun,
     busy,
     nextDueAt: () => firstDue(opened.kv, schema.jobShards),
     async sweep() {
@@ -181,7 +180,6 @@ export async function createService(
       log.info("stopped");
       if (output !== null) await inTime(output.written(), stopTimes.closeMs, undefined, timers);
     },
-    stopMs: stopTimes.stopMs,
     stopExtended,
     outgrown: schema.outgrown,
   };
@@ -192,7 +190,7 @@ async function openFoundation(
   host: Host,
   parsed: ParsedConfig,
   options: ServiceOptions,
-): Promise<Foundation & { output: LogOutput | null }> {
+): Promise<OpenFoundation & { schema: Schema | StoreInTransferError; output: LogOutput | null }> {
   const { timers, clock, random, storage, stdout } = host;
   const ports = { timers, now: host.now, clock, ids: realIds(host.now), random };
   const opened = await openStoreIn(storage, parsed.store, ports);
@@ -208,8 +206,8 @@ async function openFoundation(
   const telemetry = makeTelemetry({ level: config.log, now: host.now, write });
   const { log } = telemetry;
   const schema = await openSchema({ kv, now, jobShards: parsed.jobShards ?? opened.can.jobShards })
-    .catch(closeAndThrow);
-  if (parsed.jobShards !== null && parsed.jobShards !== schema.jobShards) {
+    .catch((error) => error instanceof StoreInTransferError ? error : closeAndThrow(error));
+  if (schema instanceof Schema && parsed.jobShards !== null && parsed.jobShards !== schema.jobShards) {
     log.warn("job_shards_ignored", { count: schema.jobShards }); // the store was made with so many
   }
   logIgnoredParameters([parsed.store, ...parsed.outboxes], log);

@@ -17,7 +17,7 @@ import { driverIn } from "../lib/store/open_store.ts";
 import { createService, type Service } from "./create_service.ts";
 import type { Host } from "./host.ts";
 import { type Outage, outageOf, outageOfFault } from "./store_outage.ts";
-import { waitingHandlers } from "./waiting_responses.ts";
+import { storeAway, waitingHandlers } from "./waiting_responses.ts";
 import { type Handlers, listenSettings } from "./wire_routes.ts";
 
 /** An attempt that takes this long opens the port, so that probes get a response. */
@@ -50,7 +50,7 @@ export class Startup {
       settings: config,
       ids: realIds(now),
       log: this.#log,
-      problem: () => this.#outage?.message ?? "The store is being opened.",
+      cause: () => storeAway(this.#outage?.message ?? "The store is being opened."),
     });
   }
 

@@ -1,4 +1,7 @@
-/** What the HTTP server responds while the start waits for the store, in the forms of the service's own routes. */
+/**
+ * What the HTTP server responds while no pipeline runs, in the forms of the service's own routes: the start waits for
+ * the store, or the store is in a transfer.
+ */
 import { ApiError } from "../lib/errors.ts";
 import type { Ids } from "../lib/ids.ts";
 import { RELEASE } from "../lib/release.ts";
@@ -8,39 +11,57 @@ import { errorAnswer, faultOf } from "../routes/server/errors.ts";
 import { JSON_HEADERS } from "../routes/server/stages/render.ts";
 import type { Handlers } from "./wire_routes.ts";
 
+/** Why requests are refused. */
+export interface Cause {
+  /** Follows "Cannot accept requests now: ". */
+  message: string;
+  fix: string;
+  /** For `/health`. */
+  note: string;
+  /** What `/ready` says of the store, and whether a load balancer should still send requests. */
+  check: string;
+  ready: boolean;
+}
+
 export interface WaitingDeps {
   settings: Pick<Settings, "httpTransport">;
   ids: Pick<Ids, "next">;
   log: Pick<Log, "error">;
-  /** What is wrong with the store, in sentences. */
-  problem(): string;
+  cause(): Cause;
 }
 
-/** `/health` is 200, because a restart does not bring the store back. Everything else is 503 with `Retry-After`. */
-export function waitingHandlers({ settings, ids, log, problem }: WaitingDeps): Handlers {
+/** @param problem what is wrong with the store, in sentences */
+export const storeAway = (problem: string): Cause => ({
+  message: `the service is waiting for its store. ${problem}`,
+  fix: "Send the request again in a moment. Nothing was changed.",
+  note: `The service is waiting for its store. ${problem}`,
+  check: problem,
+  ready: false,
+});
+
+/** `/health` is 200, because a restart does not help. Everything else but `/ready` is 503 with `Retry-After`. */
+export function waitingHandlers({ settings, ids, log, cause }: WaitingDeps): Handlers {
   const unavailable = (details?: Record<string, unknown>): Response => {
-    const error = new ApiError(
-      "unavailable",
-      `Cannot accept requests now: the service is waiting for its store. ${problem()}`,
-      "Send the request again in a moment. Nothing was changed.",
-      details,
-      { "retry-after": "5" },
-    );
+    const { message, fix } = cause();
+    const error = new ApiError("unavailable", `Cannot accept requests now: ${message}`, fix, details, {
+      "retry-after": "5",
+    });
     const id = ids.next("request"), { status, headers, body } = errorAnswer(error, id);
     return new Response(body, { status, headers: { ...JSON_HEADERS, ...headers, "request-id": id } });
   };
-  const health = (): Response => {
-    const transport = settings.httpTransport === "fetch" ? "fetch" : "socket";
-    const notes = [`The service is waiting for its store. ${problem()}`];
-    const headers = { ...JSON_HEADERS, "request-id": ids.next("request") };
-    return new Response(JSON.stringify({ status: "ok", version: RELEASE, transport, notes }), { headers });
-  };
+  const ok = (body: unknown): Response =>
+    new Response(JSON.stringify(body), { headers: { ...JSON_HEADERS, "request-id": ids.next("request") } });
   return {
     async answer({ method, url }) {
       const path = method === "GET" || method === "HEAD" ? new URL(url).pathname : null;
-      if (path === "/health") return health();
+      const { note, check, ready } = cause();
+      if (path === "/health") {
+        const transport = settings.httpTransport === "fetch" ? "fetch" : "socket";
+        return ok({ status: "ok", version: RELEASE, transport, notes: [note] });
+      }
       if (path !== "/ready") return unavailable();
-      return unavailable({ checks: [{ name: "store", ok: false, message: problem() }] });
+      const checks = [{ name: "store", ok: false, message: check }];
+      return ready ? ok({ status: "ready", checks }) : unavailable({ checks });
     },
     refuse: () => unavailable(),
     failed: (error) => log.error("http_failed", faultOf(error)),

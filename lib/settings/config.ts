@@ -33,6 +33,8 @@ export interface Secrets {
   readonly hashKey: Secret;
   /** `PM_FIRST_KEY`: the text of an API key. */
   readonly firstKey: Secret | null;
+  /** `PM_TRANSFER_KEY`: the only key that may export or import the store. */
+  readonly transferKey: Secret | null;
 }
 
 /** All settings but the secrets, which may still have to be made (local and test). */
@@ -196,6 +198,7 @@ function settingsOf(
       keyPepper: v.PM_KEY_PEPPER ?? null,
       hashKey: v.PM_HASH_KEY ?? null,
       firstKey: v.PM_FIRST_KEY ?? null,
+      transferKey: v.PM_TRANSFER_KEY ?? null,
     }),
   });
 }

@@ -99,7 +99,7 @@ function productionFaults(env: Record<string, string>, storage: Storage): string
 
 /** One key for two purposes is a mistake, and so is a rotation to the key in use. */
 function sameSecretFaults(env: Record<string, string>): string[] {
-  const names = ["PM_MASTER_KEY", "PM_MASTER_KEY_NEXT", "PM_KEY_PEPPER", "PM_HASH_KEY"];
+  const names = ["PM_MASTER_KEY", "PM_MASTER_KEY_NEXT", "PM_KEY_PEPPER", "PM_HASH_KEY", "PM_TRANSFER_KEY"];
   return names.flatMap((name, i) => {
     const twin = names.slice(0, i).find((other) => env[other] !== undefined && env[other] === env[name]);
     return twin

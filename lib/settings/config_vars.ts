@@ -76,6 +76,12 @@ const secret = z.string().transform((text, context) => {
 /** The text of an API key, as bytes. `config.ts` looks at its form, which depends on PM_ENV. */
 const apiKey = z.string().transform((text) => new Secret(new TextEncoder().encode(text)));
 
+/** It opens every row of the store, so it is long, and no API key can double as it. */
+export const transferKey = z.string().regex(
+  /^(?!pmk_)[\x21-\x7e]{32,256}$/,
+  "must be 32 to 256 visible ASCII characters, and not an API key; generate one with: openssl rand -hex 32",
+).transform((text) => new Secret(new TextEncoder().encode(text)));
+
 const targets = z.string().transform((text, context) => {
   const list = text.split(",").map((item) => item.trim().toLowerCase());
   for (const item of list) {
@@ -163,6 +169,7 @@ export const VARIABLES = z.strictObject({
   PM_KEY_PEPPER: secret.optional(),
   PM_HASH_KEY: secret.optional(),
   PM_FIRST_KEY: apiKey.optional(),
+  PM_TRANSFER_KEY: transferKey.optional(),
   PM_API_HOST: host.optional(),
   PM_CONSOLE_HOST: host.optional(),
   PM_PLATFORM_DOMAIN: host.optional(),

@@ -53,6 +53,16 @@ export const unavailable = (): ApiError =>
     { "retry-after": "1" },
   );
 
+/** @param allow the methods of the path: `GET, HEAD` */
+export const methodNotAllowed = (allow: string): ApiError =>
+  new ApiError(
+    "method_not_allowed",
+    "Cannot use this method here.",
+    `Use one of: ${allow}.`,
+    { allow: allow.split(", ") },
+    { allow },
+  );
+
 /**
  * What the log says of a thrown value: its class and place. Its message may quote
  * content, so it is left out (P1).

@@ -92,6 +92,12 @@ export const SECRETS = {
       about: "The first API key, for a service whose store you cannot reach from a shell.",
       values: "the output of `PM_ENV=production pylota-webhooks keys create --level platform --print`",
     },
+    PM_TRANSFER_KEY: {
+      about: "The only key that may [export or import the store](move-store.md) over the API. " +
+        "`pmail store copy` and `pmail store thaw` send it. Set it only for a move.",
+      values: "32 to 256 characters, from `openssl rand -hex 32`",
+      unset: "nobody may",
+    },
   },
 } as const satisfies Group;
 

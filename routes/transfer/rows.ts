@@ -1,0 +1,65 @@
+/**
+ * The routes of a store transfer, which `pmail store copy` and `pmail store thaw` call. They are a table of their own:
+ * they are served while the rest of the API is not, and no API key reaches them.
+ */
+import * as z from "zod";
+import {
+  exportPage,
+  exportRequest,
+  freeze,
+  thaw,
+  transferId,
+} from "../../actors/accounts/transfer/export.ts";
+import {
+  discardImport,
+  finishImport,
+  importPage,
+  importRequest,
+  prepareImport,
+} from "../../actors/accounts/transfer/import.ts";
+import { statusOf, type TransferDeps } from "../../actors/accounts/transfer/status.ts";
+import { page } from "../../lib/store/transfer/page.ts";
+
+export const TRANSFER_PREFIX = "/v1/store";
+
+export interface TransferRoute {
+  method: "GET" | "POST";
+  path: string;
+  body: z.ZodType;
+  /** @returns the response's JSON */
+  handler(d: TransferDeps, body: unknown): Promise<unknown>;
+}
+
+const NO_FIELDS = z.strictObject({});
+
+function post<B extends z.ZodType>(
+  path: string,
+  body: B,
+  handler: (d: TransferDeps, body: z.output<B>) => Promise<unknown>,
+): TransferRoute {
+  return { method: "POST", path: TRANSFER_PREFIX + path, body, handler };
+}
+
+/** Responds with the status after the step. */
+const step = <B>(take: (d: TransferDeps, body: B) => Promise<void>) => async (d: TransferDeps, body: B) => {
+  await take(d, body);
+  return await statusOf(d);
+};
+
+export const TRANSFER_ROUTES: readonly TransferRoute[] = [
+  { method: "GET", path: TRANSFER_PREFIX, body: NO_FIELDS, handler: statusOf },
+  post("/freeze", NO_FIELDS, step(freeze)),
+  post("/export", exportRequest, exportPage),
+  post("/thaw", NO_FIELDS, step(thaw)),
+  post("/import", importRequest, step(prepareImport)),
+  post("/import/pages", z.strictObject({ transfer_id: transferId, page }), async (d, body) => {
+    await importPage(d, body.transfer_id, body.page);
+    return { next: body.page.next };
+  }),
+  post(
+    "/import/finish",
+    z.strictObject({ transfer_id: transferId }),
+    step((d, body) => finishImport(d, body.transfer_id)),
+  ),
+  post("/import/discard", NO_FIELDS, step(discardImport)),
+];
