@@ -165,7 +165,7 @@ function settings(env: Line["env"]): { origin: string; prefix: string; key: stri
   return { origin: url.origin, prefix: url.href.replace(/\/$/, ""), key };
 }
 
-function refusal(status: number, text: string, origin: string): Refused {
+export function refusal(status: number, text: string, origin: string): Refused {
   try {
     const { code, message, fix, details } = JSON.parse(text).error;
     const errors = (details?.errors ?? []) as { path: string; message: string }[];

@@ -13,7 +13,7 @@ import { outboxCommands } from "./outbox.ts";
 import { relayCommand } from "./relay.ts";
 import { secretCommands } from "./secrets.ts";
 import { serviceCommands } from "./serve.ts";
-import { storeCommand } from "./store.ts";
+import { storeCommands } from "./store.ts";
 import { tenantCommands } from "./tenants.ts";
 import { typeCommands } from "./types.ts";
 import { verifyCommand } from "./verify.ts";
@@ -33,7 +33,7 @@ export const COMMANDS: readonly Command[] = [
   relayCommand,
   ...secretCommands,
   ...backupCommands,
-  storeCommand,
+  ...storeCommands,
   doctorCommand,
   listenCommand,
   verifyCommand,

@@ -1,0 +1,114 @@
+/** The two ends of a transfer. Each is a running service, or a store that the command opens. */
+import { resolve } from "node:path";
+import { importUnfinished } from "../../actors/accounts/transfer/export.ts";
+import type { SecretChecks } from "../../actors/accounts/transfer/secret_checks.ts";
+import { transferEnded } from "../../actors/accounts/transfer/status.ts";
+import { realIds, realNow } from "../../lib/runtime/ports.ts";
+import { digestOf } from "../../lib/store/transfer/page.ts";
+import { readPage } from "../../lib/store/transfer/read_page.ts";
+import { VERSIONS } from "../../migrations/versions.ts";
+import { TRANSFER_PREFIX, TRANSFER_ROUTES } from "../../routes/transfer/rows.ts";
+import type { Line } from "../command.ts";
+import { mustBeNew, mustBeStopped, mustBeWhole, opened, type Place, schemaOf } from "./places.ts";
+import { pollUntil, type Source, stillActive } from "./run_transfer.ts";
+import { serviceClient } from "./service_client.ts";
+import { secretChecksFor } from "./store_secrets.ts";
+import { TransferClient } from "./transfer_client.ts";
+
+const NO_SECRETS: SecretChecks = {
+  PM_MASTER_KEY: "",
+  PM_MASTER_KEY_NEXT: null,
+  PM_KEY_PEPPER: "",
+  PM_HASH_KEY: "",
+};
+
+/** For calls that compare no secrets. */
+export function withEnd<T>(
+  line: Line,
+  side: URL | string,
+  work: (end: TransferClient) => Promise<T>,
+): Promise<T> {
+  if (side instanceof URL) return work(serviceClient(side, line.env, (text) => line.notice(text)));
+  return opened(line.host, side, (place) => work(storeClient(place, NO_SECRETS)));
+}
+
+export function withSource<T>(
+  line: Line,
+  side: URL | string,
+  work: (source: Source) => Promise<T>,
+): Promise<T> {
+  if (side instanceof URL) {
+    return withEnd(line, side, async (client) => await work(await runningSource(client)));
+  }
+  return opened(line.host, side, async (place) => {
+    await mustBeStopped(place);
+    await mustBeWhole(place);
+    return await work(await stoppedSource(place, await secretChecksFor(line, place, "source")));
+  });
+}
+
+export function withTarget<T>(
+  line: Line,
+  side: URL | string,
+  work: (target: TransferClient) => Promise<T>,
+): Promise<T> {
+  if (side instanceof URL) return withEnd(line, side, work);
+  return opened(line.host, side, async (place) => {
+    await mustBeStopped(place);
+    const client = storeClient(place, await secretChecksFor(line, place, "target"));
+    if ((await schemaOf(place.kv))?.transfer?.state !== "frozen") await mustBeNew(place);
+    return await work(client);
+  });
+}
+
+/** Runs the routes' handlers in this process. */
+function storeClient({ kv, shown, time }: Place, secrets: SecretChecks): TransferClient {
+  const now = time?.now ?? realNow;
+  const deps = { kv, now, ids: realIds(now), secrets, knownVersion: VERSIONS.length, direct: true };
+  return new TransferClient(
+    shown,
+    (path, body) => TRANSFER_ROUTES.find((row) => row.path === TRANSFER_PREFIX + path)!.handler(deps, body),
+  );
+}
+
+async function runningSource(client: TransferClient): Promise<Source> {
+  const status = await client.status();
+  if (status.state === "importing") throw importUnfinished("export");
+  return {
+    status,
+    frozenAs: client.shown,
+    async hold() {
+      const frozen = await client.freeze(), id = frozen.transfer_id!;
+      const current = async () => {
+        const now = await client.status();
+        if (now.transfer_id !== id) throw transferEnded();
+        return now;
+      };
+      const { schema } = await pollUntil(client, current, ({ active_instances }) => active_instances === 0);
+      return {
+        id,
+        schema,
+        read: (query) => client.exportPage({ transfer_id: id, ...query }),
+        async confirm() {
+          if ((await current()).active_instances > 0) throw stillActive(client); // it was suspended, and woke up
+        },
+      };
+    },
+  };
+}
+
+/** Nothing is written to it. */
+async function stoppedSource(place: Place, secrets: SecretChecks): Promise<Source> {
+  const status = await storeClient(place, secrets).status();
+  const id = status.transfer_id ?? digestOf(place.can.file ? resolve(place.store) : place.shown);
+  return {
+    status,
+    frozenAs: null,
+    hold: async () => ({
+      id,
+      schema: status.schema,
+      read: (query) => readPage(place.kv, query, place.time?.now ?? realNow),
+      confirm: () => mustBeStopped(place),
+    }),
+  };
+}

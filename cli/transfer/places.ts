@@ -1,0 +1,106 @@
+/** Stores that `pmail` opens itself, and what they must be for a copy. */
+import { SECOND_MS } from "../../lib/limits.ts";
+import { realClock, realNow, realTimers } from "../../lib/runtime/ports.ts";
+import { pause } from "../../lib/runtime/waits.ts";
+import { isUnused } from "../../lib/store/copy.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import { driverIn, type OpenedStore } from "../../lib/store/open_store.ts";
+import { deadAfterOf } from "../../lib/store/rows/jobs.ts";
+import { schemaOfRows, type SchemaRow, storeKeys } from "../../lib/store/rows/store.ts";
+import { SchemaTooNewError, UnfinishedStoreError } from "../../lib/store/schema.ts";
+import type { Storage } from "../../lib/store/storage.ts";
+import { VERSIONS } from "../../migrations/versions.ts";
+import { exists } from "../../runtimes/shared/files.ts";
+import type { ProcessHost } from "../../service/host.ts";
+import { CommandLineError, openStore, Refused } from "../command.ts";
+import { liveHeartbeats } from "../../actors/doctor/store.ts";
+
+const LOOK_MS = SECOND_MS / 4;
+
+export interface Place extends OpenedStore {
+  /** As it is configured. It may hold a password. */
+  store: string;
+  /** For people. */
+  shown: string;
+}
+
+export async function opened<T>(
+  host: ProcessHost,
+  store: string,
+  work: (place: Place) => Promise<T>,
+): Promise<T> {
+  const place = await openStore(host, store);
+  try {
+    return await work({ ...place, store, shown: driverIn(host.storage, store).show(store) });
+  } finally {
+    place.kv.close();
+  }
+}
+
+export function mustBeStore(host: ProcessHost, option: string, store: string): void {
+  const driver = driverIn(host.storage, store);
+  if (!driver.can.lasting) {
+    throw new CommandLineError(`--${option} must not be ${driver.form}: it ends with this command`);
+  }
+  const missing = driver.needs?.find((name) => !host.env()[name]);
+  if (missing !== undefined) {
+    throw new Refused(
+      "no_token",
+      `Cannot open ${driver.show(store)}: ${missing} is not set.`,
+      "Set it to the store's token. For a running service, write its URL as api+https://…",
+    );
+  }
+}
+
+/** Opening a file makes it. */
+export async function mustExist(storage: Storage, store: string, verb = "copy"): Promise<void> {
+  if (!driverIn(storage, store).can.file || await exists(store)) return;
+  throw new Refused("no_store", `Cannot ${verb} ${store}: there is no such file.`, "Check the path.");
+}
+
+/** An instance that was killed, or that lived when a backup was made, seems to live for some seconds. That is waited for. */
+export async function mustBeStopped({ kv, shown }: Place): Promise<void> {
+  const first = await liveHeartbeats(kv, realNow),
+    known = new Set(first.map(({ versionstamp }) => versionstamp));
+  const until = realClock() + Math.max(0, ...first.map(({ value }) => deadAfterOf(value)));
+  for (
+    let signs = first;
+    signs.length > 0 && realClock() < until;
+    signs = await liveHeartbeats(kv, realNow)
+  ) {
+    if (signs.some(({ versionstamp }) => !known.has(versionstamp))) {
+      throw new Refused(
+        "in_use",
+        `Cannot copy: a service runs on ${shown}.`,
+        "Stop every instance, and run this again.",
+      );
+    }
+    await pause(LOOK_MS, realTimers);
+  }
+}
+
+export const schemaOf = async (kv: Kv): Promise<SchemaRow | null> => (await kv.get(storeKeys.schema())).value;
+
+export async function mustBeWhole({ kv, shown }: Place): Promise<void> {
+  const schema = await schemaOf(kv);
+  if (schema === null) {
+    throw new Refused(
+      "no_store",
+      `Cannot copy ${shown}: no service ever ran on it.`,
+      "Check its name.",
+    );
+  }
+  if (schema.unfinished) throw new UnfinishedStoreError();
+  const { version } = schemaOfRows(schema);
+  if (version > VERSIONS.length) throw new SchemaTooNewError(version, VERSIONS.length);
+}
+
+/** One that an interrupted copy left is as good as new. */
+export async function mustBeNew({ kv, shown }: Place): Promise<void> {
+  if ((await schemaOf(kv))?.unfinished || await isUnused(kv)) return;
+  throw new Refused(
+    "not_empty",
+    `Cannot copy to ${shown}: it is in use, and nothing is ever overwritten.`,
+    "Name a new file, or an empty database.",
+  );
+}

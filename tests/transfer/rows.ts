@@ -1,0 +1,46 @@
+/** What the tests of transfers share: secrets, and the rows of a store file. */
+import { staysBehind } from "../../lib/store/copy.ts";
+import { storeKeys } from "../../lib/store/rows/store.ts";
+import type { Env } from "../process/support/process.ts";
+
+const newSecret = (): string => crypto.getRandomValues(new Uint8Array(32)).toBase64();
+
+/** What both services and the command need in their environment. */
+export const newSecrets = (): Env => ({
+  PM_MASTER_KEY: newSecret(),
+  PM_KEY_PEPPER: newSecret(),
+  PM_HASH_KEY: newSecret(),
+  PM_TRANSFER_KEY: newSecret(),
+});
+
+/** A running service writes these by itself. */
+const HOUSEKEEPING = /^(retention|backlog_sample|day|search(_state|_batch)?)$/;
+
+export interface Contents {
+  /** With the schema row, and without the audit rows of transfers. */
+  rows: [Deno.KvKey, unknown][];
+  /** The actions of those. */
+  transfers: string[];
+}
+
+export async function contentsOf(file: string): Promise<Contents> {
+  using kv = await Deno.openKv(file);
+  const contents: Contents = { rows: [], transfers: [] };
+  for await (const { key, value } of kv.list<{ action?: string }>({ prefix: [] })) {
+    const isSchema = key[0] === storeKeys.schema()[0];
+    if (HOUSEKEEPING.test(String(key[0])) || staysBehind(key) && !isSchema) continue;
+    if (key[0] === "audit" && value.action!.startsWith("store.")) contents.transfers.push(value.action!);
+    else contents.rows.push([key, value]);
+  }
+  return contents;
+}
+
+/** Makes so many jobs due, as if their time had come. @returns how many there are in all */
+export async function makeJobsDue(file: string, count: number): Promise<number> {
+  using kv = await Deno.openKv(file);
+  const jobs = await Array.fromAsync(kv.list({ prefix: ["job"] }));
+  for (const { key, value } of jobs.slice(0, count)) {
+    await kv.atomic().delete(key).set(key.with(2, Date.now()), value).commit();
+  }
+  return jobs.length;
+}
