@@ -20,6 +20,7 @@ import guarantees from "../../docs/guarantees.md" with { type: "text" };
 import mail from "../../docs/mail.md" with { type: "text" };
 import monitoring from "../../docs/monitoring.md" with { type: "text" };
 import moveIn from "../../docs/move-in.md" with { type: "text" };
+import moveStore from "../../docs/move-store.md" with { type: "text" };
 import operate from "../../docs/operate.md" with { type: "text" };
 import filters from "../../docs/filters.md" with { type: "text" };
 import order from "../../docs/order.md" with { type: "text" };
@@ -85,6 +86,7 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
       deploy,
       settings,
       operate,
+      "move-store": moveStore,
       outages,
       search,
       monitoring: withMetrics(monitoring, METRICS),
