@@ -1,6 +1,6 @@
 /**
  * `pmail store copy` moves a service to another store. Each side is a store that the command opens, or a running
- * service that it calls. `pmail store thaw` lets a service run again that a copy has frozen.
+ * service that it calls. `store freeze` makes a service stand still as a copy does, and `store thaw` undoes both.
  */
 import { SECOND_MS } from "../../lib/limits.ts";
 import { realClock } from "../../lib/runtime/ports.ts";
@@ -9,7 +9,7 @@ import { driverIn } from "../../lib/store/open_store.ts";
 import { type Command, CommandLineError, type Line } from "../command.ts";
 import { storeArgument, storeOption } from "../store_argument.ts";
 import { copyDirectly } from "../transfer/direct_copy.ts";
-import { withEnd, withSource, withTarget } from "../transfer/ends.ts";
+import { freezeAndDrain, withEnd, withSource, withTarget } from "../transfer/ends.ts";
 import { mustBeStopped, mustBeStore, mustBeWhole, mustExist, opened } from "../transfer/places.ts";
 import { runTransfer } from "../transfer/run_transfer.ts";
 import { serviceUrlIn } from "../transfer/service_client.ts";
@@ -29,7 +29,7 @@ const copyCommand: Command = {
       value: "STORE",
       about: "a new file, a database without a store, or an empty service: api+https://HOST",
     },
-    replace: { about: "delete the rows of a target that an earlier copy has frozen" },
+    replace: { about: "delete the rows of a frozen target" },
   },
   examples: [
     "pmail store copy --from ./data/pm.db --to postgres://pylota@db.example.com/pylota",
@@ -57,12 +57,28 @@ const copyCommand: Command = {
   },
 };
 
+const STORE = { value: "STORE", about: "the service, as api+https://HOST, or its store (default PM_STORE)" };
+
+const freezeCommand: Command = {
+  name: "store freeze",
+  kind: "offline",
+  summary: "stop a service's API and deliveries until it is thawed, or replaced by a copy",
+  options: { store: STORE },
+  examples: ["PM_TRANSFER_KEY=… pmail store freeze --store api+https://new.example.com"],
+  async run(line) {
+    const side = sideOf(line, "store"), store = shown(line, side);
+    if (typeof side === "string") await mustExist(line.host.storage, side, "freeze");
+    await withEnd(line, side, freezeAndDrain);
+    line.answer({ store, state: "frozen" }, `${store} is frozen. To undo it, run: pmail store thaw`);
+  },
+};
+
 const thawCommand: Command = {
   name: "store thaw",
   kind: "offline",
-  summary: "let a service run again that store copy has frozen",
+  summary: "let a frozen service run again",
   options: {
-    store: { value: "STORE", about: "the service, as api+https://HOST, or its store (default PM_STORE)" },
+    store: STORE,
     "discard-import": { about: "end an unfinished import into it, and delete the imported rows" },
   },
   examples: ["PM_TRANSFER_KEY=… pmail store thaw --store api+https://old.example.com"],
@@ -91,7 +107,7 @@ const thawCommand: Command = {
   },
 };
 
-export const storeCommands: Command[] = [copyCommand, thawCommand];
+export const storeCommands: Command[] = [copyCommand, freezeCommand, thawCommand];
 
 /** A running service's URL, or a store as in `PM_STORE`, which is the default. */
 function sideOf(line: Line, option: string, given = line.text(option)): URL | string {

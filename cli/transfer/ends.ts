@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import { importUnfinished } from "../../actors/accounts/transfer/export.ts";
 import type { SecretChecks } from "../../actors/accounts/transfer/secret_checks.ts";
-import { transferEnded } from "../../actors/accounts/transfer/status.ts";
+import { transferEnded, type TransferStatus } from "../../actors/accounts/transfer/status.ts";
 import { realIds, realNow } from "../../lib/runtime/ports.ts";
 import { digestOf } from "../../lib/store/transfer/page.ts";
 import { readPage } from "../../lib/store/transfer/read_page.ts";
@@ -71,6 +71,23 @@ function storeClient({ kv, shown, time }: Place, secrets: SecretChecks): Transfe
   );
 }
 
+/** Resolves when every instance has stopped its pipeline. */
+export async function freezeAndDrain(client: TransferClient): Promise<TransferStatus> {
+  const id = (await client.freeze()).transfer_id!;
+  return await pollUntil(
+    client,
+    () => statusIn(client, id),
+    ({ active_instances }) => active_instances === 0,
+  );
+}
+
+/** @throws ApiError when that freeze has ended */
+async function statusIn(client: TransferClient, id: string): Promise<TransferStatus> {
+  const status = await client.status();
+  if (status.transfer_id !== id) throw transferEnded();
+  return status;
+}
+
 async function runningSource(client: TransferClient): Promise<Source> {
   const status = await client.status();
   if (status.state === "importing") throw importUnfinished("export");
@@ -78,19 +95,13 @@ async function runningSource(client: TransferClient): Promise<Source> {
     status,
     frozenAs: client.shown,
     async hold() {
-      const frozen = await client.freeze(), id = frozen.transfer_id!;
-      const current = async () => {
-        const now = await client.status();
-        if (now.transfer_id !== id) throw transferEnded();
-        return now;
-      };
-      const { schema } = await pollUntil(client, current, ({ active_instances }) => active_instances === 0);
+      const { transfer_id, schema } = await freezeAndDrain(client), id = transfer_id!;
       return {
         id,
         schema,
         read: (query) => client.exportPage({ transfer_id: id, ...query }),
         async confirm() {
-          if ((await current()).active_instances > 0) throw stillActive(client); // it was suspended, and woke up
+          if ((await statusIn(client, id)).active_instances > 0) throw stillActive(client); // it was suspended, and woke up
         },
       };
     },

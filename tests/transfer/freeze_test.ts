@@ -103,8 +103,7 @@ Deno.test("U1: a frozen store has a version that no release knows, and raising t
   try {
     const deps = { kv, now: Date.now, release: "9.0.0", versions: VERSIONS, jobShards: 1 };
     const schema = await Schema.open(deps);
-    const { transfer } = await world.start("a");
-    await expecting(200, transfer("POST", "/v1/store/freeze"));
+    assert.equal((await world.store("freeze", ["--store", file], {})).error, undefined);
     await schema.refresh();
     await schema.raise();
     assert.deepEqual([schema.version, schema.jobShards], [6, 3]);

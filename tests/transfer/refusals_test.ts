@@ -78,6 +78,27 @@ Deno.test("transfer: a service moves between two running services and back, whic
   assert.deepEqual((await listAll(a.api, "/v1/tenants")).map(({ slug }) => slug), ["globex", "acme"]);
 });
 
+Deno.test("transfer: a service that was tried out is replaced once it is frozen", async () => {
+  await using world = new World();
+  const a = await world.start("a"), b = await world.start("b");
+  await Promise.all([makeTenant(a.api, "acme"), makeTenant(b.api, "trial")]);
+  assert.equal((await world.store("freeze", ["--store", b.url])).result.state, "frozen");
+  assert.equal((await world.copy(a.url, b.url, "--replace")).error, undefined);
+  assert.deepEqual((await listAll(b.api, "/v1/tenants")).map(({ slug }) => slug), ["acme"]);
+});
+
+Deno.test("transfer: a source that is thawed during the copy is not imported", async () => {
+  await using world = new World();
+  const a = await world.start("a"), b = await world.start("b");
+  const url = world.proxy(a, async (path, body, forward) => {
+    const response = await forward(body);
+    if (path === "/export" && JSON.parse(body).digests) await a.transfer("POST", "/v1/store/thaw");
+    return response;
+  });
+  assert.match((await world.copy(url, b.url)).error!, /Cannot continue the transfer: it has ended/);
+  assert.equal(await stateOf(b), "importing");
+});
+
 Deno.test("transfer: data that reaches the target while its instances stop is kept, and ends the import", async () => {
   await using world = new World();
   const target = await world.start("target");

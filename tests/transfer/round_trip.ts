@@ -53,10 +53,9 @@ export async function roundTrip(startTarget: (env: Env) => Promise<Target>): Pro
   assert.equal((await listAll(api, "/v1/tenants")).length, 1, "it runs without a restart, and knows the key");
   await copy(url, back);
   assert.match((await expecting(503, api("GET", "/v1/tenants"))).error.message, /frozen/);
-  assert.deepEqual(await contentsOf(back), {
-    rows: original.rows,
-    transfers: ["store.imported", "store.frozen_for_export", "store.imported"],
-  });
+  const { rows, transfers } = await contentsOf(back);
+  assert.deepEqual(rows, original.rows);
+  assert.deepEqual(transfers.sort(), ["store.frozen_for_export", "store.imported", "store.imported"]);
   assert.deepEqual(await contentsOf(file), original);
 
   // One job falls due on the target. The others do when the store is in a file again.

@@ -13,8 +13,10 @@ export const newSecrets = (): Env => ({
   PM_TRANSFER_KEY: newSecret(),
 });
 
-/** A running service writes these by itself. */
-const HOUSEKEEPING = /^(retention|backlog_sample|day|search(_state|_batch)?)$/;
+/** The sweep of a running service writes these, whenever its minute comes. */
+const isHousekeeping = ([family, , , instance]: Deno.KvKey): boolean =>
+  /^(retention|usage|backlog_sample|day|search(_state|_batch)?)$/.test(String(family)) ||
+  family === "hour" && instance === "backlog";
 
 export interface Contents {
   /** With the schema row, and without the audit rows of transfers. */
@@ -28,7 +30,7 @@ export async function contentsOf(file: string): Promise<Contents> {
   const contents: Contents = { rows: [], transfers: [] };
   for await (const { key, value } of kv.list<{ action?: string }>({ prefix: [] })) {
     const isSchema = key[0] === storeKeys.schema()[0];
-    if (HOUSEKEEPING.test(String(key[0])) || staysBehind(key) && !isSchema) continue;
+    if (isHousekeeping(key) || staysBehind(key) && !isSchema) continue;
     if (key[0] === "audit" && value.action!.startsWith("store.")) contents.transfers.push(value.action!);
     else contents.rows.push([key, value]);
   }

@@ -75,7 +75,7 @@ export class World implements AsyncDisposable {
   }
 
   /** Runs `pmail store …`. */
-  async store(action: "copy" | "thaw", args: string[], env: Env = this.env): Promise<Outcome> {
+  async store(action: "copy" | "freeze" | "thaw", args: string[], env: Env = this.env): Promise<Outcome> {
     const command = storeCommands.find(({ name }) => name === `store ${action}`)!;
     const read = readLine(command, args), outcome: Outcome = { notices: [] };
     const line = new Line(read.values, read.args, { ...denoHost(), env: () => env });

@@ -2,6 +2,7 @@
 import * as z from "zod";
 import { invalidState } from "../../../lib/errors.ts";
 import { NO_VERSION, type SchemaRow, type StoreSchema } from "../../../lib/store/rows/store.ts";
+import { SchemaTooNewError } from "../../../lib/store/schema.ts";
 import { cursor, type Page } from "../../../lib/store/transfer/page.ts";
 import { readPage } from "../../../lib/store/transfer/read_page.ts";
 import { audited, commitState, readState, type TransferDeps, transferEnded } from "./status.ts";
@@ -27,7 +28,8 @@ export const frozenRow = (id: string, schema: StoreSchema): SchemaRow => ({
 export async function freeze(d: TransferDeps): Promise<void> {
   const state = await readState(d), { transfer } = state.row;
   if (transfer?.state === "frozen") return;
-  if (state.row.unfinished) throw importUnfinished("export");
+  if (state.row.unfinished) throw importUnfinished("freeze");
+  if (state.row.version > d.knownVersion) throw new SchemaTooNewError(state.row.version, d.knownVersion);
   const id = d.ids.ulid();
   await commitState(audited(d, "store.frozen_for_export", id), state, frozenRow(id, state.row));
 }
@@ -51,7 +53,7 @@ export async function exportPage(d: TransferDeps, request: ExportRequest): Promi
   return await readPage(d.kv, request, d.now);
 }
 
-export const importUnfinished = (what: "export" | "thaw") =>
+export const importUnfinished = (what: "export" | "freeze" | "thaw") =>
   invalidState(
     `Cannot ${what} this store: an import into it has not finished.`,
     "Run that pmail store copy again, or empty the store with: pmail store thaw --discard-import",

@@ -64,7 +64,7 @@ export function requireImportable(target: TransferStatus, request: ImportRequest
   if (target.state === "running" && !target.empty) throw notEmpty();
   if (target.state === "frozen" && !request.replace) {
     throw invalidState(
-      "Cannot import: the target is frozen, and still holds the rows that were copied from it.",
+      "Cannot import: the target is frozen, and still holds its rows.",
       "To delete them, add --replace.",
     );
   }
@@ -209,5 +209,5 @@ const rowBefore = ({ before: { schema, freeze } }: StoreImport): SchemaRow =>
 const notEmpty = (): ApiError =>
   invalidState(
     "Cannot import: the target holds more than API keys, and a store in use is never overwritten.",
-    "Name a service with a new store.",
+    "Name a service with a new store. Or, to delete its rows, run pmail store freeze on it and add --replace.",
   );

@@ -94,7 +94,7 @@ export const SECRETS = {
     },
     PM_TRANSFER_KEY: {
       about: "The only key that may [export or import the store](move-store.md) over the API. " +
-        "`pmail store copy` and `pmail store thaw` send it. Set it only for a move.",
+        "The `pmail store` commands send it. Set it only for a move.",
       values: "32 to 256 characters, from `openssl rand -hex 32`",
       unset: "nobody may",
     },
