@@ -434,6 +434,12 @@ export const SIDE_WORK_WORTH_MS = 5;
 /** The JavaScript heap of each thread, where the runtime can limit it. The sandbox's WebAssembly memory is not part of it. */
 export const SIDE_WORK_HEAP_MB = 1_024, SANDBOX_HEAP_MB = 128, WATCHDOG_HEAP_MB = 32;
 
+// --- The same where the clock stands still during computation (`STILL_CLOCK`) --------------------------
+/** Steps of a schema or a filter that count as a millisecond. */
+export const STEPS_PER_MS = 10_000;
+/** One check of a value against its schema. */
+export const MAX_METERED_SCHEMA_STEPS = 1_000_000;
+
 // --- An endpoint's filter ----------------------------------------------------------------------------
 export const MAX_FILTER_CHARS = 4_096;
 /** Of one filter for one event: some milliseconds. */

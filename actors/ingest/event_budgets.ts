@@ -6,17 +6,19 @@
 import { ApiError } from "../../lib/errors.ts";
 import { BATCH_SLOW_WORK_MS, QUICK_MS } from "../../lib/limits.ts";
 import { type Budget, untimed } from "../../lib/runtime/budget.ts";
+import type { StepMeter, Work } from "../../lib/step_meter.ts";
 
 /** @returns a function that gives each event its budget */
 export function eventBudgets(newBudget: () => Budget, now: () => number): () => Budget {
   let slowMs = 0;
-  function counted<T>(own: Budget, worstMs: number, work: () => T, refusal?: () => ApiError): Promise<T> {
+  function counted<T>(own: Budget, worstMs: number, work: Work<T>, refusal?: () => ApiError): Promise<T> {
     if (worstMs <= QUICK_MS) return own.run(worstMs, work, refusal);
     if (slowMs >= BATCH_SLOW_WORK_MS) return Promise.reject(notChecked());
     // Waiting for its turn does not count, or another tenant's slow work would refuse this batch's events (F1).
-    let began: number | undefined;
-    const timed = () => (began ??= now(), work());
-    return own.run(worstMs, timed, refusal).finally(() => slowMs += began === undefined ? 0 : now() - began);
+    let began: number | undefined, used: StepMeter | undefined;
+    const timed: Work<T> = (meter) => (began ??= now(), work(used = meter));
+    const tookMs = (): number => used?.ms ?? (began === undefined ? 0 : now() - began);
+    return own.run(worstMs, timed, refusal).finally(() => slowMs += tookMs());
   }
   return () => {
     const own = newBudget();

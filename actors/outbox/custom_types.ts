@@ -7,6 +7,7 @@ import { type CompiledSchema, compileSchema } from "../../lib/json_schema/compil
 import { MAX_EXAMPLE_BYTES, MAX_SCHEMA_BYTES } from "../../lib/limits.ts";
 import { isObject } from "../../lib/json_schema/run.ts";
 import { typeNameProblem } from "../../lib/type_names.ts";
+import type { StepMeter } from "../../lib/step_meter.ts";
 import { type Catalogue, isReserved } from "./catalogue.ts";
 import type { TypeLabels } from "./types/labels.ts";
 
@@ -121,8 +122,8 @@ export function acceptedSchema(compiled: CompiledSchema | { errors: FieldError[]
 }
 
 /** @throws ApiError 400 when there is an example and the schema refuses it. */
-export function checkExample({ example = null }: TypeDefinition, schema: CompiledSchema): void {
-  const value = plainOf(example), errors = value === null ? [] : schema.validate(value, "example");
+export function checkExample({ example = null }: TypeDefinition, schema: CompiledSchema, meter?: StepMeter): void {
+  const value = plainOf(example), errors = value === null ? [] : schema.validate(value, "example", meter);
   if (errors.length > 0) throw invalidRequest(errors, "Give an example that satisfies the schema, or none.");
 }
 

@@ -23,9 +23,10 @@ import {
   trimmedEnd,
 } from "./scan.ts";
 import { MAX_JSON_DEPTH, QUICK_MS } from "../limits.ts";
+import type { Work } from "../step_meter.ts";
 
 /** Runs work that takes at most about `worstMs`, when there is time for it. */
-export type Run = <T>(worstMs: number, work: () => T) => Promise<T>;
+export type Run = <T>(worstMs: number, work: Work<T>) => Promise<T>;
 
 const PIECE_CHARS = 4_096;
 /** An object for every ten characters, each with a key of its own: the slowest text we know. */

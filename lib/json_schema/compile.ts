@@ -7,10 +7,12 @@
  * quick look, which takes 1 ms at most. What takes longer belongs into a request's budget (`lib/runtime/budget.ts`).
  */
 import type { FieldError } from "../errors.ts";
-import { PIECE_MS, QUICK_MS } from "../limits.ts";
+import { MAX_METERED_SCHEMA_STEPS, PIECE_MS, QUICK_MS } from "../limits.ts";
+import type { StepMeter } from "../step_meter.ts";
 import { type Compilation, Compiler } from "./compiler.ts";
 import { compilePattern, type Pattern } from "./pattern.ts";
 import {
+  type Bound,
   evaluate,
   MAX_STEPS,
   type Node,
@@ -25,10 +27,11 @@ export interface CompiledSchema {
   /**
    * What is wrong with a value at the dotted `path`: at most ten things. None: it satisfies the schema. A value
    * whose check exceeds the step limit is refused.
+   * @param meter no deadline will end the check, so it has fewer steps and pays for the worst case of each
    */
-  validate(value: unknown, path: string): FieldError[];
+  validate(value: unknown, path: string, meter?: StepMeter): FieldError[];
   /** The same, or null: a quick look does not tell. `value` must not be large. */
-  quickly(value: unknown, path: string): FieldError[] | null;
+  quickly(value: unknown, path: string, meter?: StepMeter): FieldError[] | null;
   /** Keywords that are ignored or can never hold, against what their author may expect, with paths under `schema`. */
   warnings: FieldError[];
   /** Whether releases of store format 3 compile this schema and read it the same way. */
@@ -36,6 +39,8 @@ export interface CompiledSchema {
 }
 
 const PATTERN_CHARS_PER_PIECE = 1_000;
+
+const STEPS: Record<Bound, number> = { quick: QUICK_STEPS, deadline: MAX_STEPS, steps: MAX_METERED_SCHEMA_STEPS };
 
 const TOO_DEEP = "leads its schema too deep into itself";
 /** The one error of a value whose check exceeds the step limit. */
@@ -106,12 +111,12 @@ function resultOf(
   return {
     warnings,
     isFormat3,
-    quickly(value, path) {
-      const { errors, stopped } = judge(root, releasedRoot, value, path, false);
+    quickly(value, path, meter) {
+      const { errors, stopped } = judge(root, releasedRoot, value, path, "quick", meter);
       return stopped === null ? errors : null;
     },
-    validate(value, path) {
-      const { errors, stopped } = judge(root, releasedRoot, value, path, true);
+    validate(value, path, meter) {
+      const { errors, stopped } = judge(root, releasedRoot, value, path, meter ? "steps" : "deadline", meter);
       if (stopped === null || errors.length > 0) return errors;
       return [{ path, message: stopped instanceof TooDeep ? TOO_DEEP : TOO_COSTLY }];
     },
@@ -128,12 +133,13 @@ function judge(
   releasedRoot: Node | null,
   value: unknown,
   path: string,
-  isFullCheck: boolean,
+  bound: Bound,
+  meter: StepMeter | undefined,
 ): { errors: FieldError[]; stopped: TooCostly | null } {
-  const errors: FieldError[] = [], steps = isFullCheck ? MAX_STEPS : QUICK_STEPS;
+  const errors: FieldError[] = [], steps = STEPS[bound];
   const run: Run = {
     steps,
-    isFullCheck,
+    bound,
     overlap: "allowed",
     depth: 0,
     errors,
@@ -151,5 +157,7 @@ function judge(
   } catch (error) {
     if (error instanceof TooCostly) return { errors, stopped: error };
     throw error;
+  } finally {
+    meter?.count(steps - Math.max(run.steps, 0));
   }
 }

@@ -154,7 +154,7 @@ export class Compiler implements Site {
     if (!this.#patterns.has(source)) this.#patternChars += source.length;
     const slot = this.#patterns.get(source) ?? { schema: this.schema, at, pattern: null };
     this.#patterns.set(source, slot);
-    return (text, run) => slot.pattern!.test(text, (steps) => spend(run, steps), run.isFullCheck);
+    return (text, run) => slot.pattern!.test(text, (steps) => spend(run, steps), run.bound);
   }
 
   warn(keyword: string, message: string): void {

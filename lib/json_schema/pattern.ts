@@ -9,17 +9,17 @@ import { backtrack } from "./pattern/backtrack.ts";
 import { compileLinear } from "./pattern/linear.ts";
 import { parsePattern } from "./pattern/parse.ts";
 import { buildProgram } from "./pattern/program.ts";
-import { QUICK_STEPS, TooCostly } from "./run.ts";
+import { type Bound, QUICK_STEPS, TooCostly } from "./run.ts";
 
 export interface Pattern {
   /**
    * Whether the pattern occurs anywhere in a well-formed text, like `RegExp.test` with the `u` flag.
    * @param spend gets the steps taken, in the unit of `run.ts`. It throws to end the search.
-   * @param isFullCheck RE2 reports no steps. A quick look pays for its worst case, which would refuse ordinary
-   *   large events. A full check pays its usual cost, and leaves the worst case to the deadline.
+   * @param bound RE2 reports no steps. Under a deadline a check pays its usual cost, and any other its worst case.
+   *   That would refuse ordinary large events, so with `steps` backtracking may first go through the whole text.
    * @throws TooCostly when the search needs too much memory
    */
-  test(text: string, spend: (steps: number) => void, isFullCheck?: boolean): boolean;
+  test(text: string, spend: (steps: number) => void, bound?: Bound): boolean;
   /** Whether releases before store format 4 can compile it (U1). */
   readonly isFormat3: boolean;
 }
@@ -38,7 +38,7 @@ export function compilePattern(source: string): Pattern {
   let excessSteps = 0;
   return {
     isFormat3: linear !== null && parsed.ast.raw === source,
-    test(text, spend, isFullCheck = false) {
+    test(text, spend, bound = "quick") {
       if (linear === null) {
         const found = backtrack(program, text, spend, Infinity);
         if (found === null) throw new TooCostly();
@@ -46,6 +46,14 @@ export function compilePattern(source: string): Pattern {
       }
       if (text.length > linear.longest) return false;
       const usual = text.length / LINEAR_COST_PER_STEP, worst = usual * linear.size;
+      if (bound === "steps") {
+        const most = Math.min(worst, MAX_BACKTRACKING_STEPS + text.length * STRAIGHT_STEPS_PER_CHAR);
+        const found = backtrack(program, text, spend, most);
+        if (found !== null) return found;
+        spend(worst);
+        return linear.testMetered(text, spend);
+      }
+      const isFullCheck = bound === "deadline";
       if (!isFullCheck || excessSteps < MAX_EXCESS_STEPS) {
         const counted = (steps: number): void => (excessSteps += steps, spend(steps));
         const most = Math.min(worst, MAX_BACKTRACKING_STEPS);

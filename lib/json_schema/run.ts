@@ -12,11 +12,13 @@ export const MAX_STEPS = 4_000_000;
  */
 export const MAX_DEPTH = 600;
 
+/** What ends a check: the few steps of a quick look, a deadline from outside, or its steps alone. */
+export type Bound = "quick" | "deadline" | "steps";
+
 export interface Run {
   /** Steps that are left. */
   steps: number;
-  /** False in a quick look, which runs without a deadline. */
-  isFullCheck: boolean;
+  bound: Bound;
   /** Whether `oneOf` lets a value match further branches, for `format` or `discriminator`, and whether it may have. */
   overlap: "refused" | "allowed" | "used";
   depth: number;

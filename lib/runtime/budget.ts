@@ -9,9 +9,13 @@
  * - What may take long has a gate of its own, and leaves the event loop to others for about as long as it had it.
  * - While other tenants have events, a request that has had its first milliseconds is paced (`fair/pacer.ts`).
  * - A piece that lasts too long is ended from outside, and the request is refused.
+ *
+ * Where the clock stands still, nothing can be measured or ended. A piece then bounds itself, and a `StepMeter` stands in
+ * for its duration.
  */
 import { ApiError } from "../errors.ts";
 import { BUSY_PIECE_MS, PIECE_MS, QUICK_MS, REQUEST_BUDGET_MS, ROUND_MS } from "../limits.ts";
+import { StepMeter, type Work } from "../step_meter.ts";
 import { type CpuGuard, LATE } from "./cpu_guard.ts";
 import { headStartMs, type Pacer } from "./fair/pacer.ts";
 import { Turns } from "./fair/turns.ts";
@@ -25,11 +29,13 @@ export interface Budget {
    * @param refusal what to answer when the budget is spent: what took too long, and what to do.
    * @throws ApiError 400 when the budget is spent, and whatever `work` throws.
    */
-  run<T>(worstMs: number, work: () => T, refusal?: () => ApiError): Promise<T>;
+  run<T>(worstMs: number, work: Work<T>, refusal?: () => ApiError): Promise<T>;
   /** See `untimed`. Absent: `run` stands in. */
-  runUntimed?<T>(worstMs: number, work: () => T): Promise<T>;
+  runUntimed?<T>(worstMs: number, work: Work<T>): Promise<T>;
   /** Announces the size of the input that the next pieces read. A large one is paced from its first piece. */
   willRead?(bytes: number): void;
+  /** See `CpuGuard`. */
+  isClockStill?: true | undefined;
 }
 
 /**
@@ -60,7 +66,9 @@ export const UNBOUNDED: Budget = { run: async (_worstMs, work) => work() };
 export type BudgetOf = (stranger: string, isBatch?: boolean) => Budget;
 
 /** Makes the budgets of a process. */
-export function makeBudgets({ timers, clock, cpu, pacer: shared }: BudgetDeps): BudgetOf {
+export const makeBudgets = (d: BudgetDeps): BudgetOf => d.cpu.isClockStill ? meteredBudgets(d) : timedBudgets(d);
+
+function timedBudgets({ timers, clock, cpu, pacer: shared }: BudgetDeps): BudgetOf {
   const { processorTime, runWithin } = cpu;
   const quick = new Gate(timers), slow = new Gate(timers);
   return (stranger, isBatch = false) => {
@@ -108,6 +116,44 @@ export function makeBudgets({ timers, clock, cpu, pacer: shared }: BudgetDeps): 
           }
         }
       },
+    };
+  };
+}
+
+function meteredBudgets({ timers, pacer: shared }: BudgetDeps): BudgetOf {
+  const quick = new Gate(timers), slow = new Gate(timers);
+  return (stranger, isBatch = false) => {
+    const pacer = isBatch ? undefined : shared;
+    let leftMs = REQUEST_BUDGET_MS, usedMs = 0;
+    let dearest = { ms: 0, refusal: tooLong };
+    async function runUntimed<T>(worstMs: number, work: Work<T>): Promise<T> {
+      const turn = pacer?.turn(stranger, usedMs), endTurn = turn && await turn;
+      const gate = worstMs > QUICK_MS ? slow : quick, opened = gate.enter(stranger);
+      if (opened !== null) await opened;
+      const meter = new StepMeter(worstMs);
+      try {
+        return work(meter);
+      } finally {
+        gate.leave(meter.ms);
+        endTurn?.(meter.ms);
+        usedMs += meter.countedMs;
+      }
+    }
+    return {
+      isClockStill: true,
+      willRead: (bytes) => void (usedMs += headStartMs(bytes)),
+      runUntimed,
+      run: (worstMs, work, refusal) =>
+        runUntimed(worstMs, (meter) => {
+          if (leftMs <= 0) throw dearest.refusal();
+          try {
+            return work(meter);
+          } finally {
+            const costMs = meter!.countedMs;
+            if (refusal !== undefined && costMs > dearest.ms) dearest = { ms: costMs, refusal };
+            leftMs -= costMs;
+          }
+        }),
     };
   };
 }

@@ -13,6 +13,7 @@ import { type BudgetDeps, Gate } from "../../../lib/runtime/budget.ts";
 import { headStartMs } from "../../../lib/runtime/fair/pacer.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { StepMeter } from "../../../lib/step_meter.ts";
 import { shareKeyOfEvent } from "../model/share_key.ts";
 
 /** What says no. Null: the endpoint receives the event. No filter says no to an event whose payload is gone. */
@@ -22,6 +23,8 @@ type Targets = readonly { row: Receiver }[];
 
 /** A piece of work ends after so many steps, or when it has compiled a filter. */
 const PIECE_STEPS = 300;
+/** What compiling the largest filter counts as. */
+const COMPILE_STEPS = 2_000;
 /** Costly filters get a fifth of the time. */
 const REST = 4;
 /** Fewer endpoints are judged about as quickly one by one. */
@@ -90,17 +93,27 @@ export class Matcher {
   async #judge(event: StoredEvent, data: unknown, targets: Targets, run: Run): Promise<Verdict[]> {
     const verdicts = new Array<Verdict>(targets.length);
     let i = 0;
-    const judgeSome = () => {
-      for (const judge = new Judge(); i < targets.length && judge.steps < PIECE_STEPS; i++) {
+    const judgeSome = (judge: Judge): void => {
+      for (; i < targets.length && judge.steps < PIECE_STEPS; i++) {
         const { row } = targets[i]!;
         verdicts[i] = byRules(event, row);
         if (verdicts[i] !== null || !row.filter) continue;
         const filter = this.#compiled.get(row);
-        if (filter === undefined) return void this.#compile(row);
+        if (filter === undefined) {
+          this.#compile(row);
+          judge.steps += COMPILE_STEPS;
+          return;
+        }
         verdicts[i] = judge.verdict(filter, data);
       }
     };
-    while (i < targets.length) await run(PIECE_MS, judgeSome);
+    while (i < targets.length) {
+      await run(PIECE_MS, (meter) => {
+        const judge = new Judge();
+        judgeSome(judge);
+        meter?.count(judge.steps);
+      });
+    }
     return verdicts;
   }
 
@@ -128,18 +141,18 @@ export class Matcher {
   #runnerFor(event: StoredEvent): Run {
     const whose = shareKeyOfEvent(event);
     let usedMs = headStartMs(event.body?.length ?? 0);
-    return async (_worstMs, work) => {
+    return async (worstMs, work) => {
       const turn = this.d.pacer?.turn(whose, usedMs), endTurn = turn && await turn;
       const opened = this.#gate.enter(whose);
       if (opened !== null) await opened;
-      const began = this.d.clock();
+      const began = this.d.clock(), meter = this.d.cpu.isClockStill && new StepMeter(worstMs);
       try {
-        return work();
+        return work(meter);
       } finally {
-        const tookMs = this.d.clock() - began;
+        const tookMs = meter?.ms ?? this.d.clock() - began;
         this.#gate.leave(tookMs);
         endTurn?.(tookMs);
-        usedMs += tookMs;
+        usedMs += meter?.countedMs ?? tookMs;
       }
     };
   }

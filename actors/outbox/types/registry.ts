@@ -74,7 +74,7 @@ async function checked(d: RegistryDeps, definition: TypeDefinition, budget: Budg
   const exactTexts = await run(PIECE_MS, () => exactTextsOf(definition));
   const texts = await run(PIECE_MS, () => textsOf(definition, d.catalogue, exactTexts));
   const compiled = acceptedSchema(await compileSchemaInPieces(plainOf(schema), run));
-  await budget.run(PIECE_MS, () => checkExample(definition, compiled), () => tooSlow("example", name));
+  await budget.run(PIECE_MS, (meter) => checkExample(definition, compiled, meter), () => tooSlow("example", name));
   if (!compiled.isFormat3) requireVersion(d.schema, OPEN_TYPES_VERSION, "a schema with these keywords");
   return { ...texts, compiled };
 }

@@ -6,8 +6,9 @@
  * event takes one check an owner.
  */
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
+import { readingMs } from "../../../lib/json/large.ts";
 import { type CompiledSchema, compileSchemaInPieces } from "../../../lib/json_schema/compile.ts";
-import { ENDPOINT_CACHE_MS, PIECE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { ENDPOINT_CACHE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { makeLru } from "../../../lib/lru.ts";
 import { type Budget, untimed } from "../../../lib/runtime/budget.ts";
 import { Cache } from "../../../lib/runtime/cache.ts";
@@ -152,7 +153,7 @@ export class TypeCache {
     const { name, schemaText } = type;
     // The event that happens to come first does not pay for this.
     const { run } = untimed(budget);
-    const schema = await compileSchemaInPieces(await run(PIECE_MS, () => JSON.parse(schemaText)), run);
+    const schema = await compileSchemaInPieces(await run(readingMs(schemaText.length), () => JSON.parse(schemaText)), run);
     if ("errors" in schema) throw unusable(name);
     return { schema, chars: schemaText.length, versionstamp: entry.versionstamp };
   }

@@ -6,6 +6,7 @@
  * characters as ranges of code points.
  */
 import { RE2JS } from "re2js";
+import { makeLru } from "../../lru.ts";
 import { rangesOf } from "./characters.ts";
 
 /** Steps of a pattern with its counted repeats written out. */
@@ -13,10 +14,16 @@ const MAX_SIZE = 1_000;
 const MAX_PATTERN_CHARS = 512;
 /** RE2 remembers what it has found out about a pattern. Beyond so many bytes it begins anew. */
 const MAX_MEMORY_BYTES = 262_144;
+/** What looking up one class costs, and compiling one character of RE2's text, in the steps of `run.ts`. */
+const STEPS_PER_CLASS = 30_000, STEPS_PER_COMPILED_CHAR = 10;
+/** A schema may have thousands of patterns. Of those that `testMetered` has compiled, only the last few are kept. */
+const recent = makeLru<string, RE2JS>(8);
 
 export interface LinearPattern {
   /** Whether the pattern occurs anywhere in a well-formed text, like `RegExp.test` with the `u` flag. */
   test(text: string): boolean;
+  /** The same where no deadline ends it: compiling is paid for first. @throws what `spend` throws */
+  testMetered(text: string, spend: (steps: number) => void): boolean;
   /** Steps that one character may cost. */
   readonly size: number;
   /** The longest text that can match, in UTF-16 code units. A longer one costs nothing. */
@@ -52,12 +59,30 @@ function linearPattern(source: string): LinearPattern {
     test(value) {
       if (value.length > longest) return false;
       compiled ??= RE2JS.compile(new Translator(source, rangesOf).translate().text);
-      const matches = compiled.test(value);
-      const { lazyDFA: memory } = compiled.re2();
-      if (memory !== null && memory.maxMem - memory.memBudget > MAX_MEMORY_BYTES) memory.clearCache();
-      return matches;
+      return matches(compiled, value);
     },
+    testMetered: (value, spend) => matches(recent.get(source) ?? compileMetered(source, spend), value),
   };
+}
+
+function compileMetered(source: string, spend: (steps: number) => void): RE2JS {
+  const classes = new Set<string>();
+  const { text } = new Translator(source, (name) => {
+    if (!classes.has(name)) spend(STEPS_PER_CLASS);
+    classes.add(name);
+    return rangesOf(name);
+  }).translate();
+  spend(STEPS_PER_CLASS + STEPS_PER_COMPILED_CHAR * text.length);
+  const compiled = RE2JS.compile(text);
+  recent.set(source, compiled);
+  return compiled;
+}
+
+function matches(compiled: RE2JS, text: string): boolean {
+  const found = compiled.test(text);
+  const { lazyDFA: memory } = compiled.re2();
+  if (memory !== null && memory.maxMem - memory.memBudget > MAX_MEMORY_BYTES) memory.clearCache();
+  return found;
 }
 
 /** A part of a pattern as RE2 reads it. Empty: it matches nothing but the empty text. */
