@@ -8,8 +8,10 @@ import { DAY_MS, MINUTE_MS, REPLAY_WINDOW_MS, TENANT_CACHE_MS } from "../lib/lim
 import { Authenticator } from "../lib/http/auth/authenticator.ts";
 import { type GuardedHttp, makeGuardedHttp } from "../lib/http/guarded_http.ts";
 import type { UrlRules } from "../lib/http/ssrf/url.ts";
+import { fitted, isMemoryTight } from "../lib/memory.ts";
+import { BodyMemory } from "../lib/runtime/fair/body_memory.ts";
 import { Pacer } from "../lib/runtime/fair/pacer.ts";
-import { Cache } from "../lib/runtime/cache.ts";
+import { Cache, MAX_ENTRIES } from "../lib/runtime/cache.ts";
 import type { Ports, Sandbox } from "../lib/runtime/ports.ts";
 import type { Sealer } from "../lib/runtime/seal.ts";
 import { PIPELINE_DEFAULTS, type PipelineSettings } from "../lib/settings/pipeline.ts";
@@ -102,11 +104,12 @@ export function makeSystem(deps: SystemDeps) {
   const { now, signingTime = now, clock, timers, ids, random, resolver, dialer } = deps.ports;
   const { sandbox = NO_SANDBOX } = deps.ports;
   const settings: PipelineSettings = { ...PIPELINE_DEFAULTS, ...deps.settings };
+  const { memoryBytes } = settings, { isClockStill } = deps.ports.cpu;
   const guarded = makeGuardedHttp({ rules: deps.rules, resolver, dialer, timers, now, clock });
   const http = deps.around?.(guarded) ?? guarded;
   const told: FlowObserver = { ...SILENT, ...deps.observer };
 
-  const directory = makeDirectory({ kv, now, clock });
+  const directory = makeDirectory({ kv, now, clock, memoryBytes });
   const combine = (events: unknown[]) => flow.combine(events as StoredEvent[]);
   const room = (event: unknown) => roomOf(event as StoredEvent);
   const committer = makeCommitter(kv, {
@@ -138,6 +141,7 @@ export function makeSystem(deps: SystemDeps) {
     ids,
     storage,
     schema: deps.schema,
+    memoryBytes,
     maxReads: settings.checksPerCommit - 1,
   });
   const notifier = makeNotifier({
@@ -171,8 +175,13 @@ export function makeSystem(deps: SystemDeps) {
     sealer.open,
     (endpoint_id) => observer.failed("secret", new Error("does not open"), { endpoint_id }),
     (endpoint, header) => told.headerNotSent?.(endpoint, header),
+    settings,
   );
-  const policies = new Cache<TenantId, Policy | undefined>(now, TENANT_CACHE_MS);
+  const policies = new Cache<TenantId, Policy | undefined>(
+    now,
+    TENANT_CACHE_MS,
+    fitted(MAX_ENTRIES, settings),
+  );
   const policyOf = ({ tenant }: StoredEvent): Promise<Policy | undefined> =>
     tenant === null
       ? Promise.resolve(undefined)
@@ -203,13 +212,23 @@ export function makeSystem(deps: SystemDeps) {
     now,
     signingTime,
     clock,
+    isClockStill,
     timers,
     ids,
     directory,
     matcher: new Matcher({ timers, clock, cpu: deps.ports.cpu, pacer }),
     secrets,
     sandbox,
-    transformer: makeTransformer({ kv, committer, now, sandbox, directory, windowOf, schema: deps.schema }),
+    transformer: makeTransformer({
+      kv,
+      committer,
+      now,
+      sandbox,
+      directory,
+      windowOf,
+      schema: deps.schema,
+      memoryBytes,
+    }),
     http,
     authenticator: new Authenticator({ http, clock, timers, userAgent: settings.userAgent }),
     hashKey,
@@ -241,7 +260,7 @@ export function makeSystem(deps: SystemDeps) {
   });
   const betweenRecords = <T>(work: () => Promise<T>) => flow.recorder.between(work);
   const pipeline = { ...shared, poke, betweenRecords };
-  const backlog = makeBacklog({ kv, now, clock, timers });
+  const backlog = makeBacklog({ kv, now, clock, timers, isClockStill });
   const history = new History({ ...shared, backlog });
   const erasures: Erasures = new Erasures({
     ...pipeline,
@@ -366,6 +385,8 @@ export function makeSystem(deps: SystemDeps) {
     jobs,
     catalogue,
     endpointsPerTenant: settings.endpointsPerTenant,
+    memoryBytes,
+    bodyMemory: isMemoryTight(settings) ? new BodyMemory(settings) : null,
     scheduleOf,
 
     owners,
@@ -378,6 +399,7 @@ export function makeSystem(deps: SystemDeps) {
       timers,
       catalogue,
       schema: deps.schema,
+      memoryBytes,
       unknownTypes: settings.unknownTypes,
       failed: (error) => observer.failed("event_type", error),
     }),
@@ -397,9 +419,17 @@ export function makeSystem(deps: SystemDeps) {
     lanes: flow.lanes,
     recoveries,
     catchUps,
-    roster: makeRoster({ kv, clock, timers }),
+    roster: makeRoster({ kv, clock, timers, isClockStill, memoryBytes }),
     outboxes: makeOutboxes({ kv, committer, now, hashKey }),
-    tenantNames: makeTenantNames({ kv, committer: watched, now, ids, owners, schema: deps.schema }),
+    tenantNames: makeTenantNames({
+      kv,
+      committer: watched,
+      now,
+      ids,
+      owners,
+      schema: deps.schema,
+      memoryBytes,
+    }),
     async deleteTenant(tenant: TenantId, by: By) {
       const d = { kv, committer: watched, now, ids, schema: deps.schema, tenantCachesExpired };
       const deletion = await deleteTenant(d, tenant, by);

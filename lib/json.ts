@@ -61,8 +61,16 @@ export function readValue(text: string, depth: number, path = "body"): unknown {
  * is for what only passes through.
  * @throws ApiError 400 at `path` as `readJson` does.
  */
-export function parseJson(text: string, path = "body"): unknown {
-  return JSON.parse(readJson(text, path).text, function (_key, value, context) {
+export const parseJson = (text: string, path = "body"): unknown => withDigits(readJson(text, path).text);
+
+/** `readValue` with the numbers of `parseJson`. */
+export function readExactValue(text: string, depth: number): unknown {
+  readValue(text, depth);
+  return withDigits(text);
+}
+
+function withDigits(text: string): unknown {
+  return JSON.parse(text, function (_key, value, context) {
     if (typeof value !== "number" || context?.source === undefined) return value;
     return JSON.stringify(value) === context.source ? value : rawJson.rawJSON(context.source);
   } as Reviver);

@@ -439,6 +439,34 @@ export const SIDE_WORK_HEAP_MB = 1_024, SANDBOX_HEAP_MB = 128, WATCHDOG_HEAP_MB 
 export const STEPS_PER_MS = 10_000;
 /** One check of a value against its schema. */
 export const MAX_METERED_SCHEMA_STEPS = 1_000_000;
+/** The headers of a mail, with those of its parts. Addresses are its dearest bytes. */
+export const MAX_METERED_MAIL_HEADER_BYTES = 65_536;
+/** An OpenAPI document. YAML is parsed in one piece, and JSON in many. */
+export const MAX_METERED_OPENAPI = {
+  yamlChars: 32_768,
+  bundledChars: 4_000_000,
+  stepsPerWebhook: 200_000,
+  steps: 5_000_000,
+} as const;
+/** The payloads that the try-out of a filter reads. */
+export const MAX_METERED_TRY_BYTES = 32 * 2 ** 20;
+
+// --- Memory (`lib/memory.ts`) --------------------------------------------------------------------------
+/** With less than the first, limits shrink in proportion, down to what they are at the second. */
+export const FULL_MEMORY_BYTES = 1_000_000_000, LEAST_MEMORY_BYTES = 100_000_000;
+/** These count only where memory is tight, and are given for `FULL_MEMORY_BYTES`. */
+export const CACHE_BYTES = {
+  schemas: 100_000_000,
+  typeNames: 16_000_000,
+  endpoints: 24_000_000,
+  secrets: 16_000_000,
+} as const;
+/** The same for the large request bodies of one sender. All together have about twice as much. */
+export const BODIES_IN_MEMORY_BYTES = 8_000_000;
+/** A body up to this size waits for no room. */
+export const SMALL_BODY_BYTES = 32_768;
+/** Events that are read with their payloads at once where memory is tight. */
+export const MAX_PAYLOADS_PER_READ = 10;
 
 // --- An endpoint's filter ----------------------------------------------------------------------------
 export const MAX_FILTER_CHARS = 4_096;

@@ -8,6 +8,7 @@ import { sharedPass, type SharedPassDeps } from "../../lib/runtime/shared_pass.t
 import type { Kv } from "../../lib/store/kv.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
+import { fitted, type MemoryDeps } from "../../lib/memory.ts";
 
 export interface Roster {
   tenants: readonly ListedTenant[];
@@ -44,11 +45,15 @@ export interface ListedEndpoint {
 const MAX_LISTED = 20_000;
 const PAGE = 500;
 
-export const makeRoster = (d: SharedPassDeps & { kv: Kv }): { read(): Promise<Roster> } =>
-  sharedPass(() => readRoster(d.kv), d);
+export const makeRoster = (d: SharedPassDeps & MemoryDeps & { kv: Kv }): { read(): Promise<Roster> } =>
+  sharedPass(
+    () => readRoster(d.kv, fitted(MAX_LISTED, d)),
+    d,
+    ({ tenants, endpoints }) => tenants.length + endpoints.length,
+  );
 
-async function readRoster(kv: Kv): Promise<Roster> {
-  const newest = { reverse: true, limit: MAX_LISTED, batchSize: PAGE };
+async function readRoster(kv: Kv, limit: number): Promise<Roster> {
+  const newest = { reverse: true, limit, batchSize: PAGE };
   const partners = new Map<TenantId, PartnerId | null>();
   const tenants: ListedTenant[] = [], endpoints: ListedEndpoint[] = [];
   for await (const { value } of kv.list({ prefix: tenantKeys.tenants() }, newest)) {
@@ -61,7 +66,7 @@ async function readRoster(kv: Kv): Promise<Roster> {
     read++;
     if (value.deleted_at !== null) continue;
     const { id, tenant_id: tenant, partner_id, description, enabled, external_id, svix_id } = value;
-    if (tenant !== null && !partners.has(tenant) && tenants.length < MAX_LISTED) continue; // being deleted
+    if (tenant !== null && !partners.has(tenant) && tenants.length < limit) continue; // being deleted
     const partner = partner_id ?? (tenant === null ? null : partners.get(tenant) ?? null);
     endpoints.push({
       id,
@@ -74,5 +79,5 @@ async function readRoster(kv: Kv): Promise<Roster> {
       ...svix_id && { svix_id },
     });
   }
-  return { tenants, endpoints, complete: tenants.length < MAX_LISTED && read < MAX_LISTED };
+  return { tenants, endpoints, complete: tenants.length < limit && read < limit };
 }

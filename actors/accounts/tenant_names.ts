@@ -10,6 +10,7 @@ import { parseExternalId, type TenantId } from "../../lib/ids.ts";
 import { makeLru } from "../../lib/lru.ts";
 import { type Scope, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { ulidOfSvixId } from "../../lib/svix_ids.ts";
+import { fitted, type MemoryDeps } from "../../lib/memory.ts";
 import type { Owners } from "../outbox/owner.ts";
 import { partnerOf, type Principal } from "./principal.ts";
 import { createTenant, type NewTenant, type TenancyDeps } from "./tenancy.ts";
@@ -38,8 +39,10 @@ export interface TenantNames {
   make(by: Principal, named: string, like?: TenantSettings): Promise<TenantRow | null>;
 }
 
-export function makeTenantNames(d: TenancyDeps & { owners: Pick<Owners, "tenantOf"> }): TenantNames {
-  const kept = makeLru<string, TenantId>(MAX_KEPT);
+export function makeTenantNames(
+  d: TenancyDeps & MemoryDeps & { owners: Pick<Owners, "tenantOf"> },
+): TenantNames {
+  const kept = makeLru<string, TenantId>(fitted(MAX_KEPT, d));
 
   async function idOf(by: Principal, named: string, mayBeCached = false): Promise<TenantId> {
     const { scope } = by, external = parseExternalId(named);

@@ -55,6 +55,7 @@ export interface FlowDeps extends Omit<DeliverDeps, "directory"> {
   nextDelayMs(endpoint: EndpointRow, k: number, retryAfterMs?: number): number | null;
   maxInFlight: number;
   maxPerEndpoint: number;
+  memoryBytes: number | null;
   /** Monotonic ms. */
   clock(): number;
   /** Instances that live on the store. */
@@ -87,7 +88,7 @@ export class Flow {
   #emptied: (() => void) | null = null;
 
   constructor(readonly d: FlowDeps) {
-    this.memory = new MemoryBudget(d.maxInFlight, () => this.#freed());
+    this.memory = new MemoryBudget(d.maxInFlight, () => this.#freed(), d);
     this.lanes = new Lanes({
       ...d,
       memory: this.memory,
@@ -98,6 +99,7 @@ export class Flow {
     });
     this.rateLimits = new RateLimits({ ...d, lanes: this.lanes, poke: () => this.pump.poke() });
     this.gate = new Gate({
+      memoryBytes: d.memoryBytes,
       kv: d.kv,
       memory: this.memory,
       pass: (delivery) => this.#enter(delivery),

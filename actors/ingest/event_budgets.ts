@@ -12,7 +12,6 @@ import type { StepMeter, Work } from "../../lib/step_meter.ts";
 export function eventBudgets(newBudget: () => Budget, now: () => number): () => Budget {
   let slowMs = 0;
   function counted<T>(own: Budget, worstMs: number, work: Work<T>, refusal?: () => ApiError): Promise<T> {
-    if (worstMs <= QUICK_MS) return own.run(worstMs, work, refusal);
     if (slowMs >= BATCH_SLOW_WORK_MS) return Promise.reject(notChecked());
     // Waiting for its turn does not count, or another tenant's slow work would refuse this batch's events (F1).
     let began: number | undefined, used: StepMeter | undefined;
@@ -23,8 +22,13 @@ export function eventBudgets(newBudget: () => Budget, now: () => number): () => 
   return () => {
     const own = newBudget();
     return {
-      run: (worstMs, work, refusal) => counted(own, worstMs, work, refusal),
-      runUntimed: (worstMs, work) => counted(untimed(own), worstMs, work),
+      run: (worstMs, work, refusal) =>
+        worstMs <= QUICK_MS ? own.run(worstMs, work, refusal) : counted(own, worstMs, work, refusal),
+      // Where schemas are evicted from a small cache, the many quick pieces of compiling them again add up.
+      runUntimed: (worstMs, work) =>
+        worstMs <= QUICK_MS && !own.isClockStill
+          ? untimed(own).run(worstMs, work)
+          : counted(untimed(own), worstMs, work),
     };
   };
 }

@@ -10,6 +10,7 @@ import { type Lru, makeLru } from "../../lib/lru.ts";
 import { Shares } from "../../lib/runtime/fair/shares.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import type { Rates } from "../../lib/settings/rates.ts";
+import { fitted, type MemoryDeps } from "../../lib/memory.ts";
 import { FairSemaphore } from "./fair_semaphore.ts";
 
 /** Of one kind. Beyond that the least recently used bucket goes: it has drained most. */
@@ -63,7 +64,7 @@ export interface RateLimiter {
 /** @param counted called with the bucket's name whenever a request is refused. */
 export function makeRateLimiter(
   rates: Rates,
-  { now, timers }: { now(): number; timers: Timers },
+  { now, timers, memoryBytes }: MemoryDeps & { now(): number; timers: Timers },
   counted: (bucket: BucketName) => void,
 ): RateLimiter {
   const limits: Record<BucketName, number> = {
@@ -73,7 +74,9 @@ export function makeRateLimiter(
     events: rates.eventsPerSecond,
     event_bytes: rates.eventBytesPerSecond,
   };
-  const maps = Object.fromEntries(Object.keys(KINDS).map((name) => [name, makeLru(MAX_BUCKETS)])) as Record<
+  const maps = Object.fromEntries(
+    Object.keys(KINDS).map((name) => [name, makeLru(fitted(MAX_BUCKETS, { memoryBytes }))]),
+  ) as Record<
     BucketName,
     Lru<string, Bucket>
   >;

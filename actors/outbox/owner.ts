@@ -25,10 +25,11 @@ import {
   SECOND_MS,
   TENANT_CACHE_MS,
 } from "../../lib/limits.ts";
-import { Cache } from "../../lib/runtime/cache.ts";
+import { Cache, MAX_ENTRIES } from "../../lib/runtime/cache.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import type { StoreFormat } from "../../lib/store/formats.ts";
 import { newLines, ordersOf } from "../../lib/store/orders.ts";
+import { fitted, type MemoryDeps } from "../../lib/memory.ts";
 import type { Storage } from "./storage/storage.ts";
 import { Turn, TurnFull } from "./turn.ts";
 
@@ -119,7 +120,7 @@ export interface Owners {
   forgetTenants(): void;
 }
 
-export interface OwnerDeps {
+export interface OwnerDeps extends MemoryDeps {
   kv: Kv;
   committer: Committer;
   now(): number;
@@ -180,7 +181,8 @@ const toMeta = ({ value, versionstamp }: KvEntryMaybe<number>): Meta => ({ seq: 
 
 export function makeOwners(deps: OwnerDeps): Owners {
   const actors = new Map<string, Actor>();
-  const tenants = new Cache<TenantId, Known>(deps.now, TENANT_CACHE_MS);
+  const tenants = new Cache<TenantId, Known>(deps.now, TENANT_CACHE_MS, fitted(MAX_ENTRIES, deps));
+  const maxActors = fitted(MAX_ACTORS, deps);
   /** Until then no meta row is kept for the next command, Unix ms. One that is old costs a commit. */
   let sharedUntil = -Infinity;
   const maxReads = deps.maxReads ?? MAX_READS_OF_OTHERS;
@@ -199,7 +201,7 @@ export function makeOwners(deps: OwnerDeps): Owners {
     const name = `${owner.kind} ${owner.tenant} ${owner.id}`;
     let actor = actors.get(name);
     if (actor === undefined) {
-      if (actors.size >= MAX_ACTORS) forgetIdle();
+      if (actors.size >= maxActors) forgetIdle();
       actor = {
         owner,
         waiting: [],
@@ -217,7 +219,7 @@ export function makeOwners(deps: OwnerDeps): Owners {
   }
 
   function forgetIdle() {
-    let left = MAX_ACTORS / 10;
+    let left = Math.ceil(maxActors / 10);
     for (const [name, actor] of actors) {
       if (actor.busy) continue;
       actors.delete(name);

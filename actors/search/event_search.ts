@@ -29,6 +29,8 @@ export interface SearchDeps extends StatusDeps, LookupDeps {
   timers: Timers;
   /** Monotonic ms. */
   clock(): number;
+  /** See `CpuGuard`. */
+  isClockStill?: true | undefined;
 }
 
 export type Stage = "list" | "exact" | "similar" | "text";
@@ -83,6 +85,7 @@ export class EventSearch {
     const run = new SearchRun({
       kv: this.d.kv,
       clock: this.d.clock,
+      isClockStill: this.d.isClockStill,
       scheduler: this.#scheduler,
       scope: scopeName(scopeOf(key)),
       limit: request.limit,

@@ -45,6 +45,8 @@ export interface RunOptions {
   kv: Kv;
   /** Monotonic ms. */
   clock(): number;
+  /** See `CpuGuard`. */
+  isClockStill?: true | undefined;
   scheduler: ScanScheduler;
   /** Whose turn its steps take. */
   scope: string;
@@ -57,6 +59,8 @@ export interface RunOptions {
 
 /** A step ends after so many rows, or candidates that need no row, or so long a time of matching. */
 const STEP_ROWS = 32, STEP_CANDIDATES = 256, STEP_MS = 1;
+/** Where no clock tells: events, or pieces of a long one, that count as a millisecond of matching. */
+const PIECES_PER_MS = 16;
 export const SCAN_STEP_ROWS = 16;
 /** A scan that follows hits by id in the same request reads only so much, and waits for no turn: the hits must not wait. */
 const BRIEF_SCAN_ROWS = 64, BRIEF_SCAN_BYTES = 1_024 * 1_024;
@@ -90,9 +94,12 @@ export class SearchRun {
     const isBrief = strategy.isScan === true && this.hits.length > 0;
     const takesTurns = strategy.isScan === true && !isBrief;
     const before = this.#candidates;
-    let matchingSince = 0;
+    let matchingSince = 0, pieces = 0;
     const pause = async (): Promise<void> => {
-      if (!strategy.isScan || this.o.clock() - matchingSince < (isBrief ? BRIEF_STEP_MS : STEP_MS)) return;
+      if (!strategy.isScan) return;
+      const tookMs = this.o.isClockStill ? ++pieces / PIECES_PER_MS : this.o.clock() - matchingSince;
+      if (tookMs < (isBrief ? BRIEF_STEP_MS : STEP_MS)) return;
+      pieces = 0;
       await (isBrief ? this.o.scheduler.yield() : this.#rest());
       matchingSince = this.o.clock();
     };

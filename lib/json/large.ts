@@ -7,7 +7,7 @@
  * join those before.
  */
 import { ApiError } from "../errors.ts";
-import { JsonText, malformed, readValue } from "../json.ts";
+import { JsonText, malformed, readExactValue, readValue } from "../json.ts";
 import { diagnose, type DiagnoseOptions, type Diagnosis } from "./diagnose.ts";
 import { withoutBom } from "./encoding.ts";
 import {
@@ -27,6 +27,8 @@ import type { Work } from "../step_meter.ts";
 
 /** Runs work that takes at most about `worstMs`, when there is time for it. */
 export type Run = <T>(worstMs: number, work: Work<T>) => Promise<T>;
+
+type ValueOf = (text: string, depth: number) => unknown;
 
 const PIECE_CHARS = 4_096;
 /** An object for every ten characters, each with a key of its own: the slowest text we know. */
@@ -53,6 +55,16 @@ export async function readLargeJson(sent: string, run: Run, newRun = (): Run => 
   }
 }
 
+/** `parseJson`, piece by piece. @throws ApiError 400 at `path` */
+export async function parseLargeJson(text: string, path: string, run: Run): Promise<unknown> {
+  try {
+    return await read(text, 0, run, readExactValue);
+  } catch (error) {
+    const problem = error instanceof ApiError ? (await diagnoseLarge(text, run)).problem : null;
+    throw problem === null ? error : malformed(problem.message, path);
+  }
+}
+
 /** `diagnose`, piece by piece. */
 export async function diagnoseLarge(text: string, run: Run, options?: DiagnoseOptions): Promise<Diagnosis> {
   for (const steps = diagnose(text, options);;) {
@@ -61,12 +73,17 @@ export async function diagnoseLarge(text: string, run: Run, options?: DiagnoseOp
   }
 }
 
-/** The value of a text that stands `depth` levels deep. Refuses without a position. */
-export async function read(text: string, depth: number, run: Run): Promise<unknown> {
+/** The value of a text that stands `depth` levels deep. Refuses without a position. @param valueOf reads each piece */
+export async function read(
+  text: string,
+  depth: number,
+  run: Run,
+  valueOf: ValueOf = readValue,
+): Promise<unknown> {
   const from = skipSpace(text, 0), to = trimmedEnd(text, text.length);
   const open = text.charCodeAt(from), isList = open === OPEN_ARRAY;
   if (to - from <= PIECE_CHARS || !isList && open !== OPEN_OBJECT) {
-    return await run(readingMs(to - from), () => readValue(text.slice(from, to), depth));
+    return await run(readingMs(to - from), () => valueOf(text.slice(from, to), depth));
   }
   if (text.charCodeAt(to - 1) !== (isList ? CLOSE_ARRAY : CLOSE_OBJECT)) throw invalid();
   if (depth === MAX_JSON_DEPTH) throw malformed(`is nested deeper than ${MAX_JSON_DEPTH} levels`);
@@ -75,30 +92,36 @@ export async function read(text: string, depth: number, run: Run): Promise<unkno
   for (let at = from + 1; at < to;) {
     const { end, large } = await run(readingMs(PIECE_CHARS), () => {
       const end = cut(text, at, to - 1), large = end - at > PIECE_CHARS;
-      if (!large) join(whole, readMembers(text.slice(at, end), isList, depth));
+      if (!large) join(whole, readMembers(text.slice(at, end), isList, depth, valueOf));
       return { end, large };
     });
-    if (large) join(whole, await readMember(text.slice(at, end), isList, depth, run));
+    if (large) join(whole, await readMember(text.slice(at, end), isList, depth, run, valueOf));
     at = end + 1;
   }
   return whole;
 }
 
 /** Some members, as a list or object of their own. */
-function readMembers(part: string, isList: boolean, depth: number): unknown {
+function readMembers(part: string, isList: boolean, depth: number, valueOf: ValueOf): unknown {
   if (skipSpace(part, 0) === part.length) throw invalid(); // a comma without a member
-  return readValue(isList ? `[${part}]` : `{${part}}`, depth);
+  return valueOf(isList ? `[${part}]` : `{${part}}`, depth);
 }
 
 /** One large member, as a list or object that holds it alone. */
-async function readMember(part: string, isList: boolean, depth: number, run: Run): Promise<unknown> {
-  if (isList) return [await read(part, depth + 1, run)];
+async function readMember(
+  part: string,
+  isList: boolean,
+  depth: number,
+  run: Run,
+  valueOf: ValueOf,
+): Promise<unknown> {
+  if (isList) return [await read(part, depth + 1, run, valueOf)];
   const [key, rest] = await run(readingMs(part.length), () => {
     const keyAt = skipSpace(part, 0), keyEnd = stringEnd(part, keyAt), colon = skipSpace(part, keyEnd);
     if (part.charCodeAt(keyAt) !== QUOTE || part[colon] !== ":") throw invalid();
     return [readValue(part.slice(keyAt, keyEnd), depth) as string, part.slice(colon + 1)];
   });
-  return { [key!]: await read(rest!, depth + 1, run) };
+  return { [key!]: await read(rest!, depth + 1, run, valueOf) };
 }
 
 /**

@@ -36,11 +36,17 @@ export interface CompiledSchema {
   warnings: FieldError[];
   /** Whether releases of store format 3 compile this schema and read it the same way. */
   isFormat3: boolean;
+  /** What its nodes and patterns take in memory, roughly. */
+  bytes: number;
 }
 
 const PATTERN_CHARS_PER_PIECE = 1_000;
 
-const STEPS: Record<Bound, number> = { quick: QUICK_STEPS, deadline: MAX_STEPS, steps: MAX_METERED_SCHEMA_STEPS };
+const STEPS: Record<Bound, number> = {
+  quick: QUICK_STEPS,
+  deadline: MAX_STEPS,
+  steps: MAX_METERED_SCHEMA_STEPS,
+};
 
 const TOO_DEEP = "leads its schema too deep into itself";
 /** The one error of a value whose check exceeds the step limit. */
@@ -103,7 +109,7 @@ function patternOf(source: string): Pattern | string {
 
 /** @param released the same schema with the keywords beside `$ref` counted */
 function resultOf(
-  { root, errors, warnings, isFormat3 }: Compilation,
+  { root, errors, warnings, isFormat3, bytes }: Compilation,
   released: Compilation | null,
 ): CompiledSchema | { errors: FieldError[] } {
   if (errors.length > 0) return { errors };
@@ -111,6 +117,7 @@ function resultOf(
   return {
     warnings,
     isFormat3,
+    bytes: releasedRoot === null ? bytes : 2 * bytes,
     quickly(value, path, meter) {
       const { errors, stopped } = judge(root, releasedRoot, value, path, "quick", meter);
       return stopped === null ? errors : null;

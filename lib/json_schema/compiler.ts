@@ -22,6 +22,7 @@ const MAX_TOTAL_PATTERN_CHARS = 100_000;
 const FORMAT_3_MAX_SUBSCHEMAS = 2_000;
 /** Sub-schemas that one `advance` reads. That takes 1 to 3 ms. */
 const SUBSCHEMAS_PER_PIECE = 500;
+const NODE_BYTES = 400, PATTERN_BYTES = 1_000, PATTERN_CHAR_BYTES = 80;
 
 const ANYTHING = new Node(), NOTHING = new Node();
 NOTHING.checks.push((_value, run) => fail(run, "is not allowed"));
@@ -31,6 +32,8 @@ export interface Compilation {
   errors: FieldError[];
   warnings: FieldError[];
   isFormat3: boolean;
+  /** What its nodes and patterns take in memory, roughly. */
+  bytes: number;
   /** Whether keywords beside a `$ref` were ignored in a schema that releases of store format 3 may have stored. */
   hasFormat3Reading: boolean;
 }
@@ -116,10 +119,13 @@ export class Compiler implements Site {
       );
     }
     const found = this.#findings.locateIn(this.#document);
+    const bytes = NODE_BYTES * this.#nodes.size + PATTERN_BYTES * this.#patterns.size +
+      PATTERN_CHAR_BYTES * this.#patternChars;
     this.#release();
     return {
       root: this.#root,
       ...found,
+      bytes,
       isFormat3: compiledBefore && !this.#ignoredSiblings,
       hasFormat3Reading: compiledBefore && this.#ignoredSiblings,
     };

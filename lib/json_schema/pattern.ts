@@ -30,6 +30,10 @@ const LINEAR_COST_PER_STEP = 8;
 const MAX_BACKTRACKING_STEPS = 5_000;
 /** Backtracking that goes straight through a text is as fast as RE2. After so many more steps, full checks skip it. */
 const STRAIGHT_STEPS_PER_CHAR = 0.75, MAX_EXCESS_STEPS = 20_000;
+/** At the worst RE2 builds a state for each character, which costs the first, and the second for each step of its size. */
+const STEPS_PER_STATE = 12, STEPS_PER_SIZE = 0.5;
+/** Backtracking is much cheaper than that, so it may go through a text a few times before RE2 is paid. */
+const METERED_STEPS_PER_CHAR = 3;
 
 /** @throws Error whose message says why the pattern is refused */
 export function compilePattern(source: string): Pattern {
@@ -47,10 +51,11 @@ export function compilePattern(source: string): Pattern {
       if (text.length > linear.longest) return false;
       const usual = text.length / LINEAR_COST_PER_STEP, worst = usual * linear.size;
       if (bound === "steps") {
-        const most = Math.min(worst, MAX_BACKTRACKING_STEPS + text.length * STRAIGHT_STEPS_PER_CHAR);
+        const price = text.length * (STEPS_PER_STATE + linear.size * STEPS_PER_SIZE);
+        const most = Math.min(price, MAX_BACKTRACKING_STEPS + text.length * METERED_STEPS_PER_CHAR);
         const found = backtrack(program, text, spend, most);
         if (found !== null) return found;
-        spend(worst);
+        spend(price);
         return linear.testMetered(text, spend);
       }
       const isFullCheck = bound === "deadline";

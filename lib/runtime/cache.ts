@@ -1,11 +1,19 @@
 /** A read-through LRU cache with expiry. Concurrent callers of a key share one load. A failed load is not kept. */
 import { type Lru, makeLru } from "../lru.ts";
 
-export class Cache<K extends string, V> {
-  readonly #entries: Lru<K, { value: Promise<V>; until: number }>;
+export const MAX_ENTRIES = 10_000;
 
-  constructor(readonly now: () => number, readonly ttlMs: number, maxEntries = 10_000) {
-    this.#entries = makeLru(maxEntries);
+export class Cache<K extends string, V> {
+  readonly #entries: Lru<K, { value: Promise<V>; until: number; size: number }>;
+
+  /** @param sizeOf what a value counts towards `maxSize` once it is loaded. By default entries are counted. */
+  constructor(
+    readonly now: () => number,
+    readonly ttlMs: number,
+    maxSize = MAX_ENTRIES,
+    readonly sizeOf?: (value: V) => number,
+  ) {
+    this.#entries = makeLru(maxSize, ({ size }) => size);
   }
 
   get(key: K, load: () => Promise<V>): Promise<V> {
@@ -13,9 +21,13 @@ export class Cache<K extends string, V> {
     const now = this.now();
     // Not too old. Nor from the future, as it looks when the clock went back.
     if (hit !== undefined && hit.until > now && hit.until <= now + this.ttlMs) return hit.value;
-    const entry = { value: load(), until: now + this.ttlMs };
+    const entry = { value: load(), until: now + this.ttlMs, size: 1 };
     this.#entries.set(key, entry);
-    entry.value.catch(() => this.#entries.get(key) === entry && this.#entries.delete(key));
+    const { sizeOf } = this, isKept = (): boolean => this.#entries.get(key) === entry;
+    entry.value.then(
+      sizeOf && ((value) => isKept() && this.#entries.set(key, { ...entry, size: sizeOf(value) })),
+      () => isKept() && this.#entries.delete(key),
+    );
     return entry.value;
   }
 

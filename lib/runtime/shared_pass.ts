@@ -6,15 +6,26 @@ export interface SharedPassDeps {
   /** Monotonic ms. */
   clock(): number;
   timers: Timers;
+  /** See `CpuGuard`. */
+  isClockStill?: true | undefined;
 }
 
 /** Passes take this part of the time at the most. */
 const PART = 1 / 20;
 /** Who asks while a long pass is under way gets the last one's result after this time. */
 const PATIENCE_MS = 100;
+/** What a pass reads in a millisecond, where no clock tells. */
+const ITEMS_PER_MS = 100;
 
-/** What `read` answers is at most as old as a pass takes, twenty times over. On a small store that is no time. */
-export function sharedPass<T>(work: () => Promise<T>, d: SharedPassDeps): { read(): Promise<T> } {
+/**
+ * What `read` answers is at most as old as a pass takes, twenty times over. On a small store that is no time.
+ * @param itemsOf how many things a pass has read
+ */
+export function sharedPass<T>(
+  work: () => Promise<T>,
+  d: SharedPassDeps,
+  itemsOf: (result: T) => number = () => 0,
+): { read(): Promise<T> } {
   let last: { result: T } | null = null, pass: Promise<{ result: T }> | null = null, next = -Infinity;
   return {
     async read() {
@@ -28,7 +39,8 @@ export function sharedPass<T>(work: () => Promise<T>, d: SharedPassDeps): { read
     const began = d.clock();
     try {
       last = { result: await work() };
-      next = d.clock() + (d.clock() - began) / PART;
+      const unseenMs = d.isClockStill ? Math.floor(itemsOf(last.result) / ITEMS_PER_MS) : 0;
+      next = d.clock() + (d.clock() - began + unseenMs) / PART;
       return last;
     } finally {
       pass = null;

@@ -15,6 +15,7 @@ import { MAX_TYPE_PAGE_BYTES } from "../../lib/limits.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import type { ScopeName, TenantRow } from "../../lib/store/rows/tenants.ts";
+import { fitted } from "../../lib/memory.ts";
 import { makeCursor, openCursor, type PageContext } from "../server/cursor.ts";
 import { listOf } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
@@ -85,7 +86,7 @@ async function pageOf(
   let bytes = 0;
   for await (const { value: { row: summary, whose, read } } of typesOf(services, sources, to)) {
     if (summary.archived && query.include_archived !== "true" || !isShownTo(key, summary)) continue;
-    if (data.length === query.limit || bytes >= MAX_TYPE_PAGE_BYTES) {
+    if (data.length === query.limit || bytes >= fitted(MAX_TYPE_PAGE_BYTES, services)) {
       return { data, next_cursor: makeCursor(data.at(-1)!.name, now(), scope) };
     }
     const row = await read();

@@ -217,14 +217,19 @@ class ConsoleRequest {
     if (method !== "POST") return new URLSearchParams();
     const { timers, config } = this.services, request = this.c.req.raw;
     demandOwnPage(request, expected, config.consoleOrigin);
-    const budget = this.services.budgetOf(this.visitor?.key.tenant_id ?? this.visitor?.key.id ?? "anybody");
-    const reading = { raw: [FORM_TYPE], timers, deadlineMs: config.bodyDeadlineMs, budget, most };
-    const body = await readBody(request, reading);
-    const form = body.raw && body.bytes.length > MAX_FORM_BYTES
-      ? await readLargeForm(body.bytes, budget)
-      : new URLSearchParams(body.raw ? new TextDecoder().decode(body.bytes) : "");
-    demandOwnForm(form, expected);
-    return form;
+    const sender = this.visitor?.key.tenant_id ?? this.visitor?.key.id ?? "anybody";
+    const budget = this.services.budgetOf(sender), room = this.services.bodyMemory?.roomOf(sender);
+    const reading = { raw: [FORM_TYPE], timers, deadlineMs: config.bodyDeadlineMs, budget, most, room };
+    try {
+      const body = await readBody(request, reading);
+      const form = body.raw && body.bytes.length > MAX_FORM_BYTES
+        ? await readLargeForm(body.bytes, budget)
+        : new URLSearchParams(body.raw ? new TextDecoder().decode(body.bytes) : "");
+      demandOwnForm(form, expected);
+      return form;
+    } finally {
+      room?.release(); // the page's calls of the API wait for room of their own
+    }
   }
 
   async #render(view: View): Promise<Response> {

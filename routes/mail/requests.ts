@@ -11,6 +11,7 @@ import { erasureReceipt, erasureScope } from "../../actors/mail/erasure/types.ts
 import type { ErasureRow, ExportRow, RequestRow } from "../../actors/mail/erasure/rows.ts";
 import { newestOf } from "../../lib/store/events/event_index.ts";
 import { loadEvents } from "../../lib/store/events/event_store.ts";
+import { isMemoryTight, payloadsPerRead } from "../../lib/memory.ts";
 import {
   advanceRequest,
   readRequest,
@@ -170,10 +171,12 @@ export const requestRoutes: Route[] = [
       const row = await exportOf(services, owner);
       // An export that is not complete or has expired has nothing to read.
       if (row.expires_at === null || row.expires_at <= services.now()) throw notFound("job");
+      const limit = payloadsPerRead(ctx.query.limit, services);
       return {
-        body: await page<EventIndexRow>(ctx, {
+        body: await page<EventIndexRow>({ ...ctx, query: { ...ctx.query, limit } }, {
           scan: (bounds) => newestOf(services.kv, owner.tenant, bounds),
           to: row.until,
+          ...isMemoryTight(services) && { minBatch: limit },
           show: async (rows) => {
             const wanted = rows.filter(({ value }) => inExport(row, value)).map(({ id }) => id as EventKey);
             const found = await loadEvents(services.kv, wanted);

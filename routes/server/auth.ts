@@ -15,6 +15,7 @@ import { KEY_CACHE_MS } from "../../lib/limits.ts";
 import { isListenToken, keyOfListenToken } from "../../actors/accounts/listen_tokens.ts";
 import { holds } from "../../actors/accounts/reach.ts";
 import type { HeaderReader } from "../../lib/listen/plain_messages.ts";
+import { fitted, type MemoryDeps } from "../../lib/memory.ts";
 
 const MAX_CACHED_KEYS = 10_000;
 
@@ -28,7 +29,7 @@ export interface KeyCache {
   forget(lookup: string): void;
 }
 
-export interface KeyCacheDeps {
+export interface KeyCacheDeps extends MemoryDeps {
   kv: Kv;
   now(): number;
   /** A key that the store may not have yet. Its row is made when somebody first presents it. */
@@ -36,7 +37,7 @@ export interface KeyCacheDeps {
 }
 
 export function makeKeyCache(deps: KeyCacheDeps): KeyCache {
-  const rows = makeLru<string, { row: KeyRow; until: number }>(MAX_CACHED_KEYS);
+  const rows = makeLru<string, { row: KeyRow; until: number }>(fitted(MAX_CACHED_KEYS, deps));
   /** Reads under way, for all who want the key meanwhile. */
   const loads = new Map<string, Promise<KeyRow | null>>();
   // A read under way while its key is written must not put the old row back.

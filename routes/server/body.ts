@@ -9,7 +9,8 @@ import { decodeText } from "../../lib/json/encoding.ts";
 import { type ItemList, readItems } from "../../lib/json/items.ts";
 import { readingMs, readLargeJson, type Run } from "../../lib/json/large.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
-import { MAX_BODY_BYTES, QUICK_MS } from "../../lib/limits.ts";
+import type { BodyRoom } from "../../lib/runtime/fair/body_memory.ts";
+import { MAX_BODY_BYTES, QUICK_MS, SMALL_BODY_BYTES } from "../../lib/limits.ts";
 import type { PlainRequest } from "../../lib/listen/plain_messages.ts";
 
 /** A body as it came. `json` is null for an empty or a raw one. */
@@ -35,6 +36,8 @@ export interface Reading {
   newBudget?(): Budget;
   /** Bytes that are taken. */
   most?: number;
+  /** A large body waits for it before the rest is read. The caller releases it. */
+  room?: BodyRoom | undefined;
   /** Called with its bytes, before anything is done with them. */
   arrived?(bytes: number): Promise<void> | undefined;
 }
@@ -50,6 +53,7 @@ export async function readBody(
     budget,
     newBudget = () => budget,
     most = MAX_BODY_BYTES,
+    room,
     arrived,
   }: Reading,
 ): Promise<Body> {
@@ -60,8 +64,10 @@ export async function readBody(
   // A wrong type is refused before the body is read. A missing type is only wrong when there is a body.
   if (!accepted && type !== "") throw unsupported(raw);
   const { body } = request;
-  const bytes = body instanceof Uint8Array ? body : await readBytes(body, timers, deadlineMs, most);
+  const reserve = room && (() => room.reserve(declared > SMALL_BODY_BYTES ? declared : most));
+  const bytes = body instanceof Uint8Array ? body : await readBytes(body, timers, deadlineMs, most, reserve);
   if (bytes.length > most) throw tooLarge(most);
+  if (reserve !== undefined && bytes === body && bytes.length > SMALL_BODY_BYTES) await reserve();
   await arrived?.(bytes.length);
   if (bytes.length === 0) return { bytes, json: null, raw: raw.includes(type) };
   if (!accepted) throw unsupported(raw);
@@ -117,15 +123,17 @@ async function readBytes(
   timers: Timers,
   deadlineMs: number,
   most: number,
+  reserve: (() => Promise<void>) | undefined,
 ): Promise<Uint8Array<ArrayBuffer>> {
   if (body === null) return new Uint8Array(0);
   const reader = body.getReader();
   const parts: Uint8Array[] = [];
   let size = 0, late = false;
-  const timer = timers.after(deadlineMs, () => {
+  const giveUp = (): void => {
     late = true;
     reader.cancel().catch(() => {});
-  });
+  };
+  let timer = timers.after(deadlineMs, giveUp);
   try {
     for (;;) {
       const { done, value } = await reader.read();
@@ -137,6 +145,11 @@ async function readBytes(
         throw tooLarge(most);
       }
       parts.push(value);
+      if (reserve === undefined || size <= SMALL_BODY_BYTES) continue;
+      timers.cancel(timer); // the wait is not the client's fault
+      await reserve();
+      reserve = undefined;
+      timer = timers.after(deadlineMs, giveUp);
     }
   } catch (thrown) {
     if (thrown instanceof ApiError) throw thrown;

@@ -76,6 +76,8 @@ interface Listed<T> {
 export type PageSource<T> = Bounds & (RowSource<T> | ScanSource<T>) & {
   /** Turns one batch of rows into what is shown, in the same order. Null leaves a row out. */
   show: (rows: Listed<T>[]) => Promise<(unknown | null)[]> | (unknown | null)[];
+  /** The fewest rows that `show` gets at once, for rows that are large once they are shown. */
+  minBatch?: number;
 };
 
 /** A list whose items are the rows under one prefix. */
@@ -111,7 +113,10 @@ export async function page<T>(
   const read = "scan" in source ? scanReader(source, before) : rowReader<T>(kv, source);
   for (let scanned = 0;;) {
     // Reads one more than is wanted: there is a next cursor only when something follows.
-    const { rows, more } = await read(before, Math.max(limit + 1 - data.length, MIN_BATCH));
+    const { rows, more } = await read(
+      before,
+      Math.max(limit + 1 - data.length, source.minBatch ?? MIN_BATCH),
+    );
     const shown = await source.show(rows);
     for (let i = 0; i < rows.length; i++) {
       before = rows[i]!.id;

@@ -15,7 +15,7 @@ import type { RateLimiter } from "../../actors/ingest/rate_limiter.ts";
 import { tenantInReach } from "./scope.ts";
 import type { Services } from "./services.ts";
 import type { Reply } from "./table.ts";
-import { type Call, contextOf, receive, type Received } from "./stages/receive.ts";
+import { type Call, contextOf, receive, type Received, senderOf } from "./stages/receive.ts";
 import { bodyText, JSON_HEADERS, render } from "./stages/render.ts";
 import type { AnyResponse, PlainRequest } from "../../lib/listen/plain_messages.ts";
 
@@ -28,6 +28,7 @@ export async function serve(call: Call, services: Services, limiter: RateLimiter
     ? admissionOf(limiter, row, request, key, headers)
     : null;
   if (admission === null && key?.tenant_id) await refuseIfTenantDeleted(services.kv, key);
+  call.room = services.bodyMemory?.roomOf(senderOf(key));
   let repeat: PlainRequest | null;
   const requestKey = row.dialect && row.idempotent && key !== null ? requestKeyOf(request) : null;
   try {
@@ -44,6 +45,7 @@ export async function serve(call: Call, services: Services, limiter: RateLimiter
     if (repeat === null) throw thrown;
   } finally {
     admission?.end();
+    call.room?.release();
     // For what the handler or a refusal has charged. No permits are held meanwhile.
     const held = limiter.wait?.();
     if (held) await held;

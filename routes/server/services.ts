@@ -203,6 +203,10 @@ export interface Services {
   jobs: Pick<Jobs, "shards" | "head">;
   keyCache: KeyCache;
   ready(): Promise<ReadyCheck[]>;
+  /** See `PipelineSettings`. */
+  memoryBytes: number | null;
+  /** Null: memory is ample, and no body waits for room. */
+  bodyMemory: System["bodyMemory"];
   budgetOf: BudgetOf;
   /** Spaces a tenant's changes of endpoints while others have events. Absent, or null: no wait. */
   paceChange?(tenant: string): Promise<void> | null;

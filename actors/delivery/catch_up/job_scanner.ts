@@ -8,9 +8,10 @@ import { type Key, within } from "../../../lib/store/key.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { CatchUpRow } from "../../../lib/store/rows/catch_up.ts";
 import { type Backoff, type DeliverItem, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import { backoffOf, covers } from "../attempts/early_retries.ts";
 
-export interface JobScannerDeps {
+export interface JobScannerDeps extends MemoryDeps {
   kv: Kv;
   jobs: Pick<Jobs, "shardOf">;
   now(): number;
@@ -72,7 +73,7 @@ export class JobScanner {
       await this.d.pause(Math.max(0, Math.ceil(this.#nextAt - this.d.clock())));
       const requests = this.#requests, began = this.d.clock();
       this.#requests = new Map();
-      const share = Math.max(MIN_ROWS_OF_ENDPOINT, Math.floor(MAX_ROWS / requests.size));
+      const share = Math.max(MIN_ROWS_OF_ENDPOINT, Math.floor(fitted(MAX_ROWS, this.d) / requests.size));
       for (const [shard, some] of Map.groupBy(requests, ([endpoint]) => this.d.jobs.shardOf(endpoint))) {
         await this.#scan(shard, new Map(some), Math.min(MAX_ROWS_OF_ENDPOINT, share))
           .catch((error) => some.forEach(([, { result }]) => result.reject(error)));

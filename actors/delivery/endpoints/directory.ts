@@ -8,12 +8,14 @@ import { makeLru } from "../../../lib/lru.ts";
 import { getAll, type Kv, type KvEntry } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { type Policy, type Scope, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { ENDPOINT_CACHE_MS } from "../../../lib/limits.ts";
+import { CACHE_BYTES, ENDPOINT_CACHE_MS } from "../../../lib/limits.ts";
 import type { MatchEvent } from "../../../lib/match.ts";
-import { Cache } from "../../../lib/runtime/cache.ts";
+import { Cache, MAX_ENTRIES } from "../../../lib/runtime/cache.ts";
+import { capacityOf, fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import { sameForEndpoints, withPolicy } from "../model/endpoint_policy.ts";
 import type { Target } from "../model/target.ts";
 import { throttledBetween } from "./revision.ts";
+import { rowBytes } from "./row_bytes.ts";
 
 /** Another isolate's change is seen this much later at the most; a change made in this isolate at once. */
 const FRESH_MS = 50;
@@ -42,7 +44,7 @@ export interface Directory {
   endpoint(id: EndpointId): Promise<Target | null>;
 }
 
-export function makeDirectory(deps: { kv: Kv; now(): number; clock(): number }): Directory {
+export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(): number }): Directory {
   const { kv, now, clock } = deps;
   let revision: { value: string | null; versionstamp: string | null } | undefined;
   let generation = 0;
@@ -55,9 +57,11 @@ export function makeDirectory(deps: { kv: Kv; now(): number; clock(): number }):
   let begun = Promise.resolve();
   let waiting: Promise<void> | null = null;
   let renewing = false;
-  const lists = new Cache<string, Target[]>(now, ENDPOINT_CACHE_MS);
-  const withFilters = makeLru<EndpointId, KeptRow>(MAX_KEPT);
-  const single = new Cache<EndpointId, Target | null>(now, ENDPOINT_CACHE_MS);
+  const cacheOf = <K extends string, V>(bytesOf: (value: V) => number): Cache<K, V> =>
+    new Cache(now, ENDPOINT_CACHE_MS, ...capacityOf(deps, MAX_ENTRIES, CACHE_BYTES.endpoints, bytesOf));
+  const lists = cacheOf<string, Target[]>((list) => list.reduce((sum, { row }) => sum + rowBytes(row), 0));
+  const withFilters = makeLru<EndpointId, KeptRow>(fitted(MAX_KEPT, deps));
+  const single = cacheOf<EndpointId, Target | null>((target) => target === null ? 0 : rowBytes(target.row));
 
   /** Callers share a read that begins after all of them asked, so that each sees every change made before it asked. */
   function refresh(): Promise<void> {

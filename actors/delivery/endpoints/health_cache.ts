@@ -1,8 +1,9 @@
 /** A write-through cache of endpoints' health rows, each with its version for optimistic checks. */
 import type { EndpointId } from "../../../lib/ids.ts";
-import { makeLru } from "../../../lib/lru.ts";
+import { type Lru, makeLru } from "../../../lib/lru.ts";
 import { type Check, getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
+import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import { healthy, worthWriting } from "./health.ts";
 
 const MAX_ROWS = 50_000;
@@ -13,10 +14,12 @@ interface Entry {
 }
 
 export class HealthCache {
-  #entries = makeLru<EndpointId, Entry>(MAX_ROWS);
+  readonly #entries: Lru<EndpointId, Entry>;
   #written = new Map<EndpointId, HealthRow>();
 
-  constructor(readonly kv: Kv) {}
+  constructor(readonly kv: Kv, memory: MemoryDeps = {}) {
+    this.#entries = makeLru(fitted(MAX_ROWS, memory));
+  }
 
   /** Reads what is not cached, and marks the rest as used: no row of a batch is evicted before its `write`. */
   async load(endpoints: Iterable<EndpointId>): Promise<void> {

@@ -7,12 +7,14 @@ import { isDenied } from "../../../lib/http/denied_headers.ts";
 import { headersNotSent } from "../../../lib/http/endpoint_headers.ts";
 import { makeLru } from "../../../lib/lru.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { SECRET_CACHE_MS } from "../../../lib/limits.ts";
+import { CACHE_BYTES, SECRET_CACHE_MS } from "../../../lib/limits.ts";
 import { type LegacySignature, type LegacySigner, legacySigner } from "../../../lib/legacy_signing.ts";
 import { type Signer, v1aSigner, v1Signer } from "../../../lib/signing.ts";
 import { sealAad } from "../../../lib/runtime/seal.ts";
+import { capacityOf, fitted, type MemoryDeps } from "../../../lib/memory.ts";
 
 const MAX_CACHED = 10_000;
+const SIGNER_BYTES = 500;
 
 export interface OpenSecrets {
   /** In the header's order: `v1`, then `v1a` where the endpoint wants it; of each the current key, then, during a rotation's overlap, the one before. */
@@ -24,6 +26,13 @@ export interface OpenSecrets {
   auth: Auth | null;
   /** Of the client certificate, as PKCS #8. */
   clientKey: Uint8Array | null;
+}
+
+interface Cached {
+  secrets: OpenSecrets;
+  until: number;
+  /** Of the sealed values in its key, and of the opened ones. */
+  bytes: number;
 }
 
 export interface Secrets {
@@ -52,9 +61,12 @@ export function makeSecrets(
   open: (sealed: string, aad: string) => Promise<Uint8Array>,
   unavailable: (endpoint: string) => void,
   notSent: (endpoint: string, header: string) => void = () => {},
+  memory: MemoryDeps = {},
 ): Secrets {
-  const reported = makeLru<string, true>(MAX_CACHED);
-  const cache = makeLru<string, { secrets: OpenSecrets; until: number }>(MAX_CACHED);
+  const reported = makeLru<string, true>(fitted(MAX_CACHED, memory));
+  const cache = makeLru<string, Cached>(
+    ...capacityOf<Cached>(memory, MAX_CACHED, CACHE_BYTES.secrets, ({ bytes }) => bytes),
+  );
 
   function of(row: EndpointRow, now: number) {
     const overlap = row.prev_secret_enc !== null && (row.prev_secret_expires_at ?? 0) > now;
@@ -103,7 +115,11 @@ export function makeSecrets(
         auth: auth === null ? null : parsed(auth),
         clientKey,
       };
-      cache.set(name, { secrets, until: now + SECRET_CACHE_MS });
+      cache.set(name, {
+        secrets,
+        until: now + SECRET_CACHE_MS,
+        bytes: SIGNER_BYTES + 2 * name.length + (clientKey?.length ?? 0),
+      });
       reportNotSent(row);
       return secrets;
     } catch {

@@ -9,9 +9,10 @@
 import { ApiError } from "../../../lib/errors.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { VISIBILITY_MS } from "../../../lib/limits.ts";
-import { makeLru } from "../../../lib/lru.ts";
+import { type Lru, makeLru } from "../../../lib/lru.ts";
 import type { Range } from "../../../lib/store/events/blocks.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import { attemptsIn } from "../attempts/attempt_store.ts";
 import { idFloor, idRangeOf } from "./list_attempts.ts";
 import { isInWindow } from "./page.ts";
@@ -49,9 +50,11 @@ const noAttempts = (): AttemptCounts => ({ succeeded: 0, failed: 0, cancelled: 0
 
 export class AttemptCounter {
   /** Each list is sorted, without overlaps, and replaced as a whole. */
-  readonly #cache = makeLru<EndpointId, readonly Segment[]>(MAX_CACHED_SEGMENTS, (list) => list.length);
+  readonly #cache: Lru<EndpointId, readonly Segment[]>;
 
-  constructor(readonly d: { kv: Kv; now(): number }, readonly limits: CounterLimits = LIMITS) {}
+  constructor(readonly d: MemoryDeps & { kv: Kv; now(): number }, readonly limits: CounterLimits = LIMITS) {
+    this.#cache = makeLru(fitted(MAX_CACHED_SEGMENTS, d), (list) => list.length);
+  }
 
   /** @throws ApiError 503 while there is more to count than one request may read */
   async count(endpoint: EndpointId, window: Window): Promise<AttemptCounts> {

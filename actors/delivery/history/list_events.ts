@@ -7,6 +7,7 @@ import type { StoredRow } from "../../../lib/store/events/event_row.ts";
 import { loadEvent, readRows } from "../../../lib/store/events/event_store.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import { type Page, type PageRequest, rangeOf, readPage, type TimeWindow } from "./page.ts";
 
 export interface EventFilter extends TimeWindow {
@@ -53,13 +54,13 @@ export function listEvents<T extends ListedEvent>(
  * the page has to end there.
  */
 export async function* envelopesOf(
-  kv: Kv,
+  d: MemoryDeps & { kv: Kv },
   events: readonly ListedEvent[],
 ): AsyncGenerator<Uint8Array<ArrayBuffer> | null> {
   let bytes = 0;
   for (const { key, row } of events) {
-    if (bytes >= MAX_PAGE_PAYLOAD_BYTES) return;
-    const body = typeof row.body === "number" ? (await loadEvent(kv, key))?.body ?? null : row.body;
+    if (bytes >= fitted(MAX_PAGE_PAYLOAD_BYTES, d)) return;
+    const body = typeof row.body === "number" ? (await loadEvent(d.kv, key))?.body ?? null : row.body;
     bytes += body?.length ?? 0;
     yield body;
   }

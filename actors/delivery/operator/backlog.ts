@@ -96,7 +96,10 @@ const MAX_COMPARED = 100_000;
 
 /** @param d `now`: Unix ms. */
 export const makeBacklog = (d: SharedPassDeps & { kv: Kv; now(): number }): { read(): Promise<Backlog> } =>
-  sharedPass(() => count(d.kv, d.now()), d);
+  sharedPass(() => count(d.kv, d.now()), d, sizeOf);
+
+const sizeOf = ({ endpoints, unrouted }: Backlog): number =>
+  endpoints.values().reduce((sum, { waiting, missed }) => sum + waiting + missed, unrouted.events);
 
 async function count(kv: Kv, at: number): Promise<Backlog> {
   const endpoints = new Map<EndpointId, EndpointBacklog>();

@@ -19,6 +19,7 @@ import { type Loss, recoveryKeys, type RecoveryRow } from "../../../lib/store/ro
 import { orderOf } from "../../../lib/store/orders.ts";
 import { storeFault } from "../../../lib/store/store_fault.ts";
 import type { StopReason } from "../../../lib/stop_reasons.ts";
+import { payloadsPerRead } from "../../../lib/memory.ts";
 import { readStates } from "../attempts/delivery_state.ts";
 import { heldBy, type Target } from "../model/target.ts";
 import { setHold, withHold } from "../order/holds.ts";
@@ -117,7 +118,9 @@ export async function step(
     if (allQueued) return await commit(done(now));
   }
   if (heldBy(target!) !== null) return "waits";
-  return await commit(...await next(now, target!, Math.min(MAX_QUEUED, room - now.open.length), d));
+  return await commit(
+    ...await next(now, target!, Math.min(payloadsPerRead(MAX_QUEUED, d), room - now.open.length), d),
+  );
 
   /** A fault of ours that may never pass does not hold up a whole endpoint. The next step holds the lines again. */
   async function letGo(error: unknown): Promise<never> {

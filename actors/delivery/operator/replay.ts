@@ -29,6 +29,7 @@ import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
 import { keysOfScope } from "../../../lib/store/events/event_index.ts";
 import { withoutDeletedTenants } from "../../../lib/store/events/deleted_tenants.ts";
 import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { type MemoryDeps, payloadsPerRead } from "../../../lib/memory.ts";
 import { hasNoAttempt, MAX_STATE_CHECKS, readStates, stateChecks } from "../attempts/delivery_state.ts";
 import type { StateRead } from "../model/delivery.ts";
 import type { Target } from "../model/target.ts";
@@ -39,7 +40,7 @@ import { isSeen } from "../order/seen.ts";
 import { checkName } from "../pipeline/record_batch.ts";
 import { underWay } from "./under_way.ts";
 
-export interface ReplayDeps extends LineDeps, HoldDeps {
+export interface ReplayDeps extends LineDeps, HoldDeps, MemoryDeps {
   checksPerCommit: number;
   matcher: Matcher;
   windowOf(event: StoredEvent): Promise<number>;
@@ -136,8 +137,9 @@ async function keysInWindow(
 /** Those the endpoint would receive. */
 export async function receivable(target: Target, wanted: EventKey[], d: ReplayDeps): Promise<StoredEvent[]> {
   const events: StoredEvent[] = [];
-  for (let i = 0; i < wanted.length; i += 500) {
-    const page = await loadEvents(d.kv, wanted.slice(i, i + 500), seenBy(target));
+  const size = payloadsPerRead(500, d);
+  for (let i = 0; i < wanted.length; i += size) {
+    const page = await loadEvents(d.kv, wanted.slice(i, i + size), seenBy(target));
     events.push(...await fit(target, [...page.values()], d));
   }
   return events.sort((a, b) => a.key < b.key ? -1 : 1);

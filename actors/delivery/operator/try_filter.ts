@@ -1,6 +1,6 @@
 /** How many of a scope's last events an endpoint would have received, with settings that are not saved yet. It only reads. */
 import type { EventKey } from "../../../lib/ids.ts";
-import { MAX_GET_MANY_KEYS, SECOND_MS } from "../../../lib/limits.ts";
+import { MAX_GET_MANY_KEYS, MAX_METERED_TRY_BYTES, SECOND_MS } from "../../../lib/limits.ts";
 import { keysOfScope } from "../../../lib/store/events/event_index.ts";
 import { loadEvents } from "../../../lib/store/events/event_store.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
@@ -9,7 +9,7 @@ import { ofDeletedOwners } from "../matching/erased_events.ts";
 import type { Matcher, Receiver } from "../matching/matcher.ts";
 
 export interface FilterTried {
-  /** Fewer than `EVENTS_TRIED` where there are no more, or the time was up. */
+  /** Fewer than `EVENTS_TRIED` where there are no more, or the time or the bytes were used up. */
   events: number;
   passed: number;
   /** Left out before the filter is asked: by their type, channels or identity. */
@@ -24,15 +24,17 @@ const TRY_MS = 5 * SECOND_MS;
 
 export async function tryFilter(
   endpoint: Receiver,
-  d: { kv: Kv; matcher: Matcher; clock(): number },
+  d: { kv: Kv; matcher: Matcher; clock(): number; isClockStill?: true | undefined },
 ): Promise<FilterTried> {
   const last: EventKey[] = [];
   for await (const key of keysOfScope(d.kv, scopeOfEndpoint(endpoint), { reverse: true })) {
     if (last.push(key) === EVENTS_TRIED) break;
   }
   const tried: FilterTried = { events: 0, passed: 0, others: 0, tooCostly: 0, clauses: new Map() };
-  for (const until = d.clock() + TRY_MS; last.length > 0 && d.clock() < until;) {
+  let bytesLeft = d.isClockStill ? MAX_METERED_TRY_BYTES : Infinity;
+  for (const until = d.clock() + TRY_MS; last.length > 0 && d.clock() < until && bytesLeft > 0;) {
     const page = [...(await loadEvents(d.kv, last.splice(0, MAX_GET_MANY_KEYS))).values()];
+    for (const { body } of page) bytesLeft -= body?.length ?? 0;
     const deleted = await ofDeletedOwners(d.kv, page);
     for (const event of page.filter(({ key, body }) => body !== null && !deleted.has(key))) {
       const verdict = await d.matcher.verdict(event, endpoint);

@@ -8,16 +8,17 @@
  * A line is in memory as long as one of its deliveries is, and the last ones for longer. A row that has become old here lets nothing pass too early: what was seen stays
  * seen, and only a replay adds a place before it. Replays change the endpoint's row (holds.ts), so `isStillNext` knows when to read again.
  */
-import { makeLru } from "../../../lib/lru.ts";
+import { type Lru, makeLru } from "../../../lib/lru.ts";
 import { getAll, type Kv } from "../../../lib/store/kv.ts";
 import { type LineRow, orderKeys } from "../../../lib/store/rows/order.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
+import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import type { Delivery, OpenClaim, OpenLine, Result } from "../model/delivery.ts";
 import type { MemoryBudget } from "../scheduling/memory_budget.ts";
 import { inLine, isLive, isOut, lineName, lineOf, outOfLine, seqOf } from "./line.ts";
 import { firstUnseen } from "./seen.ts";
 
-export interface GateDeps {
+export interface GateDeps extends MemoryDeps {
   kv: Kv;
   memory: MemoryBudget;
   pass(delivery: Delivery): void;
@@ -33,12 +34,14 @@ const MAX_WAITING = 32;
 const MAX_RESTING = 10_000;
 
 export class Gate {
-  readonly #resting = makeLru<string, OpenLine>(MAX_RESTING);
+  readonly #resting: Lru<string, OpenLine>;
   readonly #lines = new Map<string, OpenLine>();
   /** Lines whose deliveries all wait, and the claims that may yet bring what they wait for. */
   readonly #idle = new Map<OpenLine, OpenClaim[]>();
 
-  constructor(readonly d: GateDeps) {}
+  constructor(readonly d: GateDeps) {
+    this.#resting = makeLru(fitted(MAX_RESTING, d));
+  }
 
   /** Deliveries that wait here. */
   get waiting(): number {

@@ -19,6 +19,7 @@ import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import type { Claim } from "../../../lib/store/jobs.ts";
 import { nothingWritten } from "../../../lib/store/store_fault.ts";
+import type { MemoryDeps } from "../../../lib/memory.ts";
 import { attemptRow } from "../attempts/attempt_row.ts";
 import { attemptWrite, stateWrite } from "../attempts/attempt_store.ts";
 import {
@@ -54,7 +55,7 @@ import { checkName, MAX_RESULTS, RecordBatch, type Taken } from "./record_batch.
 import { RecordJobs, type RecordJobsDeps } from "./record_jobs.ts";
 import { type OutageListener, RecordOutages } from "./record_outages.ts";
 
-export interface RecorderDeps extends RecordJobsDeps {
+export interface RecorderDeps extends RecordJobsDeps, MemoryDeps {
   kv: Kv;
   committer: Committer;
   timers: Timers;
@@ -107,7 +108,7 @@ export class Recorder {
   #between: (() => Promise<void>)[] = [];
 
   constructor(readonly d: RecorderDeps) {
-    this.#health = new HealthCache(d.kv);
+    this.#health = new HealthCache(d.kv, d);
   }
 
   /** An attempt ended. Its claim is recorded in the next commit. */

@@ -4,10 +4,11 @@
  * the backlog is.
  */
 import { MAX_COMMIT_BYTES, MAX_ENVELOPE_BYTES } from "../../../lib/limits.ts";
-import { makeLru } from "../../../lib/lru.ts";
+import { type Lru, makeLru } from "../../../lib/lru.ts";
 import { Shares } from "../../../lib/runtime/fair/shares.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { FanoutJob, Job } from "../../../lib/store/rows/jobs.ts";
+import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import type { Delivery } from "../model/delivery.ts";
 import { shareKeyOfEndpoint, shareKeyOfEvent } from "../model/share_key.ts";
 
@@ -27,12 +28,14 @@ const MAX_WIDTHS = 10_000;
 
 export class MemoryBudget {
   #deliveries: Shares;
-  #bytes = new Shares(IN_MEMORY_BYTES);
+  #bytes: Shares;
   /** Deliveries per event, smoothed, of tenants that have had more than one. */
-  #widths = makeLru<string, { average: number }>(MAX_WIDTHS);
+  #widths: Lru<string, { average: number }>;
 
   /** @param freed told when room was given back. */
-  constructor(maxInFlight: number, readonly freed: () => void) {
+  constructor(maxInFlight: number, readonly freed: () => void, memory: MemoryDeps = {}) {
+    this.#bytes = new Shares(fitted(IN_MEMORY_BYTES, memory));
+    this.#widths = makeLru(fitted(MAX_WIDTHS, memory));
     this.#deliveries = new Shares(IN_MEMORY_FACTOR * maxInFlight);
   }
 

@@ -25,13 +25,14 @@ import type { Kv, Write } from "../../../lib/store/kv.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { codeVersionOf, transformationKeys } from "../../../lib/store/rows/transformations.ts";
+import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import type { Delivery, Result } from "../model/delivery.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import { isNewOutput } from "./new_features.ts";
 import { type Output, type Run, runCode, runCodeNow, type Skipped } from "./output.ts";
 import { outputWrites, readOutput } from "./output_store.ts";
 
-export interface TransformerDeps {
+export interface TransformerDeps extends MemoryDeps {
   kv: Kv;
   committer: Committer;
   now(): number;
@@ -63,7 +64,7 @@ export const mayBeTransformed = ({ transformation }: EndpointRow, event: StoredE
   transformation !== undefined && event.at < (transformation.removed_at ?? Infinity) + REMOVED_FOR_SURE_MS;
 
 export function makeTransformer(d: TransformerDeps): Transformer {
-  const codes = new Cache<string, Pick<Run, "code" | "lenient">>(d.now, HOUR_MS, CODES_CACHED);
+  const codes = new Cache<string, Pick<Run, "code" | "lenient">>(d.now, HOUR_MS, fitted(CODES_CACHED, d));
 
   async function runOf(endpoint: EndpointRow, version: number, event: StoredEvent): Promise<Run> {
     const stored = await codes.get(`${endpoint.id} ${version}`, async () => {

@@ -60,11 +60,14 @@ export interface ParsedMessage {
  * @throws ApiError 400 with the field in `details.errors`: not a mail, no sender, too deep, too many parts,
  * headers, lines or attachments.
  */
-export async function parseMail(raw: Uint8Array<ArrayBuffer>): Promise<ParsedMessage> {
+export async function parseMail(
+  raw: Uint8Array<ArrayBuffer>,
+  maxHeaderBytes = MAX_HEADER_BYTES,
+): Promise<ParsedMessage> {
   if (raw.length === 0) throw refused("body", "is empty");
   if (raw.length > MAX_BODY_BYTES) throw refused("body", `is over ${MAX_BODY_BYTES} bytes`);
   if (linesOf(raw) > MAX_LINES) throw refused("body", `has more than ${MAX_LINES} lines`);
-  const mail = await readMime(raw);
+  const mail = await readMime(raw, maxHeaderBytes);
   if (!mail.headers.some(({ key }) => /^[a-z][a-z0-9-]*$/.test(key))) {
     throw refused("body", "is not a mail: it starts with no header field");
   }
@@ -102,24 +105,27 @@ export async function parseMail(raw: Uint8Array<ArrayBuffer>): Promise<ParsedMes
   };
 }
 
-const LIMITS: Record<string, string> = {
+const limitsOf = (maxHeaderBytes: number): Record<string, string> => ({
   EMAXNESTINGDEPTH: `has parts nested deeper than ${MAX_MIME_DEPTH}`,
-  EMAXHEADERSIZE: `has headers over ${MAX_HEADER_BYTES} bytes`,
+  EMAXHEADERSIZE: `has headers over ${maxHeaderBytes} bytes`,
   EMAXPARTCOUNT: `has more than ${MAX_MIME_PARTS} parts`,
   EMAXFORWARDEDADDRESSES: "forwards mails with too many addresses",
-};
+});
 
-async function readMime(raw: Uint8Array<ArrayBuffer>): Promise<Email> {
+async function readMime(raw: Uint8Array<ArrayBuffer>, maxHeaderBytes: number): Promise<Email> {
   try {
     return await PostalMime.parse(raw, {
       maxNestingDepth: MAX_MIME_DEPTH,
-      maxHeadersSize: MAX_HEADER_BYTES,
+      maxHeadersSize: maxHeaderBytes,
       maxPartCount: MAX_MIME_PARTS,
       maxRfc822NestingDepth: 3,
     });
   } catch (error) {
     // The parser rejects only past its limits. Its message is not passed on: it may quote the mail (P1).
-    throw refused("body", LIMITS[(error as PostalMimeError).code] ?? "cannot be read as MIME");
+    throw refused(
+      "body",
+      limitsOf(maxHeaderBytes)[(error as PostalMimeError).code] ?? "cannot be read as MIME",
+    );
   }
 }
 

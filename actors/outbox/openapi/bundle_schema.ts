@@ -124,7 +124,9 @@ class Bundler {
   async #rewrite(from: Place, ref: string): Promise<string> {
     const target = await this.resolver.resolve(from, ref);
     if (!this.#refs.has(target.value)) {
-      const name = this.#nameFor(nameOf(target).replace(/[^\w.-]+/g, "_"));
+      const wish = nameOf(target).replace(/[^\w.-]+/g, "_"), name = this.#nameFor(wish);
+      // It may have tried every name that is taken.
+      if (name !== wish) from.limit?.spend(this.#referenced.length / 4);
       this.#refs.set(target.value, `#/$defs/${name}`);
       this.#referenced.push([name, target]);
     }

@@ -1,6 +1,7 @@
 /** Follows the `$ref`s of an OpenAPI document: pointers, anchors, `$id`s and relative files. No URL is fetched. */
 import { splitFragment } from "../../../lib/json_schema/references.ts";
 import type { Place } from "./place.ts";
+import { CHARS_PER_STEP } from "./step_limit.ts";
 
 /** Gives the document at a path that is relative to `from`. @throws WebhookFault */
 export type LoadFile = (from: Place, path: string, ref: string) => Promise<Place>;
@@ -25,6 +26,7 @@ export class Resolver {
     const chain = [place];
     for (let ref = place.text("$ref"); ref !== undefined; ref = place.text("$ref")) {
       place = await this.resolve(place, ref);
+      place.limit?.spend(chain.length / CHARS_PER_STEP);
       if (chain.some(({ value }) => value === place.value)) throw referenceFault(ref, "leads back to itself");
       chain.push(place);
     }
@@ -33,6 +35,7 @@ export class Resolver {
 
   /** What a reference written at `from` points to. @throws WebhookFault */
   async resolve(from: Place, ref: string): Promise<Place> {
+    from.limit?.spend(ref.length / CHARS_PER_STEP);
     const [address, fragment] = splitFragment(ref);
     const bases = address === ""
       ? basesOf(from)
@@ -91,9 +94,14 @@ function find(base: Place, fragment: string): Place | undefined {
   );
 }
 
+const STEPS_PER_URL = 4;
+
 const baseUri = (place: Place): string =>
   place.ancestry.reduceRight(
-    (base, around) => URL.parse(splitFragment(around.text("$id") ?? "")[0], base)?.href ?? base,
+    (base, around) => {
+      place.limit?.spend(STEPS_PER_URL + base.length / CHARS_PER_STEP);
+      return URL.parse(splitFragment(around.text("$id") ?? "")[0], base)?.href ?? base;
+    },
     "https://document.invalid/",
   );
 

@@ -3,7 +3,7 @@ import { type ApiError, type FieldError, invalidRequest, notFound } from "../../
 import { type JsonText, plainOf } from "../../../lib/json.ts";
 import { readLargeJson } from "../../../lib/json/large.ts";
 import { type CompiledSchema, compileSchemaInPieces } from "../../../lib/json_schema/compile.ts";
-import { PIECE_MS } from "../../../lib/limits.ts";
+import { CACHE_BYTES, PIECE_MS } from "../../../lib/limits.ts";
 import { type Budget, UNBOUNDED, untimed } from "../../../lib/runtime/budget.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import {
@@ -26,6 +26,7 @@ import type { Kv, Write } from "../../../lib/store/kv.ts";
 import { eventKeys, type EventTypeRow } from "../../../lib/store/rows/events.ts";
 import { type ScopeName, scopeNamed } from "../../../lib/store/rows/tenants.ts";
 import { isFormat3Name } from "../../../lib/type_names.ts";
+import { fitted, isMemoryTight, type MemoryDeps } from "../../../lib/memory.ts";
 import type { Catalogue } from "../catalogue.ts";
 import {
   acceptedSchema,
@@ -38,9 +39,9 @@ import {
 } from "../custom_types.ts";
 import { builtInUse } from "./built_in_names.ts";
 import { isPublic, labelsOf } from "./labels.ts";
-import { tooSlow, type TypeCache } from "./type_cache.ts";
+import { compiledBytes, tooSlow, type TypeCache } from "./type_cache.ts";
 
-export interface RegistryDeps {
+export interface RegistryDeps extends MemoryDeps {
   kv: Kv;
   committer: Committer;
   now(): number;
@@ -74,9 +75,28 @@ async function checked(d: RegistryDeps, definition: TypeDefinition, budget: Budg
   const exactTexts = await run(PIECE_MS, () => exactTextsOf(definition));
   const texts = await run(PIECE_MS, () => textsOf(definition, d.catalogue, exactTexts));
   const compiled = acceptedSchema(await compileSchemaInPieces(plainOf(schema), run));
-  await budget.run(PIECE_MS, (meter) => checkExample(definition, compiled, meter), () => tooSlow("example", name));
+  checkMemory(d, compiledBytes({ schema: compiled, chars: texts.schemaText.length }));
+  await budget.run(
+    PIECE_MS,
+    (meter) => checkExample(definition, compiled, meter),
+    () => tooSlow("example", name),
+  );
   if (!compiled.isFormat3) requireVersion(d.schema, OPEN_TYPES_VERSION, "a schema with these keywords");
   return { ...texts, compiled };
+}
+
+/** @throws ApiError 400 for a schema that would take more than the cache of all schemas has */
+function checkMemory(d: MemoryDeps, bytes: number): void {
+  const most = fitted(CACHE_BYTES.schemas, d),
+    megabytes = (bytes: number): string => (bytes / 1e6).toFixed(1);
+  if (!isMemoryTight(d) || bytes <= most) return;
+  throw invalidRequest(
+    [{
+      path: "schema",
+      message: `needs ${megabytes(bytes)} MB of memory, and this service allows ${megabytes(most)} MB`,
+    }],
+    "Use fewer sub-schemas and patterns: define what repeats once, under $defs.",
+  );
 }
 
 /**

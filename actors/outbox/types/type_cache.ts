@@ -8,13 +8,15 @@
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
 import { readingMs } from "../../../lib/json/large.ts";
 import { type CompiledSchema, compileSchemaInPieces } from "../../../lib/json_schema/compile.ts";
-import { ENDPOINT_CACHE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { makeLru } from "../../../lib/lru.ts";
+import { CACHE_BYTES, ENDPOINT_CACHE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { type Lru, makeLru } from "../../../lib/lru.ts";
 import { type Budget, untimed } from "../../../lib/runtime/budget.ts";
-import { Cache } from "../../../lib/runtime/cache.ts";
+import { Cache, MAX_ENTRIES } from "../../../lib/runtime/cache.ts";
 import { readType, type TypeEntry, type TypeSummary } from "../../../lib/store/events/type_row.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { type ScopeName, scopeNamed } from "../../../lib/store/rows/tenants.ts";
+import { capacityOf, fitted, isMemoryTight, type MemoryDeps } from "../../../lib/memory.ts";
+import { KeyedMutex } from "../../../lib/runtime/keyed_mutex.ts";
 import { type ListDeps, sourcesOf, typeRows } from "../seen_types.ts";
 import { isPublic } from "./labels.ts";
 
@@ -23,6 +25,12 @@ export interface Compiled {
   /** Of the schema's text. Its compiled form takes memory in proportion. */
   chars: number;
   versionstamp: string;
+}
+
+interface Names {
+  all: Set<string>;
+  /** Those that are archived or behind a feature flag. */
+  withheld: Set<string>;
 }
 
 type Loaded = Compiled & { until: number };
@@ -34,21 +42,39 @@ const MIN_CHARS = 3_000;
 const MAX_ABSENT = 50_000;
 const NAMES_CACHE_MS = 5 * SECOND_MS;
 
+/** A value of `enum` or `const` stays in memory, and may have three characters. */
+const BYTES_PER_CHAR = 8;
+const BYTES_PER_NAME = 50;
+
+const charsOf = ({ chars }: Compiled): number => Math.max(chars, MIN_CHARS);
+/** What a compiled schema takes in memory, roughly. */
+export const compiledBytes = ({ schema, chars }: Pick<Compiled, "schema" | "chars">): number =>
+  schema.bytes + BYTES_PER_CHAR * chars;
+const namesBytes = ({ all }: Names): number =>
+  all.values().reduce((sum, name) => sum + BYTES_PER_NAME + name.length, 0);
+
 export class TypeCache {
   /** By scope and name. An expired one is compiled again only if its row has changed. */
-  readonly #loaded = makeLru<string, Loaded>(MAX_LOADED_CHARS, ({ chars }) => Math.max(chars, MIN_CHARS));
+  readonly #loaded: Lru<string, Loaded>;
   /** What is being compiled, by scope and name. Other requests wait for it. */
   readonly #compiling = new Map<string, Promise<unknown>>();
   /** What a scope has no type of, and until when nobody looks again. */
-  readonly #absent = makeLru<string, number>(MAX_ABSENT);
+  readonly #absent: Lru<string, number>;
   /** Whose types a tenant sees. The tenant itself is not among them while it has none. */
   readonly #sources: Cache<ScopeName, ScopeName[]>;
-  /** `withheld`: those of the names that are archived or behind a feature flag. */
-  readonly #names: Cache<ScopeName, { all: Set<string>; withheld: Set<string> }>;
+  readonly #names: Cache<ScopeName, Names>;
+  readonly #oneAtATime = new KeyedMutex();
 
-  constructor(readonly d: ListDeps & { now(): number }) {
-    this.#sources = new Cache(d.now, ENDPOINT_CACHE_MS);
-    this.#names = new Cache(d.now, NAMES_CACHE_MS);
+  constructor(readonly d: ListDeps & MemoryDeps & { now(): number }) {
+    const [max, sizeOf = charsOf] = capacityOf(d, MAX_LOADED_CHARS, CACHE_BYTES.schemas, compiledBytes);
+    this.#loaded = makeLru<string, Loaded>(max, sizeOf);
+    this.#absent = makeLru(fitted(MAX_ABSENT, d));
+    this.#sources = new Cache(d.now, ENDPOINT_CACHE_MS, fitted(MAX_ENTRIES, d));
+    this.#names = new Cache(
+      d.now,
+      NAMES_CACHE_MS,
+      ...capacityOf(d, MAX_ENTRIES, CACHE_BYTES.typeNames, namesBytes),
+    );
   }
 
   /** The type as a scope sees it. */
@@ -111,7 +137,7 @@ export class TypeCache {
     else withheld.add(type.name);
   }
 
-  #listed(whose: ScopeName): Promise<{ all: Set<string>; withheld: Set<string> }> {
+  #listed(whose: ScopeName): Promise<Names> {
     return this.#names.get(whose, async () => {
       const all = new Set<string>(), withheld = new Set<string>();
       for await (const { value } of typeRows(this.d, { prefix: eventKeys.eventTypes(whose) })) {
@@ -142,7 +168,11 @@ export class TypeCache {
     while (this.#compiling.has(id)) await this.#compiling.get(id);
     const known = this.#loaded.get(id);
     if (known?.versionstamp === entry.versionstamp) return this.#keep(id, known);
-    const compiled = this.#compile(whose, entry, budget).then((type) => type && this.#keep(id, type));
+    const compile = (): Promise<Compiled | null> => this.#compile(whose, entry, budget);
+    // Each may take megabytes. A scope's large schemas must not hold up another scope's small ones (F1).
+    const line = entry.value.chunks === undefined ? whose : "large";
+    const compiling = isMemoryTight(this.d) ? this.#oneAtATime.run(line, compile) : compile();
+    const compiled = compiling.then((type) => type && this.#keep(id, type));
     this.#compiling.set(id, compiled.catch(() => {}).then(() => this.#compiling.delete(id)));
     return await compiled;
   }
@@ -153,7 +183,10 @@ export class TypeCache {
     const { name, schemaText } = type;
     // The event that happens to come first does not pay for this.
     const { run } = untimed(budget);
-    const schema = await compileSchemaInPieces(await run(readingMs(schemaText.length), () => JSON.parse(schemaText)), run);
+    const schema = await compileSchemaInPieces(
+      await run(readingMs(schemaText.length), () => JSON.parse(schemaText)),
+      run,
+    );
     if ("errors" in schema) throw unusable(name);
     return { schema, chars: schemaText.length, versionstamp: entry.versionstamp };
   }

@@ -8,8 +8,9 @@
  * without permissions (`side_thread.ts`), stranger by stranger, and each is ended at a deadline. Where the platform has no threads,
  * all run within the budget.
  */
+import type { Run } from "../../json/large.ts";
 import { SIDE_WORK_WORTH_MS } from "../../limits.ts";
-import type { Budget } from "../budget.ts";
+import { type Budget, untimed } from "../budget.ts";
 import type { SideThread } from "./side_thread.ts";
 
 export interface SideJob<In, Out> {
@@ -19,6 +20,11 @@ export interface SideJob<In, Out> {
   run(input: In): Out | Promise<Out>;
   /** How long it takes at the worst, as far as the size of its input tells. */
   worstMs(input: In): number;
+  /**
+   * The same where the clock stands still, so that no deadline ends it: it bounds itself, and gives each piece to `run`.
+   * Absent: the size of its input keeps it short.
+   */
+  runMetered?(input: In, run: Run): Promise<Out>;
 }
 
 export interface SideWorkFor {
@@ -39,6 +45,7 @@ export function makeSideWork(thread: Pick<SideThread, "run"> | null): SideWork {
     async run(job, input, { stranger, budget }) {
       const worstMs = job.worstMs(input);
       if (thread !== null && worstMs > SIDE_WORK_WORTH_MS) return await thread.run(job, input, stranger);
+      if (budget.isClockStill && job.runMetered) return await job.runMetered(input, untimed(budget).run);
       return await budget.run(worstMs, () => job.run(input));
     },
   };

@@ -14,6 +14,7 @@ import { type Found, resolveScope } from "../scope.ts";
 import type { Services } from "../services.ts";
 import type { Route } from "../table.ts";
 import type { PlainRequest } from "../../../lib/listen/plain_messages.ts";
+import type { BodyRoom } from "../../../lib/runtime/fair/body_memory.ts";
 
 const BODY_METHODS = new Set(["POST", "PUT", "PATCH"]);
 
@@ -29,8 +30,13 @@ export interface Call {
   headers: Record<string, string>;
   /** Noted while a request with events is received. */
   named?: NamedTenant | undefined;
+  /** For a large body. It is released with the response. */
+  room?: BodyRoom | undefined;
   isClientGone?: (() => boolean) | undefined;
 }
+
+/** Whose share of the processor and of memory a request takes. */
+export const senderOf = (key: KeyRow | null): string => key?.tenant_id ?? key?.id ?? "anybody";
 
 export type Received = Awaited<ReturnType<typeof receive>>;
 
@@ -53,7 +59,7 @@ export async function receive(
       call.named = { name: name as string, id: params.tenant_id as TenantId, body: null };
     }
     await findTenant(query, key, services);
-    const sender = key?.tenant_id ?? key?.id ?? "anybody", isBatch = (admission?.atMost.events ?? 0) > 1;
+    const sender = senderOf(key), isBatch = (admission?.atMost.events ?? 0) > 1;
     const newBudget = () => services.budgetOf(sender, isBatch), budget = newBudget();
     // While others wait for permits, each reads when its turn comes.
     if (key !== null && !limiter.semaphore.hasWaiters) row.expect?.(params, services, key);
@@ -71,6 +77,7 @@ export async function receive(
       deadlineMs: services.config.bodyDeadlineMs,
       budget,
       newBudget,
+      room: call.room,
       arrived: (bytes: number) => admission?.arrived(bytes),
     };
     const body = BODY_METHODS.has(row.method) ? await readBody(request, reading) : NO_BODY;

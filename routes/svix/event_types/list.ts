@@ -4,6 +4,7 @@ import { type ListedType, sourcesOf, typesOf } from "../../../actors/outbox/seen
 import { isCustomer, isShownTo } from "../../../actors/outbox/types/labels.ts";
 import { MAX_TYPE_PAGE_BYTES } from "../../../lib/limits.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import { fitted } from "../../../lib/memory.ts";
 import type { Services } from "../../server/services.ts";
 import { type Page, pageOf, type PageQuery, type PageSource, unknownIterator } from "../dialect/pages.ts";
 import { uidShown } from "../dialect/schemas.ts";
@@ -38,15 +39,23 @@ export async function listEventTypes(
   };
   const page = await pageOf(query, source);
   if (!query.with_content) return { ...page, data: page.data.map(({ row }) => showEventType(row, "null")) };
-  return await withContent(page, query.iterator?.startsWith("-") ?? false);
+  return await withContent(
+    page,
+    query.iterator?.startsWith("-") ?? false,
+    fitted(MAX_TYPE_PAGE_BYTES, services),
+  );
 }
 
 /** The page ends early when the schemas are large (L1). */
-async function withContent(page: Page<ListedType>, backwards: boolean): Promise<Page<Shown>> {
+async function withContent(
+  page: Page<ListedType>,
+  backwards: boolean,
+  maxChars: number,
+): Promise<Page<Shown>> {
   const data: Shown[] = [];
   let chars = 0, done = page.done;
   for (const { read } of backwards ? page.data.toReversed() : page.data) {
-    if (chars >= MAX_TYPE_PAGE_BYTES) {
+    if (chars >= maxChars) {
       done = false;
       break;
     }

@@ -6,6 +6,7 @@ import { idOfKey } from "../../../lib/ids.ts";
 import { givenIdsOf } from "../../../lib/store/events/event_ids.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import type { MemoryDeps } from "../../../lib/memory.ts";
 import type { Route } from "../../server/table.ts";
 import { pageOf, pageQuery, pageSchema, scanSorted } from "../dialect/pages.ts";
 import { svixRoute } from "../dialect/route.ts";
@@ -19,16 +20,16 @@ import { hasStatus, progressOut, showProgress } from "./statuses.ts";
 
 /** With content it may show only the first ones, as many as fit a page. */
 export async function showMessages(
-  kv: Kv,
+  d: MemoryDeps & { kv: Kv },
   events: readonly ListedEvent[],
   withContent: boolean,
 ): Promise<ShownMessage[]> {
-  const given = await givenIdsOf(kv, events.map(({ key, row }) => [key, row]));
+  const given = await givenIdsOf(d.kv, events.map(({ key, row }) => [key, row]));
   const show = ({ key, row: { id = idOfKey(key), type, at, channels } }: ListedEvent, payload?: object) =>
     showMessage({ id, type, at, channels }, given.get(key), payload);
   if (!withContent) return events.map((event) => show(event));
   const shown: ShownMessage[] = [];
-  for await (const body of envelopesOf(kv, events)) {
+  for await (const body of envelopesOf(d, events)) {
     const event = events[shown.length]!;
     shown.push(show(event, payloadOf({ body, raw_type: event.row.raw_type })));
   }
@@ -48,10 +49,10 @@ export const messageReadRoutes: Route[] = [
     query: historyQuery,
     response: pageSchema(messageShown),
     status: 200,
-    handler: async ({ tenant, query, services: { kv } }) => {
+    handler: async ({ tenant, query, services }) => {
       const request = requestOf("msg", query);
-      const page = await listEvents(kv, tenant.id, filterOf(query), request, (events) => events);
-      const shown = await showMessages(kv, page.items, query.with_content);
+      const page = await listEvents(services.kv, tenant.id, filterOf(query), request, (events) => events);
+      const shown = await showMessages(services, page.items, query.with_content);
       return { body: showPage("msg", request, page, keyOf, shown) };
     },
   }),
@@ -90,7 +91,7 @@ export const messageReadRoutes: Route[] = [
           progress !== null && hasStatus(progress.status, query) ? { ...events[i]!, progress } : []
         );
       });
-      const shown = (await showMessages(kv, page.items, query.with_content))
+      const shown = (await showMessages(ctx.services, page.items, query.with_content))
         .map((message, i) => ({ ...message, ...showProgress(page.items[i]!.progress, query) }));
       return { body: showPage("msg", request, page, keyOf, shown) };
     },

@@ -75,7 +75,7 @@ export async function showAttempts(
 async function messagesOf(kv: Kv, attempts: readonly ListedAttempt[]): Promise<Map<EventKey, ShownMessage>> {
   const rows = await readRows(kv, [...new Set(attempts.map(({ row }) => row.event))]);
   const events = Array.from(rows, ([key, row]) => ({ key, row }));
-  return new Map((await showMessages(kv, events, false)).map((message, i) => [events[i]!.key, message]));
+  return new Map((await showMessages({ kv }, events, false)).map((message, i) => [events[i]!.key, message]));
 }
 
 /** Only an exchange keeps the URL that was dialled, and it has a chat's URL masked. */
