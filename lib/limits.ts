@@ -438,7 +438,7 @@ export const SIDE_WORK_HEAP_MB = 1_024, SANDBOX_HEAP_MB = 128, WATCHDOG_HEAP_MB 
 /** Steps of a schema or a filter that count as a millisecond. */
 export const STEPS_PER_MS = 10_000;
 /** One check of a value against its schema. */
-export const MAX_METERED_SCHEMA_STEPS = 1_000_000;
+export const MAX_METERED_SCHEMA_STEPS = 800_000;
 /** The headers of a mail, with those of its parts. Addresses are its dearest bytes. */
 export const MAX_METERED_MAIL_HEADER_BYTES = 65_536;
 /** An OpenAPI document. YAML is parsed in one piece, and JSON in many. */
@@ -448,6 +448,8 @@ export const MAX_METERED_OPENAPI = {
   stepsPerWebhook: 200_000,
   steps: 5_000_000,
 } as const;
+/** Numbers of an event for a built-in template, if some have digits that a double does not keep. */
+export const MAX_METERED_TEMPLATE_NUMBERS = 15_000;
 /** The payloads that the try-out of a filter reads. */
 export const MAX_METERED_TRY_BYTES = 32 * 2 ** 20;
 

@@ -143,6 +143,8 @@ export type CodeResult =
   | { kind: "made"; headers: string; body: string; rest?: string; logs?: string[]; feature?: string | null }
   /** By its own fault. */
   | { kind: "failed"; error: string; logs?: string[]; feature?: string | null }
+  /** It is no built-in template, and the sandbox runs only those. */
+  | { kind: "refused" }
   /** It did not get its time, or the fault is ours (D4). */
   | { kind: "busy" };
 

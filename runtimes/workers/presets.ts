@@ -1,19 +1,70 @@
-/** The `Sandbox` of a host that cannot load code: it runs the built-in templates, which are part of the bundle. */
-import { READY, READY_NAMES } from "../../actors/delivery/transform/ready.ts";
-import discord from "../../actors/delivery/transform/ready/discord.js";
-import slack from "../../actors/delivery/transform/ready/slack.js";
-import teams from "../../actors/delivery/transform/ready/teams.js";
-import type { Sandbox } from "../../lib/runtime/ports.ts";
+/**
+ * The `Sandbox` of a host that cannot load code. It runs the built-in templates of this and every earlier release, which are
+ * part of the bundle, and refuses any other text. Tenants take turns, and the event loop goes round between large events (L1).
+ */
+import { readingMs } from "../../lib/json/large.ts";
+import { MAX_METERED_TEMPLATE_NUMBERS } from "../../lib/limits.ts";
+import { Gate } from "../../lib/runtime/budget.ts";
+import { type CodeOrder, type CodeResult, realTimers, type Sandbox } from "../../lib/runtime/ports.ts";
+import type { Copies } from "../../lib/runtime/sandbox/numbers/copies.ts";
+import { EventNumbers } from "../../lib/runtime/sandbox/numbers/event_numbers.ts";
+import { instrument } from "../../lib/runtime/sandbox/numbers/instrument.ts";
+import { numbersIn } from "../../lib/runtime/sandbox/numbers/json_numbers.ts";
+import { isLong } from "../../lib/runtime/sandbox/numbers/long_numbers.ts";
+import { StepMeter } from "../../lib/step_meter.ts";
+import { COMPILED } from "./presets_compiled.js";
+import { digestOf, plainText } from "./presets_digest.ts";
+import { runTemplate, type Template } from "./presets_run.ts";
 
-const WHY = "Cloudflare Workers cannot load code at run time";
-const MODULES = { slack, teams, discord };
+const TEMPLATES: ReadonlyMap<string, Template> = new Map(Object.entries(COMPILED));
+/** By their text, which spares each delivery a digest. */
+const known = new Map<string, Template>();
+const copiesOf = new Map<Template, Copies>();
+const gate = new Gate(realTimers);
+
+const TOO_MANY_NUMBERS: CodeResult = {
+  kind: "failed",
+  error:
+    `The event has over ${MAX_METERED_TEMPLATE_NUMBERS} numbers, and this service cannot keep the digits of so many. ` +
+    "Cancel its delivery, and keep such events from this endpoint with a filter.",
+};
 
 export const presetsOnly: Sandbox = {
-  whyNoOwnCode: WHY,
-  async run({ code, event }) {
-    const name = READY_NAMES.find((name) => READY[name].code === code);
-    if (name === undefined) return { kind: "failed", error: `${WHY}.` };
-    const body = event === null ? null : MODULES[name](JSON.parse(event)).body;
-    return { kind: "made", headers: "{}", body: JSON.stringify(body) };
+  whyNoOwnCode: "Cloudflare Workers cannot load code at run time",
+  async run(order, whose) {
+    const template = known.get(plainText(order.code)) ?? await templateOf(order.code);
+    if (template === undefined) return { kind: "refused" };
+    const opened = gate.enter(whose);
+    if (opened !== null) await opened;
+    try {
+      return run(template, order);
+    } finally {
+      gate.leave(new StepMeter(readingMs(order.event?.length ?? 0)).ms);
+    }
   },
 };
+
+async function templateOf(code: string): Promise<Template | undefined> {
+  const template = TEMPLATES.get(await digestOf(code));
+  if (template !== undefined) known.set(plainText(code), template);
+  return template;
+}
+
+function run(template: Template, order: CodeOrder): CodeResult {
+  const { code, event, lenient = false } = order;
+  if (event !== null && hasTooManyNumbers(event)) return TOO_MANY_NUMBERS;
+  const digits = event === null ? null : EventNumbers.of(event, code, lenient);
+  if (digits !== null) {
+    if (!copiesOf.has(template)) copiesOf.set(template, instrument(code, false).copies);
+    digits.copies = copiesOf.get(template)!;
+  }
+  return runTemplate(template, order, digits);
+}
+
+/** Numbers cost little, unless one of them, or an id in a string, has digits that must be restored. */
+function hasTooManyNumbers(event: string): boolean {
+  if (event.length < 2 * MAX_METERED_TEMPLATE_NUMBERS) return false;
+  const numbers = numbersIn(event), ids = event.match(/(?<![\d.])\d{16}/g)?.length ?? 0;
+  return Math.max(numbers.length, ids) > MAX_METERED_TEMPLATE_NUMBERS &&
+    (ids > 0 || numbers.some((text) => String(Number(text)) !== text || isLong(Number(text))));
+}

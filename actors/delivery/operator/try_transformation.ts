@@ -12,6 +12,7 @@ import { receivable, type ReplayDeps } from "./replay.ts";
 import { HELLO } from "./test_delivery.ts";
 import { isLenientCode } from "../transform/lenient_code.ts";
 import { type Made, runCodeNow } from "../transform/output.ts";
+import { ownCodeRefused } from "../transform/own_code.ts";
 import { eventsWaiting } from "../transform/waiting_for_code.ts";
 
 export interface Tried {
@@ -30,7 +31,7 @@ const MAX_TRIED = 5, MAX_WAITING = 2;
 const MAX_SCANNED = 1_000, MAX_READ = 100;
 const PAGE = 20;
 
-/** Events that wait for the code come first, then the newest. @throws ApiError 404, 503 */
+/** Events that wait for the code come first, then the newest. @throws ApiError 400, 404, 503 */
 export async function tryOut(
   id: EndpointId,
   code: string,
@@ -51,6 +52,7 @@ export async function tryOut(
       lenient,
       onLogs: (lines) => logs = lines,
     });
+    if ("refused" in made) throw ownCodeRefused(d.sandbox, "code");
     return { made, logs };
   }
   const oldest = await receivable(target, (await eventsWaiting(d.kv, endpoint)).slice(0, MAX_WAITING), d);

@@ -2,18 +2,20 @@
  * The sweep, every minute: whatever the faster ways missed. Due rows, claims of dead instances, platform events that nobody fanned out, and
  * parked deliveries that may go on or have left their replay window.
  */
-import { type EventKey, ulidTime } from "../../../lib/ids.ts";
+import { type EndpointId, type EventKey, ulidTime } from "../../../lib/ids.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { type FanoutJob, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
+import type { Sandbox } from "../../../lib/runtime/ports.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import { loadEvent, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { heldBy } from "../model/target.ts";
-import { waitsForCode } from "../transform/waiting_for_code.ts";
+import { waitsForCode, wasOnlyRefused } from "../transform/waiting_for_code.ts";
 import { makeDue, type WaitingDeps } from "./make_due.ts";
 
 export interface SweepDeps extends WaitingDeps {
   directory: Directory;
+  sandbox: Sandbox;
   windowOf(event: StoredEvent): Promise<number>;
   /** Frees the claims of instances that died. */
   recover(): Promise<void>;
@@ -29,13 +31,19 @@ export async function sweep(d: SweepDeps): Promise<void> {
   await d.recover();
   await refanPlatformEvents(d);
   let refreshed: Promise<void> | null = null; // there is hardly ever anything parked
+  /** By the first row of each endpoint. */
+  const wasRefused = new Map<EndpointId, boolean>();
   await makeDue(jobKeys.parkedAll(), d, async ({ endpoint, items }, parked) => {
     if (refreshed === null) d.sawParked?.();
     await (refreshed ??= d.directory.refresh());
     const target = await d.directory.endpoint(endpoint);
     if (target === null || target.row.deleted_at !== null) return items;
-    if (heldBy(target) === null && !waitsForCode(parked, target.row)) return items;
     const key = items[0]!.event;
+    if (heldBy(target) === null) {
+      if (!waitsForCode(parked, target.row)) return items;
+      if (!wasRefused.has(endpoint)) wasRefused.set(endpoint, await wasOnlyRefused(d, target.row, key));
+      if (wasRefused.get(endpoint)) return items;
+    }
     if (d.now() - ulidTime(key) < DAY_MS) return []; // no retention is shorter: nothing to read
     const event = await loadEvent(d.kv, key);
     const ends = event === null || event.body === null || d.now() > event.at + await d.windowOf(event);

@@ -8,6 +8,7 @@ import {
   type StoreFormat,
 } from "../../../lib/store/formats.ts";
 import { type Run, runCodeNow } from "./output.ts";
+import { ownCodeRefused } from "./own_code.ts";
 
 /**
  * @param path of the request's field that holds the code
@@ -22,5 +23,6 @@ export async function checkCode(
     ? undefined
     : (name: string) => requireVersion(d.schema, RECEIVER_SETTINGS_VERSION, `code that uses ${name}`);
   const loaded = await runCodeNow(d.sandbox, { ...run, envelope: null, onFeature });
+  if ("refused" in loaded) throw ownCodeRefused(d.sandbox, path);
   if ("error" in loaded) throw invalidRequest([{ path, message: `does not load: ${loaded.error}` }]);
 }

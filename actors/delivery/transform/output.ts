@@ -14,6 +14,7 @@ import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { cleanLine, cleanText } from "../../../lib/text.ts";
 import { shareKeyOfEndpoint } from "../model/share_key.ts";
 import { encodeBody, JSON_TYPE } from "./body.ts";
+import { refusedBy } from "./own_code.ts";
 import { readFields } from "./result_fields.ts";
 
 /** What is sent in place of the envelope. */
@@ -24,7 +25,7 @@ export interface Output {
 }
 
 /** `error` is the code's own fault, in words. It may repeat the event. */
-export type Made = Output | Skipped | { error: string };
+export type Made = Output | Skipped | { error: string; refused?: true | undefined };
 
 /** The code returned `cancel: true`. */
 export interface Skipped {
@@ -66,6 +67,7 @@ export async function runCode(
   };
   const result = await sandbox.run(order, shareKeyOfEndpoint(endpoint), line);
   if (result.kind === "busy") return null;
+  if (result.kind === "refused") return refusedBy(sandbox);
   onLogs?.((result.logs ?? []).map(cleanText));
   if (result.feature) onFeature?.(result.feature);
   const made = result.kind === "failed" ? result : judged(result, run, maxBytes);

@@ -5,7 +5,7 @@
  *   ["output", "ten_1", "01K6…E", "whk_1", 3, 0]       bytes
  *   ["output", "ten_1", "01K6…E", "whk_1", "sent"]     { version: 3, since: 1 }
  *
- * No row is ever changed (O3). They are content, and lie under their event. They are written under a check of the event's row, and
+ * No row is ever changed (O3), except the error of a host that refused the code. They are content, and lie under their event. They are written under a check of the event's row, and
  * deleted after its payload is gone. So none is left behind, and none is missing while the event can be sent.
  */
 import { Buffer } from "node:buffer";

@@ -31,6 +31,7 @@ import type { Directory } from "../endpoints/directory.ts";
 import { isNewOutput } from "./new_features.ts";
 import { type Output, type Run, runCode, runCodeNow, type Skipped } from "./output.ts";
 import { outputWrites, readOutput } from "./output_store.ts";
+import { runsAfterAll } from "./waiting_for_code.ts";
 
 export interface TransformerDeps extends MemoryDeps {
   kv: Kv;
@@ -90,7 +91,8 @@ export function makeTransformer(d: TransformerDeps): Transformer {
     const version = sent.value?.version ?? (item.attempt === item.first ? codeVersionOf(row) : null);
     if (version === null) return null;
 
-    const isKept = sent.value !== null || ofVersion.value !== null;
+    const isKept = sent.value !== null ||
+      ofVersion.value !== null && !runsAfterAll(d.sandbox, ofVersion.value);
     const made = isKept
       ? await readOutput(d.kv, ref, version)
       : await runCode(d.sandbox, await runOf(row, version, event));
@@ -124,7 +126,9 @@ export function makeTransformer(d: TransformerDeps): Transformer {
       throw new ApiError(
         "invalid_state",
         `Cannot send the test: the endpoint's transformation fails on it. ${made.error}`,
-        "Correct the code, or test with a type that it takes.",
+        made.refused
+          ? "Change the transformation, and test again."
+          : "Correct the code, or test with a type that it takes.",
       );
     }
     if (isNewOutput(made)) {

@@ -3,21 +3,47 @@
  *
  *   ["parked", "whk_1", "01K6…E01K6…J", 3]   { kind: "deliver", items: [{ event: "01K6…E", attempt: 1, … }], … }
  *
- * So they are counted (T1), cancelled and ended with their replay window as all that is parked. They go on with the next version.
+ * So they are counted (T1), cancelled and ended with their replay window as all that is parked. They go on with the next version,
+ * or when the store moves from a host that refused the code to one that runs it.
  */
 import type { EventKey } from "../../../lib/ids.ts";
+import type { Sandbox } from "../../../lib/runtime/ports.ts";
 import { readRows, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { type KvKey, within } from "../../../lib/store/key.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
-import { codeVersionOf, transformationKeys } from "../../../lib/store/rows/transformations.ts";
+import {
+  codeVersionOf,
+  type OutputRow,
+  transformationKeys,
+} from "../../../lib/store/rows/transformations.ts";
 
 /** The version that failed. Undefined: the row is parked for another reason. */
 export const failedVersionOf = (parked: KvKey): number | undefined => parked[3] as number | undefined;
 
 export const waitsForCode = (parked: KvKey, endpoint: EndpointRow): boolean =>
   failedVersionOf(parked) === codeVersionOf(endpoint);
+
+/** Whether the row tells of another host's refusal of the code, which this sandbox does not share. */
+export const runsAfterAll = (sandbox: Sandbox, row: OutputRow | null): boolean =>
+  sandbox.whyNoOwnCode === undefined && row !== null && "refused" in row;
+
+/** The same of an event that waits for the endpoint's code. */
+export async function wasOnlyRefused(
+  d: { kv: Kv; sandbox: Sandbox },
+  endpoint: EndpointRow,
+  event: EventKey,
+): Promise<boolean> {
+  if (d.sandbox.whyNoOwnCode !== undefined) return false;
+  const row = (await readRows(d.kv, [event])).get(event);
+  if (row === undefined) return false;
+  const key = transformationKeys.output(
+    { tenant: row.tenant, event, endpoint: endpoint.id },
+    codeVersionOf(endpoint)!,
+  );
+  return runsAfterAll(d.sandbox, (await d.kv.get(key)).value);
+}
 
 /** Parked rows that are looked through. Those of a pause may lie between. */
 const MAX_ROWS = 20;

@@ -66,8 +66,9 @@ export async function openEngine(
     await breathe();
     const before = cpu.processorTime(), tookMs = () => cpu.processorTime() - before;
     const result = run(instance, order, time, cpu, tookMs);
-    if (order.logs && result.kind !== "busy") result.logs = instance.guest.logs;
-    if (order.feature && result.kind !== "busy") result.feature = instance.guest.feature;
+    const hasRun = result.kind === "made" || result.kind === "failed";
+    if (order.logs && hasRun) result.logs = instance.guest.logs;
+    if (order.feature && hasRun) result.feature = instance.guest.feature;
     wipe(instance);
     return { result, tookMs: tookMs() };
   };

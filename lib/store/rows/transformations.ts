@@ -24,7 +24,8 @@ export const codeVersionOf = ({ transformation }: EndpointRow): number | null =>
 /** What a version made of an event (`actors/delivery/transform/output_store.ts`). Its body is in the rows below it. */
 export const outputRow = z.union([
   z.object({ headers: z.record(z.string(), z.string()), chunks: z.int().nonnegative() }),
-  z.object({ error: z.string() }),
+  /** `refused`: by a host that runs only the built-in templates. Another host runs the code after all. */
+  z.object({ error: z.string(), refused: z.literal(true).optional() }),
   /** From store version 5 on, as is a `content-type` among the headers. */
   z.object({ skipped: z.literal(true) }),
 ]);

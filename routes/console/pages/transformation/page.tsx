@@ -20,6 +20,9 @@ const FIRST_CODE = `export default (event) => ({
   body: { kind: event.type, ...event.data },
 });
 `;
+const EDITOR_HINT =
+  "It gets the event and returns body, and optionally headers and contentType, or cancel: true to skip the event. " +
+  "Time is UTC. A try-out shows console.log. It has no network. Secrets belong in the endpoint's custom headers.";
 const DONE = new Map([
   ["save", "Saved. New events use this code, and so do those that waited for it."],
   ["remove", "Removed. New events are sent as they are."],
@@ -53,7 +56,8 @@ export async function transformationPage(c: ConsoleContext, draft: Draft = {}): 
   const found = await endpointOf({ kv: c.services.kv, key: c.visitor.key }, c.params.webhook_id!);
   const shown = await c.api.call<TransformationShown>(`GET ${ROW}`, { params: { webhook_id: found.row.id } });
   const manage = mayManage(c.visitor, found), inUse = shown.versions[0]?.code ?? null;
-  const code = draft.code ?? chosen(c, shown) ?? inUse ?? FIRST_CODE,
+  const { whyNoOwnCode } = c.services.sandbox;
+  const code = draft.code ?? chosen(c, shown) ?? inUse ?? (whyNoOwnCode === undefined ? FIRST_CODE : ""),
     done = DONE.get(c.query.get("done") ?? "");
   const state = inUse === null ? "Events are sent as they are" : `Version ${shown.version} is in use`;
   return endpointFrame(
@@ -63,6 +67,16 @@ export async function transformationPage(c: ConsoleContext, draft: Draft = {}): 
     "Transformation",
     <div class="stack">
       {done === undefined ? null : <Note tone="ok" title={done} />}
+      {manage && whyNoOwnCode !== undefined
+        ? (
+          <Note tone="idle" title="Only the built-in templates run on this service.">
+            <p>
+              {whyNoOwnCode}, so code of your own cannot be saved. Choose a template, or transform events at
+              their receiver.
+            </p>
+          </Note>
+        )
+        : null}
       {readyWarnings(found.row, code, "code").map(({ message }) => (
         <Note tone="warn" title={`This code ${message}.`} />
       ))}
@@ -81,7 +95,7 @@ export async function transformationPage(c: ConsoleContext, draft: Draft = {}): 
       <Card
         id="editor"
         title="What this endpoint is sent"
-        hint={manage && code !== inUse ? `Not saved. ${state}` : state}
+        hint={manage && code !== (inUse ?? "") ? `Not saved. ${state}` : state}
       >
         {manage
           ? <Editor c={c} code={code} error={draft.error} />
@@ -108,20 +122,24 @@ function chosen({ query }: ConsoleContext, { versions }: TransformationShown): s
 }
 
 function Editor({ c, code, error }: { c: ConsoleContext; code: string; error: string | undefined }) {
-  const here = c.url.pathname;
+  const here = c.url.pathname, isReadOnly = c.services.sandbox.whyNoOwnCode !== undefined;
+  const templates = (
+    <p class="actions">
+      <span class="muted">{isReadOnly ? "Choose a template" : "Start from"}</span>
+      {READY_NAMES.map((name) => (
+        <a class="button small-button" href={`${here}?ready=${name}`}>{READY[name].title}</a>
+      ))}
+    </p>
+  );
+  if (isReadOnly && code === "" && error === undefined) return templates;
   return (
     <PostForm action={here} csrf={c.csrf} once={newOnce(c)} label="Transformation">
-      <p class="actions">
-        <span class="muted">Start from</span>
-        {READY_NAMES.map((name) => (
-          <a class="button small-button" href={`${here}?ready=${name}`}>{READY[name].title}</a>
-        ))}
-      </p>
+      {templates}
       <Field
         id="code"
         label="JavaScript"
         error={error}
-        hint="It gets the event and returns body, and optionally headers and contentType, or cancel: true to skip the event. Time is UTC. A try-out shows console.log. It has no network. Secrets belong in the endpoint's custom headers."
+        hint={isReadOnly ? "It cannot be edited on this service." : EDITOR_HINT}
       >
         <textarea
           id="code"
@@ -129,6 +147,7 @@ function Editor({ c, code, error }: { c: ConsoleContext; code: string; error: st
           rows={Math.min(24, Math.max(8, code.split("\n", 24).length))}
           maxlength={MAX_CODE_CHARS}
           required
+          readonly={isReadOnly}
           spellcheck={false}
           autocapitalize="off"
           {...described("code", error)}

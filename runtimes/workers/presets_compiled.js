@@ -1,0 +1,389 @@
+// Generated from actors/delivery/transform/ready/ and tests/transformations/presets/earlier/. Do not edit:
+// UPDATE_GOLDEN=1 deno task test tests/transformations/presets
+// deno-fmt-ignore-file
+// deno-lint-ignore-file
+export const COMPILED = {
+// slack
+"e9a2884f9712a27df6c62b48deb783d841a0f03c77200004a59f00f12d8c9ffa": (JSON, __pylota) => {
+const transform = (event) => {
+  const fields = [], linked = [];
+  for (const [name, value] of fieldsOf(event.data)) {
+    const parts = partsOf(value, 1_000);
+    if (parts.some((part) => part.link)) linked.push( __pylota.stored((withLinks(`${ __pylota.text((short(name, 40)),"")}:\n`, parts))));
+    else fields.push( __pylota.stored((plain(`${ __pylota.text((short(name, 40)),"")}:\n${ __pylota.text((short(value, 250)),"")}`))));
+  }
+  return {
+    body: {
+      text: event.type.replace(/:(?=\/|[\w-]+:)/g, ":\u2060"),
+      mrkdwn: false,
+      unfurl_links: false,
+      unfurl_media: false,
+      blocks: [
+        { type: "header", text: plain(short(event.type, 150)) },
+        ...(fields.length > 0 ? [{ type: "section", fields }] : []),
+        ...linked,
+        { type: "context", elements: [plain(footerOf(event.data, event.id, event.occurred_at))] },
+      ],
+    },
+  };
+};
+function plain(text) {
+  const safe = text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+  return { type: "plain_text", text: safe, emoji: false };
+}
+function withLinks(label, parts) {
+  const elements = [{ text: label }, ...parts].map(({ text, link }) =>
+    link ? { type: "link", url: link } : { type: "text", text: text.replaceAll("<", "<\u2060") }
+  );
+  return { type: "rich_text", elements: [{ type: "rich_text_section", elements }] };
+}
+function fieldsOf(data) {
+  return allFieldsOf(data).slice(0, 10);
+}
+function footerOf(data, ...parts) {
+  const more = allFieldsOf(data).length - 10;
+  return [...(more > 0 ? [`+${ __pylota.text((more),"more")} more`] : []), ...parts].join(" · ");
+}
+function allFieldsOf(data) {
+  const named = data !== null && typeof data === "object" && !Array.isArray(data);
+  return Object.entries(named ? data : { data });
+}
+function textOf(value) {
+  return (typeof value === "string" ? value : JSON.stringify(value)).trim() || "-";
+}
+function short(value, max) {
+  const text = textOf(value);
+  return text.length <= max ? text :  __pylota.text((text.slice(0, max - 1).toWellFormed()),"") + "…";
+}
+function partsOf(value, room) {
+  const text = textOf(value).slice(0, 2_000), parts = [];
+  let end = 0, links = 0;
+  for (const match of text.matchAll(/(?<!\]\(|[<\w])https?:\/\/[\w[][^\s\p{Cc}<>"`\\]*/gu)) {
+    const link = withoutPunctuation(match[0]).toWellFormed(), start = match.index;
+    if (start >= 249 || start +  __pylota.textAfter(start,(link.length),"") > room || ++links > 3) break;
+    parts.push({ text: text.slice(end, start) }, { link });
+    end = start +  __pylota.textAfter(start,(link.length),"");
+  }
+  const rest = text.slice(end), left = Math.max(1, 250 - end);
+  parts.push({ text: rest.length <= left ? rest :  __pylota.text((rest.slice(0, left - 1).toWellFormed()),"") + "…" });
+  return parts.filter((part) => part.text !== "");
+}
+function withoutPunctuation(link) {
+  const count = (char) => link.split(char).length;
+  const unopened = { ")": count(")") - count("("), "]": count("]") - count("[") };
+  let end = link.length;
+  while (".,:;!?'".includes(link[end - 1]) ||  __pylota.stored((unopened[link[end - 1]]--),-1) > 0) end--;
+  return link.slice(0, end);
+}
+return transform;
+},
+// teams
+"80b7c0dad99e9e974f30af3f016c175eb8d70601f8b7ecaaecd3786e48d3ccc5": (JSON, __pylota) => {
+const transform = (event) => {
+  const body = message(event, 1_000), json = JSON.stringify(body);
+  const bytes = json.length + 2 * json.replace(/[ -~]+/g, "").length; // at most
+  return { body: bytes < 20_000 ? body : message(event, 0) };
+};
+function message(event, roomForLinks) {
+  return {
+    type: "message",
+    attachments: [{
+      contentType: "application/vnd.microsoft.card.adaptive",
+      contentUrl: null,
+      content: {
+        $schema: "http://adaptivecards.io/schemas/adaptive-card.json",
+        type: "AdaptiveCard",
+        version: "1.4",
+        body: [
+          line({ text: event.type, size: "Medium", weight: "Bolder" }),
+          ...fieldsOf(event.data).map(([name, value]) =>
+            line({ text: `${ __pylota.text((short(name, 40)),"")}: `, weight: "Bolder" }, ...partsOf(value, roomForLinks).map(run))
+          ),
+          line({ text: footerOf(event.data, event.id, event.occurred_at), size: "Small", isSubtle: true }),
+        ],
+      },
+    }],
+  };
+}
+function line(...runs) {
+  return { type: "RichTextBlock", inlines: runs.map((run) => ({ type: "TextRun", ...run })) };
+}
+function run({ text, link }) {
+  return link
+    ? { text: link, color: "Accent", selectAction: { type: "Action.OpenUrl", url: link } }
+    : { text };
+}
+function fieldsOf(data) {
+  return allFieldsOf(data).slice(0, 10);
+}
+function footerOf(data, ...parts) {
+  const more = allFieldsOf(data).length - 10;
+  return [...(more > 0 ? [`+${ __pylota.text((more),"more")} more`] : []), ...parts].join(" · ");
+}
+function allFieldsOf(data) {
+  const named = data !== null && typeof data === "object" && !Array.isArray(data);
+  return Object.entries(named ? data : { data });
+}
+function textOf(value) {
+  return (typeof value === "string" ? value : JSON.stringify(value)).trim() || "-";
+}
+function short(value, max) {
+  const text = textOf(value);
+  return text.length <= max ? text :  __pylota.text((text.slice(0, max - 1).toWellFormed()),"") + "…";
+}
+function partsOf(value, room) {
+  const text = textOf(value).slice(0, 2_000), parts = [];
+  let end = 0, links = 0;
+  for (const match of text.matchAll(/(?<!\]\(|[<\w])https?:\/\/[\w[][^\s\p{Cc}<>"`\\]*/gu)) {
+    const link = withoutPunctuation(match[0]).toWellFormed(), start = match.index;
+    if (start >= 249 || start +  __pylota.textAfter(start,(link.length),"") > room || ++links > 3) break;
+    parts.push({ text: text.slice(end, start) }, { link });
+    end = start +  __pylota.textAfter(start,(link.length),"");
+  }
+  const rest = text.slice(end), left = Math.max(1, 250 - end);
+  parts.push({ text: rest.length <= left ? rest :  __pylota.text((rest.slice(0, left - 1).toWellFormed()),"") + "…" });
+  return parts.filter((part) => part.text !== "");
+}
+function withoutPunctuation(link) {
+  const count = (char) => link.split(char).length;
+  const unopened = { ")": count(")") - count("("), "]": count("]") - count("[") };
+  let end = link.length;
+  while (".,:;!?'".includes(link[end - 1]) ||  __pylota.stored((unopened[link[end - 1]]--),-1) > 0) end--;
+  return link.slice(0, end);
+}
+return transform;
+},
+// discord
+"332be06d55687297ab1574396e4178c5e431c5499d09dfcdadddc71819adbca1": (JSON, __pylota) => {
+const transform = (event) => {
+  const title = plain(short(event.type, 128)).replace(/(?<!\\):/g, "\\:"); // no link, no emoji
+  let fields = embedFields(event.data, 1_000);
+  const length = fields.reduce((sum, { name, value }) => sum +  __pylota.textAfter(sum,(name.length),"") + value.length, 0);
+  if (length > 5_600 || fields.some(({ value }) => value.length > 1_024)) fields = embedFields(event.data, 0);
+  return {
+    body: {
+      allowed_mentions: { parse: [] }, // an event cannot ping anybody
+      embeds: [{
+        title,
+        fields,
+        footer: { text: footerOf(event.data, event.id) },
+        timestamp: event.occurred_at,
+      }],
+    },
+  };
+};
+function embedFields(data, roomForLinks) {
+  return fieldsOf(data).map(([name, value]) => ({
+    name: plain(short(name, 30)),
+    value: partsOf(value, roomForLinks)
+      .map(({ text, link }, i, parts) => link ? linkOf(link, parts[i + 1]?.text ?? "") : plain(text))
+      .join(""),
+    inline: true,
+  }));
+}
+function plain(text) {
+  return text.replace(/[\\*_~`|<>[\]#]|:(?=\/\/)/g, "\\$&");
+}
+function linkOf(link, next) {
+  const safe = link.replace(/[[\]|]/g, encodeURIComponent);
+  return /^[.,:;]*(\s|$)/.test(next) && !safe.endsWith(")") ? safe : `<${ __pylota.text((safe),"safe")}>`;
+}
+function fieldsOf(data) {
+  return allFieldsOf(data).slice(0, 10);
+}
+function footerOf(data, ...parts) {
+  const more = allFieldsOf(data).length - 10;
+  return [...(more > 0 ? [`+${ __pylota.text((more),"more")} more`] : []), ...parts].join(" · ");
+}
+function allFieldsOf(data) {
+  const named = data !== null && typeof data === "object" && !Array.isArray(data);
+  return Object.entries(named ? data : { data });
+}
+function textOf(value) {
+  return (typeof value === "string" ? value : JSON.stringify(value)).trim() || "-";
+}
+function short(value, max) {
+  const text = textOf(value);
+  return text.length <= max ? text :  __pylota.text((text.slice(0, max - 1).toWellFormed()),"") + "…";
+}
+function partsOf(value, room) {
+  const text = textOf(value).slice(0, 2_000), parts = [];
+  let end = 0, links = 0;
+  for (const match of text.matchAll(/(?<!\]\(|[<\w])https?:\/\/[\w[][^\s\p{Cc}<>"`\\]*/gu)) {
+    const link = withoutPunctuation(match[0]).toWellFormed(), start = match.index;
+    if (start >= 249 || start +  __pylota.textAfter(start,(link.length),"") > room || ++links > 3) break;
+    parts.push({ text: text.slice(end, start) }, { link });
+    end = start +  __pylota.textAfter(start,(link.length),"");
+  }
+  const rest = text.slice(end), left = Math.max(1, 250 - end);
+  parts.push({ text: rest.length <= left ? rest :  __pylota.text((rest.slice(0, left - 1).toWellFormed()),"") + "…" });
+  return parts.filter((part) => part.text !== "");
+}
+function withoutPunctuation(link) {
+  const count = (char) => link.split(char).length;
+  const unopened = { ")": count(")") - count("("), "]": count("]") - count("[") };
+  let end = link.length;
+  while (".,:;!?'".includes(link[end - 1]) ||  __pylota.stored((unopened[link[end - 1]]--),-1) > 0) end--;
+  return link.slice(0, end);
+}
+return transform;
+},
+// 0.4.0_discord
+"a14e4553c04c286d5cb86915b66a55dc49016ea05542cb61fa58483f53b882fd": (JSON, __pylota) => {
+const transform = (event) => ({
+  body: {
+    allowed_mentions: { parse: [] }, // an event cannot ping anybody
+    embeds: [{
+      title: plain(short(event.type, 128)),
+      fields: fieldsOf(event.data).map(([name, value]) => ({
+        name: plain(short(name, 30)),
+        value: plain(short(value, 250)),
+        inline: true,
+      })),
+      footer: { text: event.id },
+      timestamp: event.occurred_at,
+    }],
+  },
+});
+function plain(text) {
+  return text.replace(/[\\*_~`|<>[\]#]/g, "\\$&");
+}
+function fieldsOf(data) {
+  const named = data !== null && typeof data === "object" && !Array.isArray(data);
+  return Object.entries(named ? data : { data }).slice(0, 10);
+}
+function short(value, max) {
+  const text = (typeof value === "string" ? value : JSON.stringify(value)).trim() || "-";
+  return text.length <= max ? text :  __pylota.text((text.slice(0, max - 1).toWellFormed()),"") + "…";
+}
+return transform;
+},
+// 0.4.0_slack
+"4eaf01a8381e936f8302de22ddd748195fa1216be16a6a2ea91748e6cdfc1b6f": (JSON, __pylota) => {
+const transform = (event) => {
+  const fields = fieldsOf(event.data)
+    .map(([name, value]) => plain(`${ __pylota.text((short(name, 40)),"")}:\n${ __pylota.text((short(value, 250)),"")}`));
+  return {
+    body: {
+      text: event.type,
+      blocks: [
+        { type: "header", text: plain(short(event.type, 150)) },
+        ...(fields.length > 0 ? [{ type: "section", fields }] : []),
+        { type: "context", elements: [plain(`${ __pylota.text((event.id),"id")} · ${ __pylota.text((event.occurred_at),"occurred_at")}`)] },
+      ],
+    },
+  };
+};
+function plain(text) {
+  const safe = text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+  return { type: "plain_text", text: safe, emoji: false };
+}
+function fieldsOf(data) {
+  const named = data !== null && typeof data === "object" && !Array.isArray(data);
+  return Object.entries(named ? data : { data }).slice(0, 10);
+}
+function short(value, max) {
+  const text = (typeof value === "string" ? value : JSON.stringify(value)).trim() || "-";
+  return text.length <= max ? text :  __pylota.text((text.slice(0, max - 1).toWellFormed()),"") + "…";
+}
+return transform;
+},
+// 0.4.0_teams
+"f8f86973d2c5fb2f46a8f5db9c2b2f28b1b2a2149bc5d3372a289237f078755d": (JSON, __pylota) => {
+const transform = (event) => ({
+  body: {
+    type: "message",
+    attachments: [{
+      contentType: "application/vnd.microsoft.card.adaptive",
+      contentUrl: null,
+      content: {
+        $schema: "http://adaptivecards.io/schemas/adaptive-card.json",
+        type: "AdaptiveCard",
+        version: "1.4",
+        body: [
+          line({ text: event.type, size: "Medium", weight: "Bolder" }),
+          ...fieldsOf(event.data).map(([name, value]) =>
+            line({ text: `${ __pylota.text((short(name, 40)),"")}: `, weight: "Bolder" }, { text: short(value, 250) })
+          ),
+          line({ text: `${ __pylota.text((event.id),"id")} · ${ __pylota.text((event.occurred_at),"occurred_at")}`, size: "Small", isSubtle: true }),
+        ],
+      },
+    }],
+  },
+});
+function line(...runs) {
+  return { type: "RichTextBlock", inlines: runs.map((run) => ({ type: "TextRun", ...run })) };
+}
+function fieldsOf(data) {
+  const named = data !== null && typeof data === "object" && !Array.isArray(data);
+  return Object.entries(named ? data : { data }).slice(0, 10);
+}
+function short(value, max) {
+  const text = (typeof value === "string" ? value : JSON.stringify(value)).trim() || "-";
+  return text.length <= max ? text :  __pylota.text((text.slice(0, max - 1).toWellFormed()),"") + "…";
+}
+return transform;
+},
+// 0.6.0_discord
+"cd7f2877337f873ef133ff01ebfcc39c94fe0f0a3fa7e3d7160a2a99965600b4": (JSON, __pylota) => {
+const transform = (event) => ({
+  body: {
+    allowed_mentions: { parse: [] }, // an event cannot ping anybody
+    embeds: [{
+      title: plain(short(event.type, 128)).replaceAll(":", "\\:"), // no link, no emoji
+      fields: fieldsOf(event.data).map(([name, value]) => ({
+        name: plain(short(name, 30)),
+        value: plain(short(value, 250)),
+        inline: true,
+      })),
+      footer: { text: event.id },
+      timestamp: event.occurred_at,
+    }],
+  },
+});
+function plain(text) {
+  return text.replace(/[\\*_~`|<>[\]#]/g, "\\$&");
+}
+function fieldsOf(data) {
+  const named = data !== null && typeof data === "object" && !Array.isArray(data);
+  return Object.entries(named ? data : { data }).slice(0, 10);
+}
+function short(value, max) {
+  const text = (typeof value === "string" ? value : JSON.stringify(value)).trim() || "-";
+  return text.length <= max ? text :  __pylota.text((text.slice(0, max - 1).toWellFormed()),"") + "…";
+}
+return transform;
+},
+// 0.6.0_slack
+"da2d4e1f6a172007af1ab0a0372b9037b383d9085db75a2a84cc50357bc5eacf": (JSON, __pylota) => {
+const transform = (event) => {
+  const fields = fieldsOf(event.data)
+    .map(([name, value]) => plain(`${ __pylota.text((short(name, 40)),"")}:\n${ __pylota.text((short(value, 250)),"")}`));
+  return {
+    body: {
+      text: event.type.replace(/:(?=\/|[\w-]+:)/g, ":\u2060"),
+      mrkdwn: false,
+      unfurl_links: false,
+      blocks: [
+        { type: "header", text: plain(short(event.type, 150)) },
+        ...(fields.length > 0 ? [{ type: "section", fields }] : []),
+        { type: "context", elements: [plain(`${ __pylota.text((event.id),"id")} · ${ __pylota.text((event.occurred_at),"occurred_at")}`)] },
+      ],
+    },
+  };
+};
+function plain(text) {
+  const safe = text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+  return { type: "plain_text", text: safe, emoji: false };
+}
+function fieldsOf(data) {
+  const named = data !== null && typeof data === "object" && !Array.isArray(data);
+  return Object.entries(named ? data : { data }).slice(0, 10);
+}
+function short(value, max) {
+  const text = (typeof value === "string" ? value : JSON.stringify(value)).trim() || "-";
+  return text.length <= max ? text :  __pylota.text((text.slice(0, max - 1).toWellFormed()),"") + "…";
+}
+return transform;
+},
+};
