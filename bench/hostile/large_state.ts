@@ -35,6 +35,11 @@ async function putForAll(
   if (status >= 300) throw new Error(`Cannot prepare ${path}: ${status} ${text}`);
 }
 
+/** A host with little memory refuses some of the largest schemas. The statuses of the requests show which. */
+function unlessForMemory(error: Error): void {
+  if (!error.message.includes("MB of memory")) throw error;
+}
+
 function subscribe(world: World, events: string[], filter?: object): Promise<number> {
   const path = `/v1/webhooks/${world.victim.ids.webhook_id}`;
   return ask(world, "PATCH", path, JSON.stringify({ events, filter }));
@@ -88,7 +93,8 @@ export const LARGE_STATES: LargeState[] = [
       await putForAll(world, "/v1/branding", { name: "Shop" });
       for (const [name, schema] of Object.entries(LARGE_SCHEMAS)) {
         for (const end of ["", 1, 2, 3]) {
-          await putForAll(world, `/v1/event-types/large.${name}${end}`, { schema, example: EXAMPLE });
+          await putForAll(world, `/v1/event-types/large.${name}${end}`, { schema, example: EXAMPLE })
+            .catch(unlessForMemory);
         }
       }
       await succeeding(register(world, "large.any", {}));

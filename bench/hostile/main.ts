@@ -2,6 +2,7 @@
  * What hostile input costs. Exits 1 when a figure misses its bound. `--only WORDS` keeps the measures that have them in their name.
  *
  *   deno task bench:hostile                  stalls of the event loop, growth with the input's size, backlogs
+ *   deno task bench:hostile --still-clock    the stalls where no work can be timed or ended, as on Workers. Also with --attacks, --texts
  *   deno task bench:hostile --attacks        what another tenant notices of each attack, beside a calm time of the same minute
  *   deno task bench:hostile --texts          the same for every text of the corpus (some 20 minutes)
  *   deno task bench:hostile --grow SECONDS   looks for worse texts, so long for each door, and keeps them in the corpus
@@ -15,18 +16,22 @@ import { doors, readCorpus } from "../../tests/hostile/corpus.ts";
 import { grow } from "./grow.ts";
 import { broken, measureCase, type Measured, measureText } from "./measure.ts";
 import { NO_LIMITS } from "../../tests/hostile/world.ts";
+import { ON_STILL_HOST } from "../../tests/hostile/still_host.ts";
+import { STILL_STALLS } from "./still_clock.ts";
 import { openMeasuredWorld } from "./world.ts";
 
-const { values: { only = "", grow: seconds, attacks, texts } } = parseArgs({
+const { values: { only = "", grow: seconds, attacks, texts, "still-clock": isStill } } = parseArgs({
   args: Deno.args,
   options: {
     only: { type: "string" },
     grow: { type: "string" },
     attacks: { type: "boolean" },
     texts: { type: "boolean" },
+    "still-clock": { type: "boolean" },
   },
 });
 const wanted = ({ name }: { name: string }) => name.includes(only);
+const host = isStill ? ON_STILL_HOST : {};
 const corpus = readCorpus();
 /** A busy machine and its disk stop processes as they like. What the service does to itself, it does each time. */
 const TRIES = 3;
@@ -54,7 +59,8 @@ function say(
 }
 
 async function measureRatios(): Promise<void> {
-  for (const ratios of [growth, bodyStalls, threadlessStalls, doorStalls, largeStateStalls, backlogs]) {
+  const timed = [growth, bodyStalls, threadlessStalls, doorStalls, largeStateStalls, backlogs];
+  for (const ratios of isStill ? STILL_STALLS : timed) {
     for await (const { name, ratio, of, most } of ratios((name) => wanted({ name }))) {
       if (ratio > most) noticed++;
       console.log(`${ratio.toFixed(2)} × ${of} · ${name}${ratio > most ? ` · OVER ${most}` : ""}`);
@@ -65,7 +71,7 @@ async function measureRatios(): Promise<void> {
 async function measureCases(): Promise<void> {
   for (const one of CASES.filter(wanted)) {
     const measure = async () => {
-      await using world = await openMeasuredWorld({ PM_LOG: "off" });
+      await using world = await openMeasuredWorld({ ...host, PM_LOG: "off" });
       return await measureCase(one, world);
     };
     await measured(Array(TRIES).fill(measure));
@@ -74,7 +80,7 @@ async function measureCases(): Promise<void> {
 
 async function measureTexts(): Promise<void> {
   for (const door of doors().filter(wanted)) {
-    await using world = await openMeasuredWorld({ ...NO_LIMITS, PM_LOG: "off" });
+    await using world = await openMeasuredWorld({ ...NO_LIMITS, ...host, PM_LOG: "off" });
     for (const recipe of corpus[door.name] ?? []) {
       await measured(TEXT_TRIES_S.map((seconds) => () => measureText(door, recipe, world, seconds)));
     }

@@ -1,6 +1,7 @@
 /** The longest stall that each hostile input causes, in CPU time, as a share of what L1 allows. */
 import { parseMail } from "../../actors/mail/message/parse.ts";
 import { makeBudgets } from "../../lib/runtime/budget.ts";
+import type { CpuGuard } from "../../lib/runtime/cpu_guard.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";
 import { onEventLoop } from "../../lib/runtime/sandbox/runners.ts";
 import { cpuGuard } from "../../runtimes/shared/cpu_guard.ts";
@@ -10,6 +11,7 @@ import { doors, readCorpus } from "../../tests/hostile/corpus.ts";
 import { MAX_TEXT, written } from "../../tests/hostile/recipe.ts";
 import { NO_LIMITS } from "../../tests/hostile/world.ts";
 import { ATTACKS, hostileMail } from "../../tests/mail/hostile_mails.ts";
+import type { Env } from "../../tests/process/support/process.ts";
 import { MAX_STALL_MS } from "../../tests/support/deadlines.ts";
 import { LARGE_STATES } from "./large_state.ts";
 import type { Ratio, Wanted } from "./ratio.ts";
@@ -20,7 +22,7 @@ import { type MeasuredWorld, openMeasuredWorld } from "./world.ts";
 const CALLERS = 4;
 
 const atOnce = (send: () => Promise<unknown>) => Promise.allSettled(Array.from({ length: CALLERS }, send));
-const ratioOf = (name: string, ms: number, most = 1): Ratio => ({
+export const ratioOf = (name: string, ms: number, most = 1): Ratio => ({
   name,
   ratio: ms / MAX_STALL_MS,
   of: `${MAX_STALL_MS} ms`,
@@ -28,10 +30,10 @@ const ratioOf = (name: string, ms: number, most = 1): Ratio => ({
 });
 
 /** Every text of each door, against a running service. */
-export async function* doorStalls(wanted: Wanted): AsyncGenerator<Ratio> {
+export async function* doorStalls(wanted: Wanted, env: Env = {}): AsyncGenerator<Ratio> {
   const chosen = doors().filter(({ name }) => wanted(`door: ${name}`)), corpus = readCorpus();
   if (chosen.length === 0) return;
-  await using world = await openMeasuredWorld({ ...NO_LIMITS, PM_LOG: "off" });
+  await using world = await openMeasuredWorld({ ...NO_LIMITS, ...env, PM_LOG: "off" });
   for (const { name, send } of chosen) {
     for (const [i, recipe] of corpus[name]!.entries()) {
       const text = written(recipe, MAX_TEXT);
@@ -40,11 +42,11 @@ export async function* doorStalls(wanted: Wanted): AsyncGenerator<Ratio> {
   }
 }
 
-export async function* largeStateStalls(wanted: Wanted): AsyncGenerator<Ratio> {
+export async function* largeStateStalls(wanted: Wanted, env: Env = {}): AsyncGenerator<Ratio> {
   for (const { name, store, requests } of LARGE_STATES) {
     const chosen = Object.entries(requests).filter(([request]) => wanted(`${name}: ${request}`));
     if (chosen.length === 0) continue;
-    await using world = await openMeasuredWorld({ ...NO_LIMITS, PM_LOG: "off" });
+    await using world = await openMeasuredWorld({ ...NO_LIMITS, ...env, PM_LOG: "off" });
     await store(world);
     for (const [request, send] of chosen) {
       yield await stallIn(world, `${name}: ${request}`, () => send(world));
@@ -60,7 +62,7 @@ async function stallIn(world: MeasuredWorld, name: string, send: () => Promise<u
   return ratioOf(`${name} (${[...world.answers.keys()].join(", ")})`, (await world.look()).computed);
 }
 
-export async function* bodyStalls(wanted: Wanted): AsyncGenerator<Ratio> {
+export async function* bodyStalls(wanted: Wanted, cpu: CpuGuard = cpuGuard): AsyncGenerator<Ratio> {
   for (const costly of COSTLY_BODIES) {
     const name = `body: ${costly.name}`;
     if (!wanted(name)) continue;
@@ -68,7 +70,7 @@ export async function* bodyStalls(wanted: Wanted): AsyncGenerator<Ratio> {
     await withApi(async (api) => {
       const send = await senderOf(api, costly);
       ms = await stallOf(() => atOnce(send));
-    }, { budgetOf: makeBudgets({ timers: realTimers, clock: realClock, cpu: cpuGuard }) })();
+    }, { budgetOf: makeBudgets({ timers: realTimers, clock: realClock, cpu }) })();
     yield ratioOf(name, ms);
   }
 }

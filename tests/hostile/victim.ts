@@ -14,6 +14,7 @@ import { type Things, things } from "../api/things.ts";
 import { Visitor } from "../console/support.ts";
 import { allRoutes } from "../../routes/all.ts";
 import { endWithParent } from "./end_with_parent.ts";
+import { STILL_SETTINGS, stillHost } from "./still_host.ts";
 import { noNames } from "../support/no_names.ts";
 
 export interface Victim extends Things {
@@ -28,7 +29,9 @@ export interface Victim extends Things {
 /** @param report what `GET /stall` answers */
 export async function runVictim(report: () => unknown = () => null): Promise<void> {
   endWithParent();
-  const server = await startServer(loadConfig(), {
+  const config = loadConfig(), isStill = Deno.env.has("HOSTILE_STILL_CLOCK");
+  const pipeline = { ...config.pipeline, ...isStill && STILL_SETTINGS };
+  const server = await startServer({ ...config, pipeline }, {
     before(request): Response | Promise<Response> | null {
       const { pathname, search } = new URL(request.url);
       if (pathname === "/stall") return Response.json(report());
@@ -36,7 +39,7 @@ export async function runVictim(report: () => unknown = () => null): Promise<voi
       return set(endpointKeys.endpointCount({ level: "tenant", tenant: search.slice(1) as TenantId }), 0)
         .then(() => new Response());
     },
-    host: { resolver: noNames },
+    host: { resolver: noNames, ...isStill && stillHost() },
     write: (line) => console.error(line),
   });
   stopOnSignal(server, denoProcess);
