@@ -122,7 +122,11 @@ export function acceptedSchema(compiled: CompiledSchema | { errors: FieldError[]
 }
 
 /** @throws ApiError 400 when there is an example and the schema refuses it. */
-export function checkExample({ example = null }: TypeDefinition, schema: CompiledSchema, meter?: StepMeter): void {
+export function checkExample(
+  { example = null }: TypeDefinition,
+  schema: CompiledSchema,
+  meter?: StepMeter,
+): void {
   const value = plainOf(example), errors = value === null ? [] : schema.validate(value, "example", meter);
   if (errors.length > 0) throw invalidRequest(errors, "Give an example that satisfies the schema, or none.");
 }

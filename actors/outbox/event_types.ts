@@ -110,8 +110,9 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
     const { schema } = known, value = plainOf(data), at = `${path}data`;
     const small = !(data instanceof JsonText) || data.text.length <= QUICK_CHARS;
     const refusal = () => tooSlow(at, type);
-    const errors = (small ? await budget.run(QUICK_MS, (meter) => schema.quickly(value, at, meter), refusal) : null) ??
-      await budget.run(PIECE_MS, (meter) => schema.validate(value, at, meter), refusal);
+    const errors =
+      (small ? await budget.run(QUICK_MS, (meter) => schema.quickly(value, at, meter), refusal) : null) ??
+        await budget.run(PIECE_MS, (meter) => schema.validate(value, at, meter), refusal);
     if (errors.length > 0) throw errors[0]!.message === TOO_COSTLY ? refusal() : invalidRequest(errors);
   }
 

@@ -66,7 +66,8 @@ export const UNBOUNDED: Budget = { run: async (_worstMs, work) => work() };
 export type BudgetOf = (stranger: string, isBatch?: boolean) => Budget;
 
 /** Makes the budgets of a process. */
-export const makeBudgets = (d: BudgetDeps): BudgetOf => d.cpu.isClockStill ? meteredBudgets(d) : timedBudgets(d);
+export const makeBudgets = (d: BudgetDeps): BudgetOf =>
+  d.cpu.isClockStill ? meteredBudgets(d) : timedBudgets(d);
 
 function timedBudgets({ timers, clock, cpu, pacer: shared }: BudgetDeps): BudgetOf {
   const { processorTime, runWithin } = cpu;
