@@ -25,8 +25,8 @@ export interface Options {
   totalMs?: number;
   /** How often a call is made again that got no answer, or 408, 429 or 5xx. Default: 4. */
   retries?: number;
-  /** Instead of the platform's `fetch`. */
-  fetch?: typeof globalThis.fetch;
+  /** Instead of the platform's `fetch`: a function, or a service binding of Cloudflare Workers. */
+  fetch?: typeof globalThis.fetch | { fetch(url: string, init: RequestInit): Promise<Response> };
 }
 
 export interface CallOptions {

@@ -7,6 +7,8 @@ import { brandClass, webCrypto } from "./internal/platform.js";
 
 const FIRST_WAIT_MS = 500;
 const LONGEST_WAIT_MS = 8_000;
+/** A longer timer would fire at once. */
+const LONGEST_TIMER_MS = 2 ** 31 - 1;
 const AGENT = "pylota-js/0.0.0-release";
 
 export class PylotaError extends Error {
@@ -34,20 +36,18 @@ export class Service {
     }
     this.#base = baseOf(url);
     this.#headers = { "authorization": `Bearer ${key.trim()}`, "user-agent": AGENT };
-    this.#options = {
-      timeoutMs,
-      totalMs,
-      retries,
-      fetch: fetch ?? ((...given) => globalThis.fetch(...given)),
-    };
+    this.#options = { timeoutMs, totalMs, retries, fetch: fetchOf(fetch) };
   }
 
   get totalMs() {
     return this.#options.totalMs;
   }
 
-  /** @returns the answer's JSON, or undefined if it has none */
-  call = async (method, path, { query, body, idempotencyKey } = {}) => {
+  /**
+   * A POST that `isIdempotent` by its body gets no key, which the service would have to store.
+   * @returns the answer's JSON, or undefined if it has none
+   */
+  call = async (method, path, { query, body, idempotencyKey, isIdempotent = false } = {}) => {
     const { timeoutMs, totalMs, retries } = this.#options;
     const target = this.#base + pathOf(path) + queryOf(query);
     // Made once, so that a value which no header can have is refused before any attempt.
@@ -56,7 +56,9 @@ export class Service {
       headers.set("content-type", "application/json");
       init.body = typeof body === "string" ? body : jsonOf(body);
     }
-    if (method === "POST") headers.set("idempotency-key", idempotencyKey ?? (await webCrypto()).randomUUID());
+    if (method === "POST" && !isIdempotent) {
+      headers.set("idempotency-key", idempotencyKey ?? (await webCrypto()).randomUUID());
+    }
     const end = performance.now() + totalMs;
     for (let attempt = 0;; attempt++) {
       try {
@@ -93,9 +95,13 @@ export class Service {
 
   async #attempt(target, init, timeoutMs) {
     const { fetch } = this.#options;
+    // Not `AbortSignal.timeout`: its timer cannot be cleared, and a pending one keeps a Durable Object awake.
+    const timeout = new AbortController();
+    const abort = () => timeout.abort(new DOMException("The request timed out.", "TimeoutError"));
+    const timer = setTimeout(abort, Math.min(Math.max(1, timeoutMs), LONGEST_TIMER_MS));
     let answer, text;
     try {
-      answer = await fetch(target, { ...init, signal: AbortSignal.timeout(Math.max(1, timeoutMs)) });
+      answer = await fetch(target, { ...init, signal: timeout.signal });
       text = await answer.text();
     } catch (error) {
       throw new PylotaError({
@@ -104,6 +110,8 @@ export class Service {
         fix: "Check the url, and that the service runs.",
         retryable: true,
       }, error);
+    } finally {
+      clearTimeout(timer);
     }
     const json = parsed(text);
     if (answer.status >= 200 && answer.status < 300 && (text === "" || json !== undefined)) return json;
@@ -111,12 +119,11 @@ export class Service {
   }
 
   #refusal({ status, headers }, error) {
-    const after = headers.get("retry-after");
     const shared = {
       status,
       // An attempt whose answer was lost may still run. Its answer is kept for the next one.
       retryable: status === 408 || status === 429 || status >= 500 || error?.code === "request_in_progress",
-      retryAfter: /^\d+$/.test(after ?? "") ? Number(after) : null,
+      retryAfter: secondsOf(headers.get("retry-after") ?? ""),
     };
     if (typeof error?.code === "string") {
       const { code, message, fix, request_id: requestId, details } = error;
@@ -153,6 +160,19 @@ function baseOf(url) {
     throw new TypeError("Cannot call the service: the url does not begin with https:// or http://.");
   }
   return parsed.origin + parsed.pathname.replace(/\/(v1\/?)?$/, "");
+}
+
+/** A service binding's `fetch` works only as its method. */
+function fetchOf(given) {
+  if (typeof given?.fetch === "function") return (...request) => given.fetch(...request);
+  return given ?? ((...request) => globalThis.fetch(...request));
+}
+
+/** `Retry-After` has seconds, or from a proxy a date. */
+function secondsOf(retryAfter) {
+  if (/^\d+$/.test(retryAfter)) return Number(retryAfter);
+  const ms = retryAfter.endsWith(" GMT") ? Date.parse(retryAfter) - Date.now() : NaN;
+  return ms > 0 ? Math.ceil(ms / 1000) : null;
 }
 
 function pathOf(parts) {
