@@ -2,6 +2,8 @@
 import license from "../../LICENSE" with { type: "text" };
 import readme from "./README.md" with { type: "text" };
 import { toCommonJs } from "../commonjs.ts";
+import durableObjectTypes from "./durable_object.d.ts" with { type: "text" };
+import durableObject from "./durable_object.js" with { type: "text" };
 import expressTypes from "./express.d.ts" with { type: "text" };
 import express from "./express.js" with { type: "text" };
 import fetchTypes from "./fetch.d.ts" with { type: "text" };
@@ -9,6 +11,12 @@ import fetch from "./fetch.js" with { type: "text" };
 import indexTypes from "./index.d.ts" with { type: "text" };
 import index from "./index.js" with { type: "text" };
 import manifest from "./package.json" with { type: "text" };
+import applicationAlarm from "./internal/outbox/application_alarm.js" with { type: "text" };
+import backoff from "./internal/outbox/backoff.js" with { type: "text" };
+import event from "./internal/outbox/event.js" with { type: "text" };
+import queue from "./internal/outbox/queue.js" with { type: "text" };
+import relay from "./internal/outbox/relay.js" with { type: "text" };
+import tables from "./internal/outbox/tables.js" with { type: "text" };
 import platform from "./internal/platform.js" with { type: "text" };
 import routesTypes from "./routes.d.ts" with { type: "text" };
 import routes from "./routes.js" with { type: "text" };
@@ -20,12 +28,20 @@ import verifyTypes from "./verify.d.ts" with { type: "text" };
 import verify from "./verify.js" with { type: "text" };
 
 const modules: Record<string, string> = {
+  "durable_object.d.ts": durableObjectTypes,
+  "durable_object.js": durableObject,
   "express.d.ts": expressTypes,
   "express.js": express,
   "fetch.d.ts": fetchTypes,
   "fetch.js": fetch,
   "index.d.ts": indexTypes,
   "index.js": index,
+  "internal/outbox/application_alarm.js": applicationAlarm,
+  "internal/outbox/backoff.js": backoff,
+  "internal/outbox/event.js": event,
+  "internal/outbox/queue.js": queue,
+  "internal/outbox/relay.js": relay,
+  "internal/outbox/tables.js": tables,
   "internal/platform.js": platform,
   "routes.d.ts": routesTypes,
   "routes.js": routes,

@@ -4,7 +4,7 @@ const { runInNewContext } = require("node:vm");
 const required = require("pylota");
 
 async function main() {
-  for (const name of ["pylota", "pylota/express", "pylota/fetch"]) {
+  for (const name of ["pylota", "pylota/durable-object", "pylota/express", "pylota/fetch"]) {
     assert.match(require.resolve(name), /cjs/);
     assert.deepEqual(Object.keys(require(name)).sort(), Object.keys(await import(name)));
   }

@@ -1,6 +1,9 @@
 import { Pylota, PylotaError, verify, type WebhookEvent } from "pylota";
+import type { Outbox } from "pylota/durable-object";
 import { webhook as forExpress } from "pylota/express";
 import { webhook } from "pylota/fetch";
+
+export const pending = (outbox: Outbox): number => outbox.status().pending;
 
 export async function use(request: Request, error: unknown): Promise<unknown> {
   const hooks = new Pylota<{ "order.paid": { amount: number } }>("pmk_test_x", {

@@ -1,6 +1,7 @@
 import express from "express";
 import { Hono } from "hono";
 import { type Accepted, Pylota, PylotaError, VerificationError, verify, type WebhookEvent } from "pylota";
+import { Outbox, type OutboxStorage } from "pylota/durable-object";
 import { webhook as forExpress } from "pylota/express";
 import { webhook } from "pylota/fetch";
 
@@ -42,6 +43,17 @@ export async function receive(request: Request): Promise<number> {
     await verify(secret, request.headers, { id: "evt_1" });
     return 0;
   }
+}
+
+export function emit(storage: OutboxStorage, binding: { fetch: typeof fetch }): Promise<void> {
+  const options = { url: process.env.PYLOTA_URL, fetch: binding };
+  const outbox = new Outbox<{ "order.paid": { amount: number } }>(storage, process.env.PYLOTA_KEY, options);
+  const id: string = outbox.emit("customer_42", "order.paid", { amount: 42.5 }, { owner: "order-1" });
+  // @ts-expect-error: the amount is a number
+  outbox.emit("customer_42", "order.paid", { amount: "1" });
+  // @ts-expect-error: a correction cannot change the owner
+  outbox.retry(id, { owner: "order-2" });
+  return outbox.alarm(({ retryCount }) => console.log(retryCount, outbox.parked().data[0]?.error.fix));
 }
 
 const total = (event: OrderPaid): number => event.data.amount;
