@@ -11,6 +11,7 @@ import consoleGuide from "../../docs/console.md" with { type: "text" };
 import deleteTenants from "../../docs/delete-tenants.md" with { type: "text" };
 import denoDeploy from "../../docs/deno-deploy.md" with { type: "text" };
 import deploy from "../../docs/deploy.md" with { type: "text" };
+import durableObjects from "../../docs/durable-objects.md" with { type: "text" };
 import emailAlerts from "../../docs/email-alerts.md" with { type: "text" };
 import endpoints from "../../docs/endpoints.md" with { type: "text" };
 import erase from "../../docs/erase.md" with { type: "text" };
@@ -69,6 +70,7 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
       portal,
       authentication,
       postgres,
+      "durable-objects": durableObjects,
       order,
       filters,
       transformations,
