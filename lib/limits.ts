@@ -249,6 +249,21 @@ export const ANSWER_PIECE_BYTES = 65_536;
 /** Requests that one connection may send ahead of their answers. */
 export const MAX_PIPELINED = 100;
 
+// --- The doctor inside the service -------------------------------------------------------------------
+/** How many of each one run reads or reports. */
+export const DOCTOR_LIMITS = {
+  endpoints: 10_000,
+  tenants: 1_000,
+  indexRowsPerTenant: 100,
+  outboxes: 50,
+  findingsPerCheck: 20,
+} as const;
+/** Twice as many as a Durable Object may wait for. */
+export const PROBE_HANGING_REQUESTS = 12;
+export const MAX_PROBE_HOLD_MS = 8 * SECOND_MS;
+/** By one instance, which may also receive the probes of others. */
+export const MAX_PROBES_HELD = 4 * PROBE_HANGING_REQUESTS;
+
 // --- Logs --------------------------------------------------------------------------------------------
 /** Attempts that succeeded get so many lines a second, unless `PM_LOG_SUCCESSES` says else. */
 export const SUCCESSES_LOGGED = 100;

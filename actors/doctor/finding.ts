@@ -1,14 +1,19 @@
 /** The result of one check of `pmail doctor`. It holds ids, host names and counts, never content or secrets. */
+import * as z from "zod";
 
-/** `failed`: deliveries suffer now, and the exit code is 1. `warning`: somebody should look at it. */
-export interface Finding {
-  check: string;
-  status: "ok" | "warning" | "failed";
-  /** What was found. */
-  found: string;
-  /** What to do about it. Null: nothing. */
-  mend: string | null;
-}
+export const findingSchema = z.object({
+  check: z.string(),
+  status: z.enum(["ok", "warning", "failed"]).meta({
+    description: "`failed`: deliveries suffer now. `warning`: somebody should look at it.",
+  }),
+  found: z.string().meta({ description: "What was found." }),
+  mend: z.string().nullable().meta({ description: "What to do about it. Null: nothing." }),
+});
+export type Finding = z.infer<typeof findingSchema>;
+
+/** The checks that can be left out. Only the service can run the last one. */
+export const SKIPPABLE = ["dns", "endpoints", "smtp", "concurrency"] as const;
+export type Skippable = typeof SKIPPABLE[number];
 
 export const ok = (check: string, found: string): Finding => ({ check, status: "ok", found, mend: null });
 export const warning = (check: string, found: string, mend: string): Finding => ({
