@@ -8,6 +8,7 @@ import { auditRoutes } from "./api/audit.ts";
 import { brandingRoutes } from "./api/branding.ts";
 import { deliveryRoutes } from "./api/deliveries.ts";
 import { docsRoutes } from "./docs/docs.tsx";
+import { doctorRoutes } from "./api/doctor.ts";
 import { erasureRoutes } from "./api/erasure/routes.ts";
 import { eventTypeRoutes } from "./api/event_types.ts";
 import { eventRoutes } from "./api/events.ts";
@@ -72,6 +73,7 @@ export function allRoutes(config: RouteConfig): Route[] {
     ...config.svixApi ? svixRoutes : [],
     ...docsRoutes(document),
     ...packageRoutes(config),
+    ...doctorRoutes(config),
     ...platformRoutes(config, document),
   ];
   return all;

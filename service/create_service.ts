@@ -80,6 +80,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
   const state = { working: false, port: config.port };
   const services = wireServices(foundation, {
     system,
+    dialer,
     away,
     thread,
     notes: notesOf(parsed, storage),

@@ -20,9 +20,10 @@ import { faultOf } from "../routes/server/errors.ts";
 import { type Services, servicesOf } from "../routes/server/services.ts";
 import { SVIX } from "../routes/svix/dialect/route.ts";
 import type { Host } from "./host.ts";
+import { type DoctorParts, wireDoctor } from "./wire_doctor.ts";
 import type { Foundation } from "./wire_system.ts";
 
-export interface RouteParts {
+export interface RouteParts extends Pick<DoctorParts, "dialer"> {
   system: System;
   away: Away;
   thread: SideThread | null;
@@ -79,6 +80,7 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
     budgetOf: makeBudgets({ timers, clock, cpu, pacer: system.pacer }),
     paceChange: (tenant) => system.pacer.change(tenant),
     sideWork: makeSideWork(thread),
+    doctor: wireDoctor(foundation, parts),
     ready: askedOnce(
       () =>
         readiness({

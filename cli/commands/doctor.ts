@@ -1,7 +1,8 @@
 /** `pmail doctor`: checks everything that a delivery needs, and says how to fix what is wrong. */
-import { type Finding, summaryLine } from "../../actors/doctor/finding.ts";
+import { type Finding, SKIPPABLE, summaryLine } from "../../actors/doctor/finding.ts";
 import { type Command, CommandLineError } from "../command.ts";
 import { examineOffline } from "../doctor/offline.ts";
+import { examineOverApi } from "../doctor/over_api.ts";
 
 const MARKS = { ok: "✓", warning: "!", failed: "✗" } as const;
 
@@ -9,13 +10,22 @@ export const doctorCommand: Command = {
   name: "doctor",
   kind: "offline",
   summary: "check everything a delivery needs; exit 1 when something fails",
-  options: { skip: { value: "A,B", about: "leave out: dns, endpoints, smtp" } },
-  examples: ["pmail doctor", "pmail doctor --json | jq '.findings[] | select(.status != \"ok\")'"],
+  options: {
+    api: { about: "have the running service check itself (PM_URL, PM_API_KEY), as on Cloudflare Workers" },
+    skip: { value: "A,B", about: "leave out: dns, endpoints, smtp; with --api also concurrency" },
+  },
+  examples: [
+    "pmail doctor",
+    "pmail doctor --api",
+    "pmail doctor --json | jq '.findings[] | select(.status != \"ok\")'",
+  ],
   async run(line) {
-    const skip = line.list("skip") ?? [];
-    const unknown = skip.find((name) => !["dns", "endpoints", "smtp"].includes(name));
-    if (unknown !== undefined) throw new CommandLineError("--skip must be among dns, endpoints, smtp");
-    const findings = await examineOffline(line.host, new Set(skip));
+    const isOverApi = line.has("api"), skip = new Set(line.list("skip"));
+    const known: string[] = SKIPPABLE.filter((name) => isOverApi || name !== "concurrency");
+    if ([...skip].some((name) => !known.includes(name))) {
+      throw new CommandLineError(`--skip must be among ${known.join(", ")}`);
+    }
+    const findings = isOverApi ? await examineOverApi(line, skip) : await examineOffline(line.host, skip);
     const count = (status: Finding["status"]) =>
       findings.filter((finding) => finding.status === status).length;
     const summary = { ok: count("ok"), warnings: count("warning"), failed: count("failed") };

@@ -39,6 +39,8 @@ import { checkOutboxVersions } from "./outbox_versions.ts";
 import { checkReceivers } from "./receivers.ts";
 import { checkWrites } from "./writes.ts";
 
+const OVER_API = " To check the service at PM_URL, run: pmail doctor --api";
+
 /** Runs all checks in order. A check that an earlier fault makes impossible is left out. */
 export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string>): Promise<Finding[]> {
   const findings: Finding[] = [], { storage } = host;
@@ -130,7 +132,7 @@ async function configured(host: ProcessHost, findings: Finding[]): Promise<Parse
         failed(
           "store",
           `${store} is not there`,
-          `Start the service once, or correct ${storeSetting(env).name}.`,
+          `Start the service once, or correct ${storeSetting(env).name}.${env.PM_URL ? OVER_API : ""}`,
         ),
       );
       return null;

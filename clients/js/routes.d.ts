@@ -327,6 +327,10 @@ export interface Routes {
     /** Remove the branding. A partner's customers then see the platform's. */
     delete(): Promise<void>;
   };
+  readonly doctor: {
+    /** Check everything that a delivery needs. It takes a few seconds, and changes nothing. */
+    run(body?: DoctorRun, options?: CallOptions): Promise<Doctor>;
+  };
   readonly deadLetters: {
     /** List the dead-letter queue: jobs that kept failing inside the service, newest first. */
     list(query?: {
@@ -3090,6 +3094,24 @@ export type BrandingPut = {
   support?: string | null;
   /** The origins that may embed the portal in an iframe: `https://app.example.com`. */
   embed_origins?: Array<string>;
+};
+
+export type DoctorRun = {
+  /** Checks to leave out. */
+  skip?: Array<"dns" | "endpoints" | "smtp" | "concurrency">;
+};
+
+export type Doctor = {
+  version: string;
+  findings: Array<{
+    check: string;
+    /** `failed`: deliveries suffer now. `warning`: somebody should look at it. */
+    status: "ok" | "warning" | "failed";
+    /** What was found. */
+    found: string;
+    /** What to do about it. Null: nothing. */
+    mend: string | null;
+  }>;
 };
 
 export type DeadLetter = {

@@ -141,6 +141,9 @@ export const routesOf = ({ call, list }) => ({
     get: () => call("GET", ["v1", "branding"]),
     delete: () => call("DELETE", ["v1", "branding"]),
   },
+  doctor: {
+    run: (body, options) => call("POST", ["v1", "platform", "doctor"], { body, ...options }),
+  },
   deadLetters: {
     list: (query) => list(["v1", "platform", "dlq"], query),
     redrive: (deadLetterId, options) =>

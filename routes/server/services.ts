@@ -42,6 +42,7 @@ import type { CancelChoice, Cancelled } from "../../actors/delivery/operator/can
 import type { Example, Tested } from "../../actors/delivery/operator/test_delivery.ts";
 import type { EndpointTrace } from "../../actors/delivery/operator/trace.ts";
 import type { Tried } from "../../actors/delivery/operator/try_transformation.ts";
+import type { Doctor } from "../../actors/doctor/doctor.ts";
 import type { System } from "../../actors/system.ts";
 import type { Roster } from "../../actors/accounts/roster.ts";
 import type { TypeDeps } from "../../actors/accounts/endpoint_input.ts";
@@ -212,6 +213,7 @@ export interface Services {
   paceChange?(tenant: string): Promise<void> | null;
   /** For work that may take longer than the event loop may stand still. */
   sideWork: SideWork;
+  doctor: Pick<Doctor, "examine" | "receiver">;
   /** Runs endpoints' own code. */
   sandbox: Sandbox;
   /** What callers are told while a remote store does not answer. */
@@ -230,6 +232,7 @@ export type ServiceParts = Pick<
   | "budgetOf"
   | "paceChange"
   | "sideWork"
+  | "doctor"
   | "asyncContext"
 >;
 

@@ -470,6 +470,12 @@ const TABLE: Record<string, Case[]> = {
     ["a long question", `q=${"a".repeat(101)}`, { q: "must have at most 100 characters" }],
     ["a half that is none", "half=other", { half: "must be one of: build, receive" }],
   ],
+  "POST /v1/platform/doctor": [
+    ["an unknown check", { skip: ["disk"] }, {
+      "skip.0": "must be one of: dns, endpoints, smtp, concurrency",
+    }],
+    ["a URL to probe", { url: "https://example.com" }, { url: "is not a known field" }],
+  ],
   "POST /v1/platform/dlq/{dead_letter_id}/redrive": [
     ["a field", { now: true }, { now: "is not a known field" }],
   ],

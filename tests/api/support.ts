@@ -35,6 +35,7 @@ import type { Route } from "../../routes/server/table.ts";
 import { parseConfig } from "../../runtimes/deno/config.ts";
 import { asyncContext } from "../../runtimes/shared/async_context.ts";
 import { cpuGuard } from "../../runtimes/shared/cpu_guard.ts";
+import { doctorOf } from "../doctor/support.ts";
 import { patientSandbox } from "../support/sandbox.ts";
 
 export const ALL = permission.options;
@@ -196,6 +197,7 @@ export function serve(
     away: new Away({ timers, clock: () => 0, log }),
     budgetOf: options.budgetOf ?? (() => UNBOUNDED),
     sideWork: makeSideWork(null),
+    doctor: doctorOf(system, secrets.hashKey),
     ready: options.ready ?? (() => Promise.resolve([{ name: "store", ok: true }])),
   });
   const rows = [...allRoutes(services.config), ...options.extra ?? []];

@@ -6,6 +6,7 @@
 import fc from "fast-check";
 import assert from "node:assert/strict";
 import * as z from "zod";
+import { signToken } from "../../actors/doctor/concurrency/token.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { recoveryKeys, type RecoveryRow } from "../../lib/store/rows/recoveries.ts";
 import { deletionKeys } from "../../lib/store/rows/tenants.ts";
@@ -156,6 +157,7 @@ export async function things(api: Api): Promise<Things> {
     name: "order.paid",
     [SHARED]: "parcel.sent",
     key: "cart-1",
+    token: signToken({ kind: "quick", until: 10 ** 14, run: "0".repeat(16) }, api.services.config.hashKey),
     guide: "operate",
     page: "api.md",
     part: "built-in-events",

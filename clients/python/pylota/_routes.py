@@ -741,6 +741,12 @@ class Branding(Group):
         self._call("DELETE", ("v1", "branding"))
 
 
+class Doctor(Group):
+    def run(self, body: Optional[Mapping[str, Any]] = None, *, idempotency_key: Optional[str] = None) -> Any:
+        """Check everything that a delivery needs. It takes a few seconds, and changes nothing."""
+        return self._call("POST", ("v1", "platform", "doctor"), body=body, idempotency_key=idempotency_key)
+
+
 class DeadLetters(Group):
     def list(self, *, limit: Optional[int] = None, cursor: Optional[str] = None) -> Pages:
         """List the dead-letter queue: jobs that kept failing inside the service, newest first."""
@@ -1094,5 +1100,6 @@ class Routes:
         self.portal_links = PortalLinks(call)
         self.alert_recipients = AlertRecipients(call)
         self.branding = Branding(call)
+        self.doctor = Doctor(call)
         self.dead_letters = DeadLetters(call)
         self.mail = Mail(call)

@@ -1,0 +1,56 @@
+/** The routes of `pmail doctor --api`: its checks, and the receiver that the service calls to check its concurrency. */
+import * as z from "zod";
+import { RECEIVER_PATH } from "../../actors/doctor/concurrency/receiver.ts";
+import { verifyToken } from "../../actors/doctor/concurrency/token.ts";
+import { failed, findingSchema, SKIPPABLE } from "../../actors/doctor/finding.ts";
+import type { RouteConfig } from "../server/services.ts";
+import { type Route, route } from "../server/table.ts";
+
+export function doctorRoutes(config: RouteConfig): Route[] {
+  return [
+    route({
+      method: "POST",
+      path: "/v1/platform/doctor",
+      permission: "platform:ops",
+      scope: "platform",
+      summary: "Check everything that a delivery needs. It takes a few seconds, and changes nothing.",
+      body: z.strictObject({
+        skip: z.array(z.enum(SKIPPABLE)).max(SKIPPABLE.length).optional().meta({
+          description: "Checks to leave out.",
+        }),
+      }),
+      response: z.object({ version: z.string(), findings: z.array(findingSchema) }),
+      status: 200,
+      handler: async ({ body, services }) => {
+        const unready = (await services.ready()).filter(({ ok }) => !ok).map(({ name, message }) =>
+          failed("readiness", message ?? `${name} failed`, "The service's log has the cause.")
+        );
+        const findings = [...unready, ...await services.doctor.examine(new Set(body.skip))];
+        return { body: { version: config.version, findings } };
+      },
+    }),
+    route({
+      method: "POST",
+      path: `${RECEIVER_PATH}/{token}`,
+      permission: "public",
+      scope: "any",
+      tag: "platform",
+      summary: "The receiver of the doctor's concurrency check. Only the service itself calls it.",
+      // Verified as a parameter, so that the body of a stranger's request is never awaited.
+      params: {
+        token: z.string().refine(
+          (text) => verifyToken(text, config.hashKey) !== null,
+          "must be signed by this service",
+        ),
+      },
+      response: z.object({
+        opened_at: z.number().meta({ description: "When the request arrived, Unix ms." }),
+        closed_at: z.number().meta({ description: "When it was released, Unix ms." }),
+      }),
+      status: 200,
+      handler: async ({ params, services }) => ({
+        body: await services.doctor.receiver.receive(verifyToken(params.token, config.hashKey)!),
+      }),
+    }),
+  ];
+}

@@ -1,0 +1,46 @@
+/** What the doctor inside the service works with. */
+import { Doctor, type DoctorDeps } from "../actors/doctor/doctor.ts";
+import type { System } from "../actors/system.ts";
+import type { ProxyHealth } from "../lib/http/proxy/health.ts";
+import { makeSealer } from "../lib/runtime/seal.ts";
+import { consoleOriginOf } from "../lib/settings/config.ts";
+import { VERSIONS } from "../migrations/versions.ts";
+import type { Foundation } from "./wire_system.ts";
+
+/** `dialer` is that of deliveries. */
+export interface DoctorParts extends Pick<DoctorDeps, "dialer" | "notes"> {
+  system: System;
+  proxyHealth: ProxyHealth | null;
+  state: Readonly<{ port: number }>;
+}
+
+export function wireDoctor({ host, config, opened, now }: Foundation, parts: DoctorParts): Doctor {
+  const { timers, clock, random, resolver, mailer } = host;
+  const { kv, guard, sandbox, storage, backlog } = parts.system;
+  const { masterKey, masterKeyNext, hashKey } = config.secrets;
+  return new Doctor({
+    now,
+    timers,
+    clock,
+    random,
+    resolver,
+    mailer,
+    dialer: parts.dialer,
+    kv,
+    guard,
+    sandbox,
+    storage,
+    backlog,
+    store: { name: opened.name, time: opened.time, isFile: opened.can.file, newestVersion: VERSIONS.length },
+    rules: config,
+    hashKey: hashKey.bytes,
+    sealer: makeSealer(masterKey.bytes, masterKeyNext?.bytes ?? null, random),
+    isRotating: masterKeyNext !== null,
+    quotaBytes: config.pipeline.storageQuotaBytes,
+    smtp: config.smtp,
+    notes: [...config.warnings, ...parts.notes],
+    proxyNotes: () => parts.proxyHealth?.notes() ?? [],
+    // The console's host need not pass on other paths than the console's.
+    origin: () => consoleOriginOf({ ...config, consoleHost: null }, parts.state.port),
+  });
+}
