@@ -68,7 +68,7 @@ async function checkCode(row: EndpointRow, { kv, sandbox }: EndpointScanDeps): P
   if (sandbox.whyNoOwnCode === undefined || version === null) return [];
   const { value } = await kv.get(transformationKeys.transformation(row.id, version));
   const loaded = await sandbox.run({ code: value?.code ?? "", event: null, maxBytes: 0 }, "doctor", row.id);
-  if (loaded.kind !== "failed") return [];
+  if (loaded.kind !== "refused") return [];
   return [(row.enabled ? failed : warning)(
     "transformation",
     `${row.id} has code that cannot run here, because ${sandbox.whyNoOwnCode}. Deliveries wait`,
