@@ -4,7 +4,8 @@ import { setTransformation } from "../../../actors/accounts/transformations.ts";
 import { READY } from "../../../actors/delivery/transform/ready.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import { presetsOnly } from "../../../runtimes/workers/presets.ts";
-import { refused } from "../../api/support.ts";
+import { type Api, refused } from "../../api/support.ts";
+import { Visitor } from "../../console/support.ts";
 import { attempts, health } from "../../support/rows.ts";
 import { patientSandbox } from "../../support/sandbox.ts";
 import { returning, scene, URL } from "../support.ts";
@@ -93,4 +94,16 @@ Deno.test(
     await w.advance(1_000);
     assert.deepEqual(bodies(), ["own"]);
   }),
+);
+
+Deno.test(
+  "presets: the console says so before anybody writes code, and has no editor until a template is chosen",
+  scene(async ({ api, key, id }) => {
+    const visitor = new Visitor(api as Api), path = `/console/endpoints/${id}/transformation`;
+    await visitor.signIn(key);
+    const { text } = await visitor.get(path);
+    assert.match(text, /Code of your own cannot be saved, because Cloudflare Workers/);
+    assert.doesNotMatch(text, /<textarea/);
+    assert.match((await visitor.get(`${path}?ready=slack`)).text, /<textarea[^>]* readonly/);
+  }, { sandbox }),
 );

@@ -1,4 +1,5 @@
 /** An endpoint's own code: write it, try it on real events, save it. A link with `ready` or `version` fills the editor, and saves nothing. */
+import { isOfPortal } from "../../../../actors/accounts/portal.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { HelpLink } from "../../help/links.tsx";
 import { READY, READY_NAMES } from "../../../../actors/delivery/transform/ready.ts";
@@ -67,16 +68,7 @@ export async function transformationPage(c: ConsoleContext, draft: Draft = {}): 
     "Transformation",
     <div class="stack">
       {done === undefined ? null : <Note tone="ok" title={done} />}
-      {manage && whyNoOwnCode !== undefined
-        ? (
-          <Note tone="idle" title="Only the built-in templates run on this service.">
-            <p>
-              {whyNoOwnCode}, so code of your own cannot be saved. Choose a template, or transform events at
-              their receiver.
-            </p>
-          </Note>
-        )
-        : null}
+      {manage ? <TemplatesOnly c={c} /> : null}
       {readyWarnings(found.row, code, "code").map(({ message }) => (
         <Note tone="warn" title={`This code ${message}.`} />
       ))}
@@ -119,6 +111,21 @@ function chosen({ query }: ConsoleContext, { versions }: TransformationShown): s
   const ready = READY_NAMES.find((name) => name === query.get("ready"));
   if (ready !== undefined) return READY[ready].code;
   return versions.find(({ version }) => String(version) === query.get("version"))?.code ?? null;
+}
+
+/** The portal does not tell the operator's customers where the service runs. */
+function TemplatesOnly({ c }: { c: ConsoleContext }) {
+  const why = c.services.sandbox.whyNoOwnCode;
+  return why === undefined
+    ? null
+    : (
+      <Note tone="idle" title="Only the built-in templates run on this service.">
+        <p>
+          Code of your own cannot be saved{isOfPortal(c.visitor.key) ? "" : `, because ${why}`}. Choose a
+          template, or transform events at their receiver.
+        </p>
+      </Note>
+    );
 }
 
 function Editor({ c, code, error }: { c: ConsoleContext; code: string; error: string | undefined }) {
