@@ -464,7 +464,7 @@ export const MAX_METERED_OPENAPI = {
   steps: 5_000_000,
 } as const;
 /** Numbers of an event for a built-in template, if some have digits that a double does not keep. */
-export const MAX_METERED_TEMPLATE_NUMBERS = 15_000;
+export const MAX_METERED_TEMPLATE_NUMBERS = 10_000;
 /** The payloads that the try-out of a filter reads. */
 export const MAX_METERED_TRY_BYTES = 32 * 2 ** 20;
 

@@ -1,6 +1,6 @@
 /**
  * The `Sandbox` of a host that cannot load code. It runs the built-in templates of this and every earlier release, which are
- * part of the bundle, and refuses any other text. Tenants take turns, and the event loop goes round between large events (L1).
+ * part of the bundle, and refuses any other text. Tenants take turns, and a large event is followed by a rest (L1).
  */
 import { readingMs } from "../../lib/json/large.ts";
 import { MAX_METERED_TEMPLATE_NUMBERS } from "../../lib/limits.ts";
@@ -11,7 +11,6 @@ import { EventNumbers } from "../../lib/runtime/sandbox/numbers/event_numbers.ts
 import { instrument } from "../../lib/runtime/sandbox/numbers/instrument.ts";
 import { numbersIn } from "../../lib/runtime/sandbox/numbers/json_numbers.ts";
 import { isLong } from "../../lib/runtime/sandbox/numbers/long_numbers.ts";
-import { StepMeter } from "../../lib/step_meter.ts";
 import { COMPILED } from "./presets_compiled.js";
 import { digestOf, plainText } from "./presets_digest.ts";
 import { runTemplate, type Template } from "./presets_run.ts";
@@ -39,7 +38,7 @@ export const presetsOnly: Sandbox = {
     try {
       return run(template, order);
     } finally {
-      gate.leave(new StepMeter(readingMs(order.event?.length ?? 0)).ms);
+      gate.leave(readingMs(order.event?.length ?? 0));
     }
   },
 };

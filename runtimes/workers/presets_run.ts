@@ -42,7 +42,7 @@ export function runTemplate(template: Template, order: CodeOrder, digits: EventN
     if (answer.startsWith("!")) return { kind: "failed", error: headers.slice(1) };
     return { kind: "made", headers, rest, body: digits?.restoreJson(body, "body") ?? body };
   } catch (error) {
-    return { kind: "failed", error: String(error) };
+    return { kind: "failed", error: (error as Error).message };
   }
 }
 

@@ -61,8 +61,8 @@ export const COSTLY_DOCUMENTS: Record<string, () => [text: string, refusal: RegE
 export const COSTLY_DATA: Record<string, () => string> = {
   "numbers": () => `{"a":[${"1,".repeat(250_000)}1]}`,
   "numbers with a spelling": () => `{"a":[${"1.0,".repeat(125_000)}1]}`,
-  "different spellings": () => `{"a":{${times(15_000, (i) => `"f${i}":1.${"0".repeat(1 + i % 3)}`)}}}`,
-  "long numbers": () => `{"a":[${times(15_000, (i) => `12345678901234${10_000 + i}`)}]}`,
+  "different spellings": () => `{"a":{${times(10_000, (i) => `"f${i}":1.${"0".repeat(1 + i % 3)}`)}}}`,
+  "long numbers": () => `{"a":[${times(10_000, (i) => `12345678901234${10_000 + i}`)}]}`,
   "fields": () => JSON.stringify(named(50_000, 1)),
   "links": () => JSON.stringify(named(10, "https://a.example/)".repeat(2_500))),
 };

@@ -76,8 +76,16 @@ for (const [template, code] of templates()) {
       // Only releases before 0.7.0 stored lenient code.
       const how = { lenient: template.startsWith("0.") && i % 2 === 1 };
       const expected = await madeBy(code, event, patientSandbox, how);
-      assert.ok("body" in expected, `${event}: ${textOf(expected)}`);
       const made = await madeBy(code, event, presetsOnly, how);
+      // Digits in a text may stand for two of the event's numbers. That fails in both, and QuickJS may add a line.
+      if ("error" in expected) {
+        assert.match(expected.error, /Cannot tell whether a computed number/, event);
+        assert.ok(
+          "error" in made && expected.error.includes(made.error),
+          `${textOf(made)} / ${expected.error}`,
+        );
+        continue;
+      }
       assert.equal(textOf(made), textOf(expected), event);
       assert.deepEqual(made, expected);
     }
@@ -95,6 +103,6 @@ Deno.test("presets: a template is known with other line ends, and not after any 
 
 Deno.test("L1: a template fails by name on too many numbers with digits to keep, but not on plain ones", async () => {
   const of = async (data: string) => textOf(await madeBy(READY.teams.code, eventOf(data), presetsOnly));
-  assert.match(await of(COSTLY_DATA["numbers with a spelling"]!()), /has over 15000 numbers/);
+  assert.match(await of(COSTLY_DATA["numbers with a spelling"]!()), /has over 10000 numbers/);
   assert.match(await of(COSTLY_DATA.numbers!()), /\[1,1,1,/);
 });
