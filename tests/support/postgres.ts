@@ -13,6 +13,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { eventually, runProgram, within } from "./within.ts";
 import { reservePort } from "./free_port.ts";
+import { createDataFolder } from "./postgres_template.ts";
 
 const SUPERUSER = "pylota";
 /** The user "nobody". */
@@ -59,21 +60,8 @@ export class PgServer implements AsyncDisposable {
   /** Makes a server and starts it. `await using` removes it. */
   static async start(options: PgOptions = {}): Promise<PgServer> {
     const folder = await makeFolder();
-    const made = await runProgram(join(BINARIES!, "initdb"), [
-      ...[
-        "-D",
-        join(folder, "data"),
-        "-U",
-        SUPERUSER,
-        "-A",
-        "trust",
-        "-E",
-        "UTF8",
-        "--no-locale",
-        "--no-sync",
-      ],
-    ], { ...ids, cwd: "/" });
-    if (made.code !== 0) throw new Error(`initdb: ${made.stderr}`);
+    const args = ["-U", SUPERUSER, "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync"];
+    await createDataFolder(join(folder, "data"), join(BINARIES!, "initdb"), args, ids);
     const server = new PgServer(folder, await reservePort(), options);
     await server.go();
     return server;
