@@ -4,11 +4,15 @@
  * A file's tier is in its name: `x_test.ts`, `x_system_test.ts` or `x_long_test.ts`. `coverage` is the fast tier
  * with a report. `test/plan.ts` decides which commands run; this file runs them. `test_node.ts` runs tests against Node.
  */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { pathWithTools } from "./test/cache.ts";
 import { isMode, plan } from "./test/plan.ts";
 import { ROOT, testFiles } from "./test/project_files.ts";
 
-async function main([mode = "", ...args]: string[]): Promise<number> {
+async function main([mode = "", ...args]: string[], scratch: string): Promise<number> {
   if (!isMode(mode)) {
     console.error(`Cannot run the tier "${mode}": it is one of fast, system, long and coverage.`);
     return 2;
@@ -17,10 +21,15 @@ async function main([mode = "", ...args]: string[]): Promise<number> {
     root: ROOT,
     files: testFiles(),
     cores: navigator.hardwareConcurrency,
+    scratch,
   });
   if (planned.kind === "refused") {
     console.error(planned.reason);
     return 2;
+  }
+  for (const [path, files] of planned.modules) {
+    const imports = files.map((file) => `import ${JSON.stringify(pathToFileURL(ROOT + file))};\n`);
+    writeFileSync(path, imports.join(""));
   }
   const env = {
     DENO_JOBS: Deno.env.get("DENO_JOBS") ?? String(planned.workers),
@@ -35,4 +44,7 @@ async function main([mode = "", ...args]: string[]): Promise<number> {
   return failed ? 1 : 0;
 }
 
-if (import.meta.main) Deno.exit(await main(Deno.args));
+if (import.meta.main) {
+  const scratch = mkdtempSync(join(tmpdir(), "pm-"));
+  Deno.exit(await main(Deno.args, scratch).finally(() => rmSync(scratch, { recursive: true })));
+}

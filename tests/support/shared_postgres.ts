@@ -1,4 +1,4 @@
-/** One PostgreSQL server for all tests of a file. It starts with the first that asks, and stops after the last. */
+/** One PostgreSQL server for all tests of an isolate. It starts with the first that asks, and stops after the last. */
 import { after } from "node:test";
 import { Connection } from "../../lib/postgres/connection.ts";
 import { PgServer } from "./postgres.ts";
@@ -11,7 +11,7 @@ let shared: PgServer | null = null;
 (RUNTIME === "deno" ? Deno.test.afterAll : after)(() => shared?.[Symbol.asyncDispose]());
 
 /**
- * The file's server, with a new, empty database `postgres`. The databases, roles and sessions of the test before are
+ * The shared server, with a new, empty database `postgres`. The databases, roles and sessions of the test before are
  * gone. A test may stop or crash it, but neither changes its configuration nor disposes of it.
  */
 export async function sharedPostgres(): Promise<PgServer> {

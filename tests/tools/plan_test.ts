@@ -1,11 +1,24 @@
 /** Which files and commands a tier runs. */
 import assert from "node:assert/strict";
-import { isMode, type Mode, plan } from "../../tools/test/plan.ts";
+import { isMode, type Mode, type Plan, plan, tierOf } from "../../tools/test/plan.ts";
+import { testFiles } from "../../tools/test/project_files.ts";
 
 const FAST = ["examples/shop_test.ts", "tests/a/one_test.ts", "tests/ab/system_test.ts"];
 const SYSTEM = ["tests/z/browser_system_test.ts", "tests/a/two_system_test.ts"];
 const LONG = ["tests/a/three_long_test.ts"];
-const PROJECT = { root: "/home/ada/hooks/", files: [...SYSTEM, ...LONG, ...FAST].reverse(), cores: 2 };
+const PROJECT = {
+  root: "/home/ada/hooks/",
+  files: [...SYSTEM, ...LONG, ...FAST].reverse(),
+  cores: 2,
+  scratch: "/tmp/pm",
+};
+
+/** The test files that the first command loads, one list for each isolate. */
+function isolatesOf(result: Plan): string[][] {
+  assert.ok(result.kind === "run", JSON.stringify(result));
+  return result.commands[0]!.filter((arg) => /\.[jt]s$/.test(arg))
+    .map((path) => result.modules.get(path) ?? [path]);
+}
 
 function planned(mode: Mode, ...args: string[]) {
   const result = plan(mode, args, PROJECT);
@@ -14,7 +27,7 @@ function planned(mode: Mode, ...args: string[]) {
   return {
     test: test!,
     after,
-    files: test!.filter((arg) => PROJECT.files.includes(arg)),
+    files: isolatesOf(result).flat(),
     workers: result.workers,
   };
 }
@@ -35,6 +48,26 @@ Deno.test("test runner: a folder is the tier's files in it, and a named file run
     "tests/a/one_test.ts",
     "tests/a/two_system_test.ts",
   ]);
+});
+
+Deno.test("test runner: a folder's fast files share an isolate, unless they are named or a flag needs them apart", () => {
+  const files = ["tests/a/b/one_test.ts", "tests/a/two_test.ts"];
+  const isolates = (mode: Mode, ...args: string[]) => isolatesOf(plan(mode, args, { ...PROJECT, files }));
+  const apart = files.map((file) => [file]);
+  assert.deepEqual([isolates("fast"), isolates("fast", "tests/a", "--filter=x")], [[files], [files]]);
+  for (const args of [files, ["--isolated"], ["--changed=main"], ["--watch"]]) {
+    assert.deepEqual(isolates("fast", ...args), apart, args.join(" "));
+  }
+  assert.deepEqual(isolates("coverage"), apart);
+  assert.ok(!planned("fast", "--isolated").test.includes("--isolated"));
+});
+
+Deno.test("test runner: the groups of a tier hold each of the project's files once", () => {
+  const files = testFiles();
+  for (const tier of ["fast", "system", "long"] as const) {
+    const loaded = isolatesOf(plan(tier, [], { ...PROJECT, files })).flat();
+    assert.deepEqual(loaded.sort(), files.filter((file) => tierOf(file) === tier), tier);
+  }
 });
 
 Deno.test("test runner: a path without a test of the tier is refused, with the task that runs it", () => {
@@ -64,7 +97,7 @@ Deno.test("test runner: the two parts of a tier hold each file once, and the wai
   const waiting = "tests/process/hanging/stop_system_test.ts";
   const partOf = (...args: string[]) => {
     const result = plan("system", args, { ...PROJECT, files: [...PROJECT.files, waiting] });
-    return result.kind === "run" ? [result.workers, ...result.commands[0]!.slice(4)] : result.reason;
+    return result.kind === "run" ? [result.workers, ...isolatesOf(result).flat()] : result.reason;
   };
   assert.deepEqual(partOf("--part=waiting"), [1, waiting]);
   assert.deepEqual(partOf("--part=busy"), [4, ...SYSTEM]);

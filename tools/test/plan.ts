@@ -1,5 +1,6 @@
 /** Turns a tier and its command-line arguments into `deno` commands. Pure: `tools/test.ts` runs them. */
-import { relative, resolve, sep } from "node:path";
+import { join, relative, resolve, sep } from "node:path";
+import { groupsOf, moduleNameOf } from "./groups.ts";
 
 export type Tier = "fast" | "system" | "long" | "node";
 export type Mode = Exclude<Tier, "node"> | "coverage";
@@ -10,10 +11,18 @@ export interface Project {
   /** Every test file, relative to the root, with forward slashes. */
   files: readonly string[];
   cores: number;
+  /** An empty folder for the modules of the groups. Absolute. */
+  scratch: string;
 }
 
 export type Plan =
-  | { kind: "run"; commands: string[][]; workers: number }
+  | {
+    kind: "run";
+    commands: string[][];
+    workers: number;
+    /** The modules to write before the commands run: their paths, and the test files that each imports. */
+    modules: Map<string, string[]>;
+  }
   | { kind: "refused"; reason: string };
 
 const TASKS: Record<Mode | Tier, string> = {
@@ -28,18 +37,12 @@ const TASKS: Record<Mode | Tier, string> = {
 const SYSTEM_WORKERS_PER_CORE = 2;
 const MAX_SYSTEM_WORKERS = 8;
 
-/** Files that start first, so that no long one runs alone at the end. A hint: it never decides what runs. */
-const SLOW = new RegExp(
-  "browser|simulation|failover|hanging|store_away|" +
-    "(examples|relay|install|readme|recipes|runtimes|build|lock_files|store/postgres|pmail/store)_system",
-);
-
 /**
  * System tests that spend most of their time waiting for a real deadline. `--part=waiting` runs these and
  * `--part=busy` all others, so CI can run both at once without leaving a core idle or overloading it.
  */
 const WAITING =
-  /alerts\/crash|backlog\/catch_up|hanging\/|paused_system|store_away|deadlines_system|idle_timeout|clocks_system|disk_full|network_system|platform\/deploy/;
+  /alerts\/crash|backlog\/catch_up|hanging\/|paused_system|store_away|deadlines_system|idle_timeout|clocks_system|disk_full|network_system|platform\/deploy|workers\/(outbox\/away|waiting\/)/;
 
 export const mostlyWaits = (file: string): boolean => WAITING.test(file);
 
@@ -51,6 +54,11 @@ const PARTS: Record<string, (file: string) => boolean> = {
 /** Flags of `deno test` whose value may be the next argument. */
 const TAKES_VALUE =
   /^(-c|--(cert|conditions|config|coverage-threshold|ext|filter|import-map|junit-path|location|preload|related|repeats|reporter|require|retry|seed|shard))$/;
+
+/** Our own flag: each file gets an isolate, as from `deno test` itself. */
+const ISOLATED = "--isolated";
+/** Flags of `deno test` that choose among its files or report on them, so it has to be given the files themselves. */
+const NEEDS_FILES = /^--(changed|coverage|doc|ignore|related|shard|update-snapshots|watch)\b/;
 
 const BEFORE_A_RELEASE = [["task", "sim", "--seeds", "2000"], ["task", "mutate"], ["task", "promises"]];
 const COLLECT_COVERAGE = ["--coverage=coverage", "--clean", "--coverage-raw-data-only"];
@@ -75,12 +83,13 @@ export function filesAt(
 
 /**
  * A folder among the arguments stands for the tier's files in it, and no path for all of the tier. A file that is
- * named runs whatever its tier, unless only Node can run it. Flags go on to `deno test`.
+ * named runs whatever its tier, unless only Node can run it, and in an isolate of its own. Flags go on to `deno test`.
  */
-export function plan(mode: Mode, args: readonly string[], { root, files, cores }: Project): Plan {
+export function plan(mode: Mode, args: readonly string[], { root, files, cores, scratch }: Project): Plan {
   const tier = mode === "coverage" ? "fast" : mode;
   const part = args.find((arg) => Object.hasOwn(PARTS, arg));
-  const { paths, flags } = split(args.filter((arg) => arg !== part)), chosen = new Set<string>();
+  const { paths, flags } = split(args.filter((arg) => arg !== part && arg !== ISOLATED));
+  const chosen = new Set<string>(), named = new Set<string>();
   for (const typed of paths.length > 0 ? paths : ["."]) {
     const { path, below } = filesAt(typed, root, files);
     const wanted = below.filter((file) =>
@@ -88,21 +97,25 @@ export function plan(mode: Mode, args: readonly string[], { root, files, cores }
     );
     if (wanted.length === 0) return { kind: "refused", reason: whyNone(typed, below) };
     for (const file of wanted) chosen.add(file);
+    named.add(path);
   }
   const inPart = [...chosen].filter(PARTS[part ?? ""] ?? (() => true));
   if (inPart.length === 0) {
     return { kind: "refused", reason: `Cannot run ${part}: it has none of these tests.` };
   }
-  const ordered = inPart.sort().sort((a, b) => Number(SLOW.test(b)) - Number(SLOW.test(a)));
   const own = mode === "coverage" ? COLLECT_COVERAGE : [];
-  const commands = [["test", "--parallel", "--allow-all", ...noCheck(flags), ...own, ...ordered, ...flags]];
+  const isDirect = inPart.length === 1 || [...own, ...flags].some((flag) => NEEDS_FILES.test(flag));
+  const groups = isDirect ? [] : groupsOf(inPart, (file) => args.includes(ISOLATED) || named.has(file));
+  const modules = new Map(groups.map((group) => [join(scratch, moduleNameOf(group)), group.files]));
+  const entries = isDirect ? inPart.sort() : modules.keys();
+  const commands = [["test", "--parallel", "--allow-all", ...noCheck(flags), ...own, ...entries, ...flags]];
   if (mode === "long" && args.length === 0) commands.push(...BEFORE_A_RELEASE);
   if (mode === "coverage") {
     const report = ["coverage", "coverage", `--exclude=${notSource(root)}`];
     commands.push([...report, "--html"], report);
   }
   const workers = part === "--part=waiting" ? Math.ceil(cores / 2) : workersOf(tier, cores);
-  return { kind: "run", commands, workers };
+  return { kind: "run", commands, workers, modules };
 }
 
 function split(args: readonly string[]): { paths: string[]; flags: string[] } {
