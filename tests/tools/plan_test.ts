@@ -93,13 +93,15 @@ Deno.test("test runner: only the system tier has more workers than cores", () =>
   assert.deepEqual((["fast", "system", "long"] as const).map((tier) => planned(tier).workers), [2, 4, 2]);
 });
 
-Deno.test("test runner: the two parts of a tier hold each file once, and the waiting one has fewer workers", () => {
+Deno.test("test runner: the parts of a tier hold each file once, and the waiting one has fewer workers", () => {
   const waiting = "tests/process/hanging/stop_system_test.ts";
+  const simulation = "tests/simulation/sim_system_test.ts";
   const partOf = (...args: string[]) => {
-    const result = plan("system", args, { ...PROJECT, files: [...PROJECT.files, waiting] });
+    const result = plan("system", args, { ...PROJECT, files: [...PROJECT.files, waiting, simulation] });
     return result.kind === "run" ? [result.workers, ...isolatesOf(result).flat()] : result.reason;
   };
   assert.deepEqual(partOf("--part=waiting"), [1, waiting]);
+  assert.deepEqual(partOf("--part=simulation"), [4, simulation]);
   assert.deepEqual(partOf("--part=busy"), [4, ...SYSTEM]);
   assert.equal(partOf("--part=waiting", "tests/a"), "Cannot run --part=waiting: it has none of these tests.");
 });

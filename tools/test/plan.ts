@@ -39,16 +39,23 @@ const MAX_SYSTEM_WORKERS = 8;
 
 /**
  * System tests that spend most of their time waiting for a real deadline. `--part=waiting` runs these and
- * `--part=busy` all others, so CI can run both at once without leaving a core idle or overloading it.
+ * `--part=busy` does not, so CI can run both at once without leaving a core idle or overloading it.
  */
 const WAITING =
   /alerts\/crash|backlog\/catch_up|hanging\/|paused_system|store_away|deadlines_system|idle_timeout|clocks_system|disk_full|network_system|platform\/deploy|workers\/(outbox\/away|waiting\/)/;
 
 export const mostlyWaits = (file: string): boolean => WAITING.test(file);
 
+/**
+ * They only compute, on virtual time, so no delay can fail them. CI runs `--part=simulation` at the lowest priority
+ * beside all other tests, in the time that those leave unused.
+ */
+const isSimulation = (file: string): boolean => file.startsWith("tests/simulation/");
+
 const PARTS: Record<string, (file: string) => boolean> = {
   "--part=waiting": mostlyWaits,
-  "--part=busy": (file) => !mostlyWaits(file),
+  "--part=simulation": isSimulation,
+  "--part=busy": (file) => !mostlyWaits(file) && !isSimulation(file),
 };
 
 /** Flags of `deno test` whose value may be the next argument. */
