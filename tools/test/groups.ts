@@ -7,7 +7,7 @@
  */
 
 export interface Group {
-  /** What its files have in common: `tests/api`, `browsers`, or the path of the only one. */
+  /** What its files have in common: a folder such as `tests/api`, or the path of the only one. */
   name: string;
   files: string[];
 }
@@ -16,22 +16,19 @@ export interface Group {
 const ALONE = /^tests\/(contract\/|hostile\/|lib\/pattern_test|store\/kv_conformance)/;
 
 /**
- * System files that share a browser or a PostgreSQL server, by their group. The others start programs and wait for
+ * System files that share a PostgreSQL server, by their group. The others start programs and wait for
  * them, so they overlap better when they are apart.
  */
 const SYSTEM_GROUPS: Record<string, RegExp> = {
-  "tests/console/browser": /^tests\/console\/browser\//,
   "tests/outbox/postgres": /^tests\/outbox\/postgres\//,
-  "browsers": /\/browser_system_test/,
 };
 
 /** Groups that start first, in this order, so that no long one runs alone at the end. A hint: it never decides what runs. */
 const LONGEST_FIRST: readonly RegExp[] = [
-  /^tests\/console\/browser$/,
   /install\/install_system|simulation/,
-  /^(browsers|tests\/outbox\/postgres)$/,
+  /^tests\/outbox\/postgres$/,
   /(examples|docs\/start|recipes|runtimes|store\/postgres|pmail\/store|hostile|any_request)_system/,
-  /failover|hanging|store_away|packages\/.*_system/,
+  /browser|failover|hanging|store_away|packages\/.*_system/,
 ];
 
 /** The fast files of a feature's folder share an isolate. */

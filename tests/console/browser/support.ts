@@ -132,14 +132,14 @@ async function serve(): Promise<Served> {
   };
 }
 
-/** The browser of this isolate: each group of files has its own copy of this module. */
+/** The browser of this test file: each file has its own copy of this module. */
 let shared: Promise<Browser> | undefined;
 
 Deno.test.afterAll(async () => {
   await within("the browser closes", Promise.resolve(shared?.then((browser) => browser.close())));
 });
 
-/** A test with a service of its own. The tests of an isolate share one browser; their contexts end with each test. */
+/** A test with a service of its own. The tests of a file share one browser; their contexts end with each test. */
 export function inBrowser(name: string, body: (browser: Browser, served: Served) => Promise<void>): void {
   Deno.test({
     name: CHROMIUM === null
