@@ -16,7 +16,7 @@ import { addOrigins, createCertificates } from "./receivers.ts";
 import { createEventType, createTenants } from "./tenants.ts";
 
 const TLS_RECEIVERS = 20, TENANTS = 1_000;
-const NO_LIMITS = {
+export const NO_LIMITS = {
   PM_EVENTS_PER_SECOND: "0",
   PM_EVENT_BYTES_PER_SECOND: "0",
   PM_REQUESTS_PER_MINUTE: "0",

@@ -32,7 +32,7 @@ export const workersHost = ({ table, senders, serve }: HostParts): Host => ({
   platformDialer: ({ timers, clock }) => pooledDialer({ fetch: platformFetch, senders, timers, clock }),
   fetch: platformFetch,
   sockets: { connectTcp: absent, connectUnix: absent, startTls: absent, readCertificate: absent },
-  mailer: smtpMailer,
+  mailer: (smtp, timers) => smtpMailer(smtp, timers, { opensTlsItself: true }),
   cpu: STILL_CLOCK,
   asyncContext,
   threads: null,

@@ -5,17 +5,18 @@ import { OBJECT_STORE } from "./store/driver.ts";
 
 /** Of new tenants. An object stores 10 GB at most. */
 const EVENTS_DAYS = 7;
+const BLOCKED_SMTP_PORT = 25;
 
 const OWN_STORAGE =
   "the store is the engine's Durable Object, and neither a file nor PostgreSQL can be used. " +
-  "Unset it, and bring the data with: pmail store copy";
+  "Unset it, and bring the data with `pmail store copy`.";
 
 /** Why a setting cannot be kept, and the one value that it may have. */
 const REFUSED: Record<string, { why: string; unless?: string }> = {
   PM_STORE: { why: OWN_STORAGE, unless: OBJECT_STORE },
   PM_KV_PATH: { why: OWN_STORAGE },
   PM_OUTBOX: {
-    why: "the PostgreSQL relay needs a process. Unset it, and run beside your database: pmail relay",
+    why: "the PostgreSQL relay needs a process. Unset it, and run `pmail relay` beside your database.",
   },
   PM_ALLOWED_NETWORKS: { why: "the platform refuses private networks. Unset it." },
   PM_EGRESS_PROXY: { why: "deliveries cannot go through a proxy. Unset it." },
@@ -51,7 +52,19 @@ export function workerSettings(
   } catch (error) {
     throw error instanceof ConfigError ? new ConfigError([...refusals, ...error.faults]) : error;
   }
+  refusals.push(...smtpRefusals(config));
   if (refusals.length > 0) throw new ConfigError(refusals);
   const pipeline = { ...config.pipeline, eventsDays: EVENTS_DAYS, memoryBytes: MAX_MEMORY_BYTES };
   return { ...config, httpTransport: "fetch", platformGuards: true, pipeline };
+}
+
+function smtpRefusals({ smtp }: ParsedConfig): string[] {
+  if (smtp?.server.port === BLOCKED_SMTP_PORT) {
+    return [
+      "PM_SMTP_URL must not have port 25 on Cloudflare Workers, which blocks it. Use 587, or smtps://.",
+    ];
+  }
+  return smtp?.server.caFile
+    ? ["PM_SMTP_URL must not have the option ca on Cloudflare Workers: only public authorities are trusted."]
+    : [];
 }

@@ -21,6 +21,8 @@ export interface LocalWorker {
   variables: readonly string[];
   /** What `fetch` may reach: networks such as `127.0.0.1/32`, or `public`. */
   reachable: readonly string[];
+  /** Certificates, as PEM, of authorities that are trusted beside the public ones. */
+  authorities?: readonly string[] | undefined;
 }
 
 /** A text in Cap'n Proto's notation. */
@@ -50,7 +52,9 @@ const config :Workerd.Config = (
   services = [
     (name = "internet", network = (
       allow = ${list(worker.reachable.map(text))},
-      tlsOptions = (trustBrowserCas = true),
+      tlsOptions = (trustBrowserCas = true, trustedCertificates = ${
+      list((worker.authorities ?? []).map(text))
+    }),
     )),
     (name = "data", disk = (path = ${text(dataFolder)}, writable = true)),
     (name = "main", worker = (

@@ -34,14 +34,18 @@ export interface TlsDeps {
 export function checkTls(d: TlsDeps, given: TlsGiven | null | undefined): TlsChange | undefined {
   if (given === undefined) return undefined;
   if (given === null) return { chain: null, key: null, authorities: null };
+  // Before they are read: a runtime that cannot use certificates may not be able to parse them either.
+  if (d.guard.whyNoTls !== undefined && Object.values(given).some((text) => typeof text === "string")) {
+    throw invalidState(
+      `Cannot use a client certificate or a private authority on this service: ${d.guard.whyNoTls}.`,
+      "They need the default transport, on Deno or Node on a machine of your own. Ask the service's operator.",
+    );
+  }
   const change = readTls(given, d.now());
-  if (!Object.values(change).some(Boolean)) return change;
-  requireVersion(d.schema, RECEIVER_SETTINGS_VERSION, "TLS settings");
-  if (d.guard.whyNoTls === undefined) return change;
-  throw invalidState(
-    `Cannot use a client certificate or a private authority on this service: ${d.guard.whyNoTls}.`,
-    "They need the default transport, on Deno or Node on a machine of your own. Ask the service's operator.",
-  );
+  if (Object.values(change).some(Boolean)) {
+    requireVersion(d.schema, RECEIVER_SETTINGS_VERSION, "TLS settings");
+  }
+  return change;
 }
 
 /**

@@ -2,8 +2,13 @@
 import type { Mailer } from "../../../lib/runtime/mailer.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import type { Smtp } from "../../../lib/settings/smtp/smtp.ts";
+import type { SessionOptions } from "./session.ts";
 
-export const smtpMailer = (smtp: Smtp, timers: Timers): Mailer => ({
-  send: async (email, signal) => await (await import("./session.ts")).runSession(smtp, timers, email, signal),
-  verify: async () => await (await import("./session.ts")).runSession(smtp, timers, null),
-});
+export function smtpMailer(smtp: Smtp, timers: Timers, more: Omit<SessionOptions, "timers"> = {}): Mailer {
+  const options = { timers, ...more };
+  return {
+    send: async (email, signal) =>
+      await (await import("./session.ts")).runSession(smtp, options, email, signal),
+    verify: async () => await (await import("./session.ts")).runSession(smtp, options, null),
+  };
+}

@@ -4,7 +4,7 @@ import { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import net from "node:net";
 import { Readable } from "node:stream";
-import { TLSSocket } from "node:tls";
+import tls, { TLSSocket } from "node:tls";
 import MailComposer from "nodemailer/lib/mail-composer";
 import SMTPConnection from "nodemailer/lib/smtp-connection";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
@@ -31,10 +31,16 @@ interface SmtpError {
   responseCode?: number | undefined;
 }
 
+export interface SessionOptions {
+  timers: Timers;
+  /** The runtime cannot upgrade a socket that has received nothing yet, so implicit TLS is opened as such. */
+  opensTlsItself?: boolean;
+}
+
 /** @param email null: only check that the server takes the login */
 export async function runSession(
   { server, from }: Smtp,
-  timers: Timers,
+  { timers, opensTlsItself = false }: SessionOptions,
   email: Email | null,
   signal?: AbortSignal,
 ): Promise<MailFault | null> {
@@ -44,13 +50,15 @@ export async function runSession(
   if (signal?.aborted) return { reason: "aborted" };
 
   const { promise: ended, resolve: end } = Promise.withResolvers<MailFault | null>();
-  const socket = net.connect({ host: server.host, port: server.port });
+  const secured = opensTlsItself && server.tls === "implicit";
+  const { host, port } = server, socket = secured ? tls.connect({ host, port }) : net.connect({ host, port });
   const connection = new SMTPConnection({
     connection: socket,
     host: server.host,
     port: server.port,
     name: from.address.split("@")[1]!,
     secure: server.tls === "implicit",
+    secured,
     requireTLS: server.tls === "required",
     ignoreTLS: server.tls === "off",
     tls: { rejectUnauthorized: true, minVersion: "TLSv1.2", ...ca !== undefined && { ca } },
@@ -90,7 +98,7 @@ export async function runSession(
   };
   signal?.addEventListener("abort", abort);
   connection.on("error", fail).on("end", () => queueMicrotask(() => end({ reason: "connect" })));
-  socket.on("error", fail).once("connect", () => {
+  socket.on("error", fail).once(secured ? "secureConnect" : "connect", () => {
     if (signal?.aborted) return;
     timers.cancel(timer);
     connection.connect(then(logIn));

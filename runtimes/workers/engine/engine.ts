@@ -29,8 +29,8 @@ const IDLE_MS = 15 * SECOND_MS;
 const CHORES_EVERY_MS = RETENTION_LOOK_MINUTES * MINUTE_MS;
 const EXPIRED_PER_STATEMENT = 500, MAX_EXPIRED_PER_SWEEP = 100_000;
 
-/** The cron trigger's request. Those of clients never have this scheme. */
-export const REVIVE_URL = "cron:revive";
+/** The cron trigger's request. No client reaches the Worker under this name, and it would do no harm. */
+export const REVIVE_URL = "https://cron.invalid/revive";
 
 export class Engine {
   readonly #storage: ObjectStorage;

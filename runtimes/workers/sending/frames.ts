@@ -1,8 +1,10 @@
 /**
- * What the engine and a sender say to each other. A frame is a value as tagged JSON:
+ * What the engine and a sender say to each other. The request's body is one frame with up to six orders, and the
+ * response's body has a frame for each order, as soon as its result is known. A frame is a value as tagged JSON:
  *
  *   length of the text (4 bytes) | length of the bytes (4 bytes) | text | bytes
  */
+import { Buffer } from "node:buffer";
 import type { DialRequest, DialResult } from "../../../lib/runtime/ports.ts";
 import { fromTaggedJson, toTaggedJson } from "../../../lib/store/drivers/tagged_json.ts";
 
@@ -12,26 +14,35 @@ export interface Order
   url: string;
 }
 
-/** `full`: the sender has no connection free, and sent nothing. A result's body has arrived. */
-export type Report = DialResult | { kind: "full" };
+export interface Report {
+  /** Of the order in its frame. */
+  index: number;
+  /** `full`: the sender has no connection free, and sent nothing. A response's body has arrived. */
+  result: DialResult | { kind: "full" };
+}
 
 const HEAD_BYTES = 8;
-const encoder = new TextEncoder(), decoder = new TextDecoder();
 
-export function toFrame(value: Order | Report): Uint8Array<ArrayBuffer> {
-  const { json, bytes } = toTaggedJson(value), text = encoder.encode(json);
-  const frame = new Uint8Array(HEAD_BYTES + text.length + (bytes?.length ?? 0));
-  new DataView(frame.buffer).setUint32(0, text.length);
-  new DataView(frame.buffer).setUint32(4, bytes?.length ?? 0);
-  frame.set(text, HEAD_BYTES);
-  if (bytes !== null) frame.set(bytes, HEAD_BYTES + text.length);
+export function toFrame(value: Order[] | Report): Uint8Array<ArrayBuffer> {
+  const { json, bytes } = toTaggedJson(value), textBytes = Buffer.byteLength(json);
+  const frame = Buffer.alloc(HEAD_BYTES + textBytes + (bytes?.length ?? 0));
+  frame.writeUInt32BE(textBytes, 0);
+  frame.writeUInt32BE(bytes?.length ?? 0, 4);
+  frame.write(json, HEAD_BYTES);
+  if (bytes !== null) frame.set(bytes, HEAD_BYTES + textBytes);
   return frame;
 }
 
-/** @throws for a frame that is cut off */
-export function fromFrame<T extends Order | Report>(frame: ArrayBuffer): T {
-  const head = new DataView(frame), textBytes = head.getUint32(0);
-  const json = decoder.decode(new Uint8Array(frame, HEAD_BYTES, textBytes));
-  const bytes = new Uint8Array(frame, HEAD_BYTES + textBytes, head.getUint32(4));
-  return fromTaggedJson({ json, bytes }) as T;
+/** The values of the whole frames at the start of `input`, and what follows them. */
+export function readFrames<T extends Order[] | Report>(input: Uint8Array): { values: T[]; rest: Uint8Array } {
+  let rest = Buffer.from(input.buffer, input.byteOffset, input.length);
+  const values: T[] = [];
+  while (rest.length >= HEAD_BYTES) {
+    const textEnd = HEAD_BYTES + rest.readUInt32BE(0), end = textEnd + rest.readUInt32BE(4);
+    if (rest.length < end) break;
+    const json = rest.toString("utf8", HEAD_BYTES, textEnd);
+    values.push(fromTaggedJson({ json, bytes: rest.subarray(textEnd, end) }) as T);
+    rest = rest.subarray(end);
+  }
+  return { values, rest };
 }

@@ -13,6 +13,8 @@ export function cachedWorker(entry: string): string {
   const folder = join(cacheFolder(), "bundles", name.slice(0, 24)), file = join(folder, "worker.js");
   mkdirSync(folder, { recursive: true });
   writeFileSync(`${folder}.lock`, "");
+  using lock = Deno.openSync(`${folder}.lock`, { write: true });
+  lock.lockSync(true);
   if (existsSync(file)) return file;
   const partial = `${file}.${Deno.pid}.js`;
   const code =

@@ -1,13 +1,14 @@
 /**
- * The service's Worker under Cloudflare's limits. `/_platform` plays the platform's part, and reaches no object:
- * GET returns its counts, and POST takes `Faults`, or `{ "cron": true }`.
+ * The service's Worker under Cloudflare's limits. `/_platform` plays the platform's part:
+ * it takes `Faults` and returns its counts. Only `cron: true`, which fires the trigger, and `measure: true`, which adds
+ * the size of the store, reach the engine.
  */
 import { counts, limited, limitedStorage } from "./platform_limits.ts";
 import worker, * as service from "../../../runtimes/workers/main.ts";
 
 export interface Faults {
-  /** What every sender does in place of its work. */
-  senders?: "throw" | "hang" | null;
+  /** Every sender throws in place of its work. */
+  sendersThrow?: boolean;
   /** What every `fetch` of an object throws. */
   fetchError?: string | null;
   /** Added to the size of the engine's database. */
@@ -17,7 +18,7 @@ export interface Faults {
 }
 
 const faults: Faults = {};
-let databaseSize = () => 0;
+const MEASURE_URL = "https://measure.invalid/";
 
 const limitedFetch = globalThis.fetch;
 globalThis.fetch = (request, init) =>
@@ -26,21 +27,23 @@ globalThis.fetch = (request, init) =>
 export const Engine = limited("Engine", (state, env) => {
   const storage = limitedStorage(state.storage, () => faults.extraBytes ?? 0);
   const setAlarm = (at) => faults.loseAlarms ? state.storage.deleteAlarm() : storage.setAlarm(at);
-  let bytes = 0;
-  databaseSize = () => bytes;
-  const transactionSync = (work) => {
-    storage.transactionSync(work);
-    bytes = storage.sql.databaseSize;
+  const engine = new service.Engine({ storage: { ...storage, setAlarm } }, env);
+  const measure = () => {
+    const { sql } = state.storage;
+    const { rowsKept } = sql.exec("select count(*) + count(expires_at) as rowsKept from pylota_rows").one();
+    return Response.json({ rowsKept, bytesKept: sql.databaseSize });
   };
-  return new service.Engine({ storage: { ...storage, setAlarm, transactionSync } }, env);
+  return {
+    fetch: async (request) => request.url === MEASURE_URL ? measure() : await engine.fetch(request),
+    alarm: () => engine.alarm(),
+  };
 });
 
 export const Sender = limited("Sender", () => {
   const sender = new service.Sender();
   return {
     async fetch(request) {
-      if (faults.senders === "throw") throw new Error("Durable Object reset because its code was updated.");
-      if (faults.senders === "hang") await new Promise((resolve) => setTimeout(resolve, 60_000));
+      if (faults.sendersThrow) throw new Error("Durable Object reset because its code was updated.");
       return await sender.fetch(request);
     },
   };
@@ -49,11 +52,10 @@ export const Sender = limited("Sender", () => {
 export default {
   async fetch(request, env) {
     if (!request.url.endsWith("/_platform")) return await worker.fetch(request, env);
-    if (request.method === "POST") {
-      const { cron, ...more } = await request.json();
-      Object.assign(faults, more);
-      if (cron) await worker.scheduled({}, env);
-    }
-    return Response.json({ ...counts, databaseBytes: databaseSize() });
+    const { cron, measure, ...more } = await request.json();
+    Object.assign(faults, more);
+    if (cron) await worker.scheduled({}, env);
+    const stored = measure && await (await env.ENGINE.getByName("engine").fetch(MEASURE_URL)).json();
+    return Response.json({ ...counts, ...stored });
   },
 };

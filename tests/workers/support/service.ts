@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { cachedWorker } from "./cached_worker.ts";
 import wrangler from "../../../wrangler.json" with { type: "json" };
-import { type Call, type Json, makeApi } from "../../process/support/api.ts";
+import { type Call, expecting, type Json, makeApi } from "../../process/support/api.ts";
 import { type Env, FIRST_KEY, makePlace, type Process, statusOf } from "../../process/support/process.ts";
 import { eventually } from "../../support/within.ts";
 import type { Faults } from "./limited_worker.ts";
@@ -32,7 +32,7 @@ export async function startOnWorkers(env: Env, entry = LIMITED_WORKER): Promise<
 
 /** @returns the platform's counts */
 export async function platform(env: Env, order: Faults & { cron?: true } = {}): Promise<Json> {
-  return (await makeApi(env.PM_PORT!, null)("POST", "/_platform", order)).body;
+  return await expecting(200, makeApi(env.PM_PORT!, null)("POST", "/_platform", order));
 }
 
 export interface OnWorkers extends AsyncDisposable {

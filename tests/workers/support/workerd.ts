@@ -11,6 +11,7 @@ export interface TestWorker {
   port: string | number;
   /** Keeps the objects' storage, so a later process on it continues. */
   folder: string;
+  /** `DENO_CERT` names an authority's file, as for Deno. */
   env: Env;
 }
 
@@ -23,6 +24,7 @@ export function spawnWorkerd({ script, wrangler, port, folder, env }: TestWorker
     address: `127.0.0.1:${port}`,
     dataFolder: `${folder}/objects`,
     variables: Object.keys(env),
+    authorities: env.DENO_CERT === undefined ? [] : [Deno.readTextFileSync(env.DENO_CERT)],
     reachable: ["127.0.0.1/32"],
   });
   return new Process(spawnUnread([workerdProgram(), ...args, "--verbose"], env));
