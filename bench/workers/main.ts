@@ -4,7 +4,6 @@
  */
 import { parseArgs } from "node:util";
 import { MAX_MEMORY_BYTES } from "../../runtimes/workers/platform.ts";
-import { LIMITED_WORKER } from "../../tests/workers/support/service.ts";
 import { bundleWorker, WORKERS_MAIN } from "../../tools/workers/bundle_worker.ts";
 import { startReceiver } from "../children.ts";
 import { inFolder } from "../folder.ts";
@@ -17,6 +16,8 @@ import { denoSide } from "../runtimes/sides.ts";
 import { type Billed, measureBill, measureHanging, measureMemory, measureRate } from "./phases.ts";
 import { startWorkerd } from "./workerd.ts";
 
+/** The service under Cloudflare's limits, which counts what is billed. */
+const LIMITED_WORKER = "tests/workers/support/limited_worker.ts";
 const PHASES = ["rate", "hanging", "bill", "memory"] as const;
 const text = { type: "string" } as const;
 const { values: flags } = orExit(() =>
