@@ -4,7 +4,13 @@
  */
 import { ApiError } from "../lib/errors.ts";
 import type { EndpointId, Id, PartnerId, TenantId } from "../lib/ids.ts";
-import { DAY_MS, MINUTE_MS, REPLAY_WINDOW_MS, TENANT_CACHE_MS } from "../lib/limits.ts";
+import {
+  DAY_MS,
+  MINUTE_MS,
+  REPLAY_WINDOW_MS,
+  RETENTION_LOOK_MINUTES,
+  TENANT_CACHE_MS,
+} from "../lib/limits.ts";
 import { Authenticator } from "../lib/http/auth/authenticator.ts";
 import { type GuardedHttp, makeGuardedHttp } from "../lib/http/guarded_http.ts";
 import type { UrlRules } from "../lib/http/ssrf/url.ts";
@@ -92,8 +98,6 @@ export interface SystemDeps {
 
 export type System = ReturnType<typeof makeSystem>;
 
-/** What is old can wait. While there is something to delete it goes on every minute. */
-const RETENTION_LOOK_MINUTES = 10;
 const PREFERENCES = mailKeys.notificationPrefs("" as TenantId)[0];
 const ALERT_WORK: readonly unknown[] = [alertKeys.notices()[0], alertKeys.queues()[0]];
 const NO_SANDBOX: Sandbox = { run: async () => ({ kind: "busy" }) };
@@ -385,6 +389,7 @@ export function makeSystem(deps: SystemDeps) {
     jobs,
     catalogue,
     endpointsPerTenant: settings.endpointsPerTenant,
+    eventsDays: settings.eventsDays,
     memoryBytes,
     bodyMemory: isMemoryTight(settings) ? new BodyMemory(settings) : null,
     scheduleOf,
@@ -429,6 +434,7 @@ export function makeSystem(deps: SystemDeps) {
       owners,
       schema: deps.schema,
       memoryBytes,
+      eventsDays: settings.eventsDays,
     }),
     async deleteTenant(tenant: TenantId, by: By) {
       const d = { kv, committer: watched, now, ids, schema: deps.schema, tenantCachesExpired };

@@ -526,6 +526,8 @@ export const MAX_FORM_FIELDS = 10_000;
 export const TEXT_BYTES_DEFAULT = 16_384;
 export const TEXT_BYTES_MAX = 65_536;
 export const EVENTS_DAYS_DEFAULT = 30;
+/** The longest retention: twelve replay windows. After the first one, payloads can be looked at but not replayed. */
+export const MAX_EVENTS_DAYS = 12 * REPLAY_WINDOW_MS / DAY_MS;
 /** An envelope and its index rows are one commit. Large ones are written in chunks. */
 export const MAX_ENVELOPE_BYTES = 512 * 1024;
 /** The data of a message of Svix's API. The rest is for the envelope's other fields, with the longest type. */

@@ -38,6 +38,7 @@ import {
   changedFields,
   DEFAULT_POLICY,
   newerField,
+  newPolicy,
   patchedPolicy,
   type PolicyPatch,
 } from "./tenants/policy.ts";
@@ -50,6 +51,8 @@ export interface TenancyDeps {
   committer: Committer;
   now(): number;
   ids: Ids;
+  /** `retention.events_days` of a new tenant. Absent: that of `DEFAULT_POLICY`. */
+  eventsDays?: number;
   /** Absent where nothing is delivered. */
   deliveries?: { wakeTenant(tenant: TenantRow): Promise<void> };
 }
@@ -178,7 +181,7 @@ export async function createTenant(d: TenancyDeps, input: NewTenant, by: By): Pr
       ...metadata && { metadata },
       slug,
       name: input.name ?? external!,
-      policy: checkedPolicy(d, DEFAULT_POLICY, input.policy),
+      policy: checkedPolicy(d, newPolicy(d.eventsDays), input.policy),
       created_at: now,
       updated_at: now,
     };

@@ -22,7 +22,11 @@ async function schemaOf(kv: Kv): Promise<SchemaRow> {
 
 /** @param known the newest version that this release knows */
 export async function checkSchema(kv: Kv, known: number): Promise<Finding> {
-  const { version, unfinished } = await schemaOf(kv);
+  const { version, unfinished, transfer } = await schemaOf(kv);
+  if (transfer?.state === "frozen") {
+    const fix = "If the service has not moved to another store, run: pmail store thaw.";
+    return failed("schema", "the store is frozen for an export, so nothing is delivered", fix);
+  }
   if (unfinished) {
     return failed("schema", "a copy into the store has not finished", "Run it again: pmail store copy.");
   }

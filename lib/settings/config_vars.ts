@@ -4,7 +4,7 @@
  */
 import { Buffer } from "node:buffer";
 import * as z from "zod";
-import { MAX_ENDPOINTS_PER_TENANT } from "../limits.ts";
+import { MAX_ENDPOINTS_PER_TENANT, MAX_EVENTS_DAYS } from "../limits.ts";
 import { type Proxies, rangeOf } from "../listen/client.ts";
 import { addressOf, splitUrls } from "../postgres/address.ts";
 import { mayBeLetIn, type Network, PRIVATE_NETWORKS } from "../private_networks.ts";
@@ -194,6 +194,7 @@ export const VARIABLES = z.strictObject({
   PM_MAX_IN_FLIGHT: whole(1, 10_000).optional(),
   PM_MAX_PER_ENDPOINT: whole(1, 10_000).optional(),
   PM_ENDPOINTS_PER_TENANT: whole(1, MAX_ENDPOINTS_PER_TENANT).optional(),
+  PM_RETENTION_DAYS: whole(1, MAX_EVENTS_DAYS).optional(),
   PM_STORAGE_QUOTA_MB: whole(1, 999_999_999).optional(),
   PM_EVENTS_PER_SECOND: whole(0, MAX_RATE).optional(),
   PM_EVENT_BYTES_PER_SECOND: whole(0, MAX_RATE).optional(),

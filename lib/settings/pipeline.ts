@@ -3,7 +3,7 @@
  * simulator and bench start from the defaults, too.
  */
 import { type Heartbeats, IN_PROCESS } from "../store/drivers/driver.ts";
-import { MAX_CHECKS_PER_COMMIT, MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../limits.ts";
+import { EVENTS_DAYS_DEFAULT, MAX_CHECKS_PER_COMMIT, MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../limits.ts";
 import { RELEASE } from "../release.ts";
 import { DEFAULT_SCHEDULE, type RetrySchedule } from "../retries/schedule.ts";
 import type { OpenedStore } from "../store/open_store.ts";
@@ -36,6 +36,8 @@ export interface PipelineSettings {
   storageQuotaBytes: number | null;
   /** How many endpoints a tenant may have unless its policy says otherwise. */
   endpointsPerTenant: number;
+  /** `retention.events_days` of a new tenant. */
+  eventsDays: number;
   /** What happens to an event whose type is not registered. */
   unknownTypes: "refuse" | "register";
   /** New mail is handed to the Notifier. */
@@ -59,6 +61,7 @@ export const PIPELINE_DEFAULTS: Readonly<PipelineSettings> = {
   hotHandOff: true,
   storageQuotaBytes: null,
   endpointsPerTenant: MAX_ENDPOINTS_PER_SCOPE_OWNER,
+  eventsDays: EVENTS_DAYS_DEFAULT,
   unknownTypes: "refuse",
   notifications: true,
   userAgent: "PylotaMail",
@@ -84,6 +87,7 @@ export const pipelineOf = (v: Variables) =>
     retryScale: v.PM_RETRY_SCALE ?? PIPELINE_DEFAULTS.retryScale,
     storageQuotaBytes: v.PM_STORAGE_QUOTA_MB === undefined ? null : v.PM_STORAGE_QUOTA_MB * MEGABYTE,
     endpointsPerTenant: v.PM_ENDPOINTS_PER_TENANT ?? PIPELINE_DEFAULTS.endpointsPerTenant,
+    eventsDays: v.PM_RETENTION_DAYS ?? PIPELINE_DEFAULTS.eventsDays,
     hotHandOff: v.PM_HOT_HANDOFF !== "off",
     unknownTypes: v.PM_UNKNOWN_TYPES ?? PIPELINE_DEFAULTS.unknownTypes,
     notifications: v.PM_NOTIFICATIONS !== "off",

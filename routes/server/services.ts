@@ -165,6 +165,8 @@ export interface Services {
   deliveries: Deliveries;
   /** `PM_ENDPOINTS_PER_TENANT`. */
   endpointsPerTenant: number;
+  /** `PM_RETENTION_DAYS`. */
+  eventsDays: number;
   /** The retry schedule in force. */
   scheduleOf: ScheduleOf;
   /** How much waits for each endpoint, and how much it missed. */

@@ -4,7 +4,7 @@ import { MAX_MEMORY_BYTES } from "./platform.ts";
 import { OBJECT_STORE } from "./store/driver.ts";
 
 /** Of new tenants. An object stores 10 GB at most. */
-const EVENTS_DAYS = 7;
+const RETENTION_DAYS = "7";
 const BLOCKED_SMTP_PORT = 25;
 
 const OWN_STORAGE =
@@ -46,15 +46,19 @@ export function workerSettings(
     host: "127.0.0.1",
     apiHost: null,
   });
+  const own = {
+    PM_STORE: OBJECT_STORE,
+    PM_RETENTION_DAYS: texts.PM_RETENTION_DAYS?.trim() || RETENTION_DAYS,
+  };
   let config: ParsedConfig;
   try {
-    config = parseSettings({ ...texts, PM_STORE: OBJECT_STORE }, { storage, defaults });
+    config = parseSettings({ ...texts, ...own }, { storage, defaults });
   } catch (error) {
     throw error instanceof ConfigError ? new ConfigError([...refusals, ...error.faults]) : error;
   }
   refusals.push(...smtpRefusals(config));
   if (refusals.length > 0) throw new ConfigError(refusals);
-  const pipeline = { ...config.pipeline, eventsDays: EVENTS_DAYS, memoryBytes: MAX_MEMORY_BYTES };
+  const pipeline = { ...config.pipeline, memoryBytes: MAX_MEMORY_BYTES };
   return { ...config, httpTransport: "fetch", platformGuards: true, pipeline };
 }
 

@@ -58,7 +58,8 @@ Deno.test("workers: console, portal, docs, exports and Svix's API are served, co
 
   const link = await expecting(201, call("POST", `/v1/tenants/${tenant}/portal-links`, { mode: "read" }));
   assert.equal(new URL(link.url).origin, customer.origin);
-  assert.equal((await customer.get(new URL(link.url).pathname)).status, 200);
+  await customer.enter(link.url);
+  assert.equal((await customer.get(`/console/${tenant}/endpoints`)).status, 200);
 
   assert.ok((await call("GET", `/v1/export/events?tenant_id=${tenant}`)).text.includes(event.id));
   const app = await expecting(201, call("POST", "/api/v1/app", { name: "Svix" }));
@@ -131,6 +132,16 @@ Deno.test("workers: a new tenant keeps its events for 7 days", async () => {
     service.call("POST", "/v1/tenants", { slug: "kept", name: "Kept" }),
   );
   assert.equal(policy.retention.events_days, 7);
+  await expecting(
+    201,
+    service.call("PUT", "/v1/event-types/a.kept", { description: "A", schema: {}, example: {} }),
+  );
+  await expecting(
+    201,
+    service.call("POST", "/v1/events", { tenant: "implied", type: "a.kept", data: {} }),
+  );
+  const implied = await expecting(200, service.call("GET", "/v1/tenants/implied"));
+  assert.equal(implied.policy.retention.events_days, 7, "also one that its first event creates");
 });
 
 Deno.test("workers: an object that is nearly full refuses events like a disk, and still takes changes", async () => {

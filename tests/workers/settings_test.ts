@@ -33,6 +33,10 @@ Deno.test("workers: numbers of wrangler.json, empty values and the runtime's own
     PM_STORE: "durable-object",
   };
   assert.equal(settingsOf(env).pipeline.maxInFlight, 64);
+  assert.deepEqual(["", 30].map((days) => settingsOf({ PM_RETENTION_DAYS: days }).pipeline.eventsDays), [
+    7,
+    30,
+  ]);
   assert.equal(settingsOf({ PM_ENV: "test" }).store, "durable-object");
 });
 

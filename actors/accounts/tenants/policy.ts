@@ -29,6 +29,11 @@ export const DEFAULT_POLICY: Policy = {
   retention: { events_days: EVENTS_DAYS_DEFAULT },
 };
 
+export const newPolicy = (events_days: number = EVENTS_DAYS_DEFAULT): Policy => ({
+  ...DEFAULT_POLICY,
+  retention: { events_days },
+});
+
 /** What each optional field means when it is absent. A field with this value is not stored. */
 export const WHEN_ABSENT = {
   events_per_second: null,

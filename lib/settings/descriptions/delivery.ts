@@ -113,6 +113,11 @@ export const LIMITS = {
       about: "How many endpoints a tenant may have, unless its policy sets another limit.",
       default: PIPELINE_DEFAULTS.endpointsPerTenant,
     },
+    PM_RETENTION_DAYS: {
+      about: "For how many days a new tenant's events are kept, unless its policy says otherwise. " +
+        "On Cloudflare Workers the default is 7.",
+      default: PIPELINE_DEFAULTS.eventsDays,
+    },
     PM_STORAGE_QUOTA_MB: {
       about: "How many megabytes of events a tenant may store, unless its policy sets another quota.",
       unset: "no quota",

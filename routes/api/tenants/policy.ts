@@ -2,17 +2,11 @@
 import * as z from "zod";
 import { settings } from "../../../actors/accounts/endpoint_settings.ts";
 import { WHEN_ABSENT } from "../../../actors/accounts/tenants/policy.ts";
-import { DAY_MS, MAX_ENDPOINTS_PER_TENANT, REPLAY_WINDOW_MS, TEXT_BYTES_MAX } from "../../../lib/limits.ts";
+import { MAX_ENDPOINTS_PER_TENANT, MAX_EVENTS_DAYS, TEXT_BYTES_MAX } from "../../../lib/limits.ts";
 import { MAX_RATE } from "../../../lib/settings/rates.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { Policy } from "../../../lib/store/rows/tenants.ts";
 import { scopeDenied } from "../../server/scope.ts";
-
-/**
- * The longest retention: twelve replay windows. After the first one, payloads can be
- * looked at but not replayed.
- */
-const MAX_EVENTS_DAYS = 12 * REPLAY_WINDOW_MS / DAY_MS;
 
 /** More than any disk. Numbers up to it are exact. */
 const MAX_QUOTA_BYTES = 1_000 ** 5;
