@@ -180,7 +180,7 @@ const tooLarge = (limit: number) =>
     { limit },
   );
 
-const slow = (deadlineMs: number) =>
+export const slow = (deadlineMs: number) =>
   invalidRequest([{ path: "body", message: `did not arrive within ${deadlineMs / 1000} s` }]);
 
 const unsupported = (raw: readonly string[]) => {

@@ -10,6 +10,7 @@ import { presetsOnly } from "./presets.ts";
 import { pooledDialer } from "./sending/pooled_dialer.ts";
 import { objectDriver } from "./store/driver.ts";
 import type { Table } from "./store/table.ts";
+import { objectTimers } from "./timers.ts";
 
 export interface HostParts {
   table: Table;
@@ -24,7 +25,7 @@ export const workersHost = ({ table, senders, serve }: HostParts): Host => ({
   storage: { drivers: [objectDriver(table)], files: null },
   now: realNow,
   clock: realClock,
-  timers: realTimers,
+  timers: objectTimers(realTimers, realClock),
   random: realRandom,
   resolver: { resolve: absent },
   serve,

@@ -26,10 +26,11 @@ export function forPlatform(any: AnyResponse): Response {
   return new Response(response.body, { status, headers, encodeBody: "manual" } as ResponseInit);
 }
 
-/** A 503 in the API's form, for a request that no running service saw to its end. */
-export function unavailable(message: string, fix: string): Response {
-  const id = realIds().next("request");
-  const error = new ApiError("unavailable", message, fix, undefined, { "retry-after": "5" });
-  const { status, headers, body } = errorAnswer(error, id);
+/** An error in the API's form, for a request that no route saw to its end. */
+export function refusal(error: ApiError): Response {
+  const id = realIds().next("request"), { status, headers, body } = errorAnswer(error, id);
   return new Response(body, { status, headers: { ...JSON_HEADERS, ...headers, "request-id": id } });
 }
+
+export const unavailable = (message: string, fix: string): Response =>
+  refusal(new ApiError("unavailable", message, fix, undefined, { "retry-after": "5" }));

@@ -1,23 +1,30 @@
 /** One life of the service inside the engine, from a wake to the next sleep. */
+import { BODY_DEADLINE_MS, MAX_OPEN_FORM_BYTES } from "../../../lib/limits.ts";
 import type { ListenOptions } from "../../../lib/listen/listen.ts";
+import type { AnyResponse } from "../../../lib/listen/plain_messages.ts";
+import { inTime } from "../../../lib/runtime/waits.ts";
 import { firstDue } from "../../../lib/store/jobs.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { JOB_SHARDS_BEFORE } from "../../../lib/store/schema.ts";
+import { slow } from "../../../routes/server/body.ts";
 import { createService, type Service } from "../../../service/create_service.ts";
 import { workersHost } from "../host.ts";
 import type { Env } from "../platform.ts";
 import { workerSettings } from "../settings.ts";
 import { ObjectKv } from "../store/kv.ts";
 import type { Table } from "../store/table.ts";
-import { clientOf, forPlatform } from "./messages.ts";
+import { clientOf, forPlatform, refusal } from "./messages.ts";
 
 export interface RunningService extends Pick<Service, "sweep" | "busy" | "nextDueAt"> {
   /** @returns `nextDueAt` as the stop has left it */
   stop(): Promise<number>;
   respond(request: Request): Promise<Response>;
 }
+
+/** A body of this size is read in one call, which costs far less than a stream. Anybody may send as much. */
+const WHOLE_BODY_BYTES = MAX_OPEN_FORM_BYTES;
 
 /** @throws OperatorError when the settings or the store cannot be used */
 export async function startService(env: Env, table: Table): Promise<RunningService> {
@@ -44,11 +51,21 @@ export async function startService(env: Env, table: Table): Promise<RunningServi
       const after = await firstJobDue(kv);
       return after < before ? after : dueAt;
     },
-    async respond(request) {
-      const client = clientOf(request, server.proxies);
-      return forPlatform(await (server.answerPlain?.(request, client) ?? server.answer(request, client)));
-    },
+    respond: async (request) => forPlatform(await respond(request, server)),
   };
+}
+
+async function respond(request: Request, server: ListenOptions): Promise<AnyResponse> {
+  const client = clientOf(request, server.proxies), { method, url, headers } = request;
+  const bytes = method === "POST" ? Number(headers.get("content-length")) : 0;
+  if (!(bytes > 0 && bytes <= WHOLE_BODY_BYTES)) {
+    return await (server.answerPlain?.(request, client) ?? server.answer(request, client));
+  }
+  const whole = await inTime(request.arrayBuffer().catch(() => null), BODY_DEADLINE_MS, null, server.timers);
+  if (whole === null) return refusal(slow(BODY_DEADLINE_MS));
+  const body = new Uint8Array(whole);
+  return await (server.answerPlain?.({ method, url, headers, body }, client) ??
+    server.answer(new Request(url, { method, headers, body }), client));
 }
 
 /** Unlike `nextDueAt` it needs no service, and does not know whether jobs may run. */

@@ -1,28 +1,34 @@
 /** A sender: a Durable Object without storage that lends the engine its six connections. */
-import { type Dialer, realTimers } from "../../../lib/runtime/ports.ts";
+import { Buffer } from "node:buffer";
+import { type Dialer, realClock, realTimers, type Timers } from "../../../lib/runtime/ports.ts";
+import { inTime } from "../../../lib/runtime/waits.ts";
 import { MAX_OPEN_REQUESTS, platformFetch } from "../platform.ts";
+import { objectTimers } from "../timers.ts";
 import { type Order, readFrames, type Report, toFrame } from "./frames.ts";
 import { localDialer } from "./post.ts";
 
+/** So long a result waits for the others of its call. */
+const GATHER_MS = 2;
+
 export class Sender {
-  readonly #dialer: Dialer = localDialer(platformFetch, realTimers);
+  readonly #timers: Timers = objectTimers(realTimers, realClock);
+  readonly #dialer: Dialer = localDialer(platformFetch, this.#timers);
   /** The engine counts them too, but one that was just restarted does not know of its predecessor's. */
   #open = 0;
 
   async fetch(request: Request): Promise<Response> {
     const orders = readFrames<Order[]>(new Uint8Array(await request.arrayBuffer())).values[0]!;
-    let isCancelled = false;
-    const reports = new ReadableStream<Uint8Array>({
-      start: async (stream) => {
-        await Promise.all(orders.map(async (order, index) => {
-          const result = await this.#post(order);
-          if (!isCancelled) stream.enqueue(toFrame({ index, result }));
-        }));
-        if (!isCancelled) stream.close();
-      },
-      cancel: () => void (isCancelled = true),
-    });
-    return new Response(reports);
+    const reports = new Reports(orders.length, this.#timers);
+    orders.forEach(async (order, index) => reports.add({ index, result: await this.#post(order) }));
+    const first = await reports.next();
+    // A stream costs more than a request itself, and receivers that respond at once need none.
+    if (reports.isOver) return new Response(first);
+    return new Response(
+      new ReadableStream<Uint8Array>({
+        start: (stream) => stream.enqueue(first),
+        pull: async (stream) => reports.isOver ? stream.close() : stream.enqueue(await reports.next()),
+      }),
+    );
   }
 
   async #post(order: Order): Promise<Report["result"]> {
@@ -33,5 +39,33 @@ export class Sender {
       this.#open--
     );
     return result.kind === "response" ? { ...result, body: await result.body } : result;
+  }
+}
+
+/** The reports of one call, handed out in groups. */
+class Reports {
+  #frames: Uint8Array[] = [];
+  #some = Promise.withResolvers<void>();
+  readonly #all = Promise.withResolvers<void>();
+
+  constructor(private missing: number, readonly timers: Timers) {}
+
+  /** All were handed out. */
+  get isOver(): boolean {
+    return this.missing === 0 && this.#frames.length === 0;
+  }
+
+  add(report: Report): void {
+    this.#frames.push(toFrame(report));
+    this.#some.resolve();
+    if (--this.missing === 0) this.#all.resolve();
+  }
+
+  /** The frames of at least one. */
+  async next(): Promise<Uint8Array<ArrayBuffer>> {
+    await this.#some.promise;
+    if (this.missing > 0) await inTime(this.#all.promise, GATHER_MS, undefined, this.timers);
+    this.#some = Promise.withResolvers();
+    return Buffer.concat(this.#frames.splice(0));
   }
 }

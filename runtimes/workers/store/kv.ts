@@ -111,10 +111,10 @@ export class ObjectKv implements Kv {
   }
 
   async #commit(checks: readonly EncodedCheck[], changes: Iterable<Change>): Promise<CommitResult> {
-    const table = this.#open();
+    const table = this.#open(), versions = table.versionsOf(checks.map(({ encoded }) => encoded));
     const holds = checks.every(({ encoded, versionstamp }) => {
-      const version = table.versionOf(encoded);
-      return versionstamp === (version === null ? null : stampOf(version));
+      const version = versions.get(encoded);
+      return versionstamp === (version === undefined ? null : stampOf(version));
     });
     const result: CommitResult = holds
       ? { ok: true, versionstamp: stampOf(table.write(changes)) }

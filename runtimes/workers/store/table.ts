@@ -74,9 +74,12 @@ export class Table {
     return row === undefined ? null : rowOf(row);
   }
 
-  versionOf(encoded: string): number | null {
-    const [row] = this.#all("select version from pylota_rows where key = ?", blobOf(encoded));
-    return row === undefined ? null : row[0] as number;
+  /** By encoded key, of the rows that exist. At most 100 keys, as a statement has no more parameters. */
+  versionsOf(keys: readonly string[]): Map<string, number> {
+    if (keys.length === 0) return new Map();
+    const query = `select key, version from pylota_rows where key in (?${",?".repeat(keys.length - 1)})`;
+    const rows = this.#all(query, ...keys.map(blobOf)) as [ArrayBuffer, number][];
+    return new Map(rows.map(([key, version]) => [Buffer.from(key).toString("latin1"), version]));
   }
 
   /** start ≤ key < end. @returns `isCut`: rows were left out for `maxBytes`, though never the first one */
