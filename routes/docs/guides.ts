@@ -42,6 +42,7 @@ import svix from "../../docs/svix.md" with { type: "text" };
 import transformations from "../../docs/transformations.md" with { type: "text" };
 import typeFiles from "../../docs/type-files.md" with { type: "text" };
 import upgrade from "../../docs/upgrade.md" with { type: "text" };
+import workers from "../../docs/workers.md" with { type: "text" };
 import type { MetricShape } from "../../lib/runtime/instruments.ts";
 import { METRICS } from "../../lib/runtime/metrics.ts";
 import type { Group, Page } from "./site.ts";
@@ -98,6 +99,7 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
       scale,
       performance: performanceGuide,
       upgrade,
+      workers,
       "deno-deploy": denoDeploy,
       changelog,
     },
