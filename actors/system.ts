@@ -234,7 +234,7 @@ export function makeSystem(deps: SystemDeps) {
       memoryBytes,
     }),
     http,
-    authenticator: new Authenticator({ http, clock, timers, userAgent: settings.userAgent }),
+    authenticator: new Authenticator({ http, clock, timers, userAgent: settings.userAgent, memoryBytes }),
     hashKey,
     windowOf,
     exchanges,

@@ -55,7 +55,7 @@ export function makeFetchDialer(options: FetchDialerOptions): Dialer {
         return { kind: "response", status, retryAfter: null, body, headers: headersToKeep(headers) };
       }
       deadlines.push(timers.after(BODY_READ_MS, () => stop.abort()));
-      const { status, headers, ok } = response;
+      const { status, ok } = response;
       const drained = ok && drains.has(request.address);
       if (drained) drains.take(request.address, 1);
       else if (ok) stop.abort();
@@ -67,9 +67,9 @@ export function makeFetchDialer(options: FetchDialerOptions): Dialer {
       return {
         kind: "response",
         status,
-        retryAfter: headers.get("retry-after"),
+        retryAfter: ok ? null : response.headers.get("retry-after"), // the platform builds `headers` at their first use
         body: ok ? body : await body,
-        ...(!ok || request.inspect) && { headers: headersToKeep(headers) },
+        ...(!ok || request.inspect) && { headers: headersToKeep(response.headers) },
       };
     },
     asksBeforeWriting: true,
@@ -97,9 +97,9 @@ async function readCapped(
   stream: ReadableStream<Uint8Array> | null,
   maxBytes = MAX_RESPONSE_BYTES,
 ): Promise<Uint8Array> {
+  if (!stream) return new Uint8Array();
   const kept = new Uint8Array(maxBytes), maxReads = MAX_ANSWER_READS * maxBytes / MAX_RESPONSE_BYTES;
   let size = 0;
-  if (!stream) return kept.subarray(0, 0);
   const reader = stream.getReader();
   try {
     for (let reads = 0; size < kept.length && reads < maxReads; reads++) {

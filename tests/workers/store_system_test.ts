@@ -1,7 +1,7 @@
 /** The store of a Durable Object in the real workerd: the conformance suite, and what only this driver does. */
 import assert from "node:assert/strict";
 import type { Kv } from "../../lib/store/kv.ts";
-import { cachedWorker } from "./support/cached_worker.ts";
+import { cachedWorker } from "../../tools/test/bundle_cache.ts";
 import wrangler from "../../wrangler.json" with { type: "json" };
 import { makePlace } from "../process/support/process.ts";
 import { testConformance } from "../store/kv_conformance.ts";

@@ -2,7 +2,7 @@
  * Bundles for tests and benchmarks, built once and shared by all processes. A bundle's folder is named after a
  * fingerprint of every file in the checkout, so a bundle is never stale. One that is unused for two hours is removed.
  *
- * `bundle_cache.ts ENTRY FOLDER` is the build itself. It is a process, so that `cachedBundle` can be synchronous.
+ * `bundle_cache.ts KIND ENTRY FOLDER` is the build itself. It is a process, so that `cachedBundle` can be synchronous.
  */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -10,6 +10,7 @@ import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, utime
 import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { bundle } from "../build/bundle.ts";
+import { bundleWorker } from "../workers/bundle_worker.ts";
 import { cacheFolder } from "./cache.ts";
 import { filesIn, ROOT } from "./project_files.ts";
 
@@ -21,6 +22,10 @@ const MAX_UNUSED_MS = 2 * 60 * 60 * 1_000;
 const BUILD_DEADLINE_MS = 5 * 60 * 1_000;
 const LOCK_POLL_MS = 50;
 
+const WORKER_FILE = "worker.js";
+
+type Kind = "program" | "worker";
+
 let checkout: string | undefined;
 
 /**
@@ -29,9 +34,17 @@ let checkout: string | undefined;
  * @param deadlineMs for the build, and for the wait for another process that builds the same bundle
  */
 export function cachedBundle(entry: string, deadlineMs: number = BUILD_DEADLINE_MS): string {
+  return join(cachedFolder("program", entry, deadlineMs), basename(entry).replace(/\.tsx?$/, ".js"));
+}
+
+/** The same for a Worker, as one module for workerd. */
+export const cachedWorker = (entry: string): string =>
+  join(cachedFolder("worker", entry, BUILD_DEADLINE_MS), WORKER_FILE);
+
+function cachedFolder(kind: Kind, entry: string, deadlineMs: number): string {
   const source = resolve(ROOT, entry), bundles = join(cacheFolder(), "bundles");
   checkout ??= fingerprint(ROOT);
-  const folder = join(bundles, hashOf([Deno.version.deno, source, checkout]));
+  const folder = join(bundles, hashOf([Deno.version.deno, kind, source, checkout]));
   mkdirSync(bundles, { recursive: true });
   using lock = Deno.openSync(`${folder}.lock`, { create: true, write: true });
   if (!lockWithin(lock, deadlineMs)) {
@@ -43,9 +56,9 @@ export function cachedBundle(entry: string, deadlineMs: number = BUILD_DEADLINE_
   utimesSync(`${folder}.lock`, now, now);
   if (!existsSync(folder)) {
     removeUnused(bundles);
-    build(source, folder, deadlineMs);
+    build(kind, source, folder, deadlineMs);
   }
-  return join(folder, basename(source).replace(/\.tsx?$/, ".js"));
+  return folder;
 }
 
 /** Changes when a file below `root` is added, removed or written. No program can set a file's ctime back. */
@@ -71,12 +84,12 @@ function lockWithin(file: Deno.FsFile, ms: number): boolean {
 }
 
 /** The folder appears whole or not at all. */
-function build(source: string, folder: string, deadlineMs: number): void {
+function build(kind: Kind, source: string, folder: string, deadlineMs: number): void {
   const partial = `${folder}.partial`;
   rmSync(partial, { recursive: true, force: true });
   const { status, stderr, error } = spawnSync(
     Deno.execPath(),
-    ["run", "--allow-all", fileURLToPath(import.meta.url), source, partial],
+    ["run", "--allow-all", fileURLToPath(import.meta.url), kind, source, partial],
     { cwd: ROOT, encoding: "utf8", timeout: deadlineMs, killSignal: "SIGKILL" },
   );
   if (status !== 0) {
@@ -96,4 +109,7 @@ function removeUnused(bundles: string): void {
   }
 }
 
-if (import.meta.main) await bundle(Deno.args[0]!, Deno.args[1]!);
+if (import.meta.main) {
+  const [kind, source, folder] = Deno.args as [Kind, string, string];
+  await (kind === "worker" ? bundleWorker(source, join(folder, WORKER_FILE)) : bundle(source, folder));
+}

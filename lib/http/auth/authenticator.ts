@@ -2,6 +2,7 @@
 import type { EndpointId } from "../../ids.ts";
 import { DEADLINE_MS, MAX_CACHED_TOKENS } from "../../limits.ts";
 import { makeLru } from "../../lru.ts";
+import { fitted, type MemoryDeps } from "../../memory.ts";
 import type { TlsIdentity } from "../../runtime/ports.ts";
 import type { SendRequest, Sent } from "../guard/request.ts";
 import { clientSecretsOf } from "./client_authentication.ts";
@@ -21,9 +22,11 @@ export interface EndpointCredentials {
 }
 
 export class Authenticator {
-  readonly #caches = makeLru<EndpointId, TokenCache>(MAX_CACHED_TOKENS);
+  readonly #caches: ReturnType<typeof makeLru<EndpointId, TokenCache>>;
 
-  constructor(readonly deps: OAuth2Deps) {}
+  constructor(readonly deps: OAuth2Deps & MemoryDeps) {
+    this.#caches = makeLru(fitted(MAX_CACHED_TOKENS, deps));
+  }
 
   /** As `GuardedHttp.send`. A request that is inspected is a test: it is made whatever failed before. */
   async send(request: SendRequest, credentials: EndpointCredentials): Promise<Sent> {

@@ -11,6 +11,7 @@
 import { OperatorError } from "../../../lib/errors.ts";
 import { MINUTE_MS, RETENTION_LOOK_MINUTES, SECOND_MS } from "../../../lib/limits.ts";
 import { isStreamed } from "../../../lib/listen/listen.ts";
+import { isText, toResponse } from "../../../lib/listen/plain_messages.ts";
 import { type Log, makeLog } from "../../../lib/runtime/log.ts";
 import { realNow as now, realTimers } from "../../../lib/runtime/ports.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
@@ -18,7 +19,7 @@ import { inWords } from "../../../lib/store/store_fault.ts";
 import { faultOf } from "../../../routes/server/errors.ts";
 import type { Env, ObjectState, ObjectStorage } from "../platform.ts";
 import { Table } from "../store/table.ts";
-import { unavailable } from "./messages.ts";
+import { forPlatform, unavailable } from "./messages.ts";
 import { type RunningService, startService } from "./running_service.ts";
 
 /** How far away the alarm is while the engine is awake. */
@@ -62,11 +63,12 @@ export class Engine {
       const service = await this.#wake().catch(() => null);
       if (service === null) return unavailable(this.#refusal!, "The service's operator must correct this.");
       const response = await service.respond(request);
-      if (response.body === null || !isStreamed(response)) return response;
+      if (isText(response)) return toResponse(response);
+      if (!isStreamed(response) || response.body === null) return forPlatform(response);
       const { readable, writable } = new TransformStream();
       isStreaming = true;
       response.body.pipeTo(writable).then(done, done);
-      return new Response(readable, response);
+      return forPlatform(new Response(readable, response));
     } finally {
       if (!isStreaming) done();
     }

@@ -1,7 +1,6 @@
 /** Requests as the platform hands them over, and responses as it takes them. */
 import { ApiError } from "../../../lib/errors.ts";
 import { type Client, clientBehind, isProxy, type Proxies } from "../../../lib/listen/client.ts";
-import { type AnyResponse, toResponse } from "../../../lib/listen/plain_messages.ts";
 import { realIds } from "../../../lib/runtime/ports.ts";
 import { errorAnswer } from "../../../routes/server/errors.ts";
 import { JSON_HEADERS } from "../../../routes/server/stages/render.ts";
@@ -20,8 +19,8 @@ export function clientOf(request: Request & { cf?: { clientIp?: string } }, prox
 }
 
 /** The platform would compress a body with `Content-Encoding` once more. */
-export function forPlatform(any: AnyResponse): Response {
-  const response = toResponse(any), { status, headers } = response;
+export function forPlatform(response: Response): Response {
+  const { status, headers } = response;
   if (!headers.has("content-encoding")) return response;
   return new Response(response.body, { status, headers, encodeBody: "manual" } as ResponseInit);
 }

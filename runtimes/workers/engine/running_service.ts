@@ -15,12 +15,12 @@ import type { Env } from "../platform.ts";
 import { workerSettings } from "../settings.ts";
 import { ObjectKv } from "../store/kv.ts";
 import type { Table } from "../store/table.ts";
-import { clientOf, forPlatform, refusal } from "./messages.ts";
+import { clientOf, refusal } from "./messages.ts";
 
 export interface RunningService extends Pick<Service, "sweep" | "busy" | "nextDueAt"> {
   /** @returns `nextDueAt` as the stop has left it */
   stop(): Promise<number>;
-  respond(request: Request): Promise<Response>;
+  respond(request: Request): Promise<AnyResponse>;
 }
 
 /** A body of this size is read in one call, which costs far less than a stream. Anybody may send as much. */
@@ -51,7 +51,7 @@ export async function startService(env: Env, table: Table): Promise<RunningServi
       const after = await firstJobDue(kv);
       return after < before ? after : dueAt;
     },
-    respond: async (request) => forPlatform(await respond(request, server)),
+    respond: (request) => respond(request, server),
   };
 }
 

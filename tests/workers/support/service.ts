@@ -1,6 +1,6 @@
 /** The service in the real workerd, with Cloudflare's limits imitated. */
 import assert from "node:assert/strict";
-import { cachedWorker } from "./cached_worker.ts";
+import { cachedWorker } from "../../../tools/test/bundle_cache.ts";
 import wrangler from "../../../wrangler.json" with { type: "json" };
 import { type Call, expecting, type Json, makeApi } from "../../process/support/api.ts";
 import { type Env, FIRST_KEY, makePlace, type Process, statusOf } from "../../process/support/process.ts";
