@@ -8,7 +8,7 @@ import { makeBudgets } from "../../lib/runtime/budget.ts";
 import { STILL_CLOCK } from "../../lib/runtime/cpu_guard.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { makeSideWork } from "../../lib/runtime/workers/side_work.ts";
-import { presetsOnly } from "../../runtimes/workers/presets.ts";
+import { presetsOnly } from "../../tests/support/presets_only.ts";
 import { COSTLY_CHECKS, COSTLY_DATA, COSTLY_DOCUMENTS } from "../../tests/hostile/costly_work.ts";
 import { ON_STILL_HOST } from "../../tests/hostile/still_host.ts";
 import { ATTACKS, hostileMail } from "../../tests/mail/hostile_mails.ts";

@@ -6,7 +6,7 @@ import { GRACEFUL_STOP, type Host } from "../../service/host.ts";
 import { asyncContext } from "../shared/async_context.ts";
 import { smtpMailer } from "../shared/smtp/mailer.ts";
 import { type ObjectNamespace, platformFetch } from "./platform.ts";
-import { presetsOnly } from "./presets.ts";
+import { presetSandbox } from "./presets.ts";
 import { pooledDialer } from "./sending/pooled_dialer.ts";
 import { objectDriver } from "./store/driver.ts";
 import type { Table } from "./store/table.ts";
@@ -37,7 +37,7 @@ export const workersHost = ({ table, senders, serve }: HostParts): Host => ({
   cpu: STILL_CLOCK,
   asyncContext,
   threads: null,
-  sandbox: presetsOnly,
+  sandbox: presetSandbox(realTimers),
   stdout: null,
   lifetime: { backgroundTimers: true },
   stopTimes: GRACEFUL_STOP,

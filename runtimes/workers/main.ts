@@ -1,5 +1,6 @@
 /** The entry on Cloudflare Workers. The Worker itself only passes requests on to the one engine. */
-import { Engine, REVIVE_URL } from "./engine/engine.ts";
+import { faultOf } from "../../routes/server/errors.ts";
+import { Engine, errorLog, REVIVE_URL } from "./engine/engine.ts";
 import { unavailable } from "./engine/messages.ts";
 import type { Env } from "./platform.ts";
 import { Sender } from "./sending/sender.ts";
@@ -13,7 +14,9 @@ export default {
   async fetch(request: Request, env: Env): Promise<Response> {
     try {
       return await engineOf(env).fetch(request);
-    } catch {
+    } catch (error) {
+      const reason = (error as { overloaded?: boolean }).overloaded ? "overloaded" : "restarted";
+      errorLog.error("engine_unavailable", { reason, ...faultOf(error) });
       return unavailable(
         "Cannot complete the request: the engine was restarted or is overloaded.",
         "Send it again with the same Idempotency-Key. It may have been applied.",

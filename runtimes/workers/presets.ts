@@ -5,7 +5,7 @@
 import { readingMs } from "../../lib/json/large.ts";
 import { MAX_METERED_TEMPLATE_NUMBERS } from "../../lib/limits.ts";
 import { Gate } from "../../lib/runtime/budget.ts";
-import { type CodeOrder, type CodeResult, realTimers, type Sandbox } from "../../lib/runtime/ports.ts";
+import type { CodeOrder, CodeResult, Sandbox, Timers } from "../../lib/runtime/ports.ts";
 import type { Copies } from "../../lib/runtime/sandbox/numbers/copies.ts";
 import { EventNumbers } from "../../lib/runtime/sandbox/numbers/event_numbers.ts";
 import { instrument } from "../../lib/runtime/sandbox/numbers/instrument.ts";
@@ -19,7 +19,6 @@ const TEMPLATES: ReadonlyMap<string, Template> = new Map(Object.entries(COMPILED
 /** By their text, which spares each delivery a digest. */
 const known = new Map<string, Template>();
 const copiesOf = new Map<Template, Copies>();
-const gate = new Gate(realTimers);
 
 const TOO_MANY_NUMBERS: CodeResult = {
   kind: "failed",
@@ -28,20 +27,24 @@ const TOO_MANY_NUMBERS: CodeResult = {
     "Cancel its delivery, and keep such events from this endpoint with a filter.",
 };
 
-export const presetsOnly: Sandbox = {
-  whyNoOwnCode: "Cloudflare Workers cannot load code at run time",
-  async run(order, whose) {
-    const template = known.get(plainText(order.code)) ?? await templateOf(order.code);
-    if (template === undefined) return { kind: "refused" };
-    const opened = gate.enter(whose);
-    if (opened !== null) await opened;
-    try {
-      return run(template, order);
-    } finally {
-      gate.leave(readingMs(order.event?.length ?? 0));
-    }
-  },
-};
+/** @param timers of one object. They end with it, while this module may live on in its isolate */
+export function presetSandbox(timers: Timers): Sandbox {
+  const gate = new Gate(timers);
+  return {
+    whyNoOwnCode: "Cloudflare Workers cannot load code at run time",
+    async run(order, whose) {
+      const template = known.get(plainText(order.code)) ?? await templateOf(order.code);
+      if (template === undefined) return { kind: "refused" };
+      const opened = gate.enter(whose);
+      if (opened !== null) await opened;
+      try {
+        return run(template, order);
+      } finally {
+        gate.leave(readingMs(order.event?.length ?? 0));
+      }
+    },
+  };
+}
 
 async function templateOf(code: string): Promise<Template | undefined> {
   const template = TEMPLATES.get(await digestOf(code));

@@ -11,7 +11,7 @@ import { realRandom, realTimers } from "../../lib/runtime/ports.ts";
 import { parseSettings } from "../../lib/settings/config.ts";
 import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { transformationKeys } from "../../lib/store/rows/transformations.ts";
-import { presetsOnly } from "../../runtimes/workers/presets.ts";
+import { presetsOnly } from "../support/presets_only.ts";
 import { createService } from "../../service/create_service.ts";
 import { seedOutboxes } from "../console/outboxes.ts";
 import { portableHost } from "../service/portable_host.ts";

@@ -2,7 +2,7 @@
 import { STILL_CLOCK } from "../../lib/runtime/cpu_guard.ts";
 import { realClock } from "../../lib/runtime/ports.ts";
 import { MAX_MEMORY_BYTES } from "../../runtimes/workers/platform.ts";
-import { presetsOnly } from "../../runtimes/workers/presets.ts";
+import { presetsOnly } from "../support/presets_only.ts";
 import type { Host } from "../../service/host.ts";
 
 /** In the environment of a victim: it runs on this host. */

@@ -33,9 +33,11 @@ const EXPIRED_PER_STATEMENT = 500, MAX_EXPIRED_PER_SWEEP = 100_000;
 /** The cron trigger's request. No client reaches the Worker under this name, and it would do no harm. */
 export const REVIVE_URL = "https://cron.invalid/revive";
 
+/** For faults outside a running service, whose settings may not be known. */
+export const errorLog: Log = makeLog("error", now, (line) => console.log(line));
+
 export class Engine {
   readonly #storage: ObjectStorage;
-  readonly #log: Log = makeLog("error", now, (line) => console.log(line));
   #table: Table | null = null;
   #awake: Promise<RunningService> | null = null;
   #stopped: Promise<void> = Promise.resolve();
@@ -85,7 +87,7 @@ export class Engine {
       const isIdle = this.#requests === 0 && now() - this.#usedAt >= IDLE_MS && dueAt - now() >= IDLE_MS;
       if (isIdle && !service.busy()) await this.#sleep(service);
     } catch (error) {
-      this.#log.error("alarm_failed", faultOf(error));
+      errorLog.error("alarm_failed", faultOf(error));
     }
   }
 
@@ -116,7 +118,7 @@ export class Engine {
     if (refusal === this.#refusal) return;
     this.#refusal = refusal;
     if (isForOperator) console.error(refusal);
-    else this.#log.error("start_failed", faultOf(error));
+    else errorLog.error("start_failed", faultOf(error));
   }
 
   async #sweep(service: RunningService): Promise<void> {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { setTransformation } from "../../../actors/accounts/transformations.ts";
 import { READY } from "../../../actors/delivery/transform/ready.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
-import { presetsOnly } from "../../../runtimes/workers/presets.ts";
+import { presetsOnly } from "../../support/presets_only.ts";
 import { type Api, refused } from "../../api/support.ts";
 import { Visitor } from "../../console/support.ts";
 import { attempts, health } from "../../support/rows.ts";

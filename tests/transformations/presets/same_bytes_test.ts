@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { READY } from "../../../actors/delivery/transform/ready.ts";
-import { presetsOnly } from "../../../runtimes/workers/presets.ts";
+import { presetsOnly } from "../../support/presets_only.ts";
 import { COSTLY_DATA } from "../../hostile/costly_work.ts";
 import { patientSandbox } from "../../support/sandbox.ts";
 import { madeBy, textOf } from "../code.ts";
