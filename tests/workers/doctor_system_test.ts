@@ -21,7 +21,7 @@ Deno.test("doctor on Workers: senders keep requests independent; their failure a
   const { queued, constructed } = await platform(env);
   assert.deepEqual([queued, constructed.Sender], [0, 2]);
 
-  await platform(env, { senders: "throw", extraBytes: 0.8 * MAX_STORAGE_BYTES });
+  await platform(env, { sendersThrow: true, extraBytes: 0.8 * MAX_STORAGE_BYTES });
   assert.match(await examine(env), /^failed concurrency: 8 of the probe's requests could not be sent/m);
   await eventually(
     "the engine has seen its size",

@@ -90,20 +90,26 @@ Deno.test("senders: a stop ends what is under way, and leaves no timer", async (
   assert.equal(pending(), 0);
 });
 
-Deno.test("sender: it sends no seventh request, whoever asks", async () => {
-  const held = Promise.withResolvers<number>();
-  await using receiver = startReceiver(() => held.promise);
-  const sender = new Sender();
-  const ask = async (count: number) => {
+Deno.test("sender: it sends no seventh request, whoever asks, and tells so while others hang", async () => {
+  const held = Promise.withResolvers<number>(), sender = new Sender();
+  let open = 0;
+  await using receiver = startReceiver(() => (open++, held.promise));
+  using _release = { [Symbol.dispose]: () => held.resolve(204) };
+  const ask = (count: number) => {
     const body = toFrame(Array.from({ length: count }, () => orderFor(receiver.url("/"))));
-    const response = await sender.fetch(new Request("http://sender/", { method: "POST", body }));
-    return async () =>
-      readFrames(await response.bytes()).values.map(({ result }) => result.status ?? result.kind);
+    return within("it responds", sender.fetch(new Request("http://sender/", { method: "POST", body })));
   };
-  const [first, second] = [await ask(5), await ask(3)];
+  const reportsOf = async (response: Response) =>
+    readFrames(await within("it ends", response.bytes())).values.map(({ result }) =>
+      result.status ?? result.kind
+    );
+  const first = ask(5);
+  await eventually("five requests hang", () => open === 5);
+  const second = await ask(3);
   held.resolve(204);
-  assert.deepEqual([await first(), await second()], [Array(5).fill(204), ["full", "full", 204]]);
-  assert.equal(receiver.arrivals.length, 6);
+  assert.deepEqual(await reportsOf(await first), Array(5).fill(204));
+  assert.deepEqual(await reportsOf(second), ["full", "full", 204]);
+  assert.equal(open, 6);
 });
 
 Deno.test("D4: of the platform's errors only those about the receiver are charged", () => {

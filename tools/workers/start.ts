@@ -14,6 +14,8 @@ import { writeWorkerdConfig } from "./workerd_config.ts";
 import { workerdProgram } from "./workerd_program.ts";
 
 const START_DEADLINE_MS = 60_000, POLL_MS = 50;
+const NO_KEY = "If you have no API key yet, start again with PM_FIRST_KEY set to the output of: " +
+  "deno task pmail keys create --level platform --print";
 
 /** @returns the exit code */
 async function start(args: readonly string[]): Promise<number> {
@@ -51,8 +53,11 @@ async function supervise(workerd: Deno.ChildProcess, run: LocalRun): Promise<num
   for (const signal of signals) Deno.addSignalListener(signal, () => end(0));
   // The first request starts the engine, which prints why if it refuses.
   const status = await firstStatus(`${run.origin}/health`, () => hasEnded);
-  if (status === 200) console.error(`Workers in workerd: ${run.origin}/console, data in ${run.dataFolder}`);
-  else end(1);
+  if (status !== 200) end(1);
+  else {
+    console.error(`Workers in workerd: ${run.origin}/console, data in ${run.dataFolder}`);
+    if (run.variables.PM_FIRST_KEY === undefined) console.error(NO_KEY);
+  }
   await ended;
   return exitCode ?? 1;
 }
