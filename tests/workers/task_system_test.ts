@@ -24,6 +24,8 @@ Deno.test("start:workers: it delivers with the settings of environment and file,
     await expecting(201, call("POST", "/v1/events", { tenant, type: TYPE, data: { n: "1" } }));
     assert.equal((await eventually("it arrives", () => receiver.arrivals[0])).error, null);
     assert.ok(existsSync(`${folder}/my "data" ü/Engine`));
+    const second = await run("start:workers", { PM_PORT: "0", PM_STORE: `${folder}/my "data" ü` });
+    assert.deepEqual([second.code, /another start:workers runs on it/.test(second.stderr)], [1, true]);
   } finally {
     assert.equal((await task.end("SIGTERM")).code, 0, task.output);
   }

@@ -2,7 +2,7 @@
  * `deno task start:workers`: builds the Worker and runs it in a local workerd, with the `PM_*` settings of the
  * environment and of `--env-file`.
  */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { addVariables, readEnvFiles, takeEnvFiles } from "../../cli/env_file.ts";
@@ -26,7 +26,9 @@ async function start(args: readonly string[]): Promise<number> {
     );
   }
   addVariables(readEnvFiles(paths), env);
-  const run = localRunOf(env), folder = mkdtempSync(join(tmpdir(), "pylota-workers-"));
+  const run = localRunOf(env);
+  using _lock = lockFolder(run.dataFolder);
+  const folder = mkdtempSync(join(tmpdir(), "pylota-workers-"));
   try {
     const script = join(folder, "bundle.js");
     await bundleWorker(WORKERS_MAIN, script);
@@ -39,6 +41,17 @@ async function start(args: readonly string[]): Promise<number> {
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** An engine counts on being the only one on its store, and a second workerd would not notice the first. */
+function lockFolder(dataFolder: string): Disposable {
+  mkdirSync(dataFolder, { recursive: true, mode: 0o700 });
+  const file = Deno.openSync(join(dataFolder, "lock"), { create: true, write: true });
+  if (file.tryLockSync(true)) return file;
+  file.close();
+  throw new LocalRunError(
+    `Cannot use ${dataFolder}: another start:workers runs on it. Stop that one, or name another folder in PM_STORE.`,
+  );
 }
 
 /** workerd's own graceful stop would wait for the engine, whose timers run on. As on Cloudflare, it is just ended. */
