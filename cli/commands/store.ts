@@ -153,7 +153,8 @@ function nextSteps(from: URL | string, to: URL | string, secrets: boolean): stri
     : (secrets ? "Its secrets went with it.\n" : "Its secrets are those of the service's environment.\n") +
       "Name it in PM_STORE and start the service.";
   const source = from instanceof URL
-    ? "The old service stays frozen. Do not thaw it"
+    ? "The old service stays frozen. If this copy is a backup, run: pmail store thaw --store api+URL.\n" +
+      "If it is a move, do not thaw it"
     : "Start none on the old store";
   return `${target} ${source}: it would send again what waits there.`;
 }

@@ -114,7 +114,8 @@ async function refuses(
 ): Promise<void> {
   const what = `${nameOf(row)} for ${who}`, good = goodRequest(row, t.ids), key = t.keys[who];
   await ask(api, { method: "GET", path: "/v1/keys" }, key); // so that the key itself is not read again below
-  if (want === "not_found") await ask(api, good, key); // nor the key's own tenant
+  // Nor the key's own tenant. A route for events reads that ahead, and then brings its old usage row up to date.
+  if (want === "not_found" || row.expect !== undefined) await ask(api, good, key);
   await api.services.storage.idle(); // what the request before caused is read in the background
   const before = await rowsOf(api);
   const out = await reads(kv, () => ask(api, good, key));
@@ -129,7 +130,8 @@ async function refuses(
     assert.deepEqual(headersOf(out.answer), headersOf(none.answer), what);
     assert.deepEqual(out.read, none.read, `${what}: how long it takes would tell`);
   }
-  assert.equal(await rowsOf(api), before, `${what} has an effect`);
+  await api.services.storage.idle();
+  assert.deepEqual((await rowsOf(api)).split("\n"), before.split("\n"), `${what} has an effect`);
 }
 
 const headersOf = ({ headers }: Answer) =>
