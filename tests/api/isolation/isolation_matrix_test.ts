@@ -114,8 +114,9 @@ async function refuses(
 ): Promise<void> {
   const what = `${nameOf(row)} for ${who}`, good = goodRequest(row, t.ids), key = t.keys[who];
   await ask(api, { method: "GET", path: "/v1/keys" }, key); // so that the key itself is not read again below
-  // Nor the key's own tenant. A route for events reads that ahead, and then brings its old usage row up to date.
-  if (want === "not_found" || row.expect !== undefined) await ask(api, good, key);
+  if (want === "not_found") await ask(api, good, key); // nor the key's own tenant
+  // A request with events reads that tenant, which brings an old usage row up to date. That is done now.
+  await api.services.owners.tenantOf(t.ids.tenant_id);
   await api.services.storage.idle(); // what the request before caused is read in the background
   const before = await rowsOf(api);
   const out = await reads(kv, () => ask(api, good, key));
