@@ -9,6 +9,10 @@ const IDLE_LOOKS = 4;
 export const pause = (ms: number, timers: Timers): Promise<void> =>
   new Promise((resolve) => void timers.after(ms, resolve));
 
+/** Exponential backoff: the pause after so many failures in a row. It is `firstMs` after one, and 0 before that. */
+export const backoffMs = (failures: number, firstMs: number, maxMs: number): number =>
+  failures < 1 ? 0 : Math.min(firstMs * 2 ** (failures - 1), maxMs);
+
 /** What `work` resolves to, or `late` when that takes longer than `ms`. Then `work` goes on. */
 export async function inTime<T>(work: Promise<T>, ms: number, late: T, timers: Timers): Promise<T> {
   const over = Promise.withResolvers<T>();
