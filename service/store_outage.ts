@@ -1,6 +1,6 @@
 /** Tells a start that failed because its store is away, which waiting can fix, from one that needs an operator. */
 import { isPostgresUrl } from "../lib/postgres/address.ts";
-import { ConnectionEnded } from "../lib/postgres/connection.ts";
+import { ConnectionEnded, PgError } from "../lib/postgres/connection.ts";
 import { PG_FAULTS, type PgFault, pgFaultOf } from "../lib/postgres/faults.ts";
 import { OpenStoreError } from "../lib/store/open_store.ts";
 import { sentencesOf, type StoreFault, storeFault } from "../lib/store/store_fault.ts";
@@ -20,6 +20,8 @@ const TRANSIENT_PG_FAULTS: readonly PgFault[] = [
   "timed_out",
   "not_ready",
   "no_server",
+  "unavailable",
+  "login_blocked",
   "no_connection_left",
   "locked",
 ];
@@ -36,6 +38,8 @@ export const outageOfFault = (fault: StoreFault): Outage => ({ reason: fault, me
 export function outageOf(error: unknown, store: string): Outage | null {
   const opening = error instanceof OpenStoreError, cause = opening ? error.cause : error;
   const fault = storeFault(cause);
+  const refusal = fault === "refused" ? (cause as Error).cause : null;
+  if (refusal instanceof PgError) return postgresOutage(refusal);
   if (fault !== null) return TRANSIENT_STORE_FAULTS.includes(fault) ? outageOfFault(fault) : null;
   return opening && isPostgresUrl(store) ? postgresOutage(cause) : null;
 }

@@ -2,6 +2,7 @@
 import { AddressError, TlsError } from "./address.ts";
 import { ConnectionEnded, PgError, ProtocolError } from "./connection.ts";
 import { NotStandby } from "./login/failover.ts";
+import { proxyFaultOf } from "./proxy_faults.ts";
 
 interface Words {
   /** Follows the name of the database: "db.example.com:5432/shop accepts no connection". */
@@ -28,6 +29,12 @@ export const PG_FAULTS = {
     fix:
       "Correct the user and the password of the URL. Special characters of a password are percent-encoded.",
   },
+  login_blocked: {
+    what: "blocks logins from this machine",
+    fix:
+      "Check the provider's list of allowed IP addresses, and stop any client that uses an old password. A block " +
+      "after failed logins ends by itself.",
+  },
   not_trusted: {
     what: "has no encrypted connection that can be trusted",
     fix:
@@ -47,6 +54,15 @@ export const PG_FAULTS = {
   no_server: {
     what: "cannot be reached by its connection pooler",
     fix: "Start the server. If it runs, look at the pooler's log.",
+  },
+  unavailable: {
+    what: "is unavailable",
+    fix:
+      "Wait. If it persists, check the server's log, or the provider's console for a paused project or a quota.",
+  },
+  sequence_denied: {
+    what: "does not let the role advance the sequence pylota_store.versions",
+    fix: "As the sequence's owner run: grant usage, update on sequence pylota_store.versions to ROLE",
   },
   not_installed: {
     what: "has no outbox, or an older one",
@@ -121,31 +137,16 @@ const OF_STATE: Record<string, PgFault> = {
   "42501": "permission_denied",
 };
 
-/** PgBouncer gives this SQLSTATE to its own errors, and some versions also to the server's refusal of a login. */
-const POOLER_STATE = "08P01";
-/** The first match counts: a message about failing logins may quote their cause. */
-const OF_POOLER_MESSAGE: [RegExp, PgFault][] = [
-  [/authentication failed|no such user|role ".*" does not exist/, "log_in_refused"],
-  [/no such database|database ".*" does not exist/, "no_database"],
-  [
-    /no more connections allowed|too many (clients|connections)|remaining connection slots/,
-    "no_connection_left",
-  ],
-  [/the database system is|server shutting down/, "not_ready"],
-  [/server login has been failing|cannot connect|connect failed|server DNS lookup failed/, "no_server"],
-  [/query_wait_timeout|client_login_timeout|server conn crashed/, "no_server"],
-];
-
 /** @param error what `Connection` threw */
 export function pgFaultOf(error: unknown): PgFault {
   if (error instanceof OtherService) return "other_service";
   if (error instanceof NewerOutbox) return "newer_outbox";
   if (error instanceof NotStandby) return "not_standby";
-  if (error instanceof PgError && error.code === POOLER_STATE) {
-    return OF_POOLER_MESSAGE.find(([pattern]) => pattern.test(error.message))?.[1] ?? "database_error";
-  }
   if (error instanceof PgError) {
-    return OF_STATE[error.code] ?? OF_STATE[error.code.slice(0, 2)] ?? "database_error";
+    const fault = proxyFaultOf(error) ?? OF_STATE[error.code] ?? OF_STATE[error.code.slice(0, 2)];
+    // The message names the sequence in every language.
+    if (fault === "permission_denied" && /\bversions\b/.test(error.message)) return "sequence_denied";
+    return fault ?? "database_error";
   }
   if (error instanceof ProtocolError) return "not_postgres";
   if (error instanceof TlsError) return "not_trusted";

@@ -4,6 +4,7 @@ import { inTime } from "../../runtime/waits.ts";
 import { type Address, AddressError, type Server, type SessionKind, shownServer } from "../address.ts";
 import { closeQuietly } from "../dial.ts";
 import { ConnectionEnded, PgError, silence } from "../errors.ts";
+import { proxyFaultOf } from "../proxy_faults.ts";
 import type { Socket } from "../sockets.ts";
 import { negotiate, type NegotiationDeps } from "./negotiate.ts";
 
@@ -16,8 +17,8 @@ type Deps<S> = NegotiationDeps<S> & { timers: Timers };
 
 const SESSION_STATE = `select pg_catalog.pg_is_in_recovery() as standby,
   pg_catalog.current_setting('transaction_read_only') as read_only`;
-/** SQLSTATEs. With the last a pooler says, among other things, that its server is away. */
-const READ_ONLY = "25006", WRONG_STATE = "55000", CANNOT_CONNECT_NOW = "57P03", POOLER_STATE = "08P01";
+/** SQLSTATEs. */
+const READ_ONLY = "25006", WRONG_STATE = "55000", CANNOT_CONNECT_NOW = "57P03";
 
 /** The server works, but is not of the kind that `target_session_attrs` asks for. */
 class WrongSessionKind extends PgError {}
@@ -50,7 +51,7 @@ export async function connectToAny<S extends Session>(address: Address, deps: De
 function isFinal(error: unknown): boolean {
   if (error instanceof WrongSessionKind) return false;
   if (!(error instanceof PgError)) return error instanceof AddressError;
-  return error.code === POOLER_STATE
+  return proxyFaultOf(error) !== null
     ? /authentication failed/.test(error.message)
     : error.code !== CANNOT_CONNECT_NOW;
 }

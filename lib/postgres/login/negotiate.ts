@@ -93,7 +93,7 @@ const refusedByAlert = (cause: Error): TlsError =>
     { cause },
   );
 
-const isWrongPassword = (error: unknown): boolean =>
+export const isWrongPassword = (error: unknown): boolean =>
   error instanceof PgError && (error.code === "28P01" || /authentication failed/.test(error.message));
 
 const refusesTransport = (error: unknown): boolean =>
