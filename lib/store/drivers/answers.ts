@@ -9,6 +9,7 @@
 import { MINUTE_MS, SECOND_MS } from "../../limits.ts";
 import { type Deadlined, Deadlines } from "../../runtime/deadlines.ts";
 import type { Timers } from "../../runtime/ports.ts";
+import { backoffMs, pause } from "../../runtime/waits.ts";
 import type { CallKind } from "../kv.ts";
 import { isClosed, StoreError } from "../store_fault.ts";
 import type { Silence } from "./driver.ts";
@@ -17,6 +18,8 @@ import type { Silence } from "./driver.ts";
 const ANSWER_MS = 8 * SECOND_MS;
 /** While the store is silent, the call that tries again waits longer and longer, up to this. */
 const MAX_WAIT_MS = MINUTE_MS;
+/** The least time between the tries of a read that fails at once, after one immediate retry. */
+const FIRST_BACKOFF_MS = 50, MAX_BACKOFF_MS = SECOND_MS;
 
 export class Answers {
   readonly #deadlines: Deadlines;
@@ -31,7 +34,7 @@ export class Answers {
   readonly #patient: Record<CallKind, Deadlined | null> = { read: null, write: null };
 
   /** @param clock monotonic ms */
-  constructor(timers: Timers, readonly clock: () => number) {
+  constructor(readonly timers: Timers, readonly clock: () => number) {
     this.#deadlines = new Deadlines(timers, clock);
   }
 
@@ -91,12 +94,15 @@ export class Answers {
   /** A read: the call is made again until there is an answer. @throws StoreError `refused`. */
   read<T>(call: () => Promise<T>): Promise<T> {
     return this.during("read", async () => {
-      for (let first = true;; first = false) {
+      for (let retries = 0;; retries++) {
+        const began = retries === 0 ? -Infinity : this.clock();
         try {
-          return await (first ? this.once("read", call) : this.again("read", call));
+          return await (retries === 0 ? this.once("read", call) : this.again("read", call));
         } catch (error) {
           if (!(error instanceof StoreError) || error.fault !== "unanswered") throw error;
         }
+        const pauseMs = began + backoffMs(retries, FIRST_BACKOFF_MS, MAX_BACKOFF_MS) - this.clock();
+        if (pauseMs > 0) await pause(pauseMs, this.timers);
       }
     });
   }

@@ -1,14 +1,14 @@
 /** A store in PostgreSQL. It has a schema of its own in its database, `pylota_store`. */
 import { MAX_CHECKS_PER_COMMIT, SECOND_MS } from "../../limits.ts";
 import { AddressError, addressOf, isPostgresUrl, shownAddress } from "../../postgres/address.ts";
-import { Connection, type ConnectionOptions } from "../../postgres/connection.ts";
-import { PG_FAULTS } from "../../postgres/faults.ts";
+import type { Connection, ConnectionOptions } from "../../postgres/connection.ts";
+import { openWithBackoff } from "../../postgres/login_backoff.ts";
 import type { Sockets } from "../../postgres/sockets.ts";
 import type { StoreDriver, StorePorts } from "./driver.ts";
 import { overNetwork } from "./over_network.ts";
 import { Bells } from "./postgres/bells.ts";
 import { Expiry } from "./postgres/expiry.ts";
-import { explain } from "./postgres/explain.ts";
+import { describeFault, explain } from "./postgres/explain.ts";
 import { PgKv } from "./postgres/kv.ts";
 import { Pool } from "./postgres/pool.ts";
 import { Reservations } from "./postgres/reservations.ts";
@@ -16,6 +16,7 @@ import { migrate } from "./postgres/schema.ts";
 import { ServerClock } from "./postgres/clock.ts";
 import { Session } from "./postgres/session.ts";
 import { prepare } from "./postgres/statements.ts";
+import { Versions } from "./postgres/versions.ts";
 
 /** Connections of one instance. One more carries the bells. The second writer is there in case the first is cut off. */
 const READERS = 2, WRITERS = 2;
@@ -59,7 +60,7 @@ export const postgresDriver = (sockets: Sockets): StoreDriver => ({
 
 function whyAway({ fault }: Pool) {
   if (fault === null) return undefined;
-  const { what, fix } = PG_FAULTS[fault];
+  const { what, fix } = describeFault(fault);
   return { reason: fault, words: `Its database ${what}. ${fix}` };
 }
 
@@ -69,7 +70,7 @@ async function connect(url: string, storePorts: StorePorts, sockets: Sockets): P
   const demoted = () => connections.forEach((connection) => connection.close());
   const ports = { ...storePorts, sockets, demoted };
   const open = async (options?: ConnectionOptions) => {
-    const connection = await Connection.open(url, ports, options);
+    const connection = await openWithBackoff(url, ports, options);
     connections.add(connection);
     connection.ended.then(() => connections.delete(connection));
     return connection;
@@ -81,10 +82,12 @@ async function connect(url: string, storePorts: StorePorts, sockets: Sockets): P
     first.close();
   }
   using opened = new DisposableStack(); // closes what is open when the next one fails
+  const versions = new Versions();
   const pool = async (size: number) => {
     const sessions: Session[] = [];
     while (sessions.length < size) {
-      sessions.push(opened.adopt(await Session.open(open, prepare, ports), (session) => session.close()));
+      const session = await Session.open(open, (connection) => prepare(connection, versions), ports);
+      sessions.push(opened.adopt(session, () => session.close()));
     }
     return new Pool(sessions);
   };
@@ -95,5 +98,6 @@ async function connect(url: string, storePorts: StorePorts, sockets: Sockets): P
   await time.start();
   const expiry = new Expiry(writers, { ...ports, now: time.now });
   const reservations = new Reservations(readers.sessions[0]!, ports);
-  return new PgKv({ readers, writers, reservations, bells, expiry, time });
+  const parts = { readers, writers, reservations, bells, expiry, time, versions };
+  return new PgKv({ ...parts, timers: ports.timers, now: time.now, reconnect: demoted });
 }

@@ -9,20 +9,17 @@ import type { KvKey } from "../../key.ts";
 import type { Atomic, Kv, KvEntry, KvEntryMaybe, KvListOptions, KvListSelector, Reserved } from "../../kv.ts";
 import { boundsOf, decodeKey, encodeKey } from "../key_bytes.ts";
 import { refuseKey, refuseKeys } from "../refusals.ts";
-import type { Bells } from "./bells.ts";
 import type { Expiry } from "./expiry.ts";
 import { faultOf } from "./faults.ts";
-import { Operation } from "./operation.ts";
+import { Operation, type OperationDeps } from "./operation.ts";
 import type { Pool } from "./pool.ts";
 import type { ServerClock } from "./clock.ts";
 import type { Reservations } from "./reservations.ts";
 import { decodeValue, type Row, stampOf } from "./values.ts";
 
-export interface PgKvDeps {
+export interface PgKvDeps extends OperationDeps {
   readers: Pool;
-  writers: Pool;
   reservations: Reservations;
-  bells: Bells;
   expiry: Expiry;
   time: ServerClock;
 }
@@ -73,7 +70,7 @@ export class PgKv implements Kv {
   }
 
   atomic(): Atomic {
-    return new Operation({ ...this.d, now: this.d.time.now });
+    return new Operation(this.d);
   }
 
   listenQueue(handler: (message: unknown) => unknown): Promise<void> {

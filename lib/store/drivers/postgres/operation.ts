@@ -3,20 +3,39 @@ import { Buffer } from "node:buffer";
 import { MAX_CHECKS_PER_COMMIT } from "../../../limits.ts";
 import { PgError } from "../../../postgres/connection.ts";
 import { arrayOf, BYTEA, INT4, INT8 } from "../../../postgres/arrays.ts";
+import { pgFaultOf } from "../../../postgres/faults.ts";
+import type { Timers } from "../../../runtime/ports.ts";
+import { backoffMs, pause } from "../../../runtime/waits.ts";
 import type { KvKey } from "../../key.ts";
 import type { Atomic, Check } from "../../kv.ts";
+import { StoreError } from "../../store_fault.ts";
 import { encodeKey } from "../key_bytes.ts";
 import { type Mutated, refuse, refuseDelay, refuseExpiry } from "../refusals.ts";
 import { type Bells, refuseMessage } from "./bells.ts";
 import { hourAfter, NEVER } from "./expiry.ts";
 import { faultOf } from "./faults.ts";
 import type { Pool } from "./pool.ts";
-import { countedBytes, encodeValue, stampOf, versionOf } from "./values.ts";
+import { countedBytes, encodeValue, versionOf } from "./values.ts";
+import type { Versions } from "./versions.ts";
 
 /** SQLSTATE of a commit whose check failed (`schema.sql`). */
 const CHECK_FAILED = "PY409";
-/** Another commit was faster, and nothing was written: serialization_failure, deadlock_detected. */
-const AGAIN = ["40001", "40P01"];
+/** Nothing was written. A row has a later version than the commit, or two commits waited for each other. */
+const OVERTAKEN = "40001", DEADLOCK = "40P01";
+/** Losing so many races in a row is ordinary. After that a commit backs off, and suspects the sequence. */
+const IMMEDIATE_RETRIES = 2;
+const MAX_TRIES = 20, FIRST_BACKOFF_MS = 2, MAX_BACKOFF_MS = 100;
+
+export interface OperationDeps {
+  writers: Pool;
+  bells: Bells;
+  versions: Versions;
+  timers: Timers;
+  /** Unix ms. */
+  now(): number;
+  /** Replaces every connection of the store. */
+  reconnect(): void;
+}
 
 /** What becomes of a key. Null: it is deleted. */
 type Change = { value: Buffer; expires: Buffer } | null;
@@ -28,7 +47,7 @@ export class Operation implements Atomic {
   readonly #changes = new Map<string, Change>();
   readonly #messages: { message: Buffer; delay: number }[] = [];
 
-  constructor(readonly d: { writers: Pool; bells: Bells; now(): number }) {}
+  constructor(readonly d: OperationDeps) {}
 
   check(...checks: Check[]): this {
     for (const { key, versionstamp } of checks) this.#checks.push({ encoded: encodeKey(key), versionstamp });
@@ -63,22 +82,46 @@ export class Operation implements Atomic {
     return this;
   }
 
-  /** @throws TypeError, StoreError: `held` when somebody keeps one of its rows */
+  /** @throws TypeError, StoreError: `held` when somebody keeps one of its rows, or keeps overtaking it */
   async commit(): ReturnType<Atomic["commit"]> {
     refuse(this.#checks, this.#mutations, MAX_CHECKS_PER_COMMIT);
     const values = this.#values();
     if (values === null) return { ok: false };
-    for (;;) {
+    const { writers, bells, versions, timers } = this.d;
+    for (let tries = 1; tries <= MAX_TRIES; tries++) {
+      let mayBeBehind = true;
       try {
-        const [row] = await this.d.writers.call("commit", values);
-        for (const { message, delay } of this.#messages) this.d.bells.ring(message, delay);
-        return { ok: true, versionstamp: stampOf(row![0] as string) };
+        const [row] = await writers.call("commit", [...values, versions.highest]);
+        if (row !== undefined) {
+          for (const { message, delay } of this.#messages) bells.ring(message, delay);
+          return { ok: true, versionstamp: versions.record(row[0] as string) };
+        }
       } catch (error) {
         const code = error instanceof PgError ? error.code : "";
         if (code === CHECK_FAILED) return { ok: false };
-        if (!AGAIN.includes(code)) throw faultOf(error);
+        if (code !== OVERTAKEN && code !== DEADLOCK) throw this.#faultOf(error);
+        mayBeBehind = code === OVERTAKEN && tries > IMMEDIATE_RETRIES;
       }
+      if (mayBeBehind) await this.#advanceVersions();
+      const pauseMs = backoffMs(tries - IMMEDIATE_RETRIES, FIRST_BACKOFF_MS, MAX_BACKOFF_MS);
+      if (pauseMs > 0) await pause(pauseMs, timers);
     }
+    throw new StoreError("held");
+  }
+
+  async #advanceVersions(): Promise<void> {
+    const keys = Array.from(this.#changes.keys(), (encoded) => Buffer.from(encoded, "latin1"));
+    try {
+      await this.d.writers.call("advance", this.d.versions.advanceParameters(keys));
+    } catch (error) {
+      throw this.#faultOf(error);
+    }
+  }
+
+  #faultOf(error: unknown): unknown {
+    // No commit can succeed. New sessions meet the same refusal, back off, and report it to `/ready` and the log.
+    if (pgFaultOf(error) === "sequence_denied") this.d.reconnect();
+    return faultOf(error);
   }
 
   /** Parameters of `pylota_store.commit`. Null: two checks contradict each other. */

@@ -8,10 +8,35 @@ const IN_A_ROW = 16;
 
 export class Pool {
   #calls = 0;
-  constructor(readonly sessions: readonly Session[]) {}
+  /** Calls that found no session connected. */
+  readonly #waiting: (() => void)[] = [];
 
-  /** The least busy session takes the call, and all get their turns: a firewall forgets a connection that is idle. */
-  call(name: string, values: readonly Parameter[]): Promise<Values[]> {
+  constructor(readonly sessions: readonly Session[]) {
+    for (const session of sessions) session.onConnected = () => this.#wake();
+  }
+
+  /**
+   * Without a connection, a call waits for whichever session returns first. So no commit stays behind in a session, to
+   * be sent long after it was reported as not written (W1).
+   * @throws as `Session.call` does
+   */
+  async call(name: string, values: readonly Parameter[]): Promise<Values[]> {
+    for (;;) {
+      const session = this.#leastBusy();
+      if (session.isAway) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+      else {
+        const rows = await session.tryCall(name, values);
+        if (rows !== null) return rows;
+      }
+    }
+  }
+
+  #wake(): void {
+    for (const resolve of this.#waiting.splice(0)) resolve();
+  }
+
+  /** All sessions get their turns: a firewall forgets a connection that is idle. */
+  #leastBusy(): Session {
     const { length } = this.sessions;
     const turn = Math.trunc(this.#calls++ / IN_A_ROW);
     let least = this.sessions[turn % length]!;
@@ -19,7 +44,7 @@ export class Pool {
       const next = this.sessions[(turn + i) % length]!;
       if (next.busy < least.busy) least = next;
     }
-    return least.call(name, values);
+    return least;
   }
 
   /** Why none of them can connect. Null: one is connected, or has yet to try. */
@@ -30,5 +55,6 @@ export class Pool {
 
   close(): void {
     for (const session of this.sessions) session.close();
+    this.#wake();
   }
 }

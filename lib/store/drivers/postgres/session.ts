@@ -2,7 +2,7 @@
  * A connection to the database that is made again whenever it ends.
  *
  * - connected: calls go out at once.
- * - away: it tries to connect again, over and over. Calls wait.
+ * - away: it tries to connect again, with exponential backoff. Calls wait.
  * - closed: calls throw.
  */
 import { SECOND_MS } from "../../../limits.ts";
@@ -16,11 +16,14 @@ import {
 import { type PgFault, pgFaultOf } from "../../../postgres/faults.ts";
 import { Deadlines } from "../../../runtime/deadlines.ts";
 import type { Timers } from "../../../runtime/ports.ts";
-import { pause } from "../../../runtime/waits.ts";
+import { backoffMs, inTime } from "../../../runtime/waits.ts";
 import { BadResource } from "../../store_fault.ts";
 import { READ_ONLY, STATEMENT_MS } from "./statements.ts";
 
-const AGAIN_MS = SECOND_MS / 4;
+const FIRST_BACKOFF_MS = SECOND_MS / 4, MAX_BACKOFF_MS = SECOND_MS;
+/** These last until a person or a provider acts, and each try costs the other side a login. */
+const LASTING_FAULTS: readonly (PgFault | null)[] = ["unavailable", "sequence_denied", "permission_denied"];
+const MAX_LASTING_BACKOFF_MS = 5 * SECOND_MS;
 /** The server ends a statement before that. So a connection without an answer by then is dead. */
 const DEAD_MS = STATEMENT_MS + 2 * SECOND_MS;
 
@@ -44,7 +47,12 @@ export class Session {
   #connection: Prepared | null;
   #connecting: Promise<void> | null = null;
   #closed = false;
-  /** Calls that wait for a connection or for their answer. */
+  /** Tries to connect since a call last succeeded. A pooler may accept each login, and then cut each call. */
+  #reconnects = 0;
+  #endBackoff = (): void => {};
+  /** Called when it is no longer away. */
+  onConnected = (): void => {};
+  /** Calls that wait for their answer. */
   #calls = 0;
   /** Why it could not connect again. Null: it is connected, or has yet to try. */
   fault: PgFault | null = null;
@@ -89,28 +97,37 @@ export class Session {
     return this.#connection === null ? Infinity : this.#calls;
   }
 
+  get isAway(): boolean {
+    return this.#connection === null && !this.#closed;
+  }
+
   /** @throws ConnectionEnded when nobody knows whether it was done, PgError, or BadResource after `close` */
   async call(name: string, values: readonly Parameter[]): Promise<Values[]> {
+    for (;; await this.#connecting) {
+      const rows = await this.tryCall(name, values);
+      if (rows !== null) return rows;
+    }
+  }
+
+  /** As `call`, without waiting for a connection. @returns null when nothing was done, and the session is away */
+  async tryCall(name: string, values: readonly Parameter[]): Promise<Values[] | null> {
+    if (this.#closed) throw new BadResource();
+    if (this.#connection === null) return null;
+    const { connection, call } = this.#connection;
+    const late = { deadline: this.ports.clock() + DEAD_MS, expire: () => connection.close() };
+    this.#deadlines.add(late);
     this.#calls++;
     try {
-      for (;;) {
-        if (this.#closed) throw new BadResource();
-        if (this.#connection === null) await this.#connecting;
-        else {
-          const connection = this.#connection;
-          try {
-            return await this.#answered(connection, name, values);
-          } catch (error) {
-            // Nothing was done.
-            const demoted = error instanceof PgError && error.code === READ_ONLY;
-            if (demoted) this.ports.demoted();
-            else if (!(error instanceof ConnectionEnded) || error.sent) throw error;
-            await this.#connecting;
-          }
-        }
-      }
+      const rows = await call(name, values);
+      this.#reconnects = 0;
+      return rows;
+    } catch (error) {
+      if (error instanceof PgError && error.code === READ_ONLY) this.ports.demoted();
+      else if (!(error instanceof ConnectionEnded) || error.sent) throw error;
+      return null;
     } finally {
       this.#calls--;
+      this.#deadlines.delete(late);
     }
   }
 
@@ -123,20 +140,7 @@ export class Session {
     this.#closed = true;
     this.#connection?.connection.close();
     this.#deadlines.close();
-  }
-
-  async #answered(
-    { connection, call }: Prepared,
-    name: string,
-    values: readonly Parameter[],
-  ): Promise<Values[]> {
-    const late = { deadline: this.ports.clock() + DEAD_MS, expire: () => connection.close() };
-    this.#deadlines.add(late);
-    try {
-      return await call(name, values);
-    } finally {
-      this.#deadlines.delete(late);
-    }
+    this.#endBackoff();
   }
 
   #keep({ connection }: Prepared): void {
@@ -147,13 +151,28 @@ export class Session {
   }
 
   async #connectAgain(): Promise<void> {
-    for (; !this.#closed; await pause(AGAIN_MS, this.ports.timers)) {
+    while (!this.#closed) {
+      await this.#backOff();
+      if (this.#closed) return;
       const next = await this.connect().catch((error) => (this.fault = pgFaultOf(error), null));
       if (next === null) continue;
       this.fault = null;
       if (this.#closed) return next.connection.close();
       this.#connection = next;
-      return this.#keep(next);
+      this.#keep(next);
+      return this.onConnected();
     }
+  }
+
+  async #backOff(): Promise<void> {
+    const maxMs = LASTING_FAULTS.includes(this.fault) ? MAX_LASTING_BACKOFF_MS : MAX_BACKOFF_MS;
+    const ms = backoffMs(this.#reconnects++, FIRST_BACKOFF_MS, maxMs);
+    if (ms === 0) return;
+    await inTime(
+      new Promise<void>((resolve) => this.#endBackoff = resolve),
+      ms,
+      undefined,
+      this.ports.timers,
+    );
   }
 }

@@ -7,6 +7,7 @@ import { type Connection, NO_TIME_LIMIT, PgError } from "../../../postgres/conne
 import { isDirect, SERVER_START } from "../../../postgres/pooler.ts";
 import { PooledCalls } from "./pooled_calls.ts";
 import type { Caller } from "./session.ts";
+import { ADVANCE_VERSIONS, type Versions } from "./versions.ts";
 
 /** The server ends a statement after so long. It is less than a caller waits, so nothing lands behind its back. */
 export const STATEMENT_MS = 5 * SECOND_MS;
@@ -73,7 +74,9 @@ const STATEMENTS = {
   list: `select ${COLUMNS} from pylota_store.rows where key >= $1 and key < $2 order by key limit $3::int`,
   list_back:
     `select ${COLUMNS} from pylota_store.rows where key >= $1 and key < $2 order by key desc limit $3::int`,
-  commit: `select pylota_store.commit(${ARRAYS})`,
+  // No row: the sequence has gone back, and nothing was written.
+  commit: `select pylota_store.commit(${ARRAYS}) where nextval('pylota_store.versions') > $17::bigint`,
+  advance: ADVANCE_VERSIONS,
   time: "select (extract(epoch from clock_timestamp()) * 1000)::bigint",
   // A row that somebody is writing is left for the next time.
   expire: `with over as (
@@ -85,14 +88,6 @@ const STATEMENTS = {
 
 const READS: readonly string[] = ["get", "list", "list_back", "time"];
 
-/**
- * After a fail-over the server may lack the last commits, and so give out their versions again. A check of an older
- * read would pass then. So each session leaves out far more versions than can be lost. The lock keeps two sessions
- * from setting the number back.
- */
-const LOCK_VERSIONS = "select pg_advisory_xact_lock(5796210178)";
-const SKIP_VERSIONS = "setval('pylota_store.versions', nextval('pylota_store.versions') + 1000000000)";
-
 /** @throws PgError with the code 25006 when the server takes no writes: it is a standby. */
 export async function refuseStandby(connection: Connection): Promise<void> {
   const [row] = await connection.rows("show transaction_read_only");
@@ -102,9 +97,12 @@ export async function refuseStandby(connection: Connection): Promise<void> {
 }
 
 /** @throws PgError */
-export async function prepare(connection: Connection): Promise<Caller> {
+export async function prepare(connection: Connection, versions: Versions): Promise<Caller> {
   await refuseStandby(connection);
-  return await isDirect(connection) ? await prepareDirect(connection) : await preparePooled(connection);
+  const call = await isDirect(connection) ? await prepareDirect(connection) : await preparePooled(connection);
+  const [row] = await call("advance", versions.advanceParameters());
+  versions.record(row![0] as string);
+  return call;
 }
 
 async function prepareDirect(connection: Connection): Promise<Caller> {
@@ -114,7 +112,6 @@ async function prepareDirect(connection: Connection): Promise<Caller> {
   );
   await connection.run(setAll("set"));
   await connection.rows(NO_TIME_LIMIT);
-  await connection.run(`begin; ${LOCK_VERSIONS}; select ${SKIP_VERSIONS}; commit`);
   for (const [name, sql] of Object.entries(STATEMENTS)) await connection.prepare(name, sql);
   await connection.prepare("reserve", RESERVE);
   return (name, values) => connection.call(name, values);
@@ -125,15 +122,17 @@ async function prepareDirect(connection: Connection): Promise<Caller> {
  * On another one the connection is replaced, which skips them there.
  */
 async function preparePooled(connection: Connection): Promise<Caller> {
-  const skipping = new PooledCalls(connection, `${BEGIN_POOLED}; ${LOCK_VERSIONS}`);
-  const [row] = await skipping.call({ sql: `select ${SERVER_START}, ${SKIP_VERSIONS}`, isRead: false }, []);
-  const commit = `${STATEMENTS.commit} where ${SERVER_START} = ${BigInt(row![0] as string)}`;
-  const statements: Record<string, string> = { ...STATEMENTS, commit };
+  const [row] = await connection.rows(`select ${SERVER_START} as started`);
+  const isSameServer = `${SERVER_START} = ${BigInt(row!.started!)}`;
+  const statements: Record<string, string> = {
+    ...STATEMENTS,
+    commit: `${STATEMENTS.commit} and ${isSameServer}`,
+  };
   const calls = new PooledCalls(connection, BEGIN_POOLED);
   return async (name, values) => {
     if (name === "reserve") return [];
     const rows = await calls.call({ sql: statements[name]!, isRead: READS.includes(name) }, values);
-    if (name === "commit" && rows.length === 0) throw calls.abandon("the pooler leads to another server now");
+    if (name === "commit" && rows.length === 0) throw calls.abandon("the server or its sequence has changed");
     return rows;
   };
 }
