@@ -5,7 +5,14 @@
 import { parseArgs } from "node:util";
 import { type Committer, makeCommitter } from "../lib/store/committer.ts";
 import { cleanEnvironment, mayHoldSecret } from "../lib/settings/clean_text.ts";
-import { completeConfig, type Config, type ParsedConfig, readSettings } from "../lib/settings/config.ts";
+import {
+  completeConfig,
+  type Config,
+  ConfigError,
+  type ParsedConfig,
+  readSettings,
+} from "../lib/settings/config.ts";
+import { FILE_SETTINGS, fileVariableOf, readSettingFiles } from "../lib/settings/setting_files.ts";
 import type { Kv } from "../lib/store/kv.ts";
 import { realIds, realNow, realRandom } from "../lib/runtime/ports.ts";
 import { parseTime, TIME_RULE } from "../lib/time_input.ts";
@@ -66,20 +73,36 @@ export const optionsOf = (command: Command): Record<string, Option> => ({ ...com
 
 /** A command line that was read: options by name, arguments in order. */
 export class Line {
+  #env: Record<string, string> | undefined;
+
   constructor(
     readonly values: Readonly<Record<string, string | boolean | (string | boolean)[] | undefined>>,
     readonly args: readonly string[],
     readonly host: ProcessHost,
   ) {}
 
-  /** The variables of the environment and of `--env-file`. */
+  /**
+   * The variables of the environment and of `--env-file`. A `NAME_FILE` is read when `NAME` is first asked for, which
+   * may throw `ConfigError`. So a command needs no access to the files of secrets that it does not use.
+   */
   get env(): Readonly<Record<string, string>> {
-    return cleanEnvironment(this.host.env());
+    if (this.#env !== undefined) return this.#env;
+    const given = cleanEnvironment(this.host.env()), env = { ...given };
+    for (const name of FILE_SETTINGS.filter((name) => given[fileVariableOf(name)])) {
+      let read: ReturnType<typeof readSettingFiles> | undefined;
+      const get = (): string | undefined => {
+        read ??= readSettingFiles(given, [name], this.host.storage.files);
+        if (read.faults.length > 0) throw new ConfigError(read.faults);
+        return read.env[name];
+      };
+      Object.defineProperty(env, name, { get, enumerable: false });
+    }
+    return this.#env = env;
   }
 
   /** @throws ConfigError */
   settings(): ParsedConfig {
-    return readSettings(this.env, this.host);
+    return readSettings(this.host.env(), this.host);
   }
 
   get json(): boolean {

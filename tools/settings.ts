@@ -6,6 +6,7 @@ import * as z from "zod";
 import { VARIABLES, type Variables } from "../lib/settings/config_vars.ts";
 import { GROUPS } from "../lib/settings/descriptions/all.ts";
 import type { Description, Group } from "../lib/settings/descriptions/description.ts";
+import { FILE_SETTINGS, fileVariableOf } from "../lib/settings/setting_files.ts";
 import { formatted } from "./formatted.ts";
 
 const ROOT = new URL("../", import.meta.url);
@@ -16,7 +17,7 @@ const EXAMPLE_HEAD =
   `# Every setting of the service. A copy of this file sets nothing: remove the # before a line to set it.
 # Use it with: pylota-webhooks serve --env-file .env, or with a recipe of docs/deploy.md.
 # Write NAME=value with no quotes, spaces or comment after it: Docker, Compose, systemd and kubectl all read that alike.
-# An empty value counts as not set.
+# An empty value counts as not set. A secret or a URL can also be read from a file: set NAME_FILE to its path.
 `;
 
 interface Setting extends Description {
@@ -48,7 +49,10 @@ function valuesOf(name: keyof Variables): string {
 
 function referenceOf(group: Group): string {
   const entries = settingsOf(group).map(({ name, about, values, unset }) =>
-    `### ${name}\n\n${about}\n\n- **Default:** ${unset}\n- **Values:** ${values}`
+    `### ${name}\n\n${about}\n\n- **Default:** ${unset}\n- **Values:** ${values}` +
+    (FILE_SETTINGS.includes(name)
+      ? `\n- **[From a file](#secrets-in-files):** \`${fileVariableOf(name)}\``
+      : "")
   );
   return [`## ${group.heading}`, group.intro ?? [], entries].flat().join("\n\n");
 }

@@ -1,10 +1,15 @@
-/** `pmail secrets rotate-master`: seals everything again under PM_MASTER_KEY_NEXT. */
-import { rotateMaster } from "../../actors/accounts/rotate_master.ts";
-import { secretsPath } from "../../lib/settings/local_secrets.ts";
+/**
+ * `pmail secrets rotate-master` seals everything again under PM_MASTER_KEY_NEXT. `pmail secrets export` prints the
+ * secrets that a trial generated.
+ */
+import { rotateMaster } from "../../actors/accounts/secrets/rotate_master.ts";
+import { keptSecrets, secretsPath } from "../../lib/settings/local_secrets.ts";
+import { isNewFile } from "../../lib/settings/store_setting.ts";
 import { realNow, realRandom } from "../../lib/runtime/ports.ts";
 import { makeSealer } from "../../lib/runtime/seal.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
-import { type Command, Refused, withStore } from "../command.ts";
+import { type Command, type Line, openStore, Refused, withStore } from "../command.ts";
+import { storeOption } from "../store_argument.ts";
 
 export const secretCommands: Command[] = [{
   name: "secrets rotate-master",
@@ -40,7 +45,8 @@ export const secretCommands: Command[] = [{
           console.error(`${endpoints} endpoints, ${resealed} values re-encrypted`),
       });
       const { unopenable } = done, finished = unopenable.length === 0;
-      const where = line.env.PM_MASTER_KEY || !driverIn(line.host.storage, config.store).can.file
+      const where = line.env.PM_MASTER_KEY_FILE || line.env.PM_MASTER_KEY ||
+          !driverIn(line.host.storage, config.store).can.file
         ? "PM_MASTER_KEY"
         : `PM_MASTER_KEY in ${secretsPath(config.store)}`;
       const lines = unopenable.map(({ endpoint, column, code }) => `${endpoint} ${column}: ${code}`);
@@ -57,4 +63,30 @@ export const secretCommands: Command[] = [{
       );
       return finished ? 0 : 1;
     }),
+}, {
+  name: "secrets export",
+  kind: "offline",
+  summary: "print the secrets that were generated outside production, as settings",
+  options: { store: { value: "STORE", about: "the store's file or URL (default PM_STORE)" } },
+  examples: ["(umask 077; pmail secrets export >> .env)"],
+  run: exportSecrets,
 }];
+
+/** It reads no other setting, because production's are not valid until they have these secrets. */
+async function exportSecrets(line: Line): Promise<void> {
+  const { host } = line, store = storeOption(line, "store") ?? host.defaults(line.env).store;
+  const refused = (why: string, fix: string): Refused =>
+    new Refused(
+      "no_secrets",
+      `Cannot export the secrets of ${driverIn(host.storage, store).show(store)}: ${why}.`,
+      fix,
+    );
+  if (isNewFile(store, host.storage)) {
+    throw refused("there is no such store", "Name it with --store or PM_STORE.");
+  }
+  const { kv } = await openStore(host, store);
+  const secrets = await keptSecrets(store, kv, host.storage).finally(() => kv.close());
+  if (secrets === null) throw refused("none are kept with it", "Take them from the settings of its service.");
+  // The empty first line ends a last line that lacks its line feed.
+  line.answer(secrets, Object.entries(secrets).map(([name, value]) => `\n${name}=${value}`).join(""));
+}

@@ -36,7 +36,7 @@ export const serviceCommands: Command[] = [
 
 /** The host, with the command line's options in the place of their variables. */
 function hostFor(line: Line): ProcessHost {
-  const env = { ...line.env }, port = line.whole("port", 0, 65_535), address = line.text("host");
+  const env = { ...line.host.env() }, port = line.whole("port", 0, 65_535), address = line.text("host");
   if (port !== undefined) env.PM_PORT = String(port);
   if (address !== undefined) env.PM_HOST = address;
   return { ...line.host, env: () => env };

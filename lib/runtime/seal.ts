@@ -48,6 +48,9 @@ export const sealAad = (table: string, column: string, id: string): string =>
 /** A key's id: the first 8 bytes of its SHA-256, lower-case hex. */
 export const kidOf = (key: Uint8Array): string => hash("sha256", key, "hex").slice(0, 2 * KID_BYTES);
 
+/** The id of the key that a value is sealed under. Null: it is malformed. */
+export const kidOfSealed = (sealed: string): string | null => SEALED.exec(sealed)?.[1] ?? null;
+
 /**
  * @param current `PM_MASTER_KEY`, 32 bytes.
  * @param next `PM_MASTER_KEY_NEXT`. With it both keys open, and new values are sealed under it.

@@ -15,6 +15,7 @@ import type { Egress } from "./egress.ts";
 import { localSecrets } from "./local_secrets.ts";
 import { pipelineOf } from "./pipeline.ts";
 import { type Rates, ratesOf } from "./rates.ts";
+import { readSettingFiles, SERVICE_FILE_SETTINGS } from "./setting_files.ts";
 import { type Smtp, smtpFaults, smtpOf } from "./smtp/smtp.ts";
 import { checkStore, isNewFile } from "./store_setting.ts";
 import { checkNames, joinedLineFaults } from "./variable_names.ts";
@@ -71,6 +72,8 @@ export interface Settings {
   readonly svixApi: boolean;
   /** Verifies the HS256 tokens of `/api/v1`. */
   readonly svixJwtSecret: Secret | null;
+  /** `PM_REPLACE_SECRETS`: the code of a refused start, which allows secrets that are not the store's. */
+  readonly replaceSecrets?: string | undefined;
   readonly doorbell: "auto" | "off";
   readonly pipeline: ReturnType<typeof pipelineOf>;
   readonly rates: Rates;
@@ -111,10 +114,13 @@ export class ConfigError extends OperatorError {
 
 /** Settings from the environment's text. An empty value counts as not set. @throws ConfigError */
 export function parseSettings(given: Readonly<Record<string, string>>, hosting: Hosting): ParsedConfig {
-  const env = cleanEnvironment(given);
+  const clean = cleanEnvironment(given);
   // Reported alone: another message might repeat the value, and with it a secret of a later line.
-  const joined = joinedLineFaults(env);
+  const joined = joinedLineFaults(clean);
   if (joined.length > 0) throw new ConfigError(joined);
+  // Reported alone, too: the other rules would advise generating the secret whose file is missing.
+  const { env, faults: ofFiles } = readSettingFiles(clean, SERVICE_FILE_SETTINGS, hosting.storage.files);
+  if (ofFiles.length > 0) throw new ConfigError(ofFiles);
   const set = withValues(env);
   const defaults = hosting.defaults(set);
   const fallback = set.PM_ENV === "test" ? ":memory:" : defaults.store;
@@ -130,7 +136,7 @@ export function parseSettings(given: Readonly<Record<string, string>>, hosting: 
     ...ofValues,
     ...names.faults,
     ...ofStore.faults,
-    ...faultsBetween(set, hosting.storage),
+    ...faultsBetween(set, hosting.storage, store),
     ...smtpFaults(set, defaults.apiHost),
   ];
   if (!parsed.success || store === undefined || faults.length > 0) throw new ConfigError(faults);
@@ -186,6 +192,7 @@ function settingsOf(
     metrics: v.PM_METRICS ?? "keys",
     svixApi: v.PM_SVIX_API === "on",
     svixJwtSecret: v.PM_SVIX_JWT_SECRET ?? null,
+    replaceSecrets: v.PM_REPLACE_SECRETS,
     doorbell: v.PM_DOORBELL ?? "auto",
     pipeline: pipelineOf(v),
     rates: ratesOf(v),

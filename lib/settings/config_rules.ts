@@ -6,13 +6,19 @@ import { keyModeOf, parseKey } from "../api_key_text.ts";
 import { findDriver, type Storage } from "../store/storage.ts";
 import { artifactIn } from "./clean_text.ts";
 import { NO_TLS_CHECK_NAME, PROXY_NAMES } from "./config_vars.ts";
+import { secretsPath } from "./local_secrets.ts";
 import { storeSetting } from "./store_setting.ts";
 
-/** Every fault, one line each. `env` holds the variables that are set. */
-export const faultsBetween = (env: Record<string, string>, storage: Storage): string[] => [
+/** Every fault, one line each. `env` holds the variables that are set. `store` is undefined if it is malformed. */
+export const faultsBetween = (
+  env: Record<string, string>,
+  storage: Storage,
+  store: string | undefined,
+): string[] => [
   ...environmentFaults(env),
   ...firstKeyFaults(env),
   ...jwtSecretFaults(env),
+  ...missingSecretFaults(env, storage, store),
   ...productionFaults(env, storage),
   ...sameSecretFaults(env),
 ];
@@ -67,16 +73,31 @@ function jwtSecretFaults({ PM_ENV, PM_SVIX_JWT_SECRET: secret }: Record<string, 
   ];
 }
 
+function missingSecretFaults(
+  env: Record<string, string>,
+  storage: Storage,
+  store: string | undefined,
+): string[] {
+  if (env.PM_ENV !== "production") return [];
+  return ["PM_MASTER_KEY", "PM_KEY_PEPPER", "PM_HASH_KEY"].filter((name) => env[name] === undefined)
+    .map((name) => `${name} must be set in production: ${whereSecretsAre(storage, store)}`);
+}
+
+/** A new secret suits only a new store. The store is not open yet, so only files show whether it is new. */
+function whereSecretsAre(storage: Storage, store: string | undefined): string {
+  const { files } = storage, generate = "generate one with: openssl rand -base64 32";
+  const isFile = store !== undefined && findDriver(storage, store)?.can.file === true;
+  if (isFile && files?.isFile(secretsPath(store))) {
+    return `this store's value is in ${secretsPath(store)}. Print it as a setting with: pmail secrets export`;
+  }
+  if (isFile && !files?.isFile(store)) return `32 bytes in base64; ${generate}`;
+  const ofTrial = isFile || files === null ? "" : " (after a trial: pmail secrets export)";
+  return `a store in use needs the value it ran with${ofTrial}. For a new store, ${generate}`;
+}
+
 function productionFaults(env: Record<string, string>, storage: Storage): string[] {
   if (env.PM_ENV !== "production") return [];
   const faults: string[] = [];
-  for (const name of ["PM_MASTER_KEY", "PM_KEY_PEPPER", "PM_HASH_KEY"]) {
-    if (env[name] === undefined) {
-      faults.push(
-        `${name} must be set in production: 32 bytes in base64; generate one with: openssl rand -base64 32`,
-      );
-    }
-  }
   if (env.PM_ALLOWED_TARGETS !== undefined) {
     faults.push(
       "PM_ALLOWED_TARGETS must not be set in production: it opens the guard. Unset it, or use PM_ENV=local.",

@@ -168,6 +168,7 @@ export const VARIABLES = z.strictObject({
   PM_MASTER_KEY_NEXT: secret.optional(),
   PM_KEY_PEPPER: secret.optional(),
   PM_HASH_KEY: secret.optional(),
+  PM_REPLACE_SECRETS: z.string().optional(),
   PM_FIRST_KEY: apiKey.optional(),
   PM_TRANSFER_KEY: transferKey.optional(),
   PM_API_HOST: host.optional(),

@@ -26,7 +26,8 @@ export class LocalSecretsError extends OperatorError {
     super(
       `Cannot use the development secrets in ${place}: ${cause instanceof Error ? cause.message : cause}. ` +
         "Restore them, or set PM_MASTER_KEY, PM_KEY_PEPPER and PM_HASH_KEY to those of its service. Without " +
-        "them, endpoint secrets and API keys of this store are lost.",
+        "them, endpoint secrets and API keys of this store are lost: set new values then, and the next start " +
+        "says how to continue.",
       { cause },
     );
   }
@@ -50,7 +51,7 @@ export async function localSecrets(
   if (!can.file) return fromStore(kv, `the store ${show(store)}`, random);
   const path = secretsPath(store), files = filesOf(storage);
   try {
-    return fromRow(await read(files, path) ?? await create(files, path, random));
+    return secretsOfRow(await read(files, path) ?? await create(files, path, random));
   } catch (error) {
     throw new LocalSecretsError(path, error);
   }
@@ -90,7 +91,7 @@ async function fromStore(kv: Kv, place: string, random: Pick<Random, "bytes">): 
   }
   const row = localSecretsRow.safeParse(kept.value);
   if (!row.success) throw new LocalSecretsError(place, "there are none, and the store is in use");
-  return fromRow(row.data);
+  return secretsOfRow(row.data);
 }
 
 function filesOf({ files }: Storage): Files {
@@ -101,12 +102,12 @@ function filesOf({ files }: Storage): Files {
 async function read(files: Files, path: string): Promise<LocalSecretsRow | null> {
   const text = await files.readPrivate(path);
   if (text === null) return null;
-  const parsed = parse(text);
+  const parsed = parseSecretsFile(text);
   if (!parsed) throw new Error("it is not a secrets file of this service");
   return parsed;
 }
 
-function parse(text: string): LocalSecretsRow | null {
+export function parseSecretsFile(text: string): LocalSecretsRow | null {
   try {
     return localSecretsRow.safeParse(JSON.parse(text)).data ?? null;
   } catch {
@@ -130,7 +131,7 @@ function generate(random: Pick<Random, "bytes">): LocalSecretsRow {
   return { PM_MASTER_KEY: one(), PM_KEY_PEPPER: one(), PM_HASH_KEY: one() };
 }
 
-function fromRow(shape: LocalSecretsRow): LocalSecrets {
+export function secretsOfRow(shape: LocalSecretsRow): LocalSecrets {
   return {
     masterKey: secret(shape.PM_MASTER_KEY),
     keyPepper: secret(shape.PM_KEY_PEPPER),

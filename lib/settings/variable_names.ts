@@ -7,6 +7,7 @@ import { distance } from "fastest-levenshtein";
 import { misspells, nearest } from "../nearest.ts";
 import { STORE_NAMES } from "./clean_text.ts";
 import { VARIABLE_NAMES } from "./config_vars.ts";
+import { FILE_SETTINGS, fileVariableOf } from "./setting_files.ts";
 
 type Env = Readonly<Record<string, string>>;
 
@@ -28,8 +29,13 @@ const POSTGRES_URL = /postgres(ql)?(\+\w+)?:\/\//i;
 /** From this many letters on, a name with two wrong ones is still a misspelling. */
 const LONG_NAME_CHARS = 10;
 
+const FILE_VARIABLES = FILE_SETTINGS.map(fileVariableOf);
+const KNOWN_NAMES: readonly string[] = [...VARIABLE_NAMES, ...FILE_VARIABLES];
+/** Guesses at `NAME_FILE`. */
+const FILE_SUFFIX = /_(FILE|PATH|FILE_?(NAME|PATH))$/;
+
 const lettersOf = (name: string): string => name.toUpperCase().replace(/[^A-Z0-9]/g, "");
-const BY_LETTERS = new Map<string, string>(VARIABLE_NAMES.map((name) => [lettersOf(name), name]));
+const BY_LETTERS = new Map<string, string>(KNOWN_NAMES.map((name) => [lettersOf(name), name]));
 
 /**
  * @param set the variables that have a value
@@ -42,12 +48,13 @@ export function checkNames(
   isDefaultNew = false,
 ): CheckedNames {
   const checked: CheckedNames = { own: {}, faults: [], warnings: [] };
-  const hasStore = STORE_NAMES.some((name) => name in set);
+  const hasStore = STORE_NAMES.some((name) => name in set) || "PM_STORE_FILE" in set;
   for (const [name, text] of Object.entries(set)) {
     const same = BY_LETTERS.get(lettersOf(name));
     const unknown = (meant: string): string =>
       `${name} is not a variable of this service; did you mean ${meant}?`;
     if (name.startsWith("PM_") && isServiceLink(name, text)) continue;
+    if (FILE_VARIABLES.includes(name)) continue;
     if (name === same) checked.own[name] = text;
     else if (name.startsWith("PM_")) {
       const meant = !hasStore && STORE_GUESS.test(name) ? "PM_STORE" : misspeltName(name);
@@ -67,16 +74,17 @@ export function checkNames(
 }
 
 function misspeltName(name: string): string | null {
-  const letters = lettersOf(name);
+  const letters = lettersOf(name), asFile = name.replace(FILE_SUFFIX, "_FILE");
+  if (FILE_VARIABLES.includes(asFile) && !STORE_GUESS.test(name)) return asFile;
   const isNear = (known: string): boolean =>
     misspells(letters, [known]) || (known.length >= LONG_NAME_CHARS && distance(letters, known) <= 2);
   return BY_LETTERS.get(letters) ?? [...BY_LETTERS].find(([known]) => isNear(known))?.[1] ?? null;
 }
 
 const nearestName = (name: string): string =>
-  nearest(name, VARIABLE_NAMES.map((known) => known.toLowerCase()))!.toUpperCase();
+  nearest(name, KNOWN_NAMES.map((known) => known.toLowerCase()))!.toUpperCase();
 
-const ASSIGNMENT = new RegExp(`.(${VARIABLE_NAMES.join("|")})\\s*=`, "s");
+const ASSIGNMENT = new RegExp(`.(${KNOWN_NAMES.join("|")})\\s*=`, "s");
 
 /** Shells and the runtimes' own `--env-file` read a file whose lines end in CR alone as one line. */
 export const joinedLineFaults = (env: Env): string[] =>

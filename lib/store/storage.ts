@@ -13,6 +13,8 @@ export interface Storage {
 export interface Files {
   /** Whether a file is known to be there. Synchronous, for the check of the settings. */
   isFile(path: string): boolean;
+  /** The first bytes of a file or a pipe, for a setting. Its mode stays. @throws the system's error */
+  readStart(path: string, maxBytes: number): Uint8Array;
   /** The text of a file, which loses what rights others had on it. Null: there is none. */
   readPrivate(path: string): Promise<string | null>;
   /** Creates a file, and its folder. No reader sees half of it. False: one is there, and stays. */

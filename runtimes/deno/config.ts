@@ -1,6 +1,7 @@
 /** The settings of a Deno process: its environment, and the defaults on a machine and on Deno Deploy. */
 import { type Hosting, type ParsedConfig, parseSettings } from "../../lib/settings/config.ts";
 import { NO_TLS_CHECK_NAME, PROXY_NAMES, VARIABLE_NAMES } from "../../lib/settings/config_vars.ts";
+import { FILE_SETTINGS, fileVariableOf } from "../../lib/settings/setting_files.ts";
 import { storage } from "./store/storage.ts";
 
 type Env = Readonly<Record<string, string>>;
@@ -11,13 +12,25 @@ const DEPLOY_NAME = "DENO_DEPLOYMENT_ID";
 const DEPLOY_APP_NAME = "DENO_DEPLOY_APP_SLUG";
 const DEPLOY_ORG_NAME = "DENO_DEPLOY_ORG_SLUG";
 
+/** The tokens of stores, which the runtime reads from the environment itself. */
+export const TOKEN_NAMES: readonly string[] = storage.drivers.flatMap(({ needs = [] }) => needs);
+/** A permission that lists the variables of an earlier release lacks these, and must keep working. */
+const OPTIONAL_NAMES: readonly string[] = [
+  ...[...FILE_SETTINGS, ...TOKEN_NAMES].map(fileVariableOf),
+  "PM_REPLACE_SECRETS",
+];
+
+export const mayReadVariable = (variable: string): boolean =>
+  Deno.permissions.querySync({ name: "env", variable }).state === "granted";
+
 /** Every variable that is read: the list of the permission set in `deno.json`. */
 export const ENV_NAMES: readonly string[] = [
   ...VARIABLE_NAMES,
   DEPLOY_NAME,
   DEPLOY_APP_NAME,
   DEPLOY_ORG_NAME,
-  ...storage.drivers.flatMap(({ needs = [] }) => needs),
+  ...TOKEN_NAMES,
+  ...OPTIONAL_NAMES,
   NO_TLS_CHECK_NAME,
   ...PROXY_NAMES,
 ];
@@ -58,6 +71,7 @@ export function readEnv(): Record<string, string> {
   const env = envPermission() === "prompt" ? {} : listEnv();
   // Also finds a name in another case, where the system ignores case.
   for (const name of ENV_NAMES) {
+    if (OPTIONAL_NAMES.includes(name) && !mayReadVariable(name)) continue;
     const text = Deno.env.get(name);
     if (text !== undefined) env[name] = text;
   }

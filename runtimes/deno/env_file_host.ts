@@ -1,9 +1,12 @@
 /** Deno's host with the variables of `--env-file`. */
 import process from "node:process";
 import { addVariables, type Variables, warnReadTooLate } from "../../cli/env_file.ts";
+import { ConfigError } from "../../lib/settings/config.ts";
+import { readSettingFiles } from "../../lib/settings/setting_files.ts";
 import type { ProcessHost } from "../../service/host.ts";
-import { isOnDeploy, readEnv } from "./config.ts";
+import { isOnDeploy, mayReadVariable, readEnv, TOKEN_NAMES } from "./config.ts";
 import { denoHost } from "./host.ts";
+import { files } from "./store/files.ts";
 
 const READ_AT_START = /^(OTEL_|DENO_(CERT|TLS_CA_STORE)$|NODE_EXTRA_CA_CERTS$|SSL_CERT_)/;
 
@@ -11,9 +14,12 @@ const READ_AT_START = /^(OTEL_|DENO_(CERT|TLS_CA_STORE)$|NODE_EXTRA_CA_CERTS$|SS
 export function hostWith(variables: Variables, names: readonly string[] = []): ProcessHost {
   warnReadTooLate(Object.keys(variables).filter((name) => READ_AT_START.test(name)), "Deno");
   const permitted = Object.entries(variables).filter(([variable]) =>
-    !READ_AT_START.test(variable) && Deno.permissions.querySync({ name: "env", variable }).state === "granted"
+    !READ_AT_START.test(variable) && mayReadVariable(variable)
   );
-  const added = addVariables(Object.fromEntries(permitted), process.env), env = readEnv();
+  const added = addVariables(Object.fromEntries(permitted), process.env);
+  const { env, faults } = readSettingFiles(readEnv(), TOKEN_NAMES, files);
+  if (faults.length > 0) throw new ConfigError(faults);
+  for (const name of TOKEN_NAMES) if (env[name]) process.env[name] = env[name];
   const host = denoHost({ onDeploy: isOnDeploy(env) });
   // An unknown name in a file, or under the package's launcher, is refused as on Node.
   const strict = new Set([...added, ...names]);

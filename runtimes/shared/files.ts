@@ -1,6 +1,6 @@
 /** Files that hold events, secrets or keys. Nobody but the service's user may read them. */
 import { Buffer } from "node:buffer";
-import { statSync } from "node:fs";
+import { closeSync, openSync, readSync, statSync } from "node:fs";
 import { chmod, link, mkdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import type { Files } from "../../lib/store/storage.ts";
@@ -50,6 +50,18 @@ export const files: Files = {
       return statSync(path).isFile();
     } catch {
       return false;
+    }
+  },
+  readStart(path, maxBytes) {
+    const file = openSync(path, "r"), bytes = new Uint8Array(maxBytes);
+    try {
+      let length = 0;
+      for (let read = -1; read !== 0 && length < maxBytes; length += read) {
+        read = readSync(file, bytes, length, maxBytes - length, null);
+      }
+      return bytes.subarray(0, length);
+    } finally {
+      closeSync(file);
     }
   },
   async readPrivate(path) {

@@ -9,7 +9,7 @@ import {
   type EndpointDeps,
   rotateSecret,
 } from "../../actors/accounts/endpoints.ts";
-import { rotateMaster } from "../../actors/accounts/rotate_master.ts";
+import { rotateMaster } from "../../actors/accounts/secrets/rotate_master.ts";
 import { SEALED_COLUMNS, secretAad } from "../../actors/delivery/endpoints/secrets.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";
 import { makeCommitter } from "../../lib/store/committer.ts";

@@ -6,6 +6,8 @@ import { literalOf } from "../../lib/http/ssrf/url.ts";
 import { cleanEnvironment } from "../../lib/settings/clean_text.ts";
 import { ConfigError } from "../../lib/settings/config.ts";
 import { VARIABLES } from "../../lib/settings/config_vars.ts";
+import { readSettingFiles, SERVICE_FILE_SETTINGS } from "../../lib/settings/setting_files.ts";
+import { files } from "../../runtimes/shared/files.ts";
 import { OBJECT_STORE } from "../../runtimes/workers/store/driver.ts";
 import type { LocalWorker } from "./workerd_config.ts";
 
@@ -25,9 +27,9 @@ const OWN = VARIABLES.pick({ PM_HOST: true, PM_PORT: true, PM_ALLOWED_TARGETS: t
 
 /** It finds the port free, too. @throws OperatorError */
 export function localRunOf(env: Readonly<Record<string, string>>): LocalRun {
-  const given = Object.entries(cleanEnvironment(env)).filter(([name, text]) =>
-    /^pm/i.test(name) && text !== ""
-  );
+  const read = readSettingFiles(cleanEnvironment(env), SERVICE_FILE_SETTINGS, files);
+  if (read.faults.length > 0) throw new ConfigError(read.faults);
+  const given = Object.entries(read.env).filter(([name, text]) => /^pm/i.test(name) && text !== "");
   const variables = Object.fromEntries(given), parsed = OWN.safeParse(variables);
   if (!parsed.success) {
     throw new ConfigError(parsed.error.issues.map(({ path, message }) => `${String(path[0])} ${message}`));

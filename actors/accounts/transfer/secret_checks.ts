@@ -19,7 +19,7 @@ export type SecretChecks = z.infer<typeof secretChecks>;
 /** The secrets that a store's rows depend on. */
 export type StoreSecrets = Pick<Secrets, "masterKey" | "masterKeyNext" | "keyPepper" | "hashKey">;
 
-const checkOf = ({ bytes }: Secret): string =>
+export const checkOf = ({ bytes }: Secret): string =>
   createHmac("sha256", bytes).update("key check value of a store transfer").digest("hex").slice(0, 32);
 
 export const secretChecksOf = (secrets: StoreSecrets): SecretChecks => ({

@@ -111,7 +111,7 @@ export function audited(d: TransferDeps, action: string, subject: string): Atomi
 }
 
 /** An instance removes its heartbeat after its last write. That of a killed one expires. */
-export async function countActiveInstances({ kv, now }: TransferDeps): Promise<number> {
+export async function countActiveInstances({ kv, now }: Pick<TransferDeps, "kv" | "now">): Promise<number> {
   const beats = await Array.fromAsync(kv.list({ prefix: jobKeys.heartbeats() }));
   return beats.filter(({ value }) => now() - value.at <= deadAfterOf(value)).length;
 }

@@ -124,11 +124,19 @@ export function printOf(
 ): string {
   const sent = Object.entries(request.headers).filter(([name]) => !PER_ATTEMPT.test(name));
   const alike = [url, token_url, sent, error, answer?.status, answer?.headers["location"], answer?.body];
-  return createHmac("sha256", hashKey).update(JSON.stringify(alike)).digest("base64url").slice(
-    0,
-    PRINT_CHARS,
-  );
+  return keyedPrint(hashKey, alike);
 }
+
+/** What `printOf` was before it covered the request's headers. Health rows still hold such prints. */
+export const earlierPrintOf = (
+  hashKey: Uint8Array,
+  { url, answer, token_url }: Kept,
+  error: AttemptError | null,
+): string =>
+  keyedPrint(hashKey, [token_url ?? url, error, answer?.status, answer?.headers["location"], answer?.body]);
+
+const keyedPrint = (hashKey: Uint8Array, parts: unknown[]): string =>
+  createHmac("sha256", hashKey).update(JSON.stringify(parts)).digest("base64url").slice(0, PRINT_CHARS);
 
 /**
  * Counts an answer among the endpoint's last ones, and puts it first. Null: it is a new one, and there is no room for it.

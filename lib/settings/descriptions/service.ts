@@ -88,6 +88,11 @@ export const SECRETS = {
     PM_MASTER_KEY_NEXT: { about: "The next master key, during a rotation.", values: KEY.values },
     PM_KEY_PEPPER: { about: "The HMAC key with which API keys are hashed before they are stored.", ...KEY },
     PM_HASH_KEY: { about: "The key for cursors, deterministic ids and request fingerprints.", ...KEY },
+    PM_REPLACE_SECRETS: {
+      about: "Allows a start with keys that are not the store's, when those are " +
+        "[lost or changed on purpose](secure.md#wrong-or-lost-secrets). The code works for that one change.",
+      values: "the code that the refused start printed, such as `lost-3fa91c07`",
+    },
     PM_FIRST_KEY: {
       about: "The first API key, for a service whose store you cannot reach from a shell.",
       values: "the output of `PM_ENV=production pylota-webhooks keys create --level platform --print`",

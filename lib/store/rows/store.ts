@@ -69,6 +69,24 @@ export const localSecretsRow = z.strictObject({
 });
 export type LocalSecretsRow = z.infer<typeof localSecretsRow>;
 
+/** A secret's check value. `actors/accounts/secrets/verdict.ts` explains when it is unproven. */
+const recordedSecret = z.object({
+  check: z.string(),
+  /** When this value was first used, and when the store first recorded any. */
+  unproven: z.object({ since: ms, upgraded_at: ms }).optional(),
+});
+export type RecordedSecret = z.infer<typeof recordedSecret>;
+
+/** Which secrets the store's rows depend on. It reveals nothing about them. */
+export const secretsRecord = z.object({
+  /** The ids of the master keys that last decrypted every endpoint, except those of lost keys. */
+  master_keys: z.array(z.string()),
+  lost_master_keys: z.array(z.string()),
+  pepper: recordedSecret,
+  hash_key: recordedSecret,
+});
+export type SecretsRecord = z.infer<typeof secretsRecord>;
+
 /** How far retention has come in its present pass. `after` is the last tenant or endpoint it is done with. */
 export const retentionRow = z.object({
   phase: z.enum(["tenants", "platform", "endpoints"]),
@@ -93,6 +111,8 @@ export const storeKeys = {
   /** The position after all keys that begin with this part. */
   behindFamily: (family: string): Bound<unknown> => [`${family}\x01`],
   retention: (): Key<RetentionRow> => ["retention"],
+  /** In this family because every release copies it with the store, and takes a store that has only it for new (U1). */
+  secretsRecord: (): Key<SecretsRecord> => ["retention", "secrets"],
   masterRotation: (): Key<MasterRotationRow> => ["master_rotation"],
   /** Number of the last commit that went through a slot of a process (`drivers/known_commits.ts`). */
   witness: (instance: string, slot: number): Key<number> => ["witness", instance, slot],

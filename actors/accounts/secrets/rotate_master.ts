@@ -8,18 +8,18 @@
  * - Passes repeat until one finds nothing. So a value that a service sealed under the old key
  *   meanwhile is found, too.
  */
-import { ApiError } from "../../lib/errors.ts";
-import type { EndpointId, Ids } from "../../lib/ids.ts";
-import { after, within } from "../../lib/store/key.ts";
-import { getAll, type Kv, setRow, type Write } from "../../lib/store/kv.ts";
-import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
-import { type MasterRotationRow, storeKeys } from "../../lib/store/rows/store.ts";
-import { LEAST_CHECKS_PER_COMMIT } from "../../lib/limits.ts";
-import type { Committer } from "../../lib/store/committer.ts";
-import { type Sealer, SealError } from "../../lib/runtime/seal.ts";
-import { auditWrites } from "./audit.ts";
-import { change } from "../../lib/store/change.ts";
-import { SEALED_COLUMNS, type SealedColumn, secretAad } from "../delivery/endpoints/secrets.ts";
+import { ApiError } from "../../../lib/errors.ts";
+import type { EndpointId, Ids } from "../../../lib/ids.ts";
+import { after, within } from "../../../lib/store/key.ts";
+import { getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { type MasterRotationRow, storeKeys } from "../../../lib/store/rows/store.ts";
+import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
+import type { Committer } from "../../../lib/store/committer.ts";
+import { type Sealer, SealError } from "../../../lib/runtime/seal.ts";
+import { auditWrites } from "../audit.ts";
+import { change } from "../../../lib/store/change.ts";
+import { SEALED_COLUMNS, type SealedColumn, secretAad } from "../../delivery/endpoints/secrets.ts";
 
 export interface RotateDeps {
   kv: Kv;
