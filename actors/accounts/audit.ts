@@ -19,6 +19,7 @@ export interface AuditEntry {
   partner: PartnerId | null;
   /** The id of what was changed. */
   subject: string;
+  before?: AuditRow["before"];
 }
 
 /** One row for each scope that may see it: the tenant's, its partner's and the platform's. */
@@ -33,6 +34,7 @@ export function auditWrites(d: { now(): number; ids: Ids }, entry: AuditEntry): 
     tenant_id: tenant,
     partner_id: partner,
     subject,
+    ...entry.before && { before: entry.before },
   };
   const scopes: Scope[] = [{ level: "platform" }];
   if (tenant !== null) scopes.push({ level: "tenant", tenant });

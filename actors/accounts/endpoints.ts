@@ -15,7 +15,7 @@ import type { Random, Sandbox } from "../../lib/runtime/ports.ts";
 import type { Sealer } from "../../lib/runtime/seal.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import { platformEvent, platformEventWrites } from "../outbox/platform_event.ts";
-import { auditWrites } from "./audit.ts";
+import { type AuditEntry, auditWrites } from "./audit.ts";
 import { change } from "../../lib/store/change.ts";
 import { type Author, withFirstCode } from "./chat/first_code.ts";
 import { type IntegrationInput, withChatUrl, withIntegration } from "./chat/integration.ts";
@@ -31,6 +31,7 @@ import { withLabels } from "./settings/endpoint_labels.ts";
 import { type EndpointLimitDeps, requireRoom } from "./settings/endpoint_limit.ts";
 import { nameChanges } from "./settings/endpoint_names.ts";
 import { changedHeaders } from "./settings/header_changes.ts";
+import { matchingBefore } from "./settings/matching_before.ts";
 import { checkInput, filterOf, type TypeDeps } from "./endpoint_input.ts";
 import { withOrder } from "./endpoint_order.ts";
 import { settingsOf } from "./endpoint_settings.ts";
@@ -182,7 +183,7 @@ export async function updateEndpoint(
     if (patch.enabled === false) row.disabled_reason = "manual";
     const alert = await withAlertNotice(d, old, row, null);
     row = alert.row;
-    writes.push(...alert.writes, ...await changed(d, row, "webhook.updated", by));
+    writes.push(...alert.writes, ...await changed(d, row, "webhook.updated", by, matchingBefore(old, row)));
     if (row.enabled || !old.enabled) return { unit: { checks, writes }, result: row };
     const told = await disabledByHand(d, row);
     return {
@@ -272,11 +273,17 @@ async function disabledByHand(d: EndpointDeps, row: EndpointRow): Promise<Stored
 }
 
 /** The rows every change writes. */
-export async function changed(d: EndpointDeps, row: EndpointRow, action: string, by: By): Promise<Write[]> {
+export async function changed(
+  d: EndpointDeps,
+  row: EndpointRow,
+  action: string,
+  by: By,
+  before?: AuditEntry["before"],
+): Promise<Write[]> {
   const partner = await partnerOfEndpoint(d.kv, row);
   return [
     setRow(endpointKeys.endpoint(row.id), row),
     setRow(endpointKeys.endpointsRevision(), d.ids.ulid()),
-    ...auditWrites(d, { action, by, tenant: row.tenant_id, partner, subject: row.id }),
+    ...auditWrites(d, { action, by, tenant: row.tenant_id, partner, subject: row.id, before }),
   ];
 }

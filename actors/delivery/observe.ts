@@ -92,6 +92,11 @@ export function makeObserver(d: ObserveDeps): FlowObserver {
       metrics.count("webhook_throttled_total");
       log.info("webhook_throttled", { endpoint_id, status, ms });
     },
+    repaired(endpoint_id, kind, count) {
+      metrics.count("webhook_repaired_total", { kind }, count);
+      log.warn("deliveries_repaired", { endpoint_id, kind, count });
+    },
+    repairUncertain: (count) => log.warn("deliveries_uncertain", { count }),
     handOffFailed(event, error) {
       log.warn("notifier_handoff_failed", {
         event_id: event.id,

@@ -61,6 +61,12 @@ export const METRICS = {
     labels: ["result"],
     initial: [{ result: "succeeded" }, { result: "failed" }],
   },
+  webhook_repaired_total: {
+    kind: "counter",
+    help: "Dropped deliveries that were found and repaired: they had neither a final result nor a job.",
+    labels: ["kind"],
+    initial: [{ kind: "first_attempt" }, { kind: "retry" }, { kind: "order" }],
+  },
   webhook_throttled_total: {
     kind: "counter",
     help: "Times that a receiver's Retry-After stopped the requests to its endpoint.",

@@ -60,7 +60,7 @@ export const auditRoutes: Route[] = [
         from: query.since === undefined ? undefined : `aud_${ulidFloor(query.since)}`,
         to: query.until === undefined ? undefined : `aud_${ulidFloor(query.until)}`,
         show: (rows) =>
-          rows.map(({ value }) => {
+          rows.map(({ value: { before: _, ...value } }) => {
             actions.add(value.action);
             return query.action === undefined || value.action === query.action
               ? { ...value, at: iso(value.at) }

@@ -3,7 +3,7 @@
  * letters and places in lines. Job rows have no index by endpoint, so the scan is bounded and says if it saw all.
  */
 import type { EndpointId, EventKey, PartnerId } from "../../../lib/ids.ts";
-import type { KvKey, Prefix } from "../../../lib/store/key.ts";
+import type { Prefix } from "../../../lib/store/key.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { type DeliverItem, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { orderKeys } from "../../../lib/store/rows/order.ts";
@@ -22,38 +22,54 @@ export interface OpenDeliveries {
 const MAX_ROWS = 5_000, MAX_DELIVERIES = 100_000;
 const PAGE = 100;
 
+/**
+ * Each family of rows that may hold deliveries of these endpoints. A row is given as a job, or as null if it holds none.
+ * Nothing is read until a family is iterated.
+ */
+export function* holderFamilies(
+  kv: Kv,
+  targets: readonly Target[],
+  batchSize: number,
+): Generator<AsyncIterable<Job | null>> {
+  async function* read<T>(prefix: Prefix<T>, jobOf: (value: T) => Job | null): AsyncGenerator<Job | null> {
+    for await (const { value } of kv.list({ prefix }, { batchSize })) yield jobOf(value);
+  }
+  const holders = new Set<EndpointId | PartnerId>(
+    targets.flatMap(({ row, partner }) => partner === null ? [row.id] : [row.id, partner]),
+  );
+  yield read(jobKeys.jobs(), (job) => job);
+  for (const holder of holders) yield read(jobKeys.parkedOf(holder), (job) => job);
+  yield read(jobKeys.deadLetters(), ({ job }) => job);
+  for (const { row: { id: endpoint, order } } of targets) {
+    if (order === undefined) continue;
+    yield read(
+      orderKeys.placesOf(endpoint),
+      ({ state, item }) => state === "waits" ? { v: 1, kind: "deliver", endpoint, items: [item] } : null,
+    );
+  }
+}
+
 export async function readOpenDeliveries(kv: Kv, targets: readonly Target[]): Promise<OpenDeliveries> {
   const open: OpenDeliveries = {
     byEndpoint: new Map(targets.map(({ row }) => [row.id, new Map()])),
     unrouted: new Set(),
     complete: true,
   };
-  const holders = new Set<EndpointId | PartnerId>(
-    targets.flatMap(({ row, partner }) => partner === null ? [row.id] : [row.id, partner]),
-  );
   // A retry that a replay has overtaken keeps its job row, and is never made.
   const superseded = new Set<string>();
   for (const { row } of targets) {
-    await scan(recoveryKeys.supersededOf(row.id), (_, [, ...name]) => superseded.add(name.join(" ")) && 1);
+    const marks = kv.list({ prefix: recoveryKeys.supersededOf(row.id) }, { batchSize: PAGE });
+    await scan(marks, ({ key: [, ...name] }) => superseded.add(name.join(" ")) && 1);
   }
-  await scan(jobKeys.jobs(), note);
-  for (const holder of holders) await scan(jobKeys.parkedOf(holder), note);
-  await scan(jobKeys.deadLetters(), ({ job }) => note(job));
-  for (const { row } of targets) {
-    if (row.order === undefined) continue;
-    await scan(
-      orderKeys.placesOf(row.id),
-      ({ state, item }) => state === "waits" ? noteItems(row.id, [item]) : 0,
-    );
-  }
+  for (const family of holderFamilies(kv, targets, PAGE)) await scan(family, (job) => job ? note(job) : 0);
   return open;
 
   /** @param visit returns how many deliveries it has kept */
-  async function scan<T>(prefix: Prefix<T>, visit: (value: T, key: KvKey) => number): Promise<void> {
+  async function scan<T>(family: AsyncIterable<T>, visit: (row: T) => number): Promise<void> {
     let rows = 0, deliveries = 0;
-    for await (const { key, value } of kv.list({ prefix }, { batchSize: PAGE })) {
+    for await (const row of family) {
       if (rows++ === MAX_ROWS || deliveries >= MAX_DELIVERIES) return void (open.complete = false);
-      deliveries += visit(value, key);
+      deliveries += visit(row);
     }
   }
 

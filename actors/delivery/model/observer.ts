@@ -6,6 +6,9 @@ import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { Result } from "./delivery.ts";
 import type { LogContext } from "./log_context.ts";
 
+/** `order`: nothing was to be sent, but later events of an ordered owner waited for the event. */
+export type RepairKind = "first_attempt" | "retry" | "order";
+
 export interface FlowObserver {
   /** A commit with these events is durable. Absent where nobody listens: the hot path then does nothing for it. */
   appended?(events: readonly StoredEvent[]): void;
@@ -24,6 +27,10 @@ export interface FlowObserver {
   headerNotSent?(endpoint: string, header: string): void;
   /** A new mail did not reach the Notifier. Its deliveries are as they would be. */
   handOffFailed?(event: StoredEvent, error: unknown): void;
+  /** Deliveries that had neither a result nor a job were repaired. */
+  repaired?(endpoint: EndpointId, kind: RepairKind, count: number): void;
+  /** The background check found deliveries that may have been dropped, and did not send them. */
+  repairUncertain?(count: number): void;
   /** A fault of ours, by the name of the stage. */
   failed(what: string, error: unknown, about?: LogContext): void;
 }

@@ -134,8 +134,18 @@ export async function loadEvent(kv: Kv, key: EventKey): Promise<StoredEvent | nu
   return (await loadEvents(kv, [key])).get(key) ?? null;
 }
 
-async function unpack(kv: Kv, key: EventKey, row: StoredRow): Promise<StoredEvent> {
-  const body = typeof row.body === "number" ? await joinChunks(kv, key, row.body) : row.body;
+/** @param withBody false: the payload is left out, as if it were erased */
+export async function unpack(
+  kv: Kv,
+  key: EventKey,
+  row: StoredRow,
+  withBody: boolean = true,
+): Promise<StoredEvent> {
+  const body = !withBody
+    ? null
+    : typeof row.body === "number"
+    ? await joinChunks(kv, key, row.body)
+    : row.body;
   const event: StoredEvent = {
     key,
     id: row.id ?? idOfKey(key),

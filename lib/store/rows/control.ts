@@ -68,6 +68,17 @@ export const idempotencyPart = z.object({
 });
 export type IdempotencyPart = z.infer<typeof idempotencyPart>;
 
+/** What decided an endpoint's events before an edit. */
+const matchingBefore = z.object({
+  enabled: z.boolean(),
+  updated_at: ms,
+  /** Its event types, if the edit changed them. */
+  events: z.array(z.string()).optional(),
+  /** The edit changed its filter, channels or identities. */
+  other_rules: z.literal(true).optional(),
+});
+export type MatchingBefore = z.infer<typeof matchingBefore>;
+
 export const auditRow = z.object({
   id: id<Id<"audit">>(),
   at: ms,
@@ -77,6 +88,8 @@ export const auditRow = z.object({
   partner_id: id<PartnerId>().nullable(),
   /** The id of what was changed. */
   subject: z.string(),
+  /** Of `webhook.updated`, since 0.12.0. The API does not show it. */
+  before: matchingBefore.optional(),
 });
 export type AuditRow = z.infer<typeof auditRow>;
 

@@ -9,11 +9,11 @@ const DECIDED = {
     last_request line mail_address missed notification notify notify_due notify_pref orders output own owner_of owners pair
     parked payload_erasure place portal_link recovering recovery recovery_page replay_run replays retire_due seq session superseded tenant
     tenant_external tenant_of tenant_purge tenant_purge_endpoint tenant_purge_scan tenant_slug transformation usage`,
-  "stays, or expires by itself": "alert_limit ev_erased ev_request tenant_deletion",
+  "stays, or expires by itself": "alert_limit ev_erased ev_request repair_recheck tenant_deletion",
   "holds only hashes and keys, until its batch is rebuilt": "search search_batch search_state",
   "belongs to no tenant":
     `backlog_sample branding endpoints_revision ev_platform instance lines_revision local_secrets master_rotation
-    last_import ordering outbox partner probe retention schema tenant_deletions_used witness`,
+    last_import ordering outbox partner probe repair repair_fence retention schema tenant_deletions_used witness`,
 };
 
 Deno.test("deletion: every family of rows is removed with its tenant, or is known to stay", async () => {
