@@ -7,6 +7,9 @@
  *
  * A principal that reaches several tenants may name them in the body. A large body then waits in the principal's
  * queue before it is parsed, and a small one is parsed at once. Each tenant is charged afterwards (`shared`).
+ *
+ * A request may end before its work does, as when its caller stops waiting for the store. From then on it holds no
+ * permits, and work that asks for some is stopped with a 503 (V1).
  */
 import { ApiError } from "../../lib/errors.ts";
 import type { TenantId } from "../../lib/ids.ts";
@@ -39,7 +42,8 @@ export class Admission {
   #bytes = 0;
   /** The queue in which it waited for permits. */
   #queue: string | null = null;
-  #release = () => {};
+  #release: (() => void) | null = null;
+  #ended = false;
 
   /** @param headers of the response: `RateLimit-*` are added to them */
   constructor(
@@ -94,10 +98,22 @@ export class Admission {
 
   async #acquire(queue: string, events: number, bytes: number): Promise<void> {
     if (queue === this.#queue) return;
-    this.end();
-    this.#release = () => {};
+    this.#hold(null);
     this.#queue = queue;
-    this.#release = await this.limiter.semaphore.acquire(queue, events, bytes);
+    this.#hold(await this.limiter.semaphore.acquire(queue, events, bytes));
+    if (!this.#ended) return;
+    this.#hold(null);
+    throw new ApiError(
+      "unavailable",
+      "Cannot accept the events: their request has ended.",
+      "Send the same request again.",
+    );
+  }
+
+  /** Releases the permits that the request holds, and keeps these instead. */
+  #hold(release: (() => void) | null): void {
+    this.#release?.();
+    this.#release = release;
   }
 
   counted(events: number): void {
@@ -146,9 +162,10 @@ export class Admission {
     else this.#correct(Math.min(1, this.#events), this.#bytes);
   }
 
-  /** The request has its answer. */
+  /** The request has its response. A second call does nothing. */
   end(): void {
-    this.#release();
+    this.#ended = true;
+    this.#hold(null);
   }
 
   #correct(events: number, bytes: number): void {
