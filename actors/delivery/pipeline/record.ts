@@ -12,10 +12,12 @@ import { type EndpointId, firstAttemptId, idAt, ulidTime } from "../../../lib/id
 import { HANDOVER_AFTER_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import { type Committer, CommitTooLargeError, type Unit } from "../../../lib/store/committer.ts";
+import type { Key } from "../../../lib/store/key.ts";
 import { type Check, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { EndpointRow, HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
+import type { Job } from "../../../lib/store/rows/jobs.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import type { Claim } from "../../../lib/store/jobs.ts";
 import { nothingWritten } from "../../../lib/store/store_fault.ts";
@@ -250,6 +252,7 @@ export class Recorder {
 
   #committed(record: RecordCommit, versionstamp: string): void {
     this.#health.keep(versionstamp);
+    for (const claim of record.keptOpen) claim.versionstamp = versionstamp;
     for (const due of record.jobs.dues) this.d.noteDue(due);
     for (const endpoint of record.jobs.early) this.d.stored(endpoint);
     for (const { from, to } of record.jobs.moved) {
@@ -303,6 +306,7 @@ class RecordCommit {
   readonly lines: RecordLines;
   readonly outages = new RecordOutages();
   readonly closed: OpenClaim[] = [];
+  readonly keptOpen: OpenClaim[] = [];
   readonly endpoints: EndpointChanges;
   readonly recorded: { result: Result; gaveUp: boolean; row: AttemptRow }[] = [];
   #checks = new Map<string, Check>();
@@ -333,7 +337,7 @@ class RecordCommit {
     }
     this.jobs.handOver(claim, handover);
     for (const delivery of handover) this.lines.handOver(delivery);
-    if (!close) return;
+    if (!close) return this.#keepOpen(claim);
     this.#writes.push({ op: "delete", key: claim.key });
     for (const event of claim.platform) {
       this.#writes.push({ op: "delete", key: eventKeys.platformPending(event) });
@@ -342,6 +346,15 @@ class RecordCommit {
     for (const job of claim.putOff) this.jobs.putOff(job);
     if (claim.refused.size > 0) this.jobs.again({ v: 1, kind: "fanout", events: [...claim.refused] });
     this.closed.push(claim);
+  }
+
+  /**
+   * Gives the job row a new version, which the claim's next commit checks. If a failover loses this commit, that check
+   * fails, and the row stays to cover the results and retries that were lost with it (J1).
+   */
+  #keepOpen(claim: OpenClaim): void {
+    this.#writes.push(setRow(claim.key as Key<Job>, claim.job));
+    this.keptOpen.push(claim);
   }
 
   unit(): Unit {
