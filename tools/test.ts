@@ -5,7 +5,7 @@
  * with a report. `test/plan.ts` decides which commands run; this file runs them. `test_node.ts` runs tests against Node.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { pathWithTools } from "./test/cache.ts";
@@ -36,9 +36,19 @@ async function main([mode = "", ...args]: string[], scratch: string): Promise<nu
     PATH: pathWithTools(),
     DENO_NO_UPDATE_CHECK: "1", // or each Deno that a test starts would look up its download server
   };
-  let failed = false;
+  let failed = false, stoppedCode = 0, running: Deno.ChildProcess | null = null;
+  // A signal to this process alone would otherwise leave the tests running.
+  for (const signal of ["SIGINT", "SIGTERM"] as const) {
+    Deno.addSignalListener(signal, () => {
+      stoppedCode = 128 + constants.signals[signal];
+      running?.kill(signal);
+    });
+  }
   for (const args of planned.commands) {
-    const { success } = await new Deno.Command(Deno.execPath(), { args, cwd: ROOT, env }).spawn().status;
+    running = new Deno.Command(Deno.execPath(), { args, cwd: ROOT, env }).spawn();
+    const { success } = await running.status;
+    running = null;
+    if (stoppedCode !== 0) return stoppedCode;
     failed ||= !success;
   }
   return failed ? 1 : 0;

@@ -25,11 +25,11 @@ export const serviceCommands: Command[] = [
     name: "dev",
     kind: "service",
     summary: "run the service on 127.0.0.1, with a key, an endpoint and a receiver to try it",
-    options: { port: PORT },
+    options: { port: PORT, example: { about: "send an example event at the start" } },
     examples: ["pmail dev"],
     async run(line) {
       const host = hostFor(line), { runDev } = await import("../dev/run_dev.ts");
-      await runDev(host).catch((error) => refuseStart(inWords(error), host.process));
+      await runDev(host, line.has("example")).catch((error) => refuseStart(inWords(error), host.process));
     },
   },
 ];

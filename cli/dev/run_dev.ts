@@ -6,6 +6,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { createKey } from "../../actors/accounts/api_keys.ts";
 import { OperatorError } from "../../lib/errors.ts";
+import { parseJson } from "../../lib/json.ts";
 import { stopOnSignal } from "../../lib/runtime/process_end.ts";
 import { readSettings } from "../../lib/settings/config.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
@@ -28,13 +29,18 @@ const CUSTOMER = "customer_42";
 const EVENT_TYPE = "order.paid";
 /** A text, so that 42.50 goes out as it is written here. */
 const EXAMPLE = '{"order_id":"ord_1001","amount":42.50,"currency":"EUR"}';
+const EVENT = `{"tenant":"${CUSTOMER}","type":"${EVENT_TYPE}","data":${EXAMPLE}}`;
 /** Lines of the log that would bury the webhooks: requests and attempts that went well. */
 const SUCCESS = /"event":"(http_request|webhook_attempt)",.*"(code":"ok|result":"succeeded)"/;
 
 class NotLocalError extends OperatorError {}
 
-/** Resolves once the service is ready. @throws OperatorError */
-export async function runDev(host: ProcessHost): Promise<void> {
+/**
+ * Resolves once the service is ready.
+ * @param sendsExample whether it sends the event of the printed `curl` itself, once
+ * @throws OperatorError
+ */
+export async function runDev(host: ProcessHost, sendsExample: boolean = false): Promise<void> {
   const env = host.env();
   const config = readSettings({ ...env, PM_UNKNOWN_TYPES: env.PM_UNKNOWN_TYPES || "register" }, host);
   if (config.env !== "local") {
@@ -63,6 +69,10 @@ export async function runDev(host: ProcessHost): Promise<void> {
   if (state === null || !await points(server, state, url)) state = await prepare(server, url);
   if (path !== null) await writeFile(path, JSON.stringify(state, null, 2), { mode: PRIVATE_MODE });
   console.log(greeting(origin, state));
+  if (!sendsExample) return;
+  console.log("Sending that event once, as an example:");
+  const { ok, answer } = await call(server, state.key, "POST", "/v1/events", parseJson(EVENT));
+  if (!ok) console.log(`✗ ${answer.error.message}`);
 }
 
 async function read(path: string): Promise<DevState | null> {
@@ -122,7 +132,6 @@ async function call(server: Service, key: string, method: string, path: string, 
 }
 
 function greeting(origin: string, { key }: DevState): string {
-  const event = `{"tenant":"${CUSTOMER}","type":"${EVENT_TYPE}","data":${EXAMPLE}}`;
   return `
 Pylota webhooks is ready at ${origin}
 
@@ -133,7 +142,7 @@ export PYLOTA_KEY=${key}
 
 Or send an event now,
 
-curl -X POST ${origin}/v1/events -H 'Authorization: Bearer ${key}' -H 'Content-Type: application/json' -d '${event}'
+curl -X POST ${origin}/v1/events -H 'Authorization: Bearer ${key}' -H 'Content-Type: application/json' -d '${EVENT}'
 
 and see it arrive in this terminal, verified, at ${origin}${RECEIVER_PATH}
 The console is at ${origin}/console: sign in with the key.

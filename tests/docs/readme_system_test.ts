@@ -1,18 +1,18 @@
 /**
- * Runs the README's tasks. `start_system_test.ts` runs `dev`, and `tests/install/install_system_test.ts` the commands
+ * Runs the README's tasks. `start_system_test.ts` runs the npm scripts, and `tests/install/install_system_test.ts` the commands
  * that install and run the package.
  */
 import assert from "node:assert/strict";
 import { program } from "./support/blocks.ts";
 import { commandsOf, NPX } from "./support/readme.ts";
 
-/** Tasks that would start this very test, or that take minutes. `.ci/run` runs the first four. */
-const NOT_RUN_HERE = new Set(["check", "test", "test:system", "test:node", "bench"]);
+/** Tasks that take minutes. */
+const NOT_RUN_HERE = new Set(["bench"]);
 /** Each has a test of its own, which runs the task. */
-const RUN_ELSEWHERE = new Set(["demo", "dev"]);
+const RUN_ELSEWHERE = new Set(["demo"]);
 
 Deno.test("README: the short tasks do what they say, the long ones are named", async () => {
-  for (const line of [...await commandsOf("Test"), ...await commandsOf("From the clone")]) {
+  for (const line of await commandsOf("From the clone")) {
     const task = /task (\S+)/.exec(line)![1]!;
     if (NOT_RUN_HERE.has(task) || RUN_ELSEWHERE.has(task)) continue;
     // The simulation's own tests run the many seeds.

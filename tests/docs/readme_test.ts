@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import config from "../../deno.json" with { type: "json" };
 import { blocksOf, ROOT } from "./support/blocks.ts";
-import { NPX } from "./support/readme.ts";
+import { commandsOf, NPX } from "./support/readme.ts";
 
 Deno.test("README: every task it names is there, and every version of Deno is the one", async () => {
   const versions = new Set<string>();
@@ -15,6 +15,11 @@ Deno.test("README: every task it names is there, and every version of Deno is th
     }
   }
   assert.deepEqual([...versions], [Deno.version.deno]);
+});
+
+Deno.test("README: CI runs its test command", async () => {
+  const [, test] = await commandsOf("Try it");
+  assert.ok((await Deno.readTextFile(`${ROOT}.ci/run`)).includes(`\ntests fast ${test} --\n`));
 });
 
 Deno.test("README: it is short, and its links to files lead somewhere", async () => {

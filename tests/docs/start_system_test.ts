@@ -8,20 +8,24 @@ import { needsPython } from "../support/python.ts";
 import { eventually } from "../support/within.ts";
 import { program } from "./support/blocks.ts";
 import { QUICK_STARTS, sendOwnEvent, startLineOf } from "./support/quick_start.ts";
-import { commandsOf, NPX } from "./support/readme.ts";
+import { commandsOf } from "./support/readme.ts";
 import { type Running, startClone } from "./support/terminal.ts";
 
 Deno.test("docs: the README and each quick start lead from a clone to a verified webhook", async (t) => {
-  const [dev] = await commandsOf("From the clone");
-  assert.match(dev!, /^npx -y deno@\S+ task dev$/);
+  const [dev, test] = await commandsOf("Try it");
+  assert.deepEqual([dev, test], ["npm run dev", "npm test"]);
   await using place = await makePlace();
   await using service = await startClone(place, dev!);
 
+  await eventually(
+    "the example arrives",
+    () => /^✓ verified {2}order\.paid .*42\.50/m.test(service.output()),
+  );
   await t.step("README.md", () => runPrintedCurl(service));
   for (const guide of QUICK_STARTS) {
     const fn = async () => {
       const line = await startLineOf(guide);
-      assert.ok([dev, dev!.replace(NPX, "deno ")].includes(line), `it starts as the README does: ${line}`);
+      assert.ok([dev, "deno task dev"].includes(line), `it starts as the README does: ${line}`);
       await sendOwnEvent(guide, service, place.folder);
     };
     await t.step({ ...guide.includes("python") ? needsPython(guide, "ensurepip") : { name: guide }, fn });

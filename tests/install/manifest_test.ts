@@ -8,4 +8,6 @@ Deno.test("package: its version is the release's, and it is built and launched w
   assert.equal(manifest.version, config.version);
   assert.equal(PINNED_DENO, Deno.version.deno);
   assert.ok(manifest.scripts.prepare.includes(`deno@${PINNED_DENO} `));
+  const scripts = Deno.readTextFileSync(new URL("../../tools/task.mjs", import.meta.url));
+  assert.ok(scripts.includes(`PINNED_DENO = "${PINNED_DENO}"`));
 });
