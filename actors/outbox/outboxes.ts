@@ -55,6 +55,12 @@ export function wordsOf(stopped: string): { what: string; fix: string } {
         "Start it: the service with PM_OUTBOX, or pmail relay. Forget the outbox in the console if it no longer exists.",
     };
   }
+  if (stopped === "turn_overrun") {
+    return {
+      what: "its relay gets no response from the service in time",
+      fix: "Check the service's /health and its store. The relay keeps trying, with fewer events at once.",
+    };
+  }
   if (!Object.hasOwn(PG_FAULTS, stopped)) {
     return { what: `its relay reports ${stopped}`, fix: "Look at the relay's log." };
   }

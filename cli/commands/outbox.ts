@@ -29,7 +29,8 @@ export function installSql(roles: { application?: string | undefined; relay?: st
       `grant usage on schema pylota to ${relay};`,
       `grant select, update, delete on pylota.outbox, pylota.commits to ${relay};`,
       `grant select on sequence pylota.places to ${relay};`,
-      `grant select, insert, delete on pylota.service to ${relay};`,
+      `grant select, insert, delete on pylota.service, pylota.relayed to ${relay};`,
+      `grant insert on pylota.outbox to ${relay};`,
     );
   }
   return [outbox.trimEnd(), ...grants.length > 0 ? ["", ...grants] : [], ""].join("\n");

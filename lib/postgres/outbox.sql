@@ -8,7 +8,8 @@
 --
 -- An event may have channels: `pylota.emit(..., channels => array['project_7'])`.
 --
--- The relay sends the rows to Pylota and deletes them. Events of one owner go out in the order of their commits.
+-- The relay sends the rows to Pylota and deletes them. Events of one owner go out in the order of their commits. A copy
+-- stays in `pylota.relayed` for five minutes.
 --
 -- For PostgreSQL 13 and later, without an extension. The file may be run again: it changes what an older one left. It
 -- needs a role that may create a schema in the database. What others need:
@@ -18,9 +19,10 @@
 --   the relay        grant usage on schema pylota to relay;
 --                    grant select, update, delete on pylota.outbox, pylota.commits to relay;
 --                    grant select on sequence pylota.places to relay;
---                    grant select, insert, delete on pylota.service to relay;
+--                    grant select, insert, delete on pylota.service, pylota.relayed to relay;
+--                    grant insert on pylota.outbox to relay;
 --
--- That one grant of `execute` covers every overload of `emit`. The relay calls no function.
+-- That one grant of `execute` covers every overload of `emit`.
 --
 -- A transaction that is prepared (PREPARE TRANSACTION) must say `set local pylota.notify = off` first, for PostgreSQL
 -- prepares none that notifies. The relay then finds its events within seconds.
@@ -32,9 +34,9 @@ declare
       from pg_catalog.pg_proc p where p.proname = 'emit' and p.pronamespace = to_regnamespace('pylota')
   );
 begin
-  if installed > 3 then
+  if installed > 4 then
     raise object_not_in_prerequisite_state using
-      message = format('Cannot install version 3 of the outbox: the database has the newer version %s.', installed),
+      message = format('Cannot install version 4 of the outbox: the database has the newer version %s.', installed),
       hint = 'Keep that version, or install it again with the release that it came from.';
   end if;
   if to_regnamespace('pylota') is null then
@@ -44,6 +46,8 @@ end $$;
 
 -- Counts events and commits.
 create sequence if not exists pylota.places;
+-- Counts nothing: its value identifies the server and files on which `next_place` last checked `places`.
+create sequence if not exists pylota.places_checked minvalue -2147483648;
 
 create table if not exists pylota.outbox (
   id uuid not null,
@@ -86,11 +90,47 @@ begin
   end if;
 end $$;
 
--- Transactions that committed and whose events wait, in the order of their commits.
+-- Transactions that committed and whose events wait, in the order of their commits. The newest row always stays, and its
+-- position is the highest number in use.
 create table if not exists pylota.commits (
   position bigint primary key,
   batch bigint not null
 );
+
+-- Events that Pylota has accepted lately. If its store loses them, the relay moves them back into the outbox.
+create table if not exists pylota.relayed (
+  -- The same for all events of a turn, and later for each turn.
+  relayed_at timestamptz not null,
+  ordinal int not null,
+  service text not null,
+  receipt text not null,
+  tenant_id text not null,
+  id uuid not null,
+  tenant text not null,
+  owner text,
+  type text not null,
+  data json not null,
+  event_id text,
+  created_at timestamptz not null,
+  size int not null,
+  primary key (relayed_at, ordinal)
+);
+
+-- The relay of an earlier version gets the grants that this version adds.
+do $$
+declare
+  relay regrole;
+begin
+  for relay in
+    select a.grantee from pg_class c, aclexplode(c.relacl) a
+      where c.oid = 'pylota.outbox'::regclass and a.grantee not in (0, c.relowner)
+        and a.privilege_type in ('SELECT', 'UPDATE', 'DELETE')
+      group by a.grantee having count(distinct a.privilege_type) = 3
+  loop
+    execute format('grant select, insert, delete on pylota.relayed to %s', relay);
+    execute format('grant insert on pylota.outbox to %s', relay);
+  end loop;
+end $$;
 
 -- The service that takes the events: the first whose relay works here. Another one takes none.
 create table if not exists pylota.service (
@@ -116,6 +156,54 @@ alter table pylota.commits set (
 alter table pylota.rounds set (
   autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 2000, autovacuum_vacuum_cost_delay = 0
 );
+alter table pylota.relayed set (autovacuum_vacuum_cost_delay = 0, toast.autovacuum_vacuum_cost_delay = 0);
+
+-- Moves `places` past every number in use, if it is behind: logical replication copies rows, but no sequences. The gap
+-- exceeds what other sessions can draw meanwhile, so the sequence never goes back. The lock is released at once, because
+-- a lock until the commit could deadlock the application's transactions.
+create or replace function pylota.advance_places() returns void
+language plpgsql security definer set search_path = pg_catalog, pg_temp set lock_timeout = 0 as $$
+declare
+  highest constant bigint := greatest((select max(position) from pylota.commits), (select max(batch) from pylota.outbox));
+begin
+  perform pg_advisory_lock(1887005807, 259);
+  if nextval('pylota.places') <= highest then perform setval('pylota.places', highest + 1000000); end if;
+  perform pg_advisory_unlock(1887005807, 259);
+exception when query_canceled or others then
+  perform pg_advisory_unlock(1887005807, 259);
+  raise;
+end $$;
+grant execute on function pylota.advance_places() to public;
+
+-- The next number of `places`, which is higher than that of every commit so far. Serializable transactions that all read
+-- the end of `commits` would fail each other. So only the first of them on a new server or sequence reads it.
+create or replace function pylota.next_place() returns bigint
+language plpgsql set enable_seqscan = off set jit = off as $$
+declare
+  here int;
+  highest bigint;
+  place bigint;
+begin
+  if current_setting('transaction_isolation') = 'serializable' then
+    here := hashtext(concat_ws(' ', extract(epoch from pg_postmaster_start_time()), current_database(),
+      pg_relation_filenode('pylota.places'), pg_relation_filenode('pylota.commits')));
+    if here = (select last_value from pylota.places_checked) then return nextval('pylota.places'); end if;
+  end if;
+  select position into highest from pylota.commits order by position desc limit 1;
+  place := nextval('pylota.places');
+  if place <= highest then
+    perform pylota.advance_places();
+    place := nextval('pylota.places');
+  end if;
+  if here is not null then perform setval('pylota.places_checked', here); end if;
+  return place;
+end $$;
+
+-- Under an earlier version the relay deletes the newest commit, too. Refused events then have the highest numbers.
+insert into pylota.commits
+  select max(position), 0 from pylota.outbox where position > 0
+    having max(position) > (select coalesce(max(position), 0) from pylota.commits)
+  on conflict do nothing;
 
 -- The `type` column of an event with these channels. Null and an empty array are none.
 create or replace function pylota.with_channels(type text, channels text[])
@@ -208,14 +296,14 @@ end $$;
 create or replace function pylota.emit(tenant text, owner text, type text, data json, id text default null)
 returns uuid language plpgsql security definer set search_path = pg_catalog, pg_temp as $$
 declare
-  outbox_version constant int := 3;
+  outbox_version constant int := 4;
   -- A relay can serve this outbox if its release installs this version or a later one.
   oldest_relay constant int := 1;
   event uuid := gen_random_uuid();
-  place bigint := nextval('pylota.places');
   -- Both last as long as the transaction, and go back with a savepoint.
   batch text := coalesce(current_setting('pylota.batch', true), '');
   owners text := coalesce(current_setting('pylota.owners', true), '');
+  place bigint := case when batch = '' then pylota.next_place() else nextval('pylota.places') end;
   -- Owners share 256 locks, for a server has only some thousand. The last one is that of events without an owner.
   lock text := coalesce(hashtext((emit.tenant || ' ' || emit.owner) collate "C") & 255, 256)::text || ',';
   size int := pylota.size_of(emit.tenant collate "C", emit.owner, emit.type, emit.data, emit.id);
@@ -232,16 +320,23 @@ begin
       message = format('The event''s id %s looks like channels. Later events of its owner with this id are not sent.', emit.id),
       hint = 'The fifth argument is the id. Pass channels by name: channels => array[''eu''].';
   end if;
-  if batch = '' then
-    batch := place;
-    owners := ',';
-    perform set_config('pylota.batch', batch, true);
-  end if;
+  if batch = '' then owners := ','; end if;
   if position(',' || lock in (owners collate "C")) = 0 then
     perform set_config('pylota.owners', owners || lock, true);
   end if;
-  insert into pylota.outbox (id, tenant, owner, type, data, event_id, size, place, batch)
-    values (event, emit.tenant, emit.owner, emit.type, emit.data, emit.id, size, place, batch::bigint);
+  -- A second round is needed only if the sequence was set back where `next_place` could not see it.
+  loop
+    if batch = '' then perform set_config('pylota.batch', place::text, true); end if;
+    if place > coalesce(nullif(batch, '')::bigint, 0) then
+      insert into pylota.outbox (id, tenant, owner, type, data, event_id, size, place, batch)
+        values (event, emit.tenant, emit.owner, emit.type, emit.data, emit.id, size, place,
+          coalesce(nullif(batch, '')::bigint, place))
+        on conflict do nothing;
+      exit when found;
+    end if;
+    perform pylota.advance_places();
+    place := nextval('pylota.places');
+  end loop;
   return event;
 end $$;
 
@@ -330,6 +425,7 @@ language plpgsql security definer set search_path = pg_catalog, pg_temp set enab
 declare
   is_last boolean := false;
   call tid;
+  place bigint;
   lock int;
 begin
   if tg_table_schema <> 'pylota' then raise insufficient_privilege; end if;
@@ -347,7 +443,16 @@ begin
     else perform pg_advisory_xact_lock(1887005807, lock);
     end if;
   end loop;
-  insert into pylota.commits values (nextval('pylota.places'), new.batch);
+  -- `emit` has checked the sequence. This covers one that was set back since, or that `emit` could not check.
+  place := nextval('pylota.places');
+  loop
+    if place > new.batch then
+      insert into pylota.commits values (place, new.batch) on conflict do nothing;
+      exit when found;
+    end if;
+    perform pylota.advance_places();
+    place := nextval('pylota.places');
+  end loop;
   perform set_config('pylota.batch', '', true);
   -- Notifying transactions commit one after the other. So only a relay that sleeps is notified: it holds this lock.
   if current_setting('pylota.notify', true) is distinct from 'off'

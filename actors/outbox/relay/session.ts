@@ -1,14 +1,18 @@
 /**
- * What a relay needs of an application's database. `postgres/` implements it, and so does the simulator.
+ * What a relay needs of an application's database. `queue.ts` implements it, and so does the simulator.
  *
  * A turn is a transaction under a lock: `take` begins it, and `keep`, `requeue`, `expire` or `leave` ends it. The database
  * ends the session of a relay that is silent in its turn for `TURN_LEASE_MS`. Every call on an ended session rejects.
  */
-import { SECOND_MS } from "../../../lib/limits.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { OutboxState } from "../outboxes.ts";
 import type { Kept, Waiting } from "./events.ts";
 
 export const TURN_LEASE_MS = 10 * SECOND_MS;
+/** A relayed event is retained until the service confirms, at least so much later, that its store still has it. */
+export const RETAINED_MS = 5 * MINUTE_MS;
+/** No older event is sent again. After a day the service may have forgotten its id, and would take it for a new one. */
+export const MAX_RETAINED_MS = 23 * HOUR_MS;
 
 /** The service's proof that its store has the events of a turn, and those of all turns before. */
 export interface Receipt {

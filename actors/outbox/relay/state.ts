@@ -1,7 +1,7 @@
 /** What people are told of an outbox: how much waits, and what was refused. */
 import type { Connection } from "../../../lib/postgres/connection.ts";
 import { readOutboxVersion } from "../../../lib/postgres/outbox_version.ts";
-import type { Refusal } from "./queue.ts";
+import type { Refusal } from "./events.ts";
 import { MAX_REFUSED_SHOWN, type OutboxState } from "../outboxes.ts";
 import { splitTypeColumn } from "./type_column.ts";
 

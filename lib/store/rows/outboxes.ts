@@ -1,5 +1,6 @@
 /** The last reported state of each outbox in an application's database. */
 import * as z from "zod";
+import { DAY_MS } from "../../limits.ts";
 import type { Key, Prefix } from "../key.ts";
 import { ms } from "./columns.ts";
 
@@ -35,7 +36,20 @@ export const outboxRow = z.object({
 });
 export type OutboxRow = z.infer<typeof outboxRow>;
 
+/** The end of an outbox's chain of receipts (`actors/ingest/receipts.ts`). */
+export const receiptsRow = z.object({
+  /** The receipt that the relay last presented. Null at the start of the chain. */
+  after: z.string().nullable(),
+  /** The receipts that follow it: several, if a turn was sent more than once. */
+  issued: z.array(z.string()),
+});
+export type ReceiptsRow = z.infer<typeof receiptsRow>;
+
+/** The row expires so long after its last write. */
+export const RECEIPTS_KEPT_MS = DAY_MS;
+
 export const outboxKeys = {
+  receipts: (chain: string): Key<ReceiptsRow> => ["outbox_receipts", chain],
   outbox: (name: string): Key<OutboxRow> => ["outbox", name],
   outboxes: (): Prefix<OutboxRow> => ["outbox"],
 };

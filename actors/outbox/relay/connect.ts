@@ -1,0 +1,45 @@
+/** Opens a relay's sessions with PostgreSQL. */
+import { Connection, type ConnectionPorts } from "../../../lib/postgres/connection.ts";
+import { readOutboxVersion } from "../../../lib/postgres/outbox_version.ts";
+import type { Ports } from "../../../lib/runtime/ports.ts";
+import { answered } from "./deadlines.ts";
+import { Queue } from "./queue.ts";
+import { RetainedMemory, withMemory } from "./retained/memory.ts";
+import { canRetain, RETAINING_VERSION } from "./retained/table.ts";
+import type { OpenOutbox } from "./session.ts";
+
+const CHANNEL = "pylota";
+
+interface ConnectDeps {
+  url: string;
+  service: string;
+  ports: ConnectionPorts & Pick<Ports, "clock">;
+  cannotRetain?(): void;
+}
+
+export function postgresOutbox(d: ConnectDeps): OpenOutbox {
+  const memory = new RetainedMemory(d.ports.clock);
+  let hasWarned = false;
+
+  async function setUp(connection: Connection): Promise<Queue> {
+    const version = await readOutboxVersion(connection); // no event is taken from an outbox that is too new
+    if (!hasWarned && version >= RETAINING_VERSION && !await canRetain(connection)) {
+      hasWarned = true;
+      d.cannotRetain?.();
+    }
+    const queue = await Queue.over(connection, d.service);
+    if (queue.isDirect) await connection.run(`listen ${CHANNEL}`);
+    return queue;
+  }
+
+  return async (notified) => {
+    const connection = await Connection.open(d.url, d.ports, { notified });
+    connection.ended.then(notified);
+    try {
+      return withMemory(await answered(setUp(connection), d.ports.timers), memory);
+    } catch (error) {
+      connection.close();
+      throw error;
+    }
+  };
+}

@@ -1,0 +1,53 @@
+/**
+ * Compares an outbox's retained events with the service's store. Events that the store has lost are queued again, and
+ * those that it has had for long enough are deleted. No turn is open while the service is asked.
+ */
+import { MAX_SENT_EVENTS } from "../../../../lib/limits.ts";
+import type { Ports } from "../../../../lib/runtime/ports.ts";
+import { answered, callService } from "../deadlines.ts";
+import type { ReceiptCheck, RelayService } from "../service.ts";
+import { MAX_RETAINED_MS, type OutboxSession, RETAINED_MS } from "../session.ts";
+
+export interface ReconcileDeps {
+  service: RelayService;
+  ports: Pick<Ports, "clock" | "timers">;
+  requeued(count: number): void;
+}
+
+/** @returns whether there is more to do at once @throws ServiceFailure, or what the database says */
+export async function reconcile(session: OutboxSession, d: ReconcileDeps): Promise<boolean> {
+  const receipt = session.lastReceipt, { clock, timers } = d.ports, began = clock();
+  if (receipt === null) return false;
+  const soon = <T>(work: Promise<T>): Promise<T> => answered(work, timers);
+  const check = (tenants: string[]): Promise<ReceiptCheck | null> =>
+    callService(() => d.service.check?.(receipt, tenants) ?? null, timers);
+
+  /** Takes the turn, unless another relay has it or has moved on. */
+  async function takeUnchanged(): Promise<boolean> {
+    if (await soon(session.take("none")) === null) return false;
+    if (session.lastReceipt === receipt) return true;
+    await soon(session.leave());
+    return false;
+  }
+
+  const found = await check([]);
+  if (found === null || found.surviving.includes(receipt)) {
+    if (await soon(session.take("none")) === null) return false;
+    // The age counts up to the check, however long ago that was.
+    return await soon(session.expire(found === null ? MAX_RETAINED_MS : RETAINED_MS + clock() - began));
+  }
+
+  if (!await takeUnchanged()) return false;
+  const tenants = await soon(session.tenantsAfter(found.surviving)), deleted: string[] = [];
+  await soon(session.leave());
+  // An event names its tenant by the application's id, and would create a deleted tenant again.
+  for (let i = 0; i < tenants.length; i += MAX_SENT_EVENTS) {
+    const page = await check(tenants.slice(i, i + MAX_SENT_EVENTS));
+    if (page === null) return false;
+    deleted.push(...page.deletedTenants);
+  }
+  if (!await takeUnchanged()) return false;
+  const count = await soon(session.requeue(found.surviving, deleted));
+  if (count > 0) d.requeued(count);
+  return true;
+}

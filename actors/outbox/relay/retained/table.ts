@@ -1,0 +1,107 @@
+/** The table `pylota.relayed`, which retains relayed events. Every method runs in a turn; `session.ts` describes them. */
+import type { Connection } from "../../../../lib/postgres/connection.ts";
+import { MAX_RETAINED_MS, type Receipt } from "../session.ts";
+import { arrayOf, FRONT, type Query } from "../statements.ts";
+
+/** The first version of the outbox that has the table. */
+export const RETAINING_VERSION = 4;
+/** One statement deletes or moves about so many events, and never a part of a turn. */
+const EVENTS_AT_ONCE = 10_000;
+
+const EVENT = "id, tenant, owner, type, data, event_id, created_at, size";
+
+const CAN_RETAIN = `select bool_and(has_table_privilege(to_regclass('pylota.relayed'), privilege))
+    and has_table_privilege('pylota.outbox', 'insert') as can
+  from unnest(array['select', 'insert', 'delete']) privilege`;
+
+const LAST_RECEIPT =
+  `select receipt from pylota.relayed where relayed_at > $1 order by relayed_at desc limit 1`;
+
+/** A turn is later than the one before it, also if the server's clock went back. */
+const ADD = `insert into pylota.relayed (relayed_at, ordinal, service, receipt, tenant_id, ${EVENT})
+  select (
+      select greatest(clock_timestamp(), interval '1 microsecond' + coalesce(
+        (select relayed_at from pylota.relayed where relayed_at > $6 order by relayed_at desc limit 1), $6
+      ))
+    ), sent.ordinal, $4, $5, sent.tenant_id, event.*
+  from unnest($1::bigint[], $2::bigint[], $3::text[]) with ordinality sent (batch, place, tenant_id, ordinal)
+    cross join lateral (select ${EVENT} from pylota.outbox where batch = sent.batch and place = sent.place offset 0) event
+  where sent.tenant_id is not null`;
+
+/** The time of the newest turn with one of the receipts $1. */
+const SURVIVED = `coalesce(
+  (select relayed_at from pylota.relayed where receipt = any($1::text[]) order by relayed_at desc limit 1), '-infinity')`;
+
+const TENANTS = `select distinct tenant_id from pylota.relayed where relayed_at > ${SURVIVED}`;
+
+/**
+ * Moves the newest lost events to the front of the outbox. Like refused events, they hold back the later ones of their
+ * owners, under the relay of any release. Events that went to another service stay with that service.
+ */
+const REQUEUE = `with lost as (
+    delete from pylota.relayed where relayed_at > ${SURVIVED} and relayed_at >= coalesce(
+      (select relayed_at from pylota.relayed order by relayed_at desc offset ${EVENTS_AT_ONCE} limit 1), '-infinity'
+    ) returning *
+  ), queued as (
+    insert into pylota.outbox (${EVENT}, batch, position, place, retry_at)
+    select ${EVENT}, ${FRONT}, ${FRONT}, row_number() over (order by relayed_at, ordinal),
+      case when owner is null or row_number() over (partition by tenant, owner order by relayed_at, ordinal) = 1
+        then now() end
+    from lost
+    where tenant_id <> all($2::text[]) and service = $3 and relayed_at > now() - interval '${MAX_RETAINED_MS} ms'
+    returning 1
+  ) select count(*) as events from queued`;
+
+/** Only an owner's first event is due, or a turn would take the owner's events twice. */
+const ONLY_FIRST_IS_DUE = `update pylota.outbox o set retry_at = null where retry_at is not null and exists (
+    select from pylota.outbox earlier
+      where earlier.tenant = o.tenant and earlier.owner = o.owner and earlier.position < least(o.position, 0) offset 0
+  )`;
+
+const EXPIRE = `with expired as (
+    delete from pylota.relayed where relayed_at > $1 and relayed_at <= least(
+      now() - $2::float8 * interval '1 ms',
+      (select relayed_at from pylota.relayed where relayed_at > $1 order by relayed_at offset ${EVENTS_AT_ONCE} limit 1)
+    ) returning relayed_at
+  ) select count(*) as events, to_json(max(relayed_at)) #>> '{}' as floor from expired`;
+
+/** Whether the outbox has the table, and the role its grants. */
+export async function canRetain(connection: Connection): Promise<boolean> {
+  const [row] = await connection.rows(CAN_RETAIN);
+  return row!.can === "t";
+}
+
+export class RetainedTable {
+  /** All rows up to this time are deleted. Statements start here, and so skip what a long transaction keeps alive. */
+  #floor = "-infinity";
+
+  constructor(readonly query: Query, readonly service: string) {}
+
+  async lastReceipt(): Promise<string | null> {
+    const [row] = await this.query(LAST_RECEIPT, [this.#floor]);
+    return row?.receipt ?? null;
+  }
+
+  /** Copies events that are about to be deleted. @param keys the arrays of their batches and of their places */
+  async add(keys: readonly string[], { id, tenants }: Receipt): Promise<void> {
+    await this.query(ADD, [...keys, arrayOf(tenants), this.service, id, this.#floor]);
+  }
+
+  async tenantsAfter(surviving: readonly string[]): Promise<string[]> {
+    const rows = await this.query(TENANTS, [arrayOf(surviving)]);
+    return rows.map(({ tenant_id }) => tenant_id!);
+  }
+
+  /** If lost events remain, the last receipt is still stale. So nothing is sent before further calls have moved them all. */
+  async requeue(surviving: readonly string[], deletedTenants: readonly string[]): Promise<number> {
+    const [row] = await this.query(REQUEUE, [arrayOf(surviving), arrayOf(deletedTenants), this.service]);
+    await this.query(ONLY_FIRST_IS_DUE);
+    return Number(row!.events);
+  }
+
+  async expire(ageMs: number): Promise<boolean> {
+    const [row] = await this.query(EXPIRE, [this.#floor, `${ageMs}`]);
+    this.#floor = row!.floor ?? this.#floor;
+    return Number(row!.events) > EVENTS_AT_ONCE;
+  }
+}

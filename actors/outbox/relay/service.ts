@@ -1,0 +1,32 @@
+/** What a relay needs of the service, in its own process or over HTTP. `actors/ingest/receipts.ts` explains receipts. */
+import type { Refusal } from "./events.ts";
+import type { Receipt } from "./session.ts";
+
+/** Asks for a receipt. A service of a release up to 0.11.0 issues none. */
+export interface ReceiptRequest {
+  /** The receipt of the previous turn. Null starts a new chain. */
+  after: string | null;
+  issued(receipt: Receipt): void;
+}
+
+export interface ReceiptCheck {
+  /** The newest receipts of the chain that the store has. The checked receipt is among them unless events were lost. */
+  surviving: string[];
+  /** Those of the given tenants that have been deleted. */
+  deletedTenants: string[];
+}
+
+export interface RelayService {
+  /**
+   * Takes events in order, as `POST /v1/events/batch` does with `in_order`. Each is an element of `events`, as JSON.
+   * Null: it is taken. @throws StaleReceipt, or another error when the service takes nothing now. All is sent again then.
+   */
+  send(events: string[], receipt?: ReceiptRequest): Promise<(Refusal | null)[]>;
+  /** Null: the service knows no receipts. */
+  check?(receipt: string, tenants: readonly string[]): Promise<ReceiptCheck | null>;
+}
+
+/** The store lacks events that it had accepted, or another relay has moved on. The turn must be repeated. */
+export class StaleReceipt extends Error {
+  override name = "StaleReceipt";
+}

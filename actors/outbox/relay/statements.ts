@@ -1,0 +1,133 @@
+/** The SQL of a relay's turn (`queue.ts`). It works on every version of the outbox. */
+import { MAX_SENT_EVENTS, SECOND_MS } from "../../../lib/limits.ts";
+import { SERVER_START } from "../../../lib/postgres/pooler.ts";
+import { MAX_TURN_BYTES } from "./events.ts";
+import { TURN_LEASE_MS } from "./session.ts";
+
+/** Runs a statement in the relay's session. */
+export type Query = <T = Record<string, string | null>>(sql: string, values?: string[]) => Promise<T[]>;
+
+/** An array literal of numbers or ids. */
+export const arrayOf = (values: readonly (string | null)[]): string => `{${values.map(String).join(",")}}`;
+
+/** The locks of `outbox.sql` have this class. */
+export const LOCKS = 1_887_005_807;
+/** Up to this number they are those of owners. */
+export const LAST_OWNER = 256, SLEEPING = 257, TURN = 258;
+
+const LOCK_WAIT_MS = 10 * SECOND_MS, STATEMENT_MS = 30 * SECOND_MS;
+/** Owners that are tried again in a turn, and how many events of each. */
+const MAX_OWNERS = 200, MAX_OF_OWNER = 100;
+
+/**
+ * Without statistics that fit, PostgreSQL might read whole tables, with all that was deleted. The role or the database
+ * may have settings for other work: they count no more. Rows that a policy hides are an error, not an empty outbox.
+ * `tcp_user_timeout` ends the session of a frozen relay that reads neither results nor notifications.
+ */
+export const SETTINGS = `
+  set local search_path = pg_catalog;
+  set local row_security = off;
+  set local default_transaction_isolation = 'read committed';
+  set local idle_in_transaction_session_timeout = ${TURN_LEASE_MS};
+  set local tcp_user_timeout = ${TURN_LEASE_MS};
+  set local lock_timeout = ${LOCK_WAIT_MS};
+  set local statement_timeout = ${STATEMENT_MS};
+  set local enable_seqscan = off;
+  set local enable_bitmapscan = off;
+  set local enable_hashjoin = off;
+  set local enable_mergejoin = off;
+  set local jit = off;
+  set local plan_cache_mode = force_generic_plan;`;
+export const BEGIN = "begin isolation level read committed;";
+
+/**
+ * From $1 on. Of the commit at $2 the events up to the place $3 are done. `offset 0` and `limit` keep PostgreSQL from
+ * going the other way round, from events to commits.
+ */
+export const NEXT = `select * from (
+    select e.*, c.position,
+      exists (
+        select from pylota.outbox b where b.tenant = e.tenant and b.owner = e.owner and b.position is not null
+      ) as held,
+      sum(e.size) over (order by c.position, e.place) as upto
+    from (
+      select position, batch from pylota.commits where position > $1 order by position offset 0
+    ) c cross join lateral (
+      select id, tenant, owner, type, data, event_id, batch, place, size from pylota.outbox
+        where batch = c.batch and place > case when c.position = $2 then $3 else 0 end and position is null
+        order by place limit ${MAX_SENT_EVENTS}
+    ) e
+    order by c.position, e.place limit ${MAX_SENT_EVENTS}
+  ) next where upto <= ${MAX_TURN_BYTES}`;
+
+/**
+ * Events that could not go out and are due again, each with the later ones of its owner. One that somebody is
+ * correcting is left for later, for the turn would wait for him.
+ */
+export const DUE = `select * from (
+    select e.id, e.tenant, e.owner, e.type, e.data, e.event_id, e.batch, e.place, e.position, false as held,
+      sum(e.size) over (order by first.retry_at, first.place, e.position, e.place) as upto
+    from (
+      select * from pylota.outbox where retry_at <= now() order by retry_at limit ${MAX_OWNERS}
+        for update skip locked
+    ) first cross join lateral (
+      select first.* where first.owner is null
+      union all (
+        select * from pylota.outbox o
+          where o.tenant = first.tenant and o.owner = first.owner and o.position is not null
+          order by o.position, o.place limit ${MAX_OF_OWNER}
+      )
+    ) e
+    order by first.retry_at, first.place, e.position, e.place limit ${MAX_SENT_EVENTS}
+  ) due where upto <= ${MAX_TURN_BYTES}`;
+
+/**
+ * The addresses of the rows with the batches and places of `source`. As a join, PostgreSQL would read the whole index when its
+ * statistics say that the table is empty. The subquery allows only a lookup by the primary key.
+ */
+const rowsOf = (source: string): string =>
+  `array(select (
+    select ctid from pylota.outbox where batch = wanted.batch and place = wanted.place
+  ) from ${source})`;
+
+export const DELETE = `delete from pylota.outbox
+  where ctid = any(${rowsOf("unnest($1::bigint[], $2::bigint[]) wanted (batch, place)")})`;
+
+/** What is refused is tried again after 5 s, and more and more seldom: up to once a minute. */
+export const KEEP = `update pylota.outbox o set
+    position = kept.position,
+    refusal = kept.refusal::json,
+    refused_at = case when not kept.soon then coalesce(o.refused_at, now()) end,
+    retry_at = case
+      when kept.soon then now() + interval '1 s'
+      when kept.refusal is not null then now() + least(greatest((now() - o.refused_at) / 2, interval '5 s'), interval '60 s')
+    end
+  from json_to_recordset($1) kept (batch bigint, place bigint, position bigint, refusal text, soon bool)
+  where o.batch = kept.batch and o.place = kept.place`;
+
+/** Transactions that may have a position and are still to commit. One without a process is prepared. */
+export const COMMITTING = `select virtualtransaction as name, pid from pg_locks
+  where locktype = 'advisory' and classid = ${LOCKS} and objsubid = 2 and objid <= ${LAST_OWNER}
+    and database = (select oid from pg_database where datname = current_database())`;
+
+export const TAKE_TURN = `select pg_try_advisory_xact_lock(${LOCKS}, ${TURN}) as mine,
+  concat_ws(' ', pg_relation_filenode('pylota.commits'), pg_relation_filenode('pylota.places'),
+    to_regclass('pylota.relayed')::oid, ${SERVER_START}) as file,
+  (select last_value from pylota.places) as sequence,
+  (select id from pylota.service) as service`;
+
+/** The server's own timeout comes first. */
+const EVICT_AFTER_MS = TURN_LEASE_MS + SECOND_MS;
+
+/**
+ * Ends the session that holds the turn, if it has waited for its client for longer than the lease. No timeout covers a
+ * relay that froze in the middle of a message, and releases up to 0.11.0 have a lease of a minute.
+ */
+export const EVICT = `select pg_catalog.pg_terminate_backend(l.pid)
+  from pg_catalog.pg_locks l join pg_catalog.pg_stat_activity a using (pid)
+  where l.locktype = 'advisory' and l.classid = ${LOCKS} and l.objid = ${TURN} and l.objsubid = 2 and l.granted
+    and a.datname = pg_catalog.current_database() and a.usename = current_user and a.wait_event_type = 'Client'
+    and a.state_change < pg_catalog.clock_timestamp() - interval '${EVICT_AFTER_MS} ms'`;
+
+/** An unused number below all others. As batch and position, it puts events ahead of all that wait. */
+export const FRONT = "(select least((select batch from pylota.outbox order by batch limit 1), 0) - 1)";
