@@ -38,6 +38,9 @@ export type SideAnswer =
   /** A fault of ours. `error` is its class: its message may quote the input (P1). */
   | { kind: "broken"; error: string };
 
+/** A thread that has not begun its job by then is replaced. */
+const THREAD_START_MS = 60 * SECOND_MS;
+
 interface Waiting {
   order: SideOrder;
   resolve(value: unknown): void;
@@ -88,14 +91,24 @@ export class SideThread {
     if (next === undefined) return;
     this.#timers.cancel(next.timer);
     this.#current = next;
-    this.#worker ??= this.start({ message: (answer) => this.#answered(answer), failed: () => this.#broke() });
-    this.#worker.post(next.order);
+    next.timer = this.#timers.after(THREAD_START_MS, () => this.#broke());
+    try {
+      this.#worker ??= this.start({
+        message: (answer) => this.#answered(answer),
+        failed: () => this.#broke(),
+      });
+      this.#worker.post(next.order);
+    } catch (error) {
+      this.#drop();
+      this.#settle((job) => job.reject(error));
+    }
   }
 
   #answered(answer: SideAnswer): void {
-    // A new worker needs a while to load. It begins, or there is an error.
+    // A new worker needs a while to load, so the job's deadline starts here.
     if (answer.kind === "began") {
       if (this.#current !== null) {
+        this.#timers.cancel(this.#current.timer);
         this.#current.timer = this.#timers.after(this.jobMs + GIVE_UP_MS, () => this.#broke());
       }
       return;
