@@ -1,6 +1,6 @@
 /** Reads and writes of recipient lists. An address's consent holds for a whole scope, so it spans several lists. */
 import type { Ids } from "../../lib/ids.ts";
-import { change } from "../../lib/store/change.ts";
+import { change, CONFLICT, retryOnConflict } from "../../lib/store/change.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import type { Key } from "../../lib/store/key.ts";
 import { type Kv, type KvEntry, setRow, type Write } from "../../lib/store/kv.ts";
@@ -62,7 +62,7 @@ export async function updateAddress(
   to: string,
   patchOf: (recipient: AlertRecipient) => Partial<AlertRecipient> | null,
 ): Promise<void> {
-  while (true) { // an entry that is added meanwhile copies the status of an old one
+  await retryOnConflict(async () => {
     const stale = (await entriesOfAddress(d, scope, to)).filter(({ recipient }) =>
       patchOf(recipient) !== null
     );
@@ -74,5 +74,6 @@ export async function updateAddress(
         return { unit: { checks: [found], writes: [listWrite(list, changed)] }, result: undefined };
       });
     }
-  }
+    return CONFLICT; // an entry that is added meanwhile copies the status of an old one
+  });
 }

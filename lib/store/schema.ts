@@ -13,6 +13,7 @@
  */
 import { invariant, OperatorError } from "../errors.ts";
 import { GRACEFUL_STOP_MS, MAX_HEARTBEAT_MS, MINUTE_MS, STOP_EXTENSION_MS } from "../limits.ts";
+import { CONFLICT, retryOnConflict } from "./change.ts";
 import type { Check, Kv } from "./kv.ts";
 import { jobKeys } from "./rows/jobs.ts";
 import { schemaOfRows, type SchemaRow, schemaRow, storeKeys } from "./rows/store.ts";
@@ -106,7 +107,7 @@ export class Schema {
    */
   static async open(d: SchemaDeps): Promise<Schema> {
     const newest = d.versions.length;
-    for (;;) {
+    return await retryOnConflict(async () => {
       const { value, versionstamp } = await d.kv.get(storeKeys.schema());
       const row = value === null ? null : schemaRow.parse(value);
       const transfer = row?.transfer;
@@ -125,7 +126,8 @@ export class Schema {
       // Another process may be faster. What is there then is read.
       await d.kv.atomic().check({ key: storeKeys.schema(), versionstamp }).set(storeKeys.schema(), made)
         .commit();
-    }
+      return CONFLICT;
+    });
   }
 
   /** Forms of this version may be written. To be read are those of every version that the release knows. */

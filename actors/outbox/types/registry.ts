@@ -5,6 +5,7 @@ import { readLargeJson } from "../../../lib/json/large.ts";
 import { type CompiledSchema, compileSchemaInPieces } from "../../../lib/json_schema/compile.ts";
 import { CACHE_BYTES, PIECE_MS } from "../../../lib/limits.ts";
 import { type Budget, UNBOUNDED, untimed } from "../../../lib/runtime/budget.ts";
+import { changeWith, CONFLICT } from "../../../lib/store/change.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import {
   inlineRow,
@@ -111,14 +112,15 @@ export async function putType(
 ): Promise<Registered> {
   const { name, description = "" } = definition;
   const type = await checked(d, definition, options.budget ?? UNBOUNDED);
-  for (;;) {
+  return await changeWith(d.committer, `type ${whose} ${name}`, async () => {
     const before = await d.kv.get(eventKeys.eventType(whose, name)), now = d.now();
     if (before.value !== null) options.mayReplace?.(before.value);
     const created_at = before.value?.created_at ?? now;
     const summary = { name, description, created_at, updated_at: now, ...labelsOf(definition) };
     const row = await commitType(d, whose, summary, type, before, options);
-    if (row !== null) return { row, created: before.value === null, warnings: type.compiled.warnings };
-  }
+    if (row === null) return CONFLICT;
+    return { row, created: before.value === null, warnings: type.compiled.warnings };
+  });
 }
 
 /**
@@ -133,7 +135,7 @@ export async function patchType(
 ): Promise<Registered> {
   const { name } = change, { budget = UNBOUNDED } = options;
   const read = (text: string): Promise<JsonText> => readLargeJson(text, untimed(budget).run);
-  for (;;) {
+  return await changeWith(d.committer, `type ${whose} ${name}`, async () => {
     const before = await d.kv.get(eventKeys.eventType(whose, name));
     const old = before.value && await readType(d.kv, whose, before);
     if (old === null) throw notFound("event_type");
@@ -156,8 +158,9 @@ export async function patchType(
     const { description = old.description } = change;
     const summary = { name, description, created_at, updated_at: d.now(), ...labelsOf(change, old) };
     const row = await commitType(d, whose, summary, type, before, options);
-    if (row !== null) return { row, created: false, warnings: type.compiled?.warnings ?? [] };
-  }
+    if (row === null) return CONFLICT;
+    return { row, created: false, warnings: type.compiled?.warnings ?? [] };
+  });
 }
 
 /** @returns null when another change of the same type came first */
@@ -250,11 +253,11 @@ export async function deleteType(
   extra: Write[],
 ): Promise<void> {
   const key = eventKeys.eventType(whose, name);
-  for (;;) {
+  return await changeWith(d.committer, `type ${whose} ${name}`, async () => {
     const { value, versionstamp } = await d.kv.get(key);
     if (value === null) throw notFound("event_type");
     const writes = [...typeDeletes(whose, value), ...extra];
     const settled = await d.committer.commit({ checks: [{ key, versionstamp }], writes });
-    if (settled.ok) return await d.cache.deleted(whose, name);
-  }
+    return settled.ok ? await d.cache.deleted(whose, name) : CONFLICT;
+  });
 }

@@ -172,7 +172,7 @@ export class TypeCache {
     // Each may take megabytes. A scope's large schemas must not hold up another scope's small ones (F1).
     const line = entry.value.chunks === undefined ? whose : "large";
     const compiling = isMemoryTight(this.d) ? this.#oneAtATime.run(line, compile) : compile();
-    const compiled = compiling.then((type) => type && this.#keep(id, type));
+    const compiled = compiling.then((type) => type && this.#keep(id, type, hit));
     this.#compiling.set(id, compiled.catch(() => {}).then(() => this.#compiling.delete(id)));
     return await compiled;
   }
@@ -191,10 +191,11 @@ export class TypeCache {
     return { schema, chars: schemaText.length, versionstamp: entry.versionstamp };
   }
 
-  #keep(id: string, type: Compiled): Compiled {
+  /** @param outdated what was here before `type` was read. It yields to an older version too: a failover lost it. */
+  #keep(id: string, type: Compiled, outdated?: Loaded): Compiled {
     const here = this.#loaded.get(id);
     // A read that started before a change in this isolate must not bring the old schema back.
-    if (here !== undefined && here.versionstamp > type.versionstamp) return here;
+    if (here !== undefined && here !== outdated && here.versionstamp > type.versionstamp) return here;
     this.#loaded.set(id, { ...type, until: this.d.now() + ENDPOINT_CACHE_MS });
     return type;
   }
