@@ -2,7 +2,7 @@
 import { AddressError, addressOf, shownAddress } from "../../../postgres/address.ts";
 import { PgError } from "../../../postgres/connection.ts";
 import { PG_FAULTS, type PgFault, pgFaultOf } from "../../../postgres/faults.ts";
-import { NewerSchemaError } from "./schema.ts";
+import { NewerSchemaError, UnfilledSchemaError } from "./schema.ts";
 
 /** `PG_FAULTS` has advice for an outbox under these codes. */
 const STORE_FAULTS: Partial<Record<PgFault, { what: string; fix: string }>> = {
@@ -24,7 +24,9 @@ export const describeFault = (fault: PgFault): { what: string; fix: string } =>
 
 export function explain(url: string, error: unknown): string {
   const cannot = `Cannot open the store: PostgreSQL at ${shownAddress(url)}`;
-  if (error instanceof AddressError || error instanceof NewerSchemaError) {
+  if (
+    error instanceof AddressError || error instanceof NewerSchemaError || error instanceof UnfilledSchemaError
+  ) {
     return `${cannot}: ${error.message}`;
   }
   const fault = pgFaultOf(error), { user, database } = addressOf(url);

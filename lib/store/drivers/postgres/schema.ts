@@ -4,6 +4,7 @@ import { type Connection, ConnectionEnded, silence } from "../../../postgres/con
 import type { Timers } from "../../../runtime/ports.ts";
 import { inTime } from "../../../runtime/waits.ts";
 import first from "./schema.sql" with { type: "text" };
+import { STATEMENT_MS } from "./statements.ts";
 
 /** Each step makes the next version. Instances of the release before may go on working on it. */
 const STEPS = [first];
@@ -13,16 +14,26 @@ const LOCK_TIMEOUT_MS = 30 * SECOND_MS;
 /** Ends the wait for a silent server. It covers all steps: one that rewrites a table needs more. */
 const DEADLINE_MS = LOCK_TIMEOUT_MS + 15 * SECOND_MS;
 
-/** One instance at a time. The number is any that nobody else takes. */
-const BEGIN =
-  `begin; set local statement_timeout = 0; set local lock_timeout = ${LOCK_TIMEOUT_MS}; select pg_advisory_xact_lock(5796210177)`;
+/** One instance at a time, and one that vanishes loses the lock. The number is any that nobody else takes. */
+const BEGIN = `begin; set local statement_timeout = 0; set local lock_timeout = ${LOCK_TIMEOUT_MS};
+  set local idle_in_transaction_session_timeout = ${STATEMENT_MS}; select pg_advisory_xact_lock(5796210177)`;
 
 /** The message is for people. */
 export class NewerSchemaError extends Error {
   override name = "NewerSchemaError";
 }
 
-/** @throws PgError, NewerSchemaError, ConnectionEnded. The caller then closes the connection. */
+/** The tables were created for a replication or a restore, which has not filled them. The message is for people. */
+export class UnfilledSchemaError extends Error {
+  override name = "UnfilledSchemaError";
+  constructor() {
+    super(
+      "the table pylota_store.release is empty. Copy the rows of both tables in pylota_store, then start again.",
+    );
+  }
+}
+
+/** @throws PgError, UnfilledSchemaError, NewerSchemaError, ConnectionEnded. The caller then closes the connection. */
 export async function migrate(connection: Connection, timers: Timers): Promise<void> {
   if (await inTime<unknown>(applySteps(connection), DEADLINE_MS, "late", timers) === "late") {
     throw new ConnectionEnded(true, silence(DEADLINE_MS));
@@ -55,5 +66,6 @@ async function versionOf(connection: Connection): Promise<number> {
   );
   if (tables.length === 0) return 0;
   const [row] = await connection.rows("select schema_version from pylota_store.release");
-  return Number(row!.schema_version);
+  if (row === undefined) throw new UnfilledSchemaError();
+  return Number(row.schema_version);
 }
