@@ -29,6 +29,7 @@ import outages from "../../docs/outages.md" with { type: "text" };
 import performanceGuide from "../../docs/performance.md" with { type: "text" };
 import portal from "../../docs/portal.md" with { type: "text" };
 import postgres from "../../docs/postgres.md" with { type: "text" };
+import postgresHosting from "../../docs/postgres-hosting.md" with { type: "text" };
 import produce from "../../docs/produce-events.md" with { type: "text" };
 import receive from "../../docs/receive-and-verify.md" with { type: "text" };
 import scale from "../../docs/scale.md" with { type: "text" };
@@ -90,6 +91,7 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
       settings,
       operate,
       "move-store": moveStore,
+      "postgres-hosting": postgresHosting,
       outages,
       search,
       monitoring: withMetrics(monitoring, METRICS),

@@ -1,0 +1,52 @@
+/** Follows the move in docs/postgres-hosting.md, between two real servers. */
+import assert from "node:assert/strict";
+import { openStore } from "../../runtimes/deno/store/storage.ts";
+import { expecting, makeApi } from "../process/support/api.ts";
+import { makePlace, platformKey, startService } from "../process/support/process.ts";
+import { startReceiver } from "../process/support/receiver.ts";
+import { PgServer, whyNoPostgres } from "../support/postgres.ts";
+import { psql } from "../support/psql.ts";
+import { eventually } from "../support/within.ts";
+import { blocksOf, program } from "./support/blocks.ts";
+
+const PAGE = "docs/postgres-hosting.md";
+
+Deno.test(`${PAGE}: a service moves by logical replication`, { ignore: whyNoPostgres !== null }, async () => {
+  await using source = await PgServer.start({ settings: { wal_level: "logical" } });
+  await using target = await PgServer.start();
+  await using receiver = startReceiver();
+  const OLD = source.url(), NEW = target.url();
+  await using place = await makePlace({ PM_STORE: OLD, PM_ALLOWED_TARGETS: receiver.target });
+  const run = async (stdin: string): Promise<void> => {
+    const ran = await program("sh", ["-eu"], { env: { PATH: Deno.env.get("PATH")!, OLD, NEW }, stdin });
+    assert.equal(ran!.code, 0, ran!.text);
+  };
+  const [begin, copy, finish] = (await blocksOf(PAGE)).map(({ code }) => code);
+  const [dumpSchema, ...subscribe] = begin!.split("\n");
+  const call = makeApi(place.env.PM_PORT!, await platformKey(place.env));
+  const deliver = async (count: number): Promise<void> => {
+    const event = { tenant: "shop", owner: "order-1", type: "order.paid", data: {} };
+    await expecting(201, call("POST", "/v1/events", event));
+    await eventually("it arrives", () => receiver.arrivals.length >= count);
+  };
+
+  await using before = await startService(place.env);
+  await expecting(201, call("PUT", "/v1/tenants/shop", { name: "Shop" }));
+  await expecting(201, call("PUT", "/v1/event-types/order.paid", { schema: { type: "object" } }));
+  const endpoint = { url: receiver.url("/in"), events: ["*"] };
+  const { id } = await expecting(201, call("POST", "/v1/tenants/shop/webhooks", endpoint));
+  await deliver(1);
+  await run(dumpSchema!);
+  await assert.rejects(openStore(NEW), /pylota_store\.release is empty\. Copy the rows/);
+  await run([...subscribe, copy].join("\n"));
+  await deliver(2);
+  await before.end("SIGTERM");
+  await run(finish!);
+  assert.equal(await psql(NEW, "select last_value from pylota_store.versions"), "1");
+
+  await using _after = await startService({ ...place.env, PM_STORE: NEW });
+  await expecting(200, call("PATCH", `/v1/webhooks/${id}`, { description: "moved" }));
+  await deliver(3);
+  assert.deepEqual(receiver.arrivals.map(({ body }) => JSON.parse(body).sequence), [1, 2, 3]);
+  assert.doesNotMatch(target.log, /serialization_failure/);
+});
