@@ -38,7 +38,10 @@ export interface PgBouncerOptions {
 export class PgBouncer implements AsyncDisposable {
   private constructor(readonly folder: string, readonly child: Deno.ChildProcess, readonly url: string) {}
 
-  static async start(server: PgServer, options: PgBouncerOptions = {}): Promise<PgBouncer> {
+  static async start(
+    server: Pick<PgServer, "port" | "url">,
+    options: PgBouncerOptions = {},
+  ): Promise<PgBouncer> {
     const { poolMode = "transaction", password = "", database = "*", queryWaitSeconds = 120 } = options;
     const folder = await Deno.makeTempDir({ prefix: "pgbouncer-" }), port = freePort();
     const user = new URL(server.url()).username;
