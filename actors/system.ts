@@ -2,19 +2,13 @@
  * The running system without its HTTP side. `createService`, the simulator, the bench and the tests all build it here, each from its own ports.
  * Nothing in it reaches for the clock, the network or a file.
  */
-import { ApiError } from "../lib/errors.ts";
 import type { EndpointId, Id, PartnerId, TenantId } from "../lib/ids.ts";
-import {
-  DAY_MS,
-  MINUTE_MS,
-  REPLAY_WINDOW_MS,
-  RETENTION_LOOK_MINUTES,
-  TENANT_CACHE_MS,
-} from "../lib/limits.ts";
+import { DAY_MS, REPLAY_WINDOW_MS, TENANT_CACHE_MS } from "../lib/limits.ts";
 import { Authenticator } from "../lib/http/auth/authenticator.ts";
 import { type GuardedHttp, makeGuardedHttp } from "../lib/http/guarded_http.ts";
 import type { UrlRules } from "../lib/http/ssrf/url.ts";
 import { fitted, isMemoryTight } from "../lib/memory.ts";
+import { BackgroundRunner } from "../lib/runtime/background/runner.ts";
 import { BodyMemory } from "../lib/runtime/fair/body_memory.ts";
 import { Pacer } from "../lib/runtime/fair/pacer.ts";
 import { Cache, MAX_ENTRIES } from "../lib/runtime/cache.ts";
@@ -33,11 +27,11 @@ import { orderKeys } from "../lib/store/rows/order.ts";
 import { deletionKeys, type Policy, tenantKeys, type TenantRow } from "../lib/store/rows/tenants.ts";
 import type { Schema } from "../lib/store/schema.ts";
 import { deleteTenant } from "./accounts/deletion/delete_tenant.ts";
-import { purgeTenants } from "./accounts/deletion/purge.ts";
 import type { By } from "./accounts/audit.ts";
 import { makeTenantNames } from "./accounts/tenant_names.ts";
 import { makeRoster } from "./accounts/roster.ts";
 import { AlertSender, type SenderDeps } from "./alerts/sender.ts";
+import { isTimeForOldRows, registerChores } from "./chores.ts";
 import { makeDirectory } from "./delivery/endpoints/directory.ts";
 import { makeExchanges } from "./delivery/attempts/exchange_store.ts";
 import { Matcher, type Receiver } from "./delivery/matching/matcher.ts";
@@ -58,22 +52,18 @@ import { type Example, testDelivery } from "./delivery/operator/test_delivery.ts
 import { trace } from "./delivery/operator/trace.ts";
 import { Tender } from "./delivery/order/tend.ts";
 import { Heartbeat } from "./delivery/scheduling/heartbeat.ts";
-import { endDeleted, makeDue } from "./delivery/scheduling/make_due.ts";
-import { sweep } from "./delivery/scheduling/sweep.ts";
-import { retain } from "./delivery/retention.ts";
+import { makeDue } from "./delivery/scheduling/make_due.ts";
 import { makeScheduleOf, nextDelayMs } from "./delivery/attempts/retry_schedule.ts";
 import { makeSecrets } from "./delivery/endpoints/secrets.ts";
 import { makeTransformer } from "./delivery/transform/transformer.ts";
 import { tryOut } from "./delivery/operator/try_transformation.ts";
 import { makeMail } from "./mail/types.ts";
 import { makeNotifier } from "./mail/notifier/notifier.ts";
-import { Chores } from "./outbox/chores.ts";
 import { makeEventTypes } from "./outbox/event_types.ts";
-import type { ChoreDeps } from "./outbox/owner_kind.ts";
 import { makeOutboxes } from "./outbox/outboxes.ts";
 import { makeOwners } from "./outbox/owner.ts";
 import { Storage } from "./outbox/storage/storage.ts";
-import { catalogue, OWNER_KINDS } from "./owner_kinds.ts";
+import { catalogue } from "./owner_kinds.ts";
 import { EventSearch } from "./search/event_search.ts";
 import { Indexer } from "./search/index/indexer.ts";
 
@@ -112,6 +102,7 @@ export function makeSystem(deps: SystemDeps) {
   const guarded = makeGuardedHttp({ rules: deps.rules, resolver, dialer, timers, now, clock });
   const http = deps.around?.(guarded) ?? guarded;
   const told: FlowObserver = { ...SILENT, ...deps.observer };
+  const background = new BackgroundRunner({ timers, clock, failed: told.failed });
 
   const directory = makeDirectory({ kv, now, clock, memoryBytes });
   const combine = (events: unknown[]) => flow.combine(events as StoredEvent[]);
@@ -134,7 +125,7 @@ export function makeSystem(deps: SystemDeps) {
     kv,
     committer,
     now,
-    timers,
+    background,
     disk: deps.ports.disk,
     failed: (what, error) => told.failed(what, error),
   });
@@ -149,6 +140,7 @@ export function makeSystem(deps: SystemDeps) {
     maxReads: settings.checksPerCommit - 1,
   });
   const notifier = makeNotifier({
+    background,
     kv,
     committer,
     now,
@@ -197,6 +189,7 @@ export function makeSystem(deps: SystemDeps) {
     return Math.min(REPLAY_WINDOW_MS, days * DAY_MS);
   }
   const exchanges = makeExchanges({
+    background,
     kv,
     committer,
     now,
@@ -210,6 +203,7 @@ export function makeSystem(deps: SystemDeps) {
   const scheduleOf = makeScheduleOf(settings.retrySchedule, deps.schema);
   const shared = {
     ...settings,
+    background,
     kv,
     committer,
     jobs,
@@ -258,7 +252,7 @@ export function makeSystem(deps: SystemDeps) {
     schema: deps.schema,
     freed() {
       poke();
-      chores.beginAll();
+      chores.resume();
     },
     failed: observer.failed,
   });
@@ -269,7 +263,7 @@ export function makeSystem(deps: SystemDeps) {
   const erasures: Erasures = new Erasures({
     ...pipeline,
     schema: deps.schema,
-    wake: () => chores.begin("payload_erasures"),
+    wake: () => background.wake("payload_erasures"),
   });
   const listeners = new Listeners({ ...shared, instances: () => heartbeat.living });
   const alerts = deps.email === undefined
@@ -310,40 +304,25 @@ export function makeSystem(deps: SystemDeps) {
     }
   }
 
-  const ofOwners = Object.fromEntries(
-    Object.values(OWNER_KINDS).flatMap((kind) => Object.entries(kind.chores)),
-  );
-  const isTimeForOld = () => Math.floor(now() / MINUTE_MS) % RETENTION_LOOK_MINUTES === 0;
-  const tender = new Tender({ ...pipeline, isTime: isTimeForOld });
+  const tender = new Tender({ ...pipeline, isTime: () => isTimeForOldRows(now()) });
   const indexer = new Indexer({ kv, committer, now, timers, random });
-  const passEnded = (): void => {
-    indexer.wantMaintenance();
-    chores.begin("search_index");
-  };
   const catchUpIndex = (): void => {
     indexer.want();
-    chores.begin("search_index");
+    background.wake("search_index");
   };
-  const ofDelivery = {
-    search_index: (d: ChoreDeps) => indexer.run(d.stopping),
-    lines: (d: ChoreDeps) => tender.run(d.stopping),
-    deleted: (d: ChoreDeps) => endDeleted(pipeline, d.stopping),
-    recoveries: () => recoveries.goOn(),
-    catch_up: () => catchUps.resumeAll(),
-    payload_erasures: (d: ChoreDeps) => erasures.resume(d.stopping),
-    tenant_deletions: (d: ChoreDeps) => purgeTenants({ ...pipeline, stopping: d.stopping }),
-  };
-  /** These only move waiting deliveries. The sweep begins them if there are any, which spares an idle store two reads. */
-  const ofWaiting: (keyof typeof ofDelivery)[] = ["deleted", "catch_up"];
-  const chores = new Chores({ ...ofOwners, ...ofDelivery }, {
-    kv,
+  const chores = registerChores({
+    ...pipeline,
+    schema: deps.schema,
+    pump: flow.pump,
     owners,
-    now,
-    jobs,
-    failed(name, error) {
-      // A chore met an owner of a deleted tenant. The deletion removes the row that led there.
-      if (!(error instanceof ApiError && error.code === "tenant_not_found")) observer.failed(name, error);
-    },
+    heartbeat,
+    tender,
+    indexer,
+    recoveries,
+    catchUps,
+    erasures,
+    notifier,
+    storage,
   });
 
   /** Resolves when no other instance uses a tenant that it cached before now. */
@@ -351,29 +330,6 @@ export function makeSystem(deps: SystemDeps) {
     await heartbeat.recover(); // counts them anew
     if (heartbeat.living > 1) await new Promise<void>((resolve) => timers.after(TENANT_CACHE_MS, resolve));
   }
-  let retaining = false, stopped = false;
-  let sawParkedAt = -Infinity;
-  /** By the name that a fault is told under. */
-  const ofSweep: [name: string, chore: () => Promise<unknown>][] = [
-    [
-      "sweep",
-      () =>
-        sweep({
-          ...pipeline,
-          recover: () => heartbeat.glance(),
-          glance: () => flow.pump.glance(),
-          sawParked: () => (sawParkedAt = now(), chores.begin("deleted")),
-        }),
-    ],
-    ["schema", async () => await deps.schema?.raise()],
-    ["notifications", () => notifier.sweep()],
-    ["retention", async () => { // late: it may take long
-      if (isTimeForOld() || retaining) {
-        retaining = await retain({ kv, committer, now, storage, erasures, passEnded }) > 0;
-      }
-    }],
-    ["storage", () => storage.catchUp()],
-  ];
 
   return {
     // What commands on tenants, endpoints and keys need: pass them the system itself.
@@ -411,10 +367,10 @@ export function makeSystem(deps: SystemDeps) {
     flow,
     directory,
     pacer,
-    chores,
+    background,
     backlog,
     /** When this instance last came across a job or a parked delivery, Unix ms. */
-    sawWorkAt: (): number => Math.max(sawParkedAt, flow.pump.sawJobAt),
+    sawWorkAt: (): number => Math.max(chores.sawParkedAt(), flow.pump.sawJobAt),
     history,
     erasures,
     search: new EventSearch({ ...shared, late: indexer.late, behind: catchUpIndex }),
@@ -439,7 +395,7 @@ export function makeSystem(deps: SystemDeps) {
     async deleteTenant(tenant: TenantId, by: By) {
       const d = { kv, committer: watched, now, ids, schema: deps.schema, tenantCachesExpired };
       const deletion = await deleteTenant(d, tenant, by);
-      chores.begin("tenant_deletions");
+      background.wake("tenant_deletions");
       return deletion;
     },
     deliveries: {
@@ -466,7 +422,7 @@ export function makeSystem(deps: SystemDeps) {
         skip(endpoint, event, pipeline, extra),
       tend(endpoint: EndpointId): void {
         tender.changed(endpoint);
-        chores.begin("lines");
+        background.wake("lines");
       },
       orderKnown: tenantCachesExpired,
       redrive,
@@ -475,42 +431,29 @@ export function makeSystem(deps: SystemDeps) {
     storeFault: () => heartbeat.fault,
     /** Something may be due: look, and return at once. */
     poke,
-    /**
-     * Every minute. One chore that fails holds up no other. A stop does not wait for it: a chore that meets
-     * the closed store has not failed, and the next process's sweep does the rest.
-     */
-    async sweep(): Promise<void> {
-      chores.beginAll(ofWaiting);
-      flow.pump.whenJobsExist(() => ofWaiting.forEach((name) => chores.begin(name)));
+    /** To be called every minute. Never rejects. */
+    sweep(): Promise<void> {
       alerts?.wake();
-      for (const [name, chore] of ofSweep) {
-        if (stopped) return;
-        await Promise.resolve(chore()).catch((error) => {
-          if (!stopped) observer.failed(name, error);
-        });
-      }
+      return chores.sweep();
+    },
+    /** Resolves when no background work can go on without a timer or another system, and all of it is committed. */
+    async idle(): Promise<void> {
+      await committer.idle(); // A commit may hand deliveries to the pipeline.
+      await background.idle();
+      await committer.idle();
     },
     /** @param goOn with what the last process left, at once. False where each start is followed by a sweep. */
     async start(goOn = true): Promise<void> {
       await storage.disk.start();
       await heartbeat.start();
       flow.start();
-      if (goOn) chores.beginAll();
+      if (goOn) chores.resume();
     },
     /** No new claims, attempts in flight finish within `graceMs`, the rest is left due. */
     async stop(graceMs: number): Promise<void> {
-      await Promise.all([
-        flow.stop(graceMs),
-        chores.stop(),
-        recoveries.stop(),
-        catchUps.stop(),
-        alerts?.stop(),
-      ]);
-      await Promise.all([notifier.idle(), exchanges.idle()]);
-      await storage.stop();
+      await background.stop(graceMs);
       await committer.idle();
       await heartbeat.stop();
-      stopped = true;
     },
   };
 

@@ -97,7 +97,12 @@ export function wireSystem(foundation: Foundation, dialer: Dialer, email: System
   });
   // Where the store has no queue, timers and the sweep do all of it.
   if (queue) kv.listenQueue(system.poke).catch((error) => observer.failed("doorbell", error));
-  const stats = new Stats({ committer: system.committer, timers, now, instance: ids.ulid() });
+  const stats = new Stats({
+    committer: system.committer,
+    background: system.background,
+    now,
+    instance: ids.ulid(),
+  });
   const isActive = (): boolean => now() - Math.max(stats.countedAt, system.sawWorkAt()) < 1.5 * MINUTE_MS;
   const sampler = new BacklogSampler({
     kv,

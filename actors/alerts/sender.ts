@@ -14,9 +14,10 @@ import {
   MINUTE_MS,
   SECOND_MS,
 } from "../../lib/limits.ts";
+import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
+import type { Run, Task } from "../../lib/runtime/background/task.ts";
 import type { Mailer, MailFault } from "../../lib/runtime/mailer.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
-import { pause } from "../../lib/runtime/waits.ts";
 import type { KvKey } from "../../lib/store/key.ts";
 import { alertKeys } from "../../lib/store/rows/alerts.ts";
 import { type AlertTarget, updateAddress } from "./lists.ts";
@@ -34,6 +35,7 @@ export interface EmailReport extends AlertTarget {
 export interface SenderDeps extends PrepareDeps {
   mailer: Mailer;
   timers: Timers;
+  background: BackgroundRunner;
   /** `PM_RETRY_SCALE`. */
   retryScale: number;
   report(report: EmailReport): void;
@@ -46,117 +48,91 @@ const RENEW_MS = ALERT_LEASE_MS / 4;
 const SETTLE_RETRY_MS = 500;
 const FAULTS_TO_PAUSE = 20;
 const PAUSE_MS = 15 * SECOND_MS;
+/** A slow mail server may take minutes for one session. */
+const STUCK_AFTER_MS = 15 * MINUTE_MS;
 
-const targetOf = ([, scope, subject]: KvKey): AlertTarget => ({ scope, subject }) as AlertTarget;
+/** The key of a queue's task: its scope and its subject, neither of which contains a space. */
+const taskKeyOf = ([, scope, subject]: KvKey): string => `${scope as string} ${subject as string}`;
 
 export class AlertSender {
-  #wanted = false;
-  #scan: Promise<void> | null = null;
-  /** By subject. One that is being visited may wait here for its next visit. */
-  #waiting = new Map<string, AlertTarget>();
-  #visits = new Map<string, Promise<void>>();
-  #timer: { id: ReturnType<Timers["after"]>; due: number } | null = null;
+  readonly #scan: Task;
+  readonly #visits: Task<string>;
   #stop = new AbortController();
   #faultsInARow = 0;
   #pausedUntil = 0;
 
-  constructor(readonly d: SenderDeps) {}
-
-  get busy(): boolean {
-    const isDueSoon = this.#timer !== null && this.#timer.due - this.d.now() < RENEW_MS;
-    return this.#scan !== null || this.#visits.size > 0 || isDueSoon;
+  constructor(readonly d: SenderDeps) {
+    const { background, failed } = d;
+    this.#scan = background.task("alert_scan", () => this.#findWork(), {
+      failed,
+      expectsWork: () => this.#scan.nextWakeMs() < RENEW_MS,
+    });
+    this.#visits = background.task<string>("alert_emails", (run, key) => this.#visit(run, key), {
+      failed,
+      concurrency: MAX_SESSIONS,
+      stuckAfterMs: STUCK_AFTER_MS,
+    });
+    background.onStop(() => this.#stop.abort()); // What is not sent stays due.
   }
 
   /** Something may be due. Returns at once. */
   wake(): void {
-    if (this.#stop.signal.aborted) return;
-    if (this.d.now() < this.#pausedUntil) return this.#wakeAt(this.#pausedUntil);
-    this.#wanted = true;
-    this.#scan ??= this.#scanWhileWanted();
-  }
-
-  /** What is not sent stays due. */
-  async stop(): Promise<void> {
-    this.#stop.abort();
-    if (this.#timer !== null) this.d.timers.cancel(this.#timer.id);
-    await Promise.all([this.#scan, ...this.#visits.values()]);
-  }
-
-  async #scanWhileWanted(): Promise<void> {
-    await undefined; // it is noted as running before it can end
-    while (this.#wanted && !this.#stop.signal.aborted) {
-      this.#wanted = false;
-      await this.#findWork().catch(this.d.failed); // the next sweep tries again
-      this.#dispatch();
-    }
-    this.#scan = null;
+    this.#scan.wake();
   }
 
   async #findWork(): Promise<void> {
-    const { kv, now } = this.d, add = (target: AlertTarget) => this.#waiting.set(target.subject, target);
-    for await (const { key } of kv.list({ prefix: alertKeys.notices() })) add(targetOf(key));
+    const { kv, now } = this.d, found = new Set<string>();
+    if (now() < this.#pausedUntil) return this.#wakeAt(this.#pausedUntil);
+    for await (const { key } of kv.list({ prefix: alertKeys.notices() })) found.add(taskKeyOf(key));
     for await (const { key, value } of kv.list({ prefix: alertKeys.queues() })) {
       const due = Math.min(...headsOf(value).map((email) => email.due));
-      if (due <= now()) add(targetOf(key));
+      if (due <= now()) found.add(taskKeyOf(key));
       else this.#wakeAt(due);
     }
-  }
-
-  #dispatch(): void {
-    if (this.d.now() < this.#pausedUntil) return this.#wakeAt(this.#pausedUntil);
-    for (const [subject, target] of this.#waiting) {
-      if (this.#visits.size >= MAX_SESSIONS || this.#stop.signal.aborted) return;
-      if (this.#visits.has(subject)) continue;
-      this.#waiting.delete(subject);
-      const visit = this.#visit(target).catch(this.d.failed).finally(() => {
-        this.#visits.delete(subject);
-        this.#dispatch();
-      });
-      this.#visits.set(subject, visit);
-    }
+    for (const key of found) this.#visits.wake(key);
   }
 
   /** Sends one e-mail, then lets the other queues have their turn. */
-  async #visit(target: AlertTarget): Promise<void> {
-    if (target.subject !== target.scope) this.#wakeAt(await planEmails(this.d, target));
+  async #visit(run: Run, key: string): Promise<void> {
+    // The queue keeps its turn during a pause, so that queues which always fail cannot starve the others.
+    while (!run.checkpoint() && this.d.now() < this.#pausedUntil) {
+      await run.sleep(Math.min(MINUTE_MS, this.#pausedUntil - this.d.now()));
+    }
+    if (run.stopping()) return;
+    const [scope, subject] = key.split(" "), target = { scope, subject } as AlertTarget;
+    if (subject !== scope) this.#wakeAt(await planEmails(this.d, target));
     const next = await leaseNext(this.d, target);
     if (typeof next === "number") return this.#wakeAt(next);
-    this.#waiting.set(target.subject, target);
-    await this.#send(next);
+    this.#visits.wake(key);
+    await this.#send(run, next);
   }
 
   #wakeAt(due: number): void {
-    if (due >= (this.#timer?.due ?? Infinity) || this.#stop.signal.aborted) return;
-    if (this.#timer !== null) this.d.timers.cancel(this.#timer.id);
-    const id = this.d.timers.after(Math.min(MINUTE_MS, Math.max(1, due - this.d.now())), () => {
-      this.#timer = null;
-      this.wake();
-    });
-    this.#timer = { id, due };
+    if (due < Infinity) this.#scan.wakeAfter(Math.min(MINUTE_MS, Math.max(1, due - this.d.now())));
   }
 
-  async #send(lease: Lease): Promise<void> {
+  async #send(run: Run, lease: Lease): Promise<void> {
     const { d } = this, { target, email } = lease, kind = email.notice?.kind ?? "confirmation";
     const prepared = await prepareEmail(d, lease);
-    if (prepared === null) return await this.#settle(lease, { kind: "done" });
+    if (prepared === null) return await this.#settle(run, lease, { kind: "done" });
     const isExpired = d.now() - email.created_at > ALERT_EXPIRY_MS;
     const fault: MailFault | null = isExpired
       ? { reason: "timeout" }
-      : await this.#whileLeased(lease, (signal) => d.mailer.send(prepared.email, signal));
+      : await this.#whileLeased(lease, (signal) => run.waitFor(d.mailer.send(prepared.email, signal)));
     if (fault?.reason === "aborted") {
-      return await this.#settle(lease, { kind: "retry", due: d.now(), failures: email.failures });
+      return await this.#settle(run, lease, { kind: "retry", due: d.now(), failures: email.failures });
     }
     if (fault !== null && fault.reason !== "rejected" && !isExpired) {
       if (++this.#faultsInARow >= FAULTS_TO_PAUSE) this.#pausedUntil = d.now() + PAUSE_MS * d.retryScale;
       const delayMs = ALERT_RETRY_DELAYS_MS[email.failures] ?? ALERT_RETRY_DELAYS_MS.at(-1)!;
       const due = d.now() + Math.ceil(delayMs * d.retryScale);
-      await this.#settle(lease, { kind: "retry", due, failures: email.failures + 1 });
+      await this.#settle(run, lease, { kind: "retry", due, failures: email.failures + 1 });
       return d.report({ ...target, kind, result: "deferred", fault });
     }
     if (!isExpired) this.#faultsInARow = this.#pausedUntil = 0;
     const ids = prepared.recipients.map(({ id }) => id), isSent = fault === null;
     const known = kind === "failing" && isSent ? { told: ids } : kind === "disabled" ? {} : { untold: ids };
-    await this.#settle(lease, { kind: "done", ...known });
+    await this.#settle(run, lease, { kind: "done", ...known });
     d.report({ ...target, kind, result: isSent ? "sent" : "failed", fault });
     if (isSent && prepared.recipients.every(({ failed_at }) => failed_at === null)) return;
     const failed_at = isSent ? null : d.now();
@@ -187,14 +163,14 @@ export class AlertSender {
   }
 
   /** Waits for a store that is away: an e-mail whose result is not recorded would be sent again. */
-  async #settle(lease: Lease, settlement: Settlement): Promise<void> {
+  async #settle(run: Run, lease: Lease, settlement: Settlement): Promise<void> {
     for (let tries = 1;; tries++) {
       try {
         return await settle(this.d, lease, settlement);
       } catch (error) {
         if (this.#stop.signal.aborted) throw error;
         if (tries === 1) this.d.failed(error);
-        await pause(SETTLE_RETRY_MS, this.d.timers);
+        await run.sleep(SETTLE_RETRY_MS);
       }
     }
   }

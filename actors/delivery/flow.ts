@@ -12,7 +12,9 @@
  * A job row leaves the store only with its results (J2). Until then whoever finds it due does its work again (J1).
  */
 import type { EndpointId, EventKey, Ids } from "../../lib/ids.ts";
-import { SECOND_MS } from "../../lib/limits.ts";
+import { SECOND_MS, VISIBILITY_MS } from "../../lib/limits.ts";
+import type { Activity, Operation } from "../../lib/runtime/background/activity.ts";
+import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
 import type { TimerId, Timers } from "../../lib/runtime/ports.ts";
 import type { Combined, Committer } from "../../lib/store/committer.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
@@ -43,6 +45,7 @@ import { AttemptRunner } from "./pipeline/attempt_runner.ts";
 export interface FlowDeps extends Omit<DeliverDeps, "directory"> {
   exchanges: RecorderDeps["exchanges"] & DeliverDeps["exchanges"];
   outages: RecorderDeps["outages"];
+  background: BackgroundRunner;
   kv: Kv;
   committer: Committer;
   jobs: Jobs;
@@ -67,6 +70,8 @@ export interface FlowDeps extends Omit<DeliverDeps, "directory"> {
 }
 
 const HANDOVER_CHECK_MS = SECOND_MS / 2;
+/** A claim that is still in memory so long after it was taken has outlived its lease and any attempt (V1). */
+const STUCK_AFTER_MS = 5 * VISIBILITY_MS;
 
 export class Flow {
   readonly recorder: Recorder;
@@ -80,7 +85,8 @@ export class Flow {
   readonly #handOff: HandOff;
   readonly #admission: AdmissionControl;
   readonly #attempts: AttemptRunner;
-  #claims = new Set<OpenClaim>();
+  readonly #activity: Activity;
+  #claims = new Map<OpenClaim, Operation>();
   #handover: TimerId | null = null;
   #stopping = false;
   /** Jobs whose deliveries are being made. */
@@ -88,6 +94,12 @@ export class Flow {
   #emptied: (() => void) | null = null;
 
   constructor(readonly d: FlowDeps) {
+    this.#activity = d.background.activity("deliveries", {
+      stuckAfterMs: STUCK_AFTER_MS,
+      detached: true, // `stop` decides how long attempts may take
+      expectsWork: () => this.busy,
+    });
+    d.background.onStop((graceMs) => this.stop(graceMs));
     this.memory = new MemoryBudget(d.maxInFlight, () => this.#freed(), d);
     this.lanes = new Lanes({
       ...d,
@@ -125,8 +137,8 @@ export class Flow {
       open: (claim) => void this.#open(claim, null, () => {}),
       noteDue: (due) => (this.pump.sawJob(), this.pump.noteDue(due)),
       stored: (endpoint) => this.#stored(endpoint),
-      adopt: (claim) => void this.#claims.add(claim),
-      released: (claim) => void this.#claims.delete(claim),
+      adopt: (claim) => this.#hold(claim),
+      released: (claim) => this.#release(claim),
       recorded: d.observer.recorded,
       endpointsChanged: () => (d.directory.invalidate(), d.observer.noticesWritten?.()),
       disabled: d.observer.disabled,
@@ -157,7 +169,7 @@ export class Flow {
     this.lanes.stop();
     await this.pump.stop();
     if (this.#handover !== null) this.d.timers.cancel(this.#handover);
-    for (const claim of this.#claims) {
+    for (const claim of this.#claims.keys()) {
       this.gate.waitNoMore(claim);
       for (const delivery of claim.open) {
         if (!delivery.started && this.lanes.remove(delivery)) {
@@ -166,9 +178,13 @@ export class Flow {
       }
     }
     await this.#drained(graceMs);
-    await Promise.all([this.recorder.stop(), this.rateLimits.stop()]);
+    this.rateLimits.stop();
+    await this.recorder.stop();
     // What cannot be given back now is free when its claim runs out.
-    await releaseClaims(this.#claims, this.d).catch((error) => this.d.observer.failed("give_back", error));
+    await releaseClaims(this.#claims.keys(), this.d).catch((error) =>
+      this.d.observer.failed("give_back", error)
+    );
+    for (const operation of this.#claims.values()) operation.end();
   }
 
   /** Whether jobs are under way here, or due rows wait for room. */
@@ -176,10 +192,19 @@ export class Flow {
     return this.#claims.size > 0 || this.memory.size > 0 || this.#admission.hasWaiting;
   }
 
+  #hold(claim: OpenClaim): void {
+    this.#claims.set(claim, this.#activity.begin());
+  }
+
+  #release(claim: OpenClaim): void {
+    this.#claims.get(claim)?.end();
+    this.#claims.delete(claim);
+  }
+
   /** A claimed job becomes deliveries. Each enters its endpoint's lane, in the room that was promised to the job. */
   async #open(claimed: Claim, hot: Hot | null, release: () => void): Promise<void> {
     const claim = openClaim(claimed, this.d.now());
-    this.#claims.add(claim);
+    this.#hold(claim);
     this.#opening.add(claim);
     const parts = await this.#partsOf(claim, hot).catch((error) => this.#threw(claim, claim.job, error));
     let left = parts.length;
@@ -291,7 +316,7 @@ export class Flow {
   /** Fanout jobs whose attempts are open for 2 s give them to Deliver rows (J1). */
   #armHandover(): void {
     this.#handover = this.d.timers.after(HANDOVER_CHECK_MS, () => {
-      for (const claim of this.#claims) if (claim.job.kind === "fanout") this.recorder.touch(claim);
+      for (const claim of this.#claims.keys()) if (claim.job.kind === "fanout") this.recorder.touch(claim);
       if (!this.#stopping) this.#armHandover();
     });
   }

@@ -21,7 +21,7 @@ export interface ChoreDeps {
   owners: Owners;
   now(): number;
   jobs: Pick<Jobs, "instance">;
-  /** The process ends: a chore that lasts leaves the rest to the next start. */
+  /** The process ends: a chore that lasts leaves the rest to the next start. Each call counts as progress. */
   stopping(): boolean;
 }
 

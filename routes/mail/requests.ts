@@ -213,8 +213,8 @@ async function exportOf(services: Services, owner: OwnerRef): Promise<ExportRow>
 export async function takeFirstSteps(services: Services, owner: OwnerRef): Promise<RequestRow> {
   try {
     const row = await advanceRequest(services, owner, (taken) => taken < STEPS_AT_ONCE);
-    if (row.due !== null) services.chores.begin("jobs");
-    services.chores.begin("deleted");
+    if (row.due !== null) services.background.wake("jobs");
+    services.background.wake("deleted");
     return row;
   } catch {
     services.log.warn("job_left_to_sweep", { job_id: owner.id });

@@ -5,6 +5,7 @@
  */
 import type { Receiver } from "../../actors/delivery/matching/matcher.ts";
 import type { FilterTried } from "../../actors/delivery/operator/try_filter.ts";
+import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import type { Away } from "../../lib/store/away.ts";
 import type { Kv, Write } from "../../lib/store/kv.ts";
@@ -24,7 +25,6 @@ import type { Jobs } from "../../lib/store/jobs.ts";
 import type { Sealer } from "../../lib/runtime/seal.ts";
 import type { Outboxes } from "../../actors/outbox/outboxes.ts";
 import type { Owners } from "../../actors/outbox/owner.ts";
-import type { Chores } from "../../actors/outbox/chores.ts";
 import type { Storage } from "../../actors/outbox/storage/storage.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import type { EventTypes } from "../../actors/outbox/event_types.ts";
@@ -144,10 +144,10 @@ export interface Services {
   schema: Pick<Schema, "version"> | undefined;
   committer: Committer;
   owners: Owners;
-  /** Does at once what would be done within a minute. */
-  chores: Pick<Chores, "begin">;
+  /** Wakes background tasks ahead of their schedule, and tells how they are doing. */
+  background: Pick<BackgroundRunner, "wake" | "activity" | "status" | "stuck">;
   /** What tenants store, and the room on the disk. */
-  storage: Pick<Storage, "refusal" | "usageOf" | "largest" | "disk" | "idle">;
+  storage: Pick<Storage, "refusal" | "usageOf" | "largest" | "disk">;
   now(): number;
   timers: Timers;
   /** Carries the viewer's time zone through a request of the console. */

@@ -2,6 +2,7 @@
  * A whole API over an in-memory KV. The committer, owners, guard, sealer and pipeline are the real ones, but
  * the pump does not run. Faked are the clock, randomness (seeded), DNS answers and the dialled socket.
  */
+import { within } from "../support/within.ts";
 import { Away } from "../../lib/store/away.ts";
 import assert from "node:assert/strict";
 import * as z from "zod";
@@ -75,6 +76,8 @@ export interface Api {
   dns: Map<string, Addresses>;
   dialled: DialRequest[];
   rows: readonly Route[];
+  /** Waits for the background work that earlier requests have caused. */
+  idle(): Promise<void>;
   fetch(request: Request, address?: string): Promise<Response>;
   call(method: string, path: string, call?: Call): Promise<Answer>;
   key(spec?: Partial<KeySpec>): Promise<{ secret: string; row: KeyRow }>;
@@ -115,7 +118,7 @@ export function withApi(body: (api: Api) => Promise<void>, options: ApiOptions =
     const api = makeApi(kv, options);
     try {
       await body(api);
-      await api.services.committer.idle();
+      await api.idle();
     } finally {
       kv.close();
     }
@@ -174,7 +177,7 @@ export function serve(
     & Pick<Services["config"], "hashKey" | "keyPepper">
     & Pick<Services, "log" | "metrics">,
   options: ApiOptions = {},
-): Pick<Api, "services" | "rows" | "fetch"> {
+): Pick<Api, "services" | "rows" | "fetch" | "idle"> {
   const timers = options.timers ?? realTimers;
   const services = servicesOf(system, {
     config: {
@@ -203,7 +206,7 @@ export function serve(
   const rows = [...allRoutes(services.config), ...options.extra ?? []];
   const app = createApp(rows, services);
   const fetch = async (request: Request, address = "192.0.2.1") => await app.fetch(request, { address });
-  return { services, rows, fetch };
+  return { services, rows, fetch, idle: () => within("the system is idle", system.idle()) };
 }
 
 /** How a test calls a server and makes what it needs there. */

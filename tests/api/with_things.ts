@@ -8,7 +8,7 @@ let original: { things: Things; rows: Deno.KvEntry<unknown>[]; now: number } | u
 
 const build = withApi(async (api) => {
   const all = await things(api);
-  await api.services.committer.idle();
+  await api.idle();
   original = { things: all, rows: await Array.fromAsync(api.kv.list({ prefix: [] })), now: api.now };
 });
 

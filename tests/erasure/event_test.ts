@@ -122,7 +122,7 @@ Deno.test("the retry of an attempt that was in flight during the erasure ends in
     await w.advance(2_000);
     assert.deepEqual(await outcomes(id, event), [500]);
     await w.jump(SECOND_PASS_AFTER_MS);
-    w.first.system.chores.begin("payload_erasures");
+    w.first.system.background.wake("payload_erasures");
     await w.settle();
     assert.deepEqual(await outcomes(id, event), [500, "event_unavailable"]);
     assert.deepEqual(mentioning(await dump(w), ["^erasing"]), []);

@@ -26,7 +26,7 @@ Deno.test("an owner's payloads are erased within the request, and nobody else's,
     w.time.now--; // in the same millisecond as the erasure, so that only its sequence tells
     assert.deepEqual(await outcomes(id, await send(OWNER, "KEPT")), [200]);
     await w.jump(SECOND_PASS_AFTER_MS);
-    w.first.system.chores.begin("payload_erasures");
+    w.first.system.background.wake("payload_erasures");
     await w.settle();
     assert.deepEqual([await holding(w, "PRIVATE"), await holding(w, "KEPT"), await holding(w, "^erasing")], [
       0,

@@ -186,7 +186,7 @@ Deno.test(
       if (!written.some(([family, kind]) => family === "own" && kind === "job")) return;
       if (++commits === 2) first.crash(); // the first one claims the request
     };
-    first.system.chores.begin("jobs");
+    first.system.background.wake("jobs");
     await w.advance(SECOND_MS);
     assert.ok(first.crashed);
     await w.isolate();
@@ -273,7 +273,7 @@ Deno.test(
     await w.settle();
     assert.equal((await parked(w)).length, 3);
     await erase(w.first);
-    w.first.system.chores.begin("deleted");
+    w.first.system.background.wake("deleted");
     await w.advance(SECOND_MS);
     assert.deepEqual(await ends(), dead(3));
     assert.deepEqual(await parked(w), []);

@@ -1,6 +1,6 @@
 /** `GET /v1/events?q=`: what a text finds, for whom, and what a row says. */
 import assert from "node:assert/strict";
-import type { Chores } from "../../actors/outbox/chores.ts";
+import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import { type Api, refused, withApi, world as accounts } from "../api/support.ts";
 import { allPages, idsOf, plant, search } from "./support.ts";
@@ -199,7 +199,7 @@ Deno.test(
     );
 
     assert.ok((await api.call("DELETE", `/v1/events/${ofP}/payload`, { key: platform })).status < 300);
-    await (api.services.chores as Chores).stop(); // the tenant's rows stay
+    (api.services.background as BackgroundRunner).disable("tenant_deletions"); // the tenant's rows stay
     assert.ok((await api.call("DELETE", `/v1/tenants/${lone}`, { key: platform })).status < 300);
     assert.deepEqual(idsOf(await search(api, platform, { q: "secret" })), [ofQ]);
     for (const text of ["", "order-1", "paid-1"]) {

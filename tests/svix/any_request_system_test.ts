@@ -43,7 +43,7 @@ Deno.test(
         if (status >= 400) assert.equal(await rowsOf(api), before, `${what} has an effect`);
         const running = { prefix: recoveryKeys.allRunning() };
         await eventually("recoveries end", async () => (await api.kv.list(running).next()).done);
-        await api.services.committer.idle();
+        await api.idle();
       }
     }
   }, SVIX_ON),

@@ -20,6 +20,7 @@ import {
   ulidTime,
 } from "../../../lib/ids.ts";
 import { DAY_MS, MINUTE_MS, REPLAY_WINDOW_MS } from "../../../lib/limits.ts";
+import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import { Cache } from "../../../lib/runtime/cache.ts";
 import { sealAad, type Sealer } from "../../../lib/runtime/seal.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
@@ -49,6 +50,7 @@ import { idsAadOf, isStoredWith, sharedAnswer, unseal } from "./shared_response.
 export interface ExchangeDeps {
   kv: Kv;
   committer: Committer;
+  background: BackgroundRunner;
   now(): number;
   hashKey: Uint8Array;
   sealer: Pick<Sealer, "seal" | "open">;
@@ -78,8 +80,6 @@ export interface Exchanges {
   erase(endpoint: EndpointId, attempt: AttemptRow, url: string, extra?: Write[]): Promise<void>;
   /** Erases the responses that were stored with an event's attempts. */
   eraseOfEvent(endpoint: EndpointId, event: EventKey, attempts: readonly AttemptRow[]): Promise<void>;
-  /** Resolves once all that is to be kept is stored. */
-  idle(): Promise<void>;
 }
 
 /** New answers of one endpoint that an instance keeps in a minute. Other attempts have their timing alone. */
@@ -117,7 +117,7 @@ export function headersOfAttempt(kept: Record<string, string>, attempt: AttemptR
 export function makeExchanges(d: ExchangeDeps): Exchanges {
   const { kv, sealer, now } = d;
   const lookedUp = new Cache<string, void>(now, MINUTE_MS);
-  const open = new Set<Promise<void>>();
+  const storing = d.background.activity("exchange");
   /** Answers kept in the present minute. */
   const taken = new Map<EndpointId, number>();
   let minute = 0;
@@ -206,11 +206,8 @@ export function makeExchanges(d: ExchangeDeps): Exchanges {
       return { ...health, answers };
     },
     async keep(endpoint, id, event, kept) {
-      const done = lookedUp.get(`${endpoint} ${id}`, () => store(endpoint, id, event, kept))
+      await lookedUp.get(`${endpoint} ${id}`, () => storing.track(store(endpoint, id, event, kept)))
         .catch((error) => d.failed("exchange", error, { endpoint_id: endpoint }));
-      open.add(done);
-      await done;
-      open.delete(done);
     },
     async erase(endpoint, { exchange }, url, extra = []) {
       if (exchange?.id === undefined) return;
@@ -238,7 +235,6 @@ export function makeExchanges(d: ExchangeDeps): Exchanges {
         lookedUp.delete(`${endpoint} ${id}`);
       }
     },
-    idle: async () => void await Promise.all(open),
     async of(endpoint, attempt) {
       const { exchange } = attempt;
       if (exchange?.id === undefined) return null;

@@ -8,25 +8,26 @@
 import { invalidState, notFound } from "../../../lib/errors.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
 import {
   allowsVersion,
   CATCH_UP_VERSION,
   requireVersion,
   type StoreFormat,
 } from "../../../lib/store/formats.ts";
+import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
+import type { Run, Task } from "../../../lib/runtime/background/task.ts";
 import type { Write } from "../../../lib/store/kv.ts";
 import type { LogContext } from "../model/log_context.ts";
 import { heldBy } from "../model/target.ts";
 import { Feeder, type FeederDeps } from "./feeder.ts";
-import { JobScanner } from "./job_scanner.ts";
+import { JobScanner, STUCK_AFTER_MS } from "./job_scanner.ts";
 import { findPending, OutageWatch } from "./outage_watch.ts";
 import { type Step, step, type StepDeps } from "./step.ts";
 import { begin } from "./transitions.ts";
 
 export interface CatchUpsDeps extends StepDeps, FeederDeps {
   schema: StoreFormat;
-  timers: Timers;
+  background: BackgroundRunner;
   /** Instances that live on the store. */
   instances(): number;
   failed(what: string, error: unknown, about?: LogContext): void;
@@ -41,18 +42,24 @@ const AFTER_FAULT_MS = 5 * SECOND_MS;
 export class CatchUps {
   readonly #scanner: JobScanner;
   readonly #watch: OutageWatch;
-  readonly #running = new Map<EndpointId, Promise<void>>();
+  readonly #task: Task<EndpointId>;
   /** Endpoints that may have recovered since their outages were read. */
   readonly #unchecked = new Set<EndpointId>();
-  readonly #later = new Map<EndpointId, TimerId>();
-  readonly #pauses = new Map<TimerId, () => void>();
   readonly #waitingForTurn: (() => void)[] = [];
   #steps = 0;
-  #stopping = false;
 
   constructor(readonly d: CatchUpsDeps) {
-    const stopping = () => this.#stopping;
-    this.#scanner = new JobScanner({ ...d, stopping, pause: (ms) => this.#pause(ms) });
+    this.#task = d.background.task<EndpointId>("catch_up_endpoint", async (run, endpoint) => {
+      const at = await this.#drive(run, endpoint);
+      if (at !== null) this.#task.wakeAfter(Math.max(0, at - d.now()), endpoint);
+    }, {
+      stuckAfterMs: STUCK_AFTER_MS,
+      failed: (error, endpoint_id) => {
+        d.failed("catch_up", error, { endpoint_id });
+        this.#task.wakeAfter(AFTER_FAULT_MS, endpoint_id);
+      },
+    });
+    this.#scanner = new JobScanner(d);
     this.#watch = new OutageWatch({ ...d, recovered: (endpoint) => this.resume(endpoint) });
   }
 
@@ -94,12 +101,9 @@ export class CatchUps {
 
   /** Begins the endpoint's catch-up if an outage is over, and runs the one that it has. Returns at once. */
   resume(endpoint: EndpointId): void {
-    if (this.#stopping || !allowsVersion(this.d.schema, CATCH_UP_VERSION)) return;
-    const timer = this.#later.get(endpoint);
-    if (timer !== undefined) this.d.timers.cancel(timer);
-    this.#later.delete(endpoint);
+    if (!allowsVersion(this.d.schema, CATCH_UP_VERSION)) return;
     this.#unchecked.add(endpoint);
-    if (!this.#running.has(endpoint)) this.#running.set(endpoint, this.#run(endpoint));
+    this.#task.wake(endpoint);
   }
 
   /** `resume` for each endpoint that needs it. */
@@ -109,39 +113,14 @@ export class CatchUps {
     this.#watch.replace(failing);
   }
 
-  get busy(): boolean {
-    return this.#running.size > 0;
-  }
-
-  async stop(): Promise<void> {
-    this.#stopping = true;
-    for (const timer of [...this.#later.values(), ...this.#pauses.keys()]) this.d.timers.cancel(timer);
-    for (const end of this.#pauses.values()) end();
-    await Promise.all([this.#watch.stop(), ...this.#running.values()]);
-  }
-
-  async #run(endpoint_id: EndpointId): Promise<void> {
-    await undefined; // it is noted as running before it does anything
-    let at: number | null;
-    do {
-      at = await this.#drive(endpoint_id).catch((error) => {
-        this.d.failed("catch_up", error, { endpoint_id });
-        this.#unchecked.delete(endpoint_id);
-        return this.d.now() + AFTER_FAULT_MS;
-      });
-    } while (this.#unchecked.has(endpoint_id) && !this.#stopping);
-    this.#running.delete(endpoint_id);
-    if (at === null || this.#stopping) return;
-    const timer = this.d.timers.after(Math.max(0, at - this.d.now()), () => this.resume(endpoint_id));
-    this.#later.set(endpoint_id, timer);
-  }
-
   /** @returns when to go on, Unix ms. Null: not by itself. */
-  async #drive(endpoint: EndpointId): Promise<number | null> {
+  async #drive(run: Run, endpoint: EndpointId): Promise<number | null> {
     const feeder = new Feeder(endpoint, this.d);
     let lookMs = FIRST_LOOK_MS, foundNothingAt: string | null = null;
-    while (!this.#stopping) {
+    this.#unchecked.add(endpoint);
+    while (!run.checkpoint()) {
       const next: Step = await this.#inTurn(async () => {
+        if (run.stopping()) return { kind: "over" };
         if (this.#unchecked.delete(endpoint)) await begin(endpoint, "success", this.d);
         return await step(feeder, foundNothingAt, this.d);
       });
@@ -151,17 +130,17 @@ export class CatchUps {
         if (feeder.isIdle && feeder.queue.length === 0 || next.at - this.d.now() > AFTER_FAULT_MS) {
           return next.at;
         }
-        await this.#pause(Math.min(LAST_LOOK_MS, next.at - this.d.now())); // a short throttle costs no new scan
+        await run.sleep(Math.min(LAST_LOOK_MS, next.at - this.d.now())); // a short throttle costs no new scan
       } else if (next.kind === "stopped") {
         this.outageBegan(endpoint, next.lastSuccessAt);
-        this.#unchecked.add(endpoint); // the next success may have come already
+        this.resume(endpoint); // the next success may have come already
         return null;
       } else if (next.kind === "scan") {
-        feeder.queue = await this.#scanner.find(endpoint, next.row);
+        feeder.queue = await run.waitFor(this.#scanner.find(endpoint, next.row));
         if (feeder.queue.length === 0) foundNothingAt = next.versionstamp;
       } else if (next.kind === "waits") {
         if (next.attempted) lookMs = FIRST_LOOK_MS;
-        await this.#pause(lookMs);
+        await run.sleep(lookMs);
         lookMs = Math.min(2 * lookMs, LAST_LOOK_MS);
       } else lookMs = FIRST_LOOK_MS;
     }
@@ -172,19 +151,11 @@ export class CatchUps {
     if (this.#steps < MAX_STEPS) this.#steps++;
     else await new Promise<void>((resolve) => this.#waitingForTurn.push(resolve));
     try {
-      return this.#stopping ? { kind: "over" } : await work();
+      return await work();
     } finally {
       const next = this.#waitingForTurn.shift();
       if (next === undefined) this.#steps--;
       else next();
     }
-  }
-
-  #pause(ms: number): Promise<void> {
-    if (this.#stopping || ms <= 0) return Promise.resolve();
-    return new Promise((resolve) => {
-      const timer = this.d.timers.after(ms, () => (this.#pauses.delete(timer), resolve()));
-      this.#pauses.set(timer, resolve);
-    });
   }
 }

@@ -3,6 +3,9 @@
  * endpoints that ask meanwhile, and passes take a part of the time at the most.
  */
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
+import { MINUTE_MS } from "../../../lib/limits.ts";
+import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
+import type { Run, Task } from "../../../lib/runtime/background/task.ts";
 import type { Jobs } from "../../../lib/store/jobs.ts";
 import { type Key, within } from "../../../lib/store/key.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
@@ -17,9 +20,7 @@ export interface JobScannerDeps extends MemoryDeps {
   now(): number;
   /** Monotonic ms. */
   clock(): number;
-  /** Resolves after so many ms, or at a stop. */
-  pause(ms: number): Promise<void>;
-  stopping(): boolean;
+  background: BackgroundRunner;
 }
 
 /** Keys that one pass keeps: of one endpoint, and of all, unless that leaves each less than the last figure. */
@@ -27,6 +28,8 @@ const MAX_ROWS_OF_ENDPOINT = 20_000, MAX_ROWS = 100_000, MIN_ROWS_OF_ENDPOINT = 
 /** A pass is followed by a pause so many times as long, and at least this long, in which requests gather. */
 const PAUSE_PER_PASS = 3, MIN_PAUSE_MS = 50;
 const PAGE = 500;
+/** A pass over a large backlog takes minutes with its pause, and catch-ups wait for it. */
+export const STUCK_AFTER_MS = 15 * MINUTE_MS;
 
 interface Request {
   row: CatchUpRow;
@@ -50,10 +53,14 @@ export function coveredItems(
 
 export class JobScanner {
   #requests = new Map<EndpointId, Request>();
-  #running = false;
+  readonly #task: Task;
   #nextAt = -Infinity;
 
-  constructor(readonly d: JobScannerDeps) {}
+  constructor(readonly d: JobScannerDeps) {
+    this.#task = d.background.task("catch_up_scan", (run) => this.#run(run), {
+      stuckAfterMs: STUCK_AFTER_MS,
+    });
+  }
 
   /**
    * Keys of the endpoint's rows, or of many of them, in reverse order of their turn. Those with the fewest early attempts
@@ -63,31 +70,28 @@ export class JobScanner {
   find(endpoint: EndpointId, row: CatchUpRow): Promise<Key<Job>[]> {
     const result = Promise.withResolvers<Key<Job>[]>();
     this.#requests.set(endpoint, { row, found: [], result });
-    if (!this.#running) void this.#run();
+    this.#task.wake().then(() => result.resolve([])); // A stop may cancel the pass.
     return result.promise;
   }
 
-  async #run(): Promise<void> {
-    this.#running = true;
-    while (this.#requests.size > 0) {
-      await this.d.pause(Math.max(0, Math.ceil(this.#nextAt - this.d.clock())));
-      const requests = this.#requests, began = this.d.clock();
-      this.#requests = new Map();
-      const share = Math.max(MIN_ROWS_OF_ENDPOINT, Math.floor(fitted(MAX_ROWS, this.d) / requests.size));
-      for (const [shard, some] of Map.groupBy(requests, ([endpoint]) => this.d.jobs.shardOf(endpoint))) {
-        await this.#scan(shard, new Map(some), Math.min(MAX_ROWS_OF_ENDPOINT, share))
-          .catch((error) => some.forEach(([, { result }]) => result.reject(error)));
-      }
-      this.#nextAt = this.d.clock() + Math.max(MIN_PAUSE_MS, (this.d.clock() - began) * PAUSE_PER_PASS);
+  async #run(run: Run): Promise<void> {
+    if (this.#requests.size === 0) return;
+    await run.sleep(Math.max(0, Math.ceil(this.#nextAt - this.d.clock())));
+    const requests = this.#requests, began = this.d.clock();
+    this.#requests = new Map();
+    const share = Math.max(MIN_ROWS_OF_ENDPOINT, Math.floor(fitted(MAX_ROWS, this.d) / requests.size));
+    for (const [shard, some] of Map.groupBy(requests, ([endpoint]) => this.d.jobs.shardOf(endpoint))) {
+      await this.#scan(run, shard, new Map(some), Math.min(MAX_ROWS_OF_ENDPOINT, share))
+        .catch((error) => some.forEach(([, { result }]) => result.reject(error)));
     }
-    this.#running = false;
+    this.#nextAt = this.d.clock() + Math.max(MIN_PAUSE_MS, (this.d.clock() - began) * PAUSE_PER_PASS);
   }
 
-  async #scan(shard: number, open: Map<EndpointId, Request>, maxRows: number): Promise<void> {
+  async #scan(run: Run, shard: number, open: Map<EndpointId, Request>, maxRows: number): Promise<void> {
     const prefix = jobKeys.jobsOfShard(shard), start = within(prefix, this.d.now());
-    const rows = this.d.stopping() ? [] : this.d.kv.list({ prefix, start }, { batchSize: PAGE });
+    const rows = run.stopping() ? [] : this.d.kv.list({ prefix, start }, { batchSize: PAGE });
     for await (const { key, value: job } of rows) {
-      if (this.d.stopping()) break;
+      if (run.checkpoint()) break;
       const request = job.kind === "deliver" ? open.get(job.endpoint) : undefined;
       if (job.kind !== "deliver" || request === undefined) continue;
       const [first] = coveredItems(request.row, key as Key<Job>, job, this.d.now());

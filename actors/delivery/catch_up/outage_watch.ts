@@ -4,7 +4,8 @@
  */
 import type { EndpointId } from "../../../lib/ids.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
+import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
+import type { Task } from "../../../lib/runtime/background/task.ts";
 import { getAll, type Kv, type KvEntry } from "../../../lib/store/kv.ts";
 import {
   catchUpKeys,
@@ -17,7 +18,7 @@ import { isExpired, isOver, remove, type TransitionDeps } from "./transitions.ts
 
 export interface OutageWatchDeps {
   kv: Kv;
-  timers: Timers;
+  background: BackgroundRunner;
   instances(): number;
   recovered(endpoint: EndpointId): void;
   failed(what: string, error: unknown): void;
@@ -30,11 +31,13 @@ const PAGE = 500;
 /** Polls the health of failing endpoints, while other instances live. */
 export class OutageWatch {
   readonly #outages = new Map<EndpointId, OutageRow>();
-  #timer: TimerId | null = null;
-  #polling: Promise<void> | null = null;
-  #stopped = false;
+  readonly #task: Task;
 
-  constructor(readonly d: OutageWatchDeps) {}
+  constructor(readonly d: OutageWatchDeps) {
+    this.#task = d.background.task("outage_watch", () => this.#poll().finally(() => this.#arm()), {
+      failed: (error) => d.failed("catch_up", error),
+    });
+  }
 
   add(endpoint: EndpointId, outage: OutageRow): void {
     this.#outages.set(endpoint, outage);
@@ -47,21 +50,8 @@ export class OutageWatch {
     for (const [endpoint, outage] of outages) this.add(endpoint, outage);
   }
 
-  async stop(): Promise<void> {
-    this.#stopped = true;
-    if (this.#timer !== null) this.d.timers.cancel(this.#timer);
-    await this.#polling;
-  }
-
   #arm(): void {
-    if (this.#stopped || this.#outages.size === 0 || this.#timer !== null || this.#polling !== null) return;
-    this.#timer = this.d.timers.after(POLL_MS, () => {
-      this.#timer = null;
-      this.#polling = this.#poll().catch((error) => this.d.failed("catch_up", error)).then(() => {
-        this.#polling = null;
-        this.#arm();
-      });
-    });
+    if (this.#outages.size > 0) this.#task.wakeAfter(POLL_MS);
   }
 
   async #poll(): Promise<void> {

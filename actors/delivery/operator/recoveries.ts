@@ -13,8 +13,8 @@ import { invalidState, notFound } from "../../../lib/errors.ts";
 import type { EndpointId, EventKey, Id } from "../../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { takes } from "../../../lib/match.ts";
-import type { Timers } from "../../../lib/runtime/ports.ts";
-import { inTime } from "../../../lib/runtime/waits.ts";
+import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
+import type { Run, Task } from "../../../lib/runtime/background/task.ts";
 import { change } from "../../../lib/store/change.ts";
 import type { Unit } from "../../../lib/store/committer.ts";
 import type { Write } from "../../../lib/store/kv.ts";
@@ -33,7 +33,7 @@ import { counted, KEPT_MS, recoveryWrites, type Step, step } from "./recovery_st
 import { receivable, type ReplayDeps } from "./replay.ts";
 
 export interface RecoveriesDeps extends ReplayDeps {
-  timers: Timers;
+  background: BackgroundRunner;
   failed(what: string, error: unknown, about?: LogContext): void;
 }
 
@@ -65,16 +65,21 @@ const MAX_SHOWN = 100;
 const MAX_RUNNING = 10;
 
 type Ref = Pick<RecoveryRow, "endpoint" | "id">;
+type TaskKey = `${EndpointId} ${Id<"recovery">}`;
+
+function refOf(key: TaskKey): Ref {
+  const [endpoint, id] = key.split(" ");
+  return { endpoint, id } as Ref;
+}
 
 export class Recoveries {
-  /** Those this instance goes on with. */
-  #driven = new Map<string, Promise<void>>();
-  /** Resumed since they were looked at last. */
-  #again = new Set<string>();
-  #stopped = Promise.withResolvers<void>();
-  #stopping = false;
+  readonly #task: Task<TaskKey>;
 
-  constructor(readonly d: RecoveriesDeps) {}
+  constructor(readonly d: RecoveriesDeps) {
+    this.#task = d.background.task<TaskKey>("recovery", (run, key) => this.#steps(run, refOf(key)), {
+      failed: (error, key) => d.failed("recovery", error, { endpoint_id: refOf(key).endpoint }),
+    });
+  }
 
   /** `extra` rows (audit) ride with its own. @throws ApiError 404; 409 for a disabled endpoint, or with too many others. */
   async start(endpoint: EndpointId, selection: RecoverySelection, extra: Write[] = []): Promise<RecoveryRow> {
@@ -155,16 +160,6 @@ export class Recoveries {
     }
   }
 
-  get busy(): boolean {
-    return this.#driven.size > 0;
-  }
-
-  async stop(): Promise<void> {
-    this.#stopping = true;
-    this.#stopped.resolve();
-    await Promise.all(this.#driven.values());
-  }
-
   /** The unit with the recovery's rows. One that begins to run at an ordered endpoint gets its `pages`, and holds the lines. */
   async #unit(target: Target, row: RecoveryRow, { checks, writes }: Unit): Promise<Unit> {
     const holds = row.state === "running" && orderOf(target.row) !== null;
@@ -173,33 +168,20 @@ export class Recoveries {
     return holds ? await withHold(unit, row.endpoint, row.id, this.d.now() + KEPT_MS, this.d) : unit;
   }
 
-  #drive(ref: Ref): void {
-    if (this.#stopping) return;
-    if (this.#driven.has(ref.id)) this.#again.add(ref.id);
-    else this.#driven.set(ref.id, this.#run(ref));
+  #drive({ endpoint, id }: Ref): void {
+    this.#task.wake(`${endpoint} ${id}`);
   }
 
-  async #run(ref: Ref): Promise<void> {
-    await undefined; // it is noted before it does anything
-    do {
-      this.#again.delete(ref.id);
-      await this.#steps(ref).catch((error) =>
-        this.d.failed("recovery", error, { endpoint_id: ref.endpoint })
-      );
-    } while (this.#again.has(ref.id) && !this.#stopping);
-    this.#driven.delete(ref.id);
-  }
-
-  async #steps(ref: Ref): Promise<void> {
+  async #steps(run: Run, ref: Ref): Promise<void> {
     let came = "moved" as Step;
-    for (let lookMs = FIRST_LOOK_MS, waited = 0; !this.#stopping && waited < PATIENCE_MS;) {
+    for (let lookMs = FIRST_LOOK_MS, waited = 0; !run.checkpoint() && waited < PATIENCE_MS;) {
       came = await (came === "outrun" ? this.d.betweenRecords(() => step(ref, this.d)) : step(ref, this.d));
       if (came === "over") return;
       if (came !== "waits") {
         lookMs = FIRST_LOOK_MS, waited = 0;
         continue;
       }
-      await inTime(this.#stopped.promise, lookMs, undefined, this.d.timers);
+      await run.sleep(lookMs);
       waited += lookMs;
       lookMs = Math.min(2 * lookMs, LAST_LOOK_MS);
     }

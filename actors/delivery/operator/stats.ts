@@ -4,13 +4,14 @@
  * crash loses what was counted since the last write. The attempts themselves are in the log.
  */
 import { addHistogram, countDuration } from "../../../lib/histogram.ts";
+import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
+import type { Task } from "../../../lib/runtime/background/task.ts";
 import { within } from "../../../lib/store/key.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { consoleKeys, type HourRow } from "../../../lib/store/rows/console.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { HOUR_KEPT_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
-import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
 import type { FlowObserver } from "../model/observer.ts";
 
 /** How late the figures are at the most. */
@@ -27,7 +28,7 @@ const SUBJECTS_AT_ONCE = 10;
 
 export interface StatsDeps {
   committer: Committer;
-  timers: Timers;
+  background: BackgroundRunner;
   now(): number;
   /** Names this instance's rows. */
   instance: string;
@@ -45,12 +46,15 @@ interface Entry {
 
 export class Stats {
   #entries = new Map<string, Entry>();
-  #timer: TimerId | null = null;
+  readonly #task: Task;
   #stopped = false;
   /** When a result was last counted, Unix ms. */
   countedAt = -Infinity;
 
-  constructor(readonly d: StatsDeps) {}
+  constructor(readonly d: StatsDeps) {
+    // A stop does not wait for the task, because `stop` writes the rest in larger commits.
+    this.#task = d.background.task("stats", (run) => this.flush(run.progress), { detached: true });
+  }
 
   /** Counts what was recorded: attempts that were made, and deliveries given up. */
   recorded: FlowObserver["recorded"] = (result, gaveUp) => {
@@ -87,23 +91,19 @@ export class Stats {
     let entry = this.#entries.get(name);
     if (entry === undefined) {
       const row: HourRow = { succeeded: 0, failed: 0, dead: 0, took: [], latency: [] };
-      this.#entries.set(name, entry = { subject, hour, row, dirty: true });
+      this.#entries.set(name, entry = { subject, hour, row, dirty: false });
     }
+    if (!entry.dirty) this.#arm();
     entry.dirty = true;
-    this.#arm();
     return entry.row;
   }
 
   #arm(): void {
-    if (this.#timer !== null || this.#stopped) return;
-    this.#timer = this.d.timers.after(STATS_FLUSH_MS, () => {
-      this.#timer = null;
-      void this.flush();
-    });
+    this.#task.wakeAfter(STATS_FLUSH_MS);
   }
 
   /** Writes what changed. A failed write is made up for by the next, because rows hold totals. Never rejects. */
-  async flush(): Promise<void> {
+  async flush(progress?: () => void): Promise<void> {
     const dirty = [...this.#entries.values()].filter((entry) => entry.dirty);
     while (dirty.length > 0) {
       const part = dirty.splice(0, this.#stopped ? ROWS_AT_STOP : ROWS_PER_UNIT).filter((entry) =>
@@ -118,6 +118,7 @@ export class Stats {
       for (const entry of part) entry.dirty = false;
       try {
         await this.d.committer.commit({ checks: [], writes });
+        progress?.();
       } catch {
         for (const entry of part) entry.dirty = true;
         return this.#arm();
@@ -133,7 +134,7 @@ export class Stats {
   /** The last write. */
   async stop(): Promise<void> {
     this.#stopped = true;
-    if (this.#timer !== null) this.d.timers.cancel(this.#timer);
+    this.#task.stop();
     await this.flush();
   }
 }

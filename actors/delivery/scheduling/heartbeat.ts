@@ -6,6 +6,7 @@
  * Clocks may jump. A sign of life from a time to come counts as long as it keeps changing. Claims are looked for
  * wherever the instance's clock has been.
  */
+import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import { within } from "../../../lib/store/key.ts";
 import { type Kv, type KvEntry, setRow } from "../../../lib/store/kv.ts";
 import { deadAfterOf, type Heartbeat as Beat, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
@@ -18,6 +19,7 @@ import type { Schema } from "../../../lib/store/schema.ts";
 import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
 
 export interface HeartbeatDeps {
+  background: BackgroundRunner;
   kv: Kv;
   committer: Committer;
   jobs: Jobs;
@@ -161,7 +163,9 @@ export class Heartbeat {
 
   /** Does this now, and gives the next sign of life a while later. */
   #go(work: () => Promise<void>): void {
-    this.#beating = work().catch((error) => this.d.failed("heartbeat", error)).finally(() => {
+    // This is an activity and not a task, because the heartbeat must go on while the runner stops.
+    const activity = this.d.background.activity("heartbeat", { detached: true });
+    this.#beating = activity.track(work()).catch((error) => this.d.failed("heartbeat", error)).finally(() => {
       if (this.#stopped) return;
       this.#timer = this.d.timers.after(this.d.heartbeats.everyMs, () => this.#go(() => this.#beat()));
     });
@@ -184,6 +188,8 @@ export class Heartbeat {
     };
     const key = jobKeys.heartbeat(this.d.jobs.instance), { schema } = this.d;
     if (schema !== undefined) value.release = schema.release;
+    const stuck = this.d.background.stuck().filter(({ task }) => task !== "heartbeat");
+    if (stuck.length > 0) value.stuck = stuck;
     const checks = schema === undefined ? [] : [schema.check()];
     const settled = await this.d.committer.commit({ checks, writes: [setRow(key, value)] })
       .catch((error) => {

@@ -5,6 +5,8 @@
  * A claim is a lease, stored as a moved due time (J3). A row that another instance claimed first is skipped.
  * `heartbeat.ts` frees the claims of dead instances, and `sweep.ts` finds every minute what both missed.
  */
+import type { Activity } from "../../../lib/runtime/background/activity.ts";
+import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import { after, type KvKey, within } from "../../../lib/store/key.ts";
 import type { Kv, KvEntry, Write } from "../../../lib/store/kv.ts";
 import { type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
@@ -23,6 +25,7 @@ import { groupMergeable, mergeJobs, type Move } from "./merge_jobs.ts";
 export type Admission = (() => void) | "pass" | "full" | { later: number };
 
 export interface PumpDeps {
+  background: BackgroundRunner;
   kv: Kv;
   committer: Committer;
   jobs: Jobs;
@@ -73,8 +76,11 @@ export class Pump {
   /** When it last knew of any row, due or not, Unix ms. */
   sawJobAt = -Infinity;
   #onJob: (() => void) | null = null;
+  readonly #activity: Activity;
 
-  constructor(readonly d: PumpDeps) {}
+  constructor(readonly d: PumpDeps) {
+    this.#activity = d.background.activity("pump");
+  }
 
   start(): void {
     this.#stopped = false;
@@ -141,11 +147,14 @@ export class Pump {
     this.#running = true;
     while (this.#again && !this.#stopped) {
       this.#again = false;
+      const operation = this.#activity.begin();
       try {
         this.#lookedAt = this.d.now();
-        await this.#round();
+        await this.#round(operation.progress);
         await this.#hurry();
+        operation.end();
       } catch (error) {
+        operation.end("failed");
         this.d.failed("pump", error);
         this.noteDue(this.d.now() + 1_000); // the store answers no reads: look again soon
       }
@@ -157,10 +166,10 @@ export class Pump {
    * One page of every shard in turn, from another one each time, so that none is starved; again while some shard has more. What is
    * taken of all shards is claimed together.
    */
-  async #round(): Promise<void> {
+  async #round(progress: () => void): Promise<void> {
     const { shards } = this.d.jobs;
     const first = this.#turn++;
-    for (;;) {
+    for (;; progress()) {
       const looks: Look[] = [];
       let answered: boolean[] = [];
       try {

@@ -4,7 +4,7 @@ import type { Jobs } from "../../../lib/store/jobs.ts";
 import type { OpenClaim } from "../model/delivery.ts";
 
 export async function releaseClaims(
-  claims: ReadonlySet<OpenClaim>,
+  claims: Iterable<OpenClaim>,
   d: { committer: Committer; jobs: Jobs; now(): number },
 ): Promise<void> {
   await Promise.all([...claims].map(({ key, versionstamp, job }) => {

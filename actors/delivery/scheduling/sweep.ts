@@ -23,6 +23,8 @@ export interface SweepDeps extends WaitingDeps {
   glance(): void;
   /** Something is parked. Called once in a sweep. */
   sawParked?(): void;
+  /** Called for each parked row. */
+  progress?(): void;
 }
 
 const MAX_PENDING = 100;
@@ -34,6 +36,7 @@ export async function sweep(d: SweepDeps): Promise<void> {
   /** By the first row of each endpoint. */
   const wasRefused = new Map<EndpointId, boolean>();
   await makeDue(jobKeys.parkedAll(), d, async ({ endpoint, items }, parked) => {
+    d.progress?.();
     if (refreshed === null) d.sawParked?.();
     await (refreshed ??= d.directory.refresh());
     const target = await d.directory.endpoint(endpoint);

@@ -10,6 +10,7 @@
  */
 import { type ApiError, invalidRequest } from "../../../lib/errors.ts";
 import type { Id, TenantId } from "../../../lib/ids.ts";
+import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import { within } from "../../../lib/store/key.ts";
 import { setRow, type Write } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
@@ -23,6 +24,7 @@ import { type DeskDeps, updateNotifications } from "./desk.ts";
 import { isMailNews, newsOf } from "./news.ts";
 
 export interface NotifierDeps extends DeskDeps {
+  background: BackgroundRunner;
   /** A hand-off failed, and its mail is not counted. */
   failed(event: StoredEvent, error: unknown): void;
 }
@@ -34,8 +36,6 @@ export interface Notifier {
   forget(tenant: TenantId): void;
   /** Makes the notifications that are due. */
   sweep(): Promise<void>;
-  /** Resolves when everything taken is in its rows. */
-  idle(): Promise<void>;
 }
 
 const PREF_CACHE_MS = 60 * SECOND_MS;
@@ -59,6 +59,8 @@ interface Inbox {
 
 export function makeNotifier(d: NotifierDeps): Notifier {
   const inboxes = new Map<TenantId, Inbox>();
+  // This is an activity and not a task, because events that are fanned out during a stop must still be noted.
+  const draining = d.background.activity("mail_news");
   let waiting = 0;
 
   function take(event: StoredEvent): void {
@@ -83,10 +85,12 @@ export function makeNotifier(d: NotifierDeps): Notifier {
   }
 
   async function drain(tenant: TenantId, inbox: Inbox): Promise<void> {
+    const operation = draining.begin();
     await undefined; // events of one commit are taken together, and the pipeline goes first
     while (inbox.waiting.length > 0) {
       const events = inbox.waiting.splice(0, EVENTS_PER_TURN);
       waiting -= events.length;
+      operation.progress();
       try {
         const followers = await followersOf(tenant, inbox);
         if (followers.length === 0) continue;
@@ -99,6 +103,7 @@ export function makeNotifier(d: NotifierDeps): Notifier {
       }
     }
     inbox.busy = null; // no `await` since the last look at `waiting`, so no event is left there
+    operation.end();
   }
 
   async function followersOf(tenant: TenantId, inbox: Inbox): Promise<Id<"user">[]> {
@@ -132,11 +137,7 @@ export function makeNotifier(d: NotifierDeps): Notifier {
     for (const [tenant, user] of due) await updateNotifications(d, tenant, user, []);
   }
 
-  async function idle(): Promise<void> {
-    await Promise.all([...inboxes.values()].map(({ busy }) => busy));
-  }
-
-  return { take, forget, sweep, idle };
+  return { take, forget, sweep };
 }
 
 /** Sets what a user of a tenant is told. @throws ApiError 400 for one follower too many. */

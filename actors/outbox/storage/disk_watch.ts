@@ -3,7 +3,9 @@
  * nothing (`storage.ts`).
  */
 import { DISK_LOOK_MS, DISK_LOW_SHARE } from "../../../lib/limits.ts";
-import type { DiskRoom, Ports, TimerId, Timers } from "../../../lib/runtime/ports.ts";
+import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
+import type { Task } from "../../../lib/runtime/background/task.ts";
+import type { DiskRoom, Ports } from "../../../lib/runtime/ports.ts";
 
 /** `left` falls at once. It rises only when a quarter more is free, so that nobody is let in and shut out in turns. */
 const RISE = 1.25;
@@ -14,28 +16,18 @@ export class DiskWatch {
   /** Bytes, while the disk is low. */
   left: number | null = null;
   #free = Infinity;
-  #timer: TimerId | null = null;
-  #stopped = false;
+  readonly #task: Task | undefined;
 
-  constructor(
-    readonly d: { disk: Ports["disk"]; timers: Timers; failed(what: string, error: unknown): void },
-  ) {}
+  constructor({ disk, background }: { disk: Ports["disk"]; background: BackgroundRunner }) {
+    this.#task = disk && background.task("disk", async () => {
+      this.#task!.wakeAfter(DISK_LOOK_MS);
+      this.#see(await disk());
+    }, { detached: true });
+  }
 
   /** Looks now, and again every few seconds. Never rejects. */
   async start(): Promise<void> {
-    const { disk, timers } = this.d;
-    if (disk === undefined) return;
-    try {
-      this.#see(await disk());
-    } catch (error) {
-      this.d.failed("disk", error);
-    }
-    if (!this.#stopped) this.#timer = timers.after(DISK_LOOK_MS, () => void this.start());
-  }
-
-  stop(): void {
-    this.#stopped = true;
-    if (this.#timer !== null) this.d.timers.cancel(this.#timer);
+    await this.#task?.wake();
   }
 
   #see(room: DiskRoom): void {

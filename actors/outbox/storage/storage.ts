@@ -12,7 +12,9 @@ import type { ApiError } from "../../../lib/errors.ts";
 import { type TenantId, ulidTime } from "../../../lib/ids.ts";
 import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { makeLru } from "../../../lib/lru.ts";
-import type { Ports, Timers } from "../../../lib/runtime/ports.ts";
+import type { Activity } from "../../../lib/runtime/background/activity.ts";
+import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
+import type { Ports } from "../../../lib/runtime/ports.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import { bytesOf } from "../../../lib/store/events/event_index.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
@@ -26,7 +28,7 @@ export interface StorageDeps {
   kv: Kv;
   committer: Committer;
   now(): number;
-  timers: Timers;
+  background: BackgroundRunner;
   disk: Ports["disk"];
   /** The quota of a tenant whose policy names none, bytes. Null: none. */
   storageQuotaBytes: number | null;
@@ -63,12 +65,14 @@ const MAX_GOES = 20;
 
 export class Storage {
   readonly disk: DiskWatch;
+  readonly #adding: Activity;
   #known = makeLru<TenantId, Known>(MAX_KNOWN);
   /** Tenants with more to add up than one go takes. */
   #behind = new Map<TenantId, TenantRow>();
 
   constructor(readonly d: StorageDeps) {
     this.disk = new DiskWatch(d);
+    this.#adding = d.background.activity("usage");
   }
 
   /** Takes in the row of a tenant that is about to append. When it is old, it is brought up to date meanwhile. */
@@ -139,16 +143,6 @@ export class Storage {
     return { bytes: largest, ofQuota };
   }
 
-  /** Resolves when nothing is being added up. */
-  async idle(): Promise<void> {
-    await Promise.all(Array.from(this.#known.values(), ({ adding }) => adding));
-  }
-
-  async stop(): Promise<void> {
-    this.disk.stop();
-    await this.idle();
-  }
-
   #of(tenant: TenantId): Known {
     let known = this.#known.get(tenant);
     if (known === undefined) {
@@ -168,7 +162,7 @@ export class Storage {
 
   /** Adds up what came since. Who asks meanwhile waits for the same. */
   #add(tenant: TenantRow, known: Known): Promise<void> {
-    return known.adding ??= this.#addNow(tenant)
+    return known.adding ??= this.#adding.track(this.#addNow(tenant))
       .catch((error) => this.d.failed("storage", error))
       .finally(() => known.adding = null);
   }

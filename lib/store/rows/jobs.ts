@@ -107,6 +107,8 @@ export const heartbeat = z.object({
   release: z.string().optional(),
   /** For how long it may be silent, ms. */
   dead_after: ms.optional(),
+  /** The background tasks that have made no progress for `ms`. Absent: none is stuck. */
+  stuck: z.array(z.object({ task: z.string(), ms })).optional(),
 });
 export type Heartbeat = z.infer<typeof heartbeat>;
 /** Up to 0.2.0 an instance did not say how long it may be silent. All had this pace. */

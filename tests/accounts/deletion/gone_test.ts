@@ -26,7 +26,7 @@ const EVENT = { type: "order.paid", data: 1 };
 
 /** The purge does not begin, as on a store that is busy with a large one. */
 const withoutPurge = (...sites: Site[]) =>
-  Promise.all(sites.map(({ isolate }) => isolate.system.chores.stop()));
+  sites.forEach(({ isolate }) => isolate.system.background.disable("tenant_deletions"));
 
 const eventsOf = async (site: Site, tenant: string): Promise<string[]> =>
   (await site.ok("GET", `/v1/tenants/${tenant}/events?limit=100`)).data.map(({ id }: Json) => id).sort();
@@ -38,7 +38,7 @@ Deno.test("deletion: nothing of the tenant answers on another instance, which ha
     const wide = await w.endpoint(null, "https://platform.example.com/in");
     const [key] = (await site.ok("GET", "/v1/keys?tenant_id=doomed")).data;
     await site.ok("GET", "/v1/listen", undefined, doomed.listenToken);
-    await withoutPurge(deleter, site);
+    withoutPurge(deleter, site);
     await deleter.ok("DELETE", "/v1/tenants/app_doomed");
 
     for (const secret of [doomed.key, doomed.listenToken]) {
@@ -91,7 +91,7 @@ Deno.test("D2: claimed deliveries of a deleted tenant are not dialled, and the o
     const endpoint = await w.endpoint(tenant, url, { max_per_second: 1 });
     w.net.at(url, () => w.later(900, 500));
     await w.done(w.append(tenant, 3, "owner", site.isolate));
-    await withoutPurge(deleter, site);
+    withoutPurge(deleter, site);
     await deleter.ok("DELETE", `/v1/tenants/${tenant.id}`);
     await w.advance(6_000);
     assert.equal(w.net.received.length, 1);
@@ -139,7 +139,7 @@ Deno.test("deletion: a tenant created again under its name gets its events, also
   await world(async (w) => {
     const [one, stale] = await twoSites(w),
       { id: partner_id } = await one.ok("POST", "/v1/partners", { name: "P" });
-    await withoutPurge(one, stale);
+    withoutPurge(one, stale);
     for (const key of [one.token, (await one.key({ level: "partner", partner_id })).secret]) {
       for (const [name, send] of Object.entries(SENDERS)) {
         await t.step(name, async () => {

@@ -194,13 +194,13 @@ Deno.test("F1: a large tenant goes in small commits, beside a small one, while t
         if (keys.some(([family]) => family === "tenant_purge")) largest = Math.max(largest, keys.length);
         if (!ok || !keys.some((key) => key[0] === "ev_tenant" && key[1] === little.id)) return;
         leftOfLarge = (await Array.fromAsync(w.store.list({ prefix: ["ev_tenant", large.id] }))).length;
-        other.isolate.system.chores.begin("tenant_deletions");
+        other.isolate.system.background.wake("tenant_deletions");
       };
     }
-    one.isolate.system.chores.begin("tenant_deletions");
+    one.isolate.system.background.wake("tenant_deletions");
     await w.settle();
     await w.jump(SETTLE_MS);
-    for (const { isolate } of [one, other]) isolate.system.chores.begin("tenant_deletions");
+    for (const { isolate } of [one, other]) isolate.system.background.wake("tenant_deletions");
     await complete(w);
     assert.ok(largest <= 201 && leftOfLarge > 0, `${largest} rows in a commit, ${leftOfLarge} blocks left`);
     const rows = await dump(w);
@@ -237,7 +237,7 @@ Deno.test("deletion: while none is due, its chore costs one read and no commit",
     await site.ok("DELETE", `/v1/tenants/${(await w.tenant()).id}`);
     await complete(w);
     const { reads, commits } = w.first.kv;
-    w.first.system.chores.begin("tenant_deletions");
+    w.first.system.background.wake("tenant_deletions");
     await w.settle();
     assert.deepEqual([w.first.kv.reads - reads, w.first.kv.commits - commits], [1, 0]);
   });

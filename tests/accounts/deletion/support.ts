@@ -52,7 +52,7 @@ export async function twoSites(w: World): Promise<[Site, Site]> {
 export async function complete(w: World, isolate = w.first): Promise<void> {
   for (const ms of [0, SETTLE_MS]) {
     await w.jump(ms);
-    isolate.system.chores.begin("tenant_deletions");
+    isolate.system.background.wake("tenant_deletions");
     await w.settle();
   }
 }

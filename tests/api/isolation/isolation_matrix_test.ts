@@ -117,7 +117,7 @@ async function refuses(
   if (want === "not_found") await ask(api, good, key); // nor the key's own tenant
   // A request with events reads that tenant, which brings an old usage row up to date. That is done now.
   await api.services.owners.tenantOf(t.ids.tenant_id);
-  await api.services.storage.idle(); // what the request before caused is read in the background
+  await api.idle(); // what the request before caused is read in the background
   const before = await rowsOf(api);
   const out = await reads(kv, () => ask(api, good, key));
   assert.equal(out.answer.status, STATUS[want], `${what}: ${out.answer.text}`);
@@ -125,13 +125,13 @@ async function refuses(
   for (const id of Object.values(t.ids)) assert.ok(!out.answer.text.includes(id), `${what} tells of ${id}`);
   if (want === "not_found") {
     const missing = forMissing(good, t.ids[namedBy(row)!]!);
-    await api.services.storage.idle();
+    await api.idle();
     const none = await reads(kv, () => ask(api, missing, key));
     assert.equal(sameBytes(out.answer), sameBytes(none.answer), what);
     assert.deepEqual(headersOf(out.answer), headersOf(none.answer), what);
     assert.deepEqual(out.read, none.read, `${what}: how long it takes would tell`);
   }
-  await api.services.storage.idle();
+  await api.idle();
   assert.deepEqual((await rowsOf(api)).split("\n"), before.split("\n"), `${what} has an effect`);
 }
 
@@ -258,7 +258,7 @@ Deno.test(
     for (const who of strangers) {
       const key = t.keys[who]!;
       await send(key, tenant_id!); // what is cached then is cached for both
-      await api.services.storage.idle();
+      await api.idle();
       const before = await rowsOf(api);
       const out = await send(key, tenant_id!), none = await send(key, missingOf(tenant_id!));
       assert.equal(out.answer.body.data[0].error.code, "tenant_not_found", who);

@@ -67,10 +67,10 @@ const missingNames = (names: Names): Names =>
 
 /** Asserts that the requests of `work` write nothing. */
 async function unchanged(api: Api, what: string, work: () => Promise<void>): Promise<void> {
-  await api.services.storage.idle();
+  await api.idle();
   const before = await rowsOf(api);
   await work();
-  await api.services.committer.idle();
+  await api.idle();
   assert.equal(await rowsOf(api), before, `${what} has an effect`);
 }
 

@@ -129,7 +129,7 @@ Deno.test(
     const ask = (key: string) => api.call("GET", "/v1/keys", { key, address });
     assert.equal((await ask(secret)).status, 200);
     for (let i = 0; i < 2 * FAILED_AUTH_PER_MINUTE; i++) await ask(guess(i));
-    await api.services.storage.idle(); // it reads in the background
+    await api.idle(); // it reads in the background
     const before = reads;
     for (let i = 0; i < 20; i++) refused(await ask(guess(1_000 + i)), 429, "rate_limited");
     assert.equal(reads, before);

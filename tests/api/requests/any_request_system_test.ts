@@ -11,7 +11,6 @@ import { type Fixture, fixture } from "./fixture.ts";
 import { resolved } from "./from_schema.ts";
 import { type Asked, nameOf, requests } from "./requests.ts";
 import { fc, runs } from "../../support/runs.ts";
-import type { CatchUps } from "../../../actors/delivery/catch_up/catch_ups.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { allRoutes } from "../../../routes/all.ts";
 
@@ -94,12 +93,15 @@ const seen = new Map<string, Set<number>>();
 async function ask(api: Api, world: Fixture, asked: Asked): Promise<void> {
   api.now += 250; // stays below 600 requests a minute
   // A recovery or a catch-up that an earlier request began goes on by itself, and writes meanwhile.
-  const recovers = (api.services.catchUps as CatchUps).busy ||
+  const recovers =
+    api.services.background.status().some(({ name, state }) =>
+      name === "catch_up_endpoint" && state !== "idle"
+    ) ||
     !(await api.kv.list({ prefix: recoveryKeys.allRunning() }).next()).done;
   const before = await dump(api.kv), logged = api.lines.length;
   const response = await send(api, world, asked);
   const text = await response.text();
-  await api.services.committer.idle();
+  await api.idle();
   assert.ok(response.status < 500, `${response.status}: ${api.lines.slice(logged).join("\n")}`);
   assert.match(response.headers.get("request-id") ?? "", /^req_[0-7][0-9A-HJKMNP-TV-Z]{25}$/);
   seen.set(asked.route, (seen.get(asked.route) ?? new Set()).add(response.status));

@@ -1,4 +1,5 @@
 /** Attempts that are stored and counted as the recorder does it, and the bars of a rendered chart. */
+import { testRunner } from "../../support/background.ts";
 import { attemptRow } from "../../../actors/delivery/attempts/attempt_row.ts";
 import { attemptWrite } from "../../../actors/delivery/attempts/attempt_store.ts";
 import type { Recorded } from "../../../actors/delivery/model/delivery.ts";
@@ -18,7 +19,12 @@ export interface Made {
 export async function record(services: Services, attempts: readonly Made[]): Promise<void> {
   let now = 0;
   const { committer, timers, ids } = services;
-  const stats = new Stats({ committer, timers, now: () => now, instance: ids.ulid() });
+  const stats = new Stats({
+    committer,
+    background: testRunner(timers),
+    now: () => now,
+    instance: ids.ulid(),
+  });
   await Promise.all(attempts.map(({ endpoint, partner = null, at, kind = "succeeded", latencyMs = 100 }) => {
     const event = ids.ulid(), item = { event, id: `evt_${event}`, type: "order.paid", attempt: 1, first: 1 };
     const delivery = {

@@ -84,7 +84,7 @@ Deno.test("recovery: two at once, on two instances, send nothing twice", () =>
       recoveriesOf(w, second).start(endpoint.id, ALL),
     ]));
     // Both instances go on with both.
-    for (const { system } of w.isolates) system.chores.begin("recoveries");
+    for (const { system } of w.isolates) system.background.wake("recoveries");
     await w.advance(MINUTE_MS);
     const ended = await Promise.all(rows.map((row) => now(w, row)));
     assert.deepEqual(ended.map(({ state }) => state), ["done", "done"]);
@@ -263,7 +263,7 @@ Deno.test("recovery: what somebody cancels of it counts as gone, and does not st
     assert.ok(count > 10, `${count} cancelled`);
     await pause(false);
     await w.done(w.first.system.deliveries.unpark(endpoint.id));
-    w.first.system.chores.begin("recoveries");
+    w.first.system.background.wake("recoveries");
     await w.advance(MINUTE_MS);
     const { state, delivered, failed, gone } = await now(w, row);
     assert.deepEqual({ state, delivered, failed, gone }, {

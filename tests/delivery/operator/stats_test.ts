@@ -12,6 +12,7 @@ import {
 import type { Result } from "../../../actors/delivery/model/delivery.ts";
 import { bucketOf, countDuration, quantile } from "../../../lib/histogram.ts";
 import { DEADLINE_MS, HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
+import { testRunner } from "../../support/background.ts";
 import { makeCommitter } from "../../../lib/store/committer.ts";
 import { ManualTime } from "../../support/manual_time.ts";
 import { fc } from "../../support/runs.ts";
@@ -49,7 +50,8 @@ async function withStats(
     await body(
       kv,
       time,
-      (instance) => new Stats({ committer: counted, timers, now: () => time.now, instance }),
+      (instance) =>
+        new Stats({ committer: counted, background: testRunner(timers), now: () => time.now, instance }),
       () => commits,
     );
     await committer.idle();
@@ -138,7 +140,7 @@ Deno.test("stats: a write that fails is made up for by the next", () =>
     };
     const stats = new Stats({
       committer: flaky,
-      timers: time.group().timers,
+      background: testRunner(time.group().timers),
       now: () => time.now,
       instance: "a",
     });

@@ -1,5 +1,6 @@
 /** A pump over a real KV, committer and job rows, with the clock and the room in the test's hands. */
 import assert from "node:assert/strict";
+import { testRunner } from "../../support/background.ts";
 import { makeCommitter } from "../../../lib/store/committer.ts";
 import { type Claim, dueOf, makeJobs } from "../../../lib/store/jobs.ts";
 import { type Admission, Pump } from "../../../actors/delivery/scheduling/pump.ts";
@@ -41,6 +42,7 @@ async function bench(store: Deno.Kv, options: { shards?: number; doorbell?: bool
     putOff: string[] = [];
   const at = { admit: (_: string): Admission | "start" => "start", taken: (_: string): void => {} };
   const pump = new Pump({
+    background: testRunner(timers),
     kv,
     committer,
     jobs,

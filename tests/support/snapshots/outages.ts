@@ -9,6 +9,7 @@ import { Stats } from "../../../actors/delivery/operator/stats.ts";
 import { BatchWriter } from "../../../actors/search/index/batches.ts";
 import { ulidFloor } from "../../../lib/ids.ts";
 import { DAY_MS, HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { testRunner } from "../background.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { type Site, siteOf } from "../../accounts/deletion/support.ts";
 import { confirmLink, HOOK, type Mailbox, Scene } from "../../alerts/support.ts";
@@ -101,7 +102,7 @@ async function countForCharts(w: World, site: Site, { id }: WaitingFacts, tenant
   const { kv, committer, backlog } = w.first.system;
   const stats = new Stats({
     committer,
-    timers: site.services.timers,
+    background: testRunner(site.services.timers),
     now: w.now,
     instance: w.first.ids.ulid(),
   });

@@ -106,7 +106,7 @@ Deno.test(
     const created = succeeded(await getOrCreate("auto_1"), 201);
     await send(api);
     await send(api);
-    await api.services.committer.idle();
+    await api.idle();
     Object.assign(calls, { reads: 0, commits: 0 });
     succeeded(await keyed(api, "auto_2", MSG, MESSAGE), 202);
     assert.deepEqual(calls, { reads: 0, commits: 1 });

@@ -5,7 +5,9 @@
  * What waits is in ordinary Deliver rows, due when the throttle ends (J1). It uses no attempt.
  */
 import type { EndpointId, Ids } from "../../../../lib/ids.ts";
-import { SECOND_MS } from "../../../../lib/limits.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../../lib/limits.ts";
+import type { Activity } from "../../../../lib/runtime/background/activity.ts";
+import type { BackgroundRunner } from "../../../../lib/runtime/background/runner.ts";
 import { change } from "../../../../lib/store/change.ts";
 import { dueOf } from "../../../../lib/store/jobs.ts";
 import { setRow } from "../../../../lib/store/kv.ts";
@@ -22,6 +24,7 @@ import { makeDue, type WaitingDeps } from "../make_due.ts";
 import { takeSlot } from "./request_slots.ts";
 
 export interface RateLimitsDeps extends WaitingDeps {
+  background: BackgroundRunner;
   ids: Ids;
   directory: Directory;
   lanes: Lanes;
@@ -32,15 +35,19 @@ type Failed = Extract<Result, { kind: "failed" }>;
 
 const MAX_IN_TURN = 32;
 const CHECKED_TRIES = 3;
+/** A changed rate reads all job rows of a shard, which takes minutes beside a large backlog. */
+const STUCK_AFTER_MS = 15 * MINUTE_MS;
 
 export class RateLimits {
   /** Throttles that the store does not have yet, and the writes under way. */
   readonly #unsaved = new Map<EndpointId, RetryAfter>();
   readonly #saving = new Map<EndpointId, Promise<void>>();
-  readonly #background = new Set<Promise<void>>();
+  readonly #activity: Activity;
   #stopped = false;
 
-  constructor(readonly d: RateLimitsDeps) {}
+  constructor(readonly d: RateLimitsDeps) {
+    this.#activity = d.background.activity("rate_limit", { stuckAfterMs: STUCK_AFTER_MS });
+  }
 
   /** Takes the request slot of a slow endpoint. Null: it has it. Else the delivery waits for the next one. */
   async takeSlot(delivery: Delivery): Promise<Result | null> {
@@ -119,9 +126,8 @@ export class RateLimits {
     this.#inBackground(endpoint, () => this.wake(endpoint));
   }
 
-  async stop(): Promise<void> {
+  stop(): void {
     this.#stopped = true;
-    await Promise.all([...this.#background, ...this.#saving.values()]);
   }
 
   async #refresh(endpoint: EndpointId): Promise<void> {
@@ -132,16 +138,15 @@ export class RateLimits {
 
   #inBackground(endpoint_id: EndpointId, work: () => Promise<void>): void {
     if (this.#stopped) return;
-    const done: Promise<void> = work()
-      .catch((error) => this.d.observer.failed("rate_limit", error, { endpoint_id }))
-      .finally(() => this.#background.delete(done));
-    this.#background.add(done);
+    this.#activity.track(work()).catch((error) =>
+      this.d.observer.failed("rate_limit", error, { endpoint_id })
+    );
   }
 
   /** Responses that come during a write share the next one. After a fault `deferred` tries again. */
   #save(endpoint_id: EndpointId): Promise<void> | undefined {
     if (this.#unsaved.has(endpoint_id) && !this.#saving.has(endpoint_id)) {
-      const saving = this.#write(endpoint_id)
+      const saving = this.#activity.track(this.#write(endpoint_id))
         .catch((error) => this.d.observer.failed("rate_limit", error, { endpoint_id }))
         .finally(() => this.#saving.delete(endpoint_id));
       this.#saving.set(endpoint_id, saving);

@@ -1,0 +1,129 @@
+/**
+ * The periodic tasks of the system, and when each is woken. They run on the background runner, side by side, so one
+ * that fails or hangs holds up no other. Code that leaves work for a chore also wakes it at once, by its name.
+ */
+import { ApiError } from "../lib/errors.ts";
+import { MINUTE_MS, RETENTION_LOOK_MINUTES } from "../lib/limits.ts";
+import type { BackgroundRunner } from "../lib/runtime/background/runner.ts";
+import type { Task, TaskOptions, Work } from "../lib/runtime/background/task.ts";
+import type { Schema } from "../lib/store/schema.ts";
+import { purgeTenants } from "./accounts/deletion/purge.ts";
+import type { CatchUps } from "./delivery/catch_up/catch_ups.ts";
+import type { Erasures } from "./delivery/erasure/erasures.ts";
+import type { FlowObserver } from "./delivery/model/observer.ts";
+import type { Recoveries } from "./delivery/operator/recoveries.ts";
+import type { Tender } from "./delivery/order/tend.ts";
+import { retain } from "./delivery/retention.ts";
+import type { Heartbeat } from "./delivery/scheduling/heartbeat.ts";
+import { endDeleted } from "./delivery/scheduling/make_due.ts";
+import type { Pump } from "./delivery/scheduling/pump.ts";
+import { sweep, type SweepDeps } from "./delivery/scheduling/sweep.ts";
+import type { Notifier } from "./mail/notifier/notifier.ts";
+import type { Owners } from "./outbox/owner.ts";
+import type { Storage } from "./outbox/storage/storage.ts";
+import { OWNER_KINDS } from "./owner_kinds.ts";
+import type { Indexer } from "./search/index/indexer.ts";
+
+export type ChoresDeps =
+  & Omit<SweepDeps, "recover" | "glance">
+  & Omit<Parameters<typeof purgeTenants>[0], "stopping">
+  & {
+    background: BackgroundRunner;
+    observer: Pick<FlowObserver, "failed">;
+    schema: Schema | undefined;
+    owners: Owners;
+    pump: Pump;
+    heartbeat: Heartbeat;
+    tender: Tender;
+    indexer: Indexer;
+    recoveries: Recoveries;
+    catchUps: CatchUps;
+    erasures: Erasures;
+    notifier: Notifier;
+    storage: Storage;
+  };
+
+export interface Chores {
+  /** Resumes the work that an earlier process or a dead instance left in the store. */
+  resume(): void;
+  /** To be called every minute. Resolves when the maintenance tasks have run; resumable work may take longer. */
+  sweep(): Promise<void>;
+  /** When a sweep last found a parked delivery, Unix ms. */
+  sawParkedAt(): number;
+}
+
+/** Old rows are looked for only in some minutes, which spares an idle store most of those reads. */
+export const isTimeForOldRows = (now: number): boolean =>
+  Math.floor(now / MINUTE_MS) % RETENTION_LOOK_MINUTES === 0;
+
+export function registerChores(d: ChoresDeps): Chores {
+  const { background } = d;
+  let isRetaining = false, sawParkedAt = -Infinity;
+
+  function register(chores: Record<string, Work<void>>, options: TaskOptions<void> = {}): Task[] {
+    return Object.entries(chores).map(([name, work]) =>
+      background.task(name, work, {
+        ...options,
+        failed(error) {
+          // A chore met an owner of a deleted tenant. The deletion removes the row that led there.
+          if (!(error instanceof ApiError && error.code === "tenant_not_found")) {
+            d.observer.failed(name, error);
+          }
+        },
+      })
+    );
+  }
+
+  const ofOwners = Object.values(OWNER_KINDS).flatMap((kind) => Object.entries(kind.chores))
+    .map(([name, chore]): [string, Work<void>] => [name, (run) => chore({ ...d, stopping: run.checkpoint })]);
+  const resumable = register({
+    ...Object.fromEntries(ofOwners),
+    search_index: (run) => d.indexer.run(run.checkpoint),
+    lines: (run) => d.tender.run(run.checkpoint),
+    recoveries: () => d.recoveries.goOn(),
+    payload_erasures: (run) => d.erasures.resume(run.checkpoint),
+    tenant_deletions: (run) => purgeTenants({ ...d, stopping: run.checkpoint }),
+  });
+  // These only move waiting deliveries. The sweep wakes them if there are any, which spares an idle store two reads.
+  const ofWaiting = register({
+    deleted: (run) => endDeleted(d, run.checkpoint),
+    catch_up: () => d.catchUps.resumeAll(),
+  });
+  // A stop does not wait for these. The next process's sweep does the rest.
+  const maintenance = register({
+    sweep: (run) =>
+      sweep({
+        ...d,
+        recover: () => d.heartbeat.glance(),
+        glance: () => d.pump.glance(),
+        progress: run.progress,
+        sawParked() {
+          sawParkedAt = d.now();
+          background.wake("deleted");
+        },
+      }),
+    schema: async () => await d.schema?.raise(),
+    notifications: () => d.notifier.sweep(),
+    async retention() {
+      if (isRetaining || isTimeForOldRows(d.now())) isRetaining = await retain({ ...d, passEnded }) > 0;
+    },
+    storage: () => d.storage.catchUp(),
+  }, { detached: true });
+
+  function passEnded(): void {
+    d.indexer.wantMaintenance();
+    background.wake("search_index");
+  }
+
+  return {
+    resume: () => void wakeAll([...resumable, ...ofWaiting]),
+    async sweep() {
+      wakeAll(resumable);
+      d.pump.whenJobsExist(() => wakeAll(ofWaiting));
+      await wakeAll(maintenance);
+    },
+    sawParkedAt: () => sawParkedAt,
+  };
+}
+
+const wakeAll = (tasks: readonly Task[]): Promise<unknown> => Promise.all(tasks.map((task) => task.wake()));
