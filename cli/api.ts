@@ -9,7 +9,7 @@ export type Json = any;
 
 const DEFAULT_URL = "http://127.0.0.1:8000";
 const PAGE = 100;
-/** No request of these commands takes longer than a relay's turn may (`actors/outbox/relay/queue.ts`). */
+/** Longer than a relay's turn, which reports its own overrun (`actors/outbox/relay/deadlines.ts`). */
 const MAX_ANSWER_MS = 50 * SECOND_MS;
 
 export interface Api {

@@ -85,7 +85,7 @@ const camelCase = (text: string): string => text.replace(/-([a-z])/g, (_, letter
 export const snakeCase = (text: string): string =>
   text.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 
-/** The libraries have a method for each route under `/v1` except exports, in place of which they iterate over the list. */
+/** The libraries have a method for each route under `/v1` except the relay's, and exports, for which they iterate over the list. */
 export const hasClientMethod = (
   { path, spec }: { path: string; spec: { responses: Record<string, { content?: object }> } },
-): boolean => path.startsWith("/v1/") && !("text/csv" in (spec.responses[200]?.content ?? {}));
+): boolean => /^\/v1\/(?!relay\/)/.test(path) && !("text/csv" in (spec.responses[200]?.content ?? {}));

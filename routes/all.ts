@@ -19,6 +19,7 @@ import { documentOf } from "./api/openapi.ts";
 import { mailRoutes } from "./mail/all.ts";
 import { orderRoutes } from "./api/order.ts";
 import { outboxRoutes } from "./api/outboxes.ts";
+import { relayRoutes } from "./api/relay.ts";
 import { ownerRoutes } from "./api/owners.ts";
 import { packageRoutes } from "./packages/packages.ts";
 import { partnerRoutes } from "./api/partners.ts";
@@ -57,6 +58,7 @@ const rows: readonly Route[] = [
   ...eventTypeRoutes,
   ...ownerRoutes,
   ...outboxRoutes,
+  ...relayRoutes,
   ...platformEventRoutes,
   ...auditRoutes,
   ...portalLinkRoutes,

@@ -1,6 +1,7 @@
 /** What the routes and the relays work with, on top of the system. */
 import { readiness } from "../actors/delivery/operator/readiness.ts";
 import type { RateLimiter } from "../actors/ingest/rate_limiter.ts";
+import { checkReceipt } from "../actors/ingest/receipts.ts";
 import { makeRelayedEvents } from "../actors/ingest/relayed_events.ts";
 import { Relay } from "../actors/outbox/relay/relay.ts";
 import type { System } from "../actors/system.ts";
@@ -108,10 +109,14 @@ export function wireRelays(foundation: Foundation, services: Services, limiter: 
       service: services.outboxes.service,
       ports: { timers, clock, sockets },
       send: makeRelayedEvents(services, limiter),
+      check: (receipt, tenants) =>
+        services.away.unless("read", () => checkReceipt(services.kv, receipt, tenants)),
       tell: (state) => services.outboxes.tell(state),
       failed: (what, error, reason) =>
         log.error(what, { ...faultOf(error), ...reason && { reason }, host, port, database }),
       works: (again) => log.info(again ? "outbox_recovered" : "outbox_connected", { host, port, database }),
+      requeued: (count) => log.warn("outbox_events_requeued", { count, host, port, database }),
+      cannotRetain: () => log.warn("outbox_outdated", { reason: "grants_missing", host, port, database }),
       outdated: (version) =>
         log.warn("outbox_outdated", { reason: "install_again", version, host, port, database }),
     });

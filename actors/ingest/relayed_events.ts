@@ -10,12 +10,12 @@ import { type Budget, untimed } from "../../lib/runtime/budget.ts";
 import type { Away } from "../../lib/store/away.ts";
 import type { Principal } from "../accounts/principal.ts";
 import { refusalToKeep, type RelayDeps } from "../outbox/relay/relay.ts";
-import { acceptEvents, type IngestDeps } from "./accept_events.ts";
 import { Admission } from "./admission.ts";
 import { refusal } from "./append_events.ts";
 import type { RateLimiter } from "./rate_limiter.ts";
+import { acceptWithReceipt, type ReceiptDeps } from "./receipts.ts";
 
-export interface RelayedEventsDeps extends IngestDeps {
+export interface RelayedEventsDeps extends ReceiptDeps {
   budgetOf(callerId: string): Budget;
   away: Pick<Away, "unless">;
 }
@@ -30,7 +30,7 @@ export function makeRelayedEvents(d: RelayedEventsDeps, limiter: RateLimiter): R
     runUntimed: (...work) => untimed(d.budgetOf(RELAY.id)).run(...work),
   };
 
-  return async (texts) => {
+  return async (texts, receipt) => {
     const refused = new Map<number, ApiError>();
     const events = await Promise.all(texts.map(async (text, index) => {
       try {
@@ -45,7 +45,7 @@ export function makeRelayedEvents(d: RelayedEventsDeps, limiter: RateLimiter): R
     const admission = new Admission(limiter, RELAY, { events: MAX_SENT_EVENTS, bytes: () => 0 });
     const request = { admission, newBudget: () => budget, inOrder: true, refused };
     try {
-      const results = await d.away.unless("write", () => acceptEvents(d, request, events));
+      const results = await d.away.unless("write", () => acceptWithReceipt(d, request, events, receipt));
       return results.map((result) => result instanceof ApiError ? refusalToKeep(result) : null);
     } finally {
       admission.end();

@@ -1,23 +1,18 @@
 /** `pmail relay`: brings the events of applications' outboxes to the service, as a process of its own. */
-import {
-  isPassing,
-  type OutboxState,
-  type Refusal,
-  refusalToKeep,
-  Relay,
-} from "../../actors/outbox/relay/relay.ts";
+import { isPassing, type OutboxState, type Refusal, Relay } from "../../actors/outbox/relay/relay.ts";
+import { TurnOverrun } from "../../actors/outbox/relay/deadlines.ts";
 import { readState } from "../../actors/outbox/relay/state.ts";
-import { showOutbox } from "../../actors/outbox/outboxes.ts";
-import type { ApiError } from "../../lib/errors.ts";
-import { readJson } from "../../lib/json.ts";
+import { showOutbox, wordsOf } from "../../actors/outbox/outboxes.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { shownAddress } from "../../lib/postgres/address.ts";
+import { PG_FAULTS } from "../../lib/postgres/faults.ts";
 import { outdatedOutbox } from "../../lib/postgres/outbox_version.ts";
 import { realNow, realTimers } from "../../lib/runtime/ports.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
-import { type Api, openApi, segment } from "../api.ts";
+import { openApi, segment } from "../api.ts";
 import { type Command, type Line, Refused } from "../command.ts";
 import { POSTGRES, postgresUrl, refusalOf, withPostgres } from "../postgres.ts";
+import { RemoteService } from "../remote_service.ts";
 
 /** What is being sent may take so long when the process is told to end. Whatever is sent again is a duplicate. */
 const STOP_MS = 8 * SECOND_MS;
@@ -32,7 +27,7 @@ export const relayCommand: Command = {
   ],
   async run(line) {
     const url = postgresUrl(line), name = shownAddress(url), api = openApi(line, null);
-    const log = new Log(line, url);
+    const log = new Log(line, url), remote = new RemoteService(api, line.host.clock);
     // A service before 0.6.0 refuses a report that has the version (U1). A newer one shows in its response.
     let takesVersion = false;
     const tell = async ({ sql_version, ...state }: OutboxState) => {
@@ -49,7 +44,18 @@ export const relayCommand: Command = {
       url,
       service,
       ports: line.host,
-      send: async (events) => log.sent(events, await send(api, events)),
+      send: async (events, receipt) => log.sent(events, await remote.send(events, receipt)),
+      async check(receipt, tenants) {
+        const found = await remote.check(receipt, tenants);
+        log.well("service");
+        return found;
+      },
+      requeued: (events) =>
+        log.say("requeued", `the service's store has lost events; sending ${events} again`, { events }),
+      cannotRetain() {
+        const { fix } = PG_FAULTS.permission_denied;
+        log.say("outdated", `the outbox works, but the role may not retain relayed events. ${fix}`, { fix });
+      },
       tell: async (state) => void await tell(state),
       failed: (_, error) => log.failed(error),
       works: () => log.well("database"),
@@ -68,32 +74,6 @@ export const relayCommand: Command = {
     });
   },
 };
-
-/** @throws Refused when the service takes nothing */
-async function send(api: Api, events: readonly string[]): Promise<(Refusal | null)[]> {
-  const unreadable = new Map<number, Refusal>();
-  const sent = events.map((text, place) => {
-    try {
-      readJson(text);
-      return text; // as it was written
-    } catch (error) {
-      // PostgreSQL takes more as JSON than the service, which would refuse the whole request. Without its data the
-      // event is refused alone, and holds up its owner.
-      const { code, message, fix } = error as ApiError;
-      unreadable.set(place, { code, message, fix });
-      return JSON.stringify({ ...JSON.parse(text), data: undefined });
-    }
-  });
-  const { data } = await api.call(
-    "POST",
-    "/v1/events/batch",
-    `{"in_order":true,"events":[${sent.join(",")}]}`,
-  );
-  return data.map(({ error }: { error?: Refusal }, place: number) => {
-    const refusal = unreadable.get(place) ?? error;
-    return refusal === undefined ? null : refusalToKeep(refusal);
-  });
-}
 
 /** Tells of each fault once, and when it is over. */
 class Log {
@@ -123,6 +103,13 @@ class Log {
   }
 
   failed(error: unknown): void {
+    if (error instanceof TurnOverrun) {
+      error = new Refused(
+        "turn_overrun",
+        `Cannot relay the events: ${error.message}.`,
+        wordsOf("turn_overrun").fix,
+      );
+    }
     const [where, { code, message, fix }] = error instanceof Refused
       ? ["service", error] as const
       : ["database", refusalOf(this.url, error)] as const;

@@ -468,12 +468,11 @@ language plpgsql security definer set search_path = pg_catalog, pg_temp as $$
 begin
   if tg_table_schema <> 'pylota' then raise insufficient_privilege; end if;
   update pylota.outbox o set retry_at = now()
-    from (
+    where (o.batch, o.place) = (
       select batch, place from pylota.outbox
         where tenant = old.tenant and owner = old.owner and position is not null
         order by position, place limit 1
-    ) next
-    where o.batch = next.batch and o.place = next.place;
+    );
   return null;
 end $$;
 

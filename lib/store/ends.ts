@@ -28,6 +28,7 @@ import type { PortalLinkRow, ReplayRunRow, SessionRow } from "./rows/console.ts"
 import { controlKeys, type IdempotencyRow } from "./rows/control.ts";
 import type { PayloadErasureRow } from "./rows/erasures.ts";
 import type { NotificationRow } from "./rows/mail.ts";
+import { RECEIPTS_KEPT_MS } from "./rows/outboxes.ts";
 import { recoveryKeys, type RecoveryRow } from "./rows/recoveries.ts";
 
 interface Row {
@@ -54,6 +55,7 @@ const ENDS: Record<string, (row: Row, now: number) => number> = {
   alert_limit: ({ value }) => (value as AlertLimit).expires_at,
   payload_erasure: ({ value }, now) =>
     ((value as PayloadErasureRow).completed_at ?? now) + PAYLOAD_ERASURE_KEPT_MS,
+  outbox_receipts: (_, now) => now + RECEIPTS_KEPT_MS,
   ev_deleted: (_, now) => now + VISIBILITY_MS,
 };
 

@@ -1,7 +1,7 @@
 /** `POST /v1/events` and its batch form: a translation between HTTP and `actors/ingest/accept_events.ts`. */
 import * as z from "zod";
 import { acceptEvents, type IngestRequest } from "../../actors/ingest/accept_events.ts";
-import type { IngestResult } from "../../actors/ingest/append_events.ts";
+import type { AcceptedEvent, IngestResult } from "../../actors/ingest/append_events.ts";
 import { eventBudgets } from "../../actors/ingest/event_budgets.ts";
 import { sentEvent } from "../../actors/ingest/event_schema.ts";
 import { ApiError } from "../../lib/errors.ts";
@@ -29,11 +29,18 @@ const refused = z.object({
   }),
 });
 
+/** Each is judged by itself, so that one which does not fit refuses no other. */
+export const batchEvents = z.array(z.unknown().meta(z.toJSONSchema(sentEvent, { io: "input" }))).min(1).max(
+  MAX_SENT_EVENTS,
+);
+export const batchResults = z.array(z.union([taken, refused]));
+/** The owner of an unreadable event tells which later ones `in_order` holds back. */
+export const BATCH_ITEMS = { key: "events", maxItems: MAX_SENT_EVENTS, keeps: ["tenant", "owner"] };
+
 type Context = Pick<
   BaseContext<unknown, unknown, unknown, KeyRow>,
-  "key" | "services" | "admission" | "refusedItems"
+  "key" | "services" | "admission" | "refusedItems" | "json" | "budget"
 >;
-type Answer = z.input<typeof taken> | ApiError;
 
 export const sendingRoutes: Route[] = [
   route({
@@ -53,7 +60,7 @@ export const sendingRoutes: Route[] = [
     handler: async (context) => {
       const [answer] = await send([context.json!], context, { newBudget: () => context.budget });
       if (answer instanceof ApiError) throw answer;
-      return { status: answer!.duplicate ? 200 : 201, body: answer };
+      return { status: answer!.duplicate ? 200 : 201, body: shown(answer!) };
     },
   }),
   route({
@@ -65,47 +72,53 @@ export const sendingRoutes: Route[] = [
       `Send up to ${MAX_SENT_EVENTS} events of any tenants and owners. The response has a result for each, in the same order.`,
     tag: "events",
     body: z.strictObject({
-      // Each is judged by itself, so that one which does not fit refuses no other.
-      events: z.array(z.unknown().meta(z.toJSONSchema(sentEvent, { io: "input" }))).min(1).max(
-        MAX_SENT_EVENTS,
-      ),
+      events: batchEvents,
       in_order: z.boolean().optional().meta({
         description: "After a refused event, later ones of its owner are refused as `held_back`. So each " +
           "owner's events are accepted only in their order.",
       }),
     }),
-    // The owner of an unreadable event tells which later ones `in_order` holds back.
-    items: { key: "events", maxItems: MAX_SENT_EVENTS, keeps: ["tenant", "owner"] },
-    response: z.object({ data: z.array(z.union([taken, refused])) }),
+    items: BATCH_ITEMS,
+    response: z.object({ data: batchResults }),
     status: 200,
     events: { atMost: MAX_SENT_EVENTS, in: (body) => body.events.length },
     handler: async (context) => {
-      const { json, body, budget, services, key, parts } = context;
-      const events = await budget.run(
-        cuttingMs(2 * json!.text.length),
-        () => elementsOf(membersOf(json!)!.get("events")!)!,
-      );
-      const newBudget = eventBudgets(() => services.budgetOf(key.tenant_id ?? key.id, true), services.now);
-      const answers = await send(events, context, { newBudget, inOrder: body.in_order, checkpoints: parts });
-      const data = answers.map((one) => one instanceof ApiError ? { error: shownError(one) } : one);
-      return { body: { data } };
+      const { body, parts } = context, { events, newBudget } = await readBatch(context);
+      const results = await send(events, context, { newBudget, inOrder: body.in_order, checkpoints: parts });
+      return { body: { data: showBatch(results) } };
     },
   }),
 ];
 
-/** Accepts the events for the request's key, and shows each result as the API does. */
+/** The events of a batch as they were written, and the budgets for work on them. */
+export async function readBatch(
+  { json, budget, services, key }: Context,
+): Promise<{ events: JsonText[] } & Pick<IngestRequest, "newBudget">> {
+  const events = await budget.run(
+    cuttingMs(2 * json!.text.length),
+    () => elementsOf(membersOf(json!)!.get("events")!)!,
+  );
+  return {
+    events,
+    newBudget: eventBudgets(() => services.budgetOf(key.tenant_id ?? key.id, true), services.now),
+  };
+}
+
+export const showBatch = (results: readonly IngestResult[]): unknown[] =>
+  results.map((one) => one instanceof ApiError ? { error: shownError(one) } : shown(one));
+
+/** Accepts the events for the request's key. */
 async function send(
   events: readonly JsonText[],
   { key, services, admission, refusedItems: refused }: Context,
   { newBudget, inOrder, checkpoints = null }: Omit<IngestRequest, "admission">,
-): Promise<Answer[]> {
+): Promise<IngestResult[]> {
   if (key.level === "identity") throw scopeDenied("an identity-level key is too narrow");
   const request = { admission: admission!, newBudget, inOrder, checkpoints, refused };
-  return (await acceptEvents(services, request, events)).map(shown);
+  return await acceptEvents(services, request, events);
 }
 
-function shown(result: IngestResult): Answer {
-  if (result instanceof ApiError) return result;
+function shown(result: AcceptedEvent): z.input<typeof taken> {
   const { tenant, id, event_id, type, sequence, duplicate } = result;
   return { tenant_id: tenant, event: { id, event_id, type, sequence }, duplicate };
 }

@@ -101,6 +101,10 @@ const TABLE: Record<string, Case[]> = {
       ])),
     ],
   ],
+  "POST /v1/relay/events": [["no receipt", { after: "17" }, { after: "must be a receipt of this service" }]],
+  "POST /v1/relay/check": [["no receipt", { receipt: "17" }, {
+    receipt: "must be a receipt of this service",
+  }]],
   "PUT /v1/outboxes/{name}": [
     ["nothing", { waiting: undefined, oldest_at: undefined, refused: undefined, fault: undefined }, {
       waiting: "is required",

@@ -307,6 +307,10 @@ const PARTICULARS: Record<string, Particular> = {
     with: { recipient_id: "tenant_recipient_id" },
   },
   "PUT /v1/branding": { body: () => ({ name: "New" }) },
+  "POST /v1/relay/events": {
+    body: ({ tenant_id }) => ({ after: null, events: [{ ...event, tenant: tenant_id }] }),
+  },
+  "POST /v1/relay/check": { body: () => ({ receipt: `${"0".repeat(26)}.${"1".repeat(26)}`, tenants: [] }) },
   "PUT /v1/outboxes/{name}": {
     body: () => ({ waiting: 0, oldest_at: null, refused: { count: 0, events: [] }, fault: null }),
   },

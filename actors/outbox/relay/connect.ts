@@ -1,5 +1,6 @@
 /** Opens a relay's sessions with PostgreSQL. */
-import { Connection, type ConnectionPorts } from "../../../lib/postgres/connection.ts";
+import type { Connection, ConnectionPorts } from "../../../lib/postgres/connection.ts";
+import { openWithBackoff } from "../../../lib/postgres/login_backoff.ts";
 import { readOutboxVersion } from "../../../lib/postgres/outbox_version.ts";
 import type { Ports } from "../../../lib/runtime/ports.ts";
 import { answered } from "./deadlines.ts";
@@ -33,7 +34,7 @@ export function postgresOutbox(d: ConnectDeps): OpenOutbox {
   }
 
   return async (notified) => {
-    const connection = await Connection.open(d.url, d.ports, { notified });
+    const connection = await openWithBackoff(d.url, d.ports, { notified });
     connection.ended.then(notified);
     try {
       return withMemory(await answered(setUp(connection), d.ports.timers), memory);

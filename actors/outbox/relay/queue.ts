@@ -18,13 +18,13 @@ import { canRetain, RetainedTable } from "./retained/table.ts";
 import type { OutboxSession, Receipt, Selection } from "./session.ts";
 import { readState } from "./state.ts";
 import {
-  arrayOf,
   BEGIN,
   COMMITTING,
   DELETE,
   DUE,
   EVICT,
   KEEP,
+  keysOf,
   LOCKS,
   NEXT,
   type Query,
@@ -151,16 +151,19 @@ export class Queue implements OutboxSession {
     next: readonly Waiting[] | null,
     receipt?: Receipt,
   ): Promise<void> {
-    const { connection } = this;
-    const keys = [arrayOf(sent.map(({ batch }) => batch)), arrayOf(sent.map(({ place }) => place))];
-    const rows = kept.map(({ event: { batch, place, position }, refusal }) => {
-      if (refusal === null) return { batch, place, position };
-      return { batch, place, position, refusal: stored(refusal), soon: isPassing(refusal) };
-    });
+    const { connection } = this, keys = keysOf(sent);
+    const rows = kept.map(({ event: { batch, place, position }, refusal }) => [
+      `${batch} ${place}`,
+      refusal === null ? { position } : { position, refusal: stored(refusal), soon: isPassing(refusal) },
+    ]);
     await Promise.all([
       receipt !== undefined && this.#retained?.add(keys, receipt),
       sent.length > 0 && this.#rows(DELETE, keys),
-      rows.length > 0 && this.#rows(KEEP, [JSON.stringify(rows)]),
+      rows.length > 0 &&
+      this.#rows(KEEP, [
+        ...keysOf(kept.map(({ event }) => event)),
+        JSON.stringify(Object.fromEntries(rows)),
+      ]),
       next !== null && !this.#repairsItself && deleteFinishedCommits(this.#rows, next),
       // Behind a pooler, a statement after the commit would have neither the turn's session nor its settings.
       next !== null && !this.isDirect && this.#passed(next),

@@ -15,6 +15,7 @@ import type { ConnectionPorts } from "../../../lib/postgres/connection.ts";
 import { type PgFault, pgFaultOf } from "../../../lib/postgres/faults.ts";
 import { OUTBOX_VERSION } from "../../../lib/postgres/outbox_version.ts";
 import type { Ports } from "../../../lib/runtime/ports.ts";
+import { backoffMs } from "../../../lib/runtime/waits.ts";
 import type { OutboxState } from "../outboxes.ts";
 import { postgresOutbox } from "./connect.ts";
 import type { RelayService } from "./service.ts";
@@ -60,7 +61,7 @@ export class Relay {
   #running: Promise<void> = Promise.resolve();
   readonly #open: OpenOutbox;
   readonly #turns: Turns;
-  #retryMs = FIRST_RETRY_MS;
+  #failuresInARow = 0;
   /** Ends a pause. */
   #ring = () => {};
   /** It rang since the last turn began. */
@@ -131,7 +132,7 @@ export class Relay {
         await this.#backOff();
         continue;
       }
-      if (this.#shut === null) this.#retryMs = FIRST_RETRY_MS;
+      if (this.#shut === null) this.#failuresInARow = 0;
       if (found === "more") {
         if (asleep) await this.#soon(queue.wake());
         asleep = false;
@@ -166,8 +167,7 @@ export class Relay {
   }
 
   async #backOff(): Promise<void> {
-    await this.#pause(this.#retryMs, true);
-    this.#retryMs = Math.min(2 * this.#retryMs, MAX_RETRY_MS);
+    await this.#pause(backoffMs(++this.#failuresInARow, FIRST_RETRY_MS, MAX_RETRY_MS), true);
   }
 
   /** Tells how the outbox is doing, when it is time. */

@@ -1,7 +1,7 @@
 /** The SQL of a relay's turn (`queue.ts`). It works on every version of the outbox. */
 import { MAX_SENT_EVENTS, SECOND_MS } from "../../../lib/limits.ts";
 import { SERVER_START } from "../../../lib/postgres/pooler.ts";
-import { MAX_TURN_BYTES } from "./events.ts";
+import { MAX_TURN_BYTES, type Waiting } from "./events.ts";
 import { TURN_LEASE_MS } from "./session.ts";
 
 /** Runs a statement in the relay's session. */
@@ -82,28 +82,29 @@ export const DUE = `select * from (
   ) due where upto <= ${MAX_TURN_BYTES}`;
 
 /**
- * The addresses of the rows with the batches and places of `source`. As a join, PostgreSQL would read the whole index when its
- * statistics say that the table is empty. The subquery allows only a lookup by the primary key.
+ * The rows with the batches $1 and the places $2. This must not be a join: with statistics that say the table is empty,
+ * PostgreSQL would read the whole index for it. `is true` keeps the last condition from becoming one.
  */
-const rowsOf = (source: string): string =>
-  `array(select (
-    select ctid from pylota.outbox where batch = wanted.batch and place = wanted.place
-  ) from ${source})`;
+const LISTED = `batch = any($1::bigint[])
+  and place between (select min(p) from unnest($2::bigint[]) p) and (select max(p) from unnest($2::bigint[]) p)
+  and ((batch, place) in (select * from unnest($1::bigint[], $2::bigint[]))) is true`;
 
-export const DELETE = `delete from pylota.outbox
-  where ctid = any(${rowsOf("unnest($1::bigint[], $2::bigint[]) wanted (batch, place)")})`;
+export const keysOf = (
+  events: readonly Waiting[],
+): string[] => [arrayOf(events.map(({ batch }) => batch)), arrayOf(events.map(({ place }) => place))];
 
-/** What is refused is tried again after 5 s, and more and more seldom: up to once a minute. */
-export const KEEP = `update pylota.outbox o set
-    position = kept.position,
-    refusal = kept.refusal::json,
-    refused_at = case when not kept.soon then coalesce(o.refused_at, now()) end,
-    retry_at = case
-      when kept.soon then now() + interval '1 s'
-      when kept.refusal is not null then now() + least(greatest((now() - o.refused_at) / 2, interval '5 s'), interval '60 s')
-    end
-  from json_to_recordset($1) kept (batch bigint, place bigint, position bigint, refusal text, soon bool)
-  where o.batch = kept.batch and o.place = kept.place`;
+export const DELETE = `delete from pylota.outbox where ${LISTED}`;
+
+/** What is refused is tried again after 5 s, and more and more seldom: up to once a minute. $3 is keyed by "batch place". */
+export const KEEP = `update pylota.outbox o set (position, refusal, refused_at, retry_at) = (
+    select kept.position, kept.refusal::json,
+      case when not kept.soon then coalesce(o.refused_at, now()) end,
+      case
+        when kept.soon then now() + interval '1 s'
+        when kept.refusal is not null then now() + least(greatest((now() - o.refused_at) / 2, interval '5 s'), interval '60 s')
+      end
+    from jsonb_to_record($3::jsonb -> concat(o.batch, ' ', o.place)) kept (position bigint, refusal text, soon bool)
+  ) where ${LISTED}`;
 
 /** Transactions that may have a position and are still to commit. One without a process is prepared. */
 export const COMMITTING = `select virtualtransaction as name, pid from pg_locks

@@ -134,8 +134,10 @@ export class Turns {
     if (events.length === 0) return sent;
     const { service, ports: { timers, clock } } = this.d, began = clock();
     const issued = (receipt: Receipt): void => void (sent.receipt = receipt);
+    // A relay that cannot check a receipt could never get past a stale one.
+    const request = service.check && { after, issued };
     try {
-      sent.refusals = await callService(() => service.send(events.map(jsonOf), { after, issued }), timers);
+      sent.refusals = await callService(() => service.send(events.map(jsonOf), request), timers);
     } catch (error) {
       if (error instanceof TurnOverrun) this.#maxEvents = Math.ceil(events.length / 4);
       throw error;

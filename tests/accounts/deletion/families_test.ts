@@ -13,7 +13,7 @@ const DECIDED = {
   "holds only hashes and keys, until its batch is rebuilt": "search search_batch search_state",
   "belongs to no tenant":
     `backlog_sample branding endpoints_revision ev_platform instance lines_revision local_secrets master_rotation
-    last_import ordering outbox partner probe repair repair_fence retention schema tenant_deletions_used witness`,
+    last_import ordering outbox outbox_receipts partner probe repair repair_fence retention schema tenant_deletions_used witness`,
 };
 
 Deno.test("deletion: every family of rows is removed with its tenant, or is known to stay", async () => {

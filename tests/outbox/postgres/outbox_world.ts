@@ -4,6 +4,7 @@ import { Connection } from "../../../lib/postgres/connection.ts";
 import sql from "../../../lib/postgres/outbox.sql" with { type: "text" };
 import { ratesOf } from "../../../lib/settings/rates.ts";
 import { loadEvents } from "../../../lib/store/events/event_store.ts";
+import { checkReceipt } from "../../../actors/ingest/receipts.ts";
 import { makeRelayedEvents } from "../../../actors/ingest/relayed_events.ts";
 import { limiterOf } from "../../../routes/app.ts";
 import { postgresPorts } from "../../../runtimes/deno/sockets.ts";
@@ -85,6 +86,7 @@ class OutboxWorld implements World, AsyncDisposable {
       service: this.api.services.outboxes.service,
       ports: postgresPorts,
       send: this.send,
+      check: (receipt, tenants) => checkReceipt(this.api.services.kv, receipt, tenants),
       tell: async (state) => void (this.#told = state),
       failed: (what, error, fault) =>
         void this.failures.push(`${fault === undefined ? what : `${what} ${fault}`}: ${error}`),
@@ -152,3 +154,17 @@ export const emit = (
     typeof data === "string" ? data : JSON.stringify(data),
     id,
   ]);
+
+/** Waits until the relay has recorded every event as sent. */
+export async function drained(app: Connection): Promise<void> {
+  await eventually(
+    "the outbox is empty",
+    async () => (await app.rows("select from pylota.outbox limit 1")).length === 0,
+  );
+}
+
+/** The `n` of an owner's events in the service, by sequence. */
+export async function numbersOf(w: World, owner: string): Promise<number[]> {
+  const own = (await w.arrived()).filter((event) => event.owner === owner);
+  return own.sort((a, b) => a.sequence! - b.sequence!).map(({ data }) => data.n!);
+}

@@ -1,0 +1,72 @@
+/** The service as `pmail relay` reaches it: over HTTP, with receipts if its release has them (U1). */
+import { type Refusal, refusalToKeep } from "../actors/outbox/relay/events.ts";
+import {
+  type ReceiptCheck,
+  type ReceiptRequest,
+  type RelayService,
+  StaleReceipt,
+} from "../actors/outbox/relay/service.ts";
+import type { ApiError } from "../lib/errors.ts";
+import { readJson } from "../lib/json.ts";
+import { SECOND_MS } from "../lib/limits.ts";
+import type { Api, Json } from "./api.ts";
+import { Refused } from "./command.ts";
+
+/** A service without the relay's routes is asked for them again after this time. It may have been upgraded. */
+const RETRY_ROUTES_MS = 10 * SECOND_MS;
+
+export class RemoteService implements RelayService {
+  #lacksRoutesUntil = -Infinity;
+
+  constructor(readonly api: Pick<Api, "call">, readonly clock: () => number) {}
+
+  /** @throws Refused when the service takes nothing, StaleReceipt */
+  async send(events: readonly string[], receipt?: ReceiptRequest): Promise<(Refusal | null)[]> {
+    const unreadable = new Map<number, Refusal>();
+    const sent = events.map((text, place) => {
+      try {
+        readJson(text);
+        return text; // as it was written
+      } catch (error) {
+        // PostgreSQL takes more as JSON than the service, which would refuse the whole request. Without its data the
+        // event is refused alone, and holds up its owner.
+        const { code, message, fix } = error as ApiError;
+        unreadable.set(place, { code, message, fix });
+        return JSON.stringify({ ...JSON.parse(text), data: undefined });
+      }
+    });
+    const list = `"events":[${sent.join(",")}]`;
+    const response = (receipt &&
+      await this.#callIfKnown("/v1/relay/events", `{"after":${JSON.stringify(receipt.after)},${list}}`)) ??
+      await this.api.call("POST", "/v1/events/batch", `{"in_order":true,${list}}`);
+    if (response.stale) throw new StaleReceipt();
+    const results: { error?: Refusal; tenant_id?: string }[] = response.data;
+    if (response.receipt) {
+      receipt?.issued({
+        id: response.receipt,
+        tenants: results.map(({ tenant_id }) => tenant_id ?? null),
+      });
+    }
+    return results.map(({ error }, place) => {
+      const refusal = unreadable.get(place) ?? error;
+      return refusal === undefined ? null : refusalToKeep(refusal);
+    });
+  }
+
+  async check(receipt: string, tenants: readonly string[]): Promise<ReceiptCheck | null> {
+    const response = await this.#callIfKnown("/v1/relay/check", { receipt, tenants });
+    return response && { surviving: response.surviving, deletedTenants: response.deleted_tenants };
+  }
+
+  /** Null: the service has no such route. */
+  async #callIfKnown(path: string, body: unknown): Promise<Json> {
+    if (this.clock() < this.#lacksRoutesUntil) return null;
+    try {
+      return await this.api.call("POST", path, body);
+    } catch (error) {
+      if (!(error instanceof Refused && error.code === "route_not_found")) throw error;
+      this.#lacksRoutesUntil = this.clock() + RETRY_ROUTES_MS;
+      return null;
+    }
+  }
+}

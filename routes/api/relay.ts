@@ -1,0 +1,73 @@
+/** What `pmail relay` calls to send an outbox's events with receipts (`actors/ingest/receipts.ts`). */
+import * as z from "zod";
+import { acceptWithReceipt, checkReceipt } from "../../actors/ingest/receipts.ts";
+import { StaleReceipt } from "../../actors/outbox/relay/service.ts";
+import type { Receipt } from "../../actors/outbox/relay/session.ts";
+import { MAX_SENT_EVENTS } from "../../lib/limits.ts";
+import { idOf, type Route, route } from "../server/table.ts";
+import { BATCH_ITEMS, batchEvents, batchResults, readBatch, showBatch } from "./send_events.ts";
+
+const receiptId = z.string().regex(/^[0-9A-Z]{26}\.[0-9A-Z]{26}$/, "must be a receipt of this service");
+
+const common = {
+  method: "POST",
+  permission: "events:write",
+  scope: "platform",
+  tag: "outboxes",
+  status: 200,
+  idempotent: false,
+} as const;
+
+export const relayRoutes: Route[] = [
+  route({
+    ...common,
+    path: "/v1/relay/events",
+    summary:
+      "Send an outbox's events in order, unless the store has lost earlier ones. The relay calls this.",
+    body: z.strictObject({
+      after: receiptId.nullable().meta({
+        description: "The receipt for the previous events, if there is one.",
+      }),
+      events: batchEvents,
+    }),
+    items: BATCH_ITEMS,
+    response: z.object({
+      stale: z.boolean().meta({
+        description: "There are no results: check the receipt, and send the events again.",
+      }),
+      receipt: z.string().nullable().meta({ description: "Null if no event was accepted." }),
+      data: batchResults,
+    }),
+    events: { atMost: MAX_SENT_EVENTS, in: (body) => body.events.length },
+    handler: async (context) => {
+      const { services, admission, refusedItems: refused, body: { after } } = context;
+      const { events, newBudget } = await readBatch(context);
+      const request = { admission: admission!, newBudget, inOrder: true, refused };
+      let receipt: string | null = null;
+      const issued = ({ id }: Receipt): void => void (receipt = id);
+      try {
+        const results = await acceptWithReceipt(services, request, events, { after, issued });
+        return { body: { stale: false, receipt, data: showBatch(results) } };
+      } catch (error) {
+        if (!(error instanceof StaleReceipt)) throw error;
+        return { body: { stale: true, receipt: null, data: [] } };
+      }
+    },
+  }),
+  route({
+    ...common,
+    path: "/v1/relay/check",
+    summary: "Check whether the store still has the events of a receipt. The relay calls this.",
+    body: z.strictObject({ receipt: receiptId, tenants: z.array(idOf("tenant")).max(MAX_SENT_EVENTS) }),
+    response: z.object({
+      surviving: z.array(z.string()).meta({
+        description: "The outbox's newest receipts that the store has.",
+      }),
+      deleted_tenants: z.array(idOf("tenant")).meta({ description: "Those of `tenants` that were deleted." }),
+    }),
+    handler: async ({ body, services }) => {
+      const { surviving, deletedTenants } = await checkReceipt(services.kv, body.receipt, body.tenants);
+      return { body: { surviving, deleted_tenants: deletedTenants } };
+    },
+  }),
+];
