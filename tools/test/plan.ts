@@ -64,6 +64,8 @@ const TAKES_VALUE =
 
 /** Our own flag: each file gets an isolate, as from `deno test` itself. */
 const ISOLATED = "--isolated";
+/** Our own flag: store calls are delayed at random, from the seed in `TEST_SEED`. */
+const STORE_DELAYS = "--store-delays";
 /** Flags of `deno test` that choose among its files or report on them, so it has to be given the files themselves. */
 const NEEDS_FILES = /^--(changed|coverage|doc|ignore|related|shard|update-snapshots|watch)\b/;
 
@@ -95,7 +97,8 @@ export function filesAt(
 export function plan(mode: Mode, args: readonly string[], { root, files, cores, scratch }: Project): Plan {
   const tier = mode === "coverage" ? "fast" : mode;
   const part = args.find((arg) => Object.hasOwn(PARTS, arg));
-  const { paths, flags } = split(args.filter((arg) => arg !== part && arg !== ISOLATED));
+  const { paths, flags } = split(args.filter((arg) => ![part, ISOLATED, STORE_DELAYS].includes(arg)));
+  if (args.includes(STORE_DELAYS)) flags.unshift("--preload=./tests/support/store_delays.ts");
   const chosen = new Set<string>(), named = new Set<string>();
   for (const typed of paths.length > 0 ? paths : ["."]) {
     const { path, below } = filesAt(typed, root, files);
