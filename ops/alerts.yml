@@ -77,6 +77,14 @@ groups:
           summary: "Events in an application's outbox were refused, usually because their type is not registered."
           fix: "The first page of the console names the types: register them there, or drop the events."
 
+      - alert: WebhooksTaskStuck
+        expr: max by (instance, task) (background_task_stuck) > 0
+        for: 2m
+        labels: { severity: page }
+        annotations:
+          summary: "The background task {{ $labels.task }} of {{ $labels.instance }} makes no progress."
+          fix: "Run pylota-webhooks doctor. If the store works, restart that instance. docs/monitoring.md, stuck tasks."
+
       - alert: WebhooksDeadLetters
         expr: max(dlq_items) > 0
         for: 1m

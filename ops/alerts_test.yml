@@ -156,6 +156,8 @@ tests:
         values: "0x20 1x20"
       - series: 'app_outbox_refused_events{job="pylota-webhooks",instance="a"}'
         values: "0x20 1x20"
+      - series: 'background_task_stuck{job="pylota-webhooks",instance="a",task="retention"}'
+        values: "0x20 1x20"
       - series: 'dlq_items{job="pylota-webhooks",instance="a"}'
         values: "0x20 1x20"
       - series: 'storage_disk_free_ratio{job="pylota-webhooks",instance="a"}'
@@ -176,6 +178,7 @@ tests:
           - { labels: '{alertname="WebhooksOutboxSlow"}', value: 1 }
           - { labels: '{alertname="WebhooksAppOutboxStopped"}', value: 1 }
           - { labels: '{alertname="WebhooksAppOutboxRefused"}', value: 1 }
+          - { labels: '{alertname="WebhooksTaskStuck"}', value: 1 }
           - { labels: '{alertname="WebhooksDeadLetters"}', value: 1 }
           - { labels: '{alertname="WebhooksDiskLow"}', value: 1 }
           - { labels: '{alertname="WebhooksQuotaNearlyFull"}', value: 1 }

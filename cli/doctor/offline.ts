@@ -1,5 +1,6 @@
 /** The doctor on the store itself, with the settings and the network of this machine. It writes a probe row and deletes it. */
 import { makeBacklog } from "../../actors/delivery/operator/backlog.ts";
+import { checkBackground } from "../../actors/doctor/background.ts";
 import { checkBacklog } from "../../actors/doctor/backlog.ts";
 import { checkCertificates } from "../../actors/doctor/certificates.ts";
 import { checkEmail } from "../../actors/doctor/email.ts";
@@ -54,10 +55,16 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
   }
   const { kv, name, can, time } = opened;
   try {
-    const now = time?.now ?? host.now, { length: instances } = await liveHeartbeats(kv, now);
+    const now = time?.now ?? host.now,
+      heartbeats = await liveHeartbeats(kv, now),
+      instances = heartbeats.length;
     findings.push(storeOpens(can.file ? parsed.store : name, instances), await checkWrites(kv));
     findings.push(await checkSchema(kv, VERSIONS.length), await checkClock(kv, host.now, time));
-    findings.push(...await checkJobs(kv, instances, now), await checkDeadLetters(kv));
+    findings.push(
+      ...await checkJobs(kv, instances, now),
+      ...checkBackground(heartbeats),
+      await checkDeadLetters(kv),
+    );
     const rows = await liveEndpoints(kv);
     findings.push(...await checkBacklog(kv, await makeBacklog({ ...host, kv }).read()));
     findings.push(...checkOutboxes(await outboxesIn(kv), host.now()));

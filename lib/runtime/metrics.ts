@@ -112,6 +112,17 @@ export const METRICS = {
     buckets: HTTP_MS,
   },
   rate_limited_total: { kind: "counter", help: "Requests refused by a rate limit.", labels: ["bucket"] },
+  background_task_stuck: {
+    kind: "gauge",
+    help: "1 while a background task of this instance has work and makes no progress, else 0.",
+    labels: ["task"],
+  },
+  background_task_progress_age_ms: {
+    kind: "gauge",
+    help:
+      "Milliseconds since a background task last made progress. It also grows while the task has no work.",
+    labels: ["task"],
+  },
   dlq_items: { kind: "gauge", help: "Items in the dead-letter list.", labels: [] },
   storage_largest_tenant_bytes: {
     kind: "gauge",

@@ -2,6 +2,7 @@
 import * as z from "zod";
 import { ApiError, notFound } from "../../lib/errors.ts";
 import { NETWORK_RECHECK_WAIT_MS, SHARED_ANSWER_MS } from "../../lib/limits.ts";
+import { describeStuck } from "../../lib/runtime/background/runner.ts";
 import { askedOnce, inTime } from "../../lib/runtime/waits.ts";
 import type { NetworkFault } from "../../lib/http/own_network.ts";
 import { TLS_FAILS_NOTE } from "../../lib/http/own_tls.ts";
@@ -53,6 +54,10 @@ export async function measure(services: Services): Promise<void> {
   metrics.gauge("storage_largest_tenant_bytes", bytes);
   metrics.gauge("storage_fullest_quota_ratio", ofQuota);
   if (room !== null) metrics.gauge("storage_disk_free_ratio", room.free / room.size);
+  for (const { name: task, stuckMs, sinceProgressMs } of services.background.status()) {
+    metrics.gauge("background_task_stuck", stuckMs === null ? 0 : 1, { task });
+    if (sinceProgressMs !== null) metrics.gauge("background_task_progress_age_ms", sinceProgressMs, { task });
+  }
 }
 
 async function measureStore(services: Services): Promise<void> {
@@ -149,18 +154,24 @@ export function platformRoutes(config: RouteConfig, document: Document): Route[]
         version: z.string(),
         transport: z.enum(["socket", "fetch"]),
         notes: z.array(z.string()).meta({ description: "Warnings about its settings, for the operator." }),
+        stuck_tasks: z.array(z.object({ task: z.string(), ms: z.int() })).optional().meta({
+          description: "Background tasks that have made no progress for `ms`. Absent when none is stuck.",
+        }),
       }),
       status: 200,
       handler: async ({ services }) => {
         const { version, transport, notes = [] } = config;
         const faults = (await networkFaults(services)).map(({ message }) => message);
         if (services.guard.tlsFailing()) faults.push(TLS_FAILS_NOTE);
+        const stuck = services.background.stuck();
+        faults.push(...stuck.map((task) => `The background task ${describeStuck(task)}. Run: pmail doctor.`));
         return {
           body: {
             status: "ok",
             version,
             transport,
             notes: [...config.proxyNotes?.() ?? [], ...faults, ...notes],
+            ...stuck.length > 0 && { stuck_tasks: stuck },
           },
         };
       },

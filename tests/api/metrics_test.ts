@@ -155,7 +155,6 @@ Deno.test(
     const { secret: key } = await api.key(), { disk } = api.services.storage;
     assert.deepEqual(await counted(api, "storage_disk_free_ratio"), {}, "nobody has looked yet");
     await disk.start();
-    disk.stop();
     const stored: number[] = [];
     for (const [slug, size, quota] of [["large", 5_000, null], ["small", 1_000, 8_000]] as const) {
       const tenant = await api.tenant(key, slug), path = `/v1/tenants/${tenant}`;

@@ -3,6 +3,7 @@
  * the pump does not run. Faked are the clock, randomness (seeded), DNS answers and the dialled socket.
  */
 import { within } from "../support/within.ts";
+import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
 import { Away } from "../../lib/store/away.ts";
 import assert from "node:assert/strict";
 import * as z from "zod";
@@ -118,6 +119,7 @@ export function withApi(body: (api: Api) => Promise<void>, options: ApiOptions =
     const api = makeApi(kv, options);
     try {
       await body(api);
+      await within("background work stops", (api.services.background as BackgroundRunner).stop());
       await api.idle();
     } finally {
       kv.close();

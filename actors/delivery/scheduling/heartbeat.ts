@@ -6,6 +6,7 @@
  * Clocks may jump. A sign of life from a time to come counts as long as it keeps changing. Claims are looked for
  * wherever the instance's clock has been.
  */
+import { CONFLICT, retryOnConflict } from "../../../lib/store/change.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import { within } from "../../../lib/store/key.ts";
 import { type Kv, type KvEntry, setRow } from "../../../lib/store/kv.ts";
@@ -176,7 +177,11 @@ export class Heartbeat {
     await this.recover();
   }
 
-  async #write(): Promise<void> {
+  #write(): Promise<void> {
+    return retryOnConflict(() => this.#tryWrite());
+  }
+
+  async #tryWrite(): Promise<void | typeof CONFLICT> {
     const at = this.d.now();
     this.#latest = Math.max(this.#latest, at);
     const wentBack = this.#latest > at + this.d.heartbeats.everyMs;
@@ -203,6 +208,6 @@ export class Heartbeat {
     }
     if (settled.ok || schema === undefined) return;
     await schema.refresh(); // its version was raised
-    await this.#write();
+    return CONFLICT;
   }
 }

@@ -6,6 +6,7 @@
  * delivery pipeline, registers an activity (`activity.ts`) and reports its operations there.
  */
 import { invariant } from "../../errors.ts";
+import { SECOND_MS } from "../../limits.ts";
 import type { Timers } from "../ports.ts";
 import { Activity, type ActivityOptions, type ActivityStatus } from "./activity.ts";
 import { Task, type TaskOptions, type Work } from "./task.ts";
@@ -23,6 +24,9 @@ export interface StuckTask {
   task: string;
   ms: number;
 }
+
+export const describeStuck = ({ task, ms }: StuckTask): string =>
+  `"${task}" has made no progress for ${Math.round(ms / SECOND_MS)} s`;
 
 export class BackgroundRunner {
   readonly #activities = new Map<string, Activity>();
@@ -79,11 +83,16 @@ export class BackgroundRunner {
   }
 
   /**
-   * Resolves when no work can go on without a timer or another system. That includes work which other work has woken.
+   * Whether no work can go on without a timer or another system.
    * @param except names of activities to ignore
    */
-  idle(except: readonly string[] = []): Promise<void> {
-    return this.#untilNone(({ name, state }) => state === "running" && !except.includes(name));
+  isIdle(except: readonly string[] = []): boolean {
+    return this.#activities.values().every(({ name, state }) => state !== "running" || except.includes(name));
+  }
+
+  /** Resolves when the runner is idle. It also waits for work which other work has woken meanwhile. */
+  idle(): Promise<void> {
+    return this.#until(() => this.isIdle());
   }
 
   status(): ActivityStatus[] {
@@ -97,7 +106,9 @@ export class BackgroundRunner {
   /** Starts no more runs, and waits for all work that is not detached. Requests to endpoints get `graceMs`. */
   async stop(graceMs: number = 0): Promise<void> {
     await Promise.all(this.#stopHooks.map((hook) => hook(graceMs)));
-    await this.#untilNone(({ state, options }) => state !== "idle" && !options.detached);
+    await this.#until(() =>
+      this.#activities.values().every(({ state, options }) => state === "idle" || options.detached)
+    );
   }
 
   #task(name: string): Pick<Task, "wake" | "stop"> {
@@ -106,10 +117,8 @@ export class BackgroundRunner {
     return task;
   }
 
-  async #untilNone(isPending: (activity: Activity) => boolean): Promise<void> {
-    while (this.#activities.values().some(isPending)) {
-      await (this.#change ??= Promise.withResolvers()).promise;
-    }
+  async #until(holds: () => boolean): Promise<void> {
+    while (!holds()) await (this.#change ??= Promise.withResolvers()).promise;
   }
 
   #changed(): void {

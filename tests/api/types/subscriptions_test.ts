@@ -1,6 +1,5 @@
 /** Endpoints subscribe to names and wildcards of every form, and get exactly those events. */
 import assert from "node:assert/strict";
-import type { Recoveries } from "../../../actors/delivery/operator/recoveries.ts";
 import { makeTelemetry } from "../../../lib/runtime/telemetry.ts";
 import { HASH_KEY } from "../../support/isolate.ts";
 import { AWKWARD_NAMES, LONGEST_NAME, REAL_NAMES } from "../../support/type_names.ts";
@@ -135,6 +134,5 @@ Deno.test(
     format.version = 4;
     assert.equal((await create(["orders/*"])).status, 201);
     assert.deepEqual((await recover()).body.types, ["orders/*"]);
-    await (api.services.recoveries as Recoveries).stop();
   }),
 );

@@ -43,7 +43,6 @@ Deno.test(
     const sent = await visitor.post(`${base}/send-now`, { once: api.services.ids.ulid() });
     assert.equal(sent.location, `${base}?done=unthrottled`);
     assert.equal((await read()).throttled_until, null);
-    await (api.services.catchUps as unknown as { stop(): Promise<void> }).stop();
 
     const edit = (max_per_second: string) =>
       visitor.post(`${base}/edit`, { url: URL_OK, all: "1", max_per_second, once: api.services.ids.ulid() });
