@@ -13,6 +13,7 @@ import type { Erasures } from "./delivery/erasure/erasures.ts";
 import type { FlowObserver } from "./delivery/model/observer.ts";
 import type { Recoveries } from "./delivery/operator/recoveries.ts";
 import type { Tender } from "./delivery/order/tend.ts";
+import type { Repairer } from "./delivery/repair/repairer.ts";
 import { retain } from "./delivery/retention.ts";
 import type { Heartbeat } from "./delivery/scheduling/heartbeat.ts";
 import { endDeleted } from "./delivery/scheduling/make_due.ts";
@@ -35,6 +36,7 @@ export type ChoresDeps =
     pump: Pump;
     heartbeat: Heartbeat;
     tender: Tender;
+    repairer: Repairer | null;
     indexer: Indexer;
     recoveries: Recoveries;
     catchUps: CatchUps;
@@ -57,7 +59,7 @@ export const isTimeForOldRows = (now: number): boolean =>
   Math.floor(now / MINUTE_MS) % RETENTION_LOOK_MINUTES === 0;
 
 export function registerChores(d: ChoresDeps): Chores {
-  const { background } = d;
+  const { background, repairer } = d;
   let isRetaining = false, sawParkedAt = -Infinity;
 
   function register(chores: Record<string, Work<void>>, options: TaskOptions<void> = {}): Task[] {
@@ -89,6 +91,8 @@ export function registerChores(d: ChoresDeps): Chores {
     deleted: (run) => endDeleted(d, run.checkpoint),
     catch_up: () => d.catchUps.resumeAll(),
   });
+  // Only the sweep wakes this, so that it does not slow down a start.
+  const repair = register(repairer === null ? {} : { repair: (run) => repairer.run(run) });
   // A stop does not wait for these. The next process's sweep does the rest.
   const maintenance = register({
     sweep: (run) =>
@@ -118,7 +122,7 @@ export function registerChores(d: ChoresDeps): Chores {
   return {
     resume: () => void wakeAll([...resumable, ...ofWaiting]),
     async sweep() {
-      wakeAll(resumable);
+      wakeAll([...resumable, ...repair]);
       d.pump.whenJobsExist(() => wakeAll(ofWaiting));
       await wakeAll(maintenance);
     },

@@ -51,6 +51,8 @@ import { skip } from "./delivery/operator/skip.ts";
 import { type Example, testDelivery } from "./delivery/operator/test_delivery.ts";
 import { trace } from "./delivery/operator/trace.ts";
 import { Tender } from "./delivery/order/tend.ts";
+import { checkRange, type RangeRequest } from "./delivery/repair/check_range.ts";
+import { Repairer } from "./delivery/repair/repairer.ts";
 import { Heartbeat } from "./delivery/scheduling/heartbeat.ts";
 import { makeDue } from "./delivery/scheduling/make_due.ts";
 import { makeScheduleOf, nextDelayMs } from "./delivery/attempts/retry_schedule.ts";
@@ -304,7 +306,8 @@ export function makeSystem(deps: SystemDeps) {
     }
   }
 
-  const tender = new Tender({ ...pipeline, isTime: () => isTimeForOldRows(now()) });
+  const repairer = settings.repairs ? new Repairer({ ...pipeline, isBusy: () => flow.busy }) : null;
+  const tender = new Tender({ ...pipeline, repairer, isTime: () => isTimeForOldRows(now()) });
   const indexer = new Indexer({ kv, committer, now, timers, random });
   const catchUpIndex = (): void => {
     indexer.want();
@@ -317,6 +320,7 @@ export function makeSystem(deps: SystemDeps) {
     owners,
     heartbeat,
     tender,
+    repairer,
     indexer,
     recoveries,
     catchUps,
@@ -380,6 +384,8 @@ export function makeSystem(deps: SystemDeps) {
     lanes: flow.lanes,
     recoveries,
     catchUps,
+    /** Finds and repairs the dropped deliveries of a time range. */
+    checkRange: (request: RangeRequest) => checkRange(request, pipeline),
     roster: makeRoster({ kv, clock, timers, isClockStill, memoryBytes }),
     outboxes: makeOutboxes({ kv, committer, now, hashKey }),
     tenantNames: makeTenantNames({

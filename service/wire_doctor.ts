@@ -31,6 +31,7 @@ export function wireDoctor({ host, config, opened, now }: Foundation, parts: Doc
     sandbox,
     storage,
     backlog,
+    checkRange: parts.system.checkRange,
     store: { name: opened.name, time: opened.time, isFile: opened.can.file, newestVersion: VERSIONS.length },
     rules: config,
     hashKey: hashKey.bytes,

@@ -87,6 +87,7 @@ export function wireSystem(foundation: Foundation, dialer: Dialer, email: System
       ...settingsOfStore(opened),
       jobShards: schema.jobShards,
       doorbell: queue,
+      repairs: true,
     },
     observer: {
       ...observer,

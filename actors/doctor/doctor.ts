@@ -1,5 +1,5 @@
 /**
- * The doctor inside the service, for `pmail doctor --api`. It changes nothing in the store, and reads a bounded number of
+ * The doctor inside the service, for `pmail doctor --api`. `examine` changes nothing in the store, and reads a bounded number of
  * rows (`DOCTOR_LIMITS`) beside the backlog, whose count it shares with the metrics.
  */
 import { DOCTOR_LIMITS } from "../../lib/limits.ts";
@@ -8,10 +8,12 @@ import type { Smtp } from "../../lib/settings/smtp/smtp.ts";
 import type { OpenedStore } from "../../lib/store/open_store.ts";
 import { outboxKeys } from "../../lib/store/rows/outboxes.ts";
 import type { Backlog } from "../delivery/operator/backlog.ts";
+import type { RangePage, RangeRequest } from "../delivery/repair/check_range.ts";
 import { checkBacklog } from "./backlog.ts";
 import { type ProbeDeps, runProbe } from "./concurrency/probe.ts";
 import { ProbeReceiver } from "./concurrency/receiver.ts";
 import { judgeProbe, NO_PUBLIC_URL } from "./concurrency/verdict.ts";
+import { droppedFindings } from "./dropped.ts";
 import { checkEmail, type MailPorts } from "./email.ts";
 import { type EndpointScanDeps, scanEndpoints } from "./endpoint_scan.ts";
 import { type Finding, type Skippable, warning } from "./finding.ts";
@@ -26,6 +28,7 @@ export type DoctorDeps = EndpointScanDeps & NetworkDeps & ProbeDeps & MailPorts 
   storage: { disk: { room: DiskRoom | null } };
   quotaBytes: number | null;
   backlog: { read(): Promise<Backlog> };
+  checkRange(request: RangeRequest): Promise<RangePage>;
   smtp: Smtp | null;
   /** Settings that are not as in production, or are probably a mistake. */
   notes: readonly string[];
@@ -56,6 +59,12 @@ export class Doctor {
       skip.has("concurrency") ? [] : this.#checkConcurrency(),
     ]);
     return [...findings, ...waiting.flat()];
+  }
+
+  /** One page of `pmail doctor --deep`, which repairs the dropped deliveries that it finds. */
+  async examineDeep(request: RangeRequest): Promise<{ deep: RangePage; findings: Finding[] }> {
+    const deep = await this.d.checkRange(request);
+    return { deep, findings: droppedFindings(deep) };
   }
 
   /** Concurrent callers share one probe. */

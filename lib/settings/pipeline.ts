@@ -42,6 +42,8 @@ export interface PipelineSettings {
   unknownTypes: "refuse" | "register";
   /** New mail is handed to the Notifier. */
   notifications: boolean;
+  /** Dropped deliveries are repaired in the background. Only a service turns it on: in tests it would hide faults. */
+  repairs: boolean;
   /** The `User-Agent` of each delivery. */
   userAgent: string;
   /** All the memory that the instance may use, bytes. Caches, queues and pages shrink to fit. Null: no limit is known. */
@@ -64,6 +66,7 @@ export const PIPELINE_DEFAULTS: Readonly<PipelineSettings> = {
   eventsDays: EVENTS_DAYS_DEFAULT,
   unknownTypes: "refuse",
   notifications: true,
+  repairs: false,
   userAgent: "PylotaMail",
   memoryBytes: null,
 };

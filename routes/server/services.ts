@@ -215,7 +215,7 @@ export interface Services {
   paceChange?(tenant: string): Promise<void> | null;
   /** For work that may take longer than the event loop may stand still. */
   sideWork: SideWork;
-  doctor: Pick<Doctor, "examine" | "receiver">;
+  doctor: Pick<Doctor, "examine" | "examineDeep" | "receiver">;
   /** Runs endpoints' own code. */
   sandbox: Sandbox;
   /** What callers are told while a remote store does not answer. */

@@ -23,6 +23,8 @@ import { LINES_CHANGED } from "./revision.ts";
 
 export interface TendDeps extends LineDeps {
   directory: Directory;
+  /** The check for dropped deliveries. A gap is not skipped while that check may still fill it in order (Q1). */
+  repairer: { mayRepairBefore(event: EventKey): Promise<boolean> } | null;
 }
 
 /** Lines that are changed at once, and places of one line in a commit. */
@@ -67,6 +69,7 @@ async function tendLines(prefix: Prefix<PlaceRow>, d: TendDeps, stopping: () => 
       return await isGone() && await isDeadLetter(d.kv, ref.endpoint, event, place) &&
         await removePlace(ref, place, d);
     }
+    if (await d.repairer?.mayRepairBefore(event)) return;
     if ((await (coming ??= ownersToCome(d)))?.has(ref.owner) !== false) return;
     return await changeLine(ref, d, async (line) => {
       if (line.row.head?.state !== "waits" || seqOf(line.row.head) !== seqOf(place)) return null;

@@ -1,0 +1,120 @@
+/** `pmail doctor --deep`: runs the check for dropped deliveries page by page, on the store itself or in the service. */
+import { makeDirectory } from "../../actors/delivery/endpoints/directory.ts";
+import { Matcher } from "../../actors/delivery/matching/matcher.ts";
+import { checkRange, type RangePage, type RangeRequest } from "../../actors/delivery/repair/check_range.ts";
+import { emptyReport, type RepairReport, sumOfReports } from "../../actors/delivery/repair/report.ts";
+import { DROPPED, droppedFindings } from "../../actors/doctor/dropped.ts";
+import { failed, type Finding } from "../../actors/doctor/finding.ts";
+import { rfc3339 } from "../../lib/envelope.ts";
+import { ApiError, OperatorError } from "../../lib/errors.ts";
+import { ulidTime } from "../../lib/ids.ts";
+import { DAY_MS, REPLAY_WINDOW_MS } from "../../lib/limits.ts";
+import { realIds } from "../../lib/runtime/ports.ts";
+import { makeCommitter } from "../../lib/store/committer.ts";
+import { makeJobs } from "../../lib/store/jobs.ts";
+import { inWords } from "../../lib/store/store_fault.ts";
+import { openSchema } from "../../migrations/versions.ts";
+import { openApi } from "../api.ts";
+import { CommandLineError, type Line, openStore, Refused } from "../command.ts";
+
+type ReadPage = (request: RangeRequest) => Promise<RangePage>;
+
+/** Null without `--deep`. @throws CommandLineError */
+export function deepRequestOf(line: Line): RangeRequest | null {
+  if (!line.has("deep")) {
+    const stray = ["since", "until", "dry-run"].find((name) => line.values[name] !== undefined);
+    if (stray !== undefined) throw new CommandLineError(`--${stray} needs --deep`);
+    return null;
+  }
+  const since = line.time("since"), until = line.time("until"), now = line.host.now();
+  if (since !== undefined && since > now) throw new CommandLineError("--since must not be in the future");
+  if (since !== undefined && until !== undefined && until <= since) {
+    throw new CommandLineError("--until must be after --since");
+  }
+  if (until !== undefined && until <= now - REPLAY_WINDOW_MS) {
+    const days = REPLAY_WINDOW_MS / DAY_MS;
+    throw new CommandLineError(`--until must be within the last ${days} days: older events cannot be sent`);
+  }
+  return { since, until, dry_run: line.has("dry-run") };
+}
+
+/** A check that breaks off keeps the findings of its completed pages, and says where to resume. */
+export async function examineDeep(
+  line: Line,
+  request: RangeRequest,
+): Promise<{ report: RepairReport; findings: Finding[] }> {
+  let report = emptyReport(), reached: string | null = null;
+  const readAll = async (readPage: ReadPage): Promise<void> => {
+    // Later pages get a fixed end, or else the check of a busy store would follow new events for ever.
+    const until = Math.min(request.until ?? Infinity, line.host.now());
+    for (let next = request;;) {
+      const page = await readPage(next);
+      report = sumOfReports(report, page);
+      if (page.next_cursor === null) return;
+      next = { ...request, until, cursor: page.next_cursor };
+      reached = rfc3339(ulidTime(page.next_cursor));
+      if (!line.json) line.notice(`Checked ${report.events} events, up to ${reached}.`);
+    }
+  };
+  try {
+    await (line.has("api") ? readAll(overApi(line)) : onStore(line, readAll));
+    return { report, findings: droppedFindings(report) };
+  } catch (thrown) {
+    const error = inWords(thrown), hasFix = error instanceof Refused || error instanceof ApiError;
+    if (!hasFix && !(error instanceof OperatorError)) throw error;
+    const fix = hasFix ? error.fix : "See above.";
+    const findings = reached === null ? [failed(DROPPED, error.message, fix)] : [
+      ...droppedFindings(report),
+      failed(DROPPED, error.message, `${fix} Resume with --since ${reached}.`),
+    ];
+    return { report, findings };
+  }
+}
+
+function overApi(line: Line): ReadPage {
+  const api = openApi(line);
+  return async (request) => {
+    const [since, until] = [request.since, request.until].map((at) =>
+      at === undefined ? at : rfc3339(Math.max(0, at))
+    );
+    try {
+      return (await api.call("POST", "/v1/platform/doctor", { deep: { ...request, since, until } })).deep;
+    } catch (error) {
+      if (!(error instanceof Refused && error.code === "invalid_request")) throw error;
+      const fix =
+        "--deep needs release 0.12.0 or later. Upgrade the service, or run the command without --api.";
+      throw new Refused(error.code, error.message, fix);
+    }
+  };
+}
+
+async function onStore(line: Line, work: (readPage: ReadPage) => Promise<void>): Promise<void> {
+  const { host } = line, { clock, timers } = host, settings = line.settings();
+  const { kv, can, checks, time } = await openStore(host, settings.store);
+  try {
+    const now = time?.now ?? host.now, { ulid } = realIds(now);
+    const { jobShards: shards } = await openSchema({
+      kv,
+      now,
+      jobShards: settings.jobShards ?? can.jobShards,
+    });
+    const deps: Parameters<typeof checkRange>[1] = {
+      kv,
+      now,
+      clock,
+      timers,
+      committer: makeCommitter(kv, { maxInFlight: can.commitsInFlight, maxChecks: checks }),
+      checksPerCommit: checks,
+      jobs: makeJobs({ now, ulid, instance: ulid(), shards, doorbell: false }),
+      directory: makeDirectory({ kv, now, clock }),
+      matcher: new Matcher({ timers, clock, cpu: host.cpu }),
+      // No pipeline runs in this process. A service finds the new jobs by its sweep.
+      observer: {},
+      poke() {},
+      betweenRecords: (commit) => commit(),
+    };
+    await work((request) => checkRange(request, deps));
+  } finally {
+    kv.close();
+  }
+}
