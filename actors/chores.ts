@@ -101,6 +101,8 @@ export function registerChores(d: ChoresDeps): Chores {
         recover: () => d.heartbeat.glance(),
         glance: () => d.pump.glance(),
         progress: run.progress,
+        // On a store without jobs, a pending platform event was dropped, and the repair finds it. That spares a read.
+        skipsPending: () => repairer !== null && d.now() - d.pump.sawJobAt > 2 * MINUTE_MS,
         sawParked() {
           sawParkedAt = d.now();
           background.wake("deleted");

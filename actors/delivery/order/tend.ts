@@ -8,6 +8,7 @@
  */
 import { type EndpointId, type EventKey, ulidTime } from "../../../lib/ids.ts";
 import { HOUR_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
+import { CONFLICT, retryOnConflict } from "../../../lib/store/change.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
 import { deliverWrites } from "../../../lib/store/jobs.ts";
 import type { Prefix } from "../../../lib/store/key.ts";
@@ -99,12 +100,13 @@ export const removePlace = (ref: LineRef, place: PlaceRow, d: LineDeps): Promise
 
 /** The line's row stays, and says that it has ended: an instance may still work on it. */
 export async function dissolve(ref: LineRef, d: LineDeps, stopping: () => boolean): Promise<void> {
-  while (!stopping()) {
+  /** @returns whether places may be left. */
+  const dissolveSome = async (): Promise<boolean | typeof CONFLICT> => {
     const { row, versionstamp } = await readLine(d.kv, ref), key = orderKeys.line(ref);
     const places = await Array.fromAsync(
       d.kv.list({ prefix: orderKeys.placesOfLine(ref) }, { limit: PLACES_AT_ONCE }),
     );
-    if (places.length === 0) return d.poke();
+    if (places.length === 0) return false;
     const waiting = places.flatMap(({ value }) => value.state === "waits" ? value : []);
     const due = Math.max(d.now(), ...waiting.map(({ not_before = 0 }) => not_before));
     const writes: Write[] = [
@@ -117,8 +119,9 @@ export async function dissolve(ref: LineRef, d: LineDeps, stopping: () => boolea
         due,
       ),
     ];
-    await d.committer.commit({ checks: [{ key, versionstamp }], writes });
-  }
+    return (await d.committer.commit({ checks: [{ key, versionstamp }], writes })).ok || CONFLICT;
+  };
+  while (!stopping()) if (!await retryOnConflict(dissolveSome)) return d.poke();
 }
 
 /** The owners of old events that some Fanout job still has. Null: too many to tell. */

@@ -7,9 +7,9 @@
  * Job rows have no index by event. So a check collects many suspects, and `settle` looks for all of them in one scan.
  * `repairer.ts` runs checks in the background, and `check_range.ts` runs them for `doctor --deep`.
  */
-import { ApiError } from "../../../lib/errors.ts";
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
 import { fitted, type MemoryDeps, payloadsPerRead } from "../../../lib/memory.ts";
+import { CONFLICT, retryOnConflict } from "../../../lib/store/change.ts";
 import { rowsIn } from "../../../lib/store/events/blocks.ts";
 import { behind } from "../../../lib/store/events/event_index.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
@@ -91,13 +91,11 @@ export class RepairCheck {
     await this.#readCandidates();
     let suspects = [...this.#suspects.values()];
     this.#suspects.clear();
-    for (let round = 0; suspects.length > 0; round++) {
-      if (round === MAX_ROUNDS) {
-        const message = "Cannot queue the dropped deliveries now: their rows keep changing.";
-        throw new ApiError("unavailable", message, "Retry in a moment.");
-      }
+    if (suspects.length === 0) return;
+    await retryOnConflict(async () => {
       suspects = await this.#repair(suspects);
-    }
+      return suspects.length === 0 || CONFLICT;
+    }, MAX_ROUNDS);
   }
 
   async #addEvent(key: EventKey, value: unknown, versionstamp: string): Promise<void> {
