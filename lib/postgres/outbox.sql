@@ -161,19 +161,24 @@ alter table pylota.relayed set (autovacuum_vacuum_cost_delay = 0, toast.autovacu
 -- Moves `places` past every number in use, if it is behind: logical replication copies rows, but no sequences. The gap
 -- exceeds what other sessions can draw meanwhile, so the sequence never goes back. The lock is released at once, because
 -- a lock until the commit could deadlock the application's transactions.
-create or replace function pylota.advance_places() returns void
+-- With `here`, only the first caller does that, and records it in `places_checked`.
+create or replace function pylota.advance_places(here int default null) returns void
 language plpgsql security definer set search_path = pg_catalog, pg_temp set lock_timeout = 0 as $$
 declare
-  highest constant bigint := greatest((select max(position) from pylota.commits), (select max(batch) from pylota.outbox));
+  highest bigint;
 begin
   perform pg_advisory_lock(1887005807, 259);
-  if nextval('pylota.places') <= highest then perform setval('pylota.places', highest + 1000000); end if;
+  if here is distinct from (select last_value from pylota.places_checked) then
+    highest := greatest((select max(position) from pylota.commits), (select max(batch) from pylota.outbox));
+    if nextval('pylota.places') <= highest then perform setval('pylota.places', highest + 1000000); end if;
+    if here is not null then perform setval('pylota.places_checked', here); end if;
+  end if;
   perform pg_advisory_unlock(1887005807, 259);
 exception when query_canceled or others then
   perform pg_advisory_unlock(1887005807, 259);
   raise;
 end $$;
-grant execute on function pylota.advance_places() to public;
+grant execute on function pylota.advance_places(int) to public;
 
 -- The next number of `places`, which is higher than that of every commit so far. Serializable transactions that all read
 -- the end of `commits` would fail each other. So only the first of them on a new server or sequence reads it.
@@ -187,7 +192,8 @@ begin
   if current_setting('transaction_isolation') = 'serializable' then
     here := hashtext(concat_ws(' ', extract(epoch from pg_postmaster_start_time()), current_database(),
       pg_relation_filenode('pylota.places'), pg_relation_filenode('pylota.commits')));
-    if here = (select last_value from pylota.places_checked) then return nextval('pylota.places'); end if;
+    if here <> (select last_value from pylota.places_checked) then perform pylota.advance_places(here); end if;
+    return nextval('pylota.places');
   end if;
   select position into highest from pylota.commits order by position desc limit 1;
   place := nextval('pylota.places');
@@ -195,7 +201,6 @@ begin
     perform pylota.advance_places();
     place := nextval('pylota.places');
   end if;
-  if here is not null then perform setval('pylota.places_checked', here); end if;
   return place;
 end $$;
 

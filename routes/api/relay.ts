@@ -15,7 +15,6 @@ const common = {
   scope: "platform",
   tag: "outboxes",
   status: 200,
-  idempotent: false,
 } as const;
 
 export const relayRoutes: Route[] = [

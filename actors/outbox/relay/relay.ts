@@ -14,6 +14,7 @@ import { shownAddress } from "../../../lib/postgres/address.ts";
 import type { ConnectionPorts } from "../../../lib/postgres/connection.ts";
 import { type PgFault, pgFaultOf } from "../../../lib/postgres/faults.ts";
 import { OUTBOX_VERSION } from "../../../lib/postgres/outbox_version.ts";
+import type { Activity, Operation } from "../../../lib/runtime/background/activity.ts";
 import type { Ports } from "../../../lib/runtime/ports.ts";
 import { backoffMs } from "../../../lib/runtime/waits.ts";
 import type { OutboxState } from "../outboxes.ts";
@@ -21,7 +22,7 @@ import { postgresOutbox } from "./connect.ts";
 import type { RelayService } from "./service.ts";
 import type { OpenOutbox, OutboxSession } from "./session.ts";
 import { type Found, LOOK_SHARE, Turns } from "./turns.ts";
-import { answered, ServiceFailure, TurnOverrun } from "./deadlines.ts";
+import { answered, ServiceFailure, TURN_DEADLINE_MS, TurnOverrun } from "./deadlines.ts";
 
 export { isPassing, type Refusal, refusalThere, refusalToKeep } from "./events.ts";
 export type { OutboxState } from "../outboxes.ts";
@@ -34,6 +35,8 @@ export interface RelayDeps extends RelayService {
   ports: ConnectionPorts & Pick<Ports, "clock">;
   /** By default the relay connects to the PostgreSQL at `url`. */
   open?: OpenOutbox;
+  /** Where the relay reports its progress. */
+  activity?: Pick<Activity, "begin">;
   /** Some seconds after something changed, and at least once a minute. */
   tell(state: OutboxState): Promise<void>;
   /** @param fault of the database, if that is the cause */
@@ -62,6 +65,8 @@ export class Relay {
   readonly #open: OpenOutbox;
   readonly #turns: Turns;
   #failuresInARow = 0;
+  /** Open from the start of a turn until one succeeds, so a relay whose turns hang or keep failing shows as stuck. */
+  #operation: Operation | undefined;
   /** Ends a pause. */
   #ring = () => {};
   /** It rang since the last turn began. */
@@ -69,6 +74,7 @@ export class Relay {
   #busy = true;
   /** Why the service takes nothing now. */
   #shut: ServiceFailure | null = null;
+  #shutAt = -Infinity;
   #state: OutboxState;
   #toldAt = -Infinity;
   #telling: Promise<void> = Promise.resolve();
@@ -83,7 +89,10 @@ export class Relay {
       service: d,
       ports: d.ports,
       stopping: () => this.#stopping,
-      changed: () => this.#tellAt = Math.min(this.#tellAt, this.#toldAt + TELL_MS),
+      changed: () => {
+        this.#operation?.progress();
+        this.#tellAt = Math.min(this.#tellAt, this.#toldAt + TELL_MS);
+      },
       requeued: (count) => d.requeued?.(count),
     });
   }
@@ -109,7 +118,10 @@ export class Relay {
     while (!this.#stopping) {
       try {
         const queue = await this.#open(() => this.#wake());
-        await this.#work(queue).finally(() => queue.close());
+        await this.#work(queue).finally(() => {
+          queue.close();
+          this.#endOperation("failed");
+        });
       } catch (error) {
         this.#fail(error);
         await this.#backOff();
@@ -151,19 +163,28 @@ export class Relay {
   /** Reports a failure of the service once, and an overrun also in the outbox's state. */
   async #turn(queue: OutboxSession): Promise<Found | "failed"> {
     const before = this.#shut;
+    this.#operation ??= this.d.activity?.begin();
     try {
       const found = await this.#turns.run(queue);
-      if (found !== "taken") this.#shut = null;
+      // A relay that has stood by for long knows nothing of the service any more.
+      if (found !== "taken" || this.d.ports.clock() - this.#shutAt > 2 * TURN_DEADLINE_MS) this.#shut = null;
+      if (this.#shut === null) this.#endOperation("succeeded");
       return found;
     } catch (error) {
       if (!(error instanceof ServiceFailure)) throw error;
       this.#shut = error;
+      this.#shutAt = this.d.ports.clock();
       if (error instanceof TurnOverrun) this.d.failed("outbox_turn_overrun", error);
       else if (error.message !== before?.message) this.d.failed("outbox_send_failed", error.cause);
       return "failed";
     } finally {
       if (before instanceof TurnOverrun !== this.#shut instanceof TurnOverrun) this.#tellAt = -Infinity;
     }
+  }
+
+  #endOperation(result: "succeeded" | "failed"): void {
+    this.#operation?.end(result);
+    this.#operation = undefined;
   }
 
   async #backOff(): Promise<void> {
@@ -218,7 +239,7 @@ export class Relay {
     this.#ring = () => {
       if (!deaf || this.#stopping) resolve();
     };
-    await promise;
+    await (this.#operation?.waitFor(promise) ?? promise);
     timers.cancel(timer);
   }
 }
