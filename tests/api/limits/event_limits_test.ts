@@ -106,7 +106,12 @@ Deno.test(
 Deno.test(
   "limits: every route that makes events is limited by them, no other is",
   withApi((api) => {
-    const without = ["event-types/{name}", "notification-preferences/{user_id}", "outboxes/{name}"];
+    const without = [
+      "event-types/{name}",
+      "notification-preferences/{user_id}",
+      "outboxes/{name}",
+      "relay/check",
+    ];
     for (const { method, path, permission, events } of api.rows) {
       assert.equal(
         events !== null,

@@ -19,6 +19,7 @@ const APPENDS = [
   "POST /v1/identities/{identity_id}/messages/{message_id}/triage",
   "POST /v1/identities/{identity_id}/resume",
   "POST /v1/identities/{identity_id}/suppressions",
+  "POST /v1/relay/events",
   "POST /v1/tenants/{tenant_id}/domains",
   "POST /v1/tenants/{tenant_id}/identities",
   "POST /v1/tenants/{tenant_id}/owners/{key}/events",
