@@ -32,6 +32,7 @@ import { makeTenantNames } from "./accounts/tenant_names.ts";
 import { makeRoster } from "./accounts/roster.ts";
 import { AlertSender, type SenderDeps } from "./alerts/sender.ts";
 import { isTimeForOldRows, registerChores } from "./chores.ts";
+import { deliveriesOff, TASKS_WITHOUT_DELIVERIES, withoutSending } from "./deliveries_off.ts";
 import { makeDirectory } from "./delivery/endpoints/directory.ts";
 import { makeExchanges } from "./delivery/attempts/exchange_store.ts";
 import { Matcher, type Receiver } from "./delivery/matching/matcher.ts";
@@ -100,11 +101,12 @@ export function makeSystem(deps: SystemDeps) {
   const { now, signingTime = now, clock, timers, ids, random, resolver, dialer } = deps.ports;
   const { sandbox = NO_SANDBOX } = deps.ports;
   const settings: PipelineSettings = { ...PIPELINE_DEFAULTS, ...deps.settings };
-  const { memoryBytes } = settings, { isClockStill } = deps.ports.cpu;
+  const { memoryBytes, deliveries: isDelivering } = settings, { isClockStill } = deps.ports.cpu;
   const guarded = makeGuardedHttp({ rules: deps.rules, resolver, dialer, timers, now, clock });
-  const http = deps.around?.(guarded) ?? guarded;
+  const http = isDelivering ? deps.around?.(guarded) ?? guarded : withoutSending(guarded);
   const told: FlowObserver = { ...SILENT, ...deps.observer };
-  const background = new BackgroundRunner({ timers, clock, failed: told.failed });
+  const only = isDelivering ? undefined : TASKS_WITHOUT_DELIVERIES;
+  const background = new BackgroundRunner({ only, timers, clock, failed: told.failed });
 
   const directory = makeDirectory({ kv, now, clock, memoryBytes });
   const combine = (events: unknown[]) => flow.combine(events as StoredEvent[]);
@@ -241,6 +243,7 @@ export function makeSystem(deps: SystemDeps) {
   };
   const flow = new Flow({
     ...shared,
+    hotHandOff: settings.hotHandOff && isDelivering,
     instances: () => heartbeat.living,
     life: () => heartbeat.life(),
     outages: {
@@ -404,8 +407,10 @@ export function makeSystem(deps: SystemDeps) {
       background.wake("tenant_deletions");
       return deletion;
     },
+    isDelivering,
     deliveries: {
       async test(endpoint: EndpointId, extra?: Write[], example?: Example) {
+        if (!isDelivering) throw deliveriesOff("send a test");
         const tested = await testDelivery(endpoint, pipeline, extra, example);
         if (tested.row.status === "succeeded") await catchUps.tested(endpoint);
         return tested;
@@ -452,7 +457,7 @@ export function makeSystem(deps: SystemDeps) {
     async start(goOn = true): Promise<void> {
       await storage.disk.start();
       await heartbeat.start();
-      flow.start();
+      if (isDelivering) flow.start();
       if (goOn) chores.resume();
     },
     /** No new claims, attempts in flight finish within `graceMs`, the rest is left due. */

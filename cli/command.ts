@@ -3,15 +3,10 @@
  * description.
  */
 import { parseArgs } from "node:util";
+import { findSecrets, requireStoreSecrets } from "../actors/accounts/secrets/store_secrets.ts";
 import { type Committer, makeCommitter } from "../lib/store/committer.ts";
 import { cleanEnvironment, mayHoldSecret } from "../lib/settings/clean_text.ts";
-import {
-  completeConfig,
-  type Config,
-  ConfigError,
-  type ParsedConfig,
-  readSettings,
-} from "../lib/settings/config.ts";
+import { type Config, ConfigError, type ParsedConfig, readSettings } from "../lib/settings/config.ts";
 import { FILE_SETTINGS, fileVariableOf, readSettingFiles } from "../lib/settings/setting_files.ts";
 import type { Kv } from "../lib/store/kv.ts";
 import { realIds, realNow, realRandom } from "../lib/runtime/ports.ts";
@@ -258,14 +253,15 @@ export interface Store {
 export const openStore = (host: ProcessHost, path: string): Promise<OpenedStore> =>
   openStoreIn(host.storage, path, { ...host, ids: realIds(host.now) });
 
-/** Opens the configured store, and closes it after `work`. */
+/** Opens the configured store, and closes it after `work`. @throws WrongSecretsError */
 export async function withStore<T>(line: Line, work: (store: Store) => Promise<T>): Promise<T> {
   const parsed = line.settings(), { storage } = line.host;
   line.noteIgnoredParameters(parsed.store);
   const { kv, can, checks } = await openStore(line.host, parsed.store);
   try {
-    const config = await completeConfig(parsed, kv, realRandom, storage);
+    const d = { kv, now: realNow, random: realRandom, storage }, config = await findSecrets(d, parsed);
     await openSchema({ kv, now: realNow, jobShards: config.jobShards ?? can.jobShards });
+    await requireStoreSecrets(d, config);
     return await work({
       config,
       kv,

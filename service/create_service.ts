@@ -3,6 +3,8 @@
  * stop. It only wires: the pipeline is in `actors/delivery/`, the routes are in `routes/`. While the store is in a
  * transfer, a standby runs in place of all that (`modes/`).
  */
+import { findSecrets } from "../actors/accounts/secrets/store_secrets.ts";
+import { DELIVERIES_OFF_NOTE } from "../actors/deliveries_off.ts";
 import { STOP_EXTENSION_MS } from "../lib/limits.ts";
 import { resolve } from "node:path";
 import type { Client } from "../lib/listen/client.ts";
@@ -15,7 +17,7 @@ import { exporting } from "../lib/runtime/spans.ts";
 import { makeTelemetry } from "../lib/runtime/telemetry.ts";
 import { inTime, untilIdle } from "../lib/runtime/waits.ts";
 import { SideThread } from "../lib/runtime/workers/side_thread.ts";
-import { completeConfig, notesOf, type ParsedConfig, secretsInStore } from "../lib/settings/config.ts";
+import { notesOf, type ParsedConfig, secretsInStore } from "../lib/settings/config.ts";
 import { isNewFile } from "../lib/settings/store_setting.ts";
 import { Away } from "../lib/store/away.ts";
 import { firstDue } from "../lib/store/jobs.ts";
@@ -33,6 +35,7 @@ import { startStandby } from "./modes/standby.ts";
 import { Supervisor } from "./modes/supervisor.ts";
 import { requireMailer, wireAlerts } from "./wire_alerts.ts";
 import { listenSettings, wireRelays, wireServices } from "./wire_routes.ts";
+import { checkSecrets, wirePepperProof } from "./wire_secrets.ts";
 import { dialerFactory, type Foundation, proxyHealthOf, wireSystem } from "./wire_system.ts";
 
 export type { Service };
@@ -69,6 +72,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
   }
   const foundation: Foundation = { ...found, schema: found.schema };
   const { config, opened, schema, telemetry: { log } } = foundation;
+  const secretsRecord = await checkSecrets(foundation), { deliveries } = config.pipeline;
   const proxyHealth = proxyHealthOf(host, config);
   const { system, stats, sampler, dialer, sandbox } = wireSystem(
     foundation,
@@ -83,13 +87,14 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
     dialer,
     away,
     thread,
-    notes: notesOf(parsed, storage),
+    notes: [...deliveries ? [] : [DELIVERIES_OFF_NOTE], ...notesOf(parsed, storage)],
     proxyHealth,
+    keyMatched: wirePepperProof(foundation, secretsRecord, system.background),
     state,
   });
   const routes = allRoutes(services.config);
   const limiter = limiterOf(services), app = createApp(routes, services, limiter);
-  const relays = wireRelays(foundation, services, limiter);
+  const relays = !deliveries ? [] : wireRelays(foundation, services, limiter);
   const answer = async (request: Request, client?: Client): Promise<Response> =>
     await options.before?.(request) ?? await app.fetch(request, client);
   const start = async (): Promise<Listening> => {
@@ -126,6 +131,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
     transport: config.httpTransport,
     egress_proxy: config.egress.proxy?.host,
   });
+  if (!deliveries) log.warn("deliveries_off", { reason: "nothing_is_sent_and_no_outbox_is_read" });
   for (const variable of config.egress.ignoredVariables) {
     log.warn("proxy_variable_ignored", { variable, reason: "deliveries_follow_PM_EGRESS_PROXY_only" });
   }
@@ -142,7 +148,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
     refresh: () => schema.refresh(),
     outdated: schema.transferBegun,
     busy,
-    nextDueAt: () => firstDue(opened.kv, schema.jobShards),
+    nextDueAt: async () => deliveries ? await firstDue(opened.kv, schema.jobShards) : Infinity,
     async sweep() {
       if (!state.working) return; // the cron runs until the process ends
       const ms = opened.time?.aheadMs() ?? 0;
@@ -198,7 +204,7 @@ async function openFoundation(
     kv.close();
     throw error;
   };
-  const config = await completeConfig(parsed, kv, random, storage).catch(closeAndThrow);
+  const config = await findSecrets({ kv, now, random, storage }, parsed).catch(closeAndThrow);
   const output: LogOutput | null = stdout &&
     new LogOutput({ to: stdout, timers, lost: (count) => log.warn("log_lines_lost", { count }) });
   const write = options.write ?? output?.write ?? console.log;

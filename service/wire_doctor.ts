@@ -39,6 +39,7 @@ export function wireDoctor({ host, config, opened, now }: Foundation, parts: Doc
     isRotating: masterKeyNext !== null,
     quotaBytes: config.pipeline.storageQuotaBytes,
     smtp: config.smtp,
+    deliveriesOff: !config.pipeline.deliveries,
     notes: [...config.warnings, ...parts.notes],
     proxyNotes: () => parts.proxyHealth?.notes() ?? [],
     // The console's host need not pass on other paths than the console's.

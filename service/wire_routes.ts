@@ -1,4 +1,5 @@
 /** What the routes and the relays work with, on top of the system. */
+import { withDeliveriesOff } from "../actors/deliveries_off.ts";
 import { readiness } from "../actors/delivery/operator/readiness.ts";
 import type { RateLimiter } from "../actors/ingest/rate_limiter.ts";
 import { checkReceipt } from "../actors/ingest/receipts.ts";
@@ -31,6 +32,7 @@ export interface RouteParts extends Pick<DoctorParts, "dialer"> {
   /** Which settings are not as in production. */
   notes: string[];
   proxyHealth: ProxyHealth | null;
+  keyMatched: Services["config"]["keyMatched"];
   /** Changes when the service listens, and when it stops. */
   state: Readonly<{ working: boolean; port: number }>;
 }
@@ -60,6 +62,7 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
       keyPepper: keyPepper.bytes,
       keyMode: keyModeOf(config.env),
       firstKey: firstKey && parseKey(new TextDecoder().decode(firstKey.bytes)),
+      keyMatched: parts.keyMatched,
       metricsOpen: config.metrics === "open",
       svixApi: config.svixApi,
       svixJwtSecret: config.svixJwtSecret?.bytes,
@@ -92,7 +95,7 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
           instance: system.jobs.instance,
           fault: system.storeFault,
           working: () => state.working,
-        }),
+        }).then((checks) => system.isDelivering ? checks : checks.map(withDeliveriesOff)),
       SHARED_ANSWER_MS,
       clock,
     ),

@@ -28,6 +28,9 @@ function locate(command, ...args) {
   return { path: /^path=(.+)$/m.exec(stdout ?? "")?.[1], fault: error?.message ?? stderr };
 }
 
+// npm keeps an option that lacks the `--` before it. Without this one, a restored copy would send webhooks.
+if (env.npm_config_deliveries !== undefined) env.PM_DELIVERIES = "off";
+
 const onPath = locate("deno");
 const { path, fault } = onPath.path
   ? onPath

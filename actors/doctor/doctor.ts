@@ -16,7 +16,7 @@ import { judgeProbe, NO_PUBLIC_URL } from "./concurrency/verdict.ts";
 import { droppedFindings } from "./dropped.ts";
 import { checkEmail, type MailPorts } from "./email.ts";
 import { type EndpointScanDeps, scanEndpoints } from "./endpoint_scan.ts";
-import { type Finding, type Skippable, warning } from "./finding.ts";
+import { type Finding, SKIPPABLE, type Skippable, warning } from "./finding.ts";
 import { checkNetwork, type NetworkDeps } from "./network.ts";
 import { checkOutboxes, checkReportedVersions } from "./outboxes.ts";
 import { checkQuotas, checkRoom } from "./storage.ts";
@@ -30,6 +30,8 @@ export type DoctorDeps = EndpointScanDeps & NetworkDeps & ProbeDeps & MailPorts 
   backlog: { read(): Promise<Backlog> };
   checkRange(request: RangeRequest): Promise<RangePage>;
   smtp: Smtp | null;
+  /** The checks that would reach another host are left out. */
+  deliveriesOff?: boolean;
   /** Settings that are not as in production, or are probably a mistake. */
   notes: readonly string[];
   /** The service's own URL, from its settings and never from a request. Null: they do not say. */
@@ -47,6 +49,7 @@ export class Doctor {
   /** Rejects when the store does. */
   async examine(skip: ReadonlySet<Skippable>): Promise<Finding[]> {
     const { d } = this;
+    if (d.deliveriesOff) skip = new Set(SKIPPABLE);
     const findings = [
       ...d.notes.map((note) => warning("configuration", note, "Change it, unless it is intended.")),
       ...await checkStore(d),

@@ -14,8 +14,16 @@ export const serviceCommands: Command[] = [
     name: "serve",
     kind: "service",
     summary: "run the service until SIGTERM or Ctrl-C",
-    options: { port: PORT, host: { value: "ADDRESS", about: "the address to listen on (default PM_HOST)" } },
-    examples: ["pmail serve", "pmail serve --env-file .env --port 8080"],
+    options: {
+      port: PORT,
+      host: { value: "ADDRESS", about: "the address to listen on (default PM_HOST)" },
+      "no-deliveries": { about: "send no webhook or e-mail and read no outbox, to inspect a restored copy" },
+    },
+    examples: [
+      "pmail serve",
+      "pmail serve --env-file .env --port 8080",
+      "PM_STORE=restored.db pmail serve --no-deliveries --port 8001",
+    ],
     async run(line) {
       const host = hostFor(line);
       (await import("../../service/run_service.ts")).runService(host);
@@ -39,5 +47,6 @@ function hostFor(line: Line): ProcessHost {
   const env = { ...line.host.env() }, port = line.whole("port", 0, 65_535), address = line.text("host");
   if (port !== undefined) env.PM_PORT = String(port);
   if (address !== undefined) env.PM_HOST = address;
+  if (line.has("no-deliveries")) env.PM_DELIVERIES = "off";
   return { ...line.host, env: () => env };
 }

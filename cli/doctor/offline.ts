@@ -1,4 +1,5 @@
 /** The doctor on the store itself, with the settings and the network of this machine. It writes a probe row and deletes it. */
+import { DELIVERIES_OFF_NOTE } from "../../actors/deliveries_off.ts";
 import { makeBacklog } from "../../actors/delivery/operator/backlog.ts";
 import { checkBackground } from "../../actors/doctor/background.ts";
 import { checkBacklog } from "../../actors/doctor/backlog.ts";
@@ -38,6 +39,7 @@ import { checkEgress } from "./egress.ts";
 import { tlsReader } from "./endpoint_tls.ts";
 import { checkOutboxVersions } from "./outbox_versions.ts";
 import { checkReceivers } from "./receivers.ts";
+import { checkSecrets } from "./secrets.ts";
 import { checkWrites } from "./writes.ts";
 
 const OVER_API = " To check the service at PM_URL, run: pmail doctor --api";
@@ -71,13 +73,21 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
     findings.push(...await checkOutboxVersions(kv, parsed.outboxes, host));
     if (can.file && storage.files) findings.push(await checkDisk(storage.files, parsed.store));
     findings.push(await checkQuotas(kv, parsed.pipeline.storageQuotaBytes));
-    const { masterKey, masterKeyNext } = (await completeConfig(parsed, kv, realRandom, storage)).secrets;
+    const config = await completeConfig(parsed, kv, realRandom, storage),
+      { masterKey, masterKeyNext } = config.secrets;
+    findings.push(await checkSecrets({ ...host, kv, now }, config));
     const sealer = makeSealer(masterKey.bytes, masterKeyNext?.bytes ?? null, realRandom);
     const seals = new SealCheck(sealer, masterKeyNext !== null);
     for (const row of rows) findings.push(...await seals.check(row));
     findings.push(...seals.summary(), ...checkHeaders(rows));
     const whyNoTls = parsed.httpTransport === "fetch" ? USES_FETCH : undefined;
     findings.push(...checkCertificates(rows, host.now(), whyNoTls));
+    if (!parsed.pipeline.deliveries) {
+      return [
+        ...findings,
+        warning("configuration", DELIVERIES_OFF_NOTE, "Unset it to check the network too."),
+      ];
+    }
     if (!skip.has("dns")) findings.push(await checkDns(rows, parsed, host));
     if (!skip.has("smtp")) findings.push(...await checkEmail(parsed, host, kv));
     const egress = await checkEgress(parsed, host), { proxy } = parsed.egress;

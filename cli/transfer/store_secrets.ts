@@ -1,14 +1,12 @@
 /** The secrets that belong to a store which `pmail` opens itself, found as its service would find them. */
+import { inspectSecrets } from "../../actors/accounts/secrets/store_secrets.ts";
 import { type SecretChecks, secretChecksOf } from "../../actors/accounts/transfer/secret_checks.ts";
-import { kidOf } from "../../lib/runtime/seal.ts";
 import { type Secret, VARIABLES } from "../../lib/settings/config_vars.ts";
 import { keptSecrets } from "../../lib/settings/local_secrets.ts";
-import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { type Line, Refused } from "../command.ts";
 import type { Place } from "./places.ts";
 
 const NEEDED = ["PM_MASTER_KEY", "PM_KEY_PEPPER", "PM_HASH_KEY"] as const;
-const SAMPLED_ENDPOINTS = 20;
 
 /** @throws Refused when one is unknown or malformed */
 export async function secretChecksFor(
@@ -33,18 +31,17 @@ export async function secretChecksFor(
   if (!masterKey || !keyPepper || !hashKey) {
     throw refused(`not set: ${NEEDED.filter((name) => secretOf(name) === null).join(", ")}`);
   }
-  if (role === "source" && !await sealsEndpoints(place, [masterKey, masterKeyNext])) {
-    throw refused("its endpoints are not encrypted with this PM_MASTER_KEY");
+  const secrets = { masterKey, masterKeyNext, keyPepper, hashKey, firstKey: null, transferKey: null };
+  if (role === "source") {
+    // An environment that holds the target's secrets instead of the source's would pass every other check.
+    const { wrong, refusal } = await inspectSecrets({ ...line.host, kv: place.kv }, {
+      store: place.store,
+      secrets,
+    });
+    if (wrong.includes("PM_MASTER_KEY")) {
+      throw refused("its endpoints are not encrypted with this PM_MASTER_KEY");
+    }
+    if (refusal !== null) throw refused(refusal.problem);
   }
-  return secretChecksOf({ masterKey, masterKeyNext, keyPepper, hashKey });
-}
-
-/** An environment that holds the target's secrets instead of the source's would pass every other check. */
-async function sealsEndpoints({ kv }: Place, keys: readonly (Secret | null)[]): Promise<boolean> {
-  const ids = keys.flatMap((key) => key === null ? [] : `.${kidOf(key.bytes)}.`);
-  const rows = await Array.fromAsync(
-    kv.list({ prefix: endpointKeys.endpoints() }, { limit: SAMPLED_ENDPOINTS, reverse: true }),
-  );
-  const sealed = rows.filter(({ value }) => value.deleted_at === null).map(({ value }) => value.secret_enc);
-  return sealed.length === 0 || sealed.some((secret) => ids.some((id) => secret.includes(id)));
+  return secretChecksOf(secrets);
 }

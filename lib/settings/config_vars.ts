@@ -202,6 +202,7 @@ export const VARIABLES = z.strictObject({
   PM_REQUESTS_PER_MINUTE: whole(0, MAX_RATE).optional(),
   PM_TENANT_REQUESTS_PER_MINUTE: whole(0, MAX_RATE).optional(),
   PM_JOB_SHARDS: whole(1, 256).optional(),
+  PM_DELIVERIES: oneOf("on", "off").optional(),
   PM_RETRY_SCHEDULE: schedule.optional(),
   PM_RETRY_SCALE: scale.optional(),
   PM_DOORBELL: oneOf("auto", "off").optional(),

@@ -32,6 +32,8 @@ export interface PipelineSettings {
    * instances.
    */
   hotHandOff: boolean;
+  /** False: nothing is sent (`actors/deliveries_off.ts`). */
+  deliveries: boolean;
   /** How much a tenant may store unless its policy says otherwise, bytes. Null: any amount. */
   storageQuotaBytes: number | null;
   /** How many endpoints a tenant may have unless its policy says otherwise. */
@@ -61,6 +63,7 @@ export const PIPELINE_DEFAULTS: Readonly<PipelineSettings> = {
   retryScale: 1,
   doorbell: false,
   hotHandOff: true,
+  deliveries: true,
   storageQuotaBytes: null,
   endpointsPerTenant: MAX_ENDPOINTS_PER_SCOPE_OWNER,
   eventsDays: EVENTS_DAYS_DEFAULT,
@@ -92,6 +95,7 @@ export const pipelineOf = (v: Variables) =>
     endpointsPerTenant: v.PM_ENDPOINTS_PER_TENANT ?? PIPELINE_DEFAULTS.endpointsPerTenant,
     eventsDays: v.PM_RETENTION_DAYS ?? PIPELINE_DEFAULTS.eventsDays,
     hotHandOff: v.PM_HOT_HANDOFF !== "off",
+    deliveries: v.PM_DELIVERIES !== "off",
     unknownTypes: v.PM_UNKNOWN_TYPES ?? PIPELINE_DEFAULTS.unknownTypes,
     notifications: v.PM_NOTIFICATIONS !== "off",
     userAgent: v.PM_USER_AGENT ?? `PylotaMail/${RELEASE} (+https://github.com/PILOTAAI/pylota-mail)`,

@@ -1,5 +1,6 @@
 /** The outboxes in applications' databases. `pmail relay` says how each is doing, and the console shows it. */
 import * as z from "zod";
+import { deliveriesOff } from "../../actors/deliveries_off.ts";
 import { MAX_REFUSED_SHOWN, showOutbox } from "../../actors/outbox/outboxes.ts";
 import { OUTBOX_VERSION } from "../../lib/postgres/outbox_version.ts";
 import { outboxKeys, type OutboxRow } from "../../lib/store/rows/outboxes.ts";
@@ -59,7 +60,8 @@ export const outboxRoutes: Route[] = [
       sql_version: z.int().meta({ description: "The version of the outbox SQL that this release installs." }),
     }),
     status: 200,
-    handler: async ({ params, body, services: { outboxes } }) => {
+    handler: async ({ params, body, services: { outboxes, isDelivering } }) => {
+      if (!isDelivering) throw deliveriesOff("take events from an outbox");
       await outboxes.tell({ ...body, name: params.name });
       return { body: { service: outboxes.service, sql_version: OUTBOX_VERSION } };
     },

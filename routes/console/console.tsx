@@ -27,6 +27,7 @@ import { csrfToken, demandOwnForm, demandOwnPage } from "./csrf.ts";
 import { readLargeForm } from "./forms/large_form.ts";
 import { CONSOLE_HEADERS, noticeHeaders, portalHeaders } from "./headers.ts";
 import { Frame, pageText } from "./layout.tsx";
+import { DeliveriesOffNote } from "./parts/deliveries_off.tsx";
 import { isInFrame, type Look, lookOf } from "./look.ts";
 import { portalBanner } from "./pages/endpoint/banner.tsx";
 import { ErrorBody } from "./pages/error.tsx";
@@ -276,7 +277,7 @@ class ConsoleRequest {
       await (
         <Frame
           title={view.title}
-          body={banner === null ? view.body : <>{banner}{view.body}</>}
+          body={<>{this.services.isDelivering ? null : <DeliveriesOffNote />}{banner}{view.body}</>}
           visitor={visitor}
           look={this.look}
           place={place}

@@ -27,9 +27,11 @@ export interface KeyCache {
   /** Whether a key was used here lately. */
   knows(lookup: string): boolean;
   forget(lookup: string): void;
+  /** Is told of each key that a request has presented correctly. */
+  matched?: ((row: KeyRow) => void) | undefined;
 }
 
-export interface KeyCacheDeps extends MemoryDeps {
+export interface KeyCacheDeps extends MemoryDeps, Pick<KeyCache, "matched"> {
   kv: Kv;
   now(): number;
   /** A key that the store may not have yet. Its row is made when somebody first presents it. */
@@ -68,6 +70,7 @@ export function makeKeyCache(deps: KeyCacheDeps): KeyCache {
         if (loads.get(lookup) === loading) loads.delete(lookup);
       }
     },
+    matched: deps.matched,
     knows: (lookup) => rows.has(lookup),
     forget(lookup) {
       writes++;
@@ -111,6 +114,7 @@ export async function authenticate(headers: HeaderReader, client: string, deps: 
   if (parsed !== null && !deps.keyCache.knows(parsed.lookup)) slowGuesses(client, deps.limiter);
   const row = parsed === null ? null : await deps.keyCache.get(parsed.lookup);
   if (!isKeyOf(row, sent, deps.keyPepper)) throw unknownCaller(client, deps.limiter);
+  deps.keyCache.matched?.(row);
   checkUsable(row, deps.now());
   return row;
 }

@@ -61,6 +61,7 @@ export interface RouteConfig {
   keyPepper: Uint8Array<ArrayBuffer>;
   /** The prefix of new keys: `pmk_live_` in production, else `pmk_test_`. */
   keyMode: KeyMode;
+  keyMatched?: KeyCache["matched"];
   /** `PM_FIRST_KEY`. */
   firstKey: ParsedKey | null;
   /** `PM_METRICS=open`: `/metrics` answers without a key. */
@@ -139,6 +140,8 @@ export interface ReadyCheck {
 }
 
 export interface Services {
+  /** False with `--no-deliveries`. */
+  isDelivering: boolean;
   kv: Kv;
   /** Which forms of rows may be written. Undefined where no other release can run on the store. */
   schema: Pick<Schema, "version"> | undefined;
@@ -241,5 +244,9 @@ export type ServiceParts = Pick<
 export function servicesOf(system: System, parts: ServiceParts): Services {
   const { firstKey: key, keyPepper: pepper, keyMode: mode } = parts.config;
   const first = key && { lookup: key.lookup, make: () => firstKey({ ...system, pepper, mode }, key) };
-  return { ...system, ...parts, keyCache: makeKeyCache({ ...system, first }) };
+  return {
+    ...system,
+    ...parts,
+    keyCache: makeKeyCache({ ...system, first, matched: parts.config.keyMatched }),
+  };
 }

@@ -18,6 +18,7 @@ export const TOKEN_NAMES: readonly string[] = storage.drivers.flatMap(({ needs =
 const OPTIONAL_NAMES: readonly string[] = [
   ...[...FILE_SETTINGS, ...TOKEN_NAMES].map(fileVariableOf),
   "PM_REPLACE_SECRETS",
+  "PM_DELIVERIES",
 ];
 
 export const mayReadVariable = (variable: string): boolean =>

@@ -6,6 +6,7 @@
  * - switching: that mode stops gracefully, and the next one starts, with retries. Requests get 503.
  * - stopped: no further mode starts.
  */
+import { WrongSecretsError } from "../../actors/accounts/secrets/refusal.ts";
 import { secretChecksOf } from "../../actors/accounts/transfer/secret_checks.ts";
 import type { TransferDeps } from "../../actors/accounts/transfer/status.ts";
 import { makeRateLimiter } from "../../actors/ingest/rate_limiter.ts";
@@ -154,7 +155,9 @@ export class Supervisor implements Service {
         if (old.pipeline !== null) await commit(next.store.opened.kv.atomic().delete(key));
         return this.#adopt(next);
       } catch (error) {
-        if (error instanceof SchemaTooNewError) return this.#outgrown.resolve(error);
+        if (error instanceof SchemaTooNewError || error instanceof WrongSecretsError) {
+          return this.#outgrown.resolve(error);
+        }
         failed(error);
         await inTime(this.#stopRequested.promise, RETRY_MS, undefined, timers);
       }

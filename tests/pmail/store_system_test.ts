@@ -174,6 +174,7 @@ Deno.test("doctor: each fault is found, with its mend, and makes it exit 1", asy
     /^jobs: the oldest due job has waited [6-9]\d\d s/,
     /^job shards: jobs lie in shard 40, the store has 8/,
     /^dead letters: 1, the newest for open/,
+    /^secrets: PM_MASTER_KEY is not what the store was written with/,
     /^sealed values: secret_enc of whk_\w+ cannot be decrypted: unknown_key/,
     /^endpoint: whk_\w+: its URL must name its host/,
   ];

@@ -97,7 +97,7 @@ export async function exchangeRowsOf(kv: Kv, identity: IdentityId): Promise<KvKe
   return rows.flat();
 }
 
-const aadOf = (endpoint: EndpointId, id: ExchangeId): string =>
+export const aadOf = (endpoint: EndpointId, id: ExchangeId): string =>
   sealAad("exchanges", "sealed", `${endpoint}/${id}`);
 
 /** Of attempts with the same response one request is kept. Its headers that differ between attempts are set again. */

@@ -15,6 +15,8 @@ export interface RunnerDeps {
   timers: Timers;
   /** Monotonic ms. */
   clock(): number;
+  /** The only tasks that run. Absent: all do. */
+  only?: ReadonlySet<string> | undefined;
   /** Reports a failed run of a task. */
   failed(task: string, error: unknown): void;
 }
@@ -49,6 +51,7 @@ export class BackgroundRunner {
     });
     this.#tasks.set(name, { wake: () => task.wake(undefined as K), stop: () => task.stop() });
     this.onStop(() => task.stop());
+    if (this.d.only?.has(name) === false) task.stop();
     return task;
   }
 

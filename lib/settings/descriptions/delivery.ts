@@ -12,6 +12,11 @@ import type { Group } from "./description.ts";
 export const DELIVERY = {
   heading: "Delivery",
   settings: {
+    PM_DELIVERIES: {
+      about: "`off` sends no webhook or e-mail and reads no outbox, like `serve --no-deliveries`. " +
+        "Use it to [rehearse a restore](operate.md#rehearse-a-restore).",
+      default: "on",
+    },
     PM_RETRY_SCHEDULE: {
       about: "The delays between the attempts of a delivery, for [endpoints](endpoints.md) " +
         "without their own retry schedule.",

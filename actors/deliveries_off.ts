@@ -1,0 +1,34 @@
+/**
+ * `serve --no-deliveries`: the API and the console work on a restored copy, and nothing leaves it. The pump never starts,
+ * so no job is claimed and no attempt is used. New events and replays wait in the store for a normal start.
+ */
+import { ApiError } from "../lib/errors.ts";
+import type { GuardedHttp } from "../lib/http/guarded_http.ts";
+import type { Check } from "./delivery/operator/readiness.ts";
+
+export const DELIVERIES_OFF_NOTE: string =
+  "Deliveries are off (--no-deliveries or PM_DELIVERIES=off): no webhook or e-mail is sent, and no outbox is read.";
+
+/**
+ * The only background tasks that run. An allowlist keeps a new task off. Retention is off too: it would delete the
+ * old events that a backup is opened for.
+ */
+export const TASKS_WITHOUT_DELIVERIES: ReadonlySet<string> = new Set(["disk", "storage", "search_index"]);
+
+/** @param action continues "Cannot …" */
+export const deliveriesOff = (action: string): ApiError =>
+  new ApiError(
+    "invalid_state",
+    `Cannot ${action}: this service runs with deliveries off.`,
+    "Use the live service, or restart this one without --no-deliveries and PM_DELIVERIES=off.",
+  );
+
+/** The instance stays ready, so that a load balancer lets people look at it. */
+export const withDeliveriesOff = (check: Check): Check =>
+  check.name === "work" && check.ok ? { ...check, message: DELIVERIES_OFF_NOTE } : check;
+
+/** The last line of defence: every delivery and token request passes through `send`. */
+export const withoutSending = (http: GuardedHttp): GuardedHttp => ({
+  ...http,
+  send: () => Promise.reject(deliveriesOff("send a request")),
+});

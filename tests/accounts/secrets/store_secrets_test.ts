@@ -1,0 +1,138 @@
+/** A service starts only with its store's secrets. Real services on store files. */
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { rotateMaster } from "../../../actors/accounts/secrets/rotate_master.ts";
+import { realRandom } from "../../../lib/runtime/ports.ts";
+import { makeSealer } from "../../../lib/runtime/seal.ts";
+import { storeKeys } from "../../../lib/store/rows/store.ts";
+import { expecting, makeApi, makeEndpoint } from "../../process/support/api.ts";
+import { type Env, FIRST_KEY } from "../../process/support/process.ts";
+import { eventually } from "../../support/within.ts";
+import { newSecrets } from "../../transfer/rows.ts";
+import { type Running, World } from "../../transfer/support.ts";
+
+const NAMES = ["PM_MASTER_KEY", "PM_KEY_PEPPER", "PM_HASH_KEY"];
+const GENERATED: Env = Object.fromEntries(NAMES.map((name) => [name, ""]));
+const another = (name: string): Env => ({ [name]: newSecrets()[name]! });
+
+/** Leaves the store with one API key, which is `FIRST_KEY`, and one more endpoint. */
+async function fill(world: World, env: Env = {}): Promise<void> {
+  const { port, service } = await world.start("pm", {
+    ...env,
+    PM_FIRST_KEY: FIRST_KEY,
+    PM_ALLOWED_TARGETS: "127.0.0.1:9",
+  });
+  await makeEndpoint(makeApi(port, FIRST_KEY), null, "http://127.0.0.1:9/in");
+  await service.stop();
+}
+
+/** @returns "started", or the refusal */
+const tryStart = (world: World, env: Env = {}, store: string = "pm"): Promise<string> =>
+  world.start(store, env).then(
+    ({ service }) => service.stop().then(() => "started"),
+    (error) => error.message,
+  );
+
+/** Runs `work`, and undoes what it recorded, as if an earlier release had done it. */
+async function unrecorded(world: World, work: () => Promise<unknown>): Promise<void> {
+  using kv = await Deno.openKv(world.path("pm"));
+  const key = storeKeys.secretsRecord(), { value } = await kv.get(key);
+  await work();
+  await (value === null ? kv.delete(key) : kv.set(key, value));
+}
+
+async function rotate({ service }: Running, from: string, to: string): Promise<void> {
+  const sealer = makeSealer(Uint8Array.fromBase64(from), Uint8Array.fromBase64(to), realRandom);
+  assert.deepEqual((await rotateMaster({ ...service.system, sealer })).unopenable, []);
+}
+
+Deno.test("secrets: each wrong one is refused by name, also on a copy, and the right ones still start", async () => {
+  await using world = new World();
+  await fill(world);
+  assert.equal(await tryStart(world, newSecrets(), "copy"), "started");
+  assert.equal((await world.copy(world.path("pm"), world.path("copy"))).error, undefined);
+  for (const store of ["pm", "copy"]) {
+    for (const name of NAMES) {
+      assert.match(await tryStart(world, another(name), store), new RegExp(`: ${name} is not`));
+    }
+    assert.equal(await tryStart(world, {}, store), "started");
+  }
+});
+
+Deno.test("secrets: a new store takes others, but not beside a running instance", async () => {
+  await using world = new World();
+  const { service } = await world.start("pm");
+  for (const name of NAMES) {
+    assert.match(await tryStart(world, another(name)), new RegExp(`: ${name} is not`));
+  }
+  await service.stop();
+  assert.equal(await tryStart(world, newSecrets()), "started");
+});
+
+Deno.test("secrets: the refusal's code replaces lost ones, once, and is audited", async () => {
+  await using world = new World();
+  await fill(world);
+  const fresh = newSecrets(), refusal = await tryStart(world, fresh);
+  assert.match(refusal, /You lose:[^]*signing secrets[^]*every API key[^]*cursors/);
+  const PM_REPLACE_SECRETS = /PM_REPLACE_SECRETS=(\S+)/.exec(refusal)![1]!;
+  assert.equal(await tryStart(world, { ...fresh, PM_REPLACE_SECRETS: "yes" }), refusal);
+  const { api, service } = await world.start("pm", { ...fresh, PM_REPLACE_SECRETS });
+  assert.match(JSON.stringify(await expecting(200, api("GET", "/v1/audit-events"))), /secrets\.replaced/);
+  await service.stop();
+  assert.equal(await tryStart(world, fresh), "started");
+  assert.match(await tryStart(world, { ...newSecrets(), PM_REPLACE_SECRETS }), /^Cannot use this store/);
+});
+
+Deno.test("secrets: instances at neighbouring steps of a rotation start, and a skipped step is refused", async () => {
+  await using world = new World();
+  await fill(world);
+  const after = another("PM_MASTER_KEY"), during = { PM_MASTER_KEY_NEXT: after.PM_MASTER_KEY! };
+  const first = await world.start("pm", during);
+  assert.equal(await tryStart(world), "started", "an instance that has not got the next key yet");
+  await fill(world, during);
+  assert.match(await tryStart(world, after), /1 of 2 endpoints cannot be decrypted.*rotate-master/);
+  await rotate(first, world.env.PM_MASTER_KEY!, after.PM_MASTER_KEY!);
+  for (const env of [after, during, after]) assert.equal(await tryStart(world, env), "started");
+  assert.match(await tryStart(world), /2 of 2 endpoints/);
+});
+
+Deno.test("U1: after a rotation that was not recorded, the new master key starts and the old one does not", async () => {
+  await using world = new World();
+  await fill(world);
+  const after = another("PM_MASTER_KEY");
+  await rotate(await world.start("pm"), world.env.PM_MASTER_KEY!, after.PM_MASTER_KEY!);
+  assert.match(await tryStart(world), /PM_MASTER_KEY is not/);
+  assert.equal(await tryStart(world, after), "started");
+});
+
+Deno.test("secrets: an earlier release's trial names its file, which is never generated a second time", async () => {
+  await using world = new World();
+  await unrecorded(world, () => fill(world, GENERATED));
+  const path = `${world.path("pm")}.secrets.json`, kept = JSON.parse(await Deno.readTextFile(path));
+  for (const name of NAMES) {
+    const refusal = await tryStart(world, { ...kept, ...another(name) });
+    assert.ok(refusal.includes(`${path} has the right values of ${name}.`), refusal);
+  }
+  await Deno.remove(path);
+  assert.match(await tryStart(world, GENERATED), /there are none, and the store is in use/);
+  assert.equal(existsSync(path), false);
+  assert.equal(await tryStart(world, kept), "started");
+});
+
+Deno.test("secrets: what an earlier release's rows cannot prove is not held against the right secrets", async () => {
+  await using world = new World();
+  await unrecorded(world, () => fill(world));
+  const wrong = { ...another("PM_KEY_PEPPER"), ...another("PM_HASH_KEY") };
+  assert.match(await tryStart(world, { ...wrong, PM_FIRST_KEY: FIRST_KEY }), /: PM_KEY_PEPPER is not/);
+  const mistaken = await world.start("pm", wrong);
+  await expecting(200, mistaken.api("GET", "/v1/tenants")); // a key of its own proves nothing
+  await mistaken.service.stop();
+
+  const { port, service } = await world.start("pm");
+  await expecting(200, makeApi(port, FIRST_KEY)("GET", "/v1/tenants"));
+  await eventually(
+    "the older key has proven the pepper",
+    async () => (await service.system.kv.get(storeKeys.secretsRecord())).value!.pepper.unproven === undefined,
+  );
+  assert.match(await tryStart(world, wrong), /: PM_KEY_PEPPER is not/);
+});

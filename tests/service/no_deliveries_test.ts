@@ -1,0 +1,66 @@
+/** `serve --no-deliveries` on a real store, with a receiver, and a socket in the place of every other server. */
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
+import { jobKeys } from "../../lib/store/rows/jobs.ts";
+import { expecting, makeEndpoint, makeTenant, TYPE } from "../process/support/api.ts";
+import { startReceiver } from "../process/support/receiver.ts";
+import { eventually, within } from "../support/within.ts";
+import { World } from "../transfer/support.ts";
+
+Deno.test("no deliveries: nothing leaves, the backlog stays as it is, and a normal start sends it", async () => {
+  await using receiver = startReceiver();
+  let connections = 0;
+  await using other = createServer((socket) => (connections++, socket.destroy())).listen(0, "127.0.0.1");
+  await within("it listens", once(other, "listening"));
+  const address = `127.0.0.1:${(other.address() as AddressInfo).port}`;
+  await using world = new World();
+  const env = {
+    PM_ALLOWED_TARGETS: `${receiver.target},${address}`,
+    PM_SMTP_URL: `smtps://${address}`,
+    PM_SMTP_FROM: "alerts@example.com",
+  };
+  const copy = await world.start("pm", {
+    ...env,
+    PM_DELIVERIES: "off",
+    PM_OUTBOX: `postgres://a:b@${address}/shop`,
+  });
+  const { api } = copy, tenant = await makeTenant(api, "acme");
+  const { id } = await makeEndpoint(api, tenant, receiver.url("/in"));
+  const auth = { type: "oauth2", token_url: `http://${address}/token`, client_id: "a", client_secret: "b" };
+  const body = { url: `http://${address}/in`, events: ["*"], auth };
+  const withToken = await expecting(201, api("POST", `/v1/tenants/${tenant}/webhooks`, body));
+  const { event } = await expecting(201, api("POST", "/v1/events", { tenant, type: TYPE, data: { n: "1" } }));
+  await expecting(202, api("POST", `/v1/webhooks/${withToken.id}/replay`, { event_ids: [event.id] }));
+  await expecting(
+    200,
+    api("POST", `/v1/webhooks/${id}/alert-recipients`, { addresses: ["ops@example.com"] }),
+  );
+  const jobs = (): Promise<unknown[]> =>
+    Array.fromAsync(copy.service.system.kv.list({ prefix: jobKeys.jobs() }));
+  const backlog = await jobs();
+  assert.equal(backlog.length, 2);
+
+  await copy.restart();
+  await copy.service.sweep();
+  await expecting(409, api("POST", `/v1/webhooks/${withToken.id}/test`));
+  const report = { waiting: 0, oldest_at: null, refused: { count: 0, events: [] }, fault: null };
+  await expecting(409, api("PUT", "/v1/outboxes/shop", report));
+  for (
+    const response of [api("GET", "/ready"), api("GET", "/health"), api("POST", "/v1/platform/doctor", {})]
+  ) {
+    assert.match(JSON.stringify(await expecting(200, response)), /Deliveries are off/);
+  }
+  await within("it is idle", copy.service.system.idle());
+  assert.deepEqual(await jobs(), backlog);
+  await copy.service.stop();
+  assert.deepEqual([receiver.arrivals.length, connections], [0, 0]);
+
+  const live = await world.start("pm", env);
+  const attempt = await eventually(
+    "it is delivered",
+    async () => (await expecting(200, live.api("GET", `/v1/webhooks/${id}/deliveries`))).data[0],
+  );
+  assert.deepEqual([attempt.attempt, attempt.status], [1, "succeeded"]);
+  await eventually("the token and the e-mail are tried", () => connections >= 2);
+});
