@@ -60,7 +60,7 @@ export const isTimeForOldRows = (now: number): boolean =>
 
 export function registerChores(d: ChoresDeps): Chores {
   const { background, repairer } = d;
-  let isRetaining = false, sawParkedAt = -Infinity;
+  let isRetaining = false, isWarm = false, sawParkedAt = -Infinity;
 
   function register(chores: Record<string, Work<void>>, options: TaskOptions<void> = {}): Task[] {
     return Object.entries(chores).map(([name, work]) =>
@@ -101,8 +101,9 @@ export function registerChores(d: ChoresDeps): Chores {
         recover: () => d.heartbeat.glance(),
         glance: () => d.pump.glance(),
         progress: run.progress,
-        // On a store without jobs, a pending platform event was dropped, and the repair finds it. That spares a read.
-        skipsPending: () => repairer !== null && d.now() - d.pump.sawJobAt > 2 * MINUTE_MS,
+        // A pending platform event has a job (J1), or else the repair finds it. So an instance that was started only
+        // for this sweep, on a store without jobs, spares that read.
+        skipsPending: () => repairer !== null && !isWarm && d.pump.sawJobAt === -Infinity,
         sawParked() {
           sawParkedAt = d.now();
           background.wake("deleted");
@@ -122,11 +123,15 @@ export function registerChores(d: ChoresDeps): Chores {
   }
 
   return {
-    resume: () => void wakeAll([...resumable, ...ofWaiting]),
+    resume() {
+      isWarm = true;
+      wakeAll([...resumable, ...ofWaiting]);
+    },
     async sweep() {
       wakeAll([...resumable, ...repair]);
       d.pump.whenJobsExist(() => wakeAll(ofWaiting));
       await wakeAll(maintenance);
+      isWarm = true;
     },
     sawParkedAt: () => sawParkedAt,
   };
