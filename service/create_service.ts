@@ -135,7 +135,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
   for (const variable of config.egress.ignoredVariables) {
     log.warn("proxy_variable_ignored", { variable, reason: "deliveries_follow_PM_EGRESS_PROXY_only" });
   }
-  const busy = (): boolean => system.background.busy || relays.some((relay) => relay.busy);
+  const busy = (): boolean => system.background.busy;
 
   let extensionMs = 0;
   const stopExtended = system.flow.longTimeoutUsed.then(() => {

@@ -4,6 +4,7 @@ import { readiness } from "../actors/delivery/operator/readiness.ts";
 import type { RateLimiter } from "../actors/ingest/rate_limiter.ts";
 import { checkReceipt } from "../actors/ingest/receipts.ts";
 import { makeRelayedEvents } from "../actors/ingest/relayed_events.ts";
+import { TURN_DEADLINE_MS } from "../actors/outbox/relay/deadlines.ts";
 import { Relay } from "../actors/outbox/relay/relay.ts";
 import type { System } from "../actors/system.ts";
 import { keyModeOf, parseKey } from "../lib/api_key_text.ts";
@@ -105,12 +106,19 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
 /** One for each database of `PM_OUTBOX`. None is started yet. */
 export function wireRelays(foundation: Foundation, services: Services, limiter: RateLimiter): Relay[] {
   const { host: { timers, clock, sockets }, config, telemetry: { log } } = foundation;
-  return config.outboxes.map((url) => {
+  // The service stops its relays together with its requests, before the other background work.
+  const watching = {
+    stuckAfterMs: TURN_DEADLINE_MS,
+    detached: true,
+    expectsWork: (): boolean => relays.some((relay) => relay.busy),
+  };
+  const relays: Relay[] = config.outboxes.map((url) => {
     const { host, port, database } = logFieldsOf(url);
     return new Relay({
       url,
       service: services.outboxes.service,
       ports: { timers, clock, sockets },
+      activity: services.background.activity("outbox_relay", watching),
       send: makeRelayedEvents(services, limiter),
       check: (receipt, tenants) =>
         services.away.unless("read", () => checkReceipt(services.kv, receipt, tenants)),
@@ -124,4 +132,5 @@ export function wireRelays(foundation: Foundation, services: Services, limiter: 
         log.warn("outbox_outdated", { reason: "install_again", version, host, port, database }),
     });
   });
+  return relays;
 }
