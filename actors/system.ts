@@ -388,7 +388,8 @@ export function makeSystem(deps: SystemDeps) {
     recoveries,
     catchUps,
     /** Finds and repairs the dropped deliveries of a time range. */
-    checkRange: (request: RangeRequest) => checkRange(request, pipeline),
+    checkRange: (request: RangeRequest) =>
+      checkRange(isDelivering ? request : { ...request, dry_run: true }, pipeline),
     roster: makeRoster({ kv, clock, timers, isClockStill, memoryBytes }),
     outboxes: makeOutboxes({ kv, committer, now, hashKey }),
     tenantNames: makeTenantNames({
