@@ -1,18 +1,39 @@
 /** The check of the store's secrets at the start, with its log lines, and the later proof of an unproven pepper. */
+import { hash } from "node:crypto";
 import { provePepper, requireStoreSecrets } from "../actors/accounts/secrets/store_secrets.ts";
+import { secretChecksOf } from "../actors/accounts/transfer/secret_checks.ts";
+import { HOUR_MS } from "../lib/limits.ts";
 import type { BackgroundRunner } from "../lib/runtime/background/runner.ts";
 import type { KeyRow } from "../lib/store/rows/control.ts";
 import type { SecretsRecord } from "../lib/store/rows/store.ts";
 import type { Foundation } from "./wire_system.ts";
 
-/** A failure closes the store. @throws WrongSecretsError */
-export async function checkSecrets(foundation: Foundation): Promise<SecretsRecord> {
+const CHECK_CACHED_MS = HOUR_MS;
+
+/**
+ * A platform that starts an instance every minute bills each read. There a passed check is cached in the schema row,
+ * which every start reads anyway. A failure closes the store.
+ * @returns null when the cached check was used
+ * @throws WrongSecretsError
+ */
+export async function checkSecrets(foundation: Foundation): Promise<SecretsRecord | null> {
+  const { host, config, opened, now, schema } = foundation, cached = schema.secretsChecked;
+  const usesCache = !host.lifetime.backgroundTimers;
+  const digest = hash("sha256", JSON.stringify(secretChecksOf(config.secrets)), "hex");
+  if (usesCache && cached?.digest === digest && Math.abs(now() - cached.at) < CHECK_CACHED_MS) return null;
+  try {
+    const record = await checkAndLog(foundation);
+    if (usesCache && record.pepper.unproven === undefined) await schema.noteSecretsChecked(digest);
+    return record;
+  } catch (error) {
+    opened.kv.close();
+    throw error;
+  }
+}
+
+async function checkAndLog(foundation: Foundation): Promise<SecretsRecord> {
   const { host: { random, storage }, config, opened: { kv }, now, telemetry: { log } } = foundation;
-  const { wrong, endpoints, record } = await requireStoreSecrets({ kv, now, random, storage }, config)
-    .catch((error) => {
-      kv.close();
-      throw error;
-    });
+  const { wrong, endpoints, record } = await requireStoreSecrets({ kv, now, random, storage }, config);
   for (const variable of wrong) log.warn("secret_replaced", { variable });
   if (endpoints.unreadable > 0) {
     log.warn("endpoints_unreadable", { count: endpoints.unreadable, reason: "pmail_doctor_lists_them" });
@@ -26,9 +47,10 @@ export async function checkSecrets(foundation: Foundation): Promise<SecretsRecor
  */
 export function wirePepperProof(
   { config, opened: { kv } }: Foundation,
-  { pepper: { unproven } }: SecretsRecord,
+  record: SecretsRecord | null,
   background: BackgroundRunner,
 ): ((key: KeyRow) => void) | undefined {
+  const unproven = record?.pepper.unproven;
   if (unproven === undefined) return undefined;
   let isProven = false;
   const task = background.task("pepper_proof", async () => {

@@ -143,6 +143,18 @@ export class Schema {
     return this.#row.job_shards!; // `open` sees to it
   }
 
+  get secretsChecked(): SchemaRow["secrets_checked"] {
+    return this.#row.secrets_checked;
+  }
+
+  /** Does nothing if the row has changed meanwhile. */
+  async noteSecretsChecked(digest: string): Promise<void> {
+    if (this.#inTransfer) return;
+    const row: SchemaRow = { ...this.#row, secrets_checked: { digest, at: this.d.now() } };
+    await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), row).commit();
+    await this.refresh();
+  }
+
   /** Resolves when a newer release has raised the version beyond this one. The process has to end then. */
   get outgrown(): Promise<SchemaTooNewError> {
     return this.#outgrown.promise;

@@ -1,5 +1,6 @@
 /** What `pmail relay` calls to send an outbox's events with receipts (`actors/ingest/receipts.ts`). */
 import * as z from "zod";
+import { deliveriesOff } from "../../actors/deliveries_off.ts";
 import { acceptWithReceipt, checkReceipt } from "../../actors/ingest/receipts.ts";
 import { StaleReceipt } from "../../actors/outbox/relay/service.ts";
 import type { Receipt } from "../../actors/outbox/relay/session.ts";
@@ -40,6 +41,7 @@ export const relayRoutes: Route[] = [
     events: { atMost: MAX_SENT_EVENTS, in: (body) => body.events.length },
     handler: async (context) => {
       const { services, admission, refusedItems: refused, body: { after } } = context;
+      if (!services.isDelivering) throw deliveriesOff("take events from an outbox");
       const { events, newBudget } = await readBatch(context);
       const request = { admission: admission!, newBudget, inOrder: true, refused };
       let receipt: string | null = null;
@@ -65,6 +67,8 @@ export const relayRoutes: Route[] = [
       deleted_tenants: z.array(idOf("tenant")).meta({ description: "Those of `tenants` that were deleted." }),
     }),
     handler: async ({ body, services }) => {
+      // A restored copy lacks the newest receipts, so the relay would send their events again.
+      if (!services.isDelivering) throw deliveriesOff("check a receipt");
       const { surviving, deletedTenants } = await checkReceipt(services.kv, body.receipt, body.tenants);
       return { body: { surviving, deleted_tenants: deletedTenants } };
     },

@@ -46,6 +46,9 @@ Deno.test("no deliveries: nothing leaves, the backlog stays as it is, and a norm
   await expecting(409, api("POST", `/v1/webhooks/${withToken.id}/test`));
   const report = { waiting: 0, oldest_at: null, refused: { count: 0, events: [] }, fault: null };
   await expecting(409, api("PUT", "/v1/outboxes/shop", report));
+  const events = [{ tenant, type: TYPE, data: { n: "2" } }], receipt = `${"0".repeat(26)}.${"0".repeat(26)}`;
+  await expecting(409, api("POST", "/v1/relay/events", { after: null, events }));
+  await expecting(409, api("POST", "/v1/relay/check", { receipt, tenants: [] }));
   for (
     const response of [api("GET", "/ready"), api("GET", "/health"), api("POST", "/v1/platform/doctor", {})]
   ) {

@@ -52,6 +52,8 @@ export const schemaRow = storeSchema.extend({
   transfer: z.discriminatedUnion("state", [freeze, storeImport]).optional(),
   /** `pmail store copy` has not finished this store (`copy.ts`). No service starts on it. */
   unfinished: z.literal(true).optional(),
+  /** A cached check of the secrets (`service/wire_secrets.ts`). Any release may drop it. */
+  secrets_checked: z.object({ digest: z.string(), at: ms }).optional(),
 });
 export type SchemaRow = z.infer<typeof schemaRow>;
 

@@ -5,6 +5,9 @@ import { rotateMaster } from "../../../actors/accounts/secrets/rotate_master.ts"
 import { realRandom } from "../../../lib/runtime/ports.ts";
 import { makeSealer } from "../../../lib/runtime/seal.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
+import { startServer } from "../../../main.ts";
+import { parseConfig } from "../../../runtimes/deno/config.ts";
+import { noNames } from "../../support/no_names.ts";
 import { expecting, makeApi, makeEndpoint } from "../../process/support/api.ts";
 import { type Env, FIRST_KEY } from "../../process/support/process.ts";
 import { eventually } from "../../support/within.ts";
@@ -135,4 +138,20 @@ Deno.test("secrets: what an earlier release's rows cannot prove is not held agai
     async () => (await service.system.kv.get(storeKeys.secretsRecord())).value!.pepper.unproven === undefined,
   );
   assert.match(await tryStart(world, wrong), /: PM_KEY_PEPPER is not/);
+});
+
+Deno.test("secrets: the cached check of an on-demand platform admits no others", async () => {
+  await using world = new World();
+  await fill(world);
+  const host = {
+    resolver: noNames,
+    threads: null,
+    lifetime: { backgroundTimers: false, maxSweepMs: 0 },
+  } as const;
+  const start = async (more: Env): Promise<void> => {
+    const env = { ...world.env, PM_STORE: world.path("pm"), PM_PORT: "0", PM_LOG: "off", ...more };
+    await (await startServer(parseConfig(env), { host })).stop();
+  };
+  await start({});
+  for (const name of NAMES) await assert.rejects(start(another(name)), new RegExp(`: ${name} is not`));
 });
