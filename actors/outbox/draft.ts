@@ -34,6 +34,7 @@ export class Draft implements Tx {
   readonly writes = new Map<string, Written>();
   readonly fresh: Write[] = [];
   readonly events: StoredEvent[] = [];
+  readonly commitListeners: ((versionstamp: string) => void)[] = [];
   readonly now: number;
   indexRows = 0;
   bytes = 0;
@@ -73,6 +74,10 @@ export class Draft implements Tx {
 
   check(check: Check): void {
     this.turn.check(check);
+  }
+
+  onCommit(listener: (versionstamp: string) => void): void {
+    this.commitListeners.push(listener);
   }
 
   delete(key: KvKey): void {

@@ -9,6 +9,7 @@
  * The other runs its commands again. For a while it then reads each meta row before use, and reserves it where the
  * store can: a failed check refuses a whole group commit, but a reservation delays only its own owner.
  * On a store where tenants are deleted, the commit also checks the tenant's row, which is cached here.
+ * So it does while a failover could still lose a tenant that an event has created.
  * Keeps O1: an event exists if and only if its state change committed.
  * Keeps O2: `sequence` strictly increases and is never reused.
  */
@@ -22,6 +23,7 @@ import { deletionKeys, tenantKeys, type TenantRow } from "../../lib/store/rows/t
 import {
   MAX_MUTATIONS_PER_COMMIT,
   MAX_READS_OF_OTHERS,
+  MINUTE_MS,
   SECOND_MS,
   TENANT_CACHE_MS,
 } from "../../lib/limits.ts";
@@ -93,6 +95,8 @@ export interface Tx {
   delete(key: KvKey): void;
   /** For a row of others that was read before: the commit checks it. */
   check(check: Check): void;
+  /** Called with the commit's versionstamp, before the command resolves. Not called for a run that was not committed. */
+  onCommit(listener: (versionstamp: string) => void): void;
   append(event: NewEvent): Promise<Appended>;
   /** The event that this owner has under an id, as a duplicate. Null: none, or retention took it. */
   appendedAs(id: GivenId): Promise<Appended | null>;
@@ -136,6 +140,8 @@ const MAX_ACTORS = 20_000;
 const MAX_CONFLICTS = 32;
 /** For so long after another isolate wrote to one of our owners, others are taken to write to any. */
 const SHARED_MS = 10 * SECOND_MS;
+/** A standby is taken to be at most so far behind. */
+const REPLICATION_LAG_MS = 2 * MINUTE_MS;
 /** Past these a turn takes no further command, so that the last one still fits its commit. */
 const TURN_MUTATIONS = MAX_MUTATIONS_PER_COMMIT / 4;
 const TURN_BYTES = 200_000;
@@ -159,6 +165,8 @@ interface Known {
   ordersName: string;
   /** The check of the tenant's row. Null until the store's first deletion of a tenant. */
   guard: Check | null;
+  /** The same check while the tenant may not be replicated yet. An owner's meta row, which is younger, replaces it. */
+  unreplicated: Check | null;
 }
 
 interface Actor {
@@ -169,8 +177,8 @@ interface Actor {
   meta: Meta | null;
   /** The meta row, read before its command came. It may be old: the commit checks it. */
   expected: Promise<Meta> | null;
-  /** The meta row's version after its last commit here. Another version means that another isolate wrote. */
-  committed: string | null;
+  /** The meta row after its last commit here. Another version means that another isolate wrote. */
+  committed: Meta | null;
   /** Ends the reservation of the meta row, which lasts until no command waits. */
   release: (() => void) | null;
   /** The `ordersName` at its last commit: it has a line in each of those. */
@@ -178,6 +186,9 @@ interface Actor {
 }
 
 const toMeta = ({ value, versionstamp }: KvEntryMaybe<number>): Meta => ({ seq: value ?? 0, versionstamp });
+
+const guardOf = ({ guard, unreplicated }: Known, owner: OwnerRef, meta: Meta): Check | null =>
+  guard ?? (meta.versionstamp === null || isNobody(owner) ? unreplicated : null);
 
 export function makeOwners(deps: OwnerDeps): Owners {
   const actors = new Map<string, Actor>();
@@ -188,6 +199,7 @@ export function makeOwners(deps: OwnerDeps): Owners {
   const maxReads = deps.maxReads ?? MAX_READS_OF_OTHERS;
   /** The tenant's check needs a slot. Events without an owner have that of the meta row. */
   const guardedDeps = { ...deps, maxReads: maxReads - 1 };
+  deps.kv.onFailover?.(() => tenants.clear());
 
   function run<T>(owner: OwnerRef, command: (tx: Tx) => Promise<T> | T): Promise<T> {
     const actor = actorOf(owner);
@@ -261,18 +273,19 @@ export function makeOwners(deps: OwnerDeps): Owners {
           batch.push(waiting);
           results.push(result);
         } while (actor.waiting.length > 0 && !turn.exceeds(TURN_MUTATIONS, TURN_BYTES));
-        const unit = turn.unit();
-        if (known.guard !== null) unit?.checks.push(known.guard);
+        const unit = turn.unit(), guard = guardOf(known, actor.owner, turn.meta);
+        if (guard !== null) unit?.checks.push(guard);
         const settled = unit === null ? null : await deps.committer.commit(unit);
         // Also without a commit: a duplicate of a deleted tenant's event must not be acknowledged.
-        if (known.guard !== null && !settled?.ok && !await stillHolds(known.guard)) {
+        if (guard !== null && !settled?.ok && !await stillHolds(guard)) {
           tenants.delete(actor.owner.tenant);
           known = await knownOf(actor.owner.tenant);
           if (conflicts < MAX_CONFLICTS) continue;
         }
         if (settled?.ok) {
           actor.meta = { seq: turn.seq, versionstamp: settled.versionstamp };
-          actor.committed = settled.versionstamp;
+          actor.committed = actor.meta;
+          for (const listener of turn.commitListeners) listener(settled.versionstamp);
           actor.lined = known.ordersName;
         }
         if (settled === null || settled.ok) return results.forEach((settle) => settle());
@@ -293,13 +306,15 @@ export function makeOwners(deps: OwnerDeps): Owners {
     }
   }
 
-  async function startTurn(actor: Actor, { tenant, orders, ordersName, guard }: Known): Promise<Turn> {
+  async function startTurn(actor: Actor, known: Known): Promise<Turn> {
+    const { tenant, orders, ordersName } = known;
     actor.meta ??= await loadMeta(actor);
     actor.expected = null;
     invariant(Number.isSafeInteger(actor.meta.seq), "O2");
     const { owner, meta } = actor, lined = orders === null || actor.lined === ordersName || isNobody(owner);
     const lines = lined ? [] : await newLines(deps.kv, orders, owner, meta);
-    return new Turn(guard === null || isNobody(owner) ? deps : guardedDeps, owner, tenant, meta, lines);
+    const needsSlot = guardOf(known, owner, meta) !== null && !isNobody(owner);
+    return new Turn(needsSlot ? guardedDeps : deps, owner, tenant, meta, lines);
   }
 
   async function stillHolds({ key, versionstamp }: Check): Promise<boolean> {
@@ -312,8 +327,10 @@ export function makeOwners(deps: OwnerDeps): Owners {
     if (reserved) actor.release = reserved.release;
     const meta = reserved ? toMeta(reserved.entry) : await (actor.expected ?? metaOf(owner));
     // Without this, sharing would end whenever conflicts were avoided for long enough.
-    if (committed !== null && meta.versionstamp !== committed && !isNobody(owner)) {
+    if (committed !== null && meta.versionstamp !== committed.versionstamp && !isNobody(owner)) {
       sharedUntil = deps.now() + SHARED_MS;
+      // A failover may have lost that commit, and the lines that began with it (Q1).
+      if (meta.seq <= committed.seq) actor.lined = "";
     }
     return meta;
   }
@@ -338,7 +355,9 @@ export function makeOwners(deps: OwnerDeps): Owners {
       deps.storage?.met(value, usage.value);
       const orders = ordering.value && await ordersOf(deps.kv, value);
       const guard = deletions.value === null ? null : { key, versionstamp };
-      return { tenant: value, orders, ordersName: JSON.stringify(orders), guard };
+      const isNew = value.external_id && deps.now() - value.created_at < REPLICATION_LAG_MS;
+      const unreplicated = isNew && deps.kv.onFailover ? { key, versionstamp } : null;
+      return { tenant: value, orders, ordersName: JSON.stringify(orders), guard, unreplicated };
     });
 
   function expect(owner: OwnerRef): void {

@@ -40,11 +40,13 @@ export class Turn {
   seq: number;
   /** Whether the owner numbers its events. */
   readonly counts: boolean;
+  /** See `Tx.onCommit`. */
+  readonly commitListeners: Draft["commitListeners"] = [];
   /** What the keys of the owner's own rows begin with. */
   readonly #state: KvKey;
   /** What was read, by key. */
   #reads = new Map<string, unknown>();
-  /** What the commit checks of it: the rows of others. */
+  /** What the commit checks of it: the rows of others, by key and version. */
   #checks = new Map<string, Check>();
   #writes = new Map<string, Written>();
   /** Rows of new events. Their keys were made just now, so no command asks for them. */
@@ -102,6 +104,7 @@ export class Turn {
     for (const [name, written] of draft.writes) this.#writes.set(name, written);
     this.#fresh.push(...draft.fresh);
     this.#events.push(...draft.events);
+    for (const listener of draft.commitListeners) this.commitListeners.push(listener);
     this.#indexRows += draft.indexRows;
     this.#bytes = bytes;
     this.#keyBytes = keyBytes;
@@ -110,9 +113,9 @@ export class Turn {
   }
 
   #forgetChecks(after: number): void {
-    for (const name of [...this.#checks.keys()].slice(after)) {
+    for (const [name, { key }] of [...this.#checks].slice(after)) {
       this.#checks.delete(name);
-      this.#reads.delete(name);
+      this.#reads.delete(nameOf(key));
     }
   }
 
@@ -157,12 +160,13 @@ export class Turn {
     if (this.#reads.has(name)) return this.#reads.get(name);
     const { versionstamp, value } = await this.deps.kv.get(key);
     this.#reads.set(name, value);
-    if (!this.#owns(key)) this.#checks.set(name, { key, versionstamp });
+    if (!this.#owns(key)) this.check({ key, versionstamp }, name);
     return value;
   }
 
-  check(check: Check): void {
-    this.#checks.set(nameOf(check.key), check);
+  /** If two commands expect different versions of a row, both checks stay. The commit fails, and both run again. */
+  check(check: Check, name: string = nameOf(check.key)): void {
+    this.#checks.set(name + check.versionstamp, check);
   }
 
   /** Nobody writes the state of another owner, for its meta row would not tell. */

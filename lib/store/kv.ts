@@ -50,6 +50,11 @@ export interface Kv {
   reserve?<T = unknown>(key: Key<T>): Promise<Reserved<T> | null>;
   /** Resolves when the call that is under way for new reservations has ended. Null: there is none. Never rejects. */
   reserving?(): Promise<void> | null;
+  /**
+   * Only where a failover can lose the store's last commits. The listener is called when that may have happened to a
+   * commit of this process, and drops what it has cached.
+   */
+  onFailover?(listener: () => void): void;
   atomic(): Atomic;
   /** Only where the store has a queue. Settles when the store is closed. */
   listenQueue(handler: (message: unknown) => Promise<void> | void): Promise<void>;

@@ -62,6 +62,8 @@ export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(
   const lists = cacheOf<string, Target[]>((list) => list.reduce((sum, { row }) => sum + rowBytes(row), 0));
   const withFilters = makeLru<EndpointId, KeptRow>(fitted(MAX_KEPT, deps));
   const single = cacheOf<EndpointId, Target | null>((target) => target === null ? 0 : rowBytes(target.row));
+  // In a new generation the order gate, too, reads its lines again (Q1).
+  kv.onFailover?.(invalidate);
 
   /** Callers share a read that begins after all of them asked, so that each sees every change made before it asked. */
   function refresh(): Promise<void> {

@@ -63,6 +63,8 @@ export class KnownCommits {
   /** Slots without a commit, the one used last at the end: an idle process has few witnesses. */
   readonly #free: Slot[] = [];
   #slots = 0;
+  /** See `Kv.onFailover`. */
+  readonly failoverListeners: (() => void)[] = [];
 
   constructor(readonly kv: Pick<Kv, "get" | "atomic">, readonly d: KnownCommitsDeps) {}
 
@@ -99,14 +101,20 @@ export class KnownCommits {
       const isKnown = refusal !== null || await this.#isAsWritten(slot);
       this.#free.push(slot);
       if (refusal !== null) throw refusal;
-      if (!isKnown) throw new StoreError("unanswered");
-      return { ok: false };
+      if (isKnown) return { ok: false };
+      this.#suspectFailover();
+      throw new StoreError("unanswered");
     }
     const written = await this.#find(slot, number);
     this.#free.push(slot);
     if (written !== null) return { ok: true, versionstamp: written };
+    this.#suspectFailover();
     if (refusal !== null) throw refusal;
     return { ok: false };
+  }
+
+  #suspectFailover(): void {
+    for (const listener of this.failoverListeners) listener();
   }
 
   /**
