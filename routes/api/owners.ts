@@ -59,6 +59,7 @@ export const ownerRoutes: Route[] = [
     tag: "owners",
     params,
     body: newEvent,
+    resumable: true,
     response: z.object({ owner: ownerShown, ...appended }),
     status: 201,
     otherSuccesses: {

@@ -51,6 +51,7 @@ export const sendingRoutes: Route[] = [
     summary: "Send an event.",
     tag: "events",
     body: sentEvent,
+    resumable: true,
     response: taken,
     status: 201,
     otherSuccesses: {

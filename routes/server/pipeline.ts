@@ -3,6 +3,7 @@
  * answer. The whole order is in `table.ts`.
  */
 import type { Admission } from "../../actors/ingest/admission.ts";
+import { ApiError } from "../../lib/errors.ts";
 import { storeFault } from "../../lib/store/store_fault.ts";
 import { refuseIfTenantDeleted, requestToRepeat } from "./deleted_tenants.ts";
 import { admissionOf, bringsEvents } from "./event_admission.ts";
@@ -74,7 +75,7 @@ async function run(
   );
   const id = [key.id, scope, idempotencyKey] as const;
   return await whileRunning(services, id, async (isAlone) => {
-    const begun = await begin(services, id, print, { resumable: row.items !== undefined, isAlone });
+    const begun = await begin(services, id, print, { resumable: row.resumable, isAlone });
     // What was accepted for a tenant that is deleted since must not be reported as accepted again.
     const isRepeat = begun.kind === "replay" || begun.claim.ran !== null;
     if (isRepeat && admission !== null && found.tenant !== null) {
@@ -110,7 +111,8 @@ async function runClaimed(
   try {
     if (status >= 400) await abandon(services, claim);
     else await finish(services, claim, status, bodyText(reply), row.oneTime);
-  } catch {
+  } catch (thrown) {
+    if (thrown instanceof ApiError) throw thrown;
     // The change is made, so the caller gets the answer. A retry finds the key "running"
     // until it may take it over.
     services.log.error("idempotency_not_kept", { request_id: call.requestId, route: row.path });

@@ -179,6 +179,8 @@ export interface RouteInput<
    * repeat under the same `Idempotency-Key` can resume it at any time.
    */
   items?: ItemList;
+  /** The same holds without `items`: the handler's only change is one command on an owner, with a small result. */
+  resumable?: true;
   /** Media types accepted besides JSON. Such a body arrives as `rawBody`. */
   raw?: R;
   /** Schema of the answer, for the OpenAPI document; the handler's answer is not checked against it. */
@@ -228,6 +230,8 @@ export interface Route extends Readonly<DialectOptions<any, any>> {
   readonly query: Fields;
   readonly body: z.ZodType | null;
   readonly items: ItemList | undefined;
+  /** A repeat under the same `Idempotency-Key` need not wait for the first request's lease to end. */
+  readonly resumable: boolean;
   readonly raw: readonly string[];
   readonly response: z.ZodType | null;
   readonly produces: readonly string[];
@@ -276,6 +280,7 @@ export function route<
     query: input.query ?? {},
     body: input.body ?? null,
     items: input.items,
+    resumable: input.resumable ?? input.items !== undefined,
     raw: input.raw ?? [],
     response: input.response ?? null,
     produces: input.produces ?? [],

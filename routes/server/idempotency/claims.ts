@@ -12,6 +12,7 @@
  *   from it at once, and there is one event.
  * - A request of several commands has a row for what each came to (`parts.ts`). A retry goes on with
  *   the rest at once, unless the first request still runs in the same process or began in release 0.5.0.
+ *   So does the retry of a request for one event: only the key's holder can commit it.
  * - Otherwise a retry takes the row over after two minutes and runs again. A change of something else than an
  *   owner may then be made twice, and a key never stays blocked.
  */
@@ -25,6 +26,7 @@ import type { Owners, Tx } from "../../../actors/outbox/owner.ts";
 import { IDEMPOTENCY_RUNNING_MS, IDEMPOTENCY_TTL_MS } from "../../../lib/limits.ts";
 import {
   type Claimed,
+  hasLostCommit,
   MAX_RESULT_BYTES,
   readParts,
   readResponse,
@@ -35,6 +37,9 @@ import type { Services } from "../services.ts";
 import type { HeaderReader } from "../../../lib/listen/plain_messages.ts";
 
 export type Begun = { kind: "run"; claim: Claimed } | { kind: "replay"; status: number; body: string };
+
+/** Each failed try means that another request changed the key's row. */
+const MAX_CLAIM_TRIES = 10;
 
 type Deps = Pick<Services, "kv" | "committer" | "now">;
 
@@ -71,7 +76,7 @@ export function fingerprintOf(
 
 /**
  * Claims the key for this request, or finds the response it had.
- * @param resumable the request records its parts, so a repeat may take over at once: each commit of the first one
+ * @param resumable see `Route.resumable`. A repeat may take over at once: each commit of the first one
  *   checks the row, and fails then
  * @param isAlone no other request under this key was running in this service when it came
  */
@@ -82,7 +87,7 @@ export async function begin(
   { resumable, isAlone }: { resumable: boolean; isAlone: boolean },
 ): Promise<Begun> {
   const key = controlKeys.idempotency(...id);
-  for (;;) {
+  for (let tries = 0; tries < MAX_CLAIM_TRIES; tries++) {
     const now = deps.now();
     const { value: row, versionstamp } = await deps.kv.get(key);
     if (row !== null && row.expires_at > now) {
@@ -96,7 +101,10 @@ export async function begin(
       }
       const claim = claimOf(id, row, versionstamp!);
       claim.ran = row.ran ?? await listInParts(deps, claim, row.ran_items);
-      if (claim.ran !== null) return { kind: "run", claim };
+      if (claim.ran !== null) {
+        claim.commits.set(versionstamp!, key);
+        return { kind: "run", claim };
+      }
       if (!(row.resumable && isAlone) && row.started_at + IDEMPOTENCY_RUNNING_MS > now) throw inProgress();
     } else if (resumable && !isAlone) {
       // The other one may have lost the key without knowing. In a shared turn it would pass on this one's check.
@@ -112,6 +120,7 @@ export async function begin(
     });
     if (settled.ok) return { kind: "run", claim: claimOf(id, value, settled.versionstamp) };
   }
+  throw inProgress();
 }
 
 /** Of each service: how many requests are running under each key. */
@@ -136,7 +145,7 @@ export async function whileRunning<T>(
 
 function claimOf(id: Claimed["id"], row: IdempotencyRow, versionstamp: string): Claimed {
   const { fingerprint, started_at: startedAt } = row;
-  return { id, fingerprint, versionstamp, startedAt, ran: null, parts: new Map() };
+  return { id, fingerprint, versionstamp, startedAt, ran: null, parts: new Map(), commits: new Map() };
 }
 
 /** A command's result that is a list too long for the key's row. Null: there is none, or it is being deleted. */
@@ -169,6 +178,7 @@ export function ownersUnder(claim: Claimed, { owners, now }: Pick<Services, "own
             writeParts(tx, claim, [...result.keys()], result);
             tx.set(key, { ...row, ran_items: result.length }, IDEMPOTENCY_TTL_MS);
           } else return { result, kept: false };
+          tx.onCommit((versionstamp) => claim.commits.set(versionstamp, key));
           return { result, kept: true };
         });
       const ran = await run(true).catch((error) => {
@@ -177,6 +187,10 @@ export function ownersUnder(claim: Claimed, { owners, now }: Pick<Services, "own
         // The command may fit its commit without its result.
         claim.parts.clear();
         return run(false);
+      }).catch((error) => {
+        // Ingestion tries again with the tenant that has the name by now. That command must hold the key, too.
+        if (error instanceof ApiError && error.code === "tenant_not_found") commands--;
+        throw error;
       });
       if (ran.kept) claim.ran = ran;
       return ran.result;
@@ -210,6 +224,7 @@ const running = (fingerprint: string, now: number): IdempotencyRow => ({
  * Stores the response without the fields in `oneTime`, because a secret is never stored in the clear. The
  * stored body says so: `"secret_replayed":false`.
  * @param body the JSON text as answered, or "" for none
+ * @throws ApiError 503 when the store has lost what the response reports
  */
 export async function finish(
   deps: Deps,
@@ -219,7 +234,24 @@ export async function finish(
   oneTime: readonly string[],
 ): Promise<void> {
   const kept = oneTime.length === 0 ? body : withoutSecrets(body, oneTime);
-  await writeResponse(deps.committer, claim, running(claim.fingerprint, deps.now()), status, kept);
+  const isStored = await writeResponse(deps, claim, running(claim.fingerprint, deps.now()), status, kept)
+    .catch(async (error) => {
+      await refuseIfLost(deps, claim);
+      throw error;
+    });
+  if (!isStored) await refuseIfLost(deps, claim);
+}
+
+async function refuseIfLost(deps: Deps, claim: Claimed): Promise<void> {
+  if (!deps.kv.onFailover || !await hasLostCommit(deps.kv, claim)) return;
+  await abandon(deps, { ...claim, ran: null }).catch(() => {}); // else its lease ends
+  throw new ApiError(
+    "unavailable",
+    "Cannot complete the request: the store lost its change in a failover.",
+    "Send the same request again, with the same Idempotency-Key.",
+    undefined,
+    { "retry-after": "1" },
+  );
 }
 
 /** Frees the key after a refusal, unless something was written all the same. */

@@ -114,7 +114,15 @@ export class FirstResponse {
   }
 
   #claimOf(versionstamp: string | null): Claimed {
-    return { id: this.#id, fingerprint: "", versionstamp, startedAt: 0, ran: null, parts: new Map() };
+    return {
+      id: this.#id,
+      fingerprint: "",
+      versionstamp,
+      startedAt: 0,
+      ran: null,
+      parts: new Map(),
+      commits: new Map(),
+    };
   }
 
   #row(ms: number): IdempotencyRow {
@@ -126,7 +134,7 @@ export class FirstResponse {
   async #keep(claim: Claimed, { status, body }: Outcome): Promise<void> {
     try {
       const sealed = await this.#sealer().seal(encoder.encode(body), this.requestKey.digest);
-      await writeResponse(this.d.committer, claim, this.#row(FIRST_RESPONSE_TTL_MS), status, sealed);
+      await writeResponse(this.d, claim, this.#row(FIRST_RESPONSE_TTL_MS), status, sealed);
     } catch {
       this.d.log.error("idempotency_not_kept");
     }

@@ -7,7 +7,7 @@ import type { Tx } from "../../../actors/outbox/owner.ts";
 import { IDEMPOTENCY_TTL_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
-import { getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { type Check, getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { storedBytes } from "../../../lib/store/measure.ts";
 import { controlKeys, type IdempotencyRow } from "../../../lib/store/rows/control.ts";
 
@@ -29,6 +29,8 @@ export interface Claimed {
   ran: { result?: unknown } | null;
   /** The keys of its `idem_part` rows, by their first place. They go when the response is stored. */
   parts: Map<number, KvKey>;
+  /** One row of each commit that the response reports, by that commit's versionstamp. A failover may lose any of them. */
+  commits: Map<string, KvKey>;
 }
 
 /** Adds a command's results to its commit. @param places of each result in the request */
@@ -45,29 +47,48 @@ export function writeParts(tx: Tx, claim: Claimed, places: number[], results: un
       IDEMPOTENCY_TTL_MS,
     );
     claim.parts.set(places[from]!, key);
+    tx.onCommit((versionstamp) => claim.commits.set(versionstamp, key));
   }
 }
 
 /** The results that earlier tries of the same request wrote, in order. */
 export async function readParts<T>(kv: Kv, claim: Claimed): Promise<{ places: number[]; result: T }[]> {
   const found: { places: number[]; result: T }[] = [];
-  for await (const { key, value } of kv.list({ prefix: controlKeys.idempotencyParts(...claim.id) })) {
+  for await (
+    const { key, value, versionstamp } of kv.list({ prefix: controlKeys.idempotencyParts(...claim.id) })
+  ) {
     claim.parts.set(value.places[0]!, key);
     if (value.fingerprint === claim.fingerprint) {
+      claim.commits.set(versionstamp, key);
       found.push({ places: value.places, result: value.result as T });
     }
   }
   return found;
 }
 
-/** Does nothing further once another request has taken the key over. */
+const checksOf = ({ commits }: Claimed): Check[] =>
+  [...commits.keys()].sort().map((versionstamp) => ({ key: commits.get(versionstamp)!, versionstamp }));
+
+async function allHold(kv: Kv, checks: readonly Check[]): Promise<boolean> {
+  const rows = await getAll(kv, checks.map(({ key }) => key));
+  return rows.every(({ versionstamp }, i) => versionstamp === checks[i]!.versionstamp);
+}
+
+/** Whether a failover has lost a commit of the request. Its rows also change when a repeat stores the response. */
+export async function hasLostCommit(kv: Kv, claim: Claimed): Promise<boolean> {
+  if (await allHold(kv, checksOf(claim))) return false;
+  return !(await kv.get(controlKeys.idempotency(...claim.id))).value?.response;
+}
+
+/** @returns false: another request has taken the key over, or the store lacks what the response reports (O1) */
 export async function writeResponse(
-  committer: Committer,
-  { id, ran, versionstamp, parts }: Claimed,
+  { kv, committer }: { kv: Kv; committer: Committer },
+  claim: Claimed,
   row: IdempotencyRow,
   status: number,
   body: string,
-): Promise<void> {
+): Promise<boolean> {
+  const { id, ran, versionstamp, parts } = claim;
   const key = controlKeys.idempotency(...id), tenant = id[1];
   const options = { expireIn: row.expires_at - row.started_at };
   const count = body.length > CHUNK_CHARS ? Math.ceil(body.length / CHUNK_CHARS) : 0;
@@ -82,10 +103,16 @@ export async function writeResponse(
   );
   const deletes = Array.from(parts.values(), (key): Write => ({ op: "delete", key }));
   // Where the command ran, whoever else responds from its result writes the same.
-  const checks = ran === null ? [{ key, versionstamp }] : [];
+  const checks: Check[] = ran === null ? [{ key, versionstamp }] : [];
+  if (kv.onFailover) {
+    // A store that has the earlier commits now cannot lose them without the last one.
+    const earlier = checksOf(claim);
+    checks.push(...earlier.splice(-1));
+    if (earlier.length > 0 && !await allHold(kv, earlier)) return false;
+  }
   while (chunks.length > CHUNKS_PER_COMMIT) {
     const settled = await committer.commit({ tenant, checks, writes: chunks.splice(0, CHUNKS_PER_COMMIT) });
-    if (!settled.ok) return;
+    if (!settled.ok) return false;
   }
   const response = count === 0 ? { status, body } : { status, body: "", chunks: count };
   const writes = [
@@ -93,12 +120,13 @@ export async function writeResponse(
     ...chunks,
     ...deletes.splice(0, DELETES_PER_COMMIT),
   ];
-  if (!(await committer.commit({ tenant, checks, writes })).ok) return;
+  if (!(await committer.commit({ tenant, checks, writes })).ok) return false;
   const deleting: Promise<unknown>[] = [];
   while (deletes.length > 0) {
     deleting.push(committer.commit({ tenant, checks: [], writes: deletes.splice(0, DELETES_PER_COMMIT) }));
   }
   await Promise.allSettled(deleting); // a part that stays expires by itself
+  return true;
 }
 
 export async function readResponse(
