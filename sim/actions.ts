@@ -25,14 +25,15 @@ import type { Selection } from "../actors/delivery/operator/replay.ts";
 import type { Isolate } from "./isolate.ts";
 import { MOODS } from "./acts.ts";
 import { NEVER_FAILS, skipping } from "./code.ts";
-import type { Wanted } from "./producers.ts";
+import type { Wanted } from "./ingest/producers.ts";
+import { emit, failover, longOutage, post } from "./ingest/steps.ts";
 import { anyRetrySettings } from "./retry_rules.ts";
 import { Rng } from "./rng.ts";
 import type { Step, StepKind } from "./script.ts";
 import { anyMood, anyOrder, type Cast, newHost, TYPES, wantedEndpoint } from "./setup.ts";
 import type { World } from "./world.ts";
 
-interface Stage {
+export interface Stage {
   world: World;
   cast: Cast;
   rng: Rng;
@@ -179,6 +180,10 @@ const ACTIONS: Record<StepKind, (stage: Stage) => Promise<unknown> | void> = {
   cron_stops(s) {
     s.world.cronStoppedUntil = s.world.clock.mono + HOUR_MS;
   },
+  post,
+  emit,
+  long_outage: longOutage,
+  failover,
   outage(s) {
     if (!s.world.weather.calm) s.world.weather.outageUntil = s.world.clock.mono + s.rng.between(500, 20_000);
   },
@@ -236,11 +241,11 @@ function receiverOutage(s: Stage, { url }: EndpointRow): void {
 }
 
 function onEndpoint(
-  { world, rng }: Stage,
+  { world, cast, rng }: Stage,
   run: (row: EndpointRow) => Promise<unknown> | void,
 ): Promise<unknown> | void {
   const there = [...world.model.endpoints.values()].map(({ now }) => now).filter((row) =>
-    row.deleted_at === null
+    row.deleted_at === null && row.id !== cast.probe
   );
   if (there.length > 0) return run(rng.pick(there));
 }

@@ -12,6 +12,7 @@ import type { KvKey } from "../lib/store/key.ts";
 import type { AttemptRow } from "../lib/store/rows/attempts.ts";
 import { catchUpKeys, type CatchUpRow } from "../lib/store/rows/catch_up.ts";
 import type { Job } from "../lib/store/rows/jobs.ts";
+import { type Rollback, saveCopies } from "./checkpoint.ts";
 import { type Changes, type Facts, FAMILY } from "./facts.ts";
 
 const CATCH_UP = catchUpKeys.all()[0];
@@ -45,6 +46,17 @@ export class CatchUpRules {
   readonly #runs = new Map<string, Run>();
 
   constructor(readonly facts: Facts) {}
+
+  checkpoint(): Rollback {
+    const rollBackRuns = saveCopies(this.#runs), before = structuredClone(this.#endpoints);
+    return () => {
+      rollBackRuns();
+      for (const [id, endpoint] of this.#endpoints) {
+        endpoint.state = before.get(id)?.state;
+        endpoint.hasFailed ||= before.get(id)?.hasFailed ?? false;
+      }
+    };
+  }
 
   /** Somebody is about to ask for "retry now". */
   asked(id: string): void {

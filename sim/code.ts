@@ -14,6 +14,7 @@ import {
   transformationKeys,
   type TransformationRow,
 } from "../lib/store/rows/transformations.ts";
+import { type Rollback, saveEntries } from "./checkpoint.ts";
 import type { Changes, Facts } from "./facts.ts";
 import { type EventRecord, sameBytes } from "./history.ts";
 import { deliveryName } from "./job_index.ts";
@@ -50,6 +51,8 @@ export function simSandbox(rng: Rng, timers: Timers, tally: Tally, isCalm: () =>
 export class CodeRules {
   /** By delivery. */
   #bodies = new Map<string, Uint8Array>();
+  /** Outputs that a failover lost. An attempt may already have one. */
+  #lostBodies: [delivery: string, body: Uint8Array][] = [];
 
   /** Every version of every endpoint's code, by endpoint and version. */
   #codes = new Map<string, string | null>();
@@ -59,6 +62,15 @@ export class CodeRules {
   #skipped = new Map<string, number>();
 
   constructor(readonly facts: Facts) {}
+
+  checkpoint(): Rollback {
+    const rollback = saveEntries(this.#bodies, this.#skipped);
+    return () => {
+      const before = [...this.#bodies];
+      rollback();
+      this.#lostBodies.push(...before.filter(([delivery]) => !this.#bodies.has(delivery)));
+    };
+  }
 
   landed(changes: Changes): void {
     for (const { key, before, after } of changes) {
@@ -107,6 +119,7 @@ export class CodeRules {
     if (sameBytes(event.body, body)) return since.some((row) => codeVersionOf(row) === null);
     const delivery = deliveryName(since[0]!.id, event.key);
     this.facts.d.tally.count("received_transformed");
-    return sameBytes(this.#bodies.get(delivery) ?? new Uint8Array(), body);
+    return sameBytes(this.#bodies.get(delivery) ?? new Uint8Array(), body) ||
+      this.#lostBodies.some(([name, lost]) => name === delivery && sameBytes(lost, body));
   }
 }

@@ -6,6 +6,7 @@ import { jobKeys } from "../lib/store/rows/jobs.ts";
 import { ownerKeys } from "../lib/store/rows/owners.ts";
 import { recoveryKeys } from "../lib/store/rows/recoveries.ts";
 import { tenantKeys } from "../lib/store/rows/tenants.ts";
+import { type Rollback, saveCopies, saveEntries, together } from "./checkpoint.ts";
 import type { EndpointHistory, EventRecord, PartnerHistory } from "./history.ts";
 import { JobIndex } from "./job_index.ts";
 import type { Landed } from "./store.ts";
@@ -61,6 +62,7 @@ export const FAMILY = {
 export class Facts {
   readonly violations: Violation[] = [];
   readonly events = new Map<string, EventRecord>();
+  /** Also those that a failover lost: an isolate may still be sending them. */
   readonly eventsById = new Map<string, EventRecord>();
   readonly endpoints = new Map<string, EndpointHistory>();
   readonly partners = new Map<string, PartnerHistory>();
@@ -84,6 +86,33 @@ export class Facts {
   readonly standstills: Standstill[] = [];
 
   constructor(readonly d: ModelDeps) {}
+
+  /**
+   * The returned function forgets the commits since this call. For endpoints and partners that is one more change,
+   * because isolates have acted on the rows that are lost.
+   */
+  checkpoint(): Rollback {
+    const { events, deletions, states, missed, attempts, sequences, d } = this;
+    const endpoints = new Map(this.endpoints.values().map((history) => [history, history.now]));
+    const partners = new Map(this.partners.values().map((history) => [history, history.now]));
+    const surviving = events.size;
+    const markLost = (): void => {
+      for (const event of events.values()) event.erased ||= deletions.has(event.owner);
+      for (const event of events.values().drop(surviving)) event.lostAt = d.mono();
+      d.tally.count("lost_events", events.size - surviving);
+      for (const history of this.endpoints.values()) {
+        const row = endpoints.get(history) ?? { ...history.now, deleted_at: d.now() };
+        if (row !== history.now) history.add(d.mono(), row);
+      }
+      for (const [history, row] of partners) if (row !== history.now) history.add(d.mono(), row);
+    };
+    return together(
+      markLost,
+      saveEntries(events, deletions, states, missed, attempts, sequences),
+      saveCopies(this.streaks),
+      this.jobs.checkpoint(),
+    );
+  }
 
   violated(rule: string, what: string): void {
     this.violations.push({ rule, what, mono: this.d.mono() });

@@ -7,6 +7,7 @@ import { recoveryKeys, type RecoveryRow } from "../lib/store/rows/recoveries.ts"
 import { tenantKeys, type TenantRow } from "../lib/store/rows/tenants.ts";
 import { FAMILY } from "./facts.ts";
 import { checkIndex } from "./index_rules.ts";
+import { checkReleased } from "./liveness.ts";
 import { isTerminal, type Model } from "./model.ts";
 import type { World } from "./world.ts";
 
@@ -31,7 +32,8 @@ export function checkEnd(world: World): Account {
   for (const { endpoint, item } of standing(world)) {
     model.violated("J1", `${endpoint} ${item.event} never left its line`);
   }
-  checkRoom(world);
+  checkReleased(world);
+  world.outbox.checkOrder();
   checkAppends(world);
   checkOwners(world);
   checkIds(world);
@@ -61,16 +63,6 @@ export function checkEnd(world: World): Account {
   }
   for (const [how, count] of Object.entries(account)) world.tally.count(`ended_${how}`, count);
   return account;
-}
-
-/** No isolate may still count deliveries as under way. That room would be lost until the isolate ends. */
-function checkRoom({ serving, model }: World): void {
-  for (const { name, system } of serving) {
-    const { memory: { size }, lanes: { inFlight } } = system.flow;
-    if (size !== 0 || inFlight !== 0) {
-      model.violated("room", `${name} rests with ${size} deliveries, ${inFlight} in flight`);
-    }
-  }
 }
 
 /** Recoveries that still have something to do. While its endpoint is held, one waits. */
@@ -143,44 +135,42 @@ export function isHeld({ partners, endpoints }: Model, row: string): boolean {
 
 /** O1: what each append left in the store is what its producer was told, once. No event came from nowhere. */
 function checkAppends({ model, producers, store }: World): void {
-  const landed = new Map<number, number>();
-  const decoder = new TextDecoder();
-  for (const event of model.events.values()) {
-    if (event.kind === "platform") continue;
-    if (store.value(eventKeys.event(event.key as never)) === null) {
-      model.violated("O1", `${event.id} was committed and is gone`);
+  const events = [...model.events.values()].filter(({ kind }) => kind !== "platform");
+  for (const { id, key, tenant } of events) {
+    if (store.value(eventKeys.event(key as never)) === null) {
+      model.violated("O1", `${id} was committed and is gone`);
     }
-    const { n } = JSON.parse(decoder.decode(event.body)).data;
-    landed.set(n, (landed.get(n) ?? 0) + 1);
+    if (store.value(tenantKeys.tenant(tenant as never)) === null) model.violated("O1", `${id} has no tenant`);
   }
-  for (const append of producers.appends) {
-    for (const n of append.numbers) {
-      const count = landed.get(n) ?? 0;
+  const landed = Map.groupBy(events, ({ n }) => n);
+  for (const { numbers, state, appended, repeatsAfterMs = Infinity } of producers.appends) {
+    if (new Set(numbers.map((n) => landed.has(n))).size > 1) {
+      model.violated("O1", `half of append ${numbers[0]} landed`);
+    }
+    const isInLostTail = appended.some(({ lostAt }) => lostAt !== undefined);
+    for (const n of numbers) {
+      const copies = landed.get(n) ?? [];
       landed.delete(n);
-      if (count > 1) model.violated("O1", `append ${n} landed ${count} times`);
-      if (append.state === "acknowledged" && count !== 1) {
+      if (copies.some(({ at }, i) => i > 0 && at - copies[i - 1]!.at < repeatsAfterMs)) {
+        model.violated("O1", `append ${n} landed ${copies.length} times`);
+      }
+      if (state === "acknowledged" && copies.length === 0 && !isInLostTail) {
         model.violated("O1", `append ${n} was acknowledged and lost`);
       }
-      if (append.state === "refused" && count !== 0) {
+      if (state === "refused" && copies.length > 0) {
         model.violated("O1", `append ${n} was refused and landed`);
       }
     }
-    const some = append.numbers.map((n) =>
-      [...model.events.values()].some((event) => numberOf(event.body) === n)
-    );
-    if (new Set(some).size > 1) model.violated("O1", `half of append ${append.numbers[0]} landed`);
   }
   for (const n of landed.keys()) model.violated("O1", `event ${n} came from nowhere`);
-
-  function numberOf(body: Uint8Array): number {
-    return JSON.parse(decoder.decode(body)).data.n;
-  }
 }
 
 /** O1: an owner's own count is the number of its events. O2: its counter is the last sequence. */
 function checkOwners({ model, producers, store }: World): void {
   const owners = new Map(
-    producers.appends.map(({ owner }) => [`${owner.kind} ${owner.tenant} ${owner.id}`, owner]),
+    producers.appends.flatMap(({ owner }) => owner ?? []).map((
+      owner,
+    ) => [`${owner.kind} ${owner.tenant} ${owner.id}`, owner]),
   );
   for (const [name, owner] of owners) {
     const events = [...model.events.values()].filter((event) =>

@@ -42,6 +42,8 @@ export interface EventRecord extends Seen {
   /** When its commit was asked for. The hot path reads the endpoints at the same time. */
   asked: number;
   erased: boolean;
+  /** When a failover lost it, monotonic ms. */
+  lostAt?: number;
 }
 
 export type EndpointHistory = History<EndpointRow>;

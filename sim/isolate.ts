@@ -13,6 +13,7 @@ import { makeIds } from "../lib/ids.ts";
 import { cpuGuard } from "../runtimes/shared/cpu_guard.ts";
 import { simSandbox } from "./code.ts";
 import type { Standstill } from "./facts.ts";
+import { Ingress } from "./ingest/ingress.ts";
 import { SimKv, StoreError } from "./kv.ts";
 import { isDead } from "./net.ts";
 import { anyServiceSchedule, STANDARD } from "./retry_rules.ts";
@@ -27,15 +28,16 @@ export class Isolate {
   serving = false;
   /** When it last stood still, monotonic ms. */
   frozen: Standstill = { from: -Infinity, until: -Infinity };
-  readonly #timers: Timers;
+  readonly timers: Timers;
   readonly kv: SimKv;
   readonly port: Kv;
   readonly system: System;
+  readonly ingress: Ingress | null;
 
   constructor(readonly world: World, readonly name: string, rng: Rng) {
     const { clock, net, model, config, store, bells, weather } = world;
     const ownTimers = clock.timersOf(() => this.frozen.until);
-    const timers = this.#timers = {
+    const timers = this.timers = {
       after: (ms, run) => ownTimers.after(ms, () => this.alive && run()),
       cancel: clock.cancel,
     };
@@ -48,6 +50,8 @@ export class Isolate {
       fault: (op, hasChecks) => op === "read" ? weather.read(clock.mono) : world.commitFault(hasChecks),
       latencyMs: config.latencyMs,
       poisoned: world.poisoned,
+      truthful: config.postgres,
+      reservations: config.postgres ? world.reservations : undefined,
       died: () => world.kill(this),
       readTook: (ms) => void (model.slowestRead = Math.max(model.slowestRead, ms)),
     });
@@ -55,9 +59,10 @@ export class Isolate {
     const now = () => clock.now() + skew;
     const entropy = rng.fork("ids");
     const ids = makeIds(now, () => entropy.unit());
-    this.port = config.remote
-      ? overNetwork(this.kv.port, { timers, now, clock: () => clock.mono, ids }).kv
-      : this.kv.port;
+    const remote = config.remote
+      ? overNetwork(this.kv.port, { timers, now, clock: () => clock.mono, ids }, config.postgres)
+      : undefined;
+    this.port = remote?.kv ?? this.kv.port;
     const retrySchedule = config.serviceSchedules ? anyServiceSchedule(rng.fork("schedule")) : STANDARD;
     model.retries.services.add(retrySchedule);
     this.system = makeSystem({
@@ -100,11 +105,15 @@ export class Isolate {
         jobShards: config.shards,
         doorbell: config.doorbell,
         hotHandOff: config.hotHandOff,
+        unknownTypes: "register",
         ...config.serviceSchedules && { retrySchedule },
       },
       observer: { failed: (what, error) => this.#failed(what, error) },
     });
     this.#slowFilters(rng.fork("filters"));
+    this.ingress = config.ingestion
+      ? new Ingress(this, remote && ((kind) => remote.answers.silence(kind)))
+      : null;
   }
 
   /** Virtual time stands still while code computes. So the time that filters may take is added here. */
@@ -113,7 +122,7 @@ export class Isolate {
     matcher.verdicts = async (event, endpoints) => {
       if (!this.world.weather.calm && endpoints.some(({ row }) => row.filter) && rng.chance(0.1)) {
         this.world.tally.count("filter_slow");
-        await new Promise<void>((done) => this.#timers.after(rng.pick([5, 300, 1_100]), done));
+        await new Promise<void>((done) => this.timers.after(rng.pick([5, 300, 1_100]), done));
       }
       return await verdicts(event, endpoints);
     };
@@ -121,9 +130,10 @@ export class Isolate {
 
   async start(): Promise<void> {
     if (this.world.config.doorbell) {
-      void this.port.listenQueue(() => void this.#timers.after(0, () => this.system.poke()));
+      void this.port.listenQueue(() => void this.timers.after(0, () => this.system.poke()));
     }
     await this.system.start();
+    this.ingress?.relay.start();
     this.serving = true;
   }
 
@@ -140,11 +150,13 @@ export class Isolate {
     this.alive = false;
     this.serving = false;
     this.kv.die();
+    this.world.outbox.disconnect(this);
   }
 
   /** Stops as `createService` does. Then the process is gone. */
   async stop(graceMs: number): Promise<void> {
     this.serving = false;
+    await this.ingress?.stop();
     await this.system.stop(graceMs);
     this.kill();
   }
@@ -163,7 +175,7 @@ export class Isolate {
   #mortal<T>(run: () => Promise<T>): Promise<T> {
     if (!this.alive) return new Promise(() => {});
     return new Promise((resolve, reject) => {
-      const arrive = (settle: () => void) => void this.#timers.after(0, settle);
+      const arrive = (settle: () => void) => void this.timers.after(0, settle);
       run().then((value) => arrive(() => resolve(value)), (error) => arrive(() => reject(error)));
     });
   }

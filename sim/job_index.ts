@@ -2,6 +2,7 @@
 import type { KvKey } from "../lib/store/key.ts";
 import { type DeadLetter, type DeliverItem, type Job, jobKeys } from "../lib/store/rows/jobs.ts";
 import { orderKeys, type PlaceRow } from "../lib/store/rows/order.ts";
+import { type Rollback, saveCopies, saveEntries, together } from "./checkpoint.ts";
 
 const JOB = jobKeys.jobs()[0], PARKED = jobKeys.parkedAll()[0], DEAD = jobKeys.deadLetters()[0];
 const PLACE = orderKeys.places()[0];
@@ -29,6 +30,13 @@ export class JobIndex {
   /** Whether the family holds job rows. */
   static holds(key: KvKey): boolean {
     return FAMILIES.has(key[0]);
+  }
+
+  checkpoint(): Rollback {
+    return together(
+      saveEntries(this.fanouts, this.due, this.parked, this.places, this.dead),
+      saveCopies(this.items),
+    );
   }
 
   /** Applies one change. Returns what it removed and added. */

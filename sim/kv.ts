@@ -5,8 +5,9 @@
 import { boundsOf, encodeKey } from "../lib/store/drivers/key_bytes.ts";
 import { refuseKey, refuseKeys } from "../lib/store/drivers/refusals.ts";
 import type { KvKey } from "../lib/store/key.ts";
-import type { Kv, KvListSelector } from "../lib/store/kv.ts";
+import type { Kv, KvEntryMaybe, KvListSelector, Reserved } from "../lib/store/kv.ts";
 import { storeKeys } from "../lib/store/rows/store.ts";
+import { StoreError as DriverError } from "../lib/store/store_fault.ts";
 import type { Timers } from "../lib/runtime/ports.ts";
 import { SimAtomic } from "./atomic.ts";
 import { copy } from "./codec.ts";
@@ -28,6 +29,10 @@ export interface SimKvDeps {
   latencyMs: number;
   /** Rows that cannot be read for now, by encoded key. */
   poisoned?: ReadonlySet<string>;
+  /** An error says whether its commit may have been written, as that of PostgreSQL's driver does. */
+  truthful?: boolean | undefined;
+  /** Who has reserved which row, by encoded key. Absent: the store has no reservations. */
+  reservations?: Map<string, SimKv> | undefined;
   /** A fault killed the isolate. */
   died(): void;
   /** Called with how long each read took. */
@@ -48,11 +53,18 @@ export class SimKv {
   #closed = false;
   #dead = false;
 
-  constructor(readonly d: SimKvDeps) {}
+  readonly reserve?: (key: KvKey) => Promise<Reserved<unknown> | null>;
+
+  constructor(readonly d: SimKvDeps) {
+    if (d.reservations) this.reserve = (key) => this.#reserve(key, d.reservations!);
+  }
 
   /** The isolate is gone. */
   die(): void {
     this.#dead = true;
+    for (const [key, holder] of this.d.reservations ?? []) {
+      if (holder === this) this.d.reservations!.delete(key);
+    }
     this.d.bells.leave(this);
   }
 
@@ -118,11 +130,30 @@ export class SimKv {
     return new Promise((ended) => this.d.bells.listen(this, handler, ended));
   }
 
+  async #reserve(key: KvKey, holders: Map<string, SimKv>): Promise<Reserved<unknown> | null> {
+    await new Promise<void>((resolve) =>
+      this.d.timers.after(this.#latency(null), () => this.#dead || resolve())
+    );
+    const encoded = encodeKey(key);
+    if (this.d.fault("read", false) !== null || holders.has(encoded)) return null;
+    holders.set(encoded, this);
+    return {
+      entry: this.#entry(key, encoded) as KvEntryMaybe<unknown>,
+      release: () => void holders.delete(encoded),
+    };
+  }
+
+  /** The error of a commit that may have been written. */
+  #unknown(message: string): Error {
+    return this.d.truthful ? new DriverError("unanswered") : new StoreError(message);
+  }
+
   /** Looks at the store at once and answers late, or looks late and answers at once. */
   #read<T>(look: () => T): Promise<T> {
     if (this.#closed) return Promise.reject(new Deno.errors.BadResource("Bad resource ID"));
     const fault = this.d.fault("read", false);
-    if (fault === "unanswered") return new Promise(() => {});
+    if (fault === "unanswered" || fault === "blackholed") return new Promise(() => {});
+    if (fault === "disconnected") return Promise.reject(new DriverError("unanswered"));
     const took = this.#latency(fault);
     this.d.readTook?.(took);
     const early = this.d.rng.chance(0.5);
@@ -162,9 +193,11 @@ export class SimKv {
     }
     // Nobody else writes a witness, so it never meets another writer.
     const fault = this.d.fault("commit", checks.some(({ key }) => key[0] !== WITNESS));
-    const took = this.#latency(fault), asked = this.d.clock();
+    if (fault === "blackholed") return new Promise(() => {});
+    const took = this.#latency(fault), asked = this.d.clock(), { timeline } = store;
     return new Promise((resolve, reject) => {
       const land = () => {
+        if (store.timeline !== timeline) return this.#dead || reject(new DriverError("unanswered"));
         const versionstamp = store.commit(checks, mutations, this.d.clock() - asked);
         return versionstamp === null ? { ok: false } : { ok: true, versionstamp };
       };
@@ -172,14 +205,16 @@ export class SimKv {
         switch (fault) {
           case "conflict":
             return resolve({ ok: false });
+          case "disconnected":
+            return reject(new DriverError("unanswered"));
           case "throw_before":
             return reject(new StoreError("a commit failed"));
           case "throw_after":
             land();
-            return reject(new StoreError("a commit's answer was lost"));
+            return reject(this.#unknown("a commit's answer was lost"));
           case "throw_late":
             timers.after(rng.between(1, 3_000), () => land());
-            return reject(new StoreError("a commit came late"));
+            return reject(this.#unknown("a commit came late"));
           case "sent_again":
             land();
             return void timers.after(AGAIN_MS, () => this.#dead || resolve(land()));

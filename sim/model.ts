@@ -3,6 +3,7 @@
  * (ARCHITECTURE.md, "Invariants"). Of the pipeline it shares only the keys and the rows' formats.
  */
 import type { AttemptError } from "../lib/attempt_errors.ts";
+import { type Rollback, saveEntries, together } from "./checkpoint.ts";
 import { AttemptBlocks } from "./attempt_blocks.ts";
 import { CatchUpRules } from "./catch_up_rules.ts";
 import { CodeRules } from "./code.ts";
@@ -38,6 +39,16 @@ export class Model extends Facts {
 
   constructor(d: ModelDeps) {
     super(d);
+  }
+
+  /** What was sent and what receivers responded does not roll back. */
+  override checkpoint(): Rollback {
+    const rules = [this.order, this.rows, this.code, this.wire, this.catchUps];
+    return together(
+      ...rules.map((rule) => rule.checkpoint()),
+      saveEntries(this.deliveries.owed),
+      super.checkpoint(),
+    );
   }
 
   landed({ changes, messages, underWay }: Landed): void {

@@ -114,7 +114,13 @@ export class SimNet {
     if (!this.#answers.get(host)?.has(address)) this.d.violated("D3", `${host} at ${address}`);
     if (this.d.rng.chance(0.5)) return this.#later(1, 30, () => failed("connect", "ECONNREFUSED"));
     const ms = Math.min(timeoutMs, CONNECT_TIMEOUT_MS);
-    return this.#later(ms, ms, () => (this.#charge(host, "timeout"), failed("timeout", "deadline")));
+    const result: DialResult = {
+      kind: "failed",
+      error: "timeout",
+      detail: "deadline",
+      cause: "connect_timeout",
+    };
+    return this.#later(ms, ms, () => (this.#charge(host, "timeout"), result));
   }
 
   #dial(request: DialRequest): Promise<DialResult> {

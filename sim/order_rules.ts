@@ -5,10 +5,13 @@
  * - none of those has stopped the owner,
  * - no replay of an earlier one is open that began before this event was appended,
  * - and no later one has been sent, unless this one is replayed.
+ *
+ * A delivery whose end was lost in a failover comes again, perhaps behind later events. All others keep their order.
  */
 import { TENANT_CACHE_MS } from "../lib/limits.ts";
 import type { AttemptRow, DeliveryState } from "../lib/store/rows/attempts.ts";
 import { type LineRow, orderKeys } from "../lib/store/rows/order.ts";
+import { type Rollback, saveEntries } from "./checkpoint.ts";
 import type { DeliveryRules } from "./delivery_rules.ts";
 import { type Changes, type Facts, FAMILY } from "./facts.ts";
 import { type EndpointHistory, type EventRecord, matchedThroughout } from "./history.ts";
@@ -23,8 +26,25 @@ export class OrderRules {
   readonly #sent = new Set<string>();
   readonly #ended = new Set<string>();
   readonly #skipped = new Set<string>();
+  /** Deliveries whose end or replay a failover lost. */
+  readonly #repeated = new Set<string>();
 
   constructor(readonly facts: Facts, readonly deliveries: DeliveryRules) {}
+
+  checkpoint(): Rollback {
+    const rollback = saveEntries(this.#ofOwner, this.#replayed, this.#ended);
+    const isOver = (name: string): boolean =>
+      this.deliveries.settled(name) || this.facts.missed.has(name) || this.#isCancelled(name);
+    const over = new Set([...this.deliveries.owed].filter(isOver)), replayed = new Map(this.#replayed);
+    return () => {
+      for (const name of this.deliveries.owed) {
+        if (isOver(name) && !over.has(name) || this.#replayed.get(name) !== replayed.get(name)) {
+          this.#repeated.add(name);
+        }
+      }
+      rollback();
+    };
+  }
 
   skipped(endpoint: string, event: string): void {
     this.#skipped.add(deliveryName(endpoint, event));
@@ -53,7 +73,7 @@ export class OrderRules {
     const { facts } = this, endpoint = facts.endpointAt(host), event = facts.eventsById.get(webhookId);
     if (endpoint === undefined || event === undefined || event.seq === null) return;
     const since = this.#orderedSince(endpoint), { id } = endpoint.now, own = deliveryName(id, event.key);
-    if (event.asked < since) return;
+    if (event.asked < since || event.lostAt !== undefined || this.#repeated.has(own)) return;
     this.#sent.add(own);
     for (const other of this.#ofOwner.get(ownerOf(event))!) {
       const name = deliveryName(id, other.key), replayed = this.#replayed.get(name);
@@ -64,6 +84,7 @@ export class OrderRules {
         if (this.#sent.has(name) && !this.#replayed.has(own)) broken("after");
         continue;
       }
+      if (this.#repeated.has(name)) continue;
       if (replayed !== undefined && replayed < event.asked) {
         facts.d.tally.count("sent_behind_replay");
         if (!this.deliveries.settled(name) && !this.#isCancelled(name)) broken("before the replay of");

@@ -15,6 +15,7 @@ import type { AttemptRow } from "../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../lib/store/rows/endpoints.ts";
 import type { Job } from "../lib/store/rows/jobs.ts";
 import type { PartnerRow } from "../lib/store/rows/tenants.ts";
+import { type Rollback, saveEntries } from "./checkpoint.ts";
 import { OUTPUT } from "./code.ts";
 import { CANARY, type Changes, type Facts, FAMILY } from "./facts.ts";
 import { type EndpointHistory, type EventRecord, History, type PartnerHistory } from "./history.ts";
@@ -28,6 +29,10 @@ export class RowRules {
   #toldAt = new Map<string, number>();
 
   constructor(readonly facts: Facts) {}
+
+  checkpoint(): Rollback {
+    return saveEntries(this.#toldAt);
+  }
 
   /** Takes in what a commit wrote. @returns its new events that are to be fanned out. */
   landed(changes: Changes, underWay: number): EventRecord[] {
@@ -191,7 +196,7 @@ export class RowRules {
     };
     this.facts.events.set(key, event);
     this.facts.eventsById.set(id, event);
-    this.facts.d.trace(`event ${id} ${type} of ${owner} #${seq}`);
+    this.facts.d.trace(`event ${id} ${type} of ${owner} #${seq} n=${data.n}`);
     if (type !== "webhook.test") created.push(event);
     if (type.startsWith("endpoint.")) this.#told(event, changes);
     if (kind === "platform") return;

@@ -6,7 +6,7 @@ import { LEAST_CHECKS_PER_COMMIT } from "../lib/limits.ts";
 import { Rng } from "./rng.ts";
 import type { Config, Script, Step, StepKind } from "./script.ts";
 
-const CONFIG: Config = {
+export const CONFIG: Config = {
   isolates: 1,
   severity: 0,
   latencyMs: 1,

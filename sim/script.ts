@@ -12,6 +12,10 @@ export interface Config {
   latencyMs: number;
   /** The store is behind a network, and has the faults of one. */
   remote: boolean;
+  /** The remote store is a PostgreSQL: it has reservations, and an asynchronous standby that may take over. */
+  postgres?: boolean;
+  /** Each isolate has the HTTP app and a relay (`ingest/`), and `liveness.ts` probes them after the faults. */
+  ingestion?: boolean;
   hotHandOff: boolean;
   doorbell: boolean;
   shards: number;
@@ -77,6 +81,10 @@ const STEPS = {
   jump: 3,
   cron_stops: 2,
   outage: 2,
+  post: 20,
+  emit: 10,
+  long_outage: 3,
+  failover: 12,
 } satisfies Record<string, number>;
 
 export type StepKind = keyof typeof STEPS;
@@ -117,13 +125,20 @@ export function makeScript(rng: Rng): Script {
     serviceSchedules: rng.chance(0.15),
     drill: rng.chance(0.06),
   };
+  const kinds = rng.fork("kinds");
+  config.postgres = config.remote && kinds.chance(0.65);
+  config.ingestion = config.postgres || kinds.chance(config.remote ? 0.5 : 0.1);
   // Each seed leaves out some kinds of steps. So the others meet more often (swarm testing).
   const weights = { ...STEPS };
   for (const kind of STEP_KINDS) if (kind !== "append" && rng.chance(0.25)) weights[kind] = 0;
+  if (config.ingestion) weights.append /= 3;
+  else weights.post = weights.emit = 0;
+  if (!config.ingestion || !config.remote) weights.long_outage = 0;
+  if (!config.postgres) weights.failover = 0;
   const steps: Step[] = [];
   const pace = rng.pick([5, 60, 400, 2_500]);
   let at = 10;
-  for (let i = rng.between(8, 60); i > 0; i--) {
+  for (let i = rng.between(8, config.ingestion ? 40 : 60); i > 0; i--) {
     steps.push({ at, kind: rng.weighted(weights), seed: rng.int(2 ** 31) });
     at += rng.chance(0.1) ? rng.between(0, 20_000) : rng.between(0, pace);
   }

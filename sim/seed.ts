@@ -10,6 +10,7 @@ import { act, goOn, skip } from "./actions.ts";
 import { NEVER_FAILS } from "./code.ts";
 import { drill } from "./drill.ts";
 import { type Account, checkEnd, isHeld, standing, unfinished } from "./final.ts";
+import { checkLiveness } from "./liveness.ts";
 import type { Violation } from "./model.ts";
 import { MOODS } from "./acts.ts";
 import { Rng } from "./rng.ts";
@@ -62,6 +63,7 @@ export async function runScript(
     for (let i = 0; i < script.config.isolates; i++) world.spawn();
     for (const step of script.steps) world.clock.after(step.at, () => act(world, cast, step));
     await world.clock.run((script.steps.at(-1)?.at ?? 0) + 30 * SECOND_MS, broken);
+    while (world.isStoreFailing && !broken()) await world.clock.run(SECOND_MS, broken);
     commitsBeforeCalm = world.commits;
     if (!broken()) {
       await comeToRest(world, cast, broken);
@@ -97,6 +99,7 @@ async function comeToRest(world: World, cast: Cast, broken: () => boolean): Prom
     world.net.mood(host, config.oneStaysDown && i === 0 ? MOODS.hopeless : MOODS.healthy)
   );
   await clock.run(45 * SECOND_MS, broken); // dead isolates start again, stopping ones have stopped
+  if (config.ingestion) await checkLiveness(world, cast, broken);
   if (!config.staysSuspended) await reactivateAll(world, cast);
   await correctCode(world);
   liftThrottle(world);

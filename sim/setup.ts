@@ -15,6 +15,8 @@ import {
 } from "../lib/store/rows/tenants.ts";
 import { secretAad } from "../actors/delivery/endpoints/secrets.ts";
 import { type MoodName, MOODS } from "./acts.ts";
+import { API_KEY_ROW } from "./ingest/ingress.ts";
+import { INGESTED_TYPE } from "./ingest/producers.ts";
 import { anyRetrySettings } from "./retry_rules.ts";
 import type { Rng } from "./rng.ts";
 import type { World } from "./world.ts";
@@ -26,8 +28,11 @@ export interface Cast {
   scopes: Scope[];
   /** Hosts that endpoints were given. */
   hosts: string[];
+  /** A healthy, ordered endpoint of the last tenant, which no step changes (`liveness.ts`). */
+  probe?: EndpointId;
 }
 
+export const PROBE_HOST = "probe.hooks.example.com";
 export const TYPES = ["message.received", "message.sent", "domain.verified", "quota.warning"];
 
 export async function setUp(world: World): Promise<Cast> {
@@ -66,14 +71,16 @@ export async function setUp(world: World): Promise<Cast> {
   ];
   const cast: Cast = { partners, tenants, owners, scopes, hosts: [] };
   const counts = new Map<Scope, number>(), orders = new Map<Scope, OrdersRow>();
-  for (let i = 0; i < world.config.endpoints; i++) {
-    const scope = rng.pick(scopes);
+  for (let i = 0; i < world.config.endpoints + (world.config.ingestion ? 1 : 0); i++) {
+    const isProbe = i === world.config.endpoints, scope = isProbe ? scopes.at(-1)! : rng.pick(scopes);
     const endpoint = id("whk") as EndpointId;
+    if (isProbe) cast.probe = endpoint;
+    const wanted = isProbe ? probeEndpoint(world) : wantedEndpoint(world, cast, scope, rng);
     const row: EndpointRow = {
-      ...{ id: endpoint, tenant_id: null, partner_id: null, ...wantedEndpoint(world, cast, scope, rng) },
+      ...{ id: endpoint, tenant_id: null, partner_id: null, ...wanted },
       ...(scope.level === "tenant" ? { tenant_id: scope.tenant } : {}),
       ...(scope.level === "partner" ? { partner_id: scope.partner } : {}),
-      filter: rng.chance(0.15) ? rng.pick([...FILTERS.keys()]) : null,
+      filter: !isProbe && rng.chance(0.15) ? rng.pick([...FILTERS.keys()]) : null,
       ...{ description: null, enabled: true, disabled_reason: null, deleted_at: null },
       secret_enc: await world.sealer.seal(rng.bytes(32), secretAad("secret_enc", endpoint)),
       ...{ prev_secret_enc: null, prev_secret_expires_at: null, created_at: at, updated_at: at },
@@ -86,6 +93,7 @@ export async function setUp(world: World): Promise<Cast> {
   for (const [scope, count] of counts) rows.push({ key: endpointKeys.endpointCount(scope), value: count });
   for (const [scope, value] of orders) rows.push({ key: orderKeys.orders(scopeName(scope)), value });
   if (orders.size > 0) rows.push({ key: orderKeys.ordering(), value: true });
+  if (world.config.ingestion) rows.push(API_KEY_ROW);
   world.store.seed(rows);
   return cast;
 }
@@ -105,6 +113,19 @@ export function wantedEndpoint(world: World, cast: Cast, scope: Scope, rng: Rng)
     ...rng.chance(0.1) ? { max_per_second: rng.pick([0.083, 0.5, 0.9, 2.5]) } : {},
     // Every fifth, and not by chance: a further draw would change what each seed does.
     ...cast.hosts.length % 5 === 0 ? { channels: ["b", "c"] } : {},
+  };
+}
+
+function probeEndpoint(
+  world: World,
+): Pick<EndpointRow, "url" | "events" | "identity_ids" | "ordering" | "on_dead"> {
+  world.net.mood(PROBE_HOST, MOODS.healthy);
+  return {
+    url: `https://${PROBE_HOST}/hook`,
+    events: [INGESTED_TYPE],
+    identity_ids: null,
+    ordering: "owner",
+    on_dead: "continue",
   };
 }
 

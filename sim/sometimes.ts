@@ -18,6 +18,8 @@ export const SOMETIMES: readonly string[] = [
     "overtaken",
     "unanswered",
   ],
+  ...["blackholed", "disconnected", "lost_events", "liveness_checked", "http_409", "http_503"],
+  ...["outbox_failed", "outbox_send_failed", "outbox_requeued", "outbox_lease_expired"],
   ...["code_made", "code_failed", "code_busy", "received_transformed", "ended_skipped"],
   ...["throttled", "throttle_ended", "throttle_lifted", "sent_at_a_slow_rate"],
   ...["bell_dropped", "bell_repeated", "doorbell", "cron_missed", "swept"],

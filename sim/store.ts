@@ -39,6 +39,10 @@ export interface Landed {
 export class SimStore {
   #rows = new OrderedRows<Row>();
   #version = 0;
+  /** The standby's rows, where they differ from the primary's. Null: it has every commit. */
+  #standby: Map<string, Row | undefined> | null = null;
+  /** Counts failovers. A call that was sent to one primary never reaches the next. */
+  timeline = 0;
   /** Called for every commit. */
   watch: (landed: Landed) => void = () => {};
   /** Called for every row that has an `expireIn`, ms. */
@@ -74,7 +78,8 @@ export class SimStore {
         landed.messages.push({ value: mutation.value, delay: mutation.delay });
         continue;
       }
-      const before = this.#rows.get(mutation.encoded)?.value ?? null;
+      const old = this.#rows.get(mutation.encoded), before = old?.value ?? null;
+      if (this.#standby?.has(mutation.encoded) === false) this.#standby.set(mutation.encoded, old);
       if (mutation.op === "set") {
         const { encoded, key, value } = mutation;
         this.#rows.set(encoded, { encoded, key, value, versionstamp });
@@ -85,6 +90,21 @@ export class SimStore {
     }
     this.watch(landed);
     return versionstamp;
+  }
+
+  /** The standby gets no further commit. */
+  stopReplication(): void {
+    this.#standby = new Map();
+  }
+
+  /** The standby takes over. As on PostgreSQL, rows have their old versionstamps, and no lost one is given out again. */
+  promoteStandby(): void {
+    for (const [encoded, row] of this.#standby ?? []) {
+      if (row === undefined) this.#rows.delete(encoded);
+      else this.#rows.set(encoded, row);
+    }
+    this.#standby = null;
+    this.timeline++;
   }
 
   /** Writes rows without a handle, to set up a world. */

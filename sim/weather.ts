@@ -3,6 +3,7 @@
  * testing).
  */
 import type { Rng } from "./rng.ts";
+import type { Config } from "./script.ts";
 import type { Tally } from "./tally.ts";
 
 export type StoreFault =
@@ -29,11 +30,17 @@ export type RemoteFault =
   /** Sent again while the first copy is held up on its way. That one arrives later. */
   | "overtaken"
   /** No answer ever comes. A commit may have been written. */
-  | "unanswered";
+  | "unanswered"
+  | Unreachable;
+
+/** A call does not reach the store. It gets no response, or its connection ends at once. */
+export type Unreachable = "blackholed" | "disconnected";
 
 export type BellFault = "bell_dropped" | "bell_repeated";
 
-const RATES: Record<StoreFault, number> = {
+type RandomFault = Exclude<StoreFault, Unreachable>;
+
+const RATES: Record<RandomFault, number> = {
   conflict: 0.08,
   throw_before: 0.05,
   throw_after: 0.05,
@@ -47,18 +54,23 @@ const RATES: Record<StoreFault, number> = {
   unanswered: 0.01,
 };
 const REMOTE: readonly StoreFault[] = ["sent_again", "overtaken", "unanswered"];
+/** PostgreSQL's driver never sends a commit twice. */
+const RESENT: readonly StoreFault[] = ["sent_again", "overtaken"];
 
 export class Weather {
   calm = false;
   /** Until when every operation throws, monotonic ms. */
   outageUntil = -1;
-  #rates: Record<StoreFault, number>;
+  /** Until when no call reaches the store, monotonic ms. */
+  unreachable: { until: number; how: Unreachable } = { until: -1, how: "disconnected" };
+  #rates: Record<RandomFault, number>;
   #bells: Record<BellFault, number>;
 
-  constructor(readonly rng: Rng, readonly tally: Tally, severity: number, remote: boolean) {
+  constructor(readonly rng: Rng, readonly tally: Tally, { severity, remote, postgres }: Config) {
     const rates = { ...RATES };
-    for (const kind of Object.keys(rates) as StoreFault[]) {
-      const happens = rng.chance(0.5) && (remote || !REMOTE.includes(kind));
+    for (const kind of Object.keys(rates) as RandomFault[]) {
+      const happens = rng.chance(0.5) && (remote || !REMOTE.includes(kind)) &&
+        !(postgres && RESENT.includes(kind));
       rates[kind] = happens ? rates[kind] * severity : 0;
     }
     this.#rates = rates;
@@ -66,6 +78,7 @@ export class Weather {
   }
 
   commit(hasChecks: boolean, mono: number): StoreFault | null {
+    if (mono < this.unreachable.until) return this.#hit(this.unreachable.how);
     if (this.calm) return null;
     if (mono < this.outageUntil) return this.#hit(this.rng.chance(0.2) ? "throw_after" : "throw_before");
     let at = this.rng.unit();
@@ -76,7 +89,8 @@ export class Weather {
     return null;
   }
 
-  read(mono: number): "read_throws" | "slow" | "unanswered" | null {
+  read(mono: number): "read_throws" | "slow" | "unanswered" | Unreachable | null {
+    if (mono < this.unreachable.until) return this.#hit(this.unreachable.how);
     if (this.calm) return null;
     if (mono < this.outageUntil || this.rng.chance(this.#rates.read_throws)) return this.#hit("read_throws");
     if (this.rng.chance(this.#rates.unanswered)) return this.#hit("unanswered");

@@ -10,6 +10,7 @@
 import type { AttemptError } from "../lib/attempt_errors.ts";
 import { SECOND_MS } from "../lib/limits.ts";
 import type { AttemptRow } from "../lib/store/rows/attempts.ts";
+import { type Rollback, saveEntries } from "./checkpoint.ts";
 import type { CodeRules } from "./code.ts";
 import type { Facts, Standstill } from "./facts.ts";
 import { deliveryName } from "./job_index.ts";
@@ -35,6 +36,10 @@ export class WireRules {
   #asked = new Map<string, number>();
 
   constructor(readonly facts: Facts, readonly code: CodeRules) {}
+
+  checkpoint(): Rollback {
+    return saveEntries(this.#recorded);
+  }
 
   /** Checks a recorded attempt (D4): the receiver gave that answer. */
   charged(name: string, row: AttemptRow): void {

@@ -11,10 +11,13 @@ import type { KvKey } from "../lib/store/key.ts";
 import { Bells } from "./bells.ts";
 import { SimClock } from "./clock.ts";
 import { encodeKey } from "../lib/store/drivers/key_bytes.ts";
+import { Clients } from "./ingest/clients.ts";
+import { SimOutbox } from "./ingest/outbox.ts";
+import type { SimKv } from "./kv.ts";
 import { Isolate } from "./isolate.ts";
 import { Model } from "./model.ts";
 import { SimNet } from "./net.ts";
-import { Producers } from "./producers.ts";
+import { Producers } from "./ingest/producers.ts";
 import { Rng } from "./rng.ts";
 import type { Config } from "./script.ts";
 import { simSealer } from "./signatures.ts";
@@ -36,6 +39,9 @@ export class World {
   readonly weather: Weather;
   readonly bells: Bells;
   readonly producers: Producers;
+  readonly clients: Clients;
+  readonly outbox: SimOutbox;
+  readonly reservations = new Map<string, SimKv>();
   readonly sealer = simSealer((sealed) => this.#unopenable(sealed));
   isolates: Isolate[] = [];
   /** Sealed secrets that do not open at present. */
@@ -48,6 +54,7 @@ export class World {
   commits = 0;
   hash = 2166136261;
   lines: string[] = [];
+  #isStandbyBehind = false;
   #born = 0;
   #ended = false;
 
@@ -63,7 +70,7 @@ export class World {
       tally,
       trace: (what) => this.trace(what),
     });
-    this.weather = new Weather(this.rng.fork("weather"), tally, config.severity, config.remote);
+    this.weather = new Weather(this.rng.fork("weather"), tally, config);
     if (config.severity === 0) this.weather.calm = true;
     this.bells = new Bells({
       timers: clock,
@@ -88,6 +95,8 @@ export class World {
     this.store.expiring = (key, expireIn, versionstamp) =>
       void clock.after(expireIn + this.rng.int(MINUTE_MS), () => this.store.expire(key, versionstamp));
     this.producers = new Producers(this);
+    this.clients = new Clients(this, this.rng.fork("clients"));
+    this.outbox = new SimOutbox(this, this.rng.fork("outbox"));
     this.#cron();
   }
 
@@ -152,6 +161,42 @@ export class World {
       },
     );
     this.clock.after(STOP_LIMIT_MS, () => isolate.alive && this.kill(isolate));
+  }
+
+  /** No call reaches the remote store for so long. */
+  cutOffStore(ms: number): void {
+    const until = Math.max(this.clock.mono + ms, this.weather.unreachable.until);
+    this.weather.unreachable = { until, how: this.rng.pick(["blackholed", "disconnected"]) };
+    this.trace(`the store is ${this.weather.unreachable.how} until ${until}`);
+  }
+
+  /** An asynchronous failover: the commits of the next `lagMs` are lost, and then the store is away for `downMs`. */
+  failOver(lagMs: number, downMs: number): void {
+    if (this.#isStandbyBehind) return;
+    const promote = this.stopReplication();
+    this.clock.after(lagMs, () => {
+      promote();
+      this.cutOffStore(downMs);
+    });
+  }
+
+  /** @returns the function that lets the standby take over, without the commits since this call */
+  stopReplication(): () => void {
+    this.#isStandbyBehind = true;
+    this.trace("replication stops");
+    this.store.stopReplication();
+    const rollBackModel = this.model.checkpoint();
+    return () => {
+      this.#isStandbyBehind = false;
+      this.trace("the standby takes over");
+      this.store.promoteStandby();
+      rollBackModel();
+    };
+  }
+
+  /** Whether an outage or a failover has yet to end. The events that are aimed at one follow within a second. */
+  get isStoreFailing(): boolean {
+    return this.#isStandbyBehind || this.clock.mono < this.weather.unreachable.until + SECOND_MS;
   }
 
   poison(key: KvKey): void {

@@ -33,6 +33,11 @@ export class FairSemaphore {
 
   constructor(readonly timers: Timers) {}
 
+  /** Permits that are held. */
+  get taken(): number {
+    return this.#taken;
+  }
+
   /** Whether requests wait. */
   get hasWaiters(): boolean {
     return this.#waiting.size > 0;

@@ -55,6 +55,11 @@ export class Away {
     });
   }
 
+  /** Work that has not ended, whether or not its caller still waits. */
+  get underWay(): number {
+    return this.#underWay;
+  }
+
   stop(): void {
     if (this.#timer !== null) this.d.timers.cancel(this.#timer);
   }

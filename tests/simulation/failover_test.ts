@@ -1,0 +1,140 @@
+/** Failovers and kills at chosen commits of a simulated world. Seeds reach these moments too seldom to guard them. */
+import assert from "node:assert/strict";
+import type { TenantId } from "../../lib/ids.ts";
+import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
+import { pause } from "../../lib/runtime/waits.ts";
+import { controlKeys } from "../../lib/store/rows/control.ts";
+import { nobody } from "../../lib/store/rows/owners.ts";
+import { tenantKeys } from "../../lib/store/rows/tenants.ts";
+import { MOODS } from "../../sim/acts.ts";
+import { FAMILY } from "../../sim/facts.ts";
+import { checkEnd } from "../../sim/final.ts";
+import type { HttpWay } from "../../sim/ingest/clients.ts";
+import type { Destination } from "../../sim/ingest/producers.ts";
+import { CONFIG } from "../../sim/scenario.ts";
+import { PROBE_HOST, setUp } from "../../sim/setup.ts";
+import { World } from "../../sim/world.ts";
+
+const IDEMPOTENCY = controlKeys.idempotency("", "", "")[0];
+
+interface Scene {
+  world: World;
+  /** An owner whose events go to an ordered endpoint. */
+  cart: Destination;
+  /** Sends a request to the isolate with this index, and lets two seconds pass. */
+  post(isolate: number, way: HttpWay, ...destinations: Destination[]): Promise<void>;
+  /** Runs the function right after the next commit that writes a row of the family. */
+  after(family: unknown, then: () => void): void;
+}
+
+/** Plays the scene on two isolates. No rule may be broken, and so many events must be stored in the end. */
+async function play(events: number, scene: (s: Scene) => Promise<void>): Promise<void> {
+  const config = { ...CONFIG, remote: true, postgres: true, ingestion: true, endpoints: 0, latencyMs: 0 };
+  const world = new World(1, config), { clock, store, model } = world, cast = await setUp(world);
+  const isolates = [world.spawn(), world.spawn()];
+  let waiting = 0;
+  await clock.run(SECOND_MS / 2);
+  await scene({
+    world,
+    cart: { tenant: cast.tenants.at(-1)!.id, owner: "cart" },
+    post(isolate, way, ...destinations): Promise<void> {
+      world.clients.send(isolates[isolate]!, way, destinations);
+      return clock.run(2 * SECOND_MS);
+    },
+    after(family, then): void {
+      const { watch } = store;
+      waiting++;
+      store.watch = (landed) => {
+        watch(landed);
+        if (!landed.changes.some(({ key }) => key[0] === family)) return;
+        store.watch = watch;
+        waiting--;
+        then();
+      };
+    },
+  });
+  assert.deepEqual(
+    [waiting, world.clients.pending.size],
+    [0, 0],
+    "every fault came, and every request has ended",
+  );
+  world.net.mood(PROBE_HOST, MOODS.healthy);
+  await clock.run(5 * MINUTE_MS, () => model.jobs.due.size === 0);
+  await clock.run(SECOND_MS);
+  checkEnd(world);
+  world.end();
+  assert.deepEqual(model.violations, []);
+  assert.equal(model.events.size, events);
+}
+
+for (const way of ["event", "batch", "owner"] as const) {
+  Deno.test(`O1: no response is stored for an event that a failover lost during its request (${way})`, () =>
+    play(1, async ({ world, cart, post, after }) => {
+      after(IDEMPOTENCY, () => {
+        const promote = world.stopReplication();
+        after(FAMILY.event, promote);
+      });
+      await post(0, way, cart);
+    }));
+
+  Deno.test(`V1: the repeat of a request whose instance was killed does not wait for its key's lease (${way})`, () =>
+    play(1, async ({ world, cart, post, after }) => {
+      after(IDEMPOTENCY, () => world.kill(world.isolates[0]!));
+      await post(0, way, cart);
+      await world.clock.run(20 * SECOND_MS);
+    }));
+}
+
+Deno.test("O1: no event is appended to a cached tenant that a failover lost", () =>
+  play(1, async ({ world, post }) => {
+    const promote = world.stopReplication(), { owners } = world.isolates[0]!.system;
+    await post(0, "event", { tenant: "customer" });
+    const [lost] = world.model.events.values();
+    // This command has its tenant before the failover, and commits after the isolate has noticed it.
+    const append = owners.run(nobody(lost!.tenant as TenantId), async (tx) => {
+      await pause(3 * SECOND_MS, world.clock);
+      await tx.append({ type: lost!.type, data: {} });
+    }).catch((error) => error.code ?? error);
+    await world.clock.run(0);
+    promote();
+    await world.clock.run(4 * SECOND_MS);
+    assert.equal(await append, "tenant_not_found");
+    await post(0, "event", { tenant: "customer" });
+  }));
+
+Deno.test("W1: of two commands in one turn, the one that expects an old version of a row does not pass on the other's check", () =>
+  play(0, async ({ world, cart }) => {
+    const tenant = cart.tenant as TenantId,
+      key = tenantKeys.tenant(tenant),
+      { owners } = world.isolates[0]!.system;
+    let runs = 0;
+    void owners.run(nobody(tenant), (tx) => {
+      if (runs++ === 0) tx.check({ key, versionstamp: null });
+      tx.delete(controlKeys.idempotency("key", tenant, "k"));
+    });
+    void owners.run(nobody(tenant), (tx) => tx.get(key));
+    await world.clock.run(SECOND_MS);
+    assert.equal(runs, 2);
+  }));
+
+Deno.test("Q1: an owner whose first commit was lost gets its line again", () =>
+  play(2, async ({ world, cart, post }) => {
+    const promote = world.stopReplication();
+    await post(0, "event", cart);
+    promote();
+    await world.clock.run(2 * SECOND_MS);
+    world.net.mood(PROBE_HOST, MOODS.hopeless);
+    await post(0, "batch", cart, cart);
+  }));
+
+Deno.test("Q1: a line that is cached from lost commits lets no event overtake", () =>
+  play(3, async ({ world, cart, post }) => {
+    await post(0, "event", cart);
+    const promote = world.stopReplication();
+    await post(0, "event", cart);
+    promote();
+    await world.clock.run(2 * SECOND_MS);
+    world.net.mood(PROBE_HOST, MOODS.hopeless);
+    await post(1, "event", cart);
+    await post(0, "event", cart);
+  }));
