@@ -13,7 +13,12 @@ export const DELIVERIES_OFF_NOTE: string =
  * The only background tasks that run. An allowlist keeps a new task off. Retention is off too: it would delete the
  * old events that a backup is opened for.
  */
-export const TASKS_WITHOUT_DELIVERIES: ReadonlySet<string> = new Set(["disk", "storage", "search_index"]);
+export const TASKS_WITHOUT_DELIVERIES: ReadonlySet<string> = new Set([
+  "disk",
+  "storage",
+  "search_index",
+  "gauges",
+]);
 
 /** @param action continues "Cannot …" */
 export const deliveriesOff = (action: string): ApiError =>

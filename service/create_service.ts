@@ -13,9 +13,8 @@ import { RELEASE } from "../lib/release.ts";
 import { LogOutput } from "../lib/runtime/log_output.ts";
 import { logIgnoredParameters } from "../lib/postgres/url/notices.ts";
 import { realIds } from "../lib/runtime/ports.ts";
-import { exporting } from "../lib/runtime/spans.ts";
 import { makeTelemetry } from "../lib/runtime/telemetry.ts";
-import { inTime, untilIdle } from "../lib/runtime/waits.ts";
+import { inTime } from "../lib/runtime/waits.ts";
 import { SideThread } from "../lib/runtime/workers/side_thread.ts";
 import { notesOf, type ParsedConfig, secretsInStore } from "../lib/settings/config.ts";
 import { isNewFile } from "../lib/settings/store_setting.ts";
@@ -25,7 +24,6 @@ import { openStoreIn } from "../lib/store/open_store.ts";
 import { Schema, StoreInTransferError } from "../lib/store/schema.ts";
 import { openSchema } from "../migrations/versions.ts";
 import { allRoutes } from "../routes/all.ts";
-import { measure } from "../routes/api/platform.ts";
 import { createApp, limiterOf, refuseEarly } from "../routes/app.ts";
 import { dialectAt } from "../routes/server/dialects/dialect.ts";
 import { faultOf } from "../routes/server/errors.ts";
@@ -36,6 +34,7 @@ import { Supervisor } from "./modes/supervisor.ts";
 import { requireMailer, wireAlerts } from "./wire_alerts.ts";
 import { listenSettings, wireRelays, wireServices } from "./wire_routes.ts";
 import { checkSecrets, wirePepperProof } from "./wire_secrets.ts";
+import { wireSweep } from "./wire_sweep.ts";
 import { dialerFactory, type Foundation, proxyHealthOf, wireSystem } from "./wire_system.ts";
 
 export type { Service };
@@ -135,7 +134,7 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
   for (const variable of config.egress.ignoredVariables) {
     log.warn("proxy_variable_ignored", { variable, reason: "deliveries_follow_PM_EGRESS_PROXY_only" });
   }
-  const busy = (): boolean => system.background.busy;
+  const sweep = wireSweep(foundation, { system, sampler }, services);
 
   let extensionMs = 0;
   const stopExtended = system.flow.longTimeoutUsed.then(() => {
@@ -147,23 +146,10 @@ async function startMode(host: Host, parsed: ParsedConfig, options: ServiceOptio
     pipeline: { services, system },
     refresh: () => schema.refresh(),
     outdated: schema.transferBegun,
-    busy,
+    busy: () => system.background.busy,
     nextDueAt: async () => deliveries ? await firstDue(opened.kv, schema.jobShards) : Infinity,
     async sweep() {
-      if (!state.working) return; // the cron runs until the process ends
-      const ms = opened.time?.aheadMs() ?? 0;
-      if (ms !== 0) log.warn("clock_off", { ms });
-      await system.sweep();
-      await sampler.sample().catch((error) => {
-        if (state.working) log.error("backlog_sample_failed", faultOf(error)); // else the stop has closed the store
-      });
-      if (exporting()) { // nobody may scrape it
-        await measure(services).catch((error) => {
-          if (state.working) throw error; // else the stop has closed the store
-        });
-      }
-      // That covers retries which fall due meanwhile, too.
-      if (!lifetime.backgroundTimers) await untilIdle(busy, lifetime.maxSweepMs, { timers, clock });
+      if (state.working) await sweep(); // the cron runs until the process ends
     },
     async stop() {
       state.working = false;

@@ -32,6 +32,8 @@ export function wireDoctor({ host, config, opened, now }: Foundation, parts: Doc
     storage,
     backlog,
     checkRange: parts.system.checkRange,
+    background: parts.system.background,
+    instance: parts.system.jobs.instance,
     store: { name: opened.name, time: opened.time, isFile: opened.can.file, newestVersion: VERSIONS.length },
     rules: config,
     hashKey: hashKey.bytes,

@@ -3,12 +3,14 @@
  * rows (`DOCTOR_LIMITS`) beside the backlog, whose count it shares with the metrics.
  */
 import { DOCTOR_LIMITS } from "../../lib/limits.ts";
+import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
 import type { DiskRoom } from "../../lib/runtime/ports.ts";
 import type { Smtp } from "../../lib/settings/smtp/smtp.ts";
 import type { OpenedStore } from "../../lib/store/open_store.ts";
 import { outboxKeys } from "../../lib/store/rows/outboxes.ts";
 import type { Backlog } from "../delivery/operator/backlog.ts";
 import type { RangePage, RangeRequest } from "../delivery/repair/check_range.ts";
+import { checkBackground } from "./background.ts";
 import { checkBacklog } from "./backlog.ts";
 import { type ProbeDeps, runProbe } from "./concurrency/probe.ts";
 import { ProbeReceiver } from "./concurrency/receiver.ts";
@@ -26,6 +28,9 @@ export type DoctorDeps = EndpointScanDeps & NetworkDeps & ProbeDeps & MailPorts 
   store: Pick<OpenedStore, "name" | "time"> & { isFile: boolean; newestVersion: number };
   /** `disk.room` is null where nobody can tell. */
   storage: { disk: { room: DiskRoom | null } };
+  background: Pick<BackgroundRunner, "stuck">;
+  /** The id in this instance's heartbeat. */
+  instance: string;
   quotaBytes: number | null;
   backlog: { read(): Promise<Backlog> };
   checkRange(request: RangeRequest): Promise<RangePage>;
@@ -81,13 +86,14 @@ export class Doctor {
 
 async function checkStore(d: DoctorDeps): Promise<Finding[]> {
   const { kv, now, timers, store } = d, { room } = d.storage.disk;
-  const instances = Math.max(1, (await liveHeartbeats(kv, now)).length);
+  const heartbeats = await liveHeartbeats(kv, now), instances = Math.max(1, heartbeats.length);
   const quotaBounds = { tenants: DOCTOR_LIMITS.tenants, rows: DOCTOR_LIMITS.indexRowsPerTenant, timers };
   return [
     storeOpens(store.name, instances),
     await checkSchema(kv, store.newestVersion),
     await checkClock(kv, now, store.time),
     ...await checkJobs(kv, instances, now),
+    ...checkBackground(heartbeats, { instance: d.instance, stuck: d.background.stuck() }),
     await checkDeadLetters(kv),
     ...await checkBacklog(kv, await d.backlog.read()),
     ...await checkFirstOutboxes(d),

@@ -13,6 +13,7 @@ export const doctorOf = (system: System, hashKey: Uint8Array): Doctor =>
   new Doctor({
     ...system,
     hashKey,
+    instance: system.jobs.instance,
     sealer: system.sealer as Sealer,
     clock: realClock,
     timers: realTimers,

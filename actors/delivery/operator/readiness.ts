@@ -25,6 +25,8 @@ export interface ReadinessDeps {
   fault?(): StoreFault | null;
   /** False while it starts and stops. */
   working(): boolean;
+  /** How long ingestion has been without progress. Null: it is not stuck. */
+  ingestionStuckMs?(): number | null;
 }
 
 const ANSWER_WITHIN_MS = 2 * SECOND_MS;
@@ -32,7 +34,11 @@ const ANSWER_WITHIN_MS = 2 * SECOND_MS;
 /** Never rejects and takes at most 2 s: a store that hangs is an answer, too. */
 export async function readiness(d: ReadinessDeps): Promise<Check[]> {
   const beat = await read(d);
-  return [store(beat), heartbeat(beat, d.now(), d.fault?.() ?? null), work(d.working())];
+  return [
+    store(beat),
+    heartbeat(beat, d.now(), d.fault?.() ?? null),
+    work(d.working(), d.ingestionStuckMs?.() ?? null),
+  ];
 }
 
 type Beat = { row: Heartbeat | null } | { fault: string };
@@ -81,7 +87,13 @@ function heartbeat(beat: Beat, now: number, fault: StoreFault | null): Check {
   );
 }
 
-function work(working: boolean): Check {
+function work(working: boolean, stuckMs: number | null): Check {
+  if (working && stuckMs !== null) {
+    const message = `Ingestion is stuck: a request with events has been in progress for ${
+      Math.round(stuckMs / SECOND_MS)
+    } s.`;
+    return { name: "work", ok: false, message };
+  }
   return working
     ? { name: "work", ok: true, message: "Events are accepted and delivered." }
     : { name: "work", ok: false, message: "The instance is starting or stopping." };
