@@ -46,8 +46,8 @@ end $$;
 
 -- Counts events and commits.
 create sequence if not exists pylota.places;
--- Counts nothing: its value identifies the server and files on which `next_place` last checked `places`.
-create sequence if not exists pylota.places_checked minvalue -2147483648;
+-- Counts nothing. It holds the last place of a serializable transaction, plus an offset that identifies the server.
+create sequence if not exists pylota.places_checked;
 
 create table if not exists pylota.outbox (
   id uuid not null,
@@ -158,51 +158,35 @@ alter table pylota.rounds set (
 );
 alter table pylota.relayed set (autovacuum_vacuum_cost_delay = 0, toast.autovacuum_vacuum_cost_delay = 0);
 
+-- Whether `places` has only risen since it was checked on the server with this offset. It reads no table.
+create or replace function pylota.is_checked(here bigint) returns boolean language plpgsql as $$
+declare
+  checked constant bigint := (select last_value from pylota.places_checked) - here;
+begin
+  return (select last_value from pylota.places) - checked between 0 and 2147483647;
+end $$;
+
 -- Moves `places` past every number in use, if it is behind: logical replication copies rows, but no sequences. The gap
 -- exceeds what other sessions can draw meanwhile, so the sequence never goes back. The lock is released at once, because
 -- a lock until the commit could deadlock the application's transactions.
 -- With `here`, only the first caller does that, and records it in `places_checked`.
-create or replace function pylota.advance_places(here int default null) returns void
+create or replace function pylota.advance_places(here bigint default null) returns void
 language plpgsql security definer set search_path = pg_catalog, pg_temp set lock_timeout = 0 as $$
 declare
   highest bigint;
 begin
   perform pg_advisory_lock(1887005807, 259);
-  if here is distinct from (select last_value from pylota.places_checked) then
+  if here is null or not pylota.is_checked(here) then
     highest := greatest((select max(position) from pylota.commits), (select max(batch) from pylota.outbox));
     if nextval('pylota.places') <= highest then perform setval('pylota.places', highest + 1000000); end if;
-    if here is not null then perform setval('pylota.places_checked', here); end if;
+    if here is not null then perform setval('pylota.places_checked', here + nextval('pylota.places')); end if;
   end if;
   perform pg_advisory_unlock(1887005807, 259);
 exception when query_canceled or others then
   perform pg_advisory_unlock(1887005807, 259);
   raise;
 end $$;
-grant execute on function pylota.advance_places(int) to public;
-
--- The next number of `places`, which is higher than that of every commit so far. Serializable transactions that all read
--- the end of `commits` would fail each other. So only the first of them on a new server or sequence reads it.
-create or replace function pylota.next_place() returns bigint
-language plpgsql set enable_seqscan = off set jit = off as $$
-declare
-  here int;
-  highest bigint;
-  place bigint;
-begin
-  if current_setting('transaction_isolation') = 'serializable' then
-    here := hashtext(concat_ws(' ', extract(epoch from pg_postmaster_start_time()), current_database(),
-      pg_relation_filenode('pylota.places'), pg_relation_filenode('pylota.commits')));
-    if here <> (select last_value from pylota.places_checked) then perform pylota.advance_places(here); end if;
-    return nextval('pylota.places');
-  end if;
-  select position into highest from pylota.commits order by position desc limit 1;
-  place := nextval('pylota.places');
-  if place <= highest then
-    perform pylota.advance_places();
-    place := nextval('pylota.places');
-  end if;
-  return place;
-end $$;
+grant execute on function pylota.advance_places(bigint) to public;
 
 -- Under an earlier version the relay deletes the newest commit, too. Refused events then have the highest numbers.
 insert into pylota.commits
@@ -293,22 +277,24 @@ begin
     + 6 * (octet_length(convert_to(concat(size_of.tenant, size_of.owner, size_of.id), 'UTF8')) + 36);
 end $$;
 
--- Emits an event. Returns its id. It takes no lock. Its texts may come from columns of any collation, also of one that
+-- Emits an event. Returns its id. It keeps no lock. Its texts may come from columns of any collation, also of one that
 -- has no regular expressions. So they are compared by their bytes.
 --
 -- Relays read the two version numbers from this function's source. That needs no grant, and the numbers disappear when
 -- the SQL of a release without versions replaces the function.
 create or replace function pylota.emit(tenant text, owner text, type text, data json, id text default null)
-returns uuid language plpgsql security definer set search_path = pg_catalog, pg_temp as $$
+returns uuid language plpgsql security definer set search_path = pg_catalog, pg_temp set enable_seqscan = off as $$
 declare
   outbox_version constant int := 4;
   -- A relay can serve this outbox if its release installs this version or a later one.
   oldest_relay constant int := 1;
   event uuid := gen_random_uuid();
+  place bigint;
+  highest bigint;
+  here bigint;
   -- Both last as long as the transaction, and go back with a savepoint.
   batch text := coalesce(current_setting('pylota.batch', true), '');
   owners text := coalesce(current_setting('pylota.owners', true), '');
-  place bigint := case when batch = '' then pylota.next_place() else nextval('pylota.places') end;
   -- Owners share 256 locks, for a server has only some thousand. The last one is that of events without an owner.
   lock text := coalesce(hashtext((emit.tenant || ' ' || emit.owner) collate "C") & 255, 256)::text || ',';
   size int := pylota.size_of(emit.tenant collate "C", emit.owner, emit.type, emit.data, emit.id);
@@ -325,23 +311,34 @@ begin
       message = format('The event''s id %s looks like channels. Later events of its owner with this id are not sent.', emit.id),
       hint = 'The fifth argument is the id. Pass channels by name: channels => array[''eu''].';
   end if;
-  if batch = '' then owners := ','; end if;
-  if position(',' || lock in (owners collate "C")) = 0 then
-    perform set_config('pylota.owners', owners || lock, true);
-  end if;
-  -- A second round is needed only if the sequence was set back where `next_place` could not see it.
-  loop
-    if batch = '' then perform set_config('pylota.batch', place::text, true); end if;
-    if place > coalesce(nullif(batch, '')::bigint, 0) then
-      insert into pylota.outbox (id, tenant, owner, type, data, event_id, size, place, batch)
-        values (event, emit.tenant, emit.owner, emit.type, emit.data, emit.id, size, place,
-          coalesce(nullif(batch, '')::bigint, place))
-        on conflict do nothing;
-      exit when found;
+  if batch = '' then
+    -- Is the sequence behind? Serializable transactions that all read the end of `commits` would fail each other. So of
+    -- those, only the first looks after the server has changed or the sequence went back.
+    if current_setting('transaction_isolation') <> 'serializable' then
+      select c.position into highest from pylota.commits c order by c.position desc limit 1;
+    else
+      here := abs(hashtextextended(concat_ws(' ', extract(epoch from pg_postmaster_start_time()), current_database(),
+        pg_relation_filenode('pylota.places'), pg_relation_filenode('pylota.commits')), 0) / 2);
+      if not pylota.is_checked(here) then perform pylota.advance_places(here); end if;
     end if;
+  else
+    highest := batch;
+  end if;
+  place := nextval('pylota.places');
+  if place <= highest then
     perform pylota.advance_places();
     place := nextval('pylota.places');
-  end loop;
+  end if;
+  if batch = '' then
+    batch := set_config('pylota.batch', place::text, true);
+    owners := ',';
+    if here is not null then perform setval('pylota.places_checked', here + place); end if;
+  end if;
+  if position(',' || lock in (owners collate "C")) = 0 then
+    owners := set_config('pylota.owners', owners || lock, true);
+  end if;
+  insert into pylota.outbox (id, tenant, owner, type, data, event_id, size, place, batch)
+    values (event, emit.tenant, emit.owner, emit.type, emit.data, emit.id, size, place, batch::bigint);
   return event;
 end $$;
 
@@ -430,6 +427,7 @@ language plpgsql security definer set search_path = pg_catalog, pg_temp set enab
 declare
   is_last boolean := false;
   call tid;
+  cleared text;
   place bigint;
   lock int;
 begin
@@ -448,7 +446,7 @@ begin
     else perform pg_advisory_xact_lock(1887005807, lock);
     end if;
   end loop;
-  -- `emit` has checked the sequence. This covers one that was set back since, or that `emit` could not check.
+  -- `emit` has checked the sequence. This covers one that was set back since.
   place := nextval('pylota.places');
   loop
     if place > new.batch then
@@ -458,7 +456,7 @@ begin
     perform pylota.advance_places();
     place := nextval('pylota.places');
   end loop;
-  perform set_config('pylota.batch', '', true);
+  cleared := set_config('pylota.batch', '', true); -- an assignment is cheaper than `perform`
   -- Notifying transactions commit one after the other. So only a relay that sleeps is notified: it holds this lock.
   if current_setting('pylota.notify', true) is distinct from 'off'
     and not pg_try_advisory_xact_lock_shared(1887005807, 257) then

@@ -54,7 +54,7 @@ for (
   const [isolation, setBack] of [
     ["read committed", "select setval('pylota.places', 3)"],
     ["repeatable read", RESTART],
-    ["serializable", RESTART],
+    ["serializable", "select setval('pylota.places', 3)"],
   ] as const
 ) {
   Deno.test(
