@@ -108,8 +108,11 @@ async function onStore(line: Line, work: (readPage: ReadPage) => Promise<void>):
       jobs: makeJobs({ now, ulid, instance: ulid(), shards, doorbell: false }),
       directory: makeDirectory({ kv, now, clock }),
       matcher: new Matcher({ timers, clock, cpu: host.cpu }),
+      observer: {
+        failed: (_, __, about) =>
+          line.notice(`Cannot read the event ${about?.event_key}: its row is damaged.`),
+      },
       // No pipeline runs in this process. A service finds the new jobs by its sweep.
-      observer: {},
       poke() {},
       betweenRecords: (commit) => commit(),
     };

@@ -7,6 +7,7 @@
  * Job rows have no index by event. So a check collects many suspects, and `settle` looks for all of them in one scan.
  * `repairer.ts` runs checks in the background, and `check_range.ts` runs them for `doctor --deep`.
  */
+import { InvariantError } from "../../../lib/errors.ts";
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
 import { fitted, type MemoryDeps, payloadsPerRead } from "../../../lib/memory.ts";
 import { CONFLICT, retryOnConflict } from "../../../lib/store/change.ts";
@@ -32,7 +33,7 @@ export interface CheckDeps extends LineDeps, MemoryDeps, PaceDeps {
   directory: Directory;
   matcher: Pick<Matcher, "verdicts">;
   checksPerCommit: number;
-  observer: Pick<FlowObserver, "repaired" | "repairUncertain">;
+  observer: Pick<FlowObserver, "repaired" | "repairUncertain" | "failed">;
 }
 
 const EVENTS_PER_READ = 200, CANDIDATES_PER_READ = 500;
@@ -99,17 +100,24 @@ export class RepairCheck {
   }
 
   async #addEvent(key: EventKey, value: unknown, versionstamp: string): Promise<void> {
+    if (this.report.events++ === 0) await this.d.directory.refresh();
+    const candidates = await this.#candidatesOf(key, value, versionstamp).catch((error) => {
+      if (!(error instanceof InvariantError || error instanceof SyntaxError)) throw error;
+      // A damaged event cannot be sent, and must not hold up the check of later ones.
+      this.d.observer.failed("repair", error, { event_key: key });
+      return [];
+    });
+    for (const candidate of candidates) await this.addCandidate(candidate);
+    await this.pace.step(1);
+  }
+
+  async #candidatesOf(key: EventKey, value: unknown, versionstamp: string): Promise<Candidate[]> {
     const { kv, directory, matcher } = this.d, row = eventRowOf(key, value)!;
-    if (this.report.events++ === 0) await directory.refresh();
     const targets = await directory.candidates(row);
     const needsBody = row.kind === "platform" || targets.some((target) => target.row.filter);
     const stored = await unpack(kv, key, row, needsBody), verdicts = await matcher.verdicts(stored, targets);
     const event = { ...stored, body: null, erased: row.erased, versionstamp };
-    for (const [i, target] of targets.entries()) {
-      const candidate = candidateOf(event, target, verdicts[i] ?? null);
-      if (candidate !== null) await this.addCandidate(candidate);
-    }
-    await this.pace.step(1);
+    return targets.flatMap((target, i) => candidateOf(event, target, verdicts[i] ?? null) ?? []);
   }
 
   async #readCandidates(): Promise<void> {

@@ -14,17 +14,23 @@ export class CheckInterrupted extends Error {}
 const ESTIMATED_ROW_MS = 0.05;
 /** The check yields to the event loop after this much work (L1). */
 const SLICE_MS = 10;
+/** The share of time that a background check may take beside deliveries, and without any. */
+const BUSY_SHARE = 0.01, IDLE_SHARE = 0.1;
+/** Beside deliveries, slices lie this far apart. The total is limited, because Deno Deploy ends a sweep within a minute. */
+const BUSY_PAUSE_MS = 500, MAX_BUSY_PAUSES = 40;
 
 export class Pace {
-  /** The time worked so far, without pauses, and with each step multiplied by its weight. */
+  /** The time worked so far, without pauses, and in the background divided by the share that it may take. */
   spentMs = 0;
   #sliceMs = 0;
+  #busyPauses = 0;
   #measuredAt: number;
 
+  /** @param isBusy whether this instance has deliveries in progress. Null: the check runs at full speed. */
   constructor(
     readonly d: PaceDeps,
     readonly run: Pick<Run, "checkpoint" | "sleep">,
-    readonly weight: () => number = () => 1,
+    readonly isBusy: (() => boolean) | null = null,
   ) {
     this.#measuredAt = d.clock();
   }
@@ -33,9 +39,12 @@ export class Pace {
   async step(rows: number): Promise<void> {
     const now = this.d.clock(), ms = this.d.isClockStill ? rows * ESTIMATED_ROW_MS : now - this.#measuredAt;
     this.#measuredAt = now;
-    this.spentMs += ms * this.weight();
+    const isBusy = this.isBusy?.();
+    this.spentMs += isBusy === undefined ? ms : ms / (isBusy ? BUSY_SHARE : IDLE_SHARE);
     this.#sliceMs += ms;
-    if (this.#sliceMs >= SLICE_MS) await this.pause(1);
+    if (this.#sliceMs >= SLICE_MS) {
+      await this.pause(isBusy && this.#busyPauses++ < MAX_BUSY_PAUSES ? BUSY_PAUSE_MS : 1);
+    }
     if (this.run.checkpoint()) throw new CheckInterrupted();
   }
 

@@ -9,7 +9,7 @@ import { type EventKey, type Ids, ulidFloor, ulidTime } from "../../../lib/ids.t
 import { DAY_MS, HOUR_MS, MINUTE_MS, REPLAY_WINDOW_MS } from "../../../lib/limits.ts";
 import type { Run } from "../../../lib/runtime/background/task.ts";
 import { within } from "../../../lib/store/key.ts";
-import { setRow, type Write } from "../../../lib/store/kv.ts";
+import { type Check, setRow, type Write } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { repairKeys, type RepairRow } from "../../../lib/store/rows/repair.ts";
 import { type CheckDeps, RepairCheck } from "./check.ts";
@@ -22,8 +22,6 @@ export interface RepairerDeps extends CheckDeps {
   isBusy(): boolean;
 }
 
-/** The share of time that the check may take beside deliveries, and without any. */
-const BUSY_SHARE = 0.01, IDLE_SHARE = 0.1;
 /** A run takes no more events once it has used its share of this time, so that the next sweep can go on. */
 const RUN_BUDGET_MS = 0.8 * MINUTE_MS;
 /** A run checks so many events even on a slow store. */
@@ -50,20 +48,19 @@ export class Repairer {
   async run(run: Pick<Run, "checkpoint" | "sleep">): Promise<void> {
     const { kv, now, isBusy } = this.d, began = now();
     if (!isDue(this.#due, began)) return;
-    const { value: stored, versionstamp } = await kv.get(repairKeys.progress());
+    const { key, value: stored, versionstamp } = await kv.get(repairKeys.progress());
     if (stored !== null && !isDue(this.#due = stored.due, began)) return;
     if (stored === null && (await kv.list({ prefix: eventKeys.events() }, { limit: 1 }).next()).done) {
       this.#due = began + INTERVAL_MS; // An unused store gets no row, so that it still counts as empty.
       return;
     }
     const row = stored ?? { cursor: "", due: 0, lines_due: 0 };
-    const lease = await this.#save({ ...row, due: began + LEASE_MS }, versionstamp);
-    if (lease === null) return;
+    if (!await this.#save({ ...row, due: began + LEASE_MS }, [{ key, versionstamp }])) return;
     try {
-      await this.#check(row, lease, new Pace(this.d, run, () => 1 / (isBusy() ? BUSY_SHARE : IDLE_SHARE)));
+      await this.#check(row, new Pace(this.d, run, isBusy));
     } catch (error) {
       if (!(error instanceof CheckInterrupted)) throw error;
-      await this.#save(row, lease);
+      await this.#save(row);
     }
   }
 
@@ -73,7 +70,7 @@ export class Repairer {
     return cursor === "" || cursor < event && this.d.now() - ulidTime(event) < MAX_GAP_WAIT_MS;
   }
 
-  async #check(row: RepairRow, lease: string, pace: Pace): Promise<void> {
+  async #check(row: RepairRow, pace: Pace): Promise<void> {
     const { d } = this, began = d.now();
     const dueAfter = (ms: number): number => began + Math.min(MAX_PAUSE_MS, Math.ceil(ms));
     const check = new RepairCheck(d, pace), rechecked = await this.#addRechecks(check);
@@ -102,7 +99,8 @@ export class Repairer {
     await this.#scheduleRechecks([...check.pending].filter((key) => key < cursor).sort());
     const isBehind = reached !== to || rechecked.hasMore;
     const due = dueAfter(Math.max(pace.spentMs, isBehind ? 0 : INTERVAL_MS));
-    await this.#save({ cursor, due, lines_due }, lease, rechecked.deletions);
+    // The lease is not checked, or else runs that all outlast it would never move the cursor.
+    await this.#save({ cursor, due, lines_due }, [], rechecked.deletions);
   }
 
   /** Rechecks get half of a run at most. */
@@ -136,15 +134,13 @@ export class Repairer {
     }
   }
 
-  /** @returns the row's new versionstamp. Null: another instance has taken over. */
-  async #save(row: RepairRow, versionstamp: string | null, more: Write[] = []): Promise<string | null> {
-    const key = repairKeys.progress();
-    const settled = await this.d.committer.commit({
-      checks: [{ key, versionstamp }],
-      writes: [setRow(key, row), ...more],
+  async #save(row: RepairRow, checks: Check[] = [], more: Write[] = []): Promise<boolean> {
+    const { ok } = await this.d.committer.commit({
+      checks,
+      writes: [setRow(repairKeys.progress(), row), ...more],
     });
-    if (settled.ok) this.#due = row.due;
-    return settled.ok ? settled.versionstamp : null;
+    if (ok) this.#due = row.due;
+    return ok;
   }
 }
 

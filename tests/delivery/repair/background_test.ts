@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { repairKeys, type RepairRow } from "../../../lib/store/rows/repair.ts";
 import { type Isolate, type World, world } from "../../support/world.ts";
-import { deleteJobs, finished, ORDERED, repairsLogged, scene, URL } from "./support.ts";
+import { check, deleteJobs, finished, ORDERED, repairsLogged, scene, URL } from "./support.ts";
 
 const ON = { repairs: true };
 
@@ -31,14 +31,38 @@ Deno.test("repair: the first sweep covers old events, later sweeps cover new one
     assert.match(w.first.metrics.render(), /^webhook_repaired_total\{kind="first_attempt"\} 3$/m);
   }, ON));
 
-for (const options of [{}]) {
-  Deno.test(`repair: it does not run with the settings ${JSON.stringify(options)}`, () =>
-    scene({}, async ({ w, drop }) => {
-      await drop();
-      await sweepAfter(w, 5 * MINUTE_MS);
-      assert.deepEqual([repairsLogged(w), await progress(w)], [[], null]);
-    }, options));
-}
+Deno.test("repair: it does not run by default, and with deliveries off even a deep check only reports", () =>
+  scene({}, async ({ w, drop }) => {
+    await drop();
+    const restored = await w.isolate({ ...ON, deliveries: false });
+    await finished(w, restored.system.sweep());
+    await sweepAfter(w, 0);
+    assert.equal((await check(w, {}, restored)).dropped, 1);
+    assert.deepEqual([repairsLogged(w), await progress(w)], [[], null]);
+  }));
+
+Deno.test("repair: a damaged event is reported, and holds up no other", () =>
+  scene({}, async ({ w, drop, received }) => {
+    const [damaged, intact] = await drop(2);
+    const { key, value } = await w.store.get(["ev", damaged!.slice(4)]);
+    await w.store.set(key, new Uint8Array([99]));
+    w.expected.add("repair");
+    await wake(w);
+    assert.deepEqual([received(), w.first.failures.length], [[intact], 1]);
+    await w.store.set(key, value);
+  }, ON));
+
+Deno.test("repair: beside deliveries, the next run waits a hundred times as long as this one worked", () => {
+  let workedMs = 0;
+  return scene({}, async ({ w, tenant }) => {
+    w.net.at(URL, "hang");
+    await w.done(w.append(tenant));
+    const began = w.now();
+    w.first.kv.beforeRead = ([family]) => void (workedMs += family === "pair" ? 6 * SECOND_MS : 0);
+    await wake(w);
+    assert.equal((await progress(w))!.due - began, 10 * MINUTE_MS);
+  }, { ...ON, workedMs: () => workedMs });
+});
 
 Deno.test("repair: a retry that is lost after the cursor has passed its event is found", () =>
   scene({ retry_schedule: [3_600] }, async ({ w, tenant, received }) => {
