@@ -62,7 +62,7 @@ export const PG_FAULTS = {
   },
   sequence_denied: {
     what: "does not let the role advance the sequence pylota_store.versions",
-    fix: "As the sequence's owner run: grant usage, update on sequence pylota_store.versions to ROLE",
+    fix: "As the sequence's owner run: grant usage, update on sequence pylota_store.versions to ROLE;",
   },
   not_installed: {
     what: "has no outbox, or an older one",

@@ -10,7 +10,7 @@ const STORE_FAULTS: Partial<Record<PgFault, { what: string; fix: string }>> = {
     what: "does not let the role use the schema pylota_store",
     fix: "As the schema's owner run: grant usage on schema pylota_store to ROLE; " +
       "grant all on all tables in schema pylota_store to ROLE; " +
-      "grant usage, update on sequence pylota_store.versions to ROLE",
+      "grant usage, update on sequence pylota_store.versions to ROLE;",
   },
   not_installed: {
     what: "has only a part of the schema pylota_store",
