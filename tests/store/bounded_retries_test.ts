@@ -47,15 +47,14 @@ Deno.test("types: more callers than there are tries can register one type at onc
 
 Deno.test("types: a schema that a failover lost leaves the cache when it expires", async () => {
   let now = 0;
-  using promoted = await openRegistry(() => now), primary = await openRegistry();
-  for (const store of [primary, promoted]) {
-    await putType(store, "platform", { name, schema: { type: "object" } });
-  }
-  await putType({ ...primary, cache: promoted.cache }, "platform", { name, schema: { required: ["lost"] } });
-  const cachedVersion = async () => (await promoted.cache.find("platform", name, UNBOUNDED))!.versionstamp;
-  const lost = await cachedVersion();
+  using registry = await openRegistry(() => now);
+  const { cache } = registry, find = async () => (await cache.find("platform", name, UNBOUNDED))!;
+  await putType(registry, "platform", { name, schema: { type: "object" } });
+  const stored = await find(), lostVersion = "f".repeat(20);
+  cache.registered("platform", name, { ...stored, versionstamp: lostVersion });
+  assert.equal((await find()).versionstamp, lostVersion);
   now += ENDPOINT_CACHE_MS;
-  assert.ok(await cachedVersion() < lost);
+  assert.equal((await find()).versionstamp, stored.versionstamp);
 });
 
 Deno.test("V1: a read whose connection is cut each time backs off to one try a second", async () => {
