@@ -30,7 +30,7 @@ export class AdmissionControl {
     if (job.kind === "fanout") return this.memory.promise(whose, job);
     const { endpoint, items } = job;
     if (job.cancelled) return this.memory.promise(whose, job);
-    if (!this.lanes.takes(endpoint, items.length, items.some(isBackground))) {
+    if (!this.lanes.takes(endpoint, items.length, items.some((item) => isBackground(item, this.d.now())))) {
       const rate = this.lanes.rateOf(endpoint);
       // Opening the job ends them.
       if (rate && !early && items.some(({ event }) => hasOutwaited(rate.row, event, this.d.now()))) {
@@ -47,7 +47,7 @@ export class AdmissionControl {
   fitsLane(delivery: Delivery, rate: LaneRate | null, stopping: boolean): boolean {
     const { target: { row }, item } = delivery;
     const fits = this.memory.fits(shareKeyOfEndpoint(row)) &&
-      this.lanes.takes(row.id, 1, isBackground(item), true);
+      this.lanes.takes(row.id, 1, isBackground(item, this.d.now()), true);
     return fits && !stopping && !(rate && this.#goesBehind(delivery, rate));
   }
 

@@ -3,6 +3,7 @@ import { MAX_ITEMS_PER_JOB, MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../..
 import { Turns } from "../../../lib/runtime/fair/turns.ts";
 import type { TimerId } from "../../../lib/runtime/ports.ts";
 import type { DeliverItem } from "../../../lib/store/rows/jobs.ts";
+import { isEarly } from "../attempts/early_retries.ts";
 import type { Delivery } from "../model/delivery.ts";
 import { ConcurrencyLimit } from "./concurrency_limit.ts";
 import type { LaneRate } from "./rate_limits/lane_rate.ts";
@@ -41,6 +42,8 @@ export interface Lane {
   /** By the tenant of the event. */
   waiting: Turns<Delivery>;
   replays: Turns<Delivery>;
+  /** When `replays` was last searched for retries that have become due, monotonic ms. */
+  promotedAt: number;
   inFlight: number;
   /** When the last attempt ended, or the first of those under way began, monotonic ms. */
   heardAt: number;
@@ -70,6 +73,7 @@ export function newLane(maxWindow: number): Lane {
     whose: null,
     waiting: new Turns(),
     replays: new Turns(),
+    promotedAt: -Infinity,
     inFlight: 0,
     heardAt: 0,
     ready: false,
@@ -83,8 +87,8 @@ export function newLane(maxWindow: number): Lane {
   };
 }
 
-/** Replays and early retries let new events and due retries go first. */
-export const isBackground = ({ replay, forward }: DeliverItem): boolean => replay || forward !== undefined;
+/** Replays and early retries let new events and due retries go first. From its scheduled time on, a retry is not early (C1). */
+export const isBackground = (item: DeliverItem, now: number): boolean => item.replay || isEarly(item, now);
 
 export const waitingIn = ({ waiting, replays }: Lane): number => waiting.size + replays.size;
 

@@ -55,6 +55,8 @@ export interface LanesDeps {
 const BEGIN_IN_A_ROUND = 64;
 /** Lanes kept before those that rest are forgotten. */
 const MAX_LANES = 50_000;
+/** A busy lane looks this often for early retries whose scheduled time has come. */
+const PROMOTE_EVERY_MS = 1_000;
 
 export class Lanes {
   readonly #attempts: Shares;
@@ -80,10 +82,10 @@ export class Lanes {
   }
 
   push(delivery: Delivery): void {
-    const { target: { row }, item } = delivery, lane = this.#lane(row.id);
+    const { row } = delivery.target, lane = this.#lane(row.id);
     lane.whose ??= shareKeyOfEndpoint(row);
     this.#limit(lane, row);
-    (isBackground(item) ? lane.replays : lane.waiting).add(tenantOf(delivery), delivery);
+    this.#enqueue(lane, delivery);
     this.d.memory.enter(delivery);
     this.#look(lane);
     this.#start();
@@ -155,8 +157,8 @@ export class Lanes {
   /** Takes out what has not started. The caller says what becomes of it. */
   remove(delivery: Delivery): boolean {
     const lane = this.#lanes.get(delivery.target.row.id);
-    const queue = isBackground(delivery.item) ? lane?.replays : lane?.waiting;
-    if (!queue?.remove(tenantOf(delivery), delivery)) return false;
+    const tenant = tenantOf(delivery);
+    if (!lane?.waiting.remove(tenant, delivery) && !lane?.replays.remove(tenant, delivery)) return false;
     if (lane!.timer !== null && waitingIn(lane!) === 0) this.#disarm(lane!);
     this.d.memory.leave(delivery);
     return true;
@@ -241,9 +243,24 @@ export class Lanes {
       lane.ready = false;
       if (!this.#mayStart(lane)) continue; // it has changed since it joined the row
       if (--this.#room === BEGIN_IN_A_ROUND / 2) this.#endRound();
+      if (lane.waiting.size > 0 && lane.replays.size > 0) this.#promoteDueRetries(lane);
       void this.#run(lane, (lane.waiting.next() ?? lane.replays.next())!);
       this.#look(lane);
     }
+  }
+
+  #enqueue(lane: Lane, delivery: Delivery): void {
+    const queue = isBackground(delivery.item, this.d.now()) ? lane.replays : lane.waiting;
+    queue.add(tenantOf(delivery), delivery);
+  }
+
+  /** Without this, a retry that was brought forward would wait for as long as new events keep the lane busy. */
+  #promoteDueRetries(lane: Lane): void {
+    if (this.d.clock() - lane.promotedAt < PROMOTE_EVERY_MS) return;
+    lane.promotedAt = this.d.clock();
+    const background = lane.replays;
+    lane.replays = new Turns();
+    for (let delivery; (delivery = background.next());) this.#enqueue(lane, delivery);
   }
 
   /** Asked for only when half of the room is used, as most rounds begin few. */

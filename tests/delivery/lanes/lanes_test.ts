@@ -76,6 +76,21 @@ Deno.test("F1: replays go behind new events, and leave them half of the lane", a
   assert.ok(b.lanes.takes(id(endpoint), 100, false));
 });
 
+Deno.test("C1: an early retry yields to new events only until its scheduled time", async () => {
+  const b = lanesWorld({ maxPerEndpoint: 1 }), endpoint = "whk_1";
+  const retries = () => b.sent.filter(({ tenant }) => tenant === "ten_retried").length;
+  b.push(5, { endpoint });
+  for (const seconds of [60, 3, -1]) {
+    b.push(1, { endpoint, tenant: "ten_retried", scheduledAt: b.now() + seconds * SECOND_MS });
+  }
+  await b.press(2 * SECOND_MS, 10, { endpoint });
+  assert.equal(retries(), 1);
+  await b.press(3 * SECOND_MS, 10, { endpoint });
+  assert.equal(retries(), 2);
+  await b.pass(SECOND_MS);
+  assert.equal(retries(), 3);
+});
+
 /** The lane learns how long attempts take, with `open` at once. */
 async function learn(b: ReturnType<typeof lanesWorld>, ms: number, failed = false): Promise<void> {
   b.at(DEAD, () => ({ ms, failed }));

@@ -33,6 +33,8 @@ export interface Push {
   tenant?: string;
   replay?: boolean;
   perSecond?: number;
+  /** Makes it a retry that a catch-up has brought forward from this time, Unix ms. */
+  scheduledAt?: number;
 }
 
 export function lanesWorld(
@@ -95,7 +97,9 @@ export function lanesWorld(
           max_per_second: more.perSecond ?? null,
         };
         const event = { tenant, partner: null, body: new Uint8Array(0) };
-        lanes.push({ target: { row }, item: { replay: more.replay ?? false }, event } as unknown as Delivery);
+        const early = more.scheduledAt && { forward: time.now, backoff: { due: more.scheduledAt } };
+        const item = { replay: more.replay ?? false, ...early };
+        lanes.push({ target: { row }, item, event } as unknown as Delivery);
       }
     },
     async pass(ms: number) {
