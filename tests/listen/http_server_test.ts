@@ -1,6 +1,7 @@
 /** What a client without a key can hold: connections, half-sent requests, answers it does not take. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setImmediate } from "node:timers";
 import { rangeOf } from "../../lib/listen/client.ts";
 import { realTimers, type TimerId } from "../../lib/runtime/ports.ts";
 import { eventually, rest, within } from "../support/within.ts";
@@ -256,4 +257,18 @@ test("connections: a fault of ours ends one connection and harms no other", asyn
   assert.equal(await (await served.connect(get("/broken"))).ended(), "");
   await (await served.connect(get("/well"))).until(/<\/well>/);
   assert.equal(faults.length, 1);
+});
+
+test("connections: those that wait to be accepted are let in before their requests start", async () => {
+  const callers = 20, turnOfRequest: number[] = [];
+  let turns = 0;
+  await using served = await serve((request) => {
+    turnOfRequest.push(turns);
+    setImmediate(() => turns++);
+    return echoPath(request);
+  }, { limits: PATIENT, clock: () => 0 });
+  const post = `POST /event HTTP/1.1\r\n${HEAD}Content-Length: 2\r\n\r\n{}`;
+  const lines = await Promise.all(Array.from({ length: callers }, () => served.connect(post)));
+  for (const line of lines) await line.until(/<\/event>/);
+  assert.ok(new Set(turnOfRequest).size <= callers / 4, `they started in the turns ${turnOfRequest}`);
 });

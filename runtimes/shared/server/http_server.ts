@@ -4,6 +4,7 @@
  *
  * - seats for connections, and for requests that a proxy passes on (`lib/listen/seats.ts`);
  * - a deadline for taking an answer, piece by piece;
+ * - waiting connections are accepted before more work starts (`accept_priority.ts`);
  * - the requests of one connection run one after the other;
  * - few pieces of long bodies are read in one round of the event loop, and clients take turns (F1);
  * - a body that nobody wants is not invited, and not listened to for long.
@@ -16,6 +17,7 @@ import type { Listening, ListenOptions } from "../../../lib/listen/listen.ts";
 import { Entrance } from "../../../lib/runtime/fair/entrance.ts";
 import type { TimerId } from "../../../lib/runtime/ports.ts";
 import { type Client, clientBehind, isProxy, networkOf } from "../../../lib/listen/client.ts";
+import { AcceptPriority } from "./accept_priority.ts";
 import { discard, plainRequestOf, requestOf, send } from "./messages.ts";
 import { type Seat, Seats } from "../../../lib/listen/seats.ts";
 import type { AnyResponse, PlainRequest } from "../../../lib/listen/plain_messages.ts";
@@ -62,9 +64,12 @@ export class HttpServer {
   /** With `burstPrefix`: all requests behind a proxy. They leave connections free for a new client to arrive on. */
   readonly #bursts: Seats;
   readonly #pieces: Entrance;
+  readonly #accepts: AcceptPriority;
   readonly #limits: typeof CONNECTION_LIMITS;
   #look: TimerId | null = null;
   #closing = false;
+  /** Requests without a response, on all connections. */
+  #open = 0;
   /** With so many connections it is time to look whether there are files for more. */
   #lookAt = FILES_STEP;
   /** There were too few files since it began to listen. */
@@ -77,6 +82,8 @@ export class HttpServer {
     this.#requests = new Seats(limits.connections, limits.connectionsPerClient);
     this.#bursts = new Seats(limits.burstPerClient, limits.burstPerClient, limits.connectionsPerClient);
     this.#pieces = new Entrance(o.timers, READ_IN_A_ROUND);
+    // deno-lint-ignore layers/effects -- the end of this turn, not a time
+    this.#accepts = new AcceptPriority({ clock: o.clock, afterTurn: (run) => setImmediate(run) });
     const deadlines = {
       headersTimeout: limits.headMs,
       requestTimeout: limits.requestMs,
@@ -126,6 +133,8 @@ export class HttpServer {
     const proxy = isProxy(address, this.o.proxies);
     const seat = this.#seats.take(proxy ? null : networkOf(address), () => socket.destroy());
     if (seat === null) return void socket.destroy();
+    // A larger burst is better off in the kernel's queue: here it would reach its client's limit, and be refused.
+    if (this.#open < this.#limits.connectionsPerClient / 2) this.#accepts.accepted();
     const last = Promise.resolve();
     this.#connections.set(socket, { socket, address, proxy, seat, open: 0, last, sendingSince: null });
     socket.once("close", () => {
@@ -147,10 +156,12 @@ export class HttpServer {
     });
     if (before !== null) await before;
     if (!req.socket.writable) return; // the answer before was the last one
+    this.#open++;
     await this.#answer(connection, req, res, invites).catch((error) => {
       this.o.failed(error);
       req.socket.destroy();
     });
+    this.#open--;
   }
 
   async #answer(
@@ -170,6 +181,7 @@ export class HttpServer {
     const turn = () => this.#pieces.pass(client.address);
     client.isGone = () => req.socket.destroyed;
     const request = await plainRequestOf(req, { secure: client.secure, invite, turn });
+    if (this.#accepts.hold !== null && req.method === "POST") await this.#accepts.hold; // never a health check
     const answering = request && this.#route(request, req, client);
     if (answering === null) return await refuse(400);
     const response = await answering;
