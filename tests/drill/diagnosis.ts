@@ -5,7 +5,7 @@ import type { Violation } from "./accounting.ts";
 import type { Cluster } from "./cluster/cluster.ts";
 import type { Instance } from "./cluster/instance.ts";
 
-const EXAMPLES = 3;
+const EXAMPLES = 3, ROW_CHARS = 300;
 const RESPONSE_DEADLINE_MS = 10_000;
 
 /** A paragraph for each kind of violation, with the first event of some owners and the rows that hold it. */
@@ -17,7 +17,10 @@ export function explain(violations: readonly Violation[], pendingRows: readonly 
       if (id === undefined) return name;
       const rows = pendingRows.filter((row) => row.includes(id.replace("evt_", "")));
       const hasJob = rows.some((row) => JSON.parse(row).key[0] === "job");
-      return [`${name}, is ${id} and has ${hasJob ? "a" : "no"} job`, ...rows].join("\n    ");
+      return [
+        `${name}, is ${id} and has ${hasJob ? "a" : "no"} job`,
+        ...rows.map((row) => row.slice(0, ROW_CHARS)),
+      ].join("\n    ");
     });
     return [`An event ${problem} (${all.length} events of ${firsts.length} owners):`, ...examples].join("\n");
   });
@@ -51,7 +54,11 @@ export async function createEvidenceFolder(runtime: string): Promise<string> {
 }
 
 /** Writes these files, and the servers' logs and metrics. */
-export async function keepEvidence(folder: string, cluster: Cluster, files: Record<string, string>): Promise<void> {
+export async function keepEvidence(
+  folder: string,
+  cluster: Cluster,
+  files: Record<string, string>,
+): Promise<void> {
   const write = (name: string, text: string) => Deno.writeTextFile(`${folder}/${name}`, text);
   for (const [name, text] of Object.entries(files)) await write(name, text);
   await write("store.log", cluster.store.log);

@@ -68,7 +68,7 @@ export async function runDrill(options: DrillOptions): Promise<string[]> {
   return problems;
 }
 
-/** The test runner shows output only when the test ends. The file shows progress meanwhile. */
+/** The test runner may hold output back until the test ends. The file shows progress meanwhile. */
 function say({ timeline, folder }: Drill, text: string): void {
   timeline.push(`${new Date().toISOString()} ${text}`);
   console.log(timeline.at(-1));
