@@ -93,6 +93,16 @@ export interface RecorderDeps extends RecordJobsDeps, MemoryDeps {
 /** Pause after the store took nothing. */
 const REFUSED_MS = SECOND_MS;
 const MAX_TRIES = 10;
+/**
+ * A batch gets fewer lines only from this try on. Its first try has the lines as they were before its results were queued, so
+ * the longer the queue, the surer that try fails. Smaller commits would then make the queue longer still (congestion collapse).
+ */
+const SHRINK_FROM_TRY = 4;
+
+/** Every try failed a check, so nothing was written. */
+class RecordConflictError extends Error {
+  override name = "RecordConflictError";
+}
 
 export class Recorder {
   /** Claims with something to write. */
@@ -169,9 +179,13 @@ export class Recorder {
         record.jobs.undo();
         this.#health.forget(batch.endpoints);
         for (const claim of await batch.reread(this.d.kv)) this.#lose(claim);
-        const outrun = await this.d.gate.reread([...batch.lines]);
+        const [changed] = await Promise.all([
+          this.d.gate.reread([...batch.lines]),
+          this.#health.load(batch.endpoints),
+        ]);
+        const outrun = changed && tries >= SHRINK_FROM_TRY;
         if (outrun) this.#maxLines = Math.ceil(batch.lines.size / 2);
-        if (tries === MAX_TRIES) throw new Error("others keep changing the same rows");
+        if (tries === MAX_TRIES) throw new RecordConflictError("others keep changing the same rows");
         const uncovered = batch.lines.size > 0 && this.d.linesRevision.forget();
         if (outrun || uncovered || batch.overfull) {
           return batch.restore().forEach((claim) => this.#dirty.add(claim));
@@ -185,7 +199,8 @@ export class Recorder {
         return batch.restore().forEach((claim) => this.#dirty.add(claim));
       }
       this.d.failed("record", error, batch.claims.length === 1 ? logContextOf(batch.claims[0]!.job) : {});
-      if (nothingWritten(error) && !this.#stopping) return await this.#keep(batch);
+      const mayRepeat = nothingWritten(error) || error instanceof RecordConflictError;
+      if (mayRepeat && !this.#stopping) return await this.#keep(batch);
       if (batch.claims.length > 1 && (!asked || error instanceof CommitTooLargeError)) {
         // Nothing was written, and one of them is why: apart, its neighbours pass.
         for (const claim of batch.restore()) {
@@ -276,7 +291,7 @@ export class Recorder {
     if (record.endpoints.hasChanges) this.d.endpointsChanged();
     record.lines.committed(versionstamp);
     record.outages.committed(this.d.outages);
-    this.#maxLines++;
+    this.#maxLines = Math.ceil(this.#maxLines * 1.5);
     this.#maxResults = Math.min(MAX_RESULTS, Math.ceil(this.#maxResults * 1.1));
     for (const claim of record.jobs.begun) this.d.open({ ...claim, versionstamp });
     this.d.gate.recorded(record.lines.done);
