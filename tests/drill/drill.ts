@@ -15,6 +15,7 @@ import { Ledger } from "./ledger.ts";
 import type { DrillOptions } from "./options.ts";
 import { Producers } from "./producers.ts";
 import { awaitRecovery, untilNoneLeft } from "./recovery.ts";
+import { findRepairs } from "./repairs.ts";
 import { pendingRows, storedEvents } from "./store_contents.ts";
 import { type Episode, inSeconds, tableOf } from "./table.ts";
 
@@ -55,7 +56,10 @@ export async function runDrill(options: DrillOptions): Promise<string[]> {
     problems.push(`Cannot read the store: ${error}`);
     return [];
   });
-  problems.push(...cluster.instances.flatMap(({ crashes }) => crashes));
+  problems.push(
+    ...cluster.instances.flatMap(({ crashes }) => crashes),
+    ...await findRepairs(cluster.instances),
+  );
   if (problems.length > 0) problems.push(...await Promise.all(cluster.instances.map(describeInstance)));
   if (problems.length > 0 || options.keepLogs) {
     await keepEvidence(folder, cluster, {
