@@ -133,7 +133,8 @@ export class Flow {
       lanes: this.lanes,
       gate: this.gate,
       linesRevision: new LinesRevision(d.instances),
-      stopping: () => this.#stopping,
+      takesJobs: () => this.#takesJobs,
+      relieved: () => this.pump.poke(),
       open: (claim) => void this.#open(claim, null, () => {}),
       noteDue: (due) => (this.pump.sawJob(), this.pump.noteDue(due)),
       stored: (endpoint) => this.#stored(endpoint),
@@ -146,7 +147,8 @@ export class Flow {
     });
     this.pump = new Pump({
       ...d,
-      admit: (job, early) => this.#admission.admit(job, this.#stopping, early),
+      admit: (job, early) =>
+        this.recorder.congested ? "full" : this.#admission.admit(job, this.#stopping, early),
       take: (claim, release) => void this.#open(claim, null, release),
       stored: (endpoint) => this.#stored(endpoint),
       failed: d.observer.failed,
@@ -160,7 +162,11 @@ export class Flow {
 
   /** The committer calls this for the events that a unit carries (system.ts joins the two), and adds what comes back to the commit. */
   combine(events: readonly StoredEvent[]): Combined {
-    return this.#handOff.combine(events, this.d.hotHandOff && !this.#stopping);
+    return this.#handOff.combine(events, this.d.hotHandOff && this.#takesJobs);
+  }
+
+  get #takesJobs(): boolean {
+    return !this.#stopping && !this.recorder.congested;
   }
 
   /** No new claims. Attempts in flight get `graceMs`. The rest is left due. */

@@ -81,6 +81,8 @@ export interface RecorderDeps extends RecordJobsDeps, MemoryDeps {
   open(claim: Claim): void;
   /** A claim left this isolate: closed, lost or given up. */
   released(claim: OpenClaim): void;
+  /** The recorder is no longer congested. */
+  relieved(): void;
   /** A commit changed rows of endpoints. */
   endpointsChanged(): void;
   /** An endpoint was disabled. */
@@ -98,6 +100,8 @@ const MAX_TRIES = 10;
  * the longer the queue, the surer that try fails. Smaller commits would then make the queue longer still (congestion collapse).
  */
 const SHRINK_FROM_TRY = 4;
+/** The recorder is congested once this try of a batch has failed. */
+const CONGESTED_FROM_TRY = 3;
 
 /** Every try failed a check, so nothing was written. */
 class RecordConflictError extends Error {
@@ -105,6 +109,11 @@ class RecordConflictError extends Error {
 }
 
 export class Recorder {
+  /**
+   * Its commits keep losing to those of faster instances. Until its queue is recorded, this instance leaves new jobs to
+   * them (backpressure). Otherwise the queue grows until its leases run out, and ordered owners wait in it.
+   */
+  congested = false;
   /** Claims with something to write. */
   #dirty = new Set<OpenClaim>();
   /** Claims that are recorded one a commit, because a commit they were part of could not be built. */
@@ -159,10 +168,17 @@ export class Recorder {
       await this.#flush();
     }
     this.#running = null;
+    this.#relieve();
+  }
+
+  #relieve(): void {
+    if (!this.congested) return;
+    this.congested = false;
+    this.d.relieved();
   }
 
   async #flush(): Promise<void> {
-    const batch = this.#gather();
+    const batch = this.#gather(), isWholeQueue = this.#dirty.size === 0;
     let record: RecordCommit | null = null, asked = false; // `asked`: the store was asked to commit
     try {
       for (let tries = 1; !batch.empty; tries++) {
@@ -174,7 +190,11 @@ export class Recorder {
         const unit = record.unit();
         asked = true;
         const settled = await this.d.committer.commit(unit);
-        if (settled.ok) return this.#committed(record, settled.versionstamp);
+        if (settled.ok) {
+          if (isWholeQueue) this.#relieve();
+          return this.#committed(record, settled.versionstamp);
+        }
+        if (tries >= CONGESTED_FROM_TRY) this.congested = true;
         // A check failed: find out which claims are lost and which states were read too early, and build once more.
         record.jobs.undo();
         this.#health.forget(batch.endpoints);

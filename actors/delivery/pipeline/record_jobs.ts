@@ -22,7 +22,8 @@ export interface RecordJobsDeps {
   ids: Ids;
   /** `Heartbeat.life` */
   life(): number;
-  stopping(): boolean;
+  /** False while this instance is stopping or congested. */
+  takesJobs(): boolean;
 }
 
 /** Items whose due times lie this close become one job. */
@@ -61,7 +62,7 @@ export class RecordJobs {
   /** The next delivery of a line goes on in this instance, with no look of the pump in between. */
   begin(endpoint: EndpointId, item: DeliverItem, notBefore = 0): void {
     const now = this.d.now();
-    if (notBefore > now || this.d.stopping()) this.postpone(endpoint, item, Math.max(now, notBefore));
+    if (notBefore > now || !this.d.takesJobs()) this.postpone(endpoint, item, Math.max(now, notBefore));
     else this.#next.push({ endpoint, item });
   }
 

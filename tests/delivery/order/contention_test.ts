@@ -27,7 +27,7 @@ Deno.test("V1: results whose lines another instance changed meanwhile still shar
     }
   }, { checksPerCommit: 100 }));
 
-Deno.test("V1: a result whose commit keeps losing is recorded later, and its request is not repeated", () =>
+Deno.test("V1: a result whose commit keeps losing is kept, and its instance takes no new job meanwhile", () =>
   world(async (w) => {
     w.expected.add("record");
     const o = await ordered(w), health = endpointKeys.health(o.id);
@@ -36,8 +36,10 @@ Deno.test("V1: a result whose commit keeps losing is recorded later, and its req
     w.first.kv.beforeCommit = async () => void await w.store.set(health, (await w.store.get(health)).value);
     await o.append("a");
     assert.equal((await attempts(w, o.id)).length, 1);
+    await o.append("b");
+    assert.deepEqual(o.arrived(), ["a1", "a2"]);
     w.first.kv.beforeCommit = null;
     await w.advance(2 * SECOND_MS);
-    assert.equal((await attempts(w, o.id)).length, 2);
-    assert.deepEqual(o.arrived(), ["a1", "a2"]);
+    assert.equal((await attempts(w, o.id)).length, 3);
+    assert.deepEqual(o.arrived(), ["b1"]);
   }));
