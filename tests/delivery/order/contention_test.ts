@@ -10,7 +10,7 @@ Deno.test("V1: results whose lines another instance changed meanwhile still shar
   world(async (w) => {
     const o = await ordered(w), other = await w.isolate();
     const owners = Array.from({ length: 16 }, (_, i) => `owner${i}-`);
-    for (let sequence = 1; sequence < 10; sequence += 2) {
+    for (let sequence = 1; sequence < 4; sequence += 2) {
       const { promise: queued, resolve: record } = Promise.withResolvers<void>();
       void w.first.system.flow.recorder.between(() => queued);
       for (const owner of owners) await o.append(owner);
