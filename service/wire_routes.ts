@@ -1,6 +1,7 @@
 /** What the routes and the relays work with, on top of the system. */
 import { withDeliveriesOff } from "../actors/deliveries_off.ts";
 import { readiness } from "../actors/delivery/operator/readiness.ts";
+import { ingestionActivity } from "../actors/ingest/fair_semaphore.ts";
 import type { RateLimiter } from "../actors/ingest/rate_limiter.ts";
 import { checkReceipt } from "../actors/ingest/receipts.ts";
 import { makeRelayedEvents } from "../actors/ingest/relayed_events.ts";
@@ -96,6 +97,7 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
           instance: system.jobs.instance,
           fault: system.storeFault,
           working: () => state.working,
+          ingestionStuckMs: () => ingestionActivity(system.background).status().stuckMs,
         }).then((checks) => system.isDelivering ? checks : checks.map(withDeliveriesOff)),
       SHARED_ANSWER_MS,
       clock,

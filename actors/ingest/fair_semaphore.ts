@@ -5,6 +5,9 @@
  * A request holds permits from the parsing of its JSON to its response, and more of them the more it brings. While
  * none are free, requests wait and tenants are served round-robin. A tenant with no request in progress never waits.
  */
+import { MINUTE_MS } from "../../lib/limits.ts";
+import type { Activity } from "../../lib/runtime/background/activity.ts";
+import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
 import { Turns } from "../../lib/runtime/fair/turns.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 
@@ -15,6 +18,10 @@ const PERMITS_PER_EVENT = 2;
 const BYTES_PER_PERMIT = 2_500;
 /** An event has at least a type and data. */
 const LEAST_EVENT_BYTES = 25;
+
+/** The requests that hold permits. While one of them is stuck, the instance is not ready (V1). */
+export const ingestionActivity = (background: Pick<BackgroundRunner, "activity">): Activity =>
+  background.activity("ingestion", { stuckAfterMs: MINUTE_MS, detached: true });
 
 interface Waiting {
   tenant: string;
@@ -31,7 +38,7 @@ export class FairSemaphore {
   /** They have their permits, and start together once the event loop has gone round. */
   #starting: Waiting[] = [];
 
-  constructor(readonly timers: Timers) {}
+  constructor(readonly timers: Timers, readonly activity?: Activity) {}
 
   /** Permits that are held. */
   get taken(): number {
@@ -51,7 +58,11 @@ export class FairSemaphore {
     const mayStart = !this.#inProgress.has(tenant) || (!this.hasWaiters && this.#taken + size <= PERMITS);
     if (mayStart) this.#take(tenant, size);
     else await new Promise<void>((start) => this.#waiting.add(tenant, { tenant, size, start }));
-    return () => this.#release(tenant, size);
+    const operation = this.activity?.begin();
+    return () => {
+      operation?.end();
+      this.#release(tenant, size);
+    };
   }
 
   #take(tenant: string, size: number): void {

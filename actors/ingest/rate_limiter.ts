@@ -7,11 +7,12 @@
 import { ApiError } from "../../lib/errors.ts";
 import { EVENT_BURST_S, FAILED_AUTH_PER_MINUTE, MAX_HELD_REQUESTS, SECOND_MS } from "../../lib/limits.ts";
 import { type Lru, makeLru } from "../../lib/lru.ts";
+import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
 import { Shares } from "../../lib/runtime/fair/shares.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import type { Rates } from "../../lib/settings/rates.ts";
 import { fitted, type MemoryDeps } from "../../lib/memory.ts";
-import { FairSemaphore } from "./fair_semaphore.ts";
+import { FairSemaphore, ingestionActivity } from "./fair_semaphore.ts";
 
 /** Of one kind. Beyond that the least recently used bucket goes: it has drained most. */
 const MAX_BUCKETS = 20_000;
@@ -61,10 +62,17 @@ export interface RateLimiter {
   wait?(): Promise<unknown> | null;
 }
 
+export interface RateLimiterDeps extends MemoryDeps {
+  now(): number;
+  timers: Timers;
+  /** Absent where no events are accepted, as in a standby. */
+  background?: Pick<BackgroundRunner, "activity">;
+}
+
 /** @param counted called with the bucket's name whenever a request is refused. */
 export function makeRateLimiter(
   rates: Rates,
-  { now, timers, memoryBytes }: MemoryDeps & { now(): number; timers: Timers },
+  { now, timers, memoryBytes, background }: RateLimiterDeps,
   counted: (bucket: BucketName) => void,
 ): RateLimiter {
   const limits: Record<BucketName, number> = {
@@ -96,7 +104,7 @@ export function makeRateLimiter(
   }
 
   return {
-    semaphore: new FairSemaphore(timers),
+    semaphore: new FairSemaphore(timers, background && ingestionActivity(background)),
     held: new Shares(MAX_HELD_REQUESTS),
     take(name, id, amount = 1, limit = limits[name], hold) {
       const bucket = bucketOf(name, id, limit);
