@@ -14,6 +14,7 @@ export const RELEASES: Record<string, string> = {
   "0.8.0": "037c6c383548bf7587a9b37a17807bf0128489a4",
   "0.9.0": "2cb6e228745904b635b6f1e7fa4cd2b9c8b0e1f0",
   "0.10.0": "07a0dd426a75dde02a3c91a4395c9055908476ba",
+  "0.11.0": "ccf39fb0e6e339a4b253fc0fbd02ec7229542199",
 };
 
 /** The newest of the releases and of the tags such as `v1.2.3`, as a name that git knows. A tag wins a tie. */
