@@ -26,7 +26,7 @@ import type { Isolate } from "./isolate.ts";
 import { MOODS } from "./acts.ts";
 import { NEVER_FAILS, skipping } from "./code.ts";
 import type { Wanted } from "./ingest/producers.ts";
-import { emit, failover, longOutage, post } from "./ingest/steps.ts";
+import { emit, failover, failoverMidJob, longOutage, post } from "./ingest/steps.ts";
 import { anyRetrySettings } from "./retry_rules.ts";
 import { Rng } from "./rng.ts";
 import type { Step, StepKind } from "./script.ts";
@@ -184,6 +184,7 @@ const ACTIONS: Record<StepKind, (stage: Stage) => Promise<unknown> | void> = {
   emit,
   long_outage: longOutage,
   failover,
+  failover_mid_job: failoverMidJob,
   outage(s) {
     if (!s.world.weather.calm) s.world.weather.outageUntil = s.world.clock.mono + s.rng.between(500, 20_000);
   },

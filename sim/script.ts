@@ -84,7 +84,8 @@ const STEPS = {
   post: 20,
   emit: 10,
   long_outage: 3,
-  failover: 12,
+  failover: 9,
+  failover_mid_job: 9,
 } satisfies Record<string, number>;
 
 export type StepKind = keyof typeof STEPS;
@@ -134,7 +135,7 @@ export function makeScript(rng: Rng): Script {
   if (config.ingestion) weights.append /= 3;
   else weights.post = weights.emit = 0;
   if (!config.ingestion || !config.remote) weights.long_outage = 0;
-  if (!config.postgres) weights.failover = 0;
+  if (!config.postgres) weights.failover = weights.failover_mid_job = 0;
   const steps: Step[] = [];
   const pace = rng.pick([5, 60, 400, 2_500]);
   let at = 10;

@@ -30,6 +30,8 @@ export class WireRules {
   #delivered = new Map<string, number>();
   #answers = new Map<string, number>();
   #succeeded = new Map<string, number>();
+  /** Recorded failures, by endpoint and code. */
+  #failed = new Map<string, number>();
   /** When a success was last recorded, monotonic ms, by endpoint and event id. */
   #recorded = new Map<string, number>();
   /** The shortest pause that was asked for, in seconds, by endpoint and event id. */
@@ -38,7 +40,7 @@ export class WireRules {
   constructor(readonly facts: Facts, readonly code: CodeRules) {}
 
   checkpoint(): Rollback {
-    return saveEntries(this.#recorded);
+    return saveEntries(this.#recorded, this.#succeeded, this.#failed);
   }
 
   /** Checks a recorded attempt (D4): the receiver gave that answer. */
@@ -79,9 +81,11 @@ export class WireRules {
       }
     } else if (row.error !== "cancelled") {
       const charge = `${endpoint} ${row.error}`;
-      const left = (this.#answers.get(charge) ?? 0) - 1;
-      this.#answers.set(charge, left);
-      if (left < 0) this.facts.violated("D4", `${name} failed as ${row.error} and nothing answered so`);
+      const count = (this.#failed.get(charge) ?? 0) + 1;
+      this.#failed.set(charge, count);
+      if (count > (this.#answers.get(charge) ?? 0)) {
+        this.facts.violated("D4", `${name} failed as ${row.error} and nothing answered so`);
+      }
     }
   }
 

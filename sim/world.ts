@@ -7,6 +7,7 @@
  * and counts of what happened. `seed.ts` runs a world from beginning to end; `run.ts` is the command.
  */
 import { MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
+import { inTime } from "../lib/runtime/waits.ts";
 import type { KvKey } from "../lib/store/key.ts";
 import { Bells } from "./bells.ts";
 import { SimClock } from "./clock.ts";
@@ -55,6 +56,7 @@ export class World {
   hash = 2166136261;
   lines: string[] = [];
   #isStandbyBehind = false;
+  readonly #awaited = new Set<{ family: unknown; resolve(hasLanded: boolean): void }>();
   #born = 0;
   #ended = false;
 
@@ -91,6 +93,11 @@ export class World {
       this.trace(`commit ${landed.versionstamp} ${landed.changes.length}`);
       this.model.landed(landed);
       this.bells.add(landed.messages);
+      for (const awaited of this.#awaited) {
+        if (!landed.changes.some(({ key }) => key[0] === awaited.family)) continue;
+        this.#awaited.delete(awaited);
+        awaited.resolve(true);
+      }
     };
     this.store.expiring = (key, expireIn, versionstamp) =>
       void clock.after(expireIn + this.rng.int(MINUTE_MS), () => this.store.expire(key, versionstamp));
@@ -170,14 +177,23 @@ export class World {
     this.trace(`the store is ${this.weather.unreachable.how} until ${until}`);
   }
 
-  /** An asynchronous failover: the commits of the next `lagMs` are lost, and then the store is away for `downMs`. */
-  failOver(lagMs: number, downMs: number): void {
+  /** Resolves right after the next commit that changes a row of the family, or with false after `ms`. */
+  nextCommitOf(family: unknown, ms: number): Promise<boolean> {
+    return inTime(
+      new Promise<boolean>((resolve) => this.#awaited.add({ family, resolve })),
+      ms,
+      false,
+      this.clock,
+    );
+  }
+
+  /** An asynchronous failover: the commits until `lag` resolves are lost, and then the store is away for `downMs`. */
+  async failOver(lag: Promise<unknown>, downMs: number): Promise<void> {
     if (this.#isStandbyBehind) return;
     const promote = this.stopReplication();
-    this.clock.after(lagMs, () => {
-      promote();
-      this.cutOffStore(downMs);
-    });
+    await lag;
+    promote();
+    this.cutOffStore(downMs);
   }
 
   /** @returns the function that lets the standby take over, without the commits since this call */

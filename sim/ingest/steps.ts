@@ -1,7 +1,9 @@
 /** Steps that bring events through ingestion, and the faults of the store that are aimed at such traffic. */
 import { IDEMPOTENCY_RUNNING_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
+import { pause } from "../../lib/runtime/waits.ts";
 import { MOODS } from "../acts.ts";
 import type { Stage } from "../actions.ts";
+import { FAMILY } from "../facts.ts";
 import { HTTP_WAYS } from "./clients.ts";
 import type { Destination } from "./producers.ts";
 
@@ -61,5 +63,13 @@ export function failover(s: Stage): void {
     end + downMs + rng.int(requestMs),
     end + downMs + rng.int(SECOND_MS),
   );
-  world.clock.after(cutAt, () => world.failOver(lagMs, downMs));
+  world.clock.after(cutAt, () => world.failOver(pause(lagMs, world.clock), downMs));
+}
+
+/** The standby has the commit of some events, and lacks the first results of their job. */
+export async function failoverMidJob({ world, cast, rng, isolate }: Stage): Promise<void> {
+  const tenant = cast.tenants.at(-1)!.id, owner = rng.pick([{}, {}, { owner: OWNERS[0]! }]);
+  world.clients.send(isolate, "batch", Array(3).fill({ tenant, ...owner }));
+  if (!await world.nextCommitOf(FAMILY.event, 10 * SECOND_MS)) return;
+  await world.failOver(world.nextCommitOf(FAMILY.attempt, 10 * SECOND_MS), rng.pick([0, 0, 700]));
 }

@@ -30,7 +30,7 @@ interface Scene {
 /** Plays the scene on two isolates. No rule may be broken, and so many events must be stored in the end. */
 async function play(events: number, scene: (s: Scene) => Promise<void>): Promise<void> {
   const config = { ...CONFIG, remote: true, postgres: true, ingestion: true, endpoints: 0, latencyMs: 0 };
-  const world = new World(1, config), { clock, store, model } = world, cast = await setUp(world);
+  const world = new World(1, config), { clock, model } = world, cast = await setUp(world);
   const isolates = [world.spawn(), world.spawn()];
   let waiting = 0;
   await clock.run(SECOND_MS / 2);
@@ -42,15 +42,11 @@ async function play(events: number, scene: (s: Scene) => Promise<void>): Promise
       return clock.run(2 * SECOND_MS);
     },
     after(family, then): void {
-      const { watch } = store;
       waiting++;
-      store.watch = (landed) => {
-        watch(landed);
-        if (!landed.changes.some(({ key }) => key[0] === family)) return;
-        store.watch = watch;
+      void world.nextCommitOf(family, MINUTE_MS).then(() => {
         waiting--;
         then();
-      };
+      });
     },
   });
   assert.deepEqual(
@@ -66,6 +62,13 @@ async function play(events: number, scene: (s: Scene) => Promise<void>): Promise
   assert.deepEqual(model.violations, []);
   assert.equal(model.events.size, events);
 }
+
+Deno.test("J1: a job whose first results were lost in a failover is not closed by its last ones", () =>
+  play(4, async ({ world, cart: { tenant }, post, after }) => {
+    world.net.mood(PROBE_HOST, MOODS.hopeless);
+    after(FAMILY.event, () => after(FAMILY.attempt, world.stopReplication()));
+    await post(0, "batch", ...Array(4).fill({ tenant }));
+  }));
 
 for (const way of ["event", "batch", "owner"] as const) {
   Deno.test(`O1: no response is stored for an event that a failover lost during its request (${way})`, () =>

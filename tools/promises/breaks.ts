@@ -51,6 +51,13 @@ export const BREAKS: readonly Break[] = [
     test: "a slow endpoint's attempts move to Deliver rows",
   },
   {
+    invariant: "J1",
+    fault: "a partial record does not rewrite its job row, so its loss in a failover goes unnoticed",
+    was: "if (!close) return this.#keepOpen(claim);",
+    is: "if (!close) return;",
+    test: "the first seeds with a failover",
+  },
+  {
     invariant: "J2",
     fault: "a job row is deleted while some of its results are open",
     was: "if (!close) return;",
@@ -149,6 +156,13 @@ export const BREAKS: readonly Break[] = [
     was: "this.held(whose) < times * this.free",
     is: "this.free > 0",
     test: "while several want more, each has the same share",
+  },
+  {
+    invariant: "V1",
+    fault: "work that outlives its request keeps its permits",
+    was: "if (!this.#ended) return; this.#hold(null);",
+    is: "return;",
+    test: "the first seeds with a long outage",
   },
   {
     invariant: "T1",

@@ -1,0 +1,22 @@
+/** `deno task promises` runs these with a fix reverted, and so shows that 200 seeds are enough to find its fault. */
+import assert from "node:assert/strict";
+import type { StepKind } from "../../sim/script.ts";
+import { runScript, scriptOf } from "../../sim/seed.ts";
+
+const SEEDS = 200;
+
+async function assertSeedsWithStepHold(step: StepKind): Promise<void> {
+  const scripts = Array.from({ length: SEEDS }, (_, i) => scriptOf(i + 1))
+    .filter(({ steps }) => steps.some(({ kind }) => kind === step));
+  assert.notEqual(scripts.length, 0);
+  for (const script of scripts) {
+    const { violation } = await runScript(script);
+    assert.ok(violation === null, `seed ${script.seed}: ${violation?.rule} ${violation?.what}`);
+  }
+}
+
+Deno.test("V1: the first seeds with a long outage resume, and hold no permit", () =>
+  assertSeedsWithStepHold("long_outage"));
+
+Deno.test("J1: the first seeds with a failover drop no delivery", () =>
+  assertSeedsWithStepHold("failover_mid_job"));
