@@ -19,6 +19,9 @@ import { rest } from "./within.ts";
 
 export type { Isolate, IsolateOptions };
 
+/** These activities may wait for a receiver or for the manual clock, so `settle` watches their store calls instead. */
+const WAIT_FOR_THE_TEST = ["deliveries", "ingestion"];
+
 export class World {
   readonly time = new ManualTime();
   /** How far the wall clock is from the time that timers go by: it may jump, they do not. */
@@ -102,7 +105,9 @@ export class World {
   /** Lets everything happen that needs no passing of time. */
   async settle(): Promise<void> {
     const running = () => this.isolates.filter(({ crashed, frozen }) => !crashed && !frozen);
-    await rest(() => this.time.rounds > 0 || running().some(({ kv }) => kv.busy > 0));
+    const isWorking = ({ kv, system }: Isolate) =>
+      kv.busy > 0 || !system.background.isIdle(WAIT_FOR_THE_TEST);
+    await rest(() => this.time.rounds > 0 || running().some(isWorking));
     for (const { system: { flow }, name } of running()) {
       if (this.net.open + this.net.lookUps === 0 && !flow.d.matcher.busy) {
         assert.equal(
