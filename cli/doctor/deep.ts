@@ -116,7 +116,9 @@ async function onStore(line: Line, work: (readPage: ReadPage) => Promise<void>):
       poke() {},
       betweenRecords: (commit) => commit(),
     };
-    await work((request) => checkRange(request, deps));
+    await work((request) =>
+      checkRange(settings.pipeline.deliveries ? request : { ...request, dry_run: true }, deps)
+    );
   } finally {
     kv.close();
   }

@@ -10,7 +10,7 @@ import { type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { startServer } from "../../../main.ts";
 import { parseConfig } from "../../../runtimes/deno/config.ts";
 import { json, pmail } from "../../pmail/support.ts";
-import { expecting, makeApi, makeTenant, TYPE } from "../../process/support/api.ts";
+import { expecting, makeApi, makeTenantType, TYPE } from "../../process/support/api.ts";
 import { FIRST_KEY, makePlace, type Place, startService } from "../../process/support/process.ts";
 import { type Arrival, type Receiver, startReceiver } from "../../process/support/receiver.ts";
 import { checkAttempts, noJobsLeft } from "../../process/support/store.ts";
@@ -30,23 +30,38 @@ async function dropInRelease({ env, folder }: Place, receiver: Receiver, held: H
   const root = `${folder}/release/`, call = makeApi(env.PM_PORT!, FIRST_KEY);
   await unpackCommit(RELEASE, root);
   await using release = await startService({ ...env, DENO_DIR: await makeCacheIn(folder) }, { root });
-  const tenant = await makeTenant(call, "acme");
+  const { id: partner_id } = await expecting(201, call("POST", "/v1/partners", { name: "Partner" }));
+  const { id: tenant } = await expecting(
+    201,
+    call("POST", "/v1/tenants", { slug: "acme", name: "Acme", partner_id }),
+  );
+  await makeTenantType(call, tenant);
   for (const path of PATHS) {
     const ordering = path === "/ordered" ? "owner" : null;
     const body = { url: receiver.url(path), events: [TYPE], ordering, timeout_seconds: 30 };
     const { secret } = await expecting(201, call("POST", `/v1/tenants/${tenant}/webhooks`, body));
     receiver.secrets.set(path, secret);
   }
+  const setStatus = (status: string): Promise<unknown> =>
+    expecting(200, call("PATCH", `/v1/partners/${partner_id}`, { status }));
   const send = async (...names: string[]): Promise<void> => {
     const events = names.map((n) => ({ tenant, type: TYPE, owner: n[0], data: { n } }));
     const { status, text } = await call("POST", "/v1/events/batch", { events });
     assert.ok(status < 300, text);
   };
   using kv = await Deno.openKv(env.PM_STORE);
+  // The end of a suspension merges an endpoint's deliveries into one job.
+  await setStatus("suspended");
   await send("a1", "b1");
-  await eventually("each endpoint has one job with both open requests", async () => {
+  await eventually(
+    "all four deliveries are parked",
+    async () => (await Array.fromAsync(kv.list({ prefix: jobKeys.parkedAll() }))).length === 4,
+  );
+  await setStatus("active");
+  await eventually("each endpoint has one claimed job with both deliveries", async () => {
     const jobs = await Array.fromAsync(kv.list<Job>({ prefix: jobKeys.jobs() }));
-    return jobs.filter(({ value }) => value.kind === "deliver" && value.items.length === 2).length === 2;
+    return jobs.filter(({ value }) => value.kind === "deliver" && value.by && value.items.length === 2)
+      .length === 2;
   });
 
   // The copy is the standby. It has every row with its version, and misses the commits that follow.
