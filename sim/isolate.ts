@@ -21,6 +21,7 @@ import type { Rng } from "./rng.ts";
 import type { World } from "./world.ts";
 
 const HASH_KEY = new Uint8Array(32).fill(7);
+const CHECK_FOR_DROPS_MS = 5_000, CHECK_FOR_DROPS_UNTIL_MS = 180_000;
 
 export class Isolate {
   alive = true;
@@ -105,10 +106,15 @@ export class Isolate {
         jobShards: config.shards,
         doorbell: config.doorbell,
         hotHandOff: config.hotHandOff,
+        repairs: config.repairs ?? false,
         unknownTypes: "register",
         ...config.serviceSchedules && { retrySchedule },
       },
-      observer: { failed: (what, error) => this.#failed(what, error) },
+      observer: {
+        repaired: (endpoint, kind) =>
+          model.violated("repair", `${kind} at ${endpoint} was taken for dropped`),
+        failed: (what, error) => this.#failed(what, error),
+      },
     });
     this.#slowFilters(rng.fork("filters"));
     this.ingress = config.ingestion
@@ -135,6 +141,20 @@ export class Isolate {
     await this.system.start();
     this.ingress?.relay.start();
     this.serving = true;
+    if (this.world.config.repairs) this.#checkForDrops();
+  }
+
+  /** Checks far more often than the background task does, so that scans meet jobs on the move. */
+  #checkForDrops(): void {
+    const { world } = this;
+    this.#timers.after(CHECK_FOR_DROPS_MS, async () => {
+      if (!this.serving || world.clock.mono > CHECK_FOR_DROPS_UNTIL_MS) return;
+      await this.system.checkRange({}).then(
+        ({ events }) => world.tally.count("checked_for_drops", events),
+        (error) => this.#failed("repair", error),
+      );
+      this.#checkForDrops();
+    });
   }
 
   freeze(ms: number): void {

@@ -17,6 +17,8 @@ export interface Config {
   /** Each isolate has the HTTP app and a relay (`ingest/`), and `liveness.ts` probes them after the faults. */
   ingestion?: boolean;
   hotHandOff: boolean;
+  /** The check for dropped deliveries runs, and must find nothing. No seed draws this. */
+  repairs?: boolean;
   doorbell: boolean;
   shards: number;
   commitsInFlight: number;
