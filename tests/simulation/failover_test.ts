@@ -1,5 +1,6 @@
 /** Failovers and kills at chosen commits of a simulated world. Seeds reach these moments too seldom to guard them. */
 import assert from "node:assert/strict";
+import { setTransformation } from "../../actors/accounts/transformations.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { pause } from "../../lib/runtime/waits.ts";
@@ -7,10 +8,11 @@ import { controlKeys } from "../../lib/store/rows/control.ts";
 import { nobody } from "../../lib/store/rows/owners.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { MOODS } from "../../sim/acts.ts";
+import { NEVER_FAILS } from "../../sim/code.ts";
 import { FAMILY } from "../../sim/facts.ts";
 import { checkEnd } from "../../sim/final.ts";
 import type { HttpWay } from "../../sim/ingest/clients.ts";
-import type { Destination } from "../../sim/ingest/producers.ts";
+import { type Destination, INGESTED_TYPE } from "../../sim/ingest/producers.ts";
 import { CONFIG } from "../../sim/scenario.ts";
 import { PROBE_HOST, setUp } from "../../sim/setup.ts";
 import { World } from "../../sim/world.ts";
@@ -140,4 +142,20 @@ Deno.test("Q1: a line that is cached from lost commits lets no event overtake", 
     world.net.mood(PROBE_HOST, MOODS.hopeless);
     await post(1, "event", cart);
     await post(0, "event", cart);
+  }));
+
+Deno.test("O3: code that a failover lost does not run in place of the next version, which has its number", () =>
+  play(1, async ({ world, cart, post }) => {
+    const { id } = world.model.endpointAt(PROBE_HOST)!.now;
+    async function postWith(code: string): Promise<void> {
+      void setTransformation(world.isolates[0]!.system, id, code, null);
+      await world.clock.run(SECOND_MS);
+      await post(0, "event", cart);
+    }
+    const promote = world.stopReplication();
+    await postWith(INGESTED_TYPE);
+    promote();
+    await world.clock.run(2 * SECOND_MS);
+    await postWith(NEVER_FAILS);
+    assert.deepEqual([...world.model.states.values()].map(({ status }) => status), ["succeeded"]);
   }));

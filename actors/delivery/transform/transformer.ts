@@ -8,7 +8,7 @@
  *
  * An error of the code uses no attempt: the delivery is parked (`waiting_for_code.ts`). Nor does a busy sandbox (D4).
  */
-import { ApiError, invariant } from "../../../lib/errors.ts";
+import { ApiError } from "../../../lib/errors.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { Cache } from "../../../lib/runtime/cache.ts";
 import type { Sandbox } from "../../../lib/runtime/ports.ts";
@@ -68,9 +68,16 @@ export function makeTransformer(d: TransformerDeps): Transformer {
   const codes = new Cache<string, Pick<Run, "code" | "lenient">>(d.now, HOUR_MS, fitted(CODES_CACHED, d));
 
   async function runOf(endpoint: EndpointRow, version: number, event: StoredEvent): Promise<Run> {
-    const stored = await codes.get(`${endpoint.id} ${version}`, async () => {
+    // If a failover loses a version, its number is given to other code.
+    const stored = await codes.get(`${endpoint.id} ${version} ${endpoint.updated_at}`, async () => {
       const { value } = await d.kv.get(transformationKeys.transformation(endpoint.id, version));
-      invariant(typeof value?.code === "string", "an endpoint's version is written with its code");
+      if (typeof value?.code !== "string") {
+        throw new ApiError(
+          "unavailable",
+          "Cannot run the endpoint's transformation: the store has lost this version, as after a failover.",
+          "Try again. If that fails too, save the transformation again.",
+        );
+      }
       return { code: value.code, lenient: !value.strict };
     });
     return { endpoint, ...stored, envelope: event.body, rawType: event.raw_type };
