@@ -23,6 +23,7 @@ const DELIVER_MS = 10 * MINUTE_MS;
 /** The clock does not jump meanwhile. All relays have stopped when it returns. */
 export async function checkLiveness(world: World, cast: Cast, broken: () => boolean): Promise<void> {
   const { clock, model, clients, outbox } = world;
+  world.poisoned.clear();
   async function within(ms: number, what: string, isDone: () => boolean): Promise<void> {
     const end = clock.mono + ms;
     while (!broken() && !isDone() && clock.mono < end) await clock.run(SECOND_MS / 4, broken);
@@ -32,6 +33,11 @@ export async function checkLiveness(world: World, cast: Cast, broken: () => bool
   const isRelayed = (): boolean => outbox.rows.length + outbox.missing().length === 0;
 
   await within(RESUME_MS, "an isolate does not serve", () => world.serving.length === world.config.isolates);
+  await within(
+    RESUME_MS,
+    "an isolate still waits for the store",
+    () => !world.serving.some(({ ingress }) => ingress!.waitsForStore),
+  );
   await within(RESUME_MS, "a repeated request is not accepted", isAccepted);
   await within(RESUME_MS, "an emitted event is not in the store", isRelayed);
 
@@ -54,8 +60,8 @@ export async function checkLiveness(world: World, cast: Cast, broken: () => bool
 
   const numbers = new Set(probes.flatMap(({ numbers }) => numbers));
   const events = [...model.events.values()].filter(({ n }) => numbers.has(n!));
-  // An unreadable row or a dead letter holds up its owner until an operator acts. `final.ts` accounts for those.
-  const needsOperator = (): boolean => world.poisoned.size + model.jobs.dead.size > 0;
+  // A dead letter holds up its owner until an operator acts. `final.ts` accounts for those.
+  const needsOperator = (): boolean => model.jobs.dead.size > 0;
   await within(
     DELIVER_MS,
     "a new event is not delivered",

@@ -4,7 +4,7 @@ import { checkReceipt } from "../../actors/ingest/receipts.ts";
 import { makeRelayedEvents } from "../../actors/ingest/relayed_events.ts";
 import { Relay } from "../../actors/outbox/relay/relay.ts";
 import { hashKey, mintKey } from "../../lib/api_key_text.ts";
-import { BODY_DEADLINE_MS } from "../../lib/limits.ts";
+import { BODY_DEADLINE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { isText } from "../../lib/listen/plain_messages.ts";
 import { UNBOUNDED } from "../../lib/runtime/budget.ts";
 import { makeLog } from "../../lib/runtime/log.ts";
@@ -68,7 +68,7 @@ export class Ingress {
   readonly #services: Services;
   #app: App | null = null;
 
-  constructor(readonly isolate: Isolate, silence: AwayDeps["silence"]) {
+  constructor(readonly isolate: Isolate, readonly silence: AwayDeps["silence"]) {
     const { world, system, timers } = isolate, clock = (): number => world.clock.mono;
     const log = makeLog("off", system.now, () => {});
     this.away = new Away({ silence, timers, clock, log });
@@ -100,6 +100,11 @@ export class Ingress {
       works(): void {},
       requeued: (count) => world.tally.count("outbox_requeued", count),
     });
+  }
+
+  /** Whether a call that was sent into an outage is still waited for. */
+  get waitsForStore(): boolean {
+    return (["read", "write"] as const).some((kind) => (this.silence?.(kind).ms ?? 0) > SECOND_MS);
   }
 
   /** Never settles if the isolate dies first. */

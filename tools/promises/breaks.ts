@@ -60,7 +60,7 @@ export const BREAKS: readonly Break[] = [
   {
     invariant: "J2",
     fault: "a job row is deleted while some of its results are open",
-    was: "if (!close) return;",
+    was: "if (!close) return this.#keepOpen(claim);",
     is: "",
     test: "after a crash with half of a job recorded",
   },
