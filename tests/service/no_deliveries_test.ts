@@ -3,7 +3,9 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
-import { expecting, makeEndpoint, makeTenant, TYPE } from "../process/support/api.ts";
+import { Visitor } from "../console/support.ts";
+import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../process/support/api.ts";
+import { FIRST_KEY } from "../process/support/process.ts";
 import { startReceiver } from "../process/support/receiver.ts";
 import { eventually, within } from "../support/within.ts";
 import { World } from "../transfer/support.ts";
@@ -23,9 +25,10 @@ Deno.test("no deliveries: nothing leaves, the backlog stays as it is, and a norm
   const copy = await world.start("pm", {
     ...env,
     PM_DELIVERIES: "off",
+    PM_FIRST_KEY: FIRST_KEY,
     PM_OUTBOX: `postgres://a:b@${address}/shop`,
   });
-  const { api } = copy, tenant = await makeTenant(api, "acme");
+  const api = makeApi(copy.port, FIRST_KEY), tenant = await makeTenant(api, "acme");
   const { id } = await makeEndpoint(api, tenant, receiver.url("/in"));
   const auth = { type: "oauth2", token_url: `http://${address}/token`, client_id: "a", client_secret: "b" };
   const body = { url: `http://${address}/in`, events: ["*"], auth };
@@ -54,6 +57,9 @@ Deno.test("no deliveries: nothing leaves, the backlog stays as it is, and a norm
   ) {
     assert.match(JSON.stringify(await expecting(200, response)), /Deliveries are off/);
   }
+  const visitor = new Visitor(copy.service, `http://127.0.0.1:${copy.port}`);
+  await visitor.signIn(FIRST_KEY);
+  assert.match((await visitor.get(`/console/${tenant}`)).text, /Deliveries are off/);
   await within("it is idle", copy.service.system.idle());
   assert.deepEqual(await jobs(), backlog);
   await copy.service.stop();

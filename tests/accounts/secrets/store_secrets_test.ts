@@ -10,6 +10,7 @@ import { parseConfig } from "../../../runtimes/deno/config.ts";
 import { noNames } from "../../support/no_names.ts";
 import { expecting, makeApi, makeEndpoint } from "../../process/support/api.ts";
 import { type Env, FIRST_KEY } from "../../process/support/process.ts";
+import { startReceiver } from "../../process/support/receiver.ts";
 import { eventually } from "../../support/within.ts";
 import { newSecrets } from "../../transfer/rows.ts";
 import { type Running, World } from "../../transfer/support.ts";
@@ -75,11 +76,21 @@ Deno.test("secrets: a new store takes others, but not beside a running instance"
 Deno.test("secrets: the refusal's code replaces lost ones, once, and is audited", async () => {
   await using world = new World();
   await fill(world);
+  await fill(world); // one of the two endpoints stays unreadable
+  await using receiver = startReceiver();
   const fresh = newSecrets(), refusal = await tryStart(world, fresh);
   assert.match(refusal, /You lose:[^]*signing secrets[^]*every API key[^]*cursors/);
   const PM_REPLACE_SECRETS = /PM_REPLACE_SECRETS=(\S+)/.exec(refusal)![1]!;
   assert.equal(await tryStart(world, { ...fresh, PM_REPLACE_SECRETS: "yes" }), refusal);
-  const { api, service } = await world.start("pm", { ...fresh, PM_REPLACE_SECRETS });
+  const { api, service } = await world.start("pm", {
+    ...fresh,
+    PM_REPLACE_SECRETS,
+    PM_ALLOWED_TARGETS: receiver.target,
+  });
+  const path = `/v1/webhooks/${(await expecting(200, api("GET", "/v1/webhooks"))).data[0].id}`;
+  await expecting(200, api("POST", `${path}/rotate-secret`, { overlap_hours: 0 }));
+  await expecting(200, api("PATCH", path, { url: receiver.url("/in") }));
+  assert.equal((await expecting(200, api("POST", `${path}/test`))).status, "succeeded");
   assert.match(JSON.stringify(await expecting(200, api("GET", "/v1/audit-events"))), /secrets\.replaced/);
   await service.stop();
   assert.equal(await tryStart(world, fresh), "started");
