@@ -37,7 +37,8 @@ Deno.test("store copy: after kill -9 of the command and of the target, the same 
   }
   await using _target = await startService(place.env);
   const { code, stdout, stderr } = await pmail(world.env, ...args);
-  assert.deepEqual([code, stderr, pages], [0, "Resuming after 1800 rows.\n", 4]);
+  const notices = stderr.replace(/^\d+ rows \w+\n/gm, ""); // a slow run also prints its progress
+  assert.deepEqual([code, notices, pages], [0, "Resuming after 1800 rows.\n", 4]);
   assert.match(stdout, /2800 rows.*\nThe service runs on it now/);
   assert.deepEqual((await contentsOf(place.env.PM_STORE!)).rows, (await contentsOf(file)).rows);
   await expecting(200, makeApi(port, FIRST_KEY)("GET", "/v1/tenants"));
