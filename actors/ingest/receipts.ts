@@ -79,8 +79,8 @@ class FencedTurn implements Checkpoints {
   #fence: Pick<KvEntryMaybe<ReceiptsRow>, "value" | "versionstamp"> = { value: null, versionstamp: null };
   /** By owner, its last event in this turn so far. */
   readonly #last = new Map<string, GivenId>();
-  /** Rows that exist only if the turn's commits do. */
-  readonly #proofs: Key<EventAlias>[] = [];
+  /** Rows that exist only if the turn's commits do, by versionstamp: one row proves its whole commit. */
+  readonly #proofs = new Map<string | AcceptedEvent, Key<EventAlias>>();
 
   constructor(readonly d: ReceiptDeps, readonly after: string | null) {
     this.#chain = after === null ? d.ids.ulid() : chainOf(after);
@@ -100,18 +100,22 @@ class FencedTurn implements Checkpoints {
 
   readonly run: Checkpoints["run"] = async (owner, command) => {
     const previous = this.#last.get(nameOf(owner));
-    let runs = 0;
+    let runs = 0, commit: string | undefined;
     const results = await this.d.owners.run(owner, async (tx) => {
       if (runs++ > 0) await this.readFence();
       if (previous !== undefined && await tx.appendedAs(previous) === null) throw new StaleReceipt();
       tx.check({ key: this.#key, versionstamp: this.#fence.versionstamp });
+      tx.onCommit((versionstamp) => commit = versionstamp);
       return await command(tx);
     });
     const accepted = results.filter(isAccepted), fresh = accepted.findLast(({ duplicate }) => !duplicate);
     // New events share one commit. Each duplicate may come from another.
     for (const event of accepted) {
       if (event.event_id === null || !event.duplicate && event !== fresh) continue;
-      this.#proofs.push(eventKeys.eventAlias(event.event_id, owner));
+      this.#proofs.set(
+        event.duplicate ? event : commit ?? event,
+        eventKeys.eventAlias(event.event_id, owner),
+      );
     }
     const last = (fresh ?? accepted.at(-1))?.event_id;
     if (last && !isNobody(owner)) this.#last.set(nameOf(owner), last);
@@ -129,7 +133,9 @@ class FencedTurn implements Checkpoints {
       if (tries === MAX_ISSUED) throw new StaleReceipt();
       await this.readFence();
     }
-    if ((await getAll(d.kv, this.#proofs)).some(({ value }) => value === null)) throw new StaleReceipt();
+    if ((await getAll(d.kv, [...this.#proofs.values()])).some(({ value }) => value === null)) {
+      throw new StaleReceipt();
+    }
     return id;
   }
 }

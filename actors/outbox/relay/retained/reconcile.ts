@@ -30,12 +30,16 @@ export async function reconcile(session: OutboxSession, d: ReconcileDeps): Promi
     return false;
   }
 
-  const found = await check([]);
-  if (found === null || found.surviving.includes(receipt)) {
-    if (await soon(session.take("none")) === null) return false;
-    // The age counts up to the check, however long ago that was.
-    return await soon(session.expire(found === null ? MAX_RETAINED_MS : RETAINED_MS + clock() - began));
-  }
+  const expire = async (ageMs: number): Promise<boolean> =>
+    await soon(session.take("none")) !== null && await soon(session.expire(ageMs));
+
+  const found = await check([]).catch(async (error) => {
+    await expire(MAX_RETAINED_MS);
+    throw error;
+  });
+  if (found === null) return await expire(MAX_RETAINED_MS);
+  // The age counts up to the check, however long ago that was.
+  if (found.surviving.includes(receipt)) return await expire(RETAINED_MS + clock() - began);
 
   if (!await takeUnchanged()) return false;
   const tenants = await soon(session.tenantsAfter(found.surviving)), deleted: string[] = [];
