@@ -147,7 +147,7 @@ export class Isolate {
   /** Checks far more often than the background task does, so that scans meet jobs on the move. */
   #checkForDrops(): void {
     const { world } = this;
-    this.#timers.after(CHECK_FOR_DROPS_MS, async () => {
+    this.timers.after(CHECK_FOR_DROPS_MS, async () => {
       if (!this.serving || world.clock.mono > CHECK_FOR_DROPS_UNTIL_MS) return;
       await this.system.checkRange({}).then(
         ({ events }) => world.tally.count("checked_for_drops", events),
