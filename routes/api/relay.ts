@@ -8,9 +8,7 @@ import { MAX_SENT_EVENTS } from "../../lib/limits.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 import { BATCH_ITEMS, batchEvents, batchResults, readBatch, showBatch } from "./send_events.ts";
 
-const receiptId = z.string().regex(/^[0-9A-Z]{26}\.[0-9A-Z]{26}$/, "must be a receipt of this service").meta({
-  examples: ["01K6Z8Q4T5V7W9X1Y3A5B7C9D1.01K6Z8R2M4N6P8Q0R2S4T6V8W0"],
-});
+const receiptId = z.string().regex(/^[0-9A-Z]{26}\.[0-9A-Z]{26}$/, "must be a receipt of this service");
 
 const common = {
   method: "POST",

@@ -70,6 +70,16 @@ const BODIES: Readonly<Record<string, unknown>> = {
     identity_id: `idn_${ULID}`,
     reason: "requested by the customer",
   },
+  post_relay_events: {
+    after: null,
+    events: [{
+      tenant: "customer_42",
+      type: "order.paid",
+      event_id: "paid-1001",
+      data: { order_id: "ord_1001" },
+    }],
+  },
+  post_relay_check: { receipt: "01K6Z8Q4T5V7W9X1Y3A5B7C9D1.01K6Z8R2M4N6P8Q0R2S4T6V8W0", tenants: [] },
   put_outboxes_by_name: {
     waiting: 3,
     oldest_at: "2026-10-01T00:00:00Z",
