@@ -4,7 +4,7 @@
  * the audit row also says what the edit did to matching.
  */
 import { PREFIX, ulidFloor } from "../../../lib/ids.ts";
-import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { DAY_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { isServiceEvent, takes } from "../../../lib/match.ts";
 import { rowsIn } from "../../../lib/store/events/blocks.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
@@ -58,7 +58,8 @@ export class EndpointHistory {
   matched(event: CheckedEvent): boolean | Doubt {
     if (event.at <= this.knownFrom) return "rules_changed";
     const later = this.changes.filter((change) => follows(change, event));
-    if (later.some(({ action }) => action === CREATED)) return false;
+    const created = later.find(({ action }) => action === CREATED);
+    if (created !== undefined) return created.at < event.at && "rules_changed";
     const edits = later.filter(({ action }) => action === EDITED).map(({ before }) => before);
     if (!edits.every((before) => before !== undefined)) return "rules_changed";
     // The fan-out may have run under any version since the event, so all of them must take it.
@@ -91,9 +92,7 @@ export class EndpointHistory {
   }
 }
 
-/** Times decide, unless they are so close that the order of the two commits may differ from them. */
+/** Times decide, unless a change just before the event was committed after it. Copied rows may share a commit. */
 function follows({ at, versionstamp }: Change, event: CheckedEvent): boolean {
-  if (at > event.at) return true;
-  if (versionstamp === event.versionstamp) return at > event.at - SECOND_MS;
-  return at > event.at - LATE_COMMIT_MS && versionstamp > event.versionstamp;
+  return at > event.at || at > event.at - LATE_COMMIT_MS && versionstamp > event.versionstamp;
 }

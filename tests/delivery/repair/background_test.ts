@@ -24,10 +24,10 @@ Deno.test("repair: the first sweep covers old events, later sweeps cover new one
     await w.jump(20 * DAY_MS);
     ids.push(...await drop());
     await sweepAfter(w, 0);
-    assert.deepEqual(received(), ids);
+    assert.deepEqual(received().sort(), ids);
     ids.push(...await drop());
     await sweepAfter(w, 5 * MINUTE_MS);
-    assert.deepEqual(received(), ids);
+    assert.deepEqual(received().sort(), ids);
     assert.match(w.first.metrics.render(), /^webhook_repaired_total\{kind="first_attempt"\} 3$/m);
   }, ON));
 

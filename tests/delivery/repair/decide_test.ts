@@ -45,6 +45,11 @@ const skipAll: Step = ({ w, endpoint }) =>
   setTransformation(w.first.system, endpoint.id, "export default () => ({ cancel: true })", null);
 const dropAndErase: Step = async (s) =>
   await changeEvent(s.w.store, (await s.drop())[0]!.slice(4) as EventKey, { body: null });
+const copyInOneCommit: Step = async ({ w }) => {
+  const commit = w.store.atomic();
+  for await (const { key, value } of w.store.list({ prefix: [] })) commit.set(key, value);
+  await commit.commit();
+};
 const disable = edit({ enabled: false }), enable = edit({ enabled: true });
 const takeOther = edit({ events: ["order.sent"] }), takeBoth = edit({ events: ["order.*"] });
 
@@ -55,6 +60,7 @@ const CASES: [what: string, steps: Step[], expected: "sent" | "not sent" | Doubt
   ["a rotation by an earlier release", [drop, rotate, asEarlierRelease], "sent"],
   ["disabled and enabled since", [drop, disable, enable], "sent"],
   ["disabled by a 410, and enabled since", [drop, respond(410), append, enable], "sent"],
+  ["the store was copied", [drop, copyInOneCommit], "sent"],
   ["a cancel before the event", [cancel, drop], "sent"],
 
   ["delivered", [append], "not sent"],
