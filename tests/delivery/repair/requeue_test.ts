@@ -1,7 +1,9 @@
 /** J1: a dropped delivery gets a job again: once, in order, and as the attempt that was lost. */
 import assert from "node:assert/strict";
+import { checkRange } from "../../../actors/delivery/repair/check_range.ts";
 import type { EventKey } from "../../../lib/ids.ts";
 import { DAY_MS, LEAST_CHECKS_PER_COMMIT, MINUTE_MS } from "../../../lib/limits.ts";
+import { realTimers } from "../../../lib/runtime/ports.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { attempts, changeEvent, jobs } from "../../support/rows.ts";
 import { check, deleteJobs, finished, ORDERED, repairsLogged, scene, URL } from "./support.ts";
@@ -73,6 +75,23 @@ Deno.test("repair: a job that moves behind two scans is not queued a second time
     };
     assert.equal((await check(w)).dropped, 0);
     assert.equal(escapes, 3);
+  }));
+
+Deno.test("repair: a check does not queue what another one has queued since its last scan", () =>
+  scene({}, async ({ w, drop }) => {
+    const other = await w.isolate();
+    await drop();
+    await Promise.all(w.isolates.map(({ system }) => system.flow.pump.stop()));
+    // The second check runs to its end while the first reads the audit trail, just before its commit.
+    const deps = {
+      ...other.system.flow.d,
+      timers: realTimers,
+      poke() {},
+      betweenRecords: other.system.flow.recorder.between,
+    };
+    w.first.kv.beforeRead = async ([family]) => void (family === "audit" && await checkRange({}, deps));
+    assert.equal((await check(w)).repaired, 0);
+    assert.equal((await jobs(w)).length, 1);
   }));
 
 Deno.test("repair: a dry run and a range that excludes the event write nothing", () =>
