@@ -9,6 +9,8 @@ import { type Endpoint, ENDPOINTS, type Ledger } from "./ledger.ts";
 const FAILURE_RATE: Record<Endpoint, number> = { healthy: 0, failing: 0.25, ordered: 0.1 };
 /** Responses of different speed make a job record its results in parts, and keep requests in flight at each fault. */
 const MAX_RESPONSE_MS: Record<Endpoint, number> = { healthy: 0, failing: 100, ordered: 20 };
+/** A few responses of the healthy endpoint take long enough to span a failover. */
+const SLOW_RATE = 0.05, MAX_SLOW_RESPONSE_MS = 8_000;
 /** So many retries that no delivery runs out of them by chance. */
 const RETRY_SCHEDULE_SECONDS: number[] = Array(30).fill(1);
 
@@ -18,7 +20,8 @@ export function startEndpoints(ledger: Ledger, random: () => number): Receiver {
     if (error !== null) return 401;
     const endpoint = path.slice(1) as Endpoint, succeeded = random() >= FAILURE_RATE[endpoint];
     ledger.receive(JSON.parse(body).data.n, endpoint, { id, succeeded, at: Date.now() });
-    await pause(random() * MAX_RESPONSE_MS[endpoint]);
+    const isSlow = endpoint === "healthy" && random() < SLOW_RATE;
+    await pause(random() * (isSlow ? MAX_SLOW_RESPONSE_MS : MAX_RESPONSE_MS[endpoint]));
     return succeeded ? 204 : 500;
   });
 }
