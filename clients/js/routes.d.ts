@@ -328,7 +328,7 @@ export interface Routes {
     delete(): Promise<void>;
   };
   readonly doctor: {
-    /** Check everything that a delivery needs. It takes a few seconds, and changes nothing. */
+    /** Check everything that a delivery needs. It takes a few seconds. Only `deep` changes anything. */
     run(body?: DoctorRun, options?: CallOptions): Promise<Doctor>;
   };
   readonly deadLetters: {
@@ -3099,6 +3099,16 @@ export type BrandingPut = {
 export type DoctorRun = {
   /** Checks to leave out. */
   skip?: Array<"dns" | "endpoints" | "smtp" | "concurrency">;
+  /** In place of the other checks, find and repair the dropped deliveries of a page of events. */
+  deep?: {
+    /** From this time on. A date alone means 00:00 UTC. */
+    since?: string;
+    /** Before this time. A date alone means 00:00 UTC, so that day is not included. */
+    until?: string;
+    cursor?: string;
+    /** Count dropped deliveries, and repair nothing. */
+    dry_run?: boolean;
+  };
 };
 
 export type Doctor = {
@@ -3112,6 +3122,24 @@ export type Doctor = {
     /** What to do about it. Null: nothing. */
     mend: string | null;
   }>;
+  deep?: {
+    /** Events that were checked. */
+    events: number;
+    /** Deliveries that had neither a final result nor a job. */
+    dropped: number;
+    /** How many of the dropped deliveries this check repaired. */
+    repaired: number;
+    /** Deliveries that may have been dropped. They are not sent. */
+    uncertain: number;
+    /** The first 100 uncertain deliveries. */
+    uncertain_examples: Array<{
+      webhook_id: string;
+      event_id: string;
+      reason: "rules_changed" | "disabled" | "cancelled" | "retention";
+    }>;
+    /** Null: the whole range has been checked. */
+    next_cursor: string | null;
+  };
 };
 
 export type DeadLetter = {

@@ -743,7 +743,7 @@ class Branding(Group):
 
 class Doctor(Group):
     def run(self, body: Optional[Mapping[str, Any]] = None, *, idempotency_key: Optional[str] = None) -> Any:
-        """Check everything that a delivery needs. It takes a few seconds, and changes nothing."""
+        """Check everything that a delivery needs. It takes a few seconds. Only `deep` changes anything."""
         return self._call("POST", ("v1", "platform", "doctor"), body=body, idempotency_key=idempotency_key)
 
 
