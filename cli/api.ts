@@ -75,6 +75,7 @@ export function openApi(
       );
     }
     const refused = refusal(response.status, text, origin);
+    refused.status = response.status;
     if (response.status !== 429 || waiter === null) throw refused;
     return await request(
       sent,

@@ -25,6 +25,9 @@ export class CommandLineError extends Error {}
 
 /** The command was refused or failed, and the message says what to do: exit code 1. */
 export class Refused extends Error {
+  /** The HTTP status, if a response is the cause. */
+  status?: number;
+
   constructor(readonly code: string, message: string, readonly fix: string, readonly details?: unknown) {
     super(message);
   }

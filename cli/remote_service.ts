@@ -15,6 +15,10 @@ import { Refused } from "./command.ts";
 /** A service without the relay's routes is asked for them again after this time. It may have been upgraded. */
 const RETRY_ROUTES_MS = 10 * SECOND_MS;
 
+/** An earlier release lacks the relay's routes, and a proxy that was set up for one may block them. */
+const lacksRoute = ({ code, status = 0 }: Refused): boolean =>
+  code === "route_not_found" || code === "unexpected_answer" && [401, 403, 404, 405].includes(status);
+
 export class RemoteService implements RelayService {
   #lacksRoutesUntil = -Infinity;
 
@@ -64,7 +68,7 @@ export class RemoteService implements RelayService {
     try {
       return await this.api.call("POST", path, body);
     } catch (error) {
-      if (!(error instanceof Refused && error.code === "route_not_found")) throw error;
+      if (!(error instanceof Refused && lacksRoute(error))) throw error;
       this.#lacksRoutesUntil = this.clock() + RETRY_ROUTES_MS;
       return null;
     }
