@@ -101,9 +101,6 @@ export function registerChores(d: ChoresDeps): Chores {
         recover: () => d.heartbeat.glance(),
         glance: () => d.pump.glance(),
         progress: run.progress,
-        // A pending platform event has a job (J1), or else the repair finds it. So an instance that was started only
-        // for this sweep, on a store without jobs, spares that read.
-        skipsPending: () => repairer !== null && !isWarm && d.pump.sawJobAt === -Infinity,
         sawParked() {
           sawParkedAt = d.now();
           background.wake("deleted");
@@ -128,7 +125,9 @@ export function registerChores(d: ChoresDeps): Chores {
       wakeAll([...resumable, ...ofWaiting]);
     },
     async sweep() {
-      wakeAll([...resumable, ...repair]);
+      wakeAll(resumable);
+      // A platform that starts an instance for each sweep bills every read, also that of the repair's due time.
+      if (isWarm || isTimeForOldRows(d.now())) wakeAll(repair);
       d.pump.whenJobsExist(() => wakeAll(ofWaiting));
       await wakeAll(maintenance);
       isWarm = true;

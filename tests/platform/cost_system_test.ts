@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { HOUR_MS } from "../../lib/limits.ts";
+import { repairKeys } from "../../lib/store/rows/repair.ts";
 import { type RetentionRow, storeKeys } from "../../lib/store/rows/store.ts";
 import { startReceiver } from "../process/support/receiver.ts";
 import { IDLE_MS } from "../support/platform/platform.ts";
@@ -87,12 +88,14 @@ Deno.test(`an idle application that only the cron wakes reads ${MAX_IDLE_READ_UN
   using kv = await Deno.openKv(store.url);
   const pass: RetentionRow = { phase: "tenants", after: null, due: Date.now() + HOUR_MS };
   await kv.set(storeKeys.retention(), pass);
+  await kv.set(repairKeys.progress(), { cursor: "", due: pass.due, lines_due: pass.due });
   await minute(); // may find something left to do
   platform.idleMs = IDLE_MS;
   await minute();
   const { families } = store.ledger, { readUnits } = store.ledger.total();
-  // What is old, and what waits in a line for nothing, is looked for every ten minutes by the clock.
-  const tenth = (families.retention?.readUnits ?? 0) + (families.place?.readUnits ?? 0);
+  // What is old or dropped, and what waits in a line for nothing, is looked for every ten minutes by the clock.
+  const tenth = (families.retention?.readUnits ?? 0) + (families.place?.readUnits ?? 0) +
+    (families.retention ? families.repair?.readUnits ?? 0 : 0);
   // An instance writes its heartbeat at start and deletes it at the end. On a busy machine it lives to write more.
   const laterBeats = Math.max(0, families.instance.writes - 2);
   assert.ok(

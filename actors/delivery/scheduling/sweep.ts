@@ -21,8 +21,6 @@ export interface SweepDeps extends WaitingDeps {
   recover(): Promise<void>;
   /** Looks for due rows, unless that was done a moment ago. */
   glance(): void;
-  /** True: pending platform events are not looked for in this sweep. */
-  skipsPending?(): boolean;
   /** Something is parked. Called once in a sweep. */
   sawParked?(): void;
   /** Called for each parked row. */
@@ -33,7 +31,7 @@ const MAX_PENDING = 100;
 
 export async function sweep(d: SweepDeps): Promise<void> {
   await d.recover();
-  if (!d.skipsPending?.()) await refanPlatformEvents(d);
+  await refanPlatformEvents(d);
   let refreshed: Promise<void> | null = null; // there is hardly ever anything parked
   /** By the first row of each endpoint. */
   const wasRefused = new Map<EndpointId, boolean>();
