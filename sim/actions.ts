@@ -10,7 +10,7 @@ import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
 import type { EndpointRow } from "../lib/store/rows/endpoints.ts";
 import { eventKeys } from "../lib/store/rows/events.ts";
 import type { PlaceRow } from "../lib/store/rows/order.ts";
-import type { OwnerRef } from "../lib/store/rows/owners.ts";
+import { isNobody, type OwnerRef } from "../lib/store/rows/owners.ts";
 import { loss } from "../lib/store/rows/recoveries.ts";
 import {
   createEndpoint,
@@ -53,6 +53,8 @@ export function act(world: World, cast: Cast, step: Step): void {
 const ACTIONS: Record<StepKind, (stage: Stage) => Promise<unknown> | void> = {
   append: (s) => void s.world.producers.append(s.isolate, ...anyEvents(s, 1)),
   burst(s) {
+    const { hotHandOff, maxPerEndpoint } = s.world.config;
+    if (!hotHandOff && maxPerEndpoint > 1 && s.rng.chance(0.8)) return backlog(s);
     for (let i = s.rng.between(1, 4); i > 0; i--) {
       s.world.producers.append(
         s.isolate,
@@ -194,6 +196,15 @@ function anyEvents({ cast, rng }: Stage, count: number): [OwnerRef, Wanted[]] {
   const owner = rng.pick(cast.owners);
   const identity = owner.kind === "mailbox" ? owner.id as IdentityId : null;
   return [owner, Array.from({ length: count }, () => ({ type: rng.pick(TYPES), identity }))];
+}
+
+/** Events are some seconds old when the pump finds them, and succeed together. Such attempts share their rows. */
+async function backlog(s: Stage): Promise<void> {
+  const { world, cast, isolate } = s;
+  for (const host of cast.hosts) world.net.mood(host, MOODS.healthy);
+  const ownerless = { ...s, cast: { ...cast, owners: cast.owners.filter(isNobody) } };
+  await world.producers.answer(world.producers.append(isolate, ...anyEvents(ownerless, 16)));
+  world.clock.jump(5 * SECOND_MS);
 }
 
 /**

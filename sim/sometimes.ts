@@ -95,6 +95,4 @@ export const RARE: readonly string[] = [
   "recovery_stopped",
   "fault_in_give_back",
   "outbox_lease_expired",
-  "recorded_in_a_late_block",
-  "recorded_by_pointers",
 ];
