@@ -3,6 +3,8 @@ import { hash } from "node:crypto";
 import { provePepper, requireStoreSecrets } from "../actors/accounts/secrets/store_secrets.ts";
 import { secretChecksOf } from "../actors/accounts/transfer/secret_checks.ts";
 import { HOUR_MS } from "../lib/limits.ts";
+import { countEndpoints } from "../actors/accounts/secrets/master_key.ts";
+import { unprovenIn } from "../actors/accounts/secrets/verdict.ts";
 import type { BackgroundRunner } from "../lib/runtime/background/runner.ts";
 import type { KeyRow } from "../lib/store/rows/control.ts";
 import type { SecretsRecord } from "../lib/store/rows/store.ts";
@@ -35,8 +37,15 @@ async function checkAndLog(foundation: Foundation): Promise<SecretsRecord> {
   const { host: { random, storage }, config, opened: { kv }, now, telemetry: { log } } = foundation;
   const { wrong, endpoints, record } = await requireStoreSecrets({ kv, now, random, storage }, config);
   for (const variable of wrong) log.warn("secret_replaced", { variable });
-  if (endpoints.unreadable > 0) {
-    log.warn("endpoints_unreadable", { count: endpoints.unreadable, reason: "pmail_doctor_lists_them" });
+  for (const variable of unprovenIn(record)) {
+    log.warn("secret_unverified", { variable, reason: "keep_the_value_of_the_earlier_release" });
+  }
+  // The verdict accepts endpoints whose key is known to be lost. They still receive nothing.
+  const { unreadable } = record.lost_master_keys.length > 0
+    ? await countEndpoints(kv, record.master_keys)
+    : endpoints;
+  if (unreadable > 0) {
+    log.warn("endpoints_unreadable", { count: unreadable, reason: "pmail_doctor_lists_them" });
   }
   return record;
 }

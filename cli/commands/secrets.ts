@@ -2,11 +2,12 @@
  * `pmail secrets rotate-master` seals everything again under PM_MASTER_KEY_NEXT. `pmail secrets export` prints the
  * secrets that a trial generated.
  */
+import { countEndpoints } from "../../actors/accounts/secrets/master_key.ts";
 import { rotateMaster } from "../../actors/accounts/secrets/rotate_master.ts";
-import { keptSecrets, secretsPath } from "../../lib/settings/local_secrets.ts";
+import { keptSecrets, secretsOfRow, secretsPath } from "../../lib/settings/local_secrets.ts";
 import { isNewFile } from "../../lib/settings/store_setting.ts";
 import { realNow, realRandom } from "../../lib/runtime/ports.ts";
-import { makeSealer } from "../../lib/runtime/seal.ts";
+import { kidOf, makeSealer } from "../../lib/runtime/seal.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
 import { type Command, type Line, openStore, Refused, withStore } from "../command.ts";
 import { storeOption } from "../store_argument.ts";
@@ -85,8 +86,21 @@ async function exportSecrets(line: Line): Promise<void> {
     throw refused("there is no such store", "Name it with --store or PM_STORE.");
   }
   const { kv } = await openStore(host, store);
-  const secrets = await keptSecrets(store, kv, host.storage).finally(() => kv.close());
-  if (secrets === null) throw refused("none are kept with it", "Take them from the settings of its service.");
-  // The empty first line ends a last line that lacks its line feed.
-  line.answer(secrets, Object.entries(secrets).map(([name, value]) => `\n${name}=${value}`).join(""));
+  try {
+    const secrets = await keptSecrets(store, kv, host.storage);
+    if (secrets === null) {
+      throw refused("none are kept with it", "Take them from the settings of its service.");
+    }
+    const { total, unreadable } = await countEndpoints(kv, [kidOf(secretsOfRow(secrets).masterKey.bytes)]);
+    if (unreadable > 0) {
+      line.notice(
+        `warning: this PM_MASTER_KEY cannot decrypt ${unreadable} of ${total} endpoints. ` +
+          "If the master key was rotated or replaced, use the newer key instead.",
+      );
+    }
+    // The empty first line ends a last line that lacks its line feed.
+    line.answer(secrets, Object.entries(secrets).map(([name, value]) => `\n${name}=${value}`).join(""));
+  } finally {
+    kv.close();
+  }
 }

@@ -1,4 +1,5 @@
 /** Whether a service with these settings would accept the store's secrets. */
+import { unprovenIn } from "../../actors/accounts/secrets/verdict.ts";
 import { inspectSecrets, type SecretsDeps } from "../../actors/accounts/secrets/store_secrets.ts";
 import { failed, type Finding, ok } from "../../actors/doctor/finding.ts";
 import type { Config } from "../../lib/settings/config.ts";
@@ -6,8 +7,7 @@ import type { Config } from "../../lib/settings/config.ts";
 export async function checkSecrets(d: SecretsDeps, config: Config): Promise<Finding> {
   const { refusal, record } = await inspectSecrets(d, config);
   if (refusal !== null) return failed("secrets", refusal.problem, refusal.fix.join("\n    "));
-  const unproven = Object.entries({ PM_KEY_PEPPER: record.pepper, PM_HASH_KEY: record.hash_key })
-    .flatMap(([name, recorded]) => recorded.unproven ? name : []);
+  const unproven = unprovenIn(record);
   return ok(
     "secrets",
     unproven.length === 0

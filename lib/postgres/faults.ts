@@ -79,7 +79,8 @@ export const PG_FAULTS = {
   other_service: {
     what: "belongs to another service",
     fix:
-      "Leave it out of this service's PM_OUTBOX. Or shall this one have its events? Then leave it out of the other's, " +
+      "A service is known by its PM_HASH_KEY: if this one has relayed the database before, set the key that it had then. " +
+      "Otherwise leave the database out of this service's PM_OUTBOX. Or shall this one have its events? Then leave it out of the other's, " +
       "and say: pmail outbox release --postgres URL",
   },
   locked: {

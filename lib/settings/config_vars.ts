@@ -68,7 +68,8 @@ const secret = z.string().transform((text, context) => {
   context.addIssue({
     code: "custom",
     message:
-      `must be ${SECRET_BYTES} bytes in base64 (44 characters); generate one with: openssl rand -base64 32`,
+      `must be ${SECRET_BYTES} bytes in base64 (44 characters), and a path belongs in its _FILE setting. ` +
+      "A store in use needs the value it ran with. For a new key, generate one with: openssl rand -base64 32",
   });
   return z.NEVER;
 });

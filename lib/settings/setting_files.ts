@@ -77,7 +77,9 @@ function faultOf(name: string, path: string, problem: string, files: Files): str
   const artifact = artifactIn(path);
   return artifact !== null
     ? `${variable} ${artifact}.`
-    : `${variable} names a path in ${resolve(".")} that ${problem}. The value itself belongs in ${name}.`;
+    : `${variable} names a path in ${
+      resolve(".")
+    } that ${problem}. Correct the path. The value itself belongs in ${name}.`;
 }
 
 function read(name: string, path: string, files: Files): Content {

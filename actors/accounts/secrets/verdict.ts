@@ -49,6 +49,12 @@ export interface Verdict {
   code: string;
 }
 
+/** The secrets that the rows of an earlier release have not confirmed. */
+export const unprovenIn = ({ pepper, hash_key }: SecretsRecord): string[] =>
+  Object.entries({ PM_KEY_PEPPER: pepper, PM_HASH_KEY: hash_key }).flatMap(([name, { unproven }]) =>
+    unproven ? name : []
+  );
+
 export async function judgeSecrets(
   d: VerdictDeps,
   secrets: Secrets,

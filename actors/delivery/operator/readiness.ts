@@ -34,11 +34,8 @@ const ANSWER_WITHIN_MS = 2 * SECOND_MS;
 /** Never rejects and takes at most 2 s: a store that hangs is an answer, too. */
 export async function readiness(d: ReadinessDeps): Promise<Check[]> {
   const beat = await read(d);
-  return [
-    store(beat),
-    heartbeat(beat, d.now(), d.fault?.() ?? null),
-    work(d.working(), d.ingestionStuckMs?.() ?? null),
-  ];
+  const needs = [store(beat), heartbeat(beat, d.now(), d.fault?.() ?? null)];
+  return [...needs, work(d.working(), d.ingestionStuckMs?.() ?? null, needs.every(({ ok }) => ok))];
 }
 
 type Beat = { row: Heartbeat | null } | { fault: string };
@@ -87,7 +84,7 @@ function heartbeat(beat: Beat, now: number, fault: StoreFault | null): Check {
   );
 }
 
-function work(working: boolean, stuckMs: number | null): Check {
+function work(working: boolean, stuckMs: number | null, hasStore: boolean): Check {
   if (working && stuckMs !== null) {
     const message = `Ingestion is stuck: a request with events has been in progress for ${
       Math.round(stuckMs / SECOND_MS)
@@ -95,6 +92,10 @@ function work(working: boolean, stuckMs: number | null): Check {
     return { name: "work", ok: false, message };
   }
   return working
-    ? { name: "work", ok: true, message: "Events are accepted and delivered." }
+    ? {
+      name: "work",
+      ok: true,
+      message: hasStore ? "Events are accepted and delivered." : "The instance waits for its store.",
+    }
     : { name: "work", ok: false, message: "The instance is starting or stopping." };
 }

@@ -9,7 +9,7 @@ import { startServer } from "../../../main.ts";
 import { parseConfig } from "../../../runtimes/deno/config.ts";
 import { noNames } from "../../support/no_names.ts";
 import { expecting, makeApi, makeEndpoint } from "../../process/support/api.ts";
-import { type Env, FIRST_KEY } from "../../process/support/process.ts";
+import { type Env, FIRST_KEY, run } from "../../process/support/process.ts";
 import { startReceiver } from "../../process/support/receiver.ts";
 import { eventually } from "../../support/within.ts";
 import { newSecrets } from "../../transfer/rows.ts";
@@ -36,6 +36,14 @@ const tryStart = (world: World, env: Env = {}, store: string = "pm"): Promise<st
     ({ service }) => service.stop().then(() => "started"),
     (error) => error.message,
   );
+
+async function logOfStart(world: World, more: Env): Promise<string> {
+  const config = parseConfig({ ...world.env, PM_STORE: world.path("pm"), PM_PORT: "0", ...more }),
+    lines: string[] = [];
+  await (await startServer(config, { host: { resolver: noNames }, write: (line) => lines.push(line) }))
+    .stop();
+  return lines.join("\n");
+}
 
 /** Runs `work`, and undoes what it recorded, as if an earlier release had done it. */
 async function unrecorded(world: World, work: () => Promise<unknown>): Promise<void> {
@@ -93,7 +101,7 @@ Deno.test("secrets: the refusal's code replaces lost ones, once, and is audited"
   assert.equal((await expecting(200, api("POST", `${path}/test`))).status, "succeeded");
   assert.match(JSON.stringify(await expecting(200, api("GET", "/v1/audit-events"))), /secrets\.replaced/);
   await service.stop();
-  assert.equal(await tryStart(world, fresh), "started");
+  assert.match(await logOfStart(world, fresh), /"endpoints_unreadable","count":1,/);
   assert.match(await tryStart(world, { ...newSecrets(), PM_REPLACE_SECRETS }), /^Cannot use this store/);
 });
 
@@ -141,6 +149,7 @@ Deno.test("secrets: what an earlier release's rows cannot prove is not held agai
   const mistaken = await world.start("pm", wrong);
   await expecting(200, mistaken.api("GET", "/v1/tenants")); // a key of its own proves nothing
   await mistaken.service.stop();
+  assert.match(await logOfStart(world, wrong), /"secret_unverified","variable":"PM_HASH_KEY"/);
 
   const { port, service } = await world.start("pm");
   await expecting(200, makeApi(port, FIRST_KEY)("GET", "/v1/tenants"));
@@ -165,4 +174,18 @@ Deno.test("secrets: the cached check of an on-demand platform admits no others",
   };
   await start({});
   for (const name of NAMES) await assert.rejects(start(another(name)), new RegExp(`: ${name} is not`));
+});
+
+Deno.test("secrets: the export warns of a trial's master key that a rotation has retired", async () => {
+  await using world = new World();
+  await fill(world, GENERATED);
+  const exported = () => run("pmail", { PM_STORE: world.path("pm") }, ["secrets", "export", "--json"]);
+  const { stdout, stderr } = await exported();
+  assert.doesNotMatch(stderr, /warning/);
+  await rotate(
+    await world.start("pm", GENERATED),
+    JSON.parse(stdout).PM_MASTER_KEY,
+    newSecrets().PM_MASTER_KEY!,
+  );
+  assert.match((await exported()).stderr, /cannot decrypt 1 of 1 endpoints/);
 });

@@ -56,6 +56,7 @@ Deno.test("ready: a store that refuses or hangs is told of, and nothing waits fo
     "The store cannot be read (TypeError).",
     "The heartbeat cannot be read.",
   ]);
+  assert.equal((await ask(refusing))[2]!.message, "The instance waits for its store.");
   const closed = { get: () => Promise.reject(new StoreError("refused")) } as unknown as Kv;
   assert.match(wrong(await ask(closed))[0]!, /^The store refuses calls\. Check .*role's privileges/);
   const hanging = { get: () => new Promise(() => {}) } as unknown as Kv;
