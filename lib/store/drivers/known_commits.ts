@@ -32,7 +32,7 @@ const WITNESS_MS = 7 * DAY_MS;
  * A slot gets another witness after so many writes. PostgreSQL goes through all earlier versions of a row that some
  * transaction might still see.
  */
-const MAX_WRITES = 500;
+export const MAX_WRITES = 500;
 /** Pause before a store that refuses is asked again. */
 const AGAIN_MS = SECOND_MS;
 
@@ -83,6 +83,9 @@ export class KnownCommits {
 
   /** Throws only when nothing was written. Takes as long as the store is away. */
   async #commit(operation: Atomic): ReturnType<Atomic["commit"]> {
+    if (this.d.truthful && (this.#free.at(-1)?.writes ?? 0) >= MAX_WRITES) {
+      await this.#retire(this.#free.pop()!);
+    }
     const slot = this.#freeSlot() ?? this.#newSlot();
     slot.usedAt = this.d.now();
     const number = this.#witness(operation, slot);
@@ -111,6 +114,13 @@ export class KnownCommits {
     this.#suspectFailover();
     if (refusal !== null) throw refusal;
     return { ok: false };
+  }
+
+  /** The first check of a new witness passes after a failover, too. So the used-up witness is compared one last time. */
+  async #retire(slot: Slot): Promise<void> {
+    if (this.#isOld(slot) || await this.#isAsWritten(slot)) return;
+    this.#suspectFailover();
+    throw new StoreError("unanswered");
   }
 
   #suspectFailover(): void {
