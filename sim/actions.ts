@@ -61,6 +61,7 @@ const ACTIONS: Record<StepKind, (stage: Stage) => Promise<unknown> | void> = {
         ...anyEvents(s, s.rng.chance(0.1) ? s.rng.between(6, 16) : s.rng.between(1, 5)),
       );
     }
+    return undefined;
   },
   append_twice: appendTwice,
   append_everywhere(s) {
