@@ -388,6 +388,7 @@ class RecordCommit {
    * fails, and the row stays to cover the results and retries that were lost with it (J1).
    */
   #keepOpen(claim: OpenClaim): void {
+    if (!this.d.kv.onFailover) return;
     this.#writes.push(setRow(claim.key as Key<Job>, claim.job));
     this.keptOpen.push(claim);
   }
