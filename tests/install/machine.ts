@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { Process } from "../process/support/process.ts";
-import { type Ran, runProgram } from "../support/within.ts";
+import { BUILD_PATIENCE_MS, type Ran, runProgram } from "../support/within.ts";
 
 /** The first of that name on this process's PATH. */
 export const which = (name: string): string | undefined =>
@@ -47,7 +47,7 @@ export async function makeMachine(folder: string, programs: Record<string, strin
         .spawn(),
     );
   const run: Machine["run"] = (program, args, env) =>
-    runProgram(program, args, { ...options(env), patienceMs: BUILD_MS });
+    runProgram(program, args, { ...options(env), patienceMs: BUILD_PATIENCE_MS });
   return {
     home,
     start,
@@ -59,6 +59,3 @@ export async function makeMachine(folder: string, programs: Record<string, strin
     },
   };
 }
-
-/** An install from git builds the package twice. */
-const BUILD_MS = 300_000;

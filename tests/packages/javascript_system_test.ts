@@ -7,7 +7,7 @@ import { RELEASE } from "../../lib/release.ts";
 import { makeApi } from "../process/support/api.ts";
 import { makePlace, platformKey, Process, startService } from "../process/support/process.ts";
 import { freePort } from "../support/free_port.ts";
-import { eventually, runProgram } from "../support/within.ts";
+import { BUILD_PATIENCE_MS, eventually, runProgram } from "../support/within.ts";
 import { v1aCases } from "./v1a/cases.ts";
 
 const PROJECT = new URL("./javascript/", import.meta.url);
@@ -25,7 +25,11 @@ Deno.test("javascript: the package of a running service, in an empty project", a
   const PYLOTA_URL = `http://127.0.0.1:${place.env.PM_PORT}`, PYLOTA_KEY = await platformKey(place.env);
   const cwd = `${place.folder}/project`, env: Record<string, string> = { PYLOTA_URL, PYLOTA_KEY };
   const run = async (program: string, ...args: string[]): Promise<string> => {
-    const { code, stdout, stderr } = await runProgram(program, args, { cwd, env });
+    const { code, stdout, stderr } = await runProgram(program, args, {
+      cwd,
+      env,
+      patienceMs: BUILD_PATIENCE_MS,
+    });
     assert.equal(code, 0, `${program} ${args.join(" ")}\n${stdout}${stderr}`);
     return stdout;
   };

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { tgz, wheel, wheelName } from "../../lib/pack.ts";
 import { needsPython, PYTHON } from "../support/python.ts";
-import { runProgram } from "../support/within.ts";
+import { BUILD_PATIENCE_MS, runProgram } from "../support/within.ts";
 
 const ABOUT = {
   name: "greeting",
@@ -14,7 +14,7 @@ const ABOUT = {
 
 /** Runs a program in a folder and returns what it prints. */
 async function run(cwd: string, program: string, ...args: string[]): Promise<string> {
-  const { code, stdout, stderr } = await runProgram(program, args, { cwd });
+  const { code, stdout, stderr } = await runProgram(program, args, { cwd, patienceMs: BUILD_PATIENCE_MS });
   assert.equal(code, 0, `${program} ${args.join(" ")}\n${stdout}${stderr}`);
   return stdout.trim();
 }

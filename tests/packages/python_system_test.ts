@@ -5,7 +5,7 @@ import { RELEASE } from "../../lib/release.ts";
 import { makePlace, platformKey, startService } from "../process/support/process.ts";
 import { freePort } from "../support/free_port.ts";
 import { needsPython, python, typeCheck } from "../support/python.ts";
-import { runProgram } from "../support/within.ts";
+import { BUILD_PATIENCE_MS, runProgram } from "../support/within.ts";
 import { v1aCases } from "./v1a/cases.ts";
 
 const here = (name: string): string => fileURLToPath(new URL(`python/${name}`, import.meta.url));
@@ -25,7 +25,10 @@ Deno.test(
     await using _service = await startService(place.env);
     const service = `http://127.0.0.1:${place.env.PM_PORT}`, venv = `${place.folder}/venv`;
     const run = async (args: string[], env: Record<string, string> = {}): Promise<string> => {
-      const { code, stdout, stderr } = await runProgram(`${venv}/bin/python`, args, { env });
+      const { code, stdout, stderr } = await runProgram(`${venv}/bin/python`, args, {
+        env,
+        patienceMs: BUILD_PATIENCE_MS,
+      });
       assert.equal(code, 0, stdout + stderr);
       return stdout;
     };

@@ -9,9 +9,7 @@ import process from "node:process";
 import { requireNode } from "../../tools/test/nodes.ts";
 import type { Env } from "../process/support/process.ts";
 import { ROOT } from "../support/runtime.ts";
-import { runProgram } from "../support/within.ts";
-
-const BUILD_MS = 300_000;
+import { BUILD_PATIENCE_MS, runProgram } from "../support/within.ts";
 
 export interface Image {
   /** The folder that is its `/`. */
@@ -57,7 +55,7 @@ export async function buildImage(folder: string): Promise<Image> {
       const { code, stderr } = await runProgram("sh", ["-c", script], {
         cwd: image.workdir,
         env,
-        patienceMs: BUILD_MS,
+        patienceMs: BUILD_PATIENCE_MS,
       });
       assert.equal(code, 0, `${script}\n${stderr}`);
     } else if (name === "ENV") {

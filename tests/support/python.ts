@@ -1,7 +1,7 @@
 /** Python for tests, with the packages that they use. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { type Ran, runProgram } from "./within.ts";
+import { BUILD_PATIENCE_MS, type Ran, runProgram } from "./within.ts";
 
 /** The system's own comes first, for its packages are those of apt. `PYTHON` names another one. */
 export const PYTHON = Deno.env.get("PYTHON") ??
@@ -34,7 +34,7 @@ export function needsPython(name: string, ...modules: string[]): { name: string;
 }
 
 export const python = (args: string[], options: Parameters<typeof runProgram>[2] = {}): Promise<Ran> =>
-  runProgram(PYTHON, args, options);
+  runProgram(PYTHON, args, { patienceMs: BUILD_PATIENCE_MS, ...options });
 
 /** What the type checker finds in a file or package, strictly: the numbers of the lines with an error, and all that it says. */
 export async function typeCheck(

@@ -12,6 +12,8 @@ import { setImmediate } from "node:timers";
 
 /** Far more than a busy machine needs. It costs time only when something is broken. */
 export const PATIENCE_MS = 90_000;
+/** For a compiler or a package manager with an empty cache. Go, for one, first compiles its standard library. */
+export const BUILD_PATIENCE_MS = 600_000;
 const POLL_MS = 20;
 const QUIET_TURNS = 5;
 

@@ -56,7 +56,7 @@ export interface Ran {
 export async function program(
   name: string,
   args: string[],
-  options: { cwd?: string; env?: Record<string, string>; stdin?: string } = {},
+  options: { cwd?: string; env?: Record<string, string>; stdin?: string; patienceMs?: number } = {},
 ): Promise<Ran | null> {
   try {
     const env = { NO_COLOR: "1", DENO_NO_UPDATE_CHECK: "1", ...options.env };

@@ -1,6 +1,6 @@
 /** Follows a quick start from an empty folder to one's own event. The commands are those of the guide, as they stand. */
 import assert from "node:assert/strict";
-import { eventually } from "../../support/within.ts";
+import { BUILD_PATIENCE_MS, eventually } from "../../support/within.ts";
 import { blocksOf, program, ROOT } from "./blocks.ts";
 import type { Running } from "./terminal.ts";
 
@@ -17,7 +17,8 @@ export async function sendOwnEvent(guide: string, service: Running, parent: stri
   const exported = service.greeting.match(/^export .*$/gm)!;
   const shown = () => service.output().split(SHOWN).length, before = shown();
   const cwd = await Deno.makeTempDir({ dir: parent, prefix: "empty" });
-  const ran = await program("sh", ["-eu"], { cwd, stdin: [...exported, ...own].join("\n") });
+  const stdin = [...exported, ...own].join("\n");
+  const ran = await program("sh", ["-eu"], { cwd, stdin, patienceMs: BUILD_PATIENCE_MS });
   assert.equal(ran!.code, 0, ran!.text);
   await eventually("the webhook is on screen", () => shown() > before);
 }

@@ -3,7 +3,7 @@ import type { Framework } from "../../../clients/receiver_code.ts";
 import { Process } from "../../process/support/process.ts";
 import { freePort } from "../../support/free_port.ts";
 import { PYTHON, succeeds } from "../../support/python.ts";
-import { eventually } from "../../support/within.ts";
+import { BUILD_PATIENCE_MS, eventually } from "../../support/within.ts";
 import { program } from "./blocks.ts";
 
 export interface Receiver extends AsyncDisposable {
@@ -19,6 +19,8 @@ interface Way {
   around?: Record<string, string>;
   /** Commands of which one must succeed. Its program is handed to `run`. */
   has: string[][];
+  /** A shell command that runs to its end before the receiver starts. */
+  build?: string;
   run(port: number, lead: string): string[];
   path?: string;
 }
@@ -80,7 +82,8 @@ const WAYS: Record<string, Way> = {
   go: {
     file: "main.go",
     has: [["go", "version"]],
-    run: () => ["sh", "-c", "go build -o receiver main.go && exec ./receiver"],
+    build: "go build -o receiver main.go",
+    run: () => ["sh", "-c", "exec ./receiver"],
   },
   rails: {
     file: "hooks_controller.rb",
@@ -160,9 +163,10 @@ export async function startReceiver(
       await Deno.mkdir(`${folder}/${path}`.replace(/\/[^/]*$/, ""), { recursive: true });
       await Deno.writeTextFile(`${folder}/${path}`, text);
     }
-    if (language === "js" || language === "ts") {
-      const installed = await program("sh", ["-c", install!], { cwd: folder });
-      if (installed?.code !== 0) throw new Error(`${install}: ${installed?.text}`);
+    const build = language === "js" || language === "ts" ? install : way.build;
+    if (build) {
+      const built = await program("sh", ["-c", build], { cwd: folder, patienceMs: BUILD_PATIENCE_MS });
+      if (built?.code !== 0) throw new Error(`${build}: ${built?.text}`);
     }
     const [name, ...args] = way.run(port, lead);
     const child = new Deno.Command(name!, {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { makePlace, startService } from "../../process/support/process.ts";
 import { needsPython, python } from "../../support/python.ts";
-import { runProgram } from "../../support/within.ts";
+import { BUILD_PATIENCE_MS, runProgram } from "../../support/within.ts";
 import { SERVED_BY_0_4_0 } from "./served_by_0_4_0.ts";
 
 Deno.test("packages: lock files survive the service's upgrade", async (t) => {
@@ -32,7 +32,10 @@ Deno.test("packages: lock files survive the service's upgrade", async (t) => {
       "--no-update-notifier",
       "--loglevel=notice",
     ];
-    const { code, stdout, stderr } = await runProgram("npm", ["ci", ...options], { cwd });
+    const { code, stdout, stderr } = await runProgram("npm", ["ci", ...options], {
+      cwd,
+      patienceMs: BUILD_PATIENCE_MS,
+    });
     assert.equal(code, 0, stdout + stderr);
     assert.match(stdout, /added 2 packages/);
     assert.match(stderr, /Version 0\.4\.0, kept for lock files\. The current one is \/pylota-\d/);
