@@ -26,7 +26,7 @@ export function denoHost({ onDeploy = false }: { onDeploy?: boolean } = {}): Pro
     timers: realTimers,
     random: realRandom,
     resolver: makeResolver({ resolveDns: Deno.resolveDns, timers: realTimers }),
-    serve: serveWithNode,
+    serve: (options) => serveWithNode({ ...options, acceptsAllAtOnce: true }),
     pinnedDialer: (options) =>
       makeDialer({
         ...options,

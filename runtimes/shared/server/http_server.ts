@@ -4,7 +4,7 @@
  *
  * - seats for connections, and for requests that a proxy passes on (`lib/listen/seats.ts`);
  * - a deadline for taking an answer, piece by piece;
- * - waiting connections are accepted before more work starts (`accept_priority.ts`);
+ * - on Node, waiting connections are accepted before more work starts (`accept_priority.ts`);
  * - the requests of one connection run one after the other;
  * - few pieces of long bodies are read in one round of the event loop, and clients take turns (F1);
  * - a body that nobody wants is not invited, and not listened to for long.
@@ -24,6 +24,8 @@ import type { AnyResponse, PlainRequest } from "../../../lib/listen/plain_messag
 
 export interface HttpServerOptions extends ListenOptions {
   limits?: typeof CONNECTION_LIMITS;
+  /** The runtime accepts all waiting connections in one turn, as Deno does. Holding requests would only delay them. */
+  acceptsAllAtOnce?: boolean;
 }
 
 interface Connection {
@@ -49,7 +51,7 @@ const SPARE_FILES = 256;
 const READ_IN_A_ROUND = 2;
 
 /** The `Serve` of a host that has `node:http`. */
-export async function serveWithNode(options: ListenOptions): Promise<Listening> {
+export async function serveWithNode(options: HttpServerOptions): Promise<Listening> {
   const server = new HttpServer(options);
   const port = await server.listen();
   return { port, close: () => server.close(), end: () => server.end() };
@@ -64,7 +66,7 @@ export class HttpServer {
   /** With `burstPrefix`: all requests behind a proxy. They leave connections free for a new client to arrive on. */
   readonly #bursts: Seats;
   readonly #pieces: Entrance;
-  readonly #accepts: AcceptPriority;
+  readonly #accepts: AcceptPriority | null = null;
   readonly #limits: typeof CONNECTION_LIMITS;
   #look: TimerId | null = null;
   #closing = false;
@@ -82,8 +84,10 @@ export class HttpServer {
     this.#requests = new Seats(limits.connections, limits.connectionsPerClient);
     this.#bursts = new Seats(limits.burstPerClient, limits.burstPerClient, limits.connectionsPerClient);
     this.#pieces = new Entrance(o.timers, READ_IN_A_ROUND);
-    // deno-lint-ignore layers/effects -- the end of this turn, not a time
-    this.#accepts = new AcceptPriority({ clock: o.clock, afterTurn: (run) => setImmediate(run) });
+    if (!o.acceptsAllAtOnce) {
+      // deno-lint-ignore layers/effects -- the end of this turn, not a time
+      this.#accepts = new AcceptPriority({ clock: o.clock, afterTurn: (run) => setImmediate(run) });
+    }
     const deadlines = {
       headersTimeout: limits.headMs,
       requestTimeout: limits.requestMs,
@@ -134,7 +138,7 @@ export class HttpServer {
     const seat = this.#seats.take(proxy ? null : networkOf(address), () => socket.destroy());
     if (seat === null) return void socket.destroy();
     // A larger burst is better off in the kernel's queue: here it would reach its client's limit, and be refused.
-    if (this.#open < this.#limits.connectionsPerClient / 2) this.#accepts.accepted();
+    if (this.#open < this.#limits.connectionsPerClient / 2) this.#accepts?.accepted();
     const last = Promise.resolve();
     this.#connections.set(socket, { socket, address, proxy, seat, open: 0, last, sendingSince: null });
     socket.once("close", () => {
@@ -181,7 +185,7 @@ export class HttpServer {
     const turn = () => this.#pieces.pass(client.address);
     client.isGone = () => req.socket.destroyed;
     const request = await plainRequestOf(req, { secure: client.secure, invite, turn });
-    if (this.#accepts.hold !== null && req.method === "POST") await this.#accepts.hold; // never a health check
+    if (this.#accepts?.hold && req.method === "POST") await this.#accepts.hold; // never a health check
     const answering = request && this.#route(request, req, client);
     if (answering === null) return await refuse(400);
     const response = await answering;
