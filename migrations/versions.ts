@@ -26,6 +26,9 @@ export const VERSIONS: readonly StoreVersion[] = [
   { version: 6, release: "0.8.0" },
   // A retry may come early without using a scheduled attempt. Endpoints and tenants may have addresses for e-mail alerts.
   { version: 7, release: "0.9.0" },
+  // Payloads are compressed, an idempotency key points to its event, and waiting deliveries are keyed by endpoint.
+  // On PostgreSQL the queue has its own table.
+  { version: 8, release: "0.12.0" },
 ];
 
 /** Opens a store with what this release knows. @throws SchemaTooNewError */

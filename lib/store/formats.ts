@@ -14,6 +14,9 @@ export const CHANNELS_VERSION = 6;
 /** The store version that allows early retries and the addresses of e-mail alerts. */
 export const CATCH_UP_VERSION = 7;
 
+/** The store version that allows compressed payloads, compact idempotency keys and a queue for each endpoint. */
+export const COMPACT_VERSION = 8;
+
 /** Undefined where no other release can run on the store. */
 export type StoreFormat = Pick<Schema, "version"> | undefined;
 
