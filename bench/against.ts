@@ -5,7 +5,7 @@
 import { compare, fanCpuTargets, pairedOn } from "./changes.ts";
 import { startReceiver } from "./children.ts";
 import { inFolder } from "./folder.ts";
-import { HTTP_PHASES } from "./http/loads.ts";
+import { HTTP_PHASES, LOADS } from "./http/loads.ts";
 import { type HttpSizes, measureService, openReceivers } from "./http/session.ts";
 import { judge, PHASES, type Round, slot } from "./measures.ts";
 import { removeStore } from "./ours.ts";
@@ -16,7 +16,7 @@ import { RUNTIME_NAMES } from "./runtimes/faster.ts";
 import { countOf, type Runtimes, runtimesOf } from "./runtimes/flags.ts";
 import { commitHas, findCommit, listTags } from "./snapshots.ts";
 import { prepareCopies } from "./suite/copies.ts";
-import type { Flags } from "./suite/plan.ts";
+import { type Flags, GROUPS } from "./suite/plan.ts";
 import { lastRelease } from "./suite/releases.ts";
 
 /** Many short rounds tell more than a few long ones: what disturbs a machine comes and goes. */
@@ -36,9 +36,7 @@ export async function against(commit: string, flags: Flags): Promise<number> {
     throw new Error("Cannot use --stores with --against: it compares on a file.");
   }
   const sizes = flags.quick ? QUICK : FULL, known = [...PHASES, ...HTTP_PHASES];
-  const only = flags.only?.split(",").flatMap((name) =>
-    name === "serve" ? HTTP_PHASES : name === "engine" ? PHASES : name
-  );
+  const only = flags.only?.split(",").flatMap((name) => name === "engine" ? PHASES : GROUPS[name] ?? name);
   const unknown = only?.find((phase) => !known.includes(phase));
   if (unknown !== undefined) {
     throw new Error(`Cannot compare "${unknown}": the phases are ${known.join(", ")}.`);
@@ -53,7 +51,7 @@ export async function against(commit: string, flags: Flags): Promise<number> {
     n: countOf("events", flags.events, sizes.n),
     seconds: countOf("seconds", flags.seconds, sizes.seconds),
     quietMs: sizes.quietMs,
-    phases: only ?? possible,
+    phases: only ?? possible.filter((phase) => LOADS[phase]?.measures !== "bytes"),
   };
   const rounds = await inFolder((dir, signal) => measure(id, plan, dir, signal));
   const failed = plan.runtimes.flatMap((runtime) => {

@@ -24,11 +24,13 @@ export async function createDatabase(server: string): Promise<string> {
 
 /** How often the store in a database did not commit, for a check failed. */
 export async function refusedIn(url: string): Promise<number> {
+  const sql = "select xact_rollback as refused from pg_stat_database where datname = current_database()";
+  return Number((await firstRow(url, sql)).refused);
+}
+
+export async function firstRow(url: string, sql: string): Promise<Record<string, unknown>> {
   const connection = await open(url);
-  const [row] = await connection.rows(
-    "select xact_rollback as refused from pg_stat_database where datname = current_database()",
-  ).finally(() => connection.close());
-  return Number(row!.refused);
+  return (await connection.rows(sql).finally(() => connection.close()))[0]!;
 }
 
 async function run(url: string, sql: string): Promise<void> {

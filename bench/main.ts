@@ -6,6 +6,9 @@
  *   --only phase,…  --runtimes deno,node  --stores file,postgres  --node PATH
  *   --quick  --rounds N  --events N  --seconds N  --missed N
  *
+ * `deno task bench standard` runs the phases that have a target under the standard load. Any other name runs another
+ * benchmark (`named.ts`).
+ *
  * `deno task bench --against [COMMIT]`: this working tree and another commit in turn, by default the last release.
  * Exits 1 when anything is more than 5 % worse, naming it. What the rounds are too far apart to tell is "unsure" and
  * fails nothing. What looks worse is measured once more.
@@ -16,6 +19,7 @@ import { conditions, figuresTable } from "./http/figures.ts";
 import { measureHttp } from "./http/run.ts";
 import { httpTargets } from "./http/targets.ts";
 import { judge, type Line, MEASURES } from "./measures.ts";
+import { runNamed, STANDARD } from "./named.ts";
 import { report } from "./report.ts";
 import { measureEngine } from "./suite/engine_rounds.ts";
 import { type Flags, parseFlags, planOf } from "./suite/plan.ts";
@@ -35,6 +39,8 @@ async function bench(flags: Flags): Promise<number> {
 }
 
 try {
+  const [name = STANDARD, ...args] = Deno.args;
+  if (name !== STANDARD && !name.startsWith("-")) Deno.exit(await runNamed(name, args));
   const flags = parseFlags(Deno.args);
   Deno.exit(flags.against === undefined ? await bench(flags) : await against(flags.against, flags));
 } catch (error) {

@@ -1,11 +1,11 @@
 /**
- * `deno task bench:peers [--quick] [--rounds N] [--only phase,…] [--peers name,…] [--runtimes deno,node] [--node PATH]
+ * `deno task bench peers [--quick] [--rounds N] [--only phase,…] [--peers name,…] [--runtimes deno,node] [--node PATH]
  * [--events N] [--seconds N]`: the same work on BullMQ (Redis) and on graphile-worker and pg-boss (PostgreSQL), phase by
  * phase in turn with ours, on each runtime, on a file and on the same PostgreSQL server. The peers run on the same Node
  * as ours, with the best of several settings, printed. `--quick` tries no settings. Exits 1 when a target is missed, and
  * 2 when it cannot measure.
  *
- * `deno task bench:peers --only flood,drain --peers ours-on-postgres,graphile-worker,pg-boss`: PostgreSQL alone.
+ * `deno task bench peers --only flood,drain --peers ours-on-postgres,graphile-worker,pg-boss`: PostgreSQL alone.
  */
 import { parseArgs } from "node:util";
 import { startReceiver } from "./children.ts";

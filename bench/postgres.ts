@@ -1,5 +1,5 @@
 /**
- * `deno task bench:postgres [--quick] [--rounds N] [--events N] [--only arrivals,instances,store,outbox]
+ * `deno task bench postgres [--quick] [--rounds N] [--events N] [--only arrivals,instances,store,outbox]
  * [--runtimes deno,node] [--node PATH]`: what PostgreSQL costs at once, over time and between instances, on a server of
  * its own (fsync on). Two sides in turn, in each round. Exits 1 when a target is missed.
  *

@@ -1,4 +1,4 @@
-/** The rows of `bench:console` for event search: lookups by id, and another tenant's latency during a text scan. */
+/** The rows of `bench console` for event search: lookups by id, and another tenant's latency during a text scan. */
 import { createKey } from "../actors/accounts/api_keys.ts";
 import { Indexer } from "../actors/search/index/indexer.ts";
 import type { TenantId } from "../lib/ids.ts";

@@ -1,5 +1,5 @@
 /**
- * `deno task bench:svix [--rounds N] [--requests N] [--callers N]`: the rate of Svix's `message.create` against that of
+ * `deno task bench svix [--rounds N] [--requests N] [--callers N]`: the rate of Svix's `message.create` against that of
  * `POST /v1/events`, over HTTP to one real process on a file. Exits 1 when a target is missed.
  *
  * Every way of sending runs in each round, in an order that is reversed from round to round, so a drift of the machine

@@ -2,7 +2,7 @@
  * `deno run -A bench/hostile/filters.ts [--rate EVENTS_A_SECOND]`: one tenant has 1,000 endpoints with filters, and each of its events passes
  * one of them. Another tenant's p99 from append to receipt is measured with and without those events, in turns. Exits 1 above 2 × calm.
  *
- * Both send 40 events a second unless told. `deno task bench:fairness` measures 100 a second, on both runtimes.
+ * Both send 40 events a second unless told. `deno task bench fairness` measures 100 a second, on both runtimes.
  */
 import { parseArgs } from "node:util";
 import { ask } from "../../tests/hostile/attacker.ts";

@@ -1,11 +1,11 @@
 /**
  * What hostile input costs. Exits 1 when a figure misses its bound. `--only WORDS` keeps the measures that have them in their name.
  *
- *   deno task bench:hostile                  stalls of the event loop, growth with the input's size, backlogs
- *   deno task bench:hostile --still-clock    the stalls where no work can be timed or ended, as on Workers. Also with --attacks, --texts
- *   deno task bench:hostile --attacks        what another tenant notices of each attack, beside a calm time of the same minute
- *   deno task bench:hostile --texts          the same for every text of the corpus (some 20 minutes)
- *   deno task bench:hostile --grow SECONDS   looks for worse texts, so long for each door, and keeps them in the corpus
+ *   deno task bench hostile                  stalls of the event loop, growth with the input's size, backlogs
+ *   deno task bench hostile --still-clock    the stalls where no work can be timed or ended, as on Workers. Also with --attacks, --texts
+ *   deno task bench hostile --attacks        what another tenant notices of each attack, beside a calm time of the same minute
+ *   deno task bench hostile --texts          the same for every text of the corpus (some 20 minutes)
+ *   deno task bench hostile --grow SECONDS   looks for worse texts, so long for each door, and keeps them in the corpus
  */
 import { parseArgs } from "node:util";
 import { backlogs } from "./backlog.ts";

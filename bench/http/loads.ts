@@ -1,33 +1,63 @@
 /** The HTTP phases as data, and how one is driven: from the first request to the last receipt. */
-import { atRate, EVENT_TYPE, inParallel, invoice, nowMs } from "../payload.ts";
+import { atRate, inParallel, nowMs } from "../payload.ts";
 import { peakRssMb } from "../roles/memory.ts";
 import { arrived, confirm, forget } from "../roles/receipts.ts";
 import type { Found } from "../roles/role.ts";
+import { order, ORDER_TYPE, ORDERS_TYPE, ordersText, orderSummary } from "../standard/order.ts";
 import { Producer } from "./producer.ts";
+import { type StoreUsage, usageOf } from "./store_usage.ts";
 import { cpuPerEvent, cpuTimeOf } from "./usage.ts";
 
 const CALLERS = 64, OWNERS = 1_000;
-const BATCH_CALLERS = 8;
 
 export interface Load {
   name: string;
-  /** Whose endpoints receive: one tenant's unless said. */
+  /** Whose endpoints receive: those of 10 tenants unless said. */
   receivers?: "tls" | "tenants";
   idempotent?: true;
   /** Events in a request to `/v1/events/batch`. */
   batch?: number;
   /** An open loop at this rate. Absent: callers that send as fast as they get responses. */
   perSecond?: number;
+  callers?: number;
+  /** The JSON of an event. By default it is one order without an owner. */
+  event?(i: number): string;
+  /** The share of a run's events that the phase sends, where they are large or slow. */
+  share?: number;
+  /** The phase gets a new process and store, because earlier phases would distort this figure. */
+  measures?: "bytes" | "memory";
 }
 
+const eventOf = (data: object, owner?: string): string => JSON.stringify({ type: ORDER_TYPE, owner, data });
+const withOwner = (i: number): string => eventOf(order(i), `account-${i % OWNERS}`);
+const stored = (size: string, data: (i: number) => object): Load => ({
+  name: `events of ${size}, 8 callers`,
+  idempotent: true,
+  callers: 8,
+  event: (i) => eventOf(data(i)),
+  share: 1 / 4,
+  measures: "bytes",
+});
+
 export const LOADS: Readonly<Record<string, Load>> = {
-  http: { name: "single events, 64 callers" },
-  http_key: { name: "single events with an Idempotency-Key", idempotent: true },
-  http_batch: { name: "batches of 100, 8 callers", batch: 100 },
-  http_200: { name: "200 events a second", perSecond: 200 },
-  http_1000: { name: "1,000 events a second", perSecond: 1_000 },
-  http_tls: { name: "20 TLS receivers that respond in 100 ms", receivers: "tls" },
-  http_tenants: { name: "1,000 tenants with an endpoint each", receivers: "tenants" },
+  http_key: { name: "the standard load", idempotent: true },
+  http: { name: "without an Idempotency-Key" },
+  http_100: { name: "100 events a second", idempotent: true, perSecond: 100 },
+  http_200: { name: "200 a second, with owners", idempotent: true, perSecond: 200, event: withOwner },
+  http_1000: { name: "1,000 a second, with owners", idempotent: true, perSecond: 1_000, event: withOwner },
+  http_batch: { name: "batches of 100, 8 callers", idempotent: true, batch: 100, callers: 8 },
+  http_tls: { name: "20 TLS receivers that respond in 100 ms", idempotent: true, receivers: "tls" },
+  http_large: {
+    name: "events of 40 KB",
+    idempotent: true,
+    event: (i) => `{"type":"${ORDERS_TYPE}","data":${ordersText(i, 40)}}`,
+    share: 1 / 8,
+  },
+  http_tenants: { name: "1,000 tenants", idempotent: true, receivers: "tenants", measures: "memory" },
+  bytes_300: stored("300 bytes", orderSummary),
+  bytes: stored("970 bytes", order),
+  bytes_2k: stored("2 KB", (i) => order(i, 12)),
+  bytes_10k: stored("10 KB", (i) => order(i, 76)),
 };
 
 export const HTTP_PHASES: readonly string[] = Object.keys(LOADS);
@@ -37,11 +67,13 @@ export interface Subject {
   child: Deno.ChildProcess;
   port: number;
   keys: readonly string[];
+  /** As `PM_STORE` names it. Absent: the store is not measured. */
+  store?: string;
 }
 
 /** Sends about `events` events, and waits until the receiver at `origin` has them all. */
 export async function drive(subject: Subject, origin: string, load: Load, events: number): Promise<Found> {
-  const { child, keys } = subject, { batch, perSecond } = load;
+  const { child, keys, store } = subject, { batch, perSecond } = load;
   const requests = Math.ceil(events / (batch ?? 1)), n = requests * (batch ?? 1);
   using producer = new Producer(subject.port);
   const send = (i: number) => post(producer, load, keys[i % keys.length]!, i);
@@ -51,9 +83,10 @@ export async function drive(subject: Subject, origin: string, load: Load, events
   exited.catch(() => {}); // it also ends after a good run
 
   await forget(origin);
+  const before = store === undefined ? undefined : await usageOf(store);
   const cpu = cpuTimeOf(child.pid), start = nowMs();
   if (perSecond !== undefined) await atRate(requests, perSecond, send);
-  else await inParallel(requests, batch === undefined ? CALLERS : BATCH_CALLERS, send);
+  else await inParallel(requests, load.callers ?? CALLERS, send);
   await Promise.race([arrived(origin, n), exited]);
   const used = cpuPerEvent(child.pid, cpu, n);
   const { last, latency } = await confirm(origin, n);
@@ -62,26 +95,30 @@ export async function drive(subject: Subject, origin: string, load: Load, events
       ? { perSecond: Math.round(n / (last - start) * 1_000) }
       : { p50Ms: latency.p50, p99Ms: latency.p99 },
     ...used,
+    ...before && storeCost(before, await usageOf(store!), n, used.cpuUs),
     peakRssMb: peakRssMb(child.pid),
   };
 }
 
-async function post(producer: Producer, { batch, idempotent }: Load, key: string, i: number): Promise<void> {
+/** What each of `n` events cost the store. `allCpuUs` is the service's time and the database server's. */
+function storeCost(before: StoreUsage, after: StoreUsage, n: number, cpuUs: number): Found {
+  const each = (field: keyof StoreUsage): number => Math.round((after[field]! - before[field]!) / n);
+  return {
+    allCpuUs: cpuUs + each("serverCpuUs"),
+    bytes: each("bytes"),
+    ...after.walBytes !== undefined && { walBytes: each("walBytes") },
+  };
+}
+
+async function post(producer: Producer, load: Load, key: string, i: number): Promise<void> {
+  const { batch, event = (i) => eventOf(order(i)) } = load;
+  const idempotencyKey = load.idempotent && crypto.randomUUID();
   if (batch === undefined) {
-    const idempotencyKey = idempotent && crypto.randomUUID();
-    await producer.post({
-      path: "/v1/events",
-      key,
-      body: JSON.stringify(event(i)),
-      idempotencyKey,
-      status: 201,
-    });
+    await producer.post({ path: "/v1/events", key, body: event(i), idempotencyKey, status: 201 });
     return;
   }
-  const body = JSON.stringify({ events: Array.from({ length: batch }, (_, j) => event(i * batch + j)) });
-  const response = await producer.post({ path: "/v1/events/batch", key, body, status: 200 });
+  const body = `{"events":[${Array.from({ length: batch }, (_, j) => event(i * batch + j)).join()}]}`;
+  const response = await producer.post({ path: "/v1/events/batch", key, body, idempotencyKey, status: 200 });
   const refusal = response.indexOf('{"error":');
   if (refusal >= 0) throw new Error(`Cannot trust this run: ${response.slice(refusal, refusal + 500)}`);
 }
-
-const event = (i: number): object => ({ type: EVENT_TYPE, owner: `account-${i % OWNERS}`, data: invoice(i) });

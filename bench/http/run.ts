@@ -10,9 +10,11 @@ import { say } from "../report.ts";
 import type { Found } from "../roles/role.ts";
 import { RUNTIME_NAMES } from "../runtimes/faster.ts";
 import type { Runtimes } from "../runtimes/flags.ts";
-import { sidesOf } from "../runtimes/sides.ts";
-import { type HttpSizes, measureForwarder, measureService, openReceivers } from "./session.ts";
-import { FORWARDER, sideName, type Store } from "./targets.ts";
+import { type Side, sidesOf } from "../runtimes/sides.ts";
+import { unpackCommit } from "../snapshots.ts";
+import { RELEASES } from "../suite/releases.ts";
+import { type HttpSizes, measureForwarder, measureService, openReceivers, sessionsOf } from "./session.ts";
+import { BASELINE, BASELINE_PHASES, baselineName, FORWARDER, sideName, type Store } from "./targets.ts";
 
 const DURABLE = { fsync: "on", synchronous_commit: "on", shared_buffers: "256MB", max_wal_size: "4GB" };
 
@@ -20,6 +22,8 @@ export interface HttpPlan extends HttpSizes, Runtimes {
   rounds: number;
   phases: string[];
   stores: Store[];
+  /** Also measures the release that some targets are a ratio to. */
+  baseline: boolean;
 }
 
 export interface HttpRun {
@@ -42,23 +46,32 @@ export async function measureHttp(plan: HttpPlan, dir: string, signal: AbortSign
     rounds.at(-1)!.phases[slot(phase, side)] = found;
     say({ round: rounds.length, phase, side, ...found });
   };
-  const turns = plan.stores.flatMap((store) =>
-    sides.map((side) => () => {
+  const turnOf = (side: Side, store: Store, name: string, phases: string[]) => async (): Promise<void> => {
+    for (const session of sessionsOf(phases)) {
+      signal.throwIfAborted();
       const measure = async (at: string): Promise<void> => {
-        for await (const [phase, found] of measureService(side, at, receivers, phases, plan)) {
-          note(phase, sideName(side.name, store), found);
+        for await (const [phase, found] of measureService(side, at, receivers, session, plan)) {
+          note(phase, name, found);
         }
       };
-      if (store === "postgres") return inDatabase(postgres!.url(), measure);
-      return measure(`${dir}/http.db`).finally(() => removeStore(`${dir}/http.db`));
+      if (store === "postgres") await inDatabase(postgres!.url(), measure);
+      else await measure(`${dir}/http.db`).finally(() => removeStore(`${dir}/http.db`));
+    }
+  };
+  const compared = phases.filter((phase) => plan.baseline && BASELINE_PHASES.includes(phase));
+  const older = compared.length > 0 ? await baselineSides(plan, dir) : [];
+  const turns = plan.stores.flatMap((store) =>
+    sides.map((side, i) => async () => {
+      if (older[i] !== undefined) await turnOf(older[i], store, baselineName(side.name, store), compared)();
+      await turnOf(side, store, sideName(side.name, store), phases)();
     })
   );
-  if (node !== null && phases.includes("http")) {
+  if (node !== null && (phases.includes("http") || phases.includes("http_key"))) {
     const { main } = await bundle("bench/http/forwarder.ts", `${dir}/forwarder`);
     // Between the two runtimes on a file, which are held against it.
     turns.splice(1, 0, async () => {
       await quiet(plan.quietMs);
-      note("http", FORWARDER, await measureForwarder(node.path, main, origin, plan.n));
+      note("http_key", FORWARDER, await measureForwarder(node.path, main, origin, plan.n));
     });
   }
   for (; rounds.length < plan.rounds; turns.reverse()) {
@@ -70,6 +83,12 @@ export async function measureHttp(plan: HttpPlan, dir: string, signal: AbortSign
   }
   await stop(child);
   return { rounds, versions };
+}
+
+async function baselineSides(runtimes: Runtimes, dir: string): Promise<Side[]> {
+  const root = `${dir}/baseline/`;
+  await unpackCommit(RELEASES[BASELINE]!, root);
+  return await sidesOf(runtimes, `${root}dist`, root);
 }
 
 async function postgresVersion(): Promise<string> {

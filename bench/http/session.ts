@@ -15,7 +15,7 @@ import { drive, LOADS } from "./loads.ts";
 import { addOrigins, createCertificates } from "./receivers.ts";
 import { createEventType, createTenants } from "./tenants.ts";
 
-const TLS_RECEIVERS = 20, TENANTS = 1_000;
+const STANDARD_TENANTS = 10, TLS_RECEIVERS = 20, TENANTS = 1_000;
 export const NO_LIMITS = {
   PM_EVENTS_PER_SECOND: "0",
   PM_EVENT_BYTES_PER_SECOND: "0",
@@ -35,7 +35,7 @@ export interface HttpSizes {
 export interface Receivers {
   origin: string;
   /** The endpoints' URLs, by a load's `receivers`. */
-  urls: Record<"one" | "tls" | "tenants", string[]>;
+  urls: Record<"standard" | "tls" | "tenants", string[]>;
   /** What makes a runtime trust the TLS receivers. */
   env: Record<string, string>;
 }
@@ -45,7 +45,8 @@ export async function openReceivers(
   phases: readonly string[],
   dir: string,
 ): Promise<Receivers> {
-  const receivers: Receivers = { origin, urls: { one: [`${origin}/hook/0`], tls: [], tenants: [] }, env: {} };
+  const standard = Array.from({ length: STANDARD_TENANTS }, (_, i) => `${origin}/hook/${i}`);
+  const receivers: Receivers = { origin, urls: { standard, tls: [], tenants: [] }, env: {} };
   const needed = phases.map((phase) => LOADS[phase]!.receivers);
   if (needed.includes("tls")) {
     await createCertificates(dir);
@@ -57,6 +58,11 @@ export async function openReceivers(
   }
   return receivers;
 }
+
+/** The phases in groups that can share a process and a store. */
+export const sessionsOf = (
+  phases: readonly string[],
+): string[][] => [...Map.groupBy(phases, (phase) => LOADS[phase]!.measures && phase).values()];
 
 /** @param store as `PM_STORE` names it. @returns what each phase found, as it ends */
 export async function* measureService(
@@ -73,11 +79,17 @@ export async function* measureService(
   try {
     const call = makeApi(port, platformKey);
     await createEventType(call);
-    const keys = await createTenants(call, "warm", urls.one);
-    await drive({ child, port, keys }, origin, LOADS.http!, warmUp(n));
+    if (phases.some((phase) => LOADS[phase]!.measures !== "bytes")) {
+      const keys = await createTenants(call, "warm", urls.standard);
+      await drive({ child, port, keys }, origin, LOADS.http_key!, warmUp(n));
+    }
     for (const phase of phases) {
-      const load = LOADS[phase]!, events = load.perSecond === undefined ? n : load.perSecond * seconds;
-      const subject = { child, port, keys: await createTenants(call, phase, urls[load.receivers ?? "one"]) };
+      const load = LOADS[phase]!;
+      const events = load.perSecond === undefined
+        ? Math.ceil(n * (load.share ?? 1))
+        : load.perSecond * seconds;
+      const keys = await createTenants(call, phase, urls[load.receivers ?? "standard"]);
+      const subject = { child, port, keys, store };
       await quiet(quietMs);
       // Compiles what only this phase runs, opens its connections, and lets the endpoints' concurrency rise.
       await drive(subject, origin, load, Math.ceil(events / 4));
@@ -88,7 +100,7 @@ export async function* measureService(
   }
 }
 
-/** The phase `http` on the forwarder, after the same warm-up. @param main its bundle */
+/** The standard load on the forwarder, after the same warm-up. @param main its bundle */
 export async function measureForwarder(
   node: string,
   main: string,
@@ -99,8 +111,8 @@ export async function measureForwarder(
   try {
     const [, port] = await lineOf(child, /READY (\d+)/);
     const subject = { child, port: Number(port), keys: [mintKey("test", realRandom).text] };
-    await drive(subject, origin, LOADS.http!, warmUp(n) + Math.ceil(n / 4));
-    return await drive(subject, origin, LOADS.http!, n);
+    await drive(subject, origin, LOADS.http_key!, warmUp(n) + Math.ceil(n / 4));
+    return await drive(subject, origin, LOADS.http_key!, n);
   } finally {
     await stop(child);
   }

@@ -1,31 +1,39 @@
 /** What a user sets up through the API before the first event: a type, tenants, their keys and endpoints. */
 import { Buffer } from "node:buffer";
 import { type Call, expecting, makeTenantKey } from "../../tests/process/support/api.ts";
-import { EVENT_TYPE, inParallel, invoice, SECRET } from "../payload.ts";
+import { inParallel, SECRET } from "../payload.ts";
+import { order, ORDER_TYPE, ORDERS_TYPE } from "../standard/order.ts";
 
 const AT_ONCE = 16;
 
-const TEXT = { type: "string" }, INTEGER = { type: "integer" };
-const object = (properties: Record<string, object>): object => ({
+const TEXT = { type: "string" }, INTEGER = { type: "integer" }, NUMBER = { type: "number" };
+const object = (required: Record<string, object>, optional: Record<string, object> = {}): object => ({
   type: "object",
-  properties,
-  required: Object.keys(properties),
+  properties: { ...required, ...optional },
+  required: Object.keys(required),
 });
 
-/** Every event is checked against it. */
-const INVOICE_SCHEMA = object({
-  id: TEXT,
+/** Every order is checked against it. */
+const ORDER_SCHEMA = object({
+  order_id: TEXT,
   customer: object({ id: TEXT, name: TEXT, email: TEXT }),
   currency: TEXT,
-  amount_due: INTEGER,
-  amount_paid: INTEGER,
-  lines: { type: "array", items: object({ id: TEXT, quantity: INTEGER, unit_amount: INTEGER }) },
-  paid_at: TEXT,
-});
+  total: NUMBER,
+  created_at: TEXT,
+}, { items: { type: "array", items: object({ id: TEXT, quantity: INTEGER, unit_price: NUMBER }) } });
 
 export async function createEventType(call: Call): Promise<void> {
-  const type = { description: "An invoice was paid.", schema: INVOICE_SCHEMA, example: invoice(0) };
-  await expecting(201, call("PUT", `/v1/event-types/${EVENT_TYPE}`, type));
+  const types = {
+    [ORDER_TYPE]: { description: "An order was paid.", schema: ORDER_SCHEMA, example: order(0) },
+    [ORDERS_TYPE]: {
+      description: "Orders were exported.",
+      schema: object({ orders: { type: "array", items: ORDER_SCHEMA } }),
+      example: { orders: [order(0)] },
+    },
+  };
+  for (const [name, type] of Object.entries(types)) {
+    await expecting(201, call("PUT", `/v1/event-types/${name}`, type));
+  }
 }
 
 /** A tenant with an endpoint for each of `urls`. @param name is new in the store. @returns the tenants' API keys */

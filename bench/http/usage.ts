@@ -20,8 +20,26 @@ export function cpuPerEvent(pid: number, before: CpuTime, n: number): { cpuUs: n
   return { cpuUs: Math.round((allUs - before.allUs) / n), loopUs: Math.round((loopUs - before.loopUs) / n) };
 }
 
+/** The time of a process and of its children, running or ended, such as PostgreSQL's sessions. */
+export function familyCpuUs(pid: number): number {
+  let sum = 0;
+  for (const { name } of Deno.readDirSync("/proc")) {
+    if (!/^\d+$/.test(name)) continue;
+    try {
+      const fields = fieldsOf(`/proc/${name}/stat`), parent = fields[1];
+      if (Number(name) === pid || parent === pid) sum += fields.slice(11, 15).reduce((a, b) => a + b);
+    } catch {
+      // The process has ended meanwhile.
+    }
+  }
+  return sum * TICK_US;
+}
+
 function timeIn(stat: string): number {
-  const fields = Deno.readTextFileSync(stat).split(") ").at(-1)!.split(" ");
-  const [user, system] = fields.slice(11, 13).map(Number);
+  const [user, system] = fieldsOf(stat).slice(11, 13);
   return (user! + system!) * TICK_US;
 }
+
+/** The fields behind the command's name, as proc_pid_stat(5) lists them. */
+const fieldsOf = (stat: string): number[] =>
+  Deno.readTextFileSync(stat).split(") ").at(-1)!.split(" ").map(Number);

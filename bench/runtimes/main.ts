@@ -1,5 +1,5 @@
 /**
- * `deno task bench:runtimes [--quick] [--rounds N] [--only flood,drain,ready,memory] [--node PATH]`: Node beside Deno,
+ * `deno task bench runtimes [--quick] [--rounds N] [--only flood,drain,ready,memory] [--node PATH]`: Node beside Deno,
  * in turn, each with its own host and its own store on a file (fsync on). Needs Linux, and 6 GB of disk without
  * `--quick`. Exits 1 when Node misses a target, naming it, and 2 when it cannot be measured.
  *

@@ -32,8 +32,14 @@ export async function buildSides(node: NodeBinary, dir: string): Promise<[Side, 
 }
 
 /** The chosen runtimes, Deno first. */
-export async function sidesOf({ runtimes, node }: Runtimes, dir: string): Promise<Side[]> {
-  return await Promise.all(runtimes.map((name) => name === "deno" ? denoSide() : buildNodeSide(node!, dir)));
+export async function sidesOf(
+  { runtimes, node }: Runtimes,
+  dir: string,
+  root: string = ROOT,
+): Promise<Side[]> {
+  return await Promise.all(
+    runtimes.map((name) => name === "deno" ? denoSide(root) : buildNodeSide(node!, dir, root)),
+  );
 }
 
 /** @param root the project's folder, when it is another copy than this one */

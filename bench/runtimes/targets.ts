@@ -1,4 +1,4 @@
-/** What `deno task bench:runtimes` prints. Only Node is held to targets; Deno is its yardstick. */
+/** What `deno task bench runtimes` prints. Only Node is held to targets; Deno is its yardstick. */
 import { type Measure, of, quotient, slot } from "../measures.ts";
 
 const MIN_RATE_RATIO = 0.95, MAX_MEMORY_MB = 300, MAX_READY_MS = 1_500;

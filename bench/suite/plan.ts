@@ -3,12 +3,17 @@ import { parseArgs } from "node:util";
 import { whyNoPostgres } from "../../tests/support/postgres.ts";
 import { HTTP_PHASES } from "../http/loads.ts";
 import type { HttpPlan } from "../http/run.ts";
-import { STORES } from "../http/targets.ts";
+import { STANDARD_PHASES, STORES } from "../http/targets.ts";
+import { STANDARD } from "../named.ts";
 import { choiceOf, countOf, runtimesOf } from "../runtimes/flags.ts";
 import { ENGINE_PHASES, type EnginePlan } from "./engine_rounds.ts";
 
 /** In `--only`, each stands for several phases. */
-const GROUPS: Record<string, readonly string[]> = { serve: HTTP_PHASES, engine: ENGINE_PHASES };
+export const GROUPS: Record<string, readonly string[]> = {
+  [STANDARD]: STANDARD_PHASES,
+  serve: HTTP_PHASES,
+  engine: ENGINE_PHASES,
+};
 
 const FULL = {
   rounds: 5,
@@ -41,6 +46,7 @@ const OPTIONS = {
 export type Flags = { quick?: boolean } & { [name in Exclude<keyof typeof OPTIONS, "quick">]?: string };
 
 export function parseFlags(args: readonly string[]): Flags {
+  if (args[0] === STANDARD) return { only: STANDARD, ...parseFlags(args.slice(1)) };
   // `parseArgs` has no optional values.
   const isBare = (arg: string, i: number) => arg === "--against" && (args[i + 1]?.startsWith("--") ?? true);
   return parseArgs({ args: args.map((arg, i) => isBare(arg, i) ? "--against=" : arg), options: OPTIONS })
@@ -64,6 +70,7 @@ export function planOf(flags: Flags): { http: HttpPlan; engine: EnginePlan } {
       ...common,
       ...runtimesOf(flags),
       stores,
+      baseline: !flags.quick,
       phases: HTTP_PHASES.filter(wanted),
       n: countOf("events", flags.events, http.n),
       seconds: countOf("seconds", flags.seconds, http.seconds),

@@ -1,5 +1,5 @@
 /**
- * `deno task bench:tenfold [--quick] [--rounds N] [--runtimes deno,node] [--node PATH] [--deliveries N]
+ * `deno task bench tenfold [--quick] [--rounds N] [--runtimes deno,node] [--node PATH] [--deliveries N]
  * [--folder DIR] [--seed-only]`: the real `serve` process works off a backlog at the base load, and at ten times the tenants, the event size and the
  * deliveries pending. Needs Linux and 15 GB of disk. Exits 1 when a target is missed, and 2 when it cannot measure.
  *

@@ -3,7 +3,8 @@ import { SECOND_MS } from "../../lib/limits.ts";
 import { expecting, makeApi } from "../../tests/process/support/api.ts";
 import { drive, type Load, LOADS, type Subject } from "../http/loads.ts";
 import { createTenants } from "../http/tenants.ts";
-import { EVENT_TYPE, inParallel, invoice, sleep, warmUp } from "../payload.ts";
+import { inParallel, sleep, warmUp } from "../payload.ts";
+import { order, ORDER_TYPE } from "../standard/order.ts";
 import { stats } from "../roles/receipts.ts";
 import { inspect } from "./inspector.ts";
 import type { Running } from "./workerd.ts";
@@ -72,7 +73,7 @@ export async function measureHanging(
   const urls = Array.from({ length: HANGING }, (_, i) => `${origin}/hang/${i}`);
   const keys = await createTenants(workerd.call, "hanging", urls);
   let isOver = false;
-  const sendToHanging = (i: number): Promise<unknown> => sendEvent(workerd, keys[i % HANGING]!, invoice(i));
+  const sendToHanging = (i: number): Promise<unknown> => sendEvent(workerd, keys[i % HANGING]!, order(i));
   await inParallel(2 * HANGING, HANGING, sendToHanging);
   await sleep(SECOND_MS);
   if ((await stats(origin)).hung < HANGING) throw new Error("Cannot trust this run: too few requests hang.");
@@ -102,7 +103,7 @@ export async function measureMemory(
   const note = "x".repeat(LARGE_BYTES);
   let peak = idle;
   await inParallel(LARGE_EVENTS, LARGE_CALLERS, async (i) => {
-    await sendEvent(workerd, keys[i % HANGING]!, { ...invoice(i), note });
+    await sendEvent(workerd, keys[i % HANGING]!, { ...order(i), note });
     if (i % 50 === 49) peak = Math.max(peak, await live());
   });
   await sleep(3 * SECOND_MS);
@@ -110,4 +111,4 @@ export async function measureMemory(
 }
 
 const sendEvent = ({ port }: Running, key: string, data: unknown): Promise<unknown> =>
-  expecting(201, makeApi(port, key)("POST", "/v1/events", { type: EVENT_TYPE, data }));
+  expecting(201, makeApi(port, key)("POST", "/v1/events", { type: ORDER_TYPE, data }));

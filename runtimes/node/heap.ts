@@ -1,6 +1,6 @@
 /**
  * Bounds how far the heap grows between two full collections. On a machine with much memory V8 lets it grow to four
- * times what is live, and a busy service then holds mostly garbage (`deno task bench:runtimes` measures it).
+ * times what is live, and a busy service then holds mostly garbage (`deno task bench runtimes` measures it).
  */
 import process from "node:process";
 import { setFlagsFromString } from "node:v8";

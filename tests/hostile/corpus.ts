@@ -1,4 +1,4 @@
-/** The corpus: for each door the texts that took longest, as recipes. `deno task bench:hostile --grow` writes it. */
+/** The corpus: for each door the texts that took longest, as recipes. `deno task bench hostile --grow` writes it. */
 import { allRoutes } from "../../routes/all.ts";
 import type { RouteConfig } from "../../routes/server/services.ts";
 import { type Door, doorsOf } from "./doors.ts";

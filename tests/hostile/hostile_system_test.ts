@@ -1,4 +1,4 @@
-/** L1 from outside: hostile input is answered, and another tenant's deliveries go on. `deno task bench:hostile` measures the stalls. */
+/** L1 from outside: hostile input is answered, and another tenant's deliveries go on. `deno task bench hostile` measures the stalls. */
 import assert from "node:assert/strict";
 import { expecting, makeApi, makeEndpoint, makeTenantType, TYPE } from "../process/support/api.ts";
 import { startReceiver } from "../process/support/receiver.ts";

@@ -1,5 +1,5 @@
 /**
- * `deno task bench:fairness`: another tenant's p99 from an event's request to its receipt, beside a load and calm, in
+ * `deno task bench fairness`: another tenant's p99 from an event's request to its receipt, beside a load and calm, in
  * turns. Exits 1 if the median of a load's rounds is above 2 × calm. It takes about five minutes.
  *
  *   --runtime deno|node     default: both. Node is the newest that the tests would use

@@ -7,6 +7,8 @@ const CASES: [program: string, args: string[], message: RegExp][] = [
   ["postgres.ts", ["--runtimes", "bun"], /^Cannot use --runtimes "bun": .*\n$/],
   ["svix.ts", ["--rounds", "many"], /^Cannot use --rounds "many": .*\n$/],
   ["svix.ts", ["--round", "3"], /^Unknown option '--round'.*\n$/],
+  ["main.ts", ["svix", "--requests", "few"], /^Cannot use --requests "few": .*\n$/],
+  ["main.ts", ["peer"], /^Cannot run the benchmark "peer": choose from .*peers.*standard.*\n$/],
 ];
 
 for (const [program, args, message] of CASES) {

@@ -21,7 +21,7 @@ const verdicts = (measures: Measure[], rounds: Round[]): unknown[] =>
     .map(({ name, ratio, met }) => [name.split(": ").at(-1), ratio!.median, met]);
 
 const overHttp = (deno: number, node: number): Round =>
-  round("perSecond", { "http deno/file": deno, "http node/file": node, "http forwarder": 1_000 });
+  round("perSecond", { "http deno/file": deno, "http node/file": node, "http_key forwarder": 1_000 });
 
 Deno.test("bench: the faster runtime is held to the target, and the other to 0.8 of it", () => {
   const of = (...rounds: Round[]) => verdicts(httpTargets(rounds), rounds);
@@ -32,12 +32,24 @@ Deno.test("bench: the faster runtime is held to the target, and the other to 0.8
     [["Node", 0.5, false], ["speed of Deno / Node", 0.9, true]],
     "one fast round does not decide",
   );
-  assert.deepEqual(of(round("perSecond", { "http deno/file": 5, "http forwarder": 10 })), [[
+  assert.deepEqual(of(round("perSecond", { "http deno/file": 5, "http_key forwarder": 10 })), [[
     "Deno",
     0.5,
     false,
   ]]);
   assert.deepEqual(of(round("perSecond", { "http deno/file": 5 })), [], "no forwarder, no verdict");
+});
+
+Deno.test("bench standard: a side is held against the baseline on its own runtime and store", () => {
+  const rounds = [round("allCpuUs", {
+    "http_100 node/file": 60,
+    "http_100 node/postgres": 100,
+    "http_100 0.11.0/node/file": 100,
+    "http_100 0.11.0/node/postgres": 200,
+    "http_100 0.11.0/deno/postgres": 900,
+  })];
+  assert.deepEqual(verdicts(httpTargets(rounds), rounds), [["Node", 0.6, false], ["Node", 0.5, true]]);
+  assert.deepEqual({ ...parseFlags(["standard", "--quick"]) }, { only: "standard", quick: true });
 });
 
 Deno.test("bench: of a CPU time, less is faster", () => {
@@ -48,7 +60,7 @@ Deno.test("bench: of a CPU time, less is faster", () => {
   ]);
 });
 
-Deno.test("bench:peers: ours is held against the best peer of each round", () => {
+Deno.test("bench peers: ours is held against the best peer of each round", () => {
   const slots = {
     "drain ours/deno": 100,
     "drain ours/node": 110,
@@ -91,7 +103,7 @@ Deno.test("bench: --only takes phases and groups, and a bad value is refused wit
   const plan = (line: string) => planOf(parseFlags(`--quick --runtimes deno ${line}`.split(" ")));
   const { http, engine } = plan("--only fan,http_tls,http --events 500");
   assert.deepEqual([http.phases, engine.phases, http.n, engine.n], [["http", "http_tls"], ["fan"], 500, 500]);
-  assert.deepEqual([plan("--only serve").http.phases.length, plan("--only serve").engine.phases], [7, []]);
+  assert.deepEqual([plan("--only serve").http.phases.length, plan("--only serve").engine.phases], [13, []]);
   for (const line of ["--only htp", "--rounds 0", "--events 1.5", "--stores redis", "--runtimes bun"]) {
     const [flag, value] = line.split(" ");
     assert.throws(() => plan(line), new RegExp(`Cannot use ${flag} "${value}": `));
@@ -102,9 +114,10 @@ Deno.test("bench: the Markdown table has the medians of the sides that ran", () 
   assert.deepEqual(
     figuresTable([overHttp(1, 2_000), overHttp(300, 3_000), overHttp(400, 9_000)]).split("\n"),
     [
-      "| Measure                   | Deno, file | Node, file | Forwarder |",
-      "| ------------------------- | ---------- | ---------- | --------- |",
-      "| single events, 64 callers | 300/s      | 3,000/s    | 1,000/s   |",
+      "| Measure                    | Deno, file | Node, file | Forwarder |",
+      "| -------------------------- | ---------- | ---------- | --------- |",
+      "| without an Idempotency-Key | 300/s      | 3,000/s    |           |",
+      "| the standard load          |            |            | 1,000/s   |",
     ],
   );
 });

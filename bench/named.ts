@@ -1,0 +1,34 @@
+/** `deno task bench NAME`: the benchmarks that are programs of their own. */
+
+const PROGRAMS: Readonly<Record<string, string>> = {
+  console: "./console.ts",
+  cost: "./cost.ts",
+  fairness: "./hostile/fairness/main.ts",
+  hostile: "./hostile/main.ts",
+  peers: "./peers.ts",
+  postgres: "./postgres.ts",
+  process: "./process/main.ts",
+  runtimes: "./runtimes/main.ts",
+  svix: "./svix.ts",
+  tenfold: "./tenfold/main.ts",
+  workers: "./workers/main.ts",
+};
+
+/** The name of the standard load's targets, which are phases of the main benchmark. */
+export const STANDARD = "standard";
+
+/** Runs a benchmark to its end. @returns its exit code. @throws when no benchmark has the name */
+export async function runNamed(name: string, args: readonly string[]): Promise<number> {
+  if (!Object.hasOwn(PROGRAMS, name)) {
+    const names = [...Object.keys(PROGRAMS), STANDARD].sort().join(", ");
+    throw new Error(`Cannot run the benchmark "${name}": choose from ${names}.`);
+  }
+  const child = new Deno.Command(Deno.execPath(), {
+    args: ["run", "--quiet", "--allow-all", import.meta.resolve(PROGRAMS[name]!), ...args],
+  }).spawn();
+  // The benchmark removes its processes and folders when it is interrupted.
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
+    Deno.addSignalListener(signal, () => child.kill(signal));
+  }
+  return (await child.status).code;
+}
