@@ -123,9 +123,9 @@ export class Connection {
     await this.#ask({ kind: "prepare", name, text: sql });
   }
 
-  /** Runs a statement that was prepared. */
-  call(name: string, values: readonly Parameter[]): Promise<Values[]> {
-    return this.#ask({ kind: "call", name, values }) as Promise<Values[]>;
+  /** Runs a statement that was prepared. @param sql prepares it, if that has not been done */
+  call(name: string, values: readonly Parameter[], sql?: string): Promise<Values[]> {
+    return this.#ask({ kind: "call", name, text: sql, values }) as Promise<Values[]>;
   }
 
   /** As `call`, with an unnamed statement: nothing stays in the session. */

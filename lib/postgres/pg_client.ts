@@ -21,7 +21,7 @@ export type Statement =
   | { kind: "text"; name: string | undefined; text: string; values: readonly unknown[] }
   | { kind: "prepare"; name: string; text: string }
   /** Rows are arrays of parsed values. */
-  | { kind: "call"; name: string; values: readonly unknown[] }
+  | { kind: "call"; name: string; text: string | undefined; values: readonly unknown[] }
   | { kind: "unprepared"; text: string; values: readonly unknown[] };
 
 export interface PgEvents {
@@ -155,7 +155,7 @@ function queryOf(statement: Statement, callback: Callback): object {
       return new Client.Query({ ...query, queryMode: "extended", types: AS_TEXT });
     }
     case "call":
-      return new Client.Query({ name: statement.name, values: statement.values, rowMode: "array", callback });
+      return new Client.Query({ ...statement, rowMode: "array", callback });
     case "unprepared": {
       const { text, values } = statement;
       return new Client.Query({ text, values, queryMode: "extended", rowMode: "array", callback });

@@ -7,7 +7,7 @@ import { type OpenedStore, openStoreIn } from "../../lib/store/open_store.ts";
 import { postgresDriver } from "../../lib/store/drivers/postgres.ts";
 import { Connection } from "../../lib/postgres/connection.ts";
 import { Pool } from "../../lib/store/drivers/postgres/pool.ts";
-import { migrate } from "../../lib/store/drivers/postgres/schema.ts";
+import { migrate } from "../../lib/store/drivers/postgres/schema/migrate.ts";
 import { Session } from "../../lib/store/drivers/postgres/session.ts";
 import { startProviderProxy } from "../postgres/provider_proxy.ts";
 import { BadLine } from "../support/bad_line.ts";

@@ -236,7 +236,7 @@ Deno.test(
     }
     // A session's last statement tells which pool it is of, if it had its turn.
     const pools = `from pg_stat_activity where usename = 'service' and query not like '%pg_notify%'
-      group by query like '%commit(%'`;
+      group by query like '%commit_steps(%'`;
     assert.deepEqual(await admin.rows(`select count(*) ${pools}`), [{ count: "2" }, { count: "2" }]);
     const cut = await admin.rows(`select max(pid) as pid, pg_terminate_backend(max(pid)) ${pools}`);
     await eventually("one of each is cut off", async () => {

@@ -57,6 +57,8 @@ export interface Opened {
   time?: StoreTime;
   /** How much it may still grow. Absent for a file, whose disk the host is asked about, and where there is no limit. */
   room?: () => Promise<DiskRoom>;
+  /** Why the driver could not update its tables, and what to do. The store works all the same. Null: they are current. */
+  upgradeObstacle?(): string | null;
 }
 
 export interface StoreTime {

@@ -7,16 +7,18 @@ import type { Sockets } from "../../postgres/sockets.ts";
 import type { StoreDriver, StorePorts } from "./driver.ts";
 import { overNetwork } from "./over_network.ts";
 import { Bells } from "./postgres/bells.ts";
-import { Expiry } from "./postgres/expiry.ts";
+import { startExpiry } from "./postgres/expiry.ts";
 import { describeFault, explain } from "./postgres/explain.ts";
 import { PgKv } from "./postgres/kv.ts";
 import { Pool } from "./postgres/pool.ts";
 import { Reservations } from "./postgres/reservations.ts";
-import { migrate } from "./postgres/schema.ts";
+import { Layout } from "./postgres/schema/layout.ts";
+import { migrate } from "./postgres/schema/migrate.ts";
+import { startQueueMover } from "./postgres/schema/queue_mover.ts";
 import { ServerClock } from "./postgres/clock.ts";
 import { Session } from "./postgres/session.ts";
 import { prepare } from "./postgres/statements.ts";
-import { Versions } from "./postgres/versions.ts";
+import { Versions } from "./postgres/commit/versions.ts";
 
 /** Connections of one instance. One more carries the bells. The second writer is there in case the first is cut off. */
 const READERS = 2, WRITERS = 2;
@@ -53,6 +55,7 @@ export const postgresDriver = (sockets: Sockets): StoreDriver => ({
       checks: MAX_CHECKS_PER_COMMIT - 1, // each commit has a witness
       silence: (kind) => ({ ...answers.silence(kind), why: whyAway(pools[kind]) }),
       time,
+      upgradeObstacle: () => database.d.layout.obstacle,
     };
   },
   explain: (url, _, error) => explain(url, error),
@@ -75,18 +78,22 @@ async function connect(url: string, storePorts: StorePorts, sockets: Sockets): P
     connection.ended.then(() => connections.delete(connection));
     return connection;
   };
-  const first = await open();
-  try {
-    await migrate(first, ports.timers);
-  } finally {
-    first.close();
-  }
+  const layout = new Layout();
+  const migrateSchema = async (): Promise<void> => {
+    const connection = await open();
+    try {
+      layout.obstacle = await migrate(connection, ports.timers);
+    } finally {
+      connection.close();
+    }
+  };
+  await migrateSchema();
   using opened = new DisposableStack(); // closes what is open when the next one fails
   const versions = new Versions();
   const pool = async (size: number) => {
     const sessions: Session[] = [];
     while (sessions.length < size) {
-      const session = await Session.open(open, (connection) => prepare(connection, versions), ports);
+      const session = await Session.open(open, (connection) => prepare(connection, versions, layout), ports);
       sessions.push(opened.adopt(session, () => session.close()));
     }
     return new Pool(sessions);
@@ -96,8 +103,9 @@ async function connect(url: string, storePorts: StorePorts, sockets: Sockets): P
   opened.move();
   const time = new ServerClock(readers, ports);
   await time.start();
-  const expiry = new Expiry(writers, { ...ports, now: time.now });
+  const expiry = startExpiry(writers, layout, { ...ports, now: time.now });
   const reservations = new Reservations(readers.sessions[0]!, ports);
-  const parts = { readers, writers, reservations, bells, expiry, time, versions };
+  const mover = startQueueMover({ layout, writers, migrate: migrateSchema }, ports);
+  const parts = { layout, mover, readers, writers, reservations, bells, expiry, time, versions };
   return new PgKv({ ...parts, timers: ports.timers, now: time.now, reconnect: demoted });
 }

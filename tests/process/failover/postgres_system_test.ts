@@ -78,6 +78,7 @@ Deno.test(
 /** As on a full disk: what needs more room fails. */
 const FILL_DISK = `
   create function full_disk() returns trigger language plpgsql as $$ begin raise sqlstate '53100'; end $$;
+  create trigger full_disk before insert or update on pylota_store.queue execute function full_disk();
   create trigger full_disk before insert or update on pylota_store.rows execute function full_disk();`;
 
 Deno.test(

@@ -5,8 +5,8 @@
  * So a machine whose clock is more than a second off goes by the database's.
  */
 import { SECOND_MS } from "../../../limits.ts";
-import type { TimerId, Timers } from "../../../runtime/ports.ts";
 import type { Pool } from "./pool.ts";
+import { Repeater, type RepeaterPorts } from "./repeater.ts";
 
 /** An instance counts as dead after 8 s, so a clock that jumps is noticed before. */
 const LOOK_MS = 5 * SECOND_MS;
@@ -14,10 +14,9 @@ const SLACK_MS = SECOND_MS;
 
 export class ServerClock {
   #aheadMs = 0;
-  #timer: TimerId | null = null;
-  #closed = false;
+  #repeater: Repeater | null = null;
 
-  constructor(readonly pool: Pool, readonly ports: { timers: Timers; now(): number; clock(): number }) {}
+  constructor(readonly pool: Pool, readonly ports: RepeaterPorts & { now(): number }) {}
 
   /** Unix ms. */
   readonly now = (): number => this.ports.now() - this.#aheadMs;
@@ -28,12 +27,11 @@ export class ServerClock {
   /** Compares the two now, and again and again. */
   async start(): Promise<void> {
     await this.#look().catch(() => {}); // it answers next time
-    if (!this.#closed) this.#timer = this.ports.timers.after(LOOK_MS, () => void this.start());
+    this.#repeater = new Repeater(this.ports, LOOK_MS, LOOK_MS, () => this.#look().then(() => LOOK_MS));
   }
 
   close(): void {
-    this.#closed = true;
-    if (this.#timer !== null) this.ports.timers.cancel(this.#timer);
+    this.#repeater?.close();
   }
 
   async #look(): Promise<void> {

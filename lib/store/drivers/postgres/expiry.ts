@@ -1,48 +1,36 @@
-/** Removes the rows whose time is over, at the start and every ten minutes. Several instances may do so at once. */
-import { Buffer } from "node:buffer";
-import { HOUR_MS, MINUTE_MS } from "../../../limits.ts";
-import type { TimerId, Timers } from "../../../runtime/ports.ts";
+/**
+ * Removes expired rows, at the start and every ten minutes. A sweep goes on until none is left, in half of one
+ * session's time. Several instances may sweep at once.
+ */
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../limits.ts";
 import type { Pool } from "./pool.ts";
+import { Repeater, type RepeaterPorts } from "./repeater.ts";
+import type { Layout, Table } from "./schema/layout.ts";
 import { EXPIRED_AT_ONCE } from "./statements.ts";
 
-const EVERY_MS = 10 * MINUTE_MS;
+const EVERY_MS = 10 * MINUTE_MS, RETRY_MS = 10 * SECOND_MS;
 
-/** For a row that is kept for ever. */
-export const NEVER = Buffer.alloc(4);
+/** The column `expires` of a row that is kept for ever. */
+export const NEVER = 0;
 
-/** The first full hour after `at`, Unix ms, as the database takes it. */
-export const hourAfter = (at: number): Buffer => hours(Math.min(Math.ceil(at / HOUR_MS), 2 ** 31 - 1));
+/** The column `expires` of a row that ends at `at` (Unix ms): hours since 1970, rounded up. */
+export const hourAfter = (at: number): number => Math.min(Math.ceil(at / HOUR_MS), 2 ** 31 - 1);
 
-export class Expiry {
-  #timer: TimerId | null = null;
-  #closed = false;
-
-  constructor(readonly pool: Pool, readonly ports: { timers: Timers; now(): number }) {
-    void this.#sweep();
-  }
-
-  close(): void {
-    this.#closed = true;
-    if (this.#timer !== null) this.ports.timers.cancel(this.#timer);
-  }
-
-  async #sweep(): Promise<void> {
-    const now = hours(Math.floor(this.ports.now() / HOUR_MS));
-    try {
-      let removed = EXPIRED_AT_ONCE;
-      while (removed === EXPIRED_AT_ONCE) {
-        const [row] = await this.pool.call("expire", [now]);
-        removed = Number(row![0]);
-      }
-    } catch {
-      // They go next time.
+export function startExpiry(pool: Pool, layout: Layout, ports: RepeaterPorts & { now(): number }): Repeater {
+  let table: Table = "history";
+  /** The sweep's progress. Without it each batch would pass the dead index entries of all earlier hours. */
+  let fromHour = 0;
+  return new Repeater(ports, 0, RETRY_MS, async () => {
+    if (layout.state !== "split") table = "history";
+    const began = ports.clock(), hour = Math.floor(ports.now() / HOUR_MS);
+    const [row] = await pool.call(`expire_${table}`, [`${fromHour}`, `${hour}`]);
+    const [removed, lastHour] = row as [number, number];
+    if (removed === EXPIRED_AT_ONCE) {
+      fromHour = lastHour;
+      return ports.clock() - began;
     }
-    if (!this.#closed) this.#timer = this.ports.timers.after(EVERY_MS, () => void this.#sweep());
-  }
-}
-
-function hours(count: number): Buffer {
-  const bytes = Buffer.alloc(4);
-  bytes.writeInt32BE(count);
-  return bytes;
+    fromHour = 0;
+    table = table === "history" && layout.state === "split" ? "queue" : "history";
+    return table === "queue" ? 0 : EVERY_MS;
+  });
 }

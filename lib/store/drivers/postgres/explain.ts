@@ -2,7 +2,7 @@
 import { AddressError, addressOf, shownAddress } from "../../../postgres/address.ts";
 import { PgError } from "../../../postgres/connection.ts";
 import { PG_FAULTS, type PgFault, pgFaultOf } from "../../../postgres/faults.ts";
-import { NewerSchemaError, UnfilledSchemaError } from "./schema.ts";
+import { NewerSchemaError, UnfilledSchemaError } from "./schema/migrate.ts";
 
 /** `PG_FAULTS` has advice for an outbox under these codes. */
 const STORE_FAULTS: Partial<Record<PgFault, { what: string; fix: string }>> = {
@@ -14,7 +14,7 @@ const STORE_FAULTS: Partial<Record<PgFault, { what: string; fix: string }>> = {
   },
   not_installed: {
     what: "has only a part of the schema pylota_store",
-    fix: "Copy all of it, with its sequence and its function: pg_dump --schema=pylota_store",
+    fix: "Copy all of it, with its sequence and its functions: pg_dump --schema=pylota_store",
   },
 };
 
@@ -30,7 +30,7 @@ export function explain(url: string, error: unknown): string {
     return `${cannot}: ${error.message}`;
   }
   const fault = pgFaultOf(error), { user, database } = addressOf(url);
-  const hasSchema = /\b(pylota_store|rows|release)\b/.test(String(error));
+  const hasSchema = /\b(pylota_store|rows|queue|release)\b/.test(String(error));
   if (fault === "permission_denied" && !hasSchema) {
     return `${cannot} does not let ${user} make the schema pylota_store. As the database's owner run: ` +
       `grant create on database "${database}" to "${user}"`;

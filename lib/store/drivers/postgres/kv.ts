@@ -1,26 +1,27 @@
 /**
- * The `Kv` port over one table. Its reads and commits may go unanswered: `over_network.ts` makes them known.
+ * The `Kv` port over the tables of `schema/`. Its reads and commits may go unanswered: `over_network.ts` makes them known.
  *
  * Reads have sessions of their own, so none waits behind a commit that goes to disk.
  */
 import { Buffer } from "node:buffer";
-import { arrayOf, BYTEA } from "../../../postgres/arrays.ts";
+import { BYTEA, stringArrayOf } from "../../../postgres/arrays.ts";
 import type { KvKey } from "../../key.ts";
 import type { Atomic, Kv, KvEntry, KvEntryMaybe, KvListOptions, KvListSelector, Reserved } from "../../kv.ts";
 import { boundsOf, decodeKey, encodeKey } from "../key_bytes.ts";
 import { refuseKey, refuseKeys } from "../refusals.ts";
-import type { Expiry } from "./expiry.ts";
 import { faultOf } from "./faults.ts";
-import { Operation, type OperationDeps } from "./operation.ts";
+import { Operation, type OperationDeps } from "./commit/operation.ts";
 import type { Pool } from "./pool.ts";
 import type { ServerClock } from "./clock.ts";
+import type { Repeater } from "./repeater.ts";
 import type { Reservations } from "./reservations.ts";
 import { decodeValue, type Row, stampOf } from "./values.ts";
 
 export interface PgKvDeps extends OperationDeps {
   readers: Pool;
   reservations: Reservations;
-  expiry: Expiry;
+  expiry: Repeater;
+  mover: Repeater;
   time: ServerClock;
 }
 
@@ -65,7 +66,8 @@ export class PgKv implements Kv {
     const { start, end } = boundsOf(selector), most = Buffer.alloc(4);
     most.writeInt32BE(limit!);
     const bounds = [Buffer.from(start, "latin1"), Buffer.from(end, "latin1"), most];
-    const rows = await this.#read(reverse ? "list_back" : "list", bounds);
+    const table = this.d.layout.tableOfRange(start, end);
+    const rows = await this.#read(reverse ? `list_back_${table}` : `list_${table}`, bounds);
     for (const row of rows) yield entryOf(decodeKey(row[0]), row) as KvEntry<T>;
   }
 
@@ -78,18 +80,20 @@ export class PgKv implements Kv {
   }
 
   close(): void {
-    const { reservations, readers, writers, bells, expiry, time } = this.d;
-    for (const part of [reservations, readers, writers, bells, expiry, time]) part.close();
+    const { reservations, readers, writers, bells, expiry, mover, time } = this.d;
+    for (const part of [reservations, readers, writers, bells, expiry, mover, time]) part.close();
   }
 
   /** All keys that one turn asks for travel in one query. */
   #find(encoded: string): Promise<Found> {
     this.#wanted.add(encoded);
     return this.#asking ??= Promise.resolve().then(async () => {
-      const keys = Array.from(this.#wanted, (key) => Buffer.from(key, "latin1"));
+      const keys = [...this.#wanted], table = this.d.layout.tableOfKeys(keys);
       this.#wanted = new Set();
       this.#asking = null;
-      const rows = await this.#read("get", [arrayOf(BYTEA, keys)]);
+      const rows = keys.length === 1
+        ? await this.#read(`get_${table}`, [Buffer.from(keys[0]!, "latin1")])
+        : await this.#read(`get_many_${table}`, [stringArrayOf(BYTEA, keys, "latin1")]);
       return new Map(rows.map((row) => [row[0].toString("latin1"), row]));
     });
   }

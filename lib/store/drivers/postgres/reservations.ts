@@ -10,7 +10,7 @@
  */
 import { Buffer } from "node:buffer";
 import { MAX_RESERVATIONS, MINUTE_MS, RESERVATION_WAIT_MS, SECOND_MS } from "../../../limits.ts";
-import { arrayOf, BYTEA, INT4 } from "../../../postgres/arrays.ts";
+import { arrayOf, BYTEA, intArrayOf } from "../../../postgres/arrays.ts";
 import type { TimerId } from "../../../runtime/ports.ts";
 import { inTime } from "../../../runtime/waits.ts";
 import type { Session, SessionPorts } from "./session.ts";
@@ -120,8 +120,8 @@ export class Reservations {
   async #exchange(requests: readonly Request[], releases: readonly number[]): Promise<void> {
     const call = this.session.call("reserve", [
       arrayOf(BYTEA, requests.map(({ key }) => key)),
-      arrayOf(INT4, requests.map(({ lock }) => int4(lock))),
-      arrayOf(INT4, releases.map(int4)),
+      intArrayOf(requests.map(({ lock }) => lock)),
+      intArrayOf(releases),
     ]).then((rows) => rows as Result[], () => null);
     const results = await inTime(call, RESPONSE_MS, null, this.ports.timers);
     if (results === null) {
@@ -168,10 +168,4 @@ function lockOf(key: Uint8Array): number {
   let hash = 0x811c9dc5 | 0;
   for (const byte of key) hash = Math.imul(hash ^ byte, 0x01000193);
   return hash;
-}
-
-function int4(value: number): Buffer {
-  const bytes = Buffer.allocUnsafe(4);
-  bytes.writeInt32BE(value);
-  return bytes;
 }

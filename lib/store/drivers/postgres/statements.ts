@@ -3,11 +3,12 @@
  * Behind a pooler the session is shared, so each transaction gets them instead.
  */
 import { SECOND_MS } from "../../../limits.ts";
-import { type Connection, NO_TIME_LIMIT, PgError } from "../../../postgres/connection.ts";
+import { type Connection, ConnectionEnded, NO_TIME_LIMIT, PgError } from "../../../postgres/connection.ts";
 import { isDirect, SERVER_START } from "../../../postgres/pooler.ts";
 import { PooledCalls } from "./pooled_calls.ts";
+import { type Layout, READ_RELEASE, type Table } from "./schema/layout.ts";
 import type { Caller } from "./session.ts";
-import { ADVANCE_VERSIONS, type Versions } from "./versions.ts";
+import { ADVANCE_VERSIONS, type Versions } from "./commit/versions.ts";
 
 /** The server ends a statement after so long. It is less than a caller waits, so nothing lands behind its back. */
 export const STATEMENT_MS = 5 * SECOND_MS;
@@ -28,6 +29,7 @@ const SETTINGS = {
   lock_timeout: LOCK_MS,
   plan_cache_mode: "force_generic_plan",
   enable_seqscan: "off",
+  enable_bitmapscan: "off",
   enable_hashjoin: "off",
   enable_mergejoin: "off",
   jit: "off",
@@ -46,12 +48,13 @@ export const BEGIN_POOLED = `begin isolation level read committed; ${setAll("set
     case when current_setting('transaction_timeout', true) <> '0' then set_config('transaction_timeout', '0', true) end`;
 
 /** Rows that one statement removes when their time is over. */
-export const EXPIRED_AT_ONCE = 1_000;
+export const EXPIRED_AT_ONCE = 2_000;
+/** Rows that one statement moves into the queue's table. */
+const MOVED_AT_ONCE = 500;
 
 /** SQLSTATE of a server that was demoted. */
 export const READ_ONLY = "25006";
 
-const COLUMNS = "key, value, version";
 const ARRAYS = Array.from({ length: 16 }, (_, i) => `$${i + 1}`).join(", ");
 
 /** The first half of the advisory locks of `reservations.ts`. The number is any that nobody else takes. */
@@ -69,24 +72,47 @@ const RESERVE =
   select null, null, null, null from unnest($3::int[]) as c(lock)
     where pg_advisory_unlock(${RESERVATION_LOCKS}, c.lock) is null`;
 
-const STATEMENTS = {
-  get: `select ${COLUMNS} from pylota_store.rows where key = any($1::bytea[])`,
-  list: `select ${COLUMNS} from pylota_store.rows where key >= $1 and key < $2 order by key limit $3::int`,
-  list_back:
-    `select ${COLUMNS} from pylota_store.rows where key >= $1 and key < $2 order by key desc limit $3::int`,
+const HISTORY = "only pylota_store.rows", QUEUE = "pylota_store.queue";
+
+function readsOf(table: Table, from: string): Record<string, string> {
+  const select = `select key, value, version from ${from}`;
+  return {
+    [`get_${table}`]: `${select} where key = $1`,
+    [`get_many_${table}`]: `${select} where key = any($1::bytea[])`,
+    [`list_${table}`]: `${select} where key >= $1 and key < $2 order by key limit $3::int`,
+    [`list_back_${table}`]: `${select} where key >= $1 and key < $2 order by key desc limit $3::int`,
+  };
+}
+
+/** Deletes by position, since the keys are scattered over the index. A row that is being written is left for later. */
+const expiryOf = (from: string): string =>
+  `with gone as (delete from ${from} where ctid = any(array(
+    select ctid from ${from} where expires > 0 and expires between $1::int and $2::int
+    order by expires limit ${EXPIRED_AT_ONCE} for update skip locked
+  )) returning expires) select count(*)::int, max(expires) from gone`;
+
+/** These are right only once the layout is split. */
+const SPLIT_STATEMENTS: Record<string, string> = {
+  ...readsOf("history", HISTORY),
+  ...readsOf("queue", QUEUE),
+  commit_steps: "select pylota_store.commit_steps($1, $2, $3, $4, $5, $6)",
+  expire_queue: expiryOf(QUEUE),
+};
+
+const STATEMENTS: Record<string, string> = {
+  ...SPLIT_STATEMENTS,
+  ...readsOf("both", "pylota_store.rows"),
   // No row: the sequence has gone back, and nothing was written.
   commit: `select pylota_store.commit(${ARRAYS}) where nextval('pylota_store.versions') > $17::bigint`,
   advance: ADVANCE_VERSIONS,
+  reserve: RESERVE,
   time: "select (extract(epoch from clock_timestamp()) * 1000)::bigint",
-  // A row that somebody is writing is left for the next time.
-  expire: `with over as (
-      select key from pylota_store.rows where expires > 0 and expires <= $1::int
-      order by expires limit ${EXPIRED_AT_ONCE} for update skip locked
-    ), gone as (delete from pylota_store.rows where key = any(array(select key from over)) returning 1)
-    select count(*)::int from gone`,
+  layout: READ_RELEASE,
+  move_queue: `select pylota_store.move_queue(${MOVED_AT_ONCE})::int`,
+  expire_history: expiryOf(HISTORY),
 };
 
-const READS: readonly string[] = ["get", "list", "list_back", "time"];
+const READS = /^(get|list|time)/;
 
 /** @throws PgError with the code 25006 when the server takes no writes: it is a standby. */
 export async function refuseStandby(connection: Connection): Promise<void> {
@@ -97,12 +123,17 @@ export async function refuseStandby(connection: Connection): Promise<void> {
 }
 
 /** @throws PgError */
-export async function prepare(connection: Connection, versions: Versions): Promise<Caller> {
+export async function prepare(connection: Connection, versions: Versions, layout: Layout): Promise<Caller> {
   await refuseStandby(connection);
   const call = await isDirect(connection) ? await prepareDirect(connection) : await preparePooled(connection);
   const [row] = await call("advance", versions.advanceParameters());
   versions.record(row![0] as string);
-  return call;
+  layout.update(await call("layout", []));
+  // A call that waited during a failover may be meant for a layout that this server has not reached.
+  return (name, values) =>
+    layout.state !== "split" && name in SPLIT_STATEMENTS
+      ? Promise.reject(new ConnectionEnded(true, "the store's layout has changed"))
+      : call(name, values);
 }
 
 async function prepareDirect(connection: Connection): Promise<Caller> {
@@ -112,9 +143,9 @@ async function prepareDirect(connection: Connection): Promise<Caller> {
   );
   await connection.run(setAll("set"));
   await connection.rows(NO_TIME_LIMIT);
-  for (const [name, sql] of Object.entries(STATEMENTS)) await connection.prepare(name, sql);
-  await connection.prepare("reserve", RESERVE);
-  return (name, values) => connection.call(name, values);
+  // The others are prepared at their first use. This one shows at the start that the schema is whole.
+  await connection.prepare("commit", STATEMENTS.commit!);
+  return (name, values) => connection.call(name, values, STATEMENTS[name]);
 }
 
 /**
@@ -127,12 +158,15 @@ async function preparePooled(connection: Connection): Promise<Caller> {
   const statements: Record<string, string> = {
     ...STATEMENTS,
     commit: `${STATEMENTS.commit} and ${isSameServer}`,
+    commit_steps: `${STATEMENTS.commit_steps} where ${isSameServer}`,
   };
   const calls = new PooledCalls(connection, BEGIN_POOLED);
   return async (name, values) => {
     if (name === "reserve") return [];
-    const rows = await calls.call({ sql: statements[name]!, isRead: READS.includes(name) }, values);
-    if (name === "commit" && rows.length === 0) throw calls.abandon("the server or its sequence has changed");
+    const rows = await calls.call({ sql: statements[name]!, isRead: READS.test(name) }, values);
+    if (name.startsWith("commit") && rows.length === 0) {
+      throw calls.abandon("the server or its sequence has changed");
+    }
     return rows;
   };
 }

@@ -1,7 +1,7 @@
--- The store's rows, in a schema of their own.
+-- The store's rows, in a schema of their own, as every release creates them. `migrate.ts` lists the revisions that follow.
 create schema pylota_store;
 
--- Every change of the schema counts it up. A release refuses a store whose number it does not know.
+-- A change that older releases cannot work with counts it up. A release refuses a store whose number it does not know.
 create table pylota_store.release (schema_version int not null);
 insert into pylota_store.release values (1);
 

@@ -8,9 +8,9 @@
  * the last commit of this process, and the rows that a commit could not overwrite.
  */
 import type { Buffer } from "node:buffer";
-import { arrayOf, BYTEA } from "../../../postgres/arrays.ts";
-import type { Parameter } from "../../../postgres/connection.ts";
-import { stampOf, versionOf } from "./values.ts";
+import { arrayOf, BYTEA } from "../../../../postgres/arrays.ts";
+import type { Parameter } from "../../../../postgres/connection.ts";
+import { stampOf, versionOf } from "../values.ts";
 
 /** More versions than a failover can lose. Up to as many again are added at random, so two servers never skip alike. */
 const SKIPPED_VERSIONS = 20_000_000;
