@@ -204,7 +204,7 @@ export function makeSystem(deps: SystemDeps) {
     failed: (...fault) => observer.failed(...fault),
   });
 
-  const scheduleOf = makeScheduleOf(settings.retrySchedule, deps.schema);
+  const scheduleOf = makeScheduleOf(settings.retrySchedule);
   const shared = {
     ...settings,
     background,
@@ -228,7 +228,6 @@ export function makeSystem(deps: SystemDeps) {
       sandbox,
       directory,
       windowOf,
-      schema: deps.schema,
       memoryBytes,
     }),
     http,
@@ -267,7 +266,6 @@ export function makeSystem(deps: SystemDeps) {
   const history = new History({ ...shared, backlog });
   const erasures: Erasures = new Erasures({
     ...pipeline,
-    schema: deps.schema,
     wake: () => background.wake("payload_erasures"),
   });
   const listeners = new Listeners({ ...shared, instances: () => heartbeat.living });
@@ -277,7 +275,6 @@ export function makeSystem(deps: SystemDeps) {
   const recoveries = new Recoveries({ ...pipeline, failed: observer.failed });
   const catchUps: CatchUps = new CatchUps({
     ...pipeline,
-    schema: deps.schema,
     instances: () => heartbeat.living,
     failed: observer.failed,
   });
@@ -366,7 +363,6 @@ export function makeSystem(deps: SystemDeps) {
       now,
       timers,
       catalogue,
-      schema: deps.schema,
       memoryBytes,
       unknownTypes: settings.unknownTypes,
       failed: (error) => observer.failed("event_type", error),
@@ -398,12 +394,11 @@ export function makeSystem(deps: SystemDeps) {
       now,
       ids,
       owners,
-      schema: deps.schema,
       memoryBytes,
       eventsDays: settings.eventsDays,
     }),
     async deleteTenant(tenant: TenantId, by: By) {
-      const d = { kv, committer: watched, now, ids, schema: deps.schema, tenantCachesExpired };
+      const d = { kv, committer: watched, now, ids, tenantCachesExpired };
       const deletion = await deleteTenant(d, tenant, by);
       background.wake("tenant_deletions");
       return deletion;

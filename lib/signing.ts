@@ -50,7 +50,7 @@ export function signedContent(
 export type Signer = (webhookId: string, timestamp: number, body: Uint8Array) => string;
 
 /** The block size of SHA-256, which HMAC pads the secret to (RFC 2104). It hashes a longer one first. */
-export const HMAC_BLOCK = 64;
+const HMAC_BLOCK = 64;
 const DIGEST_BYTES = 32;
 /** Where the inner hash's input is put together, by one signer after the other. */
 const scratch = new Uint8Array(64 * 1024);

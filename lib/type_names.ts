@@ -25,9 +25,6 @@ const SEPARATORS = "./:_-";
 export const isFamily = (name: string): boolean =>
   name.length > 1 && name.endsWith("*") && SEPARATORS.includes(name[name.length - 2]!);
 
-/** Whether releases before store format 4 read a subscription as this one does. They know only `.*` (U1). */
-export const isFormat3Pattern = (pattern: string): boolean => !isFamily(pattern) || pattern.endsWith(".*");
-
 /** Why a text is neither a type's name nor a wildcard, or null. `*` alone is left to the caller. */
 export function typePatternProblem(pattern: string): string | null {
   if (!pattern.includes("*")) return typeNameProblem(pattern);

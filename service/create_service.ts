@@ -196,7 +196,7 @@ async function openFoundation(
   const write = options.write ?? output?.write ?? console.log;
   const telemetry = makeTelemetry({ level: config.log, now: host.now, write });
   const { log } = telemetry;
-  const schema = await openSchema({ kv, now, jobShards: parsed.jobShards ?? opened.can.jobShards })
+  const schema = await openSchema({ kv, now, timers, jobShards: parsed.jobShards ?? opened.can.jobShards })
     .catch((error) => error instanceof StoreInTransferError ? error : closeAndThrow(error));
   if (schema instanceof Schema && parsed.jobShards !== null && parsed.jobShards !== schema.jobShards) {
     log.warn("job_shards_ignored", { count: schema.jobShards }); // the store was made with so many

@@ -1,26 +1,16 @@
 /** What an endpoint may be given: a URL, event types, identities, a filter and headers. Each is refused at its own path. */
-import { ApiError, type FieldError, invalidRequest } from "../../lib/errors.ts";
-import { filterText, isFormat3Filter } from "../../lib/filter/compile.ts";
+import { type FieldError, invalidRequest } from "../../lib/errors.ts";
+import { filterText } from "../../lib/filter/compile.ts";
 import { checkHeaders, type EndpointHeaders } from "../../lib/http/endpoint_headers.ts";
 import type { IdentityId, TenantId } from "../../lib/ids.ts";
-import {
-  allowsVersion,
-  OPEN_TYPES_VERSION,
-  RECEIVER_SETTINGS_VERSION,
-  requireVersion,
-} from "../../lib/store/formats.ts";
 import { getAll, type Kv } from "../../lib/store/kv.ts";
 import { ownerKeys } from "../../lib/store/rows/owners.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
 import type { GuardedHttp } from "../../lib/http/guarded_http.ts";
-import { type Budget, UNBOUNDED } from "../../lib/runtime/budget.ts";
+import { UNBOUNDED } from "../../lib/runtime/budget.ts";
 import { PIECE_MS } from "../../lib/limits.ts";
-import { isFamily } from "../../lib/type_names.ts";
 import { checkSubscriptions, type TypeDeps } from "./subscriptions/check_subscriptions.ts";
 import { tenantOf } from "./tenancy.ts";
-
-/** The version of the store from which on an endpoint may have what release 0.3.0 would not obey (`migrations/versions.ts`). */
-const OBEYED_SINCE = 3;
 
 export type { TypeDeps };
 
@@ -33,7 +23,6 @@ export interface EndpointInput {
   subscribed?: readonly string[];
   identity_ids?: IdentityId[] | null | undefined;
   headers?: EndpointHeaders | null | undefined;
-  max_per_second?: number | null | undefined;
 }
 
 /** Judges what is given, all of it at once. @throws ApiError 400 `invalid_request` */
@@ -44,35 +33,20 @@ export async function checkInput(
   budget = UNBOUNDED,
 ): Promise<void> {
   const found = await Promise.all([
-    input.events === undefined ? [] : checkEvents(d, scope, input.events, input.subscribed ?? [], budget),
+    input.events === undefined
+      ? []
+      : checkSubscriptions(d, scope, input.events, input.subscribed ?? [], budget),
     input.identity_ids ? checkIdentities(d.kv, scope, input.identity_ids) : [],
     input.url === undefined ? [] : checkUrl(d.guard, input.url, input.trusted),
     input.headers ? checkHeaders(input.headers) : [],
   ]);
   const errors = found.flat();
   if (errors.length > 0) throw invalidRequest(errors);
-  if (!Number.isInteger(input.max_per_second ?? 0)) {
-    requireVersion(d.schema, RECEIVER_SETTINGS_VERSION, "a max_per_second with a fraction");
-  }
 }
 
-/** U1. @param what is to be set: "a filter". @throws ApiError 409 while a release runs that would deliver without it. */
-export function demandObeyed(schema: TypeDeps["schema"], what: string): void {
-  requireVersion(schema, OBEYED_SINCE, what);
-}
-
-/** The filter as a row holds it. @throws ApiError 400, 409 */
-export async function filterOf(
-  d: Pick<TypeDeps, "schema">,
-  given: unknown,
-  budget = UNBOUNDED,
-): Promise<string | null> {
-  const text = given === null ? null : await budget.run(PIECE_MS, () => filterText(given));
-  if (text !== null) demandObeyed(d.schema, "a filter");
-  if (text !== null && !isFormat3Filter(text)) {
-    requireVersion(d.schema, OPEN_TYPES_VERSION, "a filter with $number");
-  }
-  return text;
+/** The filter as a row holds it. @throws ApiError 400 */
+export async function filterOf(given: unknown, budget = UNBOUNDED): Promise<string | null> {
+  return given === null ? null : await budget.run(PIECE_MS, () => filterText(given));
 }
 
 export async function checkUrl(
@@ -85,25 +59,6 @@ export async function checkUrl(
   if (verdict.ok) return [];
   const reason = `${verdict.message} (${verdict.rule})`;
   return [{ path, message: verdict.wayOut === "" ? reason : `${reason}. ${verdict.wayOut}` }];
-}
-
-async function checkEvents(
-  d: TypeDeps,
-  scope: Scope,
-  events: readonly string[],
-  subscribed: readonly string[],
-  budget: Budget,
-): Promise<FieldError[]> {
-  const errors = await checkSubscriptions(d, scope, events, subscribed, budget),
-    family = events.find(isFamily);
-  if (errors.length === 0 && family !== undefined && !allowsVersion(d.schema, OBEYED_SINCE)) {
-    throw new ApiError(
-      "invalid_state",
-      `Cannot accept ${family} yet: a release without wildcards still runs on this store.`,
-      "Name the types one by one, or try again a few minutes after the older release has stopped.",
-    );
-  }
-  return errors;
 }
 
 /** Each must be an identity of the scope: what is out of it answers as what is not there. */

@@ -7,19 +7,18 @@ import { orderKeys } from "../../lib/store/rows/order.ts";
 import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
 import { scopeName } from "../../lib/store/rows/tenants.ts";
 import { orderOf } from "../../lib/store/orders.ts";
-import { demandObeyed, type TypeDeps } from "./endpoint_input.ts";
+import type { TypeDeps } from "./endpoint_input.ts";
 
 /**
  * The row with the number of its order, and what its commit needs beside it.
- * @param old null for a new endpoint @throws ApiError 409 beside an older release or a recovery
+ * @param old null for a new endpoint @throws ApiError 409 beside a recovery
  */
 export async function withOrder(
-  d: Pick<TypeDeps, "kv" | "schema">,
+  d: Pick<TypeDeps, "kv">,
   row: EndpointRow,
   old: EndpointRow | null,
 ): Promise<Unit & { row: EndpointRow }> {
   if (row.ordering && !old?.ordering) {
-    demandObeyed(d.schema, "an order");
     if (
       (await Array.fromAsync(d.kv.list({ prefix: recoveryKeys.runningOf(row.id) }, { limit: 1 }))).length > 0
     ) {

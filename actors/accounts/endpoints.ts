@@ -68,10 +68,10 @@ export async function createEndpoint(
   by: Author | null,
   budget?: Budget,
 ): Promise<{ row: EndpointRow; secret: string }> {
-  input = withIntegration(d.schema, moveUserinfo(input));
+  input = withIntegration(moveUserinfo(input));
   const platform_url = platformUrl(input.url, by);
   await checkInput(d, scope, { ...input, trusted: platform_url !== null }, budget);
-  const filter = await filterOf(d, input.filter ?? null, budget);
+  const filter = await filterOf(input.filter ?? null, budget);
   const auth = await checkAuth(d, input, by), tls = checkTls(d, input.tls);
   const format = await newRequestFormat(d.kv, scope, input);
   const id = d.ids.next("endpoint");
@@ -102,13 +102,13 @@ export async function createEndpoint(
       ...input.svix_id && { svix_id: input.svix_id },
     };
     // A taken name is reported before the limit, so that a repeated create gets the same 409.
-    const labelled = withLabels(withCatchUp(d.schema, bare, input.catch_up), input),
+    const labelled = withLabels(withCatchUp(bare, input.catch_up), input),
       names = await nameChanges(d.kv, labelled, null);
     await requireRoom(d, scope, count.value ?? 0);
-    const coded = await withFirstCode(d, withDeliverySettings(d.schema, labelled, input), input.code, by);
+    const coded = await withFirstCode(d, withDeliverySettings(labelled, input), input.code, by);
     const order = await withOrder(
       d,
-      withChannels(d.schema, withRequestFormat(d.schema, coded.row, format), input.channels),
+      withChannels(withRequestFormat(coded.row, format), input.channels),
       null,
     );
     const signed = await withVersions(d, order.row, input.signature_versions ?? ["v1"]);
@@ -144,20 +144,20 @@ export async function updateEndpoint(
   patch = withChatUrl(moveUserinfo(patch, found), found);
   const trusted = platformUrl(patch.url ?? found.url, by, found) !== null;
   await checkInput(d, scopeOfEndpoint(found), { ...patch, trusted, subscribed: found.events }, budget);
-  const filter = await filterOf(d, patch.filter ?? null, budget);
+  const filter = await filterOf(patch.filter ?? null, budget);
   const auth = await checkAuth(d, patch, by, found), tls = checkTls(d, patch.tls);
   return await change(d.committer, id, async () => {
     const { value, versionstamp } = await d.kv.get(endpointKeys.endpoint(id));
     const old = live(value);
     checkOriginChange(old, patch);
-    let row = withDeliverySettings(d.schema, withPatch(d, old, patch, filter, by), patch);
-    row = withChannels(d.schema, row, patch.channels);
-    row = withLabels(withCatchUp(d.schema, row, patch.catch_up), patch);
+    let row = withDeliverySettings(withPatch(d, old, patch, filter, by), patch);
+    row = withChannels(row, patch.channels);
+    row = withLabels(withCatchUp(row, patch.catch_up), patch);
     if (patch.headers !== undefined) row = await withHeaders(d, row, patch.headers);
     if (patch.header_changes !== undefined) {
       row = await withHeaders(d, row, await changedHeaders(d.sealer, row, patch.header_changes));
     }
-    row = withRequestFormat(d.schema, row, patch);
+    row = withRequestFormat(row, patch);
     if (patch.signature_versions !== undefined) row = await withVersions(d, row, patch.signature_versions);
     if (patch.legacy_signature !== undefined) row = await withLegacy(d, row, patch.legacy_signature);
     // A token URL's trust depends on the row, which may have changed since the check.

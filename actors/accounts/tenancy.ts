@@ -11,15 +11,8 @@ import { notFound } from "../../lib/errors.ts";
 import type { ExternalId, Ids, PartnerId, TenantId } from "../../lib/ids.ts";
 import { type Check, type Kv, setRow, type Write } from "../../lib/store/kv.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
-import {
-  type PartnerRow,
-  type Policy,
-  scopeName,
-  tenantKeys,
-  type TenantRow,
-} from "../../lib/store/rows/tenants.ts";
+import { type PartnerRow, scopeName, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { type Metadata, sameMetadata, storedMetadata } from "../../lib/metadata.ts";
-import { CHANNELS_VERSION, requireVersion, type StoreFormat } from "../../lib/store/formats.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import { auditWrites, type By } from "./audit.ts";
@@ -37,7 +30,6 @@ import { claimNames, namesakesOf, taken } from "./tenants/claim_names.ts";
 import {
   changedFields,
   DEFAULT_POLICY,
-  newerField,
   newPolicy,
   patchedPolicy,
   type PolicyPatch,
@@ -46,7 +38,6 @@ import {
 export { DEFAULT_POLICY, type PolicyPatch };
 
 export interface TenancyDeps {
-  schema?: StoreFormat;
   kv: Kv;
   committer: Committer;
   now(): number;
@@ -181,7 +172,7 @@ export async function createTenant(d: TenancyDeps, input: NewTenant, by: By): Pr
       ...metadata && { metadata },
       slug,
       name: input.name ?? external!,
-      policy: checkedPolicy(d, newPolicy(d.eventsDays), input.policy),
+      policy: patchedPolicy(newPolicy(d.eventsDays), input.policy),
       created_at: now,
       updated_at: now,
     };
@@ -224,7 +215,7 @@ export async function updateTenant(
       ...patch.external_id !== undefined && { external_id: patch.external_id },
       ...patch.svix_id !== undefined && { svix_id: patch.svix_id },
       name: patch.name ?? old.name,
-      policy: checkedPolicy(d, old.policy, patch.policy),
+      policy: patchedPolicy(old.policy, patch.policy),
       updated_at: d.now(),
     };
     if (patch.metadata !== undefined) row.metadata = storedMetadata(patch.metadata);
@@ -262,13 +253,6 @@ export async function updateTenant(
   });
   if (hasNewRate) await d.deliveries?.wakeTenant(updated.row);
   return updated;
-}
-
-/** @throws ApiError 409 for a field that an older release on the store would ignore */
-function checkedPolicy(d: TenancyDeps, base: Policy, patch: PolicyPatch | undefined): Policy {
-  const policy = patchedPolicy(base, patch), field = newerField(policy);
-  if (field !== undefined) requireVersion(d.schema, CHANNELS_VERSION, `a tenant with the policy ${field}`);
-  return policy;
 }
 
 const POLICY_UPDATED = "tenant.policy_updated";

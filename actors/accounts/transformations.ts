@@ -14,14 +14,13 @@ import {
 import { checkCode } from "../delivery/transform/check_code.ts";
 import { isLenientCode } from "../delivery/transform/lenient_code.ts";
 import { demandCodeRemovable } from "./chat/integration.ts";
-import { demandObeyed } from "./endpoint_input.ts";
 import { changed, type EndpointDeps, live } from "./endpoints.ts";
 
 /**
  * The caller then lets go on what waits for the endpoint. Else the next sweep does.
  * @param code null takes it away
  * @returns the new version; null when there was no code to take away
- * @throws ApiError 400 for code that does not load, 404, 409 beside an older release, 503
+ * @throws ApiError 400 for code that does not load, 404, 503
  */
 export async function setTransformation(
   d: EndpointDeps & { sandbox: Sandbox },
@@ -32,8 +31,7 @@ export async function setTransformation(
   const key = endpointKeys.endpoint(id);
   const lenient = code !== null && await isLenientCode(d.kv, id, code);
   if (code !== null) {
-    demandObeyed(d.schema, "a transformation");
-    await checkCode(d, { endpoint: live((await d.kv.get(key)).value), code, lenient }, "code");
+    await checkCode(d.sandbox, { endpoint: live((await d.kv.get(key)).value), code, lenient }, "code");
   }
   return await change(d.committer, id, async () => {
     const { value, versionstamp } = await d.kv.get(key);

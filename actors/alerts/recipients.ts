@@ -5,7 +5,6 @@ import type { EndpointId, Id, TenantId } from "../../lib/ids.ts";
 import { HOUR_MS, MAX_ALERT_RECIPIENTS } from "../../lib/limits.ts";
 import { change } from "../../lib/store/change.ts";
 import type { Unit } from "../../lib/store/committer.ts";
-import { CATCH_UP_VERSION, requireVersion, type StoreFormat } from "../../lib/store/formats.ts";
 import type { Check } from "../../lib/store/kv.ts";
 import { alertKeys, type AlertRecipient } from "../../lib/store/rows/alerts.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
@@ -16,7 +15,6 @@ import { confirmationUnit } from "./confirmations.ts";
 import { type AlertDeps, type AlertTarget, listsOfScope, listWrite } from "./lists.ts";
 
 export interface RecipientDeps extends AlertDeps {
-  schema: StoreFormat;
   /** Whether the service can send e-mail. */
   enabled: boolean;
 }
@@ -118,7 +116,6 @@ function requireSending(d: RecipientDeps): void {
       "Its operator enables them by setting PM_SMTP_URL.",
     );
   }
-  requireVersion(d.schema, CATCH_UP_VERSION, "an address for e-mail alerts");
 }
 
 function parseAll(texts: readonly string[]): string[] {

@@ -16,7 +16,7 @@ const STUCK_MS = 2 * MINUTE_MS;
 const MAX_COUNTED = 10_000, PAGE_ROWS = 100;
 
 /** The row about the store itself. A store where no service has started yet has none. */
-async function schemaOf(kv: Kv): Promise<SchemaRow> {
+export async function schemaOf(kv: Kv): Promise<SchemaRow> {
   return schemaRow.safeParse((await kv.get(storeKeys.schema())).value).data ?? { version: 0 };
 }
 

@@ -14,18 +14,18 @@ import { orderKeys } from "../../lib/store/rows/order.ts";
 import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { deletionKeys, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
-import { invariant, notFound } from "../../lib/errors.ts";
+import { invalidState, invariant, notFound } from "../../lib/errors.ts";
 import { readJson } from "../../lib/json.ts";
 import { RELEASE } from "../../lib/release.ts";
+import { isFormat3Name } from "../../lib/type_names.ts";
 import { writeAll } from "../../lib/store/commit_batch.ts";
 import { makeCommitter } from "../../lib/store/committer.ts";
 import { type Jobs, makeJobs } from "../../lib/store/jobs.ts";
 import { newLines, ordersOf } from "../../lib/store/orders.ts";
 import type { Catalogue } from "./catalogue.ts";
 import { appendCustom, customOwner } from "./custom_owner.ts";
-import { makeEventTypes, type RequestTypes } from "./event_types.ts";
+import { makeEventTypes } from "./event_types.ts";
 import type { Sender } from "./types/first_use.ts";
-import { CHANNELS_VERSION, OPEN_TYPES_VERSION } from "../../lib/store/formats.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";
 import { writableVersion } from "../../lib/store/schema.ts";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
@@ -65,6 +65,8 @@ export interface OutboxEvent {
 const WRITER = "outbox";
 /** Every service drains shard 0, whatever its shard count. */
 const SHARDS = 1;
+/** The store versions that brought free type names and channels. */
+const OPEN_TYPES_VERSION = 4, CHANNELS_VERSION = 6;
 
 /** What one atomic operation holds so far. */
 interface Carried {
@@ -92,7 +94,6 @@ export function makeOutbox(deps: OutboxDeps) {
     committer: makeCommitter(kv, { maxInFlight: 1 }),
     now,
     catalogue,
-    schema: format,
     unknownTypes: deps.unknownTypes ?? "refuse",
     registerOption: 'the option unknownTypes: "register"',
   });
@@ -116,18 +117,23 @@ export function makeOutbox(deps: OutboxDeps) {
       const name = `${tenant} ${owner} ${event_id}`;
       const seen = event_id === undefined ? undefined : carried.seen.get(name);
       if (seen !== undefined) return { ...seen, duplicate: true };
-      const [{ value: row }, deletions] = await kv.getMany([
+      const [{ value: row }, deletions, { value: schema }] = await kv.getMany([
         tenantKeys.tenant(tenant),
         deletionKeys.deletionsUsed(),
+        storeKeys.schema(),
       ]);
       if (row === null) throw notFound("tenant"); // else the error would be about the type
       // The data as JSON has it: dates are text, undefined members are gone.
       const data = readJson(JSON.stringify(event.data) ?? "", "data");
       const run = <T>(owner: OwnerRef, command: (tx: Tx) => Promise<T> | T) =>
         turnOnto(operation, carried, owner, row, command);
-      if (channels?.length) await readFormat(CHANNELS_VERSION);
       const registers = (row.policy?.unknown_types ?? deps.unknownTypes) === "register";
-      const request = sender && registers ? await registering(sender) : undefined,
+      if (schema !== null) {
+        // The library is no instance of the service, so it reads for itself which forms the store takes (U1).
+        format.version = writableVersion(schema, now());
+        requireReadable(format.version, event, catalogue);
+      }
+      const request = sender && registers ? eventTypes.sentBy(sender) : undefined,
         types = request ?? eventTypes;
       const made = await appendCustom({ owners: { run }, types }, customOwner(tenant, owner), {
         type,
@@ -150,18 +156,6 @@ export function makeOutbox(deps: OutboxDeps) {
     });
     carried.tail = appended.catch(() => {});
     return appended;
-  }
-
-  /** The library is no instance of the service, so it reads for itself what the store takes yet (U1). */
-  async function readFormat(needed: number): Promise<void> {
-    if (format.version >= needed) return;
-    const { value } = await kv.get(storeKeys.schema());
-    format.version = value === null ? 0 : writableVersion(value, now());
-  }
-
-  async function registering(sender: Sender): Promise<RequestTypes> {
-    await readFormat(OPEN_TYPES_VERSION);
-    return eventTypes.sentBy(sender);
   }
 
   /** Runs a command as a turn of its owner. What it writes goes on the operation, not to the committer. */
@@ -230,6 +224,23 @@ export function makeOutbox(deps: OutboxDeps) {
   }
 
   return { append, commit };
+}
+
+/**
+ * A service raises an old store when it starts. The library cannot, so an old service may still be running there.
+ * @throws ApiError 409 for an event that such a service would misread
+ */
+function requireReadable(version: number, { type, channels }: OutboxEvent, catalogue: Catalogue): void {
+  const refuse = (what: string): never => {
+    throw invalidState(
+      `Cannot append ${what}: the store has version ${version}, and its service would misread the event.`,
+      `Upgrade the service to release ${RELEASE} first.`,
+    );
+  };
+  if (version < CHANNELS_VERSION && channels?.length) refuse("an event with channels");
+  if (version < OPEN_TYPES_VERSION && (catalogue.has(type) || !isFormat3Name(type))) {
+    refuse(`an event of the type "${type}"`);
+  }
 }
 
 function orThrow<T extends object>(result: T | Error): T {

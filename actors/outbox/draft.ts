@@ -9,7 +9,6 @@ import { type EventKey, type GivenId, idOfKey, type Ids, messageIdOfKey, ulidTim
 import { indexRoom } from "../../lib/store/events/event_index.ts";
 import { eventRowOf } from "../../lib/store/events/event_row.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
-import { CHANNELS_VERSION, requireVersion } from "../../lib/store/formats.ts";
 import type { Key, KvKey } from "../../lib/store/key.ts";
 import { type Check, setRow, type Write } from "../../lib/store/kv.ts";
 import { type EventAlias, eventKeys } from "../../lib/store/rows/events.ts";
@@ -138,16 +137,11 @@ export class Draft implements Tx {
     return appended(stored, alias, false);
   }
 
-  /** Adds the fields that few events have. @throws ApiError 409 while a release runs that cannot read them (U1) */
+  /** Adds the fields that few events have. */
   #extend(stored: StoredEvent, event: NewEvent): void {
-    if (event.asMessage) {
-      requireVersion(this.turn.deps.schema, CHANNELS_VERSION, "a message of Svix's API");
-      stored.id = messageIdOfKey(stored.key);
-    }
+    if (event.asMessage) stored.id = messageIdOfKey(stored.key);
     const channels = storedChannels(event.channels), { raw_type } = event;
     if (channels === undefined && raw_type === undefined) return;
-    const what = channels === undefined ? "a raw payload" : "an event with channels";
-    requireVersion(this.turn.deps.schema, CHANNELS_VERSION, what);
     if (channels !== undefined) stored.channels = channels;
     if (raw_type !== undefined) stored.raw_type = raw_type;
     this.bytes += channelChars(channels) + sizeOf(raw_type ?? "");

@@ -5,6 +5,7 @@ import { checkRange, type RangePage, type RangeRequest } from "../../actors/deli
 import { emptyReport, type RepairReport, sumOfReports } from "../../actors/delivery/repair/report.ts";
 import { DROPPED, droppedFindings } from "../../actors/doctor/dropped.ts";
 import { failed, type Finding } from "../../actors/doctor/finding.ts";
+import { schemaOf } from "../../actors/doctor/store.ts";
 import { rfc3339 } from "../../lib/envelope.ts";
 import { ApiError, OperatorError } from "../../lib/errors.ts";
 import { ulidTime } from "../../lib/ids.ts";
@@ -12,6 +13,7 @@ import { DAY_MS, REPLAY_WINDOW_MS } from "../../lib/limits.ts";
 import { realIds } from "../../lib/runtime/ports.ts";
 import { makeCommitter } from "../../lib/store/committer.ts";
 import { makeJobs } from "../../lib/store/jobs.ts";
+import { JOB_SHARDS_BEFORE } from "../../lib/store/schema.ts";
 import { inWords } from "../../lib/store/store_fault.ts";
 import { openSchema } from "../../migrations/versions.ts";
 import { openApi } from "../api.ts";
@@ -93,11 +95,14 @@ async function onStore(line: Line, work: (readPage: ReadPage) => Promise<void>):
   const { kv, can, checks, time } = await openStore(host, settings.store);
   try {
     const now = time?.now ?? host.now, { ulid } = realIds(now);
-    const { jobShards: shards } = await openSchema({
-      kv,
-      now,
-      jobShards: settings.jobShards ?? can.jobShards,
-    });
+    // Opening would raise the version of an old store, which a dry run must leave to the release that runs there.
+    const { jobShards: shards } = line.has("dry-run")
+      ? { jobShards: (await schemaOf(kv)).job_shards ?? JOB_SHARDS_BEFORE }
+      : await openSchema({
+        kv,
+        now,
+        jobShards: settings.jobShards ?? can.jobShards,
+      });
     const deps: Parameters<typeof checkRange>[1] = {
       kv,
       now,

@@ -62,9 +62,6 @@ const comparesNumbers = (json: unknown): boolean =>
       (Array.isArray(json) || name.startsWith("$")) && comparesNumbers(part)
     );
 
-/** Whether releases before store format 4 can compile a filter (U1). @param text as `filterText` returns it */
-export const isFormat3Filter = (text: string): boolean => !/[{,]"\$number":/.test(text);
-
 function unknownOperator(name: string): string {
   if (name.startsWith("$.")) {
     return 'is a JSONPath, which filters do not have. Nest the fields: { "a": { "b": 1 } }';

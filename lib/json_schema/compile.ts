@@ -34,8 +34,6 @@ export interface CompiledSchema {
   quickly(value: unknown, path: string, meter?: StepMeter): FieldError[] | null;
   /** Keywords that are ignored or can never hold, against what their author may expect, with paths under `schema`. */
   warnings: FieldError[];
-  /** Whether releases of store format 3 compile this schema and read it the same way. */
-  isFormat3: boolean;
   /** What its nodes and patterns take in memory, roughly. */
   bytes: number;
 }
@@ -109,14 +107,13 @@ function patternOf(source: string): Pattern | string {
 
 /** @param released the same schema with the keywords beside `$ref` counted */
 function resultOf(
-  { root, errors, warnings, isFormat3, bytes }: Compilation,
+  { root, errors, warnings, bytes }: Compilation,
   released: Compilation | null,
 ): CompiledSchema | { errors: FieldError[] } {
   if (errors.length > 0) return { errors };
   const releasedRoot = released?.isFormat3 && released.errors.length === 0 ? released.root : null;
   return {
     warnings,
-    isFormat3,
     bytes: releasedRoot === null ? bytes : 2 * bytes,
     quickly(value, path, meter) {
       const { errors, stopped } = judge(root, releasedRoot, value, path, "quick", meter);

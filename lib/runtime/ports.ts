@@ -134,15 +134,13 @@ export interface CodeOrder {
   bare?: boolean;
   /** Whether to return what the code writes to `console`. */
   logs?: boolean;
-  /** Whether to look for something in the code that release 0.6.0 lacks. */
-  feature?: boolean;
 }
 
 export type CodeResult =
   /** All as JSON; `body` is empty when there is none. `rest` describes the other fields of what the code returned. */
-  | { kind: "made"; headers: string; body: string; rest?: string; logs?: string[]; feature?: string | null }
+  | { kind: "made"; headers: string; body: string; rest?: string; logs?: string[] }
   /** By its own fault. */
-  | { kind: "failed"; error: string; logs?: string[]; feature?: string | null }
+  | { kind: "failed"; error: string; logs?: string[] }
   /** It is no built-in template, and the sandbox runs only those. */
   | { kind: "refused" }
   /** It did not get its time, or the fault is ours (D4). */

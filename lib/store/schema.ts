@@ -5,6 +5,7 @@
  *   ["schema"]   { version: 2, job_shards: 8 }
  *
  * - A start reads this row, and nothing else. It refuses a version that it does not know.
+ * - A start raises a store from before version 7 at once. It refuses to while a release that would misread it runs.
  * - The minute's sweep raises the version by one when every sign of life is of a release that knows the next.
  * - Each sign of life checks that the row is still the same. So an instance that the sweep did not see, because
  *   it was starting or hung, learns of the raise within seconds. If its release is too old, it ends.
@@ -13,9 +14,10 @@
  */
 import { invariant, OperatorError } from "../errors.ts";
 import { GRACEFUL_STOP_MS, MAX_HEARTBEAT_MS, MINUTE_MS, STOP_EXTENSION_MS } from "../limits.ts";
+import { realTimers, type Timers } from "../runtime/ports.ts";
 import { CONFLICT, retryOnConflict } from "./change.ts";
 import type { Check, Kv } from "./kv.ts";
-import { jobKeys } from "./rows/jobs.ts";
+import { findRunningRelease, heartbeatsBefore } from "./older_instances.ts";
 import { schemaOfRows, type SchemaRow, schemaRow, storeKeys } from "./rows/store.ts";
 
 export interface StoreVersion {
@@ -28,6 +30,8 @@ export interface StoreVersion {
 export interface SchemaDeps {
   kv: Kv;
   now(): number;
+  /** For watching the heartbeat of an older release. Default: the real timers. */
+  timers?: Timers;
   /** This release: its signs of life name it. */
   release: string;
   versions: readonly StoreVersion[];
@@ -36,11 +40,11 @@ export interface SchemaDeps {
 }
 
 /** Forms up to this version are written without asking: a start raises an older store to it. */
-const ALWAYS_WRITTEN = 2;
+const ALWAYS_WRITTEN = 7;
+/** The last release that can run beside all earlier ones. */
+const BRIDGE_RELEASE = "0.11.0";
 /** Up to 0.2.0 the store did not say how many job shards it has. This was the default. */
 export const JOB_SHARDS_BEFORE = 8;
-/** The last release whose signs of life do not name it. */
-const UNNAMED_RELEASE = "0.2.0";
 const SETTLED_AFTER_MS = MINUTE_MS;
 invariant(
   MAX_HEARTBEAT_MS + GRACEFUL_STOP_MS + STOP_EXTENSION_MS < SETTLED_AFTER_MS,
@@ -54,6 +58,18 @@ export class SchemaTooNewError extends OperatorError {
     super(
       `Cannot run on this store: it has version ${found}, this release knows ${known}. ` +
         "Start the newer release, or restore the backup made before it.",
+    );
+  }
+}
+
+/** An instance runs on the store that would misread what this release writes. */
+export class OlderReleaseRunningError extends OperatorError {
+  override name = "OlderReleaseRunningError";
+  constructor(running: string, oldestAllowed: string) {
+    super(
+      `Cannot run on this store: release ${running} is running on it, and only ${oldestAllowed} or later can share ` +
+        `a store with this release. Stop every instance of ${running} and try again. ` +
+        `To upgrade without downtime, upgrade to ${BRIDGE_RELEASE} first.`,
     );
   }
 }
@@ -102,6 +118,7 @@ export class Schema {
   /**
    * Reads the row. An empty store gets one with the newest version.
    * @throws SchemaTooNewError
+   * @throws OlderReleaseRunningError
    * @throws UnfinishedStoreError
    * @throws StoreInTransferError
    */
@@ -118,6 +135,11 @@ export class Schema {
       if (row !== null && row.version > newest) throw new SchemaTooNewError(row.version, newest);
       if (row?.job_shards !== undefined && row.version >= ALWAYS_WRITTEN) {
         return new Schema(d, row, versionstamp);
+      }
+      if (row !== null && row.version < ALWAYS_WRITTEN) {
+        const { release } = d.versions[ALWAYS_WRITTEN - 1]!;
+        const running = await findRunningRelease({ timers: realTimers, ...d }, release);
+        if (running !== null) throw new OlderReleaseRunningError(running, release);
       }
       const made: SchemaRow = row === null ? { version: newest, job_shards: d.jobShards } : {
         version: Math.max(row.version, ALWAYS_WRITTEN),
@@ -187,16 +209,10 @@ export class Schema {
   async raise(): Promise<void> {
     const next = this.d.versions[this.#row.version];
     if (next === undefined || this.version < this.#row.version) return;
-    for await (const { value } of this.d.kv.list({ prefix: jobKeys.heartbeats() })) {
-      if (isBefore(value.release ?? UNNAMED_RELEASE, next.release)) return;
-    }
+    if ((await heartbeatsBefore(this.d.kv, next.release)).length > 0) return;
     if (this.#inTransfer) return; // the row must keep saying so
     const raised: SchemaRow = { ...this.#row, version: next.version, raised_at: this.d.now() };
     await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), raised).commit();
     await this.refresh();
   }
 }
-
-/** Whether a release such as `0.9.1` came before another one such as `0.10.0`. */
-const isBefore = (release: string, other: string): boolean =>
-  release.localeCompare(other, "en", { numeric: true }) < 0;

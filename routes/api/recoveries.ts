@@ -120,7 +120,7 @@ export const recoveryRoutes: Route[] = [
           (await services.recoveries.preview(webhook_id, { what: selection.what, types })).count,
       );
       if (dry_run) return { status: 200, body: await services.recoveries.preview(webhook_id, selection) };
-      requireStorablePatterns(services.schema, selection.types ?? [], "types");
+      requireStorablePatterns(selection.types ?? [], "types");
       const extra = await audit(services, "webhook.recovery_started", endpoint, key);
       return { body: show(await services.recoveries.start(webhook_id, selection, extra)) };
     },

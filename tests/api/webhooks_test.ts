@@ -329,23 +329,6 @@ Deno.test(
 );
 
 Deno.test(
-  "U1: a family is refused while a release that does not know families may run on the store",
-  withApi(async (api) => {
-    const { platform } = await world(api), row = { version: 2 };
-    Object.assign(api.services, { schema: row });
-    const create = (events: string[]) =>
-      api.call("POST", "/v1/webhooks", {
-        key: platform,
-        body: { url: URL_OK, events },
-      });
-    refused(await create(["order.*"]), 409, "invalid_state");
-    assert.equal((await create(["order.paid"])).status, 201);
-    row.version = 3;
-    assert.equal((await create(["order.*"])).status, 201);
-  }),
-);
-
-Deno.test(
   "webhooks: at most 20 a scope owner, also when 30 ask at once; a deleted one frees its place",
   withApi(async (api) => {
     const { p, platform } = await world(api);

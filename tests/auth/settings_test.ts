@@ -1,7 +1,6 @@
 /** An endpoint's `auth` through the API: what is accepted, shown, sent and refused. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { checkAuth } from "../../actors/accounts/credentials/auth.ts";
 import { MAX_TOKEN_CHARS } from "../../lib/limits.ts";
 import { type Answer, type Api, type Json, URL_OK, withApi } from "../api/support.ts";
 import { signedIn } from "../console/support.ts";
@@ -268,17 +267,5 @@ Deno.test(
     const headers = Object.fromEntries(["a", "b", "c", "d"].map((name) => [name, "v".repeat(1_000)]));
     const auth = { type: "bearer", token: "e".repeat(MAX_TOKEN_CHARS) };
     assertRefused(await patch({ headers, auth }), "body", /too large/);
-  }),
-);
-
-Deno.test(
-  "U1: auth is refused while a release runs that would deliver without it",
-  withApi(async (api) => {
-    const older = { guard: api.services.guard, sealer: api.services.sealer, schema: { version: 4 } };
-    await assert.rejects(
-      checkAuth(older, { auth: { type: "bearer", token: "t" } }, null),
-      /Cannot accept authentication/,
-    );
-    assert.equal(await checkAuth(older, { auth: null }, null), null);
   }),
 );

@@ -1,6 +1,5 @@
 /** Channels in fan-out, replay, recovery, order and trace (S1, T1). */
 import assert from "node:assert/strict";
-import { updateEndpoint } from "../../actors/accounts/endpoints.ts";
 import type { Json } from "../api/support.ts";
 import { FAILS_ON_FIRST, scene, URL } from "../transformations/support.ts";
 
@@ -62,14 +61,5 @@ Deno.test(
     assert.deepEqual(bodies(), ["1", "3"]);
     const tried = await w.done(w.first.system.deliveries.tryOut(id, FAILS_ON_FIRST));
     assert.deepEqual(tried.map(({ id }) => id), [events[3]!.id, events[1]!.id]);
-  }),
-);
-
-Deno.test(
-  "U1: an endpoint gets no channels while a release runs that would ignore them",
-  scene(async ({ w, id }) => {
-    const system = { ...w.first.system, schema: { version: 5 } };
-    await assert.rejects(updateEndpoint(system, id, { channels: ["eu"] }, null), { status: 409 });
-    assert.ok(!("channels" in await w.done(updateEndpoint(system, id, { channels: null }, null))));
   }),
 );

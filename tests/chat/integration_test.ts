@@ -1,6 +1,5 @@
 /** An endpoint that is made for a chat: one call, no envelope, the service's rate, and its ways of saying no. */
 import assert from "node:assert/strict";
-import { createEndpoint } from "../../actors/accounts/endpoints.ts";
 import { type Integration, INTEGRATIONS } from "../../lib/http/chat/services.ts";
 import { type Json, refused } from "../api/support.ts";
 import { returning, scene } from "../transformations/support.ts";
@@ -79,9 +78,6 @@ Deno.test(
     assert.deepEqual([made.max_per_second, w.net.to(url).map(({ body }) => body)], [5, ['{"n":0}']]);
     const { versions } = await call("GET", `/v1/webhooks/${made.id}/transformation`);
     assert.partialDeepStrictEqual(versions, [{ version: 1, key_name: "Operations", ...transformation }]);
-    const beside = { ...w.first.system, schema: { version: 4 } };
-    const input = { url, events, integration: "slack" as const };
-    await assert.rejects(createEndpoint(beside, { level: "platform" }, input, null), { status: 409 });
   }),
 );
 

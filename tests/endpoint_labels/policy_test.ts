@@ -22,11 +22,10 @@ Deno.test(
     assert.equal((await t.call("PATCH", `/v1/webhooks/${id}`, { description: "kept" })).status, 200);
     assert.equal((await t.call("GET", `/v1/tenants/${t.id}/webhooks`)).body.data.length, 3);
 
-    const beside = { kv: t.api.services.kv, schema: { version: 5 }, endpointsPerTenant: 200 };
+    const roomy = { kv: t.api.services.kv, endpointsPerTenant: 200 };
     const scope = { level: "tenant", tenant: t.w.p.tenant } as const;
-    await requireRoom(beside, scope, 19);
-    await assert.rejects(requireRoom(beside, scope, 20), { status: 409 });
-    await assert.rejects(requireRoom(beside, { level: "platform" }, 20), { status: 422 });
+    await requireRoom(roomy, scope, 20);
+    await assert.rejects(requireRoom(roomy, { level: "platform" }, 20), { status: 422 });
   }),
 );
 

@@ -1,6 +1,5 @@
 /** Filters through the API: in fan-out, replay, recovery and trace. */
 import assert from "node:assert/strict";
-import { updateEndpoint } from "../../actors/accounts/endpoints.ts";
 import { refused } from "../api/support.ts";
 import { FAILS_ON_FIRST, scene, URL } from "../transformations/support.ts";
 
@@ -50,7 +49,7 @@ Deno.test(
 
 Deno.test(
   "filter: a wrong one is refused at its path and changes nothing",
-  scene(async ({ w, api, key, id, base, call }) => {
+  scene(async ({ api, key, base, call }) => {
     const kept = JSON.parse('{"__proto__":1}');
     await call("PATCH", base, { filter: kept });
     const WRONG: [unknown, path: string, says: RegExp][] = [
@@ -70,11 +69,6 @@ Deno.test(
       const answer = await api.call("PATCH", base, { key, body: { filter } });
       refused(answer, 400, "invalid_request", [`filter${path}`]);
       assert.match(answer.text, says);
-    }
-    for (const patch of [{ filter: { a: 1 } }, { ordering: "owner" as const }]) {
-      await assert.rejects(updateEndpoint({ ...w.first.system, schema: { version: 2 } }, id, patch, null), {
-        status: 409,
-      });
     }
     assert.deepEqual((await call("GET", base)).filter, kept);
   }),

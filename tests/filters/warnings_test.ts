@@ -1,6 +1,5 @@
 /** Filter warnings in the API's responses and in the console's form. */
 import assert from "node:assert/strict";
-import { updateEndpoint } from "../../actors/accounts/endpoints.ts";
 import { type Api, type Json, URL_OK, withApi, world } from "../api/support.ts";
 import { signedIn } from "../console/support.ts";
 import { scene } from "../transformations/support.ts";
@@ -90,16 +89,6 @@ Deno.test(
     assert.deepEqual((await create({ plan: "unrelease" })).warnings[0].suggestion, { plan: "unreleased" });
     assert.equal((await create({ plan: "unrelease" }, ["order.*"], blind.secret)).warnings, undefined);
     assert.match((await create({ "a.b": 1 }, ["order.*"], blind.secret)).warnings[0].message, /path/);
-  }),
-);
-
-Deno.test(
-  "U1: $number waits for store format 4",
-  scene(async ({ w, id }) => {
-    const update = (filter: unknown) =>
-      updateEndpoint({ ...w.first.system, schema: { version: 3 } }, id, { filter }, null);
-    await assert.rejects(update(LARGE_AS_NUMBER), { status: 409 });
-    assert.ok((await w.done(update({ note: '{"$number":' }))).filter);
   }),
 );
 

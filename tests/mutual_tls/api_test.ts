@@ -4,7 +4,6 @@ import { X509Certificate } from "node:crypto";
 import { updateEndpoint } from "../../actors/accounts/endpoints.ts";
 import { DAY_MS } from "../../lib/limits.ts";
 import type { DialResult, TlsIdentity } from "../../lib/runtime/ports.ts";
-import type { Schema } from "../../lib/store/schema.ts";
 import { denoHost } from "../../runtimes/deno/host.ts";
 import { type Answer, type Api, refused, START, URL_OK, withApi } from "../api/support.ts";
 import { signedIn, Visitor } from "../console/support.ts";
@@ -127,10 +126,6 @@ Deno.test("tls: it is refused where it would not be used", async () => {
     refused(created, 409, "invalid_state");
     assert.match(created.text, /on this service: it runs on Deno Deploy/);
   }, { dialer: { whyNoIdentity } })();
-  await withApi(async (api) => {
-    api.services.schema = { version: 4 } as Schema;
-    refused((await endpointOf(api, { ca: root.cert })).created, 409, "invalid_state");
-  })();
 });
 
 const REJECTED: DialResult = {

@@ -280,7 +280,7 @@ Deno.test(
 );
 
 Deno.test(
-  "request format: other values are refused, and both settings wait for store format 6 (U1)",
+  "request format: other values are refused",
   scene(async ({ api, key, create }) => {
     const { id } = await create(),
       patch = (body: Json) => api.call("PATCH", `/v1/webhooks/${id}`, { key, body });
@@ -293,10 +293,6 @@ Deno.test(
         "svix_headers",
       ],
     );
-    api.services.schema = { version: 5 };
-    for (const body of [{ body: "data" }, { svix_headers: true }]) {
-      refused(await patch(body), 409, "invalid_state");
-    }
     assert.equal(
       (await patch({ body: "envelope", svix_headers: false })).status,
       200,

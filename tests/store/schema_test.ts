@@ -14,10 +14,12 @@ Deno.test("schema: versions are numbered 1, 2, 3 …", () => {
 
 const STORES: [found: SchemaRow | null, asked: number, becomes: SchemaRow, why: string][] = [
   [null, 1, { version: NEWEST, job_shards: 1 }, "a new store"],
-  [{ version: 1 }, 1, { version: 2, job_shards: 8 }, "made by 0.1.0: this code writes version 2 at once"],
-  [{ version: 2 }, 1, { version: 2, job_shards: 8 }, "made by 0.2.0, which had eight"],
-  [{ version: 2 }, 16, { version: 2, job_shards: 16 }, "made by 0.2.0, which was told to have more"],
-  [{ version: 2, job_shards: 1 }, 8, { version: 2, job_shards: 1 }, "a store keeps its number"],
+  [{ version: 1 }, 1, { version: 7, job_shards: 8 }, "made by 0.1.0: this code writes version 7 at once"],
+  [{ version: 2 }, 1, { version: 7, job_shards: 8 }, "made by 0.2.0, which had eight"],
+  [{ version: 2 }, 16, { version: 7, job_shards: 16 }, "made by 0.2.0, which was told to have more"],
+  [{ version: 2, job_shards: 1 }, 8, { version: 7, job_shards: 1 }, "a store keeps its number"],
+  [{ version: 6, job_shards: 1, raised_at: now() }, 1, { version: 7, job_shards: 1 }, "raised a moment ago"],
+  [{ version: 7, job_shards: 1 }, 1, { version: 7, job_shards: 1 }, "made by 0.11.0, which may still run"],
 ];
 
 for (const [found, asked, becomes, why] of STORES) {

@@ -126,7 +126,7 @@ export class World implements AsyncDisposable {
   /** A stopped service's store with rows of an application, which take four pages. */
   async filledFile(name: string): Promise<string> {
     using kv = await Deno.openKv(this.path(name));
-    await kv.set(["schema"], { version: 6, job_shards: 3 });
+    await kv.set(["schema"], { version: 7, job_shards: 3 });
     for (let part = 0; part < 4; part++) {
       const operation = kv.atomic();
       for (let n = 0; n < 700; n++) operation.set(["app", part, n], { text: `row ${n}` });

@@ -1,6 +1,5 @@
 /** Versions, the try-out and tests, and who may see what of them. */
 import assert from "node:assert/strict";
-import { setTransformation } from "../../actors/accounts/transformations.ts";
 import { CODE_VERSIONS_KEPT, MAX_CODE_CHARS } from "../../lib/limits.ts";
 import { JsonText } from "../../routes/console/json_text.tsx";
 import { changesOf } from "../../routes/console/pages/transformation/changes.ts";
@@ -28,15 +27,12 @@ Deno.test(
 );
 
 Deno.test(
-  "transformation: code that does not load is refused, and any beside an older release",
-  scene(async ({ w, api, key, id, path, call }) => {
+  "transformation: code that does not load is refused",
+  scene(async ({ api, key, path, call }) => {
     const codes = ["export default (", "export default 1", `import "node:fs"; ${RANDOM}`];
     for (const body of [...codes.map((code) => ({ code })), {}, { code: RANDOM, ready: "slack" }]) {
       refused(await api.call("PUT", path, { key, body }), 400, "invalid_request", ["code"]);
     }
-    await assert.rejects(setTransformation({ ...w.first.system, schema: { version: 2 } }, id, RANDOM, null), {
-      status: 409,
-    });
     assert.deepEqual(await call("GET", path), { version: null, waiting: 0, error: null, versions: [] });
   }),
 );

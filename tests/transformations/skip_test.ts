@@ -2,9 +2,8 @@
 import assert from "node:assert/strict";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { transformationKeys } from "../../lib/store/rows/transformations.ts";
-import type { Schema } from "../../lib/store/schema.ts";
 import { health } from "../support/rows.ts";
-import { returning, scene, URL } from "./support.ts";
+import { returning, scene } from "./support.ts";
 
 const SKIPS_FIRST = returning("{ body: event.data.n, cancel: !event.data.n }");
 
@@ -89,32 +88,4 @@ Deno.test(
     assert.deepEqual(bodies(), ["1", "1"]);
     assert.match((await call("GET", path)).error, /unknown field "note"/);
   }),
-);
-
-const format = {
-  version: 4,
-  release: "0.7.0",
-  jobShards: 8,
-  check: () => ({ key: ["schema"], versionstamp: null }),
-};
-
-Deno.test(
-  "U1: beside release 0.6.0 new code is refused, and a skip or content type waits for the upgrade",
-  scene(async ({ w, api, key, tenant, base, path, call, set, outputs }) => {
-    for (
-      const code of [SKIPS_FIRST, "export default async () => ({ body: 1 })", returning("{ body: btoa('') }")]
-    ) {
-      assert.equal((await api.call("PUT", path, { key, body: { code } })).status, 409, code);
-    }
-    await call("PUT", path, { ready: "teams" });
-    await set(returning("event.data"));
-    await w.done(
-      w.append(tenant, [{ data: { cancel: true } }, { data: { body: "a", contentType: "text/csv" } }]),
-    );
-    assert.deepEqual([await outputs(), w.net.to(URL)], [[], []]);
-    format.version = 5;
-    await w.advance(MINUTE_MS);
-    assert.deepEqual(w.net.to(URL).map(({ headers }) => headers["content-type"]), ["text/csv"]);
-    assert.equal((await call("GET", `${base}/deliveries?status=skipped`)).data.length, 1);
-  }, { schema: Object.assign(format, { raise() {} }) as unknown as Schema }),
 );

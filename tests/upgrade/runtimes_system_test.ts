@@ -1,15 +1,23 @@
 /**
- * U1: a store file moves from release 0.4.0 on Deno to this release on Node, and back. Each time its process is
+ * U1: a store file moves from an earlier release on Deno to this release on Node, and back. Each time its process is
  * killed with deliveries pending. The release's code comes out of the repository's history.
  */
 import assert from "node:assert/strict";
 import { findCommit, makeCacheIn, unpackCommit } from "../../bench/snapshots.ts";
+import { RELEASES } from "../../bench/suite/releases.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { hasNode } from "../../tools/test/nodes.ts";
 import { makeApi, TYPE } from "../process/support/api.ts";
 import { drain } from "../process/support/drain.ts";
-import { FIRST_KEY, makePlace, type Process, run, startService } from "../process/support/process.ts";
+import {
+  type Env,
+  FIRST_KEY,
+  makePlace,
+  type Process,
+  run,
+  startService,
+} from "../process/support/process.ts";
 import {
   checkAll,
   makeTenants,
@@ -19,9 +27,9 @@ import {
 } from "../process/support/publishers.ts";
 import { startReceiver } from "../process/support/receiver.ts";
 import { checkAttempts, noJobsLeft } from "../process/support/store.ts";
+import { freePort } from "../support/free_port.ts";
 import { eventually } from "../support/within.ts";
 
-const RELEASE = "3ef2f7e5ad5dd7a71de6e89e074ba4efba4e0972";
 const EVENTS = 100;
 
 /** Both runtimes read the same rows from what a killed process left. They get copies, so the log stays unmerged. */
@@ -39,19 +47,32 @@ async function checkSameRows(path: string): Promise<void> {
 
 /**
  * The way back is open only until the store's version rises, which the next sweep would do. The heartbeat of
- * another instance of 0.4.0 prevents that.
+ * another instance of the release prevents that.
  */
-async function keepVersion(path: string): Promise<void> {
+async function keepVersion(path: string, release: string): Promise<void> {
   using kv = await Deno.openKv(path);
   const at = Date.now();
-  await kv.set(jobKeys.heartbeat("standby"), { at, started_at: at, release: "0.4.0", dead_after: HOUR_MS });
+  await kv.set(jobKeys.heartbeat("standby"), { at, started_at: at, release, dead_after: HOUR_MS });
 }
 
-Deno.test("U1: a store that 0.4.0 on Deno left in a kill opens on Node, whole, and drains; and back again", {
-  ignore: !hasNode(),
-}, async () => {
-  await findCommit(RELEASE).catch(() =>
-    assert.fail(`Cannot test the upgrade: ${RELEASE} is not in this clone. Run: git fetch --unshallow`)
+/** The service and a command that writes are refused. A command that only reads is not. */
+async function checkRefused(env: Env, release: string): Promise<void> {
+  const refusal = new RegExp(`release ${release} is running on it.*Stop every instance`);
+  for (const args of [["serve"], ["keys", "create", "--level", "platform", "--name", "second"]]) {
+    const { code, stderr } = await run("pmail", { ...env, PM_PORT: String(freePort()) }, args, {
+      runtime: "node",
+    });
+    assert.match(stderr, refusal);
+    assert.equal(code, 1);
+  }
+  const { stdout } = await run("pmail", env, ["doctor", "--deep", "--dry-run"], { runtime: "node" });
+  assert.match(stdout, /ok +dropped/);
+}
+
+async function moveToNode(version: string, canShare: boolean): Promise<void> {
+  const commit = RELEASES[version]!;
+  await findCommit(commit).catch(() =>
+    assert.fail(`Cannot test the upgrade: ${commit} is not in this clone. Run: git fetch --unshallow`)
   );
   let outage = false;
   const requests = new Map<string, number>();
@@ -64,13 +85,13 @@ Deno.test("U1: a store that 0.4.0 on Deno left in a kill opens on Node, whole, a
   await using place = await makePlace({ PM_ALLOWED_TARGETS: receiver.target, PM_RETRY_SCALE: "0.002" });
   const { PM_STORE: path, PM_PORT: port } = place.env as { PM_STORE: string; PM_PORT: string };
   const root = `${place.folder}/release/`, call = makeApi(port, FIRST_KEY);
-  await unpackCommit(RELEASE, root);
+  await unpackCommit(commit, root);
   const DENO_DIR = await makeCacheIn(place.folder);
   const startRelease = () => startService({ ...place.env, DENO_DIR }, { root });
 
   await using release = await startRelease();
   const tenants = await makeTenants(call, receiver);
-  await keepVersion(path);
+  await (canShare ? keepVersion(path, version) : checkRefused(place.env, version));
 
   async function fillAndKill(service: Process): Promise<Publishers> {
     outage = true;
@@ -98,6 +119,11 @@ Deno.test("U1: a store that 0.4.0 on Deno left in a kill opens on Node, whole, a
   const sentOnDeno = await fillAndKill(release);
   await using node = await startService(place.env, { runtime: "node" });
   await checkDrained(sentOnDeno, node);
+  if (!canShare) {
+    assert.equal((await node.end("SIGTERM")).code, 0, node.output);
+    await checkAttempts(path);
+    return;
+  }
 
   const sentOnNode = await fillAndKill(node);
   await using releaseAgain = await startRelease();
@@ -105,4 +131,12 @@ Deno.test("U1: a store that 0.4.0 on Deno left in a kill opens on Node, whole, a
 
   assert.equal((await releaseAgain.end("SIGTERM")).code, 0, releaseAgain.output);
   await checkAttempts(path);
-});
+}
+
+Deno.test("U1: a store that 0.11.0 on Deno left in a kill opens on Node, whole, and drains; and back again", {
+  ignore: !hasNode(),
+}, () => moveToNode("0.11.0", true));
+
+Deno.test("U1: Node refuses the store of a running 0.4.0, and drains it right after a kill", {
+  ignore: !hasNode(),
+}, () => moveToNode("0.4.0", false));

@@ -1,5 +1,5 @@
 /**
- * U1: each earlier release runs beside this one on one store, under load, until it ends. Its code comes out of
+ * U1: each release from 0.9.0 on runs beside this one on one store, under load, until it ends. Its code comes out of
  * the repository's history.
  */
 import assert from "node:assert/strict";
@@ -9,6 +9,7 @@ import { checkShapes } from "../support/row_shapes.ts";
 import { eventually } from "../support/within.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { realIds } from "../../lib/runtime/ports.ts";
+import { isBefore } from "../../lib/store/older_instances.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";
 import { JOB_SHARDS_BEFORE } from "../../lib/store/schema.ts";
@@ -42,7 +43,7 @@ const LOAD = 100;
 async function storeOfEarlier(path: string, release: string): Promise<void> {
   using kv = await Deno.openKv(path);
   const at = Date.now();
-  await kv.set(storeKeys.schema(), { version: 2, job_shards: JOB_SHARDS_BEFORE });
+  await kv.set(storeKeys.schema(), { version: 7, job_shards: JOB_SHARDS_BEFORE });
   await kv.set(jobKeys.heartbeat("stopped"), { at, started_at: at, release, dead_after: MINUTE_MS });
 }
 
@@ -56,7 +57,7 @@ async function givenToBoth([first, second]: Call[], { id: tenant, path }: Tenant
   return { id, token: event_id, owner: `${tenant} both`, sequence, paths: ["/all", path] };
 }
 
-/** Events without an owner, which the earlier release cannot make: it delivers, lists and shows them. */
+/** Events without an owner: the earlier release delivers, lists and shows them. */
 async function withoutOwner(now: Call, earlier: Call, { id: tenant, path }: Tenant): Promise<Acknowledged[]> {
   const tokens = Array.from({ length: 20 }, () => realIds().next("event"));
   const events = tokens.map((n) => ({ tenant, type: TYPE, data: { n }, event_id: `free-${n}` }));
@@ -79,6 +80,7 @@ async function withoutOwner(now: Call, earlier: Call, { id: tenant, path }: Tena
 }
 
 for (const [release, commit] of Object.entries(RELEASES)) {
+  if (isBefore(release, "0.9.0")) continue;
   Deno.test(`U1: under load beside release ${release}`, async (t) => {
     await findCommit(commit).catch(() =>
       assert.fail(`${commit} is not in this clone: git fetch --unshallow`)
@@ -97,10 +99,7 @@ for (const [release, commit] of Object.entries(RELEASES)) {
         const ports = [place.env.PM_PORT!, String(freePort())] as const;
         if (first === "this") await storeOfEarlier(PM_STORE, release);
         const startThis = () => startService(env);
-        // An empty variable is one that is not set: it knows the store by the former name.
-        const former = { PM_STORE: "", PM_KV_PATH: PM_STORE };
-        const startEarlier = () =>
-          startService({ ...env, ...former, DENO_DIR, PM_PORT: ports[1] }, { root: code });
+        const startEarlier = () => startService({ ...env, DENO_DIR, PM_PORT: ports[1] }, { root: code });
         await using one = await (first === "this" ? startThis() : startEarlier());
         await using two = await (first === "this" ? startEarlier() : startThis());
         const [now, earlier] = first === "this" ? [one, two] : [two, one];

@@ -7,25 +7,23 @@ import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { transformationKeys } from "../../../lib/store/rows/transformations.ts";
 import { checkCode } from "../../delivery/transform/check_code.ts";
 import { READY } from "../../delivery/transform/ready.ts";
-import { demandObeyed, type TypeDeps } from "../endpoint_input.ts";
 
 export type Author = Pick<KeyRow, "id" | "level"> & { name?: string };
 
 /**
  * A new row with `code` as its version 1, and the write of that version.
- * @throws ApiError 400 for code that does not load, 409 beside an older release, 503
+ * @throws ApiError 400 for code that does not load, 503
  */
 export async function withFirstCode(
-  d: Pick<TypeDeps, "schema"> & { sandbox?: Sandbox },
+  d: { sandbox?: Sandbox },
   row: EndpointRow,
   code: string | undefined,
   by: Author | null,
 ): Promise<{ row: EndpointRow; writes: Write[] }> {
   if (code === undefined) return { row, writes: [] };
-  demandObeyed(d.schema, "a transformation");
   if (!Object.values(READY).some((ready) => ready.code === code)) {
     invariant(d.sandbox !== undefined, "whoever gives code has a sandbox");
-    await checkCode({ schema: d.schema, sandbox: d.sandbox }, { endpoint: row, code }, "transformation.code");
+    await checkCode(d.sandbox, { endpoint: row, code }, "transformation.code");
   }
   const author = by && { id: by.id, name: by.name ?? "", level: by.level };
   const first = { version: 1, code, by: author, created_at: row.created_at, strict: true as const };

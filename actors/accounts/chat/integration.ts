@@ -3,7 +3,6 @@ import { ApiError, invalidRequest } from "../../../lib/errors.ts";
 import { discordUrl } from "../../../lib/http/chat/discord.ts";
 import { hasMask, maskedUrl } from "../../../lib/http/chat/masking.ts";
 import { CHAT_SERVICES, type ChatTarget, serviceOf } from "../../../lib/http/chat/services.ts";
-import { RECEIVER_SETTINGS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { READY } from "../../delivery/transform/ready.ts";
 
@@ -15,13 +14,12 @@ export interface IntegrationInput extends ChatTarget {
 
 /**
  * A new endpoint's input with its service's defaults. A rate or code that is given stays.
- * @throws ApiError 400 for a masked URL, 409 beside a release that would show the URL to readers
+ * @throws ApiError 400 for a masked URL
  */
-export function withIntegration<T extends IntegrationInput>(schema: StoreFormat, input: T): T {
+export function withIntegration<T extends IntegrationInput>(input: T): T {
   const { integration } = input;
   if (serviceOf(input) !== null) refuseMask(input.url);
   if (!integration) return input;
-  requireVersion(schema, RECEIVER_SETTINGS_VERSION, "an integration");
   return {
     ...input,
     url: serviceUrl(input),

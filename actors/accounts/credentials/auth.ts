@@ -3,7 +3,6 @@ import { invalidRequest } from "../../../lib/errors.ts";
 import { type Auth, isUsernameSecret, MASK } from "../../../lib/http/auth/credentials.ts";
 import type { GuardedHttp } from "../../../lib/http/guarded_http.ts";
 import type { Sealer } from "../../../lib/runtime/seal.ts";
-import { RECEIVER_SETTINGS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { AuthShown } from "../../../lib/store/rows/endpoint_auth.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
@@ -22,17 +21,16 @@ export interface CheckedAuth {
 /**
  * Undefined (keep) and null (remove) pass through.
  * @param old the endpoint before this change
- * @throws ApiError 400; 409 while a release runs that would deliver without credentials (U1)
+ * @throws ApiError 400
  */
 export async function checkAuth(
-  d: { guard: Pick<GuardedHttp, "check">; sealer: Pick<Sealer, "open">; schema?: StoreFormat },
+  d: { guard: Pick<GuardedHttp, "check">; sealer: Pick<Sealer, "open"> },
   input: { url?: string | undefined; auth?: AuthChange | null | undefined },
   by: Pick<KeyRow, "level"> | null,
   old?: EndpointRow,
 ): Promise<CheckedAuth | null | undefined> {
   if (!input.auth) return input.auth;
   const auth = readAuth(await completeAuth(d.sealer, input.auth, input.url, old));
-  requireVersion(d.schema, RECEIVER_SETTINGS_VERSION, "authentication");
   if (auth.type !== "oauth2") return { auth, trusted: false };
   // As with the endpoint's URL, saving the same one again changes nothing, unless another key sends its tokens elsewhere.
   const isSame = old?.auth?.type === "oauth2" && old.auth.token_url === auth.token_url &&

@@ -1,20 +1,17 @@
 /** An endpoint's signing secret: creating it, and sealing the old one again for a rotation's overlap. */
 import { ApiError, invariant } from "../../../lib/errors.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
-import { CHANNELS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
 import type { Sealer } from "../../../lib/runtime/seal.ts";
-import { formatSecret, HMAC_BLOCK, parseSecret, SECRET_BYTES } from "../../../lib/signing.ts";
+import { formatSecret, parseSecret, SECRET_BYTES } from "../../../lib/signing.ts";
 import { secretAad } from "../../delivery/endpoints/secrets.ts";
 
 interface SecretDeps {
   random: Random;
   sealer: Pick<Sealer, "seal" | "open">;
-  schema?: StoreFormat;
 }
 
-/** @throws ApiError 409 while a release runs that cannot sign with so long a secret (U1) */
 export async function newSecret(
   d: SecretDeps,
   id: EndpointId,
@@ -22,9 +19,6 @@ export async function newSecret(
 ): Promise<{ secret: string; sealed: string }> {
   const bytes = given === undefined ? d.random.bytes(SECRET_BYTES) : parseSecret(given);
   invariant(bytes !== null, "a given secret is one that was checked");
-  if (bytes.length > HMAC_BLOCK) {
-    requireVersion(d.schema, CHANNELS_VERSION, `a secret of over ${HMAC_BLOCK} bytes`);
-  }
   const sealed = await d.sealer.seal(bytes, secretAad("secret_enc", id));
   return { secret: formatSecret(bytes), sealed };
 }

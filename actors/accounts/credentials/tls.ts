@@ -8,7 +8,6 @@ import { invalidRequest, invalidState } from "../../../lib/errors.ts";
 import type { GuardedHttp } from "../../../lib/http/guarded_http.ts";
 import type { Ids } from "../../../lib/ids.ts";
 import type { Sealer } from "../../../lib/runtime/seal.ts";
-import { RECEIVER_SETTINGS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { excludesClients, factsOf } from "../../../lib/x509/certificates.ts";
@@ -24,12 +23,11 @@ export interface TlsDeps {
   ids: Ids;
   sealer: Pick<Sealer, "seal" | "open">;
   guard: Pick<GuardedHttp, "whyNoTls">;
-  schema?: StoreFormat;
 }
 
 /**
  * Undefined: nothing changes.
- * @throws ApiError 400; 409 where this service, or an older release on its store (U1), would not use the settings
+ * @throws ApiError 400; 409 where this service would not use the settings
  */
 export function checkTls(d: TlsDeps, given: TlsGiven | null | undefined): TlsChange | undefined {
   if (given === undefined) return undefined;
@@ -41,11 +39,7 @@ export function checkTls(d: TlsDeps, given: TlsGiven | null | undefined): TlsCha
       "They need the default transport, on Deno or Node on a machine of your own. Ask the service's operator.",
     );
   }
-  const change = readTls(given, d.now());
-  if (Object.values(change).some(Boolean)) {
-    requireVersion(d.schema, RECEIVER_SETTINGS_VERSION, "TLS settings");
-  }
-  return change;
+  return readTls(given, d.now());
 }
 
 /**

@@ -9,7 +9,6 @@
 import { notFound } from "../../../lib/errors.ts";
 import type { TenantId } from "../../../lib/ids.ts";
 import { change } from "../../../lib/store/change.ts";
-import { CHANNELS_VERSION, requireVersion } from "../../../lib/store/formats.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
@@ -29,9 +28,8 @@ export interface DeleteTenantDeps extends TenancyDeps {
   tenantCachesExpired(): Promise<void>;
 }
 
-/** @throws ApiError 404; 409 while an older release runs on the store */
+/** @throws ApiError 404 */
 export async function deleteTenant(d: DeleteTenantDeps, id: TenantId, by: By): Promise<DeletionRow> {
-  requireVersion(d.schema, CHANNELS_VERSION, "the deletion of a tenant");
   await announceDeletions(d);
   return await change(d.committer, id, async () => {
     const { key, value: tenant, versionstamp } = await d.kv.get(tenantKeys.tenant(id));

@@ -2,7 +2,6 @@
  * Application tokens: what a portal link grants, as a bearer token for one tenant's browser. Only `/api/v1` accepts
  * them. A token is stored like a session, under its keyed hash, and ends with the key that created it.
  */
-import { CHANNELS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
 import { setRow, type Write } from "../../../lib/store/kv.ts";
 import { consoleKeys, type PortalLinkRow, type SessionRow } from "../../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
@@ -21,16 +20,12 @@ const TOKEN = /^pma_[\w-]{43}$/;
 
 export const isAppToken = (text: string): boolean => TOKEN.test(text);
 
-/**
- * Creates a portal link and a token with the same rights and lifetime, in one commit. Both are returned once.
- * @throws ApiError 409 while a release runs that would let the link's session outlast it, and drop its flags (U1)
- */
+/** Creates a portal link and a token with the same rights and lifetime, in one commit. Both are returned once. */
 export async function createPortalAccess(
-  d: PortalDeps & { schema: StoreFormat },
+  d: PortalDeps,
   { sessionId, ...input }: Omit<PortalLinkInput, "grant"> & { sessionId?: string | undefined },
   by: KeyRow,
 ): Promise<{ linkToken: string; appToken: string }> {
-  requireVersion(d.schema, CHANNELS_VERSION, "an application token");
   const appToken = PREFIX + newToken(d.random);
   const tokenWrites = (link: PortalLinkRow): Write[] => {
     const { lookup, created_at, expires_at } = link;

@@ -6,7 +6,6 @@ import type { Ids } from "../../../lib/ids.ts";
 import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
 import { change } from "../../../lib/store/change.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
-import { CHANNELS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { consoleKeys, type PortalLinkRow, type SessionRow } from "../../../lib/store/rows/console.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
@@ -27,20 +26,15 @@ interface GrantDeps {
   committer: Committer;
   now(): number;
   ids: Ids;
-  schema?: StoreFormat;
 }
 
-/**
- * Ends a tenant's grants in `inMs` at the latest: those with one of `sessionIds`, or all if it is empty.
- * @throws ApiError 409 while a release that ignores grants runs on the store
- */
+/** Ends a tenant's grants in `inMs` at the latest: those with one of `sessionIds`, or all if it is empty. */
 export async function endGrants(
   d: GrantDeps,
   tenant: TenantRow,
   { inMs, sessionIds }: { inMs: number; sessionIds: readonly string[] },
   by: By,
 ): Promise<void> {
-  requireVersion(d.schema, CHANNELS_VERSION, "an early end of portal access");
   const end = d.now() + inMs, named = new Set<string | undefined>(sessionIds);
   let batch: PortalLinkRow[] = [];
   for await (const { value: grant } of d.kv.list({ prefix: consoleKeys.portalGrants(tenant.id) })) {

@@ -11,7 +11,6 @@ import {
 } from "../../../lib/limits.ts";
 import { COUNT_RULE, DELAY_RULE, SPAN_RULE, spanOf } from "../../../lib/retries/schedule.ts";
 import { STATUS_RULE, whyReserved } from "../../../lib/retries/success_statuses.ts";
-import { RECEIVER_SETTINGS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 
 const MAX_TIMEOUT_S = MAX_DEADLINE_MS / SECOND_MS;
@@ -58,19 +57,14 @@ export const deliverySettingsOf = (row: EndpointRow): DeliverySettings => ({
   success_statuses: row.success_statuses ?? null,
 });
 
-/**
- * The row with the given settings. A column that was never set stays absent.
- * @throws ApiError 409 while a release runs that would ignore them (U1)
- */
+/** The row with the given settings. A column that was never set stays absent. */
 export function withDeliverySettings(
-  schema: StoreFormat,
   row: EndpointRow,
   given: Partial<DeliverySettings>,
 ): EndpointRow {
   for (const name of deliverySettingNames) {
     const value = given[name];
     if (value === undefined || value === null && row[name] === undefined) continue;
-    if (value !== null) requireVersion(schema, RECEIVER_SETTINGS_VERSION, name);
     row = { ...row, [name]: value };
   }
   return row;

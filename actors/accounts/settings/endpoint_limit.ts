@@ -1,14 +1,12 @@
 /** How many endpoints a scope may have. Only creating one asks, so a lower limit leaves the existing ones alone. */
 import { ApiError } from "../../../lib/errors.ts";
 import { MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../../../lib/limits.ts";
-import { CHANNELS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { tenantOf } from "../tenancy.ts";
 
 export interface EndpointLimitDeps {
   kv: Kv;
-  schema: StoreFormat;
   /** `PM_ENDPOINTS_PER_TENANT`. */
   endpointsPerTenant?: number;
 }
@@ -21,7 +19,7 @@ export async function endpointLimitOf(d: EndpointLimitDeps, scope: Scope): Promi
 
 /**
  * @param count how many the scope has
- * @throws ApiError 422 `webhook_limit_reached`; 409 for more than release 0.7.0 can deliver to, while it runs
+ * @throws ApiError 422 `webhook_limit_reached`
  */
 export async function requireRoom(d: EndpointLimitDeps, scope: Scope, count: number): Promise<void> {
   const limit = await endpointLimitOf(d, scope);
@@ -37,8 +35,5 @@ export async function requireRoom(d: EndpointLimitDeps, scope: Scope, count: num
           : ""),
       { limit },
     );
-  }
-  if (count >= MAX_ENDPOINTS_PER_SCOPE_OWNER) {
-    requireVersion(d.schema, CHANNELS_VERSION, `more than ${MAX_ENDPOINTS_PER_SCOPE_OWNER} endpoints`);
   }
 }

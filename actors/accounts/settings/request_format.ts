@@ -1,6 +1,5 @@
 /** What an endpoint's requests look like: the envelope or the data alone, and whether `svix-*` headers are added. */
 import * as z from "zod";
-import { CHANNELS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
@@ -44,18 +43,12 @@ export async function newRequestFormat(
   };
 }
 
-/**
- * The row with the given format. A column that has its default is absent.
- * @throws ApiError 409 while a release runs that would ignore it (U1)
- */
+/** The row with the given format. A column that has its default is absent. */
 export function withRequestFormat(
-  schema: StoreFormat,
   row: EndpointRow,
   given: RequestFormatPatch,
 ): EndpointRow {
   const { body: oldBody, svix_headers: hadHeaders, ...rest } = row;
   const isBare = (given.body ?? oldBody) === "data", hasHeaders = given.svix_headers ?? hadHeaders;
-  if (isBare) requireVersion(schema, CHANNELS_VERSION, 'body "data"');
-  if (hasHeaders) requireVersion(schema, CHANNELS_VERSION, "svix_headers");
   return { ...rest, ...isBare && { body: "data" }, ...hasHeaders && { svix_headers: true } };
 }

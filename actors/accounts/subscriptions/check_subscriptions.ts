@@ -13,7 +13,6 @@ import { misspells } from "../../../lib/nearest.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import { rangeOf } from "./sorted_types.ts";
 import { requireStorablePatterns } from "../../../lib/store/events/type_patterns.ts";
-import type { StoreFormat } from "../../../lib/store/formats.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { type Scope, scopeName, tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { nearestPattern } from "./nearest_pattern.ts";
@@ -27,7 +26,6 @@ export interface TypeDeps {
   eventTypes: Pick<EventTypes, "names" | "publicNames" | "registered" | "archived" | "registersUnknown">;
   /** Where there is no mail, its types are suggested only for a name that is almost one of them. */
   mail: { inUse(): Promise<boolean>; isType(name: string): boolean };
-  schema: StoreFormat;
 }
 
 /** How many tenants, newest first, are searched for a type whose name looks mistyped. */
@@ -37,7 +35,7 @@ const SERVICE_TYPE = /^(webhook|endpoint)\./;
 
 /**
  * @param subscribed the entries that the endpoint has already. They stay acceptable after their type is archived or deleted.
- * @throws ApiError 400 for a list too long to store; 409 for a wildcard that a running older release would misread
+ * @throws ApiError 400 for a list too long to store
  */
 export async function checkSubscriptions(
   d: TypeDeps,
@@ -47,7 +45,7 @@ export async function checkSubscriptions(
   budget: Budget,
 ): Promise<FieldError[]> {
   if (events.length === 1 && events[0] === "*") return [];
-  requireStorablePatterns(d.schema, events, "events");
+  requireStorablePatterns(events, "events");
   const valid = events.filter((name) => typePatternProblem(name) === null);
   const added = valid.filter((name) => !subscribed.includes(name));
   const [unknown, archived] = await Promise.all([

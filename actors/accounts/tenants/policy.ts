@@ -51,14 +51,6 @@ export const WHEN_ABSENT = {
 type OptionalField = keyof typeof WHEN_ABSENT;
 const OPTIONAL_FIELDS = Object.keys(WHEN_ABSENT) as OptionalField[];
 
-/** The optional fields of release 0.7.0. It drops the others when it changes a policy. */
-const OLDER_FIELDS: readonly OptionalField[] = [
-  "events_per_second",
-  "event_bytes_per_second",
-  "storage_quota_bytes",
-  "keep_answers",
-];
-
 /** The policy of a tenant whose application and receivers were written for Svix. */
 export const SVIX_POLICY: PolicyPatch = {
   readable_secrets: true,
@@ -94,7 +86,3 @@ export function changedFields(before: Policy, after: Policy): string[] {
   if (before.retention.events_days !== after.retention.events_days) fields.push("retention.events_days");
   return [...fields, ...OPTIONAL_FIELDS.filter((name) => !same(before[name], after[name]))];
 }
-
-/** The first field that needs store format 6. */
-export const newerField = (policy: Policy): string | undefined =>
-  OPTIONAL_FIELDS.find((name) => policy[name] !== undefined && !OLDER_FIELDS.includes(name));

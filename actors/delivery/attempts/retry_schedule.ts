@@ -1,7 +1,6 @@
 /** The retry schedule: which one is in force, and when the next attempt comes after the k-th failed. Pure. */
-import { MAX_ATTEMPTS, MAX_DELAY_S, MAX_RETRY_AFTER_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { MAX_DELAY_S, MAX_RETRY_AFTER_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { DEFAULT_SCHEDULE, type RetrySchedule } from "../../../lib/retries/schedule.ts";
-import { allowsVersion, RECEIVER_SETTINGS_VERSION, type StoreFormat } from "../../../lib/store/formats.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 
 /** After attempt k fails by default: `DELAYS_MS[k - 1]`, before jitter. */
@@ -14,11 +13,8 @@ export const DELAYS_MS: readonly number[] = DEFAULT_SCHEDULE.map((seconds) => se
 export type ScheduleOf = (endpoint?: Pick<EndpointRow, "retry_schedule">) => RetrySchedule;
 
 /** @param service `PM_RETRY_SCHEDULE` */
-export function makeScheduleOf(service: RetrySchedule, format: StoreFormat): ScheduleOf {
-  // U1: releases before format 5 cannot record a later attempt than the default's last.
-  const compatible = service.slice(0, MAX_ATTEMPTS - 1);
-  return (endpoint) =>
-    endpoint?.retry_schedule ?? (allowsVersion(format, RECEIVER_SETTINGS_VERSION) ? service : compatible);
+export function makeScheduleOf(service: RetrySchedule): ScheduleOf {
+  return (endpoint) => endpoint?.retry_schedule ?? service;
 }
 
 const JITTER = 0.1;

@@ -8,12 +8,6 @@
 import { invalidState, notFound } from "../../../lib/errors.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import {
-  allowsVersion,
-  CATCH_UP_VERSION,
-  requireVersion,
-  type StoreFormat,
-} from "../../../lib/store/formats.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import type { Run, Task } from "../../../lib/runtime/background/task.ts";
 import type { Write } from "../../../lib/store/kv.ts";
@@ -26,7 +20,6 @@ import { type Step, step, type StepDeps } from "./step.ts";
 import { begin } from "./transitions.ts";
 
 export interface CatchUpsDeps extends StepDeps, FeederDeps {
-  schema: StoreFormat;
   background: BackgroundRunner;
   /** Instances that live on the store. */
   instances(): number;
@@ -65,10 +58,9 @@ export class CatchUps {
 
   /**
    * "Retry now": begins a catch-up of all that waits for a retry, and returns. `extra` rows (audit) ride along.
-   * @throws ApiError 404; 409 for an endpoint that gets no requests, or while an older release runs.
+   * @throws ApiError 404; 409 for an endpoint that gets no requests.
    */
   async retryNow(endpoint: EndpointId, extra: Write[] = []): Promise<void> {
-    requireVersion(this.d.schema, CATCH_UP_VERSION, "a request to retry now");
     await this.d.directory.refresh();
     const target = await this.d.directory.endpoint(endpoint);
     if (target === null || target.row.deleted_at !== null) throw notFound("webhook");
@@ -86,7 +78,6 @@ export class CatchUps {
 
   /** A test delivery has succeeded. Never rejects: the test stands without its catch-up. */
   async tested(endpoint_id: EndpointId): Promise<void> {
-    if (!allowsVersion(this.d.schema, CATCH_UP_VERSION)) return;
     try {
       if (await begin(endpoint_id, "test", this.d)) this.resume(endpoint_id);
     } catch (error) {
@@ -101,7 +92,6 @@ export class CatchUps {
 
   /** Begins the endpoint's catch-up if an outage is over, and runs the one that it has. Returns at once. */
   resume(endpoint: EndpointId): void {
-    if (!allowsVersion(this.d.schema, CATCH_UP_VERSION)) return;
     this.#unchecked.add(endpoint);
     this.#task.wake(endpoint);
   }

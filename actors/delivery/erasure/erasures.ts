@@ -11,7 +11,6 @@ import { PAYLOAD_ERASURE_KEPT_MS, SECOND_MS, VISIBILITY_MS } from "../../../lib/
 import { BUCKET_CHARS, rowsIn } from "../../../lib/store/events/blocks.ts";
 import { eventsIn } from "../../../lib/store/events/event_index.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
-import { CHANNELS_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
 import { type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
 import {
   erasureKeys,
@@ -28,7 +27,6 @@ import { endJobs, leaveLines } from "./end_deliveries.ts";
 import { type ContentDeps, eraseContent, eraseResponses, targetsOf } from "./erase_content.ts";
 
 export interface ErasuresDeps extends ContentDeps, LineDeps, WaitingDeps {
-  schema: StoreFormat;
   /** Begins the chore that calls `resume`. */
   wake(): void;
 }
@@ -51,10 +49,8 @@ export class Erasures {
   /**
    * Safe to repeat.
    * @param audit rows for the commit that erases the payload
-   * @throws ApiError 409 while a release runs that would still send the payload from its memory (U1)
    */
   async eraseEvent(tenant: TenantId, event: EventKey, audit: Write[]): Promise<void> {
-    requireVersion(this.d.schema, CHANNELS_VERSION, "the erasure of a payload");
     const secondPass = setRow(erasureKeys.event(tenant, event), this.d.now() + SECOND_PASS_AFTER_MS);
     await this.#erase(tenant, [event], { extra: [secondPass, ...audit] });
   }
@@ -70,7 +66,6 @@ export class Erasures {
     auditOf: (id: PayloadErasureId) => Write[],
   ): Promise<PayloadErasureRow> {
     const { d } = this;
-    requireVersion(d.schema, CHANNELS_VERSION, "the erasure of a payload");
     // The sequence decides what came before the request, whatever the clocks of instances say.
     const sequence = (await d.kv.get(ownerKeys.ownerMeta({ kind: "custom", tenant, id: owner }))).value ?? 0;
     const newest = await rowsIn(d.kv, eventKeys.eventsOfTenant(tenant), { reverse: true }).next();

@@ -46,7 +46,7 @@ export interface Tested {
 export interface Example {
   type: string;
   data: unknown;
-  /** Its id has the shape of Svix's API. Needs store format 6. */
+  /** Its id has the shape of Svix's API. */
   asMessage?: boolean;
 }
 export const HELLO: Example = { type: "webhook.test", data: { message: "hello" } };

@@ -43,8 +43,6 @@ export interface Run {
   lenient?: boolean;
   /** Gets what the code writes to `console`. Absent: that is dropped in the sandbox (P1). */
   onLogs?(lines: string[]): void;
-  /** Gets the name of something in the code that release 0.6.0 lacks, if there is one. */
-  onFeature?(name: string): void;
 }
 
 /** @param line among the tenant's own, whose turn it takes @returns null when the sandbox had no time for it (D4) */
@@ -53,7 +51,7 @@ export async function runCode(
   run: Run,
   line: string = run.endpoint.id,
 ): Promise<Made | null> {
-  const { endpoint, code, envelope, lenient = false, onLogs, onFeature } = run;
+  const { endpoint, code, envelope, lenient = false, onLogs } = run;
   const maxBytes = Math.min(MAX_ENVELOPE_BYTES, 2 * (envelope?.length ?? 0) + OUTPUT_MORE_BYTES);
   const event = envelope && new TextDecoder().decode(envelope);
   const order = {
@@ -63,13 +61,11 @@ export async function runCode(
     lenient,
     bare: endpoint.body === "data",
     logs: onLogs !== undefined,
-    feature: onFeature !== undefined,
   };
   const result = await sandbox.run(order, shareKeyOfEndpoint(endpoint), line);
   if (result.kind === "busy") return null;
   if (result.kind === "refused") return refusedBy(sandbox);
   onLogs?.((result.logs ?? []).map(cleanText));
-  if (result.feature) onFeature?.(result.feature);
   const made = result.kind === "failed" ? result : judged(result, run, maxBytes);
   return "error" in made ? { error: cleanLine(made.error, 2 * MAX_CODE_ERROR_CHARS) } : made;
 }

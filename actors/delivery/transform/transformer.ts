@@ -15,12 +15,6 @@ import type { Sandbox } from "../../../lib/runtime/ports.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import {
-  allowsVersion,
-  RECEIVER_SETTINGS_VERSION,
-  requireVersion,
-  type StoreFormat,
-} from "../../../lib/store/formats.ts";
 import type { Kv, Write } from "../../../lib/store/kv.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
@@ -28,7 +22,6 @@ import { codeVersionOf, transformationKeys } from "../../../lib/store/rows/trans
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import type { Delivery, Result } from "../model/delivery.ts";
 import type { Directory } from "../endpoints/directory.ts";
-import { isNewOutput } from "./new_features.ts";
 import { type Output, type Run, runCode, runCodeNow, type Skipped } from "./output.ts";
 import { outputWrites, readOutput } from "./output_store.ts";
 import { runsAfterAll } from "./waiting_for_code.ts";
@@ -38,7 +31,6 @@ export interface TransformerDeps extends MemoryDeps {
   committer: Committer;
   now(): number;
   sandbox: Sandbox;
-  schema?: StoreFormat;
   directory: Pick<Directory, "current">;
   windowOf(event: StoredEvent): Promise<number>;
 }
@@ -56,8 +48,6 @@ export interface Transformer {
 /** Clocks of instances differ by far less. */
 const REMOVED_FOR_SURE_MS = MINUTE_MS;
 const BUSY_AGAIN_MS = 5 * SECOND_MS;
-/** While an older release runs on the store, an output that it would misread is made again after this time (U1). */
-const UPGRADE_AGAIN_MS = 30 * SECOND_MS;
 const CODES_CACHED = 500;
 
 /** Whether there may be an output of the event. Else nothing is read or waited for. */
@@ -106,9 +96,6 @@ export function makeTransformer(d: TransformerDeps): Transformer {
     if (made === null) return isKept ? gone() : { kind: "later", delivery, due: d.now() + BUSY_AGAIN_MS };
 
     if (!isKept) {
-      if (isNewOutput(made) && !allowsVersion(d.schema, RECEIVER_SETTINGS_VERSION)) {
-        return { kind: "later", delivery, due: d.now() + UPGRADE_AGAIN_MS };
-      }
       const writes = outputWrites(ref, { version, since: item.first }, made);
       const checks = found.map(({ key, versionstamp }) => ({ key, versionstamp }));
       const { ok } = await d.committer.commit({ checks, writes, tenant: row.tenant_id ?? undefined });
@@ -137,9 +124,6 @@ export function makeTransformer(d: TransformerDeps): Transformer {
           ? "Change the transformation, and test again."
           : "Correct the code, or test with a type that it takes.",
       );
-    }
-    if (isNewOutput(made)) {
-      requireVersion(d.schema, RECEIVER_SETTINGS_VERSION, "a skip or content type from code");
     }
     const ref = { tenant: event.tenant, event: event.key, endpoint: endpoint.id };
     return { ...made, writes: outputWrites(ref, { version, since: 1 }, made) };

@@ -2,7 +2,6 @@
 import { ApiError, type FieldError, invalidRequest } from "../../../lib/errors.ts";
 import { PIECE_MS } from "../../../lib/limits.ts";
 import { type Budget, untimed } from "../../../lib/runtime/budget.ts";
-import { CHANNELS_VERSION, requireVersion } from "../../../lib/store/formats.ts";
 import type { ScopeName } from "../../../lib/store/rows/tenants.ts";
 import { MAX_CUSTOM_TYPES, textsOf, type TypeDefinition } from "../custom_types.ts";
 import { checkNewName, type RegistryDeps, tooManyTypes } from "./registry.ts";
@@ -10,10 +9,10 @@ import { checkNewName, type RegistryDeps, tooManyTypes } from "./registry.ts";
 /**
  * @param types without an enforced schema
  * @param existing the names of the scope's own types
- * @throws ApiError 400 at `path`, which names the type; 409 while an older release runs
+ * @throws ApiError 400 at `path`, which names the type
  */
 export async function checkImport(
-  d: Pick<RegistryDeps, "kv" | "catalogue" | "schema">,
+  d: Pick<RegistryDeps, "kv" | "catalogue">,
   { whose, types, existing, path }: {
     whose: ScopeName;
     types: readonly TypeDefinition[];
@@ -22,7 +21,6 @@ export async function checkImport(
   },
   budget: Budget,
 ): Promise<void> {
-  requireVersion(d.schema, CHANNELS_VERSION, "an import of event types");
   const added = types.filter(({ name }) => !existing.has(name)).length;
   if (added > 0 && existing.size + added > MAX_CUSTOM_TYPES) throw tooManyTypes(path);
   for (const type of types) {

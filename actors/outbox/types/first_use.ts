@@ -111,7 +111,7 @@ export class FirstUse {
     return {
       checks: sources.map((whose) => ({ key: eventKeys.eventType(whose, name), versionstamp: null })),
       writes: [
-        ...typeWrites(this.#whose, type, { inline: inlineRow(type), chunked: false }, null),
+        ...typeWrites(this.#whose, type, inlineRow(type), null),
         ...await this.sender.audit(name),
       ],
     };

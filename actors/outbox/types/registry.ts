@@ -1,4 +1,4 @@
-/** Writes the registered types: register, replace, change, delete. Rows that an older release would misread wait (U1). */
+/** Writes the registered types: register, replace, change, delete. */
 import { type ApiError, type FieldError, invalidRequest, notFound } from "../../../lib/errors.ts";
 import { type JsonText, plainOf } from "../../../lib/json.ts";
 import { readLargeJson } from "../../../lib/json/large.ts";
@@ -16,17 +16,9 @@ import {
   type TypeSummary,
   typeWrites,
 } from "../../../lib/store/events/type_row.ts";
-import {
-  allowsVersion,
-  CHANNELS_VERSION,
-  OPEN_TYPES_VERSION,
-  requireVersion,
-  type StoreFormat,
-} from "../../../lib/store/formats.ts";
 import type { Kv, Write } from "../../../lib/store/kv.ts";
 import { eventKeys, type EventTypeRow } from "../../../lib/store/rows/events.ts";
 import { type ScopeName, scopeNamed } from "../../../lib/store/rows/tenants.ts";
-import { isFormat3Name } from "../../../lib/type_names.ts";
 import { fitted, isMemoryTight, type MemoryDeps } from "../../../lib/memory.ts";
 import type { Catalogue } from "../catalogue.ts";
 import {
@@ -47,7 +39,6 @@ export interface RegistryDeps extends MemoryDeps {
   committer: Committer;
   now(): number;
   catalogue: Catalogue;
-  schema?: StoreFormat;
   cache: TypeCache;
 }
 
@@ -82,7 +73,6 @@ async function checked(d: RegistryDeps, definition: TypeDefinition, budget: Budg
     (meter) => checkExample(definition, compiled, meter),
     () => tooSlow("example", name),
   );
-  if (!compiled.isFormat3) requireVersion(d.schema, OPEN_TYPES_VERSION, "a schema with these keywords");
   return { ...texts, compiled };
 }
 
@@ -102,7 +92,7 @@ function checkMemory(d: MemoryDeps, bytes: number): void {
 
 /**
  * Registers or replaces a type.
- * @throws ApiError 400 that names every fault; 409 while an older release would misread the type.
+ * @throws ApiError 400 that names every fault.
  */
 export async function putType(
   d: RegistryDeps,
@@ -174,17 +164,8 @@ async function commitType(
 ): Promise<StoredType | null> {
   const { name } = summary, { schemaText, needsText, compiled } = type;
   const row = storedType(summary, schemaText, type.exampleText, type.schemasText);
-  if (Object.keys(labelsOf(row)).length > 0 || row.schemasText !== "null") {
-    const what = row.archived
-      ? "an archived type"
-      : "a type with schemas, a group, feature flags or deprecated";
-    requireVersion(d.schema, CHANNELS_VERSION, what);
-  }
-  // Beside an older release, exact numbers are stored next to the values that it reads.
-  const textAlone = needsText && allowsVersion(d.schema, OPEN_TYPES_VERSION);
-  const inline = textAlone ? null : await untimed(budget).run(PIECE_MS, () => inlineRow(row));
-  if (inline === null) requireVersion(d.schema, OPEN_TYPES_VERSION, "a type of this size");
-  const writes = typeWrites(whose, row, { inline, chunked: inline === null || needsText }, before);
+  const inline = needsText ? null : await untimed(budget).run(PIECE_MS, () => inlineRow(row));
+  const writes = typeWrites(whose, row, inline, before);
   if (before === null) await checkNewName(d, whose, name, "name");
   const checks = [{ key: eventKeys.eventType(whose, name), versionstamp }];
   const commit = () => d.committer.commit({ checks, writes: [...writes, ...extra] });
@@ -200,10 +181,10 @@ async function commitType(
 
 /**
  * Whether a scope may have a new type of a well-formed name.
- * @throws ApiError 400 at `path` when the built-in type of the name is in use; 409 while an older release runs.
+ * @throws ApiError 400 at `path` when the built-in type of the name is in use.
  */
 export async function checkNewName(
-  d: Pick<RegistryDeps, "kv" | "catalogue" | "schema">,
+  d: Pick<RegistryDeps, "kv" | "catalogue">,
   whose: ScopeName,
   name: string,
   path: string,
@@ -214,9 +195,6 @@ export async function checkNewName(
       [{ path, message: inUse }],
       "Choose another name, or register it for single tenants that do not use the built-in type.",
     );
-  }
-  if (d.catalogue.has(name) || !isFormat3Name(name)) {
-    requireVersion(d.schema, OPEN_TYPES_VERSION, `a type named "${name}"`);
   }
 }
 

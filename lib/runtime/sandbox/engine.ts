@@ -68,7 +68,6 @@ export async function openEngine(
     const result = run(instance, order, time, cpu, tookMs);
     const hasRun = result.kind === "made" || result.kind === "failed";
     if (order.logs && hasRun) result.logs = instance.guest.logs;
-    if (order.feature && hasRun) result.feature = instance.guest.feature;
     wipe(instance);
     return { result, tookMs: tookMs() };
   };

@@ -3,7 +3,6 @@ import type { QuickJSContext, QuickJSHandle, QuickJSWASMModule } from "quickjs-e
 import { MAX_CODE_ERROR_CHARS } from "../../limits.ts";
 import { makeLru } from "../../lru.ts";
 import type { CodeOrder } from "../ports.ts";
-import { newFeatureIn } from "./code_features.ts";
 import base from "./guest/base.js" with { type: "text" };
 import caller from "./guest/caller.js" with { type: "text" };
 import locale from "./guest/locale.js" with { type: "text" };
@@ -28,8 +27,6 @@ export class Guest {
   readonly #context: QuickJSContext;
   #caller!: QuickJSHandle;
   #host: HostCalls = makeHostCalls(null);
-  /** Of the last run, if its order asked for it. */
-  feature: string | null = null;
   #isOver = (): boolean => false;
 
   private constructor(quickjs: QuickJSWASMModule) {
@@ -68,13 +65,11 @@ export class Guest {
    * @returns the text that `guest/caller.js` describes, with the event's digits restored
    */
   run(
-    { code, event, maxBytes, lenient = false, bare = false, logs = false, feature = false }: CodeOrder,
+    { code, event, maxBytes, lenient = false, bare = false, logs = false }: CodeOrder,
     isOver: () => boolean,
     prepared = (): unknown => null,
   ): string {
     this.#host = makeHostCalls(null);
-    this.feature = null;
-    if (feature) this.feature = newFeatureIn(code);
     const context = this.#context, digits = event === null ? null : EventNumbers.of(event, code, lenient);
     if (digits !== null) {
       const marksOperators = digits.long.hasMoved || !digits.long.isEmpty && USES_BIGINT.test(code);
@@ -83,8 +78,8 @@ export class Guest {
       instrumented.set(key, marked);
       [code, event, digits.copies] = [marked.code, digits.event, marked.copies];
       this.#host = makeHostCalls(digits);
+      prepared();
     }
-    if (feature || digits !== null) prepared();
     this.#isOver = isOver;
     const call = (name: string, ...args: QuickJSHandle[]) => context.callMethod(this.#caller, name, args);
     let step = call(

@@ -1,16 +1,12 @@
 /** What a row may hold of type names and wildcards, such as an endpoint's `events` or a recovery's `types`. */
 import { invalidRequest } from "../../errors.ts";
 import { MAX_TYPE_LIST_CHARS } from "../../limits.ts";
-import { isFormat3Pattern } from "../../type_names.ts";
-import { OPEN_TYPES_VERSION, requireVersion, type StoreFormat } from "../formats.ts";
 
 /**
  * @param path of the list in the request
- * @throws ApiError 400 if the list does not fit a row; 409 for a wildcard that a running older release would read
- * as a name, and so match with nothing (U1)
+ * @throws ApiError 400 if the list does not fit a row
  */
 export function requireStorablePatterns(
-  format: StoreFormat,
   patterns: readonly string[],
   path: string,
 ): void {
@@ -20,6 +16,4 @@ export function requireStorablePatterns(
       'Replace names with a wildcard, such as "order.*".',
     );
   }
-  const wildcard = patterns.find((pattern) => !isFormat3Pattern(pattern));
-  if (wildcard !== undefined) requireVersion(format, OPEN_TYPES_VERSION, `the wildcard "${wildcard}"`);
 }

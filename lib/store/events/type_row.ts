@@ -90,17 +90,17 @@ export function inlineRow(type: StoredType): EventTypeRow | null {
 
 /**
  * Stores a type in place of `before`.
- * @param form at least one of both. With both, an older release reads the values and this one the chunks.
+ * @param inline its one row, or null to store it in chunks
  */
 export function typeWrites(
   whose: ScopeName,
   type: StoredType,
-  form: { inline: EventTypeRow | null; chunked: boolean },
+  inline: EventTypeRow | null,
   before: EventTypeRow | null,
 ): Write[] {
   const { name } = type;
   const writes: Write[] = [], chunks: ChunkCounts = { schema: 0, example: 0 };
-  for (const field of form.chunked ? FIELDS : []) {
+  for (const field of inline === null ? FIELDS : []) {
     if (field === "schemas" && type.schemasText === "null") continue;
     const bytes = new TextEncoder().encode(type[`${field}Text`]);
     const count = chunks[field] = Math.ceil(bytes.length / MAX_CHUNK_BYTES);
@@ -109,10 +109,7 @@ export function typeWrites(
       writes.push(setRow(key, bytes.slice(i * MAX_CHUNK_BYTES, (i + 1) * MAX_CHUNK_BYTES)));
     }
   }
-  const row = {
-    ...form.inline ?? summaryOf(type),
-    ...form.chunked && { chunks },
-  };
+  const row = inline ?? { ...summaryOf(type), chunks };
   writes.push(setRow(eventKeys.eventType(whose, name), row));
   return before === null ? writes : [...writes, ...chunkDeletes(whose, before, chunks)];
 }

@@ -67,21 +67,21 @@ export const endpointRow = z.object({
   url_replaced_at: ms.optional(),
   /** The newest version of its code. `removed_at`: that one took the code away. Absent: it never had any. */
   transformation: z.object({ version: z.int().positive(), removed_at: ms.nullable() }).optional(),
-  /** The chat service that it was made for (`lib/http/chat/`). Needs store format 5. */
+  /** The chat service that it was made for (`lib/http/chat/`). */
   integration: z.enum(["slack", "teams", "discord"]).optional(),
   /** Static headers: JSON of name → value, sealed. `header_names` may be shown. Absent: none. */
   headers_enc: z.string().optional(),
   header_names: z.array(z.string()).optional(),
   /** The names that were not given in lower case, as given. Only shown. An older release may leave stale ones. */
   header_spellings: z.array(z.string()).optional(),
-  /** Attempts that may begin in a second. A fraction needs store format 5. */
+  /** Attempts that may begin in a second. */
   max_per_second: z.number().positive().nullish(),
   /** Seconds between attempts. Null: the service's schedule. These three are absent until they are first set. */
   retry_schedule: z.array(z.int().positive()).nullish(),
   timeout_seconds: z.int().positive().nullish(),
   /** Statuses that count as delivered, like 2xx. */
   success_statuses: z.array(z.int()).nullish(),
-  /** False: its retries keep their schedule after an outage. Absent: they catch up. Needs store format 7. */
+  /** False: its retries keep their schedule after an outage. Absent: they catch up. */
   catch_up: z.literal(false).optional(),
   /** `owner`: the events of each owner are sent one after the other. */
   ordering: z.enum(["owner"]).nullish(),

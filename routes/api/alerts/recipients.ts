@@ -43,7 +43,6 @@ const newRecipients = z.strictObject({
 
 export const alertDepsOf = (services: Services): RecipientDeps => ({
   ...services,
-  schema: services.schema,
   hashKey: services.config.hashKey,
   enabled: services.alerts !== null,
 });

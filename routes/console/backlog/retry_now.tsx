@@ -27,7 +27,7 @@ export async function retryEndpoint(c: ConsoleContext): Promise<View> {
 export async function sendNow(c: ConsoleContext): Promise<View> {
   const webhook_id = c.params.webhook_id!;
   await c.api.call("PATCH /v1/webhooks/{webhook_id}", { params: { webhook_id }, body: { paused: false } });
-  // While an older release shares the store it cannot retry early, but the wait has ended all the same.
+  // An endpoint that is disabled or suspended cannot retry early, but its wait has ended all the same.
   await retry(c, webhook_id).catch(refusalWith(409));
   return redirect(`/console/endpoints/${webhook_id}?done=unthrottled`);
 }

@@ -11,7 +11,6 @@ import {
   invalidRequest,
   SEND_AGAIN,
 } from "../../../lib/errors.ts";
-import { VersionPendingError } from "../../../lib/store/formats.ts";
 import { asApiError, type ErrorAnswer } from "../../server/errors.ts";
 import type { Route } from "../../server/table.ts";
 
@@ -47,12 +46,8 @@ const MISSING: Partial<Record<ApiErrorCode, string>> = {
 /** The names that Svix's API has for the parameters in our paths. */
 const PATH_NAMES: Record<string, string> = { tenant_id: "app_id", name: "event_type_name" };
 
-/** Programs take a 409 to mean "it exists already", and would drop the message. SDKs retry a 503. */
-const asUnavailable = ({ message, fix }: VersionPendingError): ApiError =>
-  new ApiError("unavailable", message, fix, undefined, { "retry-after": "60" });
-
 export function svixErrorAnswer(thrown: unknown, requestId: string, row: Route | null): ErrorAnswer {
-  const error = thrown instanceof VersionPendingError ? asUnavailable(thrown) : asApiError(thrown);
+  const error = asApiError(thrown);
   const { status, body } = translate(error, requestId, row);
   const code = error instanceof SvixError ? error.svixCode : error.code;
   return { status, code, headers: error.headers ?? {}, body: JSON.stringify(body) };

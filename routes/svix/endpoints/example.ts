@@ -7,7 +7,6 @@ import { invalidRequest, notFound } from "../../../lib/errors.ts";
 import { elementsOf, JsonText, membersOf, readJson } from "../../../lib/json.ts";
 import { PIECE_MS } from "../../../lib/limits.ts";
 import type { StoredType } from "../../../lib/store/events/type_row.ts";
-import { allowsVersion, CHANNELS_VERSION } from "../../../lib/store/formats.ts";
 import { audit } from "../../api/deliveries.ts";
 import type { Route } from "../../server/table.ts";
 import { svixError } from "../dialect/errors.ts";
@@ -68,9 +67,8 @@ export const exampleRoutes: Route[] = [
     handler: async (ctx) => {
       const { services, body: { eventType: type, exampleIndex } } = ctx, endpoint = await endpointOf(ctx);
       const data = await exampleData(ctx, type, exampleIndex ?? 0);
-      const asMessage = allowsVersion(services.schema, CHANNELS_VERSION);
       const extra = await audit(services, "webhook.tested", endpoint, ctx.key);
-      const { row } = await services.deliveries.test(endpoint.id, extra, { type, data, asMessage });
+      const { row } = await services.deliveries.test(endpoint.id, extra, { type, data, asMessage: true });
       const head = { id: row.event_id, type, at: row.created_at };
       return { body: showMessage(head, null, showPayload(data.text, undefined)) };
     },

@@ -1,6 +1,5 @@
 /** From the response on a deleted tenant is gone, on every instance, while its rows are still there. */
 import assert from "node:assert/strict";
-import { deleteTenant } from "../../../actors/accounts/deletion/delete_tenant.ts";
 import { makeRelayedEvents } from "../../../actors/ingest/relayed_events.ts";
 import { makeOutbox } from "../../../actors/outbox/atomic_outbox.ts";
 import { catalogue } from "../../../actors/owner_kinds.ts";
@@ -269,14 +268,5 @@ Deno.test("deletion: only a platform key or the tenant's partner may delete it, 
     const details = async (key?: string) =>
       (await site.ask("POST", "/v1/events", { ...EVENT, tenant: id }, key)).body.error.details;
     assert.deepEqual([await details(own), await details(other)], [{ deleted: true }, {}]);
-  });
-});
-
-Deno.test("U1: no tenant is deleted while release 0.7.0 may run on the store", async () => {
-  await world(async (w) => {
-    const site = await siteOf(w), { id } = await w.tenant();
-    const d = { ...w.first.system, schema: { version: 5 }, tenantCachesExpired: () => Promise.resolve() };
-    await assert.rejects(deleteTenant(d, id, null), /Cannot accept the deletion of a tenant yet/);
-    await site.ok("GET", `/v1/tenants/${id}`);
   });
 });

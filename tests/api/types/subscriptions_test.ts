@@ -119,19 +119,15 @@ Deno.test(
 );
 
 Deno.test(
-  "U1: a wildcard that format 3 reads as a name is stored only from format 4 on",
+  "an endpoint and a recovery take a wildcard that ends in a slash",
   withApi(async (api) => {
-    const { platform: key } = await world(api), format = { version: 3 };
+    const { platform: key } = await world(api);
     await api.call("PUT", "/v1/event-types/orders/create", { key, body: {} });
-    Object.assign(api.services, { schema: format });
     const create = (events: string[]) =>
       api.call("POST", "/v1/webhooks", { key, body: { url: URL_OK, events } });
     const { id } = (await create(["Order.*", "orders/create"])).body;
     const recover = () =>
       api.call("POST", `/v1/webhooks/${id}/recoveries`, { key, body: { types: ["orders/*"] } });
-    refused(await create(["orders/*"]), 409, "invalid_state");
-    refused(await recover(), 409, "invalid_state");
-    format.version = 4;
     assert.equal((await create(["orders/*"])).status, 201);
     assert.deepEqual((await recover()).body.types, ["orders/*"]);
   }),

@@ -1,12 +1,11 @@
 /** Retry now, the `catch_up` setting and the backlog's figures, through the API and the portal. */
 import assert from "node:assert/strict";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import { openSchema } from "../../../migrations/versions.ts";
 import { siteOf } from "../../accounts/deletion/support.ts";
 import { URL_OK, withApi } from "../../api/support.ts";
 import { Visitor } from "../../console/support.ts";
-import { World, world } from "../../support/world.ts";
-import { endpointOf, URL } from "./support.ts";
+import { world } from "../../support/world.ts";
+import { endpointOf } from "./support.ts";
 
 Deno.test("T1: the backlog says what waits in backoff and when, and retry now is audited and uses no attempt", () =>
   world(async (w) => {
@@ -47,26 +46,6 @@ Deno.test("T1: the backlog says what waits in backoff and when, and retry now is
       assert.match(body.error.message, why);
     }
   }));
-
-Deno.test("U1: nothing comes early while release 0.8.0 runs, and the catch-up follows once the store has format 7", async () => {
-  using kv = await Deno.openKv(":memory:");
-  const w = new World(kv, 1), schema = await openSchema({ kv, now: w.now, jobShards: 4 });
-  let version = 6;
-  Object.defineProperty(schema, "version", { get: () => version });
-  const site = await siteOf(w, await w.isolate({ schema })), e = await endpointOf(w);
-  await e.fail(5);
-  await e.mend();
-  assert.deepEqual([
-    (await site.ask("POST", `/v1/webhooks/${e.id}/retry-now`)).status,
-    (await site.ask("PATCH", `/v1/webhooks/${e.id}`, { catch_up: false })).status,
-    (await site.ask("PATCH", `/v1/webhooks/${e.id}`, { catch_up: true })).status,
-    w.net.to(URL).length,
-  ], [409, 409, 200, 6]);
-  version = 7;
-  await w.done(w.first.system.sweep());
-  await w.advance(SECOND_MS);
-  assert.equal(await e.delivered(), 6);
-});
 
 Deno.test(
   "portal: a customer switches catch-up off and on in the endpoint's form",

@@ -13,7 +13,6 @@ import { signedIn, Visitor } from "../../console/support.ts";
 import { response } from "../../support/network.ts";
 import { events } from "../../support/rows.ts";
 import { world } from "../../support/world.ts";
-import { checkInput } from "../../../actors/accounts/endpoint_input.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";
 
 Deno.test(
@@ -106,13 +105,6 @@ Deno.test("throttled: the trace and doctor name the receiver's request as the ca
     const [waiting] = await checkBacklog(w.store, await w.done(w.first.system.backlog.read()));
     assert.match(JSON.stringify(waiting), /whose receiver asked to wait until 00:30 UTC: 2.*uses no attempt/);
   }));
-
-Deno.test("U1: a rate with a fraction waits for store format 5", async () => {
-  const check = (version: number, max_per_second: number) =>
-    checkInput({ schema: { version } } as never, { level: "platform" }, { max_per_second });
-  await assert.rejects(check(4, 0.5), /max_per_second with a fraction yet/);
-  await Promise.all([check(4, 2), check(5, 0.5)]);
-});
 
 Deno.test("a rate reads in the unit that suits it, and is typed with a point or a comma", () => {
   assert.deepEqual([1_000, 2.5, 0.5, 0.083, 1 / 60, 0.001].map(rateWords), [

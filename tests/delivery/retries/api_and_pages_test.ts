@@ -46,7 +46,7 @@ Deno.test(
 );
 
 Deno.test(
-  "API: settings out of bounds are refused at their path, and all wait for store format 5 (U1)",
+  "API: settings out of bounds are refused at their path",
   withApi(async (api) => {
     const { patch } = await setUp(api);
     const cases: [body: Json, refusal: RegExp][] = [
@@ -67,10 +67,6 @@ Deno.test(
     ];
     for (const [body, refusal] of cases) {
       assert.match((await patch(body)).body.error?.message ?? "accepted", refusal);
-    }
-    api.services.schema = { version: 4 };
-    for (const body of [{ retry_schedule: [] }, { timeout_seconds: 5 }, { success_statuses: [302] }]) {
-      assert.equal((await patch(body)).status, 409);
     }
     assert.equal((await patch(NONE)).status, 200, "a form sends every field");
   }),

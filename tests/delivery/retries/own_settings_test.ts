@@ -1,7 +1,6 @@
 /** The service's and an endpoint's own retry schedule, timeout and success statuses, in the pipeline. */
 import assert from "node:assert/strict";
 import { updateEndpoint } from "../../../actors/accounts/endpoints.ts";
-import { makeScheduleOf } from "../../../actors/delivery/attempts/retry_schedule.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { MAX_RETRIES } from "../../../lib/limits.ts";
 import { attempts, endpointRow, health, jobs } from "../../support/rows.ts";
@@ -59,13 +58,6 @@ Deno.test("D1: a schedule may be longer than the default, and may change while a
     assert.deepEqual(await jobs(w), []);
     assert.notEqual((await endpointRow(w, id)).told?.dead_at, undefined, "its death is announced");
   }));
-
-Deno.test("U1: the service's schedule is cut to 13 attempts while an earlier release may run", () => {
-  const format = { version: 4 }, scheduleOf = makeScheduleOf(Array(20).fill(5), format);
-  assert.equal(scheduleOf().length, 12);
-  format.version = 5;
-  assert.equal(scheduleOf().length, 20);
-});
 
 Deno.test("timeout: an endpoint's own ends an attempt sooner or later than the default", () =>
   world(async (w) => {

@@ -1,5 +1,7 @@
 /** What a schema's author and an event's sender are told, and which schemas earlier releases can read (U1). */
 import assert from "node:assert/strict";
+import { Compiler } from "../../../lib/json_schema/compiler.ts";
+import { compilePattern } from "../../../lib/json_schema/pattern.ts";
 import { compiled, DRAFT_7, errorsOf, lines, NUMBER, refusalsOf, TEXT } from "./support.ts";
 
 const method = (kind: string, field: string) => ({
@@ -100,6 +102,16 @@ Deno.test("json schema: a refusal names its place in the document", () => {
   for (const [schema, error] of table) assert.match(refusalsOf(schema).join("\n"), error);
 });
 
+/** Only a schema that a release of format 3 may have stored keeps that release's reading. */
+function isFormat3(schema: unknown): boolean {
+  const compiler = new Compiler(schema);
+  while (compiler.advance());
+  for (const source of compiler.patterns()) compiler.bind(source, compilePattern(source));
+  const compilation = compiler.finish();
+  assert.deepEqual(compilation.errors, []);
+  return compilation.isFormat3;
+}
+
 Deno.test("U1: what earlier releases accepted still compiles, and counts as format 3", () => {
   const accepted = [
     { $schema: "https://example.com/meta", type: "object" },
@@ -110,7 +122,7 @@ Deno.test("U1: what earlier releases accepted still compiles, and counts as form
     { $ref: "#/$defs/a/items", $defs: { a: { $id: "a", items: { $ref: "#/$defs/b" } }, b: true } },
     { $ref: "#/$defs/100%25", $defs: { "100%25": { pattern: "^a+$" } } },
   ];
-  for (const schema of accepted) assert.equal(compiled(schema).isFormat3, true, JSON.stringify(schema));
+  for (const schema of accepted) assert.equal(isFormat3(schema), true, JSON.stringify(schema));
 });
 
 Deno.test("U1: what earlier releases refuse or read differently is not format 3", () => {
@@ -126,6 +138,6 @@ Deno.test("U1: what earlier releases refuse or read differently is not format 3"
     { allOf: Array(2_000).fill({}) },
   ];
   for (const schema of newer) {
-    assert.equal(compiled(schema).isFormat3, false, JSON.stringify(schema).slice(0, 80));
+    assert.equal(isFormat3(schema), false, JSON.stringify(schema).slice(0, 80));
   }
 });

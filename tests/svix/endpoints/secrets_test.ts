@@ -46,8 +46,6 @@ Deno.test(
     assert.deepEqual(invalidFields(await rotate({ gracePeriodSeconds: 604_801 })), [
       "body.gracePeriodSeconds",
     ]);
-    api.services.schema = { version: 5 };
-    assert.match(failed(await rotate({ key: btoa(long) }), 503, "server_error"), /over 64 bytes/);
   }),
 );
 

@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { MIN_NEW_EVENTS } from "../../../actors/search/index/batches.ts";
 import type { TenantId } from "../../../lib/ids.ts";
 import { HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
 import { searchKeys } from "../../../lib/store/rows/search.ts";
 import { openSchema } from "../../../migrations/versions.ts";
 import { siteOf } from "../../accounts/deletion/support.ts";
@@ -48,15 +47,12 @@ for (const release of OLDER) {
     }));
 
   for (const [trigger, route] of [["a successful test", "test"], ["retry now", "retry-now"]]) {
-    Deno.test(`upgrade from ${release}: ${trigger} sends its waiting retries early, from format 7 on`, () =>
+    Deno.test(`upgrade from ${release}: ${trigger} sends its waiting retries early`, () =>
       opened(release, async (kv, facts) => {
         const w = new World(kv, 1), url = facts.retried[0]!.url;
         w.time.now = facts.now;
         answerAsReceivers(w, facts);
-        // The retries are due before the version would rise by itself.
         const schema = await openSchema({ kv, now: w.now, jobShards: 8 });
-        let version = schema.version;
-        Object.defineProperty(schema, "version", { get: () => version });
         const waiting = facts.retried.filter((retry) => retry.url === url).map(({ event }) => event).sort();
         const { id } = (await endpoints(w)).find(({ value }) => value.url === url)!.value;
         const retried = async () =>
@@ -65,11 +61,6 @@ for (const release of OLDER) {
           );
         const site = await siteOf(w, await w.isolate({ schema }));
         const ask = () => w.done(site.ask("POST", `/v1/webhooks/${id}/${route}`));
-        assert.equal((await ask()).status, route === "test" ? 200 : 409);
-        await w.advance(SECOND_MS);
-        assert.deepEqual([await retried(), (await kv.get(catchUpKeys.run(id))).value], [[], null]);
-
-        version = 7;
         assert.ok((await ask()).status < 300);
         await w.advance(2 * SECOND_MS);
         assert.deepEqual(
