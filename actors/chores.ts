@@ -13,8 +13,9 @@ import type { Erasures } from "./delivery/erasure/erasures.ts";
 import type { FlowObserver } from "./delivery/model/observer.ts";
 import type { Recoveries } from "./delivery/operator/recoveries.ts";
 import type { Tender } from "./delivery/order/tend.ts";
+import type { PaceDeps } from "./delivery/repair/pace.ts";
 import type { Repairer } from "./delivery/repair/repairer.ts";
-import { retain } from "./delivery/retention.ts";
+import { registerRetention } from "./delivery/retention/task.ts";
 import type { Heartbeat } from "./delivery/scheduling/heartbeat.ts";
 import { endDeleted } from "./delivery/scheduling/make_due.ts";
 import type { Pump } from "./delivery/scheduling/pump.ts";
@@ -28,6 +29,7 @@ import type { Indexer } from "./search/index/indexer.ts";
 export type ChoresDeps =
   & Omit<SweepDeps, "recover" | "glance">
   & Omit<Parameters<typeof purgeTenants>[0], "stopping">
+  & PaceDeps
   & {
     background: BackgroundRunner;
     observer: Pick<FlowObserver, "failed">;
@@ -60,7 +62,7 @@ export const isTimeForOldRows = (now: number): boolean =>
 
 export function registerChores(d: ChoresDeps): Chores {
   const { background, repairer } = d;
-  let isRetaining = false, isWarm = false, sawParkedAt = -Infinity;
+  let isWarm = false, sawParkedAt = -Infinity;
 
   function register(chores: Record<string, Work<void>>, options: TaskOptions<void> = {}): Task[] {
     return Object.entries(chores).map(([name, work]) =>
@@ -108,11 +110,9 @@ export function registerChores(d: ChoresDeps): Chores {
       }),
     schema: async () => await d.schema?.raise(),
     notifications: () => d.notifier.sweep(),
-    async retention() {
-      if (isRetaining || isTimeForOldRows(d.now())) isRetaining = await retain({ ...d, passEnded }) > 0;
-    },
     storage: () => d.storage.catchUp(),
   }, { detached: true });
+  const retention = registerRetention({ ...d, passEnded });
 
   function passEnded(): void {
     d.indexer.wantMaintenance();
@@ -128,8 +128,13 @@ export function registerChores(d: ChoresDeps): Chores {
       wakeAll(resumable);
       // A platform that starts an instance for each sweep bills every read, also that of the repair's due time.
       if (isWarm || isTimeForOldRows(d.now())) wakeAll(repair);
-      d.pump.whenJobsExist(() => wakeAll(ofWaiting));
-      await wakeAll(maintenance);
+      const isNew = !isWarm;
+      d.pump.whenJobsExist(() => {
+        wakeAll(ofWaiting);
+        // A new instance does not know whether the last one left old rows. On a store in use that is worth a read.
+        if (isNew) retention.wake(true);
+      });
+      await Promise.all([wakeAll(maintenance), retention.wake(isTimeForOldRows(d.now()))]);
       isWarm = true;
     },
     sawParkedAt: () => sawParkedAt,

@@ -14,6 +14,7 @@ const FOLDERS = [
   "history", // lists and counts of past events and attempts
   "repair", // of dropped deliveries
   "erasure", // of payloads, on request
+  "retention", // deletes old rows
 ];
 
 export const DELIVERY_LAYERS: [name: string, files: RegExp][] = [

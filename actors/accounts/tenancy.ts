@@ -18,7 +18,7 @@ import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import { auditWrites, type By } from "./audit.ts";
 import { change } from "../../lib/store/change.ts";
 import { sameForEndpoints } from "../delivery/model/endpoint_policy.ts";
-import { passIsDue } from "../delivery/retention.ts";
+import { passIsDue } from "../delivery/retention/retain.ts";
 import {
   asAppended,
   type PlatformAppended,

@@ -119,11 +119,15 @@ export function setRow<T = never>(key: Key<T>, value: NoInfer<T>, options?: SetO
 const READS_AT_ONCE = 4;
 
 /** `getMany` without its limit on the number of keys, and without its snapshot. */
-export async function getAll<T>(kv: Kv, wanted: readonly Key<T>[]): Promise<KvEntryMaybe<T>[]> {
+export async function getAll<T>(
+  kv: Kv,
+  wanted: readonly Key<T>[],
+  readsAtOnce: number = READS_AT_ONCE,
+): Promise<KvEntryMaybe<T>[]> {
   const found: KvEntryMaybe<T>[] = [];
   while (found.length < wanted.length) {
     const reads: Promise<KvEntryMaybe<T>[]>[] = [];
-    for (let i = found.length; i < wanted.length && reads.length < READS_AT_ONCE; i += MAX_GET_MANY_KEYS) {
+    for (let i = found.length; i < wanted.length && reads.length < readsAtOnce; i += MAX_GET_MANY_KEYS) {
       reads.push(kv.getMany(wanted.slice(i, i + MAX_GET_MANY_KEYS)));
     }
     found.push(...(await Promise.all(reads)).flat());

@@ -1,6 +1,6 @@
 /** What tenants store is known, and who may not store more is refused. */
 import assert from "node:assert/strict";
-import { retain } from "../../actors/delivery/retention.ts";
+import { retain } from "../../actors/delivery/retention/retain.ts";
 import { eraseEvents } from "../../actors/mail/erasure/store.ts";
 import { makeOutbox } from "../../actors/outbox/atomic_outbox.ts";
 import { ApiError } from "../../lib/errors.ts";

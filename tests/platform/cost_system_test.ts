@@ -5,7 +5,8 @@
 import assert from "node:assert/strict";
 import { HOUR_MS } from "../../lib/limits.ts";
 import { repairKeys } from "../../lib/store/rows/repair.ts";
-import { type RetentionRow, storeKeys } from "../../lib/store/rows/store.ts";
+import type { RetentionRow } from "../../lib/store/rows/retention.ts";
+import { storeKeys } from "../../lib/store/rows/store.ts";
 import { startReceiver } from "../process/support/receiver.ts";
 import { IDLE_MS } from "../support/platform/platform.ts";
 import { eventually } from "../support/within.ts";

@@ -1,7 +1,7 @@
 /** An output is made once and sent by every attempt. An error of the code lets the event wait. */
 import assert from "node:assert/strict";
 import { setTransformation } from "../../actors/accounts/transformations.ts";
-import { retain } from "../../actors/delivery/retention.ts";
+import { retain } from "../../actors/delivery/retention/retain.ts";
 import { DAY_MS, MINUTE_MS } from "../../lib/limits.ts";
 import type { CodeResult } from "../../lib/runtime/ports.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";

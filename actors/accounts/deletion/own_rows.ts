@@ -28,7 +28,7 @@ import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { deletionKeys, type DeletionRow, type Scope, tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { transformationKeys } from "../../../lib/store/rows/transformations.ts";
-import { type Indexed, rowsOfEvents } from "../../delivery/retention.ts";
+import { type Indexed, rowsOfEvents } from "../../delivery/retention/event_rows.ts";
 import type { PurgeDeps } from "./progress.ts";
 import { WiderEndpoints } from "./wider_endpoints.ts";
 

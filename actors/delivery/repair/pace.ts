@@ -1,4 +1,4 @@
-/** Measures the work of a check, and interrupts the check between two steps. */
+/** Measures the work of a check or of retention, rests between its steps, and interrupts it at a stop. */
 import type { Run } from "../../../lib/runtime/background/task.ts";
 
 export interface PaceDeps {
@@ -18,6 +18,8 @@ const SLICE_MS = 10;
 const BUSY_SHARE = 0.01, IDLE_SHARE = 0.1;
 /** Beside deliveries, slices lie this far apart. The total is limited, because Deno Deploy ends a sweep within a minute. */
 const BUSY_PAUSE_MS = 500, MAX_BUSY_PAUSES = 40;
+/** A longer slice waited for a store that was away. */
+const MAX_REST_MS = 10_000;
 
 export class Pace {
   /** The time worked so far, without pauses, and in the background divided by the share that it may take. */
@@ -26,11 +28,15 @@ export class Pace {
   #busyPauses = 0;
   #measuredAt: number;
 
-  /** @param isBusy whether this instance has deliveries in progress. Null: the check runs at full speed. */
+  /**
+   * @param isBusy whether this instance has deliveries in progress. Null: the pace does not depend on them.
+   * @param restFactor the rest after a slice is so many times as long as the slice
+   */
   constructor(
     readonly d: PaceDeps,
     readonly run: Pick<Run, "checkpoint" | "sleep">,
     readonly isBusy: (() => boolean) | null = null,
+    readonly restFactor: number = 0,
   ) {
     this.#measuredAt = d.clock();
   }
@@ -43,7 +49,8 @@ export class Pace {
     this.spentMs += isBusy === undefined ? ms : ms / (isBusy ? BUSY_SHARE : IDLE_SHARE);
     this.#sliceMs += ms;
     if (this.#sliceMs >= SLICE_MS) {
-      await this.pause(isBusy && this.#busyPauses++ < MAX_BUSY_PAUSES ? BUSY_PAUSE_MS : 1);
+      const restMs = Math.min(Math.max(1, this.restFactor * this.#sliceMs), MAX_REST_MS);
+      await this.pause(isBusy && this.#busyPauses++ < MAX_BUSY_PAUSES ? BUSY_PAUSE_MS : restMs);
     }
     if (this.run.checkpoint()) throw new CheckInterrupted();
   }

@@ -3,6 +3,7 @@ import * as z from "zod";
 import type { EndpointId } from "../../ids.ts";
 import type { Bound, Key, KvKey, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
+import type { RetentionRow } from "./retention.ts";
 
 /** `schema.ts` explains it. Release 0.2.0 wrote the version alone. */
 export const storeSchema = z.object({
@@ -88,15 +89,6 @@ export const secretsRecord = z.object({
   hash_key: recordedSecret,
 });
 export type SecretsRecord = z.infer<typeof secretsRecord>;
-
-/** How far retention has come in its present pass. `after` is the last tenant or endpoint it is done with. */
-export const retentionRow = z.object({
-  phase: z.enum(["tenants", "platform", "endpoints"]),
-  after: z.string().nullable(),
-  /** When to go on, Unix ms. */
-  due: ms,
-});
-export type RetentionRow = z.infer<typeof retentionRow>;
 
 /** How far a rotation of the master key has come: up to the endpoint `after` all is sealed under `kid`. */
 export const masterRotationRow = z.object({ kid: z.string(), after: id<EndpointId>() });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { attemptsIn, newestAttempts, readAttempts } from "../../../actors/delivery/attempts/attempt_store.ts";
 import { readStates } from "../../../actors/delivery/attempts/delivery_state.ts";
-import { retain } from "../../../actors/delivery/retention.ts";
+import { retain } from "../../../actors/delivery/retention/retain.ts";
 import { type AttemptId, type EventId, type EventKey, firstAttemptId } from "../../../lib/ids.ts";
 import { attemptKeys, type AttemptRow, storedAttempt } from "../../../lib/store/rows/attempts.ts";
 import { DAY_MS } from "../../../lib/limits.ts";

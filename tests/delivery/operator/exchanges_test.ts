@@ -4,7 +4,7 @@ import { updateTenant } from "../../../actors/accounts/tenancy.ts";
 import { requestErasure, runDueRequests } from "../../../actors/mail/erasure/requests.ts";
 import { createIdentity } from "../../../actors/mail/mailbox/identity.ts";
 import { receiveMessage } from "../../../actors/mail/mailbox/receive.ts";
-import { retain } from "../../../actors/delivery/retention.ts";
+import { retain } from "../../../actors/delivery/retention/retain.ts";
 import type { EndpointId, IdentityId } from "../../../lib/ids.ts";
 import { DAY_MS, HOUR_MS, KEPT_BODY_BYTES, MINUTE_MS } from "../../../lib/limits.ts";
 import type { DialResult } from "../../../lib/runtime/ports.ts";

@@ -9,7 +9,7 @@ import {
 } from "../../../lib/store/events/event_index.ts";
 import type { Range } from "../../../lib/store/events/blocks.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { retain, type RetentionDeps } from "../../../actors/delivery/retention.ts";
+import { retain, type RetentionDeps } from "../../../actors/delivery/retention/retain.ts";
 import { addRoom, NO_ROOM, writeAll } from "../../../lib/store/commit_batch.ts";
 import { measure } from "../../../lib/store/measure.ts";
 import type { EventId, EventKey, GivenId, IdentityId, PartnerId, TenantId } from "../../../lib/ids.ts";

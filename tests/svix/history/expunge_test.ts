@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { retain } from "../../../actors/delivery/retention.ts";
+import { retain } from "../../../actors/delivery/retention/retain.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import type { Json } from "../../api/support.ts";
 import { failed, succeeded } from "../support/api.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { retain } from "../../../actors/delivery/retention.ts";
+import { retain } from "../../../actors/delivery/retention/retain.ts";
 import { DAY_MS, HOUR_MS, MAX_PAYLOAD_BYTES, TENANT_CACHE_MS } from "../../../lib/limits.ts";
 import { START, world } from "../../api/support.ts";
 import { failed, invalidFields, succeeded, type SvixApi, withSvixApi } from "../support/api.ts";

@@ -1,6 +1,6 @@
 /** The forms of store format 6 in each snapshot that has them: they read as they did, and their work goes on. */
 import assert from "node:assert/strict";
-import { retain } from "../../../actors/delivery/retention.ts";
+import { retain } from "../../../actors/delivery/retention/retain.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { parseSecret, signV1 } from "../../../lib/signing.ts";
 import {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { deleteEndpoint } from "../../../actors/accounts/endpoints.ts";
 import type { Appended } from "../../../actors/outbox/owner.ts";
 import { appendPlatformEvent } from "../../../actors/outbox/platform_event.ts";
-import { retain } from "../../../actors/delivery/retention.ts";
+import { retain } from "../../../actors/delivery/retention/retain.ts";
 import type { GivenId } from "../../../lib/ids.ts";
 import { readJson } from "../../../lib/json.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
@@ -234,18 +234,18 @@ Deno.test("retention: goes on where it stopped, in bounded commits, and is done 
       await w.tenant(null, days(1)),
       await w.tenant(null, days(1)),
     ];
-    for (const tenant of tenants) await w.append(tenant, 300);
+    for (const tenant of [...tenants, ...tenants]) await w.append(tenant, 300);
     await w.jump(2 * DAY_MS);
     let most = 0;
     w.first.kv.beforeCommit = (touched) => void (most = Math.max(most, touched.length));
-    const limits = { maxRows: 500, maxLooks: 100, maxMs: DAY_MS };
+    const oneStep = { spentMs: Infinity, step: () => Promise.resolve() };
     const d = { kv: w.first.kv, committer: w.first.system.committer, now: w.now };
     const deleted: number[] = [];
-    for (let count = -1; count !== 0;) deleted.push(count = await w.done(retain(d, limits)));
+    for (let count = -1; count !== 0;) deleted.push(count = (await w.done(retain(d, oneStep))).deleted);
     w.first.kv.beforeCommit = null;
     assert.deepEqual(await families(w), {});
-    // Each tenant has 300 events and one index row.
-    assert.deepEqual(deleted, [501, 402, 0]);
+    // Each tenant has 600 events and two index rows.
+    assert.deepEqual(deleted, [602, 602, 602, 0]);
     assert.ok(most <= 401, `${most} rows in a commit`);
   }));
 
@@ -258,7 +258,7 @@ Deno.test("retention: two instances never run the same pass: the later one stops
     const both = [w.first, other].map(({ kv, system: { committer } }) =>
       retain({ kv, committer, now: w.now })
     );
-    const [one, two] = await w.done(Promise.all(both));
+    const [one, two] = (await w.done(Promise.all(both))).map(({ deleted }) => deleted);
     assert.ok(Math.min(one!, two!) === 0 && Math.max(one!, two!) === 903, `${one} and ${two}`);
     assert.deepEqual(await families(w), {});
   }));

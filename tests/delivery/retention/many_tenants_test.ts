@@ -1,6 +1,6 @@
 /** Retention in a store with more tenants than its cache of retention windows holds. */
 import assert from "node:assert/strict";
-import { retain } from "../../../actors/delivery/retention.ts";
+import { retain } from "../../../actors/delivery/retention/retain.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { attempts } from "../../support/rows.ts";

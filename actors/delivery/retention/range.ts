@@ -1,0 +1,82 @@
+/** A range is one family of rows of one tenant or endpoint. Retention deletes from its oldest end, a page at a time. */
+import { type EventKey, ulidTime } from "../../../lib/ids.ts";
+import { DAY_MS, EVENTS_DAYS_DEFAULT } from "../../../lib/limits.ts";
+import type { Committer } from "../../../lib/store/committer.ts";
+import { rowsIn } from "../../../lib/store/events/blocks.ts";
+import type { KvKey, Prefix } from "../../../lib/store/key.ts";
+import type { Kv, KvEntry, KvListSelector } from "../../../lib/store/kv.ts";
+import type { RetentionCursor } from "../../../lib/store/rows/retention.ts";
+import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
+
+export interface RangeDeps {
+  kv: Kv;
+  committer: Committer;
+  now(): number;
+  /** Erases the stored responses to an event whose payload has expired. */
+  erasures?: { eraseResponses(event: EventKey): Promise<void> };
+}
+
+export interface Page {
+  /** The rows to delete, in an order that may break off anywhere. */
+  rows: KvKey[];
+  /** How many rows were looked at. */
+  read: number;
+  /** Null: the range has no more old rows. */
+  next: RetentionCursor | null;
+}
+
+/** Reads the page that begins at the position `from`, which is empty for the first page. */
+export type PageReader<Subject> = (d: RangeDeps, subject: Subject, from: string) => Promise<Page>;
+
+/** Events, attempts or rows in one page. */
+export const PAGE_SIZE: number = 1_000;
+export const EMPTY_PAGE: Page = { rows: [], read: 0, next: null };
+/** Rows in one read of a family whose values may have 64 KiB. */
+const LARGE_ROWS_PER_READ = 50;
+const READ_GROWTH = 4;
+
+/** How long a tenant keeps its events, in ms. Null stands for the platform. */
+export const windowOf = (tenant: TenantRow | null): number =>
+  (tenant?.policy.retention.events_days ?? EVENTS_DAYS_DEFAULT) * DAY_MS;
+
+/**
+ * Passes one page of a time-ordered family to `take`.
+ * @param to the position of the first row that is not old
+ * @param take returns how much of the page the row fills
+ */
+export async function readPage<T>(
+  d: RangeDeps,
+  family: Prefix<T>,
+  { from, to }: { from: string; to: string },
+  take: (row: KvEntry<T>, position: string) => number,
+): Promise<Omit<Page, "rows">> {
+  let filled = 0;
+  for await (const row of rowsIn(d.kv, family, { from, to }, READ_GROWTH)) {
+    filled += Math.max(1, take(row, row.position));
+    if (filled < PAGE_SIZE) continue;
+    const since = d.now() - (ulidTime(to) - ulidTime(row.position));
+    // A space sorts before every character that may extend a position.
+    return { read: filled, next: { from: `${row.position} `, since } };
+  }
+  return { read: filled, next: null };
+}
+
+/**
+ * A page of rows that are all deleted, so the next page needs no position.
+ * @param dueAt when a row should have been deleted, Unix ms
+ */
+export async function pageOfAll(
+  kv: Kv,
+  selectors: readonly KvListSelector[],
+  dueAt: (key: KvKey) => number,
+): Promise<Page> {
+  const rows: KvKey[] = [];
+  for (const selector of selectors) {
+    for await (const { key } of kv.list(selector, { batchSize: LARGE_ROWS_PER_READ })) {
+      if (rows.push(key) === PAGE_SIZE) {
+        return { rows, read: PAGE_SIZE, next: { from: "", since: dueAt(key) } };
+      }
+    }
+  }
+  return { rows, read: rows.length, next: null };
+}

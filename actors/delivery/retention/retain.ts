@@ -1,0 +1,189 @@
+/**
+ * Retention deletes events `retention.events_days` after they occurred (R1), and their attempts a day later. Platform
+ * events without a tenant stay for 30 days. Owners' counters (O2), audit rows and dead letters stay.
+ *
+ * Every hour a pass visits each tenant and endpoint, and deletes one page of each of its ranges. A range with more old
+ * rows joins the backlog, which is served round-robin. The pass and the backlog share the work equally, so neither a
+ * large tenant nor many idle ones hold up the others (F1).
+ *
+ * An event may leave while a delivery of it is open. The next attempt then ends dead with `event_unavailable`.
+ */
+import type { TenantId } from "../../../lib/ids.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
+import { type Lru, makeLru } from "../../../lib/lru.ts";
+import type { Unit } from "../../../lib/store/committer.ts";
+import { after, type Prefix, within } from "../../../lib/store/key.ts";
+import { type KvEntry, setRow } from "../../../lib/store/kv.ts";
+import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
+import type { RetentionRow } from "../../../lib/store/rows/retention.ts";
+import { storeKeys } from "../../../lib/store/rows/store.ts";
+import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { transformationKeys } from "../../../lib/store/rows/transformations.ts";
+import type { Pace } from "../repair/pace.ts";
+import { hasOutputs } from "../transform/output_store.ts";
+import { ENDPOINT_RANGES } from "./endpoint_ranges.ts";
+import { Progress, type RangeName, TakenOver } from "./progress.ts";
+import { EMPTY_PAGE, type Page, type PageReader, type RangeDeps, windowOf } from "./range.ts";
+import { TENANT_RANGES } from "./tenant_ranges.ts";
+
+export interface RetentionDeps extends RangeDeps {
+  /** Recounts what a tenant stores. */
+  storage?: { renew(tenant: TenantRow): Promise<void> };
+  passEnded?(): void;
+}
+
+export interface Retained {
+  /** Rows. */
+  deleted: number;
+  /** `unfinished`: the next run should follow at once. `taken_over`: another instance may be working on the rest. */
+  state: "done" | "unfinished" | "taken_over";
+}
+
+export type RetentionPace = Pick<Pace, "step" | "spentMs">;
+
+/** A run saves its progress and ends after this much work. */
+export const RUN_MS: number = 2 * SECOND_MS;
+const UNPACED: RetentionPace = { spentMs: 0, step: () => Promise.resolve() };
+/** A read that finds nothing costs about as much as deleting so many rows. */
+const ROWS_PER_LOOK = 10;
+const SUBJECTS_PER_READ = 50, MAX_CACHED_WINDOWS = 1_000;
+
+/** One run: continues the pass that is due, and the backlog. Without a pace it runs until both are done. */
+export async function retain(d: RetentionDeps, pace: RetentionPace = UNPACED): Promise<Retained> {
+  const { value, versionstamp } = await d.kv.get(storeKeys.retention());
+  const stored: RetentionRow = value ?? { phase: "tenants", after: null, due: d.now() };
+  const progress = new Progress(d.committer, stored, versionstamp), run = new RetentionRun(d, progress);
+  if (!run.hasWork) return { deleted: 0, state: "done" };
+  try {
+    do await pace.step(await run.step()); while (run.hasWork && pace.spentMs < RUN_MS);
+    await progress.save();
+  } catch (error) {
+    if (error instanceof TakenOver) return { deleted: progress.deleted, state: "taken_over" };
+    throw error;
+  }
+  if (run.hasEndedPass) d.passEnded?.();
+  return { deleted: progress.deleted, state: run.hasWork ? "unfinished" : "done" };
+}
+
+/** For the commit that shortens what a tenant keeps: the next pass begins with the next look, not within the hour. */
+export async function passIsDue(d: Pick<RetentionDeps, "kv" | "now">): Promise<Unit> {
+  const { key, value, versionstamp } = await d.kv.get(storeKeys.retention());
+  if (value === null || value.due <= d.now()) return { checks: [], writes: [] };
+  return { checks: [{ key, versionstamp }], writes: [setRow(key, { ...value, due: d.now() })] };
+}
+
+/** Its methods return their work, measured in rows. */
+class RetentionRun {
+  hasEndedPass: boolean = false;
+  #visits: AsyncGenerator<number, number> | null = null;
+  /** How much more work the pass has had than the backlog. */
+  #passAhead: number = 0;
+  #hasOutputs: boolean = true;
+
+  constructor(readonly d: RetentionDeps, readonly progress: Progress) {}
+
+  get hasWork(): boolean {
+    return this.#isPassDue || this.progress.hasBacklog;
+  }
+
+  get #isPassDue(): boolean {
+    return this.progress.pass.due <= this.d.now();
+  }
+
+  async step(): Promise<number> {
+    const { hasBacklog } = this.progress, isShared = hasBacklog && this.#isPassDue;
+    const isBacklogsTurn = isShared ? this.#passAhead > 0 : hasBacklog;
+    const work = isBacklogsTurn
+      ? await this.#serveBacklog()
+      : (await (this.#visits ??= this.#pass()).next()).value;
+    if (isShared) this.#passAhead += isBacklogsTurn ? -work : work;
+    return work;
+  }
+
+  /** Yields after each tenant and each endpoint. */
+  async *#pass(): AsyncGenerator<number, number> {
+    const { d, progress } = this, { pass } = progress;
+    this.#hasOutputs = await hasOutputs(d.kv, transformationKeys.outputs());
+    if (pass.phase === "tenants") {
+      for await (const { value: tenant } of this.#unvisited(tenantKeys.tenants())) {
+        const work = await this.#visit(TENANT_RANGES, tenant, { tenant: tenant.id, endpoint: null });
+        await d.storage?.renew(tenant);
+        pass.after = tenant.id;
+        yield work;
+      }
+    }
+    if (pass.phase !== "endpoints") {
+      const work = await this.#visit(TENANT_RANGES, null, { tenant: null, endpoint: null });
+      Object.assign(pass, { phase: "endpoints", after: null });
+      yield work;
+    }
+    const windows: Lru<TenantId | null, number> = makeLru(MAX_CACHED_WINDOWS);
+    for await (const { value: endpoint } of this.#unvisited(endpointKeys.endpoints())) {
+      const { id, tenant_id: tenant } = endpoint;
+      const windowMs = windows.get(tenant) ?? windowOf(await this.#tenant(tenant));
+      windows.set(tenant, windowMs);
+      const work = await this.#visit(ENDPOINT_RANGES, { endpoint, windowMs }, { tenant, endpoint: id });
+      pass.after = id;
+      yield work;
+    }
+    this.hasEndedPass ||= pass.overflow === undefined;
+    progress.endPass(d.now());
+    this.#visits = null;
+    return ROWS_PER_LOOK;
+  }
+
+  async #visit<Subject>(
+    ranges: Record<string, PageReader<Subject>>,
+    subject: Subject,
+    whose: Omit<RangeName, "range">,
+  ): Promise<number> {
+    let work = 0;
+    for (const [range, read] of Object.entries(ranges)) {
+      const name = { ...whose, range };
+      if (this.progress.isQueued(name) || range === "outputs" && !this.#hasOutputs) continue;
+      work += await this.#delete(name, await read(this.d, subject, ""));
+    }
+    return work;
+  }
+
+  /** Reads the policy again for each page, so that a longer retention period applies at once. */
+  async #serveBacklog(): Promise<number> {
+    const { d } = this, overdue = this.progress.dequeue(), { range, from } = overdue;
+    const tenant = await this.#tenant(overdue.tenant);
+    if (overdue.endpoint !== null) {
+      const { value: endpoint } = await d.kv.get(endpointKeys.endpoint(overdue.endpoint));
+      const page = endpoint &&
+        await ENDPOINT_RANGES[range]?.(d, { endpoint, windowMs: windowOf(tenant) }, from);
+      return await this.#delete(overdue, page ?? EMPTY_PAGE);
+    }
+    if (tenant === null && overdue.tenant !== null) return ROWS_PER_LOOK; // The tenant's deletion removes the rest.
+    const page = await TENANT_RANGES[range]?.(d, tenant, from) ?? EMPTY_PAGE;
+    const work = await this.#delete(overdue, page, true);
+    if (tenant !== null && page.next === null) await d.storage?.renew(tenant);
+    return work;
+  }
+
+  async #delete(
+    name: RangeName,
+    { rows, read, next }: Page,
+    flush: boolean = next !== null,
+  ): Promise<number> {
+    await this.progress.delete(rows, flush);
+    if (next !== null) {
+      // The rows of open deliveries stay on purpose, so they are no lag and no reason to repeat the pass.
+      const isKept = rows.length === 0, since = isKept ? this.d.now() : next.since;
+      if (!this.progress.enqueue({ ...name, ...next, since }) && !isKept) this.progress.noteOverflow(since);
+    }
+    return Math.max(ROWS_PER_LOOK, read, rows.length);
+  }
+
+  async #tenant(id: TenantId | null): Promise<TenantRow | null> {
+    return id === null ? null : (await this.d.kv.get(tenantKeys.tenant(id))).value;
+  }
+
+  #unvisited<T>(prefix: Prefix<T>): AsyncIterable<KvEntry<T>> {
+    const last = this.progress.pass.after;
+    const selector = last === null ? { prefix } : { prefix, start: after(within(prefix, last)) };
+    return this.d.kv.list(selector, { batchSize: SUBJECTS_PER_READ });
+  }
+}

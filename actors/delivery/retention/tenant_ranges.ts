@@ -1,0 +1,73 @@
+/** What retention deletes of a tenant, and of the platform (null): events, transformation outputs and expired payloads. */
+import { type EventKey, ulidFloor, ulidTime } from "../../../lib/ids.ts";
+import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
+import { BUCKET_MS } from "../../../lib/store/events/blocks.ts";
+import { erasePayloads } from "../../../lib/store/events/erase_payload.ts";
+import { entriesOf } from "../../../lib/store/events/event_index.ts";
+import { type Prefix, within } from "../../../lib/store/key.ts";
+import { type EventBlock, type EventIndex, eventKeys } from "../../../lib/store/rows/events.ts";
+import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { transformationKeys } from "../../../lib/store/rows/transformations.ts";
+import { type Indexed, rowsOfEvents } from "./event_rows.ts";
+import {
+  EMPTY_PAGE,
+  type Page,
+  pageOfAll,
+  type PageReader,
+  type RangeDeps,
+  readPage,
+  windowOf,
+} from "./range.ts";
+
+/** The names are stored in the backlog. */
+export const TENANT_RANGES: Record<string, PageReader<TenantRow | null>> = { payloads, events, outputs };
+
+/** A larger event fills more of a page, which bounds the memory of a page's rows. */
+const USUAL_EVENT_BYTES = 2_048;
+/** For index rows that do not give the size of their events. */
+const ASSUMED_EVENT_BYTES = 20_000;
+const PAYLOADS_PER_PAGE = 100;
+/** The commit checks each event, and the tenant's usage. */
+const PAYLOADS_PER_COMMIT = LEAST_CHECKS_PER_COMMIT - 1;
+
+/** Events leave by whole index rows, so an event may stay until the last one of its block is old. */
+async function events(d: RangeDeps, tenant: TenantRow | null, from: string): Promise<Page> {
+  const family: Prefix<EventIndex> = tenant === null
+    ? eventKeys.platformEvents()
+    : eventKeys.eventsOfTenant(tenant.id);
+  const to = ulidFloor(d.now() - windowOf(tenant)), old: Indexed[] = [];
+  const page = await readPage(d, family, { from, to }, ({ value }, position) => {
+    const first = position as EventKey, entries = entriesOf(first, value), last = entries.at(-1)!.key;
+    if (last >= to) return 0;
+    for (const { key } of entries) old.push({ key, first, last: key === last });
+    const bytes = typeof value === "string" ? (JSON.parse(value) as EventBlock).bytes : undefined;
+    return Math.max(entries.length, (bytes ?? entries.length * ASSUMED_EVENT_BYTES) / USUAL_EVENT_BYTES);
+  });
+  return { ...page, rows: await rowsOfEvents(d.kv, family, old) };
+}
+
+/** The last bucket stays, because its events may still be stored. */
+function outputs(d: RangeDeps, tenant: TenantRow | null): Promise<Page> {
+  const prefix = transformationKeys.outputsOf(tenant?.id ?? null), windowMs = windowOf(tenant);
+  const end = within(prefix, ulidFloor(d.now() - windowMs - BUCKET_MS));
+  return pageOfAll(d.kv, [{ prefix, end }], (key) => ulidTime(key[prefix.length] as string) + windowMs);
+}
+
+/** Erases payloads whose producer gave them a shorter life. One family holds those of all tenants. */
+async function payloads(d: RangeDeps, subject: TenantRow | null): Promise<Page> {
+  if (subject !== null) return EMPTY_PAGE;
+  const due = {
+    prefix: eventKeys.payloadExpiries(),
+    end: eventKeys.payloadExpiry(d.now() + 1, "" as EventKey),
+  };
+  const found = await Array.fromAsync(d.kv.list(due, { limit: PAYLOADS_PER_PAGE }));
+  for (const [tenant, rows] of Map.groupBy(found, ({ value }) => value)) {
+    while (rows.length > 0) {
+      const expired = rows.splice(0, PAYLOADS_PER_COMMIT).map(({ key }) => key.at(-1) as EventKey);
+      await erasePayloads(d, tenant, expired);
+      await Promise.all(expired.map((event) => d.erasures?.eraseResponses(event)));
+    }
+  }
+  const next = found.length < PAYLOADS_PER_PAGE ? null : { from: "", since: found.at(-1)!.key[1] as number };
+  return { rows: found.map(({ key }) => key), read: found.length, next };
+}

@@ -1,0 +1,43 @@
+/** The progress of retention (`actors/delivery/retention/`), which `storeKeys.retention` holds. */
+import * as z from "zod";
+import type { EndpointId, TenantId } from "../../ids.ts";
+import { id, ms } from "./columns.ts";
+
+const retentionCursor = z.object({
+  /** The position where the range's next page begins. */
+  from: z.string(),
+  /** When the row at that position should have been deleted. */
+  since: ms,
+});
+export type RetentionCursor = z.infer<typeof retentionCursor>;
+
+/** A range with more old rows than one page holds. */
+const overdueRange = retentionCursor.extend({
+  range: z.string(),
+  /** Null: the range is the platform's or a partner's. */
+  tenant: id<TenantId>().nullable(),
+  endpoint: id<EndpointId>().nullable(),
+});
+export type OverdueRange = z.infer<typeof overdueRange>;
+
+/** Release 0.11.0 ignores or drops the optional fields. The next pass then finds the same ranges again (U1). */
+export const retentionRow = z.object({
+  phase: z.enum(["tenants", "platform", "endpoints"]),
+  /** The last tenant or endpoint that the pass has visited. */
+  after: z.string().nullable(),
+  /** When the pass is due, or was due if it is under way. */
+  due: ms,
+  /** In the order of their turns. */
+  backlog: z.array(overdueRange).optional(),
+  /** The earliest `since` of the ranges that this pass found when the backlog was full. */
+  overflow: ms.optional(),
+});
+export type RetentionRow = z.infer<typeof retentionRow>;
+
+/** For how many ms the oldest known old row has been overdue, or the pass if that is longer. */
+export function retentionLagMs(row: RetentionRow | null, now: number): number {
+  if (row === null) return 0;
+  const { due, overflow = now, backlog = [] } = row;
+  // The first pass of release 0.11.0 was due at 0.
+  return now - Math.min(now, due || now, overflow, ...backlog.map(({ since }) => since));
+}
