@@ -104,7 +104,7 @@ Deno.test("json schema: a refusal names its place in the document", () => {
 
 /** Only a schema that a release of format 3 may have stored keeps that release's reading. */
 function isFormat3(schema: unknown): boolean {
-  const compiler = new Compiler(schema);
+  const compiler = new Compiler(JSON.parse(JSON.stringify(schema)));
   while (compiler.advance());
   for (const source of compiler.patterns()) compiler.bind(source, compilePattern(source));
   const compilation = compiler.finish();
