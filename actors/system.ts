@@ -242,6 +242,7 @@ export function makeSystem(deps: SystemDeps) {
   };
   const flow = new Flow({
     ...shared,
+    recordLingerMs: settings.recordLingerMs,
     hotHandOff: settings.hotHandOff && isDelivering,
     instances: () => heartbeat.living,
     life: () => heartbeat.life(),

@@ -47,6 +47,8 @@ export const MAX_ITEMS_PER_JOB = 20;
 export const MAX_DELIVERIES_PER_FANOUT = 1_000;
 /** Attempts that last longer than this get Deliver jobs of their own, so that the Fanout job can end. */
 export const HANDOVER_AFTER_MS = 2 * SECOND_MS;
+/** A successful first attempt is recorded at most this much later. A crash repeats the requests of that time. */
+export const RECORD_LINGER_MS = 100;
 /**
  * The first attempt of the hot path is recorded without a look at its state for so long after the event
  * (record_batch.ts). A replay of a delivery that has no state yet starts after that, and then finds what the
@@ -268,7 +270,7 @@ export const MAX_PROBES_HELD = 4 * PROBE_HANGING_REQUESTS;
 /** Attempts that succeeded get so many lines a second, unless `PM_LOG_SUCCESSES` says else. */
 export const SUCCESSES_LOGGED = 100;
 /** Lines of so long are written together. */
-export const LOG_GATHER_MS = 10;
+export const LOG_GATHER_MS = 50;
 /** Characters that wait for a console which takes nothing: some 4,000 lines. */
 export const MAX_LOG_WAITING = 1_000_000;
 

@@ -8,7 +8,7 @@ import { permits } from "../lib/http/guarded_http.ts";
 import { ProxyHealth } from "../lib/http/proxy/health.ts";
 import { checkProxy } from "../lib/http/proxy/sockets.ts";
 import { telling } from "../lib/http/telling.ts";
-import { MINUTE_MS } from "../lib/limits.ts";
+import { MINUTE_MS, RECORD_LINGER_MS } from "../lib/limits.ts";
 import type { Log } from "../lib/runtime/log.ts";
 import { type Dialer, type Ports, realIds } from "../lib/runtime/ports.ts";
 import { inThread, onEventLoop } from "../lib/runtime/sandbox/runners.ts";
@@ -88,6 +88,7 @@ export function wireSystem(foundation: Foundation, dialer: Dialer, email: System
       jobShards: schema.jobShards,
       doorbell: queue,
       repairs: true,
+      recordLingerMs: RECORD_LINGER_MS,
     },
     observer: {
       ...observer,

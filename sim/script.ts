@@ -17,6 +17,8 @@ export interface Config {
   /** Each isolate has the HTTP app and a relay (`ingest/`), and `liveness.ts` probes them after the faults. */
   ingestion?: boolean;
   hotHandOff: boolean;
+  /** Successes wait to share a commit, as in a service. */
+  lingers?: boolean;
   /** The check for dropped deliveries runs, and must find nothing. No seed draws this. */
   repairs?: boolean;
   doorbell: boolean;
@@ -131,6 +133,7 @@ export function makeScript(rng: Rng): Script {
   const kinds = rng.fork("kinds");
   config.postgres = config.remote && kinds.chance(0.65);
   config.ingestion = config.postgres || kinds.chance(config.remote ? 0.5 : 0.1);
+  config.lingers = kinds.chance(0.7);
   // Each seed leaves out some kinds of steps. So the others meet more often (swarm testing).
   const weights = { ...STEPS };
   for (const kind of STEP_KINDS) if (kind !== "append" && rng.chance(0.25)) weights[kind] = 0;

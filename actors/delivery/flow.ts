@@ -64,6 +64,7 @@ export interface FlowDeps extends Omit<DeliverDeps, "directory"> {
   /** Instances that live on the store. */
   instances(): number;
   checksPerCommit: number;
+  recordLingerMs: number;
   /** False: commits write their Fanout job due now and the pump takes it, as on a platform that stops idle instances. */
   hotHandOff: boolean;
   observer: FlowObserver;

@@ -32,6 +32,8 @@ export interface PipelineSettings {
    * instances.
    */
   hotHandOff: boolean;
+  /** How long successes may wait to share a commit. The default is 0, because a manual clock would never end the wait. */
+  recordLingerMs: number;
   /** False: nothing is sent (`actors/deliveries_off.ts`). */
   deliveries: boolean;
   /** How much a tenant may store unless its policy says otherwise, bytes. Null: any amount. */
@@ -63,6 +65,7 @@ export const PIPELINE_DEFAULTS: Readonly<PipelineSettings> = {
   retryScale: 1,
   doorbell: false,
   hotHandOff: true,
+  recordLingerMs: 0,
   deliveries: true,
   storageQuotaBytes: null,
   endpointsPerTenant: MAX_ENDPOINTS_PER_SCOPE_OWNER,

@@ -9,7 +9,6 @@
 import type { DisabledReason } from "../../../lib/disabled_reasons.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { HANDOVER_AFTER_MS, SECOND_MS } from "../../../lib/limits.ts";
-import type { Timers } from "../../../lib/runtime/ports.ts";
 import { type Committer, CommitTooLargeError } from "../../../lib/store/committer.ts";
 import type { Claim } from "../../../lib/store/jobs.ts";
 import { nothingWritten } from "../../../lib/store/store_fault.ts";
@@ -22,12 +21,12 @@ import type { Lanes } from "../scheduling/lanes.ts";
 import type { Gate } from "../order/gate.ts";
 import { type LogContext, logContextOf } from "../model/log_context.ts";
 import { MAX_RESULTS, RecordBatch } from "./record_batch.ts";
+import { type LingerDeps, RecordLinger } from "./record_linger.ts";
 import type { OutageListener } from "./record_outages.ts";
 import { RecordCommit, type RecordCommitDeps } from "./record_commit.ts";
 
-export interface RecorderDeps extends RecordCommitDeps, MemoryDeps {
+export interface RecorderDeps extends RecordCommitDeps, MemoryDeps, LingerDeps {
   committer: Committer;
-  timers: Timers;
   checksPerCommit: number;
   scheduleOf: ScheduleOf;
   lanes: Lanes;
@@ -78,6 +77,9 @@ export class Recorder {
   congested = false;
   /** Claims with something to write. */
   #dirty = new Set<OpenClaim>();
+  /** Claims whose results can wait for the next commit. */
+  #lingering = new Set<OpenClaim>();
+  readonly #linger: RecordLinger;
   /** Claims that are recorded one a commit, because a commit they were part of could not be built. */
   #alone = new Set<OpenClaim>();
   #running: Promise<void> | null = null;
@@ -92,6 +94,7 @@ export class Recorder {
 
   constructor(readonly d: RecorderDeps) {
     this.#health = new HealthCache(d.kv, d);
+    this.#linger = new RecordLinger(d, () => this.#start());
   }
 
   /** An attempt ended. Its claim is recorded in the next commit. */
@@ -99,20 +102,33 @@ export class Recorder {
     const { claim } = result.delivery;
     if (!claim.open.delete(result.delivery)) return; // the claim was lost meanwhile: somebody else answers for it
     claim.results.push(result);
-    this.touch(claim);
+    if (!this.#stopping && this.#linger.holds(result)) this.#lingering.add(claim);
+    else this.touch(claim);
   }
 
   /** Something about the claim has to be written: results, its close, or the handover of what is open. */
   touch(claim: OpenClaim): void {
-    this.#dirty.add(claim);
+    this.#lingering.add(claim);
+    this.#start();
+  }
+
+  /** Records all results in the order in which they came. */
+  #start(): void {
+    this.#endLinger();
     this.#running ??= this.#run();
+  }
+
+  #endLinger(): void {
+    for (const claim of this.#lingering) this.#dirty.add(claim);
+    this.#lingering.clear();
+    this.#linger.restart();
   }
 
   /** Runs the work while no record is under way. It must not wait for one. */
   between<T>(work: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       this.#between.push(() => work().then(resolve, reject));
-      this.#running ??= this.#run();
+      this.#start();
     });
   }
 
@@ -120,6 +136,7 @@ export class Recorder {
   async stop(): Promise<void> {
     this.#stopping = true;
     this.#endPause?.();
+    this.#start();
     while (this.#running !== null) await this.#running;
   }
 
@@ -140,6 +157,7 @@ export class Recorder {
   }
 
   async #flush(): Promise<void> {
+    this.#endLinger();
     const batch = this.#gather(), isWholeQueue = this.#dirty.size === 0;
     let record: RecordCommit | null = null, asked = false; // `asked`: the store was asked to commit
     try {
@@ -227,12 +245,17 @@ export class Recorder {
 
   /** Forgets a claim that is gone. What is still under way for it is not recorded. */
   #lose(claim: OpenClaim): void {
-    this.#dirty.delete(claim);
-    this.#alone.delete(claim);
+    this.#forget(claim);
     claim.open.clear();
     claim.results = [];
     this.d.gate.lost(claim);
     this.d.released(claim);
+  }
+
+  #forget(claim: OpenClaim): void {
+    this.#dirty.delete(claim);
+    this.#lingering.delete(claim);
+    this.#alone.delete(claim);
   }
 
   /** The store takes nothing now: gives every result back to its claim, but for claims that run out. Somebody else answers for those. */
@@ -266,8 +289,7 @@ export class Recorder {
       }
     }
     for (const claim of record.closed) {
-      this.#dirty.delete(claim);
-      this.#alone.delete(claim);
+      this.#forget(claim);
       this.d.released(claim);
     }
     if (record.endpoints.hasChanges) this.d.endpointsChanged();

@@ -1,0 +1,48 @@
+/**
+ * Lets successful first attempts share a commit (linger). At an ordinary rate each would otherwise have its own, which
+ * costs as much as accepting the event. The first result after a pause is recorded at once.
+ *
+ * The job row covers a result that lingers (J1), so a crash only repeats the request.
+ */
+import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
+import type { Result } from "../model/delivery.ts";
+
+/** So many results are worth a commit. The limit also bounds the payloads that they keep in memory. */
+export const MAX_LINGERING = 64;
+
+export interface LingerDeps {
+  timers: Timers;
+  /** Monotonic ms. */
+  clock(): number;
+  /** `PipelineSettings.recordLingerMs` */
+  recordLingerMs: number;
+}
+
+/** A retry, the next event of an ordered owner and a catch-up all wait for the record of the result before them. */
+const isAwaited = ({ kind, delivery }: Result): boolean =>
+  kind !== "succeeded" || delivery.line !== undefined || delivery.state !== null;
+
+export class RecordLinger {
+  #until = -Infinity;
+  #results = 0;
+  #timer: TimerId | null = null;
+
+  /** @param expired called when results have waited long enough */
+  constructor(readonly d: LingerDeps, readonly expired: () => void) {}
+
+  /** Whether the result waits for a later commit. */
+  holds(result: Result): boolean {
+    const leftMs = this.#until - this.d.clock();
+    if (leftMs <= 0 || isAwaited(result) || ++this.#results >= MAX_LINGERING) return false;
+    this.#timer ??= this.d.timers.after(leftMs, this.expired);
+    return true;
+  }
+
+  /** A commit takes the results that have waited so far. */
+  restart(): void {
+    if (this.#timer !== null) this.d.timers.cancel(this.#timer);
+    this.#timer = null;
+    this.#results = 0;
+    this.#until = this.d.clock() + this.d.recordLingerMs;
+  }
+}
