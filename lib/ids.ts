@@ -225,3 +225,24 @@ export function ulidTime(id: string): number {
 
 /** The lowest ULID of a millisecond: a bound of a range over time-ordered keys. */
 export const ulidFloor = (timeMs: number): string => ulidFrom(Math.max(0, timeMs), new Uint8Array(10));
+
+export const ULID_BYTES = 16;
+
+/** Writes a ULID (with or without its prefix) in binary, from the offset `at`. */
+export function writeUlid(id: string, bytes: Uint8Array, at: number): void {
+  // 26 letters have 130 bits, of which the first two are zero.
+  for (let i = id.length - 26, bits = -2, held = 0; i < id.length; i++) {
+    held = held << 5 | VALUES[id.charCodeAt(i)]!;
+    if ((bits += 5) >= 8) bytes[at++] = held >> (bits -= 8);
+  }
+}
+
+/** The ULID that `writeUlid` wrote at this offset. */
+export function readUlid(bytes: Uint8Array, at: number): string {
+  let ulid = "";
+  for (let i = 0, bits = 2, held = 0; i < ULID_BYTES; i++) {
+    held = held << 8 | bytes[at + i]!;
+    for (bits += 8; bits >= 5;) ulid += CROCKFORD[held >> (bits -= 5) & 31];
+  }
+  return ulid;
+}

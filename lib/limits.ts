@@ -403,7 +403,7 @@ export const KEY_CACHE_MS = 5 * SECOND_MS;
  * over.
  */
 export const IDEMPOTENCY_RUNNING_MS = 2 * MINUTE_MS;
-/** How long a key is remembered where requests are not compared (`routes/server/idempotency/first_response.ts`). */
+/** How long a key is remembered where requests are not compared (`routes/server/idempotency/request_key.ts`). */
 export const FIRST_RESPONSE_TTL_MS = 12 * HOUR_MS;
 /** A repeat waits so long there for a first request that may have died. That one may be a test delivery. */
 export const FIRST_RESPONSE_LEASE_MS = MAX_DEADLINE_MS + 5 * SECOND_MS;

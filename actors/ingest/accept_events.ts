@@ -56,8 +56,10 @@ export interface IngestRequest {
   inOrder?: boolean | undefined;
   /** Unknown types are registered whatever `PM_UNKNOWN_TYPES` says, unless a tenant's policy refuses them. */
   registersTypes?: boolean | undefined;
-  /** Present under an idempotency key. */
+  /** Present for a batch under an idempotency key. */
   checkpoints?: Checkpoints | null;
+  /** Present for one event under an idempotency key. Both methods throw if the request is a repeat. */
+  keyedEvent?: { run: AppendDeps["run"]; requireFree(): Promise<unknown> } | null;
   /** Events that the caller has refused already, by index. */
   refused?: ReadonlyMap<number, ApiError> | undefined;
 }
@@ -87,7 +89,7 @@ async function acceptRest(
   results: Map<number, IngestResult>,
   tries: number,
 ): Promise<IngestResult[]> {
-  const { admission, newBudget, checkpoints } = request;
+  const { admission, newBudget, checkpoints, keyedEvent } = request;
   const parsed = new Map<number, ParsedEvent>();
   for (const { places, result } of checkpoints ? await checkpoints.earlier<AcceptedEvent[]>() : []) {
     places.forEach((index, i) => results.set(index, result[i]!));
@@ -113,6 +115,7 @@ async function acceptRest(
     }
   }
   if (ofNewTenants.length > 0) {
+    await keyedEvent?.requireFree(); // a late repeat must not bring a deleted tenant back
     const created = await resolveTenants(ofNewTenants, (name) => createNamedTenant(d, admission, name!));
     for (const [name, tenant] of created) tenants.set(name, tenant);
   }
@@ -128,7 +131,7 @@ async function acceptRest(
 
   const blocked = request.inOrder ? new BlockedOwners(events.map(ownerNamedIn)) : undefined;
   for (const [index, result] of results) if (result instanceof ApiError) blocked?.refuse(index);
-  const { owners } = d, runner = checkpoints ?? owners;
+  const { owners } = d, runner = checkpoints ?? keyedEvent ?? owners;
   const run: AppendDeps["run"] = (...command) => runner.run(...command);
   const appended = await appendEvents({ owners, types, newBudget, run, blocked }, admitted);
   if (types.firstUse !== null) {

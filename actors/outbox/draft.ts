@@ -35,6 +35,7 @@ export class Draft implements Tx {
   readonly events: StoredEvent[] = [];
   readonly commitListeners: ((versionstamp: string) => void)[] = [];
   readonly now: number;
+  lastAppended: Appended | null = null;
   indexRows = 0;
   bytes = 0;
   keyBytes = 0;
@@ -79,6 +80,10 @@ export class Draft implements Tx {
     this.commitListeners.push(listener);
   }
 
+  onConflict(listener: () => void): void {
+    this.turn.conflictListeners.push(listener);
+  }
+
   delete(key: KvKey): void {
     this.#put({ op: "delete", key }, 0);
   }
@@ -94,7 +99,7 @@ export class Draft implements Tx {
   async append(event: NewEvent): Promise<Appended> {
     const alias = event.event_id ?? event.id ?? null;
     const before = alias === null ? null : await this.appendedAs(alias);
-    if (before !== null) return before;
+    if (before !== null) return this.lastAppended = before;
     const full = event.always ? null : this.turn.deps.storage?.refusal(this.tenant);
     if (full) throw full;
     const key = this.ids.ulid() as EventKey;
@@ -134,7 +139,7 @@ export class Draft implements Tx {
     this.indexRows += index.mutations;
     this.bytes += stored.body.length + index.bytes;
     this.events.push(stored);
-    return appended(stored, alias, false);
+    return this.lastAppended = appended(stored, alias, false);
   }
 
   /** Adds the fields that few events have. */

@@ -97,7 +97,11 @@ export interface Tx {
   check(check: Check): void;
   /** Called with the commit's versionstamp, before the command resolves. Not called for a run that was not committed. */
   onCommit(listener: (versionstamp: string) => void): void;
+  /** Called when a check of the commit has failed, before any command of the turn runs again. */
+  onConflict(listener: () => void): void;
   append(event: NewEvent): Promise<Appended>;
+  /** What this command's last `append` returned. */
+  readonly lastAppended: Appended | null;
   /** The event that this owner has under an id, as a duplicate. Null: none, or retention took it. */
   appendedAs(id: GivenId): Promise<Appended | null>;
 }
@@ -289,8 +293,9 @@ export function makeOwners(deps: OwnerDeps): Owners {
           actor.lined = known.ordersName;
         }
         if (settled === null || settled.ok) return results.forEach((settle) => settle());
+        for (const listener of turn.conflictListeners) listener();
         actor.meta = null;
-        sharedUntil = deps.now() + SHARED_MS;
+        if (turn.counts) sharedUntil = deps.now() + SHARED_MS;
         if (conflicts >= MAX_CONFLICTS) {
           throw new ApiError(
             "unavailable",

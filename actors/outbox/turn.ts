@@ -42,6 +42,8 @@ export class Turn {
   readonly counts: boolean;
   /** See `Tx.onCommit`. */
   readonly commitListeners: Draft["commitListeners"] = [];
+  /** See `Tx.onConflict`. */
+  readonly conflictListeners: (() => void)[] = [];
   /** What the keys of the owner's own rows begin with. */
   readonly #state: KvKey;
   /** What was read, by key. */

@@ -3,9 +3,9 @@
  * who copies a row asks here.
  *
  *   ["session", "5f…"]           { expires_at: 1790000000000, … }   ends then
- *   ["idem_chunk", "key_1", …]   "…"                                ends with the request's `idem` row
+ *   ["idem_chunk", "key_1", …]   "…"                                ends with the request's own row
  */
-import { type EndpointId, type EventKey, type ExchangeId, type Id, ulidTime } from "../ids.ts";
+import { type EndpointId, type ExchangeId, type Id, ulidTime } from "../ids.ts";
 import {
   ALERT_EXPIRY_MS,
   DAY_MS,
@@ -20,12 +20,13 @@ import {
   REPLAY_WINDOW_MS,
   VISIBILITY_MS,
 } from "../limits.ts";
+import { decodePointer } from "./events/event_pointer.ts";
 import type { KvKey } from "./key.ts";
 import type { Kv } from "./kv.ts";
 import type { AlertLimit, AlertNotice } from "./rows/alerts.ts";
 import { attemptKeys, type ExchangeRow } from "./rows/attempts.ts";
 import type { PortalLinkRow, ReplayRunRow, SessionRow } from "./rows/console.ts";
-import { controlKeys, type IdempotencyRow } from "./rows/control.ts";
+import { controlKeys, type RequestRow } from "./rows/control.ts";
 import type { PayloadErasureRow } from "./rows/erasures.ts";
 import type { NotificationRow } from "./rows/mail.ts";
 import { RECEIPTS_KEPT_MS } from "./rows/outboxes.ts";
@@ -36,6 +37,12 @@ interface Row {
   value: unknown;
 }
 
+/** When an idempotency key is free again, Unix ms. */
+export function endOfRequest(row: RequestRow): number {
+  if (typeof row === "string") return ulidTime(row) + FIRST_RESPONSE_TTL_MS;
+  return row instanceof Uint8Array ? ulidTime(decodePointer(row).event) + IDEMPOTENCY_TTL_MS : row.expires_at;
+}
+
 /** By the first part of the key: when such a row ends, Unix ms. */
 const ENDS: Record<string, (row: Row, now: number) => number> = {
   hour: ({ key }) => (key[2] as number) + HOUR_MS + HOUR_KEPT_MS,
@@ -44,8 +51,9 @@ const ENDS: Record<string, (row: Row, now: number) => number> = {
   recovery: ({ value }) => (value as RecoveryRow).updated_at + REPLAY_WINDOW_MS,
   replay_run: ({ value }) => (value as ReplayRunRow).created_at + REPLAY_RUN_KEPT_MS,
   notification: ({ value }) => (value as NotificationRow).created_at + NOTIFICATION_SHOWN_MS,
-  idem: ({ value }) => (value as IdempotencyRow).expires_at,
-  ev_request: ({ value }) => ulidTime(value as EventKey) + FIRST_RESPONSE_TTL_MS,
+  req: ({ value }) => endOfRequest(value as RequestRow),
+  idem: ({ value }) => endOfRequest(value as RequestRow),
+  ev_request: ({ value }) => endOfRequest(value as RequestRow),
   portal_link: ({ value }) => (value as PortalLinkRow).expires_at,
   session: ({ value }) => {
     const { expires_at, portal } = value as SessionRow;
@@ -60,13 +68,16 @@ const ENDS: Record<string, (row: Row, now: number) => number> = {
 };
 
 const request = ([, key, scope, name]: KvKey) =>
-  controlKeys.idempotency(key as string, scope as string, name as string);
-const recovery = ([, endpoint, id]: KvKey) =>
-  recoveryKeys.recovery(endpoint as EndpointId, id as Id<"recovery">);
+  [controlKeys.request, controlKeys.idempotency].map((at) =>
+    at(key as string, scope as string, name as string)
+  );
+const recovery = (
+  [, endpoint, id]: KvKey,
+) => [recoveryKeys.recovery(endpoint as EndpointId, id as Id<"recovery">)];
 
-/** Rows that end with another one: its key. */
-const ENDS_WITH: Record<string, (key: KvKey) => KvKey> = {
-  exchange_of: ([, , endpoint, id]) => attemptKeys.exchange(endpoint as EndpointId, id as ExchangeId),
+/** Rows that end with another one: the keys that it may have. */
+const ENDS_WITH: Record<string, (key: KvKey) => KvKey[]> = {
+  exchange_of: ([, , endpoint, id]) => [attemptKeys.exchange(endpoint as EndpointId, id as ExchangeId)],
   recovering: recovery,
   recovery_page: recovery,
   idem_chunk: request,
@@ -82,7 +93,8 @@ export const endsByItself = ([family]: KvKey): boolean =>
 
 /** When a row of such a family ends, Unix ms. `kv` has the row. */
 export async function endOf(row: Row, kv: Pick<Kv, "get">, now: number): Promise<number> {
-  const other = ENDS_WITH[row.key[0] as string]?.(row.key);
-  const told = other === undefined ? row : await kv.get(other);
-  return told.value === null ? now + LONGEST_MS : ENDS[told.key[0] as string]!(told, now);
+  const others = ENDS_WITH[row.key[0] as string]?.(row.key);
+  const rows: Row[] = others === undefined ? [row] : await Promise.all(others.map((key) => kv.get(key)));
+  const told = rows.find(({ value }) => value !== null);
+  return told === undefined ? now + LONGEST_MS : ENDS[told.key[0] as string]!(told, now);
 }

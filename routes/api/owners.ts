@@ -20,7 +20,7 @@ import {
 } from "../../actors/outbox/custom_owner.ts";
 import { surelyReaches } from "../server/scope.ts";
 import type { Services } from "../server/services.ts";
-import { idOf, type Route, route } from "../server/table.ts";
+import { idOf, type Reply, type Route, route } from "../server/table.ts";
 import { bothIds } from "./event_named.ts";
 
 /** The event a command caused, as every owner route answers it. */
@@ -59,22 +59,20 @@ export const ownerRoutes: Route[] = [
     tag: "owners",
     params,
     body: newEvent,
-    resumable: true,
+    eventReply,
     response: z.object({ owner: ownerShown, ...appended }),
     status: 201,
     otherSuccesses: {
       200: { description: "An event with this `event_id` exists already. Nothing is written." },
     },
     expect,
-    handler: async ({ params, body, json, key, services, tenant, budget }) => {
+    handler: async ({ params, body, json, key, services, tenant, budget, keyedEvent }) => {
       const owner = customOwner(tenant.id, params.key);
       const written = await budget.run(cuttingMs(json!.text.length), () => asWritten(body, json!, ""));
-      const deps = depsOf(services, key, budget), event = await appendCustom(deps, owner, written);
+      const deps = depsOf(services, key, budget);
+      const event = await appendCustom({ ...deps, owners: keyedEvent ?? deps.owners }, owner, written);
       await deps.types.committed([event]);
-      return {
-        status: event.duplicate ? 200 : 201,
-        body: { owner: shown(params, [event]), event: showEvent(event), duplicate: event.duplicate },
-      };
+      return eventReply(event, params);
     },
   }),
   route({
@@ -118,7 +116,17 @@ function asWritten(event: z.output<typeof newEvent>, json: JsonText, path: strin
   return { type: event.type, data, event_id: event.event_id, channels: event.channels };
 }
 
-function shown(params: { tenant_id: string; key: string }, events: Appended[]) {
-  const sequence = Math.max(...events.map((event) => event.sequence));
+function eventReply(
+  event: Caused & { duplicate: boolean },
+  params: { tenant_id: string; key: string },
+): Reply<200 | 201> {
+  return {
+    status: event.duplicate ? 200 : 201,
+    body: { owner: shown(params, [event]), event: showEvent(event), duplicate: event.duplicate },
+  };
+}
+
+function shown(params: { tenant_id: string; key: string }, events: Caused[]) {
+  const sequence = Math.max(...events.map((event) => event.sequence ?? 0));
   return { tenant_id: params.tenant_id, key: params.key, sequence };
 }

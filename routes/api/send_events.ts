@@ -11,7 +11,7 @@ import { MAX_SENT_EVENTS } from "../../lib/limits.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { shownError } from "../server/errors.ts";
 import { scopeDenied } from "../server/scope.ts";
-import { type BaseContext, idOf, type Route, route } from "../server/table.ts";
+import { type BaseContext, idOf, type Reply, type Route, route } from "../server/table.ts";
 import { eventCaused } from "./owners.ts";
 
 const taken = z.object({
@@ -39,7 +39,7 @@ export const BATCH_ITEMS = { key: "events", maxItems: MAX_SENT_EVENTS, keeps: ["
 
 type Context = Pick<
   BaseContext<unknown, unknown, unknown, KeyRow>,
-  "key" | "services" | "admission" | "refusedItems" | "json" | "budget"
+  "key" | "services" | "admission" | "refusedItems" | "json" | "budget" | "keyedEvent"
 >;
 
 export const sendingRoutes: Route[] = [
@@ -51,7 +51,7 @@ export const sendingRoutes: Route[] = [
     summary: "Send an event.",
     tag: "events",
     body: sentEvent,
-    resumable: true,
+    eventReply,
     response: taken,
     status: 201,
     otherSuccesses: {
@@ -61,7 +61,7 @@ export const sendingRoutes: Route[] = [
     handler: async (context) => {
       const [answer] = await send([context.json!], context, { newBudget: () => context.budget });
       if (answer instanceof ApiError) throw answer;
-      return { status: answer!.duplicate ? 200 : 201, body: shown(answer!) };
+      return eventReply(answer!);
     },
   }),
   route({
@@ -111,12 +111,16 @@ export const showBatch = (results: readonly IngestResult[]): unknown[] =>
 /** Accepts the events for the request's key. */
 async function send(
   events: readonly JsonText[],
-  { key, services, admission, refusedItems: refused }: Context,
+  { key, services, admission, refusedItems: refused, keyedEvent }: Context,
   { newBudget, inOrder, checkpoints = null }: Omit<IngestRequest, "admission">,
 ): Promise<IngestResult[]> {
   if (key.level === "identity") throw scopeDenied("an identity-level key is too narrow");
-  const request = { admission: admission!, newBudget, inOrder, checkpoints, refused };
+  const request = { admission: admission!, newBudget, inOrder, checkpoints, keyedEvent, refused };
   return await acceptEvents(services, request, events);
+}
+
+function eventReply(event: AcceptedEvent): Reply<200 | 201> {
+  return { status: event.duplicate ? 200 : 201, body: shown(event) };
 }
 
 function shown(result: AcceptedEvent): z.input<typeof taken> {

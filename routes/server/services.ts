@@ -206,7 +206,7 @@ export interface Services {
   eventTypes: EventTypes;
   /** Whether the platform has an identity or a domain, or ever had one. */
   mail: TypeDeps["mail"];
-  jobs: Pick<Jobs, "shards" | "head">;
+  jobs: Pick<Jobs, "instance" | "shards" | "head">;
   keyCache: KeyCache;
   ready(): Promise<ReadyCheck[]>;
   /** See `PipelineSettings`. */

@@ -31,7 +31,8 @@ import type { PartnerRow, TenantRow } from "../../lib/store/rows/tenants.ts";
 import type { Dialect } from "./dialects/dialect.ts";
 import type { Parts } from "./idempotency/parts.ts";
 import type { Kept } from "./kept.ts";
-import type { RequestKey } from "../../actors/ingest/accept_message.ts";
+import type { KeyedEvent } from "./idempotency/keyed_event.ts";
+import type { AcceptedEvent } from "../../actors/ingest/append_events.ts";
 import type { Admission } from "../../actors/ingest/admission.ts";
 import type { Services } from "./services.ts";
 import { type OtherSuccess, type Success, successesOf, type SuccessStatus } from "./successes.ts";
@@ -121,8 +122,8 @@ export interface BaseContext<P, Q, B, K> {
   admission: Admission | null;
   /** Under an `Idempotency-Key`: how far the request came in an earlier try. */
   parts: Parts | null;
-  /** The idempotency key, for a row with `replay`. */
-  requestKey: RequestKey | null;
+  /** Under an idempotency key, for a row with `eventReply` or `replay`: runs the command that appends the event. */
+  keyedEvent: KeyedEvent | null;
   services: Services;
 }
 
@@ -179,8 +180,11 @@ export interface RouteInput<
    * repeat under the same `Idempotency-Key` can resume it at any time.
    */
   items?: ItemList;
-  /** The same holds without `items`: the handler's only change is one command on an owner, with a small result. */
-  resumable?: true;
+  /**
+   * The reply of a row whose body is one event, which the handler appends through `keyedEvent`. The event's commit then
+   * writes the `Idempotency-Key`, and this function builds the reply to a repeat.
+   */
+  eventReply?: (event: AcceptedEvent, params: Out<P>) => Reply<NoInfer<Usual | Other>>;
   /** Media types accepted besides JSON. Such a body arrives as `rawBody`. */
   raw?: R;
   /** Schema of the answer, for the OpenAPI document; the handler's answer is not checked against it. */
@@ -230,8 +234,8 @@ export interface Route extends Readonly<DialectOptions<any, any>> {
   readonly query: Fields;
   readonly body: z.ZodType | null;
   readonly items: ItemList | undefined;
-  /** A repeat under the same `Idempotency-Key` need not wait for the first request's lease to end. */
-  readonly resumable: boolean;
+  // deno-lint-ignore no-explicit-any
+  readonly eventReply: ((event: AcceptedEvent, params: any) => Reply<number>) | undefined;
   readonly raw: readonly string[];
   readonly response: z.ZodType | null;
   readonly produces: readonly string[];
@@ -280,7 +284,7 @@ export function route<
     query: input.query ?? {},
     body: input.body ?? null,
     items: input.items,
-    resumable: input.resumable ?? input.items !== undefined,
+    eventReply: input.eventReply,
     raw: input.raw ?? [],
     response: input.response ?? null,
     produces: input.produces ?? [],

@@ -96,7 +96,7 @@ async function dying<T>({ services }: Api, work: () => Promise<T>): Promise<T> {
     ...committer,
     commit(unit) {
       const [write] = unit.writes;
-      const keeps = write?.op === "set" && write.key[0] === "idem" &&
+      const keeps = write?.op === "set" && write.key[0] === "req" &&
         (write.value as IdempotencyRow).response !== null;
       return keeps ? Promise.reject(new Error("killed")) : committer.commit(unit);
     },

@@ -173,8 +173,8 @@ Deno.test(
     const { lone, loneKey: key } = await world(api), at = `/v1/tenants/${lone}`;
     const type = { schema: true, example: {}, description: "An order was paid." };
     assert.equal((await api.call("PUT", `${at}/event-types/order.paid`, { key, body: type })).status, 201);
-    const events = `${at}/owners/order-1/events`;
-    const call = { key, body: { type: "order.paid", data: {} }, headers: withKey("k") };
+    const events = `${at}/owners/order-1/events/batch`;
+    const call = { key, body: { events: [{ type: "order.paid", data: {} }] }, headers: withKey("k") };
     const { committer } = api.services;
     let died = false;
     api.services.committer = {
@@ -205,13 +205,13 @@ for (const elsewhere of [false, true]) {
       const type = { schema: { type: "object" }, example: {} };
       await api.call("PUT", `${at}/event-types/order.paid`, { key, body: type });
       const append = (headers = {}) =>
-        api.call("POST", `${at}/owners/cart-7/events`, {
+        api.call("POST", `${at}/owners/cart-7/events/batch`, {
           key,
           headers,
-          body: { type: "order.paid", data: {} },
+          body: { events: [{ type: "order.paid", data: {} }] },
         });
       const rowOf = async () => {
-        for await (const row of api.kv.list<IdempotencyRow>({ prefix: ["idem"] })) return row;
+        for await (const row of api.kv.list<IdempotencyRow>({ prefix: ["req"] })) return row;
         return null;
       };
       const gate = Promise.withResolvers<void>();

@@ -80,7 +80,7 @@ Deno.test(
 
     const before = endsIn(file), after = endsIn(back);
     const families = new Set(Array.from(before.keys(), (key) => key.split(" ")[0]));
-    assert.deepEqual([...families].sort(), ["exchange", "hour", "idem", "portal_link"]);
+    assert.deepEqual([...families].sort(), ["exchange", "hour", "portal_link", "req"]);
     for (const [key, at] of before) {
       const later = after.get(key)! - at;
       assert.ok(later > -MINUTE_MS && later < DAY_MS, `${key} ends ${later} ms later than it would have`);

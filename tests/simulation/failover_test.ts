@@ -17,7 +17,7 @@ import { CONFIG } from "../../sim/scenario.ts";
 import { PROBE_HOST, setUp } from "../../sim/setup.ts";
 import { World } from "../../sim/world.ts";
 
-const IDEMPOTENCY = controlKeys.idempotency("", "", "")[0];
+const IDEMPOTENCY = controlKeys.requests()[0];
 
 interface Scene {
   world: World;
@@ -75,10 +75,10 @@ Deno.test("J1: a job whose first results were lost in a failover is not closed b
 for (const way of ["event", "batch", "owner"] as const) {
   Deno.test(`O1: no response is stored for an event that a failover lost during its request (${way})`, () =>
     play(1, async ({ world, cart, post, after }) => {
-      after(IDEMPOTENCY, () => {
-        const promote = world.stopReplication();
-        after(FAMILY.event, promote);
-      });
+      const loseEvent = (): void => after(FAMILY.event, world.stopReplication());
+      if (way === "batch") {
+        after(IDEMPOTENCY, loseEvent);
+      } else loseEvent(); // its key has no earlier commit
       await post(0, way, cart);
     }));
 

@@ -81,6 +81,7 @@ export async function* ownRows(d: PurgeDeps, deletion: DeletionRow, isFinal: boo
     alertKeys.noticesOf(tenant),
     alertKeys.queuesOf(tenant),
     alertKeys.historiesOf(tenant),
+    controlKeys.requestsOf(tenant),
     controlKeys.auditOf(scope),
   ]);
   yield [endpointKeys.endpointCount(scope), orderKeys.orders(tenant), tenantKeys.usage(tenant)];

@@ -1,7 +1,9 @@
 /** The control plane: API keys, idempotent requests and the audit trail. */
+import { hash } from "node:crypto";
 import * as z from "zod";
-import type { Id, IdentityId, PartnerId, TenantId } from "../../ids.ts";
-import type { Key, Prefix } from "../key.ts";
+import { type EventKey, type Id, type IdentityId, type PartnerId, PREFIX, type TenantId } from "../../ids.ts";
+import { after, type Key, type KvKey, type Prefix } from "../key.ts";
+import type { KvListSelector } from "../kv.ts";
 import { id, ms } from "./columns.ts";
 import { type Scope, scopeName } from "./tenants.ts";
 
@@ -53,10 +55,27 @@ export const idempotencyRow = z.object({
   ran_items: z.int().optional(),
   /** A repeat may take the key over at once. Release 0.5.0 would report the repeat's events as refused. */
   resumable: z.literal(true).optional(),
+  /** The instance that runs the request. The lease ends when that instance's heartbeat row is gone. */
+  by: z.string().optional(),
   expires_at: ms,
   started_at: ms,
 });
 export type IdempotencyRow = z.infer<typeof idempotencyRow>;
+
+/** What an idempotency key holds. Bytes are an `EventPointer`, and an event's key stands for a message of Svix's API. */
+export type RequestRow = IdempotencyRow | Uint8Array | EventKey;
+
+/** Takes the place of the calling key in the `idem` rows of Svix's API. */
+export const DIALECT_CALLER = "digest";
+
+/** 96 bits. Among the keys of 30 days at 100 million a day, two share a digest with a probability below 1e-10. */
+const REQUEST_DIGEST_CHARS = 16;
+
+/** The random part of a tenant's id, by which its deletion finds its keys. Other scopes are never deleted. */
+const scopeTag = (scope: string): string => scope.startsWith(PREFIX.tenant) ? scope.slice(-16) : "";
+
+/** Whether `controlKeys.request` built the key. */
+export const isCompactRequest = ([family]: KvKey): boolean => family === "req";
 
 /** What some events of a request came to, whose other events may be in other commits. Written with them. */
 export const idempotencyPart = z.object({
@@ -100,6 +119,19 @@ export const controlKeys = {
   apiKeysById: (): Prefix<string> => ["key_id"],
   apiKeyOfScope: (scope: string, key: Id<"key">): Key<string> => ["key_of", scope, key],
   apiKeysOfScope: (scope: string): Prefix<string> => ["key_of", scope],
+  /** An `Idempotency-Key` of `/v1`, from format 8. Each event may have one, so the key is short. */
+  request: (key: string, scope: string, idempotencyKey: string): Key<IdempotencyRow | Uint8Array> => [
+    "req",
+    scopeTag(scope),
+    hash("sha256", `${key} ${scope} ${idempotencyKey}`, "base64url").slice(0, REQUEST_DIGEST_CHARS),
+  ],
+  requestsOf: (tenant: TenantId): Prefix<unknown> => ["req", scopeTag(tenant)],
+  requests: (): Prefix<unknown> => ["req"],
+  /** The ranges of the `idem` rows that `/v1` wrote up to format 7. */
+  idempotencyOutsideDialects: (): KvListSelector[] => [
+    { prefix: ["idem"], start: after(["idem", DIALECT_CALLER]) },
+    { prefix: ["idem"], end: ["idem", DIALECT_CALLER] },
+  ],
   idempotency: (
     key: string,
     scope: string,

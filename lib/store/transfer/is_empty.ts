@@ -13,6 +13,7 @@ const DISPOSABLE: readonly unknown[] = [
   controlKeys.apiKeyById("" as Id<"key">),
   controlKeys.apiKeysOfScope(""),
   controlKeys.auditOf({ level: "platform" }),
+  controlKeys.requests(),
   ...controlKeys.idempotencyFamilies(),
   consoleKeys.session(""),
   consoleKeys.backlogSample(),

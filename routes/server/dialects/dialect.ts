@@ -1,7 +1,7 @@
 /**
  * A dialect is another API's conventions for a group of rows: credentials, query syntax and the form of errors.
  * Permissions, scopes and limits are checked as for any row, but a request over a rate limit is held briefly
- * (`holding_limiter.ts`), and idempotency keys follow `first_response.ts`. Its rows are left out of our OpenAPI document.
+ * (`holding_limiter.ts`), and idempotency keys follow `request_key.ts`. Its rows are left out of our OpenAPI document.
  */
 import type { RateLimiter } from "../../../actors/ingest/rate_limiter.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";

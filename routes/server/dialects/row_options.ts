@@ -1,6 +1,5 @@
 /** What only the rows of a dialect declare. */
-import type { RequestKey } from "../../../actors/ingest/accept_message.ts";
-import type { TenantId } from "../../../lib/ids.ts";
+import type { EventKey, TenantId } from "../../../lib/ids.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { Services } from "../services.ts";
 import type { BaseContext, Reply } from "../table.ts";
@@ -15,10 +14,10 @@ export interface DialectOptions<Params, Body> {
   /** Whether a response kept for an idempotency key is still of use. If not, a repeat runs again. */
   isUsable?: ((response: string, services: Services) => Promise<boolean>) | undefined;
   /**
-   * The handler records the idempotency key (`requestKey`) in its own commit, and no response is kept.
-   * This finds the reply to an earlier request under the key, for a repeat whose body is refused.
+   * The handler appends one event through `keyedEvent`, and no response is kept.
+   * This builds the reply to a repeat from the first request's event.
    */
-  replay?: ((key: RequestKey, url: URL, services: Services) => Promise<Reply<number> | null>) | undefined;
+  replay?: ((event: EventKey, url: URL, services: Services) => Promise<Reply<number>>) | undefined;
   /**
    * Whether the request is a get-or-create, which callers send before each event. Such a request is limited like an
    * event, and the row's others as requests. The handler charges its tenant (`Admission.shared`).

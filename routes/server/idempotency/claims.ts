@@ -1,127 +1,88 @@
 /**
- * `Idempotency-Key`: the same request under the same key gets the first response again,
- * without its one-time secrets.
+ * The lease on an idempotency key, for a request that may need several commits. The request claims the key, runs, and
+ * stores its response. A 4xx or 5xx frees the key. A repeat that finds the lease:
  *
- * Another request under the key gets 409 `idempotency_conflict`. While the first one still runs, a
- * repeat gets 409 `request_in_progress`. A 4xx or 5xx frees the key. Responses are kept for 30 days,
- * per calling key and scope.
- *
- * A process may die between its change and the stored response. Its row then still says "running".
- *
- * - What a command on an owner came to is on the row, too: the command's own commit wrote it. So a retry answers
- *   from it at once, and there is one event.
- * - A request of several commands has a row for what each came to (`parts.ts`). A retry goes on with
- *   the rest at once, unless the first request still runs in the same process or began in release 0.5.0.
- *   So does the retry of a request for one event: only the key's holder can commit it.
- * - Otherwise a retry takes the row over after two minutes and runs again. A change of something else than an
- *   owner may then be made twice, and a key never stays blocked.
+ * - continues at once if the commits so far have recorded their results (`parts.ts`)
+ * - runs again once the holder's instance has died, or the lease has ended. A change of something else than an owner
+ *   may then be made twice
+ * - gets 409 `request_in_progress` when the holder shows that it lives. In a dialect it waits for the response.
  */
-import { createHmac } from "node:crypto";
-import { ApiError, invalidRequest } from "../../../lib/errors.ts";
+import { ApiError } from "../../../lib/errors.ts";
+import { FIRST_RESPONSE_LEASE_MS, IDEMPOTENCY_RUNNING_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { pause } from "../../../lib/runtime/waits.ts";
 import { setRow } from "../../../lib/store/kv.ts";
-import { controlKeys, type IdempotencyRow } from "../../../lib/store/rows/control.ts";
-import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
-import { storedBytes } from "../../../lib/store/measure.ts";
-import type { Owners, Tx } from "../../../actors/outbox/owner.ts";
-import { IDEMPOTENCY_RUNNING_MS, IDEMPOTENCY_TTL_MS } from "../../../lib/limits.ts";
-import {
-  type Claimed,
-  hasLostCommit,
-  MAX_RESULT_BYTES,
-  readParts,
-  readResponse,
-  writeParts,
-  writeResponse,
-} from "./rows.ts";
+import type { IdempotencyRow } from "../../../lib/store/rows/control.ts";
+import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import type { Services } from "../services.ts";
-import type { HeaderReader } from "../../../lib/listen/plain_messages.ts";
+import type { Reply, Route } from "../table.ts";
+import { isClaimRow, type KeyState, lookUp } from "./lookup.ts";
+import type { RequestKey } from "./request_key.ts";
+import { storedReply } from "./responses.ts";
+import { type Claimed, hasLostCommit, readParts, rowFor, writeResponse } from "./rows.ts";
 
-export type Begun = { kind: "run"; claim: Claimed } | { kind: "replay"; status: number; body: string };
+export type Begun = { kind: "run"; claim: Claimed } | { kind: "replay"; reply: Reply<number> };
 
-/** Each failed try means that another request changed the key's row. */
-const MAX_CLAIM_TRIES = 10;
+const FIRST_POLL_MS = 25, MAX_POLL_MS = SECOND_MS / 2;
+const MAX_WAIT_MS = FIRST_RESPONSE_LEASE_MS + SECOND_MS;
 
 type Deps = Pick<Services, "kv" | "committer" | "now">;
 
-/**
- * The header's value, checked.
- * @throws ApiError 400 at path `Idempotency-Key`
- */
-export function idempotencyKeyOf(headers: HeaderReader): string | null {
-  const value = headers.get("idempotency-key");
-  if (value === null) return null;
-  if (!/^[\x20-\x7e]{1,255}$/.test(value)) {
-    throw invalidRequest([{
-      path: "Idempotency-Key",
-      message: "must be 1 to 255 printable ASCII characters",
-    }]);
-  }
-  return value;
+export interface Claiming {
+  route: Route;
+  /** No other request under this key was running in this service when it came. */
+  isAlone: boolean;
+  /** The request is safe to repeat, so it writes no lease. */
+  isSafe: boolean;
 }
 
-/**
- * Two requests are the same when method, path with query, media type and body bytes are. The hash is keyed,
- * so that a row tells nothing of its request.
- */
-export function fingerprintOf(
-  hashKey: Uint8Array,
-  method: string,
-  target: string,
-  contentType: string,
-  body: Uint8Array,
-): string {
-  const mac = createHmac("sha256", hashKey).update(JSON.stringify(["idem", method, target, contentType]));
-  return mac.update(body).digest("hex");
-}
-
-/**
- * Claims the key for this request, or finds the response it had.
- * @param resumable see `Route.resumable`. A repeat may take over at once: each commit of the first one
- *   checks the row, and fails then
- * @param isAlone no other request under this key was running in this service when it came
- */
+/** Claims the key for this request, or finds the response it had. @throws ApiError 409, or 503 in a dialect */
 export async function begin(
-  deps: Deps,
-  id: Claimed["id"],
-  fingerprint: string,
-  { resumable, isAlone }: { resumable: boolean; isAlone: boolean },
+  d: Services,
+  key: RequestKey,
+  { route, isAlone, isSafe }: Claiming,
 ): Promise<Begun> {
-  const key = controlKeys.idempotency(...id);
-  for (let tries = 0; tries < MAX_CLAIM_TRIES; tries++) {
-    const now = deps.now();
-    const { value: row, versionstamp } = await deps.kv.get(key);
-    if (row !== null && row.expires_at > now) {
-      if (row.fingerprint !== fingerprint) throw conflict();
-      if (row.response !== null) {
-        return {
-          kind: "replay",
-          status: row.response.status,
-          body: await readResponse(deps.kv, id, row.response),
-        };
-      }
-      const claim = claimOf(id, row, versionstamp!);
-      claim.ran = row.ran ?? await listInParts(deps, claim, row.ran_items);
-      if (claim.ran !== null) {
-        claim.commits.set(versionstamp!, key);
-        return { kind: "run", claim };
-      }
-      if (!(row.resumable && isAlone) && row.started_at + IDEMPOTENCY_RUNNING_MS > now) throw inProgress();
-    } else if (resumable && !isAlone) {
-      // The other one may have lost the key without knowing. In a shared turn it would pass on this one's check.
-      throw inProgress();
+  const resumable = route.items !== undefined, isDialect = key.secret !== null;
+  let firstBeat: string | undefined;
+  for (let waitedMs = 0; waitedMs <= MAX_WAIT_MS;) {
+    const [state, ownBeat] = await Promise.all([lookUp(d, key), isSafe ? null : beatOf(d, d.jobs.instance)]);
+    const { row } = state;
+    if (row !== null && !isClaimRow(row)) throw inProgress(); // only a request for one event can replay it
+    const reply = row && await storedReply(d, key, route, row);
+    if (reply !== null) return { kind: "replay", reply };
+    const claim = claimOf(key, state, row?.started_at ?? 0);
+    if (isSafe || row !== null && await resumeFrom(d, claim, row)) return { kind: "run", claim };
+    // The other one may have lost the key without knowing. In a shared turn it would pass on this one's check.
+    if (row === null && resumable && !isAlone) throw inProgress();
+
+    let isHeld = row?.response === null && !(row.resumable && isAlone) &&
+      row.started_at + IDEMPOTENCY_RUNNING_MS > d.now();
+    if (isHeld) {
+      const beat = row!.by === undefined || row!.by === d.jobs.instance
+        ? undefined
+        : await beatOf(d, row!.by);
+      if (beat === null) isHeld = false;
+      else if (!isDialect && (beat === undefined || beat !== (firstBeat ??= beat))) throw inProgress();
     }
-    // `holdKey` tells two claims apart by their start.
-    const value = running(fingerprint, Math.max(now, (row?.started_at ?? 0) + 1));
-    if (resumable) value.resumable = true;
-    const settled = await deps.committer.commit({
-      tenant: id[1],
-      checks: [{ key, versionstamp }],
-      writes: [setRow(key, value, { expireIn: IDEMPOTENCY_TTL_MS })],
-    });
-    if (settled.ok) return { kind: "run", claim: claimOf(id, value, settled.versionstamp) };
+    if (!isHeld) {
+      // `holdKey` tells two claims apart by their start.
+      const lease = rowFor(key, claim.startedAt = Math.max(d.now(), claim.startedAt + 1));
+      if (isDialect) lease.expires_at = lease.started_at + FIRST_RESPONSE_LEASE_MS;
+      if (resumable) lease.resumable = true;
+      if (ownBeat !== null) lease.by = d.jobs.instance;
+      const writes = [setRow(state.location, lease, { expireIn: key.ttlMs })];
+      const settled = await d.committer.commit({ tenant: key.id[1], checks: state.checks, writes });
+      if (settled.ok) return { kind: "run", claim: { ...claim, versionstamp: settled.versionstamp } };
+    }
+    const ms = Math.min(FIRST_POLL_MS + waitedMs, MAX_POLL_MS);
+    if (isHeld) await pause(ms, d.timers);
+    waitedMs += ms;
   }
-  throw inProgress();
+  throw inProgress(isDialect ? "unavailable" : "request_in_progress");
 }
+
+/** The version of an instance's heartbeat. Null: it has none, as after the others have found it dead. */
+const beatOf = async ({ kv }: Deps, instance: string): Promise<string | null> =>
+  (await kv.get(jobKeys.heartbeat(instance))).versionstamp;
 
 /** Of each service: how many requests are running under each key. */
 const RUNNING = new WeakMap<Deps, Map<string, number>>();
@@ -143,98 +104,34 @@ export async function whileRunning<T>(
   }
 }
 
-function claimOf(id: Claimed["id"], row: IdempotencyRow, versionstamp: string): Claimed {
-  const { fingerprint, started_at: startedAt } = row;
-  return { id, fingerprint, versionstamp, startedAt, ran: null, parts: new Map(), commits: new Map() };
+function claimOf(key: RequestKey, { location, versionstamp }: KeyState, startedAt: number): Claimed {
+  return { ...key, location, versionstamp, startedAt, ran: null, parts: new Map(), commits: new Map() };
 }
 
-/** A command's result that is a list too long for the key's row. Null: there is none, or it is being deleted. */
-async function listInParts({ kv }: Deps, claim: Claimed, items: number | undefined): Promise<Claimed["ran"]> {
-  if (items === undefined) return null;
-  const result = (await readParts<unknown[]>(kv, claim)).flatMap((part) => part.result);
-  return result.length === items ? { result } : null;
-}
-
-/**
- * The owners for a request under a key. The commit of its first command also writes what the command came to on
- * the key's row. If that was done before, the command does not run again.
- */
-export function ownersUnder(claim: Claimed, { owners, now }: Pick<Services, "owners" | "now">): Owners {
-  let commands = 0;
-  return {
-    ...owners,
-    async run<T>(owner: OwnerRef, command: (tx: Tx) => Promise<T> | T): Promise<T> {
-      if (commands++ > 0) return await owners.run(owner, command);
-      if (claim.ran !== null) return claim.ran.result as T;
-      let runs = 0;
-      const run = (mayUseParts: boolean): Promise<{ result: T; kept: boolean }> =>
-        owners.run(owner, async (tx) => {
-          await holdKey(tx, claim, runs++ > 0);
-          const result = await command(tx);
-          const key = controlKeys.idempotency(...claim.id), row = running(claim.fingerprint, now());
-          if (storedBytes(result) <= MAX_RESULT_BYTES) {
-            tx.set(key, { ...row, ran: { result } }, IDEMPOTENCY_TTL_MS);
-          } else if (mayUseParts && Array.isArray(result)) {
-            writeParts(tx, claim, [...result.keys()], result);
-            tx.set(key, { ...row, ran_items: result.length }, IDEMPOTENCY_TTL_MS);
-          } else return { result, kept: false };
-          tx.onCommit((versionstamp) => claim.commits.set(versionstamp, key));
-          return { result, kept: true };
-        });
-      const ran = await run(true).catch((error) => {
-        const tooLarge = error instanceof ApiError && error.code === "payload_too_large";
-        if (!tooLarge || claim.parts.size === 0) throw error;
-        // The command may fit its commit without its result.
-        claim.parts.clear();
-        return run(false);
-      }).catch((error) => {
-        // Ingestion tries again with the tenant that has the name by now. That command must hold the key, too.
-        if (error instanceof ApiError && error.code === "tenant_not_found") commands--;
-        throw error;
-      });
-      if (ran.kept) claim.ran = ran;
-      return ran.result;
-    },
-  };
-}
-
-/**
- * The command's commit fails once another request has the key.
- * @param again it failed before
- * @throws ApiError 409 when another request has it by now. That one may even be in the same turn, whose commit checks
- *   the key once.
- */
-export async function holdKey(tx: Tx, claim: Claimed, again: boolean): Promise<void> {
-  const key = controlKeys.idempotency(...claim.id);
-  if (again || tx.now >= claim.startedAt + IDEMPOTENCY_RUNNING_MS) {
-    const row = await tx.get(key);
-    if (row?.started_at !== claim.startedAt || row.response !== null) throw inProgress();
+/** Gives the claim the result of an earlier try's command. False: there is none, or its parts are being deleted. */
+async function resumeFrom(
+  { kv }: Deps,
+  claim: Claimed,
+  { ran, ran_items }: IdempotencyRow,
+): Promise<boolean> {
+  if (ran_items !== undefined) {
+    const result = (await readParts<unknown[]>(kv, claim)).flatMap((part) => part.result);
+    if (result.length === ran_items) ran = { result };
+    else claim.commits.clear();
   }
-  tx.check({ key, versionstamp: claim.versionstamp });
+  if (ran === undefined) return false;
+  claim.ran = ran;
+  claim.commits.set(claim.versionstamp!, claim.location);
+  return true;
 }
 
-const running = (fingerprint: string, now: number): IdempotencyRow => ({
-  fingerprint,
-  response: null,
-  started_at: now,
-  expires_at: now + IDEMPOTENCY_TTL_MS,
-});
-
 /**
- * Stores the response without the fields in `oneTime`, because a secret is never stored in the clear. The
- * stored body says so: `"secret_replayed":false`.
- * @param body the JSON text as answered, or "" for none
+ * Stores the response.
+ * @param body as `storedBody` returns it
  * @throws ApiError 503 when the store has lost what the response reports
  */
-export async function finish(
-  deps: Deps,
-  claim: Claimed,
-  status: number,
-  body: string,
-  oneTime: readonly string[],
-): Promise<void> {
-  const kept = oneTime.length === 0 ? body : withoutSecrets(body, oneTime);
-  const isStored = await writeResponse(deps, claim, running(claim.fingerprint, deps.now()), status, kept)
+export async function finish(deps: Deps, claim: Claimed, status: number, body: string): Promise<void> {
+  const isStored = await writeResponse(deps, claim, rowFor(claim, deps.now()), status, body)
     .catch(async (error) => {
       await refuseIfLost(deps, claim);
       throw error;
@@ -259,27 +156,14 @@ export async function abandon(deps: Deps, claim: Claimed): Promise<void> {
   if (claim.ran !== null) return;
   await deps.committer.commit({
     tenant: claim.id[1],
-    checks: [{ key: controlKeys.idempotency(...claim.id), versionstamp: claim.versionstamp }],
-    writes: [{ op: "delete", key: controlKeys.idempotency(...claim.id) }],
+    checks: [{ key: claim.location, versionstamp: claim.versionstamp }],
+    writes: [{ op: "delete", key: claim.location }],
   });
 }
 
-function withoutSecrets(body: string, oneTime: readonly string[]): string {
-  const answer = JSON.parse(body) as Record<string, unknown>;
-  for (const field of oneTime) delete answer[field];
-  return JSON.stringify({ ...answer, secret_replayed: false });
-}
-
-const conflict = () =>
+export const inProgress = (code: "request_in_progress" | "unavailable" = "request_in_progress"): ApiError =>
   new ApiError(
-    "idempotency_conflict",
-    "Cannot run this request: its Idempotency-Key was used for another one.",
-    "Use a fresh Idempotency-Key for a different request.",
-  );
-
-const inProgress = () =>
-  new ApiError(
-    "request_in_progress",
+    code,
     "Cannot respond yet: the first request under this Idempotency-Key is still running.",
     "Send the same request again in a moment.",
     undefined,

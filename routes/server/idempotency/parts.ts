@@ -1,6 +1,6 @@
 /**
- * How far a request came that makes events in several commits, under an `Idempotency-Key`. Each commit also writes
- * what its events came to:
+ * How far a request came that holds a key's lease. Each commit on an owner also writes what its command came to: on
+ * the key's row, or for a request of several commands in a row of its own:
  *
  *   ["idem_part", "key_1", "platform", "my-key", 0]   { fingerprint: "…", places: [0, 1, 4], result: […] }
  *
@@ -8,9 +8,12 @@
  */
 import { ApiError } from "../../../lib/errors.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
-import type { Tx } from "../../../actors/outbox/owner.ts";
-import { holdKey } from "./claims.ts";
-import { type Claimed, readParts, writeParts } from "./rows.ts";
+import type { Owners, Tx } from "../../../actors/outbox/owner.ts";
+import { IDEMPOTENCY_RUNNING_MS, IDEMPOTENCY_TTL_MS } from "../../../lib/limits.ts";
+import { storedBytes } from "../../../lib/store/measure.ts";
+import { inProgress } from "./claims.ts";
+import { isClaimRow } from "./lookup.ts";
+import { type Claimed, MAX_RESULT_BYTES, readParts, rowFor, writeParts } from "./rows.ts";
 import type { Services } from "../services.ts";
 
 export class Parts {
@@ -36,4 +39,62 @@ export class Parts {
       return results;
     });
   }
+}
+
+/**
+ * The owners for a request under a key. The commit of its first command also writes what the command came to on
+ * the key's row. If that was done before, the command does not run again.
+ */
+export function ownersUnder(claim: Claimed, { owners, now }: Pick<Services, "owners" | "now">): Owners {
+  let commands = 0;
+  return {
+    ...owners,
+    async run<T>(owner: OwnerRef, command: (tx: Tx) => Promise<T> | T): Promise<T> {
+      if (commands++ > 0) return await owners.run(owner, command);
+      if (claim.ran !== null) return claim.ran.result as T;
+      let runs = 0;
+      const run = (mayUseParts: boolean): Promise<{ result: T; kept: boolean }> =>
+        owners.run(owner, async (tx) => {
+          await holdKey(tx, claim, runs++ > 0);
+          const result = await command(tx);
+          const key = claim.location, row = rowFor(claim, now());
+          if (storedBytes(result) <= MAX_RESULT_BYTES) {
+            tx.set(key, { ...row, ran: { result } }, IDEMPOTENCY_TTL_MS);
+          } else if (mayUseParts && Array.isArray(result)) {
+            writeParts(tx, claim, [...result.keys()], result);
+            tx.set(key, { ...row, ran_items: result.length }, IDEMPOTENCY_TTL_MS);
+          } else return { result, kept: false };
+          tx.onCommit((versionstamp) => claim.commits.set(versionstamp, key));
+          return { result, kept: true };
+        });
+      const ran = await run(true).catch((error) => {
+        const tooLarge = error instanceof ApiError && error.code === "payload_too_large";
+        if (!tooLarge || claim.parts.size === 0) throw error;
+        // The command may fit its commit without its result.
+        claim.parts.clear();
+        return run(false);
+      }).catch((error) => {
+        // Ingestion tries again with the tenant that has the name by now. That command must hold the key, too.
+        if (error instanceof ApiError && error.code === "tenant_not_found") commands--;
+        throw error;
+      });
+      if (ran.kept) claim.ran = ran;
+      return ran.result;
+    },
+  };
+}
+
+/**
+ * The command's commit fails once another request has the key.
+ * @param again it failed before
+ * @throws ApiError 409 when another request has it by now. That one may even be in the same turn, whose commit checks
+ *   the key once.
+ */
+async function holdKey(tx: Tx, claim: Claimed, again: boolean): Promise<void> {
+  const key = claim.location;
+  if (again || tx.now >= claim.startedAt + IDEMPOTENCY_RUNNING_MS) {
+    const row = await tx.get(key);
+    if (!isClaimRow(row) || row.started_at !== claim.startedAt || row.response !== null) throw inProgress();
+  }
+  tx.check({ key, versionstamp: claim.versionstamp });
 }

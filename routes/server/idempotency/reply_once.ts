@@ -1,62 +1,146 @@
-/** Runs a dialect's row under an idempotency key: which way the key is kept, and what a repeat gets. */
-import { ApiError, type ApiErrorCode } from "../../../lib/errors.ts";
-import { JsonText, stringify } from "../../../lib/json.ts";
-import type { KeyRow } from "../../../lib/store/rows/control.ts";
+/**
+ * Runs a route under an idempotency key, in either API: the same request gets the first response again. A request for
+ * one event writes its key in the event's commit (`keyed_event.ts`). Any other takes a lease first (`claims.ts`).
+ */
+import { ApiError } from "../../../lib/errors.ts";
+import { type GivenId, idOfKey } from "../../../lib/ids.ts";
+import { decodePointer, encodePointer } from "../../../lib/store/events/event_pointer.ts";
+import { isCompactRequest, type RequestRow } from "../../../lib/store/rows/control.ts";
+import { storeFault } from "../../../lib/store/store_fault.ts";
+import { tenantInReach } from "../scope.ts";
 import type { Services } from "../services.ts";
-import type { Reply, Route } from "../table.ts";
-import { FirstResponse, type Outcome } from "./first_response.ts";
-import type { SecretRequestKey } from "./request_key.ts";
-import type { PlainRequest } from "../../../lib/listen/plain_messages.ts";
-
-export const REPLAYED = { "idempotent-replayed": "true" } as const;
-
-/** Bodies are not compared, so a repeat gets the first response also when its own body is refused. */
-const BODY_REFUSALS = new Set<ApiErrorCode>([
-  "invalid_request",
-  "payload_too_large",
-  "unsupported_media_type",
-]);
+import type { Call, Received } from "../stages/receive.ts";
+import { bodyText } from "../stages/render.ts";
+import type { BaseContext, Reply } from "../table.ts";
+import { abandon, begin, type Claiming, finish, whileRunning } from "./claims.ts";
+import { KeyedEvent, oneAtATime, Repeated, type RowOf } from "./keyed_event.ts";
+import { lookUp } from "./lookup.ts";
+import { ownersUnder, Parts } from "./parts.ts";
+import { hasGeneratedKey, type RequestKey } from "./request_key.ts";
+import { storedBody, storedReply } from "./responses.ts";
+import { rowFor } from "./rows.ts";
 
 interface KeyedCall {
-  row: Route;
-  request: PlainRequest;
-  key: KeyRow;
-  requestKey: SecretRequestKey;
+  call: Call;
+  key: RequestKey;
+  received: Received;
+  context: Pick<
+    BaseContext<unknown, unknown, unknown, unknown>,
+    "services" | "admission" | "parts" | "keyedEvent"
+  >;
 }
 
-type Handler = () => Promise<Reply<number>> | Reply<number>;
-
-/** @param receiving resolves to the row's handler once the request is read and checked */
-export async function replyOnce(
-  { row, request, key, requestKey }: KeyedCall,
-  receiving: Promise<Handler>,
-  services: Services,
-): Promise<Reply<number>> {
-  const first = (): FirstResponse => new FirstResponse(services, key, requestKey, row.isUsable);
-  let handler: Handler;
-  try {
-    handler = await receiving;
-  } catch (thrown) {
-    if (!(thrown instanceof ApiError && BODY_REFUSALS.has(thrown.code))) throw thrown;
-    const earlier = row.replay
-      ? await row.replay(requestKey, new URL(request.url), services)
-      : await first().kept().then((outcome) => outcome && replyOf(outcome));
-    if (earlier === null) throw thrown;
-    return earlier;
-  }
-  if (row.replay) return await handler();
-
-  const run = async (): Promise<Outcome> => {
-    const { status = row.status, body } = await handler();
-    return { status, body: body === undefined ? "" : stringify(body) };
-  };
-  // A generated key comes again only with the same body, which gets the same thing again.
-  const isSafe = requestKey.isGenerated && row.getsOrCreates?.(request);
-  return replyOf(await (isSafe ? first().onceIfCreated(run) : first().once(run)));
-}
-
-const replyOf = ({ status, body, replayed }: Outcome): Reply<number> => ({
-  status,
-  body: body === "" ? undefined : new JsonText(body, undefined),
-  headers: replayed ? REPLAYED : {},
+const replayed = (reply: Reply<number>): Reply<number> => ({
+  ...reply,
+  headers: { "idempotent-replayed": "true" },
 });
+
+export const replyOnce = (keyed: KeyedCall, d: Services): Promise<Reply<number>> =>
+  keyed.call.row.eventReply || keyed.call.row.replay ? inOneCommit(keyed, d) : underLease(keyed, d);
+
+/** In a dialect, the first response for a repeat whose body could not be read. Null: there is none. */
+export async function earlierReply(call: Call, key: RequestKey, d: Services): Promise<Reply<number> | null> {
+  const { row } = await lookUp(d, key), reply = row && await firstReply({ call, key }, row, d);
+  return reply && replayed(reply);
+}
+
+async function inOneCommit(keyed: KeyedCall, d: Services): Promise<Reply<number>> {
+  const { call, key, context } = keyed,
+    event = context.keyedEvent = new KeyedEvent(d, key, rowOfEvent(keyed, d));
+  try {
+    return await call.row.handler(context);
+  } catch (thrown) {
+    // A refusal commits nothing, so no check has told whether the request is a repeat.
+    const cause: unknown = thrown instanceof ApiError
+      ? await event.requireFree().then(() => thrown, (found) => found)
+      : thrown;
+    if (!(cause instanceof Repeated)) throw cause;
+    await refuseDeletedTenant(keyed, d);
+    const reply = await firstReply(keyed, cause.row, d);
+    if (reply !== null) return replayed(reply);
+  }
+  // An earlier release has committed the event under a lease, and has not stored the response.
+  context.keyedEvent = null;
+  return await underLease(keyed, d);
+}
+
+const rowOfEvent =
+  ({ call: { row }, key, received }: KeyedCall, d: Services): RowOf => (event, tenant, location) => {
+    if (row.eventReply === undefined) return event.duplicate ? null : event.key;
+    if (isCompactRequest(location) && !event.duplicate) {
+      return encodePointer({
+        fingerprint: key.fingerprint,
+        event: event.key,
+        tenant,
+        sequence: event.sequence,
+      });
+    }
+    // An earlier release replays only a whole response, and a duplicate may differ from the request's body.
+    const reply = row.eventReply({ ...event, tenant, sequence: event.sequence || null }, received.params);
+    return {
+      ...rowFor(key, d.now()),
+      response: { status: reply.status ?? row.status, body: bodyText(reply) },
+    };
+  };
+
+async function firstReply(
+  { call: { row, request }, key, received }: Pick<KeyedCall, "call" | "key"> & Partial<KeyedCall>,
+  stored: RequestRow,
+  d: Services,
+): Promise<Reply<number> | null> {
+  if (typeof stored === "string") return await row.replay!(stored, new URL(request.url), d);
+  if (!(stored instanceof Uint8Array)) return await storedReply(d, key, row, stored);
+  // The fingerprints are equal, so this body is the first request's.
+  const { type, event_id = null } = received!.parsed as { type: string; event_id?: GivenId };
+  const { event, tenant, sequence } = decodePointer(stored);
+  const first = { tenant, id: idOfKey(event), event_id, type, sequence: sequence || null, duplicate: false };
+  return row.eventReply!(first, received!.params);
+}
+
+/** What was accepted for a tenant that is deleted since must not be reported as accepted again. */
+async function refuseDeletedTenant(
+  { call, context, received: { found } }: KeyedCall,
+  d: Services,
+): Promise<void> {
+  if (context.admission !== null && found.tenant !== null) await tenantInReach(d.kv, found.tenant, call.key!);
+}
+
+function underLease(keyed: KeyedCall, d: Services): Promise<Reply<number>> {
+  const { call: { row: route, request }, key } = keyed;
+  if (!route.dialect) {
+    return whileRunning(d, key.id, (isAlone) => claimAndRun(keyed, { route, isAlone, isSafe: false }, d));
+  }
+  // A generated key comes again only with the same body, for which a get-or-create finds the same thing.
+  const isSafe = hasGeneratedKey(request) && route.getsOrCreates?.(request) === true;
+  return oneAtATime(d, key, () => claimAndRun(keyed, { route, isAlone: true, isSafe }, d));
+}
+
+async function claimAndRun(keyed: KeyedCall, claiming: Claiming, d: Services): Promise<Reply<number>> {
+  const { call: { row, requestId }, key, context } = keyed, begun = await begin(d, key, claiming);
+  if (begun.kind === "replay" || begun.claim.ran !== null) await refuseDeletedTenant(keyed, d);
+  if (begun.kind === "replay") return replayed(begun.reply);
+  const { claim } = begun, { isSafe } = claiming;
+  if (!row.dialect) {
+    context.parts = new Parts(claim, d);
+    context.services = { ...d, owners: ownersUnder(claim, d) };
+  }
+  let reply: Reply<number>;
+  try {
+    reply = await row.handler(context);
+  } catch (thrown) {
+    // Where nobody knows what was written, a repeat must not run now. The first error is the one to report.
+    if (!isSafe && storeFault(thrown) !== "broken") await abandon(d, claim).catch(() => {});
+    throw thrown;
+  }
+  const status = reply.status ?? row.status;
+  if (isSafe && status !== 201) return reply;
+  try {
+    if (status >= 400) await abandon(d, claim);
+    else await finish(d, claim, status, await storedBody(d, key, row, bodyText(reply)));
+  } catch (thrown) {
+    if (thrown instanceof ApiError) throw thrown;
+    // The change is made, so the caller gets the response. A repeat finds the lease.
+    d.log.error("idempotency_not_kept", { request_id: requestId, route: row.path });
+  }
+  return reply;
+}

@@ -1,25 +1,86 @@
-/** The idempotency key of a request to a dialect's row. Its scope is the caller's token and the URL. */
-import { hash } from "node:crypto";
-import type { RequestKey } from "../../../actors/ingest/accept_message.ts";
-import type { PlainRequest } from "../../../lib/listen/plain_messages.ts";
+/**
+ * A request's idempotency key, under the rules of its API:
+ *
+ *                      /v1                               a dialect (Svix's API)
+ *   scope              calling key and tenant            token and URL
+ *   another body       409                               the first response
+ *   kept for           30 days                           12 hours
+ *   secrets            left out of the stored response   the stored response is encrypted
+ */
+import { createHmac, hash } from "node:crypto";
+import { invalidRequest } from "../../../lib/errors.ts";
+import { FIRST_RESPONSE_TTL_MS } from "../../../lib/limits.ts";
+import type { HeaderReader, PlainRequest } from "../../../lib/listen/plain_messages.ts";
+import type { Key } from "../../../lib/store/key.ts";
+import {
+  controlKeys,
+  DIALECT_CALLER,
+  type KeyRow,
+  type RequestRow,
+} from "../../../lib/store/rows/control.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import type { Route } from "../table.ts";
+
+export interface RequestKey {
+  id: readonly [caller: string, scope: string, name: string];
+  /** In hex. Empty where requests are not compared. */
+  fingerprint: string;
+  /** Where its row may be. A new row goes to the first of these. */
+  locations: readonly Key<RequestRow>[];
+  ttlMs: number;
+  /** Only in a dialect: what the name is a digest of. It holds the token, so it is never stored. */
+  secret: string | null;
+}
 
 /** 132 bits. */
 const DIGEST_CHARS = 22;
 /** How Svix's SDKs begin the key that they put on every POST. */
 const GENERATED = "auto_";
 
-export interface SecretRequestKey extends RequestKey {
-  /** What the digest is made of. It holds the token, so it is never stored. */
-  secret: string;
+/**
+ * The header's value, checked.
+ * @throws ApiError 400 at path `Idempotency-Key`
+ */
+export function idempotencyKeyOf(headers: HeaderReader): string | null {
+  const value = headers.get("idempotency-key");
+  if (value === null) return null;
+  if (!/^[\x20-\x7e]{1,255}$/.test(value)) {
+    throw invalidRequest([{
+      path: "Idempotency-Key",
+      message: "must be 1 to 255 printable ASCII characters",
+    }]);
+  }
+  return value;
 }
 
-/** Any text of any length is a key. Null: the request has none. */
-export function requestKeyOf({ headers, url }: PlainRequest): SecretRequestKey | null {
-  const key = headers.get("idempotency-key");
-  if (!key) return null;
+/**
+ * Two requests are the same when method, path with query, media type and body bytes are. The hash is keyed,
+ * so that a row tells nothing of its request.
+ */
+export function fingerprintOf(
+  hashKey: Uint8Array,
+  method: string,
+  target: string,
+  contentType: string,
+  body: Uint8Array,
+): string {
+  const mac = createHmac("sha256", hashKey).update(JSON.stringify(["idem", method, target, contentType]));
+  return mac.update(body).digest("hex");
+}
+
+/** In a dialect, any text of any length is a key. Null: the request has none. */
+export function dialectKeyOf({ headers, url }: PlainRequest, row: Route, caller: KeyRow): RequestKey | null {
+  const given = headers.get("idempotency-key");
+  if (!given) return null;
   const target = url.slice(url.indexOf("/", "https://".length));
   // No header can hold a line break.
-  const secret = `${headers.get("authorization")}\n${key}\n${target}`;
+  const secret = `${headers.get("authorization")}\n${given}\n${target}`;
   const digest = hash("sha256", secret, "base64url").slice(0, DIGEST_CHARS);
-  return { digest, isGenerated: key.startsWith(GENERATED), secret };
+  const id = [DIALECT_CALLER, caller.tenant_id ?? caller.partner_id ?? "platform", digest] as const;
+  const location = row.replay ? eventKeys.eventOfRequest(digest) : controlKeys.idempotency(...id);
+  return { id, fingerprint: "", locations: [location], ttlMs: FIRST_RESPONSE_TTL_MS, secret };
 }
+
+/** Whether an SDK made the key up for this call, so that only its own retry repeats it. */
+export const hasGeneratedKey = ({ headers }: PlainRequest): boolean =>
+  headers.get("idempotency-key")!.startsWith(GENERATED);

@@ -6,10 +6,12 @@
 import type { Tx } from "../../../actors/outbox/owner.ts";
 import { IDEMPOTENCY_TTL_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
-import type { KvKey } from "../../../lib/store/key.ts";
+import type { Key, KvKey } from "../../../lib/store/key.ts";
 import { type Check, getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { storedBytes } from "../../../lib/store/measure.ts";
-import { controlKeys, type IdempotencyRow } from "../../../lib/store/rows/control.ts";
+import { controlKeys, type IdempotencyRow, type RequestRow } from "../../../lib/store/rows/control.ts";
+import { isClaimRow } from "./lookup.ts";
+import type { RequestKey } from "./request_key.ts";
 
 /** Of results in one row. */
 export const MAX_RESULT_BYTES = 50_000;
@@ -19,9 +21,8 @@ const CHUNK_CHARS = 25_000;
 const CHUNKS_PER_COMMIT = 10, DELETES_PER_COMMIT = 150;
 
 /** A claimed `Idempotency-Key`: where its row is, which request it is for, and the row's version. */
-export interface Claimed {
-  id: readonly [keyId: string, scope: string, idempotencyKey: string];
-  fingerprint: string;
+export interface Claimed extends RequestKey {
+  location: Key<RequestRow>;
   versionstamp: string | null;
   /** Unix ms. Two minutes later another request may take the key over. */
   startedAt: number;
@@ -32,6 +33,14 @@ export interface Claimed {
   /** One row of each commit that the response reports, by that commit's versionstamp. A failover may lose any of them. */
   commits: Map<string, KvKey>;
 }
+
+/** The key's row for a request that has no response yet. */
+export const rowFor = ({ fingerprint, ttlMs }: RequestKey, now: number): IdempotencyRow => ({
+  fingerprint,
+  response: null,
+  started_at: now,
+  expires_at: now + ttlMs,
+});
 
 /** Adds a command's results to its commit. @param places of each result in the request */
 export function writeParts(tx: Tx, claim: Claimed, places: number[], results: unknown[]): void {
@@ -77,7 +86,8 @@ async function allHold(kv: Kv, checks: readonly Check[]): Promise<boolean> {
 /** Whether a failover has lost a commit of the request. Its rows also change when a repeat stores the response. */
 export async function hasLostCommit(kv: Kv, claim: Claimed): Promise<boolean> {
   if (await allHold(kv, checksOf(claim))) return false;
-  return !(await kv.get(controlKeys.idempotency(...claim.id))).value?.response;
+  const { value } = await kv.get(claim.location);
+  return !isClaimRow(value) || value.response === null;
 }
 
 /** @returns false: another request has taken the key over, or the store lacks what the response reports (O1) */
@@ -89,7 +99,7 @@ export async function writeResponse(
   body: string,
 ): Promise<boolean> {
   const { id, ran, versionstamp, parts } = claim;
-  const key = controlKeys.idempotency(...id), tenant = id[1];
+  const key = claim.location, tenant = id[1];
   const options = { expireIn: row.expires_at - row.started_at };
   const count = body.length > CHUNK_CHARS ? Math.ceil(body.length / CHUNK_CHARS) : 0;
   const chunks = Array.from(

@@ -1,13 +1,12 @@
 /** Checks and reads a request whose key and permission are checked: parameters, scope and body. */
 import { principalOf } from "../../../actors/accounts/principal.ts";
-import type { RequestKey } from "../../../actors/ingest/accept_message.ts";
 import type { Admission } from "../../../actors/ingest/admission.ts";
 import { type Id, parseId, type TenantId } from "../../../lib/ids.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { readBody } from "../body.ts";
 import type { NamedTenant } from "../deleted_tenants.ts";
-import { idempotencyKeyOf } from "../idempotency/claims.ts";
+import { idempotencyKeyOf } from "../idempotency/request_key.ts";
 import type { RateLimiter } from "../../../actors/ingest/rate_limiter.ts";
 import { NO_BODY, operationOf, parseBody, parseFields, queryOf } from "../request.ts";
 import { type Found, resolveScope } from "../scope.ts";
@@ -154,7 +153,6 @@ export function contextOf(
   { url, params, query, budget, found, body, parsed }: Received,
   services: Services,
   admission: Admission | null,
-  requestKey: RequestKey | null = null,
 ) {
   return {
     params,
@@ -172,7 +170,7 @@ export function contextOf(
     budget,
     admission,
     parts: null,
-    requestKey,
+    keyedEvent: null,
     services,
     ...found.context,
   };

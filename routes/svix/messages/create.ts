@@ -1,14 +1,13 @@
 /** `POST /api/v1/app/{app}/msg`: a translation between Svix's message and `actors/ingest/accept_message.ts`. */
 import { principalOf } from "../../../actors/accounts/principal.ts";
-import { acceptMessage, eventOfRequest, type RequestKey } from "../../../actors/ingest/accept_message.ts";
+import { acceptMessage } from "../../../actors/ingest/accept_message.ts";
 import { storedChannels } from "../../../lib/channels.ts";
-import { ApiError, notFound } from "../../../lib/errors.ts";
+import { notFound } from "../../../lib/errors.ts";
 import type { EventKey } from "../../../lib/ids.ts";
 import type { JsonText } from "../../../lib/json.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import { givenIds } from "../../../lib/store/events/event_ids.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";
-import { REPLAYED } from "../../server/idempotency/reply_once.ts";
 import type { Services } from "../../server/services.ts";
 import type { Reply, Route } from "../../server/table.ts";
 import { applicationOrCreated } from "../applications/create.ts";
@@ -34,35 +33,26 @@ export const messageRoutes: Route[] = [
     response: messageShown,
     status: 202,
     replay: (key, { searchParams }, services) =>
-      replay(services, key, searchParams.get("with_content")?.toLowerCase() !== "false"),
+      repeated(services, key, searchParams.get("with_content")?.toLowerCase() !== "false"),
     async missingTenant(ctx) {
       const { params, body, json, services } = ctx;
       // A message that is refused creates no application.
       if (body.application) await checked(body, json!, services, services.budgetOf(ctx.key.id));
       return (await applicationOrCreated(ctx, params.tenant_id, body.application)).id;
     },
-    async handler({ body, json, query, key, tenant, budget, requestKey, services }) {
-      let content: Content;
-      try {
-        content = await checked(body, json!, services, budget);
-      } catch (error) {
-        const earlier = error instanceof ApiError && requestKey &&
-          await replay(services, requestKey, query.with_content);
-        if (earlier) return earlier;
-        throw error;
-      }
+    async handler({ body, json, query, key, tenant, budget, keyedEvent, services }) {
+      const content = await checked(body, json!, services, budget);
       const { eventType: type, eventId } = body, channels = storedChannels(body.channels);
       const message = {
         principal: principalOf(key),
         tenant,
         event: { type, event_id: eventId ?? undefined, channels, ...content },
         payloadKeptMs: payloadKeptMs(body, tenant),
-        requestKey,
+        runner: keyedEvent ?? services.owners,
         budget,
       };
       const result = await renamingFields(FIELD_NAMES, () => acceptMessage(services, message));
-      if (result.kind === "repeated") return await repeated(services, result.key, query.with_content);
-      const { id, occurred_at: at, duplicate } = result.event;
+      const { id, occurred_at: at, duplicate } = result;
       if (duplicate) {
         throw svixError(
           409,
@@ -82,22 +72,10 @@ function checked(body: MessageIn, json: JsonText, { now }: Services, budget: Bud
   return contentOf(json, body.transformationsParams, budget);
 }
 
-async function replay(
-  services: Services,
-  { digest }: RequestKey,
-  withContent: boolean,
-): Promise<Reply | null> {
-  const first = await eventOfRequest(services, digest);
-  return first && await repeated(services, first, withContent);
-}
-
 /** The first response, built again from its event. So no copy outlives a payload that was erased. */
 async function repeated({ kv }: Services, key: EventKey, withContent: boolean): Promise<Reply> {
   const event = await loadEvent(kv, key);
   if (event === null) throw notFound("message"); // with its application
   const given = await givenIds(kv, [{ key, id: event.id, given: true }]);
-  return {
-    body: showMessage(event, given.get(key), withContent ? payloadOf(event) : undefined),
-    headers: REPLAYED,
-  };
+  return { body: showMessage(event, given.get(key), withContent ? payloadOf(event) : undefined) };
 }

@@ -164,7 +164,7 @@ Deno.test(
     const first = call("POST", BATCH, body, KEY);
     await within("the batch runs", reached.promise);
     // Another instance took the key over, was refused, and freed it.
-    for await (const { key } of api.kv.list({ prefix: ["idem"] })) await api.kv.delete(key);
+    for await (const { key } of api.kv.list({ prefix: ["req"] })) await api.kv.delete(key);
     refused(await call("POST", BATCH, body, KEY), 409, "request_in_progress");
     released.resolve();
     refused(await first, 409, "request_in_progress");
@@ -180,7 +180,7 @@ Deno.test(
     const body = many(200, (n) => ({ owner: `o${n % 2}` })), restart = dieWhileResponding(api, 1);
     const first = await call("POST", BATCH, body, KEY);
     restart();
-    for await (const { key, value } of api.kv.list<Json>({ prefix: ["idem"] })) {
+    for await (const { key, value } of api.kv.list<Json>({ prefix: ["req"] })) {
       await api.kv.set(key, { ...value, resumable: undefined });
     }
     refused(await call("POST", BATCH, body, KEY), 409, "request_in_progress");

@@ -18,7 +18,7 @@ const mail = (field: string) => `${plant(field)}@canary.example`;
  */
 const CONTENT = new Set(
   ("ev ev_chunk ev_alias ev_given ev_tenant ev_partner own seq owners owner_of endpoint partner tenant tenant_slug tenant_external key event_type mail_address domain " +
-    "domain_name retire_due idem idem_chunk idem_part message").split(" "),
+    "domain_name retire_due req idem idem_chunk idem_part message").split(" "),
 );
 
 const eml = (field: string) =>

@@ -1,0 +1,37 @@
+/**
+ * The row of an idempotency key whose request created one event. Together with the body of a repeat it gives the first
+ * response, also after retention has removed the event. This is a stored format.
+ *
+ *   fingerprint (8 bytes)   event's ULID (16)   tenant's ULID (16)   sequence (0 to 7, least significant first)
+ */
+import { Buffer } from "node:buffer";
+import { type EventKey, PREFIX, readUlid, type TenantId, ULID_BYTES, writeUlid } from "../../ids.ts";
+
+export interface EventPointer {
+  /** Of the request, in hex. Only its start is stored: a keyed hash cannot be searched for collisions. */
+  fingerprint: string;
+  event: EventKey;
+  tenant: TenantId;
+  /** 0: the event has no owner. */
+  sequence: number;
+}
+
+const EVENT_AT = 8, TENANT_AT = EVENT_AT + ULID_BYTES, SEQUENCE_AT = TENANT_AT + ULID_BYTES;
+
+export function encodePointer({ fingerprint, event, tenant, sequence }: EventPointer): Uint8Array {
+  const digits: number[] = [];
+  for (let rest = sequence; rest > 0; rest = Math.floor(rest / 256)) digits.push(rest % 256);
+  const bytes = new Uint8Array(SEQUENCE_AT + digits.length);
+  for (let i = 0; i < EVENT_AT; i++) bytes[i] = parseInt(fingerprint.slice(2 * i, 2 * i + 2), 16);
+  writeUlid(event, bytes, EVENT_AT);
+  writeUlid(tenant, bytes, TENANT_AT);
+  bytes.set(digits, SEQUENCE_AT);
+  return bytes;
+}
+
+export const decodePointer = (bytes: Uint8Array): EventPointer => ({
+  fingerprint: Buffer.from(bytes.subarray(0, EVENT_AT)).toString("hex"),
+  event: readUlid(bytes, EVENT_AT) as EventKey,
+  tenant: `${PREFIX.tenant}_${readUlid(bytes, TENANT_AT)}` as TenantId,
+  sequence: bytes.subarray(SEQUENCE_AT).reduceRight((sum, digit) => sum * 256 + digit, 0),
+});

@@ -1,0 +1,96 @@
+/**
+ * Finds the row of an idempotency key, in any store format.
+ *
+ * Up to format 7 a key of `/v1` is stored under its full text, and from format 8 under a digest. While a row may be in
+ * either location, the commit that takes a key checks both, and a live row stays where it is. So instances that
+ * disagree about the format still agree about each key (U1).
+ */
+import { ApiError } from "../../../lib/errors.ts";
+import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
+import { Cache } from "../../../lib/runtime/cache.ts";
+import { endOfRequest } from "../../../lib/store/ends.ts";
+import { withoutDeletedTenants } from "../../../lib/store/events/deleted_tenants.ts";
+import { decodePointer } from "../../../lib/store/events/event_pointer.ts";
+import { readRows } from "../../../lib/store/events/event_store.ts";
+import { allowsVersion, COMPACT_VERSION } from "../../../lib/store/formats.ts";
+import type { Key } from "../../../lib/store/key.ts";
+import { type Check, getAll } from "../../../lib/store/kv.ts";
+import { controlKeys, type IdempotencyRow, type RequestRow } from "../../../lib/store/rows/control.ts";
+import { storeKeys } from "../../../lib/store/rows/store.ts";
+import type { Services } from "../services.ts";
+import type { RequestKey } from "./request_key.ts";
+
+type Deps = Pick<Services, "kv" | "now">;
+
+export interface KeyState {
+  /** What an earlier request left. Null: the key is free. */
+  row: RequestRow | null;
+  /** Where the key's row is to be written, and its version there. */
+  location: Key<RequestRow>;
+  versionstamp: string | null;
+  /** For the commit that takes the key. */
+  checks: Check[];
+}
+
+/** So long after the store's version rose, no request that began under the earlier one is still running. */
+const SWITCH_MS = HOUR_MS;
+const OLD_ROWS_CACHE_MS = 10 * MINUTE_MS;
+const OLD_ROWS = new WeakMap<Services["owners"], Cache<"any", boolean>>();
+
+/** `RequestKey.locations` for a key of `/v1`. */
+export async function locationsOf(d: Services, id: RequestKey["id"]): Promise<Key<RequestRow>[]> {
+  const compact = controlKeys.request(...id), old = controlKeys.idempotency(...id);
+  if (!allowsVersion(d.schema, COMPACT_VERSION)) return [old, compact];
+  let cache = OLD_ROWS.get(d.owners);
+  if (cache === undefined) OLD_ROWS.set(d.owners, cache = new Cache(d.now, OLD_ROWS_CACHE_MS, 1));
+  return await cache.get("any", () => mayHaveOldRows(d)) ? [compact, old] : [compact];
+}
+
+async function mayHaveOldRows({ kv, now }: Deps): Promise<boolean> {
+  const { value: schema } = await kv.get(storeKeys.schema());
+  if (now() < (schema?.raised_at ?? -Infinity) + SWITCH_MS) return true;
+  for (const range of controlKeys.idempotencyOutsideDialects()) {
+    if ((await Array.fromAsync(kv.list(range, { limit: 1 }))).length > 0) return true;
+  }
+  return false;
+}
+
+/** The state of a key that was never used. Its checks fail for any other. */
+export const unusedState = ({ locations }: RequestKey): KeyState => ({
+  row: null,
+  location: locations[0]!,
+  versionstamp: null,
+  checks: locations.map((key) => ({ key, versionstamp: null })),
+});
+
+/** @throws ApiError 409 when the key was used for another request */
+export async function lookUp(d: Deps, { locations, fingerprint }: RequestKey): Promise<KeyState> {
+  const entries = await getAll(d.kv, locations);
+  const checks = entries.map(({ key, versionstamp }) => ({ key, versionstamp }));
+  for (const { key: location, value: row, versionstamp } of entries) {
+    if (row === null || !await isLive(d, row)) continue;
+    if (!fingerprint.startsWith(fingerprintIn(row))) throw conflict();
+    return { row, location, versionstamp, checks };
+  }
+  return { row: null, location: locations[0]!, versionstamp: entries[0]!.versionstamp, checks };
+}
+
+/** Whether the row holds a lease or a response, as opposed to pointing to an event. */
+export const isClaimRow = (row: RequestRow | null): row is IdempotencyRow =>
+  typeof row === "object" && row !== null && !(row instanceof Uint8Array);
+
+async function isLive({ kv, now }: Deps, row: RequestRow): Promise<boolean> {
+  if (endOfRequest(row) <= now()) return false; // a store removes expired rows late
+  // A tenant that takes a deleted one's name has the same URLs, and so the same digests, but none of its events.
+  return typeof row !== "string" || (await withoutDeletedTenants(kv, await readRows(kv, [row]))).size > 0;
+}
+
+const fingerprintIn = (row: RequestRow): string =>
+  typeof row === "string" ? "" : (isClaimRow(row) ? row : decodePointer(row)).fingerprint;
+
+const conflict = (): ApiError =>
+  new ApiError(
+    "idempotency_conflict",
+    "Cannot run this request: its Idempotency-Key was used for another one.",
+    "Use a fresh Idempotency-Key for a different request.",
+  );
