@@ -72,16 +72,26 @@ Deno.test("J1: a job whose first results were lost in a failover is not closed b
     await post(0, "batch", ...Array(4).fill({ tenant }));
   }));
 
-for (const way of ["event", "batch", "owner"] as const) {
-  Deno.test(`O1: no response is stored for an event that a failover lost during its request (${way})`, () =>
-    play(1, async ({ world, cart, post, after }) => {
-      const loseEvent = (): void => after(FAMILY.event, world.stopReplication());
-      if (way === "batch") {
-        after(IDEMPOTENCY, loseEvent);
-      } else loseEvent(); // its key has no earlier commit
-      await post(0, way, cart);
-    }));
+Deno.test("O1: no response is stored for a batch that a failover lost during its request", () =>
+  play(1, async ({ world, cart, post, after }) => {
+    after(IDEMPOTENCY, () => after(FAMILY.event, world.stopReplication()));
+    await post(0, "batch", cart);
+  }));
 
+for (const way of ["event", "owner"] as const) {
+  Deno.test(`O1: a failover loses an event together with its key, so a repeat creates it again (${way})`, () =>
+    play(1, async ({ world, cart, post, after }) => {
+      const promote = world.stopReplication();
+      after(FAMILY.event, () => {
+        world.kill(world.isolates[0]!);
+        promote();
+      });
+      await post(0, way, cart);
+      await world.clock.run(20 * SECOND_MS);
+    }));
+}
+
+for (const way of ["event", "batch", "owner"] as const) {
   Deno.test(`V1: the repeat of a request whose instance was killed does not wait for its key's lease (${way})`, () =>
     play(1, async ({ world, cart, post, after }) => {
       after(IDEMPOTENCY, () => world.kill(world.isolates[0]!));

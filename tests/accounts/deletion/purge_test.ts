@@ -30,7 +30,7 @@ async function partnerKey(site: Site): Promise<string> {
 const FILLED =
   `attempt audit built_in_use certificates domain_due domain_name endpoint endpoint_count endpoint_named
   endpoint_of ev ev_alias ev_chunk ev_deleted ev_expiry ev_given ev_message ev_partner ev_tenant event_type event_type_chunk exchange
-  exchange_of health idem job key key_id key_of last_request line mail_address missed notify notify_due notify_pref orders
+  exchange_of health req job key key_id key_of last_request line mail_address missed notify notify_due notify_pref orders
   output own owner_of owners pair parked place portal_link recovery replays retire_due seq session superseded tenant
   tenant_external tenant_of tenant_slug transformation usage dlq`.split(/\s+/);
 

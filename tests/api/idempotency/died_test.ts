@@ -3,9 +3,9 @@
  * `Idempotency-Key` is answered alike, and changes nothing.
  */
 import assert from "node:assert/strict";
-import type { IdempotencyRow } from "../../lib/store/rows/control.ts";
-import { ADDRESS, ORDER_SCHEMA } from "./requests/fixture.ts";
-import { type Api, type Json, withApi, world } from "./support.ts";
+import type { IdempotencyRow } from "../../../lib/store/rows/control.ts";
+import { ADDRESS, ORDER_SCHEMA } from "../requests/fixture.ts";
+import { type Api, type Json, withApi, world } from "../support.ts";
 
 const STRANGER = { address: "marta@lindenhof.example" };
 const MAIL = { from: STRANGER, to: [{ address: ADDRESS }], text: "Hello" };
