@@ -51,7 +51,7 @@ Deno.test(
   "linger: an ordered owner's events do not wait",
   lingering(async (w) => {
     const tenant = await w.tenant();
-    await w.endpoint(tenant, URL, { ordering: "owner" });
+    await w.endpoint(tenant, `${URL}/ordered`, { ordering: "owner" });
     await w.done(w.append(tenant, 3));
     assert.equal(await recorded(w), 7);
   }),
