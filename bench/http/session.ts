@@ -15,7 +15,8 @@ import { drive, LOADS } from "./loads.ts";
 import { addOrigins, createCertificates } from "./receivers.ts";
 import { createEventType, createTenants } from "./tenants.ts";
 
-const STANDARD_TENANTS = 10, TLS_RECEIVERS = 20, TENANTS = 1_000;
+export const STANDARD_TENANTS = 10;
+const TLS_RECEIVERS = 20, TENANTS = 1_000;
 export const NO_LIMITS = {
   PM_EVENTS_PER_SECOND: "0",
   PM_EVENT_BYTES_PER_SECOND: "0",

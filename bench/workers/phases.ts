@@ -2,6 +2,7 @@
 import { SECOND_MS } from "../../lib/limits.ts";
 import { expecting, makeApi } from "../../tests/process/support/api.ts";
 import { drive, type Load, LOADS, type Subject } from "../http/loads.ts";
+import { STANDARD_TENANTS } from "../http/session.ts";
 import { createTenants } from "../http/tenants.ts";
 import { inParallel, sleep, warmUp } from "../payload.ts";
 import { order, ORDER_TYPE } from "../standard/order.ts";
@@ -24,21 +25,27 @@ export interface Billed {
   objectRequests: number;
 }
 
-async function subjectOf(workerd: Running, name: string, url: string): Promise<Subject> {
-  return { ...workerd, keys: await createTenants(workerd.call, name, [url]) };
+async function subjectOf(
+  workerd: Running,
+  name: string,
+  origin: string,
+  tenants: number = STANDARD_TENANTS,
+): Promise<Subject> {
+  const urls = Array.from({ length: tenants }, (_, i) => `${origin}/hook/${i}`);
+  return { ...workerd, keys: await createTenants(workerd.call, name, urls) };
 }
 
-/** Events a second, as the phase `http` of `deno task bench` drives them. */
+/** Events a second under the standard load. */
 export async function measureRate(workerd: Running, origin: string, n: number): Promise<number> {
-  await drive(await subjectOf(workerd, "warm", `${origin}/hook/0`), origin, LOADS.http!, warmUp(n));
-  const subject = await subjectOf(workerd, "http", `${origin}/hook/0`);
-  await drive(subject, origin, LOADS.http!, Math.ceil(n / 4));
-  return (await drive(subject, origin, LOADS.http!, n)).perSecond as number;
+  await drive(await subjectOf(workerd, "warm", origin), origin, LOADS.http_key!, warmUp(n));
+  const subject = await subjectOf(workerd, "http", origin);
+  await drive(subject, origin, LOADS.http_key!, Math.ceil(n / 4));
+  return (await drive(subject, origin, LOADS.http_key!, n)).perSecond as number;
 }
 
 /** @param workerd under the imitated limits, which count */
 export async function measureBill(workerd: Running, origin: string, load: Load, n: number): Promise<Billed> {
-  const subject = await subjectOf(workerd, `bill-${crypto.randomUUID().slice(0, 8)}`, `${origin}/hook/0`);
+  const subject = await subjectOf(workerd, `bill-${crypto.randomUUID().slice(0, 8)}`, origin);
   const counted = async (): Promise<Billed> => {
     await sleep(SECOND_MS / 2); // the last attempts are recorded
     const counts = await expecting(200, makeApi(workerd.port, null)("POST", "/_platform", { measure: true }));
@@ -64,11 +71,11 @@ export async function measureHanging(
   origin: string,
   seconds: number,
 ): Promise<{ calm: number; beside: number }> {
-  const healthy = await subjectOf(workerd, "healthy", `${origin}/hook/0`);
+  const healthy = await subjectOf(workerd, "healthy", origin, 1);
   const load: Load = { name: "a healthy endpoint", perSecond: HEALTHY_PER_SECOND };
   const p99 = async (): Promise<number> =>
     (await drive(healthy, origin, load, HEALTHY_PER_SECOND * seconds)).p99Ms as number;
-  await drive(healthy, origin, LOADS.http!, 2_000);
+  await drive(healthy, origin, LOADS.http_key!, 2_000);
   const calm = await p99();
   const urls = Array.from({ length: HANGING }, (_, i) => `${origin}/hang/${i}`);
   const keys = await createTenants(workerd.call, "hanging", urls);

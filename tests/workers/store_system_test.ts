@@ -1,5 +1,9 @@
 /** The store of a Durable Object in the real workerd: the conformance suite, and what only this driver does. */
 import assert from "node:assert/strict";
+import { type EventKey, type TenantId, ulidFloor } from "../../lib/ids.ts";
+import { DAY_MS, IDEMPOTENCY_TTL_MS } from "../../lib/limits.ts";
+import { encodePointer } from "../../lib/store/events/event_pointer.ts";
+import { controlKeys } from "../../lib/store/rows/control.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { cachedWorker } from "../../tools/test/bundle_cache.ts";
 import wrangler from "../../wrangler.json" with { type: "json" };
@@ -84,6 +88,35 @@ Deno.test("workers store: only rows that have expired are deleted, and a later w
   assert.deepEqual([await call("deleteExpired", then, 1), await call("deleteExpired", then, 9)], [1, 1]);
   const left = await Array.fromAsync(kv.list({ prefix: [] }), ({ key }) => key[0]);
   assert.deepEqual(left, ["later", "lifted", "never"]);
+});
+
+Deno.test("workers store: events' keys have no index row, and a daily scan that survives a restart expires them", async () => {
+  const { kv, call } = openRemote(), start = Date.now(), tenant = `ten_${ulidFloor(0)}` as TenantId;
+  const atomic = kv.atomic().set(["ev"], new Uint8Array(40)).set(["seq"], new Uint8Array(40));
+  for (let i = 0; i < 10; i++) {
+    const pointer = encodePointer({
+      fingerprint: "ff".repeat(8),
+      event: ulidFloor(start + i) as EventKey,
+      tenant,
+      sequence: i,
+    });
+    atomic.set(controlKeys.request("key", i % 2 ? tenant : "platform", `${i}`), pointer, {
+      expireIn: IDEMPOTENCY_TTL_MS,
+    });
+  }
+  await atomic.commit();
+  const left = async (): Promise<number> => (await Array.fromAsync(kv.list({ prefix: [] }))).length;
+  const then = start + IDEMPOTENCY_TTL_MS + 6;
+  assert.equal(await call("deleteExpired", then + DAY_MS, 99), 0);
+  for (const hasMore of [true, true, false]) {
+    assert.equal(await call("scanKeys", then, 4), hasMore);
+    await call("reopen");
+  }
+  assert.equal(await left(), 5);
+  await call("scanKeys", then + DAY_MS - 1, 4);
+  assert.equal(await left(), 5);
+  await call("scanKeys", then + DAY_MS, 4);
+  assert.equal(await left(), 2);
 });
 
 Deno.test("L1: a long scan of large rows is complete in both directions, and lets the event loop go round", async () => {

@@ -16,7 +16,8 @@ export interface EventPointer {
   sequence: number;
 }
 
-const EVENT_AT = 8, TENANT_AT = EVENT_AT + ULID_BYTES, SEQUENCE_AT = TENANT_AT + ULID_BYTES;
+export const EVENT_AT = 8;
+const TENANT_AT = EVENT_AT + ULID_BYTES, SEQUENCE_AT = TENANT_AT + ULID_BYTES;
 
 export function encodePointer({ fingerprint, event, tenant, sequence }: EventPointer): Uint8Array {
   const digits: number[] = [];

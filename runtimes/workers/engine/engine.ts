@@ -28,7 +28,9 @@ const TICK_MS = 5 * SECOND_MS;
 const IDLE_MS = 15 * SECOND_MS;
 /** Retention runs only in the sweep of such a minute. */
 const CHORES_EVERY_MS = RETENTION_LOOK_MINUTES * MINUTE_MS;
-const EXPIRED_PER_STATEMENT = 500, MAX_EXPIRED_PER_SWEEP = 100_000;
+const EXPIRED_PER_STATEMENT = 1_000;
+/** Each event's idempotency key expires, so this is several times the events that an engine can accept in a minute. */
+const MAX_EXPIRED_PER_SWEEP = 500_000;
 
 /** The cron trigger's request. No client reaches the Worker under this name, and it would do no harm. */
 export const REVIVE_URL = "https://cron.invalid/revive";
@@ -126,7 +128,10 @@ export class Engine {
     if (minute === this.#sweptMinute) return;
     this.#sweptMinute = minute;
     for (let deleted = 0; deleted < MAX_EXPIRED_PER_SWEEP; deleted += EXPIRED_PER_STATEMENT) {
-      if (this.#table!.deleteExpired(now(), EXPIRED_PER_STATEMENT) < EXPIRED_PER_STATEMENT) break;
+      const hasMoreKeys = this.#table!.keyExpiry.scanPage(now(), EXPIRED_PER_STATEMENT);
+      if (this.#table!.deleteExpired(now(), EXPIRED_PER_STATEMENT) < EXPIRED_PER_STATEMENT && !hasMoreKeys) {
+        break;
+      }
       await pause(1, realTimers);
     }
     await service.sweep();

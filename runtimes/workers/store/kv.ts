@@ -29,6 +29,7 @@ import type {
   KvListSelector,
 } from "../../../lib/store/kv.ts";
 import { BadResource } from "../../../lib/store/store_fault.ts";
+import { expiresByScan } from "./key_expiry.ts";
 import type { Change, Row, Table } from "./table.ts";
 import { v8Bytes } from "./v8_bytes.ts";
 
@@ -156,7 +157,8 @@ class Operation implements Atomic {
 
   set(key: KvKey, value: unknown, { expireIn }: { expireIn?: number } = {}): this {
     refuseExpiry(expireIn);
-    const encoded = encodeKey(key), expiresAt = expireIn === undefined ? null : this.now() + expireIn;
+    const encoded = encodeKey(key);
+    const expiresAt = expireIn === undefined || expiresByScan(key, value) ? null : this.now() + expireIn;
     this.#changes.set(encoded, { encoded, value: toTaggedJson(value), expiresAt });
     this.#mutations.push({ encoded, bytes: v8Bytes(value) });
     return this;

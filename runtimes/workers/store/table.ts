@@ -1,6 +1,7 @@
 /**
  * The store's rows in a Durable Object's SQLite: every statement, all of them synchronous. Cloudflare bills each row
  * that is written, index rows included. So the table has no rowid, and only rows that expire have an index row.
+ * The most frequent of those have none either (`key_expiry.ts`).
  *
  *   key (`key_bytes.ts`)   json, bytes (`tagged_json.ts`)   version   expires_at (Unix ms, or null)
  */
@@ -8,6 +9,7 @@ import { Buffer } from "node:buffer";
 import { OperatorError } from "../../../lib/errors.ts";
 import type { TaggedJson } from "../../../lib/store/drivers/tagged_json.ts";
 import type { ObjectStorage, SqlValue } from "../platform.ts";
+import { KeyExpiry } from "./key_expiry.ts";
 
 export interface Row {
   value: TaggedJson;
@@ -52,6 +54,7 @@ class NewerLayoutError extends OperatorError {
 }
 
 export class Table {
+  readonly keyExpiry: KeyExpiry;
   /** The last one given out, and the last one of the reserved block. */
   #version: number;
   #reserved: number;
@@ -67,6 +70,7 @@ export class Table {
       );
     }
     this.#version = this.#reserved = meta?.[1] as number | undefined ?? 0;
+    this.keyExpiry = new KeyExpiry((query, ...values) => this.#all(query, ...values));
   }
 
   get(encoded: string): Row | null {

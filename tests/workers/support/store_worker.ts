@@ -15,6 +15,7 @@ export const Store = limited("Store", (state) => {
     commit: (steps) => steps.reduce((atomic, [step, ...args]) => atomic[step](...args), kv.atomic()).commit(),
     close: () => kv.close(),
     reopen: () => void (kv = new ObjectKv(table = new Table(storage), ports)),
+    scanKeys: (now, rows) => table.keyExpiry.scanPage(now, rows),
     deleteExpired: (now, limit) => table.deleteExpired(now, limit),
     /** How often the event loop goes round while all rows are read. */
     async turnsOfScan() {
