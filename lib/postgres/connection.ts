@@ -1,24 +1,25 @@
 /**
  * A connection to PostgreSQL for the store and the relay: `pg` in pipeline mode, on the host's socket. It adds what W1
  * needs: every call ends as done, refused (`PgError`) or cut off (`ConnectionEnded`).
- * `docs/decisions/postgres-client.md` has the reasons.
+ * The store's calls have binary results, so they go past `pg` (`binary/`). `docs/decisions/postgres-client.md` has the reasons.
  */
 import type { Buffer } from "node:buffer";
 import { type Random, realRandom, type Timers } from "../runtime/ports.ts";
 import { AddressError, addressOf } from "./address.ts";
+import { callRequest, type Parameter, parseRequest, SYNC } from "./binary/requests.ts";
+import { fieldsOf, typesOf, type Values, valuesAt } from "./binary/responses.ts";
 import { ConnectionEnded, PgError, ProtocolError } from "./errors.ts";
 import { connectToAny } from "./login/failover.ts";
 import type { Login } from "./login/login.ts";
+import { DATA_ROW, ERROR, HEADER_BYTES, READY_FOR_QUERY } from "./message_guard.ts";
 import type { PgClient, Statement } from "./pg_client.ts";
 import { SocketStream } from "./socket_stream.ts";
 import type { Socket, Sockets } from "./sockets.ts";
 
 export { ConnectionEnded, PgError, ProtocolError, silence } from "./errors.ts";
+export type { Parameter, Values };
 
-/** A value of a statement: text as PostgreSQL reads it, or bytes in its binary form. */
-export type Parameter = string | Uint8Array | null;
-/** A row of `call`, as `pg` parses it: `bytea` is a Buffer, `int` a number, `bigint` its decimal text. */
-export type Values = (Buffer | string | number | null)[];
+const ROW_DESCRIPTION = 0x54, NOTIFICATION = 0x41;
 
 /** Keeps a session that waits, whatever the role or the database says. Older servers lack such limits. */
 export const NO_TIME_LIMIT = `select set_config(name, '0', false) from pg_settings
@@ -26,6 +27,8 @@ export const NO_TIME_LIMIT = `select set_config(name, '0', false) from pg_settin
 
 /** A statement that was sent, or the login, until the server's ReadyForQuery. */
 interface Call {
+  /** The name of its statement. Null: `pg` reads its response. */
+  name: string | null;
   rows: unknown[];
   error: PgError | null;
   resolve(rows: unknown[]): void;
@@ -52,6 +55,10 @@ export class Connection {
   readonly #calls: Call[] = [];
   /** Names of the statements that `rows` prepared, by their SQL. */
   readonly #names = new Map<string, string>();
+  /** The column types of each statement that `call` has run, by its name. */
+  readonly #types = new Map<string, number[]>();
+  /** Those that the server is known to have. */
+  readonly #prepared = new Set<string>();
   #reason: Error | null = null;
 
   private constructor(socket: Socket, login: Login, createClient: (stream: SocketStream) => PgClient) {
@@ -59,6 +66,7 @@ export class Connection {
     this.ended = promise;
     this.#end = resolve;
     this.#stream = new SocketStream(socket, login, {
+      received: (messages) => this.#receive(messages),
       lost: (error) => this.#fail(error),
       violated: (error) => this.#violated(error),
     });
@@ -120,17 +128,24 @@ export class Connection {
 
   /** Prepares a statement for this session. Behind PgBouncer another session may get the next call. */
   async prepare(name: string, sql: string): Promise<void> {
-    await this.#ask({ kind: "prepare", name, text: sql });
+    await this.#enqueue(name, () => {
+      this.#stream.write(parseRequest(name, sql));
+      this.#stream.write(SYNC);
+    });
   }
 
   /** Runs a statement that was prepared. @param sql prepares it, if that has not been done */
   call(name: string, values: readonly Parameter[], sql?: string): Promise<Values[]> {
-    return this.#ask({ kind: "call", name, text: sql, values }) as Promise<Values[]>;
+    const isNew = name === "" || !this.#prepared.has(name), request = callRequest(name, values, isNew);
+    return this.#enqueue(name, () => {
+      if (isNew && sql !== undefined) this.#stream.write(parseRequest(name, sql));
+      this.#stream.write(request);
+    }) as Promise<Values[]>;
   }
 
   /** As `call`, with an unnamed statement: nothing stays in the session. */
   callUnprepared(sql: string, values: readonly Parameter[]): Promise<Values[]> {
-    return this.#ask({ kind: "unprepared", text: sql, values }) as Promise<Values[]>;
+    return this.call("", values, sql);
   }
 
   /** What is under way fails. */
@@ -140,27 +155,48 @@ export class Connection {
   }
 
   #ask(statement: Statement): Promise<unknown[]> {
-    if (this.#reason !== null) return Promise.reject(new ConnectionEnded(false, this.#reason));
-    return this.#enqueue((call) => this.#client.send(statement, (rows) => call.rows = rows));
+    return this.#enqueue(null, (call) => this.#client.send(statement, (rows) => call.rows = rows));
   }
 
-  #enqueue(send: (call: Call) => void): Promise<unknown[]> {
+  #enqueue(name: string | null, send: (call: Call) => void): Promise<unknown[]> {
+    if (this.#reason !== null) return Promise.reject(new ConnectionEnded(false, this.#reason));
     return new Promise((resolve, reject) => {
-      const call: Call = { rows: [], error: null, resolve, reject };
+      const call: Call = { name, rows: [], error: null, resolve, reject };
       this.#calls.push(call);
       send(call);
     });
   }
 
+  /** Each message belongs to the oldest call. @throws when one is malformed */
+  #receive(messages: Buffer): void {
+    // `from`: the first message that is for `pg`, and that it has yet to get.
+    for (let from = 0, at = 0, end: number; at < messages.length && this.isOpen; at = end) {
+      const type = messages[at], body = at + HEADER_BYTES, call = this.#calls[0];
+      end = at + 1 + messages.readInt32BE(at + 1);
+      if (call === undefined || call.name === null || type === NOTIFICATION) {
+        if (type === DATA_ROW && end < messages.length) continue;
+        this.#stream.emit("data", messages.subarray(from, end));
+      } else if (type === DATA_ROW) call.rows.push(valuesAt(messages, body, this.#types.get(call.name)));
+      else if (type === READY_FOR_QUERY) this.#ready();
+      else if (type === ROW_DESCRIPTION) {
+        this.#types.set(call.name, typesOf(messages.subarray(body, end)));
+        this.#prepared.add(call.name);
+      } else if (type === ERROR) {
+        this.#prepared.delete(call.name); // it may have failed between its Close and its Parse
+        this.#refused(new PgError(fieldsOf(messages.subarray(body, end))));
+      }
+      from = end;
+    }
+  }
+
   async #logIn({ notified }: ConnectionOptions): Promise<void> {
-    const login = this.#enqueue(() =>
+    const login = this.#enqueue(null, () =>
       this.#client.logIn({
         refused: (fields) => this.#refused(new PgError(fields)),
         ready: () => this.#ready(),
         notified,
         failed: (error) => this.#violated(error),
-      })
-    );
+      }));
     await login.catch((error) => {
       this.#fail(error);
       throw error instanceof ConnectionEnded ? error.cause : error;

@@ -8,8 +8,9 @@ import { Buffer } from "node:buffer";
 const MAX_MESSAGE_BYTES = 16 * 1024 * 1024;
 const BUFFER_BYTES = 65_536;
 /** A message starts with its type and its length. */
-const HEADER_BYTES = 5;
-const AUTHENTICATION = 0x52, DATA_ROW = 0x44, ERROR = 0x45, READY_FOR_QUERY = 0x5a;
+export const HEADER_BYTES = 5;
+const AUTHENTICATION = 0x52;
+export const DATA_ROW = 0x44, ERROR = 0x45, READY_FOR_QUERY = 0x5a;
 
 /** Both throw to end the connection. */
 export interface LoginChecks {
@@ -31,6 +32,7 @@ export class MessageGuard {
 
   /** Where the next read goes. This overwrites the messages that were released before. */
   freeSpace(): Uint8Array {
+    if (this.#from === this.#to) this.#from = this.#to = 0;
     const size = Math.max(BUFFER_BYTES, this.#nextSize());
     if (this.#from > 0 || size !== this.#buffer.length) {
       const next = size === this.#buffer.length ? this.#buffer : Buffer.allocUnsafeSlow(size);
@@ -38,7 +40,7 @@ export class MessageGuard {
       this.#from = 0;
       this.#buffer = next;
     }
-    return this.#buffer.subarray(this.#to);
+    return this.#to === 0 ? this.#buffer : this.#buffer.subarray(this.#to);
   }
 
   /**

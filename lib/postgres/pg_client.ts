@@ -8,7 +8,6 @@ import type { EventEmitter } from "node:events";
 import UntypedClient from "pg/lib/client.js";
 import certificates from "pg/lib/crypto/cert-signatures.js";
 import type { Address } from "./address.ts";
-import { BYTEA } from "./arrays.ts";
 
 /** `Login` answers these instead of `pg`, which can neither require a method nor hash a password's raw bytes. */
 const LOGIN_EVENTS = ["CleartextPassword", "MD5Password", "SASL", "SASLContinue", "SASLFinal"]
@@ -18,11 +17,7 @@ export type Statement =
   /** The simple query protocol. Its rows are dropped. */
   | { kind: "simple"; text: string }
   /** Rows are objects with text values. With a name it is prepared at its first use. */
-  | { kind: "text"; name: string | undefined; text: string; values: readonly unknown[] }
-  | { kind: "prepare"; name: string; text: string }
-  /** Rows are arrays of parsed values. */
-  | { kind: "call"; name: string; text: string | undefined; values: readonly unknown[] }
-  | { kind: "unprepared"; text: string; values: readonly unknown[] };
+  | { kind: "text"; name: string | undefined; text: string; values: readonly unknown[] };
 
 export interface PgEvents {
   /** An ErrorResponse, with its fields by the protocol's letters. */
@@ -36,19 +31,14 @@ export interface PgEvents {
 
 /** The part of `pg`'s API that is used here. The package ships no types. */
 interface Wire extends EventEmitter {
-  parse(statement: { name: string; text: string }): void;
-  sync(): void;
   end(): void;
 }
 type Callback = (error: Error | null, result: { rows: unknown[] }) => void;
-type Parser = (text: string) => unknown;
 interface Client extends EventEmitter {
   connection: Wire;
   binary: boolean;
   processID: number | null;
   getStartupConf(): Record<string, string>;
-  getTypeParser(type: number): Parser;
-  setTypeParser(type: number, parse: Parser): void;
   connect(callback: (error: Error | null) => void): void;
   query(query: object): void;
 }
@@ -92,7 +82,6 @@ export class PgClient {
     });
     this.#client.binary = false; // `pg` decodes binary results as UTF-8, which destroys them
     this.#client.getStartupConf = () => ({ user, database, application_name: applicationName });
-    this.#client.setTypeParser(BYTEA, withNativeHex(this.#client.getTypeParser(BYTEA)));
   }
 
   get backend(): number {
@@ -139,13 +128,6 @@ export function endPointOf(certificate: Buffer): Buffer | null {
   }
 }
 
-/** On Deno `Buffer` decodes hex in JavaScript, which was half of `pg`'s time in a drain. Node 24 has no `fromHex`. */
-function withNativeHex(parse: Parser): Parser {
-  if (!("fromHex" in Uint8Array)) return parse;
-  return (text) =>
-    text.startsWith("\\x") ? Buffer.from(Uint8Array.fromHex(text.slice(2)).buffer) : parse(text);
-}
-
 function queryOf(statement: Statement, callback: Callback): object {
   switch (statement.kind) {
     case "simple":
@@ -153,22 +135,6 @@ function queryOf(statement: Statement, callback: Callback): object {
     case "text": {
       const { name, text, values } = statement, query = { name, text, values, callback };
       return new Client.Query({ ...query, queryMode: "extended", types: AS_TEXT });
-    }
-    case "call":
-      return new Client.Query({ ...statement, rowMode: "array", callback });
-    case "unprepared": {
-      const { text, values } = statement;
-      return new Client.Query({ text, values, queryMode: "extended", rowMode: "array", callback });
-    }
-    case "prepare": {
-      // `pg` prepares a statement only together with its first execution.
-      const { name, text } = statement;
-      return Object.assign(new Client.Query({ name, text, callback }), {
-        submit(wire: Wire): void {
-          wire.parse({ name, text });
-          wire.sync();
-        },
-      });
     }
   }
 }

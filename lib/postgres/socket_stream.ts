@@ -7,7 +7,9 @@ import { MessageGuard } from "./message_guard.ts";
 import type { Socket } from "./sockets.ts";
 
 /** Failures go to the stream's owner, not to `pg`, which would replace their causes with its own messages. */
-export interface StreamFailures {
+export interface StreamOwner {
+  /** Complete messages, valid during the call. The owner emits as `data` those that are for `pg`. */
+  received(messages: Buffer): void;
   /** The socket failed, or the server closed it. */
   lost(error: Error): void;
   /** The guard, the login or `pg`'s parser threw on what the server sent. */
@@ -20,7 +22,7 @@ export class SocketStream extends EventEmitter {
   #unsent: Uint8Array[] = [];
   #flushing = false;
 
-  constructor(readonly socket: Socket, readonly login: Login, readonly failures: StreamFailures) {
+  constructor(readonly socket: Socket, readonly login: Login, readonly owner: StreamOwner) {
     super();
   }
 
@@ -30,7 +32,7 @@ export class SocketStream extends EventEmitter {
   connect(): void {
     queueMicrotask(() => {
       this.emit("connect");
-      this.#read().catch(this.failures.lost);
+      this.#read().catch(this.owner.lost);
     });
   }
 
@@ -40,7 +42,7 @@ export class SocketStream extends EventEmitter {
     this.#unsent.push(bytes);
     if (!this.#flushing) {
       this.#flushing = true;
-      queueMicrotask(() => this.#flush().catch(this.failures.lost));
+      this.#flush().catch(this.owner.lost);
     }
     return true;
   }
@@ -52,10 +54,11 @@ export class SocketStream extends EventEmitter {
   }
 
   async #flush(): Promise<void> {
+    await undefined; // the rest of this turn
     while (this.#unsent.length > 0) {
-      const all = Buffer.concat(this.#unsent);
+      const all = this.#unsent.length === 1 ? this.#unsent[0]! : Buffer.concat(this.#unsent);
       this.#unsent = [];
-      for (let at = 0; at < all.length;) at += await this.socket.write(all.subarray(at));
+      for (let at = 0; at < all.length;) at += await this.socket.write(at === 0 ? all : all.subarray(at));
     }
     this.#flushing = false;
   }
@@ -68,7 +71,7 @@ export class SocketStream extends EventEmitter {
       const header = Buffer.from("p\0\0\0\0");
       header.writeInt32BE(4 + body.length, 1);
       this.write(Buffer.concat([header, body]));
-    }, this.failures.violated);
+    }, this.owner.violated);
   }
 
   async #read(): Promise<void> {
@@ -81,9 +84,9 @@ export class SocketStream extends EventEmitter {
       if (length === null) throw closedByServer();
       try {
         const messages = guard.completeMessages(length);
-        if (messages.length > 0 && this.writable) this.emit("data", messages);
+        if (messages.length > 0 && this.writable) this.owner.received(messages);
       } catch (error) {
-        return this.failures.violated(error as Error);
+        return this.owner.violated(error as Error);
       }
     }
   }

@@ -1,4 +1,5 @@
 /** The `Sockets` port on `node:net` and `node:tls`. Errors keep the system's `code`, such as `ECONNREFUSED`. */
+import { Buffer } from "node:buffer";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import net from "node:net";
@@ -13,6 +14,8 @@ import { StreamSocket } from "../shared/sockets/stream_socket.ts";
  */
 const ADDRESS_ATTEMPT_MS = 2 * SECOND_MS;
 const KEEP_ALIVE_IDLE_MS = 60 * SECOND_MS;
+/** All sockets read into it, and copy their bytes out at once. That saves an allocation and the stream's events. */
+const READ_BUFFER = new Uint8Array(65_536);
 
 export const sockets: Sockets = {
   connectTcp: (host, port, signal) =>
@@ -30,7 +33,12 @@ export const sockets: Sockets = {
 };
 
 async function connect(options: net.NetConnectOpts, signal?: AbortSignal): Promise<Socket> {
-  const stream = net.connect(options), socket = new StreamSocket(stream);
+  const callback = (length: number): boolean => {
+    socket.receive(Buffer.from(READ_BUFFER.subarray(0, length)));
+    return true;
+  };
+  const stream = net.connect({ ...options, onread: { buffer: READ_BUFFER, callback } });
+  const socket = new StreamSocket(stream);
   try {
     await once(stream, "connect", signal && { signal });
     return socket;

@@ -4,7 +4,7 @@ import { Buffer } from "node:buffer";
 import { readFile, writeFile } from "node:fs/promises";
 import { test as nodeTest } from "node:test";
 import { Connection, type ConnectionEnded, type ConnectionOptions } from "../../lib/postgres/connection.ts";
-import { arrayOf, BYTEA } from "../../lib/postgres/arrays.ts";
+import { arrayOf, BYTEA } from "../../lib/postgres/binary/arrays.ts";
 import { postgresPorts } from "../support/postgres_ports.ts";
 import { PgServer, whyNoPostgres } from "../support/postgres.ts";
 import { ROOT } from "../support/runtime.ts";
@@ -41,6 +41,25 @@ test("values and results of any size and many calls at once come back as they we
     ],
   );
   connection.close();
+});
+
+test("binary calls share a pipeline with text statements, notifications and refusals", async () => {
+  const heard: string[] = [], notified = (_: string, payload: string): void => void heard.push(payload);
+  const connection = await Connection.open((await sharedPostgres()).url(), postgresPorts, { notified });
+  const sql = "select -6 / $1::bigint, $2::text from numbers, pg_notify('news', $1::text)";
+  const divide = (by: string, text: string | null = null) =>
+    connection.call("divide", [by, text], sql).catch(({ code }) => code);
+  const first = await Promise.all([
+    divide("1"),
+    connection.run("listen news; create table numbers as select 1 as n"),
+    divide("2", "Zoë"),
+    connection.rows("select generate_series(1, 2) as n"),
+  ]);
+  const prepared = await Promise.all([divide("0"), divide("3")]);
+  connection.close();
+  assert.deepEqual(first, ["42P01", undefined, [[-3n, "Zoë"]], [{ n: "1" }, { n: "2" }]]);
+  assert.deepEqual(prepared, ["22012", [[-2n, null]]]);
+  assert.deepEqual(heard, ["2", "3"]);
 });
 
 test("bytes come back whole when the database writes them in the escape format", async () => {

@@ -58,6 +58,32 @@ test("postgres: nonsense from the other side ends the connection, and says what 
   }
 });
 
+test("postgres: a malformed binary result ends the connection", async () => {
+  const bigint = message(
+    "T",
+    Buffer.concat([Buffer.from("\0\x01a\0"), Buffer.alloc(6), int(20), Buffer.alloc(8)]),
+  );
+  const cases: [what: string, answer: Buffer[]][] = [
+    ["a row before its columns", [row(int(0))]],
+    ["more values than columns", [COLUMN, TWO_VALUES]],
+    ["a bigint of four bytes", [bigint, row(int(4), int(1))]],
+    ["a column that is cut off", [message("T", Buffer.from("\0\x01a\0"))]],
+  ];
+  for (const [what, answer] of cases) {
+    using server = await listen(async (peer) => {
+      for (const response of [done, Buffer.concat([...answer, ready])]) {
+        await peer.read();
+        await peer.write(response);
+      }
+      await peer.gone();
+    });
+    const connection = await Connection.open(server.url, postgresPorts);
+    const fault = await within(what, connection.callUnprepared("select 1", []).catch(pgFaultOf));
+    connection.close();
+    assert.equal(fault, "not_postgres", what);
+  }
+});
+
 test("postgres: a server that does not prove that it knows the password, or keeps us calculating, is refused", async () => {
   const challenge = (iterations: number) => (nonce: string) =>
     login(11, `r=${nonce}x,s=AAAA,i=${iterations}`);

@@ -16,7 +16,7 @@ export class StreamSocket implements Socket {
 
   constructor(stream: net.Socket) {
     this.#stream = stream;
-    stream.on("data", this.#receive);
+    stream.on("data", this.receive);
     stream.on("end", () => this.#finish("end"));
     stream.on("error", (error) => this.#finish(error));
     stream.on("close", () => this.#finish(closedError()));
@@ -54,13 +54,14 @@ export class StreamSocket implements Socket {
 
   /** Gives up the stream for a TLS handshake. */
   release(): net.Socket {
-    this.#stream.pause().off("data", this.#receive);
+    this.#stream.pause().off("data", this.receive);
     // Plain text that follows the server's consent to TLS goes to the handshake, which fails on it.
     for (const chunk of this.#unread.splice(0).reverse()) this.#stream.unshift(chunk);
     return this.#stream;
   }
 
-  readonly #receive = (chunk: Buffer): void => {
+  /** Takes the stream's next bytes. A stream with `onread` emits no `data`, so its owner calls this. */
+  readonly receive = (chunk: Buffer): void => {
     this.#unread.push(chunk);
     if (this.#wakeReader === null) this.#stream.pause();
     else this.#wake();

@@ -9,7 +9,7 @@
 import { Buffer } from "node:buffer";
 import { MINUTE_MS, SECOND_MS } from "../../../limits.ts";
 import { type Connection, type ConnectionOptions, NO_TIME_LIMIT } from "../../../postgres/connection.ts";
-import { arrayOf, TEXT } from "../../../postgres/arrays.ts";
+import { arrayOf, TEXT } from "../../../postgres/binary/arrays.ts";
 import { isDirect } from "../../../postgres/pooler.ts";
 import type { TimerId } from "../../../runtime/ports.ts";
 import { refuseValue } from "../refusals.ts";

@@ -4,7 +4,7 @@
  * Reads have sessions of their own, so none waits behind a commit that goes to disk.
  */
 import { Buffer } from "node:buffer";
-import { BYTEA, stringArrayOf } from "../../../postgres/arrays.ts";
+import { BYTEA, stringArrayOf } from "../../../postgres/binary/arrays.ts";
 import type { KvKey } from "../../key.ts";
 import type { Atomic, Kv, KvEntry, KvEntryMaybe, KvListOptions, KvListSelector, Reserved } from "../../kv.ts";
 import { boundsOf, decodeKey, encodeKey } from "../key_bytes.ts";

@@ -10,7 +10,7 @@
  */
 import { Buffer } from "node:buffer";
 import { MAX_RESERVATIONS, MINUTE_MS, RESERVATION_WAIT_MS, SECOND_MS } from "../../../limits.ts";
-import { arrayOf, BYTEA, intArrayOf } from "../../../postgres/arrays.ts";
+import { arrayOf, BYTEA, intArrayOf } from "../../../postgres/binary/arrays.ts";
 import type { TimerId } from "../../../runtime/ports.ts";
 import { inTime } from "../../../runtime/waits.ts";
 import type { Session, SessionPorts } from "./session.ts";
@@ -40,7 +40,7 @@ interface Request {
 }
 
 /** A row of the statement `reserve`. `position` counts the requests from 1. */
-type Result = [position: number, granted: 0 | 1, value: Buffer | null, version: string | null];
+type Result = [position: number, granted: 0 | 1, value: Buffer | null, version: bigint | null];
 
 export class Reservations {
   /** See `Kv.reserving`. */

@@ -127,7 +127,7 @@ export async function prepare(connection: Connection, versions: Versions, layout
   await refuseStandby(connection);
   const call = await isDirect(connection) ? await prepareDirect(connection) : await preparePooled(connection);
   const [row] = await call("advance", versions.advanceParameters());
-  versions.record(row![0] as string);
+  versions.record(row![0] as bigint);
   layout.update(await call("layout", []));
   // A call that waited during a failover may be meant for a layout that this server has not reached.
   return (name, values) =>

@@ -7,7 +7,7 @@ import { MAX_VALUE_BYTES } from "../../../limits.ts";
 import { deserializeValue, serializeForPostgres } from "../v8_values.ts";
 
 /** A row of the table, as the reading statements return it. */
-export type Row = [key: Buffer, value: Buffer, version: string];
+export type Row = [key: Buffer, value: Buffer, version: bigint];
 
 const JSON_TEXT = 74, BYTES = 66, SERIALIZED = 86;
 /** Deeper data goes to the serializer, which also takes what holds itself. */
@@ -42,8 +42,8 @@ export function countedBytes(value: unknown, encoded: Buffer): number {
   return serializeForPostgres(value).length;
 }
 
-/** A version as Deno KV shows one: 10 bytes in hex. @param version a `bigint` in decimal */
-export const stampOf = (version: string): string => BigInt(version).toString(16).padStart(20, "0");
+/** A version as Deno KV shows one: 10 bytes in hex. */
+export const stampOf = (version: bigint): string => version.toString(16).padStart(20, "0");
 /** @returns the `bigint` in binary form */
 export const versionOf = (stamp: string): Buffer => Buffer.from(stamp.slice(4), "hex");
 

@@ -20,8 +20,8 @@ import { type CommitRow, parametersOfCommit, parametersOfSteps } from "./paramet
 import type { Versions } from "./versions.ts";
 
 /** Why nothing was written: the results of `commit_steps` (`schema/commit.sql`), and two commits that waited for each other. */
-const CHECK_FAILED = "0", EXISTS = "-1", OVERTAKEN = "-2", BEHIND = "-3", DEADLOCK = "-4";
-const BY_SQLSTATE: Record<string, string> = { PY409: CHECK_FAILED, "40001": OVERTAKEN, "40P01": DEADLOCK };
+const CHECK_FAILED = 0n, EXISTS = -1n, OVERTAKEN = -2n, BEHIND = -3n, DEADLOCK = -4n;
+const BY_SQLSTATE: Record<string, bigint> = { PY409: CHECK_FAILED, "40001": OVERTAKEN, "40P01": DEADLOCK };
 /** Losing so many races in a row is ordinary. After that a commit backs off, and suspects the sequence. */
 const IMMEDIATE_RETRIES = 2;
 const MAX_TRIES = 20, FIRST_BACKOFF_MS = 2, MAX_BACKOFF_MS = 100;
@@ -95,7 +95,7 @@ export class Operation implements Atomic {
     const rows = [...this.#rows.values()].sort((a, b) => a.key < b.key ? -1 : 1);
     for (let tries = 1; tries <= MAX_TRIES; tries++) {
       const assumeNew = tries === 1;
-      let result: string;
+      let result: bigint;
       try {
         const [row] = layout.state === "split"
           ? await writers.call("commit_steps", [
@@ -103,13 +103,13 @@ export class Operation implements Atomic {
             versions.highest,
           ])
           : await writers.call("commit", [...parametersOfCommit(rows), versions.highest]);
-        result = row === undefined ? BEHIND : row[0] as string;
+        result = row === undefined ? BEHIND : row[0] as bigint;
       } catch (error) {
         if (!(error instanceof PgError && error.code in BY_SQLSTATE)) throw this.#faultOf(error);
         result = BY_SQLSTATE[error.code]!;
       }
       if (result === CHECK_FAILED || (result === EXISTS && !assumeNew)) return { ok: false };
-      if (result[0] !== "-") {
+      if (result > 0n) {
         for (const { message, delay } of this.#messages) bells.ring(message, delay);
         return { ok: true, versionstamp: versions.record(result) };
       }

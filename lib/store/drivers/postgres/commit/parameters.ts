@@ -1,6 +1,6 @@
 /** Turns the rows of a commit into the parameters of the two functions in `schema/commit.sql`. */
 import type { Buffer } from "node:buffer";
-import { arrayOf, BYTEA, INT8, intArrayOf, stringArrayOf } from "../../../../postgres/arrays.ts";
+import { arrayOf, BYTEA, INT8, intArrayOf, stringArrayOf } from "../../../../postgres/binary/arrays.ts";
 import { familyOf, type Layout } from "../schema/layout.ts";
 
 /** What a commit does with one key. */

@@ -8,7 +8,7 @@
  * the last commit of this process, and the rows that a commit could not overwrite.
  */
 import type { Buffer } from "node:buffer";
-import { arrayOf, BYTEA } from "../../../../postgres/arrays.ts";
+import { arrayOf, BYTEA } from "../../../../postgres/binary/arrays.ts";
 import type { Parameter } from "../../../../postgres/connection.ts";
 import { stampOf, versionOf } from "../values.ts";
 
@@ -27,15 +27,15 @@ export const ADVANCE_VERSIONS = `select setval('pylota_store.versions', greatest
 
 /** The highest version that this process has been given. */
 export class Versions {
-  #highest: string = stampOf("0");
+  #highest: string = stampOf(0n);
 
   /** As a `bigint` parameter. A commit runs only while the sequence is past it. */
   get highest(): Buffer {
     return versionOf(this.#highest);
   }
 
-  /** @param version a `bigint` in decimal @returns its versionstamp */
-  record(version: string): string {
+  /** @returns its versionstamp */
+  record(version: bigint): string {
     const versionstamp = stampOf(version);
     if (versionstamp > this.#highest) this.#highest = versionstamp;
     return versionstamp;
