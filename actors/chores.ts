@@ -20,6 +20,7 @@ import type { Heartbeat } from "./delivery/scheduling/heartbeat.ts";
 import { endDeleted } from "./delivery/scheduling/make_due.ts";
 import type { Pump } from "./delivery/scheduling/pump.ts";
 import { sweep, type SweepDeps } from "./delivery/scheduling/sweep.ts";
+import { type BackfillDeps, backfillFailures } from "./delivery/history/failures/backfill.ts";
 import type { Notifier } from "./mail/notifier/notifier.ts";
 import type { Owners } from "./outbox/owner.ts";
 import type { Storage } from "./outbox/storage/storage.ts";
@@ -27,6 +28,7 @@ import { OWNER_KINDS } from "./owner_kinds.ts";
 import type { Indexer } from "./search/index/indexer.ts";
 
 export type ChoresDeps =
+  & BackfillDeps
   & Omit<SweepDeps, "recover" | "glance">
   & Omit<Parameters<typeof purgeTenants>[0], "stopping">
   & PaceDeps
@@ -82,6 +84,7 @@ export function registerChores(d: ChoresDeps): Chores {
     .map(([name, chore]): [string, Work<void>] => [name, (run) => chore({ ...d, stopping: run.checkpoint })]);
   const resumable = register({
     ...Object.fromEntries(ofOwners),
+    failure_index: (run) => backfillFailures(d, run),
     search_index: (run) => d.indexer.run(run.checkpoint),
     lines: (run) => d.tender.run(run.checkpoint),
     recoveries: () => d.recoveries.goOn(),

@@ -207,6 +207,7 @@ export function makeSystem(deps: SystemDeps) {
   const scheduleOf = makeScheduleOf(settings.retrySchedule);
   const shared = {
     ...settings,
+    schema: deps.schema,
     background,
     kv,
     committer,
@@ -254,7 +255,6 @@ export function makeSystem(deps: SystemDeps) {
   const poke = () => flow.pump.poke();
   const heartbeat = new Heartbeat({
     ...shared,
-    schema: deps.schema,
     freed() {
       poke();
       chores.resume();
@@ -316,7 +316,6 @@ export function makeSystem(deps: SystemDeps) {
   };
   const chores = registerChores({
     ...pipeline,
-    schema: deps.schema,
     pump: flow.pump,
     owners,
     heartbeat,

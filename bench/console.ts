@@ -5,8 +5,8 @@
  */
 import { createKey } from "../actors/accounts/api_keys.ts";
 import { DEFAULT_POLICY } from "../actors/accounts/tenancy.ts";
-import { attemptWrite, stateWrite } from "../actors/delivery/attempts/attempt_store.ts";
 import { firstWrites } from "../actors/delivery/attempts/first_attempts.ts";
+import { indexedAttemptWrites } from "../actors/delivery/attempts/failure_index.ts";
 import { indexWrites } from "../lib/store/events/event_index.ts";
 import { eventWrites, type StoredEvent } from "../lib/store/events/event_store.ts";
 import { writeAll } from "../lib/store/commit_batch.ts";
@@ -258,10 +258,7 @@ function recorded(endpoint: EndpointId, rows: AttemptRow[]): Write[] {
   const failed = rows.filter(({ status }) => status === "failed");
   return [
     ...firstWrites(endpoint, rows.filter((row) => !failed.includes(row))),
-    ...failed.flatMap((row): Write[] => [
-      attemptWrite(endpoint, row),
-      stateWrite(endpoint, row.event, null, row),
-    ]),
+    ...failed.flatMap((row) => indexedAttemptWrites(undefined, endpoint, null, row)),
   ];
 }
 

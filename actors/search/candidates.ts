@@ -61,24 +61,6 @@ export async function* eventRows(
   }
 }
 
-/** A k-way merge. An event that is in several streams comes once. */
-export async function* merged<T extends Candidate>(
-  streams: readonly (AsyncIterable<T> | Iterable<T>)[],
-  newestFirst = true,
-): AsyncGenerator<T> {
-  const started = await Promise.all(streams.map(async (stream) => {
-    const rest = Symbol.asyncIterator in stream ? stream[Symbol.asyncIterator]() : stream[Symbol.iterator]();
-    return { rest, head: (await rest.next()).value as T | undefined };
-  }));
-  for (let open = started.filter(({ head }) => head !== undefined), last = ""; open.length > 0;) {
-    const first = open.reduce((a, b) => (a.head!.key > b.head!.key) === newestFirst ? a : b);
-    if (first.head!.key !== last) yield first.head!;
-    last = first.head!.key;
-    first.head = (await first.rest.next()).value;
-    if (first.head === undefined) open = open.filter((stream) => stream !== first);
-  }
-}
-
 /**
  * Every event of one owner, oldest first. It reads the tenant's blocks, which commit with their events, so it is complete
  * whatever the search index holds.

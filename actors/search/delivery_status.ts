@@ -35,7 +35,7 @@ export interface EndpointDelivery extends Progress {
 }
 
 export interface StatusDeps extends ProgressDeps {
-  directory: Pick<Directory, "refresh" | "candidates">;
+  directory: Pick<Directory, "refresh" | "candidates" | "endpoint">;
 }
 
 /** So many endpoints share their reads of states. Attempts may need a read each, so fewer endpoints read those at once (F1). */
@@ -104,7 +104,7 @@ async function lastRequest(
 }
 
 /** Of the endpoints in the scopes of an event that the key reaches. */
-const isVisible = ({ level }: Pick<KeyRow, "level">, endpoint: EndpointRow): boolean =>
+export const isVisible = ({ level }: Pick<KeyRow, "level">, endpoint: EndpointRow): boolean =>
   level === "platform" || endpoint.tenant_id !== null || level === "partner" && endpoint.partner_id !== null;
 
 /** False saves the reads. A test goes to its endpoint whatever that subscribes to. */

@@ -17,6 +17,7 @@ import { isFamily } from "../../lib/type_names.ts";
 import { reachesEvent, scopeOf } from "../accounts/reach.ts";
 import type { ListedEvent } from "../delivery/history/list_events.ts";
 import type { TimeWindow } from "../delivery/history/page.ts";
+import type { FailureIndexDeps } from "../delivery/attempts/failure_index.ts";
 import { eventsOfScope, type Names } from "./candidates.ts";
 import { deliveriesOf, type StatusDeps } from "./delivery_status.ts";
 import { tenantsWithId } from "./exact_ids.ts";
@@ -24,8 +25,9 @@ import { type LookupDeps, NameLookup } from "./index/lookup.ts";
 import { ScanScheduler } from "./scan_scheduler.ts";
 import { type Hit, SearchRun, type Strategy } from "./search_run.ts";
 import { findExact, findSimilar, findText, listAll, type Source } from "./strategies.ts";
+import { eventsWithStatus, type StatusFilter, withStatus } from "./status_filter.ts";
 
-export interface SearchDeps extends StatusDeps, LookupDeps {
+export interface SearchDeps extends StatusDeps, LookupDeps, FailureIndexDeps {
   timers: Timers;
   /** Monotonic ms. */
   clock(): number;
@@ -54,6 +56,7 @@ export interface SearchRequest extends TimeWindow {
   owner?: string | undefined;
   identity?: IdentityId | undefined;
   channel?: string | undefined;
+  status?: StatusFilter | undefined;
   limit: number;
   resume?: SearchPosition | undefined;
   /** Whether the client has gone away. */
@@ -81,7 +84,7 @@ export class EventSearch {
 
   /** @throws ApiError 429 when too many scans run */
   async find(request: SearchRequest): Promise<SearchResult> {
-    const { key, text, match, resume } = request, source = this.#sourceOf(request);
+    const { key, text, match, status, resume } = request, source = this.#sourceOf(request);
     const run = new SearchRun({
       kv: this.d.kv,
       clock: this.d.clock,
@@ -97,9 +100,8 @@ export class EventSearch {
     let hasHits = resume?.hasHits ?? false;
     try {
       for (let start = resume?.below ?? "";; start = "") {
-        const stopped = await run.walk(
-          await strategyOf(stage, source, text, rangeOf(request, start), hasHits),
-        );
+        const strategy = await strategyOf(stage, source, text, rangeOf(request, start), hasHits);
+        const stopped = await run.walk(status ? withStatus(this.d, key, status, strategy) : strategy);
         const { hits, scanned } = run;
         hasHits ||= stage !== "text" && hits.length > 0;
         if (stopped !== null) {
@@ -121,7 +123,7 @@ export class EventSearch {
     return deliveriesOf(this.d, key, events);
   }
 
-  #sourceOf({ key, scope, owner, type }: SearchRequest): Source {
+  #sourceOf({ key, scope, owner, type, status }: SearchRequest): Source {
     const { kv } = this.d, lookup = new NameLookup(this.d, scope);
     const name = owner ?? (type === undefined || type === "*" || isFamily(type) ? undefined : type);
     const named: Source["named"] = (names, range) => lookup.find(names, range);
@@ -135,7 +137,13 @@ export class EventSearch {
         (scope.level === "platform" ||
           (scope.level === "tenant" ? row.tenant === scope.tenant : row.partner === scope.partner)),
       named,
-      filtered: (range) => name === undefined ? eventsOfScope(kv, scope, range) : named([name], range),
+      filtered: (range) => {
+        // An owner has few events, and most events succeed: in both cases the index of names is the shorter way.
+        if (status !== undefined && status !== "succeeded" && owner === undefined) {
+          return eventsWithStatus(this.d, { key, scope }, status, range);
+        }
+        return name === undefined ? eventsOfScope(kv, scope, range) : named([name], range);
+      },
     };
   }
 }

@@ -8,8 +8,9 @@ import type { StoredRow } from "../../lib/store/events/event_row.ts";
 import { loadEvent } from "../../lib/store/events/event_store.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
+import { merged } from "../../lib/merged.ts";
 import { isInRange } from "../delivery/history/page.ts";
-import { type Candidate, type Candidates, eventsOfScope, merged, type Names } from "./candidates.ts";
+import { type Candidate, type Candidates, eventsOfScope, type Names } from "./candidates.ts";
 import { eventsWithId } from "./exact_ids.ts";
 import { type Match, SCAN_STEP_ROWS, type Strategy } from "./search_run.ts";
 

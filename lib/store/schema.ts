@@ -13,12 +13,22 @@
  * - A transfer (`transfer/`) is announced in the same row, so every instance learns of it in the same way.
  */
 import { invariant, OperatorError } from "../errors.ts";
-import { GRACEFUL_STOP_MS, MAX_HEARTBEAT_MS, MINUTE_MS, STOP_EXTENSION_MS } from "../limits.ts";
+import {
+  GRACEFUL_STOP_MS,
+  MAX_HEARTBEAT_MS,
+  MINUTE_MS,
+  STOP_EXTENSION_MS,
+} from "../limits.ts";
 import { realTimers, type Timers } from "../runtime/ports.ts";
 import { CONFLICT, retryOnConflict } from "./change.ts";
 import type { Check, Kv } from "./kv.ts";
 import { findRunningRelease, heartbeatsBefore } from "./older_instances.ts";
-import { schemaOfRows, type SchemaRow, schemaRow, storeKeys } from "./rows/store.ts";
+import {
+  schemaOfRows,
+  type SchemaRow,
+  schemaRow,
+  storeKeys,
+} from "./rows/store.ts";
 
 export interface StoreVersion {
   /** 1, 2, 3 … */
@@ -110,7 +120,11 @@ export class Schema {
   readonly #transferBegun = Promise.withResolvers<void>();
   #inTransfer = false;
 
-  private constructor(readonly d: SchemaDeps, row: SchemaRow, versionstamp: string | null) {
+  private constructor(
+    readonly d: SchemaDeps,
+    row: SchemaRow,
+    versionstamp: string | null,
+  ) {
     this.#row = row;
     this.#versionstamp = versionstamp;
   }
@@ -132,21 +146,34 @@ export class Schema {
         throw new StoreInTransferError(transfer.state);
       }
       if (row?.unfinished) throw new UnfinishedStoreError();
-      if (row !== null && row.version > newest) throw new SchemaTooNewError(row.version, newest);
+      if (row !== null && row.version > newest) {
+        throw new SchemaTooNewError(row.version, newest);
+      }
       if (row?.job_shards !== undefined && row.version >= ALWAYS_WRITTEN) {
         return new Schema(d, row, versionstamp);
       }
       if (row !== null && row.version < ALWAYS_WRITTEN) {
         const { release } = d.versions[ALWAYS_WRITTEN - 1]!;
-        const running = await findRunningRelease({ timers: realTimers, ...d }, release);
-        if (running !== null) throw new OlderReleaseRunningError(running, release);
+        const running = await findRunningRelease(
+          { timers: realTimers, ...d },
+          release,
+        );
+        if (running !== null) {
+          throw new OlderReleaseRunningError(running, release);
+        }
       }
-      const made: SchemaRow = row === null ? { version: newest, job_shards: d.jobShards } : {
-        version: Math.max(row.version, ALWAYS_WRITTEN),
-        job_shards: row.job_shards ?? Math.max(d.jobShards, JOB_SHARDS_BEFORE),
-      };
+      const made: SchemaRow = row === null
+        ? { version: newest, job_shards: d.jobShards }
+        : {
+          version: Math.max(row.version, ALWAYS_WRITTEN),
+          job_shards: row.job_shards ??
+            Math.max(d.jobShards, JOB_SHARDS_BEFORE),
+        };
       // Another process may be faster. What is there then is read.
-      await d.kv.atomic().check({ key: storeKeys.schema(), versionstamp }).set(storeKeys.schema(), made)
+      await d.kv.atomic().check({ key: storeKeys.schema(), versionstamp }).set(
+        storeKeys.schema(),
+        made,
+      )
         .commit();
       return CONFLICT;
     });
@@ -155,6 +182,20 @@ export class Schema {
   /** Forms of this version may be written. To be read are those of every version that the release knows. */
   get version(): number {
     return writableVersion(this.#row, this.d.now());
+  }
+
+  /** The version that every instance writes by now, also one whose clock is behind or whose commit was slow. */
+  get versionEverywhere(): number {
+    return writableVersion(this.#row, this.d.now() - SETTLED_AFTER_MS);
+  }
+
+  /** Whether a store of format 8 has all its failures in the index: after the backfill, or since it was created. */
+  get failuresIndexed(): boolean {
+    return this.#row.failures_indexed ?? this.#row.raised_at === undefined;
+  }
+
+  noteFailuresIndexed(): Promise<void> {
+    return this.#note({ failures_indexed: true });
   }
 
   get release(): string {
@@ -169,11 +210,16 @@ export class Schema {
     return this.#row.secrets_checked;
   }
 
+  noteSecretsChecked(digest: string): Promise<void> {
+    return this.#note({ secrets_checked: { digest, at: this.d.now() } });
+  }
+
   /** Does nothing if the row has changed meanwhile. */
-  async noteSecretsChecked(digest: string): Promise<void> {
+  async #note(fields: Partial<SchemaRow>): Promise<void> {
     if (this.#inTransfer) return;
-    const row: SchemaRow = { ...this.#row, secrets_checked: { digest, at: this.d.now() } };
-    await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), row).commit();
+    const row: SchemaRow = { ...this.#row, ...fields };
+    await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), row)
+      .commit();
     await this.refresh();
   }
 
@@ -202,7 +248,9 @@ export class Schema {
     }
     this.#row = row;
     const { version } = this.#row, newest = this.d.versions.length;
-    if (version > newest) this.#outgrown.resolve(new SchemaTooNewError(version, newest));
+    if (version > newest) {
+      this.#outgrown.resolve(new SchemaTooNewError(version, newest));
+    }
   }
 
   /** Raises the version by one, if there is a next one and no instance lives that does not know it. */
@@ -211,8 +259,13 @@ export class Schema {
     if (next === undefined || this.version < this.#row.version) return;
     if ((await heartbeatsBefore(this.d.kv, next.release)).length > 0) return;
     if (this.#inTransfer) return; // the row must keep saying so
-    const raised: SchemaRow = { ...this.#row, version: next.version, raised_at: this.d.now() };
-    await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), raised).commit();
+    const raised: SchemaRow = {
+      ...this.#row,
+      version: next.version,
+      raised_at: this.d.now(),
+    };
+    await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), raised)
+      .commit();
     await this.refresh();
   }
 }

@@ -19,7 +19,13 @@ import type { Log } from "../../lib/runtime/log.ts";
 import type { Metrics } from "../../lib/runtime/metrics.ts";
 import type { Random, Sandbox, Timers } from "../../lib/runtime/ports.ts";
 import type { SideWork } from "../../lib/runtime/workers/side_work.ts";
-import type { EndpointId, EventKey, Id, Ids, PartnerId } from "../../lib/ids.ts";
+import type {
+  EndpointId,
+  EventKey,
+  Id,
+  Ids,
+  PartnerId,
+} from "../../lib/ids.ts";
 import type { GuardedHttp } from "../../lib/http/guarded_http.ts";
 import type { Jobs } from "../../lib/store/jobs.ts";
 import type { Sealer } from "../../lib/runtime/seal.ts";
@@ -38,8 +44,14 @@ import type { Listeners } from "../../actors/delivery/listeners/listeners.ts";
 import type { Lanes } from "../../actors/delivery/scheduling/lanes.ts";
 import type { History } from "../../actors/delivery/history/history.ts";
 import type { Backlog } from "../../actors/delivery/operator/backlog.ts";
-import type { CancelChoice, Cancelled } from "../../actors/delivery/operator/cancel.ts";
-import type { Example, Tested } from "../../actors/delivery/operator/test_delivery.ts";
+import type {
+  CancelChoice,
+  Cancelled,
+} from "../../actors/delivery/operator/cancel.ts";
+import type {
+  Example,
+  Tested,
+} from "../../actors/delivery/operator/test_delivery.ts";
 import type { EndpointTrace } from "../../actors/delivery/operator/trace.ts";
 import type { Tried } from "../../actors/delivery/operator/try_transformation.ts";
 import type { Doctor } from "../../actors/doctor/doctor.ts";
@@ -94,13 +106,21 @@ export interface Deliveries {
    * Sends one test now, with the example if there is one, and returns the attempt. `extra` writes (audit rows)
    * join its commit.
    */
-  test(endpoint: EndpointId, extra: Write[], example?: Example): Promise<Tested>;
+  test(
+    endpoint: EndpointId,
+    extra: Write[],
+    example?: Example,
+  ): Promise<Tested>;
   /** Runs code on the endpoint's last events. Changes nothing. */
   tryOut(endpoint: EndpointId, code: string): Promise<Tried[]>;
   /** Counts which of its scope's last events such an endpoint would receive. */
   tryFilter(endpoint: Receiver): Promise<FilterTried>;
   /** Queues a replay. Throws `invalid_request` over 1,000 events. `extra` as above. */
-  replay(endpoint: EndpointId, selection: Selection, extra: Write[]): Promise<{ queued: number }>;
+  replay(
+    endpoint: EndpointId,
+    selection: Selection,
+    extra: Write[],
+  ): Promise<{ queued: number }>;
   /** What a replay would queue now: each event with the number of its first attempt. Changes nothing. */
   previewReplay(
     endpoint: EndpointId,
@@ -112,7 +132,10 @@ export interface Deliveries {
    */
   redrive(id: Id<"deadLetter">, extra: Write[]): Promise<DeadLetter | null>;
   /** What became of an event at each endpoint that `shown` lets through, and what comes next. */
-  trace(event: StoredEvent, shown: (endpoint: EndpointRow) => boolean): Promise<EndpointTrace[]>;
+  trace(
+    event: StoredEvent,
+    shown: (endpoint: EndpointRow) => boolean,
+  ): Promise<EndpointTrace[]>;
   /** Puts jobs back in line that were parked while a partner was suspended or an endpoint paused. */
   unpark(whose: PartnerId | EndpointId): Promise<unknown>;
   /** Makes due what waits for a throttle that was lifted, or for a rate that has changed. */
@@ -120,11 +143,19 @@ export interface Deliveries {
   /** The same for the endpoints of a tenant whose `endpoint_max_per_second` has changed. */
   wakeTenant(tenant: TenantRow): Promise<void>;
   /** Ends what waits for an endpoint, each delivery with a dead row. `extra` as above. */
-  cancel(endpoint: EndpointId, choice: CancelChoice, extra: Write[]): Promise<Cancelled>;
+  cancel(
+    endpoint: EndpointId,
+    choice: CancelChoice,
+    extra: Write[],
+  ): Promise<Cancelled>;
   /** What `cancel` would end now. Changes nothing. */
   previewCancel(endpoint: EndpointId, choice: CancelChoice): Promise<Cancelled>;
   /** Lets the owner of an event go on without it. False: it holds up nothing. Throws `invalid_state`. `extra` as above. */
-  skip(endpoint: EndpointRow, event: StoredEvent, extra: Write[]): Promise<boolean>;
+  skip(
+    endpoint: EndpointRow,
+    event: StoredEvent,
+    extra: Write[],
+  ): Promise<boolean>;
   /** Called after a change of an endpoint that may let go what waits in its lines. */
   tend(endpoint: EndpointId): void;
   /** Resolves when every instance appends by an order that has just begun. */
@@ -144,7 +175,7 @@ export interface Services {
   isDelivering: boolean;
   kv: Kv;
   /** Which forms of rows may be written. Undefined where no other release can run on the store. */
-  schema: Pick<Schema, "version"> | undefined;
+  schema: Pick<Schema, "version" | "failuresIndexed"> | undefined;
   committer: Committer;
   owners: Owners;
   /** Wakes background tasks ahead of their schedule, and tells how they are doing. */
@@ -162,7 +193,10 @@ export interface Services {
   metrics: Metrics;
   sealer: Pick<Sealer, "seal" | "open">;
   /** Judges a URL when an endpoint is created or changed. */
-  guard: Pick<GuardedHttp, "check" | "tlsFailing" | "whyNoTls" | "network" | "ownFaults">;
+  guard: Pick<
+    GuardedHttp,
+    "check" | "tlsFailing" | "whyNoTls" | "network" | "ownFaults"
+  >;
   /** What this instance knows of endpoints and erased events. */
   directory: Pick<Directory, "invalidate" | "refresh" | "endpoint">;
   deliveries: Deliveries;
@@ -177,7 +211,10 @@ export interface Services {
   /** What was sent to endpoints, and what came back. */
   exchanges: Pick<Exchanges, "of" | "latest" | "erase">;
   /** Where many deliveries stand, and counts of attempts. */
-  history: Pick<History, "endpointsOf" | "progressAt" | "counts">;
+  history: Pick<
+    History,
+    "endpointsOf" | "progressAt" | "candidatesAt" | "counts"
+  >;
   /** Erases the payloads of an event or an owner. */
   erasures: Pick<System["erasures"], "eraseEvent" | "eraseOwner">;
   /** Finds events by an id or by text. */
@@ -243,10 +280,18 @@ export type ServiceParts = Pick<
 
 export function servicesOf(system: System, parts: ServiceParts): Services {
   const { firstKey: key, keyPepper: pepper, keyMode: mode } = parts.config;
-  const first = key && { lookup: key.lookup, make: () => firstKey({ ...system, pepper, mode }, key) };
+  const first = key &&
+    {
+      lookup: key.lookup,
+      make: () => firstKey({ ...system, pepper, mode }, key),
+    };
   return {
     ...system,
     ...parts,
-    keyCache: makeKeyCache({ ...system, first, matched: parts.config.keyMatched }),
+    keyCache: makeKeyCache({
+      ...system,
+      first,
+      matched: parts.config.keyMatched,
+    }),
   };
 }

@@ -1,14 +1,31 @@
 /** Lists, cursors, the delivery log and events. */
 import assert from "node:assert/strict";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
-import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
+import {
+  eventWrites,
+  type StoredEvent,
+} from "../../lib/store/events/event_store.ts";
 import { writeAll } from "../../lib/store/commit_batch.ts";
-import { type EndpointId, type EventKey, firstAttemptId, type TenantId, ulidFrom } from "../../lib/ids.ts";
+import {
+  type EndpointId,
+  type EventKey,
+  firstAttemptId,
+  type TenantId,
+  ulidFrom,
+} from "../../lib/ids.ts";
 import { attemptKeys, type AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import { HOUR_MS, MAX_FIRST_LAG_MS, SECOND_MS } from "../../lib/limits.ts";
 import { changeEvent } from "../support/rows.ts";
-import { type Api, type Json, refused, URL_OK, withApi, world } from "./support.ts";
+import { storeAttempt } from "../support/store_attempt.ts";
+import {
+  type Api,
+  type Json,
+  refused,
+  URL_OK,
+  withApi,
+  world,
+} from "./support.ts";
 
 /** Appends events to custom owners a and b in turn, a second apart. */
 async function appended(api: Api, tenant: TenantId, count: number) {
@@ -17,12 +34,21 @@ async function appended(api: Api, tenant: TenantId, count: number) {
     api.now += SECOND_MS;
     const owner = { kind: "custom" as const, tenant, id: i % 2 ? "b" : "a" };
     const type = i % 3 ? "order.placed" : "order.paid";
-    made.push(await api.services.owners.run(owner, (tx) => tx.append({ type, data: { n: i } })));
+    made.push(
+      await api.services.owners.run(
+        owner,
+        (tx) => tx.append({ type, data: { n: i } }),
+      ),
+    );
   }
   return made;
 }
 
-async function attempts(api: Api, endpoint: EndpointId, count: number): Promise<AttemptRow[]> {
+async function attempts(
+  api: Api,
+  endpoint: EndpointId,
+  count: number,
+): Promise<AttemptRow[]> {
   const rows: AttemptRow[] = [];
   for (let i = 0; i < count; i++) {
     api.now += SECOND_MS;
@@ -42,14 +68,15 @@ async function attempts(api: Api, endpoint: EndpointId, count: number): Promise<
       next_attempt_at: null,
       created_at: api.now,
     };
-    await api.kv.set(attemptKeys.attempt(endpoint, row.id), row);
+    await storeAttempt(api.kv, endpoint, row);
     rows.push(row);
   }
   return rows;
 }
 
 function eventOf(api: Api, tenant: TenantId, n: number): StoredEvent {
-  const key = api.services.ids.ulid() as EventKey, id = `evt_${key}` as StoredEvent["id"];
+  const key = api.services.ids.ulid() as EventKey,
+    id = `evt_${key}` as StoredEvent["id"];
   const scope = { tenant, partner: null, identity: null, about: null };
   const body = new TextEncoder().encode("{}");
   return {
@@ -66,15 +93,26 @@ function eventOf(api: Api, tenant: TenantId, n: number): StoredEvent {
 }
 
 const endpoint = async (api: Api, key: string): Promise<EndpointId> =>
-  (await api.call("POST", "/v1/webhooks", { key, body: { url: URL_OK, events: ["*"] } })).body.id;
+  (await api.call("POST", "/v1/webhooks", {
+    key,
+    body: { url: URL_OK, events: ["*"] },
+  })).body.id;
 
 /** Follows cursors to the end. */
-async function all(api: Api, key: string, path: string): Promise<{ ids: string[]; pages: number }> {
+async function all(
+  api: Api,
+  key: string,
+  path: string,
+): Promise<{ ids: string[]; pages: number }> {
   const ids: string[] = [];
   let cursor: string | null = null, pages = 0;
   do {
     const glue = path.includes("?") ? "&" : "?";
-    const answer = await api.call("GET", cursor === null ? path : `${path}${glue}cursor=${cursor}`, { key });
+    const answer = await api.call(
+      "GET",
+      cursor === null ? path : `${path}${glue}cursor=${cursor}`,
+      { key },
+    );
     assert.equal(answer.status, 200, answer.text);
     ids.push(...answer.body.data.map((row: Json) => row.id));
     cursor = answer.body.next_cursor;
@@ -100,9 +138,15 @@ Deno.test(
     }
     const partners: string[] = []; // each has a row of its own
     for (const name of ["a", "b", "c", "d", "e", "f"]) {
-      partners.unshift((await api.call("POST", "/v1/partners", { key, body: { name } })).body.id);
+      partners.unshift(
+        (await api.call("POST", "/v1/partners", { key, body: { name } })).body
+          .id,
+      );
     }
-    assert.deepEqual((await all(api, key, "/v1/partners?limit=4")).ids.slice(0, 6), partners);
+    assert.deepEqual(
+      (await all(api, key, "/v1/partners?limit=4")).ids.slice(0, 6),
+      partners,
+    );
   }),
 );
 
@@ -116,8 +160,15 @@ Deno.test(
     const one = await api.call("GET", path, { key });
     await attempts(api, id, 1);
     await api.kv.delete(attemptKeys.attempt(id, rows[4]!.id)); // the very row the cursor names
-    const two = await api.call("GET", `${path}&cursor=${one.body.next_cursor}`, { key });
-    assert.deepEqual(two.body.data.map((row: Json) => row.id), [rows[3]!.id, rows[2]!.id]);
+    const two = await api.call(
+      "GET",
+      `${path}&cursor=${one.body.next_cursor}`,
+      { key },
+    );
+    assert.deepEqual(two.body.data.map((row: Json) => row.id), [
+      rows[3]!.id,
+      rows[2]!.id,
+    ]);
   }),
 );
 
@@ -128,36 +179,59 @@ Deno.test(
     const id = await endpoint(api, key), other = await endpoint(api, key);
     await attempts(api, id, 5);
     await attempts(api, other, 5);
-    const path = (of: string, query = "") => `/v1/webhooks/${of}/deliveries?limit=2${query}`;
-    const { body } = await api.call("GET", path(id, "&event_type=message.sent&before=2027-01-01T00:00:00Z"), {
-      key,
-    });
-    const plain = (await api.call("GET", path(id), { key })).body.next_cursor as string;
+    const path = (of: string, query = "") =>
+      `/v1/webhooks/${of}/deliveries?limit=2${query}`;
+    const { body } = await api.call(
+      "GET",
+      path(id, "&event_type=message.sent&before=2027-01-01T00:00:00Z"),
+      {
+        key,
+      },
+    );
+    const plain = (await api.call("GET", path(id), { key })).body
+      .next_cursor as string;
     assert.equal(body.next_cursor, null);
     const middle = plain.length >> 1;
-    const flipped = plain.slice(0, middle) + (plain[middle] === "A" ? "B" : "A") + plain.slice(middle + 1);
-    const table: [reason: string, path: string, cursor: string, key: string][] = [
-      ["another endpoint", path(other), plain, key],
-      ["another filter", path(id, "&status=failed"), plain, key],
-      ["another key", path(id), plain, (await api.key()).secret],
-      ["another operation", "/v1/webhooks?limit=2", plain, key],
-      ["changed", path(id), flipped, key],
-      ["cut", path(id), plain.slice(0, -1), key],
-      ["padded", path(id), `${plain}A`, key],
-      ["no cursor at all", path(id), "hello", key],
-      ["empty", path(id), "", key],
-    ];
+    const flipped = plain.slice(0, middle) +
+      (plain[middle] === "A" ? "B" : "A") + plain.slice(middle + 1);
+    const table: [reason: string, path: string, cursor: string, key: string][] =
+      [
+        ["another endpoint", path(other), plain, key],
+        ["another filter", path(id, "&status=failed"), plain, key],
+        ["another key", path(id), plain, (await api.key()).secret],
+        ["another operation", "/v1/webhooks?limit=2", plain, key],
+        ["changed", path(id), flipped, key],
+        ["cut", path(id), plain.slice(0, -1), key],
+        ["padded", path(id), `${plain}A`, key],
+        ["no cursor at all", path(id), "hello", key],
+        ["empty", path(id), "", key],
+      ];
     for (const [reason, at, cursor, by] of table) {
-      const answer = await api.call("GET", `${at}&cursor=${encodeURIComponent(cursor)}`, { key: by });
+      const answer = await api.call(
+        "GET",
+        `${at}&cursor=${encodeURIComponent(cursor)}`,
+        { key: by },
+      );
       assert.equal(answer.status, 400, reason);
       refused(answer, 400, "invalid_request", ["cursor"]);
     }
-    const limit = await api.call("GET", `/v1/webhooks/${id}/deliveries?limit=3&cursor=${plain}`, { key });
+    const limit = await api.call(
+      "GET",
+      `/v1/webhooks/${id}/deliveries?limit=3&cursor=${plain}`,
+      { key },
+    );
     assert.equal(limit.status, 200, "the page size may change");
     api.now += 24 * HOUR_MS - 1;
-    assert.equal((await api.call("GET", `${path(id)}&cursor=${plain}`, { key })).status, 200);
+    assert.equal(
+      (await api.call("GET", `${path(id)}&cursor=${plain}`, { key })).status,
+      200,
+    );
     api.now += 1;
-    refused(await api.call("GET", `${path(id)}&cursor=${plain}`, { key }), 410, "cursor_expired");
+    refused(
+      await api.call("GET", `${path(id)}&cursor=${plain}`, { key }),
+      410,
+      "cursor_expired",
+    );
   }),
 );
 
@@ -171,13 +245,20 @@ Deno.test(
     // A first attempt's id has its event's time, which may be up to 3 s earlier.
     const early = firstAttemptId(
       id,
-      ulidFrom(rows[4]!.created_at - MAX_FIRST_LAG_MS, new Uint8Array(10)) as EventKey,
+      ulidFrom(
+        rows[4]!.created_at - MAX_FIRST_LAG_MS,
+        new Uint8Array(10),
+      ) as EventKey,
     );
     await api.kv.delete(attemptKeys.attempt(id, rows[4]!.id));
     rows[4] = { ...rows[4]!, id: early };
-    await api.kv.set(attemptKeys.attempt(id, early), rows[4]);
-    const time = (i: number) => encodeURIComponent(new Date(rows[i]!.created_at).toISOString());
-    const table: [query: string, wanted: (row: AttemptRow, i: number) => boolean][] = [
+    await storeAttempt(api.kv, id, rows[4]);
+    const time = (i: number) =>
+      encodeURIComponent(new Date(rows[i]!.created_at).toISOString());
+    const table: [
+      query: string,
+      wanted: (row: AttemptRow, i: number) => boolean,
+    ][] = [
       ["status=dead", (row) => row.status === "dead"],
       ["event_type=message.sent", (row) => row.event_type === "message.sent"],
       ["event_type=message.*", () => true],
@@ -191,26 +272,46 @@ Deno.test(
       [`after=${time(9)}&before=${time(2)}`, () => false],
     ];
     for (const [query, wanted] of table) {
-      const { ids } = await all(api, key, `/v1/webhooks/${id}/deliveries?limit=2&${query}`);
-      assert.deepEqual(ids, rows.filter(wanted).map((row) => row.id).sort().reverse(), query);
+      const { ids } = await all(
+        api,
+        key,
+        `/v1/webhooks/${id}/deliveries?limit=2&${query}`,
+      );
+      assert.deepEqual(
+        ids,
+        rows.filter(wanted).map((row) => row.id).sort().reverse(),
+        query,
+      );
     }
     for (
-      const [query, path] of [["status=ok", "status"], ["after=yesterday", "after"], [
+      const [query, path] of [["status=ok", "status"], [
+        "after=yesterday",
+        "after",
+      ], [
         "event_id=%00",
         "event_id",
       ]]
     ) {
       refused(
-        await api.call("GET", `/v1/webhooks/${id}/deliveries?${query}`, { key }),
+        await api.call("GET", `/v1/webhooks/${id}/deliveries?${query}`, {
+          key,
+        }),
         400,
         "invalid_request",
         [path!],
       );
     }
-    refused(await api.call("POST", `/v1/webhooks/${id}/test`, { key }), 404, "webhook_not_found");
+    refused(
+      await api.call("POST", `/v1/webhooks/${id}/test`, { key }),
+      404,
+      "webhook_not_found",
+    );
     const replay = { event_ids: [rows[0]!.event_id] };
     refused(
-      await api.call("POST", `/v1/webhooks/${id}/replay`, { key, body: replay }),
+      await api.call("POST", `/v1/webhooks/${id}/replay`, {
+        key,
+        body: replay,
+      }),
       404,
       "webhook_not_found",
     );
@@ -229,7 +330,11 @@ Deno.test(
       if (i % 4 < 3) commits[i % 4]!.push(event);
       else {
         const { type, identity, owner } = event;
-        await api.kv.set(eventKeys.eventOfTenant(lone, event.key), { type, identity, owner });
+        await api.kv.set(eventKeys.eventOfTenant(lone, event.key), {
+          type,
+          identity,
+          owner,
+        });
       }
     }
     for (const events of commits) {
@@ -244,12 +349,23 @@ Deno.test(
     }
     const newest = made.map(({ id }) => id).reverse();
     for (const limit of [1, 7, 59, 60, 61]) {
-      const { ids, pages } = await all(api, key, `/v1/tenants/${lone}/events?limit=${limit}`);
+      const { ids, pages } = await all(
+        api,
+        key,
+        `/v1/tenants/${lone}/events?limit=${limit}`,
+      );
       assert.deepEqual(ids, newest, `limit ${limit}`);
       assert.equal(pages, Math.ceil(60 / limit), `limit ${limit}`);
     }
-    const some = await all(api, key, `/v1/tenants/${lone}/events?limit=2&owner_id=o3`);
-    assert.deepEqual(some.ids, made.filter(({ owner }) => owner === "o3").map(({ id }) => id).reverse());
+    const some = await all(
+      api,
+      key,
+      `/v1/tenants/${lone}/events?limit=2&owner_id=o3`,
+    );
+    assert.deepEqual(
+      some.ids,
+      made.filter(({ owner }) => owner === "o3").map(({ id }) => id).reverse(),
+    );
   }),
 );
 
@@ -258,7 +374,8 @@ Deno.test(
   withApi(async (api) => {
     const { lone, loneKey: key } = await world(api);
     const made = await appended(api, lone, 12);
-    const time = (i: number) => encodeURIComponent(new Date(made[i]!.occurred_at).toISOString());
+    const time = (i: number) =>
+      encodeURIComponent(new Date(made[i]!.occurred_at).toISOString());
     const identity = `idn_${made[0]!.key}`;
     const table: [query: string, wanted: (i: number) => boolean][] = [
       ["", () => true],
@@ -270,10 +387,20 @@ Deno.test(
       [`since=${time(7)}&until=${time(3)}`, () => false],
     ];
     for (const [query, wanted] of table) {
-      const { ids } = await all(api, key, `/v1/tenants/${lone}/events?limit=2${query && `&${query}`}`);
-      assert.deepEqual(ids, made.filter((_, i) => wanted(i)).map((event) => event.id).reverse(), query);
+      const { ids } = await all(
+        api,
+        key,
+        `/v1/tenants/${lone}/events?limit=2${query && `&${query}`}`,
+      );
+      assert.deepEqual(
+        ids,
+        made.filter((_, i) => wanted(i)).map((event) => event.id).reverse(),
+        query,
+      );
     }
-    const [row] = (await api.call("GET", `/v1/tenants/${lone}/events?limit=1`, { key })).body.data;
+    const [row] =
+      (await api.call("GET", `/v1/tenants/${lone}/events?limit=1`, { key }))
+        .body.data;
     assert.deepEqual(row, {
       id: made[11]!.id,
       event_id: null,
@@ -295,7 +422,9 @@ Deno.test(
   withApi(async (api) => {
     const { lone, loneKey, p } = await world(api);
     const [event] = await appended(api, lone, 1);
-    const answer = await api.call("GET", `/v1/events/${event!.id}`, { key: loneKey });
+    const answer = await api.call("GET", `/v1/events/${event!.id}`, {
+      key: loneKey,
+    });
     assert.equal(answer.status, 200);
     assert.equal(
       answer.text,
@@ -304,26 +433,51 @@ Deno.test(
       }","type":"order.paid","api_version":"2026-10-01","occurred_at":"2026-10-09T12:00:01.000Z",` +
         `"tenant_id":"${lone}","identity_id":null,"sequence":1,"data":{"n":0}}`,
     );
-    assert.equal(answer.headers.get("content-type"), "application/json; charset=utf-8");
+    assert.equal(
+      answer.headers.get("content-type"),
+      "application/json; charset=utf-8",
+    );
 
     const event_id = api.services.ids.next("event");
     const append = (tenant: TenantId) =>
       api.services.owners.run(
         { kind: "custom", tenant, id: "x" },
-        (tx) => tx.append({ type: "order.paid", data: { of: tenant }, event_id }),
+        (tx) =>
+          tx.append({ type: "order.paid", data: { of: tenant }, event_id }),
       );
     await append(p.tenant);
-    refused(await api.call("GET", `/v1/events/${event_id}`, { key: loneKey }), 404, "event_not_found");
+    refused(
+      await api.call("GET", `/v1/events/${event_id}`, { key: loneKey }),
+      404,
+      "event_not_found",
+    );
     const { id } = await append(lone);
-    const mine = await api.call("GET", `/v1/events/${event_id}`, { key: loneKey });
-    assert.deepEqual([mine.body.id, mine.body.data.of], [id, lone], "the same id in two tenants");
-    const theirs = await api.call("GET", `/v1/events/${event_id}`, { key: p.tenantKey });
+    const mine = await api.call("GET", `/v1/events/${event_id}`, {
+      key: loneKey,
+    });
+    assert.deepEqual(
+      [mine.body.id, mine.body.data.of],
+      [id, lone],
+      "the same id in two tenants",
+    );
+    const theirs = await api.call("GET", `/v1/events/${event_id}`, {
+      key: p.tenantKey,
+    });
     assert.equal(theirs.body.data.of, p.tenant);
 
     await changeEvent(api.kv, event!.key, { body: null });
-    refused(await api.call("GET", `/v1/events/${event!.id}`, { key: loneKey }), 404, "event_not_found");
-    const list = await api.call("GET", `/v1/tenants/${lone}/events`, { key: loneKey });
-    assert.deepEqual(list.body.data.map((shown: Json) => shown.erased), [false, true]);
+    refused(
+      await api.call("GET", `/v1/events/${event!.id}`, { key: loneKey }),
+      404,
+      "event_not_found",
+    );
+    const list = await api.call("GET", `/v1/tenants/${lone}/events`, {
+      key: loneKey,
+    });
+    assert.deepEqual(list.body.data.map((shown: Json) => shown.erased), [
+      false,
+      true,
+    ]);
   }),
 );
 
@@ -334,13 +488,29 @@ Deno.test(
     const append = (id: typeof identity) =>
       api.services.owners.run(
         { kind: "mailbox", tenant: p.tenant, id },
-        (tx) => tx.append({ type: "identity.resumed", data: { identity_id: id }, identity: id }),
+        (tx) =>
+          tx.append({
+            type: "identity.resumed",
+            data: { identity_id: id },
+            identity: id,
+          }),
       );
-    const other = await append(await api.identity(p.tenant)), own = await append(identity);
-    const list = await api.call("GET", `/v1/tenants/${p.tenant}/events`, { key: identityKey });
+    const other = await append(await api.identity(p.tenant)),
+      own = await append(identity);
+    const list = await api.call("GET", `/v1/tenants/${p.tenant}/events`, {
+      key: identityKey,
+    });
     assert.deepEqual(list.body.data.map((row: Json) => row.id), [own.id]);
-    assert.equal((await api.call("GET", `/v1/events/${own.id}`, { key: identityKey })).status, 200);
-    refused(await api.call("GET", `/v1/events/${other.id}`, { key: identityKey }), 404, "event_not_found");
+    assert.equal(
+      (await api.call("GET", `/v1/events/${own.id}`, { key: identityKey }))
+        .status,
+      200,
+    );
+    refused(
+      await api.call("GET", `/v1/events/${other.id}`, { key: identityKey }),
+      404,
+      "event_not_found",
+    );
   }),
 );
 
@@ -349,16 +519,27 @@ Deno.test(
   withApi(async (api) => {
     const { lone, loneKey: key } = await world(api);
     const made = await appended(api, lone, 3);
-    const { body: { id } } = await api.call("POST", `/v1/tenants/${lone}/webhooks`, {
-      key,
-      body: { url: URL_OK, events: ["*"] },
-    });
-    const replay = (body: Json) => api.call("POST", `/v1/webhooks/${id}/replay`, { key, body });
+    const { body: { id } } = await api.call(
+      "POST",
+      `/v1/tenants/${lone}/webhooks`,
+      {
+        key,
+        body: { url: URL_OK, events: ["*"] },
+      },
+    );
+    const replay = (body: Json) =>
+      api.call("POST", `/v1/webhooks/${id}/replay`, { key, body });
     const since = "2026-10-09T12:00:02Z", until = "2026-10-09T12:00:09Z";
     const byIds = await replay({ event_ids: [made[0]!.id, made[2]!.id] });
-    assert.deepEqual([byIds.status, byIds.body], [202, { queued: 2 }], byIds.text);
+    assert.deepEqual(
+      [byIds.status, byIds.body],
+      [202, { queued: 2 }],
+      byIds.text,
+    );
     assert.deepEqual((await replay({ since, until })).body, { queued: 2 });
-    assert.deepEqual((await replay({ since, until, status: "dead" })).body, { queued: 0 });
+    assert.deepEqual((await replay({ since, until, status: "dead" })).body, {
+      queued: 0,
+    });
     const table: [body: Json, paths: string[]][] = [
       [{}, ["event_ids"]],
       [{ event_ids: [] }, ["event_ids"]],
@@ -369,17 +550,34 @@ Deno.test(
       [{ since, until, status: "ok" }, ["status"]],
       [{ since, until, all: true }, ["all"]],
     ];
-    for (const [body, paths] of table) refused(await replay(body), 400, "invalid_request", paths);
+    for (const [body, paths] of table) {
+      refused(await replay(body), 400, "invalid_request", paths);
+    }
     const [row] = await attempts(api, id, 1);
     await api.kv.set(attemptKeys.attempt(id, row!.id), {
       ...row,
       event: made[1]!.key,
       event_id: made[1]!.id,
     });
-    const again = await api.call("POST", `/v1/webhooks/${id}/deliveries/${row!.id}/redeliver`, { key });
-    assert.deepEqual([again.status, again.body], [202, { queued: 1 }], again.text);
-    const audit = await api.call("GET", "/v1/audit-events?action=webhook.replayed", { key });
-    assert.ok(audit.body.data.length >= 2 && audit.body.data.every((entry: Json) => entry.subject === id));
+    const again = await api.call(
+      "POST",
+      `/v1/webhooks/${id}/deliveries/${row!.id}/redeliver`,
+      { key },
+    );
+    assert.deepEqual(
+      [again.status, again.body],
+      [202, { queued: 1 }],
+      again.text,
+    );
+    const audit = await api.call(
+      "GET",
+      "/v1/audit-events?action=webhook.replayed",
+      { key },
+    );
+    assert.ok(
+      audit.body.data.length >= 2 &&
+        audit.body.data.every((entry: Json) => entry.subject === id),
+    );
   }),
 );
 
@@ -387,26 +585,43 @@ Deno.test(
   "audit: whoever replays, tests or cancels deliveries is in the trail",
   withApi(async (api) => {
     const { lone, loneKey: key } = await world(api);
-    const { body: { id } } = await api.call("POST", `/v1/tenants/${lone}/webhooks`, {
-      key,
-      body: { url: URL_OK, events: ["*"] },
-    });
+    const { body: { id } } = await api.call(
+      "POST",
+      `/v1/tenants/${lone}/webhooks`,
+      {
+        key,
+        body: { url: URL_OK, events: ["*"] },
+      },
+    );
     const [event] = await appended(api, lone, 1), path = `/v1/webhooks/${id}`;
     const test = await api.call("POST", `${path}/test`, { key });
     const asked: [path: string, body: Json, action: string][] = [
       ["replay", { event_ids: [event!.id] }, "webhook.replayed"],
-      [`deliveries/${test.body.id}/redeliver`, undefined, "webhook.redelivered"],
+      [
+        `deliveries/${test.body.id}/redeliver`,
+        undefined,
+        "webhook.redelivered",
+      ],
       ["cancellations", {}, "webhook.deliveries_cancelled"],
     ];
     for (const [what, body] of asked) {
-      const { status, text } = await api.call("POST", `${path}/${what}`, { key, body });
+      const { status, text } = await api.call("POST", `${path}/${what}`, {
+        key,
+        body,
+      });
       assert.equal(status, 202, text);
     }
-    const { body: { data } } = await api.call("GET", "/v1/audit-events", { key });
+    const { body: { data } } = await api.call("GET", "/v1/audit-events", {
+      key,
+    });
     const about = data.filter(({ subject }: Json) => subject === id);
     assert.deepEqual(
       about.map(({ action }: Json) => action).sort(),
-      ["webhook.created", "webhook.tested", ...asked.map(([, , action]) => action)].sort(),
+      [
+        "webhook.created",
+        "webhook.tested",
+        ...asked.map(([, , action]) => action),
+      ].sort(),
     );
     assert.equal(new Set(about.map(({ key_id }: Json) => key_id)).size, 1);
     assert.match(about[0].key_id, /^key_/);

@@ -4,6 +4,7 @@ import type { EventKey } from "../../lib/ids.ts";
 import { attemptKeys, type AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { eventKeys, type EventRow } from "../../lib/store/rows/events.ts";
 import { type ApiOptions, URL_OK, withApi, world } from "../api/support.ts";
+import { storeAttempt } from "../support/store_attempt.ts";
 import { signedIn } from "./support.ts";
 
 const EVIL = `</pre><script>alert(1)</script> "quoted" ${"x".repeat(500)}`;
@@ -25,27 +26,51 @@ Deno.test(
   "deliveries: an attempt shows the address that was dialled then, the receiver's words as text, and no secret",
   withApi(async (api) => {
     const { loneKey, lone } = await world(api);
-    const { body: made } = await api.call("POST", `/v1/tenants/${lone}/webhooks`, {
-      key: loneKey,
-      body: { url: URL_OK, events: ["*"], headers: { authorization: "Bearer abc" } },
+    const { body: made } = await api.call(
+      "POST",
+      `/v1/tenants/${lone}/webhooks`,
+      {
+        key: loneKey,
+        body: {
+          url: URL_OK,
+          events: ["*"],
+          headers: { authorization: "Bearer abc" },
+        },
+      },
+    );
+    const visitor = await signedIn(api, loneKey),
+      base = `/console/endpoints/${made.id}`;
+    const { location } = await visitor.post(`${base}/test`, {
+      once: api.services.ids.ulid(),
     });
-    const visitor = await signedIn(api, loneKey), base = `/console/endpoints/${made.id}`;
-    const { location } = await visitor.post(`${base}/test`, { once: api.services.ids.ulid() });
     api.now += 60_000;
     const moved = "https://new.example.com/in";
-    await api.call("PATCH", `/v1/webhooks/${made.id}`, { key: loneKey, body: { url: moved } });
+    await api.call("PATCH", `/v1/webhooks/${made.id}`, {
+      key: loneKey,
+      body: { url: moved },
+    });
     const { text } = await visitor.get(location!);
     assert.match(text, /application probably threw an error/);
-    assert.ok(text.includes(`<p class="dialled">${URL_OK}</p>`), "dialled then");
+    assert.ok(
+      text.includes(`<p class="dialled">${URL_OK}</p>`),
+      "dialled then",
+    );
     assert.match(text, /It has changed since/);
-    assert.ok(text.includes("&lt;script&gt;alert(1)") && !text.includes("<script>alert"));
+    assert.ok(
+      text.includes("&lt;script&gt;alert(1)") &&
+        !text.includes("<script>alert"),
+    );
     assert.ok(text.includes(`curl --globoff &#39;${URL_OK}&#39;`), text);
     assert.ok(
       !text.includes("abc") && !/v1,[A-Za-z0-9+/]{40}/.test(text),
       "neither its header nor a signature",
     );
 
-    const reader = await api.key({ level: "tenant", tenant_id: lone, permissions: ["webhooks:read"] });
+    const reader = await api.key({
+      level: "tenant",
+      tenant_id: lone,
+      permissions: ["webhooks:read"],
+    });
     const seen = await (await signedIn(api, reader.secret)).get(location!);
     assert.equal(seen.status, 200);
     assert.ok(
@@ -59,23 +84,53 @@ Deno.test(
   "deliveries: an identity-level key sees no answer, for that may be to an event of another identity",
   withApi(async (api) => {
     const { p, identity, identityKey } = await world(api);
-    const { body: made } = await api.call("POST", `/v1/tenants/${p.tenant}/webhooks`, {
-      key: p.tenantKey,
-      body: { url: URL_OK, events: ["*"] },
-    });
-    const { body: test } = await api.call("POST", `/v1/webhooks/${made.id}/test`, { key: p.tenantKey });
-    const { value: attempt } = await api.kv.get<AttemptRow>(attemptKeys.attempt(made.id, test.id));
+    const { body: made } = await api.call(
+      "POST",
+      `/v1/tenants/${p.tenant}/webhooks`,
+      {
+        key: p.tenantKey,
+        body: { url: URL_OK, events: ["*"] },
+      },
+    );
+    const { body: test } = await api.call(
+      "POST",
+      `/v1/webhooks/${made.id}/test`,
+      { key: p.tenantKey },
+    );
+    const { value: attempt } = await api.kv.get<AttemptRow>(
+      attemptKeys.attempt(made.id, test.id),
+    );
     // An attempt with an event of its identity got the same answer.
-    const event = api.services.ids.ulid() as EventKey, id = `dlv_${event}` as AttemptRow["id"];
+    const event = api.services.ids.ulid() as EventKey,
+      id = `dlv_${event}` as AttemptRow["id"];
     const own: EventRow = {
-      ...{ type: "message.received", tenant: p.tenant, partner: p.id, identity, kind: "mailbox" },
-      ...{ owner: identity, seq: 1, at: api.now, body: new TextEncoder().encode('{"own":true}') },
+      ...{
+        type: "message.received",
+        tenant: p.tenant,
+        partner: p.id,
+        identity,
+        kind: "mailbox",
+      },
+      ...{
+        owner: identity,
+        seq: 1,
+        at: api.now,
+        body: new TextEncoder().encode('{"own":true}'),
+      },
     };
     await api.kv.set(eventKeys.event(event), own);
-    const row = { ...attempt!, id, event, event_id: `evt_${event}`, event_type: own.type };
-    await api.kv.set(attemptKeys.attempt(made.id, id), row);
+    const row = {
+      ...attempt!,
+      id,
+      event,
+      event_id: `evt_${event}`,
+      event_type: own.type,
+    };
+    await storeAttempt(api.kv, made.id, row);
     const see = async (key: string) =>
-      (await (await signedIn(api, key)).get(`/console/endpoints/${made.id}/deliveries/${id}`)).text;
+      (await (await signedIn(api, key)).get(
+        `/console/endpoints/${made.id}/deliveries/${id}`,
+      )).text;
     assert.match(await see(p.tenantKey), /alert\(1\)/);
     const text = await see(identityKey);
     assert.match(text, /own/, "its own event");

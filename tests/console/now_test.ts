@@ -12,6 +12,7 @@ import { type Place, placeOf } from "../../routes/console/reach.ts";
 import { troubleIn } from "../../routes/console/trouble.ts";
 import { type Api, withApi, world } from "../api/support.ts";
 import { eventually } from "../support/within.ts";
+import { storeAttempt } from "../support/store_attempt.ts";
 import { SAID, seedOutage } from "./outage.ts";
 import { seed } from "./seed.ts";
 import { incidentsOn as incidents } from "./incidents.ts";
@@ -36,15 +37,27 @@ Deno.test(
       ["Analytics", o.missedBefore],
       ["1 job is stuck", o.stuck],
     ]);
-    assert.equal(await count(api, recoveryKeys.allMissed()), o.missed + o.missedBefore);
+    assert.equal(
+      await count(api, recoveryKeys.allMissed()),
+      o.missed + o.missedBefore,
+    );
     const [ledger, off, fulfilment, analytics] = rows;
     assert.match(
       ledger!.text,
       /Hooli · ledger\.hooli\.example Times out after 15 s ?\. Failing since .* No attempt has succeeded yet/,
     );
-    assert.match(off!.text, /CRM \(401\), Portal hooks \(404\), Edge gateway \(no connection\)/);
-    assert.match(fulfilment!.text, /Acme Retail .* Responds with 500 ?\. Failing since/);
-    assert.ok(fulfilment!.text.includes(SAID.replaceAll('"', "&quot;")), fulfilment!.text);
+    assert.match(
+      off!.text,
+      /CRM \(401\), Portal hooks \(404\), Edge gateway \(no connection\)/,
+    );
+    assert.match(
+      fulfilment!.text,
+      /Acme Retail .* Responds with 500 ?\. Failing since/,
+    );
+    assert.ok(
+      fulfilment!.text.includes(SAID.replaceAll('"', "&quot;")),
+      fulfilment!.text,
+    );
     assert.match(
       analytics!.text,
       /Enabled again ?\. The events that it missed since .* have not been sent\..*Deliver them/,
@@ -55,20 +68,39 @@ Deno.test(
 Deno.test(
   "console now: a tenant and a partner see their own incidents alone, on every page's badge, too",
   withApi(async (api) => {
-    const w = await world(api), { hooli, waiting } = await seedOutage(api.services);
-    const own = await signedIn(api, (await api.key({ level: "tenant", tenant_id: hooli })).secret);
+    const w = await world(api),
+      { hooli, waiting } = await seedOutage(api.services);
+    const own = await signedIn(
+      api,
+      (await api.key({ level: "tenant", tenant_id: hooli })).secret,
+    );
     const { title, rows, text } = await incidents(own, `/console/${hooli}`);
     assert.equal(title, "3 things need you");
-    assert.deepEqual(rows.map((row) => row.title), ["Ledger", "Analytics", "Edge gateway"]);
+    assert.deepEqual(rows.map((row) => row.title), [
+      "Ledger",
+      "Analytics",
+      "Edge gateway",
+    ]);
     assert.equal(rows[0]!.events, waiting.ledger);
     assert.ok(!/Acme|Globex|Fulfilment|stuck/i.test(text));
     const badge = await eventually( // a page leaves it out when counting takes long
       "another page has the badge",
-      async () => /class="badge">(\d+)</.exec((await own.get(`/console/${hooli}/events`)).text),
+      async () =>
+        /class="badge">(\d+)</.exec(
+          (await own.get(`/console/${hooli}/events`)).text,
+        ),
     );
     assert.equal(badge[1], "3");
-    for (const [key, path] of [[w.p.key, w.p.id], [w.p.tenantKey, w.p.tenant]] as const) {
-      const other = await incidents(await signedIn(api, key), `/console/${path}`);
+    for (
+      const [key, path] of [[w.p.key, w.p.id], [
+        w.p.tenantKey,
+        w.p.tenant,
+      ]] as const
+    ) {
+      const other = await incidents(
+        await signedIn(api, key),
+        `/console/${path}`,
+      );
       assert.deepEqual([other.title, other.rows], ["Nothing needs you", []]);
     }
   }),
@@ -78,8 +110,15 @@ Deno.test(
   "console now: whoever only reads is led to the endpoint and given no act",
   withApi(async (api) => {
     const { hooli } = await seedOutage(api.services);
-    const key = await api.key({ level: "tenant", tenant_id: hooli, permissions: ["webhooks:read"] });
-    const { text } = await incidents(await signedIn(api, key.secret), `/console/${hooli}`);
+    const key = await api.key({
+      level: "tenant",
+      tenant_id: hooli,
+      permissions: ["webhooks:read"],
+    });
+    const { text } = await incidents(
+      await signedIn(api, key.secret),
+      `/console/${hooli}`,
+    );
     assert.ok(!/\/enable|\/pause|Deliver them|redrive/.test(text));
   }),
 );
@@ -94,8 +133,15 @@ Deno.test(
         true,
       ]] as const
     ) {
-      const key = await api.key({ level: "tenant", tenant_id: retail, permissions: [...permissions] });
-      const { text } = await incidents(await signedIn(api, key.secret), `/console/${retail}`);
+      const key = await api.key({
+        level: "tenant",
+        tenant_id: retail,
+        permissions: [...permissions],
+      });
+      const { text } = await incidents(
+        await signedIn(api, key.secret),
+        `/console/${retail}`,
+      );
       assert.equal(text.includes("does not exist"), shown);
     }
   }),
@@ -106,22 +152,47 @@ Deno.test(
   withApi(async (api) => {
     const { endpoints: { healthy }, attempts } = await seed(api.services);
     const dead = { ...attempts.at(-1)!, status: "dead", attempt: 13 } as const;
-    await api.kv.set(attemptKeys.attempt(healthy.id, dead.id), dead);
+    await storeAttempt(api.kv, healthy.id, dead);
     const erased = {
       ...dead,
       id: idAt(api.services.ids, "delivery", api.now + 1),
       event: api.services.ids.ulid() as EventKey,
     };
-    await api.kv.set(attemptKeys.attempt(healthy.id, erased.id), { ...erased, error: "event_unavailable" });
-    const state = { attempt: 13, first: 1, succeeded: false, dead: true, ids: [dead.id] };
-    await api.kv.set(attemptKeys.deliveryState(healthy.id, dead.event), { ...state, status: "dead" });
-    const hour = { succeeded: 0, failed: 1, dead: 1, took: [], latency: [], given_up: { [healthy.id]: 1 } };
+    await storeAttempt(api.kv, healthy.id, {
+      ...erased,
+      error: "event_unavailable",
+    });
+    const state = {
+      attempt: 13,
+      first: 1,
+      succeeded: false,
+      dead: true,
+      ids: [dead.id],
+    };
+    await api.kv.set(attemptKeys.deliveryState(healthy.id, dead.event), {
+      ...state,
+      status: "dead",
+    });
+    const hour = {
+      succeeded: 0,
+      failed: 1,
+      dead: 1,
+      took: [],
+      latency: [],
+      given_up: { [healthy.id]: 1 },
+    };
     await api.kv.set(consoleKeys.hour("all", hourOf(api.now), "dead"), hour);
     const visitor = await signedIn(api, (await api.key()).secret);
     const { title, rows } = await incidents(visitor, "/console/platform");
     assert.equal(title, "1 thing needs you");
-    assert.match(rows[0]!.text, /Event lake.*Some deliveries are dead.*1 event dead/);
-    await api.kv.set(attemptKeys.deliveryState(healthy.id, dead.event), { ...state, status: "succeeded" });
+    assert.match(
+      rows[0]!.text,
+      /Event lake.*Some deliveries are dead.*1 event dead/,
+    );
+    await api.kv.set(attemptKeys.deliveryState(healthy.id, dead.event), {
+      ...state,
+      status: "succeeded",
+    });
     await eventually("the page knows", async () => {
       return (await incidents(visitor, "/console/platform")).rows.length === 0;
     });
@@ -132,10 +203,15 @@ Deno.test(
   "console now: what is being delivered again needs nobody, and is on its way",
   withApi(async (api) => {
     const { analytics, globex, missedBefore } = await seedOutage(api.services);
-    const row = { id: api.services.ids.next("recovery"), endpoint: analytics.id, state: "running" };
+    const row = {
+      id: api.services.ids.next("recovery"),
+      endpoint: analytics.id,
+      state: "running",
+    };
     await api.kv.set(recoveryKeys.recovery(analytics.id, row.id), row);
     const backlog = await api.services.backlog.read();
-    const of = (place: Place) => troubleIn(api.services, place, backlog, new Map());
+    const of = (place: Place) =>
+      troubleIn(api.services, place, backlog, new Map());
     const places = { kv: api.kv, key: (await api.key()).row };
     const hooli = await of(await placeOf(places, analytics.tenant_id!));
     assert.ok(!hooli.found.some((one) => one.row.id === analytics.id));
@@ -186,7 +262,8 @@ Deno.test(
   withApi(async (api) => {
     const { hooli, ledger, fulfilment } = await seedOutage(api.services);
     const visitor = await signedIn(api, (await api.key()).secret);
-    const find = (words: string) => visitor.get(`/console/find?q=${encodeURIComponent(words)}`);
+    const find = (words: string) =>
+      visitor.get(`/console/find?q=${encodeURIComponent(words)}`);
     for (
       const [words, page] of [
         ["ledg", `/console/endpoints/${ledger.id}`],
@@ -204,7 +281,9 @@ Deno.test(
     const several = await find("hooli");
     assert.equal(several.status, 200);
     assert.deepEqual(
-      ["Ledger", "Analytics", `/console/${hooli}`].map((part) => several.text.includes(part)),
+      ["Ledger", "Analytics", `/console/${hooli}`].map((part) =>
+        several.text.includes(part)
+      ),
       [
         true,
         true,
@@ -216,7 +295,11 @@ Deno.test(
     for (const key of [p.key, p.tenantKey]) {
       const stranger = await signedIn(api, key);
       for (const words of ["hooli", "ledger", "globex"]) {
-        assert.match((await stranger.get(`/console/find?q=${words}`)).text, /endpoint has this name/, words);
+        assert.match(
+          (await stranger.get(`/console/find?q=${words}`)).text,
+          /endpoint has this name/,
+          words,
+        );
       }
     }
   }),
@@ -229,14 +312,27 @@ Deno.test(
     const visitor = await signedIn(api, (await api.key()).secret);
     const shown = async (path: string) => {
       const { text } = await visitor.get(`/console/platform${path}`);
-      return ["Ledger", "Fulfilment", "CRM", "Analytics"].filter((name) => text.includes(`>${name}</a>`));
+      return ["Ledger", "Fulfilment", "CRM", "Analytics"].filter((name) =>
+        text.includes(`>${name}</a>`)
+      );
     };
-    assert.deepEqual(await shown("/endpoints"), ["Ledger", "Fulfilment", "CRM", "Analytics"]);
-    assert.deepEqual(await shown("/endpoints?state=failing"), ["Ledger", "Fulfilment"]);
+    assert.deepEqual(await shown("/endpoints"), [
+      "Ledger",
+      "Fulfilment",
+      "CRM",
+      "Analytics",
+    ]);
+    assert.deepEqual(await shown("/endpoints?state=failing"), [
+      "Ledger",
+      "Fulfilment",
+    ]);
     assert.deepEqual(await shown("/endpoints?state=off"), ["CRM"]);
     assert.deepEqual(await shown("/endpoints?q=globex"), ["CRM"]);
     assert.deepEqual(await shown("/attempts"), ["Ledger", "Fulfilment", "CRM"]);
-    assert.match((await visitor.get("/console/platform/attempts")).text, /Globex Corporation/);
+    assert.match(
+      (await visitor.get("/console/platform/attempts")).text,
+      /Globex Corporation/,
+    );
   }),
 );
 
@@ -244,10 +340,22 @@ Deno.test(
   "console now: a look that failed is made again by the next page",
   withApi(async (api) => {
     const backlog = await api.services.backlog.read(); // the same one for both
-    const services = { ...api.services, backlog: { read: () => Promise.resolve(backlog) } };
-    const place = await placeOf({ kv: api.kv, key: (await api.key()).row }, "platform");
-    const away = { ...services.directory, refresh: () => Promise.reject(new Error("away")) };
-    await assert.rejects(nowOf({ ...services, directory: away }, place), /away/);
+    const services = {
+      ...api.services,
+      backlog: { read: () => Promise.resolve(backlog) },
+    };
+    const place = await placeOf(
+      { kv: api.kv, key: (await api.key()).row },
+      "platform",
+    );
+    const away = {
+      ...services.directory,
+      refresh: () => Promise.reject(new Error("away")),
+    };
+    await assert.rejects(
+      nowOf({ ...services, directory: away }, place),
+      /away/,
+    );
     assert.deepEqual((await nowOf(services, place)).incidents, []);
   }),
 );
@@ -255,13 +363,20 @@ Deno.test(
 Deno.test(
   "console now: until the first count is done, the badge says so",
   withApi(async (api) => {
-    const { lone, loneKey } = await world(api), visitor = await signedIn(api, loneKey);
+    const { lone, loneKey } = await world(api),
+      visitor = await signedIn(api, loneKey);
     const { backlog } = api.services,
       counted = await backlog.read(),
       pass = Promise.withResolvers<typeof counted>();
     backlog.read = () => pass.promise;
-    assert.match((await visitor.get(`/console/${lone}/events`)).text, /Incidents are not counted yet/);
+    assert.match(
+      (await visitor.get(`/console/${lone}/events`)).text,
+      /Incidents are not counted yet/,
+    );
     pass.resolve(counted);
-    assert.doesNotMatch((await visitor.get(`/console/${lone}`)).text, /class="badge/);
+    assert.doesNotMatch(
+      (await visitor.get(`/console/${lone}`)).text,
+      /class="badge/,
+    );
   }),
 );

@@ -46,7 +46,8 @@ export class World implements AsyncDisposable {
 
   /** A second service of the same name is another instance on that store. */
   async start(name: string, more: Env = {}): Promise<Running> {
-    const host = { ...denoHost(), resolver: noNames, threads: null }, port = freePort();
+    const host = { ...denoHost(), resolver: noNames, threads: null },
+      port = freePort();
     const key = mintKey("test", realRandom).text, file = this.path(name);
     const env = {
       ...this.env,
@@ -56,7 +57,11 @@ export class World implements AsyncDisposable {
       PM_LOG: "off",
       ...more,
     };
-    const create = () => within("the service starts", createService(host, parseSettings(env, host)));
+    const create = () =>
+      within(
+        "the service starts",
+        createService(host, parseSettings(env, host)),
+      );
     const stop = () => within("the service stops", running.service.stop());
     const running: Running = {
       service: await create(),
@@ -75,16 +80,27 @@ export class World implements AsyncDisposable {
   }
 
   /** Runs `pmail store …`. */
-  async store(action: "copy" | "freeze" | "thaw", args: string[], env: Env = this.env): Promise<Outcome> {
-    const command = storeCommands.find(({ name }) => name === `store ${action}`)!;
+  async store(
+    action: "copy" | "freeze" | "thaw",
+    args: string[],
+    env: Env = this.env,
+  ): Promise<Outcome> {
+    const command = storeCommands.find(({ name }) =>
+      name === `store ${action}`
+    )!;
     const read = readLine(command, args), outcome: Outcome = { notices: [] };
-    const line = new Line(read.values, read.args, { ...denoHost(), env: () => env });
+    const line = new Line(read.values, read.args, {
+      ...denoHost(),
+      env: () => env,
+    });
     line.answer = (value) => void (outcome.result = value);
     line.notice = (text) => void outcome.notices.push(text);
     try {
       await within(`store ${action} ends`, Promise.resolve(command.run(line)));
     } catch (error) {
-      const fix = error instanceof Refused || error instanceof ApiError ? ` ${error.fix}` : "";
+      const fix = error instanceof Refused || error instanceof ApiError
+        ? ` ${error.fix}`
+        : "";
       outcome.error = (error as Error).message + fix;
     }
     return outcome;
@@ -100,36 +116,51 @@ export class World implements AsyncDisposable {
    */
   proxy(
     { port }: Pick<Running, "port">,
-    meddle: (path: string, body: string, forward: (body: string) => Promise<Response>) => Promise<Response>,
+    meddle: (
+      path: string,
+      body: string,
+      forward: (body: string) => Promise<Response>,
+    ) => Promise<Response>,
   ): string {
-    const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
-      const { pathname } = new URL(request.url), { method } = request;
-      const headers = {
-        authorization: request.headers.get("authorization")!,
-        "content-type": "application/json",
-      };
-      const forward = async (body: string): Promise<Response> => {
-        const response = await fetch(`http://127.0.0.1:${port}${pathname}`, {
-          method,
-          headers,
-          body: body || null,
-        });
-        return new Response(await response.text(), { status: response.status });
-      };
-      return await meddle(pathname.replace("/v1/store", ""), await request.text(), forward)
-        .catch(() => new Response(null, { status: 502 }));
-    });
+    const server = Deno.serve(
+      { hostname: "127.0.0.1", port: 0, onListen() {} },
+      async (request) => {
+        const { pathname } = new URL(request.url), { method } = request;
+        const headers = {
+          authorization: request.headers.get("authorization")!,
+          "content-type": "application/json",
+        };
+        const forward = async (body: string): Promise<Response> => {
+          const response = await fetch(`http://127.0.0.1:${port}${pathname}`, {
+            method,
+            headers,
+            body: body || null,
+          });
+          return new Response(await response.text(), {
+            status: response.status,
+          });
+        };
+        return await meddle(
+          pathname.replace("/v1/store", ""),
+          await request.text(),
+          forward,
+        )
+          .catch(() => new Response(null, { status: 502 }));
+      },
+    );
     this.#ends.push(() => within("the proxy ends", server.shutdown()));
     return `api+http://127.0.0.1:${server.addr.port}`;
   }
 
   /** A stopped service's store with rows of an application, which take four pages. */
-  async filledFile(name: string): Promise<string> {
+  async filledFile(name: string, version = 7): Promise<string> {
     using kv = await Deno.openKv(this.path(name));
-    await kv.set(["schema"], { version: 7, job_shards: 3 });
+    await kv.set(["schema"], { version, job_shards: 3 });
     for (let part = 0; part < 4; part++) {
       const operation = kv.atomic();
-      for (let n = 0; n < 700; n++) operation.set(["app", part, n], { text: `row ${n}` });
+      for (let n = 0; n < 700; n++) {
+        operation.set(["app", part, n], { text: `row ${n}` });
+      }
       await operation.commit();
     }
     return this.path(name);
@@ -143,4 +174,6 @@ export class World implements AsyncDisposable {
 
 /** Makes the command give up at once, as if it had been killed. */
 export const interruption = (): Response =>
-  Response.json({ error: { code: "invalid_state", message: "Interrupted.", fix: "" } }, { status: 409 });
+  Response.json({
+    error: { code: "invalid_state", message: "Interrupted.", fix: "" },
+  }, { status: 409 });

@@ -28,6 +28,7 @@ import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { deletionKeys, type DeletionRow, type Scope, tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { transformationKeys } from "../../../lib/store/rows/transformations.ts";
+import { failureKeys } from "../../../lib/store/rows/failures.ts";
 import { type Indexed, rowsOfEvents } from "../../delivery/retention/event_rows.ts";
 import type { PurgeDeps } from "./progress.ts";
 import { WiderEndpoints } from "./wider_endpoints.ts";
@@ -124,6 +125,8 @@ async function* endpointRows(kv: Kv, endpoint: EndpointId): Pages {
     attemptKeys.exchangesOf,
     attemptKeys.attemptsOf,
     attemptKeys.deliveryStatesOf,
+    failureKeys.failuresOf,
+    failureKeys.undeliveredOf,
     consoleKeys.hoursOf,
     consoleKeys.daysOf,
     consoleKeys.replayRunsOf,

@@ -8,9 +8,11 @@ import type { Backlog } from "../operator/backlog.ts";
 import { AttemptCounter, type AttemptCounts } from "./attempt_counter.ts";
 import { readOpenDeliveries } from "./open_deliveries.ts";
 import { isInWindow } from "./page.ts";
-import { type ProgressDeps, ProgressReader } from "./progress.ts";
+import { type DeliveryStatus, ProgressReader } from "./progress.ts";
+import { candidateEvents, type UndeliveredDeps } from "./failures/undelivered_events.ts";
+import { eventsOfTenant, type TenantEvents } from "./list_events.ts";
 
-export interface HistoryDeps extends ProgressDeps {
+export interface HistoryDeps extends UndeliveredDeps {
   directory: Directory;
   backlog: { read(): Promise<Backlog> };
 }
@@ -36,6 +38,16 @@ export class History {
   async progressAt(tenant: TenantRef, endpoints: readonly EndpointRow[]): Promise<ProgressReader> {
     const ids = new Set(endpoints.map(({ id }) => id));
     return new ProgressReader(this.d, (await this.#targetsOf(tenant)).filter(({ row }) => ids.has(row.id)));
+  }
+
+  /** The tenant's events that may have one of the statuses at its endpoint. */
+  async candidatesAt(
+    tenant: TenantRef,
+    endpoint: EndpointId,
+    statuses: readonly DeliveryStatus[],
+  ): Promise<TenantEvents> {
+    const targets = (await this.#targetsOf(tenant)).filter(({ row }) => row.id === endpoint);
+    return (range) => candidateEvents(this.d, targets, statuses, eventsOfTenant(this.d.kv, tenant.id), range);
   }
 
   /**

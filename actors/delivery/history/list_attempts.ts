@@ -4,9 +4,9 @@ import { MAX_FIRST_LAG_MS } from "../../../lib/limits.ts";
 import type { Range } from "../../../lib/store/events/blocks.ts";
 import { readRows, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
-import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
+import type { AttemptRow, AttemptStatus } from "../../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { attemptsIn, readAttempts } from "../attempts/attempt_store.ts";
+import { readAttempts } from "../attempts/attempt_store.ts";
 import { readState } from "../attempts/delivery_state.ts";
 import { type EventFilter, fitsEvent } from "./list_events.ts";
 import {
@@ -18,9 +18,12 @@ import {
   readPage,
   type TimeWindow,
 } from "./page.ts";
+import { type AttemptSourceDeps, candidateAttempts } from "./failures/failed_attempts.ts";
 
 /** Its window is about the attempt's own time. */
 export interface AttemptFilter extends EventFilter {
+  /** The statuses that `accepts` may accept, for the choice of an index. Absent: any. */
+  statuses?: readonly AttemptStatus[] | undefined;
   accepts(row: AttemptRow): boolean;
 }
 
@@ -41,18 +44,18 @@ export const idRangeOf = ({ since, until }: TimeWindow): Range => ({
 export const idFloor = (at: number): string => `${PREFIX.delivery}_${ulidFloor(at)}`;
 
 export function listAttemptsAtEndpoint(
-  kv: Kv,
+  d: AttemptSourceDeps,
   endpoint: EndpointRow,
   filter: AttemptFilter,
   request: PageRequest,
 ): Promise<Page<ListedAttempt>> {
   return readPage<AttemptRow, ListedAttempt>({
-    candidates: attemptsIn(kv, endpoint.id, rangeOf(request, idRangeOf(filter))),
+    candidates: candidateAttempts(d, endpoint.id, filter.statuses, rangeOf(request, idRangeOf(filter))),
     positionOf: ({ id }) => id,
     fits: (row) => fitsAttempt(filter, row),
     async load(rows) {
       if (filter.channel === undefined) return rows.map((row) => ({ endpoint, row }));
-      const events = await readRows(kv, rows.map(({ event }) => event));
+      const events = await readRows(d.kv, rows.map(({ event }) => event));
       return rows.flatMap((row) => {
         const event = events.get(row.event);
         return event !== undefined && fitsEvent(filter, event) ? { endpoint, row } : [];

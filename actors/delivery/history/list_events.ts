@@ -5,6 +5,7 @@ import { takesChannels } from "../../../lib/match.ts";
 import { eventsIn, type IndexEntry } from "../../../lib/store/events/event_index.ts";
 import type { StoredRow } from "../../../lib/store/events/event_row.ts";
 import { loadEvent, readRows } from "../../../lib/store/events/event_store.ts";
+import type { Range } from "../../../lib/store/events/blocks.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
@@ -28,23 +29,34 @@ export const fitsEvent = (
   (types === undefined || types.has(event.type)) &&
   takesChannels(channel === undefined ? undefined : [channel], event.channels);
 
+/** The entries of a tenant's index. */
+export const eventsOfTenant = (kv: Kv, tenant: TenantId) => (range: Range): AsyncIterable<IndexEntry> =>
+  eventsIn(kv, eventKeys.eventsOfTenant(tenant), range);
+
+/** Events of one tenant, each by its key alone or with its index entry. */
+export type TenantEvents = (range: Range) => AsyncIterable<IndexEntry | { key: EventKey }>;
+
 /** @param select filters a batch further, and may add to its items */
 export function listEvents<T extends ListedEvent>(
   kv: Kv,
-  tenant: TenantId,
+  source: TenantEvents,
   filter: EventFilter,
   request: PageRequest,
   select: (events: ListedEvent[]) => Promise<T[]> | T[],
 ): Promise<Page<T>> {
   // An event's key holds its time, so these bounds are exact.
   const [from, to] = [filter.since, filter.until].map((at) => at === undefined ? at : ulidFloor(at));
-  return readPage<IndexEntry, T>({
-    candidates: eventsIn(kv, eventKeys.eventsOfTenant(tenant), rangeOf(request, { from, to })),
+  return readPage<IndexEntry | { key: EventKey }, T>({
+    candidates: source(rangeOf(request, { from, to })),
     positionOf: ({ key }) => key,
-    fits: (entry) => fitsEvent(filter, entry),
+    fits: (entry) => !("type" in entry) || fitsEvent(filter, entry),
     async load(entries) {
       const rows = await readRows(kv, entries.map(({ key }) => key));
-      return await select([...rows].flatMap(([key, row]) => row.kind === "custom" ? { key, row } : []));
+      return await select(
+        [...rows].flatMap(([key, row]) =>
+          row.kind === "custom" && fitsEvent(filter, row) ? { key, row } : []
+        ),
+      );
     },
   }, request.limit);
 }

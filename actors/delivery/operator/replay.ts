@@ -31,6 +31,7 @@ import { withoutDeletedTenants } from "../../../lib/store/events/deleted_tenants
 import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { type MemoryDeps, payloadsPerRead } from "../../../lib/memory.ts";
 import { hasNoAttempt, MAX_STATE_CHECKS, readStates, stateChecks } from "../attempts/delivery_state.ts";
+import { type FailureIndexDeps, stageWrites } from "../attempts/failure_index.ts";
 import type { StateRead } from "../model/delivery.ts";
 import type { Target } from "../model/target.ts";
 import { editsOf, type LineDeps, unitOf } from "../order/changes.ts";
@@ -40,7 +41,7 @@ import { isSeen } from "../order/seen.ts";
 import { checkName } from "../pipeline/record_batch.ts";
 import { underWay } from "./under_way.ts";
 
-export interface ReplayDeps extends LineDeps, HoldDeps, MemoryDeps {
+export interface ReplayDeps extends FailureIndexDeps, LineDeps, HoldDeps, MemoryDeps {
   checksPerCommit: number;
   matcher: Matcher;
   windowOf(event: StoredEvent): Promise<number>;
@@ -248,6 +249,7 @@ export async function newRuns(
       : { ...row, first };
     for (const check of checksOf(endpoint, event.key, state)) checks.set(checkName(check), check);
     writes.push(setRow(attemptKeys.deliveryState(endpoint, event.key), opened));
+    writes.push(...stageWrites(d.schema, endpoint, event.key, row, opened));
     writes.push({ op: "delete", key: recoveryKeys.missed(endpoint, event.key) });
     if (row !== null && retryWaits(row) && place?.state !== "waits") {
       writes.push(setRow(recoveryKeys.superseded(endpoint, event.key, row.first), true));

@@ -20,12 +20,14 @@ import { request } from "../pipeline/request.ts";
 import { addressesOf, exchangeId } from "../model/exchange.ts";
 import { formatOf } from "../model/request_format.ts";
 import type { Exchanges } from "../attempts/exchange_store.ts";
-import { attemptWrite, stateWrite } from "../attempts/attempt_store.ts";
+import { type FailureIndexDeps, indexedAttemptWrites } from "../attempts/failure_index.ts";
 import { indexWrites } from "../../../lib/store/events/event_index.ts";
 import { eventWrites } from "../../../lib/store/events/event_store.ts";
 
 export interface TestDeps
-  extends Pick<DeliverDeps, "directory" | "secrets" | "http" | "userAgent" | "now" | "signingTime"> {
+  extends
+    FailureIndexDeps,
+    Pick<DeliverDeps, "directory" | "secrets" | "http" | "userAgent" | "now" | "signingTime"> {
   authenticator: DeliverDeps["authenticator"];
   kv: DeliverDeps["kv"];
   committer: Committer;
@@ -91,8 +93,7 @@ export async function testDelivery(
       writes: [
         ...eventWrites(event),
         ...indexWrites([event]),
-        attemptWrite(endpoint, row),
-        stateWrite(endpoint, event.key, null, row),
+        ...indexedAttemptWrites(d.schema, endpoint, null, row),
         ...output?.writes ?? [],
         ...extra,
       ],

@@ -9,6 +9,7 @@ import { type Check, getAll, type Kv } from "../../../lib/store/kv.ts";
 import { fillStates, MAX_STATE_CHECKS, NO_STATE, recordChecks } from "../attempts/delivery_state.ts";
 import { scheduledAttemptOfItem } from "../attempts/early_retries.ts";
 import type { ScheduleOf } from "../attempts/retry_schedule.ts";
+import { isFailure } from "../attempts/failure_index.ts";
 import { isGone } from "../endpoints/health.ts";
 import { type Delivery, isRecorded, type OpenClaim, type OpenLine, type Result } from "../model/delivery.ts";
 import type { Lanes } from "../scheduling/lanes.ts";
@@ -111,6 +112,8 @@ export class RecordBatch {
     for (const result of claim.results) {
       const fits = this.#count < this.maxResults && this.#fits(result.delivery, this.#checksOf(result));
       (fits ? results : left).push(result);
+      // With its index entries, a failure writes twice as many rows.
+      if (fits && isFailure(result.kind)) this.#count++;
     }
     claim.results = left;
     if (lanes !== null && left.length === 0) {

@@ -11,7 +11,6 @@ import { eventKeys } from "../../../lib/store/rows/events.ts";
 import type { Job } from "../../../lib/store/rows/jobs.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { attemptRow } from "../attempts/attempt_row.ts";
-import { attemptWrite, stateWrite } from "../attempts/attempt_store.ts";
 import {
   isNamedByEvent,
   isSuperseded,
@@ -26,6 +25,7 @@ import {
   scheduledAttemptOfItem,
 } from "../attempts/early_retries.ts";
 import { firstWrites } from "../attempts/first_attempts.ts";
+import { type FailureIndexDeps, indexedAttemptWrites } from "../attempts/failure_index.ts";
 import { lateWrites } from "../attempts/late_writes.ts";
 import type { Delivery, OpenClaim, Recorded, Result } from "../model/delivery.ts";
 import { type Cause, EndpointChanges } from "../endpoints/endpoint_changes.ts";
@@ -40,7 +40,7 @@ import { checkName, type Taken } from "./record_batch.ts";
 import { RecordJobs, type RecordJobsDeps } from "./record_jobs.ts";
 import { RecordOutages } from "./record_outages.ts";
 
-export interface RecordCommitDeps extends RecordJobsDeps {
+export interface RecordCommitDeps extends RecordJobsDeps, FailureIndexDeps {
   kv: Kv;
   hashKey: Uint8Array;
   /** When the attempt after the k-th failure of a run to the endpoint comes, ms from now; null after the last. */
@@ -216,7 +216,7 @@ export class RecordCommit {
       (named ? firsts.named : firsts.late).push(row);
     } else {
       const before = delivery.state?.row ?? null;
-      this.#writes.push(attemptWrite(endpoint, row), stateWrite(endpoint, item.event, before, row));
+      this.#writes.push(...indexedAttemptWrites(this.d.schema, endpoint, before, row));
     }
     if (row.error === "endpoint_disabled" && !delivery.state?.row?.succeeded) this.#missed(delivery);
     else if (mayBeCalledMissed(delivery)) {

@@ -12,7 +12,9 @@ import { endpointKeys, type EndpointRow, scopeOfEndpoint } from "../../../lib/st
 import { orderKeys } from "../../../lib/store/rows/order.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { transformationKeys } from "../../../lib/store/rows/transformations.ts";
+import { failureKeys } from "../../../lib/store/rows/failures.ts";
 import { eventsOfRow } from "../attempts/attempt_store.ts";
+import { indexKeysOf } from "../attempts/failure_index.ts";
 import { exchangeId } from "../model/exchange.ts";
 import { EMPTY_PAGE, type Page, pageOfAll, type PageReader, type RangeDeps, readPage } from "./range.ts";
 
@@ -73,7 +75,7 @@ async function states(d: RangeDeps, { endpoint, windowMs }: RetainedEndpoint, fr
         attemptKeys.exchange(id, exchangeId(event as EventKey, i + 1)),
       );
     }
-    rows.push(key);
+    rows.push(...indexKeysOf(id, event as EventKey, value), key);
     return value.ids.length;
   });
   return { ...page, rows };
@@ -125,6 +127,8 @@ async function deleted(d: RangeDeps, { endpoint, windowMs }: RetainedEndpoint): 
     transformationKeys.transformationsOf,
     attemptKeys.attemptsOf,
     attemptKeys.deliveryStatesOf,
+    failureKeys.failuresOf,
+    failureKeys.undeliveredOf,
     recoveryKeys.missedOf,
     recoveryKeys.supersededOf,
     recoveryKeys.recoveriesOf,

@@ -9,7 +9,8 @@ import { readRows } from "../../../lib/store/events/event_store.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { type Candidate, eventRows, merged, type Names } from "../candidates.ts";
+import { merged } from "../../../lib/merged.ts";
+import { type Candidate, eventRows, type Names } from "../candidates.ts";
 
 export interface ScopedEvent extends Candidate {
   tenant: TenantId | null;

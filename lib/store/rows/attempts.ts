@@ -176,6 +176,7 @@ export const attemptKeys = {
   /** What became of an event at an endpoint: `deliveryState`. */
   deliveryState: (endpoint: EndpointId, event: EventKey): Key<DeliveryState> => ["pair", endpoint, event],
   deliveryStatesOf: (endpoint: EndpointId): Prefix<DeliveryState> => ["pair", endpoint],
+  deliveryStates: (): Prefix<DeliveryState> => ["pair"],
   /** What was sent and what came back. */
   exchange: (
     endpoint: EndpointId,

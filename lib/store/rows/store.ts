@@ -10,6 +10,8 @@ export const storeSchema = z.object({
   version: z.int().positive(),
   /** How many parts the job rows are spread over. It never changes. */
   job_shards: z.int().positive().optional(),
+  /** The history from before format 8 is in the failure index. */
+  failures_indexed: z.literal(true).optional(),
   raised_at: ms.optional(),
 });
 export type StoreSchema = z.infer<typeof storeSchema>;

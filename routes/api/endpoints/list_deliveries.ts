@@ -1,13 +1,13 @@
 /** A page of an endpoint's attempts, for the list and its export. */
 import * as z from "zod";
-import { newestAttempts } from "../../../actors/delivery/attempts/attempt_store.ts";
+import { candidateAttempts } from "../../../actors/delivery/history/failures/failed_attempts.ts";
 import { ulidFloor } from "../../../lib/ids.ts";
 import { givenId } from "../../../lib/json/id_schemas.ts";
 import { MAX_FIRST_LAG_MS } from "../../../lib/limits.ts";
 import { inScope, takes } from "../../../lib/match.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
 import type { StoredRow } from "../../../lib/store/events/event_row.ts";
-import { type AttemptRow, attemptStatus } from "../../../lib/store/rows/attempts.ts";
+import { type AttemptRow, type AttemptStatus, attemptStatus } from "../../../lib/store/rows/attempts.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../../lib/type_names.ts";
@@ -35,7 +35,7 @@ export interface DeliveryListContext {
 /** @param statuses narrows the query's filters further */
 export async function listDeliveries(
   ctx: DeliveryListContext,
-  statuses?: readonly string[],
+  statuses?: readonly AttemptStatus[],
 ): Promise<{ data: unknown[]; next_cursor: string | null }> {
   const { query, endpoint, key, services: { kv } } = ctx;
   const sees = (event: StoredRow) => inScope({ ...event, about: null }, endpoint);
@@ -50,7 +50,11 @@ export async function listDeliveries(
     (query.after === undefined || row.created_at >= query.after) &&
     (query.before === undefined || row.created_at < query.before);
   return await page<AttemptRow>(ctx, {
-    scan: (bounds) => newestAttempts(kv, endpoint.id, bounds),
+    async *scan(bounds) {
+      const wanted = query.status === undefined ? statuses : [query.status];
+      const rows = candidateAttempts(ctx.services, endpoint.id, wanted, { ...bounds, reverse: true });
+      for await (const value of rows) yield { id: value.id, value };
+    },
     // An attempt's id has the time of its created_at, or up to 3 s before. `fits` checks the exact bounds.
     from: query.after === undefined ? undefined : `dlv_${ulidFloor(query.after - MAX_FIRST_LAG_MS)}`,
     to: query.before === undefined ? undefined : `dlv_${ulidFloor(query.before)}`,

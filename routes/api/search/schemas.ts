@@ -2,6 +2,7 @@
 import * as z from "zod";
 import { DELIVERY_STATUSES } from "../../../actors/search/delivery_status.ts";
 import { MATCHED_FIELDS } from "../../../actors/search/search_run.ts";
+import { STATUS_FILTERS } from "../../../actors/search/status_filter.ts";
 import { channelName } from "../../../lib/channels.ts";
 import { MAX_OWNER_KEY_BYTES, MAX_SEARCH_CHARS } from "../../../lib/limits.ts";
 import { attemptError } from "../../../lib/store/rows/attempts.ts";
@@ -26,6 +27,10 @@ export const searchQuery = {
   identity_id: idOf("identity").optional(),
   owner_id: z.string().min(1).max(MAX_OWNER_KEY_BYTES).optional(),
   channel: channelName.optional().meta({ description: "Only events that have this channel." }),
+  delivery_status: z.enum(STATUS_FILTERS).optional().meta({
+    description:
+      "Only events with this `delivery.status`. `undelivered`: `failed`, `missed`, `retrying` or `waiting`.",
+  }),
   since: windowStart.optional(),
   until: windowEnd.optional(),
 };

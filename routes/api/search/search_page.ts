@@ -35,6 +35,7 @@ export async function searchPage(
     match: query.match ?? "auto",
     owner: query.owner_id,
     identity: query.identity_id,
+    status: query.delivery_status,
     type,
     channel,
     since,

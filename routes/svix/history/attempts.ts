@@ -9,10 +9,12 @@ import {
 } from "../../../actors/delivery/history/list_attempts.ts";
 import type { Page, PageRequest } from "../../../actors/delivery/history/page.ts";
 import { outcomeOf } from "../../../actors/delivery/history/progress.ts";
+import { isFailure } from "../../../actors/delivery/attempts/failure_index.ts";
 import { notFound } from "../../../lib/errors.ts";
 import type { AttemptId } from "../../../lib/ids.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { type AttemptStatus, attemptStatus } from "../../../lib/store/rows/attempts.ts";
 import type { Services } from "../../server/services.ts";
 import type { Reply, Route } from "../../server/table.ts";
 import { pageSchema } from "../dialect/pages.ts";
@@ -59,8 +61,17 @@ export async function attemptOf(
   return found;
 }
 
+function attemptStatusesOf(query: AttemptQuery): AttemptStatus[] {
+  const statuses = attemptStatus.options.filter((status) =>
+    status === "dead" ? hasStatus("failed", query) || hasStatus("cancelled", query) : hasStatus(status, query)
+  );
+  // An endpoint may count a 3xx or a 4xx as a success, but never a 5xx.
+  return query.status_code_class === 500 ? statuses.filter(isFailure) : statuses;
+}
+
 const attemptFilterOf = (query: AttemptQuery): AttemptFilter => ({
   ...filterOf(query),
+  statuses: attemptStatusesOf(query),
   accepts: (row) =>
     hasStatus(outcomeOf(row), query) &&
     (query.status_code_class === undefined ||
@@ -116,12 +127,7 @@ export const attemptRoutes: Route[] = [
     status: 200,
     handler: async (ctx) => {
       const request = requestOf("atmpt", ctx.query), endpoint = await endpointOf(ctx);
-      const page = await listAttemptsAtEndpoint(
-        ctx.services.kv,
-        endpoint,
-        attemptFilterOf(ctx.query),
-        request,
-      );
+      const page = await listAttemptsAtEndpoint(ctx.services, endpoint, attemptFilterOf(ctx.query), request);
       return await replyWith(ctx, request, page);
     },
   }),

@@ -1,7 +1,12 @@
 /** Reading messages: those of an application, those for one endpoint, and the endpoints of one message. */
 import * as z from "zod";
 import { inBatches } from "../../../actors/delivery/history/list_attempts.ts";
-import { envelopesOf, type ListedEvent, listEvents } from "../../../actors/delivery/history/list_events.ts";
+import {
+  envelopesOf,
+  eventsOfTenant,
+  type ListedEvent,
+  listEvents,
+} from "../../../actors/delivery/history/list_events.ts";
 import { idOfKey } from "../../../lib/ids.ts";
 import { givenIdsOf } from "../../../lib/store/events/event_ids.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
@@ -16,7 +21,7 @@ import { endpointOut, showEndpoints } from "../endpoints/show.ts";
 import { messageOf, messageRef } from "../messages/find.ts";
 import { messageShown, payloadOf, showMessage, type ShownMessage } from "../messages/show.ts";
 import { filterOf, historyQuery, requestOf, showPage, statusQuery } from "./lists.ts";
-import { hasStatus, progressOut, showProgress } from "./statuses.ts";
+import { hasStatus, progressOut, showProgress, statusesOf } from "./statuses.ts";
 
 /** With content it may show only the first ones, as many as fit a page. */
 export async function showMessages(
@@ -51,7 +56,8 @@ export const messageReadRoutes: Route[] = [
     status: 200,
     handler: async ({ tenant, query, services }) => {
       const request = requestOf("msg", query);
-      const page = await listEvents(services.kv, tenant.id, filterOf(query), request, (events) => events);
+      const source = eventsOfTenant(services.kv, tenant.id);
+      const page = await listEvents(services.kv, source, filterOf(query), request, (events) => events);
       const shown = await showMessages(services, page.items, query.with_content);
       return { body: showPage("msg", request, page, keyOf, shown) };
     },
@@ -85,7 +91,8 @@ export const messageReadRoutes: Route[] = [
       const { tenant, query, services: { kv, history } } = ctx;
       const request = requestOf("msg", query), endpoint = await endpointOf(ctx);
       const reader = await history.progressAt(tenant, [endpoint]);
-      const page = await listEvents(kv, tenant.id, filterOf(query), request, async (events) => {
+      const source = await history.candidatesAt(tenant, endpoint.id, statusesOf(query));
+      const page = await listEvents(kv, source, filterOf(query), request, async (events) => {
         const found = await reader.at(endpoint.id, events);
         return found.flatMap((progress, i) =>
           progress !== null && hasStatus(progress.status, query) ? { ...events[i]!, progress } : []

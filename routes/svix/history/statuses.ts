@@ -36,6 +36,10 @@ export function showStatus(ours: DeliveryStatus, query: StatusQuery): z.infer<z.
 export const hasStatus = (ours: DeliveryStatus, query: StatusQuery): boolean =>
   query.status === undefined || showStatus(ours, query).status === query.status;
 
+/** Our statuses that pass the query's filter. */
+export const statusesOf = (query: StatusQuery): DeliveryStatus[] =>
+  (Object.keys(TRANSLATIONS) as DeliveryStatus[]).filter((ours) => hasStatus(ours, query));
+
 export const showProgress = (
   { status, nextAttemptAt }: Progress,
   query: StatusQuery,

@@ -8,11 +8,12 @@ const DECIDED = {
     event_type event_type_chunk exchange exchange_of health hour idem idem_chunk idem_part job key key_id key_of
     last_request line mail_address missed notification notify notify_due notify_pref orders output own owner_of owners pair
     parked payload_erasure place portal_link recovering recovery recovery_page replay_run replays req retire_due seq session superseded tenant
-    tenant_external tenant_of tenant_purge tenant_purge_endpoint tenant_purge_scan tenant_slug transformation usage`,
+    tenant_external tenant_of tenant_purge tenant_purge_endpoint tenant_purge_scan tenant_slug transformation usage
+    failure undelivered`,
   "stays, or expires by itself": "alert_limit ev_erased ev_request repair_recheck tenant_deletion",
   "holds only hashes and keys, until its batch is rebuilt": "search search_batch search_state",
   "belongs to no tenant":
-    `backlog_sample branding endpoints_revision ev_platform instance lines_revision local_secrets master_rotation
+    `backlog_sample branding failure_backfill endpoints_revision ev_platform instance lines_revision local_secrets master_rotation
     last_import ordering outbox outbox_receipts partner probe repair repair_fence retention schema tenant_deletions_used witness`,
 };
 

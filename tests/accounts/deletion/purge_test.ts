@@ -32,7 +32,7 @@ const FILLED =
   endpoint_of ev ev_alias ev_chunk ev_deleted ev_expiry ev_given ev_message ev_partner ev_tenant event_type event_type_chunk exchange
   exchange_of health req job key key_id key_of last_request line mail_address missed notify notify_due notify_pref orders
   output own owner_of owners pair parked place portal_link recovery replays retire_due seq session superseded tenant
-  tenant_external tenant_of tenant_slug transformation usage dlq`.split(/\s+/);
+  tenant_external tenant_of tenant_slug transformation usage dlq failure undelivered`.split(/\s+/);
 
 /** Rows that all tenants share, which change with time or with any deletion. */
 const SHARED = /^(instance|endpoints_revision|lines_revision|ordering|tenant_deletions_used|hour (all|ptn_))/;

@@ -1,5 +1,6 @@
 /** The snapshots that tests open. Until this release has its files, its snapshot is made in memory. */
 import { RELEASE } from "../../../lib/release.ts";
+import { MINUTE_MS } from "../../../lib/limits.ts";
 import { openSchema } from "../../../migrations/versions.ts";
 import { reply } from "../../auth/support.ts";
 import type { World } from "../world.ts";
@@ -8,18 +9,26 @@ import type { Facts } from "./facts.ts";
 import { makeSnapshot } from "./make.ts";
 
 const HERE = new URL("./", import.meta.url);
-const STORED = [...Deno.readDirSync(HERE)].flatMap(({ name }) => /^(.+)\.jsonl$/.exec(name)?.[1] ?? []);
+const STORED = [...Deno.readDirSync(HERE)].flatMap(({ name }) =>
+  /^(.+)\.jsonl$/.exec(name)?.[1] ?? []
+);
 export const RELEASES: string[] = [...new Set([...STORED, RELEASE])].sort();
 
 export const releasesFrom = (first: string): string[] =>
-  RELEASES.filter((release) => release.localeCompare(first, "en", { numeric: true }) >= 0);
+  RELEASES.filter((release) =>
+    release.localeCompare(first, "en", { numeric: true }) >= 0
+  );
 
 let unreleased: ReturnType<typeof makeSnapshot> | undefined;
 
 async function read(release: string): ReturnType<typeof makeSnapshot> {
   if (!STORED.includes(release)) return await (unreleased ??= makeSnapshot());
-  const text = (suffix: string) => Deno.readTextFile(new URL(`${release}.${suffix}`, HERE));
-  return { rows: await text("jsonl"), facts: JSON.parse(await text("facts.json")) };
+  const text = (suffix: string) =>
+    Deno.readTextFile(new URL(`${release}.${suffix}`, HERE));
+  return {
+    rows: await text("jsonl"),
+    facts: JSON.parse(await text("facts.json")),
+  };
 }
 
 /** Opens a snapshot as this release does at its start. */
@@ -30,7 +39,8 @@ export async function opened(
   const { rows, facts } = await read(release);
   using kv = await Deno.openKv(":memory:");
   await load(kv, rows);
-  await openSchema({ kv, now: () => facts.now, jobShards: 8 });
+  // A minute later its heartbeat has expired, so the start does not watch it.
+  await openSchema({ kv, now: () => facts.now + MINUTE_MS, jobShards: 8 });
   await body(kv, facts);
 }
 
@@ -38,6 +48,11 @@ export async function opened(
 export function answerAsReceivers(w: World, { receivers = [] }: Facts): void {
   for (const { url, status = 200, token } of receivers) {
     w.net.at(url, status);
-    if (token) w.net.at(token.url, reply(200, { access_token: token.value, token_type: "Bearer" }));
+    if (token) {
+      w.net.at(
+        token.url,
+        reply(200, { access_token: token.value, token_type: "Bearer" }),
+      );
+    }
   }
 }

@@ -11,7 +11,7 @@ import { attempts, deadLetters, endpoints, events, jobs, parked } from "../../su
 import { answerAsReceivers, opened } from "../../support/snapshots/opened.ts";
 import { World } from "../../support/world.ts";
 
-const KEPT = /^(attempt|pair|ev_request|ev_erased)\b/;
+const KEPT = /^(attempt|pair|failure|undelivered|ev_request|ev_erased)\b/;
 const ids = (items: Json[]): string[] => items.map(({ id }) => id).sort();
 
 async function checkLists(w: World, site: Site, tenant: TenantId): Promise<void> {
