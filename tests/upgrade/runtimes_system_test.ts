@@ -65,8 +65,9 @@ async function checkRefused(env: Env, release: string): Promise<void> {
     assert.match(stderr, refusal);
     assert.equal(code, 1);
   }
-  const { stdout } = await run("pmail", env, ["doctor", "--deep", "--dry-run"], { runtime: "node" });
-  assert.match(stdout, /ok +dropped/);
+  const dryRun = ["doctor", "--deep", "--dry-run", "--skip", "dns,endpoints,smtp"];
+  const { stdout } = await run("pmail", env, dryRun, { runtime: "node" });
+  assert.match(stdout, /dropped deliveries: none found/);
 }
 
 async function moveToNode(version: string, canShare: boolean): Promise<void> {
