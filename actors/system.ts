@@ -141,6 +141,7 @@ export function makeSystem(deps: SystemDeps) {
     storage,
     schema: deps.schema,
     memoryBytes,
+    payloadLayout: settings.payloadLayout,
     maxReads: settings.checksPerCommit - 1,
   });
   const notifier = makeNotifier({

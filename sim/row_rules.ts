@@ -182,7 +182,7 @@ export class RowRules {
       return;
     }
     if (row === null || row.body === null) return;
-    const body = typeof row.body === "number" ? joined(key, row.body, changes) : row.body;
+    const body = typeof row.body === "number" ? row.join(chunksOf(key, row.body, changes)) : row.body;
     const id = row.id ?? `evt_${key}`;
     const { data } = JSON.parse(new TextDecoder().decode(body));
     const about = /^(webhook\.disabled|endpoint\.\w+)$/.test(row.type) ? data.webhook_id as string : null;
@@ -224,12 +224,11 @@ const PAUSES: Record<string, number> = {
 const counterOf = (tenant: unknown, owner: unknown, changes: Changes) =>
   changes.find(({ key }) => key[0] === FAMILY.meta && key[2] === tenant && key[3] === owner);
 
-function joined(key: string, count: number, changes: Changes): Uint8Array {
-  const parts = Array.from(
+function chunksOf(key: string, count: number, changes: Changes): Uint8Array[] {
+  return Array.from(
     { length: count },
     (_, i) =>
       changes.find((change) => change.key[0] === FAMILY.chunk && change.key[1] === key && change.key[2] === i)
         ?.after as Uint8Array,
   );
-  return Uint8Array.from(parts.flatMap((part) => [...part]));
 }

@@ -9,6 +9,8 @@ import { type EventKey, type GivenId, idOfKey, type Ids, messageIdOfKey, ulidTim
 import { indexRoom } from "../../lib/store/events/event_index.ts";
 import { eventRowOf } from "../../lib/store/events/event_row.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
+import type { PayloadLayout } from "../../lib/store/events/payload/layout.ts";
+import { allowsVersion, COMPACT_VERSION } from "../../lib/store/formats.ts";
 import type { Key, KvKey } from "../../lib/store/key.ts";
 import { type Check, setRow, type Write } from "../../lib/store/kv.ts";
 import { type EventAlias, eventKeys } from "../../lib/store/rows/events.ts";
@@ -25,6 +27,8 @@ export interface Written {
 
 /** At most what the key of a new event's row takes: a family and a ULID. */
 const FRESH_KEY_BYTES = 50;
+/** With longer ids and owners, a full batch may leave no room in its commit for the keys of further chunk rows. */
+const SHORT_ALIAS_CHARS = 128;
 
 /** A key as text, for maps. */
 export const nameOf = (key: KvKey): string => JSON.stringify(key);
@@ -128,18 +132,26 @@ export class Draft implements Tx {
       data: event.data,
     });
     this.seq = stored.seq ?? this.seq;
-    for (const write of eventWrites(stored, { given: event.event_id, message: event.message })) {
+    const about = { given: event.event_id, message: event.message };
+    for (const write of eventWrites(stored, about, this.#layoutFor(alias))) {
       if (write.op === "set" && write.fresh) {
-        this.bytes += 150;
         this.keyBytes += FRESH_KEY_BYTES;
         this.fresh.push(write);
       } else if (write.op !== "enqueue") this.#put(write, 150);
     }
     const index = indexRoom(stored);
     this.indexRows += index.mutations;
-    this.bytes += stored.body.length + index.bytes;
+    // Counted uncompressed, so that what fits a command does not depend on its content. That also covers chunk rows.
+    this.bytes += (event.event_id === undefined ? 150 : 300) + stored.body.length + index.bytes;
     this.events.push(stored);
     return this.lastAppended = appended(stored, alias, false);
+  }
+
+  #layoutFor(alias: GivenId | null): PayloadLayout {
+    const { schema, payloadLayout = "plain" } = this.turn.deps;
+    if (!allowsVersion(schema, COMPACT_VERSION)) return "plain";
+    const hasLongKey = alias !== null && alias.length + this.owner.id.length > SHORT_ALIAS_CHARS;
+    return payloadLayout === "paged" && hasLongKey ? "compressed" : payloadLayout;
   }
 
   /** Adds the fields that few events have. */

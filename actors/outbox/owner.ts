@@ -29,6 +29,7 @@ import {
 } from "../../lib/limits.ts";
 import { Cache, MAX_ENTRIES } from "../../lib/runtime/cache.ts";
 import type { Committer } from "../../lib/store/committer.ts";
+import type { PayloadLayout } from "../../lib/store/events/payload/layout.ts";
 import type { StoreFormat } from "../../lib/store/formats.ts";
 import { newLines, ordersOf } from "../../lib/store/orders.ts";
 import { fitted, type MemoryDeps } from "../../lib/memory.ts";
@@ -134,6 +135,8 @@ export interface OwnerDeps extends MemoryDeps {
   now(): number;
   ids: Ids;
   schema?: StoreFormat;
+  /** Default: plain. */
+  payloadLayout?: PayloadLayout;
   /** See `Owners`. */
   maxReads?: number;
   /** Who may store more. Absent where nobody is refused. */

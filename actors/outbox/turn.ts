@@ -23,7 +23,7 @@ import { measure } from "../../lib/store/measure.ts";
 import { Draft, nameOf, type Written } from "./draft.ts";
 import type { OwnerDeps, Tx } from "./owner.ts";
 
-type TurnDeps = Pick<OwnerDeps, "kv" | "now" | "ids" | "storage" | "maxReads" | "schema">;
+type TurnDeps = Pick<OwnerDeps, "kv" | "now" | "ids" | "storage" | "maxReads" | "schema" | "payloadLayout">;
 
 /**
  * Room that a commit keeps for the meta row, the Fanout job and framing.

@@ -5,7 +5,7 @@ import { looseName, type SearchText } from "../../lib/search/search_text.ts";
 import type { Range } from "../../lib/store/events/blocks.ts";
 import { type GivenIds, givenIdsOf } from "../../lib/store/events/event_ids.ts";
 import type { StoredRow } from "../../lib/store/events/event_row.ts";
-import { loadEvent } from "../../lib/store/events/event_store.ts";
+import { type BodyReader, prefetchBodies } from "../../lib/store/events/payload/read_bodies.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
 import { merged } from "../../lib/merged.ts";
@@ -125,17 +125,17 @@ export async function findText(
 ): Promise<Strategy> {
   const { kv } = source, fieldOf = similarField(text);
   const isExact = afterHits ? await exactTest(source, text) : null;
-  let given: GivenIds = new Map();
+  let given: GivenIds = new Map(), bodyOf: BodyReader;
   return {
     isScan: true,
     candidates: source.filtered({ ...range, maxRead: SCAN_STEP_ROWS }),
     mayMatch: () => true,
     async prepare(rows) {
-      given = await givenIdsOf(kv, rows);
+      [given, bodyOf] = await Promise.all([givenIdsOf(kv, rows), prefetchBodies(kv, rows)]);
     },
     async judge(key, row, pause) {
       if (isExact !== null && (isExact(row, given.get(key)) || fieldOf(row) !== null)) return undefined;
-      const body = typeof row.body === "number" ? (await loadEvent(kv, key))?.body ?? null : row.body;
+      const body = await bodyOf(key, row);
       const found = await matchText<Match["field"]>(text.words, [
         ["owner_id", row.owner],
         ["event_id", given.get(key) ?? ""],

@@ -6,6 +6,7 @@ import { type Heartbeats, IN_PROCESS } from "../store/drivers/driver.ts";
 import { EVENTS_DAYS_DEFAULT, MAX_CHECKS_PER_COMMIT, MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../limits.ts";
 import { RELEASE } from "../release.ts";
 import { DEFAULT_SCHEDULE, type RetrySchedule } from "../retries/schedule.ts";
+import type { PayloadLayout } from "../store/events/payload/layout.ts";
 import type { OpenedStore } from "../store/open_store.ts";
 import type { Variables } from "./config_vars.ts";
 
@@ -19,6 +20,8 @@ export interface PipelineSettings {
   heartbeats: Heartbeats;
   /** Checks that a commit may hold, at least `LEAST_CHECKS_PER_COMMIT`. */
   checksPerCommit: number;
+  /** How payloads are stored, once the store's format allows compression. */
+  payloadLayout: PayloadLayout;
   /** How many parts the job rows are spread over. */
   jobShards: number;
   /** For endpoints without their own. */
@@ -60,6 +63,7 @@ export const PIPELINE_DEFAULTS: Readonly<PipelineSettings> = {
   commitsInFlight: 1,
   heartbeats: IN_PROCESS,
   checksPerCommit: MAX_CHECKS_PER_COMMIT,
+  payloadLayout: "compressed",
   jobShards: 8,
   retrySchedule: DEFAULT_SCHEDULE,
   retryScale: 1,
@@ -83,6 +87,7 @@ export const settingsOfStore = ({ can, checks }: OpenedStore) =>
     commitsInFlight: can.commitsInFlight,
     heartbeats: can.heartbeats,
     checksPerCommit: checks,
+    payloadLayout: can.file ? "paged" : "compressed",
   }) satisfies Partial<PipelineSettings>;
 
 const MEGABYTE = 1_000_000;

@@ -4,8 +4,9 @@ import { MAX_PAGE_PAYLOAD_BYTES } from "../../../lib/limits.ts";
 import { takesChannels } from "../../../lib/match.ts";
 import { eventsIn, type IndexEntry } from "../../../lib/store/events/event_index.ts";
 import type { StoredRow } from "../../../lib/store/events/event_row.ts";
-import { loadEvent, readRows } from "../../../lib/store/events/event_store.ts";
 import type { Range } from "../../../lib/store/events/blocks.ts";
+import { readRows } from "../../../lib/store/events/event_store.ts";
+import { prefetchBodies } from "../../../lib/store/events/payload/read_bodies.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
@@ -69,10 +70,11 @@ export async function* envelopesOf(
   d: MemoryDeps & { kv: Kv },
   events: readonly ListedEvent[],
 ): AsyncGenerator<Uint8Array<ArrayBuffer> | null> {
+  const bodyOf = await prefetchBodies(d.kv, new Map(events.map(({ key, row }) => [key, row])));
   let bytes = 0;
   for (const { key, row } of events) {
     if (bytes >= fitted(MAX_PAGE_PAYLOAD_BYTES, d)) return;
-    const body = typeof row.body === "number" ? (await loadEvent(d.kv, key))?.body ?? null : row.body;
+    const body = await bodyOf(key, row);
     bytes += body?.length ?? 0;
     yield body;
   }

@@ -2,7 +2,7 @@
 import { type EventKey, ulidFloor, ulidTime } from "../../../lib/ids.ts";
 import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
 import { BUCKET_MS } from "../../../lib/store/events/blocks.ts";
-import { erasePayloads } from "../../../lib/store/events/erase_payload.ts";
+import { erasePayloads } from "../../../lib/store/events/payload/erase_payload.ts";
 import { entriesOf } from "../../../lib/store/events/event_index.ts";
 import { type Prefix, within } from "../../../lib/store/key.ts";
 import { type EventBlock, type EventIndex, eventKeys } from "../../../lib/store/rows/events.ts";

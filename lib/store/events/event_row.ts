@@ -1,8 +1,8 @@
 /**
- * The row of an event as it is stored: bytes. An event of 1 KB then fits one page of the store's file, and
- * Deno KV takes a bare `Uint8Array` without V8's serialiser.
+ * The row of an event as it is stored: bytes, which are compact, and which Deno KV takes without V8's serialiser.
  *
- *     0   format: 1, or 2 with channels or a raw type, so that release 0.7.0 refuses what it would misread
+ *     0   format: 1, or 2 with channels or a raw type, or 3 with a compressed body, so that an earlier release refuses
+ *         what it would misread
  *     1   ids, two bits each from the lowest: id, tenant, identity, partner (0 none, 1 plain, 2 other)
  *     2   kind by its place in `EVENT_SOURCES`
  *         + 8: the owner is the identity and left out
@@ -10,11 +10,15 @@
  *         + 32: its producer gave it an id, which is in a row of its own. Release 0.3.0 reads past this
  *         + 64: it has channels
  *         + 128: it has a raw type
- *     3   body: 0 erased, 1 in chunk rows, 2 the envelope
+ *     3   body: 0 erased, 1 in chunk rows or compressed, 2 the envelope
  *         3 + n: its data alone, under the head of API_VERSIONS[n]
  *     4…  the ids that are there, the type, the owner, the sequence (0: none), `at`,
  *         the channels (one text, joined by commas), the raw type,
  *         then the number of chunk rows, or the body's bytes to the end
+ *
+ * A compressed body follows the number of chunk rows, which may be 0: a byte that says 2 or 3 + n as above, the
+ * envelope's length, and a Zstandard frame that continues in the chunk rows. An event with a given id keeps format 1
+ * or 2, because an application's older `mod.ts` reads its fields, though never its body, to report a duplicate.
  *
  * The first event of a custom owner:
  *
@@ -32,16 +36,23 @@ import { Buffer } from "node:buffer";
 import { API_VERSIONS, envelopeHead } from "../../envelope.ts";
 import { invariant } from "../../errors.ts";
 import { type EventId, type EventKey, idOfKey, PREFIX, SOURCE_NAMES, ulidTime } from "../../ids.ts";
+import { MAX_CHUNK_BYTES } from "../../limits.ts";
 import type { EventRow } from "../rows/events.ts";
+import { compress, decompress, MIN_COMPRESSED_BYTES } from "./payload/compression.ts";
+import { cutIntoChunks, type PayloadLayout, tailChunks } from "./payload/layout.ts";
 
 /** A row as readers see it. `body` is put together when it is first asked for. */
 export interface StoredRow extends EventRow {
   readonly erased: boolean;
-  /** How many chunk rows hold the envelope; 0 if none does. */
+  /** How many chunk rows hold the envelope or its end; 0 if none does. */
   readonly chunks: number;
+  /** The envelope's length, uncompressed. For plain chunk rows it is rounded up to whole chunks. */
+  readonly bodyBytes: number;
+  /** The envelope, from the values of all its chunk rows. */
+  join(chunks: readonly Uint8Array[]): Uint8Array<ArrayBuffer>;
 }
 
-const FORMAT = 1, EXTENDED_FORMAT = 2;
+const FORMAT = 1, EXTENDED_FORMAT = 2, COMPRESSED_FORMAT = 3;
 /** Where the fields begin: byte 4. */
 const FIELDS = 4;
 const KIND_BITS = 7, OWNER_IS_IDENTITY = 8, OTHER_TIME = 16, GIVEN_ID = 32, CHANNELS = 64, RAW_TYPE = 128;
@@ -61,9 +72,57 @@ const WIDE = /[^\x00-\xff]/;
 let scratch = new Uint8Array(1_024);
 let end = 0;
 
-/** The value to store under the event's key. */
+/** The values to store under an event's key and under those of its chunks. */
+export function encodeEvent(
+  key: EventKey,
+  row: EventRow & { body: Uint8Array },
+  layout: PayloadLayout,
+): { value: Uint8Array<ArrayBuffer>; chunks: Uint8Array[] } {
+  const { body } = row, isLarge = body.length > MAX_CHUNK_BYTES;
+  if (layout === "plain" && isLarge) {
+    const chunks = cutIntoChunks(body);
+    return { value: encodeEventRow(key, { ...row, body: chunks.length }), chunks };
+  }
+  const { form, stored } = withoutHead(key, row, body);
+  if (layout === "plain" || stored.length < MIN_COMPRESSED_BYTES) {
+    putFields(key, row, form);
+    return { value: rowEndingIn(stored), chunks: [] };
+  }
+  const frame = compress(stored);
+  putFields(key, row, CHUNKS);
+  if (!row.given) scratch[0] = COMPRESSED_FORMAT;
+  const countAt = end++;
+  scratch[end++] = form;
+  putNumber(body.length);
+  // A large payload stays out of the row however well it compresses, so that a page of rows is quick to expand (L1).
+  const chunks = isLarge ? cutIntoChunks(frame) : layout === "paged" ? tailChunks(frame, end) : [];
+  scratch[countAt] = chunks.length;
+  const inRow = chunks.reduce((left, chunk) => left - chunk.length, frame.length);
+  return { value: rowEndingIn(frame.subarray(0, inRow)), chunks };
+}
+
+/** The value to store under the event's key, uncompressed. */
 export function encodeEventRow(key: EventKey, row: EventRow): Uint8Array<ArrayBuffer> {
-  const { type, tenant, identity, partner, owner, seq, at, body } = row;
+  const { body } = row;
+  if (body === null || typeof body === "number") {
+    putFields(key, row, body === null ? ERASED : CHUNKS);
+    if (body !== null) putNumber(body);
+    return scratch.slice(0, end);
+  }
+  const { form, stored } = withoutHead(key, row, body);
+  putFields(key, row, form);
+  return rowEndingIn(stored);
+}
+
+function withoutHead(key: EventKey, row: EventRow, body: Uint8Array): { form: number; stored: Uint8Array } {
+  const head = headLength(key, row, body);
+  return head === 0
+    ? { form: ENVELOPE, stored: body }
+    : { form: DATA + NEWEST, stored: body.subarray(head, -1) };
+}
+
+function putFields(key: EventKey, row: EventRow, bodyForm: number): void {
+  const { type, tenant, identity, partner, owner, seq, at } = row;
   const id = row.id ?? null, channels = row.channels?.join() ?? null, rawType = row.raw_type ?? null;
   reserve(
     type.length + owner.length + lengthOf(id) + lengthOf(tenant) + lengthOf(identity) + lengthOf(partner) +
@@ -72,14 +131,12 @@ export function encodeEventRow(key: EventKey, row: EventRow): Uint8Array<ArrayBu
   const idForm = formOf(id, PREFIX.event), tenantForm = formOf(tenant, PREFIX.tenant);
   const identityForm = formOf(identity, PREFIX.identity), partnerForm = formOf(partner, PREFIX.partner);
   const ownerIsIdentity = owner === identity, otherTime = at !== ulidTime(key);
-  const inline = typeof body !== "number" && body !== null;
-  const head = inline ? headLength(key, row, body) : 0;
   const extensions = (channels === null ? 0 : CHANNELS) | (rawType === null ? 0 : RAW_TYPE);
   scratch[0] = extensions === 0 ? FORMAT : EXTENDED_FORMAT;
   scratch[1] = idForm | tenantForm << 2 | identityForm << 4 | partnerForm << 6;
   scratch[2] = SOURCE_NAMES.indexOf(row.kind) | (ownerIsIdentity ? OWNER_IS_IDENTITY : 0) |
     (otherTime ? OTHER_TIME : 0) | (row.given ? GIVEN_ID : 0) | extensions;
-  scratch[3] = inline ? (head === 0 ? ENVELOPE : DATA + NEWEST) : body === null ? ERASED : CHUNKS;
+  scratch[3] = bodyForm;
   end = FIELDS;
   putId(id, idForm);
   putId(tenant, tenantForm);
@@ -91,9 +148,9 @@ export function encodeEventRow(key: EventKey, row: EventRow): Uint8Array<ArrayBu
   if (otherTime) putNumber(at);
   if (channels !== null) putText(channels);
   if (rawType !== null) putText(rawType);
-  if (typeof body === "number") putNumber(body);
-  if (!inline) return scratch.slice(0, end);
-  const stored = head === 0 ? body : body.subarray(head, body.length - 1);
+}
+
+function rowEndingIn(stored: Uint8Array): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(end + stored.length);
   bytes.set(scratch.subarray(0, end));
   bytes.set(stored, end);
@@ -171,8 +228,19 @@ export function eventRowOf(key: EventKey, value: unknown): StoredRow | null {
   if (value === null) return null;
   if (value instanceof Uint8Array) return new PackedRow(key, value);
   const row = value as EventRow;
-  return { ...row, erased: row.body === null, chunks: typeof row.body === "number" ? row.body : 0 };
+  const { body } = row, chunks = typeof body === "number" ? body : 0;
+  const bodyBytes = typeof body === "number" ? chunks * MAX_CHUNK_BYTES : body?.length ?? 0;
+  return { ...row, erased: body === null, chunks, bodyBytes, join: concatenated };
 }
+
+function concatenated(parts: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
+  const whole = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
+  let at = 0;
+  for (const part of parts) whole.set(part, at), at += part.length;
+  return whole;
+}
+
+const KNOWN_FORM = "O3 (the form of an event row is one of this release or an earlier one)";
 
 class PackedRow implements StoredRow {
   declare readonly id?: EventId;
@@ -193,11 +261,14 @@ class PackedRow implements StoredRow {
   readonly #bytes: Uint8Array;
   /** Where the body begins. */
   readonly #from: number;
+  /** What the stored bytes are, as byte 3 says it of a plain body. */
+  readonly #form: number;
+  /** The length of a compressed envelope. Null: the body is plain. */
+  readonly #expandsTo: number | null;
   #body: Uint8Array<ArrayBuffer> | undefined;
 
   constructor(key: EventKey, bytes: Uint8Array) {
-    const known = (bytes[0] === FORMAT || bytes[0] === EXTENDED_FORMAT) && bytes[3]! <= DATA + NEWEST;
-    invariant(known, "O3 (the form of an event row is one of this release or an earlier one)");
+    invariant(bytes[0]! >= FORMAT && bytes[0]! <= COMPRESSED_FORMAT, KNOWN_FORM);
     const forms = bytes[1]!, flags = bytes[2]!, read = new Reader(bytes);
     const id = read.id(forms & 3, PREFIX.event);
     if (id !== null) this.id = id as EventId;
@@ -214,6 +285,10 @@ class PackedRow implements StoredRow {
     if (flags & RAW_TYPE) this.raw_type = read.text();
     this.erased = bytes[3] === ERASED;
     this.chunks = bytes[3] === CHUNKS ? read.number() : 0;
+    const isCompressed = bytes[3] === CHUNKS && read.at < bytes.length;
+    this.#form = isCompressed ? read.number() : bytes[3]!;
+    invariant(this.#form <= DATA + NEWEST, KNOWN_FORM);
+    this.#expandsTo = isCompressed ? read.number() : null;
     this.#key = key;
     this.#bytes = bytes;
     this.#from = read.at;
@@ -221,13 +296,23 @@ class PackedRow implements StoredRow {
 
   get body(): EventRow["body"] {
     if (this.erased) return null;
-    return this.chunks || (this.#body ??= this.#envelope());
+    return this.chunks || (this.#body ??= this.join([]));
   }
 
-  #envelope(): Uint8Array<ArrayBuffer> {
-    const stored = this.#bytes.subarray(this.#from), version = this.#bytes[3]! - DATA;
-    if (version < 0) return stored.slice();
-    const head = headOf(this.#key, this, API_VERSIONS[version]!);
+  get bodyBytes(): number {
+    return this.#expandsTo ??
+      (this.chunks * MAX_CHUNK_BYTES || ((this.body as Uint8Array | null)?.length ?? 0));
+  }
+
+  join(chunks: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
+    if (this.#form === CHUNKS) return concatenated(chunks);
+    const head = this.#form < DATA ? null : headOf(this.#key, this, API_VERSIONS[this.#form - DATA]!);
+    let stored = this.#bytes.subarray(this.#from);
+    if (this.#expandsTo !== null) {
+      const frame = chunks.length === 0 ? stored : concatenated([stored, ...chunks]);
+      stored = decompress(frame, this.#expandsTo - (head === null ? 0 : head.length + 1));
+    }
+    if (head === null) return new Uint8Array(stored);
     const envelope = new Uint8Array(head.length + stored.length + 1);
     const { read, written } = encoder.encodeInto(head, envelope);
     // Nearly every head is ASCII, where UTF-8 is one byte a character, too, and faster. Any other is written

@@ -5,7 +5,7 @@
  * back, with the same bytes (O3). The index by tenant and partner is in `event_index.ts`.
  */
 import { invariant } from "../../errors.ts";
-import { encodeEventRow, eventRowOf, type StoredRow } from "./event_row.ts";
+import { encodeEvent, eventRowOf, type StoredRow } from "./event_row.ts";
 import {
   type EndpointId,
   type EventId,
@@ -17,8 +17,10 @@ import {
 import { after } from "../key.ts";
 import { getAll, type Kv, setRow, type Write } from "../kv.ts";
 import { type EventIndexRow, eventKeys, type EventRow } from "../rows/events.ts";
-import { MAX_CHUNK_BYTES, MAX_GET_MANY_KEYS } from "../../limits.ts";
+import { MAX_GET_MANY_KEYS } from "../../limits.ts";
 import { ENDPOINT_EVENTS, type MatchEvent } from "../../match.ts";
+import type { PayloadLayout } from "./payload/layout.ts";
+import { type Body, prefetchBodies, readBody } from "./payload/read_bodies.ts";
 
 /** An event as the pipeline carries it. `body` is the envelope bytes, null when the payload was erased. */
 export interface StoredEvent extends MatchEvent {
@@ -47,11 +49,14 @@ export interface EventAbout {
  * The rows of a new event, without those of the index: `indexWrites` makes them for all events of a commit.
  * An id that was given or computed also gets an alias row. The caller checks that it was absent.
  */
-export function eventWrites(event: StoredEvent, { given, message }: EventAbout = {}): Write[] {
+export function eventWrites(
+  event: StoredEvent,
+  { given, message }: EventAbout = {},
+  layout: PayloadLayout = "plain",
+): Write[] {
   const { key, body } = event;
   invariant(body !== null, "O3");
-  const chunks = body.length > MAX_CHUNK_BYTES ? Math.ceil(body.length / MAX_CHUNK_BYTES) : 0;
-  const row: EventRow = {
+  const row: EventRow & { body: Uint8Array } = {
     type: event.type,
     tenant: event.tenant,
     identity: event.identity,
@@ -60,17 +65,15 @@ export function eventWrites(event: StoredEvent, { given, message }: EventAbout =
     owner: event.owner,
     seq: event.seq,
     at: event.at,
-    body: chunks === 0 ? body : chunks,
+    body,
   };
   if (event.id.slice(4) !== key) row.id = event.id;
   if (given !== undefined) row.given = true;
   if (event.channels !== undefined) row.channels = event.channels;
   if (event.raw_type !== undefined) row.raw_type = event.raw_type;
-  const writes: Write[] = [setRow(eventKeys.event(key), encodeEventRow(key, row), { fresh: true })];
-  for (let i = 0; i < chunks; i++) {
-    const part = body.slice(i * MAX_CHUNK_BYTES, (i + 1) * MAX_CHUNK_BYTES);
-    writes.push(setRow(eventKeys.eventChunk(key, i), part, { fresh: true }));
-  }
+  const { value, chunks } = encodeEvent(key, row, layout);
+  const writes: Write[] = [setRow(eventKeys.event(key), value, { fresh: true })];
+  chunks.forEach((chunk, i) => writes.push(setRow(eventKeys.eventChunk(key, i), chunk, { fresh: true })));
   if (event.tenant === null) {
     const index: EventIndexRow = { type: event.type, identity: event.identity, owner: event.owner };
     writes.push(setRow(eventKeys.platformEvent(key), index));
@@ -97,7 +100,7 @@ export async function loadEvents(
   wanted: readonly EventKey[],
   keep: (row: StoredRow) => boolean = () => true,
 ): Promise<Map<EventKey, StoredEvent>> {
-  const found = new Map<EventKey, StoredEvent>();
+  const rows = new Map<EventKey, StoredRow>();
   const missing = new Set(wanted);
   if (wanted.length > MAX_GET_MANY_KEYS) {
     // Events of one commit lie side by side, so one range read finds them. It gives up when too many others
@@ -106,17 +109,19 @@ export async function loadEvents(
     const start = eventKeys.event(sorted[0]!), end = after(eventKeys.event(sorted.at(-1)!));
     for await (const entry of kv.list({ start, end }, { limit: missing.size * 2, batchSize: 500 })) {
       const key = entry.key[1] as EventKey;
-      if (missing.delete(key)) await take(key, entry.value);
+      if (missing.delete(key)) take(key, entry.value);
     }
   }
   for (const { key, value } of await getAll(kv, [...missing].map(eventKeys.event))) {
-    await take(key[1] as EventKey, value);
+    take(key[1] as EventKey, value);
   }
+  const found = new Map<EventKey, StoredEvent>(), bodyOf = await prefetchBodies(kv, rows);
+  for (const [key, row] of rows) found.set(key, eventOf(key, row, await bodyOf(key, row)));
   return found;
 
-  async function take(key: EventKey, value: unknown): Promise<void> {
+  function take(key: EventKey, value: unknown): void {
     const row = eventRowOf(key, value);
-    if (row !== null && keep(row)) found.set(key, await unpack(kv, key, row));
+    if (row !== null && keep(row)) rows.set(key, row);
   }
 }
 
@@ -141,11 +146,10 @@ export async function unpack(
   row: StoredRow,
   withBody: boolean = true,
 ): Promise<StoredEvent> {
-  const body = !withBody
-    ? null
-    : typeof row.body === "number"
-    ? await joinChunks(kv, key, row.body)
-    : row.body;
+  return eventOf(key, row, withBody ? await readBody(kv, key, row) : null);
+}
+
+function eventOf(key: EventKey, row: StoredRow, body: Body): StoredEvent {
   const event: StoredEvent = {
     key,
     id: row.id ?? idOfKey(key),
@@ -163,16 +167,6 @@ export async function unpack(
   if (row.channels !== undefined) event.channels = row.channels;
   if (row.raw_type !== undefined) event.raw_type = row.raw_type;
   return event;
-}
-
-async function joinChunks(kv: Kv, key: EventKey, count: number): Promise<Uint8Array<ArrayBuffer> | null> {
-  const wanted = Array.from({ length: count }, (_, i) => eventKeys.eventChunk(key, i));
-  const parts = (await getAll(kv, wanted)).map((entry) => entry.value);
-  if (parts.some((part) => part === null)) return null; // erased between the two reads
-  const body = new Uint8Array(parts.reduce((sum, part) => sum + part!.length, 0));
-  let at = 0;
-  for (const part of parts) body.set(part!, at), at += part!.length;
-  return body;
 }
 
 /** Null for a type that an application had registered under such a name. */

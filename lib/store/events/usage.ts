@@ -10,7 +10,7 @@
  * hundredth of the time that the tenant keeps its events, so the figure is that much too high at the most.
  */
 import { type EventKey, type TenantId, ulidFloor, ulidTime } from "../../ids.ts";
-import { EVENT_OVERHEAD_BYTES, MAX_CHUNK_BYTES, MAX_GET_MANY_KEYS, MINUTE_MS } from "../../limits.ts";
+import { EVENT_OVERHEAD_BYTES, MAX_GET_MANY_KEYS, MINUTE_MS } from "../../limits.ts";
 import type { Kv } from "../kv.ts";
 import { type EventIndex, eventKeys } from "../rows/events.ts";
 import type { UsageRow } from "../rows/tenants.ts";
@@ -107,6 +107,5 @@ function sizeOf(key: EventKey, value: unknown): number {
   return row === null ? 0 : EVENT_OVERHEAD_BYTES + bodyBytesOf(row);
 }
 
-/** The bytes of an event's envelope. In chunks it has up to one chunk less. */
-export const bodyBytesOf = ({ chunks, body }: StoredRow): number =>
-  chunks > 0 ? chunks * MAX_CHUNK_BYTES : (body as Uint8Array | null)?.length ?? 0;
+/** What a payload counts towards a quota: its envelope as it is sent, however well it compresses. */
+export const bodyBytesOf = (row: StoredRow): number => row.bodyBytes;

@@ -2,16 +2,16 @@
  * Erases events' payloads, and what endpoints' code made of them. An event's row stays, so it is still listed,
  * and its open deliveries end as `event_unavailable`.
  */
-import type { EventKey, TenantId } from "../../ids.ts";
-import { change } from "../change.ts";
-import type { Committer, Unit } from "../committer.ts";
-import { within } from "../key.ts";
-import { getAll, type Kv, setRow, type Write } from "../kv.ts";
-import { eventKeys } from "../rows/events.ts";
-import { tenantKeys } from "../rows/tenants.ts";
-import { transformationKeys } from "../rows/transformations.ts";
-import { encodeEventRow, eventRowOf } from "./event_row.ts";
-import { bodyBytesOf, without } from "./usage.ts";
+import type { EventKey, TenantId } from "../../../ids.ts";
+import { change } from "../../change.ts";
+import type { Committer, Unit } from "../../committer.ts";
+import { within } from "../../key.ts";
+import { getAll, type Kv, setRow, type Write } from "../../kv.ts";
+import { eventKeys } from "../../rows/events.ts";
+import { tenantKeys } from "../../rows/tenants.ts";
+import { transformationKeys } from "../../rows/transformations.ts";
+import { encodeEventRow, eventRowOf } from "../event_row.ts";
+import { bodyBytesOf, without } from "../usage.ts";
 
 export interface EraseDeps {
   kv: Kv;

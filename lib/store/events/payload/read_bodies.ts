@@ -1,0 +1,48 @@
+/** Reads the envelopes of events whose rows are at hand, with their chunk rows if they have any. */
+import type { EventKey } from "../../../ids.ts";
+import { MAX_CHUNK_BYTES } from "../../../limits.ts";
+import type { Key } from "../../key.ts";
+import { getAll, type Kv, type KvEntryMaybe } from "../../kv.ts";
+import { eventKeys } from "../../rows/events.ts";
+import type { StoredRow } from "../event_row.ts";
+
+/** Null: the payload was erased, possibly after its event's row was read. */
+export type Body = Uint8Array<ArrayBuffer> | null;
+export type BodyReader = (key: EventKey, row: StoredRow) => Promise<Body>;
+
+/** A few milliseconds of decompression. */
+const BYTES_PER_ROUND = 2 ** 20;
+
+export function readBody(kv: Kv, key: EventKey, row: StoredRow): Body | Promise<Body> {
+  if (row.chunks === 0) return row.body as Body;
+  return getAll(kv, chunkKeys(key, row)).then((chunks) => joined(row, chunks));
+}
+
+/**
+ * `readBody` for many rows. The short chunks of small events are prefetched together. A large event is read only when
+ * it is asked for, and after each megabyte a row is read again. The event loop runs during those reads (L1).
+ */
+export async function prefetchBodies(kv: Kv, rows: ReadonlyMap<EventKey, StoredRow>): Promise<BodyReader> {
+  const small = [...rows].filter(([, row]) => row.chunks > 0 && row.bodyBytes <= MAX_CHUNK_BYTES);
+  const entries = small.length === 0
+    ? []
+    : await getAll(kv, small.flatMap(([key, row]) => chunkKeys(key, row)));
+  const chunksOf = Map.groupBy(entries, ({ key }) => key[1]);
+  let expanded = 0;
+  return async (key, row) => {
+    if (row.bodyBytes <= MAX_CHUNK_BYTES && (expanded += row.bodyBytes) > BYTES_PER_ROUND) {
+      expanded = 0;
+      await kv.get(eventKeys.event(key));
+    }
+    const chunks = chunksOf.get(key);
+    return chunks === undefined ? readBody(kv, key, row) : joined(row, chunks);
+  };
+}
+
+const chunkKeys = (key: EventKey, { chunks }: StoredRow): Key<Uint8Array>[] =>
+  Array.from({ length: chunks }, (_, i) => eventKeys.eventChunk(key, i));
+
+function joined(row: StoredRow, chunks: readonly KvEntryMaybe<Uint8Array>[]): Body {
+  const parts = chunks.map(({ value }) => value);
+  return parts.every((part) => part !== null) ? row.join(parts) : null;
+}
