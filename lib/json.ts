@@ -10,15 +10,30 @@
 import { invalidRequest, InvariantError } from "./errors.ts";
 import { jsonProblem } from "./json/diagnose.ts";
 import { withoutBom } from "./json/encoding.ts";
+import { keyAt } from "./json/reader/open_keys.ts";
+import { JsonFault } from "./json/reader/tokens.ts";
+import { type Cut, Validator } from "./json/reader/validator.ts";
 import { skipSpace, stringEnd, valueEnd } from "./json/scan.ts";
-import { MAX_JSON_DEPTH } from "./limits.ts";
 
 /**
  * A checked JSON text with its parsed value. `text` goes out, schemas judge `value`. Only `readJson` makes
  * one.
  */
 export class JsonText {
-  constructor(readonly text: string, readonly value: unknown) {}
+  /** @param payloads by their position in `text`. `value` has stand-ins for them (`json/reader/payloads.ts`). */
+  constructor(
+    readonly text: string,
+    readonly value: unknown,
+    readonly payloads?: ReadonlyMap<number, JsonText>,
+  ) {}
+
+  /** The characters that `value` was built from, which bound the cost of work on it. */
+  get parsedChars(): number {
+    let chars = this.text.length;
+    for (const { text } of this.payloads?.values() ?? []) chars -= text.length;
+    return chars;
+  }
+
   /** `JSON.stringify` cannot put in text as it is. Whoever gets here would have lost the producer's bytes. */
   toJSON(): never {
     throw new InvariantError("Invariant O3 does not hold: a JsonText was given to JSON.stringify");
@@ -49,10 +64,18 @@ export function readJson(sent: string, path = "body"): JsonText {
  * position.
  */
 export function readValue(text: string, depth: number, path = "body"): unknown {
-  const value = parse(text, path);
-  const problem = audit(text, value, depth);
-  if (problem !== null) throw malformed(problem, path);
-  return value;
+  const validator = new Validator(text, depth);
+  while (validatePiece(validator, path) !== null);
+  return JSON.parse(text);
+}
+
+/** `Validator.advance`. @throws ApiError 400 at `path` */
+export function validatePiece(validator: Validator, path = "body"): Cut | null {
+  try {
+    return validator.advance();
+  } catch (error) {
+    throw error instanceof JsonFault ? malformed(error.message, path) : error;
+  }
 }
 
 /**
@@ -63,13 +86,8 @@ export function readValue(text: string, depth: number, path = "body"): unknown {
  */
 export const parseJson = (text: string, path = "body"): unknown => withDigits(readJson(text, path).text);
 
-/** `readValue` with the numbers of `parseJson`. */
-export function readExactValue(text: string, depth: number): unknown {
-  readValue(text, depth);
-  return withDigits(text);
-}
-
-function withDigits(text: string): unknown {
+/** The value of a valid text, with the numbers of `parseJson`. */
+export function withDigits(text: string): unknown {
   return JSON.parse(text, function (_key, value, context) {
     if (typeof value !== "number" || context?.source === undefined) return value;
     return JSON.stringify(value) === context.source ? value : rawJson.rawJSON(context.source);
@@ -114,13 +132,10 @@ export function membersOf(json: JsonText): Map<string, JsonText> | null {
   const { text } = json;
   let at = skipSpace(text, skipSpace(text, 0) + 1);
   while (text[at] !== "}") {
-    const keyEnd = stringEnd(text, at);
-    const written = text.slice(at + 1, keyEnd - 1);
-    const key = written.includes("\\") ? JSON.parse(`"${written}"`) as string : written;
-    const from = skipSpace(text, skipSpace(text, keyEnd) + 1);
-    const to = valueEnd(text, from);
-    members.set(key, new JsonText(text.slice(from, to), json.value[key]));
-    at = skipSpace(text, to);
+    const key = keyAt(text, at), from = skipSpace(text, skipSpace(text, stringEnd(text, at)) + 1);
+    const member = partAt(json, from, json.value[key]);
+    members.set(key, member);
+    at = skipSpace(text, from + member.text.length);
     if (text[at] === ",") at = skipSpace(text, at + 1);
   }
   return members;
@@ -133,12 +148,28 @@ export function elementsOf(json: JsonText): JsonText[] | null {
   const { text } = json;
   let at = skipSpace(text, skipSpace(text, 0) + 1);
   while (text[at] !== "]") {
-    const to = valueEnd(text, at);
-    elements.push(new JsonText(text.slice(at, to), json.value[elements.length]));
-    at = skipSpace(text, to);
+    const element = partAt(json, at, json.value[elements.length]);
+    elements.push(element);
+    at = skipSpace(text, at + element.text.length);
     if (text[at] === ",") at = skipSpace(text, at + 1);
   }
   return elements;
+}
+
+/** The value that begins at `from`. The text of a payload is not read again. */
+function partAt({ text, payloads }: JsonText, from: number, value: unknown): JsonText {
+  if (payloads?.has(from)) return payloads.get(from)!;
+  let inner: Map<number, JsonText> | undefined;
+  const to = valueEnd(
+    text,
+    from,
+    payloads && ((at) => {
+      const payload = payloads.get(at);
+      if (payload !== undefined) (inner ??= new Map()).set(at - from, payload);
+      return payload?.text.length ?? 0;
+    }),
+  );
+  return new JsonText(text.slice(from, to), value, inner);
 }
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
@@ -146,58 +177,3 @@ const isObject = (value: unknown): value is Record<string, unknown> =>
 
 export const malformed = (message: string, path = "body") =>
   invalidRequest([{ path, message }], "Send well-formed JSON in UTF-8.");
-
-function parse(text: string, path: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    // V8's message quotes the text, which may be content. So only the rule is said (P1).
-    throw malformed("is not valid JSON", path);
-  }
-}
-
-/** What is refused in a text of valid grammar, or null. @param value what `JSON.parse` made of it */
-function audit(text: string, value: unknown, depth: number): string | null {
-  if (!text.isWellFormed()) return LONE_SURROGATE;
-  const members = countMembers(value, depth);
-  if (typeof members === "string") return members;
-  // `JSON.parse` keeps one member of each name.
-  return members === countNames(text) ? null : "has an object with the same key twice";
-}
-
-const LONE_SURROGATE = "holds a lone surrogate, which is not Unicode";
-
-/** The members of all objects in a value, or why the value is refused. */
-function countMembers(value: unknown, depth: number): number | string {
-  if (typeof value === "string") return value.isWellFormed() ? 0 : LONE_SURROGATE;
-  if (!isObject(value)) return 0;
-  if (depth >= MAX_JSON_DEPTH) return `is nested deeper than ${MAX_JSON_DEPTH} levels`;
-  let count = 0;
-  if (Array.isArray(value)) {
-    for (let i = 0; i < value.length; i++) {
-      const inner = countMembers(value[i], depth + 1);
-      if (typeof inner === "string") return inner;
-      count += inner;
-    }
-    return count;
-  }
-  for (const name in value) {
-    const inner = name.isWellFormed() ? countMembers(value[name], depth + 1) : LONE_SURROGATE;
-    if (typeof inner === "string") return inner;
-    count += 1 + inner;
-  }
-  return count;
-}
-
-/**
- * The strings that a colon follows. No search through the whole text may stand before the loop. V8's optimizer moves
- * such a call into the loop and makes it again in each pass: a megabyte then took a minute.
- */
-function countNames(text: string): number {
-  let count = 0;
-  for (let at = 0; (at = text.indexOf('"', at)) !== -1;) {
-    at = skipSpace(text, stringEnd(text, at));
-    if (text[at] === ":") count++;
-  }
-  return count;
-}

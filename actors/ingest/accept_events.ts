@@ -96,7 +96,7 @@ async function acceptRest(
   }
   for (const [index, json] of events.entries()) {
     if (results.has(index)) continue;
-    const event = await newBudget().run(cuttingMs(json.text.length), () => parseEvent(json)).catch(refusal);
+    const event = await newBudget().run(cuttingMs(json.parsedChars), () => parseEvent(json)).catch(refusal);
     if (event instanceof ApiError) results.set(index, event);
     else parsed.set(index, event);
   }

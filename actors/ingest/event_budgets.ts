@@ -22,6 +22,7 @@ export function eventBudgets(newBudget: () => Budget, now: () => number): () => 
   return () => {
     const own = newBudget();
     return {
+      isClockStill: own.isClockStill,
       run: (worstMs, work, refusal) =>
         worstMs <= QUICK_MS ? own.run(worstMs, work, refusal) : counted(own, worstMs, work, refusal),
       // Where schemas are evicted from a small cache, the many quick pieces of compiling them again add up.

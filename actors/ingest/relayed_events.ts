@@ -5,6 +5,7 @@
 import { ApiError } from "../../lib/errors.ts";
 import { readJson } from "../../lib/json.ts";
 import { readLargeJson } from "../../lib/json/large.ts";
+import { EVENT_DATA } from "../../lib/json/reader/payloads.ts";
 import { MAX_SENT_EVENTS } from "../../lib/limits.ts";
 import { type Budget, untimed } from "../../lib/runtime/budget.ts";
 import type { Away } from "../../lib/store/away.ts";
@@ -34,7 +35,7 @@ export function makeRelayedEvents(d: RelayedEventsDeps, limiter: RateLimiter): R
     const refused = new Map<number, ApiError>();
     const events = await Promise.all(texts.map(async (text, index) => {
       try {
-        return await readLargeJson(text, budget.run);
+        return await readLargeJson(text, budget.run, () => budget.run, EVENT_DATA);
       } catch (error) {
         refused.set(index, refusal(error));
         // PostgreSQL accepts more as JSON than we do. The owner tells which later events are held back.

@@ -5,9 +5,7 @@
  */
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
 import type { TenantId } from "../../lib/ids.ts";
-import { JsonText, plainOf } from "../../lib/json.ts";
-import { TOO_COSTLY } from "../../lib/json_schema/compile.ts";
-import { PIECE_MS, QUICK_MS } from "../../lib/limits.ts";
+import { QUICK_MS } from "../../lib/limits.ts";
 import { type Budget, UNBOUNDED } from "../../lib/runtime/budget.ts";
 import { readType, type StoredType } from "../../lib/store/events/type_row.ts";
 import { getAll, type Write } from "../../lib/store/kv.ts";
@@ -17,6 +15,7 @@ import { isReserved, unknownType } from "./catalogue.ts";
 import type { TypeDefinition } from "./custom_types.ts";
 import { type ListDeps, sourcesOf } from "./seen_types.ts";
 import { builtInUse } from "./types/built_in_names.ts";
+import { checkData } from "./types/check_data.ts";
 import { FirstUse, policyOf, type Sender } from "./types/first_use.ts";
 import {
   deleteType,
@@ -83,9 +82,6 @@ export interface EventTypeDeps extends Omit<RegistryDeps, "cache">, ListDeps {
   failed?(error: unknown): void;
 }
 
-/** Characters of data that get a quick look first. */
-const QUICK_CHARS = 16_384;
-
 export function makeEventTypes(deps: EventTypeDeps): EventTypes {
   const { kv, catalogue, registerOption = "PM_UNKNOWN_TYPES=register" } = deps;
   const cache = new TypeCache(deps);
@@ -107,13 +103,8 @@ export function makeEventTypes(deps: EventTypeDeps): EventTypes {
       if (await request?.admit(whose, type, `${path}type`)) return;
       throw await unknown(whose, type, `${path}type`, budget);
     }
-    const { schema } = known, value = plainOf(data), at = `${path}data`;
-    const small = !(data instanceof JsonText) || data.text.length <= QUICK_CHARS;
-    const refusal = () => tooSlow(at, type);
-    const errors =
-      (small ? await budget.run(QUICK_MS, (meter) => schema.quickly(value, at, meter), refusal) : null) ??
-        await budget.run(PIECE_MS, (meter) => schema.validate(value, at, meter), refusal);
-    if (errors.length > 0) throw errors[0]!.message === TOO_COSTLY ? refusal() : invalidRequest(errors);
+    const at = `${path}data`;
+    await checkData(known.schema, data, at, budget, () => tooSlow(at, type));
   }
 
   async function unknown(whose: ScopeName, name: string, path: string, budget: Budget): Promise<ApiError> {

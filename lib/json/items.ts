@@ -3,9 +3,10 @@
  * refuse is refused alone. A syntax error that leaves the ends of items in doubt refuses the whole text.
  */
 import { ApiError } from "../errors.ts";
-import { JsonText, malformed } from "../json.ts";
-import { cuttingMs, diagnoseLarge, read, type Run } from "./large.ts";
+import { type JsonText, malformed } from "../json.ts";
+import { cuttingMs, diagnoseLarge, readText, type Run } from "./large.ts";
 import { placeholder } from "./placeholder.ts";
+import type { PayloadPlace } from "./reader/payloads.ts";
 
 export interface ItemList {
   /** The top-level key of the list. */
@@ -34,10 +35,11 @@ export async function readItems(
   list: ItemList,
   run: Run,
   newRun = (): Run => run,
+  payloads?: PayloadPlace,
 ): Promise<ReadItems> {
   const refused = new Map<number, ApiError>();
   try {
-    return { json: new JsonText(text, await read(text, 0, run)), refused };
+    return { json: await readText(text, 0, run, payloads), refused };
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
   }
@@ -60,5 +62,5 @@ export async function readItems(
     at = to;
   }
   readable += text.slice(at);
-  return { json: new JsonText(readable, await read(readable, -OUTER_LEVELS, again)), refused };
+  return { json: await readText(readable, -OUTER_LEVELS, again, payloads), refused };
 }

@@ -1,36 +1,20 @@
 /**
  * Reads a large JSON text piece by piece, so that the event loop can go round in between. It accepts and refuses
  * what `readJson` does.
- *
- * `JSON.parse` cannot be interrupted, and a megabyte made to be slow takes it 200 ms. So a long list or object is
- * cut between its members. What stands between two cuts is read as a list or object of its own, and its members
- * join those before.
  */
-import { ApiError } from "../errors.ts";
-import { JsonText, malformed, readExactValue, readValue } from "../json.ts";
+import { ApiError, invariant } from "../errors.ts";
+import { JsonText, malformed, validatePiece, withDigits } from "../json.ts";
 import { diagnose, type DiagnoseOptions, type Diagnosis } from "./diagnose.ts";
 import { withoutBom } from "./encoding.ts";
-import {
-  CLOSE_ARRAY,
-  CLOSE_OBJECT,
-  COMMA,
-  nextPart,
-  OPEN_ARRAY,
-  OPEN_OBJECT,
-  QUOTE,
-  skipSpace,
-  stringEnd,
-  trimmedEnd,
-} from "./scan.ts";
-import { MAX_JSON_DEPTH, QUICK_MS } from "../limits.ts";
+import { Assembler } from "./reader/assembler.ts";
+import { PayloadFinder, type PayloadPlace, type UnparsedJson } from "./reader/payloads.ts";
+import { PIECE_CHARS, Validator } from "./reader/validator.ts";
+import { QUICK_MS } from "../limits.ts";
 import type { Work } from "../step_meter.ts";
 
 /** Runs work that takes at most about `worstMs`, when there is time for it. */
 export type Run = <T>(worstMs: number, work: Work<T>) => Promise<T>;
 
-type ValueOf = (text: string, depth: number) => unknown;
-
-const PIECE_CHARS = 4_096;
 /** An object for every ten characters, each with a key of its own: the slowest text we know. */
 const CHARS_PER_MS = 5_000;
 /** Of a pass that looks only for the ends of members. */
@@ -43,12 +27,18 @@ export const cuttingMs = (chars: number): number => chars / PASSED_PER_MS;
 
 /**
  * @param newRun for each further pass over a text that is refused
+ * @param place of the payloads, which stay unparsed
  * @throws ApiError 400 at path `body`, with line, column and cause
  */
-export async function readLargeJson(sent: string, run: Run, newRun = (): Run => run): Promise<JsonText> {
+export async function readLargeJson(
+  sent: string,
+  run: Run,
+  newRun = (): Run => run,
+  place?: PayloadPlace,
+): Promise<JsonText> {
   const text = withoutBom(sent);
   try {
-    return new JsonText(text, await read(text, 0, run));
+    return await readText(text, 0, run, place);
   } catch (error) {
     const problem = error instanceof ApiError ? (await diagnoseLarge(text, newRun())).problem : null;
     throw problem === null ? error : malformed(problem.message);
@@ -58,7 +48,7 @@ export async function readLargeJson(sent: string, run: Run, newRun = (): Run => 
 /** `parseJson`, piece by piece. @throws ApiError 400 at `path` */
 export async function parseLargeJson(text: string, path: string, run: Run): Promise<unknown> {
   try {
-    return await read(text, 0, run, readExactValue);
+    return await read(text, 0, run, withDigits);
   } catch (error) {
     const problem = error instanceof ApiError ? (await diagnoseLarge(text, run)).problem : null;
     throw problem === null ? error : malformed(problem.message, path);
@@ -73,99 +63,51 @@ export async function diagnoseLarge(text: string, run: Run, options?: DiagnoseOp
   }
 }
 
-/** The value of a text that stands `depth` levels deep. Refuses without a position. @param valueOf reads each piece */
+/** The value of a text that stands `depth` levels deep. Refuses without a position. @param parse reads each piece */
 export async function read(
   text: string,
   depth: number,
   run: Run,
-  valueOf: ValueOf = readValue,
+  parse?: (text: string) => unknown,
 ): Promise<unknown> {
-  const from = skipSpace(text, 0), to = trimmedEnd(text, text.length);
-  const open = text.charCodeAt(from), isList = open === OPEN_ARRAY;
-  if (to - from <= PIECE_CHARS || !isList && open !== OPEN_OBJECT) {
-    return await run(readingMs(to - from), () => valueOf(text.slice(from, to), depth));
-  }
-  if (text.charCodeAt(to - 1) !== (isList ? CLOSE_ARRAY : CLOSE_OBJECT)) throw invalid();
-  if (depth === MAX_JSON_DEPTH) throw malformed(`is nested deeper than ${MAX_JSON_DEPTH} levels`);
-  const whole: Record<string, unknown> | unknown[] = isList ? [] : {};
-  if (skipSpace(text, from + 1) === to - 1) return whole;
-  for (let at = from + 1; at < to;) {
-    const { end, large } = await run(readingMs(PIECE_CHARS), () => {
-      const end = cut(text, at, to - 1), large = end - at > PIECE_CHARS;
-      if (!large) join(whole, readMembers(text.slice(at, end), isList, depth, valueOf));
-      return { end, large };
-    });
-    if (large) join(whole, await readMember(text.slice(at, end), isList, depth, run, valueOf));
-    at = end + 1;
-  }
-  return whole;
+  const validator = new Validator(text, depth), assembler = new Assembler(text, parse);
+  const readPiece = (): boolean => {
+    const cut = validatePiece(validator);
+    assembler.add(cut);
+    return cut !== null;
+  };
+  while (await run(pieceMs(text), readPiece));
+  return assembler.value;
 }
 
-/** Some members, as a list or object of their own. */
-function readMembers(part: string, isList: boolean, depth: number, valueOf: ValueOf): unknown {
-  if (skipSpace(part, 0) === part.length) throw invalid(); // a comma without a member
-  return valueOf(isList ? `[${part}]` : `{${part}}`, depth);
-}
-
-/** One large member, as a list or object that holds it alone. */
-async function readMember(
-  part: string,
-  isList: boolean,
+/** `read` for a text that may hold payloads. */
+export async function readText(
+  text: string,
   depth: number,
   run: Run,
-  valueOf: ValueOf,
-): Promise<unknown> {
-  if (isList) return [await read(part, depth + 1, run, valueOf)];
-  const [key, rest] = await run(readingMs(part.length), () => {
-    const keyAt = skipSpace(part, 0), keyEnd = stringEnd(part, keyAt), colon = skipSpace(part, keyEnd);
-    if (part.charCodeAt(keyAt) !== QUOTE || part[colon] !== ":") throw invalid();
-    return [readValue(part.slice(keyAt, keyEnd), depth) as string, part.slice(colon + 1)];
-  });
-  return { [key!]: await read(rest!, depth + 1, run, valueOf) };
+  place?: PayloadPlace,
+): Promise<JsonText> {
+  if (place === undefined) return new JsonText(text, await read(text, depth, run));
+  const finder = new PayloadFinder(text, place), validator = new Validator(text, depth, finder);
+  let rest = "", value: unknown;
+  const readPiece = (): boolean => {
+    const cut = validatePiece(validator);
+    if (cut !== null) finder.passed(cut);
+    else if ((rest = finder.withStandIns()).length <= PIECE_CHARS) value = JSON.parse(rest);
+    return cut !== null;
+  };
+  while (await run(pieceMs(text), readPiece));
+  return new JsonText(text, value === undefined ? await read(rest, depth, run) : value, finder.payloads);
 }
 
-/**
- * Where the members from `at` on are cut: at the last comma between members within a piece. When the first member
- * is longer than a piece, at its end.
- */
-function cut(text: string, at: number, end: number): number {
-  let depth = 0, comma = -1;
-  for (let i = at; i < end; i++) {
-    if (comma !== -1 && i - at > PIECE_CHARS) return comma;
-    switch (text.charCodeAt(i)) {
-      case OPEN_OBJECT:
-      case OPEN_ARRAY:
-        depth++;
-        break;
-      case CLOSE_OBJECT:
-      case CLOSE_ARRAY:
-        depth--;
-        break;
-      case COMMA:
-        if (depth !== 0) break;
-        if (i - at > PIECE_CHARS) return i;
-        comma = i;
-        break;
-      case QUOTE:
-        i = stringEnd(text, i) - 1;
-        break;
-      default:
-        i = nextPart(text, i) - 1;
-    }
-  }
-  return comma !== -1 && end - at > PIECE_CHARS ? comma : end;
+/** The value of a payload. It is not kept, so it does not outlive the check that needs it. */
+export async function parsePayload({ text, cuts }: UnparsedJson, run: Run): Promise<unknown> {
+  if (cuts.length === 0) return await run(pieceMs(text), () => JSON.parse(text));
+  const assembler = new Assembler(text);
+  for (const cut of [...cuts, null]) await run(pieceMs(text), () => assembler.add(cut));
+  return assembler.value;
 }
 
-function join(whole: Record<string, unknown> | unknown[], part: unknown): void {
-  if (Array.isArray(whole)) {
-    for (const element of part as unknown[]) whole.push(element);
-    return;
-  }
-  for (const [key, value] of Object.entries(part as object)) {
-    if (Object.hasOwn(whole, key)) throw malformed("has an object with the same key twice");
-    // `__proto__` is a key like any other.
-    Object.defineProperty(whole, key, { value, configurable: true, enumerable: true, writable: true });
-  }
-}
-
-const invalid = () => malformed("is not valid JSON");
+/** Only a few long tokens can make a piece longer, and a megabyte of those takes milliseconds. */
+const pieceMs = (text: string): number => readingMs(Math.min(text.length, PIECE_CHARS));
+invariant(readingMs(PIECE_CHARS) <= QUICK_MS, "L1 (a piece of JSON is never interrupted and begun again)");

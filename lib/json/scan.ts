@@ -29,10 +29,11 @@ export function stringEnd(text: string, at: number): number {
   }
 }
 
-/** Past the value that starts at `at`. */
-export function valueEnd(text: string, at: number): number {
+/** Past the value that starts at `at`. @param knownChars the length of an inner value to skip at a position, or 0 */
+export function valueEnd(text: string, at: number, knownChars?: (at: number) => number): number {
   let depth = 0;
   for (; at < text.length; at++) {
+    if (knownChars !== undefined) at += knownChars(at);
     switch (text.charCodeAt(at)) {
       case OPEN_OBJECT:
       case OPEN_ARRAY:

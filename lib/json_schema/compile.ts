@@ -32,6 +32,10 @@ export interface CompiledSchema {
   validate(value: unknown, path: string, meter?: StepMeter): FieldError[];
   /** The same, or null: a quick look does not tell. `value` must not be large. */
   quickly(value: unknown, path: string, meter?: StepMeter): FieldError[] | null;
+  /** The same for a value of any size, with so many steps. It pays for the worst case of each, and needs no deadline. */
+  within(steps: number, value: unknown, path: string): FieldError[] | null;
+  /** It asks at most for a kind of value, as `{"type":"object"}` does, and looks into no object, array or string. */
+  isShallow: boolean;
   /** Keywords that are ignored or can never hold, against what their author may expect, with paths under `schema`. */
   warnings: FieldError[];
   /** What its nodes and patterns take in memory, roughly. */
@@ -119,6 +123,11 @@ function resultOf(
       const { errors, stopped } = judge(root, releasedRoot, value, path, "quick", meter);
       return stopped === null ? errors : null;
     },
+    within(steps, value, path) {
+      const { errors, stopped } = judge(root, releasedRoot, value, path, "steps", undefined, steps);
+      return stopped === null ? errors : null;
+    },
+    isShallow: root.leftovers === null && root.checks.length === (root.kinds === ~0 ? 0 : 1),
     validate(value, path, meter) {
       const { errors, stopped } = judge(root, releasedRoot, value, path, meter ? "steps" : "deadline", meter);
       if (stopped === null || errors.length > 0) return errors;
@@ -139,8 +148,9 @@ function judge(
   path: string,
   bound: Bound,
   meter: StepMeter | undefined,
+  steps: number = STEPS[bound],
 ): { errors: FieldError[]; stopped: TooCostly | null } {
-  const errors: FieldError[] = [], steps = STEPS[bound];
+  const errors: FieldError[] = [];
   const run: Run = {
     steps,
     bound,

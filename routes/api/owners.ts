@@ -10,6 +10,7 @@ import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { elementsOf, type JsonText, membersOf } from "../../lib/json.ts";
 import { cuttingMs } from "../../lib/json/large.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
+import { BATCH_DATA, EVENT_DATA } from "../../lib/json/reader/payloads.ts";
 import { MAX_BATCH_EVENTS } from "../../lib/limits.ts";
 import type { Appended } from "../../actors/outbox/owner.ts";
 import {
@@ -58,6 +59,7 @@ export const ownerRoutes: Route[] = [
     summary: "Append an event of a registered type to an owner of your own.",
     tag: "owners",
     params,
+    payloads: EVENT_DATA,
     body: newEvent,
     eventReply,
     response: z.object({ owner: ownerShown, ...appended }),
@@ -68,7 +70,7 @@ export const ownerRoutes: Route[] = [
     expect,
     handler: async ({ params, body, json, key, services, tenant, budget, keyedEvent }) => {
       const owner = customOwner(tenant.id, params.key);
-      const written = await budget.run(cuttingMs(json!.text.length), () => asWritten(body, json!, ""));
+      const written = await budget.run(cuttingMs(json!.parsedChars), () => asWritten(body, json!, ""));
       const deps = depsOf(services, key, budget);
       const event = await appendCustom({ ...deps, owners: keyedEvent ?? deps.owners }, owner, written);
       await deps.types.committed([event]);
@@ -83,6 +85,7 @@ export const ownerRoutes: Route[] = [
     summary: `Append up to ${MAX_BATCH_EVENTS} events in one commit, in order: all or none.`,
     tag: "owners",
     params,
+    payloads: BATCH_DATA,
     body: z.strictObject({ events: z.array(newEvent).min(1).max(MAX_BATCH_EVENTS) }),
     response: z.object({ owner: ownerShown, data: z.array(z.object(appended)) }),
     status: 201,
@@ -90,7 +93,7 @@ export const ownerRoutes: Route[] = [
     expect,
     handler: async ({ params, body, json, key, services, tenant, budget }) => {
       const owner = customOwner(tenant.id, params.key);
-      const events = await budget.run(cuttingMs(3 * json!.text.length), () => {
+      const events = await budget.run(cuttingMs(3 * json!.parsedChars), () => {
         const written = elementsOf(membersOf(json!)!.get("events")!)!;
         return body.events.map((event, i) => asWritten(event, written[i]!, `events.${i}.`));
       });

@@ -4,6 +4,7 @@ import { deliveriesOff } from "../../actors/deliveries_off.ts";
 import { acceptWithReceipt, checkReceipt } from "../../actors/ingest/receipts.ts";
 import { StaleReceipt } from "../../actors/outbox/relay/service.ts";
 import type { Receipt } from "../../actors/outbox/relay/session.ts";
+import { BATCH_DATA } from "../../lib/json/reader/payloads.ts";
 import { MAX_SENT_EVENTS } from "../../lib/limits.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 import { BATCH_ITEMS, batchEvents, batchResults, readBatch, showBatch } from "./send_events.ts";
@@ -30,6 +31,7 @@ export const relayRoutes: Route[] = [
       }),
       events: batchEvents,
     }),
+    payloads: BATCH_DATA,
     items: BATCH_ITEMS,
     response: z.object({
       stale: z.boolean().meta({

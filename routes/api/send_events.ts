@@ -7,6 +7,7 @@ import { sentEvent } from "../../actors/ingest/event_schema.ts";
 import { ApiError } from "../../lib/errors.ts";
 import { elementsOf, type JsonText, membersOf } from "../../lib/json.ts";
 import { cuttingMs } from "../../lib/json/large.ts";
+import { BATCH_DATA, EVENT_DATA } from "../../lib/json/reader/payloads.ts";
 import { MAX_SENT_EVENTS } from "../../lib/limits.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { shownError } from "../server/errors.ts";
@@ -50,6 +51,7 @@ export const sendingRoutes: Route[] = [
     scope: { by: "caller" },
     summary: "Send an event.",
     tag: "events",
+    payloads: EVENT_DATA,
     body: sentEvent,
     eventReply,
     response: taken,
@@ -79,6 +81,7 @@ export const sendingRoutes: Route[] = [
           "owner's events are accepted only in their order.",
       }),
     }),
+    payloads: BATCH_DATA,
     items: BATCH_ITEMS,
     response: z.object({ data: batchResults }),
     status: 200,
@@ -96,7 +99,7 @@ export async function readBatch(
   { json, budget, services, key }: Context,
 ): Promise<{ events: JsonText[] } & Pick<IngestRequest, "newBudget">> {
   const events = await budget.run(
-    cuttingMs(2 * json!.text.length),
+    cuttingMs(2 * json!.parsedChars),
     () => elementsOf(membersOf(json!)!.get("events")!)!,
   );
   return {

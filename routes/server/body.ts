@@ -4,13 +4,14 @@
  */
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
-import { type JsonText, malformed, readJson } from "../../lib/json.ts";
+import { type JsonText, malformed } from "../../lib/json.ts";
 import { decodeText } from "../../lib/json/encoding.ts";
 import { type ItemList, readItems } from "../../lib/json/items.ts";
-import { readingMs, readLargeJson, type Run } from "../../lib/json/large.ts";
+import { readLargeJson, type Run } from "../../lib/json/large.ts";
+import type { PayloadPlace } from "../../lib/json/reader/payloads.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import type { BodyRoom } from "../../lib/runtime/fair/body_memory.ts";
-import { MAX_BODY_BYTES, QUICK_MS, SMALL_BODY_BYTES } from "../../lib/limits.ts";
+import { MAX_BODY_BYTES, SMALL_BODY_BYTES } from "../../lib/limits.ts";
 import type { PlainRequest } from "../../lib/listen/plain_messages.ts";
 
 /** A body as it came. `json` is null for an empty or a raw one. */
@@ -28,6 +29,7 @@ export interface Reading {
   /** Read the body as JSON, whatever its Content-Type says. */
   alwaysJson?: boolean | undefined;
   items?: ItemList | undefined;
+  payloads?: PayloadPlace | undefined;
   timers: Timers;
   /** How long the client may take to send the body. */
   deadlineMs: number;
@@ -48,6 +50,7 @@ export async function readBody(
     raw,
     alwaysJson,
     items,
+    payloads,
     timers,
     deadlineMs,
     budget,
@@ -72,14 +75,13 @@ export async function readBody(
   if (bytes.length === 0) return { bytes, json: null, raw: raw.includes(type) };
   if (!accepted) throw unsupported(raw);
   if (raw.includes(type)) return { bytes, json: null, raw: true };
-  const text = textOf(bytes, request), worstMs = readingMs(text.length);
+  const text = textOf(bytes, request);
   budget.willRead?.(bytes.length);
   const inPieces = runIn(budget), newRun = () => runIn(newBudget());
-  if (items !== undefined) return { bytes, ...await readItems(text, items, inPieces, newRun), raw: false };
-  const json = worstMs <= QUICK_MS
-    ? await budget.run(worstMs, () => readJson(text))
-    : await readLargeJson(text, inPieces, newRun);
-  return { bytes, json, raw: false };
+  if (items !== undefined) {
+    return { bytes, ...await readItems(text, items, inPieces, newRun, payloads), raw: false };
+  }
+  return { bytes, json: await readLargeJson(text, inPieces, newRun, payloads), raw: false };
 }
 
 /** The bare media type in lower case; "" when there is none. Refuses any Content-Encoding. */

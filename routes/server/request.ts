@@ -28,7 +28,7 @@ export function parseBody(row: Route, body: Body, budget: Budget): Promise<unkno
     throw invalidRequest(unknown.map((name) => ({ path: name || "body", message: "is not a known field" })));
   }
   const schema = row.body, sent = body.json === null ? {} : body.json.value;
-  return budget.run(readingMs(body.bytes.length), () => {
+  return budget.run(readingMs(body.json?.parsedChars ?? 0), () => {
     const result = validate(schema, sent);
     if (result.success) return result.data;
     const errors = fieldErrors(result.error, "", schema);

@@ -23,6 +23,7 @@ import { aKind, EVENT_ID_PATTERN, type Id, type IdKind, type OwnedThing, PREFIX 
 import type { JsonText } from "../../lib/json.ts";
 import { ruleError } from "../../lib/json/id_schemas.ts";
 import type { ItemList } from "../../lib/json/items.ts";
+import type { PayloadPlace } from "../../lib/json/reader/payloads.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import type { KeyRow, Permission } from "../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
@@ -175,6 +176,8 @@ export interface RouteInput<
   query?: Q;
   /** Use strict objects throughout (`z.strictObject`): they refuse unknown fields with their path. */
   body?: B;
+  /** Members that are sent on as written. `body` may have stand-ins for them, so the handler takes them from `json`. */
+  payloads?: PayloadPlace;
   /**
    * A list in the body whose items succeed or fail each by itself. The handler commits through `parts` alone, so a
    * repeat under the same `Idempotency-Key` can resume it at any time.
@@ -232,6 +235,7 @@ export interface Route extends Readonly<DialectOptions<any, any>> {
   readonly dialect?: Dialect;
   readonly params: Fields;
   readonly query: Fields;
+  readonly payloads: PayloadPlace | undefined;
   readonly body: z.ZodType | null;
   readonly items: ItemList | undefined;
   // deno-lint-ignore no-explicit-any
@@ -282,6 +286,7 @@ export function route<
     tag: input.tag ?? input.path.replace(/^\/v1\//, "/").split("/")[1] ?? "platform",
     params: input.params ?? {},
     query: input.query ?? {},
+    payloads: input.payloads,
     body: input.body ?? null,
     items: input.items,
     eventReply: input.eventReply,

@@ -72,6 +72,7 @@ export async function receive(
       raw: row.raw,
       alwaysJson: row.dialect?.alwaysJson,
       items: row.items,
+      payloads: row.payloads,
       timers: services.timers,
       deadlineMs: services.config.bodyDeadlineMs,
       budget,

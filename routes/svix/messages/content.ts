@@ -35,7 +35,7 @@ export async function contentOf(
   params: Params | null | undefined,
   budget: Budget,
 ): Promise<Content> {
-  const { length } = request.text;
+  const length = request.parsedChars;
   const { payload, type } = await budget.run(cuttingMs(length) + (params ? readingMs(length) : 0), () => {
     const members = membersOf(request)!, payload = members.get("payload") ?? members.get("data");
     if (payload === undefined || !payload.text.startsWith("{")) {

@@ -29,6 +29,7 @@ export const messageRoutes: Route[] = [
     summary: "Send a message to an application's endpoints.",
     params: { tenant_id: appRef },
     query: { with_content: queryFlag(true) },
+    payloads: { level: 1, keys: ["payload", "data"] },
     body: messageIn,
     response: messageShown,
     status: 202,

@@ -1,0 +1,74 @@
+/**
+ * Lazy parsing of the payloads in a request. A payload is sent on as text (O3), so its value is needed only if its
+ * type's schema looks inside it. The request is validated whole, and parsed with an empty stand-in for each payload.
+ *
+ *   {"type":"order.paid","data":{"items":[…]}}   →   { type: "order.paid", data: {} }
+ */
+import { JsonText } from "../../json.ts";
+import { type Cut, IN_ARRAY, type MemberListener } from "./validator.ts";
+
+/** Which members of a request are payloads. Its own schema must accept any value there. */
+export interface PayloadPlace {
+  /** 1 in `{"data":…}`, and 3 in `{"events":[{"data":…}]}`. */
+  level: number;
+  keys: readonly string[];
+}
+
+export const EVENT_DATA: PayloadPlace = { level: 1, keys: ["data"] };
+export const BATCH_DATA: PayloadPlace = { level: 3, keys: ["data"] };
+
+/** A shorter payload is parsed with its request, which costs less than keeping it apart. */
+const MIN_PAYLOAD_CHARS = 256;
+/** By a payload's first character. */
+const STAND_INS: Record<string, string> = { "{": "{}", "[": "[]", '"': '""' };
+
+/** A valid object, array or string that has no `value`. `parsePayload` builds one. */
+export class UnparsedJson extends JsonText {
+  constructor(text: string, readonly cuts: readonly Cut[]) {
+    super(text, undefined);
+  }
+
+  /** An empty value of the same kind. */
+  get standIn(): unknown {
+    return JSON.parse(STAND_INS[this.text[0]!]!);
+  }
+}
+
+/** Collects the payloads of a text while it is validated. */
+export class PayloadFinder implements MemberListener {
+  readonly level: number;
+  /** By their position in the text. */
+  readonly payloads = new Map<number, UnparsedJson>();
+  /** The cuts since the last payload. */
+  #cuts: Cut[] = [];
+
+  constructor(readonly text: string, readonly place: PayloadPlace) {
+    this.level = place.level;
+  }
+
+  passed(cut: Cut): void {
+    this.#cuts.push(cut);
+  }
+
+  found(keyAt: number, from: number, to: number): void {
+    const { text } = this;
+    if (to - from < MIN_PAYLOAD_CHARS || STAND_INS[text[from]!] === undefined) return;
+    if (!this.place.keys.some((key) => text.startsWith(`"${key}"`, keyAt))) return;
+    const cuts = this.#cuts.filter(({ at }) => at > from).map(({ at, path }) => ({
+      at: at - from,
+      path: path.slice(this.level).map((key) => key === IN_ARRAY ? key : key - from),
+    }));
+    this.payloads.set(from, new UnparsedJson(text.slice(from, to), cuts));
+    this.#cuts = [];
+  }
+
+  /** The text with a stand-in for each payload. */
+  withStandIns(): string {
+    let rest = "", at = 0;
+    for (const [from, { text }] of this.payloads) {
+      rest += this.text.slice(at, from) + STAND_INS[text[0]!];
+      at = from + text.length;
+    }
+    return rest + this.text.slice(at);
+  }
+}
