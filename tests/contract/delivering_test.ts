@@ -1,5 +1,7 @@
 /** What endpoints receive, and what their owners are told of it. */
 import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
+import { noise } from "../support/payloads.ts";
 import { eventually } from "../support/within.ts";
 import {
   type Call,
@@ -231,4 +233,33 @@ Deno.test("contract: an endpoint gets the types and identities it asked for, and
   await expecting(204, call("DELETE", path));
   assert.equal((await call("GET", path)).status, 404);
   assert.equal((await log()).length, 2);
+});
+
+Deno.test("contract: O3: a payload of any size is replayed from the store with the same bytes, and found by its text", async () => {
+  const { call, receiver } = at, tenant = await makeTenant(call, "sizes");
+  const endpoint = await listen(at, call, tenant, "/sizes"), sent = new Map<string, string>();
+  for (const chars of [300, 970, 2_000, 10_000, 100_000]) {
+    const data = `{ "n":"${noise(chars)}", "price":1.50, "last":"\\u00e9 end-of-payload" }`;
+    const { event } = await made(
+      call,
+      "/v1/events",
+      `{"tenant":"${tenant}","type":"${TYPE}","data":${data}}`,
+    );
+    sent.set(event.id, data);
+  }
+  const path = `/v1/webhooks/${endpoint.id}`;
+  await eventually(
+    "all are recorded",
+    async () => (await listAll(call, `${path}/deliveries`)).length === sent.size,
+  );
+  await made(call, `${path}/replay`, { event_ids: [...sent.keys()] });
+  await eventually("all are replayed", () => receiver.accepted("/sizes").length === 2 * sent.size);
+  for (const [id, data] of sent) {
+    const [first, again] = receiver.accepted("/sizes").filter((one) => one.id === id).map(({ body }) =>
+      Buffer.from(body)
+    );
+    assert.ok(`${first}`.endsWith(`"data":${data}}`) && first!.equals(again!), `${data.length} characters`);
+  }
+  const found = await expecting(200, call("GET", `/v1/events?tenant_id=${tenant}&q=end-of-payload`));
+  assert.deepEqual(found.data.map(({ id }: Json) => id).reverse(), [...sent.keys()]);
 });

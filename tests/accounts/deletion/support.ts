@@ -8,6 +8,7 @@ import { Visitor } from "../../console/support.ts";
 import { issue } from "../../mutual_tls/certificates.ts";
 import { HASH_KEY } from "../../support/isolate.ts";
 import type { Isolate, World } from "../../support/world.ts";
+import { storedText } from "../../support/payloads.ts";
 
 export interface Site extends Pick<Api, "services" | "fetch" | "key"> {
   isolate: Isolate;
@@ -63,7 +64,7 @@ export async function dump(w: World): Promise<Map<string, string>> {
   for await (const { key, value } of w.store.list({ prefix: [] })) {
     rows.set(
       key.join(" "),
-      value instanceof Uint8Array ? new TextDecoder().decode(value) : JSON.stringify(value),
+      value instanceof Uint8Array ? storedText(value) : JSON.stringify(value),
     );
   }
   return rows;

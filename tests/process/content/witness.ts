@@ -3,6 +3,7 @@
  * the classes of Deno KV themselves, so that it also sees rows that live for a moment.
  */
 import { serialize } from "node:v8";
+import { storedText } from "../../support/payloads.ts";
 
 export interface Witness extends Disposable {
   /** Every row ever set, and every message queued, as text in which any string of theirs can be found. */
@@ -16,7 +17,7 @@ function textOf(value: unknown): string {
   const parts = [serialize(value).toString("latin1")];
   const walk = (inner: unknown): void => {
     if (typeof inner === "string") parts.push(inner);
-    else if (inner instanceof Uint8Array) parts.push(new TextDecoder().decode(inner), inner.toBase64());
+    else if (inner instanceof Uint8Array) parts.push(storedText(inner), inner.toBase64());
     else if (typeof inner === "object" && inner !== null) {
       for (const [name, member] of Object.entries(inner)) parts.push(name), walk(member);
     }

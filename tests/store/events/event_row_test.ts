@@ -194,6 +194,6 @@ Deno.test("upgrade: an object row of an earlier release reads as it is; none sta
   assert.equal(eventRowOf(KEY, ROW)!.erased, true);
   assert.equal(eventRowOf(KEY, null), null);
   const bytes = encodeEventRow(KEY, { ...ROW, body });
-  assert.throws(() => eventRowOf(KEY, bytes.with(0, 3)), InvariantError);
+  assert.throws(() => eventRowOf(KEY, bytes.with(0, 4)), InvariantError);
   assert.throws(() => eventRowOf(KEY, bytes.with(3, 3 + API_VERSIONS.length)), InvariantError);
 });

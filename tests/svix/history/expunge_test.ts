@@ -1,17 +1,15 @@
 import assert from "node:assert/strict";
-import { Buffer } from "node:buffer";
 import { retain } from "../../../actors/delivery/retention/retain.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import type { Json } from "../../api/support.ts";
 import { failed, succeeded } from "../support/api.ts";
 import { responseWith, type Scene, scene, urlOf } from "./scene.ts";
+import { storedText } from "../../support/payloads.ts";
 
 /** The families of the rows that hold a text in their bytes. */
 async function familiesWith({ w }: Scene, text: string): Promise<unknown[]> {
   const rows = await Array.fromAsync(w.store.list({ prefix: [] }));
-  const holding = rows.filter(({ value }) =>
-    value instanceof Uint8Array && Buffer.from(value).includes(text)
-  );
+  const holding = rows.filter(({ value }) => value instanceof Uint8Array && storedText(value).includes(text));
   return [...new Set(holding.map(({ key }) => key[0]))];
 }
 

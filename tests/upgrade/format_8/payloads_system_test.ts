@@ -1,0 +1,42 @@
+/** Compressed payloads, and the row reader of release 0.11.0, which is loaded from the repository's history. */
+import assert from "node:assert/strict";
+import { unpackCommit } from "../../../bench/snapshots.ts";
+import { RELEASES } from "../../../bench/suite/releases.ts";
+import type { EventKey } from "../../../lib/ids.ts";
+import { eventRowOf } from "../../../lib/store/events/event_row.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { storeKeys } from "../../../lib/store/rows/store.ts";
+import { expecting, makeApi, makeTenant, TYPE } from "../../process/support/api.ts";
+import { FIRST_KEY, makePlace, startService } from "../../process/support/process.ts";
+import { noise } from "../../support/payloads.ts";
+
+Deno.test("U1: payloads are compressed only from format 8 on, and an older mod.ts can still report a duplicate", async () => {
+  await using place = await makePlace();
+  const { env, folder } = place, call = makeApi(env.PM_PORT!, FIRST_KEY), data = { n: noise(2_000) };
+  await unpackCommit(RELEASES["0.11.0"]!, `${folder}/release/`);
+  const older: { eventRowOf: typeof eventRowOf } = await import(
+    `file://${folder}/release/lib/store/events/event_row.ts`
+  );
+  await using first = await startService(env);
+  using kv = await Deno.openKv(env.PM_STORE);
+  const tenant = await makeTenant(call, "acme");
+  async function stored(event_id?: string): Promise<[EventKey, unknown]> {
+    const { event } = await expecting(
+      201,
+      call("POST", "/v1/events", { tenant, type: TYPE, owner: "a", data, event_id }),
+    );
+    const key = event.id.slice(4);
+    return [key, (await kv.get(eventKeys.event(key))).value];
+  }
+  const anonymous = await stored(), given = await stored("order-1");
+  assert.deepEqual([anonymous, given].map((row) => eventRowOf(...row)!.chunks), [1, 1]);
+  assert.throws(() => older.eventRowOf(...anonymous), /O3/);
+  const { type, seq } = older.eventRowOf(...given)!;
+  assert.deepEqual([type, seq], [TYPE, 2]);
+
+  await first.end("SIGKILL");
+  await kv.set(storeKeys.schema(), { ...(await kv.get<object>(storeKeys.schema())).value, version: 7 });
+  await using _second = await startService(env);
+  const { body } = older.eventRowOf(...await stored())!;
+  assert.deepEqual(JSON.parse(new TextDecoder().decode(body as Uint8Array)).data, data);
+});
