@@ -179,8 +179,11 @@ Deno.test("L1: an event that spends its CPU budget spends none of its neighbours
   };
   return withApi(async (api) => {
     const { call } = await shop(api);
+    await call("PUT", "/v1/event-types/order.listed", {
+      schema: { items: { allOf: Array(5).fill({ minimum: 0 }) } },
+    });
     slowChecks = 1;
-    const events = [paid({ data: "x".repeat(100_000) }), paid({ owner: "o" })];
+    const events = [paid({ type: "order.listed", data: Array(50_000).fill(1) }), paid({ owner: "o" })];
     assert.deepEqual(outcomes(await call("POST", BATCH, { events })), ["invalid_request", 1]);
   }, { budgetOf })();
 });

@@ -11,6 +11,7 @@ import { eventKeys } from "../../../lib/store/rows/events.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { issue } from "../../mutual_tls/certificates.ts";
+import { noise } from "../../support/payloads.ts";
 import { allAttempts, attempts, stateOf } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";
 
@@ -45,7 +46,7 @@ Deno.test("retention: an event leaves with every row it was written with, and no
   world(async (w) => {
     const tenant = await w.tenant(await w.partner(), days(2));
     const event_id = "paid-1" as GivenId;
-    const [appended] = await w.append(tenant, [{ event_id, data: { text: "x".repeat(100_000) } }]);
+    const [appended] = await w.append(tenant, [{ event_id, data: { text: noise(100_000) } }]);
     await w.append(tenant, [{ event_id }], ""); // without an owner
     const mailbox: OwnerRef = { kind: "mailbox", tenant: tenant.id, id: w.first.ids.next("identity") };
     const message = w.first.ids.next("message");
