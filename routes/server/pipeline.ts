@@ -5,6 +5,7 @@
 import type { Admission } from "../../actors/ingest/admission.ts";
 import { ApiError, type ApiErrorCode } from "../../lib/errors.ts";
 import { IDEMPOTENCY_TTL_MS } from "../../lib/limits.ts";
+import { untimed } from "../../lib/runtime/budget.ts";
 import { refuseIfTenantDeleted, requestToRepeat } from "./deleted_tenants.ts";
 import { admissionOf, bringsEvents } from "./event_admission.ts";
 import { locationsOf } from "./idempotency/lookup.ts";
@@ -78,7 +79,7 @@ async function requestKeyOf(
   services: Services,
 ): Promise<RequestKey> {
   const type = request.headers.get("content-type") ?? "", target = url.pathname + url.search;
-  const fingerprint = await budget.run(
+  const fingerprint = await untimed(budget).run(
     body.bytes.length / HASHED_BYTES_PER_MS,
     () => fingerprintOf(services.config.hashKey, row.method, target, type, body.bytes),
   );

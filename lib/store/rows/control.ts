@@ -71,8 +71,8 @@ export const DIALECT_CALLER = "digest";
 /** 96 bits. Among the keys of 30 days at 100 million a day, two share a digest with a probability below 1e-10. */
 const REQUEST_DIGEST_CHARS = 16;
 
-/** The random part of a tenant's id, by which its deletion finds its keys. Other scopes are never deleted. */
-const scopeTag = (scope: string): string => scope.startsWith(PREFIX.tenant) ? scope.slice(-16) : "";
+/** The last 50 random bits of a tenant's id, by which its deletion finds its keys. Other scopes are never deleted. */
+const scopeTag = (scope: string): string => scope.startsWith(PREFIX.tenant) ? scope.slice(-10) : "";
 
 /** Whether `controlKeys.request` built the key. */
 export const isCompactRequest = ([family]: KvKey): boolean => family === "req";

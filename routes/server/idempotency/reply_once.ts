@@ -71,7 +71,7 @@ const rowOfEvent =
       return encodePointer({
         fingerprint: key.fingerprint,
         event: event.key,
-        tenant,
+        tenant: tenant === received.found.tenant ? null : tenant,
         sequence: event.sequence,
       });
     }
@@ -92,7 +92,7 @@ async function firstReply(
   if (!(stored instanceof Uint8Array)) return await storedReply(d, key, row, stored);
   // The fingerprints are equal, so this body is the first request's.
   const { type, event_id = null } = received!.parsed as { type: string; event_id?: GivenId };
-  const { event, tenant, sequence } = decodePointer(stored);
+  const { event, sequence, tenant: named } = decodePointer(stored), tenant = named ?? received!.found.tenant!;
   const first = { tenant, id: idOfKey(event), event_id, type, sequence: sequence || null, duplicate: false };
   return row.eventReply!(first, received!.params);
 }

@@ -99,6 +99,15 @@ test("idempotency: a repeat gets the first response for 30 days, also when the e
   assert.notEqual(later.body.event.id, firsts[0]!.body.event.id);
 });
 
+test("idempotency: the row of a tenant's own key leaves the tenant out, and the repeat still names it", async ({ one, send, rows }) => {
+  const { tenant_id } = (await send(one, "k")).body,
+    { secret: key } = await one.key({ level: "tenant", tenant_id });
+  const request = { key, body: EVENT, headers: { "idempotency-key": "k" } };
+  const first = await one.call("POST", "/v1/events", request);
+  assertReplays(await one.call("POST", "/v1/events", request), first);
+  assert.deepEqual((await rows("req")).map(({ value }) => (value as Uint8Array).length), [40, 24]);
+});
+
 test("idempotency: a duplicate event_id is replayed with the first event's type", async ({ one, two, send }) => {
   await send(one, "a", "/v1/events", { ...OF_ACME, event_id: "e" });
   const body = { ...OF_ACME, type: "order.sent", event_id: "e" },
@@ -186,7 +195,7 @@ Deno.test("idempotency: an event's pointer is read as it was written", () => {
   const pointers = fc.record({
     fingerprint: fc.stringMatching(/^[0-9a-f]{16}$/),
     event: ulid.map((key) => key as EventKey),
-    tenant: ulid.map((key) => `ten_${key}` as TenantId),
+    tenant: fc.option(ulid.map((key) => `ten_${key}` as TenantId)),
     sequence: fc.maxSafeNat(),
   });
   fc.assert(
