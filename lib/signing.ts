@@ -56,11 +56,20 @@ const DIGEST_BYTES = 32;
 const scratch = new Uint8Array(64 * 1024);
 const encoder = new TextEncoder();
 
-/**
- * `v1,` and the base64 of HMAC-SHA256(secret, signed content). HMAC is two hashes that begin with the secret.
- * Each is one call without a `Hash` object, which on Node costs more than hashing a small body does.
- */
+/** `v1,` and the base64 of HMAC-SHA256(secret, signed content). */
 export function v1Signer(secret: Uint8Array): Signer {
+  const hmac = makeHmac(secret, "base64");
+  return (webhookId, timestamp, body) => "v1," + hmac(prefix(webhookId, timestamp), body);
+}
+
+/** The HMAC-SHA256 of a text followed by bytes. */
+export type Hmac = (head: string, body: Uint8Array) => string;
+
+/**
+ * HMAC is two hashes that begin with the secret. Each is one call without a `Hash` object, which on Node costs more
+ * than hashing a small body does.
+ */
+export function makeHmac(secret: Uint8Array, encoding: "base64" | "hex"): Hmac {
   if (secret.length > HMAC_BLOCK) secret = hash("sha256", secret, "buffer");
   const padded = (pad: number, room: number): Buffer => {
     const block = Buffer.alloc(HMAC_BLOCK + room, pad);
@@ -68,8 +77,8 @@ export function v1Signer(secret: Uint8Array): Signer {
     return block;
   };
   const innerPad = padded(0x36, 0), outer = padded(0x5c, DIGEST_BYTES);
-  return (webhookId, timestamp, body) => {
-    const head = prefix(webhookId, timestamp), most = HMAC_BLOCK + 3 * head.length + body.length;
+  return (head, body) => {
+    const most = HMAC_BLOCK + 3 * head.length + body.length;
     const inner = most <= scratch.length ? scratch : new Uint8Array(most);
     inner.set(innerPad);
     const bodyAt = HMAC_BLOCK + encoder.encodeInto(head, inner.subarray(HMAC_BLOCK)).written;
@@ -78,7 +87,7 @@ export function v1Signer(secret: Uint8Array): Signer {
     for (let i = 0; i < DIGEST_BYTES; i++) {
       outer[HMAC_BLOCK + i] = hexDigit(digest, 2 * i) << 4 | hexDigit(digest, 2 * i + 1);
     }
-    return "v1," + hash("sha256", outer, "base64");
+    return hash("sha256", outer, encoding);
   };
 }
 

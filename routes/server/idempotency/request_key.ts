@@ -7,10 +7,11 @@
  *   kept for           30 days                           12 hours
  *   secrets            left out of the stored response   the stored response is encrypted
  */
-import { createHmac, hash } from "node:crypto";
+import { hash } from "node:crypto";
 import { invalidRequest } from "../../../lib/errors.ts";
 import { FIRST_RESPONSE_TTL_MS } from "../../../lib/limits.ts";
 import type { HeaderReader, PlainRequest } from "../../../lib/listen/plain_messages.ts";
+import { type Hmac, makeHmac } from "../../../lib/signing.ts";
 import type { Key } from "../../../lib/store/key.ts";
 import {
   controlKeys,
@@ -36,6 +37,7 @@ export interface RequestKey {
 const DIGEST_CHARS = 22;
 /** How Svix's SDKs begin the key that they put on every POST. */
 const GENERATED = "auto_";
+const HMACS = new WeakMap<Uint8Array, Hmac>();
 
 /**
  * The header's value, checked.
@@ -64,8 +66,9 @@ export function fingerprintOf(
   contentType: string,
   body: Uint8Array,
 ): string {
-  const mac = createHmac("sha256", hashKey).update(JSON.stringify(["idem", method, target, contentType]));
-  return mac.update(body).digest("hex");
+  let hmac = HMACS.get(hashKey);
+  if (hmac === undefined) HMACS.set(hashKey, hmac = makeHmac(hashKey, "hex"));
+  return hmac(JSON.stringify(["idem", method, target, contentType]), body);
 }
 
 /** In a dialect, any text of any length is a key. Null: the request has none. */
