@@ -78,8 +78,8 @@ export const JUSTIFIED: readonly Justified[] = [
   },
   {
     file: "lib/signing.ts",
-    was: "const head = prefix(webhookId, timestamp), most = HMAC_BLOCK + 3 * head.length + body.length;",
-    is: "const head = prefix(webhookId, timestamp), most = HMAC_BLOCK + 4 * head.length + body.length;",
+    was: "const most = HMAC_BLOCK + 3 * head.length + body.length;",
+    is: "const most = HMAC_BLOCK + 4 * head.length + body.length;",
     reason: SCRATCH,
   },
   {
