@@ -42,16 +42,22 @@ export interface StatusDeps extends ProgressDeps {
 const ENDPOINTS_PER_POOL = 32, ENDPOINTS_AT_ONCE = 4;
 /** How many entries of a delivery are searched for one with a request. */
 const MAX_LOOK_BACK = 10;
+/** Each may hold the waiting deliveries of its endpoints in memory. */
+const MAX_SHARED_READERS = 4;
 
 /** `none`: it was for none of the endpoints. */
 export const overallStatus = (deliveries: readonly Progress[]): DeliveryStatus | "none" =>
   DELIVERY_STATUSES.find((status) => deliveries.some((one) => one.status === status)) ?? "none";
 
-/** @param events all within the key's reach */
+/**
+ * @param events all within the key's reach
+ * @param readers shared by the calls of one request, so that they read the same endpoints' jobs only once
+ */
 export async function deliveriesOf(
   d: StatusDeps,
   key: Pick<KeyRow, "level">,
   events: readonly ListedEvent[],
+  readers: Map<string, ProgressReader> = new Map(),
 ): Promise<Map<EventKey, EndpointDelivery[]>> {
   const found = new Map<EventKey, EndpointDelivery[]>(events.map(({ key }) => [key, []]));
   if (events.length === 0) return found;
@@ -66,7 +72,9 @@ export async function deliveriesOf(
       group.events.push(event);
     }
   }
-  const groups = [...byEndpoint.values()], reader = new ProgressReader(d, groups.map(({ target }) => target));
+  const groups = [...byEndpoint.values()], name = [...byEndpoint.keys()].sort().join();
+  const reader = readers.get(name) ?? new ProgressReader(d, groups.map(({ target }) => target));
+  if (readers.size < MAX_SHARED_READERS) readers.set(name, reader);
   const progressOfGroup: (Progress | null)[][] = [];
   for (let i = 0; i < groups.length; i += ENDPOINTS_PER_POOL) {
     const pool = groups.slice(i, i + ENDPOINTS_PER_POOL);

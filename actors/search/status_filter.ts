@@ -8,7 +8,7 @@ import type { Scope } from "../../lib/store/rows/tenants.ts";
 import { tenantOf } from "../accounts/tenancy.ts";
 import { candidateEvents, type UndeliveredDeps } from "../delivery/history/failures/undelivered_events.ts";
 import { inBatches } from "../delivery/history/list_attempts.ts";
-import type { DeliveryStatus } from "../delivery/history/progress.ts";
+import type { DeliveryStatus, ProgressReader } from "../delivery/history/progress.ts";
 import type { Target } from "../delivery/model/target.ts";
 import { type Candidate, eventsOfScope } from "./candidates.ts";
 import {
@@ -59,13 +59,14 @@ async function targetsOf({ kv, directory }: StatusDeps, scope: Scope): Promise<T
 
 /** Narrows a strategy to the events whose status, as the key sees it, passes the filter. */
 export function withStatus(d: StatusDeps, key: KeyRow, filter: StatusFilter, strategy: Strategy): Strategy {
-  const wanted = new Set<string>(statusesOf(filter));
+  const wanted = new Set<string>(statusesOf(filter)), readers = new Map<string, ProgressReader>();
   let passed = new Set<EventKey>();
   return {
     ...strategy,
     async prepare(rows) {
       await strategy.prepare?.(rows);
-      const deliveries = await deliveriesOf(d, key, Array.from(rows, ([key, row]) => ({ key, row })));
+      const events = Array.from(rows, ([key, row]) => ({ key, row }));
+      const deliveries = await deliveriesOf(d, key, events, readers);
       passed = new Set(rows.keys().filter((event) => wanted.has(overallStatus(deliveries.get(event)!))));
     },
     judge: (event, row, pause) => passed.has(event) ? strategy.judge(event, row, pause) : undefined,
