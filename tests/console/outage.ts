@@ -23,6 +23,7 @@ import { type DeliverJob, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
 import { sealAad } from "../../lib/runtime/seal.ts";
 import type { Services } from "../../routes/server/services.ts";
+import { storeAttempt } from "../support/store_attempt.ts";
 
 /** What the broken receiver says, and the answer that it is in. */
 export const SAID = 'relation "webhook_events" does not exist';
@@ -117,7 +118,7 @@ export async function seedOutage(services: Services): Promise<Outage> {
       next_attempt_at: now + HOUR_MS,
       created_at: at,
     };
-    await put(attemptKeys.attempt(id, attempt.id), attempt);
+    await storeAttempt(kv, id, attempt);
     const exchange = `${event}.4` as ExchangeId;
     if (words !== undefined) {
       const kept = { url: "", request: { headers: {} }, answer: { status: http, headers: {}, body: words } };

@@ -18,6 +18,7 @@ import type { Scope, TenantRow } from "../../lib/store/rows/tenants.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { nextDelayMs } from "../../actors/delivery/attempts/retry_schedule.ts";
 import type { Services } from "../../routes/server/services.ts";
+import { storeAttempt } from "../support/store_attempt.ts";
 
 export interface Seeded {
   acme: TenantRow;
@@ -240,7 +241,7 @@ async function deliver(
     });
     at = next ?? at;
   }
-  for (const row of rows) await put(attemptKeys.attempt(endpoint.id, row.id), row);
+  for (const row of rows) await storeAttempt(services.kv, endpoint.id, row);
   const last = rows.at(-1)!;
   if (last.attempt === 1 && last.status === "succeeded") return rows; // its attempt row is enough: no state row
   const state: DeliveryState = {

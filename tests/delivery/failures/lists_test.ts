@@ -131,6 +131,9 @@ Deno.test("T1: the filters agree with the unfiltered list through retries, repla
     await w.jump(60 * DAY_MS);
     await w.done(retain(w.first.system));
     assert.deepEqual(await indexKeys(w), [], "retention deletes every entry");
+    // A block of first attempts that has a replayed event leaves one pass after that event's state.
+    await w.jump(DAY_MS);
+    await w.done(retain(w.first.system));
   }));
 
 Deno.test("failures: an event that no fan-out has seen yet is waiting, and the filter narrows a search", () =>
