@@ -34,7 +34,7 @@ export function wireDoctor({ host, config, opened, now }: Foundation, parts: Doc
     checkRange: parts.system.checkRange,
     background: parts.system.background,
     instance: parts.system.jobs.instance,
-    store: { name: opened.name, time: opened.time, isFile: opened.can.file, newestVersion: VERSIONS.length },
+    store: { ...opened, isFile: opened.can.file, newestVersion: VERSIONS.length },
     rules: config,
     hashKey: hashKey.bytes,
     sealer: makeSealer(masterKey.bytes, masterKeyNext?.bytes ?? null, random),

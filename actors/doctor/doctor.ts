@@ -22,10 +22,22 @@ import { type Finding, SKIPPABLE, type Skippable, warning } from "./finding.ts";
 import { checkNetwork, type NetworkDeps } from "./network.ts";
 import { checkOutboxes, checkReportedVersions } from "./outboxes.ts";
 import { checkQuotas, checkRoom } from "./storage.ts";
-import { checkClock, checkDeadLetters, checkJobs, checkSchema, liveHeartbeats, storeOpens } from "./store.ts";
+import {
+  checkClock,
+  checkDeadLetters,
+  checkJobs,
+  checkSchema,
+  checkTables,
+  liveHeartbeats,
+  storeOpens,
+} from "./store.ts";
 
 export type DoctorDeps = EndpointScanDeps & NetworkDeps & ProbeDeps & MailPorts & {
-  store: Pick<OpenedStore, "name" | "time"> & { isFile: boolean; newestVersion: number };
+  store: Pick<OpenedStore, "name" | "time"> & {
+    isFile: boolean;
+    newestVersion: number;
+    upgradeObstacle?(): string | null;
+  };
   /** `disk.room` is null where nobody can tell. */
   storage: { disk: { room: DiskRoom | null } };
   background: Pick<BackgroundRunner, "stuck">;
@@ -91,6 +103,7 @@ async function checkStore(d: DoctorDeps): Promise<Finding[]> {
   return [
     storeOpens(store.name, instances),
     await checkSchema(kv, store.newestVersion),
+    ...checkTables(store),
     await checkClock(kv, now, store.time),
     ...await checkJobs(kv, instances, now),
     ...checkBackground(heartbeats, { instance: d.instance, stuck: d.background.stuck() }),

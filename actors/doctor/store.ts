@@ -1,7 +1,7 @@
 /** Checks of the store: its version, the clock against the times in it, stuck jobs and dead letters. */
 import { dueOf, headOfShard } from "../../lib/store/jobs.ts";
 import { ulidTime } from "../../lib/ids.ts";
-import type { StoreTime } from "../../lib/store/drivers/driver.ts";
+import type { Opened, StoreTime } from "../../lib/store/drivers/driver.ts";
 import type { Kv, KvEntry } from "../../lib/store/kv.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import { deadAfterOf, type Heartbeat, jobKeys } from "../../lib/store/rows/jobs.ts";
@@ -43,6 +43,14 @@ export async function checkSchema(kv: Kv, known: number): Promise<Finding> {
       found,
       "Use the newer release, or restore the backup made before it.",
     );
+}
+
+/** Warns when the driver could not update its tables. */
+export function checkTables(store: Pick<Opened, "upgradeObstacle">): Finding[] {
+  const obstacle = store.upgradeObstacle?.() ?? null;
+  return obstacle === null
+    ? []
+    : [warning("tables", "the store still has the tables of an earlier release", obstacle)];
 }
 
 /** The last heartbeat of each running instance. @param now Unix ms */

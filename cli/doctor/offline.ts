@@ -14,6 +14,7 @@ import {
   checkDeadLetters,
   checkJobs,
   checkSchema,
+  checkTables,
   liveHeartbeats,
   storeOpens,
 } from "../../actors/doctor/store.ts";
@@ -63,6 +64,7 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
     findings.push(storeOpens(can.file ? parsed.store : name, instances), await checkWrites(kv));
     findings.push(await checkSchema(kv, VERSIONS.length), await checkClock(kv, host.now, time));
     findings.push(
+      ...checkTables(opened),
       ...await checkJobs(kv, instances, now),
       ...checkBackground(heartbeats),
       await checkDeadLetters(kv),

@@ -30,6 +30,7 @@ import performanceGuide from "../../docs/performance.md" with { type: "text" };
 import portal from "../../docs/portal.md" with { type: "text" };
 import postgres from "../../docs/postgres.md" with { type: "text" };
 import postgresHosting from "../../docs/postgres-hosting.md" with { type: "text" };
+import postgresViews from "../../docs/postgres-views.md" with { type: "text" };
 import produce from "../../docs/produce-events.md" with { type: "text" };
 import receive from "../../docs/receive-and-verify.md" with { type: "text" };
 import scale from "../../docs/scale.md" with { type: "text" };
@@ -92,6 +93,7 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
       operate,
       "move-store": moveStore,
       "postgres-hosting": postgresHosting,
+      "postgres-views": postgresViews,
       outages,
       search,
       monitoring: withMetrics(monitoring, METRICS),

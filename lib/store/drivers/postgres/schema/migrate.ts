@@ -4,6 +4,8 @@ import { type Connection, ConnectionEnded, PgError, silence } from "../../../../
 import type { Timers } from "../../../../runtime/ports.ts";
 import { inTime } from "../../../../runtime/waits.ts";
 import { STATEMENT_MS } from "../statements.ts";
+import decode from "../views/decode.sql" with { type: "text" };
+import views from "../views/views.sql" with { type: "text" };
 import commit from "./commit.sql" with { type: "text" };
 import { READ_RELEASE, type ReleaseRow } from "./layout.ts";
 import queue from "./queue.sql" with { type: "text" };
@@ -12,7 +14,7 @@ import rows from "./rows.sql" with { type: "text" };
 /** A release refuses a store with a higher version. */
 const VERSION = 1;
 /** Changes that older releases can work with (U1). This release also runs without them, so none holds up a start. */
-const REVISIONS: readonly string[] = [queue + commit];
+const REVISIONS: readonly string[] = [queue + commit, decode + views];
 /** Autovacuum gives way to a lock request after a second. */
 const REVISION_LOCK_MS = 3 * SECOND_MS;
 
@@ -88,7 +90,7 @@ async function revise(connection: Connection, revision: number): Promise<string 
     return `Only the role ${owner} may change the schema. Run pmail doctor once with its URL as PM_STORE.`;
   }
   if (publication !== null) {
-    return `The subscribers of the publication ${publication} would lose the queue. Drop it once their move is complete.`;
+    return `The subscribers of the publication ${publication} would lose the queue. Drop it, or see "Upgrade the tables" in docs/postgres.md.`;
   }
   await connection.run(
     `set local role ${owner}; set local lock_timeout = ${REVISION_LOCK_MS}; ${revisionsFrom(revision)}`,

@@ -4,7 +4,7 @@
 -- working (U1). No statement here rewrites or scans `rows`, or blocks its readers and writers.
 create table if not exists pylota_store.queue () inherits (pylota_store.rows);
 -- Free space keeps a changed row on its page, and vacuum comes after so many dead rows, however long the queue is.
-alter table pylota_store.queue add primary key (key), set (
+alter table pylota_store.queue add primary key (key), replica identity default, set (
   fillfactor = 70,
   autovacuum_vacuum_scale_factor = 0,
   autovacuum_vacuum_threshold = 5000,
