@@ -22,12 +22,6 @@ export async function createDatabase(server: string): Promise<string> {
   return url.href;
 }
 
-/** How often the store in a database did not commit, for a check failed. */
-export async function refusedIn(url: string): Promise<number> {
-  const sql = "select xact_rollback as refused from pg_stat_database where datname = current_database()";
-  return Number((await firstRow(url, sql)).refused);
-}
-
 export async function firstRow(url: string, sql: string): Promise<Record<string, unknown>> {
   const connection = await open(url);
   return (await connection.rows(sql).finally(() => connection.close()))[0]!;

@@ -1,6 +1,5 @@
 /** Several instances that share a database, and the work of a phase. */
 import type { StartEngine } from "./children.ts";
-import { refusedIn } from "./databases.ts";
 import type { Found } from "./roles/role.ts";
 import type { Ours } from "./ours.ts";
 import { warmUp } from "./payload.ts";
@@ -24,10 +23,9 @@ export async function share(
   ours: Ours,
   { origin, ...options }: Shared,
 ): Promise<Found> {
-  const { n, instances, file } = options, warm = warmUp(n, instances);
+  const { n, instances } = options, warm = warmUp(n, instances);
   if (phase === "drain") await ours.phase("backlog", options);
   await forget(origin);
-  const before = phase === "drain" ? await refusedIn(file) : 0;
   const found = await Promise.all(
     Array.from({ length: instances }, () => ours.phase(`${phase}_share`, options)),
   );
@@ -37,6 +35,6 @@ export async function share(
   return {
     perSecond: Math.round(n / (last - first) * 1_000),
     cpuUs: Math.round(cpuMs / (n + warm) * 1_000),
-    refused: await refusedIn(file) - before,
+    refused: found.reduce((sum, { refused }) => sum + refused!, 0),
   };
 }

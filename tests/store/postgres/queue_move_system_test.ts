@@ -6,7 +6,6 @@ import { RELEASES } from "../../../bench/suite/releases.ts";
 import { Connection } from "../../../lib/postgres/connection.ts";
 import type { Key } from "../../../lib/store/key.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
-import { nothingWritten } from "../../../lib/store/store_fault.ts";
 import { makePlace } from "../../process/support/process.ts";
 import { BadLine } from "../../support/bad_line.ts";
 import { ManualTime } from "../../support/manual_time.ts";
@@ -36,11 +35,12 @@ function startClaiming(kv: Kv, name: string): { stop(): Promise<number> } {
           if (ok) claims++;
         }
       } catch (error) {
-        if (!nothingWritten(error)) throw error;
+        if ((error as Error).name !== "StoreError") throw error; // each release has its own class
       }
     }
     return claims;
   })();
+  running.catch(() => {}); // `stop` reports it
   return { stop: () => (isStopped = true, within("the claims end", running)) };
 }
 
@@ -66,11 +66,10 @@ for (const isPooled of [false, true]) {
       health = await old.get(["health"]),
       callers = [startClaiming(old, "old")];
 
-    using next = await open(url);
+    using next = await open(url), _second = await open(url);
     callers.push(startClaiming(next.kv, "new"));
     await eventually("the move begins", async () => (await familiesIn(admin, "queue")).includes("job"));
     await psql(admin, CUT_OFF);
-    using _second = await open(url);
     await eventually("the move ends", () => isMoved(admin));
     const restarted = await openOld();
     callers.push(startClaiming(restarted, "restarted"));

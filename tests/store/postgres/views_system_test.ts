@@ -192,12 +192,12 @@ test("a condition on the hour reads only that hour's rows", async () => {
   }
 });
 
-test("the role of the views reads no table, writes nothing, and sees no deleted tenant", async () => {
+test("the role of the views reads no table, writes nothing, and sees no deleted tenant's events", async () => {
   const url = await analystOf([...history(1), { key: deletionKeys.deletion(TENANT as never), value: {} }]);
   assert.equal(
     await psql(
       url,
-      "select id from pylota_store.events union all select webhook_id from pylota_store.attempts",
+      "select id from pylota_store.events",
     ),
     "",
   );

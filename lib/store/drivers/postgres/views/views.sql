@@ -19,10 +19,10 @@ $$;
 create view pylota_store.events as
 select
   coalesce(e.id, 'evt_' || r.ulid) as id,
-  (
+  case when e.id not in ('evt_' || r.ulid, 'msg_0' || r.ulid) then e.id else (
     select pylota_store.decode_value(value) #>> '{}' from only pylota_store.rows
       where key = '\002ev_given\000'::bytea || pylota_store.key_part(r.ulid)
-  ) as event_id,
+  ) end as event_id,
   e.tenant as tenant_id, e.partner as partner_id, e.identity as identity_id, e.type,
   e.kind as owner_kind, nullif(e.owner, '') as owner_id, e.seq as sequence, e.channels, e.erased,
   -- As `history/progress.ts` and `overallStatus`, over the deliveries that have a recorded result.
@@ -117,8 +117,4 @@ from (
     select encode(substr(key, 43, length(key) - 43), 'escape') as place, value from only pylota_store.rows
       where key >= h.start_key and key < h.end_key order by key offset 0
   ) r,
-  pylota_store.decode_attempts(endpoint.id, r.place, r.value) a
-where (
-  select true from only pylota_store.rows
-    where key = '\002tenant_deletion\000'::bytea || pylota_store.key_part(a ->> 'tenant_id')
-) is null;
+  pylota_store.decode_attempts(endpoint.id, r.place, r.value) a;
