@@ -90,7 +90,7 @@ export class PgServer implements AsyncDisposable {
     child.stderr.setEncoding("utf8").on("data", (text) => this.#log += text).on("end", () => ended = true);
     await eventually("PostgreSQL takes connections", () => {
       if (ended) throw new Error(`PostgreSQL ended: ${this.#log}`);
-      return /ready to accept (read-only )?connections/.test(this.#log);
+      return /ready to accept (read[- ]only )?connections/.test(this.#log);
     });
   }
 
