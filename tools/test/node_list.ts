@@ -48,6 +48,7 @@ export const IN_PROCESS: readonly string[] = [
 
   // Stores
   "tests/store/conformance/v8_values_test.ts",
+  "tests/store/events/zstd_test.ts",
   // PostgreSQL client
   "tests/postgres/sockets_test.ts",
   "tests/postgres/hostile_test.ts",
