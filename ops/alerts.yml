@@ -101,6 +101,14 @@ groups:
           summary: "Under 20 % of the store's disk is free. Under 10 %, new events of the largest tenants are refused."
           fix: "Enlarge the disk, or shorten retention.events_days of the largest tenants. docs/operate.md, storage."
 
+      - alert: WebhooksRetentionBehind
+        expr: max(retention_lag_ms) > 6 * 3600 * 1000
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: "Retention is over six hours behind: old events stay stored, and the store grows."
+          fix: "pylota-webhooks doctor names the tenants. If the lag falls, wait. docs/monitoring.md, When retention falls behind."
+
       - alert: WebhooksQuotaNearlyFull
         expr: max(storage_fullest_quota_ratio) > 0.8
         for: 10m

@@ -183,6 +183,23 @@ tests:
           - { labels: '{alertname="WebhooksDiskLow"}', value: 1 }
           - { labels: '{alertname="WebhooksQuotaNearlyFull"}', value: 1 }
 
+  - name: retention that stays behind fires, and a short lag does not
+    interval: 1m
+    input_series:
+      - series: 'retention_lag_ms{job="pylota-webhooks",instance="a"}'
+        values: "86400000x30 21600000x70 21600001x70"
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 30m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 100m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 170m
+        exp_samples:
+          - { labels: '{alertname="WebhooksRetentionBehind"}', value: 1 }
+
   - name: errors fire once they last
     interval: 1m
     input_series:

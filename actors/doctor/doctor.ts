@@ -21,7 +21,7 @@ import { type EndpointScanDeps, scanEndpoints } from "./endpoint_scan.ts";
 import { type Finding, SKIPPABLE, type Skippable, warning } from "./finding.ts";
 import { checkNetwork, type NetworkDeps } from "./network.ts";
 import { checkOutboxes, checkReportedVersions } from "./outboxes.ts";
-import { checkQuotas, checkRoom } from "./storage.ts";
+import { checkQuotas, checkRetention, checkRoom } from "./storage.ts";
 import {
   checkClock,
   checkDeadLetters,
@@ -112,6 +112,7 @@ async function checkStore(d: DoctorDeps): Promise<Finding[]> {
     ...await checkFirstOutboxes(d),
     ...room === null ? [] : [checkRoom(room, store.isFile)],
     await checkQuotas(kv, d.quotaBytes, quotaBounds),
+    await checkRetention(kv, now()),
   ];
 }
 

@@ -1,9 +1,11 @@
-/** Checks of free space: in the store, and in the tenants' quotas. */
-import { DISK_WARNING_SHARE, QUOTA_WARNING_SHARE } from "../../lib/limits.ts";
+/** Checks of free space: in the store and in the tenants' quotas, and whether retention keeps up. */
+import { DISK_WARNING_SHARE, HOUR_MS, QUOTA_WARNING_SHARE } from "../../lib/limits.ts";
 import type { DiskRoom, Timers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
 import { currentTotal } from "../../lib/store/events/usage.ts";
 import type { Kv } from "../../lib/store/kv.ts";
+import { retentionLagMs } from "../../lib/store/rows/retention.ts";
+import { storeKeys } from "../../lib/store/rows/store.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { byteSize } from "../../lib/text.ts";
 import { type Finding, ok, warning } from "./finding.ts";
@@ -11,6 +13,7 @@ import { type Finding, ok, warning } from "./finding.ts";
 /** So many tenants are named. */
 const NAMED = 5;
 const TENANTS_PER_TURN = 20;
+const RETENTION_WARNING_MS = 6 * HOUR_MS;
 
 /** @param isFile false: the limit is the store's own, and cannot be raised */
 export function checkRoom({ free, size }: DiskRoom, isFile: boolean): Finding {
@@ -20,6 +23,24 @@ export function checkRoom({ free, size }: DiskRoom, isFile: boolean): Finding {
     found,
     `${isFile ? "Enlarge it, or shorten" : "Shorten"} retention.events_days of the largest tenants. ` +
       "Under a tenth, a tenant that stores more than is left is refused.",
+  );
+}
+
+export async function checkRetention(kv: Kv, now: number): Promise<Finding> {
+  const { value: row } = await kv.get(storeKeys.retention()), lagMs = retentionLagMs(row, now);
+  if (lagMs <= RETENTION_WARNING_MS) return ok("retention", "it keeps up");
+  const late = (row?.backlog ?? []).filter(({ since }) => now - since > RETENTION_WARNING_MS).sort((a, b) =>
+    a.since - b.since
+  );
+  const named = [...new Set(late.map(({ tenant, endpoint }) => tenant ?? endpoint ?? "the platform"))].slice(
+    0,
+    NAMED,
+  );
+  return warning(
+    "retention",
+    `it is ${Math.floor(lagMs / HOUR_MS)} hours behind${named.length > 0 ? `, for ${named.join(", ")}` : ""}`,
+    "After a stop or a shortened retention period it catches up by itself. If retention_lag_ms does not fall, " +
+      "see docs/monitoring.md, When retention falls behind.",
   );
 }
 

@@ -8,7 +8,7 @@ import { checkEmail } from "../../actors/doctor/email.ts";
 import { checkHeaders, liveEndpoints, SealCheck } from "../../actors/doctor/endpoints.ts";
 import { failed, type Finding, ok, warning } from "../../actors/doctor/finding.ts";
 import { checkOutboxes } from "../../actors/doctor/outboxes.ts";
-import { checkQuotas, checkRoom } from "../../actors/doctor/storage.ts";
+import { checkQuotas, checkRetention, checkRoom } from "../../actors/doctor/storage.ts";
 import {
   checkClock,
   checkDeadLetters,
@@ -75,6 +75,7 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
     findings.push(...await checkOutboxVersions(kv, parsed.outboxes, host));
     if (can.file && storage.files) findings.push(await checkDisk(storage.files, parsed.store));
     findings.push(await checkQuotas(kv, parsed.pipeline.storageQuotaBytes));
+    findings.push(await checkRetention(kv, now()));
     const config = await completeConfig(parsed, kv, realRandom, storage),
       { masterKey, masterKeyNext } = config.secrets;
     findings.push(await checkSecrets({ ...host, kv, now }, config));

@@ -139,6 +139,12 @@ export const METRICS = {
     help: "Free part of the disk that the store's file is on. Absent for other stores.",
     labels: [],
   },
+  retention_lag_ms: {
+    kind: "gauge",
+    help:
+      "Milliseconds that the oldest row which retention has yet to delete is overdue; 0 when it has caught up.",
+    labels: [],
+  },
   jobs_oldest_due_age_ms: {
     kind: "gauge",
     help: "Milliseconds the oldest job has been due and not taken; 0 when none waits.",

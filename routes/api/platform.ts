@@ -10,6 +10,8 @@ import type { Id } from "../../lib/ids.ts";
 import type { Metrics } from "../../lib/runtime/metrics.ts";
 import { type DeadLetter, jobKeys } from "../../lib/store/rows/jobs.ts";
 import type { OutboxRow } from "../../lib/store/rows/outboxes.ts";
+import { retentionLagMs } from "../../lib/store/rows/retention.ts";
+import { storeKeys } from "../../lib/store/rows/store.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { dueOf } from "../../lib/store/jobs.ts";
 import { storeFault } from "../../lib/store/store_fault.ts";
@@ -69,6 +71,7 @@ async function measureStore(services: Services): Promise<void> {
   }
   metrics.gauge("dlq_items", items);
   metrics.gauge("jobs_oldest_due_age_ms", ageOf(oldest, now()));
+  metrics.gauge("retention_lag_ms", retentionLagMs((await kv.get(storeKeys.retention())).value, now()));
   measureBacklog(metrics, await backlog.read(), now());
   measureOutboxes(metrics, await services.outboxes.list(), now());
 }

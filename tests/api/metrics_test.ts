@@ -4,6 +4,7 @@ import type { JobId } from "../../lib/ids.ts";
 import { EVENT_BURST_S, FAILED_AUTH_PER_MINUTE } from "../../lib/limits.ts";
 import { ratesOf } from "../../lib/settings/rates.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
+import { storeKeys } from "../../lib/store/rows/store.ts";
 import { route } from "../../routes/server/table.ts";
 import { countedOf } from "../support/scrape.ts";
 import { type Answer, type Api, URL_OK, withApi } from "./support.ts";
@@ -145,6 +146,17 @@ Deno.test(
       const key = jobKeys.job(shard, api.now + due, api.services.ids.ulid() as JobId);
       await api.kv.set(key, { v: 1, kind: "fanout", events: [] });
       assert.deepEqual(await counted(api, "jobs_oldest_due_age_ms"), { "": age });
+    }
+  }),
+);
+
+Deno.test(
+  "retention_lag_ms: how long retention is overdue, whichever instance runs it",
+  withApi(async (api) => {
+    assert.deepEqual(await counted(api, "retention_lag_ms"), { "": 0 });
+    for (const [due, lag] of [[api.now - 5_000, 5_000], [api.now + 5_000, 0], [0, 0]]) {
+      await api.kv.set(storeKeys.retention(), { phase: "tenants", after: null, due });
+      assert.deepEqual(await counted(api, "retention_lag_ms"), { "": lag });
     }
   }),
 );

@@ -18,7 +18,7 @@ const PASS_EVERY_MS = HOUR_MS;
 /** Far below a commit's limit, so that deliveries share the commit. */
 const ROWS_PER_COMMIT = 400;
 /** Ranges in the backlog, which must fit one value, and those of one tenant among them. */
-export const MAX_BACKLOG: number = 200, MAX_BACKLOG_OF_TENANT: number = 20;
+export const MAX_BACKLOG: number = 150, MAX_BACKLOG_OF_TENANT: number = 20;
 
 export class Progress {
   deleted: number = 0;
