@@ -55,6 +55,11 @@ export interface Kv {
    * commit of this process, and drops what it has cached.
    */
   onFailover?(listener: () => void): void;
+  /**
+   * Removes the earlier values of these keys, and of those right after them, from the store's free space and log.
+   * It changes no row. Absent where the store has no means for it.
+   */
+  scrub?(keys: readonly KvKey[]): Promise<void>;
   atomic(): Atomic;
   /** Only where the store has a queue. Settles when the store is closed. */
   listenQueue(handler: (message: unknown) => Promise<void> | void): Promise<void>;

@@ -9,6 +9,7 @@
 import type { EventKey, TenantId } from "../../../lib/ids.ts";
 import { PAYLOAD_ERASURE_KEPT_MS, SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
 import { BUCKET_CHARS, rowsIn } from "../../../lib/store/events/blocks.ts";
+import { scrubPayloads } from "../../../lib/store/events/payload/erase_payload.ts";
 import { eventsIn } from "../../../lib/store/events/event_index.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
 import { type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
@@ -185,6 +186,7 @@ export class Erasures {
       for (const key of events.keys()) erased.add(key);
     }
     if (!stopping?.()) await endJobs(d, targets, erased);
+    if (!stopping?.()) await scrubPayloads(d.kv, tenant, erased);
     return erased.size;
   }
 }

@@ -2,7 +2,7 @@
 import { type EventKey, ulidFloor, ulidTime } from "../../../lib/ids.ts";
 import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
 import { BUCKET_MS } from "../../../lib/store/events/blocks.ts";
-import { erasePayloads } from "../../../lib/store/events/payload/erase_payload.ts";
+import { erasePayloads, scrubPayloads } from "../../../lib/store/events/payload/erase_payload.ts";
 import { entriesOf } from "../../../lib/store/events/event_index.ts";
 import { type Prefix, within } from "../../../lib/store/key.ts";
 import { type EventBlock, type EventIndex, eventKeys } from "../../../lib/store/rows/events.ts";
@@ -62,11 +62,13 @@ async function payloads(d: RangeDeps, subject: TenantRow | null): Promise<Page> 
   };
   const found = await Array.fromAsync(d.kv.list(due, { limit: PAYLOADS_PER_PAGE }));
   for (const [tenant, rows] of Map.groupBy(found, ({ value }) => value)) {
-    while (rows.length > 0) {
-      const expired = rows.splice(0, PAYLOADS_PER_COMMIT).map(({ key }) => key.at(-1) as EventKey);
+    const keys = rows.map(({ key }) => key.at(-1) as EventKey);
+    for (let i = 0; i < keys.length; i += PAYLOADS_PER_COMMIT) {
+      const expired = keys.slice(i, i + PAYLOADS_PER_COMMIT);
       await erasePayloads(d, tenant, expired);
       await Promise.all(expired.map((event) => d.erasures?.eraseResponses(event)));
     }
+    await scrubPayloads(d.kv, tenant, keys);
   }
   const next = found.length < PAYLOADS_PER_PAGE ? null : { from: "", since: found.at(-1)!.key[1] as number };
   return { rows: found.map(({ key }) => key), read: found.length, next };

@@ -12,6 +12,7 @@ import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import type { ErasureRow } from "./rows.ts";
 import type { ErasedRequest } from "./types.ts";
 import { eraseIdentity, eraseMessage, messagesOf, unlistMessages } from "../mailbox/erase.ts";
+import { scrubPayloads } from "../../../lib/store/events/payload/erase_payload.ts";
 import { behind, eventsIn } from "../../../lib/store/events/event_index.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
 import { eventsAreErased, ownerIsErased } from "../../delivery/matching/erased_events.ts";
@@ -29,6 +30,7 @@ const READ_PER_STEP = 100;
 
 export async function eraseStep(d: RequestDeps, owner: OwnerRef, row: ErasureRow): Promise<void> {
   if (await eraseOutputs(d, owner, row)) return;
+  await scrubPayloads(d.kv, owner.tenant, (row.erased ?? []) as EventKey[]);
   switch (row.step) {
     case "find":
       return await find(d, owner, row);

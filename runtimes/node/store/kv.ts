@@ -111,6 +111,12 @@ export class SqliteKv implements Kv {
     return new Operation(this.writer);
   }
 
+  /** Each call of the thread is one short transaction, so commits go on in between. */
+  async scrub(keys: readonly KvKey[]): Promise<void> {
+    const left = this.path === IN_MEMORY ? [] : keys.map(keyToRead).sort();
+    while (left.length > 0) left.splice(0, await this.writer.call("scrub", left));
+  }
+
   /** A message is a wake-up: every Node process on the file hears it, and none is handed out again. */
   async listenQueue(handler: (message: unknown) => unknown): Promise<void> {
     const deliver = async (message: Uint8Array): Promise<unknown> => await handler(deserializeValue(message));

@@ -34,6 +34,8 @@ export interface Calls {
   commit: { request: ArrayBuffer; result: number };
   /** The result may cover only the first reads, if their rows are large. */
   read: { request: ArrayBuffer; result: ArrayBuffer };
+  /** Encoded keys in ascending order. The result says how many of them are done. */
+  scrub: { request: string[]; result: number };
   listen: { request: null; result: null };
   /** Bytes of the file's unused pages. */
   freeBytes: { request: null; result: number };

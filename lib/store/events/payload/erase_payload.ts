@@ -59,6 +59,16 @@ export async function erasePayloads(
   return erased;
 }
 
+/** Removes erased payloads and outputs from the store's free space and log, where the store can. */
+export async function scrubPayloads(kv: Kv, tenant: TenantId, events: Iterable<EventKey>): Promise<void> {
+  const outputs = transformationKeys.outputsOf(tenant);
+  await kv.scrub?.(
+    [...events].flatMap((
+      event,
+    ) => [eventKeys.event(event), eventKeys.eventChunk(event, 0), within(outputs, event)]),
+  );
+}
+
 /** An output is written under a check of the event's row, so no new one can follow. */
 async function deleteOutputs(d: EraseDeps, tenant: TenantId, event: EventKey): Promise<void> {
   const prefix = within(transformationKeys.outputsOf(tenant), event);

@@ -7,7 +7,7 @@ import { IN_MEMORY } from "../protocol.ts";
 /** How long a call waits for another process's lock, as in Deno KV. */
 const LOCK_WAIT_MS = 5_000;
 const MAX_LOCK_PAUSE_MS = 10;
-const SQLITE_BUSY = 5;
+export const SQLITE_BUSY: number = 5;
 
 /** Deno KV's migrations. The table `migration_state` counts those that a file has had. */
 const MIGRATIONS = [
@@ -44,7 +44,7 @@ export function connect(path: string, readOnly: boolean): DatabaseSync {
 }
 
 function prepareForWrites(db: DatabaseSync): void {
-  db.exec("pragma journal_mode = wal; pragma synchronous = full");
+  db.exec("pragma journal_mode = wal; pragma synchronous = full; pragma secure_delete = on");
   // A file that is up to date opens while another process holds the write lock.
   if (migrationsOf(db) === MIGRATIONS.length) return;
   inTransaction(db, "begin immediate", () => {

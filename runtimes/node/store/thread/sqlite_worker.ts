@@ -10,9 +10,10 @@ import type { Call, FromThread, ThreadData, ToThread } from "../protocol.ts";
 import { connect, retryWhileLocked } from "./connection.ts";
 import { QueueListener } from "./queue.ts";
 import { Reader } from "./reader.ts";
+import { Scrubber } from "./scrubber.ts";
 import { Writer } from "./writer.ts";
 
-const EXPIRY_INTERVAL_MS = 1_000;
+const EXPIRY_INTERVAL_MS = 1_000, TRUNCATE_RETRY_MS = 1_000;
 /** Only a poll shows what another process has added to the queue. */
 const QUEUE_INTERVAL_MS = 250;
 
@@ -50,6 +51,7 @@ const data: ThreadData = workerData, port = parentPort!;
 const post = (message: FromThread, transfer?: ArrayBuffer[]): void => port.postMessage(message, transfer);
 
 let session: Session | null = null;
+let scrubber: Scrubber | null = null;
 let queuePoll: PeriodicTask | null = null;
 
 /** The first call opens the file. If that fails, the next one tries again. */
@@ -71,6 +73,12 @@ function open(): Session {
     new PeriodicTask(EXPIRY_INTERVAL_MS, () => writer.deleteExpired(realNow()) ? 0 : Infinity).run();
   }
   return opened;
+}
+
+function startScrubber(db: DatabaseSync): Scrubber {
+  const started = retryWhileLocked(() => new Scrubber(db));
+  new PeriodicTask(TRUNCATE_RETRY_MS, () => (started.truncateLog(), Infinity)).run();
+  return started;
 }
 
 function listen(): void {
@@ -98,6 +106,7 @@ function serve(call: Call): unknown {
   const { db, reader, writer } = session ??= open();
   if (call.kind === "read") return reader.read(call.request);
   if (call.kind === "commit") return writer!.commit(call.request, call.id);
+  if (call.kind === "scrub") return (scrubber ??= startScrubber(db)).scrub(call.request);
   if (call.kind === "freeBytes") return retryWhileLocked(() => freeBytesOf(db));
   if (call.kind === "listen") listen();
   return null;
