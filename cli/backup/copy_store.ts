@@ -12,7 +12,7 @@ import type { Random } from "../../lib/runtime/ports.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
 import type { Storage } from "../../lib/store/storage.ts";
 import { hasCode, PRIVATE_MODE } from "../../runtimes/shared/files.ts";
-import { BackupError, type Copied, copyPages, inspect } from "./sqlite_backup.ts";
+import { BackupError, type Copied, copyRows, inspect } from "./sqlite_backup.ts";
 
 /** What SQLite keeps beside a database. */
 const COMPANIONS = ["", "-wal", "-shm", "-journal"];
@@ -34,7 +34,7 @@ export async function copyStore(
   try {
     // From its first byte on nobody else may read it.
     await writeFile(draft, "", { flag: "wx", mode: PRIVATE_MODE });
-    await copyPages(from, draft);
+    copyRows(from, draft);
     const copied = inspect(draft);
     await persist(draft);
     const { size } = await stat(draft);

@@ -1,11 +1,11 @@
 /**
- * Copies the pages of a KV file that is in use, and checks the copy.
+ * Copies the rows of a KV file that is in use, and checks the copy.
  *
- * The file is SQLite in WAL mode, so one read transaction sees one moment of it. SQLite's backup copies what
- * that transaction sees, in one step, and blocks no writer. KV's own list reads page by page and is no
- * snapshot. (`VACUUM INTO` would do, too, but Deno allows it with --allow-all alone.)
+ * The file is SQLite in WAL mode, so one read transaction sees one moment of it, and blocks no writer. A copy of its
+ * pages would include free space, and the erased payloads in it. (`VACUUM INTO` would do, too, but Deno allows it
+ * only with --allow-all.)
  */
-import { backup, DatabaseSync } from "node:sqlite";
+import { DatabaseSync } from "node:sqlite";
 import { OperatorError } from "../../lib/errors.ts";
 
 /** The copy could not be made; the message says why and what to do. Nothing was left behind. */
@@ -25,23 +25,46 @@ export interface Copied {
 }
 
 /** How long to wait for whoever holds the file's locks. */
-const BUSY_MS = 10_000;
-/**
- * More pages than a file can have, so all go in one step. With several steps the copy would begin anew after
- * every commit between them.
- */
-const ALL_PAGES = 2 ** 30;
+export const BUSY_MS: number = 10_000;
+const CACHE_KIB = 65_536;
 const TABLES = ["kv", "data_version", "queue", "queue_running", "migration_state"];
 
-/** @param draft an empty file. @throws BackupError when `from` is no KV file. */
-export async function copyPages(from: string, draft: string): Promise<void> {
-  const database = openToRead(from);
-  try {
-    database.exec(`PRAGMA busy_timeout = ${BUSY_MS}`);
-    mustBeStore(database, from);
-    await backup(database, draft, { rate: ALL_PAGES });
-  } finally {
-    database.close();
+/** @param draft an empty file, which the caller makes durable. @throws BackupError when `from` is no KV file. */
+export function copyRows(from: string, draft: string): void {
+  using source = openToRead(from);
+  source.exec(`PRAGMA busy_timeout = ${BUSY_MS}; BEGIN`);
+  mustBeStore(source, from, "copy");
+  // A scan of a damaged table may skip rows without an error.
+  mustBeIntact(source, "quick_check", from);
+  using target = new DatabaseSync(draft);
+  const { page_size } = source.prepare("PRAGMA page_size").get()!;
+  target.exec(`PRAGMA page_size = ${page_size}; PRAGMA cache_size = -${CACHE_KIB}`);
+  target.exec("PRAGMA journal_mode = MEMORY; PRAGMA synchronous = OFF; BEGIN");
+  const objects = source.prepare(
+    "SELECT type, name, sql FROM sqlite_master WHERE name NOT GLOB 'sqlite_*' ORDER BY type != 'table'",
+  ).all();
+  // Indexes come before the rows, because building one later needs a temporary folder with room for a sort.
+  for (const { sql } of objects) target.exec(sql as string);
+  for (const { type, name } of objects) if (type === "table") copyTable(source, target, name as string);
+  target.exec("COMMIT");
+}
+
+function copyTable(source: DatabaseSync, target: DatabaseSync, name: string): void {
+  const table = `"${name.replaceAll('"', '""')}"`;
+  // An empty blob that SQLite has returned may be bound as null.
+  const values = source.prepare(`PRAGMA table_info(${table})`).all().map(({ notnull }) =>
+    notnull ? "ifnull(?, x'')" : "?"
+  );
+  const rows = source.prepare(`SELECT * FROM ${table}`),
+    insert = target.prepare(`INSERT INTO ${table} VALUES (${values})`);
+  rows.setReadBigInts(true);
+  for (const row of rows.iterate()) insert.run(...Object.values(row));
+}
+
+function mustBeIntact(database: DatabaseSync, check: "quick_check" | "integrity_check", what: string): void {
+  const result = database.prepare(`PRAGMA ${check}(1)`).get()?.[check];
+  if (result !== "ok") {
+    throw new BackupError(`Cannot use ${what}: it is damaged (${result}). Check the disk.`);
   }
 }
 
@@ -54,7 +77,7 @@ function openToRead(path: string): DatabaseSync {
   }
 }
 
-function mustBeStore(database: DatabaseSync, path: string): void {
+export function mustBeStore(database: DatabaseSync, path: string, verb: string): void {
   let tables: unknown[];
   try {
     tables = database.prepare("SELECT name FROM sqlite_master").all().map((row) => row.name);
@@ -62,24 +85,15 @@ function mustBeStore(database: DatabaseSync, path: string): void {
     tables = [];
   }
   if (!TABLES.every((name) => tables.includes(name))) {
-    throw new BackupError(`Cannot copy ${path}: it is not a Deno KV file. Check the path.`);
+    throw new BackupError(`Cannot ${verb} ${path}: it is not a Deno KV file. Check the path.`);
   }
 }
 
-/**
- * Reads the copy from end to end, and makes it one file. In WAL mode it would need companions; KV sets that
- * mode again.
- */
+/** Checks the copy from end to end. */
 export function inspect(path: string): Pick<Copied, "rows" | "versionstamp"> {
   const database = new DatabaseSync(path);
   try {
-    database.exec("PRAGMA journal_mode = DELETE");
-    const [check] = database.prepare("PRAGMA integrity_check(1)").all();
-    if (check?.integrity_check !== "ok") {
-      throw new BackupError(
-        `Cannot use the copy: it is damaged (${check?.integrity_check}). Check the disk.`,
-      );
-    }
+    mustBeIntact(database, "integrity_check", "the copy");
     const rows = database.prepare("SELECT count(*) AS n FROM kv").get()!.n as number;
     const version = database.prepare("SELECT max(version) AS n FROM data_version").get()!.n as number | null;
     // KV shows a version as ten bytes of which the last two are zero.

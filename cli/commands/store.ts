@@ -1,12 +1,15 @@
 /**
  * `pmail store copy` moves a service to another store. Each side is a store that the command opens, or a running
  * service that it calls. `store freeze` makes a service stand still as a copy does, and `store thaw` undoes both.
+ * `store compact` shrinks a file.
  */
 import { SECOND_MS } from "../../lib/limits.ts";
 import { realClock } from "../../lib/runtime/ports.ts";
 import type { Copied, CopyDeps } from "../../lib/store/copy.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
-import { type Command, CommandLineError, type Line } from "../command.ts";
+import { byteSize } from "../../lib/text.ts";
+import { compactStore } from "../backup/compact_store.ts";
+import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
 import { storeArgument, storeOption } from "../store_argument.ts";
 import { copyDirectly } from "../transfer/direct_copy.ts";
 import { freezeAndDrain, withEnd, withSource, withTarget } from "../transfer/ends.ts";
@@ -107,7 +110,31 @@ const thawCommand: Command = {
   },
 };
 
-export const storeCommands: Command[] = [copyCommand, freezeCommand, thawCommand];
+const compactCommand: Command = {
+  name: "store compact",
+  kind: "offline",
+  summary: "return the free space of a stopped service's file to the disk",
+  options: { store: { value: "FILE", about: "the store's file (default PM_STORE)" } },
+  examples: ["pmail store compact --store ./data/pm.db"],
+  async run(line) {
+    const { storage, random } = line.host, store = storeOption(line, "store") ?? line.need("store");
+    if (!driverIn(storage, store).can.file) {
+      throw new Refused(
+        "not_a_file",
+        `Cannot compact ${shown(line, store)}: pmail does that only for files.`,
+        "A database reuses its free space. To shrink one, use its own tools, such as PostgreSQL's VACUUM FULL.",
+      );
+    }
+    await mustExist(storage, store, "compact");
+    const compacted = await compactStore(store, random), { rows, bytes, bytes_before } = compacted;
+    line.answer(
+      { store, ...compacted },
+      `${store}: ${rows} rows, from ${byteSize(bytes_before)} to ${byteSize(bytes)}`,
+    );
+  },
+};
+
+export const storeCommands: Command[] = [copyCommand, freezeCommand, thawCommand, compactCommand];
 
 /** A running service's URL, or a store as in `PM_STORE`, which is the default. */
 function sideOf(line: Line, option: string, given = line.text(option)): URL | string {

@@ -1,7 +1,7 @@
 /**
  * How much room the disk of a store's file has.
  *
- * The file of a store never shrinks. What is deleted leaves free pages in it, which new rows take. So these pages are room, too.
+ * The file of a store does not shrink by itself. What is deleted leaves free pages in it, which new rows take. So these pages are room, too.
  */
 import { statfs } from "node:fs/promises";
 import { dirname } from "node:path";
