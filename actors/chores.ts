@@ -18,7 +18,9 @@ import type { Repairer } from "./delivery/repair/repairer.ts";
 import { registerRetention } from "./delivery/retention/task.ts";
 import type { Heartbeat } from "./delivery/scheduling/heartbeat.ts";
 import { endDeleted } from "./delivery/scheduling/make_due.ts";
-import type { Pump } from "./delivery/scheduling/pump.ts";
+import { type MoveDeps, moveOldJobs } from "./delivery/scheduling/move_old_jobs.ts";
+import { restoreWakeups } from "./delivery/scheduling/pump/lost_wakeups.ts";
+import type { Pump } from "./delivery/scheduling/pump/pump.ts";
 import { sweep, type SweepDeps } from "./delivery/scheduling/sweep.ts";
 import { type BackfillDeps, backfillFailures } from "./delivery/history/failures/backfill.ts";
 import type { Notifier } from "./mail/notifier/notifier.ts";
@@ -32,6 +34,7 @@ export type ChoresDeps =
   & Omit<SweepDeps, "recover" | "glance">
   & Omit<Parameters<typeof purgeTenants>[0], "stopping">
   & PaceDeps
+  & MoveDeps
   & {
     background: BackgroundRunner;
     observer: Pick<FlowObserver, "failed">;
@@ -89,6 +92,7 @@ export function registerChores(d: ChoresDeps): Chores {
     lines: (run) => d.tender.run(run.checkpoint),
     recoveries: () => d.recoveries.goOn(),
     payload_erasures: (run) => d.erasures.resume(run.checkpoint),
+    old_jobs: (run) => moveOldJobs(d, run),
     tenant_deletions: (run) => purgeTenants({ ...d, stopping: run.checkpoint }),
   });
   // These only move waiting deliveries. The sweep wakes them if there are any, which spares an idle store two reads.
@@ -96,6 +100,15 @@ export function registerChores(d: ChoresDeps): Chores {
     deleted: (run) => endDeleted(d, run.checkpoint),
     catch_up: () => d.catchUps.resumeAll(),
   });
+  let failovers = 0;
+  const wakeups = register({
+    async wakeups(run) {
+      const handled = failovers;
+      await restoreWakeups(d, handled > 0 ? Infinity : d.now(), run.checkpoint);
+      failovers -= handled;
+    },
+  });
+  d.kv.onFailover?.(() => (failovers++, void wakeAll(wakeups)));
   // Only the sweep wakes this, so that it does not slow down a start.
   const repair = register(repairer === null ? {} : { repair: (run) => repairer.run(run) });
   // A stop does not wait for these. The next process's sweep does the rest.
@@ -131,6 +144,7 @@ export function registerChores(d: ChoresDeps): Chores {
       wakeAll(resumable);
       // A platform that starts an instance for each sweep bills every read, also that of the repair's due time.
       if (isWarm || isTimeForOldRows(d.now())) wakeAll(repair);
+      if (failovers > 0 || isTimeForOldRows(d.now())) wakeAll(wakeups);
       const isNew = !isWarm;
       d.pump.whenJobsExist(() => {
         wakeAll(ofWaiting);

@@ -17,6 +17,7 @@ import type { Sealer } from "../lib/runtime/seal.ts";
 import { PIPELINE_DEFAULTS, type PipelineSettings } from "../lib/settings/pipeline.ts";
 import { type Committer, makeCommitter } from "../lib/store/committer.ts";
 import type { StoredEvent } from "../lib/store/events/event_store.ts";
+import { layoutOf } from "../lib/store/job_queues.ts";
 import { makeJobs } from "../lib/store/jobs.ts";
 import type { Kv, Write } from "../lib/store/kv.ts";
 import { alertKeys } from "../lib/store/rows/alerts.ts";
@@ -44,7 +45,6 @@ import { roomOf } from "./delivery/pipeline/hand_off.ts";
 import { Listeners } from "./delivery/listeners/listeners.ts";
 import { Erasures } from "./delivery/erasure/erasures.ts";
 import { History } from "./delivery/history/history.ts";
-import { makeBacklog } from "./delivery/operator/backlog.ts";
 import { cancel, type CancelChoice, previewCancel } from "./delivery/operator/cancel.ts";
 import { Recoveries } from "./delivery/operator/recoveries.ts";
 import { previewReplay, replay, type Selection } from "./delivery/operator/replay.ts";
@@ -55,9 +55,10 @@ import { Tender } from "./delivery/order/tend.ts";
 import { checkRange, type RangeRequest } from "./delivery/repair/check_range.ts";
 import { Repairer } from "./delivery/repair/repairer.ts";
 import { Heartbeat } from "./delivery/scheduling/heartbeat.ts";
-import { makeDue } from "./delivery/scheduling/make_due.ts";
+import { unpark } from "./delivery/scheduling/make_due.ts";
 import { makeScheduleOf, nextDelayMs } from "./delivery/attempts/retry_schedule.ts";
 import { makeSecrets } from "./delivery/endpoints/secrets.ts";
+import { BacklogReader } from "./delivery/operator/backlog_reader.ts";
 import { makeTransformer } from "./delivery/transform/transformer.ts";
 import { tryOut } from "./delivery/operator/try_transformation.ts";
 import { makeMail } from "./mail/types.ts";
@@ -123,6 +124,7 @@ export function makeSystem(deps: SystemDeps) {
     instance: ids.ulid(),
     shards: settings.jobShards,
     doorbell: settings.doorbell,
+    layout: () => layoutOf(deps.schema),
   });
   const storage = new Storage({
     ...settings,
@@ -264,7 +266,7 @@ export function makeSystem(deps: SystemDeps) {
   });
   const betweenRecords = <T>(work: () => Promise<T>) => flow.recorder.between(work);
   const pipeline = { ...shared, poke, betweenRecords };
-  const backlog = makeBacklog({ kv, now, clock, timers, isClockStill });
+  const backlog = new BacklogReader(shared);
   const history = new History({ ...shared, backlog });
   const erasures: Erasures = new Erasures({
     ...pipeline,
@@ -418,7 +420,7 @@ export function makeSystem(deps: SystemDeps) {
         replay(endpoint, selection, pipeline, extra),
       previewReplay: (endpoint: EndpointId, selection: Selection) =>
         previewReplay(endpoint, selection, pipeline),
-      unpark: (whose: PartnerId | EndpointId) => makeDue(jobKeys.parkedOf(whose), pipeline),
+      unpark: (whose: PartnerId | EndpointId) => unpark(whose, pipeline),
       wake: (endpoint: EndpointId) => flow.rateLimits.wake(endpoint),
       wakeTenant: (tenant: TenantRow) => flow.rateLimits.wakeTenant(tenant),
       cancel: (endpoint: EndpointId, choice: CancelChoice, extra?: Write[]) =>

@@ -110,7 +110,7 @@ export function wireSystem(foundation: Foundation, dialer: Dialer, email: System
     kv,
     committer: system.committer,
     now,
-    backlog: system.backlog,
+    backlog: { read: () => system.backlog.sample() },
     isActive,
   });
   return { system, stats, sampler, dialer, sandbox: ownSandbox };

@@ -3,7 +3,7 @@
  *
  *   owner command ─▶ outbox/turn.ts ─▶ ONE COMMIT { state + event + index + Fanout job }
  *        │ pipeline/hand_off.ts adds index and job, and passes the job on in memory (the hot hand-off);
- *        ▼ otherwise scheduling/pump.ts finds the due job row
+ *        ▼ otherwise scheduling/pump/pump.ts finds the due job row
  *   pipeline/fan_out.ts  which endpoints ─▶ a delivery to each
  *                        at an ordered endpoint it waits for the one before it (order/)
  *   pipeline/deliver.ts  guard ─▶ sign ─▶ POST, in the endpoint's lane (scheduling/lanes.ts)
@@ -37,7 +37,7 @@ import { RateLimits } from "./scheduling/rate_limits/rate_limits.ts";
 import { Gate } from "./order/gate.ts";
 import { LinesRevision } from "./order/revision.ts";
 import { releaseClaims } from "./scheduling/release_claims.ts";
-import { Pump } from "./scheduling/pump.ts";
+import { Pump } from "./scheduling/pump/pump.ts";
 import { Recorder, type RecorderDeps } from "./pipeline/record.ts";
 import { AdmissionControl } from "./scheduling/admission_control.ts";
 import { AttemptRunner } from "./pipeline/attempt_runner.ts";
@@ -127,7 +127,7 @@ export class Flow {
       memory: this.memory,
       appended: (events) => d.observer.appended?.(events),
       open: (claim, hot, release) => void this.#open(claim, hot, release),
-      poke: () => this.pump.poke(),
+      poke: () => this.pump.pokeShards(),
     });
     this.recorder = new Recorder({
       ...d,
@@ -150,6 +150,9 @@ export class Flow {
       ...d,
       admit: (job, early) =>
         this.recorder.congested ? "full" : this.#admission.admit(job, this.#stopping, early),
+      admitQueued: (job) =>
+        this.recorder.congested ? "full" : this.#admission.admitQueued(job, this.#stopping),
+      hasMemory: (endpoint) => this.#takesJobs && this.#admission.hasMemory(endpoint),
       take: (claim, release) => void this.#open(claim, null, release),
       stored: (endpoint) => this.#stored(endpoint),
       failed: d.observer.failed,

@@ -1,5 +1,5 @@
 /** Checks of the store: its version, the clock against the times in it, stuck jobs and dead letters. */
-import { dueOf, headOfShard } from "../../lib/store/jobs.ts";
+import { firstDue } from "../../lib/store/jobs.ts";
 import { ulidTime } from "../../lib/ids.ts";
 import type { Opened, StoreTime } from "../../lib/store/drivers/driver.ts";
 import type { Kv, KvEntry } from "../../lib/store/kv.ts";
@@ -120,10 +120,7 @@ export async function checkDeadLetters(kv: Kv): Promise<Finding> {
 export async function checkJobs(kv: Kv, instances: number, now: () => number): Promise<Finding[]> {
   const { job_shards: shards = JOB_SHARDS_BEFORE } = await schemaOf(kv);
   const findings: Finding[] = [];
-  let oldest = Infinity;
-  for (let shard = 0; shard < shards; shard++) {
-    for (const { key } of await headOfShard(kv, shard, 1)) oldest = Math.min(oldest, dueOf(key));
-  }
+  const oldest = await firstDue(kv, shards);
   const late = now() - oldest, age = `the oldest due job has waited ${Math.round(late / SECOND_MS)} s`;
   if (late <= STUCK_MS) findings.push(ok("jobs", "services take each when it is due"));
   else if (instances === 0) {

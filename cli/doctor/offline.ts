@@ -1,6 +1,6 @@
 /** The doctor on the store itself, with the settings and the network of this machine. It writes a probe row and deletes it. */
 import { DELIVERIES_OFF_NOTE } from "../../actors/deliveries_off.ts";
-import { makeBacklog } from "../../actors/delivery/operator/backlog.ts";
+import { countBacklog } from "../../actors/delivery/operator/backlog.ts";
 import { checkBackground } from "../../actors/doctor/background.ts";
 import { checkBacklog } from "../../actors/doctor/backlog.ts";
 import { checkCertificates } from "../../actors/doctor/certificates.ts";
@@ -70,7 +70,7 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
       await checkDeadLetters(kv),
     );
     const rows = await liveEndpoints(kv);
-    findings.push(...await checkBacklog(kv, await makeBacklog({ ...host, kv }).read()));
+    findings.push(...await checkBacklog(kv, await countBacklog(kv, host.now())));
     findings.push(...checkOutboxes(await outboxesIn(kv), host.now()));
     findings.push(...await checkOutboxVersions(kv, parsed.outboxes, host));
     if (can.file && storage.files) findings.push(await checkDisk(storage.files, parsed.store));

@@ -6,12 +6,14 @@
  *
  * The key holds the shard and when the job is due, Unix ms. While an instance works on the job, `by` names it
  * and the due time lies a minute ahead: that is the claim (J3). A job holds pointers, never content (P1).
+ * A Deliver job that nobody has claimed has a queue of its endpoint in place of the shard (`job_queues.ts`).
  */
 import type { EndpointId, JobId } from "../ids.ts";
-import { type KvKey, within } from "./key.ts";
+import { type KvKey, type Prefix, within } from "./key.ts";
 import { type Kv, type KvEntry, setRow, type Write } from "./kv.ts";
 import { type DeliverJob, type Job, jobKeys } from "./rows/jobs.ts";
 import { MAX_ITEMS_PER_JOB, MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../limits.ts";
+import { type JobLayout, queueOf } from "./job_queues.ts";
 
 /** A job that this instance works on. `versionstamp` proves that the claim is still ours. */
 export interface Claim<J extends Job = Job> {
@@ -35,13 +37,15 @@ export interface JobRow {
 export interface Jobs {
   readonly instance: string;
   readonly shards: number;
-  /** Where all Deliver rows of an endpoint are. Rows of others are there, too. */
+  layout(): JobLayout;
+  /** Where the Deliver rows of an endpoint are that are in no queue. Rows of others are there, too. */
   shardOf(endpoint: EndpointId): number;
   /**
    * A row due at `due`, not claimed. `untouched` stays as the job says. With it goes a doorbell, if none was
    * rung for that time.
+   * @param isWoken the commit already has a Deliver job of this endpoint that is due no later, and so its wake-up
    */
-  write(job: Job, due: number): { row: JobRow; writes: Write[]; undo(): void };
+  write(job: Job, due: number, isWoken?: boolean): { row: JobRow; writes: Write[]; undo(): void };
   /**
    * A row that this instance has claimed already, for a commit whose events go on in memory. It is untouched
    * no more, and waits for no room.
@@ -49,17 +53,32 @@ export interface Jobs {
   writeClaimed<J extends Job>(job: J): { row: JobRow; writes: Write[]; undo(): void };
   /** The first rows of a shard in due order. One that came out of order may be missing for a minute. */
   head(kv: Kv, shard: number, limit: number): Promise<KvEntry<Job>[]>;
+  /** The same for wake-ups. */
+  wakeups(kv: Kv, limit: number): Promise<KvEntry<true>[]>;
+  /** Makes the pump look at the endpoint's queues at `due` or earlier. */
+  wakeup(endpoint: EndpointId, due: number): Write;
 }
 
+export interface JobsDeps {
+  now(): number;
+  ulid(): string;
+  instance: string;
+  shards: number;
+  doorbell: boolean;
+  /** The default is `shards`, which every release reads. */
+  layout?(): JobLayout;
+}
+
+/** A new wake-up is due within this time, and is then merged. So wake-ups do not pile up with a backlog. */
+const MERGE_WITHIN_MS = MINUTE_MS;
 /** A row may become visible so much later than it is due. */
 const LATE_MS = 10 * SECOND_MS;
 
-export function makeJobs(
-  deps: { now(): number; ulid(): string; instance: string; shards: number; doorbell: boolean },
-): Jobs {
+export function makeJobs(deps: JobsDeps): Jobs {
+  const { layout = () => "shards" } = deps;
   const rung = new Set<number>();
   /** By shard: a due time before which nothing was found, and when that was last looked for, both Unix ms. */
-  const heads = new Map<number, { from: number; lookedAt: number }>();
+  const heads = new Map<number | "wakeups", { from: number; lookedAt: number }>();
 
   /** @param name the endpoint of a Deliver job. Of a Fanout job whose it is, so that a tenant's are found in order, or else its id. */
   function shardOf(name: string): number {
@@ -68,10 +87,20 @@ export function makeJobs(
     return (hash >>> 0) % deps.shards;
   }
 
-  function put(job: Job, due: number) {
+  function wakeup(endpoint: EndpointId, due: number, id: string = deps.ulid()): Write {
+    const now = deps.now(), latest = Math.floor((now + MERGE_WITHIN_MS) / SECOND_MS) * SECOND_MS;
+    return setRow(jobKeys.wakeup(Math.min(Math.max(due, now), latest), endpoint, id), true, { fresh: true });
+  }
+
+  function put(job: Job, due: number, isWoken = false) {
     const jobId = deps.ulid() as JobId;
-    const key = jobKeys.job(shardOf(job.kind === "deliver" ? job.endpoint : job.whose ?? jobId), due, jobId);
+    const isQueued = job.kind === "deliver" && job.by === undefined && layout() !== "shards";
+    const key = isQueued
+      ? jobKeys.queued(queueOf(job), due, jobId)
+      : jobKeys.job(shardOf(job.kind === "deliver" ? job.endpoint : job.whose ?? jobId), due, jobId);
     const writes: Write[] = [setRow(key, job)];
+    // The layout can change between two jobs of a commit, but it never skips `moving`.
+    if (isQueued && !(isWoken && layout() === "queues")) writes.push(wakeup(job.endpoint, due, jobId));
     const bucket = ring(due, writes);
     return { row: { key, due, job }, writes, undo: () => void (bucket !== null && rung.delete(bucket)) };
   }
@@ -98,22 +127,30 @@ export function makeJobs(
    * time. So a look begins where the first row was, and only once a minute at the very beginning: an instance whose
    * clock is behind writes rows there.
    */
-  async function head(kv: Kv, shard: number, limit: number): Promise<KvEntry<Job>[]> {
+  async function head<T>(
+    kv: Kv,
+    shard: number | "wakeups",
+    prefix: Prefix<T>,
+    limit: number,
+  ): Promise<KvEntry<T>[]> {
     const now = deps.now(), last = heads.get(shard);
     const goesOn = last !== undefined && now >= last.lookedAt && now < last.lookedAt + MINUTE_MS;
     const known = goesOn ? last : { from: 0, lookedAt: now };
     heads.set(shard, known);
-    const rows = await headOfShard(kv, shard, limit, within(jobKeys.jobsOfShard(shard), known.from));
-    known.from = Math.min(now - LATE_MS, rows.length > 0 ? dueOf(rows[0]!.key) : now);
+    const rows = await firstRows(kv, prefix, limit, within(prefix, known.from));
+    known.from = Math.min(now - LATE_MS, rows.length > 0 ? rows[0]!.key[prefix.length] as number : now);
     return rows;
   }
 
   return {
-    head,
+    head: (kv, shard, limit) => head(kv, shard, jobKeys.jobsOfShard(shard), limit),
+    wakeups: (kv, limit) => head(kv, "wakeups", jobKeys.wakeups(), limit),
+    wakeup,
+    layout,
     instance: deps.instance,
     shards: deps.shards,
     shardOf,
-    write: ({ by: _, ...job }, due) => put(job as Job, due),
+    write: ({ by: _, ...job }, due, isWoken) => put(job as Job, due, isWoken),
     writeClaimed: (job) => {
       const { untouched: _, early: __, ...rest }: Job & { untouched?: true; early?: true } = job;
       return put({ ...rest, by: deps.instance } as Job, deps.now() + VISIBILITY_MS);
@@ -130,29 +167,32 @@ export function deliverWrites(
   const writes: Write[] = [];
   for (let i = 0; i < items.length; i += MAX_ITEMS_PER_JOB) {
     const job = { v: 1, kind: "deliver", ...rest, items: items.slice(i, i + MAX_ITEMS_PER_JOB) } as const;
-    writes.push(...jobs.write(job, due).writes);
+    writes.push(...jobs.write(job, due, i > 0).writes);
   }
   return writes;
 }
 
 export const dueOf = (key: KvKey): number => key[2] as number;
+export const dueOfWakeup = (key: KvKey): number => key[1] as number;
 
 /** Rows of a shard in due order, from its head or from a key on. */
-export async function headOfShard(
-  kv: Kv,
-  shard: number,
-  limit: number,
-  start?: KvKey,
-): Promise<KvEntry<Job>[]> {
-  const rows: KvEntry<Job>[] = [];
-  const batchSize = Math.min(limit, 500), prefix = jobKeys.jobsOfShard(shard);
+export const headOfShard = (kv: Kv, shard: number, limit: number, start?: KvKey): Promise<KvEntry<Job>[]> =>
+  firstRows(kv, jobKeys.jobsOfShard(shard), limit, start);
+
+async function firstRows<T>(kv: Kv, prefix: Prefix<T>, limit: number, start?: KvKey): Promise<KvEntry<T>[]> {
+  const rows: KvEntry<T>[] = [];
+  const batchSize = Math.min(limit, 500);
   const selector = start === undefined ? { prefix } : { prefix, start };
   for await (const row of kv.list(selector, { limit, batchSize })) rows.push(row);
   return rows;
 }
 
-/** When the earliest job row of any shard is due, Unix ms. Infinity: there is none. */
+/** When the earliest wake-up or job row of any shard is due, Unix ms. Infinity: there is none. */
 export async function firstDue(kv: Kv, shards: number): Promise<number> {
   const heads = await Promise.all(Array.from({ length: shards }, (_, shard) => headOfShard(kv, shard, 1)));
-  return Math.min(...heads.flat().map(({ key }) => dueOf(key)));
+  const wakeups = await firstRows(kv, jobKeys.wakeups(), 1);
+  return Math.min(
+    ...heads.flat().map(({ key }) => dueOf(key)),
+    ...wakeups.map(({ key }) => dueOfWakeup(key)),
+  );
 }

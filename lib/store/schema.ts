@@ -214,12 +214,20 @@ export class Schema {
     return this.#note({ secrets_checked: { digest, at: this.d.now() } });
   }
 
+  /** Whether a store of format 8 has no jobs in the older layout: they have moved, or it was created in this format. */
+  get jobsQueued(): boolean {
+    return this.#row.jobs_queued ?? this.#row.raised_at === undefined;
+  }
+
+  noteJobsQueued(): Promise<void> {
+    return this.#note({ jobs_queued: true });
+  }
+
   /** Does nothing if the row has changed meanwhile. */
   async #note(fields: Partial<SchemaRow>): Promise<void> {
     if (this.#inTransfer) return;
     const row: SchemaRow = { ...this.#row, ...fields };
-    await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), row)
-      .commit();
+    await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), row).commit();
     await this.refresh();
   }
 

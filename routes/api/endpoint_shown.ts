@@ -158,7 +158,7 @@ export async function shown(
 ): Promise<ReturnType<typeof showEndpoint>> {
   const [health, backlog, policy] = await Promise.all([
     services.kv.get(endpointKeys.health(row.id)),
-    services.backlog.read(),
+    services.backlog.read(row.id),
     policyOfScope(services.kv, scopeOfEndpoint(row)),
   ]);
   return showEndpoint(services, row, health.value, backlog, key, policy);

@@ -48,7 +48,7 @@ export const orderRoutes: Route[] = [
     status: 200,
     handler: async ({ endpoint, key, services: { kv, backlog } }) => {
       const { id } = live(endpoint);
-      const { owners = 0, stopped = 0, heads = [] } = (await backlog.read()).lines.get(id) ?? {};
+      const { owners = 0, stopped = 0, heads = [] } = (await backlog.read(id)).lines.get(id) ?? {};
       const events = await readRows(kv, holds(key, "events:read") ? heads.map(({ item }) => item.event) : []);
       const first_events = heads.map(({ item, stopped, behind }) => ({
         id: item.id,

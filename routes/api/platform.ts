@@ -13,7 +13,7 @@ import type { OutboxRow } from "../../lib/store/rows/outboxes.ts";
 import { retentionLagMs } from "../../lib/store/rows/retention.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
-import { dueOf } from "../../lib/store/jobs.ts";
+import { dueOf, dueOfWakeup } from "../../lib/store/jobs.ts";
 import { storeFault } from "../../lib/store/store_fault.ts";
 import type { Backlog } from "../../actors/delivery/operator/backlog.ts";
 import { whyStopped } from "../../actors/outbox/outboxes.ts";
@@ -69,10 +69,11 @@ async function measureStore(services: Services): Promise<void> {
   for (let shard = 0; shard < jobs.shards; shard++) {
     for (const { key } of await jobs.head(kv, shard, 1)) oldest = Math.min(oldest, dueOf(key));
   }
+  for (const { key } of await jobs.wakeups(kv, 1)) oldest = Math.min(oldest, dueOfWakeup(key));
   metrics.gauge("dlq_items", items);
   metrics.gauge("jobs_oldest_due_age_ms", ageOf(oldest, now()));
   metrics.gauge("retention_lag_ms", retentionLagMs((await kv.get(storeKeys.retention())).value, now()));
-  measureBacklog(metrics, await backlog.read(), now());
+  measureBacklog(metrics, await backlog.sample(), now());
   measureOutboxes(metrics, await services.outboxes.list(), now());
 }
 

@@ -129,7 +129,7 @@ export const transformationRoutes: Route[] = [
     handler: async ({ endpoint, key, services: { kv, backlog } }) => {
       const [versions, { endpoints }, error] = await Promise.all([
         versionsOf(kv, endpoint.id),
-        backlog.read(),
+        backlog.read(endpoint.id),
         firstCodeError(kv, endpoint),
       ]);
       const body: TransformationShown = {

@@ -159,7 +159,7 @@ async function list(ctx: List, scope: Scope) {
         const [found, health, backlog, policy] = await Promise.all([
           getAll(kv, ids.map(endpointKeys.endpoint)),
           getAll(kv, ids.map(endpointKeys.health)),
-          services.backlog.read(),
+          services.backlog.read(ids),
           policyOfScope(kv, scope),
         ]);
         return found.map(({ value }, i) =>

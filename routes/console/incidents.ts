@@ -14,6 +14,7 @@ import { type Place, tenantNames } from "./reach.ts";
 import {
   type Cause,
   eventsOf,
+  idsOf,
   MAX_STUCK,
   needsPerson,
   oldest,
@@ -65,7 +66,9 @@ const known = new WeakMap<Backlog, Map<string, { now: Promise<Now>; until: numbe
 const TENANT_KEPT_MS = 2 * SECOND_MS, WIDE_KEPT_MS = 10 * SECOND_MS;
 
 export async function nowOf(s: Services, place: Place): Promise<Now> {
-  const backlog = await s.backlog.read();
+  const backlog = await s.backlog.read(
+    place.scope.level === "tenant" ? [...await idsOf(s.kv, place)] : undefined,
+  );
   let places = known.get(backlog);
   if (places === undefined) known.set(backlog, places = new Map());
   const kept = places.get(place.path);

@@ -244,10 +244,7 @@ export function isCatchingUp(
     (health.last_failure_at ?? 0) >= oldest_waiting_at!;
 }
 
-async function idsOf(
-  kv: Kv,
-  { scope }: Place,
-): Promise<ReadonlySet<EndpointId>> {
+export async function idsOf(kv: Kv, { scope }: Place): Promise<ReadonlySet<EndpointId>> {
   const rows = kv.list({ prefix: endpointKeys.endpointsOfScope(scope) });
   return new Set(
     await Array.fromAsync(rows, ({ key }) => key.at(-1) as EndpointId),

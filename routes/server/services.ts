@@ -43,15 +43,8 @@ import type { Selection } from "../../actors/delivery/operator/replay.ts";
 import type { Listeners } from "../../actors/delivery/listeners/listeners.ts";
 import type { Lanes } from "../../actors/delivery/scheduling/lanes.ts";
 import type { History } from "../../actors/delivery/history/history.ts";
-import type { Backlog } from "../../actors/delivery/operator/backlog.ts";
-import type {
-  CancelChoice,
-  Cancelled,
-} from "../../actors/delivery/operator/cancel.ts";
-import type {
-  Example,
-  Tested,
-} from "../../actors/delivery/operator/test_delivery.ts";
+import type { CancelChoice, Cancelled } from "../../actors/delivery/operator/cancel.ts";
+import type { Example, Tested } from "../../actors/delivery/operator/test_delivery.ts";
 import type { EndpointTrace } from "../../actors/delivery/operator/trace.ts";
 import type { Tried } from "../../actors/delivery/operator/try_transformation.ts";
 import type { Doctor } from "../../actors/doctor/doctor.ts";
@@ -61,6 +54,7 @@ import type { TypeDeps } from "../../actors/accounts/endpoint_input.ts";
 import type { TenantNames } from "../../actors/accounts/tenant_names.ts";
 import type { Catalogue } from "../../actors/outbox/catalogue.ts";
 import { firstKey } from "../../actors/accounts/api_keys.ts";
+import type { BacklogReader } from "../../actors/delivery/operator/backlog_reader.ts";
 import type { KeyMode, ParsedKey } from "../../lib/api_key_text.ts";
 import { type KeyCache, makeKeyCache } from "./auth.ts";
 import type { AsyncContext } from "../../lib/runtime/async_context.ts";
@@ -207,7 +201,7 @@ export interface Services {
   /** The retry schedule in force. */
   scheduleOf: ScheduleOf;
   /** How much waits for each endpoint, and how much it missed. */
-  backlog: { read(): Promise<Backlog> };
+  backlog: Pick<BacklogReader, "read" | "sample">;
   /** What was sent to endpoints, and what came back. */
   exchanges: Pick<Exchanges, "of" | "latest" | "erase">;
   /** Where many deliveries stand, and counts of attempts. */
@@ -243,7 +237,7 @@ export interface Services {
   eventTypes: EventTypes;
   /** Whether the platform has an identity or a domain, or ever had one. */
   mail: TypeDeps["mail"];
-  jobs: Pick<Jobs, "instance" | "shards" | "head">;
+  jobs: Pick<Jobs, "instance" | "shards" | "head" | "wakeups">;
   keyCache: KeyCache;
   ready(): Promise<ReadyCheck[]>;
   /** See `PipelineSettings`. */

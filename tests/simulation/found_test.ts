@@ -11,6 +11,7 @@ import { type DeliverJob, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { attempts } from "../support/rows.ts";
 import { world } from "../support/world.ts";
 import { DAY_MS, DEADLINE_MS, SECOND_MS } from "../../lib/limits.ts";
+import { parkedUnder } from "../../lib/store/pending_jobs.ts";
 
 Deno.test("D4: a clock that jumps during the look-up uses up no deadline", async () => {
   let wall = 0;
@@ -85,7 +86,7 @@ Deno.test("J1: a store that goes away while parked deliveries are moved kills no
     return items;
   };
   const d = { checksPerCommit: 100, kv, committer: failing, jobs, now: () => 0, poke() {} };
-  await assert.rejects(makeDue(jobKeys.parkedOf(partner), d, wanted), /a read failed/); // and nothing else is left rejecting
+  await assert.rejects(makeDue([parkedUnder(kv, partner)], d, wanted), /a read failed/); // and nothing else is left rejecting
   kv.close();
 });
 

@@ -3,18 +3,20 @@
  * page by page, and a page may be read again after a crash.
  */
 import type { PartnerId, TenantId } from "../../../lib/ids.ts";
+import { endpointOfKey } from "../../../lib/store/job_queues.ts";
 import { after, type KvKey, type Prefix } from "../../../lib/store/key.ts";
 import { getAll, type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
+import { pastEndpoint, pastOverdue } from "../../../lib/store/pending_jobs.ts";
 import { consoleKeys, type SessionRow } from "../../../lib/store/rows/console.ts";
 import { controlKeys } from "../../../lib/store/rows/control.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
-import { jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { mailKeys } from "../../../lib/store/rows/mail.ts";
 import { ownerKeys } from "../../../lib/store/rows/owners.ts";
 import { deletionKeys } from "../../../lib/store/rows/tenants.ts";
 import { type PurgeDeps, remove } from "./progress.ts";
-import { endWaiting } from "./waiting_rows.ts";
+import { endWaiting, endWakeups } from "./waiting_rows.ts";
 
 export interface Scanned {
   /** Each with its partner. */
@@ -84,6 +86,16 @@ const idempotent = (prefix: Prefix<unknown>): Family => async (d, { tenants }, f
   return { writes, next: following ? [...caller, following] : after(caller) };
 };
 
+/** A skip scan: it reads one page of each endpoint of a tenant that stays, and of a backlog of Fanout jobs. */
+const jobs = (prefix: Prefix<Job>): Family => async (d, scanned, from) => {
+  const { writes, next } = await family(prefix, endWaiting, JOB_PAGE)(d, scanned, from);
+  if (next === null || writes.length > 0) return { writes, next };
+  const endpoint = endpointOfKey(next);
+  if (endpoint === null) return { writes, next: pastOverdue(d, next) ?? next };
+  const tenant = (await d.kv.get(endpointKeys.endpoint(endpoint))).value?.tenant_id;
+  return { writes, next: tenant && !scanned.tenants.has(tenant) ? pastEndpoint(prefix, endpoint) : next };
+};
+
 /** A stored scan names its family by the index here, so new ones go at the end. */
 export const SHARED_FAMILIES: readonly Family[] = [
   // First what would make a chore work for the tenant.
@@ -94,9 +106,10 @@ export const SHARED_FAMILIES: readonly Family[] = [
   family(endpointKeys.endpoints(), endpoints),
   family(consoleKeys.sessions(), sessions),
   named(consoleKeys.portalLinks(), ({ value }) => value.tenant_id),
-  family(jobKeys.parkedAll(), endWaiting, JOB_PAGE),
+  jobs(jobKeys.parkedAll()),
   family(jobKeys.deadLetters(), endWaiting, JOB_PAGE),
-  family(jobKeys.jobs(), endWaiting, JOB_PAGE),
+  jobs(jobKeys.jobs()),
   ...controlKeys.idempotencyFamilies().map(idempotent),
   named(eventKeys.payloadExpiries(), ({ value }) => value),
+  family(jobKeys.wakeups(), endWakeups),
 ];

@@ -47,6 +47,22 @@ export async function endWaiting(d: PurgeDeps, { tenants, isFinal }: Scanned, ro
   return writes;
 }
 
+/** @returns the deletions among a page of wake-ups. They wait for the last round, after which no job is written (J4). */
+export async function endWakeups(
+  d: PurgeDeps,
+  { tenants, isFinal }: Scanned,
+  rows: KvEntry<true>[],
+): Promise<Write[]> {
+  if (!isFinal) return [];
+  const writes: Write[] = [], wakeups = Map.groupBy(rows, ({ key }) => key[2] as EndpointId);
+  for (const { key, value } of await getAll(d.kv, Array.from(wakeups.keys(), endpointKeys.endpoint))) {
+    const endpoint = key.at(-1) as EndpointId;
+    if (value !== null || !await wasPurged(d, tenants, endpoint)) continue;
+    writes.push(...wakeups.get(endpoint)!.map(({ key }) => remove(key)));
+  }
+  return writes;
+}
+
 /** Whether the first round removed the endpoint. Retention also removes those of tenants that stay. */
 async function wasPurged(d: PurgeDeps, tenants: Scanned["tenants"], endpoint: EndpointId): Promise<boolean> {
   const keys = Array.from(tenants.keys(), (tenant) => deletionKeys.purgedEndpoint(tenant!, endpoint));

@@ -40,10 +40,12 @@ export class CatchUps {
   readonly #unchecked = new Set<EndpointId>();
   readonly #waitingForTurn: (() => void)[] = [];
   #steps = 0;
+  #running = 0;
 
   constructor(readonly d: CatchUpsDeps) {
     this.#task = d.background.task<EndpointId>("catch_up_endpoint", async (run, endpoint) => {
-      const at = await this.#drive(run, endpoint);
+      this.#running++;
+      const at = await this.#drive(run, endpoint).finally(() => this.#running--);
       if (at !== null) this.#task.wakeAfter(Math.max(0, at - d.now()), endpoint);
     }, {
       stuckAfterMs: STUCK_AFTER_MS,
@@ -52,7 +54,7 @@ export class CatchUps {
         this.#task.wakeAfter(AFTER_FAULT_MS, endpoint_id);
       },
     });
-    this.#scanner = new JobScanner(d);
+    this.#scanner = new JobScanner(d, () => this.#running);
     this.#watch = new OutageWatch({ ...d, recovered: (endpoint) => this.resume(endpoint) });
   }
 
@@ -126,7 +128,7 @@ export class CatchUps {
         this.resume(endpoint); // the next success may have come already
         return null;
       } else if (next.kind === "scan") {
-        feeder.queue = await run.waitFor(this.#scanner.find(endpoint, next.row));
+        feeder.queue = await this.#scanner.find(run, endpoint, next.row);
         if (feeder.queue.length === 0) foundNothingAt = next.versionstamp;
       } else if (next.kind === "waits") {
         if (next.attempted) lookMs = FIRST_LOOK_MS;

@@ -1,23 +1,19 @@
 /**
- * Finds the job rows that catch-ups cover. Job rows have no index by endpoint, so one pass over a shard serves all
- * endpoints that ask meanwhile, and passes take a part of the time at the most.
+ * Finds the job rows that catch-ups cover. Each endpoint has its own passes over its queues, so none waits for a
+ * neighbour's backlog. While jobs are still in the shards, one pass serves all endpoints that ask meanwhile.
  */
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import type { Run, Task } from "../../../lib/runtime/background/task.ts";
-import type { Jobs } from "../../../lib/store/jobs.ts";
-import { type Key, within } from "../../../lib/store/key.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
+import type { Key } from "../../../lib/store/key.ts";
 import type { CatchUpRow } from "../../../lib/store/rows/catch_up.ts";
-import { type Backoff, type DeliverItem, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import type { Backoff, DeliverItem, Job } from "../../../lib/store/rows/jobs.ts";
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
+import { futureJobs, type PendingDeps } from "../../../lib/store/pending_jobs.ts";
 import { backoffOf, covers } from "../attempts/early_retries.ts";
 
-export interface JobScannerDeps extends MemoryDeps {
-  kv: Kv;
-  jobs: Pick<Jobs, "shardOf">;
-  now(): number;
+export interface JobScannerDeps extends MemoryDeps, PendingDeps {
   /** Monotonic ms. */
   clock(): number;
   background: BackgroundRunner;
@@ -27,9 +23,12 @@ export interface JobScannerDeps extends MemoryDeps {
 const MAX_ROWS_OF_ENDPOINT = 20_000, MAX_ROWS = 100_000, MIN_ROWS_OF_ENDPOINT = 20;
 /** A pass is followed by a pause so many times as long, and at least this long, in which requests gather. */
 const PAUSE_PER_PASS = 3, MIN_PAUSE_MS = 50;
-const PAGE = 500;
+const PASSES_AT_ONCE = 4;
 /** A pass over a large backlog takes minutes with its pause, and catch-ups wait for it. */
 export const STUCK_AFTER_MS = 15 * MINUTE_MS;
+
+/** Whom a pass serves. */
+type Scope = EndpointId | "all";
 
 interface Request {
   row: CatchUpRow;
@@ -52,12 +51,15 @@ export function coveredItems(
 }
 
 export class JobScanner {
-  #requests = new Map<EndpointId, Request>();
-  readonly #task: Task;
-  #nextAt = -Infinity;
+  readonly #requests = new Map<EndpointId, Request>();
+  readonly #task: Task<Scope>;
+  /** When the pauses end, monotonic ms. */
+  readonly #nextAt = new Map<Scope, number>();
 
-  constructor(readonly d: JobScannerDeps) {
-    this.#task = d.background.task("catch_up_scan", (run) => this.#run(run), {
+  /** @param running how many catch-ups share the memory for keys */
+  constructor(readonly d: JobScannerDeps, readonly running: () => number) {
+    this.#task = d.background.task<Scope>("catch_up_scan", (run, scope) => this.#run(run, scope), {
+      concurrency: PASSES_AT_ONCE,
       stuckAfterMs: STUCK_AFTER_MS,
     });
   }
@@ -67,30 +69,38 @@ export class JobScanner {
    * have theirs first, so that bad events cannot stop one catch-up after the other, and then the oldest events.
    * An endpoint has one request at a time.
    */
-  find(endpoint: EndpointId, row: CatchUpRow): Promise<Key<Job>[]> {
+  async find(run: Run, endpoint: EndpointId, row: CatchUpRow): Promise<Key<Job>[]> {
+    const scope = this.d.jobs.layout() === "queues" ? endpoint : "all";
+    // An endpoint pauses here, where it holds none of the task's slots.
+    if (scope !== "all") await this.#pause(run, scope);
     const result = Promise.withResolvers<Key<Job>[]>();
     this.#requests.set(endpoint, { row, found: [], result });
-    this.#task.wake().then(() => result.resolve([])); // A stop may cancel the pass.
-    return result.promise;
+    this.#task.wake(scope).then(() => run.stopping() && result.resolve([])); // A stop may cancel the pass.
+    return await run.waitFor(result.promise);
   }
 
-  async #run(run: Run): Promise<void> {
-    if (this.#requests.size === 0) return;
-    await run.sleep(Math.max(0, Math.ceil(this.#nextAt - this.d.clock())));
-    const requests = this.#requests, began = this.d.clock();
-    this.#requests = new Map();
-    const share = Math.max(MIN_ROWS_OF_ENDPOINT, Math.floor(fitted(MAX_ROWS, this.d) / requests.size));
-    for (const [shard, some] of Map.groupBy(requests, ([endpoint]) => this.d.jobs.shardOf(endpoint))) {
-      await this.#scan(run, shard, new Map(some), Math.min(MAX_ROWS_OF_ENDPOINT, share))
-        .catch((error) => some.forEach(([, { result }]) => result.reject(error)));
-    }
-    this.#nextAt = this.d.clock() + Math.max(MIN_PAUSE_MS, (this.d.clock() - began) * PAUSE_PER_PASS);
+  #pause(run: Run, scope: Scope): Promise<void> {
+    return run.sleep(Math.max(0, Math.ceil((this.#nextAt.get(scope) ?? -Infinity) - this.d.clock())));
   }
 
-  async #scan(run: Run, shard: number, open: Map<EndpointId, Request>, maxRows: number): Promise<void> {
-    const prefix = jobKeys.jobsOfShard(shard), start = within(prefix, this.d.now());
-    const rows = run.stopping() ? [] : this.d.kv.list({ prefix, start }, { batchSize: PAGE });
-    for await (const { key, value: job } of rows) {
+  async #run(run: Run, scope: Scope): Promise<void> {
+    if (scope === "all" && this.#requests.size > 0) await this.#pause(run, scope);
+    const ids = scope === "all" ? [...this.#requests.keys()] : this.#requests.has(scope) ? [scope] : [];
+    if (ids.length === 0) return;
+    const requests = new Map(ids.map((id) => [id, this.#requests.get(id)!])), began = this.d.clock();
+    for (const id of ids) this.#requests.delete(id);
+    const share = Math.max(MIN_ROWS_OF_ENDPOINT, Math.floor(fitted(MAX_ROWS, this.d) / this.running()));
+    await this.#scan(run, requests, Math.min(MAX_ROWS_OF_ENDPOINT, share))
+      .catch((error) => requests.forEach(({ result }) => result.reject(error)));
+    for (const [other, at] of this.#nextAt) if (at <= began) this.#nextAt.delete(other);
+    this.#nextAt.set(
+      scope,
+      this.d.clock() + Math.max(MIN_PAUSE_MS, (this.d.clock() - began) * PAUSE_PER_PASS),
+    );
+  }
+
+  async #scan(run: Run, open: Map<EndpointId, Request>, maxRows: number): Promise<void> {
+    for await (const { key, value: job } of futureJobs(this.d, [...open.keys()])) {
       if (run.checkpoint()) break;
       const request = job.kind === "deliver" ? open.get(job.endpoint) : undefined;
       if (job.kind !== "deliver" || request === undefined) continue;

@@ -6,7 +6,8 @@ import type { EventKey } from "../../../lib/ids.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import { getAll } from "../../../lib/store/kv.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
-import { type DeliverJob, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { pendingJobs } from "../../../lib/store/pending_jobs.ts";
+import type { DeliverJob } from "../../../lib/store/rows/jobs.ts";
 import { orderKeys } from "../../../lib/store/rows/order.ts";
 import type { Target } from "../model/target.ts";
 import { cancelIn } from "../order/cancel_places.ts";
@@ -32,21 +33,13 @@ export async function leaveLines(d: LineDeps, targets: readonly Target[], events
   }
 }
 
-/** Nothing leads from an event to its job rows, so this reads all that waits in the endpoints' shards. */
+/** Nothing leads from an event to its job rows, so this reads all that waits for the endpoints. */
 export async function endJobs(
   d: WaitingDeps,
   targets: readonly Target[],
   events: ReadonlySet<EventKey>,
 ): Promise<void> {
-  const parked = new Set(
-    targets.flatMap(({ row, partner }) => partner === null ? [row.id] : [row.id, partner]),
-  );
-  const shards = new Set(targets.map(({ row }) => d.jobs.shardOf(row.id)));
   const ofErased = (job: DeliverJob, key: KvKey) =>
     job.cancelled || !mayEnd(job, key, d.now()) ? [] : job.items.filter(({ event }) => events.has(event));
-  for (
-    const prefix of [...Array.from(parked, jobKeys.parkedOf), ...Array.from(shards, jobKeys.jobsOfShard)]
-  ) {
-    await makeDue(prefix, d, ofErased, { cancelled: true });
-  }
+  await makeDue(pendingJobs(d, targets), d, ofErased, { cancelled: true });
 }

@@ -14,7 +14,7 @@ import { eventsOfTenant, type TenantEvents } from "./list_events.ts";
 
 export interface HistoryDeps extends UndeliveredDeps {
   directory: Directory;
-  backlog: { read(): Promise<Backlog> };
+  backlog: { read(endpoint: EndpointId): Promise<Backlog> };
 }
 
 /** The attempts of a window by their outcome, and its events that are `waiting` or `retrying` (progress.ts). */
@@ -59,13 +59,13 @@ export class History {
     const counts = { ...await this.#counter.count(endpoint, window), waiting: 0, retrying: 0 };
     const target = await this.d.directory.endpoint(endpoint);
     if (target === null) return counts;
-    const open = await readOpenDeliveries(this.d.kv, [target]), items = open.byEndpoint.get(endpoint)!;
+    const open = await readOpenDeliveries(this.d, [target], false), items = open.byEndpoint.get(endpoint)!;
     for (const { event, attempt } of items.values()) {
       if (!isInWindow(ulidTime(event), window)) continue;
       if (attempt === 1) counts.waiting++;
       else if (target.row.enabled) counts.retrying++;
     }
-    const backlog = open.complete ? undefined : (await this.d.backlog.read()).endpoints.get(endpoint);
+    const backlog = open.complete ? undefined : (await this.d.backlog.read(endpoint)).endpoints.get(endpoint);
     if (backlog !== undefined && (backlog.oldest_waiting_at ?? Infinity) < window.until) {
       counts.waiting += Math.max(0, backlog.waiting - items.size);
     }

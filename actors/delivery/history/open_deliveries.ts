@@ -1,10 +1,18 @@
 /**
  * The deliveries that wait for some endpoints, from the rows that answer for them (J1): job rows, parked rows, dead
- * letters and places in lines. Job rows have no index by endpoint, so the scan is bounded and says if it saw all.
+ * letters and places in lines. The scan is bounded and says if it saw all.
  */
-import type { EndpointId, EventKey, PartnerId } from "../../../lib/ids.ts";
+import type { EndpointId, EventKey } from "../../../lib/ids.ts";
 import type { Prefix } from "../../../lib/store/key.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
+import {
+  claimedJobs,
+  type JobRange,
+  parkedJobs,
+  type PendingDeps,
+  queuedJobs,
+  scheduledJobs,
+  shardedJobs,
+} from "../../../lib/store/pending_jobs.ts";
 import { type DeliverItem, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { orderKeys } from "../../../lib/store/rows/order.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
@@ -27,18 +35,20 @@ const PAGE = 100;
  * Nothing is read until a family is iterated.
  */
 export function* holderFamilies(
-  kv: Kv,
+  d: PendingDeps,
   targets: readonly Target[],
   batchSize: number,
+  withFanouts = true,
 ): Generator<AsyncIterable<Job | null>> {
   async function* read<T>(prefix: Prefix<T>, jobOf: (value: T) => Job | null): AsyncGenerator<Job | null> {
-    for await (const { value } of kv.list({ prefix }, { batchSize })) yield jobOf(value);
+    for await (const { value } of d.kv.list({ prefix }, { batchSize })) yield jobOf(value);
   }
-  const holders = new Set<EndpointId | PartnerId>(
-    targets.flatMap(({ row, partner }) => partner === null ? [row.id] : [row.id, partner]),
-  );
-  yield read(jobKeys.jobs(), (job) => job);
-  for (const holder of holders) yield read(jobKeys.parkedOf(holder), (job) => job);
+  async function* jobsOf(range: JobRange): AsyncGenerator<Job> {
+    for await (const { value } of range) yield value;
+  }
+  const ids = targets.map(({ row }) => row.id);
+  const scheduled = withFanouts ? [shardedJobs(d.kv), ...queuedJobs(d, ids)] : scheduledJobs(d, ids);
+  yield* [...scheduled, ...claimedJobs(d, ids), ...parkedJobs(d, targets)].map(jobsOf);
   yield read(jobKeys.deadLetters(), ({ job }) => job);
   for (const { row: { id: endpoint, order } } of targets) {
     if (order === undefined) continue;
@@ -49,7 +59,12 @@ export function* holderFamilies(
   }
 }
 
-export async function readOpenDeliveries(kv: Kv, targets: readonly Target[]): Promise<OpenDeliveries> {
+/** @param withFanouts false: `unrouted` is not needed, so the Fanout jobs of all tenants are not read */
+export async function readOpenDeliveries(
+  d: PendingDeps,
+  targets: readonly Target[],
+  withFanouts = true,
+): Promise<OpenDeliveries> {
   const open: OpenDeliveries = {
     byEndpoint: new Map(targets.map(({ row }) => [row.id, new Map()])),
     unrouted: new Set(),
@@ -58,10 +73,12 @@ export async function readOpenDeliveries(kv: Kv, targets: readonly Target[]): Pr
   // A retry that a replay has overtaken keeps its job row, and is never made.
   const superseded = new Set<string>();
   for (const { row } of targets) {
-    const marks = kv.list({ prefix: recoveryKeys.supersededOf(row.id) }, { batchSize: PAGE });
+    const marks = d.kv.list({ prefix: recoveryKeys.supersededOf(row.id) }, { batchSize: PAGE });
     await scan(marks, ({ key: [, ...name] }) => superseded.add(name.join(" ")) && 1);
   }
-  for (const family of holderFamilies(kv, targets, PAGE)) await scan(family, (job) => job ? note(job) : 0);
+  for (const family of holderFamilies(d, targets, PAGE, withFanouts)) {
+    await scan(family, (job) => job ? note(job) : 0);
+  }
   return open;
 
   /** @param visit returns how many deliveries it has kept */

@@ -10,6 +10,7 @@ import type { StoredRow } from "../../../lib/store/events/event_row.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";
 import type { Key } from "../../../lib/store/key.ts";
 import type { getAll, Kv } from "../../../lib/store/kv.ts";
+import type { PendingDeps } from "../../../lib/store/pending_jobs.ts";
 import type { AttemptRow, DeliveryState } from "../../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
@@ -39,9 +40,7 @@ export interface Progress {
   lastAttempt?: AttemptId;
 }
 
-export interface ProgressDeps {
-  kv: Kv;
-  now(): number;
+export interface ProgressDeps extends PendingDeps {
   matcher: Pick<Matcher, "verdict">;
 }
 
@@ -73,7 +72,7 @@ export class ProgressReader {
     const unsure = unknown.filter(({ row }) => !rulesDecide(target.row, row));
     let open: OpenDeliveries | null = null;
     if (unsure.length > 0) {
-      open = await (this.#open ??= readOpenDeliveries(this.d.kv, [...this.#targets.values()]));
+      open = await (this.#open ??= readOpenDeliveries(this.d, [...this.#targets.values()]));
       // A delivery may have ended, and left its job row, since its state was read.
       for (const late of await this.#recorded(target, unsure.map(({ key }) => key))) found.set(...late);
     }

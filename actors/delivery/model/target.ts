@@ -16,6 +16,6 @@ export interface Target {
   sequence: number;
 }
 
-/** Under whom its deliveries are parked: the endpoint while it is paused, or its suspended partner. Null: nobody. */
+/** Who keeps its deliveries parked: the endpoint while it is paused, or its suspended partner. Null: nobody. */
 export const heldBy = ({ row, partner, suspended }: Target): EndpointId | PartnerId | null =>
   row.paused_at ? row.id : suspended ? partner : null;

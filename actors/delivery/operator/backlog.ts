@@ -6,22 +6,22 @@
  * - It was missed when the endpoint was disabled: such events have `missed` rows.
  * - Events of Fanout rows are not fanned out yet: nobody knows their endpoints. They are a number of their own.
  *
- * One pass reads all of these rows, and whoever asks shares it.
+ * `backlog_reader.ts` decides when to count, and which endpoints.
  */
 import { type EndpointId, type EventKey, ulidTime } from "../../../lib/ids.ts";
 import { MAX_EARLY_FAILURES } from "../../../lib/limits.ts";
-import { sharedPass, type SharedPassDeps } from "../../../lib/runtime/shared_pass.ts";
 import { dueOf } from "../../../lib/store/jobs.ts";
-import type { KvKey, Prefix } from "../../../lib/store/key.ts";
-import { getAll, type Kv } from "../../../lib/store/kv.ts";
+import type { KvKey } from "../../../lib/store/key.ts";
+import { getAll, type Kv, type KvEntry } from "../../../lib/store/kv.ts";
 import { catchUpKeys, type CatchUpRow, isCatchUpRow } from "../../../lib/store/rows/catch_up.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { type DeliverItem, type DeliverJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { orderKeys } from "../../../lib/store/rows/order.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { backoffOf, covers } from "../attempts/early_retries.ts";
-import { placesIn } from "../order/changes.ts";
+import { listPlaces } from "../order/changes.ts";
 import { failedVersionOf } from "../transform/waiting_for_code.ts";
+import { type BacklogRows, rowsOfAll } from "./backlog_rows.ts";
 
 /** Times are Unix ms. `oldest_waiting_at` and `missed_since`: when the oldest event occurred, or null. */
 export interface EndpointBacklog {
@@ -94,14 +94,15 @@ export const MAX_HEADS = 100;
  */
 const MAX_COMPARED = 100_000;
 
-/** @param d `now`: Unix ms. */
-export const makeBacklog = (d: SharedPassDeps & { kv: Kv; now(): number }): { read(): Promise<Backlog> } =>
-  sharedPass(() => count(d.kv, d.now()), d, sizeOf);
-
-const sizeOf = ({ endpoints, unrouted }: Backlog): number =>
+export const sizeOf = ({ endpoints, unrouted }: Backlog): number =>
   endpoints.values().reduce((sum, { waiting, missed }) => sum + waiting + missed, unrouted.events);
 
-async function count(kv: Kv, at: number): Promise<Backlog> {
+/** @param at now, Unix ms */
+export async function countBacklog(
+  kv: Kv,
+  at: number,
+  { only, jobs, family: rows }: BacklogRows = rowsOfAll(kv),
+): Promise<Backlog> {
   const endpoints = new Map<EndpointId, EndpointBacklog>();
   const of = (endpoint: EndpointId): EndpointBacklog => {
     let found = endpoints.get(endpoint);
@@ -109,7 +110,6 @@ async function count(kv: Kv, at: number): Promise<Backlog> {
     return found;
   };
   const unrouted: Backlog["unrouted"] = { events: 0, oldest_at: null };
-  const rows = <T>(prefix: Prefix<T>) => kv.list({ prefix }, { batchSize: PAGE });
   const superseded = new Set<string>();
   for await (const { key: [, ...name] } of rows(recoveryKeys.allSuperseded())) {
     if (superseded.add(name.join(" ")).size === MAX_COMPARED) break;
@@ -122,6 +122,7 @@ async function count(kv: Kv, at: number): Promise<Backlog> {
   /** @param key of a job row. Absent: it waits for something else than a time. */
   const add = (job: Job, key?: KvKey, forCode = false) => {
     if (job.kind === "deliver") {
+      if (only !== null && job.endpoint !== only) return;
       const backlog = of(job.endpoint), run = catchUps.get(job.endpoint);
       if (run !== undefined) backlog.run = run;
       for (const item of job.items) {
@@ -139,16 +140,26 @@ async function count(kv: Kv, at: number): Promise<Backlog> {
       for (const event of job.events) unrouted.oldest_at = earlier(unrouted.oldest_at, event);
     }
   };
-  for await (const { key, value } of rows(jobKeys.jobs())) add(value, key);
+  // Claims come last: a delivery that is also in another row has moved on to that row.
+  const claims: KvEntry<Job>[] = [];
+  for (const range of jobs) {
+    for await (const row of range) {
+      if (row.value.by === undefined) add(row.value, row.key);
+      else claims.push(row);
+    }
+  }
+  for (const { key, value } of claims) add(value, key);
   for await (const { key, value } of rows(jobKeys.parkedAll())) {
     add(value, undefined, failedVersionOf(key) !== undefined);
   }
-  for await (const { value } of rows(jobKeys.deadLetters())) {
+  for await (const { value } of kv.list({ prefix: jobKeys.deadLetters() }, { batchSize: PAGE })) {
     if (value.job.kind === "deliver") add(value.job);
   }
   const lines = new Map<EndpointId, Lines>();
   let head: Head | null = null;
-  for await (const { ref: { endpoint }, place: { item, state }, first } of placesIn(kv, orderKeys.places())) {
+  for await (
+    const { ref: { endpoint }, place: { item, state }, first } of listPlaces(rows(orderKeys.places()))
+  ) {
     if (state === "waits") add({ v: 1, kind: "deliver", endpoint, items: [item] });
     // A first place that waits does so for a Fanout job, and is not what holds up its owner.
     if (first) head = state === "waits" ? null : { item, stopped: state === "stopped", behind: 0 };

@@ -3,11 +3,12 @@
  * `cancelled`, without a request (J1). So a retry that was hours away ends now, and can be replayed.
  */
 import { type EndpointId, ulidTime } from "../../../lib/ids.ts";
-import type { KvKey, Prefix } from "../../../lib/store/key.ts";
+import type { KvKey } from "../../../lib/store/key.ts";
 import type { Write } from "../../../lib/store/kv.ts";
-import { type DeliverItem, type DeliverJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import type { DeliverItem, DeliverJob } from "../../../lib/store/rows/jobs.ts";
 import { orderKeys } from "../../../lib/store/rows/order.ts";
 import { takes } from "../../../lib/match.ts";
+import { type JobRange, type PendingDeps, pendingJobs } from "../../../lib/store/pending_jobs.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import { cancelPlaces, mayLeave } from "../order/cancel_places.ts";
 import { type LineDeps, placesIn } from "../order/changes.ts";
@@ -50,11 +51,7 @@ export async function cancel(
 export async function cancelJobs(endpoint: EndpointId, fits: Fits, d: CancelDeps): Promise<number> {
   const waiting = (job: DeliverJob, key: KvKey) =>
     mayEnd(job, key, d.now()) ? itemsOf(endpoint, job).filter(fits) : [];
-  let count = 0;
-  for (const prefix of await prefixesOf(endpoint, d)) {
-    count += await makeDue(prefix, d, waiting, { cancelled: true });
-  }
-  return count;
+  return await makeDue(await rangesOf(endpoint, d), d, waiting, { cancelled: true });
 }
 
 /** What `cancel` would come to now. */
@@ -70,8 +67,8 @@ export async function previewCancel(
       found[mayLeave(place, d.now()) ? "count" : "under_way"]++;
     }
   }
-  for (const prefix of await prefixesOf(endpoint, d)) {
-    for await (const { key, value: job } of d.kv.list({ prefix }, { batchSize: 500 })) {
+  for (const range of await rangesOf(endpoint, d)) {
+    for await (const { key, value: job } of range) {
       if (job.kind !== "deliver") continue;
       found[mayEnd(job, key, d.now()) ? "count" : "under_way"] += itemsOf(endpoint, job).filter(fits).length;
     }
@@ -79,14 +76,12 @@ export async function previewCancel(
   return found;
 }
 
-/** Where its rows are. All that waits in the service may be a million rows, and any tenant may ask for a count. */
-async function prefixesOf(
+async function rangesOf(
   endpoint: EndpointId,
-  d: Pick<CancelDeps, "jobs" | "directory">,
-): Promise<Prefix<Job>[]> {
+  d: PendingDeps & Pick<CancelDeps, "directory">,
+): Promise<JobRange[]> {
   const partner = (await d.directory.endpoint(endpoint))?.partner ?? null;
-  const held = partner === null ? [] : [jobKeys.parkedOf(partner)];
-  return [jobKeys.parkedOf(endpoint), ...held, jobKeys.jobsOfShard(d.jobs.shardOf(endpoint))];
+  return pendingJobs(d, [{ row: { id: endpoint }, partner }]);
 }
 
 type Fits = (item: DeliverItem) => boolean;

@@ -2,18 +2,18 @@
  * What becomes of an event, endpoint by endpoint: who receives it, which rule says no to the others, every attempt so far, and what comes next
  * and when. It only reads. The rules are those of fan-out (S1). The caller says which endpoints a trace may name.
  */
-import type { EndpointId, EventKey } from "../../../lib/ids.ts";
+import type { EndpointId } from "../../../lib/ids.ts";
 import type { AttemptError } from "../../../lib/attempt_errors.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { within } from "../../../lib/store/key.ts";
 import { getAll, type Kv } from "../../../lib/store/kv.ts";
 import type { AttemptRow, DeliveryState } from "../../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
-import { DAY_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { DAY_MS } from "../../../lib/limits.ts";
 import { isServiceEvent, type Mismatch, mismatch } from "../../../lib/match.ts";
-import type { Jobs } from "../../../lib/store/jobs.ts";
+import { holdersOf, type PendingDeps } from "../../../lib/store/pending_jobs.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import { throttledUntil } from "../endpoints/throttle.ts";
 import type { Matcher, Verdict } from "../matching/matcher.ts";
@@ -23,13 +23,11 @@ import { codeErrorOf } from "../transform/waiting_for_code.ts";
 import { readAttempts } from "../attempts/attempt_store.ts";
 import { readState } from "../attempts/delivery_state.ts";
 import { type Awaited, standingOf } from "../order/standing.ts";
+import { type Found, lookThroughJobs } from "./trace_jobs.ts";
 
-export interface TraceDeps {
-  kv: Kv;
-  now(): number;
+export interface TraceDeps extends PendingDeps {
   directory: Directory;
   matcher: Matcher;
-  jobs: Pick<Jobs, "shards">;
   windowOf(event: StoredEvent): Promise<number>;
 }
 
@@ -95,9 +93,6 @@ export interface EndpointTrace {
   rateLimit?: number;
 }
 
-/** Job rows looked through for one trace. */
-const MAX_JOBS = 5_000;
-const MAX_DEAD_LETTERS = 1_000;
 /** Newest attempts shown of an event that was replayed over and over. */
 const MAX_ATTEMPTS_SHOWN = 200;
 
@@ -114,10 +109,11 @@ export async function trace(
     getAll(d.kv, targets.map(({ row }) => recoveryKeys.missed(row.id, event.key))),
     d.matcher.verdicts(event, targets),
   ]);
-  const open = states.some(({ row }, i) =>
-    isOpen(row) || row?.status === "failed" && Boolean(targets[i]!.row.max_per_second)
-  );
-  const found = open ? await lookThroughJobs(event, d) : nothingFound;
+  const open = targets.filter(({ row }, i) => {
+    const state = states[i]!.row;
+    return isOpen(state) || state?.status === "failed" && Boolean(row.max_per_second);
+  });
+  const found = await lookThroughJobs(event, open.map(({ row }) => row), d);
   const until = event.at + await d.windowOf(event);
   return await Promise.all(targets.map(async (target, i): Promise<EndpointTrace> => {
     const state = states[i]!.row, { row } = target, verdict = verdicts[i] ?? null;
@@ -196,15 +192,18 @@ async function whileHeld(
   verdict: Verdict,
   found: Found,
 ): Promise<Place | null> {
-  const { row } = target, holder = heldBy(target);
+  const { row } = target;
   const mayDiffer = Boolean(row.filter) || isServiceEvent(event) && changedSince(target, event);
-  if (holder === null || !mayDiffer || !row.enabled || row.created_at > event.at) return null;
-  const [start, end] = ["", "~"].map((rest) => within(jobKeys.parkedOf(holder), event.key + rest));
-  for await (const { value } of kv.list({ start: start!, end: end! })) {
-    if (value.endpoint !== row.id) continue;
-    return verdict && { state: "held", next: { attempt: 1, at: null, error: null } };
+  if (heldBy(target) === null || !mayDiffer || !row.enabled || row.created_at > event.at) return null;
+  for (const holder of holdersOf([target])) {
+    const [start, end] = ["", "~"].map((rest) => within(jobKeys.parkedOf(holder), event.key + rest));
+    for await (const { value } of kv.list({ start: start!, end: end! })) {
+      if (value.endpoint !== row.id) continue;
+      return verdict && { state: "held", next: { attempt: 1, at: null, error: null } };
+    }
   }
-  const isLeftOut = found.all && !found.dead && found.fanout === null && !found.deliver.has(row.id);
+  const isLeftOut = !found.unsure.has(row.id) && !found.dead && found.fanout === null &&
+    !found.deliver.has(row.id);
   return isLeftOut && verdict === null && changedSince(target, event)
     ? { state: "not_matched", rule: "changed_since" }
     : null;
@@ -229,7 +228,7 @@ function beforeFirst(
     if (now > until + DAY_MS) return { state: "forgotten" };
     if (found.fanout === null && heldBy(target) === null) {
       if (found.dead) return { state: "dead_lettered" };
-      if (!found.all) return { state: "unknown" };
+      if (found.unsure.has(row.id)) return { state: "unknown" };
       if (row.filter && event.body === null) return { state: "not_matched", rule: "filter" };
       // Nobody answers for it and nothing was tried: fan-out passed it by under an older version of the endpoint.
       return changedSince(target, event)
@@ -276,50 +275,3 @@ function upcoming(
   const gone = event.body === null || suspended && at !== null && at > until;
   return { attempt, at, error: gone ? "event_unavailable" : null };
 }
-
-interface Found {
-  /** The Fanout job that still holds the event. A claimed one is being worked on. */
-  fanout: { at: number; claimed: boolean } | null;
-  deliver: Map<EndpointId, { at: number; claimed: boolean; deferred: boolean }>;
-  /** How many deliveries of each endpoint are claimed or deferred, which is all but the retries that are not due. */
-  ready: Map<EndpointId, number>;
-  /** It is among the dead letters. */
-  dead: boolean;
-  /** No job was left out. */
-  all: boolean;
-}
-
-const nothingFound: Found = { fanout: null, deliver: new Map(), ready: new Map(), dead: false, all: true };
-
-/** Job rows that answer for the event. None is due before it occurred, so older backlog is not looked at. */
-async function lookThroughJobs(event: StoredEvent, d: TraceDeps): Promise<Found> {
-  const found: Found = { fanout: null, deliver: new Map(), ready: new Map(), dead: false, all: true };
-  const note = (job: Job, at: number) => {
-    const mine = { at, claimed: job.by !== undefined && at > d.now() };
-    if (job.kind === "fanout") {
-      if (job.events.includes(event.key)) found.fanout = mine;
-      return;
-    }
-    const { endpoint, items, early: deferred = false } = job;
-    if (holds(job, event.key)) found.deliver.set(endpoint, { ...mine, deferred });
-    if (mine.claimed || deferred) found.ready.set(endpoint, (found.ready.get(endpoint) ?? 0) + items.length);
-  };
-  for (let shard = 0, left = MAX_JOBS; shard < d.jobs.shards; shard++) {
-    const family = jobKeys.jobsOfShard(shard);
-    const start = within(family, event.at - SECOND_MS), end = jobKeys.jobsOfShard(shard + 1);
-    for await (const { key, value } of d.kv.list({ start, end }, { limit: left, batchSize: 500 })) {
-      note(value, key[2] as number);
-      left--;
-    }
-    if (left <= 0) {
-      found.all = false;
-      break;
-    }
-  }
-  const letters = d.kv.list({ prefix: jobKeys.deadLetters() }, { limit: MAX_DEAD_LETTERS });
-  for await (const { value: { job } } of letters) if (holds(job, event.key)) found.dead = true;
-  return found;
-}
-
-const holds = (job: Job, event: EventKey): boolean =>
-  job.kind === "fanout" ? job.events.includes(event) : job.items.some((item) => item.event === event);

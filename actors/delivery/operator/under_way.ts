@@ -4,19 +4,16 @@
  */
 import type { EventKey } from "../../../lib/ids.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { within } from "../../../lib/store/key.ts";
-import { getAll, type Kv } from "../../../lib/store/kv.ts";
+import { getAll } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
-import { jobKeys } from "../../../lib/store/rows/jobs.ts";
-import { SECOND_MS } from "../../../lib/limits.ts";
-import type { Jobs } from "../../../lib/store/jobs.ts";
+import { fanoutJobsSince, type PendingDeps } from "../../../lib/store/pending_jobs.ts";
 
 /** Job rows looked through before it is left at "may be". */
 const MAX_JOBS = 2_000;
 
 /** Those of the events whose first attempt may be under way: all of them when there are too many rows to tell. */
 export async function underWay(
-  d: { kv: Kv; now(): number; jobs: Pick<Jobs, "shards"> },
+  d: PendingDeps,
   events: readonly StoredEvent[],
 ): Promise<ReadonlySet<EventKey>> {
   const found = new Set<EventKey>();
@@ -31,13 +28,9 @@ export async function underWay(
   // A claim is due after the event it was written with, unless the clock went back under way.
   if (Math.max(...events.map((event) => event.at)) > d.now()) return found.union(asked);
   let left = MAX_JOBS;
-  for (let shard = 0; shard < d.jobs.shards; shard++) {
-    const start = within(jobKeys.jobsOfShard(shard), since - SECOND_MS), end = jobKeys.jobsOfShard(shard + 1);
-    for await (const { value: job } of d.kv.list({ start, end }, { limit: left, batchSize: 500 })) {
-      left--;
-      if (job.kind === "fanout") { for (const key of job.events) if (asked.has(key)) found.add(key); }
-    }
-    if (left <= 0) return found.union(asked);
+  for await (const { value: job } of fanoutJobsSince(d, since)) {
+    if (job.kind === "fanout") { for (const key of job.events) if (asked.has(key)) found.add(key); }
+    if (--left === 0) return found.union(asked);
   }
   return found;
 }

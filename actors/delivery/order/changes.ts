@@ -5,7 +5,7 @@ import type { Committer, Unit } from "../../../lib/store/committer.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { deliverWrites, type Jobs } from "../../../lib/store/jobs.ts";
 import type { Prefix } from "../../../lib/store/key.ts";
-import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { type Kv, type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
 import type { InLine } from "../../../lib/store/rows/jobs.ts";
 import type { LineRef, PlaceRow } from "../../../lib/store/rows/order.ts";
 import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
@@ -103,9 +103,12 @@ export interface Listed {
 }
 
 /** Places, line by line and in their order. */
-export async function* placesIn(kv: Kv, prefix: Prefix<PlaceRow>): AsyncGenerator<Listed> {
+export const placesIn = (kv: Kv, prefix: Prefix<PlaceRow>): AsyncGenerator<Listed> =>
+  listPlaces(kv.list({ prefix }, { batchSize: 500 }));
+
+export async function* listPlaces(rows: AsyncIterable<KvEntry<PlaceRow>>): AsyncGenerator<Listed> {
   let before = "";
-  for await (const { key, value: place } of kv.list({ prefix }, { batchSize: 500 })) {
+  for await (const { key, value: place } of rows) {
     const ref = lineOf(key[1] as EndpointId, place.item.line!), name = lineName(ref);
     yield { ref, place, first: name !== before };
     before = name;

@@ -1,9 +1,7 @@
 /** Which row has a delivery that its line has sent out. Nothing leads from a place to that row, so rows are looked through. It only reads. */
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
-import { VISIBILITY_MS } from "../../../lib/limits.ts";
-import type { Jobs } from "../../../lib/store/jobs.ts";
-import { within } from "../../../lib/store/key.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import { claimedJobs, type PendingDeps } from "../../../lib/store/pending_jobs.ts";
 import { type DeliverItem, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import type { PlaceRow } from "../../../lib/store/rows/order.ts";
 import { isOut } from "./line.ts";
@@ -14,18 +12,16 @@ const MAX_ROWS = 5_000, SOME = { limit: MAX_ROWS, batchSize: 500 };
 export const isItemOf = (place: PlaceRow) => ({ event, line }: DeliverItem): boolean =>
   event === place.item.event && line !== undefined && isOut(place, line);
 
-/** @returns whether a request of a place may be under way: an instance has claimed its job, or there are too many to tell. */
+/** @returns whether a request of a place may be under way: an instance has claimed its job. */
 export async function beingSent(
   endpoint: EndpointId,
-  d: { kv: Kv; jobs: Jobs; now(): number },
+  d: PendingDeps,
 ): Promise<(place: PlaceRow) => boolean> {
-  const shard = jobKeys.jobsOfShard(d.jobs.shardOf(endpoint));
-  const range = { start: within(shard, d.now()), end: within(shard, d.now() + 2 * VISIBILITY_MS) }; // clocks differ
-  const jobs = await Array.fromAsync(d.kv.list(range, SOME), ({ value }) => value);
-  const claimed = jobs.flatMap((job) =>
-    job.kind === "deliver" && job.endpoint === endpoint && job.by ? job.items : []
-  );
-  return (place) => jobs.length === MAX_ROWS || claimed.some(isItemOf(place));
+  const claimed: DeliverItem[] = [];
+  for await (const { value: job } of claimedJobs(d, [endpoint])[0]!) {
+    if (job.kind === "deliver" && job.endpoint === endpoint && job.by) claimed.push(...job.items);
+  }
+  return (place) => claimed.some(isItemOf(place));
 }
 
 /** @param place null: the event has not left its Fanout job. */

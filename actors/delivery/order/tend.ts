@@ -13,9 +13,10 @@ import { readRows } from "../../../lib/store/events/event_store.ts";
 import { deliverWrites } from "../../../lib/store/jobs.ts";
 import type { Prefix } from "../../../lib/store/key.ts";
 import { setRow, type Write } from "../../../lib/store/kv.ts";
-import { type DeadLetter, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { type LineRef, orderKeys, type PlaceRow } from "../../../lib/store/rows/order.ts";
 import { orderOf, ownerName } from "../../../lib/store/orders.ts";
+import { shardedJobs } from "../../../lib/store/pending_jobs.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import { changeLine, type LineDeps, type Listed, placesIn } from "./changes.ts";
 import { isDeadLetter } from "./holders.ts";
@@ -128,9 +129,9 @@ export async function dissolve(ref: LineRef, d: LineDeps, stopping: () => boolea
 async function ownersToCome(d: TendDeps): Promise<Set<string> | null> {
   const events = new Set<EventKey>(), until = d.now() - PATIENCE_MS / 2;
   // Twice, for a row that moves meanwhile may be passed by.
-  const prefixes: Prefix<Job | DeadLetter>[] = [jobKeys.jobs(), jobKeys.deadLetters(), jobKeys.jobs()];
-  for (const prefix of prefixes) {
-    for await (const { value } of d.kv.list({ prefix }, { batchSize: 500 })) {
+  const letters = d.kv.list({ prefix: jobKeys.deadLetters() }, { batchSize: 500 });
+  for (const range of [shardedJobs(d.kv), letters, shardedJobs(d.kv)]) {
+    for await (const { value } of range) {
       const job = "job" in value ? value.job : value;
       if (job.kind !== "fanout") continue;
       for (const event of job.events) if (ulidTime(event) < until) events.add(event);

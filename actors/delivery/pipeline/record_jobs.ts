@@ -42,12 +42,14 @@ export class RecordJobs {
   #later = new Map<string, { job: DeliverJob; due: number }>();
   #undo: (() => void)[] = [];
   #parts = 0;
+  /** When the earliest unclaimed job of each endpoint is due. Its wake-up serves the later ones. */
+  #firstDue = new Map<EndpointId, number>();
 
   constructor(readonly d: RecordJobsDeps) {}
 
   /** Items of one endpoint that are due together share a job; `end` writes them. */
   postpone(endpoint: EndpointId, item: DeliverItem, due: number, early?: true): void {
-    const name = `${endpoint} ${Math.floor(due / SAME_DUE_MS)} ${early}`;
+    const name = `${endpoint} ${Math.floor(due / SAME_DUE_MS)} ${early} ${item.replay} ${!item.forward}`;
     let group = this.#later.get(name);
     if (group === undefined || group.job.items.length === MAX_ITEMS_PER_JOB) {
       if (group !== undefined) this.#write(group.job, group.due);
@@ -78,7 +80,7 @@ export class RecordJobs {
   park({ target, item }: Delivery, code?: number): void {
     const id = item.event + this.d.ids.ulid() as JobId;
     const key = code === undefined
-      ? jobKeys.parked(heldBy(target)!, id)
+      ? jobKeys.parked(this.d.jobs.layout() === "shards" ? heldBy(target)! : target.row.id, id)
       : jobKeys.parkedForCode(target.row.id, id, code);
     this.writes.push(setRow(key, deliverJob(target.row.id, [item])));
   }
@@ -129,7 +131,9 @@ export class RecordJobs {
   }
 
   #write(job: Job, due: number): void {
-    const written = this.d.jobs.write(job, due);
+    const isWoken = job.kind === "deliver" && due >= (this.#firstDue.get(job.endpoint) ?? Infinity);
+    if (job.kind === "deliver" && !isWoken) this.#firstDue.set(job.endpoint, due);
+    const written = this.d.jobs.write(job, due, isWoken);
     this.writes.push(...written.writes);
     this.#undo.push(written.undo);
     this.dues.push(dueOf(written.row.key));

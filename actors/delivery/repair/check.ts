@@ -133,7 +133,7 @@ export class RepairCheck {
     const { d, pace } = this, size = repairsPerCommit(d.checksPerCommit), conflicts: Suspect[] = [];
     const { key, versionstamp } = await d.kv.get(repairKeys.fence());
     let fence: Check = { key, versionstamp };
-    const dropped = await withoutJob(d.kv, suspects, pace, ({ key }) => this.pending.add(key));
+    const dropped = await withoutJob(d, suspects, pace, ({ key }) => this.pending.add(key));
     for (const [endpoint, group] of Map.groupBy(dropped, ({ target }) => target.row.id)) {
       const decisions = await this.#decide(endpoint, group);
       const repairs = decisions.filter((one): one is Decision & Repair => one.remedy !== null);

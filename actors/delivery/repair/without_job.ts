@@ -3,7 +3,7 @@
  * So a suspect counts as dropped only if several scans, with pauses between them, all miss it, and its own rows stay
  * unchanged throughout. On a healthy store the first scan ends as soon as it has seen every suspect.
  */
-import type { Kv } from "../../../lib/store/kv.ts";
+import type { PendingDeps } from "../../../lib/store/pending_jobs.ts";
 import type { DeliverItem } from "../../../lib/store/rows/jobs.ts";
 import { holderFamilies } from "../history/open_deliveries.ts";
 import { isItemOf } from "../order/holders.ts";
@@ -16,7 +16,7 @@ const PAGE = 200;
 
 /** @param pending is called for each suspect that has a job or has moved on, and still has no final result */
 export async function withoutJob(
-  kv: Kv,
+  d: PendingDeps,
   suspects: readonly Suspect[],
   pace: Pace,
   pending: (suspect: Suspect) => void,
@@ -24,10 +24,10 @@ export async function withoutJob(
   for (const pauseMs of PAUSES_MS) {
     if (suspects.length === 0) break;
     if (pauseMs > 0) await pace.pause(pauseMs);
-    const unheld = await scan(kv, suspects, pace, pending), all = [...unheld.values()];
+    const unheld = await scan(d, suspects, pace, pending), all = [...unheld.values()];
     const unchanged: Suspect[] = [];
     for (let i = 0; i < all.length; i += PAGE) {
-      for (const now of await findSuspects(kv, all.slice(i, i + PAGE))) {
+      for (const now of await findSuspects(d.kv, all.slice(i, i + PAGE))) {
         if (isUnchanged(unheld.get(nameOf(now.target.row.id, now.key))!, now)) unchanged.push(now);
         else pending(now);
       }
@@ -39,7 +39,7 @@ export async function withoutJob(
 }
 
 async function scan(
-  kv: Kv,
+  d: PendingDeps,
   suspects: readonly Suspect[],
   pace: Pace,
   held: (suspect: Suspect) => void,
@@ -50,7 +50,7 @@ async function scan(
   const clear = (suspect: Suspect): void => {
     if (unheld.delete(nameOf(suspect.target.row.id, suspect.key))) held(suspect);
   };
-  for (const family of holderFamilies(kv, [...targets.values()], PAGE)) {
+  for (const family of holderFamilies(d, [...targets.values()], PAGE)) {
     for await (const job of family) {
       if (job?.kind === "fanout") job.events.forEach((event) => unrouted.get(event)?.forEach(clear));
       if (job?.kind === "deliver") {

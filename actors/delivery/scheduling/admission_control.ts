@@ -1,5 +1,6 @@
 /** Admission control: which due jobs and new deliveries enter memory, and which stay in the store (backpressure). */
-import type { Job } from "../../../lib/store/rows/jobs.ts";
+import type { EndpointId } from "../../../lib/ids.ts";
+import type { DeliverJob, Job } from "../../../lib/store/rows/jobs.ts";
 import { MIXED_SHARE, shareKeyOfEndpoint } from "../model/share_key.ts";
 import type { Delivery } from "../model/delivery.ts";
 import { hasOutwaited } from "../endpoints/throttle.ts";
@@ -7,7 +8,8 @@ import { isBackground } from "./lane.ts";
 import type { Lanes } from "./lanes.ts";
 import type { MemoryBudget } from "./memory_budget.ts";
 import { isSlow, type LaneRate } from "./rate_limits/lane_rate.ts";
-import type { Admission } from "./pump.ts";
+import type { Admission } from "./pump/pump.ts";
+import type { QueueAdmission } from "./pump/queue_pump.ts";
 
 export class AdmissionControl {
   /** Tenants at their memory limit, whose due jobs were left in the store. */
@@ -20,8 +22,36 @@ export class AdmissionControl {
     return this.#waitingTenants.size > 0;
   }
 
-  /** What the pump may do with a due job. */
+  /** What the pump may do with a due job of a shard. */
   admit(job: Job, stopping: boolean, early?: true): Admission {
+    return this.#admit(job, stopping, early, ({ endpoint, items }) => {
+      const stays = early && this.lanes.rateOf(endpoint)?.defers;
+      return { later: this.lanes.later(endpoint, stays ? 0 : items.length) };
+    });
+  }
+
+  /** The same for a job in its endpoint's queue, where it stays if the lane is full. */
+  admitQueued(job: DeliverJob, stopping: boolean): QueueAdmission {
+    return this.#admit(
+      job,
+      stopping,
+      undefined,
+      ({ endpoint }) => ({ waitMs: this.lanes.awaitRoom(endpoint) }),
+    );
+  }
+
+  hasMemory(endpoint: EndpointId): boolean {
+    const whose = this.lanes.whose(endpoint) ?? MIXED_SHARE, has = this.memory.has(whose);
+    if (!has) this.#waitingTenants.add(whose);
+    return has;
+  }
+
+  #admit<T>(
+    job: Job,
+    stopping: boolean,
+    early: true | undefined,
+    laneFull: (job: DeliverJob) => T,
+  ): T | (() => void) | "pass" | "full" {
     const whose = (job.kind === "fanout" ? job.whose : this.lanes.whose(job.endpoint)) ?? MIXED_SHARE;
     if (stopping || !this.memory.has(whose)) {
       this.#waitingTenants.add(whose);
@@ -36,8 +66,7 @@ export class AdmissionControl {
       if (rate && !early && items.some(({ event }) => hasOutwaited(rate.row, event, this.d.now()))) {
         return this.memory.promise(whose, job);
       }
-      const stays = early && rate?.defers;
-      return { later: this.lanes.later(endpoint, stays ? 0 : items.length) };
+      return laneFull(job);
     }
     const release = this.memory.promise(whose, job), leave = this.lanes.promise(endpoint, items.length);
     return () => (leave(), release());

@@ -194,6 +194,13 @@ export class Lanes {
     return deferredUntil(this.#lane(endpoint), count, this.d);
   }
 
+  /** A queued job has found the lane full, which now reports when it has room. @returns for how many ms it starts nothing */
+  awaitRoom(endpoint: EndpointId): number {
+    const lane = this.#lane(endpoint);
+    lane.stored = true;
+    return waitMsOf(lane, this.d);
+  }
+
   #lane(endpoint: EndpointId): Lane {
     let lane = this.#lanes.get(endpoint);
     if (lane === undefined) {

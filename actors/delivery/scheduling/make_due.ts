@@ -4,15 +4,26 @@
  * - those of a reactivated partner or a resumed endpoint, which were parked in rows that nothing polls;
  * - those that were cancelled or belong to a deleted mailbox, whose next attempt may be hours away.
  */
-import type { EventKey, TenantId } from "../../../lib/ids.ts";
+import type { EndpointId, EventKey, PartnerId, TenantId } from "../../../lib/ids.ts";
 import { KEEP_OFF_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import { eventsIn } from "../../../lib/store/events/event_index.ts";
 import { dueOf, type Jobs } from "../../../lib/store/jobs.ts";
-import type { KvKey, Prefix } from "../../../lib/store/key.ts";
+import type { KvKey } from "../../../lib/store/key.ts";
 import { type Kv, type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
+import {
+  isPartner,
+  type JobRange,
+  parkedHolders,
+  parkedUnder,
+  pendingJobs,
+} from "../../../lib/store/pending_jobs.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { type DeliverItem, type DeliverJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
+import type { Directory } from "../endpoints/directory.ts";
+import { heldBy } from "../model/target.ts";
+import { waitsForCode } from "../transform/waiting_for_code.ts";
 import { groupMergeable, mergeJobs } from "./merge_jobs.ts";
 
 export interface WaitingDeps {
@@ -25,23 +36,25 @@ export interface WaitingDeps {
   poke(): void;
 }
 
+type DirectoryDeps = WaitingDeps & { directory: Directory };
+
 /** Rows changed at once. */
 const ROWS_AT_ONCE = 200;
-/** Events that are looked for at once among all job rows. */
+/** Events that are looked for at once among the job rows. */
 const EVENTS_AT_ONCE = 50_000;
 
 /**
  * Makes deliveries due now. The others of their rows wait on.
- * @param prefix of their rows: those of a partner, all that are parked, or the job rows.
- * @param chosen the deliveries of a row that become due. Null: no more rows are looked at.
+ * @param chosen the deliveries of a row that become due. Null: the rest of its range is left out.
  * @param mark what their new row has beside them.
  * @returns how many became due.
  */
 export async function makeDue(
-  prefix: Prefix<Job>,
+  ranges: readonly JobRange[],
   d: WaitingDeps,
-  chosen: (job: DeliverJob, key: KvKey) => DeliverItem[] | null | Promise<DeliverItem[]> = ({ items }) =>
-    items,
+  chosen: (job: DeliverJob, key: KvKey) => DeliverItem[] | null | Promise<DeliverItem[] | null> = (
+    { items },
+  ) => items,
   mark: Pick<DeliverJob, "cancelled"> = {},
 ): Promise<number> {
   let moved = 0, found: { row: KvEntry<Job>; rest: Write }[] = [];
@@ -62,20 +75,39 @@ export async function makeDue(
     found = [];
     d.poke();
   };
-  for await (const row of d.kv.list({ prefix }, { batchSize: 500 })) {
-    const { key, value: job } = row;
-    if (job.kind !== "deliver") continue;
-    const items = await chosen(job, key);
-    if (items === null) break;
-    if (items.length === 0) continue;
-    const left = job.items.filter((item) => !items.includes(item));
-    const rest: Write = left.length === 0 ? { op: "delete", key } : setRow(key, { ...job, items: left });
-    // No commit is under way while a read is awaited: its failure would be a rejection nobody holds.
-    found.push({ row: { ...row, value: { ...job, items } }, rest });
-    if (found.length === ROWS_AT_ONCE) await move();
+  for (const range of ranges) {
+    for await (const row of range) {
+      const { key, value: job } = row;
+      if (job.kind !== "deliver") continue;
+      const items = await chosen(job, key);
+      if (items === null) break;
+      if (items.length === 0) continue;
+      const left = job.items.filter((item) => !items.includes(item));
+      const rest: Write = left.length === 0 ? { op: "delete", key } : setRow(key, { ...job, items: left });
+      // No commit is under way while a read is awaited: its failure would be a rejection nobody holds.
+      found.push({ row: { ...row, value: { ...job, items } }, rest });
+      if (found.length === ROWS_AT_ONCE) await move();
+    }
+    if (found.length > 0) await move();
   }
-  if (found.length > 0) await move();
   return moved;
+}
+
+/** Makes due what was parked for a paused endpoint or a suspended partner. @returns how many deliveries */
+export async function unpark(whose: PartnerId | EndpointId, d: DirectoryDeps): Promise<number> {
+  let count = await makeDue([parkedUnder(d.kv, whose)], d);
+  if (!isPartner(whose)) return count;
+  await d.directory.refresh();
+  for await (const holder of parkedHolders(d.kv)) {
+    const target = isPartner(holder) ? null : await d.directory.endpoint(holder);
+    if (target?.partner !== whose || heldBy(target) !== null) continue;
+    count += await makeDue(
+      [parkedUnder(d.kv, holder)],
+      d,
+      ({ items }, key) => waitsForCode(key, target.row) ? [] : items,
+    );
+  }
+  return count;
 }
 
 /**
@@ -91,24 +123,26 @@ export function mayEnd(job: DeliverJob, key: KvKey, now: number): boolean {
 
 /**
  * Ends what waits of deleted mailboxes: it becomes due, and ends as `event_unavailable` without a turn of its endpoint, which may be down.
- * Nothing leads from an event to its job rows, so all of them are looked through. An attempt that was under way may fail after that. The
+ * Nothing leads from an event to its job rows, so those of the tenant's endpoints are read. An attempt that was under way may fail after that. The
  * next sweep finds its retry.
  */
-export async function endDeleted(d: WaitingDeps, stopping: () => boolean): Promise<void> {
+export async function endDeleted(d: DirectoryDeps, stopping: () => boolean): Promise<void> {
   const deleted = await Array.fromAsync(
     d.kv.list({ prefix: eventKeys.allEventsDeleted() }),
     ({ key }) => key,
   );
   let events = new Set<EventKey>();
-  const end = async () => {
+  const end = async (tenant: TenantId) => {
     const ofDeleted = (job: DeliverJob, key: KvKey) => {
       if (stopping()) return null;
       return job.cancelled || !mayEnd(job, key, d.now())
         ? []
         : job.items.filter(({ event }) => events.has(event));
     };
-    await makeDue(jobKeys.parkedAll(), d, ofDeleted, { cancelled: true });
-    await makeDue(jobKeys.jobs(), d, ofDeleted, { cancelled: true });
+    const partner = (await d.kv.get(tenantKeys.tenant(tenant))).value?.partner_id ?? null;
+    await d.directory.refresh();
+    const targets = await d.directory.candidates({ tenant, partner });
+    await makeDue(pendingJobs(d, targets), d, ofDeleted, { cancelled: true });
     events = new Set();
   };
   for (const [tenant, rows] of Map.groupBy(deleted, (key) => key[2] as TenantId)) {
@@ -116,8 +150,8 @@ export async function endDeleted(d: WaitingDeps, stopping: () => boolean): Promi
     for await (const { key, owner, identity } of eventsIn(d.kv, eventKeys.eventsOfTenant(tenant))) {
       if (stopping()) return;
       if (owner !== identity || !mailboxes.has(owner)) continue; // `identity.deleted` is the erasure's own, and is sent
-      if (events.add(key).size === EVENTS_AT_ONCE) await end();
+      if (events.add(key).size === EVENTS_AT_ONCE) await end(tenant);
     }
+    if (events.size > 0) await end(tenant);
   }
-  if (events.size > 0) await end();
 }

@@ -116,10 +116,19 @@ const DEAD_AFTER_BEFORE_MS = 5 * SECOND_MS;
 /** For how long an instance may be silent, ms. Each says it itself, for not all have the same pace. */
 export const deadAfterOf = ({ dead_after = DEAD_AFTER_BEFORE_MS }: Heartbeat): number => dead_after;
 
+/** An endpoint's id, with a suffix for all but its main queue (`job_queues.ts`). */
+export type QueueName = `${EndpointId}${string}`;
+
 export const jobKeys = {
   job: (shard: number, due: number, jobId: JobId): Key<Job> => ["job", shard, due, jobId],
   jobsOfShard: (shard: number): Prefix<Job> => ["job", shard],
+  /** Queues and wake-ups need store format 8. All queues sort before the shards. */
+  queued: (queue: QueueName, due: number, jobId: JobId): Key<Job> => ["job", queue, due, jobId],
+  queue: (queue: QueueName | EndpointId): Prefix<Job> => ["job", queue],
   jobs: (): Prefix<Job> => ["job"],
+  wakeup: (due: number, endpoint: EndpointId, id: string): Key<true> => ["job_wake", due, endpoint, id],
+  mergedWakeup: (due: number, endpoint: EndpointId): Key<true> => ["job_wake", due, endpoint],
+  wakeups: (): Prefix<true> => ["job_wake"],
   /** Jobs that wait until their partner is active again, or their paused endpoint goes on. */
   parked: (whose: PartnerId | EndpointId, jobId: JobId): Key<DeliverJob> => ["parked", whose, jobId],
   parkedOf: (whose: PartnerId | EndpointId): Prefix<DeliverJob> => ["parked", whose],

@@ -13,6 +13,8 @@ export const storeSchema = z.object({
   /** The history from before format 8 is in the failure index. */
   failures_indexed: z.literal(true).optional(),
   raised_at: ms.optional(),
+  /** The Deliver jobs from before format 8 have moved to their endpoints' queues. */
+  jobs_queued: z.literal(true).optional(),
 });
 export type StoreSchema = z.infer<typeof storeSchema>;
 

@@ -26,7 +26,7 @@ export const retryNowRoute: Route = route({
   handler: async ({ params: { webhook_id }, endpoint, key, services }) => {
     live(endpoint);
     const [{ endpoints, at }, extra] = await Promise.all([
-      services.backlog.read(),
+      services.backlog.read(webhook_id),
       audit(services, "webhook.retried", endpoint, key),
     ]);
     await services.catchUps.retryNow(webhook_id, extra);

@@ -37,7 +37,7 @@ export async function chartsOfPlace(
   endpoints: readonly Endpoint[],
   options: ChartOptions,
 ): Promise<Html> {
-  const [{ at }, { waiting }] = await Promise.all([c.services.backlog.read(), nowOf(c.services, place)]);
+  const { counted: { at }, waiting } = await nowOf(c.services, place);
   const createdAt = (place.tenant ?? place.partner)?.created_at ?? 0;
   return await charts(c, sourceOfPlace(place, endpoints), { ...options, createdAt, latest: { at, waiting } });
 }
@@ -47,7 +47,7 @@ export async function chartsOfEndpoint(
   row: EndpointRow,
   options: ChartOptions,
 ): Promise<Html> {
-  const { at, endpoints } = await c.services.backlog.read();
+  const { at, endpoints } = await c.services.backlog.read(row.id);
   const latest = { at, waiting: endpoints.get(row.id)?.waiting ?? 0 };
   return await charts(c, sourceOfEndpoint(row), { ...options, createdAt: row.created_at, latest });
 }

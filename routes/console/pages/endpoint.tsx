@@ -46,7 +46,7 @@ export async function endpointPage(c: ConsoleContext): Promise<PageView> {
   const { row, health } = found, manage = mayManage(c.visitor, found);
   const [hours, counted, { last }, exchange, [recovery], owners, target, run] = await Promise.all([
     readHours(kv, row.id, c.now),
-    backlog.read(),
+    backlog.read(row.id),
     lastFailure(kv, row.id),
     readsAnswers(c.visitor.key) ? exchanges.latest(row.id) : null,
     recoveries.of(row.id),

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { testRunner } from "../../support/background.ts";
 import { makeCommitter } from "../../../lib/store/committer.ts";
 import { type Claim, dueOf, makeJobs } from "../../../lib/store/jobs.ts";
-import { type Admission, Pump } from "../../../actors/delivery/scheduling/pump.ts";
+import { type Admission, Pump } from "../../../actors/delivery/scheduling/pump/pump.ts";
 import type { EventKey, JobId } from "../../../lib/ids.ts";
 import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
 import { type FanoutJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
@@ -55,6 +55,8 @@ async function bench(store: Deno.Kv, options: { shards?: number; doorbell?: bool
       asked.push(name);
       return admission === "start" ? () => void refused.push(name) : admission;
     },
+    admitQueued: () => assert.fail("these jobs are all in shards"),
+    hasMemory: () => true,
     take: (claim) => (taken.push(claim), at.taken(nameOf(claim.job))),
     stored: (endpoint) => void putOff.push(endpoint),
     failed: (what) => void failed.push(what),

@@ -9,10 +9,11 @@ import { MINUTE_MS, SECOND_MS } from "../../../../lib/limits.ts";
 import type { Activity } from "../../../../lib/runtime/background/activity.ts";
 import type { BackgroundRunner } from "../../../../lib/runtime/background/runner.ts";
 import { change } from "../../../../lib/store/change.ts";
+import { endpointOfKey } from "../../../../lib/store/job_queues.ts";
 import { dueOf } from "../../../../lib/store/jobs.ts";
 import { setRow } from "../../../../lib/store/kv.ts";
+import { scheduledJobs } from "../../../../lib/store/pending_jobs.ts";
 import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
-import { jobKeys } from "../../../../lib/store/rows/jobs.ts";
 import type { TenantRow } from "../../../../lib/store/rows/tenants.ts";
 import type { Directory } from "../../endpoints/directory.ts";
 import { afterThrottle } from "../../endpoints/revision.ts";
@@ -21,6 +22,7 @@ import type { Delivery, Result } from "../../model/delivery.ts";
 import type { FlowObserver } from "../../model/observer.ts";
 import type { Lanes } from "../lanes.ts";
 import { makeDue, type WaitingDeps } from "../make_due.ts";
+import { wakeEndpoints } from "../pump/lost_wakeups.ts";
 import { takeSlot } from "./request_slots.ts";
 
 export interface RateLimitsDeps extends WaitingDeps {
@@ -35,7 +37,7 @@ type Failed = Extract<Result, { kind: "failed" }>;
 
 const MAX_IN_TURN = 32;
 const CHECKED_TRIES = 3;
-/** A changed rate reads all job rows of a shard, which takes minutes beside a large backlog. */
+/** A changed rate reads all of the endpoint's job rows, which takes minutes for a large backlog. */
 const STUCK_AFTER_MS = 15 * MINUTE_MS;
 
 export class RateLimits {
@@ -113,12 +115,14 @@ export class RateLimits {
   }
 
   async #makeDeferredDue(endpoints: ReadonlySet<EndpointId>): Promise<void> {
-    for (const shard of new Set([...endpoints].map((endpoint) => this.d.jobs.shardOf(endpoint)))) {
-      await makeDue(jobKeys.jobsOfShard(shard), this.d, (job, key) => {
-        if (this.#stopped) return null;
-        return endpoints.has(job.endpoint) && job.early && dueOf(key) > this.d.now() ? job.items : [];
-      });
-    }
+    const waiting = new Set<EndpointId>();
+    await makeDue(scheduledJobs(this.d, [...endpoints]), this.d, (job, key) => {
+      if (this.#stopped) return null;
+      if (endpointOfKey(key) !== null) waiting.add(job.endpoint);
+      return endpoints.has(job.endpoint) && job.early && dueOf(key) > this.d.now() ? job.items : [];
+    });
+    // Their overdue jobs have stayed in place, and only their wake-up was postponed.
+    await wakeEndpoints(this.d, [...waiting]);
   }
 
   /** `wake`, for a change that a lane has learned of. */

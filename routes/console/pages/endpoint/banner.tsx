@@ -27,10 +27,8 @@ export async function portalBanner(s: Services, visitor: Visitor, place: Place, 
 }
 
 async function bannerOf(s: Services, visitor: Visitor, place: Place, path: string): Promise<Html> {
-  const [endpoints, { endpoints: backlogs, at }] = await Promise.all([
-    endpointsOf({ kv: s.kv, key: visitor.key }, place),
-    s.backlog.read(),
-  ]);
+  const endpoints = await endpointsOf({ kv: s.kv, key: visitor.key }, place);
+  const { endpoints: backlogs, at } = await s.backlog.read(endpoints.map(({ row }) => row.id));
   const recovering = await Promise.all(
     endpoints.map(async ({ row }) =>
       Boolean(backlogs.get(row.id)?.missed) && (await s.recoveries.of(row.id))[0]?.state === "running"

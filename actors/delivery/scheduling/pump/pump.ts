@@ -1,22 +1,24 @@
 /**
  * The pump polls for due jobs. It reads the job rows shard by shard, claims as many as can start, and sleeps until
- * the next one is due or it is poked. It does not know what a job does.
+ * the next one is due or it is poked. It does not know what a job does. `queue_pump.ts` does the same for
+ * the endpoints' queues.
  *
  * A claim is a lease, stored as a moved due time (J3). A row that another instance claimed first is skipped.
  * `heartbeat.ts` frees the claims of dead instances, and `sweep.ts` finds every minute what both missed.
  */
-import type { Activity } from "../../../lib/runtime/background/activity.ts";
-import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
-import { after, type KvKey, within } from "../../../lib/store/key.ts";
-import type { Kv, KvEntry, Write } from "../../../lib/store/kv.ts";
-import { type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
-import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import type { EndpointId } from "../../../lib/ids.ts";
-import type { Committer, Settled } from "../../../lib/store/committer.ts";
-import { type Claim, dueOf, headOfShard, type Jobs } from "../../../lib/store/jobs.ts";
-import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
-import { type LogContext, logContextOf } from "../model/log_context.ts";
-import { groupMergeable, mergeJobs, type Move } from "./merge_jobs.ts";
+import type { Activity } from "../../../../lib/runtime/background/activity.ts";
+import type { BackgroundRunner } from "../../../../lib/runtime/background/runner.ts";
+import { after, type KvKey, within } from "../../../../lib/store/key.ts";
+import type { KvEntry } from "../../../../lib/store/kv.ts";
+import { type Job, jobKeys } from "../../../../lib/store/rows/jobs.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../../lib/limits.ts";
+import type { EndpointId } from "../../../../lib/ids.ts";
+import { dueOf, headOfShard } from "../../../../lib/store/jobs.ts";
+import type { TimerId, Timers } from "../../../../lib/runtime/ports.ts";
+import { logContextOf } from "../../model/log_context.ts";
+import { groupMergeable, mergeJobs, type Move } from "../merge_jobs.ts";
+import { type Begin, claim, type Look, replaceRows } from "./claims.ts";
+import { QueuePump, type QueuePumpDeps } from "./queue_pump.ts";
 
 /**
  * What the pump may do with a due row. A function: start it; the room that was promised to it is given back by a call. `pass`: its tenant has
@@ -24,23 +26,11 @@ import { groupMergeable, mergeJobs, type Move } from "./merge_jobs.ts";
  */
 export type Admission = (() => void) | "pass" | "full" | { later: number };
 
-export interface PumpDeps {
+export interface PumpDeps extends QueuePumpDeps {
   background: BackgroundRunner;
-  kv: Kv;
-  committer: Committer;
-  jobs: Jobs;
-  now(): number;
   timers: Timers;
-  /** `Heartbeat.life` */
-  life(): number;
-  checksPerCommit: number;
   /** Asked for each due row, in due order. @param early it is not due yet, and stays where it is if it has no room. */
   admit(job: Job, early?: true): Admission;
-  /** @param release gives back the room that was promised. */
-  take(claim: Claim, release: () => void): void;
-  /** A row of the endpoint that found no room is in the store again. */
-  stored(endpoint: EndpointId): void;
-  failed(what: string, error: unknown, about?: LogContext): void;
 }
 
 const PAGE = 64;
@@ -66,7 +56,10 @@ export class Pump {
   #timerDue = Infinity;
   #turn = 0;
   #lookedAt = -Infinity;
-  /** Endpoints that have room again before their rows are due. */
+  /** Whether the next round looks at the queues, too. */
+  #withQueues = false;
+  readonly #queues: QueuePump;
+  /** Endpoints that have room again before their rows in a shard are due. Only stores from before format 8 have such rows. */
   #early = new Set<EndpointId>();
   /** When the last look for their rows began, and when the next one may, Unix ms. */
   #hurried = { at: -Infinity, again: -Infinity };
@@ -80,6 +73,7 @@ export class Pump {
 
   constructor(readonly d: PumpDeps) {
     this.#activity = d.background.activity("pump");
+    this.#queues = new QueuePump(d, this);
   }
 
   start(): void {
@@ -98,6 +92,12 @@ export class Pump {
 
   /** Something may be due: look. */
   poke(): void {
+    this.#withQueues = true;
+    this.pokeShards();
+  }
+
+  /** A Fanout job is due. New events pay no read for the queues. */
+  pokeShards(): void {
     if (this.#stopped) return;
     this.#again = true;
     if (!this.#running) this.#done = this.#run();
@@ -127,7 +127,9 @@ export class Pump {
    * been a bad moment.
    */
   hasRoom(endpoint: EndpointId): void {
-    this.#early.add(endpoint);
+    const layout = this.d.jobs.layout();
+    if (layout !== "queues") this.#early.add(endpoint);
+    if (layout !== "shards") this.#queues.want(endpoint);
     this.poke();
   }
 
@@ -149,7 +151,6 @@ export class Pump {
       this.#again = false;
       const operation = this.#activity.begin();
       try {
-        this.#lookedAt = this.d.now();
         await this.#round(operation.progress);
         await this.#hurry();
         operation.end();
@@ -172,8 +173,17 @@ export class Pump {
     for (;; progress()) {
       const looks: Look[] = [];
       let answered: boolean[] = [];
+      const lookAtQueues = async (): Promise<void> => {
+        if (!this.#withQueues || this.#stopped) return;
+        this.#withQueues = false;
+        this.#lookedAt = this.d.now();
+        if (this.d.jobs.layout() !== "shards") looks.push(await this.#queues.look());
+      };
       try {
+        // Queues and shards take turns at being first, because the first may use up a tenant's memory.
+        if (first % 2 === 1) await lookAtQueues();
         for (let i = 0; i < shards && !this.#stopped; i++) looks.push(await this.#look((first + i) % shards));
+        if (first % 2 === 0) await lookAtQueues();
       } finally { // also when a shard cannot be read: no claim is under way behind a round
         answered = await Promise.all(looks.flatMap((look) => look.claims));
       }
@@ -183,14 +193,15 @@ export class Pump {
         return this.noteDue(Math.min(next, this.d.now() + REFUSED_MS));
       }
       if (this.#stopped || !looks.some((look) => look.more)) return this.noteDue(next);
+      this.#withQueues = true;
     }
   }
 
   /** Takes what is due in a page of a shard. Where tenants without room have rows there, the rows of others are looked for behind it (F1). */
-  async #look(shard: number): Promise<Look> {
+  async #look(shard: number): Promise<ShardLook> {
     const rows = await this.d.jobs.head(this.d.kv, shard, PAGE);
     if (rows.length > 0) this.sawJob();
-    const look: Look = {
+    const look: ShardLook = {
       claims: [],
       next: Infinity,
       more: rows.length === PAGE,
@@ -207,7 +218,7 @@ export class Pump {
    * Goes on behind the head, page by page in each round. At the end of what is due it stays there, where new rows come. It begins anew
    * after a while, for who had no room may have some now.
    */
-  async #lookFar(shard: number, head: KvKey, look: Look): Promise<void> {
+  async #lookFar(shard: number, head: KvKey, look: ShardLook): Promise<void> {
     const now = this.d.now();
     let far = this.#far.get(shard);
     if (far === undefined || now >= far.again || now < far.began) {
@@ -257,7 +268,7 @@ export class Pump {
   }
 
   /** @returns whether rows were passed over. */
-  #take(rows: readonly KvEntry<Job>[], look: Look): boolean {
+  #take(rows: readonly KvEntry<Job>[], look: ShardLook): boolean {
     const moves: Move[] = [], begin: Begin[] = [];
     let passed = false;
     for (const row of rows) {
@@ -281,7 +292,7 @@ export class Pump {
   }
 
   /** A tenant's events do not overtake those that were passed over: at an ordered endpoint each would have to wait in the store. */
-  #admit(job: Job, { passed }: Look): Admission {
+  #admit(job: Job, { passed }: ShardLook): Admission {
     if (job.kind !== "fanout" || job.whose === undefined) return this.d.admit(job);
     const admission = passed.has(job.whose) ? "pass" : this.d.admit(job);
     if (admission === "pass") passed.add(job.whose);
@@ -298,26 +309,9 @@ export class Pump {
 
   /** Rows that go on as one. False: the store did not answer. */
   async #claim(rows: readonly Begin[]): Promise<boolean> {
-    const due = mergeJobs(rows), claimed = this.d.jobs.writeClaimed(due), life = this.d.life();
-    const release = () => rows.forEach((one) => one.release());
-    let answered = true;
-    try {
-      const settled = await this.#replace(rows, claimed.writes);
-      if (settled.ok) {
-        const { key, due: until, job } = claimed.row;
-        const first = due.kind === "fanout" && due.untouched;
-        const claim: Claim = { key, versionstamp: settled.versionstamp, until, life, job };
-        this.d.take(first ? { ...claim, untouched: true } : claim, release);
-        return true;
-      }
-      if (rows.length > 1) this.poke(); // somebody else took one of them, and maybe not the others
-    } catch (error) {
-      this.d.failed("claim", error, logContextOf(due)); // it may be claimed: it comes back when the claim runs out
-      answered = false;
-    }
-    claimed.undo();
-    release();
-    return answered;
+    const outcome = await claim(rows, this.d);
+    if (outcome === "conflict" && rows.length > 1) this.poke(); // somebody else took one of them, and maybe not the others
+    return outcome !== "unknown";
   }
 
   /** Rows that go on as one, due with the last of them. */
@@ -327,7 +321,7 @@ export class Pump {
     if (job.kind === "deliver") job.early = true;
     const later = this.d.jobs.write(job, due);
     try {
-      const settled = await this.#replace(moves, later.writes);
+      const settled = await replaceRows(this.d.committer, moves, later.writes);
       if (settled.ok) {
         this.noteDue(due);
         if (job.kind === "deliver") this.d.stored(job.endpoint);
@@ -339,31 +333,10 @@ export class Pump {
       return false;
     }
   }
-
-  /** Commits what goes on in place of rows, if all of them are as they were read. */
-  #replace(rows: readonly Pick<Move, "row">[], writes: readonly Write[]): Promise<Settled> {
-    return this.d.committer.commit({
-      checks: rows.map(({ row: { key, versionstamp } }) => ({ key, versionstamp })),
-      writes: [...rows.map(({ row: { key } }) => ({ op: "delete" as const, key })), ...writes],
-    });
-  }
-}
-
-/** A due row that has room. */
-interface Begin {
-  row: KvEntry<Job>;
-  /** Gives the room back. */
-  release(): void;
 }
 
 /** What a page of a shard came to. */
-interface Look {
-  /** False: the store did not answer. */
-  claims: Promise<boolean>[];
-  /** When the first row is due that is not yet. */
-  next: number;
-  /** All of it was looked at, and more may be due. */
-  more: boolean;
+interface ShardLook extends Look {
   /** Nothing more is taken now. */
   full: boolean;
   /** Whose Fanout rows were passed over. */

@@ -1,0 +1,67 @@
+/** Reads the queues of one endpoint as one stream in due order (a k-way merge), and no further than it is consumed. */
+import type { EndpointId } from "../../../../lib/ids.ts";
+import { dueOf } from "../../../../lib/store/jobs.ts";
+import { after, type Bound } from "../../../../lib/store/key.ts";
+import type { Kv, KvEntry } from "../../../../lib/store/kv.ts";
+import { pastQueue, queuesOf } from "../../../../lib/store/pending_jobs.ts";
+import type { DeliverJob, Job } from "../../../../lib/store/rows/jobs.ts";
+
+/** Pages grow, so that a look at an endpoint without capacity reads next to nothing. */
+const FIRST_PAGE = 3, GROWTH = 4, MAX_PAGE = 64;
+
+type Row = KvEntry<DeliverJob>;
+
+interface Cursor {
+  rows: Row[];
+  /** Where the next page begins. Null: the queue ends with `rows`. */
+  from: Bound<Job> | null;
+  page: number;
+}
+
+export class QueueHeads {
+  /** By the name of the queue. */
+  readonly #cursors = new Map<unknown, Cursor>();
+
+  private constructor(readonly kv: Kv) {}
+
+  static async open(kv: Kv, endpoint: EndpointId): Promise<QueueHeads> {
+    const heads = new QueueHeads(kv), range = queuesOf(endpoint);
+    for (let { start } = range;;) {
+      const page = await heads.#read(start, range.end, FIRST_PAGE);
+      for (const [queue, rows] of Map.groupBy(page, ({ key }) => key[1])) {
+        heads.#cursors.set(queue, { rows, from: null, page: FIRST_PAGE });
+      }
+      if (page.length < FIRST_PAGE) return heads;
+      const last = page.at(-1)!.key;
+      heads.#cursors.get(last[1])!.from = after(last);
+      start = pastQueue(last);
+    }
+  }
+
+  /** The earliest row of the open queues, or null. */
+  async next(): Promise<Row | null> {
+    let first: Row[] | null = null;
+    for (const cursor of this.#cursors.values()) {
+      if (cursor.rows.length === 0 && cursor.from !== null) {
+        cursor.page = Math.min(MAX_PAGE, cursor.page * GROWTH);
+        cursor.rows = await this.#read(cursor.from, pastQueue(cursor.from), cursor.page);
+        cursor.from = cursor.rows.length === cursor.page ? after(cursor.rows.at(-1)!.key) : null;
+      }
+      const [row] = cursor.rows;
+      if (row !== undefined && (first === null || isBefore(row, first[0]!))) first = cursor.rows;
+    }
+    return first?.shift() ?? null;
+  }
+
+  /** Leaves out the rest of this row's queue. */
+  close({ key }: Row): void {
+    this.#cursors.delete(key[1]);
+  }
+
+  #read(start: Bound<Job>, end: Bound<Job>, limit: number): Promise<Row[]> {
+    return Array.fromAsync(this.kv.list({ start, end }, { limit })) as Promise<Row[]>;
+  }
+}
+
+const isBefore = ({ key: a }: Row, { key: b }: Row): boolean =>
+  dueOf(a) === dueOf(b) ? (a[3] as string) < (b[3] as string) : dueOf(a) < dueOf(b);

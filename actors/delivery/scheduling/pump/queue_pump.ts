@@ -1,0 +1,165 @@
+/**
+ * The part of the pump that takes jobs from the endpoints' queues (`lib/store/job_queues.ts`). It visits an endpoint
+ * when a wake-up is due, or when the endpoint's lane has room again. A visit claims what can start and leaves the rest
+ * untouched, so postponing a backlog of any size moves one row: its wake-up.
+ *
+ * Every endpoint with a queued job has a wake-up (J4). A writer adds one with each job, without reading anything. A visit
+ * deletes only wake-ups that were read before the queues, and replaces them with one for the first job that is left.
+ */
+import type { EndpointId } from "../../../../lib/ids.ts";
+import { SECOND_MS } from "../../../../lib/limits.ts";
+import { isForward } from "../../../../lib/store/job_queues.ts";
+import { dueOf, dueOfWakeup } from "../../../../lib/store/jobs.ts";
+import { type KvEntry, setRow, type Write } from "../../../../lib/store/kv.ts";
+import { type DeliverJob, jobKeys } from "../../../../lib/store/rows/jobs.ts";
+import { groupMergeable } from "../merge_jobs.ts";
+import { type Begin, claim, type ClaimDeps, type Look } from "./claims.ts";
+import { QueueHeads } from "./queue_heads.ts";
+
+/** A function: start the job. `pass`: its tenant has no memory. `full`: nobody has. `waitMs`: its lane has no room. */
+export type QueueAdmission = (() => void) | "pass" | "full" | { waitMs: number };
+
+export interface QueuePumpDeps extends ClaimDeps {
+  admitQueued(job: DeliverJob): QueueAdmission;
+  /** Whether the endpoint's tenant may take on more work. If not, the pump is poked when it may. */
+  hasMemory(endpoint: EndpointId): boolean;
+  /** Jobs of the endpoint wait in the store for room in its lane. */
+  stored(endpoint: EndpointId): void;
+}
+
+type Wakeup = KvEntry<true>;
+
+/** What a visit has found. */
+interface Visit {
+  begin: Begin[];
+  /** When the endpoint needs the next visit, Unix ms. Infinity: its queues are empty. */
+  next: number;
+  /** What a job that could start has to wait for. */
+  lacks: "lane" | "memory" | null;
+}
+
+/** Most wake-ups are not due, so a large page is read only while all of the last one were. */
+const FIRST_PAGE = 8, PAGE = 128;
+const VISITS_AT_ONCE = 8;
+/** After so many rows the other endpoints get their turn (F1). */
+const ROWS_PER_VISIT = 120;
+/**
+ * A full lane asks for its jobs by itself. The wake-up is for other instances and restarts. Its time is rounded up to one
+ * of these steps, so that the wake-ups of several instances become one row.
+ */
+const MOVING_STEP_MS = SECOND_MS / 2, STALLED_STEP_MS = 5 * SECOND_MS;
+
+export class QueuePump {
+  /** Endpoints to visit as soon as their tenant has memory, whether or not a wake-up is due. */
+  readonly #wanted = new Set<EndpointId>();
+  #page = FIRST_PAGE;
+
+  constructor(readonly d: QueuePumpDeps, readonly pump: { sawJob(): void }) {}
+
+  want(endpoint: EndpointId): void {
+    this.#wanted.add(endpoint);
+  }
+
+  /** Visits the endpoints of one page of wake-ups, and a page of the wanted endpoints. */
+  async look(): Promise<Look> {
+    const page = await this.d.jobs.wakeups(this.d.kv, this.#page), now = this.d.now();
+    if (page.length > 0) this.pump.sawJob();
+    const due = page.filter(({ key }) => dueOfWakeup(key) <= now), later = page[due.length];
+    const look: Look = {
+      claims: [],
+      next: later ? dueOfWakeup(later.key) : Infinity,
+      more: due.length === this.#page,
+    };
+    this.#page = look.more ? PAGE : FIRST_PAGE;
+    const endpoints = Map.groupBy(due, ({ key }) => key[2] as EndpointId);
+    for (const endpoint of this.#wanted.values().filter(this.d.hasMemory).take(PAGE)) {
+      if (!endpoints.has(endpoint)) endpoints.set(endpoint, []);
+    }
+    look.more ||= endpoints.size >= PAGE;
+    const turns = endpoints.entries();
+    await Promise.all(Array.from({ length: Math.min(VISITS_AT_ONCE, endpoints.size) }, async () => {
+      for (const [endpoint, wakeups] of turns) await this.#visit(endpoint, wakeups, look);
+    }));
+    return look;
+  }
+
+  /** Never rejects. Its commits are added to the look, so that those of many visits are merged. */
+  async #visit(endpoint: EndpointId, wakeups: Wakeup[], look: Look): Promise<void> {
+    const visit: Visit = { begin: [], next: Infinity, lacks: null };
+    const failed = (
+      error: unknown,
+    ): false => (this.d.failed("pump", error, { endpoint_id: endpoint }), false);
+    const isWanted = this.#wanted.delete(endpoint);
+    try {
+      if (this.d.hasMemory(endpoint)) await this.#admit(endpoint, isWanted, visit);
+      else this.#postpone(visit, "memory");
+    } catch (error) {
+      for (const { release } of visit.begin) release();
+      return void look.claims.push(Promise.resolve(failed(error)));
+    }
+    if (visit.lacks === "memory") this.want(endpoint);
+    look.claims.push(this.#commit(endpoint, wakeups, visit, look).catch(failed));
+  }
+
+  /** @param takesDeferred deferred jobs may start before they are due */
+  async #admit(endpoint: EndpointId, takesDeferred: boolean, visit: Visit): Promise<void> {
+    const heads = await QueueHeads.open(this.d.kv, endpoint);
+    for (let row, skips = ROWS_PER_VISIT; (row = await heads.next());) {
+      const job = row.value, due = dueOf(row.key);
+      if (due > this.d.now() && !(takesDeferred && job.early)) {
+        visit.next = Math.min(visit.next, due);
+        heads.close(row);
+        continue;
+      }
+      if (visit.begin.length === ROWS_PER_VISIT) return void (visit.next = this.d.now());
+      const admission = this.d.admitQueued(job);
+      if (typeof admission === "string") return this.#postpone(visit, "memory");
+      if (typeof admission === "function") visit.begin.push({ row, release: admission });
+      else {
+        this.#postpone(visit, "lane", admission.waitMs);
+        // An early retry behind this one may have reached its scheduled time, which raises its priority (C1).
+        if (!isForward(job) || skips-- <= 0) heads.close(row);
+      }
+    }
+  }
+
+  #postpone(visit: Visit, lacks: Visit["lacks"], waitMs = 0): void {
+    const stepMs = visit.begin.length > 0 || waitMs > SECOND_MS ? MOVING_STEP_MS : STALLED_STEP_MS;
+    visit.next = Math.min(visit.next, Math.ceil((this.d.now() + Math.max(1, waitMs)) / stepMs) * stepMs);
+    visit.lacks = lacks;
+  }
+
+  /** @returns false: the store did not respond */
+  async #commit(endpoint: EndpointId, wakeups: Wakeup[], visit: Visit, look: Look): Promise<boolean> {
+    const groups = groupMergeable(visit.begin, this.d.checksPerCommit);
+    const outcomes = await Promise.all(groups.map((group) => claim(group, this.d)));
+    if (outcomes.includes("unknown")) return false;
+    // After a conflict some of the rows may still be there.
+    const next = outcomes.includes("conflict") ? this.d.now() : visit.next;
+    if (next <= this.d.now()) {
+      look.more = true;
+      this.want(endpoint);
+    }
+    // A visit that deletes no wake-up needs none, unless it has cleared the backlog for which the last one was postponed.
+    if (wakeups.length > 0 || visit.lacks === null && groups.length > 0 && next < Infinity) {
+      if (!await this.#replace(endpoint, wakeups, next)) look.more = true;
+      look.next = Math.min(look.next, next);
+    }
+    if (wakeups.length > 0 && visit.lacks === "lane") this.d.stored(endpoint);
+    return true;
+  }
+
+  /** @returns whether all of the wake-ups are gone */
+  async #replace(endpoint: EndpointId, wakeups: Wakeup[], next: number): Promise<boolean> {
+    // The key of a merged wake-up may be written again, for a job that this visit has not seen. So it needs a check.
+    const { merged = [], single = [] } = Object.groupBy(wakeups, ({ key }) => key[3] ? "single" : "merged");
+    const checks = merged.slice(0, this.d.checksPerCommit).map(({ key, versionstamp }) => ({
+      key,
+      versionstamp,
+    }));
+    const writes = [...single, ...checks.filter(({ key }) => dueOfWakeup(key) !== next)]
+      .map(({ key }): Write => ({ op: "delete", key }));
+    if (next < Infinity) writes.push(setRow(jobKeys.mergedWakeup(next, endpoint), true));
+    return (await this.d.committer.commit({ checks, writes })).ok && checks.length === merged.length;
+  }
+}
