@@ -124,13 +124,14 @@ function isParked(world: World, delivery: string): boolean {
   // It may lie under its partner and wait for its endpoint, or the other way round.
   const held = waits(world, delivery.split(" ")[0]!);
   if (held && rows.some((row) => model.jobs.places.has(row))) return true;
-  return rows.some((row) => model.jobs.parked.has(row) && (held || isHeld(model, row)));
+  return rows.some((row) => model.jobs.parked.has(row) && (held || isHeld(world, row)));
 }
 
 /** Whether whoever a parked row belongs to still waits. */
-export function isHeld({ partners, endpoints }: Model, row: string): boolean {
+export function isHeld(world: World, row: string): boolean {
   const whose = row.split(" ")[1]!;
-  return partners.get(whose)?.now.status === "suspended" || Boolean(endpoints.get(whose)?.now.paused_at);
+  const partner = world.model.partners.get(whose);
+  return partner === undefined ? waits(world, whose) : partner.now.status === "suspended";
 }
 
 /** O1: what each append left in the store is what its producer was told, once. No event came from nowhere. */

@@ -19,6 +19,7 @@ import { SimKv, StoreError } from "./kv.ts";
 import { isDead } from "./net.ts";
 import { anyServiceSchedule, STANDARD } from "./retry_rules.ts";
 import type { Rng } from "./rng.ts";
+import { upgradingSchema } from "./upgrade.ts";
 import type { World } from "./world.ts";
 
 const HASH_KEY = new Uint8Array(32).fill(7);
@@ -67,8 +68,10 @@ export class Isolate {
     this.port = remote?.kv ?? this.kv.port;
     const retrySchedule = config.serviceSchedules ? anyServiceSchedule(rng.fork("schedule")) : STANDARD;
     model.retries.services.add(retrySchedule);
+    const { upgradeAt } = config;
     this.system = makeSystem({
       kv: this.port,
+      schema: upgradeAt === undefined ? undefined : upgradingSchema(() => clock.mono + skew >= upgradeAt),
       ports: {
         cpu: cpuGuard,
         now,

@@ -12,6 +12,7 @@ import { Facts, type ModelDeps, type Standstill } from "./facts.ts";
 import type { Receipt } from "./net.ts";
 import { IndexRules } from "./index_rules.ts";
 import { OrderRules } from "./order_rules.ts";
+import { QueueRules } from "./queue_rules.ts";
 import { RateRules } from "./rate_rules.ts";
 import { RetryRules } from "./retry_rules.ts";
 import { RowRules } from "./row_rules.ts";
@@ -35,6 +36,7 @@ export class Model extends Facts {
   readonly catchUps = new CatchUpRules(this);
   readonly retries = new RetryRules(this, (host, id) => this.wire.answeredWith(host, "succeeded", id));
   readonly rates = new RateRules(this);
+  readonly queues = new QueueRules(this);
   readonly order = new OrderRules(this, this.deliveries);
 
   constructor(d: ModelDeps) {
@@ -43,7 +45,7 @@ export class Model extends Facts {
 
   /** What was sent and what receivers responded does not roll back. */
   override checkpoint(): Rollback {
-    const rules = [this.order, this.rows, this.code, this.wire, this.catchUps];
+    const rules = [this.order, this.rows, this.code, this.wire, this.catchUps, this.queues];
     return together(
       ...rules.map((rule) => rule.checkpoint()),
       saveEntries(this.deliveries.owed),
@@ -57,6 +59,7 @@ export class Model extends Facts {
     const created = this.rows.landed(told, underWay);
     this.index.landed(changes);
     this.code.landed(changes);
+    this.queues.landed(changes);
     this.rates.landed(changes);
     this.catchUps.landed(changes);
     this.deliveries.landed(told, created, gone, touched);

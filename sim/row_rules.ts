@@ -13,7 +13,7 @@ import { type EventKey, ulidTime } from "../lib/ids.ts";
 import type { KvKey } from "../lib/store/key.ts";
 import type { AttemptRow } from "../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../lib/store/rows/endpoints.ts";
-import type { Job } from "../lib/store/rows/jobs.ts";
+import { type Job, jobKeys } from "../lib/store/rows/jobs.ts";
 import type { PartnerRow } from "../lib/store/rows/tenants.ts";
 import { type Rollback, saveEntries } from "./checkpoint.ts";
 import { OUTPUT } from "./code.ts";
@@ -65,6 +65,7 @@ export class RowRules {
   /** Counts cases that only show in what a commit holds. */
   #witness(changes: Changes): void {
     const jobs = changes.filter(({ key }) => key[0] === FAMILY.job);
+    const wakeups = changes.filter(({ key }) => key[0] === jobKeys.wakeups()[0]).length;
     const came = (kind: string, claimed: boolean) =>
       jobs.some(({ after }) =>
         after !== null && (after as Job).kind === kind && ((after as Job).by !== undefined) === claimed
@@ -76,7 +77,7 @@ export class RowRules {
       );
     if (went("fanout", true) && came("deliver", true)) this.facts.d.tally.count("handed_over");
     for (const kind of ["fanout", "deliver"]) {
-      if (jobs.length === 2 && changes.length === 2 && went(kind, true) && came(kind, false)) {
+      if (jobs.length === 2 && changes.length === 2 + wakeups && went(kind, true) && came(kind, false)) {
         this.facts.d.tally.count("recovered");
       }
     }

@@ -16,6 +16,8 @@ export interface Config {
   postgres?: boolean;
   /** Each isolate has the HTTP app and a relay (`ingest/`), and `liveness.ts` probes them after the faults. */
   ingestion?: boolean;
+  /** The store has format 7 until about then, monotonic ms. Absent: it was created in the newest format. */
+  upgradeAt?: number;
   hotHandOff: boolean;
   /** Successes wait to share a commit, as in a service. */
   lingers?: boolean;
@@ -148,5 +150,6 @@ export function makeScript(rng: Rng): Script {
     steps.push({ at, kind: rng.weighted(weights), seed: rng.int(2 ** 31) });
     at += rng.chance(0.1) ? rng.between(0, 20_000) : rng.between(0, pace);
   }
+  if (kinds.chance(0.3)) config.upgradeAt = kinds.between(0, at + 30_000);
   return { seed: rng.seed, config, steps };
 }

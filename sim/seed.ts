@@ -129,9 +129,9 @@ async function comeToRest(world: World, cast: Cast, broken: () => boolean): Prom
 }
 
 /** Something is parked though its partner is active. A sweep has to free it. */
-function parkedForNothing({ model }: World): boolean {
-  for (const row of model.jobs.parked) {
-    if (!isHeld(model, row)) return true;
+function parkedForNothing(world: World): boolean {
+  for (const row of world.model.jobs.parked) {
+    if (!isHeld(world, row)) return true;
   }
   return false;
 }

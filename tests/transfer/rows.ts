@@ -1,5 +1,7 @@
 /** What the tests of transfers share: secrets, and the rows of a store file. */
 import { staysBehind } from "../../lib/store/copy.ts";
+import { endpointOfKey } from "../../lib/store/job_queues.ts";
+import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";
 import type { Env } from "../process/support/process.ts";
 
@@ -42,7 +44,9 @@ export async function makeJobsDue(file: string, count: number): Promise<number> 
   using kv = await Deno.openKv(file);
   const jobs = await Array.fromAsync(kv.list({ prefix: ["job"] }));
   for (const { key, value } of jobs.slice(0, count)) {
-    await kv.atomic().delete(key).set(key.with(2, Date.now()), value).commit();
+    const commit = kv.atomic().delete(key).set(key.with(2, Date.now()), value), endpoint = endpointOfKey(key);
+    if (endpoint !== null) commit.set(jobKeys.mergedWakeup(Date.now(), endpoint), true);
+    await commit.commit();
   }
   return jobs.length;
 }

@@ -4,6 +4,7 @@ import { updateEndpoint } from "../../../actors/accounts/endpoints.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
+import { upgradingSchema } from "../../../sim/upgrade.ts";
 import { type Answer, response } from "../../support/network.ts";
 import { health, jobs } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";
@@ -344,7 +345,7 @@ Deno.test("U1: an outage and retries as release 0.8.0 stored them catch up", () 
     assert.equal(await e.delivered(), 13);
   }));
 
-Deno.test("endpoints that recover together share their passes over the job rows", () =>
+Deno.test("in store format 7, endpoints that recover together share their passes over the job rows", () =>
   world(async (w) => {
     const tenant = await w.tenant(), urls = Array.from({ length: 12 }, (_, i) => `${URL}/${i}`);
     for (const url of urls) await w.endpoint(tenant, url, { retry_schedule: [3_600] });
@@ -361,4 +362,4 @@ Deno.test("endpoints that recover together share their passes over the job rows"
     await w.advance(SECOND_MS);
     assert.deepEqual(await jobs(w), []);
     assert.ok(passes >= 2 && passes <= 6, `${passes} passes`);
-  }, { jobShards: 1 }));
+  }, { jobShards: 1, schema: upgradingSchema(() => false) }));

@@ -97,7 +97,7 @@ Deno.test("repair: an unused store gets no row, and an idle one is read a few ti
       await w.jump(MINUTE_MS);
       await wake(w);
     }
-    const ofCheck = reads.filter((family) => family !== "job" && family !== "instance");
+    const ofCheck = reads.filter((family) => !["job", "job_wake", "instance"].includes(family as string));
     assert.deepEqual(ofCheck, ["repair", "repair_recheck", "ev", "place"]);
   }, ON));
 

@@ -1,0 +1,20 @@
+/** The store's version as one instance sees it during the upgrade from format 7 to format 8. */
+import { COMPACT_VERSION } from "../lib/store/formats.ts";
+import { storeKeys } from "../lib/store/rows/store.ts";
+import type { Schema } from "../lib/store/schema.ts";
+
+/** For a store without a schema row. Each instance finds out for itself that the old jobs have moved. */
+export function upgradingSchema(isUpgraded: () => boolean): Schema {
+  const schema = {
+    get version(): number {
+      return isUpgraded() ? COMPACT_VERSION : COMPACT_VERSION - 1;
+    },
+    release: "simulated",
+    jobsQueued: false as boolean,
+    noteJobsQueued: async (): Promise<void> => void (schema.jobsQueued = true),
+    check: () => ({ key: storeKeys.schema(), versionstamp: null }),
+    refresh: () => Promise.resolve(),
+    raise: () => Promise.resolve(),
+  } satisfies Partial<Schema>;
+  return schema as unknown as Schema;
+}
