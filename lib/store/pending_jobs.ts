@@ -35,7 +35,7 @@ interface Bounds {
   end: Bound<Job>;
 }
 
-const PAGE = 500;
+const PAGE = 500, PARKED_PAGE = 50;
 /** The clocks of instances may differ by so much. */
 const SKEW_MS = SECOND_MS;
 /** The overdue rows of a shard in which expired claims are looked for. More than that is a backlog of Fanout jobs. */
@@ -96,8 +96,20 @@ async function* claimsOfShard(d: PendingDeps, shard: number): JobRange {
 }
 
 /** What is parked under one holder, oldest event first. */
-export const parkedUnder = (kv: Kv, holder: EndpointId | PartnerId, batchSize = PAGE): JobRange =>
-  read<DeliverJob>(kv, { prefix: jobKeys.parkedOf(holder) }, batchSize);
+export const parkedUnder = (kv: Kv, holder: EndpointId | PartnerId): JobRange =>
+  read<DeliverJob>(kv, { prefix: jobKeys.parkedOf(holder) });
+
+/** All that is parked. The caller may add holders to `skipped` as it goes, and the rest of their rows is not read. */
+export async function* allParked(kv: Kv, skipped: ReadonlySet<unknown>): JobRange {
+  const prefix: Prefix<Job> = jobKeys.parkedAll();
+  for (let start = within(prefix, "");;) {
+    const rows = await Array.fromAsync(kv.list({ prefix, start }, { limit: PARKED_PAGE }));
+    for (const row of rows) if (!skipped.has(row.key[1])) yield row;
+    if (rows.length < PARKED_PAGE) return;
+    const last = rows.at(-1)!.key;
+    start = skipped.has(last[1]) ? pastQueue(last) : after(last);
+  }
+}
 
 /** Before format 8, the deliveries of a suspended partner were parked under the partner. */
 export const holdersOf = (recipients: readonly Recipient[]): (EndpointId | PartnerId)[] => [

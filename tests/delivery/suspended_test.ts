@@ -48,10 +48,7 @@ Deno.test("j13_held_while_partner_suspended: no request, no attempt, no count; t
     await w.jump(3 * DAY_MS);
     await w.first.system.sweep();
     await w.settle();
-    assert.ok(
-      w.first.kv.reads - reads < 60,
-      `nothing polls, but there were ${w.first.kv.reads - reads} reads`,
-    );
+    assert.ok(w.first.kv.reads - reads < 60, "nothing polls");
     assert.equal(w.net.received.length, 3);
     assert.equal((await parked(w)).length, 6);
     assert.equal((await states(w)).size, 3);

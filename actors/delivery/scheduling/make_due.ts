@@ -52,7 +52,7 @@ const EVENTS_AT_ONCE = 50_000;
 export async function makeDue(
   ranges: readonly JobRange[],
   d: WaitingDeps,
-  chosen: (job: DeliverJob, key: KvKey) => DeliverItem[] | null | Promise<DeliverItem[] | null> = (
+  chosen: (job: DeliverJob, key: KvKey) => DeliverItem[] | null | Promise<DeliverItem[]> = (
     { items },
   ) => items,
   mark: Pick<DeliverJob, "cancelled"> = {},

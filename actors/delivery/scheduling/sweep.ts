@@ -4,13 +4,12 @@
  */
 import { type EndpointId, type EventKey, ulidTime } from "../../../lib/ids.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
-import type { DeliverItem, DeliverJob, FanoutJob } from "../../../lib/store/rows/jobs.ts";
+import type { FanoutJob } from "../../../lib/store/rows/jobs.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import type { Sandbox } from "../../../lib/runtime/ports.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import { loadEvent, type StoredEvent } from "../../../lib/store/events/event_store.ts";
-import type { KvKey } from "../../../lib/store/key.ts";
-import { parkedHolders, parkedUnder } from "../../../lib/store/pending_jobs.ts";
+import { allParked } from "../../../lib/store/pending_jobs.ts";
 import { heldBy } from "../model/target.ts";
 import { waitsForCode, wasOnlyRefused } from "../transform/waiting_for_code.ts";
 import { makeDue, type WaitingDeps } from "./make_due.ts";
@@ -30,7 +29,6 @@ export interface SweepDeps extends WaitingDeps {
 }
 
 const MAX_PENDING = 100;
-const PARKED_PAGE = 50;
 
 export async function sweep(d: SweepDeps): Promise<void> {
   await d.recover();
@@ -38,7 +36,8 @@ export async function sweep(d: SweepDeps): Promise<void> {
   let refreshed: Promise<void> | null = null; // there is hardly ever anything parked
   /** By the first row of each endpoint. */
   const wasRefused = new Map<EndpointId, boolean>();
-  const freed = async ({ endpoint, items }: DeliverJob, parked: KvKey): Promise<DeliverItem[] | null> => {
+  const staying = new Set<EndpointId>();
+  await makeDue([allParked(d.kv, staying)], d, async ({ endpoint, items }, parked) => {
     d.progress?.();
     if (refreshed === null) d.sawParked?.();
     await (refreshed ??= d.directory.refresh());
@@ -50,16 +49,16 @@ export async function sweep(d: SweepDeps): Promise<void> {
       if (!wasRefused.has(endpoint)) wasRefused.set(endpoint, await wasOnlyRefused(d, target.row, key));
       if (wasRefused.get(endpoint)) return items;
     }
-    // A held endpoint's rows are in the order of their events, so the first that stays ends the scan.
+    const isRecent = d.now() - ulidTime(key) < DAY_MS; // no retention is shorter: nothing to read
+    if (!isRecent) {
+      const event = await loadEvent(d.kv, key);
+      if (event === null || event.body === null || d.now() > event.at + await d.windowOf(event)) return items;
+    }
+    // A held endpoint's later rows have later events. They stay too, unless another tenant's window is shorter.
     const isHeld = heldBy(target) !== null && parked[1] === endpoint;
-    if (d.now() - ulidTime(key) < DAY_MS) return isHeld ? null : []; // no retention is shorter: nothing to read
-    const event = await loadEvent(d.kv, key);
-    if (event === null || event.body === null || d.now() > event.at + await d.windowOf(event)) return items;
-    return isHeld && target.row.tenant_id !== null ? null : []; // other tenants have other windows
-  };
-  for await (const holder of parkedHolders(d.kv)) {
-    await makeDue([parkedUnder(d.kv, holder, PARKED_PAGE)], d, freed);
-  }
+    if (isHeld && (isRecent || target.row.tenant_id !== null)) staying.add(endpoint);
+    return [];
+  });
   d.glance();
 }
 
