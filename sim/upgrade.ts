@@ -3,7 +3,7 @@ import { COMPACT_VERSION } from "../lib/store/formats.ts";
 import { storeKeys } from "../lib/store/rows/store.ts";
 import type { Schema } from "../lib/store/schema.ts";
 
-/** For a store without a schema row. Each instance finds out for itself that the old jobs have moved. */
+/** For a store without a schema row. Each instance finds out for itself that the old rows have been converted. */
 export function upgradingSchema(isUpgraded: () => boolean): Schema {
   const schema = {
     get version(): number {
@@ -12,6 +12,8 @@ export function upgradingSchema(isUpgraded: () => boolean): Schema {
     release: "simulated",
     jobsQueued: false as boolean,
     noteJobsQueued: async (): Promise<void> => void (schema.jobsQueued = true),
+    failuresIndexed: false as boolean,
+    noteFailuresIndexed: async (): Promise<void> => void (schema.failuresIndexed = true),
     check: () => ({ key: storeKeys.schema(), versionstamp: null }),
     refresh: () => Promise.resolve(),
     raise: () => Promise.resolve(),

@@ -72,6 +72,13 @@ export const BREAKS: readonly Break[] = [
     test: "a claim is the row under a later due time",
   },
   {
+    invariant: "J4",
+    fault: "a visit deletes a wake-up that was written again",
+    was: "commit({ checks, writes })).ok && checks.length",
+    is: "commit({ checks: [], writes })).ok && checks.length",
+    test: "a wake-up that another instance writes again",
+  },
+  {
     invariant: "W1",
     fault: "a commit whose response was lost counts as not applied",
     was: "return value === number ? versionstamp : null;",

@@ -36,7 +36,7 @@ export class AdmissionControl {
       job,
       stopping,
       undefined,
-      ({ endpoint }) => ({ waitMs: this.lanes.awaitRoom(endpoint) }),
+      ({ endpoint }) => this.lanes.awaitRoom(endpoint),
     );
   }
 

@@ -64,6 +64,14 @@ export interface Lane {
   promised: number;
 }
 
+/** A lane that has no room for a job. */
+export interface FullLane {
+  /** How long it starts no attempt. */
+  waitMs: number;
+  /** It holds deliveries. Otherwise its room is only promised, or it is throttled. */
+  isBusy: boolean;
+}
+
 export function newLane(maxWindow: number): Lane {
   return {
     concurrency: new ConcurrencyLimit(maxWindow),

@@ -18,6 +18,7 @@ import type { MemoryBudget } from "./memory_budget.ts";
 import { FIRST_WINDOW } from "./concurrency_limit.ts";
 import {
   deferredUntil,
+  type FullLane,
   intervalMsOf,
   isBackground,
   type Lane,
@@ -194,11 +195,11 @@ export class Lanes {
     return deferredUntil(this.#lane(endpoint), count, this.d);
   }
 
-  /** A queued job has found the lane full, which now reports when it has room. @returns for how many ms it starts nothing */
-  awaitRoom(endpoint: EndpointId): number {
+  /** A queued job has found the lane full, which now reports when it has room. */
+  awaitRoom(endpoint: EndpointId): FullLane {
     const lane = this.#lane(endpoint);
     lane.stored = true;
-    return waitMsOf(lane, this.d);
+    return { waitMs: waitMsOf(lane, this.d), isBusy: waitingIn(lane) + lane.inFlight > 0 };
   }
 
   #lane(endpoint: EndpointId): Lane {

@@ -36,7 +36,8 @@ export const DELIVERY = {
       default: PIPELINE_DEFAULTS.maxInFlight,
     },
     PM_MAX_PER_ENDPOINT: {
-      about: "The most concurrent attempts to one endpoint.",
+      about:
+        "The most concurrent attempts to one endpoint, per instance. Three instances make up to three times as many.",
       unset: "concurrency adapts to the endpoint's response time",
     },
     PM_USER_AGENT: {

@@ -117,14 +117,14 @@ const DEAD_AFTER_BEFORE_MS = 5 * SECOND_MS;
 export const deadAfterOf = ({ dead_after = DEAD_AFTER_BEFORE_MS }: Heartbeat): number => dead_after;
 
 /** An endpoint's id, with a suffix for all but its main queue (`job_queues.ts`). */
-export type QueueName = `${EndpointId}${string}`;
+export type QueueName = EndpointId | `${EndpointId}${string}`;
 
 export const jobKeys = {
   job: (shard: number, due: number, jobId: JobId): Key<Job> => ["job", shard, due, jobId],
   jobsOfShard: (shard: number): Prefix<Job> => ["job", shard],
   /** Queues and wake-ups need store format 8. All queues sort before the shards. */
   queued: (queue: QueueName, due: number, jobId: JobId): Key<Job> => ["job", queue, due, jobId],
-  queue: (queue: QueueName | EndpointId): Prefix<Job> => ["job", queue],
+  queue: (queue: QueueName): Prefix<Job> => ["job", queue],
   jobs: (): Prefix<Job> => ["job"],
   wakeup: (due: number, endpoint: EndpointId, id: string): Key<true> => ["job_wake", due, endpoint, id],
   mergedWakeup: (due: number, endpoint: EndpointId): Key<true> => ["job_wake", due, endpoint],

@@ -49,7 +49,7 @@ export async function* candidateEvents(
     .map((index) => idsIn<EventKey>(d.kv, index, range));
   if (statuses.includes("waiting") && targets.length > 0) {
     // Jobs are read before the indexes, so that a delivery which fails meanwhile is in at least one of them.
-    const { complete, byEndpoint, unrouted } = await readOpenDeliveries(d.kv, targets);
+    const { complete, byEndpoint, unrouted } = await readOpenDeliveries(d, targets);
     if (!complete) return yield* all(range);
     const untried = byEndpoint.values().flatMap((items) => items.values()).filter(({ attempt }) =>
       attempt === 1

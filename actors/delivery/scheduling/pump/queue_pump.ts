@@ -12,12 +12,13 @@ import { isForward } from "../../../../lib/store/job_queues.ts";
 import { dueOf, dueOfWakeup } from "../../../../lib/store/jobs.ts";
 import { type KvEntry, setRow, type Write } from "../../../../lib/store/kv.ts";
 import { type DeliverJob, jobKeys } from "../../../../lib/store/rows/jobs.ts";
+import type { FullLane } from "../lane.ts";
 import { groupMergeable } from "../merge_jobs.ts";
 import { type Begin, claim, type ClaimDeps, type Look } from "./claims.ts";
 import { QueueHeads } from "./queue_heads.ts";
 
-/** A function: start the job. `pass`: its tenant has no memory. `full`: nobody has. `waitMs`: its lane has no room. */
-export type QueueAdmission = (() => void) | "pass" | "full" | { waitMs: number };
+/** A function: start the job. `pass`: its tenant has no memory. `full`: nobody has. Otherwise its lane has no room. */
+export type QueueAdmission = (() => void) | "pass" | "full" | FullLane;
 
 export interface QueuePumpDeps extends ClaimDeps {
   admitQueued(job: DeliverJob): QueueAdmission;
@@ -47,7 +48,7 @@ const ROWS_PER_VISIT = 120;
  * A full lane asks for its jobs by itself. The wake-up is for other instances and restarts. Its time is rounded up to one
  * of these steps, so that the wake-ups of several instances become one row.
  */
-const MOVING_STEP_MS = SECOND_MS / 2, STALLED_STEP_MS = 5 * SECOND_MS;
+const SHORT_STEP_MS = SECOND_MS / 2, LONG_STEP_MS = 5 * SECOND_MS;
 
 export class QueuePump {
   /** Endpoints to visit as soon as their tenant has memory, whether or not a wake-up is due. */
@@ -116,22 +117,28 @@ export class QueuePump {
       if (typeof admission === "string") return this.#postpone(visit, "memory");
       if (typeof admission === "function") visit.begin.push({ row, release: admission });
       else {
-        this.#postpone(visit, "lane", admission.waitMs);
+        this.#postpone(visit, "lane", admission);
         // An early retry behind this one may have reached its scheduled time, which raises its priority (C1).
         if (!isForward(job) || skips-- <= 0) heads.close(row);
       }
     }
   }
 
-  #postpone(visit: Visit, lacks: Visit["lacks"], waitMs = 0): void {
-    const stepMs = visit.begin.length > 0 || waitMs > SECOND_MS ? MOVING_STEP_MS : STALLED_STEP_MS;
+  #postpone(
+    visit: Visit,
+    lacks: Visit["lacks"],
+    { waitMs, isBusy }: FullLane = { waitMs: 0, isBusy: true },
+  ): void {
+    // Jobs that end without an attempt never enter their lane, which then does not ask for more.
+    const stepMs = !isBusy || waitMs > SECOND_MS ? SHORT_STEP_MS : LONG_STEP_MS;
     visit.next = Math.min(visit.next, Math.ceil((this.d.now() + Math.max(1, waitMs)) / stepMs) * stepMs);
     visit.lacks = lacks;
   }
 
   /** @returns false: the store did not respond */
   async #commit(endpoint: EndpointId, wakeups: Wakeup[], visit: Visit, look: Look): Promise<boolean> {
-    const groups = groupMergeable(visit.begin, this.d.checksPerCommit);
+    const groups = [...Map.groupBy(visit.begin, ({ row }) => row.key[1]).values()]
+      .flatMap((ofQueue) => groupMergeable(ofQueue, this.d.checksPerCommit));
     const outcomes = await Promise.all(groups.map((group) => claim(group, this.d)));
     if (outcomes.includes("unknown")) return false;
     // After a conflict some of the rows may still be there.
