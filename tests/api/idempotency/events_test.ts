@@ -151,7 +151,9 @@ test("idempotency: a stream of repeats fails one commit, and none of the new eve
 for (const formats of [[7, 7], [7, 8], [8, 7], [8, 8]] as const) {
   test(`U1: instances that write formats ${formats.join(" and ")} create one event for a key`, async ({ one, two, send, rows }) => {
     await one.kv.set(storeKeys.schema(), { version: 8, raised_at: one.now });
-    [one, two].forEach(({ services }, i) => services.schema = { version: formats[i]! });
+    [one, two].forEach(({ services }, i) =>
+      services.schema = { version: formats[i]!, failuresIndexed: false }
+    );
     await send(two, "before any old row");
     for (
       const [i, way] of [...WAYS, ["/v1/events/batch", { events: [OF_ACME] }] as [string, object]].entries()
@@ -168,14 +170,14 @@ for (const formats of [[7, 7], [7, 8], [8, 7], [8, 8]] as const) {
 }
 
 test("U1: a key of format 7 is found long after the switch", async ({ one, two, send }) => {
-  one.services.schema = { version: 7 };
+  one.services.schema = { version: 7, failuresIndexed: false };
   const first = await send(one, "k");
   two.now += 29 * DAY_MS;
   assertReplays(await send(two, "k"), first);
 });
 
 test("U1: the lease of a release that died is taken over at once, and its committed event is reported", async ({ one, two, send, rows }) => {
-  one.services.schema = { version: 7 };
+  one.services.schema = { version: 7, failuresIndexed: false };
   const first = await send(one, "k"), { key, value } = (await rows("idem"))[0]!;
   const lease = { ...value as object, response: null }, { tenant_id: tenant, event } = first.body;
   await one.kv.set(key, { ...lease, ran: { result: [{ tenant, ...event, duplicate: false }] } });
