@@ -1,7 +1,8 @@
 /**
  * A connection to PostgreSQL for the store and the relay: `pg` in pipeline mode, on the host's socket. It adds what W1
  * needs: every call ends as done, refused (`PgError`) or cut off (`ConnectionEnded`).
- * The store's calls have binary results, so they go past `pg` (`binary/`). `docs/decisions/postgres-client.md` has the reasons.
+ * The store's calls have binary results, so they go past `pg` (`binary/`).
+ * `docs/decisions/postgres-client.md` has the reasons.
  */
 import type { Buffer } from "node:buffer";
 import { type Random, realRandom, type Timers } from "../runtime/ports.ts";

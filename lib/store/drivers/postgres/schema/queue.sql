@@ -5,7 +5,7 @@
 create table if not exists pylota_store.queue () inherits (pylota_store.rows);
 -- Free space keeps a changed row on its page, and vacuum comes after so many dead rows, however long the queue is.
 alter table pylota_store.queue add primary key (key), replica identity default, set (
-  fillfactor = 70,
+  fillfactor = 90,
   autovacuum_vacuum_scale_factor = 0,
   autovacuum_vacuum_threshold = 5000,
   autovacuum_vacuum_cost_delay = 0,
@@ -14,7 +14,8 @@ alter table pylota_store.queue add primary key (key), replica identity default, 
 create index queue_expires on pylota_store.queue (expires) where expires > 0;
 
 -- History is written once. The free space is enough for the next version of an owner's counter.
-alter table pylota_store.rows set (fillfactor = 98, autovacuum_vacuum_scale_factor = 0.01),
+-- A row stays in the table while two fit a page: TOAST would add 15 % to an event of 10 KB.
+alter table pylota_store.rows set (fillfactor = 98, toast_tuple_target = 4000, autovacuum_vacuum_scale_factor = 0.01),
   reset (autovacuum_vacuum_cost_delay);
 
 -- Starting instances read this table, and must not wait long behind a lock request that pg_dump blocks.
