@@ -137,7 +137,7 @@ test("the store works while its upgrade waits for a publication, a lock and its 
   await dump.run("begin; lock pylota_store.release in access share mode");
   assert.match(await adviceToAdmin(), /lock timeout/);
   await dump.run("commit").finally(() => dump.close());
-  assert.equal(await adviceToAdmin(), "[]");
+  await eventually("the owner upgrades it", async () => await adviceToAdmin() === "[]");
   await eventually("the service moves the queue", () => isMoved(admin));
   assert.equal((await service.kv.get(JOB)).value, 1);
   assert.equal(
