@@ -178,7 +178,10 @@ function trouble(
       replay: false,
     }));
     const job = { v: 1, kind: "deliver", endpoint: id, items } as const;
-    commit.set(jobKeys.job(0, realNow() + HOUR_MS, ulidFrom(realNow(), realRandom.bytes(10)) as JobId), job);
+    commit.set(
+      jobKeys.queued(id, realNow() + HOUR_MS, ulidFrom(realNow(), realRandom.bytes(10)) as JobId),
+      job,
+    );
   }
 }
 

@@ -196,3 +196,9 @@ export async function firstDue(kv: Kv, shards: number): Promise<number> {
     ...wakeups.map(({ key }) => dueOfWakeup(key)),
   );
 }
+
+/** Whether there is any job or wake-up. The two families are adjacent, so this is one read. */
+export async function hasJobs(kv: Kv): Promise<boolean> {
+  const range = { start: jobKeys.jobs(), end: within(jobKeys.wakeups(), Number.MAX_SAFE_INTEGER) };
+  return (await Array.fromAsync(kv.list<unknown>(range, { limit: 1 }))).length > 0;
+}

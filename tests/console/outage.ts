@@ -86,7 +86,7 @@ export async function seedOutage(services: Services): Promise<Outage> {
         };
       });
       const job: DeliverJob = { v: 1, kind: "deliver", endpoint, items };
-      await put(jobKeys.job(0, due, ids.ulid() as JobId), job);
+      await put(jobKeys.queued(endpoint, due, ids.ulid() as JobId), job);
     }
   };
   const miss = async (endpoint: EndpointId, events: number, since: number) => {

@@ -36,9 +36,12 @@ export const TARGETS: readonly Target[] = [
   },
   { file: "lib/match.ts", tests: ["tests/lib/match_test.ts"] },
   { file: "actors/accounts/reach.ts", tests: ["tests/accounts/reach_test.ts"] },
-  { file: "lib/store/jobs.ts", tests: ["tests/store/jobs_test.ts"] },
+  { file: "lib/store/jobs.ts", tests: ["tests/store/jobs_test.ts", "tests/delivery/queues/queues_test.ts"] },
   { file: "actors/delivery/scheduling/merge_jobs.ts", tests: ["tests/delivery/pump/pump_test.ts"] },
-  { file: "actors/delivery/scheduling/pump/pump.ts", tests: ["tests/delivery/pump/pump_test.ts"] },
+  {
+    file: "actors/delivery/scheduling/pump/pump.ts",
+    tests: ["tests/delivery/pump/pump_test.ts", "tests/delivery/queues/queues_test.ts"],
+  },
   { file: "routes/server/auth.ts", tests: ["tests/api/requests/callers_test.ts"] },
   { file: "routes/server/scope.ts", tests: ["tests/api/requests/scope_test.ts"] },
 ];

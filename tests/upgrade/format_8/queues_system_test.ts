@@ -7,7 +7,6 @@ import { makeCacheIn, unpackCommit } from "../../../bench/snapshots.ts";
 import { RELEASES } from "../../../bench/suite/releases.ts";
 import type { JobId } from "../../../lib/ids.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
-import { dueOf } from "../../../lib/store/jobs.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { queueHeads, shardedJobs } from "../../../lib/store/pending_jobs.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
@@ -34,7 +33,7 @@ async function splitJobs(kv: Kv): Promise<void> {
     const commit = kv.atomic().delete(key);
     for (const [i, item] of job.items.entries()) {
       const id = `${key[3] as string}${i}` as JobId;
-      commit.set(jobKeys.job(key[1] as number, dueOf(key) + BACKLOG * 5, id), { ...job, items: [item] });
+      commit.set(jobKeys.job(key[1] as number, Date.now() + BACKLOG, id), { ...job, items: [item] });
     }
     await commit.commit();
   }

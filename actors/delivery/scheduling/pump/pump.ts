@@ -13,7 +13,7 @@ import type { KvEntry } from "../../../../lib/store/kv.ts";
 import { type Job, jobKeys } from "../../../../lib/store/rows/jobs.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../../lib/limits.ts";
 import type { EndpointId } from "../../../../lib/ids.ts";
-import { dueOf, headOfShard } from "../../../../lib/store/jobs.ts";
+import { dueOf, hasJobs, headOfShard } from "../../../../lib/store/jobs.ts";
 import type { TimerId, Timers } from "../../../../lib/runtime/ports.ts";
 import { logContextOf } from "../../model/log_context.ts";
 import { groupMergeable, mergeJobs, type Move } from "../merge_jobs.ts";
@@ -170,6 +170,8 @@ export class Pump {
   async #round(progress: () => void): Promise<void> {
     const { shards } = this.d.jobs;
     const first = this.#turn++;
+    // A platform that starts an instance for each sweep bills every read of an idle store.
+    if (first === 0 && this.d.jobs.layout() !== "shards" && await this.#findsNothing()) return;
     for (;; progress()) {
       const looks: Look[] = [];
       let answered: boolean[] = [];
@@ -195,6 +197,15 @@ export class Pump {
       if (this.#stopped || !looks.some((look) => look.more)) return this.noteDue(next);
       this.#withQueues = true;
     }
+  }
+
+  async #findsNothing(): Promise<boolean> {
+    this.#withQueues = false;
+    this.#lookedAt = this.d.now();
+    this.noteDue(this.#lookedAt + MINUTE_MS);
+    const found = await hasJobs(this.d.kv);
+    this.#withQueues ||= found;
+    return !found;
   }
 
   /** Takes what is due in a page of a shard. Where tenants without room have rows there, the rows of others are looked for behind it (F1). */
