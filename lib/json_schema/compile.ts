@@ -22,6 +22,7 @@ import {
   TooCostly,
   TooDeep,
 } from "./run.ts";
+import { acceptsText } from "./text/check_text.ts";
 
 export interface CompiledSchema {
   /**
@@ -34,6 +35,8 @@ export interface CompiledSchema {
   quickly(value: unknown, path: string, meter?: StepMeter): FieldError[] | null;
   /** The same for a value of any size, with so many steps. It pays for the worst case of each, and needs no deadline. */
   within(steps: number, value: unknown, path: string): FieldError[] | null;
+  /** Whether so many steps show that a valid JSON text satisfies the schema, without parsing it. False says nothing. */
+  acceptsText(steps: number, text: string, meter?: StepMeter): boolean;
   /** It asks at most for a kind of value, as `{"type":"object"}` does, and looks into no object, array or string. */
   isShallow: boolean;
   /** Keywords that are ignored or can never hold, against what their author may expect, with paths under `schema`. */
@@ -127,6 +130,17 @@ function resultOf(
       const { errors, stopped } = judge(root, releasedRoot, value, path, "steps", undefined, steps);
       return stopped === null ? errors : null;
     },
+    acceptsText(steps, text, meter) {
+      const run = newRun(steps, "steps", null, "");
+      try {
+        return acceptsText(root, text, run);
+      } catch (error) {
+        if (error instanceof TooCostly) return false;
+        throw error;
+      } finally {
+        meter?.count(steps - Math.max(run.steps, 0));
+      }
+    },
     isShallow: root.leftovers === null && root.checks.length === (root.kinds === ~0 ? 0 : 1),
     validate(value, path, meter) {
       const { errors, stopped } = judge(root, releasedRoot, value, path, meter ? "steps" : "deadline", meter);
@@ -134,6 +148,10 @@ function resultOf(
       return [{ path, message: stopped instanceof TooDeep ? TOO_DEEP : TOO_COSTLY }];
     },
   };
+}
+
+function newRun(steps: number, bound: Bound, errors: FieldError[] | null, path: string): Run {
+  return { steps, bound, overlap: "allowed", depth: 0, errors, path: [path], scope: [] };
 }
 
 /**
@@ -151,15 +169,7 @@ function judge(
   steps: number = STEPS[bound],
 ): { errors: FieldError[]; stopped: TooCostly | null } {
   const errors: FieldError[] = [];
-  const run: Run = {
-    steps,
-    bound,
-    overlap: "allowed",
-    depth: 0,
-    errors,
-    path: [path],
-    scope: [],
-  };
+  const run = newRun(steps, bound, errors, path);
   const holdsStrictly = (node: Node): boolean => {
     run.overlap = "refused";
     return silently(node, value, run, null);

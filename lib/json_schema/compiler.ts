@@ -22,7 +22,7 @@ const MAX_TOTAL_PATTERN_CHARS = 100_000;
 const FORMAT_3_MAX_SUBSCHEMAS = 2_000;
 /** Sub-schemas that one `advance` reads. That takes 1 to 3 ms. */
 const SUBSCHEMAS_PER_PIECE = 500;
-const NODE_BYTES = 400, PATTERN_BYTES = 1_000, PATTERN_CHAR_BYTES = 80;
+const NODE_BYTES = 550, PATTERN_BYTES = 1_000, PATTERN_CHAR_BYTES = 80;
 
 const ANYTHING = new Node(), NOTHING = new Node();
 NOTHING.checks.push((_value, run) => fail(run, "is not allowed"));

@@ -58,6 +58,39 @@ export class Node {
   parts: readonly Node[] | null = null;
   /** The value must satisfy one of these: `anyOf` or `oneOf`. */
   branches: readonly Node[] | null = null;
+
+  // What the check on JSON text reads (`text/`), beside `kinds`, `required` and `properties`.
+  /** How many of `checks` these fields describe completely. */
+  structuralChecks = 0;
+  otherProperties: Node | null = null;
+  items: Node | null = null;
+  minItems: number | null = null;
+  maxItems: number | null = null;
+  structure: Structure | null = null;
+}
+
+/** A name in `properties` or `required`. */
+export interface Property {
+  /** Where its name is in `Structure.names`. */
+  from: number;
+  length: number;
+  /** Null: any value. */
+  node: Node | null;
+  isRequired: boolean;
+  /** The next one in its bucket. */
+  next: Property | null;
+}
+
+export interface Structure {
+  /** The sub-schema has other keywords too, so its value must be parsed. */
+  needsValue: boolean;
+  /** The sub-schema only refers to this one. */
+  target: Node | null;
+  /** The names of all properties in UTF-8. */
+  names: Uint8Array;
+  /** A hash table by `hashed`, whose length is a power of two. */
+  buckets: readonly (Property | null)[];
+  requiredCount: number;
 }
 
 /** The steps are used up. So nobody knows whether the value holds. */

@@ -63,7 +63,7 @@ async function sendEachWay(schema: Json, data: string): Promise<Outcome> {
 const FULL_SCHEMA = schemaOf(JSON.parse(ORDERS));
 
 Deno.test("an ordinary event of 40 KB starts no watchdog on any way in, and is stored as written (O3)", async () => {
-  for (const schema of [{ type: "object" }, FULL_SCHEMA]) {
+  for (const schema of [{ type: "object" }, FULL_SCHEMA, { anyOf: [FULL_SCHEMA, false] }]) {
     const { refusals, watchdogs, stored } = await sendEachWay(schema, ORDERS);
     assert.deepEqual([refusals, watchdogs], [Array(7).fill(null), 0]);
     assert.deepEqual(stored.map((body) => body.endsWith(`"data":${ORDERS}}`)), Array(7).fill(true));

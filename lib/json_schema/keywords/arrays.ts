@@ -30,6 +30,8 @@ export function elements(site: Site): Check | null {
   const tuple = schema[head];
   const first = Array.isArray(tuple) ? tuple.map((sub, i) => site.nodeOf(sub, head, i)) : [];
   const rest = schema[tail] === undefined ? null : site.nodeOf(schema[tail], tail);
+  site.node.items = rest;
+  if (first.length === 0) site.node.structuralChecks++;
   return (value, run, evaluated) => {
     if (!Array.isArray(value)) return true;
     const end = rest === null ? Math.min(value.length, first.length) : value.length;

@@ -62,6 +62,8 @@ export function members(site: Site): Check | null {
   const rest = additionalProperties === undefined
     ? null
     : site.nodeOf(additionalProperties, "additionalProperties");
+  site.node.otherProperties = rest;
+  if (matched.length === 0) site.node.structuralChecks++;
   const needsAscii = additionalProperties === false && isObject(patternProperties) &&
     Object.keys(patternProperties).some(hasAsciiClass);
   return (value, run, evaluated) => {

@@ -27,14 +27,17 @@ export const SIMPLE: Record<string, Keyword> = {
   multipleOf,
   minLength: count("least", "characters", isText, codePoints),
   maxLength: count("most", "characters", isText, codePoints),
-  minItems: count("least", "items", Array.isArray, (list) => list.length),
-  maxItems: count("most", "items", Array.isArray, (list) => list.length),
+  minItems: itemCount("minItems", "least"),
+  maxItems: itemCount("maxItems", "most"),
   minProperties: count("least", "properties", isObject, (object, run) => keysOf(object, run).length),
   maxProperties: count("most", "properties", isObject, (object, run) => keysOf(object, run).length),
   pattern,
   uniqueItems,
-  required: (argument, { node }) =>
-    isTexts(argument) ? required(node.required = argument) : "must be an array of names",
+  required(argument, { node }) {
+    if (!isTexts(argument)) return "must be an array of names";
+    node.structuralChecks++;
+    return required(node.required = argument);
+  },
 };
 
 const isNumber = (value: unknown): value is number => typeof value === "number" && Number.isFinite(value);
@@ -47,6 +50,7 @@ function type(argument: unknown, { schema, node }: Site): Check | string {
   let kinds = 0;
   for (const name of names) kinds |= KINDS.get(name)!;
   node.kinds = kinds;
+  node.structuralChecks++;
   const orNull = schema.nullable === true && !names.includes("null") ? " or null" : "";
   return (value, run) =>
     (kindOf(value) & kinds) !== 0 ||
@@ -112,6 +116,16 @@ function count<T>(
       const size = measure(value, run, limit);
       return (end === "least" ? size >= limit : size <= limit) || fail(run, message);
     };
+  };
+}
+
+function itemCount(keyword: "minItems" | "maxItems", end: "least" | "most"): Keyword {
+  const counted = count(end, "items", Array.isArray, (list) => list.length);
+  return (limit, site) => {
+    if (!isCount(limit)) return NOT_A_COUNT;
+    site.node[keyword] = limit;
+    site.node.structuralChecks++;
+    return counted(limit, site);
   };
 }
 

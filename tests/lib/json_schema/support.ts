@@ -9,6 +9,9 @@ export const DRAFT_2019 = "https://json-schema.org/draft/2019-09/schema";
 
 export const TEXT = { type: "string" }, NUMBER = { type: "number" };
 
+/** Enough for every check on text that is meant to finish. */
+export const STEPS = 1_000_000;
+
 export type Row = [reason: string, schema: unknown, accepted: unknown[], refused: unknown[]];
 
 /** Through JSON, as a schema arrives: no object occurs twice in it. */
@@ -42,6 +45,11 @@ export function testRows(subject: string, rows: Row[]): void {
         assert.equal(errorsOf(negated, value).length, 1, JSON.stringify(value));
       }
       for (const value of refused) {
+        assert.equal(
+          compiled(schema).acceptsText(STEPS, JSON.stringify(value)),
+          false,
+          JSON.stringify(value),
+        );
         assert.notDeepEqual(errorsOf(schema, value), [], JSON.stringify(value));
         assert.deepEqual(errorsOf(negated, value), [], JSON.stringify(value));
       }
