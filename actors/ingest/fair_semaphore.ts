@@ -16,6 +16,8 @@ const PERMITS = 256;
 const PERMITS_PER_REQUEST = 6;
 const PERMITS_PER_EVENT = 2;
 const BYTES_PER_PERMIT = 2_500;
+/** The bytes of a body up to this size count less, so that enough such requests share each commit. */
+const MEDIUM_BODY_BYTES = 65_536, MEDIUM_BYTES_PER_PERMIT = 10_000;
 /** An event has at least a type and data. */
 const LEAST_EVENT_BYTES = 25;
 
@@ -54,7 +56,7 @@ export class FairSemaphore {
   async acquire(tenant: string, events: number, bytes: number): Promise<() => void> {
     const size = PERMITS_PER_REQUEST +
       PERMITS_PER_EVENT * Math.min(events, Math.ceil(bytes / LEAST_EVENT_BYTES)) +
-      Math.floor(bytes / BYTES_PER_PERMIT);
+      Math.floor(bytes / (bytes > MEDIUM_BODY_BYTES ? BYTES_PER_PERMIT : MEDIUM_BYTES_PER_PERMIT));
     const mayStart = !this.#inProgress.has(tenant) || (!this.hasWaiters && this.#taken + size <= PERMITS);
     if (mayStart) this.#take(tenant, size);
     else await new Promise<void>((start) => this.#waiting.add(tenant, { tenant, size, start }));
