@@ -132,7 +132,8 @@ export function membersOf(json: JsonText): Map<string, JsonText> | null {
   const { text } = json;
   let at = skipSpace(text, skipSpace(text, 0) + 1);
   while (text[at] !== "}") {
-    const key = keyAt(text, at), from = skipSpace(text, skipSpace(text, stringEnd(text, at)) + 1);
+    const keyEnd = stringEnd(text, at), key = keyAt(text, at, keyEnd);
+    const from = skipSpace(text, skipSpace(text, keyEnd) + 1);
     const member = partAt(json, from, json.value[key]);
     members.set(key, member);
     at = skipSpace(text, from + member.text.length);

@@ -4,7 +4,7 @@
  * The keys of an ordinary object are told apart by their hashes, so no string is created. An object with many keys, an
  * escape in a key or two equal hashes gets a set of its decoded keys, which is exact whatever the input.
  */
-import { BACKSLASH, QUOTE, stringEnd } from "../scan.ts";
+import { BACKSLASH, QUOTE } from "../scan.ts";
 import { afterString, JsonFault, SPACE } from "./tokens.ts";
 
 const MAX_HASHED_KEYS = 128;
@@ -12,9 +12,9 @@ const MAX_HASHED_KEYS = 128;
 const HASH_MASK = 0x3fff_ffff;
 
 /** The key whose opening quote is at `at` in a valid text. */
-export function keyAt(text: string, at: number): string {
-  const written = text.slice(at + 1, stringEnd(text, at) - 1);
-  return written.includes("\\") ? JSON.parse(`"${written}"`) : written;
+export function keyAt(text: string, at: number, end: number = afterString(text, at)): string {
+  const written = text.slice(at + 1, end - 1);
+  return written.includes("\\") ? JSON.parse(text.slice(at, end)) : written;
 }
 
 export class OpenKeys {
@@ -58,11 +58,12 @@ export class OpenKeys {
 
   #addToSet(text: string, from: number): number {
     // The prefix gives keys that are integers the engine's seeded hash, so nobody can force collisions.
-    const entryAt = (at: number): string => `"${keyAt(text, at)}`, end = afterString(text, from);
+    const entryAt = (at: number, to?: number): string => `"${keyAt(text, at, to)}`,
+      end = afterString(text, from);
     const set = this.#sets[this.#level] ??= new Set(
-      this.#positions.slice(this.#firsts[this.#level], this.#count).map(entryAt),
+      this.#positions.slice(this.#firsts[this.#level], this.#count).map((at) => entryAt(at)),
     );
-    if (set.size === set.add(entryAt(from)).size) {
+    if (set.size === set.add(entryAt(from, end)).size) {
       throw new JsonFault("has an object with the same key twice");
     }
     return end;

@@ -33,10 +33,14 @@ import { hashed, structureOf } from "./structure.ts";
 
 /** In place of the position after a value. */
 const NOT_ACCEPTED = -1;
-const F = 0x66, N = 0x6e, T = 0x74;
-const STRING = kindOf(""), BOOLEAN = kindOf(true), ARRAY = kindOf([]), NUMBER = KINDS.get("number")!;
+const ZERO = 0x30, NINE = 0x39, F = 0x66, N = 0x6e, T = 0x74;
+const STRING = kindOf(""), BOOLEAN = kindOf(true), ARRAY = kindOf([]);
+const INTEGER = kindOf(0), NUMBER = KINDS.get("number")!;
 /** What a byte costs at the worst: to pass it, to parse it in a string or number, and to parse it in a container. */
 const PASSED_STEPS = 1 / 32, SCALAR_STEPS = 1 / 16, CONTAINER_STEPS = 2;
+/** What taking one value out of the text and parsing it costs beside that. */
+const ASCII_VALUE_STEPS = 4, DECODED_VALUE_STEPS = 12;
+const MAX_EXACT_DIGITS = 15;
 
 /** The text of the running check in UTF-8, followed by a comma. Bytes are faster to read than a string's characters. */
 const bytes = new Uint8Array(MAX_ENVELOPE_BYTES + 1), buffer = Buffer.from(bytes.buffer);
@@ -67,7 +71,7 @@ function checkValue(node: Node | null, at: number, run: Run): number {
   else if (first === OPEN_OBJECT) {
     end = node.kinds & OBJECT ? checkObject(node, structure, at, run) : NOT_ACCEPTED;
   } else if (first === OPEN_ARRAY) end = node.kinds & ARRAY ? checkArray(node, at, run) : NOT_ACCEPTED;
-  else end = checkLiteral(node.kinds, at);
+  else end = checkLiteral(node.kinds, at, run);
   run.depth--;
   return end;
 }
@@ -105,10 +109,12 @@ function checkArray({ items, minItems, maxItems }: Node, at: number, run: Run): 
   return count >= (minItems ?? 0) && count <= (maxItems ?? count) ? at + 1 : NOT_ACCEPTED;
 }
 
-function checkLiteral(kinds: number, at: number): number {
+function checkLiteral(kinds: number, at: number, run: Run): number {
   const first = bytes[at], end = afterLiteral(at);
   let kind = first === N ? NULL : first === T || first === F ? BOOLEAN : NUMBER;
-  if (kind === NUMBER && (kinds & NUMBER) !== NUMBER) kind = kindOf(Number(textOf(at, end)));
+  if (kind === NUMBER && (kinds & NUMBER) !== NUMBER) {
+    kind = isShortInteger(at, end) ? INTEGER : kindOf(Number(textOf(at, end, run)));
+  }
   return kinds & kind ? end : NOT_ACCEPTED;
 }
 
@@ -116,11 +122,19 @@ function checkParsed(node: Node, at: number, run: Run): number {
   const end = afterValue(at), isContainer = bytes[at] === OPEN_OBJECT || bytes[at] === OPEN_ARRAY;
   if (isContainer && end - at > PIECE_CHARS) return NOT_ACCEPTED;
   spend(run, 1 + (end - at) * (isContainer ? CONTAINER_STEPS : SCALAR_STEPS));
-  return evaluate(node, JSON.parse(textOf(at, end)), run, null) ? end : NOT_ACCEPTED;
+  return evaluate(node, JSON.parse(textOf(at, end, run)), run, null) ? end : NOT_ACCEPTED;
 }
 
-const textOf = (from: number, to: number): string =>
-  ascii?.slice(from, to) ?? buffer.toString("utf8", from, to);
+function textOf(from: number, to: number, run: Run): string {
+  spend(run, ascii === null ? DECODED_VALUE_STEPS : ASCII_VALUE_STEPS);
+  return ascii?.slice(from, to) ?? buffer.toString("utf8", from, to);
+}
+
+/** A number's first byte is a digit or its sign. */
+function isShortInteger(from: number, to: number): boolean {
+  for (let at = from + 1; at < to; at++) if (bytes[at]! < ZERO || bytes[at]! > NINE) return false;
+  return to - from <= MAX_EXACT_DIGITS;
+}
 
 function isAt(names: Uint8Array, { from, length }: Property, at: number, end: number): boolean {
   if (length !== end - at) return false;

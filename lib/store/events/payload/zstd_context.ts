@@ -6,7 +6,7 @@
  * synchronously, so this calls its handle as `zstdCompressSync` does. `compression.ts` tests that before relying on it.
  */
 import { Buffer } from "node:buffer";
-import type { Transform } from "node:stream";
+import type { ZstdCompress as ZstdStream } from "node:zlib";
 
 type Span = [bytes: Uint8Array, offset: number, length: number];
 
@@ -19,11 +19,11 @@ interface Internals {
 const END_OF_FRAME = 2;
 
 export class ZstdContext {
-  #stream: Transform & Internals | null = null;
+  #stream: ZstdStream & Internals | null = null;
   #output: Buffer | null = null;
 
   /** @param outputBytes the size of the buffer that all results share */
-  constructor(readonly createStream: () => Transform, readonly outputBytes: number) {}
+  constructor(readonly createStream: () => ZstdStream, readonly outputBytes: number) {}
 
   /**
    * Compresses or decompresses one whole frame. The result is valid until the next call.
@@ -31,7 +31,7 @@ export class ZstdContext {
    */
   process(input: Uint8Array): Uint8Array | null {
     try {
-      const stream = this.#stream ??= this.createStream().on("error", () => {}) as Transform & Internals;
+      const stream = this.#stream ??= this.createStream().on("error", () => {}) as ZstdStream & Internals;
       const output = this.#output ??= Buffer.alloc(this.outputBytes), unused = stream._writeState;
       unused[0] = 0;
       stream._handle.writeSync(END_OF_FRAME, input, 0, input.length, output, 0, output.length);
