@@ -10,6 +10,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   peers: "./peers.ts",
   postgres: "./postgres.ts",
   process: "./process/main.ts",
+  retention: "./standard/retention.ts",
   runtimes: "./runtimes/main.ts",
   svix: "./svix.ts",
   tenfold: "./tenfold/main.ts",

@@ -8,7 +8,7 @@ import { getAll, type Kv } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 
 /** On a busy instance each round of reads waits for a turn of the event loop, so a page takes few rounds. */
-const READS_AT_ONCE = 25;
+const READS_AT_ONCE = 50;
 
 /** An event with the index row that names it. */
 export interface Indexed {

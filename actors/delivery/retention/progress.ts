@@ -2,10 +2,11 @@
  * The progress of one run of retention, and its commits. Each commit checks the progress row, and a run's first commit
  * also writes it. So the instance that began last takes over, and two never delete side by side.
  */
-import { HOUR_MS } from "../../../lib/limits.ts";
+import { HOUR_MS, MAX_COMMIT_KEY_BYTES } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import { setRow, type Write } from "../../../lib/store/kv.ts";
+import { measure } from "../../../lib/store/measure.ts";
 import type { OverdueRange, RetentionCursor, RetentionRow } from "../../../lib/store/rows/retention.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 
@@ -15,8 +16,13 @@ export type RangeName = Omit<OverdueRange, keyof RetentionCursor>;
 export class TakenOver extends Error {}
 
 const PASS_EVERY_MS = HOUR_MS;
-/** Far below a commit's limit, so that deliveries share the commit. */
-const ROWS_PER_COMMIT = 400;
+/**
+ * Below a commit's limit, so that deliveries share the commit. A saturated instance gives retention only every other
+ * commit, so it needs the larger ones to catch up there.
+ */
+const ROWS_PER_COMMIT = 400, ROWS_WHEN_BEHIND = 800;
+/** Below the store's limit on the keys of a commit, which long event ids and owners reach first. */
+const KEY_BYTES_PER_COMMIT = 0.95 * MAX_COMMIT_KEY_BYTES;
 /** Ranges in the backlog, which must fit one value, and those of one tenant among them. */
 export const MAX_BACKLOG: number = 150, MAX_BACKLOG_OF_TENANT: number = 20;
 
@@ -25,15 +31,18 @@ export class Progress {
   readonly pass: Omit<RetentionRow, "backlog">;
   #backlog: OverdueRange[];
   readonly #uncommitted: KvKey[] = [];
+  readonly #rowsPerCommit: number;
   #ownsRow: boolean = false;
 
   constructor(
     readonly committer: Committer,
     readonly stored: RetentionRow,
     private versionstamp: string | null,
+    isBehind: boolean = false,
   ) {
     const { backlog = [], ...pass } = stored;
     this.pass = pass;
+    this.#rowsPerCommit = isBehind ? ROWS_WHEN_BEHIND : ROWS_PER_COMMIT;
     this.#backlog = [...backlog];
   }
 
@@ -74,25 +83,38 @@ export class Progress {
     delete this.pass.overflow;
   }
 
-  /** Rows that fill no commit wait for more, unless `flush` is set. @throws TakenOver */
-  async delete(rows: readonly KvKey[], flush: boolean): Promise<void> {
+  add(rows: readonly KvKey[]): void {
     this.#uncommitted.push(...rows);
-    while (this.#uncommitted.length >= (flush ? 1 : ROWS_PER_COMMIT)) {
+  }
+
+  /** Deletes the added rows in order. Those that fill no commit wait for more, unless `flush` is set. @throws TakenOver */
+  async commit(flush: boolean = false): Promise<void> {
+    while (this.#uncommitted.length >= (flush ? 1 : this.#rowsPerCommit)) {
       await this.#commit(this.#ownsRow ? null : this.stored);
     }
   }
 
-  /** Commits the remaining deletions with the new positions. A crash before this only repeats reads. @throws TakenOver */
-  save(): Promise<void> {
-    return this.#commit({ ...this.pass, ...this.hasBacklog && { backlog: this.#backlog } });
+  /** Commits the remaining deletions, then the new positions. A crash before this only repeats reads. @throws TakenOver */
+  async save(): Promise<void> {
+    await this.commit(true);
+    await this.#commit({ ...this.pass, ...this.hasBacklog && { backlog: this.#backlog } });
+  }
+
+  #takeDeletions(): Write[] {
+    const deletions = this.#uncommitted.slice(0, this.#rowsPerCommit).map((key): Write => ({
+      op: "delete",
+      key,
+    }));
+    while (measure([], deletions).keyBytes > KEY_BYTES_PER_COMMIT) {
+      deletions.splice(Math.floor(0.9 * deletions.length));
+    }
+    this.#uncommitted.splice(0, deletions.length);
+    return deletions;
   }
 
   async #commit(row: RetentionRow | null): Promise<void> {
     const key = storeKeys.retention();
-    const deletions = this.#uncommitted.splice(0, ROWS_PER_COMMIT).map((key): Write => ({
-      op: "delete",
-      key,
-    }));
+    const deletions = this.#takeDeletions();
     const settled = await this.committer.commit({
       checks: [{ key, versionstamp: this.versionstamp }],
       writes: row === null ? deletions : [...deletions, setRow(key, row)],

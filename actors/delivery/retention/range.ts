@@ -2,8 +2,7 @@
 import { type EventKey, ulidTime } from "../../../lib/ids.ts";
 import { DAY_MS, EVENTS_DAYS_DEFAULT } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
-import { rowsIn } from "../../../lib/store/events/blocks.ts";
-import type { KvKey, Prefix } from "../../../lib/store/key.ts";
+import { type KvKey, type Prefix, within } from "../../../lib/store/key.ts";
 import type { Kv, KvEntry, KvListSelector } from "../../../lib/store/kv.ts";
 import type { RetentionCursor } from "../../../lib/store/rows/retention.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
@@ -33,7 +32,7 @@ export const PAGE_SIZE: number = 1_000;
 export const EMPTY_PAGE: Page = { rows: [], read: 0, next: null };
 /** Rows in one read of a family whose values may have 64 KiB. */
 const LARGE_ROWS_PER_READ = 50;
-const READ_GROWTH = 4;
+const FIRST_READ = 16, LARGEST_READ = 500;
 
 /** How long a tenant keeps its events, in ms. Null stands for the platform. */
 export const windowOf = (tenant: TenantRow | null): number =>
@@ -50,13 +49,20 @@ export async function readPage<T>(
   { from, to }: { from: string; to: string },
   take: (row: KvEntry<T>, position: string) => number,
 ): Promise<Omit<Page, "rows">> {
-  let filled = 0;
-  for await (const row of rowsIn(d.kv, family, { from, to }, READ_GROWTH)) {
-    filled += Math.max(1, take(row, row.position));
-    if (filled < PAGE_SIZE) continue;
-    const since = d.now() - (ulidTime(to) - ulidTime(row.position));
-    // A space sorts before every character that may extend a position.
-    return { read: filled, next: { from: `${row.position} `, since } };
+  let filled = 0, rows = 0;
+  for (let limit = FIRST_READ; from < to;) {
+    const range = { start: within(family, from), end: within(family, to) }, before = rows;
+    for await (const row of d.kv.list(range, { limit, batchSize: limit })) {
+      const position = row.key.at(-1) as string;
+      from = `${position} `; // A space sorts before every character that may extend a position.
+      rows++;
+      filled += Math.max(1, take(row, position));
+      if (filled < PAGE_SIZE) continue;
+      return { read: filled, next: { from, since: d.now() - (ulidTime(to) - ulidTime(position)) } };
+    }
+    if (rows - before < limit) break;
+    // A row holds one event or hundreds, so the rows so far tell how many more fill the page.
+    limit = Math.min(LARGEST_READ, FIRST_READ + Math.ceil((PAGE_SIZE - filled) * rows / filled));
   }
   return { read: filled, next: null };
 }

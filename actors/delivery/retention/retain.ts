@@ -9,13 +9,13 @@
  * An event may leave while a delivery of it is open. The next attempt then ends dead with `event_unavailable`.
  */
 import type { TenantId } from "../../../lib/ids.ts";
-import { SECOND_MS } from "../../../lib/limits.ts";
+import { HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { type Lru, makeLru } from "../../../lib/lru.ts";
 import type { Unit } from "../../../lib/store/committer.ts";
 import { after, type Prefix, within } from "../../../lib/store/key.ts";
 import { type KvEntry, setRow } from "../../../lib/store/kv.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
-import type { RetentionRow } from "../../../lib/store/rows/retention.ts";
+import { type OverdueRange, retentionLagMs, type RetentionRow } from "../../../lib/store/rows/retention.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { transformationKeys } from "../../../lib/store/rows/transformations.ts";
@@ -43,20 +43,29 @@ export type RetentionPace = Pick<Pace, "step" | "spentMs">;
 
 /** A run saves its progress and ends after this much work. */
 export const RUN_MS: number = 2 * SECOND_MS;
+/** The hourly pass alone causes a lag of over an hour. */
+const BEHIND_MS = 2 * HOUR_MS;
 const UNPACED: RetentionPace = { spentMs: 0, step: () => Promise.resolve() };
 /** A read that finds nothing costs about as much as deleting so many rows. */
 const ROWS_PER_LOOK = 10;
 const SUBJECTS_PER_READ = 50, MAX_CACHED_WINDOWS = 1_000;
 
 /** One run: continues the pass that is due, and the backlog. Without a pace it runs until both are done. */
-export async function retain(d: RetentionDeps, pace: RetentionPace = UNPACED): Promise<Retained> {
+export async function retain(
+  d: RetentionDeps,
+  paceFor: (isBehind: boolean) => RetentionPace = () => UNPACED,
+): Promise<Retained> {
   const { value, versionstamp } = await d.kv.get(storeKeys.retention());
   const stored: RetentionRow = value ?? { phase: "tenants", after: null, due: d.now() };
-  const progress = new Progress(d.committer, stored, versionstamp), run = new RetentionRun(d, progress);
+  const isBehind = retentionLagMs(stored, d.now()) > BEHIND_MS;
+  const progress = new Progress(d.committer, stored, versionstamp, isBehind),
+    run = new RetentionRun(d, progress);
   if (!run.hasWork) return { deleted: 0, state: "done" };
+  const pace = paceFor(isBehind);
   try {
     do await pace.step(await run.step()); while (run.hasWork && pace.spentMs < RUN_MS);
     await progress.save();
+    await pace.step(0);
   } catch (error) {
     if (error instanceof TakenOver) return { deleted: progress.deleted, state: "taken_over" };
     throw error;
@@ -126,7 +135,8 @@ class RetentionRun {
       pass.after = id;
       yield work;
     }
-    this.hasEndedPass ||= pass.overflow === undefined;
+    if (pass.overflow === undefined) this.hasEndedPass = true;
+    else await progress.commit(true); // The next pass follows at once.
     progress.endPass(d.now());
     this.#visits = null;
     return ROWS_PER_LOOK;
@@ -137,39 +147,54 @@ class RetentionRun {
     subject: Subject,
     whose: Omit<RangeName, "range">,
   ): Promise<number> {
+    const names = Object.keys(ranges).map((range) => ({ ...whose, range }))
+      .filter((name) => !this.progress.isQueued(name) && (name.range !== "outputs" || this.#hasOutputs));
+    const pages = await this.#whileCommitting(
+      Promise.all(names.map(({ range }) => ranges[range]!(this.d, subject, ""))),
+    );
     let work = 0;
-    for (const [range, read] of Object.entries(ranges)) {
-      const name = { ...whose, range };
-      if (this.progress.isQueued(name) || range === "outputs" && !this.#hasOutputs) continue;
-      work += await this.#delete(name, await read(this.d, subject, ""));
-    }
+    for (const [i, name] of names.entries()) work += await this.#delete(name, pages[i]!);
     return work;
   }
 
-  /** Reads the policy again for each page, so that a longer retention period applies at once. */
   async #serveBacklog(): Promise<number> {
-    const { d } = this, overdue = this.progress.dequeue(), { range, from } = overdue;
-    const tenant = await this.#tenant(overdue.tenant);
-    if (overdue.endpoint !== null) {
-      const { value: endpoint } = await d.kv.get(endpointKeys.endpoint(overdue.endpoint));
-      const page = endpoint &&
-        await ENDPOINT_RANGES[range]?.(d, { endpoint, windowMs: windowOf(tenant) }, from);
-      return await this.#delete(overdue, page ?? EMPTY_PAGE);
+    const overdue = this.progress.dequeue();
+    const { tenant, page = EMPTY_PAGE } = await this.#whileCommitting(this.#nextPage(overdue));
+    const work = await this.#delete(overdue, page);
+    if (page.next === null) {
+      await this.progress.commit(true);
+      if (tenant !== null && overdue.endpoint === null) await this.d.storage?.renew(tenant);
     }
-    if (tenant === null && overdue.tenant !== null) return ROWS_PER_LOOK; // The tenant's deletion removes the rest.
-    const page = await TENANT_RANGES[range]?.(d, tenant, from) ?? EMPTY_PAGE;
-    const work = await this.#delete(overdue, page, true);
-    if (tenant !== null && page.next === null) await d.storage?.renew(tenant);
     return work;
   }
 
-  async #delete(
-    name: RangeName,
-    { rows, read, next }: Page,
-    flush: boolean = next !== null,
-  ): Promise<number> {
-    await this.progress.delete(rows, flush);
+  /** Reads the policy again, so that a longer retention period applies at once. No page: the range's owner is gone. */
+  async #nextPage(overdue: OverdueRange): Promise<{ tenant: TenantRow | null; page?: Page | undefined }> {
+    const { d } = this, { range, from } = overdue;
+    const [tenant, found] = await Promise.all([
+      this.#tenant(overdue.tenant),
+      overdue.endpoint === null ? null : d.kv.get(endpointKeys.endpoint(overdue.endpoint)),
+    ]);
+    if (tenant === null && overdue.tenant !== null || found?.value === null) return { tenant };
+    const page = found === null
+      ? TENANT_RANGES[range]?.(d, tenant, from)
+      : ENDPOINT_RANGES[range]?.(d, { endpoint: found.value, windowMs: windowOf(tenant) }, from);
+    return { tenant, page: await page };
+  }
+
+  /** The last page is deleted while the next is read, because on a busy instance both mostly wait. */
+  async #whileCommitting<T>(reading: Promise<T>): Promise<T> {
+    const committing = this.progress.commit();
+    await Promise.allSettled([reading, committing]);
+    await committing;
+    return await reading;
+  }
+
+  async #delete(name: RangeName, { rows, read, next }: Page): Promise<number> {
+    this.progress.add(rows);
     if (next !== null) {
+      // Without a position, the next page would find the same rows.
+      if (next.from === "") await this.progress.commit(true);
       // The rows of open deliveries stay on purpose, so they are no lag and no reason to repeat the pass.
       const isKept = rows.length === 0, since = isKept ? this.d.now() : next.since;
       if (!this.progress.enqueue({ ...name, ...next, since }) && !isKept) this.progress.noteOverflow(since);

@@ -1,4 +1,4 @@
-/** Retention as a background task: one run follows another until no old row is left, and works for half of the time at most. */
+/** Retention as a background task: one run follows another until no old row is left, within a share of time. */
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import type { Task } from "../../../lib/runtime/background/task.ts";
 import { Pace, type PaceDeps } from "../repair/pace.ts";
@@ -12,8 +12,10 @@ export interface RetentionTask {
   wake(look: boolean): Promise<void>;
 }
 
-/** A rest is as long as the work before it. */
-const REST_FACTOR = 1;
+/** The share of time that retention works, waits for the store included: usually, and once it is behind. */
+const SHARE = 0.5, SHARE_WHEN_BEHIND = 0.8;
+
+const restFactorOf = (isBehind: boolean): number => 1 / (isBehind ? SHARE_WHEN_BEHIND : SHARE) - 1;
 
 export function registerRetention(
   d: RetentionDeps & PaceDeps & { background: BackgroundRunner },
@@ -21,7 +23,7 @@ export function registerRetention(
   let mayHaveWork = false;
   const task: Task = d.background.task("retention", async (run) => {
     if (!mayHaveWork) return;
-    const { state } = await retain(d, new Pace(d, run, null, REST_FACTOR));
+    const { state } = await retain(d, (isBehind) => new Pace(d, run, null, restFactorOf(isBehind)));
     mayHaveWork = state !== "done";
     // The runner stays busy between the runs, so Workers and Deploy keep the instance running.
     if (state === "unfinished") void task.wake();

@@ -5,7 +5,7 @@ import { PAGE_SIZE } from "../../../actors/delivery/retention/range.ts";
 import { retain, type Retained, RUN_MS } from "../../../actors/delivery/retention/retain.ts";
 import { registerRetention } from "../../../actors/delivery/retention/task.ts";
 import { checkRetention } from "../../../actors/doctor/storage.ts";
-import type { EndpointId, EventKey } from "../../../lib/ids.ts";
+import type { EndpointId, EventKey, GivenId } from "../../../lib/ids.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
@@ -33,7 +33,7 @@ function runSteps(w: World, steps: number): Promise<Retained> {
     spentMs: 0,
     step: async (): Promise<void> => void (pace.spentMs = --steps > 0 ? 0 : Infinity),
   };
-  return w.done(retain(w.first.system, pace));
+  return w.done(retain(w.first.system, () => pace));
 }
 
 async function tenantWithEvents(w: World, pages: number): Promise<TenantRow> {
@@ -163,11 +163,33 @@ Deno.test("retention: over a page of open deliveries keep their attempts, are no
     for (const key of bare) await w.store.delete(key); // They have no jobs, which the world's invariants would report.
   }));
 
-for (const isClockStill of [false, true]) {
-  Deno.test(`retention: one wake deletes everything, with rests, on a clock that ${isClockStill ? "stands still" : "runs"}`, () =>
+Deno.test("retention: events with the longest ids and owners fit its commits, also when it is behind", () =>
+  world(async (w) => {
+    const tenant = await tenantWithEvents(w, 0);
+    for (let n = 0; n < 300; n += 50) {
+      const events = Array.from(
+        { length: 50 },
+        (_, i) => ({ event_id: `${n + i}`.padEnd(256, "x") as GivenId }),
+      );
+      await w.append(tenant, events, "o".repeat(256));
+    }
+    await w.done(retain(w.first.system));
+    await w.jump(3 * DAY_MS);
+    await w.done(retain(w.first.system));
+    assert.equal(await count(w, eventKeys.events()), 0);
+  }));
+
+const PACES = [
+  { why: "rests as long as it works", lagMs: HOUR_MS, isClockStill: false, restFactor: 1 },
+  { why: "rests a quarter as long when it is behind", lagMs: DAY_MS, isClockStill: false, restFactor: 0.25 },
+  { why: "rests on a clock that stands still", lagMs: HOUR_MS, isClockStill: true, restFactor: 1 },
+];
+for (const { why, lagMs, isClockStill, restFactor } of PACES) {
+  Deno.test(`retention: one wake deletes everything, and ${why}`, () =>
     world(async (w) => {
       const id = await endpointWithMissed(w, null, 3);
-      await w.jump(40 * DAY_MS);
+      await w.jump(30 * DAY_MS + lagMs);
+      await w.store.set(storeKeys.retention(), { phase: "tenants", after: null, due: w.now() - lagMs });
       let workedMs = 0, restedMs = 0;
       w.first.kv.beforeCommit = (keys) =>
         void (workedMs += isClockStill || keys.length === 1 ? 0 : RUN_MS / 2);
@@ -179,7 +201,7 @@ for (const isClockStill of [false, true]) {
       await eventually("a platform may stop the instance", () => !background.busy);
       assert.equal(await count(w, recoveryKeys.missedOf(id)), 0);
       if (isClockStill) assert.ok(restedMs >= 150, `${restedMs} ms for the estimated work`);
-      else assert.deepEqual([workedMs, restedMs], [4.5 * RUN_MS, 4.5 * RUN_MS]);
+      else assert.deepEqual([workedMs > RUN_MS, restedMs], [true, restFactor * workedMs]);
     }));
 }
 

@@ -1,0 +1,66 @@
+/**
+ * `deno task bench retention [--events N] [--batch N] [--stores file,postgres] [--runtimes deno,node]`:
+ * how many events retention deletes a second, with their attempts and including its rests. It is measured alone, and
+ * beside 64 callers that append as fast as they can. Exits 1 if retention is the slower of the two.
+ */
+import { fileURLToPath } from "node:url";
+import { parseArgs } from "node:util";
+import { PgServer } from "../../tests/support/postgres.ts";
+import { cachedBundle } from "../../tools/test/bundle_cache.ts";
+import { requireNode } from "../../tools/test/nodes.ts";
+import { createDatabase } from "../databases.ts";
+import { inFolder } from "../folder.ts";
+import { choiceOf, countOf, orExit } from "../runtimes/flags.ts";
+import type { RetentionOrder, RetentionRates } from "./retention_process.ts";
+
+const STORES = ["file", "postgres"], RUNTIMES = ["node", "deno"];
+const ENTRY = "bench/standard/retention_process.ts";
+
+const { events, batch, stores, runtimes } = orExit(() => {
+  const text = { type: "string" } as const;
+  const { values: flags } = parseArgs({
+    args: Deno.args,
+    options: { events: text, batch: text, stores: text, runtimes: text },
+  });
+  return {
+    events: countOf("events", flags.events, 50_000),
+    batch: countOf("batch", flags.batch, 1),
+    stores: choiceOf("stores", flags.stores, STORES) ?? STORES,
+    runtimes: choiceOf("runtimes", flags.runtimes, RUNTIMES) ?? RUNTIMES,
+  };
+});
+
+async function measure(runtime: string, order: RetentionOrder, signal: AbortSignal): Promise<RetentionRates> {
+  const [program, ...args] = runtime === "node"
+    ? [requireNode().path, cachedBundle(ENTRY)]
+    : [Deno.execPath(), "run", "--allow-all", fileURLToPath(import.meta.resolve(`../../${ENTRY}`))];
+  const { success, stdout } = await new Deno.Command(program!, {
+    args: [...args, JSON.stringify(order)],
+    stderr: "inherit",
+    signal,
+  }).output();
+  if (!success) throw new Error(`Cannot measure retention on ${runtime}: its process failed.`);
+  return JSON.parse(new TextDecoder().decode(stdout));
+}
+
+await inFolder(async (folder, signal) => {
+  await using receiver = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
+    await request.bytes();
+    return new Response(null, { status: 204 });
+  });
+  await using postgres = stores.includes("postgres")
+    ? await PgServer.start({ settings: { fsync: "on", shared_buffers: "256MB", synchronous_commit: "on" } })
+    : null;
+  const origin = `http://127.0.0.1:${receiver.addr.port}`;
+  for (const kind of stores) {
+    for (const runtime of runtimes) {
+      const store = kind === "file" ? `${folder}/${runtime}.db` : await createDatabase(postgres!.url());
+      const { alone, loaded } = await measure(runtime, { store, origin, events, batch }, signal);
+      console.log(
+        `${kind} on ${runtime}: ${alone.deleted} events deleted a second (${alone.rows} rows and ${alone.cpuUs} µs of ` +
+          `the service's CPU each); ${loaded.deleted} beside ${loaded.appended} appended a second`,
+      );
+      if (loaded.deleted < loaded.appended) Deno.exitCode = 1;
+    }
+  }
+});
