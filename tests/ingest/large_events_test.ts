@@ -1,11 +1,14 @@
 /** Large events on each way in: ordinary ones start no watchdog, and all are checked as small ones are. */
 import assert from "node:assert/strict";
 import { makeRelayedEvents } from "../../actors/ingest/relayed_events.ts";
+import { checkData } from "../../actors/outbox/types/check_data.ts";
 import { ordersText } from "../../bench/standard/order.ts";
+import { UnparsedJson } from "../../lib/json/reader/payloads.ts";
 import { makeBudgets } from "../../lib/runtime/budget.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { limiterOf } from "../../routes/app.ts";
 import { type Json, withApi, world } from "../api/support.ts";
+import { compiled } from "../lib/json_schema/support.ts";
 import { events } from "../support/rows.ts";
 
 const ORDERS = ordersText(1, 40);
@@ -68,6 +71,14 @@ Deno.test("an ordinary event of 40 KB starts no watchdog on any way in, and is s
     assert.deepEqual([refusals, watchdogs], [Array(7).fill(null), 0]);
     assert.deepEqual(stored.map((body) => body.endsWith(`"data":${ORDERS}}`)), Array(7).fill(true));
   }
+});
+
+Deno.test("an ordinary large payload is checked in one piece of work, without being parsed", async () => {
+  let pieces = 0;
+  await checkData(compiled(FULL_SCHEMA), new UnparsedJson(ORDERS, []), "data", {
+    run: async (_worstMs, work) => (pieces++, work()),
+  }, () => assert.fail("too slow"));
+  assert.equal(pieces, 1);
 });
 
 Deno.test("L1: a schema that takes many steps for each character is checked under a watchdog", async () => {
