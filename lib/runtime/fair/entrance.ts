@@ -15,7 +15,8 @@ export class Entrance {
 
   /** Resolves when one may begin. @param whose anything that tells apart who causes the work */
   pass(whose: string): Promise<void> {
-    this.#planNext();
+    // A timer for each arrival would wake an otherwise idle process twice as often.
+    if (this.#begun + 1 >= this.room / 4) this.#planNext();
     if (this.#begun >= this.room) return new Promise((begin) => this.#waiting.add(whose, begin));
     this.#begun++;
     return Promise.resolve();
