@@ -1,6 +1,6 @@
 /** `kv.atomic()` of the simulated store. */
 import type { KvKey } from "../lib/store/key.ts";
-import type { Check } from "../lib/store/kv.ts";
+import type { Check, CommitResult, Peeked } from "../lib/store/kv.ts";
 import { encodeKey } from "../lib/store/drivers/key_bytes.ts";
 import { refuseDelay, refuseExpiry } from "../lib/store/drivers/refusals.ts";
 import { copy, valueBytes } from "./codec.ts";
@@ -10,8 +10,17 @@ import type { CommitCheck, Mutation } from "./store.ts";
 export class SimAtomic {
   #checks: CommitCheck[] = [];
   #mutations: Mutation[] = [];
+  #peekKey: string | null = null;
 
-  constructor(readonly run: (checks: CommitCheck[], mutations: Mutation[]) => Promise<unknown>) {}
+  /** @param versionOf takes an encoded key */
+  constructor(
+    readonly run: (checks: CommitCheck[], mutations: Mutation[]) => Promise<unknown>,
+    readonly versionOf: (encoded: string) => Peeked,
+  ) {}
+
+  peek(key: KvKey): void {
+    this.#peekKey = encodeKey(key);
+  }
 
   check(...checks: Check[]): this {
     for (const check of checks) this.#checks.push({ ...check, encoded: encodeKey(check.key) });
@@ -41,6 +50,10 @@ export class SimAtomic {
   }
 
   commit(): Promise<unknown> {
-    return this.run(this.#checks, this.#mutations);
+    const peeked = this.#peekKey === null ? undefined : this.versionOf(this.#peekKey);
+    const committed = this.run(this.#checks, this.#mutations) as Promise<CommitResult>;
+    return peeked === undefined
+      ? committed
+      : committed.then((result) => result.ok ? { ...result, peeked } : result);
   }
 }

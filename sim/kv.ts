@@ -118,7 +118,10 @@ export class SimKv {
   }
 
   atomic(): SimAtomic {
-    return new SimAtomic((checks, mutations) => this.#commit(checks, mutations));
+    return new SimAtomic(
+      (checks, mutations) => this.#commit(checks, mutations),
+      (encoded) => this.d.truthful ? entryOf([], this.d.store.get(encoded)).versionstamp : undefined,
+    );
   }
 
   async enqueue(value: unknown, options?: { delay?: number }): Promise<unknown> {

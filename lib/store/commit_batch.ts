@@ -16,7 +16,8 @@ import {
 } from "../limits.ts";
 import { invariant } from "../errors.ts";
 import { endsByItself } from "./ends.ts";
-import type { Atomic, Kv, Write } from "./kv.ts";
+import type { KvKey } from "./key.ts";
+import type { Atomic, CommitResult, Kv, Write } from "./kv.ts";
 import { measure, type Measured, type Size } from "./measure.ts";
 import type { Settled, Unit } from "./committer.ts";
 
@@ -176,10 +177,10 @@ export class Batch {
     writeAll(this.#atomic, writes);
   }
 
-  /** Commits. `null`: a check failed and nothing was written. */
-  async commit(): Promise<string | null> {
-    const result = await this.#atomic.commit();
-    return result.ok ? result.versionstamp : null;
+  /** @param peek see `Atomic.peek` */
+  commit(peek?: KvKey): Promise<CommitResult> {
+    if (peek !== undefined) this.#atomic.peek?.(peek);
+    return this.#atomic.commit();
   }
 
   /** A unit failed half-way into the operation. Starts the operation again without it. */

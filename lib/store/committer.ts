@@ -25,7 +25,8 @@ import {
 } from "./commit_batch.ts";
 import { invariant } from "../errors.ts";
 import { LEAST_CHECKS_PER_COMMIT } from "../limits.ts";
-import type { Check, Kv, Write } from "./kv.ts";
+import type { KvKey } from "./key.ts";
+import type { Check, Kv, Peeked, Write } from "./kv.ts";
 import { measure } from "./measure.ts";
 import { storeFault } from "./store_fault.ts";
 import { type Answer, Waiting } from "./waiting.ts";
@@ -62,12 +63,14 @@ export interface Committer {
 export interface Combined {
   /** Rows of its own: keys that no unit writes or checks. */
   writes: Write[];
+  /** See `Atomic.peek`. */
+  peek?: KvKey | undefined;
   /**
    * Called once, before the units get their answers: with the versionstamp when the commit was written, with
    * null when it was not or when nobody knows. After a split `combine` is called anew for each part. Must not
    * throw.
    */
-  settled?(versionstamp: string | null): void;
+  settled?(versionstamp: string | null, peeked?: Peeked): void;
 }
 
 export interface CommitterOptions {
@@ -183,13 +186,14 @@ export function makeCommitter(kv: Kv, options: CommitterOptions): Committer {
   /** Commits the batch, in parts if it must, and settles every entry. Never rejects. */
   async function run(batch: Batch): Promise<void> {
     let combined: Combined | undefined;
-    let versionstamp: string | null;
+    let versionstamp: string | null = null, peeked: Peeked;
     try {
       if (combine && batch.carried.length > 0) {
         combined = combine(batch.carried);
         batch.addCombined(combined.writes);
       }
-      versionstamp = await batch.commit();
+      const result = await batch.commit(combined?.peek);
+      if (result.ok) ({ versionstamp, peeked } = result);
     } catch (error) {
       combined?.settled?.(null);
       // Refused before anything was written, for its size or for one of its rows. The parts may pass.
@@ -197,7 +201,7 @@ export function makeCommitter(kv: Kv, options: CommitterOptions): Committer {
       for (const entry of batch.entries) entry.reject(error);
       return;
     }
-    combined?.settled?.(versionstamp);
+    combined?.settled?.(versionstamp, peeked);
     if (versionstamp !== null) {
       if (inFlight.has(batch)) gather(batch); // a part of a split commit has no slot
       for (const entry of batch.entries) entry.resolve({ ok: true, versionstamp });

@@ -67,13 +67,21 @@ export interface Kv {
 }
 
 /** `ok: false`: a check failed, and nothing was written. */
-export type CommitResult = { ok: true; versionstamp: string } | { ok: false };
+export type CommitResult = { ok: true; versionstamp: string; peeked?: Peeked } | { ok: false };
+
+/** The versionstamp that `Atomic.peek` asked for. Null: the row is absent. Undefined: the store did not read it. */
+export type Peeked = string | null | undefined;
 
 /** One operation: all of it is written, or nothing. */
 export interface Atomic {
   check(...checks: Check[]): this;
   set<T = never>(key: Key<T>, value: NoInfer<T>, options?: { expireIn?: number }): this;
   delete(key: KvKey): this;
+  /**
+   * Also reads the version that one row has before this commit, which saves a round trip. It locks and checks nothing.
+   * A store may leave it out of any result, and the caller then reads the row itself.
+   */
+  peek?(key: KvKey): void;
   /** Throws at the commit where the store has no queue. */
   enqueue(value: unknown, options?: { delay?: number }): this;
   /**

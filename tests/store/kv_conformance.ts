@@ -33,6 +33,8 @@ export interface Subject {
   remote?: true;
   /** It is Deno KV, or keeps its file format. */
   embedded?: true;
+  /** Its commits return what `Atomic.peek` asks for. */
+  peeks?: true;
   /** Why it cannot run here. */
   ignore?: string | null;
   /** An empty store. `file` is free; it and what `after` is given go after the test. */
@@ -58,6 +60,25 @@ export function testConformance(subject: Subject): void {
       }));
   }
 }
+
+each("peeks at a row's version before the commit, or not at all", async (open, { peeks }) => {
+  const { kv } = await open();
+  try {
+    for (const key of [["ev", "peeked"], ["job", "peeked"]]) { // two tables on PostgreSQL
+      let before: string | null = null;
+      for (const value of [1, 2, 3]) {
+        const operation = kv.atomic().set(key, value);
+        operation.peek?.(key);
+        const result = await operation.commit();
+        assert.ok(result.ok);
+        assert.equal(result.peeked, peeks ? before : undefined);
+        before = result.versionstamp;
+      }
+    }
+  } finally {
+    kv.close();
+  }
+});
 
 each("answers as Deno KV does, operation by operation", async (open, { runs, remote }) => {
   const under = remote ? ["rows of the test"] : [];

@@ -34,6 +34,7 @@ const STORES: Subject[] = [
   {
     name: "PostgreSQL",
     runs: 20,
+    peeks: true,
     takes: { checks: 99, mutations: 999 },
     queue: true,
     remote: true,

@@ -5,7 +5,7 @@
  */
 import type { EndpointId, PartnerId, TenantId } from "../../../lib/ids.ts";
 import { makeLru } from "../../../lib/lru.ts";
-import { getAll, type Kv, type KvEntry } from "../../../lib/store/kv.ts";
+import { getAll, type Kv, type KvEntry, type Peeked } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { type Policy, type Scope, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { CACHE_BYTES, ENDPOINT_CACHE_MS } from "../../../lib/limits.ts";
@@ -34,6 +34,11 @@ export interface Directory {
   readonly generation: number;
   /** Reads the revision; drops what is stale. Called once a job, after its events were made and before their endpoints are looked up. */
   refresh(): Promise<void>;
+  /**
+   * A refresh for a commit that begins now and peeks at the revision. The function takes what the commit saw. It reads
+   * the row only if that is not the cached revision.
+   */
+  refreshWithCommit(): (peeked: Peeked) => Promise<void>;
   /** The same endpoint as it is now, just before it is dialled (D2). No read while the directory is fresh. */
   current(target: Target): Target | Promise<Target | null>;
   /** Called after a commit of this isolate changed an endpoint, a tenant or a partner. */
@@ -57,6 +62,8 @@ export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(
   let begun = Promise.resolve();
   let waiting: Promise<void> | null = null;
   let renewing = false;
+  /** The last commit returned the revision. Where commits do not, the read runs beside the commit. */
+  let storePeeks = false;
   const cacheOf = <K extends string, V>(bytesOf: (value: V) => number): Cache<K, V> =>
     new Cache(now, ENDPOINT_CACHE_MS, ...capacityOf(deps, MAX_ENTRIES, CACHE_BYTES.endpoints, bytesOf));
   const lists = cacheOf<string, Target[]>((list) => list.reduce((sum, { row }) => sum + rowBytes(row), 0));
@@ -73,6 +80,18 @@ export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(
       begun = read.catch(() => {});
       return read;
     });
+  }
+
+  function refreshWithCommit(): (peeked: Peeked) => Promise<void> {
+    const asked = generation, asking = clock(), beside = storePeeks ? null : refresh();
+    beside?.catch(() => {}); // nobody awaits it if the commit fails
+    return (peeked) => {
+      storePeeks = peeked !== undefined;
+      if (beside !== null) return beside;
+      if (!storePeeks || peeked !== revision?.versionstamp || asked !== generation) return refresh();
+      freshUntil = Math.max(freshUntil, asking + FRESH_MS);
+      return Promise.resolve();
+    };
   }
 
   async function readRevision() {
@@ -202,6 +221,7 @@ export function makeDirectory(deps: MemoryDeps & { kv: Kv; now(): number; clock(
       return generation;
     },
     refresh,
+    refreshWithCommit,
     current,
     invalidate,
     candidates,

@@ -8,6 +8,8 @@ import type { Combined } from "../../../lib/store/committer.ts";
 import { indexRoom, indexWrites } from "../../../lib/store/events/event_index.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { Claim, Jobs } from "../../../lib/store/jobs.ts";
+import type { Peeked } from "../../../lib/store/kv.ts";
+import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import type { FanoutJob } from "../../../lib/store/rows/jobs.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import { MIXED_SHARE, shareKeyOfEvent } from "../model/share_key.ts";
@@ -41,6 +43,8 @@ export function roomOf(event: StoredEvent): CommitRoom {
   return room;
 }
 
+type JobPart = Required<Pick<Combined, "writes" | "settled">>;
+
 export class HandOff {
   constructor(readonly d: HandOffDeps) {}
 
@@ -59,19 +63,20 @@ export class HandOff {
     }
     const parts = [...left].map(([whose, events]) => this.#leave(whose, events));
     if (hot.length > 0) parts.push(this.#goOn(hot));
-    const settled = (versionstamp: string | null) => {
+    const settled = (versionstamp: string | null, peeked: Peeked) => {
       if (versionstamp !== null) this.d.appended(events);
-      for (const part of parts) part.settled(versionstamp);
+      for (const part of parts) part.settled(versionstamp, peeked);
     };
-    return { writes: [...indexWrites(events), ...parts.flatMap((part) => part.writes)], settled };
+    const peek = hot.length > 0 ? endpointKeys.endpointsRevision() : undefined;
+    return { writes: [...indexWrites(events), ...parts.flatMap((part) => part.writes)], peek, settled };
   }
 
   /** They go on in memory once the commit is made. */
-  #goOn(events: readonly StoredEvent[]): Required<Combined> {
+  #goOn(events: readonly StoredEvent[]): JobPart {
     const written = this.d.jobs.writeClaimed(untouched(events)), life = this.d.life();
     const release = this.d.memory.promiseEvents(events);
-    const { generation } = this.d.directory, refreshed = this.#refresh();
-    const settled = (versionstamp: string | null) => {
+    const { directory } = this.d, { generation } = directory, refresh = directory.refreshWithCommit();
+    const settled = (versionstamp: string | null, peeked: Peeked) => {
       if (versionstamp === null) {
         release();
         return written.undo();
@@ -79,20 +84,14 @@ export class HandOff {
       const { key, due } = written.row;
       const claim = { key, versionstamp, until: due, life, job: written.row.job as FanoutJob };
       // The service's own events share a commit with the change that they announce, and are matched by its result.
-      const current = events.some(isServiceEvent) ? this.#refresh() : refreshed;
-      this.d.open(claim, { events, generation, refreshed: current }, release);
+      const refreshed = events.some(isServiceEvent) ? directory.refresh() : refresh(peeked);
+      this.d.open(claim, { events, generation, refreshed }, release);
     };
     return { writes: written.writes, settled };
   }
 
-  #refresh(): Promise<void> {
-    const refreshed = this.d.directory.refresh();
-    refreshed.catch(() => {}); // said where it is awaited, if the commit lands
-    return refreshed;
-  }
-
   /** They wait in the store. */
-  #leave(whose: string, events: readonly StoredEvent[]): Required<Combined> {
+  #leave(whose: string, events: readonly StoredEvent[]): JobPart {
     const job = whose === MIXED_SHARE ? untouched(events) : { ...untouched(events), whose };
     const written = this.d.jobs.write(job, this.d.now());
     const settled = (versionstamp: string | null) => versionstamp === null ? written.undo() : this.d.poke();

@@ -75,6 +75,7 @@ export class KnownCommits {
       check: (...checks: Check[]) => (operation.check(...checks), known),
       set: (key, value, options) => (operation.set(key, value, options), known),
       delete: (key) => (operation.delete(key), known),
+      peek: (key) => operation.peek?.(key),
       enqueue: (value, options) => (operation.enqueue(value, options), known),
       commit: () => this.d.answers.during("write", () => this.#commit(operation)),
     };

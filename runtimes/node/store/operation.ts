@@ -7,7 +7,7 @@ import { serializeForKv } from "../../../lib/store/drivers/v8_values.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import type { Atomic, Check, CommitResult } from "../../../lib/store/kv.ts";
 import { FrameWriter } from "./frames.ts";
-import { CHECK, DELETE, ENQUEUE, NEVER_EXPIRES, NO_VERSION, SET } from "./protocol.ts";
+import { CHECK, DELETE, ENQUEUE, NEVER_EXPIRES, NO_VERSION, PEEK, SET } from "./protocol.ts";
 import type { StoreThread } from "./store_thread.ts";
 import { encodeValue, type StoredValue, versionOf, versionstampOf } from "./values.ts";
 
@@ -35,6 +35,8 @@ const frames = new FrameWriter();
 export class Operation implements Atomic {
   readonly #checks: { encoded: string; versionstamp: string | null }[] = [];
   readonly #mutations: Mutation[] = [];
+  /** Encoded. */
+  #peekKey: string | null = null;
 
   constructor(readonly writer: StoreThread) {}
 
@@ -52,6 +54,10 @@ export class Operation implements Atomic {
     return this.#add(encodeKey(key), null, undefined);
   }
 
+  peek(key: KvKey): void {
+    this.#peekKey = encodeKey(key);
+  }
+
   enqueue(value: unknown, { delay = 0 }: { delay?: number } = {}): this {
     refuseDelay(delay);
     const bytes = serializeForKv(value);
@@ -61,8 +67,11 @@ export class Operation implements Atomic {
 
   async commit(): Promise<CommitResult> {
     refuse(this.#checks, this.#mutations, MAX_CHECKS_PER_COMMIT);
-    const version = await this.writer.call("commit", this.#frame(realNow()));
-    return version === NO_VERSION ? { ok: false } : { ok: true, versionstamp: versionstampOf(version) };
+    const result = await this.writer.call("commit", this.#frame(realNow()));
+    if (result === NO_VERSION) return { ok: false };
+    if (typeof result === "number") return { ok: true, versionstamp: versionstampOf(result) };
+    const peeked = result[1] === NO_VERSION ? null : versionstampOf(result[1]);
+    return { ok: true, versionstamp: versionstampOf(result[0]), peeked };
   }
 
   #add(encoded: string | null, value: StoredValue | null, afterMs: number | undefined): this {
@@ -71,6 +80,7 @@ export class Operation implements Atomic {
   }
 
   #frame(now: number): ArrayBuffer {
+    if (this.#peekKey !== null) frames.byte(PEEK).key(this.#peekKey);
     for (const { encoded, versionstamp } of this.#checks) {
       frames.byte(CHECK).key(encoded).number(versionstamp === null ? NO_VERSION : versionOf(versionstamp));
     }

@@ -1,11 +1,11 @@
 /**
  * What the event loop and a store thread say to each other. A thread responds to each request once, in order.
  *
- *   commit   CHECK key version | SET key value encoding expiresAt | DELETE key | ENQUEUE value dueAt
+ *   commit   PEEK key | CHECK key version | SET key value encoding expiresAt | DELETE key | ENQUEUE value dueAt
  *   read     GET count key… | RANGE start end limit reverse
  *   rows     for each read: (ROW [key] value encoding version | NO_ROW)… END. Only a range's rows have a key.
  */
-export const CHECK = 1, SET = 2, DELETE = 3, ENQUEUE = 4;
+export const CHECK = 1, SET = 2, DELETE = 3, ENQUEUE = 4, PEEK = 5;
 export const GET = 1, RANGE = 2;
 export const END = 0, ROW = 1, NO_ROW = 2;
 
@@ -27,11 +27,13 @@ export interface ThreadData {
   closed: Int32Array;
 }
 
+/** The commit's version, alone or with that of the row that it peeked at. */
+export type Committed = number | [version: number, peeked: number];
+
 export interface Calls {
   /** Creates the tables unless they exist. */
   open: { request: null; result: null };
-  /** The result is the commit's version. */
-  commit: { request: ArrayBuffer; result: number };
+  commit: { request: ArrayBuffer; result: Committed };
   /** The result may cover only the first reads, if their rows are large. */
   read: { request: ArrayBuffer; result: ArrayBuffer };
   /** Encoded keys in ascending order. The result says how many of them are done. */

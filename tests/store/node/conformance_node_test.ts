@@ -6,7 +6,12 @@ import { postgresPorts } from "../../support/postgres_ports.ts";
 import { testConformance } from "../kv_conformance.ts";
 import { openStore } from "./open.ts";
 
-const EMBEDDED = { takes: { checks: 100, mutations: 1_000 }, queue: true, embedded: true } as const;
+const EMBEDDED = {
+  takes: { checks: 100, mutations: 1_000 },
+  queue: true,
+  embedded: true,
+  peeks: true,
+} as const;
 
 testConformance({ ...EMBEDDED, name: "memory on Node", runs: 5, open: () => openStore(":memory:") });
 testConformance({ ...EMBEDDED, name: "a file on Node", runs: 25, open: (file) => openStore(file) });
@@ -15,6 +20,7 @@ let url: string | undefined;
 testConformance({
   name: "PostgreSQL on Node",
   runs: 5,
+  peeks: true,
   takes: { checks: 99, mutations: 999 },
   queue: true,
   remote: true,

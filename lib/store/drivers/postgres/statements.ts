@@ -91,11 +91,19 @@ const expiryOf = (from: string): string =>
     order by expires limit ${EXPIRED_AT_ONCE} for update skip locked
   )) returning expires) select count(*)::int, max(expires) from gone`;
 
+const COMMIT_STEPS = "select pylota_store.commit_steps($1, $2, $3, $4, $5, $6)";
+const peekingAt = (from: string): string => `${COMMIT_STEPS}, (select version from ${from} where key = $7)`;
+const SPLIT_COMMITS: Record<string, string> = {
+  commit_steps: COMMIT_STEPS,
+  commit_peek_history: peekingAt(HISTORY),
+  commit_peek_queue: peekingAt(QUEUE),
+};
+
 /** These are right only once the layout is split. */
 const SPLIT_STATEMENTS: Record<string, string> = {
   ...readsOf("history", HISTORY),
   ...readsOf("queue", QUEUE),
-  commit_steps: "select pylota_store.commit_steps($1, $2, $3, $4, $5, $6)",
+  ...SPLIT_COMMITS,
   expire_queue: expiryOf(QUEUE),
 };
 
@@ -158,8 +166,8 @@ async function preparePooled(connection: Connection): Promise<Caller> {
   const statements: Record<string, string> = {
     ...STATEMENTS,
     commit: `${STATEMENTS.commit} and ${isSameServer}`,
-    commit_steps: `${STATEMENTS.commit_steps} where ${isSameServer}`,
   };
+  for (const name in SPLIT_COMMITS) statements[name] += ` where ${isSameServer}`;
   const calls = new PooledCalls(connection, BEGIN_POOLED);
   return async (name, values) => {
     if (name === "reserve") return [];

@@ -10,7 +10,7 @@
  */
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import { FrameReader } from "../frames.ts";
-import { CHECK, DELETE, NO_VERSION, SET } from "../protocol.ts";
+import { CHECK, type Committed, DELETE, NO_VERSION, PEEK, SET } from "../protocol.ts";
 import { inTransaction, prepareAll, retryWhileLocked } from "./connection.ts";
 
 /** The caller then retries for 4 s (`lib/store/patience.ts`), so a commit fails about as soon as on Deno KV. */
@@ -50,8 +50,8 @@ export class Writer {
   }
 
   /** @returns the commit's version, or `NO_VERSION` if a check failed. */
-  commit(frame: ArrayBuffer, callId: number): number {
-    const apply = (): number => this.#apply(new FrameReader(frame), callId);
+  commit(frame: ArrayBuffer, callId: number): Committed {
+    const apply = (): Committed => this.#apply(new FrameReader(frame), callId);
     return retryWhileLocked(() => inTransaction(this.db, "begin immediate", apply), COMMIT_LOCK_WAIT_MS);
   }
 
@@ -74,14 +74,15 @@ export class Writer {
   }
 
   /** A frame has its checks first, so nothing is written if one fails. */
-  #apply(frame: FrameReader, callId: number): number {
+  #apply(frame: FrameReader, callId: number): Committed {
     const sql = this.#sql;
-    let version: number | undefined;
+    let version: number | undefined, peeked: number | undefined;
     while (!frame.done) {
       const tag = frame.byte();
-      if (tag === CHECK) {
+      if (tag === CHECK || tag === PEEK) {
         const found = sql.versionOfKey.get(frame.bytes())?.version ?? NO_VERSION;
-        if (found !== frame.number()) return NO_VERSION;
+        if (tag === PEEK) peeked = found as number;
+        else if (found !== frame.number()) return NO_VERSION;
         continue;
       }
       version ??= this.#takeVersion(callId);
@@ -92,7 +93,8 @@ export class Writer {
         this.onEnqueue();
       }
     }
-    return version ?? this.#takeVersion(callId);
+    version ??= this.#takeVersion(callId);
+    return peeked === undefined ? version : [version, peeked];
   }
 
   #takeVersion(callId: number): number {

@@ -1,7 +1,7 @@
 /** `kv.atomic()`: checks and writes are put together here, and go to the database in one call. */
 import { Buffer } from "node:buffer";
 import { MAX_CHECKS_PER_COMMIT } from "../../../../limits.ts";
-import { PgError } from "../../../../postgres/connection.ts";
+import { PgError, type Values } from "../../../../postgres/connection.ts";
 import { pgFaultOf } from "../../../../postgres/faults.ts";
 import type { Timers } from "../../../../runtime/ports.ts";
 import { backoffMs, pause } from "../../../../runtime/waits.ts";
@@ -14,8 +14,8 @@ import { type Bells, refuseMessage } from "../bells.ts";
 import { hourAfter, NEVER } from "../expiry.ts";
 import { faultOf } from "../faults.ts";
 import type { Pool } from "../pool.ts";
-import type { Layout } from "../schema/layout.ts";
-import { countedBytes, encodeValue } from "../values.ts";
+import { familyOf, type Layout } from "../schema/layout.ts";
+import { countedBytes, encodeValue, stampOf } from "../values.ts";
 import { type CommitRow, parametersOfCommit, parametersOfSteps } from "./parameters.ts";
 import type { Versions } from "./versions.ts";
 
@@ -46,6 +46,8 @@ export class Operation implements Atomic {
   /** Two checks ask for different versions of one row. */
   #isContradictory = false;
   readonly #messages: { message: Buffer; delay: number }[] = [];
+  /** Encoded. */
+  #peekKey: string | null = null;
 
   constructor(readonly d: OperationDeps) {}
 
@@ -76,6 +78,10 @@ export class Operation implements Atomic {
     return this;
   }
 
+  peek(key: KvKey): void {
+    this.#peekKey = encodeKey(key);
+  }
+
   /** A message is heard by every instance that listens, or by none: see `bells.ts`. */
   enqueue(value: unknown, { delay = 0 }: { delay?: number } = {}): this {
     refuseDelay(delay);
@@ -90,20 +96,15 @@ export class Operation implements Atomic {
   async commit(): ReturnType<Atomic["commit"]> {
     refuse(this.#checks, this.#mutations, MAX_CHECKS_PER_COMMIT);
     if (this.#isContradictory) return { ok: false };
-    const { writers, layout, bells, versions, timers } = this.d;
+    const { bells, versions, timers } = this.d;
     // Two commits that take their keys in the same order do not wait for each other.
     const rows = [...this.#rows.values()].sort((a, b) => a.key < b.key ? -1 : 1);
     for (let tries = 1; tries <= MAX_TRIES; tries++) {
       const assumeNew = tries === 1;
-      let result: bigint;
+      let result: bigint, peeked: bigint | null | undefined;
       try {
-        const [row] = layout.state === "split"
-          ? await writers.call("commit_steps", [
-            ...parametersOfSteps(rows, layout, assumeNew),
-            versions.highest,
-          ])
-          : await writers.call("commit", [...parametersOfCommit(rows), versions.highest]);
-        result = row === undefined ? BEHIND : row[0] as bigint;
+        const [row = [BEHIND]] = await this.#send(rows, assumeNew);
+        [result, peeked] = row as [bigint, (bigint | null)?];
       } catch (error) {
         if (!(error instanceof PgError && error.code in BY_SQLSTATE)) throw this.#faultOf(error);
         result = BY_SQLSTATE[error.code]!;
@@ -111,7 +112,10 @@ export class Operation implements Atomic {
       if (result === CHECK_FAILED || (result === EXISTS && !assumeNew)) return { ok: false };
       if (result > 0n) {
         for (const { message, delay } of this.#messages) bells.ring(message, delay);
-        return { ok: true, versionstamp: versions.record(result) };
+        const written = { ok: true, versionstamp: versions.record(result) } as const;
+        return peeked === undefined
+          ? written
+          : { ...written, peeked: peeked === null ? null : stampOf(peeked) };
       }
       if (result === BEHIND || (result === OVERTAKEN && tries > IMMEDIATE_RETRIES)) {
         await this.#advanceVersions();
@@ -120,6 +124,15 @@ export class Operation implements Atomic {
       if (pauseMs > 0) await pause(pauseMs, timers);
     }
     throw new StoreError("held");
+  }
+
+  #send(rows: readonly CommitRow[], assumeNew: boolean): Promise<Values[]> {
+    const { writers, layout, versions: { highest } } = this.d, peekKey = this.#peekKey;
+    if (layout.state !== "split") return writers.call("commit", [...parametersOfCommit(rows), highest]);
+    const values = [...parametersOfSteps(rows, layout, assumeNew), highest];
+    if (peekKey === null) return writers.call("commit_steps", values);
+    const table = layout.tableOf(familyOf(peekKey));
+    return writers.call(`commit_peek_${table}`, [...values, Buffer.from(peekKey, "latin1")]);
   }
 
   async #advanceVersions(): Promise<void> {
