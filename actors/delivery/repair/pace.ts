@@ -56,7 +56,7 @@ export class Pace {
   }
 
   async pause(ms: number): Promise<void> {
-    await this.run.sleep(ms);
+    await this.run.sleep(Math.ceil(ms));
     this.#measuredAt = this.d.clock();
     this.#sliceMs = 0;
   }
