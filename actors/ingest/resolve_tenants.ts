@@ -117,5 +117,10 @@ export async function createNamedTenant(
 ): Promise<TenantRow> {
   const { principal } = admission;
   if (principal.scope.level === "partner") admission.createsTenant();
-  return await d.owners.tenantOf(await d.tenantNames.idOrMade(principal, name));
+  const create = async (): Promise<TenantRow> =>
+    await d.owners.tenantOf(await d.tenantNames.idOrMade(principal, name));
+  // A failover may lose the new tenant before it is read. A 404 would make the sender drop a valid event (V1).
+  return await create().catch((error) =>
+    refusal(error).code === "tenant_not_found" ? create() : Promise.reject(error)
+  );
 }
