@@ -7,9 +7,7 @@ export async function* merged<T extends { key: string }>(
   newestFirst = true,
 ): AsyncGenerator<T> {
   const start = async (stream: AsyncIterable<T> | Iterable<T>) => {
-    const rest = Symbol.asyncIterator in stream
-      ? stream[Symbol.asyncIterator]()
-      : stream[Symbol.iterator]();
+    const rest = Symbol.asyncIterator in stream ? stream[Symbol.asyncIterator]() : stream[Symbol.iterator]();
     return { rest, head: (await rest.next()).value as T | undefined };
   };
   const started: Awaited<ReturnType<typeof start>>[] = [];
@@ -22,9 +20,7 @@ export async function* merged<T extends { key: string }>(
     let open = started.filter(({ head }) => head !== undefined), last = "";
     open.length > 0;
   ) {
-    const first = open.reduce((a, b) =>
-      (a.head!.key > b.head!.key) === newestFirst ? a : b
-    );
+    const first = open.reduce((a, b) => (a.head!.key > b.head!.key) === newestFirst ? a : b);
     if (first.head!.key !== last) yield first.head!;
     last = first.head!.key;
     first.head = (await first.rest.next()).value;

@@ -13,22 +13,12 @@
  * - A transfer (`transfer/`) is announced in the same row, so every instance learns of it in the same way.
  */
 import { invariant, OperatorError } from "../errors.ts";
-import {
-  GRACEFUL_STOP_MS,
-  MAX_HEARTBEAT_MS,
-  MINUTE_MS,
-  STOP_EXTENSION_MS,
-} from "../limits.ts";
+import { GRACEFUL_STOP_MS, MAX_HEARTBEAT_MS, MINUTE_MS, STOP_EXTENSION_MS } from "../limits.ts";
 import { realTimers, type Timers } from "../runtime/ports.ts";
 import { CONFLICT, retryOnConflict } from "./change.ts";
 import type { Check, Kv } from "./kv.ts";
 import { findRunningRelease, heartbeatsBefore } from "./older_instances.ts";
-import {
-  schemaOfRows,
-  type SchemaRow,
-  schemaRow,
-  storeKeys,
-} from "./rows/store.ts";
+import { schemaOfRows, type SchemaRow, schemaRow, storeKeys } from "./rows/store.ts";
 
 export interface StoreVersion {
   /** 1, 2, 3 … */
@@ -162,13 +152,11 @@ export class Schema {
           throw new OlderReleaseRunningError(running, release);
         }
       }
-      const made: SchemaRow = row === null
-        ? { version: newest, job_shards: d.jobShards }
-        : {
-          version: Math.max(row.version, ALWAYS_WRITTEN),
-          job_shards: row.job_shards ??
-            Math.max(d.jobShards, JOB_SHARDS_BEFORE),
-        };
+      const made: SchemaRow = row === null ? { version: newest, job_shards: d.jobShards } : {
+        version: Math.max(row.version, ALWAYS_WRITTEN),
+        job_shards: row.job_shards ??
+          Math.max(d.jobShards, JOB_SHARDS_BEFORE),
+      };
       // Another process may be faster. What is there then is read.
       await d.kv.atomic().check({ key: storeKeys.schema(), versionstamp }).set(
         storeKeys.schema(),

@@ -4,15 +4,8 @@
  */
 import { throttleOf } from "../../actors/delivery/endpoints/throttle.ts";
 import type { Target } from "../../actors/delivery/model/target.ts";
-import {
-  type Backlog,
-  NOTHING,
-} from "../../actors/delivery/operator/backlog.ts";
-import {
-  ALL_ENDPOINTS,
-  readHours,
-  totalOf,
-} from "../../actors/delivery/operator/stats.ts";
+import { type Backlog, NOTHING } from "../../actors/delivery/operator/backlog.ts";
+import { ALL_ENDPOINTS, readHours, totalOf } from "../../actors/delivery/operator/stats.ts";
 import {
   type AttemptSourceDeps,
   candidateAttempts,
@@ -72,8 +65,7 @@ const UNATTENDED: ReadonlySet<string> = new Set<Cause>([
   "own_fault",
 ]);
 
-export const needsPerson = ({ cause }: { cause: string }): boolean =>
-  !UNATTENDED.has(cause);
+export const needsPerson = ({ cause }: { cause: string }): boolean => !UNATTENDED.has(cause);
 
 export interface Trouble extends Waiting {
   cause: Cause;
@@ -124,9 +116,7 @@ export async function troubleIn(
         stopped: backlog.lines.get(id)?.stopped ?? 0,
       };
     }).sort((a, b) => eventsOf(b) - eventsOf(a));
-  const candidates = own === null
-    ? figures
-    : figures.filter(({ id }) => own.has(id));
+  const candidates = own === null ? figures : figures.filter(({ id }) => own.has(id));
   const looked = candidates.slice(0, MAX_LOOKED_AT);
   await s.directory.refresh();
   const targets = await Promise.all(
@@ -134,9 +124,7 @@ export async function troubleIn(
   );
   const here = looked.flatMap((has, i) => {
     const target = targets[i];
-    return target && target.row.deleted_at === null && isIn(place, target)
-      ? [{ ...has, target }]
-      : [];
+    return target && target.row.deleted_at === null && isIn(place, target) ? [{ ...has, target }] : [];
   });
   const [health, runs] = await Promise.all([
     getAll(s.kv, here.map(({ id }) => endpointKeys.health(id))),
@@ -234,8 +222,7 @@ function causeOf(
 
 /** At an ordered endpoint a catch-up ends with each owner's first event, and the events behind those follow. */
 export function isCatchingUp(
-  { row, health, catch_up, in_backoff, due, waiting, oldest_waiting_at }:
-    Waiting,
+  { row, health, catch_up, in_backoff, due, waiting, oldest_waiting_at }: Waiting,
 ): boolean {
   if (catch_up !== null) return true;
   return Boolean(row.ordering) && in_backoff === 0 && due > 0 &&
@@ -257,9 +244,7 @@ async function givenUp(
   { scope }: Place,
   own: ReadonlySet<EndpointId> | null,
 ): Promise<ReadonlyMap<EndpointId, number>> {
-  const subjects = own !== null
-    ? [...own]
-    : [scope.level === "partner" ? scope.partner : ALL_ENDPOINTS];
+  const subjects = own !== null ? [...own] : [scope.level === "partner" ? scope.partner : ALL_ENDPOINTS];
   const lists = await Promise.all(
     subjects.map((subject) => readHours(kv, subject, now())),
   );
@@ -268,9 +253,7 @@ async function givenUp(
   );
   return new Map(
     await Promise.all(
-      named.map(async ([id, events]) =>
-        [id, await notSince({ kv, schema }, id, events)] as const
-      ),
+      named.map(async ([id, events]) => [id, await notSince({ kv, schema }, id, events)] as const),
     ),
   );
 }

@@ -19,13 +19,7 @@ import type { Log } from "../../lib/runtime/log.ts";
 import type { Metrics } from "../../lib/runtime/metrics.ts";
 import type { Random, Sandbox, Timers } from "../../lib/runtime/ports.ts";
 import type { SideWork } from "../../lib/runtime/workers/side_work.ts";
-import type {
-  EndpointId,
-  EventKey,
-  Id,
-  Ids,
-  PartnerId,
-} from "../../lib/ids.ts";
+import type { EndpointId, EventKey, Id, Ids, PartnerId } from "../../lib/ids.ts";
 import type { GuardedHttp } from "../../lib/http/guarded_http.ts";
 import type { Jobs } from "../../lib/store/jobs.ts";
 import type { Sealer } from "../../lib/runtime/seal.ts";

@@ -1,31 +1,15 @@
 /** Lists, cursors, the delivery log and events. */
 import assert from "node:assert/strict";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
-import {
-  eventWrites,
-  type StoredEvent,
-} from "../../lib/store/events/event_store.ts";
+import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
 import { writeAll } from "../../lib/store/commit_batch.ts";
-import {
-  type EndpointId,
-  type EventKey,
-  firstAttemptId,
-  type TenantId,
-  ulidFrom,
-} from "../../lib/ids.ts";
+import { type EndpointId, type EventKey, firstAttemptId, type TenantId, ulidFrom } from "../../lib/ids.ts";
 import { attemptKeys, type AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import { HOUR_MS, MAX_FIRST_LAG_MS, SECOND_MS } from "../../lib/limits.ts";
 import { changeEvent } from "../support/rows.ts";
 import { storeAttempt } from "../support/store_attempt.ts";
-import {
-  type Api,
-  type Json,
-  refused,
-  URL_OK,
-  withApi,
-  world,
-} from "./support.ts";
+import { type Api, type Json, refused, URL_OK, withApi, world } from "./support.ts";
 
 /** Appends events to custom owners a and b in turn, a second apart. */
 async function appended(api: Api, tenant: TenantId, count: number) {
@@ -179,8 +163,7 @@ Deno.test(
     const id = await endpoint(api, key), other = await endpoint(api, key);
     await attempts(api, id, 5);
     await attempts(api, other, 5);
-    const path = (of: string, query = "") =>
-      `/v1/webhooks/${of}/deliveries?limit=2${query}`;
+    const path = (of: string, query = "") => `/v1/webhooks/${of}/deliveries?limit=2${query}`;
     const { body } = await api.call(
       "GET",
       path(id, "&event_type=message.sent&before=2027-01-01T00:00:00Z"),
@@ -194,18 +177,17 @@ Deno.test(
     const middle = plain.length >> 1;
     const flipped = plain.slice(0, middle) +
       (plain[middle] === "A" ? "B" : "A") + plain.slice(middle + 1);
-    const table: [reason: string, path: string, cursor: string, key: string][] =
-      [
-        ["another endpoint", path(other), plain, key],
-        ["another filter", path(id, "&status=failed"), plain, key],
-        ["another key", path(id), plain, (await api.key()).secret],
-        ["another operation", "/v1/webhooks?limit=2", plain, key],
-        ["changed", path(id), flipped, key],
-        ["cut", path(id), plain.slice(0, -1), key],
-        ["padded", path(id), `${plain}A`, key],
-        ["no cursor at all", path(id), "hello", key],
-        ["empty", path(id), "", key],
-      ];
+    const table: [reason: string, path: string, cursor: string, key: string][] = [
+      ["another endpoint", path(other), plain, key],
+      ["another filter", path(id, "&status=failed"), plain, key],
+      ["another key", path(id), plain, (await api.key()).secret],
+      ["another operation", "/v1/webhooks?limit=2", plain, key],
+      ["changed", path(id), flipped, key],
+      ["cut", path(id), plain.slice(0, -1), key],
+      ["padded", path(id), `${plain}A`, key],
+      ["no cursor at all", path(id), "hello", key],
+      ["empty", path(id), "", key],
+    ];
     for (const [reason, at, cursor, by] of table) {
       const answer = await api.call(
         "GET",
@@ -253,8 +235,7 @@ Deno.test(
     await api.kv.delete(attemptKeys.attempt(id, rows[4]!.id));
     rows[4] = { ...rows[4]!, id: early };
     await storeAttempt(api.kv, id, rows[4]);
-    const time = (i: number) =>
-      encodeURIComponent(new Date(rows[i]!.created_at).toISOString());
+    const time = (i: number) => encodeURIComponent(new Date(rows[i]!.created_at).toISOString());
     const table: [
       query: string,
       wanted: (row: AttemptRow, i: number) => boolean,
@@ -374,8 +355,7 @@ Deno.test(
   withApi(async (api) => {
     const { lone, loneKey: key } = await world(api);
     const made = await appended(api, lone, 12);
-    const time = (i: number) =>
-      encodeURIComponent(new Date(made[i]!.occurred_at).toISOString());
+    const time = (i: number) => encodeURIComponent(new Date(made[i]!.occurred_at).toISOString());
     const identity = `idn_${made[0]!.key}`;
     const table: [query: string, wanted: (i: number) => boolean][] = [
       ["", () => true],
@@ -398,9 +378,8 @@ Deno.test(
         query,
       );
     }
-    const [row] =
-      (await api.call("GET", `/v1/tenants/${lone}/events?limit=1`, { key }))
-        .body.data;
+    const [row] = (await api.call("GET", `/v1/tenants/${lone}/events?limit=1`, { key }))
+      .body.data;
     assert.deepEqual(row, {
       id: made[11]!.id,
       event_id: null,
@@ -442,8 +421,7 @@ Deno.test(
     const append = (tenant: TenantId) =>
       api.services.owners.run(
         { kind: "custom", tenant, id: "x" },
-        (tx) =>
-          tx.append({ type: "order.paid", data: { of: tenant }, event_id }),
+        (tx) => tx.append({ type: "order.paid", data: { of: tenant }, event_id }),
       );
     await append(p.tenant);
     refused(
@@ -527,8 +505,7 @@ Deno.test(
         body: { url: URL_OK, events: ["*"] },
       },
     );
-    const replay = (body: Json) =>
-      api.call("POST", `/v1/webhooks/${id}/replay`, { key, body });
+    const replay = (body: Json) => api.call("POST", `/v1/webhooks/${id}/replay`, { key, body });
     const since = "2026-10-09T12:00:02Z", until = "2026-10-09T12:00:09Z";
     const byIds = await replay({ event_ids: [made[0]!.id, made[2]!.id] });
     assert.deepEqual(

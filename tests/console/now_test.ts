@@ -210,8 +210,7 @@ Deno.test(
     };
     await api.kv.set(recoveryKeys.recovery(analytics.id, row.id), row);
     const backlog = await api.services.backlog.read();
-    const of = (place: Place) =>
-      troubleIn(api.services, place, backlog, new Map());
+    const of = (place: Place) => troubleIn(api.services, place, backlog, new Map());
     const places = { kv: api.kv, key: (await api.key()).row };
     const hooli = await of(await placeOf(places, analytics.tenant_id!));
     assert.ok(!hooli.found.some((one) => one.row.id === analytics.id));
@@ -262,8 +261,7 @@ Deno.test(
   withApi(async (api) => {
     const { hooli, ledger, fulfilment } = await seedOutage(api.services);
     const visitor = await signedIn(api, (await api.key()).secret);
-    const find = (words: string) =>
-      visitor.get(`/console/find?q=${encodeURIComponent(words)}`);
+    const find = (words: string) => visitor.get(`/console/find?q=${encodeURIComponent(words)}`);
     for (
       const [words, page] of [
         ["ledg", `/console/endpoints/${ledger.id}`],
@@ -281,9 +279,7 @@ Deno.test(
     const several = await find("hooli");
     assert.equal(several.status, 200);
     assert.deepEqual(
-      ["Ledger", "Analytics", `/console/${hooli}`].map((part) =>
-        several.text.includes(part)
-      ),
+      ["Ledger", "Analytics", `/console/${hooli}`].map((part) => several.text.includes(part)),
       [
         true,
         true,
@@ -312,9 +308,7 @@ Deno.test(
     const visitor = await signedIn(api, (await api.key()).secret);
     const shown = async (path: string) => {
       const { text } = await visitor.get(`/console/platform${path}`);
-      return ["Ledger", "Fulfilment", "CRM", "Analytics"].filter((name) =>
-        text.includes(`>${name}</a>`)
-      );
+      return ["Ledger", "Fulfilment", "CRM", "Analytics"].filter((name) => text.includes(`>${name}</a>`));
     };
     assert.deepEqual(await shown("/endpoints"), [
       "Ledger",

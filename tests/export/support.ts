@@ -57,8 +57,7 @@ export async function withAttempts(
   return endpoint.id as string;
 }
 
-export const orders = (count: number): string[] =>
-  Array.from({ length: count }, (_, i) => `order-${i}`);
+export const orders = (count: number): string[] => Array.from({ length: count }, (_, i) => `order-${i}`);
 
 export const jsonLines = (text: string): Json[] =>
   text.split("\n").slice(0, -1).map((line) => JSON.parse(line));

@@ -16,8 +16,7 @@ function interrupting(
   let pages = 0;
   return world.proxy(
     service,
-    async (at, body, forward) =>
-      at === path && ++pages > 2 ? interruption() : await forward(body),
+    async (at, body, forward) => at === path && ++pages > 2 ? interruption() : await forward(body),
   );
 }
 
@@ -144,8 +143,7 @@ Deno.test("transfer: a page that is damaged on its way, in either direction, is 
   const [down, up] = [damageOnce(), damageOnce()];
   const from = world.proxy(
     source,
-    async (_, body, forward) =>
-      new Response(down(await (await forward(body)).text())),
+    async (_, body, forward) => new Response(down(await (await forward(body)).text())),
   );
   const { notices, error } = await world.copy(
     from,
@@ -187,8 +185,7 @@ Deno.test("U1: a copy leaves the version of an old store alone, and the target's
   const file = await world.filledFile("source", 3),
     target = await world.start("target");
   assert.equal((await world.copy(file, target.url)).result?.rows, 2_800);
-  const schemaOf = async (file: string) =>
-    (await rowsOf(file)).find(([key]) => key[0] === "schema")![1];
+  const schemaOf = async (file: string) => (await rowsOf(file)).find(([key]) => key[0] === "schema")![1];
   await target.restart();
   assert.deepEqual(await schemaOf(file), { version: 3, job_shards: 3 });
   assert.deepEqual(await schemaOf(target.file), { version: 7, job_shards: 3 });

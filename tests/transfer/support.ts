@@ -85,9 +85,7 @@ export class World implements AsyncDisposable {
     args: string[],
     env: Env = this.env,
   ): Promise<Outcome> {
-    const command = storeCommands.find(({ name }) =>
-      name === `store ${action}`
-    )!;
+    const command = storeCommands.find(({ name }) => name === `store ${action}`)!;
     const read = readLine(command, args), outcome: Outcome = { notices: [] };
     const line = new Line(read.values, read.args, {
       ...denoHost(),
@@ -98,9 +96,7 @@ export class World implements AsyncDisposable {
     try {
       await within(`store ${action} ends`, Promise.resolve(command.run(line)));
     } catch (error) {
-      const fix = error instanceof Refused || error instanceof ApiError
-        ? ` ${error.fix}`
-        : "";
+      const fix = error instanceof Refused || error instanceof ApiError ? ` ${error.fix}` : "";
       outcome.error = (error as Error).message + fix;
     }
     return outcome;

@@ -1,29 +1,15 @@
 /** U1: the failures that older releases stored are listed before, during and after the backfill of the index. */
 import assert from "node:assert/strict";
-import {
-  backfillFailures,
-  STATES_PER_STEP,
-} from "../../../actors/delivery/history/failures/backfill.ts";
+import { backfillFailures, STATES_PER_STEP } from "../../../actors/delivery/history/failures/backfill.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { makeCommitter } from "../../../lib/store/committer.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { openSchema } from "../../../migrations/versions.ts";
 import { siteOf } from "../../accounts/deletion/support.ts";
-import {
-  answerAsReceivers,
-  opened,
-  RELEASES,
-} from "../../support/snapshots/opened.ts";
+import { answerAsReceivers, opened, RELEASES } from "../../support/snapshots/opened.ts";
 import { watch } from "../../support/watched_kv.ts";
 import { World } from "../../support/world.ts";
-import {
-  allOf,
-  checkEventFilters,
-  checkIndex,
-  indexKeys,
-  pickyEndpoint,
-  refusedEvents,
-} from "./support.ts";
+import { allOf, checkEventFilters, checkIndex, indexKeys, pickyEndpoint, refusedEvents } from "./support.ts";
 
 for (const release of RELEASES) {
   Deno.test(`upgrade from ${release}: its failures are added to the index`, () =>

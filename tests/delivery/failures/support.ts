@@ -10,8 +10,7 @@ import type { World } from "../../support/world.ts";
 export const URL = "https://picky.example.com/in";
 
 /** Events that the receiver refuses so many times. */
-export const refusedEvents = (...times: number[]) =>
-  times.map((refusals) => ({ data: { refusals } }));
+export const refusedEvents = (...times: number[]) => times.map((refusals) => ({ data: { refusals } }));
 
 /** An endpoint that makes three attempts, a minute apart. Its receiver refuses an event as often as its data says. */
 export async function pickyEndpoint(w: World) {
@@ -74,18 +73,10 @@ export async function indexKeys(w: World): Promise<string[]> {
 
 /** The index has exactly the entries that follow from the attempts and the states. */
 export async function checkIndex(w: World): Promise<void> {
-  const ofAttempts = (await allAttempts(w)).filter(({ value }) =>
-    ["failed", "dead"].includes(value.status)
-  )
-    .map(({ endpoint, value }) =>
-      `failure ${endpoint} ${value.status} ${value.id}`
-    );
-  const ofStates = (await stateRows(w)).filter(({ value }) =>
-    stageOf(value) !== null
-  )
-    .map(({ key, value }) =>
-      ["undelivered", key[1], stageOf(value), key[2]].join(" ")
-    );
+  const ofAttempts = (await allAttempts(w)).filter(({ value }) => ["failed", "dead"].includes(value.status))
+    .map(({ endpoint, value }) => `failure ${endpoint} ${value.status} ${value.id}`);
+  const ofStates = (await stateRows(w)).filter(({ value }) => stageOf(value) !== null)
+    .map(({ key, value }) => ["undelivered", key[1], stageOf(value), key[2]].join(" "));
   assert.ok(ofAttempts.length > 0);
   assert.deepEqual(await indexKeys(w), [...ofAttempts, ...ofStates].sort());
 }

@@ -9,22 +9,17 @@ import type { Facts } from "./facts.ts";
 import { makeSnapshot } from "./make.ts";
 
 const HERE = new URL("./", import.meta.url);
-const STORED = [...Deno.readDirSync(HERE)].flatMap(({ name }) =>
-  /^(.+)\.jsonl$/.exec(name)?.[1] ?? []
-);
+const STORED = [...Deno.readDirSync(HERE)].flatMap(({ name }) => /^(.+)\.jsonl$/.exec(name)?.[1] ?? []);
 export const RELEASES: string[] = [...new Set([...STORED, RELEASE])].sort();
 
 export const releasesFrom = (first: string): string[] =>
-  RELEASES.filter((release) =>
-    release.localeCompare(first, "en", { numeric: true }) >= 0
-  );
+  RELEASES.filter((release) => release.localeCompare(first, "en", { numeric: true }) >= 0);
 
 let unreleased: ReturnType<typeof makeSnapshot> | undefined;
 
 async function read(release: string): ReturnType<typeof makeSnapshot> {
   if (!STORED.includes(release)) return await (unreleased ??= makeSnapshot());
-  const text = (suffix: string) =>
-    Deno.readTextFile(new URL(`${release}.${suffix}`, HERE));
+  const text = (suffix: string) => Deno.readTextFile(new URL(`${release}.${suffix}`, HERE));
   return {
     rows: await text("jsonl"),
     facts: JSON.parse(await text("facts.json")),
