@@ -158,6 +158,8 @@ async function upgrade(t: Deno.TestContext, database: string | null): Promise<vo
       await drain(() => ledger.countUndelivered());
       await noJobsLeft(store).finally(() => ledger.assertAllDelivered());
       assert.equal((await instances.at(-1)!.end("SIGTERM")).code, 0);
+      // The background repair would hide a dropped delivery.
+      for (const { output } of instances) assert.doesNotMatch(output, /deliveries_repaired/);
       assert.ok(await checkAttempts(store) > PENDING);
       assert.ok(!await hasRows(kv, jobKeys.deadLetters()) && !await hasRows(kv, jobKeys.parkedAll()));
     },
