@@ -144,7 +144,8 @@ export function registerChores(d: ChoresDeps): Chores {
       wakeAll(resumable);
       // A platform that starts an instance for each sweep bills every read, also that of the repair's due time.
       if (isWarm || isTimeForOldRows(d.now())) wakeAll(repair);
-      if (failovers > 0 || isTimeForOldRows(d.now())) wakeAll(wakeups);
+      const checksWakeups = (isWarm || d.kv.onFailover !== undefined) && isTimeForOldRows(d.now());
+      if (failovers > 0 || checksWakeups) wakeAll(wakeups);
       const isNew = !isWarm;
       d.pump.whenJobsExist(() => {
         wakeAll(ofWaiting);
