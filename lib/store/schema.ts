@@ -110,11 +110,7 @@ export class Schema {
   readonly #transferBegun = Promise.withResolvers<void>();
   #inTransfer = false;
 
-  private constructor(
-    readonly d: SchemaDeps,
-    row: SchemaRow,
-    versionstamp: string | null,
-  ) {
+  private constructor(readonly d: SchemaDeps, row: SchemaRow, versionstamp: string | null) {
     this.#row = row;
     this.#versionstamp = versionstamp;
   }
@@ -136,9 +132,7 @@ export class Schema {
         throw new StoreInTransferError(transfer.state);
       }
       if (row?.unfinished) throw new UnfinishedStoreError();
-      if (row !== null && row.version > newest) {
-        throw new SchemaTooNewError(row.version, newest);
-      }
+      if (row !== null && row.version > newest) throw new SchemaTooNewError(row.version, newest);
       if (row?.job_shards !== undefined && row.version >= ALWAYS_WRITTEN) {
         return new Schema(d, row, versionstamp);
       }
@@ -154,14 +148,10 @@ export class Schema {
       }
       const made: SchemaRow = row === null ? { version: newest, job_shards: d.jobShards } : {
         version: Math.max(row.version, ALWAYS_WRITTEN),
-        job_shards: row.job_shards ??
-          Math.max(d.jobShards, JOB_SHARDS_BEFORE),
+        job_shards: row.job_shards ?? Math.max(d.jobShards, JOB_SHARDS_BEFORE),
       };
       // Another process may be faster. What is there then is read.
-      await d.kv.atomic().check({ key: storeKeys.schema(), versionstamp }).set(
-        storeKeys.schema(),
-        made,
-      )
+      await d.kv.atomic().check({ key: storeKeys.schema(), versionstamp }).set(storeKeys.schema(), made)
         .commit();
       return CONFLICT;
     });
@@ -244,9 +234,7 @@ export class Schema {
     }
     this.#row = row;
     const { version } = this.#row, newest = this.d.versions.length;
-    if (version > newest) {
-      this.#outgrown.resolve(new SchemaTooNewError(version, newest));
-    }
+    if (version > newest) this.#outgrown.resolve(new SchemaTooNewError(version, newest));
   }
 
   /** Raises the version by one, if there is a next one and no instance lives that does not know it. */
@@ -255,13 +243,8 @@ export class Schema {
     if (next === undefined || this.version < this.#row.version) return;
     if ((await heartbeatsBefore(this.d.kv, next.release)).length > 0) return;
     if (this.#inTransfer) return; // the row must keep saying so
-    const raised: SchemaRow = {
-      ...this.#row,
-      version: next.version,
-      raised_at: this.d.now(),
-    };
-    await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), raised)
-      .commit();
+    const raised: SchemaRow = { ...this.#row, version: next.version, raised_at: this.d.now() };
+    await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), raised).commit();
     await this.refresh();
   }
 }

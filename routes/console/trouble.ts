@@ -59,11 +59,7 @@ export type Cause =
   | "given_up";
 
 /** These resolve without the visitor. They are shown, but not counted as needing them. */
-const UNATTENDED: ReadonlySet<string> = new Set<Cause>([
-  "retrying",
-  "catching_up",
-  "own_fault",
-]);
+const UNATTENDED: ReadonlySet<string> = new Set<Cause>(["retrying", "catching_up", "own_fault"]);
 
 export const needsPerson = ({ cause }: { cause: string }): boolean => !UNATTENDED.has(cause);
 
@@ -92,9 +88,8 @@ const BEHIND_MS = 5 * MINUTE_MS;
 export const MAX_LOOKED_AT = 1_000;
 
 /** How many events of an endpoint are not where they should be. */
-export const eventsOf = (
-  t: Pick<Trouble, "waiting" | "missed" | "given_up">,
-): number => t.waiting + t.missed + t.given_up;
+export const eventsOf = (t: Pick<Trouble, "waiting" | "missed" | "given_up">): number =>
+  t.waiting + t.missed + t.given_up;
 
 /** @param stuck events of dead letters, which are an incident of their own. */
 export async function troubleIn(
@@ -105,23 +100,20 @@ export async function troubleIn(
 ): Promise<Troubles> {
   const own = place.scope.level === "tenant" ? await idsOf(s.kv, place) : null;
   const given = await givenUp(s, place, own);
-  const figures = [...new Set([...backlog.endpoints.keys(), ...given.keys()])]
-    .map((id) => {
-      const has = backlog.endpoints.get(id) ?? NOTHING;
-      return {
-        ...has,
-        id,
-        waiting: Math.max(0, has.waiting - (stuck.get(id) ?? 0)),
-        given_up: given.get(id) ?? 0,
-        stopped: backlog.lines.get(id)?.stopped ?? 0,
-      };
-    }).sort((a, b) => eventsOf(b) - eventsOf(a));
+  const figures = [...new Set([...backlog.endpoints.keys(), ...given.keys()])].map((id) => {
+    const has = backlog.endpoints.get(id) ?? NOTHING;
+    return {
+      ...has,
+      id,
+      waiting: Math.max(0, has.waiting - (stuck.get(id) ?? 0)),
+      given_up: given.get(id) ?? 0,
+      stopped: backlog.lines.get(id)?.stopped ?? 0,
+    };
+  }).sort((a, b) => eventsOf(b) - eventsOf(a));
   const candidates = own === null ? figures : figures.filter(({ id }) => own.has(id));
   const looked = candidates.slice(0, MAX_LOOKED_AT);
   await s.directory.refresh();
-  const targets = await Promise.all(
-    looked.map(({ id }) => s.directory.endpoint(id)),
-  );
+  const targets = await Promise.all(looked.map(({ id }) => s.directory.endpoint(id)));
   const here = looked.flatMap((has, i) => {
     const target = targets[i];
     return target && target.row.deleted_at === null && isIn(place, target) ? [{ ...has, target }] : [];
@@ -130,32 +122,23 @@ export async function troubleIn(
     getAll(s.kv, here.map(({ id }) => endpointKeys.health(id))),
     getAll(s.kv, here.map(({ id }) => catchUpKeys.run(id))),
   ]);
-  const caused = here.flatMap(
-    ({ target, id: _, given_up, stopped, ...has }, i): Trouble[] => {
-      const { row, suspended } = target, { value } = health[i]!;
-      const one = {
-        ...withCurrentRun(has, runs[i]!.value),
-        given_up,
-        stopped,
-        row,
-        suspended,
-        health: value,
-        etaMs: backlogMs(s, has, row, value),
-        countedAt: backlog.at,
-      };
-      const cause = causeOf(
-        one,
-        s.guard.ownFaults.of([row.id]).length > 0,
-        backlog.at,
-      );
-      return cause === null ? [] : [{ ...one, cause }];
-    },
-  ).sort((a, b) => Number(needsPerson(b)) - Number(needsPerson(a)));
-  const recovering = await Promise.all(
-    caused.map((one) => isRecovering(s, one)),
-  );
-  const found = caused.filter((_, i) => !recovering[i]),
-    recovered = caused.filter((_, i) => recovering[i]);
+  const caused = here.flatMap(({ target, id: _, given_up, stopped, ...has }, i): Trouble[] => {
+    const { row, suspended } = target, { value } = health[i]!;
+    const one = {
+      ...withCurrentRun(has, runs[i]!.value),
+      given_up,
+      stopped,
+      row,
+      suspended,
+      health: value,
+      etaMs: backlogMs(s, has, row, value),
+      countedAt: backlog.at,
+    };
+    const cause = causeOf(one, s.guard.ownFaults.of([row.id]).length > 0, backlog.at);
+    return cause === null ? [] : [{ ...one, cause }];
+  }).sort((a, b) => Number(needsPerson(b)) - Number(needsPerson(a)));
+  const recovering = await Promise.all(caused.map((one) => isRecovering(s, one)));
+  const found = caused.filter((_, i) => !recovering[i]), recovered = caused.filter((_, i) => recovering[i]);
   return {
     found,
     waiting: here.reduce((sum, { waiting }) => sum + waiting, 0) +
@@ -169,30 +152,20 @@ export async function troubleIn(
 }
 
 /** Whether what it lost is being delivered. Then it needs nobody. */
-async function isRecovering(
-  { recoveries }: Services,
-  { cause, row }: Trouble,
-): Promise<boolean> {
+async function isRecovering({ recoveries }: Services, { cause, row }: Trouble): Promise<boolean> {
   if (cause !== "missed" && cause !== "given_up") return false;
   return (await recoveries.of(row.id))[0]?.state === "running";
 }
 
 export const oldest = (times: readonly (number | null)[]): number | null =>
-  times.reduce(
-    (a, b) => a === null ? b : b === null ? a : Math.min(a, b),
-    null,
-  );
+  times.reduce((a, b) => a === null ? b : b === null ? a : Math.min(a, b), null);
 
 function isIn({ scope }: Place, { row, partner }: Target): boolean {
   if (scope.level === "tenant") return row.tenant_id === scope.tenant;
   return scope.level === "platform" || partner === scope.partner;
 }
 
-function causeOf(
-  t: Omit<Trouble, "cause">,
-  hasOwnFault: boolean,
-  now: number,
-): Cause | null {
+function causeOf(t: Omit<Trouble, "cause">, hasOwnFault: boolean, now: number): Cause | null {
   if (eventsOf(t) === 0) return null;
   if (!t.row.enabled) return "off";
   if (t.suspended && t.waiting > 0) return "held";
@@ -201,19 +174,14 @@ function causeOf(
   if (t.stopped > 0) return "stopped";
   if (t.for_code !== undefined) return "code";
   if (t.missed > 0) return "missed";
-  const late = t.waiting > 0 && t.oldest_waiting_at! < now - BEHIND_MS,
-    until = throttleOf(t.row)?.until ?? 0;
+  const late = t.waiting > 0 && t.oldest_waiting_at! < now - BEHIND_MS, until = throttleOf(t.row)?.until ?? 0;
   // A backlog between two short throttles has the same cause.
-  if (t.waiting > 0 && until > now || late && until > now - MINUTE_MS) {
-    return "throttled";
-  }
+  if (t.waiting > 0 && until > now || late && until > now - MINUTE_MS) return "throttled";
   if (hasOwnFault && t.waiting > 0) return "own_fault";
   if (isCatchingUp(t)) return "catching_up";
   if (late) {
     const queued = t.waiting - t.in_backoff;
-    if (queued / (t.row.max_per_second ?? Infinity) * SECOND_MS > MINUTE_MS) {
-      return "rate_limited";
-    }
+    if (queued / (t.row.max_per_second ?? Infinity) * SECOND_MS > MINUTE_MS) return "rate_limited";
     return t.in_backoff > 0 ? "backoff" : "behind";
   }
   if (t.given_up > 0) return "given_up";
@@ -225,17 +193,13 @@ export function isCatchingUp(
   { row, health, catch_up, in_backoff, due, waiting, oldest_waiting_at }: Waiting,
 ): boolean {
   if (catch_up !== null) return true;
-  return Boolean(row.ordering) && in_backoff === 0 && due > 0 &&
-    waiting > due &&
-    health?.consecutive_failures === 0 &&
-    (health.last_failure_at ?? 0) >= oldest_waiting_at!;
+  return Boolean(row.ordering) && in_backoff === 0 && due > 0 && waiting > due &&
+    health?.consecutive_failures === 0 && (health.last_failure_at ?? 0) >= oldest_waiting_at!;
 }
 
 export async function idsOf(kv: Kv, { scope }: Place): Promise<ReadonlySet<EndpointId>> {
   const rows = kv.list({ prefix: endpointKeys.endpointsOfScope(scope) });
-  return new Set(
-    await Array.fromAsync(rows, ({ key }) => key.at(-1) as EndpointId),
-  );
+  return new Set(await Array.fromAsync(rows, ({ key }) => key.at(-1) as EndpointId));
 }
 
 /** The endpoints whose events were given up within the last day. @param own a tenant's, which are read one by one. */
@@ -245,9 +209,7 @@ async function givenUp(
   own: ReadonlySet<EndpointId> | null,
 ): Promise<ReadonlyMap<EndpointId, number>> {
   const subjects = own !== null ? [...own] : [scope.level === "partner" ? scope.partner : ALL_ENDPOINTS];
-  const lists = await Promise.all(
-    subjects.map((subject) => readHours(kv, subject, now())),
-  );
+  const lists = await Promise.all(subjects.map((subject) => readHours(kv, subject, now())));
   const named = lists.flatMap((hours) =>
     Object.entries(totalOf(hours).given_up ?? {}) as [EndpointId, number][]
   );
@@ -309,26 +271,15 @@ export const MAX_STUCK = 1_000;
 /** The dead letters: work of the service itself that failed again and again. */
 export async function stuckJobs(kv: Kv): Promise<Stuck> {
   const of = new Map<EndpointId, number>();
-  const stuck = {
-    jobs: 0,
-    events: 0,
-    since: null as number | null,
-    of,
-    error: null as string | null,
-  };
+  const stuck = { jobs: 0, events: 0, since: null as number | null, of, error: null as string | null };
   const options = { limit: MAX_STUCK, batchSize: 200 };
-  for await (
-    const { value } of kv.list({ prefix: jobKeys.deadLetters() }, options)
-  ) {
-    const { job } = value,
-      events = job.kind === "deliver" ? job.items.length : job.events.length;
+  for await (const { value } of kv.list({ prefix: jobKeys.deadLetters() }, options)) {
+    const { job } = value, events = job.kind === "deliver" ? job.items.length : job.events.length;
     stuck.jobs++;
     stuck.events += events;
     stuck.since = oldest([stuck.since, value.created_at]);
     stuck.error = value.error;
-    if (job.kind === "deliver") {
-      of.set(job.endpoint, (of.get(job.endpoint) ?? 0) + events);
-    }
+    if (job.kind === "deliver") of.set(job.endpoint, (of.get(job.endpoint) ?? 0) + events);
   }
   return stuck;
 }

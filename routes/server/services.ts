@@ -94,21 +94,13 @@ export interface Deliveries {
    * Sends one test now, with the example if there is one, and returns the attempt. `extra` writes (audit rows)
    * join its commit.
    */
-  test(
-    endpoint: EndpointId,
-    extra: Write[],
-    example?: Example,
-  ): Promise<Tested>;
+  test(endpoint: EndpointId, extra: Write[], example?: Example): Promise<Tested>;
   /** Runs code on the endpoint's last events. Changes nothing. */
   tryOut(endpoint: EndpointId, code: string): Promise<Tried[]>;
   /** Counts which of its scope's last events such an endpoint would receive. */
   tryFilter(endpoint: Receiver): Promise<FilterTried>;
   /** Queues a replay. Throws `invalid_request` over 1,000 events. `extra` as above. */
-  replay(
-    endpoint: EndpointId,
-    selection: Selection,
-    extra: Write[],
-  ): Promise<{ queued: number }>;
+  replay(endpoint: EndpointId, selection: Selection, extra: Write[]): Promise<{ queued: number }>;
   /** What a replay would queue now: each event with the number of its first attempt. Changes nothing. */
   previewReplay(
     endpoint: EndpointId,
@@ -120,10 +112,7 @@ export interface Deliveries {
    */
   redrive(id: Id<"deadLetter">, extra: Write[]): Promise<DeadLetter | null>;
   /** What became of an event at each endpoint that `shown` lets through, and what comes next. */
-  trace(
-    event: StoredEvent,
-    shown: (endpoint: EndpointRow) => boolean,
-  ): Promise<EndpointTrace[]>;
+  trace(event: StoredEvent, shown: (endpoint: EndpointRow) => boolean): Promise<EndpointTrace[]>;
   /** Puts jobs back in line that were parked while a partner was suspended or an endpoint paused. */
   unpark(whose: PartnerId | EndpointId): Promise<unknown>;
   /** Makes due what waits for a throttle that was lifted, or for a rate that has changed. */
@@ -131,19 +120,11 @@ export interface Deliveries {
   /** The same for the endpoints of a tenant whose `endpoint_max_per_second` has changed. */
   wakeTenant(tenant: TenantRow): Promise<void>;
   /** Ends what waits for an endpoint, each delivery with a dead row. `extra` as above. */
-  cancel(
-    endpoint: EndpointId,
-    choice: CancelChoice,
-    extra: Write[],
-  ): Promise<Cancelled>;
+  cancel(endpoint: EndpointId, choice: CancelChoice, extra: Write[]): Promise<Cancelled>;
   /** What `cancel` would end now. Changes nothing. */
   previewCancel(endpoint: EndpointId, choice: CancelChoice): Promise<Cancelled>;
   /** Lets the owner of an event go on without it. False: it holds up nothing. Throws `invalid_state`. `extra` as above. */
-  skip(
-    endpoint: EndpointRow,
-    event: StoredEvent,
-    extra: Write[],
-  ): Promise<boolean>;
+  skip(endpoint: EndpointRow, event: StoredEvent, extra: Write[]): Promise<boolean>;
   /** Called after a change of an endpoint that may let go what waits in its lines. */
   tend(endpoint: EndpointId): void;
   /** Resolves when every instance appends by an order that has just begun. */
@@ -181,10 +162,7 @@ export interface Services {
   metrics: Metrics;
   sealer: Pick<Sealer, "seal" | "open">;
   /** Judges a URL when an endpoint is created or changed. */
-  guard: Pick<
-    GuardedHttp,
-    "check" | "tlsFailing" | "whyNoTls" | "network" | "ownFaults"
-  >;
+  guard: Pick<GuardedHttp, "check" | "tlsFailing" | "whyNoTls" | "network" | "ownFaults">;
   /** What this instance knows of endpoints and erased events. */
   directory: Pick<Directory, "invalidate" | "refresh" | "endpoint">;
   deliveries: Deliveries;
@@ -268,18 +246,10 @@ export type ServiceParts = Pick<
 
 export function servicesOf(system: System, parts: ServiceParts): Services {
   const { firstKey: key, keyPepper: pepper, keyMode: mode } = parts.config;
-  const first = key &&
-    {
-      lookup: key.lookup,
-      make: () => firstKey({ ...system, pepper, mode }, key),
-    };
+  const first = key && { lookup: key.lookup, make: () => firstKey({ ...system, pepper, mode }, key) };
   return {
     ...system,
     ...parts,
-    keyCache: makeKeyCache({
-      ...system,
-      first,
-      matched: parts.config.keyMatched,
-    }),
+    keyCache: makeKeyCache({ ...system, first, matched: parts.config.keyMatched }),
   };
 }

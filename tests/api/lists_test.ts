@@ -28,11 +28,7 @@ async function appended(api: Api, tenant: TenantId, count: number) {
   return made;
 }
 
-async function attempts(
-  api: Api,
-  endpoint: EndpointId,
-  count: number,
-): Promise<AttemptRow[]> {
+async function attempts(api: Api, endpoint: EndpointId, count: number): Promise<AttemptRow[]> {
   const rows: AttemptRow[] = [];
   for (let i = 0; i < count; i++) {
     api.now += SECOND_MS;
@@ -59,8 +55,7 @@ async function attempts(
 }
 
 function eventOf(api: Api, tenant: TenantId, n: number): StoredEvent {
-  const key = api.services.ids.ulid() as EventKey,
-    id = `evt_${key}` as StoredEvent["id"];
+  const key = api.services.ids.ulid() as EventKey, id = `evt_${key}` as StoredEvent["id"];
   const scope = { tenant, partner: null, identity: null, about: null };
   const body = new TextEncoder().encode("{}");
   return {
@@ -77,26 +72,15 @@ function eventOf(api: Api, tenant: TenantId, n: number): StoredEvent {
 }
 
 const endpoint = async (api: Api, key: string): Promise<EndpointId> =>
-  (await api.call("POST", "/v1/webhooks", {
-    key,
-    body: { url: URL_OK, events: ["*"] },
-  })).body.id;
+  (await api.call("POST", "/v1/webhooks", { key, body: { url: URL_OK, events: ["*"] } })).body.id;
 
 /** Follows cursors to the end. */
-async function all(
-  api: Api,
-  key: string,
-  path: string,
-): Promise<{ ids: string[]; pages: number }> {
+async function all(api: Api, key: string, path: string): Promise<{ ids: string[]; pages: number }> {
   const ids: string[] = [];
   let cursor: string | null = null, pages = 0;
   do {
     const glue = path.includes("?") ? "&" : "?";
-    const answer = await api.call(
-      "GET",
-      cursor === null ? path : `${path}${glue}cursor=${cursor}`,
-      { key },
-    );
+    const answer = await api.call("GET", cursor === null ? path : `${path}${glue}cursor=${cursor}`, { key });
     assert.equal(answer.status, 200, answer.text);
     ids.push(...answer.body.data.map((row: Json) => row.id));
     cursor = answer.body.next_cursor;
@@ -122,15 +106,9 @@ Deno.test(
     }
     const partners: string[] = []; // each has a row of its own
     for (const name of ["a", "b", "c", "d", "e", "f"]) {
-      partners.unshift(
-        (await api.call("POST", "/v1/partners", { key, body: { name } })).body
-          .id,
-      );
+      partners.unshift((await api.call("POST", "/v1/partners", { key, body: { name } })).body.id);
     }
-    assert.deepEqual(
-      (await all(api, key, "/v1/partners?limit=4")).ids.slice(0, 6),
-      partners,
-    );
+    assert.deepEqual((await all(api, key, "/v1/partners?limit=4")).ids.slice(0, 6), partners);
   }),
 );
 
@@ -144,15 +122,8 @@ Deno.test(
     const one = await api.call("GET", path, { key });
     await attempts(api, id, 1);
     await api.kv.delete(attemptKeys.attempt(id, rows[4]!.id)); // the very row the cursor names
-    const two = await api.call(
-      "GET",
-      `${path}&cursor=${one.body.next_cursor}`,
-      { key },
-    );
-    assert.deepEqual(two.body.data.map((row: Json) => row.id), [
-      rows[3]!.id,
-      rows[2]!.id,
-    ]);
+    const two = await api.call("GET", `${path}&cursor=${one.body.next_cursor}`, { key });
+    assert.deepEqual(two.body.data.map((row: Json) => row.id), [rows[3]!.id, rows[2]!.id]);
   }),
 );
 
@@ -164,19 +135,13 @@ Deno.test(
     await attempts(api, id, 5);
     await attempts(api, other, 5);
     const path = (of: string, query = "") => `/v1/webhooks/${of}/deliveries?limit=2${query}`;
-    const { body } = await api.call(
-      "GET",
-      path(id, "&event_type=message.sent&before=2027-01-01T00:00:00Z"),
-      {
-        key,
-      },
-    );
-    const plain = (await api.call("GET", path(id), { key })).body
-      .next_cursor as string;
+    const { body } = await api.call("GET", path(id, "&event_type=message.sent&before=2027-01-01T00:00:00Z"), {
+      key,
+    });
+    const plain = (await api.call("GET", path(id), { key })).body.next_cursor as string;
     assert.equal(body.next_cursor, null);
     const middle = plain.length >> 1;
-    const flipped = plain.slice(0, middle) +
-      (plain[middle] === "A" ? "B" : "A") + plain.slice(middle + 1);
+    const flipped = plain.slice(0, middle) + (plain[middle] === "A" ? "B" : "A") + plain.slice(middle + 1);
     const table: [reason: string, path: string, cursor: string, key: string][] = [
       ["another endpoint", path(other), plain, key],
       ["another filter", path(id, "&status=failed"), plain, key],
@@ -189,31 +154,16 @@ Deno.test(
       ["empty", path(id), "", key],
     ];
     for (const [reason, at, cursor, by] of table) {
-      const answer = await api.call(
-        "GET",
-        `${at}&cursor=${encodeURIComponent(cursor)}`,
-        { key: by },
-      );
+      const answer = await api.call("GET", `${at}&cursor=${encodeURIComponent(cursor)}`, { key: by });
       assert.equal(answer.status, 400, reason);
       refused(answer, 400, "invalid_request", ["cursor"]);
     }
-    const limit = await api.call(
-      "GET",
-      `/v1/webhooks/${id}/deliveries?limit=3&cursor=${plain}`,
-      { key },
-    );
+    const limit = await api.call("GET", `/v1/webhooks/${id}/deliveries?limit=3&cursor=${plain}`, { key });
     assert.equal(limit.status, 200, "the page size may change");
     api.now += 24 * HOUR_MS - 1;
-    assert.equal(
-      (await api.call("GET", `${path(id)}&cursor=${plain}`, { key })).status,
-      200,
-    );
+    assert.equal((await api.call("GET", `${path(id)}&cursor=${plain}`, { key })).status, 200);
     api.now += 1;
-    refused(
-      await api.call("GET", `${path(id)}&cursor=${plain}`, { key }),
-      410,
-      "cursor_expired",
-    );
+    refused(await api.call("GET", `${path(id)}&cursor=${plain}`, { key }), 410, "cursor_expired");
   }),
 );
 
@@ -227,19 +177,13 @@ Deno.test(
     // A first attempt's id has its event's time, which may be up to 3 s earlier.
     const early = firstAttemptId(
       id,
-      ulidFrom(
-        rows[4]!.created_at - MAX_FIRST_LAG_MS,
-        new Uint8Array(10),
-      ) as EventKey,
+      ulidFrom(rows[4]!.created_at - MAX_FIRST_LAG_MS, new Uint8Array(10)) as EventKey,
     );
     await api.kv.delete(attemptKeys.attempt(id, rows[4]!.id));
     rows[4] = { ...rows[4]!, id: early };
     await storeAttempt(api.kv, id, rows[4]);
     const time = (i: number) => encodeURIComponent(new Date(rows[i]!.created_at).toISOString());
-    const table: [
-      query: string,
-      wanted: (row: AttemptRow, i: number) => boolean,
-    ][] = [
+    const table: [query: string, wanted: (row: AttemptRow, i: number) => boolean][] = [
       ["status=dead", (row) => row.status === "dead"],
       ["event_type=message.sent", (row) => row.event_type === "message.sent"],
       ["event_type=message.*", () => true],
@@ -253,46 +197,26 @@ Deno.test(
       [`after=${time(9)}&before=${time(2)}`, () => false],
     ];
     for (const [query, wanted] of table) {
-      const { ids } = await all(
-        api,
-        key,
-        `/v1/webhooks/${id}/deliveries?limit=2&${query}`,
-      );
-      assert.deepEqual(
-        ids,
-        rows.filter(wanted).map((row) => row.id).sort().reverse(),
-        query,
-      );
+      const { ids } = await all(api, key, `/v1/webhooks/${id}/deliveries?limit=2&${query}`);
+      assert.deepEqual(ids, rows.filter(wanted).map((row) => row.id).sort().reverse(), query);
     }
     for (
-      const [query, path] of [["status=ok", "status"], [
-        "after=yesterday",
-        "after",
-      ], [
+      const [query, path] of [["status=ok", "status"], ["after=yesterday", "after"], [
         "event_id=%00",
         "event_id",
       ]]
     ) {
       refused(
-        await api.call("GET", `/v1/webhooks/${id}/deliveries?${query}`, {
-          key,
-        }),
+        await api.call("GET", `/v1/webhooks/${id}/deliveries?${query}`, { key }),
         400,
         "invalid_request",
         [path!],
       );
     }
-    refused(
-      await api.call("POST", `/v1/webhooks/${id}/test`, { key }),
-      404,
-      "webhook_not_found",
-    );
+    refused(await api.call("POST", `/v1/webhooks/${id}/test`, { key }), 404, "webhook_not_found");
     const replay = { event_ids: [rows[0]!.event_id] };
     refused(
-      await api.call("POST", `/v1/webhooks/${id}/replay`, {
-        key,
-        body: replay,
-      }),
+      await api.call("POST", `/v1/webhooks/${id}/replay`, { key, body: replay }),
       404,
       "webhook_not_found",
     );
@@ -311,11 +235,7 @@ Deno.test(
       if (i % 4 < 3) commits[i % 4]!.push(event);
       else {
         const { type, identity, owner } = event;
-        await api.kv.set(eventKeys.eventOfTenant(lone, event.key), {
-          type,
-          identity,
-          owner,
-        });
+        await api.kv.set(eventKeys.eventOfTenant(lone, event.key), { type, identity, owner });
       }
     }
     for (const events of commits) {
@@ -330,23 +250,12 @@ Deno.test(
     }
     const newest = made.map(({ id }) => id).reverse();
     for (const limit of [1, 7, 59, 60, 61]) {
-      const { ids, pages } = await all(
-        api,
-        key,
-        `/v1/tenants/${lone}/events?limit=${limit}`,
-      );
+      const { ids, pages } = await all(api, key, `/v1/tenants/${lone}/events?limit=${limit}`);
       assert.deepEqual(ids, newest, `limit ${limit}`);
       assert.equal(pages, Math.ceil(60 / limit), `limit ${limit}`);
     }
-    const some = await all(
-      api,
-      key,
-      `/v1/tenants/${lone}/events?limit=2&owner_id=o3`,
-    );
-    assert.deepEqual(
-      some.ids,
-      made.filter(({ owner }) => owner === "o3").map(({ id }) => id).reverse(),
-    );
+    const some = await all(api, key, `/v1/tenants/${lone}/events?limit=2&owner_id=o3`);
+    assert.deepEqual(some.ids, made.filter(({ owner }) => owner === "o3").map(({ id }) => id).reverse());
   }),
 );
 
@@ -367,19 +276,10 @@ Deno.test(
       [`since=${time(7)}&until=${time(3)}`, () => false],
     ];
     for (const [query, wanted] of table) {
-      const { ids } = await all(
-        api,
-        key,
-        `/v1/tenants/${lone}/events?limit=2${query && `&${query}`}`,
-      );
-      assert.deepEqual(
-        ids,
-        made.filter((_, i) => wanted(i)).map((event) => event.id).reverse(),
-        query,
-      );
+      const { ids } = await all(api, key, `/v1/tenants/${lone}/events?limit=2${query && `&${query}`}`);
+      assert.deepEqual(ids, made.filter((_, i) => wanted(i)).map((event) => event.id).reverse(), query);
     }
-    const [row] = (await api.call("GET", `/v1/tenants/${lone}/events?limit=1`, { key }))
-      .body.data;
+    const [row] = (await api.call("GET", `/v1/tenants/${lone}/events?limit=1`, { key })).body.data;
     assert.deepEqual(row, {
       id: made[11]!.id,
       event_id: null,
@@ -401,9 +301,7 @@ Deno.test(
   withApi(async (api) => {
     const { lone, loneKey, p } = await world(api);
     const [event] = await appended(api, lone, 1);
-    const answer = await api.call("GET", `/v1/events/${event!.id}`, {
-      key: loneKey,
-    });
+    const answer = await api.call("GET", `/v1/events/${event!.id}`, { key: loneKey });
     assert.equal(answer.status, 200);
     assert.equal(
       answer.text,
@@ -412,10 +310,7 @@ Deno.test(
       }","type":"order.paid","api_version":"2026-10-01","occurred_at":"2026-10-09T12:00:01.000Z",` +
         `"tenant_id":"${lone}","identity_id":null,"sequence":1,"data":{"n":0}}`,
     );
-    assert.equal(
-      answer.headers.get("content-type"),
-      "application/json; charset=utf-8",
-    );
+    assert.equal(answer.headers.get("content-type"), "application/json; charset=utf-8");
 
     const event_id = api.services.ids.next("event");
     const append = (tenant: TenantId) =>
@@ -424,38 +319,17 @@ Deno.test(
         (tx) => tx.append({ type: "order.paid", data: { of: tenant }, event_id }),
       );
     await append(p.tenant);
-    refused(
-      await api.call("GET", `/v1/events/${event_id}`, { key: loneKey }),
-      404,
-      "event_not_found",
-    );
+    refused(await api.call("GET", `/v1/events/${event_id}`, { key: loneKey }), 404, "event_not_found");
     const { id } = await append(lone);
-    const mine = await api.call("GET", `/v1/events/${event_id}`, {
-      key: loneKey,
-    });
-    assert.deepEqual(
-      [mine.body.id, mine.body.data.of],
-      [id, lone],
-      "the same id in two tenants",
-    );
-    const theirs = await api.call("GET", `/v1/events/${event_id}`, {
-      key: p.tenantKey,
-    });
+    const mine = await api.call("GET", `/v1/events/${event_id}`, { key: loneKey });
+    assert.deepEqual([mine.body.id, mine.body.data.of], [id, lone], "the same id in two tenants");
+    const theirs = await api.call("GET", `/v1/events/${event_id}`, { key: p.tenantKey });
     assert.equal(theirs.body.data.of, p.tenant);
 
     await changeEvent(api.kv, event!.key, { body: null });
-    refused(
-      await api.call("GET", `/v1/events/${event!.id}`, { key: loneKey }),
-      404,
-      "event_not_found",
-    );
-    const list = await api.call("GET", `/v1/tenants/${lone}/events`, {
-      key: loneKey,
-    });
-    assert.deepEqual(list.body.data.map((shown: Json) => shown.erased), [
-      false,
-      true,
-    ]);
+    refused(await api.call("GET", `/v1/events/${event!.id}`, { key: loneKey }), 404, "event_not_found");
+    const list = await api.call("GET", `/v1/tenants/${lone}/events`, { key: loneKey });
+    assert.deepEqual(list.body.data.map((shown: Json) => shown.erased), [false, true]);
   }),
 );
 
@@ -466,29 +340,13 @@ Deno.test(
     const append = (id: typeof identity) =>
       api.services.owners.run(
         { kind: "mailbox", tenant: p.tenant, id },
-        (tx) =>
-          tx.append({
-            type: "identity.resumed",
-            data: { identity_id: id },
-            identity: id,
-          }),
+        (tx) => tx.append({ type: "identity.resumed", data: { identity_id: id }, identity: id }),
       );
-    const other = await append(await api.identity(p.tenant)),
-      own = await append(identity);
-    const list = await api.call("GET", `/v1/tenants/${p.tenant}/events`, {
-      key: identityKey,
-    });
+    const other = await append(await api.identity(p.tenant)), own = await append(identity);
+    const list = await api.call("GET", `/v1/tenants/${p.tenant}/events`, { key: identityKey });
     assert.deepEqual(list.body.data.map((row: Json) => row.id), [own.id]);
-    assert.equal(
-      (await api.call("GET", `/v1/events/${own.id}`, { key: identityKey }))
-        .status,
-      200,
-    );
-    refused(
-      await api.call("GET", `/v1/events/${other.id}`, { key: identityKey }),
-      404,
-      "event_not_found",
-    );
+    assert.equal((await api.call("GET", `/v1/events/${own.id}`, { key: identityKey })).status, 200);
+    refused(await api.call("GET", `/v1/events/${other.id}`, { key: identityKey }), 404, "event_not_found");
   }),
 );
 
@@ -497,26 +355,16 @@ Deno.test(
   withApi(async (api) => {
     const { lone, loneKey: key } = await world(api);
     const made = await appended(api, lone, 3);
-    const { body: { id } } = await api.call(
-      "POST",
-      `/v1/tenants/${lone}/webhooks`,
-      {
-        key,
-        body: { url: URL_OK, events: ["*"] },
-      },
-    );
+    const { body: { id } } = await api.call("POST", `/v1/tenants/${lone}/webhooks`, {
+      key,
+      body: { url: URL_OK, events: ["*"] },
+    });
     const replay = (body: Json) => api.call("POST", `/v1/webhooks/${id}/replay`, { key, body });
     const since = "2026-10-09T12:00:02Z", until = "2026-10-09T12:00:09Z";
     const byIds = await replay({ event_ids: [made[0]!.id, made[2]!.id] });
-    assert.deepEqual(
-      [byIds.status, byIds.body],
-      [202, { queued: 2 }],
-      byIds.text,
-    );
+    assert.deepEqual([byIds.status, byIds.body], [202, { queued: 2 }], byIds.text);
     assert.deepEqual((await replay({ since, until })).body, { queued: 2 });
-    assert.deepEqual((await replay({ since, until, status: "dead" })).body, {
-      queued: 0,
-    });
+    assert.deepEqual((await replay({ since, until, status: "dead" })).body, { queued: 0 });
     const table: [body: Json, paths: string[]][] = [
       [{}, ["event_ids"]],
       [{ event_ids: [] }, ["event_ids"]],
@@ -527,9 +375,7 @@ Deno.test(
       [{ since, until, status: "ok" }, ["status"]],
       [{ since, until, all: true }, ["all"]],
     ];
-    for (const [body, paths] of table) {
-      refused(await replay(body), 400, "invalid_request", paths);
-    }
+    for (const [body, paths] of table) refused(await replay(body), 400, "invalid_request", paths);
     const [row] = await attempts(api, id, 1);
     await api.kv.set(attemptKeys.attempt(id, row!.id), {
       ...row,
@@ -562,43 +408,26 @@ Deno.test(
   "audit: whoever replays, tests or cancels deliveries is in the trail",
   withApi(async (api) => {
     const { lone, loneKey: key } = await world(api);
-    const { body: { id } } = await api.call(
-      "POST",
-      `/v1/tenants/${lone}/webhooks`,
-      {
-        key,
-        body: { url: URL_OK, events: ["*"] },
-      },
-    );
+    const { body: { id } } = await api.call("POST", `/v1/tenants/${lone}/webhooks`, {
+      key,
+      body: { url: URL_OK, events: ["*"] },
+    });
     const [event] = await appended(api, lone, 1), path = `/v1/webhooks/${id}`;
     const test = await api.call("POST", `${path}/test`, { key });
     const asked: [path: string, body: Json, action: string][] = [
       ["replay", { event_ids: [event!.id] }, "webhook.replayed"],
-      [
-        `deliveries/${test.body.id}/redeliver`,
-        undefined,
-        "webhook.redelivered",
-      ],
+      [`deliveries/${test.body.id}/redeliver`, undefined, "webhook.redelivered"],
       ["cancellations", {}, "webhook.deliveries_cancelled"],
     ];
     for (const [what, body] of asked) {
-      const { status, text } = await api.call("POST", `${path}/${what}`, {
-        key,
-        body,
-      });
+      const { status, text } = await api.call("POST", `${path}/${what}`, { key, body });
       assert.equal(status, 202, text);
     }
-    const { body: { data } } = await api.call("GET", "/v1/audit-events", {
-      key,
-    });
+    const { body: { data } } = await api.call("GET", "/v1/audit-events", { key });
     const about = data.filter(({ subject }: Json) => subject === id);
     assert.deepEqual(
       about.map(({ action }: Json) => action).sort(),
-      [
-        "webhook.created",
-        "webhook.tested",
-        ...asked.map(([, , action]) => action),
-      ].sort(),
+      ["webhook.created", "webhook.tested", ...asked.map(([, , action]) => action)].sort(),
     );
     assert.equal(new Set(about.map(({ key_id }: Json) => key_id)).size, 1);
     assert.match(about[0].key_id, /^key_/);

@@ -37,27 +37,15 @@ Deno.test(
       ["Analytics", o.missedBefore],
       ["1 job is stuck", o.stuck],
     ]);
-    assert.equal(
-      await count(api, recoveryKeys.allMissed()),
-      o.missed + o.missedBefore,
-    );
+    assert.equal(await count(api, recoveryKeys.allMissed()), o.missed + o.missedBefore);
     const [ledger, off, fulfilment, analytics] = rows;
     assert.match(
       ledger!.text,
       /Hooli · ledger\.hooli\.example Times out after 15 s ?\. Failing since .* No attempt has succeeded yet/,
     );
-    assert.match(
-      off!.text,
-      /CRM \(401\), Portal hooks \(404\), Edge gateway \(no connection\)/,
-    );
-    assert.match(
-      fulfilment!.text,
-      /Acme Retail .* Responds with 500 ?\. Failing since/,
-    );
-    assert.ok(
-      fulfilment!.text.includes(SAID.replaceAll('"', "&quot;")),
-      fulfilment!.text,
-    );
+    assert.match(off!.text, /CRM \(401\), Portal hooks \(404\), Edge gateway \(no connection\)/);
+    assert.match(fulfilment!.text, /Acme Retail .* Responds with 500 ?\. Failing since/);
+    assert.ok(fulfilment!.text.includes(SAID.replaceAll('"', "&quot;")), fulfilment!.text);
     assert.match(
       analytics!.text,
       /Enabled again ?\. The events that it missed since .* have not been sent\..*Deliver them/,
@@ -68,39 +56,20 @@ Deno.test(
 Deno.test(
   "console now: a tenant and a partner see their own incidents alone, on every page's badge, too",
   withApi(async (api) => {
-    const w = await world(api),
-      { hooli, waiting } = await seedOutage(api.services);
-    const own = await signedIn(
-      api,
-      (await api.key({ level: "tenant", tenant_id: hooli })).secret,
-    );
+    const w = await world(api), { hooli, waiting } = await seedOutage(api.services);
+    const own = await signedIn(api, (await api.key({ level: "tenant", tenant_id: hooli })).secret);
     const { title, rows, text } = await incidents(own, `/console/${hooli}`);
     assert.equal(title, "3 things need you");
-    assert.deepEqual(rows.map((row) => row.title), [
-      "Ledger",
-      "Analytics",
-      "Edge gateway",
-    ]);
+    assert.deepEqual(rows.map((row) => row.title), ["Ledger", "Analytics", "Edge gateway"]);
     assert.equal(rows[0]!.events, waiting.ledger);
     assert.ok(!/Acme|Globex|Fulfilment|stuck/i.test(text));
     const badge = await eventually( // a page leaves it out when counting takes long
       "another page has the badge",
-      async () =>
-        /class="badge">(\d+)</.exec(
-          (await own.get(`/console/${hooli}/events`)).text,
-        ),
+      async () => /class="badge">(\d+)</.exec((await own.get(`/console/${hooli}/events`)).text),
     );
     assert.equal(badge[1], "3");
-    for (
-      const [key, path] of [[w.p.key, w.p.id], [
-        w.p.tenantKey,
-        w.p.tenant,
-      ]] as const
-    ) {
-      const other = await incidents(
-        await signedIn(api, key),
-        `/console/${path}`,
-      );
+    for (const [key, path] of [[w.p.key, w.p.id], [w.p.tenantKey, w.p.tenant]] as const) {
+      const other = await incidents(await signedIn(api, key), `/console/${path}`);
       assert.deepEqual([other.title, other.rows], ["Nothing needs you", []]);
     }
   }),
@@ -110,15 +79,8 @@ Deno.test(
   "console now: whoever only reads is led to the endpoint and given no act",
   withApi(async (api) => {
     const { hooli } = await seedOutage(api.services);
-    const key = await api.key({
-      level: "tenant",
-      tenant_id: hooli,
-      permissions: ["webhooks:read"],
-    });
-    const { text } = await incidents(
-      await signedIn(api, key.secret),
-      `/console/${hooli}`,
-    );
+    const key = await api.key({ level: "tenant", tenant_id: hooli, permissions: ["webhooks:read"] });
+    const { text } = await incidents(await signedIn(api, key.secret), `/console/${hooli}`);
     assert.ok(!/\/enable|\/pause|Deliver them|redrive/.test(text));
   }),
 );
@@ -133,15 +95,8 @@ Deno.test(
         true,
       ]] as const
     ) {
-      const key = await api.key({
-        level: "tenant",
-        tenant_id: retail,
-        permissions: [...permissions],
-      });
-      const { text } = await incidents(
-        await signedIn(api, key.secret),
-        `/console/${retail}`,
-      );
+      const key = await api.key({ level: "tenant", tenant_id: retail, permissions: [...permissions] });
+      const { text } = await incidents(await signedIn(api, key.secret), `/console/${retail}`);
       assert.equal(text.includes("does not exist"), shown);
     }
   }),
@@ -185,14 +140,8 @@ Deno.test(
     const visitor = await signedIn(api, (await api.key()).secret);
     const { title, rows } = await incidents(visitor, "/console/platform");
     assert.equal(title, "1 thing needs you");
-    assert.match(
-      rows[0]!.text,
-      /Event lake.*Some deliveries are dead.*1 event dead/,
-    );
-    await api.kv.set(attemptKeys.deliveryState(healthy.id, dead.event), {
-      ...state,
-      status: "succeeded",
-    });
+    assert.match(rows[0]!.text, /Event lake.*Some deliveries are dead.*1 event dead/);
+    await api.kv.set(attemptKeys.deliveryState(healthy.id, dead.event), { ...state, status: "succeeded" });
     await eventually("the page knows", async () => {
       return (await incidents(visitor, "/console/platform")).rows.length === 0;
     });
@@ -203,11 +152,7 @@ Deno.test(
   "console now: what is being delivered again needs nobody, and is on its way",
   withApi(async (api) => {
     const { analytics, globex, missedBefore } = await seedOutage(api.services);
-    const row = {
-      id: api.services.ids.next("recovery"),
-      endpoint: analytics.id,
-      state: "running",
-    };
+    const row = { id: api.services.ids.next("recovery"), endpoint: analytics.id, state: "running" };
     await api.kv.set(recoveryKeys.recovery(analytics.id, row.id), row);
     const backlog = await api.services.backlog.read();
     const of = (place: Place) => troubleIn(api.services, place, backlog, new Map());
@@ -291,11 +236,7 @@ Deno.test(
     for (const key of [p.key, p.tenantKey]) {
       const stranger = await signedIn(api, key);
       for (const words of ["hooli", "ledger", "globex"]) {
-        assert.match(
-          (await stranger.get(`/console/find?q=${words}`)).text,
-          /endpoint has this name/,
-          words,
-        );
+        assert.match((await stranger.get(`/console/find?q=${words}`)).text, /endpoint has this name/, words);
       }
     }
   }),
@@ -310,23 +251,12 @@ Deno.test(
       const { text } = await visitor.get(`/console/platform${path}`);
       return ["Ledger", "Fulfilment", "CRM", "Analytics"].filter((name) => text.includes(`>${name}</a>`));
     };
-    assert.deepEqual(await shown("/endpoints"), [
-      "Ledger",
-      "Fulfilment",
-      "CRM",
-      "Analytics",
-    ]);
-    assert.deepEqual(await shown("/endpoints?state=failing"), [
-      "Ledger",
-      "Fulfilment",
-    ]);
+    assert.deepEqual(await shown("/endpoints"), ["Ledger", "Fulfilment", "CRM", "Analytics"]);
+    assert.deepEqual(await shown("/endpoints?state=failing"), ["Ledger", "Fulfilment"]);
     assert.deepEqual(await shown("/endpoints?state=off"), ["CRM"]);
     assert.deepEqual(await shown("/endpoints?q=globex"), ["CRM"]);
     assert.deepEqual(await shown("/attempts"), ["Ledger", "Fulfilment", "CRM"]);
-    assert.match(
-      (await visitor.get("/console/platform/attempts")).text,
-      /Globex Corporation/,
-    );
+    assert.match((await visitor.get("/console/platform/attempts")).text, /Globex Corporation/);
   }),
 );
 
@@ -334,22 +264,10 @@ Deno.test(
   "console now: a look that failed is made again by the next page",
   withApi(async (api) => {
     const backlog = await api.services.backlog.read(); // the same one for both
-    const services = {
-      ...api.services,
-      backlog: { read: () => Promise.resolve(backlog) },
-    };
-    const place = await placeOf(
-      { kv: api.kv, key: (await api.key()).row },
-      "platform",
-    );
-    const away = {
-      ...services.directory,
-      refresh: () => Promise.reject(new Error("away")),
-    };
-    await assert.rejects(
-      nowOf({ ...services, directory: away }, place),
-      /away/,
-    );
+    const services = { ...api.services, backlog: { read: () => Promise.resolve(backlog) } };
+    const place = await placeOf({ kv: api.kv, key: (await api.key()).row }, "platform");
+    const away = { ...services.directory, refresh: () => Promise.reject(new Error("away")) };
+    await assert.rejects(nowOf({ ...services, directory: away }, place), /away/);
     assert.deepEqual((await nowOf(services, place)).incidents, []);
   }),
 );
@@ -357,20 +275,13 @@ Deno.test(
 Deno.test(
   "console now: until the first count is done, the badge says so",
   withApi(async (api) => {
-    const { lone, loneKey } = await world(api),
-      visitor = await signedIn(api, loneKey);
+    const { lone, loneKey } = await world(api), visitor = await signedIn(api, loneKey);
     const { backlog } = api.services,
       counted = await backlog.read(),
       pass = Promise.withResolvers<typeof counted>();
     backlog.read = () => pass.promise;
-    assert.match(
-      (await visitor.get(`/console/${lone}/events`)).text,
-      /Incidents are not counted yet/,
-    );
+    assert.match((await visitor.get(`/console/${lone}/events`)).text, /Incidents are not counted yet/);
     pass.resolve(counted);
-    assert.doesNotMatch(
-      (await visitor.get(`/console/${lone}`)).text,
-      /class="badge/,
-    );
+    assert.doesNotMatch((await visitor.get(`/console/${lone}`)).text, /class="badge/);
   }),
 );

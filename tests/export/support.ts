@@ -6,24 +6,12 @@ import { type Api, type Json, URL_OK } from "../api/support.ts";
 import { storeAttempt } from "../support/store_attempt.ts";
 
 /** Every second attempt has failed, the newest one among them. */
-export async function withAttempts(
-  api: Api,
-  key: string,
-  tenant: string,
-  owners: readonly string[],
-) {
-  const { body: endpoint } = await api.call(
-    "POST",
-    `/v1/tenants/${tenant}/webhooks`,
-    {
-      key,
-      body: { url: URL_OK, events: ["*"] },
-    },
-  );
-  await api.call("PUT", `/v1/tenants/${tenant}/event-types/order.paid`, {
+export async function withAttempts(api: Api, key: string, tenant: string, owners: readonly string[]) {
+  const { body: endpoint } = await api.call("POST", `/v1/tenants/${tenant}/webhooks`, {
     key,
-    body: { schema: true },
+    body: { url: URL_OK, events: ["*"] },
   });
+  await api.call("PUT", `/v1/tenants/${tenant}/event-types/order.paid`, { key, body: { schema: true } });
   for (const [i, owner] of owners.entries()) {
     api.now += 1_000;
     const sent = await api.call("POST", "/v1/events", {
@@ -31,8 +19,7 @@ export async function withAttempts(
       body: { tenant, type: "order.paid", owner, data: { i } },
     });
     assert.ok(sent.status < 300, sent.text);
-    const hasFailed = (owners.length - i) % 2 === 1,
-      id = (sent.body.event ?? sent.body).id;
+    const hasFailed = (owners.length - i) % 2 === 1, id = (sent.body.event ?? sent.body).id;
     const row = {
       ...{
         id: api.services.ids.next("delivery"),

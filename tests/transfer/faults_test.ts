@@ -8,11 +8,7 @@ import { interruption, type Running, World } from "./support.ts";
 const rowsOf = async (file: string) => (await contentsOf(file)).rows;
 
 /** A proxy that ends the command at its third page. */
-function interrupting(
-  world: World,
-  service: Running,
-  path = "/import/pages",
-): string {
+function interrupting(world: World, service: Running, path = "/import/pages"): string {
   let pages = 0;
   return world.proxy(
     service,
@@ -42,68 +38,42 @@ Deno.test("transfer: each request may lose its response, with a restart of the s
 
 Deno.test("transfer: the same command resumes an import, which accepts nothing until then", async () => {
   await using world = new World();
-  const file = await world.filledFile("source"),
-    target = await world.start("target");
-  assert.match(
-    (await world.copy(file, interrupting(world, target))).error!,
-    /The same command resumes/,
-  );
+  const file = await world.filledFile("source"), target = await world.start("target");
+  assert.match((await world.copy(file, interrupting(world, target))).error!, /The same command resumes/);
   await target.restart();
-  assert.match(
-    (await expecting(503, target.api("GET", "/v1/tenants"))).error.message,
-    /being imported/,
-  );
-  assert.match(
-    (await world.store("thaw", ["--store", target.url])).error!,
-    /--discard-import/,
-  );
+  assert.match((await expecting(503, target.api("GET", "/v1/tenants"))).error.message, /being imported/);
+  assert.match((await world.store("thaw", ["--store", target.url])).error!, /--discard-import/);
   let pages = 0;
   const counting = world.proxy(target, (path, body, forward) => {
     if (path === "/import/pages") pages++;
     return forward(body);
   });
   const { notices, result } = await world.copy(file, counting);
-  assert.deepEqual([notices, pages, result.rows], [
-    ["Resuming after 1800 rows."],
-    2,
-    2_800,
-  ]);
+  assert.deepEqual([notices, pages, result.rows], [["Resuming after 1800 rows."], 2, 2_800]);
   assert.deepEqual(await rowsOf(target.file), await rowsOf(file));
 });
 
 Deno.test("transfer: a resumed import starts over when its source has changed meanwhile", async () => {
   await using world = new World();
-  const file = await world.filledFile("source"),
-    target = await world.start("target");
+  const file = await world.filledFile("source"), target = await world.start("target");
   await world.copy(file, interrupting(world, target));
   {
     using kv = await Deno.openKv(file);
     await kv.delete(["app", 0, 0]);
   }
-  assert.match(
-    (await world.copy(file, target.url)).notices.join(),
-    /"app" is not the same.*starts over/,
-  );
+  assert.match((await world.copy(file, target.url)).notices.join(), /"app" is not the same.*starts over/);
   assert.deepEqual(await rowsOf(target.file), await rowsOf(file));
 });
 
 Deno.test("transfer: a discarded import leaves an empty service that runs", async () => {
   await using world = new World();
-  const target = await world.start("target"),
-    before = await rowsOf(target.file);
-  await world.copy(
-    await world.filledFile("source"),
-    interrupting(world, target),
-  );
+  const target = await world.start("target"), before = await rowsOf(target.file);
+  await world.copy(await world.filledFile("source"), interrupting(world, target));
   assert.equal(
-    (await world.store("thaw", ["--store", target.url, "--discard-import"]))
-      .result.state,
+    (await world.store("thaw", ["--store", target.url, "--discard-import"])).result.state,
     "running",
   );
-  assert.deepEqual(await contentsOf(target.file), {
-    rows: before,
-    transfers: ["store.import_discarded"],
-  });
+  assert.deepEqual(await contentsOf(target.file), { rows: before, transfers: ["store.import_discarded"] });
   await expecting(200, target.api("GET", "/v1/tenants"));
 });
 
@@ -111,18 +81,9 @@ Deno.test("transfer: no service starts on a file whose import has not finished, 
   await using world = new World();
   const before = await rowsOf(await world.filledFile("source"));
   const source = await world.start("source"), file = world.path("target");
-  const { error } = await world.copy(
-    interrupting(world, source, "/export"),
-    file,
-  );
-  assert.match(
-    error!,
-    /The source stays frozen.*pmail store thaw --store api\+http/,
-  );
-  await assert.rejects(
-    world.start("target"),
-    /a copy into it has not finished/,
-  );
+  const { error } = await world.copy(interrupting(world, source, "/export"), file);
+  assert.match(error!, /The source stays frozen.*pmail store thaw --store api\+http/);
+  await assert.rejects(world.start("target"), /a copy into it has not finished/);
   assert.match((await world.copy(source.url, file)).notices.join(), /Resuming/);
   assert.deepEqual(await rowsOf(file), before);
 });
@@ -130,8 +91,7 @@ Deno.test("transfer: no service starts on a file whose import has not finished, 
 Deno.test("transfer: a page that is damaged on its way, in either direction, is sent again", async () => {
   await using world = new World();
   const before = await rowsOf(await world.filledFile("source"));
-  const source = await world.start("source"),
-    target = await world.start("target");
+  const source = await world.start("source"), target = await world.start("target");
   const damageOnce = () => {
     let isDone = false;
     return (text: string): string => {
@@ -156,8 +116,7 @@ Deno.test("transfer: a page that is damaged on its way, in either direction, is 
 
 Deno.test("transfer: an import with a changed, a missing or an extra row is not finished", async () => {
   await using world = new World();
-  const file = await world.filledFile("source"),
-    target = await world.start("target");
+  const file = await world.filledFile("source"), target = await world.start("target");
   type Rows = { key: string; value: string }[];
   const faults: ((rows: Rows) => unknown)[] = [
     (rows) => rows[5]!.value = "1",

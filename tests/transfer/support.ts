@@ -46,8 +46,7 @@ export class World implements AsyncDisposable {
 
   /** A second service of the same name is another instance on that store. */
   async start(name: string, more: Env = {}): Promise<Running> {
-    const host = { ...denoHost(), resolver: noNames, threads: null },
-      port = freePort();
+    const host = { ...denoHost(), resolver: noNames, threads: null }, port = freePort();
     const key = mintKey("test", realRandom).text, file = this.path(name);
     const env = {
       ...this.env,
@@ -57,11 +56,7 @@ export class World implements AsyncDisposable {
       PM_LOG: "off",
       ...more,
     };
-    const create = () =>
-      within(
-        "the service starts",
-        createService(host, parseSettings(env, host)),
-      );
+    const create = () => within("the service starts", createService(host, parseSettings(env, host)));
     const stop = () => within("the service stops", running.service.stop());
     const running: Running = {
       service: await create(),
@@ -80,17 +75,10 @@ export class World implements AsyncDisposable {
   }
 
   /** Runs `pmail store …`. */
-  async store(
-    action: "copy" | "freeze" | "thaw",
-    args: string[],
-    env: Env = this.env,
-  ): Promise<Outcome> {
+  async store(action: "copy" | "freeze" | "thaw", args: string[], env: Env = this.env): Promise<Outcome> {
     const command = storeCommands.find(({ name }) => name === `store ${action}`)!;
     const read = readLine(command, args), outcome: Outcome = { notices: [] };
-    const line = new Line(read.values, read.args, {
-      ...denoHost(),
-      env: () => env,
-    });
+    const line = new Line(read.values, read.args, { ...denoHost(), env: () => env });
     line.answer = (value) => void (outcome.result = value);
     line.notice = (text) => void outcome.notices.push(text);
     try {
@@ -112,38 +100,25 @@ export class World implements AsyncDisposable {
    */
   proxy(
     { port }: Pick<Running, "port">,
-    meddle: (
-      path: string,
-      body: string,
-      forward: (body: string) => Promise<Response>,
-    ) => Promise<Response>,
+    meddle: (path: string, body: string, forward: (body: string) => Promise<Response>) => Promise<Response>,
   ): string {
-    const server = Deno.serve(
-      { hostname: "127.0.0.1", port: 0, onListen() {} },
-      async (request) => {
-        const { pathname } = new URL(request.url), { method } = request;
-        const headers = {
-          authorization: request.headers.get("authorization")!,
-          "content-type": "application/json",
-        };
-        const forward = async (body: string): Promise<Response> => {
-          const response = await fetch(`http://127.0.0.1:${port}${pathname}`, {
-            method,
-            headers,
-            body: body || null,
-          });
-          return new Response(await response.text(), {
-            status: response.status,
-          });
-        };
-        return await meddle(
-          pathname.replace("/v1/store", ""),
-          await request.text(),
-          forward,
-        )
-          .catch(() => new Response(null, { status: 502 }));
-      },
-    );
+    const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
+      const { pathname } = new URL(request.url), { method } = request;
+      const headers = {
+        authorization: request.headers.get("authorization")!,
+        "content-type": "application/json",
+      };
+      const forward = async (body: string): Promise<Response> => {
+        const response = await fetch(`http://127.0.0.1:${port}${pathname}`, {
+          method,
+          headers,
+          body: body || null,
+        });
+        return new Response(await response.text(), { status: response.status });
+      };
+      return await meddle(pathname.replace("/v1/store", ""), await request.text(), forward)
+        .catch(() => new Response(null, { status: 502 }));
+    });
     this.#ends.push(() => within("the proxy ends", server.shutdown()));
     return `api+http://127.0.0.1:${server.addr.port}`;
   }
@@ -154,9 +129,7 @@ export class World implements AsyncDisposable {
     await kv.set(["schema"], { version, job_shards: 3 });
     for (let part = 0; part < 4; part++) {
       const operation = kv.atomic();
-      for (let n = 0; n < 700; n++) {
-        operation.set(["app", part, n], { text: `row ${n}` });
-      }
+      for (let n = 0; n < 700; n++) operation.set(["app", part, n], { text: `row ${n}` });
       await operation.commit();
     }
     return this.path(name);
@@ -170,6 +143,4 @@ export class World implements AsyncDisposable {
 
 /** Makes the command give up at once, as if it had been killed. */
 export const interruption = (): Response =>
-  Response.json({
-    error: { code: "invalid_state", message: "Interrupted.", fix: "" },
-  }, { status: 409 });
+  Response.json({ error: { code: "invalid_state", message: "Interrupted.", fix: "" } }, { status: 409 });

@@ -20,10 +20,7 @@ let unreleased: ReturnType<typeof makeSnapshot> | undefined;
 async function read(release: string): ReturnType<typeof makeSnapshot> {
   if (!STORED.includes(release)) return await (unreleased ??= makeSnapshot());
   const text = (suffix: string) => Deno.readTextFile(new URL(`${release}.${suffix}`, HERE));
-  return {
-    rows: await text("jsonl"),
-    facts: JSON.parse(await text("facts.json")),
-  };
+  return { rows: await text("jsonl"), facts: JSON.parse(await text("facts.json")) };
 }
 
 /** Opens a snapshot as this release does at its start. */
@@ -43,11 +40,6 @@ export async function opened(
 export function answerAsReceivers(w: World, { receivers = [] }: Facts): void {
   for (const { url, status = 200, token } of receivers) {
     w.net.at(url, status);
-    if (token) {
-      w.net.at(
-        token.url,
-        reply(200, { access_token: token.value, token_type: "Bearer" }),
-      );
-    }
+    if (token) w.net.at(token.url, reply(200, { access_token: token.value, token_type: "Bearer" }));
   }
 }
