@@ -13,7 +13,7 @@ export async function makeSparseStore(path: string, rows: number): Promise<strin
   using db = new DatabaseSync(path, { timeout: 60_000 });
   db.exec(`with recursive n(i) as (select 1 union all select i + 1 from n where i < ${2 * rows})
     insert into kv (k, v, v_encoding, version) select cast(1e6 + i as blob), randomblob(4000), 3, i from n;
-    delete from kv where version % 2 = 0`);
+    delete from kv where version % 2 = 0 and length(v) > 0`);
   return contentOf(path);
 }
 
