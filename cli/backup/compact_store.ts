@@ -49,7 +49,7 @@ export async function compactStore(store: string, random: Pick<Random, "bytes">)
  */
 async function whileAlone(path: string, work: () => Promise<void>): Promise<number> {
   using db = new DatabaseSync(path);
-  db.exec("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE; COMMIT");
+  db.exec("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE; ROLLBACK");
   mustBeStore(db, path, "compact");
   await work();
   db.exec("PRAGMA journal_mode = WAL");

@@ -36,7 +36,8 @@ Deno.test("compact: a store that is open, and what is no store, are refused and 
     await Deno.writeTextFile(`${folder}/text`, "no store ".repeat(1_000));
     using other = new DatabaseSync(`${folder}/other.db`);
     other.exec("create table mine (a)");
-    for (const path of [`${folder}/text`, `${folder}/other.db`]) {
+    await Deno.writeTextFile(`${folder}/empty`, "");
+    for (const path of [`${folder}/empty`, `${folder}/text`, `${folder}/other.db`]) {
       const before = await Deno.readFile(path);
       await assert.rejects(compactStore(path, realRandom), /Cannot compact .* not a (database|Deno KV file)/);
       assert.deepEqual(await Deno.readFile(path), before);
