@@ -169,3 +169,9 @@ Deno.test("O3: code that a failover lost does not run in place of the next versi
     await postWith(NEVER_FAILS);
     assert.deepEqual([...world.model.states.values()].map(({ status }) => status), ["succeeded"]);
   }));
+
+Deno.test("V1: the first event of a new tenant is accepted when a failover loses that tenant", () =>
+  play(1, async ({ world, post, after }) => {
+    after(tenantKeys.tenants()[0], world.stopReplication());
+    await post(0, "event", { tenant: "newcomer" });
+  }));
