@@ -187,7 +187,7 @@ export interface Routes {
     createBatch(body: EventCreateBatch, options?: CallOptions): Promise<EventCreateBatchAnswer>;
     /** Read an event's envelope: the bytes that are sent, unless an endpoint's `body` or code changes them. The header `event-id` has its producer's id, percent-encoded. */
     get(eventId: string): Promise<Event>;
-    /** List a tenant's events, newest first. An identity-level key sees its identity's alone. With `q` it searches and responds as `GET /v1/events` does. */
+    /** List a tenant's events, newest first. An identity-level key sees its identity's alone. With `q` or `delivery_status` it searches and responds as `GET /v1/events` does. */
     list(tenant: string, query?: {
       limit?: number;
       cursor?: string;

@@ -56,7 +56,7 @@ export const eventRoutes: Route[] = [
     permission: "events:read",
     scope: { by: "tenant", param: "tenant_id", identityKeys: true },
     summary: "List a tenant's events, newest first. An identity-level key sees its identity's alone. " +
-      "With `q` it searches and responds as `GET /v1/events` does.",
+      "With `q` or `delivery_status` it searches and responds as `GET /v1/events` does.",
     params: { tenant_id: tenantRef },
     query: {
       ...searchQuery,
@@ -69,10 +69,11 @@ export const eventRoutes: Route[] = [
     handler: async (ctx) => {
       const { query, key, services } = ctx;
       const tenant: TenantId = ctx.tenant.id;
-      if (query.q !== undefined) {
+      const searchedBy = (["q", "delivery_status"] as const).find((name) => query[name] !== undefined);
+      if (searchedBy !== undefined) {
         if (query.event_id !== undefined) {
           throw invalidRequest(
-            [{ path: "event_id", message: 'cannot be combined with "q"' }],
+            [{ path: "event_id", message: `cannot be combined with "${searchedBy}"` }],
             "Send one of the two.",
           );
         }

@@ -112,6 +112,10 @@ Deno.test("pmail: endpoints, events, keys and dead letters over the API", async 
       /^OCCURRED +ID +TYPE +OWNER +SEQ +EVENT_ID +CHANNELS\n(\S+ +){6}asia,jp\n.* -\n/,
     );
     assert.equal((await json(env, ["events", "list", "--tenant", tenant, "--channel", "jp"])).data.length, 1);
+    assert.deepEqual(
+      (await json(env, ["events", "list", "--tenant", tenant, "--delivery-status", "skipped"])).data,
+      [],
+    );
     assert.equal((await json(env, ["webhooks", "update", hook, "--unset", "channels"])).channels, null);
   });
 

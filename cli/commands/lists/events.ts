@@ -1,5 +1,6 @@
 /** `pmail events list` and `pmail events search`. */
 import { isatty } from "node:tty";
+import { STATUS_FILTERS } from "../../../actors/search/status_filter.ts";
 import { LIST_LIMIT_MAX } from "../../../lib/limits.ts";
 import { adviceFor } from "../../../lib/search/search_advice.ts";
 import type { FoundEvent, SearchPage } from "../../../routes/api/search/schemas.ts";
@@ -26,6 +27,9 @@ export const FILTERS: Record<string, Option> = {
   ...SEARCH_FILTERS,
   "event-id": { value: "ID", about: "with this id, its producer's or the one on the wire (needs --tenant)" },
 };
+const BY_STATUS: Record<string, Option> = {
+  "delivery-status": { value: "STATUS", about: "with this delivery status", choices: STATUS_FILTERS },
+};
 const PAYLOAD: Option = { about: "with --format: add each event's envelope" };
 
 const filtersOf = (line: Line): Query => ({
@@ -33,6 +37,7 @@ const filtersOf = (line: Line): Query => ({
   channel: line.text("channel"),
   owner_id: line.text("owner"),
   identity_id: line.id("identity", "identity"),
+  delivery_status: line.text("delivery-status"),
 });
 
 /** For the list of one tenant. Only that filters by `event_id`. */
@@ -141,7 +146,7 @@ export const eventListCommands: Command[] = [
     name: "events list",
     kind: "api",
     summary: "list or export events with their delivery status, newest first",
-    options: { ...FILTERS, ...LIST_OPTIONS, payload: PAYLOAD },
+    options: { ...FILTERS, ...BY_STATUS, ...LIST_OPTIONS, payload: PAYLOAD },
     examples: [
       "pmail events list --tenant customer_42 --type order.paid --since 1h",
       "pmail events list --since 7d --format csv > events.csv",
@@ -155,6 +160,7 @@ export const eventListCommands: Command[] = [
     args: ["QUERY..."],
     options: {
       ...SEARCH_FILTERS,
+      ...BY_STATUS,
       match: {
         value: "HOW",
         about: "use QUERY as an id, as text, or try both",

@@ -427,7 +427,7 @@ class Events(Group):
         event_id: Optional[str] = None,
     ) -> Pages:
         """List a tenant's events, newest first. An identity-level key sees its identity's alone. With `q`
-        it searches and responds as `GET /v1/events` does."""
+        or `delivery_status` it searches and responds as `GET /v1/events` does."""
         return self._list(
             ("v1", "tenants", tenant, "events"),
             query={

@@ -159,6 +159,9 @@ Deno.test("failures: an event that no fan-out has seen yet is waiting, and the f
         { id },
       ) => id);
     assert.deepEqual(await ids("delivery_status=waiting"), [waiting.id]);
+    const ofTenant = `/v1/tenants/${tenant.id}/events?delivery_status=waiting`;
+    assert.deepEqual((await allOf(site, ofTenant)).map(({ id }) => id), [waiting.id]);
+    refused(await site.ask("GET", `${ofTenant}&event_id=1`), 400, "invalid_request", ["event_id"]);
     assert.deepEqual(await ids("delivery_status=undelivered&q=order-1"), [
       failing!.id,
     ]);
