@@ -7,6 +7,11 @@ import { IN_MEMORY } from "../protocol.ts";
 /** How long a call waits for another process's lock, as in Deno KV. */
 const LOCK_WAIT_MS = 5_000;
 const MAX_LOCK_PAUSE_MS = 10;
+/**
+ * The log's size at which a commit copies it into the file, 32 MB. With SQLite's 1,000 pages, more than one event in a
+ * hundred waits for that, and the pages of idempotency keys are copied again and again.
+ */
+const CHECKPOINT_PAGES = 8_000;
 export const SQLITE_BUSY: number = 5;
 
 /** Deno KV's migrations. The table `migration_state` counts those that a file has had. */
@@ -45,6 +50,7 @@ export function connect(path: string, readOnly: boolean): DatabaseSync {
 
 function prepareForWrites(db: DatabaseSync): void {
   db.exec("pragma journal_mode = wal; pragma synchronous = full; pragma secure_delete = on");
+  db.exec(`pragma wal_autocheckpoint = ${CHECKPOINT_PAGES}`);
   // A file that is up to date opens while another process holds the write lock.
   if (migrationsOf(db) === MIGRATIONS.length) return;
   inTransaction(db, "begin immediate", () => {
