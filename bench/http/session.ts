@@ -6,7 +6,6 @@ import { mintKey } from "../../lib/api_key_text.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
 import { makeApi } from "../../tests/process/support/api.ts";
 import { lineOf, spawn, stop } from "../children.ts";
-import { warmUp } from "../payload.ts";
 import { quiet } from "../quiet.ts";
 import type { Found } from "../roles/role.ts";
 import { serve } from "../runtimes/serve.ts";
@@ -23,6 +22,9 @@ export const NO_LIMITS = {
   PM_REQUESTS_PER_MINUTE: "0",
   PM_TENANT_REQUESTS_PER_MINUTE: "0",
 };
+
+/** The HTTP path has more code to compile than the engine. After less, the first phase is slower than a repeat of it. */
+const httpWarmUp = (n: number): number => Math.min(Math.ceil(1.25 * n), 12_500);
 
 export interface HttpSizes {
   /** Events of a phase that sends as fast as it can. */
@@ -82,7 +84,7 @@ export async function* measureService(
     await createEventType(call);
     if (phases.some((phase) => LOADS[phase]!.measures !== "bytes")) {
       const keys = await createTenants(call, "warm", urls.standard);
-      await drive({ child, port, keys }, origin, LOADS.http_key!, warmUp(n));
+      await drive({ child, port, keys }, origin, LOADS.http_key!, httpWarmUp(n));
     }
     for (const phase of phases) {
       const load = LOADS[phase]!;
@@ -112,7 +114,7 @@ export async function measureForwarder(
   try {
     const [, port] = await lineOf(child, /READY (\d+)/);
     const subject = { child, port: Number(port), keys: [mintKey("test", realRandom).text] };
-    await drive(subject, origin, LOADS.http_key!, warmUp(n) + Math.ceil(n / 4));
+    await drive(subject, origin, LOADS.http_key!, httpWarmUp(n) + Math.ceil(n / 4));
     return await drive(subject, origin, LOADS.http_key!, n);
   } finally {
     await stop(child);
