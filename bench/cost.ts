@@ -2,7 +2,7 @@
  * What deliveries cost, as docs/scale.md tells it: commits, reads, mutations, CPU seconds and stored bytes, per million. Runs the
  * system on a file against the bench's receiver and counts at the store's own methods. Not a race: the columns are counts.
  *
- *   deno run -A bench/cost.ts [--events 20000]
+ *   deno task bench cost [--events 20000]
  */
 import { createServer } from "node:http";
 import process from "node:process";

@@ -1,5 +1,5 @@
 /**
- * `deno task bench:workers [--rounds N] [--n EVENTS] [--seconds S] [--only rate,hanging,bill,memory]`: the service in
+ * `deno task bench workers [--rounds N] [--n EVENTS] [--seconds S] [--only rate,hanging,bill,memory]`: the service in
  * workerd against its targets. Exits 1 when one is missed.
  */
 import { parseArgs } from "node:util";

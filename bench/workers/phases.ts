@@ -1,4 +1,4 @@
-/** What `bench:workers` measures in one workerd. */
+/** What `bench workers` measures in one workerd. */
 import { SECOND_MS } from "../../lib/limits.ts";
 import { expecting, makeApi } from "../../tests/process/support/api.ts";
 import { drive, type Load, LOADS, type Subject } from "../http/loads.ts";
