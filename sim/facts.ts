@@ -80,6 +80,8 @@ export class Facts {
   readonly streaks = new Map<string, { count: number; since: number; success: number }>();
   /** Endpoints by all hosts that they ever had. */
   readonly hosts = new Map<string, string>();
+  /** By the number in an event's payload: when its producer first sent it, monotonic ms. */
+  readonly sentAt: number[] = [];
   /** The longest any read has taken so far, ms. */
   slowestRead = 0;
   /** When isolates stood still. */

@@ -73,13 +73,13 @@ export class OrderRules {
     const { facts } = this, endpoint = facts.endpointAt(host), event = facts.eventsById.get(webhookId);
     if (endpoint === undefined || event === undefined || event.seq === null) return;
     const since = this.#orderedSince(endpoint), { id } = endpoint.now, own = deliveryName(id, event.key);
-    if (event.asked < since || event.lostAt !== undefined || this.#repeated.has(own)) return;
+    if (this.#sentAt(event) < since || event.lostAt !== undefined || this.#repeated.has(own)) return;
     this.#sent.add(own);
     for (const other of this.#ofOwner.get(ownerOf(event))!) {
       const name = deliveryName(id, other.key), replayed = this.#replayed.get(name);
       const broken = (how: string) =>
         facts.violated("Q1", `${event.id} (#${event.seq}) was sent to ${id} ${how} #${other.seq}`);
-      if (other.asked < since || other === event) continue;
+      if (this.#sentAt(other) < since || other === event) continue;
       if (other.seq! > event.seq) {
         if (this.#sent.has(name) && !this.#replayed.has(own)) broken("after");
         continue;
@@ -96,13 +96,17 @@ export class OrderRules {
     }
   }
 
+  #sentAt({ n, asked }: EventRecord): number {
+    return this.facts.sentAt[n ?? -1] ?? asked;
+  }
+
   /** From when on appends are in its present order, monotonic ms. */
   #orderedSince({ now, versions }: EndpointHistory): number {
     if (!now.ordering || now.deleted_at !== null) return Infinity;
     const { from } = versions.find(({ row }) => row.order === now.order)!, { facts } = this;
     if (from === 0) return 0;
     const stood = facts.standstills.reduce((sum, { from, until }) => sum + until - from, 0);
-    return from + TENANT_CACHE_MS + facts.d.discord() + facts.slowestRead + stood;
+    return from + TENANT_CACHE_MS + facts.d.discord() + stood;
   }
 
   /** A job row is about to end it without a request. */

@@ -260,7 +260,10 @@ export function makeOwners(deps: OwnerDeps): Owners {
     let batch: Waiting[] = [];
     try {
       if (actor.meta === null && !shouldReserve(actor)) expect(actor.owner); // both reads at once
-      let known = await knownOf(actor.owner.tenant);
+      const knowing = knownOf(actor.owner.tenant), waitedBefore = actor.waiting.length;
+      // After slow reads or conflicts, a later command may follow an order that this turn does not know (Q1).
+      const mayJoin = (): boolean => batch.length < waitedBefore || knownOf(actor.owner.tenant) === knowing;
+      let known = await knowing;
       for (let conflicts = 0;; conflicts++) {
         const before = batch;
         batch = [];
@@ -279,7 +282,7 @@ export function makeOwners(deps: OwnerDeps): Owners {
           }
           batch.push(waiting);
           results.push(result);
-        } while (actor.waiting.length > 0 && !turn.exceeds(TURN_MUTATIONS, TURN_BYTES));
+        } while (actor.waiting.length > 0 && !turn.exceeds(TURN_MUTATIONS, TURN_BYTES) && mayJoin());
         const unit = turn.unit(), guard = guardOf(known, actor.owner, turn.meta);
         if (guard !== null) unit?.checks.push(guard);
         const settled = unit === null ? null : await deps.committer.commit(unit);

@@ -53,7 +53,6 @@ export interface Wanted {
 
 export class Producers {
   readonly appends: Append[] = [];
-  #number = 0;
   #answers = new Map<Append, Promise<void>>();
   /** Ids given so far, with the owners that gave them. */
   #given = new Map<string, Set<string>>();
@@ -72,7 +71,7 @@ export class Producers {
 
   /** One command: all its events and the owner's own count of them are written, or nothing. Nobody has no count. */
   append(isolate: Isolate, owner: OwnerRef, wanted: readonly Wanted[]): Append {
-    const numbered = wanted.map((event) => ({ ...event, n: this.#number++ }));
+    const numbered = wanted.map((event) => ({ ...event, n: this.#nextNumber() }));
     const append: Append = {
       owner,
       numbers: numbered.map(({ n }) => n),
@@ -86,9 +85,13 @@ export class Producers {
 
   /** Numbers an event that the caller sends through ingestion. */
   expect(): Append {
-    const append: Append = { owner: null, numbers: [this.#number++], state: "pending", appended: [] };
+    const append: Append = { owner: null, numbers: [this.#nextNumber()], state: "pending", appended: [] };
     this.appends.push(append);
     return append;
+  }
+
+  #nextNumber(): number {
+    return this.world.model.sentAt.push(this.world.clock.mono) - 1;
   }
 
   /** Only a request from before a failover may be told of an event that was lost in it. @param sentAt monotonic ms */
