@@ -175,3 +175,17 @@ Deno.test("V1: the first event of a new tenant is accepted when a failover loses
     after(tenantKeys.tenants()[0], world.stopReplication());
     await post(0, "event", { tenant: "newcomer" });
   }));
+
+for (const count of [1, 4]) {
+  Deno.test(`D1: a replay queues nothing for ${count} delivered events that a failover loses after it selected them`, () =>
+    play(0, async ({ world, cart: { tenant }, post, after }) => {
+      const promote = world.stopReplication(), { deliveries } = world.isolates[1]!.system;
+      await post(0, "batch", ...Array(count).fill({ tenant }));
+      after(FAMILY.endpoint, promote); // The replay holds the ordered endpoint before it queues.
+      const endpoint = world.model.endpointAt(PROBE_HOST)!.now.id;
+      const replaying = deliveries.replay(endpoint, { keys: [...world.model.events.keys()] });
+      await world.clock.run(20 * SECOND_MS);
+      await replaying;
+      assert.equal(world.model.states.size, 0);
+    }));
+}

@@ -27,13 +27,13 @@ export async function readStates(
 ): Promise<StateRead[]> {
   const rows = await readStateRows(kv, events.map((event) => attemptKeys.deliveryState(endpoint, event)));
   const open = events.filter((_, i) => hasNoAttempt(rows[i]!.value));
-  const { ids, marks } = await readFirsts(kv, endpoint, open, read);
+  const { ids, marks, ownRows } = await readFirsts(kv, endpoint, open, read);
   return events.map((event, i) => {
     const { value, versionstamp } = rows[i]!, id = hasNoAttempt(value) ? ids.get(event) : undefined;
-    const row = id === undefined
-      ? value
-      : stateAfter(null, { id, status: "succeeded", attempt: 1, first_attempt: 1 });
-    return { row, versionstamp, mark: marks.get(markOf(event)) ?? null };
+    const mark = marks.get(markOf(event)) ?? null;
+    if (id === undefined) return { row: value, versionstamp, mark };
+    const row = stateAfter(null, { id, status: "succeeded", attempt: 1, first_attempt: 1 });
+    return { row, versionstamp, mark, firstAttempt: ownRows.get(event) ?? null };
   });
 }
 
@@ -96,15 +96,17 @@ export const MAX_STATE_CHECKS = 3;
 /**
  * What must be as it was read, for whoever opens or tries a delivery beside the hot path. A first attempt of the hot path that succeeds
  * meanwhile leaves the state row alone. So while there was no attempt, both places where that one would be are checked, too.
+ * They are also checked where that attempt is the state, because a failover may lose it.
  */
 export function stateChecks(
   endpoint: EndpointId,
   event: EventKey,
-  { row, versionstamp, mark }: StateRead,
+  { row, versionstamp, mark, firstAttempt }: StateRead,
 ): Check[] {
   const checks: Check[] = [{ key: attemptKeys.deliveryState(endpoint, event), versionstamp }];
-  if (hasNoAttempt(row)) {
-    checks.push({ key: attemptKeys.attempt(endpoint, firstAttemptId(endpoint, event)), versionstamp: null });
+  if (hasNoAttempt(row) || firstAttempt !== undefined) {
+    const key = attemptKeys.attempt(endpoint, firstAttemptId(endpoint, event));
+    checks.push({ key, versionstamp: firstAttempt ?? null });
     checks.push({ key: attemptKeys.attemptsAt(endpoint, markOf(event)), versionstamp: mark });
   }
   return checks;

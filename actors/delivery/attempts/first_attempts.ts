@@ -85,6 +85,8 @@ export interface Firsts {
   ids: Map<EventKey, AttemptId>;
   /** Versions of the marks there are, by position. */
   marks: Map<string, string>;
+  /** Versions of the attempts that have a row of their own. */
+  ownRows: Map<EventKey, string>;
 }
 
 /** Those of these events. It nearly always finds nothing. */
@@ -94,11 +96,16 @@ export async function readFirsts(
   events: readonly EventKey[],
   read: typeof getAll = getAll,
 ): Promise<Firsts> {
-  const firsts: Firsts = { ids: new Map(), marks: new Map() };
+  const firsts: Firsts = { ids: new Map(), marks: new Map(), ownRows: new Map() };
   const alone = events.map((event) => firstAttemptId(endpoint, event));
   const marks = [...new Set(events.map(markOf))];
   const found = await read(kv, [...alone, ...marks].map((at) => attemptKeys.attemptsAt(endpoint, at)));
-  alone.forEach((id, i) => found[i]!.value === null || firsts.ids.set(events[i]!, id));
+  for (const [i, event] of events.entries()) {
+    const { versionstamp } = found[i]!;
+    if (versionstamp === null) continue;
+    firsts.ids.set(event, alone[i]!);
+    firsts.ownRows.set(event, versionstamp);
+  }
   for (const [i, mark] of marks.entries()) {
     const { versionstamp } = found[alone.length + i]!;
     if (versionstamp === null) continue;

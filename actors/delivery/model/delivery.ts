@@ -61,8 +61,10 @@ export interface StateRead {
   row: DeliveryState | null;
   /** Version of the state row. */
   versionstamp: string | null;
-  /** Version of the mark beside which a first attempt would be. It counts while `row` tells of no attempt. */
+  /** Version of the mark beside which a first attempt would be. It counts while no state row tells of an attempt. */
   mark: string | null;
+  /** Only where `row` is derived from a first attempt: the version of that attempt's own row, or null in a block. */
+  firstAttempt?: string | null;
   /** Version of the endpoint's `replays` row, read before the state. When it is there, checking it replaces checking the state row. */
   replays?: string | null;
 }

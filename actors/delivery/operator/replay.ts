@@ -28,7 +28,7 @@ import type { Matcher } from "../matching/matcher.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
 import { keysOfScope } from "../../../lib/store/events/event_index.ts";
 import { withoutDeletedTenants } from "../../../lib/store/events/deleted_tenants.ts";
-import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { loadEvents, readRows, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { type MemoryDeps, payloadsPerRead } from "../../../lib/memory.ts";
 import { hasNoAttempt, MAX_STATE_CHECKS, readStates, stateChecks } from "../attempts/delivery_state.ts";
 import { type FailureIndexDeps, stageWrites } from "../attempts/failure_index.ts";
@@ -209,7 +209,7 @@ async function queue(target: Target, batch: Queued[], d: ReplayDeps, extra: Writ
   };
   for (let tries = 0; tries < 12; tries++) {
     if (await (ordered && tries > 0 ? d.betweenRecords(commit) : commit())) return;
-    batch = await withState(target, batch.map(({ event }) => event), d);
+    batch = await withState(target, await stillStored(batch.map(({ event }) => event), d), d);
     // Other instances keep changing some of these lines: fewer are likelier to stay as they were read.
     if (ordered && tries > 0 && batch.length > 1) await queue(target, batch.splice(batch.length >> 1), d, []);
   }
@@ -218,6 +218,13 @@ async function queue(target: Target, batch: Queued[], d: ReplayDeps, extra: Writ
     "Cannot queue the replay now: its deliveries keep changing.",
     "Retry in a moment.",
   );
+}
+
+/** A failover may have lost events since they were selected. */
+async function stillStored(events: StoredEvent[], { kv }: ReplayDeps): Promise<StoredEvent[]> {
+  if (!kv.onFailover) return events;
+  const rows = await readRows(kv, events.map(({ key }) => key));
+  return events.filter(({ key }) => rows.has(key));
 }
 
 /** A new run of each delivery, with its Deliver jobs. Each needs up to `MAX_STATE_CHECKS` checks of the commit, and one for its line. */
