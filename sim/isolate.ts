@@ -71,7 +71,7 @@ export class Isolate {
     const { upgradeAt } = config;
     this.system = makeSystem({
       kv: this.port,
-      schema: upgradeAt === undefined ? undefined : upgradingSchema(() => clock.mono + skew >= upgradeAt),
+      schema: upgradeAt === undefined ? undefined : upgradingSchema(() => clock.mono + skew - upgradeAt, now),
       ports: {
         cpu: cpuGuard,
         now,

@@ -4,10 +4,13 @@ import { storeKeys } from "../lib/store/rows/store.ts";
 import type { Schema } from "../lib/store/schema.ts";
 
 /** For a store without a schema row. Each instance finds out for itself that the old rows have been converted. */
-export function upgradingSchema(isUpgraded: () => boolean): Schema {
+export function upgradingSchema(msSinceUpgrade: () => number, now: () => number): Schema {
   const schema = {
     get version(): number {
-      return isUpgraded() ? COMPACT_VERSION : COMPACT_VERSION - 1;
+      return msSinceUpgrade() >= 0 ? COMPACT_VERSION : COMPACT_VERSION - 1;
+    },
+    get raisedAt(): number {
+      return now() - msSinceUpgrade();
     },
     release: "simulated",
     jobsQueued: false as boolean,

@@ -167,6 +167,11 @@ export class Schema {
     return writableVersion(this.#row, this.d.now() - SETTLED_AFTER_MS);
   }
 
+  /** When the version last rose, Unix ms. Undefined: the store was created in it. */
+  get raisedAt(): number | undefined {
+    return this.#row.raised_at;
+  }
+
   /** Whether a store of format 8 has all its failures in the index: after the backfill, or since it was created. */
   get failuresIndexed(): boolean {
     return this.#row.failures_indexed ?? this.#row.raised_at === undefined;

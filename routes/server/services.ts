@@ -144,7 +144,7 @@ export interface Services {
   isDelivering: boolean;
   kv: Kv;
   /** Which forms of rows may be written. Undefined where no other release can run on the store. */
-  schema: Pick<Schema, "version" | "failuresIndexed"> | undefined;
+  schema: Pick<Schema, "version" | "failuresIndexed" | "raisedAt"> | undefined;
   committer: Committer;
   owners: Owners;
   /** Wakes background tasks ahead of their schedule, and tells how they are doing. */

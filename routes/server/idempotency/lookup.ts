@@ -16,7 +16,6 @@ import { allowsVersion, COMPACT_VERSION } from "../../../lib/store/formats.ts";
 import type { Key } from "../../../lib/store/key.ts";
 import { type Check, getAll } from "../../../lib/store/kv.ts";
 import { controlKeys, type IdempotencyRow, type RequestRow } from "../../../lib/store/rows/control.ts";
-import { storeKeys } from "../../../lib/store/rows/store.ts";
 import type { Services } from "../services.ts";
 import type { RequestKey } from "./request_key.ts";
 
@@ -46,9 +45,8 @@ export async function locationsOf(d: Services, id: RequestKey["id"]): Promise<Ke
   return await cache.get("any", () => mayHaveOldRows(d)) ? [compact, old] : [compact];
 }
 
-async function mayHaveOldRows({ kv, now }: Deps): Promise<boolean> {
-  const { value: schema } = await kv.get(storeKeys.schema());
-  if (now() < (schema?.raised_at ?? -Infinity) + SWITCH_MS) return true;
+async function mayHaveOldRows({ kv, now, schema }: Services): Promise<boolean> {
+  if (now() < (schema?.raisedAt ?? -Infinity) + SWITCH_MS) return true;
   for (const range of controlKeys.idempotencyOutsideDialects()) {
     if ((await Array.fromAsync(kv.list(range, { limit: 1 }))).length > 0) return true;
   }

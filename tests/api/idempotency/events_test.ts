@@ -5,7 +5,6 @@ import { type EventKey, type TenantId, ulidFrom } from "../../../lib/ids.ts";
 import { DAY_MS, IDEMPOTENCY_TTL_MS } from "../../../lib/limits.ts";
 import { decodePointer, encodePointer } from "../../../lib/store/events/event_pointer.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
-import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { type Answer, type Api, refused, withApi } from "../support.ts";
 
 const EVENT = { type: "order.paid", data: {} }, OF_ACME = { ...EVENT, tenant: "acme" };
@@ -150,9 +149,8 @@ test("idempotency: a stream of repeats fails one commit, and none of the new eve
 
 for (const formats of [[7, 7], [7, 8], [8, 7], [8, 8]] as const) {
   test(`U1: instances that write formats ${formats.join(" and ")} create one event for a key`, async ({ one, two, send, rows }) => {
-    await one.kv.set(storeKeys.schema(), { version: 8, raised_at: one.now });
     [one, two].forEach(({ services }, i) =>
-      services.schema = { version: formats[i]!, failuresIndexed: false }
+      services.schema = { version: formats[i]!, failuresIndexed: false, raisedAt: one.now }
     );
     await send(two, "before any old row");
     for (

@@ -362,4 +362,4 @@ Deno.test("in store format 7, endpoints that recover together share their passes
     await w.advance(SECOND_MS);
     assert.deepEqual(await jobs(w), []);
     assert.ok(passes >= 2 && passes <= 6, `${passes} passes`);
-  }, { jobShards: 1, schema: upgradingSchema(() => false) }));
+  }, { jobShards: 1, schema: upgradingSchema(() => -1, Date.now) }));

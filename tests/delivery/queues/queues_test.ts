@@ -138,7 +138,8 @@ Deno.test("J4: the sweep restores a lost wake-up within ten minutes", () =>
 
 Deno.test("U1: jobs keep their old keys in format 7, and then move in steps that survive a crash", () => {
   let isUpgraded = false;
-  const schema = upgradingSchema(() => isUpgraded), options = { schema, checksPerCommit: 20 };
+  const schema = upgradingSchema(() => isUpgraded ? 0 : -1, Date.now),
+    options = { schema, checksPerCommit: 20 };
   return world(async (w) => {
     const { system, partner, tenant, id, items } = await setUp(w, 100);
     await enqueue(system, id, items, w.now() + HOUR_MS);
