@@ -176,16 +176,45 @@ Deno.test("V1: the first event of a new tenant is accepted when a failover loses
     await post(0, "event", { tenant: "newcomer" });
   }));
 
-for (const count of [1, 4]) {
-  Deno.test(`D1: a replay queues nothing for ${count} delivered events that a failover loses after it selected them`, () =>
-    play(0, async ({ world, cart: { tenant }, post, after }) => {
-      const promote = world.stopReplication(), { deliveries } = world.isolates[1]!.system;
-      await post(0, "batch", ...Array(count).fill({ tenant }));
-      after(FAMILY.endpoint, promote); // The replay holds the ordered endpoint before it queues.
-      const endpoint = world.model.endpointAt(PROBE_HOST)!.now.id;
-      const replaying = deliveries.replay(endpoint, { keys: [...world.model.events.keys()] });
-      await world.clock.run(20 * SECOND_MS);
-      await replaying;
-      assert.equal(world.model.states.size, 0);
-    }));
+/** Lets the standby take over after the isolate's next read of the family. The read returns once the isolate has noticed. */
+function promoteAfterRead(world, isolate, family, promote) {
+  const { port } = world.isolates[isolate], { getMany } = port;
+  port.getMany = async (keys) => {
+    const rows = await getMany(keys);
+    if (keys[0][0] !== family) return rows;
+    port.getMany = getMany;
+    promote();
+    await pause(3 * SECOND_MS, world.clock);
+    return rows;
+  };
 }
+
+Deno.test("D1: a replay queues nothing for a delivered event that a failover loses after its selection", () =>
+  play(0, async ({ world, cart: { tenant }, post }) => {
+    const promote = world.stopReplication(), { deliveries } = world.isolates[1]!.system;
+    await post(0, "event", { tenant });
+    promoteAfterRead(world, 1, FAMILY.attempt, promote);
+    const endpoint = world.model.endpointAt(PROBE_HOST)!.now.id;
+    await Promise.all([
+      deliveries.replay(endpoint, { keys: [...world.model.events.keys()] }),
+      world.clock.run(20 * SECOND_MS),
+    ]);
+    assert.equal(world.model.states.size, 0);
+  }));
+
+Deno.test("V1: the repeat of a message that a failover loses during the lookup gets 503", () =>
+  play(0, async ({ world, cart: { tenant } }) => {
+    const promote = world.stopReplication(), body = { eventType: INGESTED_TYPE, payload: { n: 0 } };
+    const send = async () => {
+      const reply = world.isolates[0]!.ingress!.post({
+        path: `/api/v1/app/${tenant}/msg`,
+        body,
+        idempotencyKey: "k",
+      });
+      await world.clock.run(5 * SECOND_MS);
+      return (await reply).status;
+    };
+    assert.equal(await send(), 202);
+    promoteAfterRead(world, 0, FAMILY.event, promote);
+    assert.equal(await send(), 503);
+  }));

@@ -18,7 +18,7 @@ import type { Reply, Route } from "../table.ts";
 import { isClaimRow, type KeyState, lookUp } from "./lookup.ts";
 import type { RequestKey } from "./request_key.ts";
 import { storedReply } from "./responses.ts";
-import { type Claimed, hasLostCommit, readParts, rowFor, writeResponse } from "./rows.ts";
+import { changeLost, type Claimed, hasLostCommit, readParts, rowFor, writeResponse } from "./rows.ts";
 
 export type Begun = { kind: "run"; claim: Claimed } | { kind: "replay"; reply: Reply<number> };
 
@@ -142,13 +142,7 @@ export async function finish(deps: Deps, claim: Claimed, status: number, body: s
 async function refuseIfLost(deps: Deps, claim: Claimed): Promise<void> {
   if (!deps.kv.onFailover || !await hasLostCommit(deps.kv, claim)) return;
   await abandon(deps, { ...claim, ran: null }).catch(() => {}); // else its lease ends
-  throw new ApiError(
-    "unavailable",
-    "Cannot complete the request: the store lost its change in a failover.",
-    "Send the same request again, with the same Idempotency-Key.",
-    undefined,
-    { "retry-after": "1" },
-  );
+  throw changeLost();
 }
 
 /** Frees the key after a refusal, unless something was written all the same. */

@@ -4,6 +4,7 @@
  * harmless: first the chunks, then the key's row that points to them, and last the deletion of the parts.
  */
 import type { Tx } from "../../../actors/outbox/owner.ts";
+import { ApiError } from "../../../lib/errors.ts";
 import { IDEMPOTENCY_TTL_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import type { Key, KvKey } from "../../../lib/store/key.ts";
@@ -83,6 +84,16 @@ async function allHold(kv: Kv, checks: readonly Check[]): Promise<boolean> {
   return rows.every(({ versionstamp }, i) => versionstamp === checks[i]!.versionstamp);
 }
 
+/** For a request whose response would report rows that are gone. Its repeat runs as a new request. */
+export const changeLost = (): ApiError =>
+  new ApiError(
+    "unavailable",
+    "Cannot complete the request: the store no longer has its change, as after a failover.",
+    "Send the same request again, with the same Idempotency-Key.",
+    undefined,
+    { "retry-after": "1" },
+  );
+
 /** Whether a failover has lost a commit of the request. Its rows also change when a repeat stores the response. */
 export async function hasLostCommit(kv: Kv, claim: Claimed): Promise<boolean> {
   if (await allHold(kv, checksOf(claim))) return false;
@@ -145,5 +156,7 @@ export async function readResponse(
   { body, chunks = 0 }: NonNullable<IdempotencyRow["response"]>,
 ): Promise<string> {
   const keys = Array.from({ length: chunks }, (_, i) => controlKeys.idempotencyChunk(...id, i));
-  return body + (await getAll(kv, keys)).map(({ value }) => value ?? "").join("");
+  const texts = (await getAll(kv, keys)).map(({ value }) => value);
+  if (texts.includes(null)) throw changeLost();
+  return body + texts.join("");
 }

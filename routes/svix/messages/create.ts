@@ -2,12 +2,12 @@
 import { principalOf } from "../../../actors/accounts/principal.ts";
 import { acceptMessage } from "../../../actors/ingest/accept_message.ts";
 import { storedChannels } from "../../../lib/channels.ts";
-import { notFound } from "../../../lib/errors.ts";
 import type { EventKey } from "../../../lib/ids.ts";
 import type { JsonText } from "../../../lib/json.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import { givenIds } from "../../../lib/store/events/event_ids.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";
+import { changeLost } from "../../server/idempotency/rows.ts";
 import type { Services } from "../../server/services.ts";
 import type { Reply, Route } from "../../server/table.ts";
 import { applicationOrCreated } from "../applications/create.ts";
@@ -76,7 +76,7 @@ function checked(body: MessageIn, json: JsonText, { now }: Services, budget: Bud
 /** The first response, built again from its event. So no copy outlives a payload that was erased. */
 async function repeated({ kv }: Services, key: EventKey, withContent: boolean): Promise<Reply> {
   const event = await loadEvent(kv, key);
-  if (event === null) throw notFound("message"); // with its application
+  if (event === null) throw changeLost();
   const given = await givenIds(kv, [{ key, id: event.id, given: true }]);
   return { body: showMessage(event, given.get(key), withContent ? payloadOf(event) : undefined) };
 }
