@@ -1,6 +1,7 @@
 /** Opens a Deno KV file and runs transactions on it. The schema is that of denoland/denokv, `sqlite/backend.rs`. */
-import { existsSync } from "node:fs";
+import { existsSync, statfsSync } from "node:fs";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
+import { DISK_LOW_SHARE } from "../../../../lib/limits.ts";
 import { realClock } from "../../../../lib/runtime/ports.ts";
 import { IN_MEMORY } from "../protocol.ts";
 
@@ -11,7 +12,11 @@ const MAX_LOCK_PAUSE_MS = 10;
  * The log's size at which a commit copies it into the file, 32 MB. With SQLite's 1,000 pages, more than one event in a
  * hundred waits for that, and the pages of idempotency keys are copied again and again.
  */
-const CHECKPOINT_PAGES = 8_000;
+const MAX_CHECKPOINT_PAGES = 8_000;
+const MIN_CHECKPOINT_PAGES = 1_000;
+const PAGE_BYTES = 4_096;
+/** A growing log must not fill the part of a small disk that is reserved for the small tenants. */
+const MAX_LOG_SHARE = DISK_LOW_SHARE / 10;
 export const SQLITE_BUSY: number = 5;
 
 /** Deno KV's migrations. The table `migration_state` counts those that a file has had. */
@@ -40,7 +45,7 @@ export function connect(path: string, readOnly: boolean): DatabaseSync {
   if (path !== IN_MEMORY && !existsSync(path)) throw new Error("unable to open database file");
   const db = new DatabaseSync(path, { readOnly });
   try {
-    if (!readOnly) retryWhileLocked(() => prepareForWrites(db));
+    if (!readOnly) retryWhileLocked(() => prepareForWrites(db, path));
     return db;
   } catch (error) {
     db.close();
@@ -48,9 +53,20 @@ export function connect(path: string, readOnly: boolean): DatabaseSync {
   }
 }
 
-function prepareForWrites(db: DatabaseSync): void {
+function checkpointPages(path: string): number {
+  try {
+    const { bavail, bsize } = statfsSync(path);
+    const pages = Math.floor(MAX_LOG_SHARE * bavail * bsize / PAGE_BYTES);
+    return Math.max(MIN_CHECKPOINT_PAGES, Math.min(MAX_CHECKPOINT_PAGES, pages));
+  } catch {
+    // The store is in memory, or its file system does not report free space.
+    return MIN_CHECKPOINT_PAGES;
+  }
+}
+
+function prepareForWrites(db: DatabaseSync, path: string): void {
   db.exec("pragma journal_mode = wal; pragma synchronous = full; pragma secure_delete = on");
-  db.exec(`pragma wal_autocheckpoint = ${CHECKPOINT_PAGES}`);
+  db.exec(`pragma wal_autocheckpoint = ${checkpointPages(path)}`);
   // A file that is up to date opens while another process holds the write lock.
   if (migrationsOf(db) === MIGRATIONS.length) return;
   inTransaction(db, "begin immediate", () => {
