@@ -164,6 +164,10 @@ Deno.test("idempotency: an answer over a value's size is kept whole", () => {
     const again = await api.call("POST", `/v1/tenants/${lone}/big`, call);
     assert.equal(again.headers.get("idempotent-replayed"), "true");
     assert.ok(again.text === first.text);
+    // A failover can lose a chunk after the key's row was read.
+    const [chunk] = await Array.fromAsync(api.kv.list({ prefix: ["idem_chunk"] }));
+    await api.kv.atomic().delete(chunk!.key).commit();
+    refused(await api.call("POST", `/v1/tenants/${lone}/big`, call), 503, "unavailable");
   }, { extra: [big] })();
 });
 
