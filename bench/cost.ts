@@ -156,8 +156,10 @@ if (import.meta.main) {
   const events = Number(Deno.args[Deno.args.indexOf("--events") + 1] ?? 0) || 20_000;
   countStores();
   const { origin } = await startReceiver();
+  // An endpoint that always failed would count as dead, and be paced.
+  let requests = 0;
   const failing = createServer((request, response) => {
-    request.resume().on("end", () => response.writeHead(500).end());
+    request.resume().on("end", () => response.writeHead(requests++ % 2 === 0 ? 204 : 500).end());
   });
   await new Promise<void>((resolve) => failing.listen(0, "127.0.0.1", () => resolve()));
   const { port } = failing.address() as { port: number };
@@ -168,7 +170,7 @@ if (import.meta.main) {
       await measure("steady, 10/s", 100, origin, 1, steady(100, 10)),
       await measure("300 B", events, origin, 1, flood(events, small)),
       await measure("10 endpoints an event", events / 10, origin, 10, flood(events / 10)),
-      await measure("first attempt failed", 2_000, `http://127.0.0.1:${port}`, 1, flood(2_000)),
+      await measure("half of the attempts fail", 2_000, `http://127.0.0.1:${port}`, 1, flood(2_000)),
     ];
     console.log("per million attempts | " + rows.map(({ name }) => name).join(" | "));
     for (const column of ["commits", "mutations", "checks", "reads", "keys", "cpu", "bytes"] as const) {
