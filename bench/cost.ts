@@ -6,6 +6,7 @@
  */
 import { createServer } from "node:http";
 import process from "node:process";
+import { RECORD_LINGER_MS } from "../lib/limits.ts";
 import { denoHost } from "../runtimes/deno/host.ts";
 import { startReceiver, stopAll } from "./children.ts";
 import { EVENT_TYPE, sleep } from "./payload.ts";
@@ -77,6 +78,7 @@ async function measure(
   const world = await openWorld({
     file,
     origin,
+    recordLingerMs: RECORD_LINGER_MS,
     paths: Array.from({ length: endpoints }, (_, i) => `/hook/${i}`),
   });
   try {

@@ -40,6 +40,7 @@ export interface WorldOptions {
   inTurn?: boolean;
   /** False: appends leave due jobs, as on a platform that stops idle instances. Default true. */
   hotHandOff?: boolean;
+  recordLingerMs?: number;
   /** The endpoints keep the order of each owner. */
   ordered?: boolean | undefined;
   /** Added to the clock. */
@@ -115,6 +116,7 @@ export async function openWorld(options: WorldOptions): Promise<World> {
       jobShards: can.jobShards,
       doorbell: can.queue && options.shiftMs === undefined,
       hotHandOff: options.hotHandOff ?? true,
+      recordLingerMs: options.recordLingerMs ?? 0,
     },
     observer: {
       ...observer,
