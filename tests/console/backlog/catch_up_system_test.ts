@@ -36,7 +36,8 @@ inBrowser(
         type: "order.paid",
         data: { order_id: `ord_${order}` },
       })).event.id;
-    const backlog = async () => (await services.backlog.read()).endpoints.get(id) ?? NOTHING;
+    // The pages use the endpoint's own count. That of the whole service may lag behind them.
+    const backlog = async () => (await services.backlog.read(id)).endpoints.get(id) ?? NOTHING;
 
     served.answer.status = 502;
     const events = await Promise.all(Array.from({ length: EVENTS }, (_, order) => pay(order)));
