@@ -2562,7 +2562,7 @@ export type TransformationPutAnswer = {
   /** Null: hidden from this key. */
   key_name: string | null;
   created_at: string;
-  /** The code is saved, but is the ready one of another chat service than the endpoint's. */
+  /** The code is saved, but returns extra fields, or is the template of another chat service. */
   warnings?: Array<{
     path: string;
     message: string;
@@ -2587,6 +2587,8 @@ export type TransformationTryOutAnswer = {
     error: string | null;
     /** The first 50 lines that it wrote to `console`. */
     logs: Array<string>;
+    /** What the run ignored, such as extra fields of the result. */
+    warnings: Array<string>;
   }>;
 };
 

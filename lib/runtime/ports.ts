@@ -130,11 +130,21 @@ export interface CodeOrder {
   maxBytes: number;
   /** An earlier release stored the code, so what worked then must still work. */
   lenient?: boolean;
+  /** The code has failed once. Now no `toLocale…` method throws and `10.0` reads as `10`, as in release 0.4.0. */
+  fallback?: boolean;
+  /** The code is not run. `rest` describes the fields that its text returns. */
+  outline?: boolean;
   /** The endpoint has `body: "data"`, so the event as a body means its data. */
   bare?: boolean;
   /** Whether to return what the code writes to `console`. */
   logs?: boolean;
 }
+
+/**
+ * A field of what code returns: its name, its type, and its value if that is a string, else whether it is truthy.
+ * The type is `spread` for what came with another object's fields, and `unknown` where only a run can tell.
+ */
+export type ResultField = [name: string, type: string, value: string | boolean];
 
 export type CodeResult =
   /** All as JSON; `body` is empty when there is none. `rest` describes the other fields of what the code returned. */

@@ -6,6 +6,7 @@ import { requestFormat, requestFormatOf } from "../../actors/accounts/settings/r
 import { policyOfScope } from "../../actors/accounts/tenants/scope_policy.ts";
 import { filterWarnings } from "../../actors/accounts/subscriptions/filter_warnings.ts";
 import { typeWarnings } from "../../actors/accounts/subscriptions/type_warnings.ts";
+import { codeWarnings } from "../../actors/delivery/transform/check_code.ts";
 import { throttledUntil } from "../../actors/delivery/endpoints/throttle.ts";
 import { withPolicy } from "../../actors/delivery/model/endpoint_policy.ts";
 import type { Backlog } from "../../actors/delivery/operator/backlog.ts";
@@ -172,6 +173,7 @@ export async function warningsOf(
   const found = [
     ...urlWarnings(row),
     ...readyWarnings(row, firstCode, "transformation"),
+    ...await codeWarnings(services.sandbox, row, firstCode, "transformation.code"),
     ...await typeWarnings(services, row, budget),
     ...await filterWarnings(services, row, holds(key, "events:read"), budget),
     ...tlsWarningsOf(services, row).warnings ?? [],

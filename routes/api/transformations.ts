@@ -3,6 +3,7 @@ import * as z from "zod";
 import { isOfPortal } from "../../actors/accounts/portal.ts";
 import { readsAnswers, wider } from "../../actors/accounts/reach.ts";
 import { setTransformation, versionsOf } from "../../actors/accounts/transformations.ts";
+import { codeWarnings } from "../../actors/delivery/transform/check_code.ts";
 import type { Output } from "../../actors/delivery/transform/output.ts";
 import { outputOfAttempt } from "../../actors/delivery/transform/output_store.ts";
 import { READY, READY_NAMES } from "../../actors/delivery/transform/ready.ts";
@@ -109,6 +110,9 @@ const triedShown = z.object({
   logs: z.array(z.string()).meta({
     description: `The first ${MAX_CODE_LOG_LINES} lines that it wrote to \`console\`.`,
   }),
+  warnings: z.array(z.string()).meta({
+    description: "What the run ignored, such as extra fields of the result.",
+  }),
 });
 export type TriedShown = z.output<typeof triedShown>;
 
@@ -152,7 +156,8 @@ export const transformationRoutes: Route[] = [
     body: codeGiven,
     response: versionShown.extend({
       warnings: z.array(z.object({ path: z.string(), message: z.string() })).optional().meta({
-        description: "The code is saved, but is the ready one of another chat service than the endpoint's.",
+        description:
+          "The code is saved, but returns extra fields, or is the template of another chat service.",
       }),
     }),
     status: 200,
@@ -164,7 +169,11 @@ export const transformationRoutes: Route[] = [
         key,
       );
       if (!endpoint.paused_at) await services.deliveries.unpark(endpoint.id);
-      const warnings = readyWarnings(endpoint, made!.code, Object.keys(body)[0]!);
+      const field = Object.keys(body)[0]!;
+      const warnings = [
+        ...readyWarnings(endpoint, made!.code, field),
+        ...await codeWarnings(services.sandbox, endpoint, made!.code, field),
+      ];
       return { body: { ...showVersion(made!, key), ...warnings.length > 0 && { warnings } } };
     },
   }),
@@ -196,7 +205,7 @@ export const transformationRoutes: Route[] = [
     handler: async ({ endpoint, body, key, services }) => {
       demand(key, "events:read");
       const tried = await services.deliveries.tryOut(endpoint.id, await codeOf(services.kv, endpoint, body));
-      const results = tried.map(({ id, type, waiting, made, logs }): TriedShown => ({
+      const results = tried.map(({ id, type, waiting, made, logs, warnings }): TriedShown => ({
         event_id: id,
         event_type: type,
         waiting,
@@ -204,6 +213,7 @@ export const transformationRoutes: Route[] = [
         skipped: "skipped" in made,
         error: "error" in made ? made.error : null,
         logs,
+        warnings,
       }));
       return { body: { results } };
     },

@@ -70,9 +70,9 @@ Deno.test(
 );
 
 Deno.test(
-  "transformation: stored code keeps its extra field, also when saved again; changed code does not",
+  "transformation: stored code keeps its likely slip, also when saved again; changed code does not",
   scene(async ({ w, tenant, id, path, call, set, bodies }) => {
-    const code = returning("{ body: 1, note: 'x' }");
+    const code = returning("{ body: 1, header: {} }");
     await set(code);
     await w.store.set(transformationKeys.transformation(id, 1), {
       version: 1,
@@ -86,6 +86,6 @@ Deno.test(
     }
     await w.done(w.append(tenant));
     assert.deepEqual(bodies(), ["1", "1"]);
-    assert.match((await call("GET", path)).error, /unknown field "note"/);
+    assert.match((await call("GET", path)).error, /unknown field "header"/);
   }),
 );

@@ -7,6 +7,7 @@ import type { Sandbox } from "../../../lib/runtime/ports.ts";
 import { keysOfScope } from "../../../lib/store/events/event_index.ts";
 import { loadEvent, readRows } from "../../../lib/store/events/event_store.ts";
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
+import { cleanText } from "../../../lib/text.ts";
 import type { Target } from "../model/target.ts";
 import { receivable, type ReplayDeps } from "./replay.ts";
 import { HELLO } from "./test_delivery.ts";
@@ -24,6 +25,8 @@ export interface Tried {
   made: Made;
   /** What the code wrote to `console`. */
   logs: string[];
+  /** What the run ignored. */
+  warnings: string[];
 }
 
 const MAX_TRIED = 5, MAX_WAITING = 2;
@@ -42,8 +45,12 @@ export async function tryOut(
   if (target === null || target.row.deleted_at !== null) throw notFound("webhook");
   const endpoint = target.row, tried: Tried[] = [];
   const lenient = await isLenientCode(d.kv, id, code);
-  async function run(envelope: Uint8Array, rawType?: string): Promise<Pick<Tried, "made" | "logs">> {
+  async function run(
+    envelope: Uint8Array,
+    rawType?: string,
+  ): Promise<Pick<Tried, "made" | "logs" | "warnings">> {
     let logs: string[] = [];
+    const warnings: string[] = [];
     const made = await runCodeNow(d.sandbox, {
       endpoint,
       code,
@@ -51,9 +58,10 @@ export async function tryOut(
       rawType,
       lenient,
       onLogs: (lines) => logs = lines,
+      onWarnings: (found) => warnings.push(...found.map(cleanText)),
     });
     if ("refused" in made) throw ownCodeRefused(d.sandbox, "code");
-    return { made, logs };
+    return { made, logs, warnings };
   }
   const oldest = await receivable(target, (await eventsWaiting(d.kv, endpoint)).slice(0, MAX_WAITING), d);
   const wanted = new Set([...oldest.map(({ key }) => key), ...await newest(target, d)]);

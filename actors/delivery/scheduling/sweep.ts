@@ -11,7 +11,7 @@ import type { Directory } from "../endpoints/directory.ts";
 import { loadEvent, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { allParked } from "../../../lib/store/pending_jobs.ts";
 import { heldBy } from "../model/target.ts";
-import { waitsForCode, wasOnlyRefused } from "../transform/waiting_for_code.ts";
+import { hasStaleError, waitsForCode } from "../transform/waiting_for_code.ts";
 import { makeDue, type WaitingDeps } from "./make_due.ts";
 
 export interface SweepDeps extends WaitingDeps {
@@ -35,7 +35,7 @@ export async function sweep(d: SweepDeps): Promise<void> {
   await refanPlatformEvents(d);
   let refreshed: Promise<void> | null = null; // there is hardly ever anything parked
   /** By the first row of each endpoint. */
-  const wasRefused = new Map<EndpointId, boolean>();
+  const isStale = new Map<EndpointId, boolean>();
   const staying = new Set<EndpointId>();
   await makeDue([allParked(d.kv, staying)], d, async ({ endpoint, items }, parked) => {
     d.progress?.();
@@ -46,8 +46,8 @@ export async function sweep(d: SweepDeps): Promise<void> {
     const key = items[0]!.event;
     if (heldBy(target) === null) {
       if (!waitsForCode(parked, target.row)) return items;
-      if (!wasRefused.has(endpoint)) wasRefused.set(endpoint, await wasOnlyRefused(d, target.row, key));
-      if (wasRefused.get(endpoint)) return items;
+      if (!isStale.has(endpoint)) isStale.set(endpoint, await hasStaleError(d, target.row, key));
+      if (isStale.get(endpoint)) return items;
     }
     const isRecent = d.now() - ulidTime(key) < DAY_MS; // no retention is shorter: nothing to read
     if (!isRecent) {

@@ -1,8 +1,13 @@
-/** Whether code may be stored: it must load. */
-import { invalidRequest } from "../../../lib/errors.ts";
+/** Checks code that is being saved: it must load, and its extra fields get warnings. */
+import { type FieldError, invalidRequest } from "../../../lib/errors.ts";
 import type { Sandbox } from "../../../lib/runtime/ports.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { cleanText } from "../../../lib/text.ts";
+import { shareKeyOfEndpoint } from "../model/share_key.ts";
 import { type Run, runCodeNow } from "./output.ts";
 import { ownCodeRefused } from "./own_code.ts";
+import { READY } from "./ready.ts";
+import { fieldWarnings, readFields, slipOf } from "./result_fields.ts";
 
 /**
  * @param path of the request's field that holds the code
@@ -16,4 +21,22 @@ export async function checkCode(
   const loaded = await runCodeNow(sandbox, { ...run, envelope: null });
   if ("refused" in loaded) throw ownCodeRefused(sandbox, path);
   if ("error" in loaded) throw invalidRequest([{ path, message: `does not load: ${loaded.error}` }]);
+}
+
+/** Warnings about the fields that the code's text returns. The code is saved already, so a busy sandbox gives none. */
+export async function codeWarnings(
+  sandbox: Sandbox,
+  endpoint: EndpointRow,
+  code: string | null | undefined,
+  path: string,
+): Promise<FieldError[]> {
+  if (!code || Object.values(READY).some((ready) => ready.code === code)) return [];
+  const order = { code, event: null, maxBytes: 0, outline: true };
+  const result = await sandbox.run(order, shareKeyOfEndpoint(endpoint), "people");
+  const ignored = result.kind === "made" ? readFields(result.rest)?.ignored ?? [] : [];
+  const slips = ignored.flatMap((field) => slipOf(field) ?? []);
+  return [
+    ...slips.map((slip) => `${slip} Events may wait until the code is corrected.`),
+    ...fieldWarnings(ignored.filter((field) => slipOf(field) === null)),
+  ].map((message) => ({ path, message: cleanText(message) }));
 }

@@ -1,4 +1,4 @@
-/** Code that an earlier release stored keeps its rules (`result_fields.ts`) when it is saved again, gone back to or tried out. */
+/** Code that an earlier release stored keeps its rules (`output.ts`) when it is saved again, gone back to or tried out. */
 import type { EndpointId } from "../../../lib/ids.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { transformationKeys } from "../../../lib/store/rows/transformations.ts";

@@ -8,14 +8,15 @@ import {
   OUTPUT_LIMITS,
 } from "../../../lib/http/endpoint_headers.ts";
 import { MAX_CODE_ERROR_CHARS, MAX_ENVELOPE_BYTES, OUTPUT_MORE_BYTES } from "../../../lib/limits.ts";
-import type { CodeResult, Sandbox } from "../../../lib/runtime/ports.ts";
+import type { CodeOrder, CodeResult, Sandbox } from "../../../lib/runtime/ports.ts";
 import { quoteNumbers } from "../../../lib/runtime/sandbox/numbers/json_numbers.ts";
+import { usesLocaleMethods } from "../../../lib/runtime/sandbox/sandbox.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { cleanLine, cleanText } from "../../../lib/text.ts";
 import { shareKeyOfEndpoint } from "../model/share_key.ts";
 import { encodeBody, JSON_TYPE } from "./body.ts";
 import { refusedBy } from "./own_code.ts";
-import { readFields } from "./result_fields.ts";
+import { fieldWarnings, missingBody, readFields, slipOf } from "./result_fields.ts";
 
 /** What is sent in place of the envelope. */
 export interface Output {
@@ -39,10 +40,12 @@ export interface Run {
   envelope: Uint8Array | null;
   /** The event's `raw_type`. */
   rawType?: string | undefined;
-  /** An earlier release stored the code (`result_fields.ts`). */
+  /** A release before 0.7.0 stored the code. */
   lenient?: boolean;
   /** Gets what the code writes to `console`. Absent: that is dropped in the sandbox (P1). */
   onLogs?(lines: string[]): void;
+  /** Gets sentences about what the run ignored. They may repeat the event. */
+  onWarnings?(warnings: string[]): void;
 }
 
 /** @param line among the tenant's own, whose turn it takes @returns null when the sandbox had no time for it (D4) */
@@ -62,11 +65,20 @@ export async function runCode(
     bare: endpoint.body === "data",
     logs: onLogs !== undefined,
   };
-  const result = await sandbox.run(order, shareKeyOfEndpoint(endpoint), line);
+  let result = await sandbox.run(order, shareKeyOfEndpoint(endpoint), line);
+  // A second run, and not lax rules in the first, since code may catch the error of a locale to choose another.
+  if (mayNeedFallback(order, result)) {
+    const second = await sandbox.run({ ...order, fallback: true }, shareKeyOfEndpoint(endpoint), line);
+    if (second.kind === "busy") return null;
+    if (second.kind === "made" && result.kind === "failed") {
+      run.onWarnings?.([`The code works only with fallback formats. ${result.error}`]);
+    }
+    if (second.kind === "made" || second.kind === "failed") result = second;
+  }
   if (result.kind === "busy") return null;
   if (result.kind === "refused") return refusedBy(sandbox);
   onLogs?.((result.logs ?? []).map(cleanText));
-  const made = result.kind === "failed" ? result : judged(result, run, maxBytes);
+  const made = result.kind === "failed" ? result : judged(result, run, order);
   return "error" in made ? { error: cleanLine(made.error, 2 * MAX_CODE_ERROR_CHARS) } : made;
 }
 
@@ -84,20 +96,33 @@ export async function runCodeNow(sandbox: Sandbox, run: Run): Promise<Made> {
   );
 }
 
+/** A number that JavaScript would print in another way, such as `10.0` or `1e3`. */
+const RESPELT_NUMBER = /(\.\d{0,30}0|\de[+-]?\d{1,3})[\s,\]}]/i;
+
+/** Whether the code threw or gave no body, possibly for a reason that release 0.4.0 did not have. */
+function mayNeedFallback({ code, event }: CodeOrder, result: CodeResult): boolean {
+  const hasFailed = result.kind === "failed"
+    ? /^\w*Error: /.test(result.error)
+    : result.kind === "made" && result.body === "" && !readFields(result.rest)?.cancel;
+  return hasFailed && (usesLocaleMethods(code) || RESPELT_NUMBER.test(event ?? ""));
+}
+
 function judged(
   result: CodeResult & { kind: "made" },
-  { endpoint, envelope, rawType, lenient = false }: Run,
-  maxBytes: number,
+  { endpoint, envelope, rawType, lenient = false, onWarnings }: Run,
+  { event, maxBytes }: CodeOrder,
 ): Made {
-  const fields = readFields(result.rest ?? '{"fields":[]}', endpoint.url, lenient);
-  if ("error" in fields) return fields;
+  const fields = readFields(result.rest);
+  if (fields === null) return { error: "The function must return a plain object." };
   if (fields.cancel) return { skipped: true };
-  if (result.body === "") {
-    return {
-      error: "The function must return { body } or { cancel: true }. " +
-        "Its body is undefined; the event's payload is event.data.",
-    };
+  // A name that the event has was probably copied from there, and is no slip.
+  const isInEvent = (name: string): boolean => event?.includes(JSON.stringify(name)) ?? false;
+  for (const field of fields.ignored) {
+    const error = slipOf(field), [name] = field;
+    if (error !== null && (name === "cancel" || !lenient && !isInEvent(name))) return { error };
   }
+  if (result.body === "") return { error: missingBody(fields.ignored) };
+  onWarnings?.(fieldWarnings(fields.ignored));
 
   if (!result.headers.startsWith("{")) {
     return { error: "The headers must be an object whose values are strings." };
@@ -123,8 +148,9 @@ function judged(
   let encoded = isAsProduced
     ? { body: bareBody(envelope.slice(), rawType), contentType: named[0] ?? rawType ?? JSON_TYPE }
     : encodeBody(result.body, named[0] ?? null, fields.encoding);
-  // In an earlier release's code, a `contentType` that does not fit is just another extra field.
-  if ("error" in encoded && lenient && types.length === 0) {
+  // In an earlier release's code, or copied from the event, a `contentType` that does not fit is just another extra field.
+  if ("error" in encoded && types.length === 0 && (lenient || isInEvent("contentType"))) {
+    onWarnings?.([`The result's "contentType" is ignored. ${encoded.error}`]);
     encoded = encodeBody(result.body, null, fields.encoding);
   }
   if ("error" in encoded) return encoded;

@@ -5,7 +5,7 @@
  *   ["output", "ten_1", "01K6…E", "whk_1", 3, 0]       bytes
  *   ["output", "ten_1", "01K6…E", "whk_1", "sent"]     { version: 3, since: 1 }
  *
- * No row is ever changed (O3), except the error of a host that refused the code. They are content, and lie under their event. They are written under a check of the event's row, and
+ * No row is ever changed (O3), except an error that no longer holds (`runsAfterAll`). They are content, and lie under their event. They are written under a check of the event's row, and
  * deleted after its payload is gone. So none is left behind, and none is missing while the event can be sent.
  */
 import { Buffer } from "node:buffer";
@@ -15,6 +15,7 @@ import { type KvKey, within } from "../../../lib/store/key.ts";
 import { getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import {
+  CODE_RULES_VERSION,
   type OutputRef,
   type OutputSent,
   transformationKeys,
@@ -24,7 +25,8 @@ import type { Made, Output } from "./output.ts";
 export function outputWrites(ref: OutputRef, sent: OutputSent, made: Made): Write[] {
   const key = transformationKeys.output(ref, sent.version);
   // An error or a skip is no output: it holds for its version, and another version may make one.
-  if (!("body" in made)) return [setRow(key, made)];
+  if ("error" in made) return [setRow(key, { ...made, rules: CODE_RULES_VERSION })];
+  if ("skipped" in made) return [setRow(key, made)];
   const { headers, body } = made, chunks = Math.ceil(body.length / MAX_CHUNK_BYTES);
   const parts = Array.from({ length: chunks }, (_, i): Write => {
     const value = body.slice(i * MAX_CHUNK_BYTES, (i + 1) * MAX_CHUNK_BYTES);

@@ -1,13 +1,14 @@
 /**
  * The fields of what code returns, beside `body` and `headers`. Pure.
  *
- * Code that an earlier release stored is lenient: a field that changed nothing then is still ignored. A field that asks for
- * something that is not done, such as another `url`, is an error for all code.
+ * An extra field is ignored with a warning, because release 0.4.0 delivered such results. The exception is a likely slip
+ * whose effect cannot be undone: ignoring `skip` would disclose an event, and an output without its `header` is final (O3).
  */
 import * as z from "zod";
 import { misspells } from "../../../lib/nearest.ts";
+import type { ResultField } from "../../../lib/runtime/ports.ts";
 
-/** As `lib/runtime/sandbox/guest/caller.js` writes it: name, type, and the value if a string, else whether it is truthy. */
+/** As `lib/runtime/sandbox/guest/caller.js` writes it. */
 const restSchema = z.object({
   fields: z.array(z.tuple([z.string(), z.string(), z.union([z.string(), z.boolean()])])),
   encoding: z.enum(["form", "bytes"]).optional(),
@@ -21,70 +22,88 @@ export interface ResultFields {
   encoding: "form" | "bytes" | undefined;
   /** The endpoint has `body: "data"`, and the body is the event's data as the code got it. */
   unchanged: boolean;
+  ignored: ResultField[];
 }
 
 const FIELDS = ["body", "headers", "contentType", "cancel"];
 const ENVELOPE_FIELDS = ["id", "type", "data"];
-/** Any other value, such as a payment's `method`, was never meant for the request. */
-const OTHER_METHOD = /^(GET|PUT|PATCH|DELETE|HEAD|OPTIONS)$/i;
 /** What other products call them. */
 const SYNONYMS: Record<string, RegExp> = {
   body: /^(payload|data|json|form)$/,
   cancel: /^(skip|skipped|drop|ignore|cancell?ed)$/,
 };
+const FIXED: ReadonlyMap<string, string> = new Map([
+  ["method", "Every request is a POST."],
+  ["url", "Every request goes to the endpoint's URL."],
+  ["contentType", 'It must be a media type, such as "text/plain".'],
+]);
 
-/** @param url the endpoint's */
-export function readFields(json: string, url: string, lenient: boolean): ResultFields | { error: string } {
-  const rest = parseRest(json);
-  if (rest === null) return { error: "The function must return a plain object." };
-  if (!lenient && ENVELOPE_FIELDS.every((field) => rest.fields.some(([name]) => name === field))) {
-    return {
-      error: "The function returns the event itself. Return { body: event } to send all of it, " +
-        "or { body: event.data } for its payload.",
-    };
+/** Null: the code has changed the built-in prototypes. */
+export function readFields(json = '{"fields":[]}'): ResultFields | null {
+  let rest: z.infer<typeof restSchema>;
+  try {
+    rest = restSchema.parse(JSON.parse(json));
+  } catch {
+    return null;
   }
   const { encoding, unchanged = false } = rest;
-  const result: ResultFields = { cancel: false, contentType: null, encoding, unchanged };
-  for (const [name, type, value] of rest.fields) {
-    const isEmpty = type === "null" || lenient && !value;
-    if (name === "cancel") {
-      if (type === "boolean") result.cancel = value === true;
-      else if (!isEmpty) return { error: `"cancel" must be true or false, not ${withArticle(type)}.` };
-    } else if (name === "contentType") {
-      if (typeof value === "string") result.contentType = value;
-      else if (!isEmpty && !lenient) {
-        return { error: `"contentType" must be a string, not ${withArticle(type)}.` };
-      }
-    } else if (name === "method") {
-      if (lenient ? !OTHER_METHOD.test(String(value)) : String(value).toUpperCase() === "POST") continue;
-      return { error: 'The code cannot set "method": every request is a POST. Remove the field.' };
-    } else if (name === "url") {
-      if (lenient && (isEmpty || URL.parse(String(value))?.href === URL.parse(url)?.href)) continue;
-      return {
-        error: 'The code cannot set "url". Remove the field, and change the endpoint\'s URL instead.',
-      };
-    } else if (!lenient) return { error: unknownField(name) };
+  const result: ResultFields = { cancel: false, contentType: null, encoding, unchanged, ignored: [] };
+  for (const field of rest.fields) {
+    const [name, type, value] = field;
+    if (FIELDS.includes(name) && (!value || type === "unknown")) continue;
+    if (name === "cancel" && type === "boolean") result.cancel = true;
+    else if (name === "contentType" && String(value).includes("/")) result.contentType = String(value);
+    else if (name !== "method" || String(value).toUpperCase() !== "POST") result.ignored.push(field);
   }
   return result;
 }
 
-function parseRest(json: string): z.infer<typeof restSchema> | null {
-  try {
-    return restSchema.parse(JSON.parse(json));
-  } catch {
-    return null; // the code has changed the built-in prototypes
+/** The error for an ignored field that seems meant to skip the event or to set headers. Null: the field is harmless. */
+export function slipOf([name, type, value]: ResultField): string | null {
+  if (!value || type === "spread") return null;
+  if (name === "cancel") {
+    return `"cancel" must be true or false, not ${type === "object" ? "an" : "a"} ${type}.`;
   }
+  const meant = meantBy(name);
+  const isSlip = meant === "cancel" && type === "boolean" || meant === "headers" && type === "object";
+  return isSlip ? unknownField(name, meant) : null;
 }
 
-const withArticle = (type: string): string => `${type === "object" ? "an" : "a"} ${type}`;
+/** The error for a result that has no body. */
+export function missingBody(ignored: readonly ResultField[]): string {
+  const names = ignored.map(([name]) => name);
+  if (ENVELOPE_FIELDS.every((field) => names.includes(field))) {
+    return "The function returns the event itself. Return { body: event } to send all of it, " +
+      "or { body: event.data } for its payload.";
+  }
+  const misnamed = names.find((name) => ["body", "cancel"].includes(meantBy(name) ?? ""));
+  return misnamed !== undefined
+    ? unknownField(misnamed, meantBy(misnamed)!)
+    : "The function must return { body } or { cancel: true }. Its body is undefined; the event's payload is event.data.";
+}
 
-function unknownField(name: string): string {
+/** Sentences about ignored fields. Those without advice of their own share one. */
+export function fieldWarnings(ignored: readonly ResultField[]): string[] {
+  const warnings: string[] = [], plain: string[] = [];
+  for (const [name, type] of ignored) {
+    const meant = meantBy(name);
+    if (type === "spread") plain.push(FIELDS.includes(name) ? `"${name}"` : `the other fields of ${name}`);
+    else if (FIXED.has(name)) warnings.push(`The result's "${name}" is ignored. ${FIXED.get(name)}`);
+    else if (meant === undefined || meant === "body") plain.push(`"${name}"`);
+    else warnings.push(unknownField(name, meant));
+  }
+  if (plain.length === 0) return warnings;
+  return [
+    ...warnings,
+    `Only body, headers, contentType and cancel have an effect. The service ignores ${plain.join(", ")}.`,
+  ];
+}
+
+function meantBy(name: string): string | undefined {
+  if (FIELDS.includes(name)) return undefined;
   const plain = name.toLowerCase().replace(/[-_]/g, "");
-  const meant = FIELDS.find((field) =>
-    misspells(plain, [field.toLowerCase()]) || SYNONYMS[field]?.test(plain)
-  );
-  const hint = meant === undefined
-    ? "The function must return { body }, and may add headers, contentType and cancel."
-    : `Did you mean "${meant}"?`;
-  return `The result has an unknown field "${name}". ${hint}`;
+  return FIELDS.find((field) => misspells(plain, [field.toLowerCase()]) || SYNONYMS[field]?.test(plain));
 }
+
+const unknownField = (name: string, meant: string): string =>
+  `The result has an unknown field "${name}". Did you mean "${meant}"?`;

@@ -4,7 +4,7 @@
  *   ["parked", "whk_1", "01K6…E01K6…J", 3]   { kind: "deliver", items: [{ event: "01K6…E", attempt: 1, … }], … }
  *
  * So they are counted (T1), cancelled and ended with their replay window as all that is parked. They go on with the next version,
- * or when the store moves from a host that refused the code to one that runs it.
+ * after an upgrade that relaxes the rules, or when the store moves from a host that refused the code to one that runs it.
  */
 import type { EventKey } from "../../../lib/ids.ts";
 import type { Sandbox } from "../../../lib/runtime/ports.ts";
@@ -14,6 +14,7 @@ import type { Kv } from "../../../lib/store/kv.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import {
+  CODE_RULES_VERSION,
   codeVersionOf,
   type OutputRow,
   transformationKeys,
@@ -25,12 +26,13 @@ export const failedVersionOf = (parked: KvKey): number | undefined => parked[3] 
 export const waitsForCode = (parked: KvKey, endpoint: EndpointRow): boolean =>
   failedVersionOf(parked) === codeVersionOf(endpoint);
 
-/** Whether the row tells of another host's refusal of the code, which this sandbox does not share. */
+/** Whether the row is an error that may not hold here: another host's refusal, or the verdict of earlier rules. */
 export const runsAfterAll = (sandbox: Sandbox, row: OutputRow | null): boolean =>
-  sandbox.whyNoOwnCode === undefined && row !== null && "refused" in row;
+  sandbox.whyNoOwnCode === undefined && row !== null && "error" in row &&
+  ("refused" in row || (row.rules ?? 0) < CODE_RULES_VERSION);
 
 /** The same of an event that waits for the endpoint's code. */
-export async function wasOnlyRefused(
+export async function hasStaleError(
   d: { kv: Kv; sandbox: Sandbox },
   endpoint: EndpointRow,
   event: EventKey,

@@ -20,7 +20,7 @@ import { type CodeOrder, type CodeResult, realClock } from "../ports.ts";
 import { Guest } from "./guest.ts";
 import { adviceFor } from "./host/advice.ts";
 import { inUtc } from "./host/utc.ts";
-import { type Ran, ranTooLong } from "./sandbox.ts";
+import { type Ran, ranTooLong, usesLocaleMethods } from "./sandbox.ts";
 
 const PAGE_BYTES = 65_536;
 /** The build of QuickJS starts with no less. */
@@ -108,7 +108,9 @@ function run(
 ): CodeResult {
   const tooLong = ranTooLong(time);
   // Locales and long numbers now cost calls of the host, which must not stop code that an earlier release ran in time.
-  const allowedMs = order.lenient ? time.clockMs * LENIENT_SHARE : time.processorMs;
+  const allowedMs = order.lenient || usesLocaleMethods(order.code)
+    ? time.clockMs * LENIENT_SHARE
+    : time.processorMs;
   let ended = false, ownMs = 0;
   try {
     const work = () =>

@@ -14,6 +14,7 @@ import { type HostCalls, makeHostCalls } from "./host/host_calls.ts";
 import { INTL_METHODS } from "./host/intl.ts";
 import { EventNumbers } from "./numbers/event_numbers.ts";
 import { instrument, type Instrumented } from "./numbers/instrument.ts";
+import { outlineOf } from "./outline.ts";
 
 const STACK_BYTES = 128 * 1_024;
 /** Promise jobs between two looks at the result and the time. */
@@ -65,12 +66,16 @@ export class Guest {
    * @returns the text that `guest/caller.js` describes, with the event's digits restored
    */
   run(
-    { code, event, maxBytes, lenient = false, bare = false, logs = false }: CodeOrder,
+    { code, event, maxBytes, lenient = false, fallback = false, bare = false, logs = false, outline }:
+      CodeOrder,
     isOver: () => boolean,
     prepared = (): unknown => null,
   ): string {
     this.#host = makeHostCalls(null);
-    const context = this.#context, digits = event === null ? null : EventNumbers.of(event, code, lenient);
+    if (outline) return `{}\n${JSON.stringify({ fields: outlineOf(code) })}\nnull`;
+    const context = this.#context;
+    const digits = event === null ? null : EventNumbers.of(event, code, lenient || fallback);
+    const unnamed = ["cancel", "contentType"].filter((name) => !code.includes(name));
     if (digits !== null) {
       const marksOperators = digits.long.hasMoved || !digits.long.isEmpty && USES_BIGINT.test(code);
       const key = `${+marksOperators}${code}`;
@@ -84,7 +89,9 @@ export class Guest {
     const call = (name: string, ...args: QuickJSHandle[]) => context.callMethod(this.#caller, name, args);
     let step = call(
       "prepare",
-      context.newString(JSON.stringify({ maxBytes, lenient, bare, logs, spelled: digits?.values })),
+      context.newString(
+        JSON.stringify({ maxBytes, lenient, fallback, bare, logs, unnamed, spelled: digits?.values }),
+      ),
     );
     if (!step.error) step = context.evalCode(code, "code.js", { type: "module" });
     if (!step.error) {

@@ -1,7 +1,7 @@
 /** The syntax tree of a transformation's code. Some code takes the parser minutes, so it runs only under a run's deadline (L1). */
 import { type AnyNode, parse } from "acorn";
 
-function childrenOf(node: AnyNode): AnyNode[] {
+export function childrenOf(node: AnyNode): AnyNode[] {
   const children: AnyNode[] = [];
   for (const value of Object.values(node)) {
     if (Array.isArray(value)) children.push(...value.filter((item) => item !== null));

@@ -12,7 +12,7 @@ export const transformationRow = z.object({
   code: z.string().nullable(),
   by: keyRow.pick({ id: true, name: true, level: true }).nullable(),
   created_at: ms,
-  /** An unknown field in its result is an error. Absent: the code is from before release 0.7.0. */
+  /** The code keeps the spelling of numbers, and a likely slip in its result is an error. Absent: the code is from before release 0.7.0. */
   strict: z.literal(true).optional(),
 });
 export type TransformationRow = z.infer<typeof transformationRow>;
@@ -21,11 +21,14 @@ export type TransformationRow = z.infer<typeof transformationRow>;
 export const codeVersionOf = ({ transformation }: EndpointRow): number | null =>
   transformation?.removed_at === null ? transformation.version : null;
 
+/** Stored with an error as `rules`. Raise it when code that failed may now work: the events that wait are then run again. */
+export const CODE_RULES_VERSION = 1;
+
 /** What a version made of an event (`actors/delivery/transform/output_store.ts`). Its body is in the rows below it. */
 export const outputRow = z.union([
   z.object({ headers: z.record(z.string(), z.string()), chunks: z.int().nonnegative() }),
   /** `refused`: by a host that runs only the built-in templates. Another host runs the code after all. */
-  z.object({ error: z.string(), refused: z.literal(true).optional() }),
+  z.object({ error: z.string(), refused: z.literal(true).optional(), rules: z.int().optional() }),
   /** From store version 5 on, as is a `content-type` among the headers. */
   z.object({ skipped: z.literal(true) }),
 ]);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import process from "node:process";
 import { test } from "node:test";
 import fc from "fast-check";
-import { checkBodies } from "./table.ts";
+import { checkBodies, type Row } from "./table.ts";
 
 const DATA = '{"at":"2026-07-01T22:30:00Z","amount":1234.5,"id":1234567890123456789}';
 
@@ -74,9 +74,26 @@ test("code: an earlier release's code may pass no locale as null, or write one w
     "1,234.5 1,234.5 1.234,5",
   ]], true));
 
-test("L1: a locale call that cannot be honoured, or is too large, throws", () =>
+const checkCaught = (rows: Row[]) =>
+  checkBodies(
+    DATA,
+    rows.map(([call, error]) => [`(() => { try { ${call} } catch (e) { return String(e) } })()`, error]),
+  );
+
+test("code: a locale method whose error is not caught falls back, and Intl does not", () =>
   checkBodies(DATA, [
-    ["d.amount.toLocaleString('xx')", /RangeError: The locale "xx" is not supported\. \(line 1\)/],
+    ["d.amount.toLocaleString('de_DE')", "1.234,5"],
+    ["d.amount.toLocaleString('xx', { minimumFractionDigits: 2 })", "1,234.50"],
+    ["d.amount.toLocaleString('de', { style: 'currency' })", "1.234,5"],
+    ["d.amount.toLocaleString('xx', { style: 'currency' })", "1234.5"],
+    ["'a'.localeCompare('B', 'xx')", "-1"],
+    ["'a'.repeat(5000).toLocaleUpperCase('tr').slice(-2)", "AA"],
+    ["new Intl.NumberFormat('xx').format(1).toLocaleUpperCase()", /"xx" is not supported\. \(line 1\)/],
+  ]));
+
+test("L1: a locale call that cannot be honoured, or is too large, throws", () =>
+  checkCaught([
+    ["d.amount.toLocaleString('xx')", /RangeError: The locale "xx" is not supported\./],
     ["'a'.localeCompare('b', 'de_DE')", /"de_DE" is not a locale/],
     ["new Date().toLocaleString('en', { timeZone: 'Mars/Base' })", /RangeError.*Mars\/Base/],
     ["new Date().toLocaleString('en', { timezone: 'Asia/Tokyo' })", /Did you mean "timeZone"/],

@@ -8,7 +8,7 @@ import { check, checkBodies } from "./table.ts";
 
 const FORM = "application/x-www-form-urlencoded";
 
-test("code: a field does what it says, or is an error that names it", () =>
+test("code: a field does what it says, and a likely slip is an error that names it", () =>
   check("{}", [
     ["{ cancel: true }", "skipped"],
     ["{ body: 1, cancel: true }", "skipped"],
@@ -17,16 +17,15 @@ test("code: a field does what it says, or is an error that names it", () =>
     ["{ cancel: false }", /must return \{ body \}/],
     ["null", /must return \{ body \}/],
     ["{ body: 1, cancel: 'yes' }", /"cancel" must be true or false, not a string/],
-    ["{ body: 1, cancel: 0 }", /"cancel" must be true or false, not a number/],
-    ["{ body: 1, url: 'https://example.com/in' }", /cannot set "url"/],
-    ["{ body: 1, method: 'PUT' }", /cannot set "method"/],
+    ["{ body: 1, cancel: 1 }", /"cancel" must be true or false, not a number/],
     ["{ body: 1, method: 'POST' }", "1"],
     ["{ body: 1, header: {} }", /"header". Did you mean "headers"/],
-    ["{ body: 1, content_type: 'a/b' }", /"content_type". Did you mean "contentType"/],
+    ["{ body: 1, skip: true }", /"skip". Did you mean "cancel"/],
     ["{ payload: 1 }", /"payload". Did you mean "body"/],
-    ["{ cancel: true, note: 1 }", /unknown field "note"/],
+    ["{ cancel: true, note: 1 }", "skipped"],
     ["{ body: { a: Promise.resolve() } }", /holds a promise/],
-    ["{ body: 1, headers: new Map([['a', 'b']]) }", /holds a Map/],
+    ["{ body: [new Set([1]), new Map([['a', 2]])] }", '[[1],{"a":2}]'],
+    ["{ body: new Map([[{}, 1], [{}, 2]]) }", /a Map whose keys are equal as text/],
   ]));
 
 test("code: what an earlier release stored and ran rightly still runs; what it ran wrongly does not", async () => {
@@ -37,8 +36,7 @@ test("code: what an earlier release stored and ran rightly still runs; what it r
     ["{ body: { 2: 'two' }[String(d.n)] }", "two"],
     ["{ body: 1, cancel: true }", "skipped"],
     ["{ body: 1, cancel: 'yes' }", /"cancel" must be/],
-    ["{ body: 1, url: 'https://example.com/other' }", /cannot set "url"/],
-    ["{ body: 1, method: 'PUT' }", /cannot set "method"/],
+    ["{ body: 1, skip: true, header: {} }", "1"],
   ], true);
 });
 
@@ -59,7 +57,6 @@ test("code: content types and forms", () =>
     ["{ body: {}, contentType: 'text/xml' }", /must be a string/],
     ["{ body: '', contentType: 'text/plain; charset=latin1' }", /another charset/],
     ["{ body: '', contentType: 'text/plain;\\r\\nhost: a' }", /must be a media type/],
-    ["{ body: '', contentType: 5 }", /"contentType" must be a string/],
     ["{ body: '', contentType: 'a/b', headers: { 'content-type': 'a/c' } }", /given twice/],
   ]));
 

@@ -16,4 +16,6 @@ test("code: an earlier release's code has more time, for its locale calls have b
     [looks, tookMs] = [0, ms];
     assert.equal((await run({ ...order, lenient })).result.kind, kind);
   }
+  [looks, tookMs] = [0, 500];
+  assert.equal((await run({ ...order, code: `${order.code} (1).toLocaleString();` })).result.kind, "made");
 });

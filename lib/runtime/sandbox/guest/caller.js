@@ -27,17 +27,23 @@ export default function install(shared, { maxErrorChars }) {
   }
 
   /** JSON would silently write these as `{}`. */
-  function refuseEmptyJson() {
-    const refuse = ({ prototype }, message) =>
-      define(prototype, {
-        toJSON: prototype.toJSON ?? (() => {
-          throw new TypeError(`The result holds ${message}.`);
-        }),
-      });
-    refuse(Promise, "a promise. Await it");
-    refuse(Map, "a Map. Use Object.fromEntries");
-    refuse(Set, "a Set. Spread it into an array");
-    refuse(shared.URLSearchParams, "a URLSearchParams that is not the body. Use its toString()");
+  function defineMissingJson() {
+    const supply = ({ prototype }, toJSON) => define(prototype, { toJSON: prototype.toJSON ?? toJSON });
+    const refuse = (message) => {
+      throw new TypeError(`The result holds ${message}.`);
+    };
+    supply(Promise, () => refuse("a promise. Await it"));
+    supply(
+      shared.URLSearchParams,
+      () => refuse("a URLSearchParams that is not the body. Use its toString()"),
+    );
+    supply(Set, function () {
+      return [...this];
+    });
+    supply(Map, function () {
+      const object = Object.fromEntries(this);
+      return Object.keys(object).length === this.size ? object : refuse("a Map whose keys are equal as text");
+    });
   }
 
   /** The type of each field, and its value if that is a string or a boolean. */
@@ -52,18 +58,24 @@ export default function install(shared, { maxErrorChars }) {
     );
   }
 
+  const isInstruction = (name, value) =>
+    name === "cancel" || name === "contentType" || name === "method" && /^POST$/i.test(value);
+
   /** Whether `json` is the data of the event's text. Compact data needs no second parse. */
   const isDataOf = (event, json) =>
     event.endsWith(`,"data":${json}}`) || json === stringify(parse(event).data);
 
   /** @param given what the code got: `event`, parsed */
-  function describe(made, { maxBytes, lenient, bare }, event, given) {
+  function describe(made, { maxBytes, lenient, bare, unnamed = [] }, event, given) {
     if (typeof made !== "object" || made === null) {
       return "!The function must return { body } or { cancel: true }.";
     }
     const fields = fieldsOf(made);
-    if (made.cancel === true) return `{}\n${stringify({ fields })}\n`;
-    if (!lenient) refuseEmptyJson();
+    // In `{ ...event.data, body }` a `cancel` is one of the payload's fields, and no instruction.
+    const spread = fields.some(([name, , value]) => !isInstruction(name, value)) ? unnamed : [];
+    for (const field of fields) if (spread.includes(field[0])) [field[1], field[2]] = ["spread", true];
+    if (made.cancel === true && !spread.includes("cancel")) return `{}\n${stringify({ fields })}\n`;
+    if (!lenient) defineMissingJson();
     let { body } = made, encoding;
     if (bare && body === given) body = given.data;
     if (body instanceof shared.URLSearchParams) [body, encoding] = [body.toString(), "form"];

@@ -2,6 +2,7 @@
 import { isOfPortal } from "../../../../actors/accounts/portal.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { HelpLink } from "../../help/links.tsx";
+import { codeWarnings } from "../../../../actors/delivery/transform/check_code.ts";
 import { READY, READY_NAMES } from "../../../../actors/delivery/transform/ready.ts";
 import { ApiError, type FieldError } from "../../../../lib/errors.ts";
 import { MAX_CODE_CHARS } from "../../../../lib/limits.ts";
@@ -60,6 +61,8 @@ export async function transformationPage(c: ConsoleContext, draft: Draft = {}): 
   const { whyNoOwnCode } = c.services.sandbox;
   const code = draft.code ?? chosen(c, shown) ?? inUse ?? (whyNoOwnCode === undefined ? FIRST_CODE : ""),
     done = DONE.get(c.query.get("done") ?? "");
+  const isJustSaved = manage && c.query.get("done") === "save";
+  const warnings = isJustSaved ? await codeWarnings(c.services.sandbox, found.row, inUse, "code") : [];
   const state = inUse === null ? "Events are sent as they are" : `Version ${shown.version} is in use`;
   return endpointFrame(
     c,
@@ -68,6 +71,7 @@ export async function transformationPage(c: ConsoleContext, draft: Draft = {}): 
     "Transformation",
     <div class="stack">
       {done === undefined ? null : <Note tone="ok" title={done} />}
+      {warnings.map(({ message }) => <Note tone="warn" title={message} />)}
       {manage ? <TemplatesOnly c={c} /> : null}
       {readyWarnings(found.row, code, "code").map(({ message }) => (
         <Note tone="warn" title={`This code ${message}.`} />

@@ -28,7 +28,7 @@ export async function tried(c: ConsoleContext, code: string): Promise<Html> {
       hint="Nothing was sent or saved. Events that have an output keep it"
       flush
     >
-      {results.map(({ event_id, event_type, waiting, output, skipped, error, logs }, i) => (
+      {results.map(({ event_id, event_type, waiting, output, skipped, error, logs, warnings }, i) => (
         <details class="tried" open={i === open}>
           <summary>
             <Pill tone={output ? "ok" : skipped ? "idle" : "bad"}>
@@ -50,6 +50,8 @@ export async function tried(c: ConsoleContext, code: string): Promise<Html> {
                 : skipped
                 ? <p class="muted">Skipped by the code: nothing would be sent.</p>
                 : <p class="message mono error">{error}</p>}
+              {warnings.length === 0 ? null : <h3 class="logs">Warnings</h3>}
+              {warnings.map((warning) => <p class="wrap">{warning}</p>)}
               {logs.length === 0 ? null : (
                 <>
                   <h3 class="logs">Console</h3>
