@@ -17,7 +17,7 @@ export interface Lease {
 export type Settlement =
   /** It leaves the queue. `told`: the recipients that now know of a failure. `untold`: that it is over. */
   | { kind: "done"; told?: Id<"alertRecipient">[]; untold?: Id<"alertRecipient">[] }
-  | { kind: "retry"; due: number; failures: number };
+  | { kind: "retry"; due: number; failures: number; fault?: QueuedEmail["fault"] };
 
 export function newEmail(d: AlertDeps, to: string, notice: AlertNotice | null, due = d.now()): QueuedEmail {
   return { id: d.ids.ulid(), to, notice, created_at: d.now(), due, lease: null, failures: 0 };
@@ -66,7 +66,7 @@ export function settle(d: AlertDeps, { target, email }: Lease, settlement: Settl
     if (own === undefined) return { unit: null, result };
     if (settlement.kind === "retry") {
       if (own.lease !== email.lease) return { unit: null, result };
-      const later = { ...own, due: settlement.due, failures: settlement.failures, lease: null };
+      const { due, failures, fault } = settlement, later = { ...own, due, failures, fault, lease: null };
       const writes = [setRow(key, queue.map((one) => one === own ? later : one))];
       return { unit: { checks: [found], writes }, result };
     }

@@ -126,7 +126,7 @@ export class AlertSender {
       if (++this.#faultsInARow >= FAULTS_TO_PAUSE) this.#pausedUntil = d.now() + PAUSE_MS * d.retryScale;
       const delayMs = ALERT_RETRY_DELAYS_MS[email.failures] ?? ALERT_RETRY_DELAYS_MS.at(-1)!;
       const due = d.now() + Math.ceil(delayMs * d.retryScale);
-      await this.#settle(run, lease, { kind: "retry", due, failures: email.failures + 1 });
+      await this.#settle(run, lease, { kind: "retry", due, failures: email.failures + 1, fault });
       return d.report({ ...target, kind, result: "deferred", fault });
     }
     if (!isExpired) this.#faultsInARow = this.#pausedUntil = 0;

@@ -16,7 +16,7 @@ import { type ProbeDeps, runProbe } from "./concurrency/probe.ts";
 import { ProbeReceiver } from "./concurrency/receiver.ts";
 import { judgeProbe, NO_PUBLIC_URL } from "./concurrency/verdict.ts";
 import { droppedFindings } from "./dropped.ts";
-import { checkEmail, type MailPorts } from "./email.ts";
+import { checkEmail, type MailPorts } from "./email/check.ts";
 import { type EndpointScanDeps, scanEndpoints } from "./endpoint_scan.ts";
 import { type Finding, SKIPPABLE, type Skippable, warning } from "./finding.ts";
 import { checkNetwork, type NetworkDeps } from "./network.ts";
@@ -75,7 +75,7 @@ export class Doctor {
     ];
     // Both mostly wait. The probe comes after the scans, which would distort its durations.
     const waiting = await Promise.all([
-      skip.has("smtp") ? [] : checkEmail(d, d, d.kv),
+      skip.has("smtp") ? [] : checkEmail(d, d, d.kv, d.now()),
       skip.has("concurrency") ? [] : this.#checkConcurrency(),
     ]);
     return [...findings, ...waiting.flat()];

@@ -4,7 +4,7 @@ import { countBacklog } from "../../actors/delivery/operator/backlog.ts";
 import { checkBackground } from "../../actors/doctor/background.ts";
 import { checkBacklog } from "../../actors/doctor/backlog.ts";
 import { checkCertificates } from "../../actors/doctor/certificates.ts";
-import { checkEmail } from "../../actors/doctor/email.ts";
+import { checkEmail } from "../../actors/doctor/email/check.ts";
 import { checkHeaders, liveEndpoints, SealCheck } from "../../actors/doctor/endpoints.ts";
 import { failed, type Finding, ok, warning } from "../../actors/doctor/finding.ts";
 import { checkOutboxes } from "../../actors/doctor/outboxes.ts";
@@ -92,7 +92,7 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
       ];
     }
     if (!skip.has("dns")) findings.push(await checkDns(rows, parsed, host));
-    if (!skip.has("smtp")) findings.push(...await checkEmail(parsed, host, kv));
+    if (!skip.has("smtp")) findings.push(...await checkEmail(parsed, host, kv, now()));
     const egress = await checkEgress(parsed, host), { proxy } = parsed.egress;
     findings.push(...egress);
     if (!skip.has("endpoints") && !egress.some(({ status }) => status === "failed")) {

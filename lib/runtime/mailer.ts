@@ -26,6 +26,9 @@ export type MailFaultReason =
   | "tls"
   | "ca_file"
   | "auth"
+  | "passwords_off"
+  | "relay"
+  | "account"
   | "sender"
   | "deferred"
   | "rejected"
@@ -38,9 +41,14 @@ export interface MailFault {
   status?: number | undefined;
 }
 
+export interface EnvelopeFault extends MailFault {
+  /** It is the reply to RCPT, so another recipient may be accepted. */
+  atRecipient?: boolean;
+}
+
 /** Its methods never reject. Null: success. */
 export interface Mailer {
   send(email: Email, signal: AbortSignal): Promise<MailFault | null>;
-  /** Connects and logs in, and sends nothing. */
-  verify(): Promise<MailFault | null>;
+  /** Connects, logs in and offers an envelope for this recipient. It sends no message. */
+  verify(to: string): Promise<EnvelopeFault | null>;
 }

@@ -27,9 +27,15 @@ export interface SmtpServer extends AsyncDisposable {
 }
 
 export async function startSmtp(
-  { isVersion1 = false, ...options }: Record<string, unknown> & { isVersion1?: boolean } = {},
+  { isVersion1 = false, hasRoot = false, ...options }: Record<string, unknown> & {
+    isVersion1?: boolean;
+    hasRoot?: boolean;
+  } = {},
 ): Promise<SmtpServer> {
-  const issuer = issue("Mail CA", { isAuthority: true });
+  const issuer = issue("Mail CA", {
+    isAuthority: true,
+    ...hasRoot && { issuer: issue("Root", { isAuthority: true }) },
+  });
   const { key, cert } = issue("Mail", { issuer, isVersion1, extension: FOR_LOOPBACK });
   const folder = await mkdtemp(`${tmpdir()}/pm-smtp-`), caFile = `${folder}/ca.pem`;
   await writeFile(caFile, issuer.cert);

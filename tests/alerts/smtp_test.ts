@@ -1,7 +1,8 @@
 /** The mailer against a real SMTP server: TLS, login, replies and aborts. */
 import assert from "node:assert/strict";
+import type { Readable } from "node:stream";
 import { test } from "node:test";
-import { checkEmail } from "../../actors/doctor/email.ts";
+import { checkServer } from "../../actors/doctor/email/check.ts";
 import type { Email } from "../../lib/runtime/mailer.ts";
 import { realTimers, type Timers } from "../../lib/runtime/ports.ts";
 import { smtpOf, smtpUrl } from "../../lib/settings/smtp/smtp.ts";
@@ -34,6 +35,17 @@ const timers: Timers = {
 const send = (url: string, signal = new AbortController().signal) =>
   within("the session ends", smtpMailer(smtpOf(smtpUrl.parse(url))!, timers).send(EMAIL, signal));
 
+function check(url: string): ReturnType<typeof checkServer> {
+  const smtp = smtpOf(smtpUrl.parse(url))!;
+  return within("the check ends", checkServer(smtp, smtpMailer(smtp, timers)));
+}
+
+const refusal = (responseCode: number, text: string): Error =>
+  Object.assign(new Error(text), { responseCode });
+/** A handler of the server that refuses its command. */
+const refusing = (status: number, text: string) => (_: unknown, __: unknown, done: (error: Error) => void) =>
+  done(refusal(status, text));
+
 for (const secure of [false, true]) {
   test(`an e-mail arrives whole over ${secure ? "TLS" : "STARTTLS"}, with a pasted password`, async () => {
     await using smtp = await startSmtp({ secure });
@@ -46,6 +58,13 @@ for (const secure of [false, true]) {
     );
     assert.equal(header("list-unsubscribe"), `<${EMAIL.unsubscribeUrl}>`);
     assert.equal(header("list-unsubscribe-post"), "List-Unsubscribe=One-Click");
+  });
+
+  test(`an intermediate authority is enough over ${secure ? "TLS" : "STARTTLS"}`, async () => {
+    await using smtp = await startSmtp({ secure, hasRoot: true });
+    await using other = await startSmtp({ hasRoot: true });
+    assert.equal(await send(smtp.url), null);
+    assert.equal((await send(smtp.url.replace(smtp.caFile, other.caFile)))?.reason, "tls");
   });
 
   test(`no login goes to an untrusted certificate over ${secure ? "TLS" : "STARTTLS"}`, async () => {
@@ -69,13 +88,56 @@ test("a password goes in clear text only when the URL asks for it", async () => 
 
 test("the doctor says that smtps:// leads to a port without TLS", async () => {
   await using server = await startSmtp();
-  const smtp = smtpOf(smtpUrl.parse(server.url.replace("smtp:", "smtps:")));
-  const [finding] = await within(
-    "the check ends",
-    checkEmail({ smtp }, { mailer: smtpMailer, timers }, null!),
-  );
-  assert.match(`${finding!.found} ${finding!.mend}`, /does not speak TLS Use smtp:\/\/ /);
+  const finding = await check(server.url.replace("smtp:", "smtps:"));
+  assert.match(`${finding.found} ${finding.mend}`, /does not speak TLS Use smtp:\/\/ /);
   assert.equal(server.logins, 0);
+});
+
+for (
+  const [handlers, reason, words] of [
+    [{ onRcptTo: refusing(554, "5.7.1 no relaying for you") }, "relay", /refuses to relay \(554\)/],
+    [{ onMailFrom: refusing(530, "5.7.0 who are you") }, "auth", /or needs one \(530\)/],
+    [{ onMailFrom: refusing(553, "not yours") }, "sender", /PM_SMTP_FROM/],
+    [
+      { onAuth: refusing(550, "5.7.30 Basic authentication is not supported") },
+      "passwords_off",
+      /relay connector/,
+    ],
+  ] as const
+) {
+  test(`the refusal "${reason}" is not final, and fails the doctor's check`, async () => {
+    await using smtp = await startSmtp(handlers);
+    assert.equal((await send(smtp.url))?.reason, reason);
+    const { status, found, mend } = await check(smtp.url);
+    assert.equal(status, "failed");
+    assert.match(`${found} ${mend}`, words);
+  });
+}
+
+test("a sender that is refused after the message is not final", async () => {
+  await using smtp = await startSmtp({
+    onData: (stream: Readable, _: unknown, done: (error: Error) => void) =>
+      stream.resume().on("end", () => done(refusal(554, "Email address is not verified"))),
+  });
+  assert.deepEqual(await send(smtp.url), { reason: "sender", status: 554 });
+});
+
+test("the doctor sends no message, needs no mailbox, and warns of a server for its own domain alone", async () => {
+  let messages = 0;
+  await using smtp = await startSmtp({ onData: () => messages++ });
+  for (
+    const [outside, own, status] of [
+      [250, 250, "ok"],
+      [550, 550, "ok"],
+      [450, 250, "ok"],
+      [450, 450, "warning"],
+      [554, 250, "warning"],
+    ] as const
+  ) {
+    smtp.recipient = (address) => address.endsWith("@example.net") ? outside : own;
+    assert.equal((await check(smtp.url)).status, status, `${outside}, ${own}`);
+  }
+  assert.equal(messages, 0);
 });
 
 test("only a 5xx for the recipient is final", async () => {

@@ -45,6 +45,8 @@ export const queuedEmail = z.object({
   /** Names the current lease. */
   lease: z.string().nullable(),
   failures: z.int().nonnegative(),
+  /** The `MailFault` of the last try, for the doctor. */
+  fault: z.object({ reason: z.string(), status: z.int().optional() }).optional(),
 });
 export type QueuedEmail = z.infer<typeof queuedEmail>;
 

@@ -9,6 +9,6 @@ export function smtpMailer(smtp: Smtp, timers: Timers, more: Omit<SessionOptions
   return {
     send: async (email, signal) =>
       await (await import("./session.ts")).runSession(smtp, options, email, signal),
-    verify: async () => await (await import("./session.ts")).runSession(smtp, options, null),
+    verify: async (to) => await (await import("./session.ts")).runSession(smtp, options, to),
   };
 }

@@ -8,10 +8,12 @@ import tls, { TLSSocket } from "node:tls";
 import MailComposer from "nodemailer/lib/mail-composer";
 import SMTPConnection from "nodemailer/lib/smtp-connection";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import type { Email, MailFault } from "../../../lib/runtime/mailer.ts";
+import type { Email, EnvelopeFault } from "../../../lib/runtime/mailer.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import type { Smtp } from "../../../lib/settings/smtp/smtp.ts";
 import { isStrictVersion3 } from "../../../lib/x509/der.ts";
+import { tryEnvelope } from "./envelope.ts";
+import { faultOf, type SmtpError } from "./faults.ts";
 
 /** For the connection, the greeting and the TLS handshake. */
 const SETUP_MS = 20 * SECOND_MS;
@@ -24,32 +26,25 @@ const QUIT_MS = SECOND_MS / 2;
 /** How OpenSSL (Node) and rustls (Deno) report a greeting in clear text where a TLS record should be. */
 const NOT_TLS = /wrong version number|packet length too long|InvalidContentType/;
 
-interface SmtpError {
-  message?: string | undefined;
-  code?: string | undefined;
-  command?: string | undefined;
-  responseCode?: number | undefined;
-}
-
 export interface SessionOptions {
   timers: Timers;
   /** The runtime cannot upgrade a socket that has received nothing yet, so implicit TLS is opened as such. */
   opensTlsItself?: boolean;
 }
 
-/** @param email null: only check that the server takes the login */
+/** @param email or a recipient's address, for which only the envelope is tried */
 export async function runSession(
   { server, from }: Smtp,
   { timers, opensTlsItself = false }: SessionOptions,
-  email: Email | null,
+  email: Email | string,
   signal?: AbortSignal,
-): Promise<MailFault | null> {
+): Promise<EnvelopeFault | null> {
   const ca = server.caFile === null ? undefined : await readFile(server.caFile, "utf8").catch(() => "");
   if (ca !== undefined && !ca.includes("BEGIN CERTIFICATE")) return { reason: "ca_file" };
-  const message = email && await compose(email);
+  const message = typeof email === "string" ? null : await compose(email);
   if (signal?.aborted) return { reason: "aborted" };
 
-  const { promise: ended, resolve: end } = Promise.withResolvers<MailFault | null>();
+  const { promise: ended, resolve: end } = Promise.withResolvers<EnvelopeFault | null>();
   const secured = opensTlsItself && server.tls === "implicit";
   const { host, port } = server, socket = secured ? tls.connect({ host, port }) : net.connect({ host, port });
   const connection = new SMTPConnection({
@@ -61,10 +56,14 @@ export async function runSession(
     secured,
     requireTLS: server.tls === "required",
     ignoreTLS: server.tls === "off",
-    tls: { rejectUnauthorized: true, minVersion: "TLSv1.2", ...ca !== undefined && { ca } },
+    tls: {
+      rejectUnauthorized: true,
+      minVersion: "TLSv1.2",
+      ...ca !== undefined && { ca, allowPartialTrustChain: true },
+    },
     connectionTimeout: SETUP_MS,
     greetingTimeout: SETUP_MS,
-    socketTimeout: email === null ? SETUP_MS : REPLY_MS,
+    socketTimeout: message === null ? SETUP_MS : REPLY_MS,
     socketCloseTimeout: 0,
   });
   let timer = timers.after(SETUP_MS, () => end({ reason: "timeout" })), isTransmitted = false;
@@ -80,7 +79,7 @@ export async function runSession(
     timer = timers.after(isTransmitted ? ABORT_GRACE_MS : 0, () => end({ reason: "aborted" }));
   };
   const transmit = (): void => {
-    if (email === null) return end(null);
+    if (typeof email === "string") return tryEnvelope(connection, from.address, email, end);
     const body = new Readable({
       read() {
         isTransmitted = true;
@@ -145,16 +144,4 @@ function compose({ unsubscribeUrl, logo, replyTo, date, ...email }: Email): Prom
     disableFileAccess: true,
     disableUrlAccess: true,
   }).compile().build();
-}
-
-/** A 5xx is final only for the recipient or the message. Any other is a setting that the operator can fix. */
-function faultOf({ code, command, responseCode: status }: SmtpError, inHandshake: boolean): MailFault {
-  if (code === "ETIMEDOUT") return { reason: "timeout" };
-  if (command === "STARTTLS") return { reason: "no_starttls", status };
-  if (code === "ETLS" || inHandshake) return { reason: "tls", status };
-  if (code === "EAUTH" || status === 530) return { reason: "auth", status };
-  if (status === undefined) return { reason: "connect" };
-  if (status < 500) return { reason: "deferred", status };
-  if (command === "MAIL FROM") return { reason: "sender", status };
-  return { reason: command === "RCPT TO" || command === "DATA" ? "rejected" : "connect", status };
 }
