@@ -41,17 +41,20 @@ export function failure(error: AttemptError, detail: string, cause?: AttemptCaus
   return { kind: "failed", error, detail, ...cause && { cause } };
 }
 
+const CONTROL_HEADERS = ["webhook-challenge-response", "webhook-delivery"] as const;
+/** A response header that the service acts on. */
+export type ControlHeader = (typeof CONTROL_HEADERS)[number];
+/** Kept wherever they stand. `Retry-After` is measured against `Date`, which some servers send last. */
+const ALWAYS_KEPT: ReadonlySet<string> = new Set(["date", ...CONTROL_HEADERS]);
+
 /** Headers of an answer as they may be kept: the first ones, in lower case, their values cut. Cookies stay out. */
 export function headersToKeep(headers: Iterable<[name: string, value: string]>): Record<string, string> {
   const kept = new Map<string, string>();
   for (const [name, value] of headers) {
+    const isFull = kept.size === KEPT_HEADERS;
+    if (isFull && !ALWAYS_KEPT.has(name.toLowerCase())) continue;
     const lower = cleanLine(name.toLowerCase(), KEPT_HEADER_CHARS);
-    if (kept.size === KEPT_HEADERS) {
-      if (kept.has("date")) break;
-      // `Retry-After` is measured against `Date`, which some servers send last.
-      if (lower !== "date") continue;
-      kept.delete([...kept.keys()].at(-1)!);
-    }
+    if (isFull && !kept.has(lower)) kept.delete([...kept.keys()].findLast((one) => !ALWAYS_KEPT.has(one))!);
     if (lower !== "set-cookie") kept.set(lower, cleanLine(value, KEPT_HEADER_CHARS));
   }
   return Object.fromEntries(kept);

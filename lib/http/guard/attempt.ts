@@ -164,7 +164,7 @@ class Attempt {
       body,
       timeoutMs,
       tls,
-      inspect,
+      inspect: inspect || this.request.readHeader !== undefined,
       maxBodyBytes,
       mayWrite,
     });
@@ -174,6 +174,9 @@ class Attempt {
   #done(address: string, result: DialResult, others: readonly Unreached[]): Done {
     const { request } = this;
     const reached = dialOutcome(result, this.url, this.d.now);
+    if (request.readHeader && result.kind === "response") {
+      reached.header = result.headers?.[request.readHeader];
+    }
     const { kind } = reached.outcome;
     if (kind !== "ours" && result.kind === "failed" && this.#leftMs() < -MAX_TIMER_LAG_MS) {
       return ours(STOOD_STILL);

@@ -3,6 +3,7 @@ import type { EndpointId } from "../../ids.ts";
 import type { AnswerBody, TlsIdentity } from "../../runtime/ports.ts";
 import type { FailedAddress, Timing } from "../../store/rows/attempts.ts";
 import type { Outcome } from "../outcome.ts";
+import type { ControlHeader } from "../dial_result.ts";
 
 export interface SendRequest {
   url: string;
@@ -17,6 +18,8 @@ export interface SendRequest {
   endpoint?: EndpointId;
   /** A success also tells what was `seen` of it. */
   inspect?: boolean;
+  /** A header that is needed of every response, also of a success. */
+  readHeader?: ControlHeader | undefined;
   /** As in a `DialRequest`. */
   maxBodyBytes?: number;
   /** Asked after the look-up, and before each further address: whether the request is still to be made (D2). False: `ours`, `withdrawn`. */
@@ -39,6 +42,8 @@ export interface Sent {
   durationMs: number;
   /** When there was an answer. */
   responseBody?: AnswerBody;
+  /** The value of `readHeader`, if the response has it. It is not redacted, so it is never shown. */
+  header?: string | undefined;
   /** Of a failure, and of a success that is inspected. */
   seen?: Seen;
   /** There was no OAuth2 token: `responseBody` and `seen` are of this request to the token server. */
