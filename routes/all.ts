@@ -68,12 +68,16 @@ const rows: readonly Route[] = [
 
 /** The configuration decides whether `/metrics` needs a key, and whether `/api/v1` exists. */
 export function allRoutes(config: RouteConfig): Route[] {
-  const document = documentOf(() => all.filter((row) => !row.dialect), config.version);
+  const document = documentOf(
+    () => all.filter((row) => !row.dialect),
+    config.version,
+    config.publicUrl?.href,
+  );
   const all: Route[] = [
     ...rows,
     ...exportRoutes(rows),
     ...config.svixApi ? svixRoutes : [],
-    ...docsRoutes(document),
+    ...docsRoutes(document, config.publicUrl?.basePath ?? ""),
     ...packageRoutes(config),
     ...doctorRoutes(config),
     ...platformRoutes(config, document),

@@ -17,6 +17,7 @@ import { type Env, note, tell } from "./server/stages/request_log.ts";
 import { answerInRouter, pattern, refuse, routedOf } from "./server/stages/answer.ts";
 import type { Dialect } from "./server/dialects/dialect.ts";
 import { mountDialect } from "./server/dialects/mount.ts";
+import { rebaseResponses } from "./server/paths/base_path.ts";
 import { eventShortcut } from "./server/paths/event_shortcut.ts";
 import type { AnswerPlain } from "../lib/listen/listen.ts";
 
@@ -49,6 +50,8 @@ export function createApp(
     await next();
     c.res.headers.set("request-id", c.get("requestId"));
   });
+  const basePath = services.config.publicUrl?.basePath ?? "";
+  if (basePath !== "") app.use("*", rebaseResponses(basePath));
 
   const byPath = new Map<string, Route[]>();
   for (const row of routes.filter((row) => !row.dialect)) {
@@ -78,7 +81,7 @@ export function createApp(
     return c.redirect("/docs");
   });
   app.notFound((c) => {
-    const error = unknownPackage(c.req.path, services.config.version) ?? notFound("route");
+    const error = unknownPackage(c.req.path, services.config.version, basePath) ?? notFound("route");
     return refuse(routedOf(c), error, "none", services);
   });
   app.onError((thrown, c) => refuse(routedOf(c), thrown, "none", services));

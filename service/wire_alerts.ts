@@ -1,6 +1,7 @@
 /** What the system needs to send e-mail alerts: the host's mailer, the settings, and their log lines and metric. */
 import type { SystemDeps } from "../actors/system.ts";
-import { ConfigError, consoleOriginOf, type Settings } from "../lib/settings/config.ts";
+import { ConfigError, type Settings } from "../lib/settings/config.ts";
+import { consoleUrlOf } from "../lib/settings/public_url.ts";
 import type { Host } from "./host.ts";
 import type { Foundation } from "./wire_system.ts";
 
@@ -18,7 +19,7 @@ export function wireAlerts(foundation: Foundation, port: () => number): SystemDe
   return {
     mailer: host.mailer!(config.smtp, host.timers),
     from: config.smtp.from,
-    origin: () => consoleOriginOf(config, port())!, // the settings have a host name wherever one is needed
+    origin: () => consoleUrlOf(config, port())!, // the settings have a host name wherever one is needed
     report({ result, kind, scope, subject, fault }) {
       metrics.count("alert_emails_total", { kind: kind === "confirmation" ? kind : "alert", result });
       const about = subject === scope ? {} : { endpoint_id: subject };

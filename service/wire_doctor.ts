@@ -3,7 +3,7 @@ import { Doctor, type DoctorDeps } from "../actors/doctor/doctor.ts";
 import type { System } from "../actors/system.ts";
 import type { ProxyHealth } from "../lib/http/proxy/health.ts";
 import { makeSealer } from "../lib/runtime/seal.ts";
-import { consoleOriginOf } from "../lib/settings/config.ts";
+import { apiUrlOf } from "../lib/settings/public_url.ts";
 import { VERSIONS } from "../migrations/versions.ts";
 import type { Foundation } from "./wire_system.ts";
 
@@ -45,6 +45,6 @@ export function wireDoctor({ host, config, opened, now }: Foundation, parts: Doc
     notes: [...config.warnings, ...parts.notes],
     proxyNotes: () => parts.proxyHealth?.notes() ?? [],
     // The console's host need not pass on other paths than the console's.
-    origin: () => consoleOriginOf({ ...config, consoleHost: null }, parts.state.port),
+    origin: () => apiUrlOf(config, parts.state.port),
   });
 }

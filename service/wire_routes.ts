@@ -18,7 +18,8 @@ import { makeBudgets } from "../lib/runtime/budget.ts";
 import { askedOnce } from "../lib/runtime/waits.ts";
 import type { SideThread } from "../lib/runtime/workers/side_thread.ts";
 import { makeSideWork } from "../lib/runtime/workers/side_work.ts";
-import { consoleOriginOf, type Settings } from "../lib/settings/config.ts";
+import type { Settings } from "../lib/settings/config.ts";
+import { consoleUrlOf } from "../lib/settings/public_url.ts";
 import type { Away } from "../lib/store/away.ts";
 import { faultOf } from "../routes/server/errors.ts";
 import { type Services, servicesOf } from "../routes/server/services.ts";
@@ -50,7 +51,7 @@ export function listenSettings(
   const { host, port, trustedProxies: proxies, idleTimeoutMs: idleMs } = settings;
   // The JavaScript and Go SDKs open a connection for each concurrent call.
   const burstPrefix = settings.svixApi ? `${SVIX.prefix}/` : undefined;
-  return { host, port, proxies, idleMs, burstPrefix, timers, clock };
+  return { host, port, proxies, idleMs, basePath: settings.publicUrl?.basePath, burstPrefix, timers, clock };
 }
 
 export function wireServices(foundation: Foundation, parts: RouteParts): Services {
@@ -71,8 +72,9 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
       bodyDeadlineMs: BODY_DEADLINE_MS,
       rates: config.rates,
       version: RELEASE,
-      get consoleOrigin() {
-        return consoleOriginOf(config, state.port);
+      publicUrl: config.publicUrl,
+      get consoleUrl() {
+        return consoleUrlOf(config, state.port);
       },
       transport: config.httpTransport === "fetch" ? "fetch" : "socket",
       egressAddresses: config.egress.addresses,

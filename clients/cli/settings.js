@@ -32,9 +32,7 @@ export function serviceOf(options, env) {
     throw new Mistake("The key or token contains invalid characters.");
   }
   // npx tells its commands which package they are from. That is the address that was typed.
-  const from = options.url ?? env.PYLOTA_URL ??
-    originOf(env.npm_config_package);
-  const url = originOf(from);
+  const url = baseOf(options.url ?? env.PYLOTA_URL ?? env.npm_config_package);
   if (url === null) {
     throw new Mistake(
       "Give the service's URL with --url or PYLOTA_URL.",
@@ -60,8 +58,16 @@ export function formatOf({ body, "svix-headers": svix }) {
   };
 }
 
-/** `https://hooks.example.com/pylota-cli-1.2.3.tgz` → `https://hooks.example.com` */
-function originOf(text) {
+/** What may follow the service's own URL: a route at the host's root, or at the end `/v1`, a package or a slash. */
+const ROUTE =
+  /^\/(v1|console|docs|health|ready|metrics|openapi\.json)(\/.*)?$|^\/api\/v1\/?$|\/+(v1\/?|[^/]+\.tgz)?$/;
+
+/**
+ * `https://example.com/hooks/pylota-cli-1.2.3.tgz` → `https://example.com/hooks`
+ * @param {string | undefined} text
+ */
+function baseOf(text) {
   if (!text || !/^https?:\/\//i.test(text) || !URL.canParse(text)) return null;
-  return new URL(text).origin;
+  const { origin, pathname } = new URL(text);
+  return origin + pathname.replace(ROUTE, "");
 }

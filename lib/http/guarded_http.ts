@@ -73,7 +73,8 @@ export function makeGuardedHttp(deps: GuardedHttpDeps): GuardedHttp {
   const forTrusted: Rules = allowedNetworks.length === 0
     ? forAll
     : { judge: keepVerdicts((url) => judgeUrl(url, deps.rules, true)), letIn: allowedNetworks };
-  const ownTls = new OwnTls({ host: deps.rules.apiHost, resolver, dialer, clock });
+  const { publicUrl, apiHost } = deps.rules;
+  const ownTls = new OwnTls({ host: publicUrl?.isHttps ? publicUrl.host : apiHost, resolver, dialer, clock });
   const order = new AddressOrder(clock), routes = new RouteOutages(clock);
   const network = new OwnNetwork({ resolver, routes, timers, clock });
   const ownFaults = new OwnFaults(clock);

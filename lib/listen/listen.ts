@@ -11,6 +11,8 @@ export interface ListenOptions {
   host: string;
   port: number;
   proxies: Proxies;
+  /** The server removes this path from each request that begins with it (`base_path.ts`). */
+  basePath?: string | undefined;
   /** How long a connection stays open between two requests. Default: `IDLE_TIMEOUT_MS`. */
   idleMs?: number | undefined;
   /**

@@ -14,6 +14,7 @@ import { faultsBetween } from "./config_rules.ts";
 import type { Egress } from "./egress.ts";
 import { localSecrets } from "./local_secrets.ts";
 import { pipelineOf } from "./pipeline.ts";
+import { consoleUrlOf, type PublicUrl, publicUrlFaults } from "./public_url.ts";
 import { type Rates, ratesOf } from "./rates.ts";
 import { readSettingFiles, SERVICE_FILE_SETTINGS } from "./setting_files.ts";
 import { type Smtp, smtpFaults, smtpOf } from "./smtp/smtp.ts";
@@ -47,6 +48,7 @@ export interface Settings {
   readonly store: string;
   /** `PM_OUTBOX`: URLs of applications' databases whose events are taken. They hold passwords. */
   readonly outboxes: readonly string[];
+  readonly publicUrl?: PublicUrl | undefined;
   /** `PM_API_HOST`, or the name that the platform gives the app. */
   readonly apiHost: string | null;
   readonly consoleHost: string | null;
@@ -137,6 +139,7 @@ export function parseSettings(given: Readonly<Record<string, string>>, hosting: 
     ...names.faults,
     ...ofStore.faults,
     ...faultsBetween(set, hosting.storage, store),
+    ...publicUrlFaults(set),
     ...smtpFaults(set, defaults.apiHost),
   ];
   if (!parsed.success || store === undefined || faults.length > 0) throw new ConfigError(faults);
@@ -180,6 +183,7 @@ function settingsOf(
     port: v.PM_PORT ?? 8_000,
     ...checked,
     outboxes: v.PM_OUTBOX ?? [],
+    publicUrl: v.PM_PUBLIC_URL,
     apiHost: v.PM_API_HOST ?? defaults.apiHost,
     consoleHost: v.PM_CONSOLE_HOST ?? null,
     platformDomain: v.PM_PLATFORM_DOMAIN ?? null,
@@ -187,7 +191,11 @@ function settingsOf(
     idleTimeoutMs: v.PM_IDLE_TIMEOUT_SECONDS && v.PM_IDLE_TIMEOUT_SECONDS * SECOND_MS,
     allowedTargets: v.PM_ALLOWED_TARGETS ?? new Set<string>(),
     allowedNetworks: v.PM_ALLOWED_NETWORKS ?? [],
-    smtp: smtpOf(v.PM_SMTP_URL, v.PM_SMTP_FROM, v.PM_CONSOLE_HOST ?? v.PM_API_HOST ?? defaults.apiHost),
+    smtp: smtpOf(
+      v.PM_SMTP_URL,
+      v.PM_SMTP_FROM,
+      v.PM_CONSOLE_HOST ?? v.PM_PUBLIC_URL?.hostname ?? v.PM_API_HOST ?? defaults.apiHost,
+    ),
     httpTransport: v.PM_HTTP_TRANSPORT ?? "undici",
     metrics: v.PM_METRICS ?? "keys",
     svixApi: v.PM_SVIX_API === "on",
@@ -242,20 +250,6 @@ export function secretsInStore(parsed: ParsedConfig, storage: Storage): boolean 
   return lasting && !file && !allGiven(parsed);
 }
 
-/**
- * Where people open the console, for links that lead there. Never what a request says, for anybody can say it. Null
- * in production when no host is set. Elsewhere that is the address it listens on.
- * @param port the port it listens on
- */
-export function consoleOriginOf(config: ParsedConfig, port: number): string | null {
-  const host = config.consoleHost ?? config.apiHost;
-  if (host !== null) return `https://${host}`;
-  if (config.env === "production") return null;
-  const everywhere = config.host === "0.0.0.0" || config.host === "::";
-  const address = everywhere ? "127.0.0.1" : config.host;
-  return `http://${address.includes(":") ? `[${address}]` : address}:${port}`;
-}
-
 /** Which settings are not as in production, in words for the operator. Shows no value. */
 export function notesOf(config: ParsedConfig, storage: Storage): string[] {
   const notes: string[] = [];
@@ -264,8 +258,10 @@ export function notesOf(config: ParsedConfig, storage: Storage): string[] {
       "The secrets live in the store: production wants PM_MASTER_KEY, PM_KEY_PEPPER and PM_HASH_KEY to be set.",
     );
   }
-  if (consoleOriginOf(config, config.port) === null) {
-    notes.push("Neither PM_CONSOLE_HOST nor PM_API_HOST is set: no portal links can be created.");
+  if (consoleUrlOf(config, config.port) === null) {
+    notes.push(
+      "None of PM_PUBLIC_URL, PM_CONSOLE_HOST and PM_API_HOST is set: no portal links can be created.",
+    );
   }
   if (config.httpTransport === "fetch" && !config.platformGuards) {
     notes.push(

@@ -10,6 +10,7 @@ import { addressOf, splitUrls } from "../postgres/address.ts";
 import { mayBeLetIn, type Network, PRIVATE_NETWORKS } from "../private_networks.ts";
 import { egressAddresses, egressProxy } from "./egress.ts";
 import { parseSchedule } from "../retries/schedule_text.ts";
+import { publicUrl } from "./public_url.ts";
 import { MAX_RATE } from "./rates.ts";
 import { smtpFrom, smtpUrl } from "./smtp/smtp.ts";
 
@@ -172,6 +173,7 @@ export const VARIABLES = z.strictObject({
   PM_REPLACE_SECRETS: z.string().optional(),
   PM_FIRST_KEY: apiKey.optional(),
   PM_TRANSFER_KEY: transferKey.optional(),
+  PM_PUBLIC_URL: publicUrl.optional(),
   PM_API_HOST: host.optional(),
   PM_CONSOLE_HOST: host.optional(),
   PM_PLATFORM_DOMAIN: host.optional(),

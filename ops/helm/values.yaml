@@ -6,7 +6,7 @@ imagePullSecrets: []
 # PM_SMTP_URL (e-mail alerts) and PM_EGRESS_PROXY belong here if they have a password.
 secretName: pylota-webhooks
 
-# Settings that are not secret, such as PM_API_HOST: api.example.com. They win over the Secret's.
+# Settings that are not secret, such as PM_PUBLIC_URL: https://example.com/hooks. They win over the Secret's.
 # The retry schedule may be a list: PM_RETRY_SCHEDULE: [30s, 5m, 2h].
 env: {}
 

@@ -22,15 +22,17 @@ export type Document = (timers: Timers) => Promise<Json>;
 export function documentOf(
   all: () => readonly Route[],
   version: string,
+  serverUrl = "/",
 ): Document {
   let made: Promise<Json> | null = null;
-  return (timers) => made ??= make(all(), version, timers);
+  return (timers) => made ??= make(all(), version, serverUrl, timers);
 }
 
 /** The whole document as a JSON value. Between two rows the event loop goes round, for all of them take long. */
 async function make(
   routes: readonly Route[],
   version: string,
+  serverUrl: string,
   timers: Timers,
 ): Promise<Json> {
   const paths: Record<string, Json> = {}, webhooks: Json = {};
@@ -52,7 +54,7 @@ async function make(
     },
     jsonSchemaDialect: "https://json-schema.org/draft/2020-12/schema",
     servers: [{
-      url: "/",
+      url: serverUrl,
       description: "The service that serves this document.",
     }],
     security: [{ key: [] }],

@@ -13,19 +13,19 @@ export const DEFAULT_LINK_MINUTES = 60;
 export const MAX_LINK_MINUTES = 7 * 24 * 60;
 
 /** A link holds a token that signs in. So where it leads is up to whoever runs the service, not to a request. */
-const noOrigin = () =>
+const noPublicUrl = () =>
   invalidState(
-    "Cannot create a portal link: the service does not know its own host name.",
-    "Set PM_CONSOLE_HOST, or PM_API_HOST, to the service's public host name.",
+    "Cannot create a portal link: the service does not know its own URL.",
+    "Set PM_PUBLIC_URL to the service's public URL.",
   );
 
 /** @throws ApiError 409 */
-export function portalOrigin({ consoleOrigin }: RouteConfig): string {
-  if (consoleOrigin === null) throw noOrigin();
-  return consoleOrigin;
+export function portalBase({ consoleUrl }: RouteConfig): string {
+  if (consoleUrl === null) throw noPublicUrl();
+  return consoleUrl;
 }
 
-export const portalUrl = (origin: string, token: string): string => `${origin}/console/portal?token=${token}`;
+export const portalUrl = (base: string, token: string): string => `${base}/console/portal?token=${token}`;
 
 export const portalLinkRoutes: Route[] = [
   route({
@@ -50,13 +50,13 @@ export const portalLinkRoutes: Route[] = [
     status: 201,
     oneTime: ["url"],
     handler: async ({ tenant, body, key, services }) => {
-      const { config } = services, origin = portalOrigin(config);
+      const { config } = services, base = portalBase(config);
       const { row, token } = await createPortalLink(
         { ...services, pepper: config.keyPepper },
         { tenant, mode: body.mode, ttlMs: body.expires_in_minutes * MINUTE_MS },
         key,
       );
-      return { body: { id: row.id, url: portalUrl(origin, token), expires_at: iso(row.expires_at) } };
+      return { body: { id: row.id, url: portalUrl(base, token), expires_at: iso(row.expires_at) } };
     },
   }),
 ];

@@ -217,7 +217,7 @@ class ConsoleRequest {
   async #form(method: string, expected: string | null, most: number): Promise<URLSearchParams> {
     if (method !== "POST") return new URLSearchParams();
     const { timers, config } = this.services, request = this.c.req.raw;
-    demandOwnPage(request, expected, config.consoleOrigin);
+    demandOwnPage(request, expected, config.consoleUrl);
     const sender = this.visitor?.key.tenant_id ?? this.visitor?.key.id ?? "anybody";
     const budget = this.services.budgetOf(sender), room = this.services.bodyMemory?.roomOf(sender);
     const reading = { raw: [FORM_TYPE], timers, deadlineMs: config.bodyDeadlineMs, budget, most, room };

@@ -15,15 +15,15 @@ export const csrfToken = (cookie: string, hashKey: Uint8Array): string =>
 /**
  * Looks at what is known before the form itself is read.
  * @param expected the token of this browser's forms; null when it has none
- * @param consoleOrigin where people open the console, for a proxy in front that changes the Host
+ * @param consoleUrl where people open the console, for a proxy in front that changes the Host
  * @throws ApiError 403 when the request is not from a page of ours
  */
 export function demandOwnPage(
   request: Request,
   expected: string | null,
-  consoleOrigin: string | null,
+  consoleUrl: string | null,
 ): asserts expected is string {
-  if (expected === null || !fromHere(request, consoleOrigin)) throw forged();
+  if (expected === null || !fromHere(request, consoleUrl)) throw forged();
 }
 
 /** @throws ApiError 403 when the form does not carry the token */
@@ -42,13 +42,14 @@ const forged = () =>
  * Over TLS and to this machine, browsers send `Sec-Fetch-Site`, and it decides. Else the Origin decides, by
  * its host alone: a proxy in front may end TLS, and then the schemes differ.
  */
-function fromHere(request: Request, consoleOrigin: string | null): boolean {
+function fromHere(request: Request, consoleUrl: string | null): boolean {
   const site = request.headers.get("sec-fetch-site");
   if (site !== null) return site === "same-origin";
   const origin = request.headers.get("origin");
   if (origin === null || !URL.canParse(origin)) return false;
   const { host } = new URL(origin);
-  return host === (request.headers.get("host") ?? new URL(request.url).host) || origin === consoleOrigin;
+  return host === (request.headers.get("host") ?? new URL(request.url).host) ||
+    origin === URL.parse(consoleUrl ?? "")?.origin;
 }
 
 function same(given: string, expected: string): boolean {

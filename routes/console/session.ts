@@ -30,9 +30,9 @@ export const SESSION_MS = 12 * HOUR_MS;
  */
 export const sessionCookie = (secure: boolean): string => secure ? "__Host-pm_session" : "pm_session";
 
-/** Whether cookies are `Secure`: always in production, elsewhere when the request came over TLS. */
+/** Whether cookies are `Secure`: always in production, elsewhere when the public URL or the request has TLS. */
 export const isSecure = (services: Pick<Services, "config">, url: URL): boolean =>
-  services.config.keyMode === "live" || url.protocol === "https:";
+  services.config.keyMode === "live" || services.config.publicUrl?.isHttps || url.protocol === "https:";
 
 /** One cookie of a request; null when it is absent or given twice. */
 export function cookieOf(headers: Headers, name: string): string | null {

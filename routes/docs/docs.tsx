@@ -11,6 +11,7 @@ import type { Timers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
 import type { Document } from "../api/openapi.ts";
 import { keep, type Kept, PUBLIC } from "../server/kept.ts";
+import { rebaseHtml, rebaseMarkdown } from "../server/paths/base_path.ts";
 import type { Services } from "../server/services.ts";
 import { type Reply, type Route, route } from "../server/table.ts";
 import { raw } from "hono/html";
@@ -22,7 +23,9 @@ import { searchAll, searchReceivers } from "./search/search.ts";
 import { builderSite, type Page, type Site } from "./site.ts";
 
 /** @param document the OpenAPI document, which becomes the reference */
-export function docsRoutes(document: Document): Route[] {
+export function docsRoutes(document: Document, basePath: string): Route[] {
+  const keepMarkdown = (text: string): Promise<Kept> =>
+    keep(MARKDOWN, rebaseMarkdown(text, basePath), PUBLIC);
   const site = builderSite(document, FOR_CUSTOMERS);
   /** Pages are there also while the store does not answer. */
   const builders = async ({ mail, timers }: Services): Promise<Site> =>
@@ -42,7 +45,7 @@ export function docsRoutes(document: Document): Route[] {
     return once(
       site,
       path,
-      () => path === name ? pageOf(found, site, services.timers) : keep(MARKDOWN, found.markdown, PUBLIC),
+      () => path === name ? pageOf(found, site, basePath, services.timers) : keepMarkdown(found.markdown),
     );
   }
 
@@ -119,7 +122,7 @@ export function docsRoutes(document: Document): Route[] {
       produces: ["text/markdown"],
       handler: async ({ services }) => {
         const sites = [await builders(services), await receiversNow(services)];
-        return once(sites[1]!, "/llms.txt", () => keep(MARKDOWN, listOf(sites), PUBLIC));
+        return once(sites[1]!, "/llms.txt", () => keepMarkdown(listOf(sites)));
       },
     }),
   ];
@@ -134,10 +137,10 @@ async function once({ kept }: Site, path: string, make: () => Promise<Kept>): Pr
   return { kept: await made };
 }
 
-async function pageOf(found: Page, site: Site, timers: Timers): Promise<Kept> {
+async function pageOf(found: Page, site: Site, basePath: string, timers: Timers): Promise<Kept> {
   const body = raw(await renderMarkdown(found.markdown, () => pause(0, timers)));
   const headings = headingsOf(found.markdown);
-  return keep(HTML, await page({ ...found, site, headings, body }), DOCS_HEADERS);
+  return keep(HTML, rebaseHtml(await page({ ...found, site, headings, body }), basePath), DOCS_HEADERS);
 }
 
 function listOf(sites: readonly Site[]): string {

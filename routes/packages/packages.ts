@@ -20,7 +20,7 @@ type Bytes = Uint8Array<ArrayBuffer>;
 /** The release that served `/client.tgz` and `/cli.tgz`. Lock files made against it hold their hashes. */
 const UNVERSIONED_RELEASE = "0.4.0";
 
-export function packageRoutes(config: Pick<RouteConfig, "version" | "consoleOrigin">): Route[] {
+export function packageRoutes(config: Pick<RouteConfig, "version" | "consoleUrl">): Route[] {
   const versions = new Set([config.version, ...Object.keys(RELEASED)]);
   const versioned = [...versions].flatMap((version) =>
     CLIENT_PACKAGES.map((client) =>
@@ -42,7 +42,7 @@ export function packageRoutes(config: Pick<RouteConfig, "version" | "consoleOrig
   return [
     ...versioned,
     unversioned("/client.tgz", JAVASCRIPT_PACKAGE, (bytes) => bytes),
-    unversioned("/cli.tgz", CLI_PACKAGE, (bytes) => withOrigin(bytes, config.consoleOrigin)),
+    unversioned("/cli.tgz", CLI_PACKAGE, (bytes) => withOrigin(bytes, config.consoleUrl)),
   ];
 }
 
@@ -84,7 +84,7 @@ function archive(
 }
 
 /** The error for a package of an unknown version, with the path of the current one. Null for any other path. */
-export function unknownPackage(path: string, version: string): ApiError | null {
+export function unknownPackage(path: string, version: string, basePath: string): ApiError | null {
   const asked = /^\/pylota-(?:cli-)?(\d[^/]*?)(?:\.tgz|-py3-none-any\.whl)$/.exec(path)?.[1];
   const client = CLIENT_PACKAGES.find((client) =>
     asked !== undefined && path === `/${client.fileName(asked)}`
@@ -93,6 +93,6 @@ export function unknownPackage(path: string, version: string): ApiError | null {
   return new ApiError(
     "route_not_found",
     `Cannot find this package: the service has version ${version}.`,
-    `Install /${client.fileName(version)} of the same host.`,
+    `Install ${basePath}/${client.fileName(version)} of the same host.`,
   );
 }

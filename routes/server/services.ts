@@ -3,6 +3,7 @@
  * the process; a test builds its own. All members are interfaces, so a route knows no implementation
  * but the actors it calls.
  */
+import type { PublicUrl } from "../../lib/settings/public_url.ts";
 import type { Receiver } from "../../actors/delivery/matching/matcher.ts";
 import type { FilterTried } from "../../actors/delivery/operator/try_filter.ts";
 import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
@@ -76,8 +77,9 @@ export interface RouteConfig {
   rates: Rates;
   /** The release, shown by `/health` and the OpenAPI document. */
   version: string;
-  /** Where people open the console, such as `https://console.example.com`. Null: the settings do not say. */
-  consoleOrigin: string | null;
+  publicUrl?: PublicUrl | undefined;
+  /** What precedes `/console` in an absolute link: `https://example.com/hooks`. Null: the settings do not say. */
+  consoleUrl: string | null;
   /** How deliveries leave: `socket` (pinned address) or `fetch` (the fall-back). Shown by `/health`. */
   transport: "socket" | "fetch";
   /** `PM_EGRESS_ADDRESSES`. Shown in the console and the portal. */

@@ -1,8 +1,11 @@
 /** The HTTP server on Deno Deploy. Its own front keeps clients from holding connections, and talks to `Deno.serve`. */
+import { withoutBasePath } from "../../lib/listen/base_path.ts";
 import { type Client, clientBehind, isProxy } from "../../lib/listen/client.ts";
 import type { Listening, ListenOptions } from "../../lib/listen/listen.ts";
 
-export async function serveWithDeno({ host, port, proxies, answer }: ListenOptions): Promise<Listening> {
+export async function serveWithDeno(
+  { host, port, proxies, basePath, answer }: ListenOptions,
+): Promise<Listening> {
   const listening = Promise.withResolvers<void>();
   const server = Deno.serve(
     { hostname: host, port, onListen: () => listening.resolve() },
@@ -11,7 +14,7 @@ export async function serveWithDeno({ host, port, proxies, answer }: ListenOptio
       const client: Client = isProxy(hostname, proxies)
         ? clientBehind(hostname, header, proxies)
         : { address: hostname, secure: false };
-      return answer(request, client);
+      return answer(withoutBasePath(request, basePath), client);
     },
   );
   server.finished.catch(listening.reject);

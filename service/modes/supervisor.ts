@@ -12,6 +12,7 @@ import type { TransferDeps } from "../../actors/accounts/transfer/status.ts";
 import { makeRateLimiter } from "../../actors/ingest/rate_limiter.ts";
 import { ApiError, type OperatorError } from "../../lib/errors.ts";
 import { SECOND_MS, STOP_EXTENSION_MS } from "../../lib/limits.ts";
+import { withoutBasePath } from "../../lib/listen/base_path.ts";
 import type { Client } from "../../lib/listen/client.ts";
 import type { Log } from "../../lib/runtime/log.ts";
 import { realIds } from "../../lib/runtime/ports.ts";
@@ -35,6 +36,7 @@ const RETRY_MS = 2 * SECOND_MS;
 
 export class Supervisor implements Service {
   readonly #host: Host;
+  readonly #basePath: string | undefined;
   readonly #startMode: () => Promise<Mode>;
   readonly #server: SharedServer;
   readonly #stopRequested = Promise.withResolvers<void>();
@@ -73,6 +75,7 @@ export class Supervisor implements Service {
       withStore: (step) => this.#withStore(step),
     };
     this.#host = host;
+    this.#basePath = config.publicUrl?.basePath;
     this.#server = new SharedServer({
       serve: (options) => host.serve(options),
       fallback: waitingHandlers({ settings: config, ids, log, cause: () => TRANSFER_CAUSES.switching }),
@@ -101,7 +104,7 @@ export class Supervisor implements Service {
   readonly stopExtended: Promise<void> = this.#extended.promise;
   readonly outgrown: Promise<OperatorError> = this.#outgrown.promise;
   readonly fetch = (request: Request, client?: Client): Promise<Response> =>
-    this.#server.answer(request, client ?? { address: "", secure: false });
+    this.#server.answer(withoutBasePath(request, this.#basePath), client ?? { address: "", secure: false });
   readonly sweep = async (): Promise<void> => await this.#mode?.sweep();
   readonly busy = (): boolean => this.#switching !== null || (this.#mode?.busy() ?? false);
   readonly nextDueAt = async (): Promise<number> => await this.#mode?.nextDueAt() ?? Infinity;

@@ -33,7 +33,7 @@ const CONFIG: RouteConfig = {
   bodyDeadlineMs: BODY_DEADLINE_MS,
   rates: ratesOf({}),
   version: "0.0.0",
-  consoleOrigin: null,
+  consoleUrl: null,
   transport: "socket",
 };
 /** The row of the platform key that all clients use. */

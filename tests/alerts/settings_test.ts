@@ -48,7 +48,7 @@ Deno.test("bad SMTP settings stop the start, and no message has the password", (
     [{ PM_SMTP_URL: `${url}?hunter2=1` }, /unknown option/],
     [{ PM_SMTP_URL: `${url}?tls=no` }, /required, optional, off/],
     [{ PM_SMTP_URL: url, PM_SMTP_FROM: "Acme" }, /PM_SMTP_FROM must be one address/],
-    [{ PM_SMTP_URL: url, PM_ENV: "production" }, /needs PM_CONSOLE_HOST/],
+    [{ PM_SMTP_URL: url, PM_ENV: "production" }, /needs PM_PUBLIC_URL/],
   ];
   for (const [env, words] of table) {
     assert.throws(

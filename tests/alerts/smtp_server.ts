@@ -10,7 +10,7 @@ import { issue } from "../mutual_tls/certificates.ts";
 export const USER = "postmaster@mg.example.com", PASSWORD = "B/x+9=:@#?%z ü";
 
 /** An extension with the subject alternative name IP:127.0.0.1. */
-const FOR_LOOPBACK = "300f0603551d110408300687047f000001";
+export const FOR_LOOPBACK = "300f0603551d110408300687047f000001";
 
 export interface SmtpServer extends AsyncDisposable {
   port: number;

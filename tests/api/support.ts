@@ -193,7 +193,7 @@ export function serve(
       rates: options.rates ?? ratesOf({}),
       version: "0.0.0",
       transport: "socket",
-      consoleOrigin: "http://api.pylota.dev",
+      consoleUrl: "http://api.pylota.dev",
     },
     log,
     metrics,

@@ -80,7 +80,7 @@ Deno.test(
   "console csrf: the browser's word counts first, then the Origin's host; without either a form is refused",
   withApi(async (api) => {
     const { loneKey, lone } = await world(api);
-    Object.assign(api.services.config, { consoleOrigin: "https://console.pylota.dev" });
+    Object.assign(api.services.config, { consoleUrl: "https://console.pylota.dev" });
     const id = await endpointOf(api, loneKey, lone), visitor = await signedIn(api, loneKey);
     const table: [reason: string, headers: Record<string, string>, status: number][] = [
       ["neither", {}, 403],

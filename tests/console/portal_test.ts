@@ -247,15 +247,15 @@ Deno.test(
   "portal link: it leads where the settings say, whatever host is asked, and is not made when they do not",
   withApi(async (api) => {
     const { loneKey, lone } = await world(api);
-    Object.assign(api.services.config, { consoleOrigin: "https://console.pylota.dev" });
+    Object.assign(api.services.config, { consoleUrl: "https://console.pylota.dev" });
     assert.ok(
       (await link(api, loneKey, lone)).url.startsWith("https://console.pylota.dev/console/portal?token="),
     );
-    Object.assign(api.services.config, { consoleOrigin: null });
+    Object.assign(api.services.config, { consoleUrl: null });
     const call = { key: loneKey, body: { mode: "read" }, headers: { host: "evil.example.com" } };
     const answer = await api.call("POST", `/v1/tenants/${lone}/portal-links`, call);
     refused(answer, 409, "invalid_state");
-    assert.match(answer.body.error.fix, /PM_CONSOLE_HOST/);
+    assert.match(answer.body.error.fix, /PM_PUBLIC_URL/);
   }),
 );
 

@@ -87,7 +87,7 @@ const CASES: [reason: string, Scenario, RegExp][] = [
   [
     "another server has the name",
     { instead: () => response(200) },
-    /^warning .* something else .*PM_API_HOST/,
+    /^warning .* something else .*PM_PUBLIC_URL/,
   ],
 ];
 

@@ -55,7 +55,7 @@ Deno.test(
       ["pmk_test_x", /^failed API key: .*no valid API key.* \| Set PM_API_KEY to a platform key/],
       [(await api.key({ permissions: ["events:read"] })).secret, /^failed API key: .*lacks platform:ops/],
       [(await api.key({ level: "tenant", tenant_id })).secret, /^failed API key: /],
-      [PM_API_KEY, /^ok service: release 0\.0\.0 responds[^]*^warning concurrency: .* Set PM_API_HOST/m],
+      [PM_API_KEY, /^ok service: release 0\.0\.0 responds[^]*^warning concurrency: .* Set PM_PUBLIC_URL/m],
     ];
     for (const [key, expected] of keys) assert.match(await against(api.fetch, { PM_API_KEY: key }), expected);
     assert.match(await against(api.fetch, { PM_API_KEY }, "/v1"), /^failed service: PM_URL has a path/);

@@ -2,14 +2,13 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { X509Certificate } from "node:crypto";
-import { existsSync } from "node:fs";
 import { expecting, makeApi, makeTenant, TYPE } from "../process/support/api.ts";
-import { FIRST_KEY, makePlace, Process, run, spawnUnread, startService } from "../process/support/process.ts";
+import { FIRST_KEY, makePlace, type Process, run, startService } from "../process/support/process.ts";
 import { freePort } from "../support/free_port.ts";
+import { HAS_NGINX, startNginx } from "../support/nginx.ts";
 import { eventually } from "../support/within.ts";
 import { inDays, issue } from "./certificates.ts";
 
-const NGINX = "/usr/sbin/nginx";
 const root = issue("root", { isAuthority: true }),
   middle = issue("middle", { issuer: root, isAuthority: true });
 const server = issue("localhost", { issuer: root });
@@ -17,38 +16,28 @@ const anna = issue("anna", { issuer: middle, isVersion1: true, until: inDays(10)
 const renewed = issue("renewed", { issuer: root, privateKey: anna.privateKey }), stranger = issue("stranger");
 
 /** Each server responds with the protocol and the client's subject. */
-async function startNginx(folder: string, ports: Record<string, number>): Promise<Process> {
+async function startServers(folder: string, ports: Record<string, number>): Promise<Process> {
   const servers = Object.entries(ports).map(([protocol, port]) =>
     `server { listen 127.0.0.1:${port} ssl; ssl_protocols ${protocol}; location / { return 200 "$ssl_protocol $ssl_client_s_dn"; } }`
   );
-  const folders = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) =>
-    `${name}_temp_path ${folder};`
-  );
   await Deno.writeTextFile(`${folder}/server.pem`, server.cert + server.key);
   await Deno.writeTextFile(`${folder}/ca.pem`, root.cert);
-  await Deno.writeTextFile(
-    `${folder}/nginx.conf`,
-    `daemon off; master_process off; pid nginx.pid; error_log stderr notice; events {}
-    http {
-      access_log off; ${folders.join(" ")}
-      ssl_certificate server.pem; ssl_certificate_key server.pem; ssl_session_cache shared:tls:1m;
-      ssl_client_certificate ca.pem; ssl_verify_client on; ssl_verify_depth 2;
-      ${servers.join("\n")}
-    }`,
+  return await startNginx(
+    folder,
+    `ssl_certificate server.pem; ssl_certificate_key server.pem; ssl_session_cache shared:tls:1m;
+    ssl_client_certificate ca.pem; ssl_verify_client on; ssl_verify_depth 2;
+    ${servers.join("\n")}`,
   );
-  const nginx = new Process(spawnUnread([NGINX, "-p", folder, "-e", "stderr", "-c", "nginx.conf"], {}));
-  await nginx.says(/getrlimit/); // its sockets are open by then
-  return nginx;
 }
 
 Deno.test("nginx takes deliveries with the client certificate, and each refusal names its cause", {
-  ignore: !existsSync(NGINX),
+  ignore: !HAS_NGINX,
 }, async () => {
   const ports = { "TLSv1.2": freePort(), "TLSv1.3": freePort() };
   await using place = await makePlace({
     PM_ALLOWED_TARGETS: Object.values(ports).map((port) => `localhost:${port}`).join(),
   });
-  await using _nginx = await startNginx(place.folder, ports);
+  await using _nginx = await startServers(place.folder, ports);
   await using service = await startService(place.env);
   const call = makeApi(place.env.PM_PORT!, FIRST_KEY),
     tenant = await makeTenant(call, "acme"),

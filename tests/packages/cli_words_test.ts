@@ -33,6 +33,13 @@ Deno.test("cli: the service is the one that was named, else the one that served 
     "pml_x",
     "what was typed comes before the environment",
   );
+  for (const route of ["/v1", "/v1/listen", "/console/platform", "/docs", "/api/v1/", "/cli.tgz"]) {
+    assert.equal(serviceOf({ url: `https://example.com${route}` }, npx).url, "https://example.com", route);
+  }
+  for (const end of ["", "/", "/v1", "/pylota-cli-1.2.3.tgz"]) {
+    const base = "https://example.com:8443/api/hooks";
+    assert.equal(serviceOf({ key }, { npm_config_package: base + end }).url, base, end);
+  }
   assert.throws(() => serviceOf({ key }, {}), /service's URL/);
   assert.throws(() => serviceOf({}, {}), /--key/);
 });

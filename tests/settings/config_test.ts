@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import project from "../../deno.json" with { type: "json" };
 import { mintKey } from "../../lib/api_key_text.ts";
-import { ConfigError, consoleOriginOf, notesOf } from "../../lib/settings/config.ts";
+import { ConfigError, notesOf } from "../../lib/settings/config.ts";
+import { consoleUrlOf } from "../../lib/settings/public_url.ts";
 import { VARIABLE_NAMES } from "../../lib/settings/config_vars.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
 import { ENV_NAMES, parseConfig } from "../../runtimes/deno/config.ts";
@@ -270,7 +271,7 @@ Deno.test("config: the console is where the settings say, and in production nowh
     ["on one of IPv6", { PM_HOST: "::1" }, "http://[::1]:4711"],
   ];
   for (const [reason, env, origin] of table) {
-    assert.equal(consoleOriginOf(parseConfig(env), 4_711), origin, reason);
+    assert.equal(consoleUrlOf(parseConfig(env), 4_711), origin, reason);
   }
   assert.match(notesOf(parseConfig(PRODUCTION), storage).join(" "), /no portal links can be created/);
   const open = parseConfig({ ...PRODUCTION, PM_ALLOWED_NETWORKS: "10.20.0.0/16" });

@@ -87,7 +87,14 @@ export async function runProbe(origin: string, receiver: ProbeReceiver, d: Probe
  */
 function guardFor(own: URL, d: ProbeDeps): GuardedHttp {
   const allowedTargets = own.protocol === "http:" ? new Set([target(own)]) : d.rules.allowedTargets;
-  const rules = { ...d.rules, apiHost: null, consoleHost: null, platformDomain: null, allowedTargets };
+  const rules = {
+    ...d.rules,
+    publicUrl: undefined,
+    apiHost: null,
+    consoleHost: null,
+    platformDomain: null,
+    allowedTargets,
+  };
   return makeGuardedHttp({ ...d, rules });
 }
 

@@ -17,7 +17,7 @@ const LIMITED =
 export const NO_PUBLIC_URL: Finding = warning(
   CHECK,
   "not checked: the service does not know its own public URL",
-  "Set PM_API_HOST to its host name.",
+  "Set PM_PUBLIC_URL to its URL.",
 );
 
 /** @param origin where the requests went */
@@ -74,14 +74,14 @@ function notChecked({ outcome }: Miss, origin: string): Finding {
       CHECK,
       `not checked: the service may not call its own URL ${origin}, which is not public`,
       isDevelopment
-        ? `Add ${target(url)} to PM_ALLOWED_TARGETS, or set PM_API_HOST to its public host name.`
-        : "Set PM_API_HOST to a name with public addresses, or add its network to PM_ALLOWED_NETWORKS.",
+        ? `Add ${target(url)} to PM_ALLOWED_TARGETS, or set PM_PUBLIC_URL to its public URL.`
+        : "Set PM_PUBLIC_URL to a host with public addresses, or add its network to PM_ALLOWED_NETWORKS.",
     );
   }
   return warning(
     CHECK,
     `not checked: the service's request to its own URL ${origin} ${inWords(outcome)}`,
-    `Set PM_API_HOST to this service's public host name, and let POST ${RECEIVER_PATH}/* through to it without a login.`,
+    `Set PM_PUBLIC_URL to this service's public URL, and let POST ${RECEIVER_PATH}/* through to it without a login.`,
   );
 }
 

@@ -4,11 +4,14 @@
  */
 import { MAX_URL_BYTES } from "../../limits.ts";
 import type { Network } from "../../private_networks.ts";
+import type { PublicUrl } from "../../settings/public_url.ts";
 
 export interface UrlRules {
   /** `PM_API_HOST`, `PM_CONSOLE_HOST`: refused exactly. */
   apiHost: string | null;
   consoleHost: string | null;
+  /** Its host is refused too, with any port and path. */
+  publicUrl?: PublicUrl | undefined;
   /** `PM_PLATFORM_DOMAIN`: refused with every name under it. */
   platformDomain: string | null;
   /** `PM_ALLOWED_TARGETS`, exact `host:port` (`127.0.0.1:9000`, `[::1]:9000`): scheme, host, port and address rules are off. */
@@ -144,6 +147,7 @@ function judgeHost(host: string, rules: UrlRules, internal: boolean): UrlVerdict
 export function isOurs(host: string, rules: UrlRules): boolean {
   const domain = name(rules.platformDomain);
   return host === name(rules.apiHost) || host === name(rules.consoleHost) ||
+    host === name(rules.publicUrl?.host ?? null) ||
     (domain !== null && (host === domain || host.endsWith("." + domain)));
 }
 

@@ -19,19 +19,27 @@ export const SERVER = {
       unset: "`127.0.0.1`; `0.0.0.0` in production and on Deno Deploy",
     },
     PM_PORT: { about: "The port to listen on. `0` picks a free one.", default: 8000 },
-    PM_API_HOST: {
-      about:
-        "The public host name of the API. It is refused as a webhook target. When TLS to endpoints fails, " +
+    PM_PUBLIC_URL: {
+      about: "The URL at which clients and browsers reach the service, as [behind a reverse proxy]" +
+        "(deploy.md#behind-a-reverse-proxy). Links, redirects and cookies follow it, and production needs it " +
+        "for portal links and e-mails. Its host is refused as a webhook target. When TLS to endpoints fails, " +
         "the service tests a handshake with this host to learn whether the fault is its own.",
+      values: "a URL with an optional port and path, such as `https://example.com:8443/hooks`. " +
+        "Production accepts `http://` only for localhost",
+      unset: "`https://` and `PM_API_HOST`; without that, outside production, the address that it listens on",
+    },
+    PM_API_HOST: {
+      about: "A short form of `PM_PUBLIC_URL` for HTTPS without a port or path. " +
+        "If both are set, this is one more host that is refused as a webhook target.",
       values: HOST_NAME,
       unset: "none; on Deno Deploy the app's own name",
     },
     PM_CONSOLE_HOST: {
       about:
-        "The host name at which people open the console and the portal: a custom domain for portal links. " +
-        "Production needs this or `PM_API_HOST` to create such links. It is refused as a webhook target.",
+        "A custom domain for portal links and the links in e-mails. They lead to this host over HTTPS, " +
+        "with the path of `PM_PUBLIC_URL`. It is refused as a webhook target.",
       values: HOST_NAME,
-      unset: "`PM_API_HOST`",
+      unset: "the host and port of `PM_PUBLIC_URL`",
     },
     PM_TRUSTED_PROXIES: {
       about: "The reverse proxies and load balancers in front of the service. " +

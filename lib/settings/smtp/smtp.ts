@@ -100,10 +100,10 @@ export function smtpOf(server?: SmtpServer, from?: Sender, publicHost?: string |
 
 /** @param platformHost the name that the platform gives the app */
 export function smtpFaults(env: Readonly<Record<string, string>>, platformHost: string | null): string[] {
-  const publicHost = env.PM_CONSOLE_HOST ?? env.PM_API_HOST ?? platformHost;
+  const publicHost = env.PM_CONSOLE_HOST ?? env.PM_PUBLIC_URL ?? env.PM_API_HOST ?? platformHost;
   return env.PM_SMTP_URL !== undefined && env.PM_ENV === "production" && publicHost === null
     ? [
-      "PM_SMTP_URL needs PM_CONSOLE_HOST or PM_API_HOST in production: the links in e-mails lead there. Set one.",
+      "PM_SMTP_URL needs PM_PUBLIC_URL in production: the links in e-mails lead there. Set it.",
     ]
     : [];
 }

@@ -152,6 +152,7 @@ function readInto(input) {
 
 /** The preview of the portal shows what is typed. */
 function keepPreview(theme) {
+  const scriptUrl = document.currentScript.src;
   const show = {
     name: (text) =>
       document.querySelectorAll(".preview .brand span:last-child").forEach((
@@ -159,7 +160,7 @@ function keepPreview(theme) {
       ) => (span.textContent = text)),
     color: (text) =>
       /^#[0-9a-f]{6}$/i.test(text) &&
-      (theme.href = `/console/assets/theme-${text.slice(1).toLowerCase()}.css`),
+      (theme.href = new URL(`theme-${text.slice(1).toLowerCase()}.css`, scriptUrl)),
     logo: (text) => {
       if (!text.startsWith("data:image/")) return;
       document.querySelectorAll(".preview .brand").forEach((brand) => {

@@ -6,7 +6,8 @@
   try {
     if (!zone || isStored() || (zone === "UTC" && stored().length === 0)) return;
     const site = parent === self ? "SameSite=Lax" : "SameSite=None; Secure; Partitioned";
-    document.cookie = `pm_zone=${zone}; Path=/console; Max-Age=31536000; ${site}`;
+    const path = new URL("..", document.currentScript.src).pathname.slice(0, -1);
+    document.cookie = `pm_zone=${zone}; Path=${path}; Max-Age=31536000; ${site}`;
     // The response to a form is never loaded again: it may show a secret.
     if (isStored() && document.querySelector("[data-reloadable]") !== null) location.reload();
   } catch {

@@ -143,9 +143,9 @@ async function create(c: ConsoleContext, place: Place): Promise<Done> {
 
 /** With a token of its own, which reads this tenant's events for some hours. */
 async function commandFor({ services, visitor, url }: ConsoleContext, tenant: TenantId): Promise<string> {
-  const { consoleOrigin, keyPepper: pepper, version } = services.config;
+  const { consoleUrl, keyPepper: pepper, version } = services.config;
   const { token } = await createListenToken({ ...services, pepper }, tenant, visitor);
-  return listenCommand({ origin: consoleOrigin ?? url.origin, version }, token, "localhost:3000/hook");
+  return listenCommand({ origin: consoleUrl ?? url.origin, version }, token, "localhost:3000/hook");
 }
 
 /** The options that give `pylota listen` the endpoint's format, where that is not the tenant's default. */

@@ -10,7 +10,7 @@ import { findPortalLink, isOfPortal, type PortalMode } from "../../../actors/acc
 import { endGrants } from "../../../actors/accounts/portal_access/grants.ts";
 import { invalidRequest } from "../../../lib/errors.ts";
 import { DAY_MS, HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { portalOrigin, portalUrl } from "../../api/portal_links.ts";
+import { portalBase, portalUrl } from "../../api/portal_links.ts";
 import { bearerOf } from "../../server/auth.ts";
 import { scopeDenied } from "../../server/scope.ts";
 import type { Services } from "../../server/services.ts";
@@ -61,7 +61,7 @@ async function grantAccess(
 ): Promise<z.output<typeof accessOut>> {
   const { key, services } = caller;
   if (isOfPortal(key)) throw scopeDenied("an application's token creates no other token");
-  const mode = modeOf(input), origin = portalOrigin(services.config);
+  const mode = modeOf(input), base = portalBase(services.config);
   if (key.level === "identity") throw scopeDenied("an identity-level key is too narrow");
   const tenant = await applicationOrCreated(caller, application, input.application);
   const { linkToken, appToken } = await createPortalAccess(
@@ -75,7 +75,7 @@ async function grantAccess(
     },
     key,
   );
-  return { url: portalUrl(origin, linkToken), token: appToken };
+  return { url: portalUrl(base, linkToken), token: appToken };
 }
 
 /** A link is good for one browser, so a repeated call gets the first response only while nothing of it has ended. */

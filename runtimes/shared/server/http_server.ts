@@ -12,6 +12,7 @@
 import { closeSync, openSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
+import { stripBasePath } from "../../../lib/listen/base_path.ts";
 import { CONNECTION_LIMITS, IDLE_TIMEOUT_MS, MAX_PIPELINED } from "../../../lib/limits.ts";
 import type { Listening, ListenOptions } from "../../../lib/listen/listen.ts";
 import { Entrance } from "../../../lib/runtime/fair/entrance.ts";
@@ -174,6 +175,7 @@ export class HttpServer {
     res: ServerResponse,
     invites: boolean,
   ): Promise<void> {
+    req.url = stripBasePath(req.url!, this.o.basePath);
     const refuse = (status: 400 | 429) =>
       send(res, this.o.refuse(status, req.method!, req.url), { last: true, taken() {} });
     const client = this.#clientOf(connection, req, res);

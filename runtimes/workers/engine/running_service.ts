@@ -1,4 +1,5 @@
 /** One life of the service inside the engine, from a wake to the next sleep. */
+import { withoutBasePath } from "../../../lib/listen/base_path.ts";
 import { BODY_DEADLINE_MS, MAX_OPEN_FORM_BYTES } from "../../../lib/limits.ts";
 import type { ListenOptions } from "../../../lib/listen/listen.ts";
 import type { AnyResponse } from "../../../lib/listen/plain_messages.ts";
@@ -55,8 +56,9 @@ export async function startService(env: Env, table: Table): Promise<RunningServi
   };
 }
 
-async function respond(request: Request, server: ListenOptions): Promise<AnyResponse> {
-  const client = clientOf(request, server.proxies), { method, url, headers } = request;
+async function respond(given: Request, server: ListenOptions): Promise<AnyResponse> {
+  const request = withoutBasePath(given, server.basePath);
+  const client = clientOf(given, server.proxies), { method, url, headers } = request;
   const bytes = method === "POST" ? Number(headers.get("content-length")) : 0;
   if (!(bytes > 0 && bytes <= WHOLE_BODY_BYTES)) {
     return await (server.answerPlain?.(request, client) ?? server.answer(request, client));
