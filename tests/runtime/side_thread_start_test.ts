@@ -26,3 +26,17 @@ for (const failure of ["throws", "hangs"]) {
     assert.equal(await within("the second job ends", thread.run(job, "second", "tenant")), "second");
   });
 }
+
+Deno.test("L1: a job that began and overran is refused with 400, so that no client repeats it", async () => {
+  const time = new ManualTime(), end = time.now + MINUTE_MS;
+  const thread = new SideThread(
+    ({ message }) => ({ post: () => message({ kind: "began" }), terminate() {} }),
+    time.group().timers,
+  );
+  const refused = assert.rejects(thread.run(job, "slow", "tenant"), {
+    status: 400,
+    message: /takes too long/,
+  });
+  while (time.step(end));
+  await within("the job is refused", refused);
+});

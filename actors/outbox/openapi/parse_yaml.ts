@@ -5,8 +5,8 @@
  * The library parses. Its own conversion is not used, because it rounds numbers, does not name a duplicate key, and
  * refuses the hundredth alias of one anchor.
  */
-import { isAlias, isMap, isScalar, parseAllDocuments } from "yaml";
-import type { ParsedNode, Scalar, YAMLMap } from "yaml";
+import { Composer, isAlias, isMap, isScalar, Lexer, Parser } from "yaml";
+import type { CST, ParsedNode, Scalar, YAMLMap } from "yaml";
 import { MAX_JSON_DEPTH } from "../../../lib/limits.ts";
 import { positionIn } from "../../../lib/text_position.ts";
 import { exactNumber, isMapping } from "../../../lib/json/exact_numbers.ts";
@@ -23,7 +23,7 @@ const DECIMAL = /^([-+]?)(\d*)(?:\.(\d*))?(e[-+]?\d+)?$/i;
 /** One value for each document that is not empty. @throws SyntaxError with the cause, line and column */
 export function parseYaml(text: string): unknown[] {
   const options = { schema: "core", uniqueKeys: false, prettyErrors: false, resolveKnownTags: false };
-  return Array.from(parseAllDocuments(text, options), ({ errors: [error], contents }) => {
+  return Array.from(new Composer(options).compose(tokensOf(text)), ({ errors: [error], contents }) => {
     if (error === undefined) return new Converter(text).convert(contents, 0);
     const position = positionIn(text, error.pos[0]);
     throw new SyntaxError(
@@ -32,6 +32,21 @@ export function parseYaml(text: string): unknown[] {
         : `is not valid YAML: ${position}: ${error.message}${hint(text)}`,
     );
   }).filter((value) => value !== null);
+}
+
+/** The library's syntax trees. Reading ends at the first node that is too deep, and at the first stray token. */
+function* tokensOf(text: string): Generator<CST.Token> {
+  const parser = new Parser();
+  for (const lexeme of new Lexer().lex(text)) {
+    for (const token of parser.next(lexeme)) {
+      yield token;
+      if (token.type === "error") return yield* parser.end();
+    }
+    // The stack begins with the document and its root, whose depth is 0.
+    const tooDeep = parser.stack[MAX_JSON_DEPTH + 2];
+    if (tooDeep) throw new SyntaxError(`${TOO_DEEP} at ${positionIn(text, tooDeep.offset)}`);
+  }
+  yield* parser.end();
 }
 
 /** Text that was pasted from a web page has no-break spaces, which look like spaces and are none to YAML. */

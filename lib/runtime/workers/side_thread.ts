@@ -13,7 +13,7 @@ import type { TimerId, Timers } from "../ports.ts";
 import type { SideJob } from "./side_work.ts";
 import type { StartThread, Thread } from "./thread.ts";
 
-/** The host ends a late job. If no answer comes so much later, it is given up. */
+/** The host ends a late job. If no answer comes so much later, as on a busy machine, the job counts as late too. */
 const GIVE_UP_MS = 5 * SECOND_MS;
 
 export interface SideOrder {
@@ -109,7 +109,10 @@ export class SideThread {
     if (answer.kind === "began") {
       if (this.#current !== null) {
         this.#timers.cancel(this.#current.timer);
-        this.#current.timer = this.#timers.after(this.jobMs + GIVE_UP_MS, () => this.#broke());
+        this.#current.timer = this.#timers.after(
+          this.jobMs + GIVE_UP_MS,
+          () => this.#answered({ kind: "late" }),
+        );
       }
       return;
     }
