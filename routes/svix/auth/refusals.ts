@@ -36,6 +36,8 @@ export function refusedToken(refusal: Refusal, unknown: ApiError): ApiError {
 /** The holder of an application's token has no key, and never chose permissions. */
 export const demandOfCaller: Dialect["demand"] = (key, permission) => {
   if (holds(key, permission)) return;
+  // A key that may delete a whole application may erase a part of it. Organizations' tokens rely on that.
+  if (permission === "erasure:manage" && key.tenant_id === null && holds(key, "tenants:manage")) return;
   if (!isOfPortal(key)) return demand(key, permission);
   const [cause, fix] = permission === "webhooks:manage"
     ? ["it is read-only", "Get one from the portal call without readOnly, and with all capabilities."]

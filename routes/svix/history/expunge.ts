@@ -23,7 +23,7 @@ export const expungeRoutes: Route[] = [
   svixRoute({
     method: "DELETE",
     path: "/api/v1/app/{tenant_id}/msg/{msg_id}/content",
-    permission: "tenants:manage",
+    permission: "erasure:manage",
     scope: { by: "tenant", param: "tenant_id" },
     summary: "Erase a message's payload. It is not delivered any more.",
     params: { tenant_id: appRef, msg_id: messageRef },
@@ -37,7 +37,7 @@ export const expungeRoutes: Route[] = [
   svixRoute({
     method: "DELETE",
     path: "/api/v1/app/{tenant_id}/msg/{msg_id}/attempt/{attempt_id}/content",
-    permission: "tenants:manage",
+    permission: "erasure:manage",
     scope: { by: "tenant", param: "tenant_id" },
     summary: "Erase the response that an attempt got.",
     params: attemptParams,

@@ -5,6 +5,7 @@ import type { Json } from "../../api/support.ts";
 import { failed, succeeded } from "../support/api.ts";
 import { responseWith, type Scene, scene, urlOf } from "./scene.ts";
 import { storedText } from "../../support/payloads.ts";
+import type { KeySpec } from "../../../actors/accounts/api_keys.ts";
 
 /** The families of the rows that hold a text in their bytes. */
 async function familiesWith({ w }: Scene, text: string): Promise<unknown[]> {
@@ -94,5 +95,29 @@ Deno.test(
       "harmless",
       "EXPUNGED",
     ]);
+  }),
+);
+
+Deno.test(
+  "erasing content needs erasure:manage, or a key that may delete the application",
+  scene(async (s) => {
+    await s.endpoint("a");
+    s.w.net.at(urlOf("a"), () => responseWith(500, "PRIVATE"));
+    const own = { level: "tenant", tenant_id: s.tenant.id } as const;
+    const keys: [Partial<KeySpec>, number][] = [
+      [{ ...own, permissions: ["tenants:manage", "webhooks:manage", "events:write"] }, 403],
+      [{ permissions: ["webhooks:manage", "events:write"] }, 403],
+      [{ ...own, permissions: ["erasure:manage"] }, 204],
+      [{ permissions: ["tenants:manage"] }, 204],
+    ];
+    for (const [spec, status] of keys) {
+      const { secret } = await s.api.key(spec), [id] = await s.send([{ data: { text: "PRIVATE" } }]);
+      await s.w.advance(1_000);
+      const [attempt] = await s.all(`/attempt/msg/${id}`);
+      for (const path of [`/msg/${id}/attempt/${attempt.id}`, `/msg/${id}`]) {
+        assert.equal((await s.call("DELETE", `${path}/content`, undefined, secret)).status, status, path);
+        assert.equal(JSON.stringify(await s.get(path)).includes("PRIVATE"), status === 403, path);
+      }
+    }
   }),
 );
