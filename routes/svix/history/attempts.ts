@@ -7,7 +7,7 @@ import {
   listAttemptsOfEvent,
   type ListedAttempt,
 } from "../../../actors/delivery/history/list_attempts.ts";
-import type { Page, PageRequest } from "../../../actors/delivery/history/page.ts";
+import type { Page } from "../../../actors/delivery/history/page.ts";
 import { outcomeOf } from "../../../actors/delivery/history/progress.ts";
 import { isFailure } from "../../../actors/delivery/attempts/failure_index.ts";
 import { notFound } from "../../../lib/errors.ts";
@@ -25,6 +25,7 @@ import { messageOf, messageRef } from "../messages/find.ts";
 import {
   filterOf,
   historyQuery,
+  type ListRequest,
   positionOf,
   requestOf,
   showPage,
@@ -80,7 +81,7 @@ const attemptFilterOf = (query: AttemptQuery): AttemptFilter => ({
 
 async function replyWith(
   ctx: AppContext & { query: AttemptQuery },
-  request: PageRequest,
+  request: ListRequest,
   page: Page<ListedAttempt>,
 ): Promise<Reply> {
   const shown = await showAttempts(ctx, page.items, ctx.query);

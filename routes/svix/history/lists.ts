@@ -50,12 +50,21 @@ export function positionOf(kind: Kind, id: string): string | null {
   return ulid === null ? null : position + ulid;
 }
 
+export interface ListRequest extends PageRequest {
+  /**
+   * The list began next to `after`, so the rest is newer. `iterator` then leads there, and a loop until `done` misses
+   * nothing. That iterator is an id with `_1` in place of `_0`, which keeps the form that SDKs check.
+   */
+  beganAtAfter?: boolean;
+}
+
 /** @throws ApiError 400 for an iterator of another form */
-export function requestOf(kind: Kind, { limit, iterator }: HistoryQuery): PageRequest {
-  if (iterator === undefined) return { limit, reverse: true };
-  const backwards = iterator.startsWith("-"), start = positionOf(kind, iterator.slice(backwards ? 1 : 0));
+export function requestOf(kind: Kind, { limit, iterator, before, after }: HistoryQuery): ListRequest {
+  const beganAtAfter = iterator?.startsWith(`${kind}_1`) ?? (after !== undefined && before === undefined);
+  if (iterator === undefined) return { limit, reverse: !beganAtAfter, beganAtAfter };
+  const start = positionOf(kind, beganAtAfter ? iterator.replace("_1", "_0") : iterator.replace(/^-/, ""));
   if (start === null) throw unknownIterator();
-  return { limit, start, reverse: !backwards };
+  return { limit, start, reverse: !beganAtAfter && !iterator.startsWith("-"), beganAtAfter };
 }
 
 /**
@@ -64,7 +73,7 @@ export function requestOf(kind: Kind, { limit, iterator }: HistoryQuery): PageRe
  */
 export function showPage<Item, Shown>(
   kind: Kind,
-  { reverse }: PageRequest,
+  { reverse, start, beganAtAfter }: ListRequest,
   page: ScannedPage<Item>,
   positionOfItem: (item: Item) => string,
   shown: Shown[],
@@ -73,9 +82,14 @@ export function showPage<Item, Shown>(
   const done = page.done && shown.length === page.items.length;
   if (!done && positions.length === 0) positions.push(page.scannedTo!);
   const [first, last] = reverse ? [positions[0], positions.at(-1)] : [positions.at(-1), positions[0]];
+  const leadsToNewer = beganAtAfter && (!done || start !== undefined);
   return {
     data: reverse ? shown : shown.toReversed(),
-    iterator: last === undefined ? null : svixIdOf(kind, last),
+    iterator: last === undefined
+      ? null
+      : leadsToNewer
+      ? svixIdOf(kind, first!).replace("_0", "_1")
+      : svixIdOf(kind, last),
     prevIterator: first === undefined ? null : `-${svixIdOf(kind, first)}`,
     done,
   };

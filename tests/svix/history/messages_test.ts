@@ -198,3 +198,36 @@ Deno.test(
     inFlight.resolve(200);
   }),
 );
+
+Deno.test(
+  "in every list, after alone gives the page next to that time, and both iterators reach the rest",
+  scene(async (s) => {
+    const { id } = await s.endpoint("a"), [resent] = await s.send(), after = iso(s.w.now() + 1);
+    for (let i = 0; i < 5; i++) {
+      await s.w.advance(5_000);
+      await s.send();
+      succeeded(await s.call("POST", `/msg/${resent}/endpoint/${id}/resend`), 202);
+    }
+    await s.w.advance(5_000);
+    const lists = [
+      "/msg",
+      `/endpoint/${id}/msg`,
+      `/attempt/endpoint/${id}`,
+      `/attempt/msg/${resent}`,
+      `/msg/${resent}/attempt`,
+      `/msg/${resent}/endpoint/${id}/attempt`,
+    ];
+    for (const list of lists) {
+      const newer = idsOf(await s.all(list)).slice(0, -1), path = `${list}?after=${after}&limit=2`;
+      const first = await s.get(path);
+      assert.deepEqual([idsOf(first.data), first.done], [newer.slice(-2), false], list);
+      assert.match(first.iterator, /^(msg|atmpt)_[A-Za-z0-9]{27}$/);
+      assert.deepEqual(
+        idsOf((await s.get(`${path}&iterator=${first.prevIterator}`)).data),
+        newer.slice(-4, -2),
+      );
+      assert.deepEqual(idsOf(await s.all(path)).sort(), newer.toSorted(), list);
+      assert.deepEqual(idsOf((await s.get(`${path}&before=${iso(s.w.now())}`)).data), newer.slice(0, 2));
+    }
+  }),
+);

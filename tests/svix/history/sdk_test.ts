@@ -21,7 +21,7 @@ for (const [version, Svix] of Object.entries({ "1.45": Svix145, "1.99": Svix199,
 
       const page = await message.list(app, { ...filter, limit: 1 });
       const rest = await message.list(app, { ...filter, iterator: page.iterator });
-      assert.deepEqual([idsOf(page.data), page.done, idsOf(rest.data), rest.done], [[b], false, [a], true]);
+      assert.deepEqual([idsOf(page.data), page.done, idsOf(rest.data), rest.done], [[a], false, [b], true]);
       assert.deepEqual((await message.get(app, a, { withContent: true })).payload, { n: 1 });
 
       const failures = await messageAttempt.listByEndpoint(app, ep, { ...filter, statusCodeClass: 500 });
