@@ -16,7 +16,7 @@ import type { Budget } from "../../lib/runtime/budget.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import type { ScopeName, TenantRow } from "../../lib/store/rows/tenants.ts";
 import { fitted } from "../../lib/memory.ts";
-import { makeCursor, openCursor, type PageContext } from "../server/cursor.ts";
+import { cursorScopeOf, makeCursor, openCursor, type PageContext } from "../server/cursor.ts";
 import { listOf } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
 import type { Services } from "../server/services.ts";
@@ -80,7 +80,7 @@ async function pageOf(
   },
   sources: readonly ScopeName[],
 ) {
-  const { now, config } = services, scope = { hashKey: config.hashKey, operation, keyId: key.id };
+  const { now } = services, scope = cursorScopeOf({ query, operation, key, services });
   const to = query.cursor === undefined ? undefined : openCursor(query.cursor, now(), scope);
   const data: ReturnType<typeof showType>[] = [];
   let bytes = 0;

@@ -3,14 +3,15 @@
  *
  * A cursor is good for 24 hours. It carries a MAC under `PM_HASH_KEY` and is bound to the operation,
  * its filters and the calling key. It names the last row shown, so rows that come or go between
- * pages never shift the others.
+ * pages never shift the others. It is encrypted, because a scan may stop at a row that the key may not read.
  */
 import { Buffer } from "node:buffer";
-import { createHmac, timingSafeEqual } from "node:crypto";
+import { createCipheriv, createHmac, timingSafeEqual } from "node:crypto";
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
 import type { Key, Prefix } from "../../lib/store/key.ts";
 import type { Kv, KvListSelector } from "../../lib/store/kv.ts";
 import { CURSOR_TTL_MS } from "../../lib/limits.ts";
+import { allowsVersion, type StoreFormat } from "../../lib/store/formats.ts";
 
 /**
  * Rows one request looks at while its filters refuse them. A page may then be short
@@ -26,22 +27,38 @@ export interface CursorScope {
   /** Method, path and filters. */
   operation: string;
   keyId: string;
+  format?: StoreFormat;
 }
 
-/** `c_WzE3OTE1…XQ.pT3f…`: base64url of `[expiry, position]`, a dot, base64url of the MAC. */
+/** From this store version on, every running release opens an encrypted cursor. */
+const ENCRYPTED_VERSION = 8;
+/** Marks an encrypted payload. A plain one is a JSON array, whose base64url begins with `W`. */
+const ENCRYPTED = "e";
+const CURSOR = new RegExp(String.raw`^c_(${ENCRYPTED})?([\w-]+)\.([\w-]+)$`);
+
+export const cursorScopeOf = ({ services, operation, key }: PageContext): CursorScope => ({
+  hashKey: services.config.hashKey,
+  operation,
+  keyId: key.id,
+  format: services.schema,
+});
+
+/** `c_eJ8rK2x…XQ.pT3f…`: base64url of the encrypted `[expiry, position]`, a dot, base64url of the MAC. */
 export function makeCursor(after: string, now: number, scope: CursorScope): string {
-  const payload = Buffer.from(JSON.stringify([now + CURSOR_TTL_MS, after])).toString("base64url");
-  return `c_${payload}.${macOf(payload, scope).toString("base64url")}`;
+  const plain = Buffer.from(JSON.stringify([now + CURSOR_TTL_MS, after])).toString("base64url");
+  const isEncrypted = allowsVersion(scope.format, ENCRYPTED_VERSION), mac = macOf(plain, scope, isEncrypted);
+  const payload = isEncrypted ? ENCRYPTED + applyCipher(plain, mac, scope) : plain;
+  return `c_${payload}.${mac.toString("base64url")}`;
 }
 
 /** The position in a cursor. Throws `cursor_expired` (410) or `invalid_request` (400, path `cursor`). */
 export function openCursor(cursor: string, now: number, scope: CursorScope): string {
-  const [, payload, mac] = /^c_([\w-]+)\.([\w-]+)$/.exec(cursor) ?? [];
-  if (payload === undefined || mac === undefined) throw badCursor();
-  const given = Buffer.from(mac, "base64url"), wanted = macOf(payload, scope);
-  if (given.length !== wanted.length || !timingSafeEqual(given, wanted)) throw badCursor();
-  if (mac !== wanted.toString("base64url")) throw badCursor(); // base64url has spare bits: one spelling only
-  const [expires, after] = JSON.parse(Buffer.from(payload, "base64url").toString()) as [number, string];
+  const [, isEncrypted, payload = "", mac = ""] = CURSOR.exec(cursor) ?? [];
+  const given = Buffer.from(mac, "base64url");
+  if (given.length !== MAC_BYTES || !isCanonical(payload) || !isCanonical(mac)) throw badCursor();
+  const plain = isEncrypted ? applyCipher(payload, given, scope) : payload;
+  if (!timingSafeEqual(given, macOf(plain, scope, isEncrypted !== undefined))) throw badCursor();
+  const [expires, after] = JSON.parse(Buffer.from(plain, "base64url").toString()) as [number, string];
   if (expires <= now) {
     throw new ApiError(
       "cursor_expired",
@@ -52,8 +69,23 @@ export function openCursor(cursor: string, now: number, scope: CursorScope): str
   return after;
 }
 
-function macOf(payload: string, scope: CursorScope): Buffer {
-  const bound = JSON.stringify(["cursor", scope.keyId, scope.operation, payload]);
+/** Base64url has spare bits, and only one spelling is accepted. */
+const isCanonical = (text: string): boolean => Buffer.from(text, "base64url").toString("base64url") === text;
+
+/** Encrypts or decrypts base64url text: AES-CTR with the plaintext's MAC as its IV (the SIV construction). */
+function applyCipher(text: string, mac: Buffer, { hashKey }: CursorScope): string {
+  const key = createHmac("sha256", hashKey).update('["cursor key"]').digest();
+  const cipher = createCipheriv("aes-256-ctr", key, mac);
+  return Buffer.concat([cipher.update(Buffer.from(text, "base64url")), cipher.final()]).toString("base64url");
+}
+
+function macOf(payload: string, scope: CursorScope, isEncrypted: boolean): Buffer {
+  const bound = JSON.stringify([
+    isEncrypted ? "encrypted cursor" : "cursor",
+    scope.keyId,
+    scope.operation,
+    payload,
+  ]);
   return createHmac("sha256", scope.hashKey).update(bound).digest().subarray(0, MAC_BYTES);
 }
 
@@ -65,7 +97,7 @@ export interface PageContext {
   query: { limit: number; cursor?: string | undefined };
   operation: string;
   key: { id: string };
-  services: { kv: Kv; now(): number; config: { hashKey: Uint8Array } };
+  services: { kv: Kv; now(): number; config: { hashKey: Uint8Array }; schema?: StoreFormat };
 }
 
 interface Listed<T> {
@@ -104,8 +136,7 @@ export async function page<T>(
   ctx: PageContext,
   source: PageSource<T>,
 ): Promise<{ data: unknown[]; next_cursor: string | null }> {
-  const { kv, now, config } = ctx.services;
-  const scope = { hashKey: config.hashKey, operation: ctx.operation, keyId: ctx.key.id };
+  const { kv, now } = ctx.services, scope = cursorScopeOf(ctx);
   const limit = ctx.query.limit;
   let before = ctx.query.cursor === undefined ? source.to : openCursor(ctx.query.cursor, now(), scope);
   const data: unknown[] = [];

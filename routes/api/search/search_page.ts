@@ -5,12 +5,13 @@ import { parseSearchText } from "../../../lib/search/search_text.ts";
 import { givenIdsOf } from "../../../lib/store/events/event_ids.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
-import { makeCursor, openCursor } from "../../server/cursor.ts";
+import { cursorScopeOf, makeCursor, openCursor } from "../../server/cursor.ts";
 import { iso, isoOrNull } from "../../server/schemas.ts";
 import { listedTypeWarning, windowWarning, withWarnings } from "../../server/selectors.ts";
 import type { BaseContext } from "../../server/table.ts";
 import { showEventRow } from "../event_named.ts";
 import type { FoundEvent, SearchPage, SearchQuery } from "./schemas.ts";
+import { MINUTE_MS } from "../../../lib/limits.ts";
 
 /** What a cursor holds. */
 type Resumed = SearchPosition & { scanned: number };
@@ -22,8 +23,8 @@ export async function searchPage(
   ctx: BaseContext<unknown, SearchQuery, unknown, KeyRow>,
   scope: Scope,
 ): Promise<SearchPage> {
-  const { query, key, services: { kv, now, config, search } } = ctx;
-  const cursorScope = { hashKey: config.hashKey, operation: ctx.operation, keyId: key.id };
+  const { query, key, services: { kv, now, search } } = ctx;
+  const cursorScope = cursorScopeOf(ctx);
   const resume: Resumed | undefined = query.cursor === undefined
     ? undefined
     : JSON.parse(openCursor(query.cursor, now(), cursorScope));
@@ -49,6 +50,10 @@ export async function searchPage(
     search.deliveriesOf(key, hits),
   ]);
   const scanned = (resume?.scanned ?? 0) + progress.scanned;
+  // A scan may stop at an event that an identity's key may not read, so that key gets no exact time.
+  const reached = key.level === "identity" && progress.reached !== null
+    ? Math.min(now(), Math.ceil(progress.reached / MINUTE_MS) * MINUTE_MS)
+    : progress.reached;
   const body = {
     data: hits.map(({ key, row, match }) => ({
       ...showEventRow(key, row, given),
@@ -60,7 +65,7 @@ export async function searchPage(
       method: METHODS[stage],
       complete: next === null,
       scanned,
-      searched_back_to: isoOrNull(progress.reached ?? since ?? null),
+      searched_back_to: isoOrNull(reached ?? since ?? null),
       since: isoOrNull(since ?? null),
       until: isoOrNull(until ?? null),
     },
