@@ -12,6 +12,9 @@ import { instantShown, iso, listQuery, windowEnd, windowStart } from "../server/
 import { windowedListOf, windowWarning, withWarnings } from "../server/selectors.ts";
 import { scopeDenied } from "../server/scope.ts";
 import { idOf, type Route, route } from "../server/table.ts";
+import { getAll, type Kv } from "../../lib/store/kv.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
+import { isCustomer, isShownTo, type Viewer } from "../../actors/outbox/types/labels.ts";
 
 const auditShown = z.object({
   id: idOf("audit"),
@@ -59,16 +62,26 @@ export const auditRoutes: Route[] = [
         at: (id) => controlKeys.audit(scope, id as Id<"audit">),
         from: query.since === undefined ? undefined : `aud_${ulidFloor(query.since)}`,
         to: query.until === undefined ? undefined : `aud_${ulidFloor(query.until)}`,
-        show: (rows) =>
-          rows.map(({ value: { before: _, ...value } }) => {
+        show: async (rows) => {
+          const hidden = await aboutHiddenTypes(services.kv, key, rows.map(({ value }) => value));
+          return rows.map(({ value: { before: _, ...value } }) => {
             actions.add(value.action);
             return query.action === undefined || value.action === query.action
-              ? { ...value, at: iso(value.at) }
+              ? { ...value, at: iso(value.at), ...hidden.has(value.id) && { subject: "(hidden)" } }
               : null;
-          }),
+          });
+        },
       });
       const ofAction = actionWarning(query.action, actions);
       return { body: withWarnings(body, [ofAction, windowWarning(query, "since", "until")]) };
     },
   }),
 ];
+
+/** The ids of the entries that name a type which a feature flag hides from the key. */
+async function aboutHiddenTypes(kv: Kv, key: Viewer, entries: AuditRow[]): Promise<Set<string>> {
+  if (!isCustomer(key)) return new Set();
+  const ofTypes = entries.filter(({ action }) => action.startsWith("event_type."));
+  const types = await getAll(kv, ofTypes.map(({ subject }) => eventKeys.eventType(key.tenant_id!, subject)));
+  return new Set(ofTypes.filter((_, i) => !isShownTo(key, types[i]!.value ?? {})).map(({ id }) => id));
+}

@@ -1,7 +1,6 @@
 /** An endpoint as the API's responses show it. */
 import * as z from "zod";
 import { settingsOf, settingsShown } from "../../actors/accounts/endpoint_settings.ts";
-import { holds } from "../../actors/accounts/reach.ts";
 import { requestFormat, requestFormatOf } from "../../actors/accounts/settings/request_format.ts";
 import { policyOfScope } from "../../actors/accounts/tenants/scope_policy.ts";
 import { filterWarnings } from "../../actors/accounts/subscriptions/filter_warnings.ts";
@@ -175,7 +174,7 @@ export async function warningsOf(
     ...readyWarnings(row, firstCode, "transformation"),
     ...await codeWarnings(services.sandbox, row, firstCode, "transformation.code"),
     ...await typeWarnings(services, row, budget),
-    ...await filterWarnings(services, row, holds(key, "events:read"), budget),
+    ...await filterWarnings(services, row, key, budget),
     ...tlsWarningsOf(services, row).warnings ?? [],
     ...await scheduleWarnings(services, row),
   ];

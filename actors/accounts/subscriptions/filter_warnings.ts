@@ -21,6 +21,8 @@ import { ofDeletedOwners } from "../../delivery/matching/erased_events.ts";
 import type { Receiver } from "../../delivery/matching/matcher.ts";
 import { typeSeen } from "../../outbox/seen_types.ts";
 import type { TypeDeps } from "./check_subscriptions.ts";
+import { isShownTo, type Viewer } from "../../outbox/types/labels.ts";
+import { holds } from "../reach.ts";
 
 const MAX_TYPES = 30, MAX_TYPE_CHARS = 512 * 1024;
 const MAX_EVENTS_SEARCHED = 100, MAX_EVENTS = 20;
@@ -28,20 +30,20 @@ const MAX_LOADED_BYTES = 2 * 1024 * 1024, MAX_PARSED_BYTES = 128 * 1024;
 
 /**
  * Never fails: the endpoint may be saved already, and its response holds a secret that is shown once.
- * @param readsEvents whether the caller may read events and registered schemas. A warning tells something of what they
- *   hold. Examples need no permission: who manages an endpoint can have them sent to it.
+ * @param viewer the caller. A warning quotes its evidence, so events and registered schemas need `events:read`, and hidden
+ *   types are left out. Examples need no permission: who manages an endpoint can have them sent to it.
  */
 export async function filterWarnings(
   d: TypeDeps & { log: Log },
   endpoint: Receiver,
-  readsEvents: boolean,
+  viewer: Viewer,
   budget: Budget,
 ): Promise<FilterWarning[]> {
   const { filter } = endpoint;
   if (!filter) return [];
   try {
-    const { schemas, samples, complete } = await evidenceOfTypes(d, endpoint, readsEvents, untimed(budget));
-    const recent = readsEvents ? await recentData(d, endpoint, untimed(budget)) : [];
+    const { schemas, samples, complete } = await evidenceOfTypes(d, endpoint, viewer, untimed(budget));
+    const recent = holds(viewer, "events:read") ? await recentData(d, endpoint, untimed(budget)) : [];
     const evidence = { schemas, samples: [...recent, ...samples], complete };
     return await budget.run(PIECE_MS, () => reviewFilter(filter, evidence));
   } catch (error) {
@@ -53,10 +55,10 @@ export async function filterWarnings(
 async function evidenceOfTypes(
   d: TypeDeps,
   endpoint: Receiver,
-  readsSchemas: boolean,
+  viewer: Viewer,
   budget: Budget,
 ): Promise<Evidence> {
-  const scope = scopeOfEndpoint(endpoint), { events } = endpoint;
+  const scope = scopeOfEndpoint(endpoint), { events } = endpoint, readsSchemas = holds(viewer, "events:read");
   const schemas: SchemaPart[] = [], samples: unknown[] = [];
   const add = async (schemaOf: () => unknown, exampleOf: () => unknown): Promise<void> => {
     const { schema, references, example } = await budget.run(PIECE_MS, () => {
@@ -68,12 +70,13 @@ async function evidenceOfTypes(
   };
   const known = await d.eventTypes.names(scopeName(scope));
   const own = await budget.run(QUICK_MS, () => typesTaken(events, [...known]));
-  let chars = 0, read = 0;
+  let chars = 0, read = 0, hasHidden = false;
   for (; read < Math.min(own.length, MAX_TYPES) && chars < MAX_TYPE_CHARS; read++) {
     const type = (await typeSeen(d.kv, scope, own[read]!))?.row;
     if (type === undefined) continue;
     chars += type.schemaText.length + type.exampleText.length;
-    await add(() => readsSchemas ? JSON.parse(type.schemaText) : {}, () => JSON.parse(type.exampleText));
+    if (!isShownTo(viewer, type)) hasHidden = true;
+    else await add(() => readsSchemas ? JSON.parse(type.schemaText) : {}, () => JSON.parse(type.exampleText));
   }
   // Who filters `*` means the application's own events. Built-in fields such as `status` would only mislead.
   const builtIn = events[0] === "*"
@@ -82,7 +85,7 @@ async function evidenceOfTypes(
   for (const { data, example } of builtIn) {
     await add(() => z.toJSONSchema(data, { io: "output", unrepresentable: "any" }), () => example);
   }
-  const readAll = read === own.length && (readsSchemas || own.length === 0);
+  const readAll = !hasHidden && read === own.length && (readsSchemas || own.length === 0);
   return { schemas, samples, complete: readAll && !(events[0] === "*" && await d.mail.inUse()) };
 }
 

@@ -1,6 +1,5 @@
 /** The filter in an endpoint's form, and what it makes of the last events. */
 import { EVENTS_TRIED, type FilterTried } from "../../../../actors/delivery/operator/try_filter.ts";
-import { holds } from "../../../../actors/accounts/reach.ts";
 import { filterWarnings } from "../../../../actors/accounts/subscriptions/filter_warnings.ts";
 import type { Receiver } from "../../../../actors/delivery/matching/matcher.ts";
 import { storedChannels } from "../../../../lib/channels.ts";
@@ -51,7 +50,7 @@ export async function reviewFilterOf(
   endpoint: Receiver,
 ): Promise<FilterFindings> {
   const budget = services.budgetOf(key.tenant_id ?? key.id);
-  return { warnings: await filterWarnings(services, endpoint, holds(key, "events:read"), budget) };
+  return { warnings: await filterWarnings(services, endpoint, key, budget) };
 }
 
 /** @param action of the form. Null: the visitor may not try a filter. */
