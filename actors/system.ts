@@ -132,6 +132,8 @@ export function makeSystem(deps: SystemDeps) {
     committer,
     now,
     background,
+    timers,
+    schema: deps.schema,
     disk: deps.ports.disk,
     failed: (what, error) => told.failed(what, error),
   });
@@ -361,6 +363,7 @@ export function makeSystem(deps: SystemDeps) {
     storage,
     mail: makeMail(kv),
     eventTypes: makeEventTypes({
+      storage,
       kv,
       committer: watched,
       now,

@@ -9,6 +9,7 @@ import { storeKeys } from "../../lib/store/rows/store.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { byteSize } from "../../lib/text.ts";
 import { type Finding, ok, warning } from "./finding.ts";
+import { countTypes } from "../outbox/storage/type_usage.ts";
 
 /** So many tenants are named. */
 const NAMED = 5;
@@ -65,7 +66,9 @@ export async function checkQuotas(kv: Kv, quotaBytes: number | null, bounds?: Qu
     const quota = tenant.policy.storage_quota_bytes ?? quotaBytes;
     // The stored figure is minutes behind, and absent for a new tenant.
     const { value: usage } = await kv.get(tenantKeys.usage(tenant.id));
-    const { bytes, complete } = await currentTotal(kv, tenant.id, usage, bounds?.rows);
+    const { bytes: counted, complete } = await currentTotal(kv, tenant.id, usage, bounds?.rows);
+    const bytes = counted +
+      (usage?.types ? 0 : await countTypes({ kv, timers: bounds?.timers }, tenant.id) ?? 0);
     isExact &&= complete;
     largest = Math.max(largest, bytes);
     if (quota && bytes >= QUOTA_WARNING_SHARE * quota) {
@@ -74,7 +77,7 @@ export async function checkQuotas(kv: Kv, quotaBytes: number | null, bounds?: Qu
   }
   if (full.length === 0) {
     const size = `${isExact ? "" : "at least "}${byteSize(largest)}`;
-    return ok("quotas", `the largest tenant's events take ${size}${scope}`);
+    return ok("quotas", `the largest tenant stores ${size}${scope}`);
   }
   const more = full.length > NAMED ? ` and ${full.length - NAMED} more` : "";
   return warning(

@@ -523,7 +523,7 @@ export type Tenant = {
     unknown_types: "refuse" | "register" | null;
   };
   storage: {
-    /** The storage that the tenant's events use. It may be a few minutes old. */
+    /** The storage that the tenant's events and event types use. It may be a few minutes old. */
     bytes: number;
     /** Null: none. */
     quota_bytes: number | null;
@@ -1066,7 +1066,7 @@ export type TenantCreate = {
     events_per_second?: number | null;
     /** A rate limit for its events. 0: no limit. Null: the service's default. */
     event_bytes_per_second?: number | null;
-    /** The storage quota for the tenant's events. 0: no limit. Null: the service's default. */
+    /** The storage quota for the tenant's events and event types. 0: no limit. Null: the service's default. */
     storage_quota_bytes?: number | null;
     /** How many endpoints it may have. Null: the service's default. Lowering it deletes none. */
     max_endpoints?: number | null;
@@ -1851,7 +1851,7 @@ export type TenantPut = {
     events_per_second?: number | null;
     /** A rate limit for its events. 0: no limit. Null: the service's default. */
     event_bytes_per_second?: number | null;
-    /** The storage quota for the tenant's events. 0: no limit. Null: the service's default. */
+    /** The storage quota for the tenant's events and event types. 0: no limit. Null: the service's default. */
     storage_quota_bytes?: number | null;
     /** How many endpoints it may have. Null: the service's default. Lowering it deletes none. */
     max_endpoints?: number | null;
@@ -1903,7 +1903,7 @@ export type TenantPutAnswer = {
     unknown_types: "refuse" | "register" | null;
   };
   storage: {
-    /** The storage that the tenant's events use. It may be a few minutes old. */
+    /** The storage that the tenant's events and event types use. It may be a few minutes old. */
     bytes: number;
     /** Null: none. */
     quota_bytes: number | null;
@@ -1938,7 +1938,7 @@ export type TenantUpdate = {
     events_per_second?: number | null;
     /** A rate limit for its events. 0: no limit. Null: the service's default. */
     event_bytes_per_second?: number | null;
-    /** The storage quota for the tenant's events. 0: no limit. Null: the service's default. */
+    /** The storage quota for the tenant's events and event types. 0: no limit. Null: the service's default. */
     storage_quota_bytes?: number | null;
     /** How many endpoints it may have. Null: the service's default. Lowering it deletes none. */
     max_endpoints?: number | null;

@@ -66,7 +66,7 @@ export const tenantShown = z.object({
   policy: policyShown,
   storage: z.object({
     bytes: z.int().meta({
-      description: "The storage that the tenant's events use. It may be a few minutes old.",
+      description: "The storage that the tenant's events and event types use. It may be a few minutes old.",
     }),
     quota_bytes: z.int().nullable().meta({ description: "Null: none." }),
     full: z.boolean().meta({ description: "New events are refused now, with `storage_full`." }),

@@ -152,7 +152,7 @@ export interface Services {
   /** Wakes background tasks ahead of their schedule, and tells how they are doing. */
   background: Pick<BackgroundRunner, "wake" | "activity" | "status" | "stuck">;
   /** What tenants store, and the room on the disk. */
-  storage: Pick<Storage, "refusal" | "usageOf" | "largest" | "disk">;
+  storage: Pick<Storage, "refusal" | "usageOf" | "largest" | "disk" | "requireRoom" | "commitTypes">;
   now(): number;
   timers: Timers;
   /** Carries the viewer's time zone through a request of the console. */

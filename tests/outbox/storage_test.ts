@@ -10,13 +10,14 @@ import { eventRowOf } from "../../lib/store/events/event_row.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { type Isolate, type World, world } from "../support/world.ts";
+import { countTypes } from "../../actors/outbox/storage/type_usage.ts";
 
 const TEXT = { data: { text: "x".repeat(1_000) } };
 const GB = 1_000 ** 3;
 
-/** What the tenant's events take, by their own rows. */
+/** What the tenant's events and types take, by their own rows. */
 async function truth(w: World, tenant: TenantRow): Promise<number> {
-  let bytes = 0;
+  let bytes = await countTypes({ kv: w.store }, tenant.id) ?? 0;
   for await (const { key, value } of w.store.list({ prefix: eventKeys.events() })) {
     const row = eventRowOf(key[1] as never, value)!;
     if (row.tenant === tenant.id) {

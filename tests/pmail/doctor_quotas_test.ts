@@ -14,7 +14,7 @@ Deno.test("doctor: events count towards a quota right after a crash", () =>
     assert.ok(bytes > 20_000);
     assert.match(
       JSON.stringify(await checkQuotas(w.store, null)),
-      new RegExp(`events take ${byteSize(bytes)}`),
+      new RegExp(`tenant stores ${byteSize(bytes)}`),
     );
     assert.match(JSON.stringify(await checkQuotas(w.store, 20_000)), /nearly full/);
     assert.equal((await currentTotal(w.store, tenant.id, null, 0)).complete, false);

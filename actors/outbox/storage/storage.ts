@@ -1,5 +1,5 @@
 /**
- * What tenants store, and who may add more. A tenant's new events are refused
+ * What tenants store, and who may add more. A tenant's new events, and larger event types, are refused
  *
  * - when it stores as much as its quota: `storage_quota_bytes` of its policy, else `PM_STORAGE_QUOTA_MB`, else there is none;
  * - when less than a tenth of the disk is free, and it stores more than is left. So the largest tenant is refused first, and each that
@@ -7,25 +7,29 @@
  *
  * A tenant's figure is what was added up from its index (`lib/store/events/usage.ts`), and what this instance appended since. So it is
  * right at once for what comes in here, and up to some minutes late for what other instances take.
+ * The size of its event types (`type_usage.ts`) is in the same row, and changes in the commit of each type.
  */
-import type { ApiError } from "../../../lib/errors.ts";
-import { type TenantId, ulidTime } from "../../../lib/ids.ts";
+import { type ApiError, notFound } from "../../../lib/errors.ts";
+import { type TenantId, ulidFloor, ulidTime } from "../../../lib/ids.ts";
 import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { makeLru } from "../../../lib/lru.ts";
 import type { Activity } from "../../../lib/runtime/background/activity.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import type { Ports } from "../../../lib/runtime/ports.ts";
-import type { Committer } from "../../../lib/store/committer.ts";
+import type { Committer, Settled, Unit } from "../../../lib/store/committer.ts";
 import { bytesOf } from "../../../lib/store/events/event_index.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { getAll, setRow, type Write } from "../../../lib/store/kv.ts";
 import { tenantKeys, type TenantRow, type UsageRow } from "../../../lib/store/rows/tenants.ts";
 import { addUp, totalOf } from "../../../lib/store/events/usage.ts";
 import { DiskWatch } from "./disk_watch.ts";
 import { diskLow, quotaReached } from "./refusals.ts";
+import { allowsVersion, type StoreFormat } from "../../../lib/store/formats.ts";
+import type { ListDeps } from "../seen_types.ts";
+import { countTypes, hasTypes } from "./type_usage.ts";
 
-export interface StorageDeps {
-  kv: Kv;
+export interface StorageDeps extends ListDeps {
+  schema: StoreFormat;
   committer: Committer;
   now(): number;
   background: BackgroundRunner;
@@ -62,6 +66,8 @@ const MAX_KNOWN = 20_000;
 const CATCH_UP_MS = 5 * SECOND_MS;
 /** So often it goes on with one tenant in that time. */
 const MAX_GOES = 20;
+/** From this store version on, every running release keeps the size of a tenant's types. */
+const TYPES_COUNTED_VERSION = 8;
 
 export class Storage {
   readonly disk: DiskWatch;
@@ -93,21 +99,59 @@ export class Storage {
     }
   }
 
-  /** Why the tenant may append nothing now. Null: it may. */
-  refusal({ id }: Pick<TenantRow, "id">): ApiError | null {
+  /** Why the tenant may append nothing now, or may not add `typeBytes` to its types. Null: it may. */
+  refusal({ id }: Pick<TenantRow, "id">, typeBytes = 0): ApiError | null {
     const known = this.#known.get(id), { left } = this.disk;
     if (known === undefined || known.quota === null && left === null) return null;
     const bytes = bytesIn(known);
-    if (known.quota !== null && bytes >= known.quota) return quotaReached(bytes, known.quota);
-    return left !== null && bytes > left ? diskLow(bytes) : null;
+    if (known.quota !== null && bytes + Math.max(typeBytes, 1) > known.quota) {
+      return quotaReached(bytes, known.quota, typeBytes);
+    }
+    return left !== null && bytes + typeBytes > left ? diskLow(bytes, typeBytes) : null;
+  }
+
+  /** @throws ApiError 429 `storage_full` unless the tenant's types may grow by `growth` bytes */
+  async requireRoom(id: TenantId, growth: number): Promise<void> {
+    if (growth <= 0) return;
+    const { value: tenant } = await this.d.kv.get(tenantKeys.tenant(id));
+    if (tenant === null || this.#quotaOf(tenant) === null && this.disk.left === null) return;
+    await this.usageOf([tenant]);
+    const refusal = this.refusal(tenant, growth);
+    if (refusal !== null) throw refusal;
+  }
+
+  /**
+   * Commits a change of a tenant's types together with their new size. The commit checks the usage row, so concurrent
+   * changes cannot share the last room.
+   * @throws as `requireRoom`
+   */
+  async commitTypes(id: TenantId, growth: number, { checks, writes }: Unit): Promise<Settled> {
+    const key = tenantKeys.usage(id);
+    const [{ value: tenant }, { value, versionstamp }] = await this.d.kv.getMany([
+      tenantKeys.tenant(id),
+      key,
+    ]);
+    if (tenant === null) throw notFound("tenant");
+    await this.requireRoom(id, growth);
+    const before = value?.types ?? await this.#countTypes(id);
+    const types = { ...before, bytes: Math.max(0, (before.bytes ?? 0) + growth) };
+    const row: UsageRow = { upto: ulidFloor(0), parts: [], ...value, types };
+    const settled = await this.d.committer.commit({
+      checks: [...checks, { key, versionstamp }],
+      writes: [...writes, setRow(key, row)],
+    });
+    if (settled.ok) this.#take(tenant, row);
+    return settled;
   }
 
   /** How full tenants are. One alone is added up first, as far as that is quick. */
   async usageOf(tenants: readonly TenantRow[]): Promise<Usage[]> {
     const rows = await getAll(this.d.kv, tenants.map(({ id }) => tenantKeys.usage(id)));
     const known = tenants.map((tenant, i) => this.#take(tenant, rows[i]!.value));
-    if (tenants.length === 1 && this.d.now() - known[0]!.until > STALE_MS) {
-      await this.#add(tenants[0]!, known[0]!);
+    if (tenants.length === 1) {
+      const isStale = this.d.now() - known[0]!.until > STALE_MS ||
+        rows[0]!.value?.types === undefined && await hasTypes(this.d.kv, tenants[0]!.id);
+      if (isStale) await this.#add(tenants[0]!, known[0]!);
     }
     return known.map((known, i) => ({
       bytes: bytesIn(known),
@@ -151,9 +195,18 @@ export class Storage {
     return known;
   }
 
+  #quotaOf({ policy }: TenantRow): number | null {
+    return (policy.storage_quota_bytes ?? this.d.storageQuotaBytes) || null;
+  }
+
+  async #countTypes(tenant: TenantId): Promise<{ bytes: number | null; exact: boolean }> {
+    const exact = allowsVersion(this.d.schema, TYPES_COUNTED_VERSION);
+    return { bytes: await countTypes(this.d, tenant), exact };
+  }
+
   #take(tenant: TenantRow, row: UsageRow | null): Known {
-    const known = this.#of(tenant.id), own = tenant.policy.storage_quota_bytes ?? this.d.storageQuotaBytes;
-    known.quota = own === 0 ? null : own;
+    const known = this.#of(tenant.id);
+    known.quota = this.#quotaOf(tenant);
     known.counted = totalOf(row);
     known.until = Math.max(tenant.created_at, row === null ? 0 : ulidTime(row.upto));
     known.recent = known.recent.filter(([minute]) => minute + MINUTE_MS > known.until);
@@ -172,10 +225,13 @@ export class Storage {
     const { value, versionstamp } = await kv.get(key);
     const windowMs = tenant.policy.retention.events_days * DAY_MS;
     const { row, complete } = await addUp(kv, tenant.id, value, windowMs, now());
+    const { bytes, exact } = value?.types?.exact ? value.types : await this.#countTypes(tenant.id);
+    if (bytes !== null || row.parts.length > 0) row.types = { bytes: bytes ?? 0, exact };
     if (complete) this.#behind.delete(tenant.id);
     else this.#behind.set(tenant.id, tenant);
     // Most tenants are idle. Their rows stay as they are.
-    const same = complete && JSON.stringify(row.parts) === JSON.stringify(value?.parts ?? []);
+    const same = complete &&
+      JSON.stringify([row.parts, row.types]) === JSON.stringify([value?.parts ?? [], value?.types]);
     const writes: Write[] = same ? [] : [setRow(key, row)];
     const written = same || (await committer.commit({ checks: [{ key, versionstamp }], writes })).ok;
     if (written) this.#take(tenant, row); // else another instance was faster, and its row is read soon

@@ -6,7 +6,7 @@ import { type CompiledSchema, compileSchemaInPieces } from "../../../lib/json_sc
 import { CACHE_BYTES, PIECE_MS } from "../../../lib/limits.ts";
 import { type Budget, UNBOUNDED, untimed } from "../../../lib/runtime/budget.ts";
 import { changeWith, CONFLICT } from "../../../lib/store/change.ts";
-import type { Committer } from "../../../lib/store/committer.ts";
+import type { Committer, Settled, Unit } from "../../../lib/store/committer.ts";
 import {
   inlineRow,
   readType,
@@ -33,6 +33,9 @@ import {
 import { builtInUse } from "./built_in_names.ts";
 import { isPublic, labelsOf } from "./labels.ts";
 import { compiledBytes, tooSlow, type TypeCache } from "./type_cache.ts";
+import { parseId } from "../../../lib/ids.ts";
+import type { Storage } from "../storage/storage.ts";
+import { rowBytes, typeBytes } from "../storage/type_usage.ts";
 
 export interface RegistryDeps extends MemoryDeps {
   kv: Kv;
@@ -40,6 +43,8 @@ export interface RegistryDeps extends MemoryDeps {
   now(): number;
   catalogue: Catalogue;
   cache: TypeCache;
+  /** Absent in an application's own process, which registers types only on first use. */
+  storage?: Pick<Storage, "commitTypes" | "requireRoom"> | undefined;
 }
 
 export interface Registered {
@@ -92,7 +97,7 @@ function checkMemory(d: MemoryDeps, bytes: number): void {
 
 /**
  * Registers or replaces a type.
- * @throws ApiError 400 that names every fault.
+ * @throws ApiError 400 that names every fault; 429 when the tenant has no room for a larger type.
  */
 export async function putType(
   d: RegistryDeps,
@@ -102,7 +107,7 @@ export async function putType(
 ): Promise<Registered> {
   const { name, description = "" } = definition;
   const type = await checked(d, definition, options.budget ?? UNBOUNDED);
-  return await changeWith(d.committer, `type ${whose} ${name}`, async () => {
+  return await changeWith(d.committer, lockOf(whose, name), async () => {
     const before = await d.kv.get(eventKeys.eventType(whose, name)), now = d.now();
     if (before.value !== null) options.mayReplace?.(before.value);
     const created_at = before.value?.created_at ?? now;
@@ -125,7 +130,7 @@ export async function patchType(
 ): Promise<Registered> {
   const { name } = change, { budget = UNBOUNDED } = options;
   const read = (text: string): Promise<JsonText> => readLargeJson(text, untimed(budget).run);
-  return await changeWith(d.committer, `type ${whose} ${name}`, async () => {
+  return await changeWith(d.committer, lockOf(whose, name), async () => {
     const before = await d.kv.get(eventKeys.eventType(whose, name));
     const old = before.value && await readType(d.kv, whose, before);
     if (old === null) throw notFound("event_type");
@@ -168,15 +173,41 @@ async function commitType(
   const writes = typeWrites(whose, row, inline, before);
   if (before === null) await checkNewName(d, whose, name, "name");
   const checks = [{ key: eventKeys.eventType(whose, name), versionstamp }];
-  const commit = () => d.committer.commit({ checks, writes: [...writes, ...extra] });
+  const commit = () =>
+    commitCounted(d, whose, { checks, writes: [...writes, ...extra] }, before, inline ?? row);
   const settled = await (before === null ? withinLimit(d, whose, name, "name", commit) : commit());
-  if (!settled.ok) return null;
+  if (!settled.ok) {
+    // The conflict may be on the usage row, and the next try may be refused.
+    if (before === null && (await d.kv.get(checks[0]!.key)).value === null) {
+      await d.cache.deleted(whose, name);
+    }
+    return null;
+  }
   if (compiled !== null) {
     const loaded = { schema: compiled, chars: schemaText.length, versionstamp: settled.versionstamp };
     d.cache.registered(whose, name, loaded);
   }
   if (!isPublic(row) || before !== null && !isPublic(before)) await d.cache.labelled(whose, row);
   return row;
+}
+
+/** A tenant's types share its usage row, so their changes take turns. */
+const lockOf = (whose: ScopeName, name: string): string =>
+  scopeNamed(whose).level === "tenant" ? `types ${whose}` : `type ${whose} ${name}`;
+
+/** Commits the change of a type. A tenant's type counts towards its quota. */
+async function commitCounted(
+  { kv, committer, storage }: RegistryDeps,
+  whose: ScopeName,
+  unit: Unit,
+  before: EventTypeRow | null,
+  after: EventTypeRow | StoredType | null,
+): Promise<Settled> {
+  const tenant = parseId("tenant", whose);
+  if (tenant === null || storage === undefined) return await committer.commit(unit);
+  const bytes = after && "schemaText" in after ? typeBytes(after, after) : await rowBytes(kv, tenant, after);
+  const growth = bytes - await rowBytes(kv, tenant, before);
+  return await (growth === 0 ? committer.commit(unit) : storage.commitTypes(tenant, growth, unit));
 }
 
 /**
@@ -231,11 +262,11 @@ export async function deleteType(
   extra: Write[],
 ): Promise<void> {
   const key = eventKeys.eventType(whose, name);
-  return await changeWith(d.committer, `type ${whose} ${name}`, async () => {
+  return await changeWith(d.committer, lockOf(whose, name), async () => {
     const { value, versionstamp } = await d.kv.get(key);
     if (value === null) throw notFound("event_type");
     const writes = [...typeDeletes(whose, value), ...extra];
-    const settled = await d.committer.commit({ checks: [{ key, versionstamp }], writes });
+    const settled = await commitCounted(d, whose, { checks: [{ key, versionstamp }], writes }, value, null);
     return settled.ok ? await d.cache.deleted(whose, name) : CONFLICT;
   });
 }

@@ -125,7 +125,8 @@ export const LIMITS = {
       default: PIPELINE_DEFAULTS.eventsDays,
     },
     PM_STORAGE_QUOTA_MB: {
-      about: "How many megabytes of events a tenant may store, unless its policy sets another quota.",
+      about:
+        "How many megabytes of events and event types a tenant may store, unless its policy sets another quota.",
       unset: "no quota",
     },
   },

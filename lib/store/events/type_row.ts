@@ -150,3 +150,14 @@ export async function readType(kv: Kv, whose: ScopeName, entry: TypeEntry): Prom
   );
   return storedType(row, schema!, example!, schemas || "null");
 }
+
+/** The bytes of a type's schemas and example as JSON. Of each text, only the last chunk is read. */
+export async function textBytesOf(kv: Kv, whose: ScopeName, row: EventTypeRow): Promise<number> {
+  if (row.chunks === undefined) {
+    return Buffer.byteLength(JSON.stringify(row.schema) + JSON.stringify(row.example ?? null));
+  }
+  const keys = FIELDS.map((field) => chunkKeys(whose, row, field));
+  const last = await getAll(kv, keys.flatMap((ofField) => ofField.slice(-1)));
+  const fullChunks = keys.flat().length - last.length;
+  return last.reduce((sum, { value }) => sum + (value?.length ?? 0), fullChunks * MAX_CHUNK_BYTES);
+}

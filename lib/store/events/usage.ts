@@ -80,9 +80,9 @@ export async function currentTotal(
   return { bytes, complete: true };
 }
 
-/** All that a row has added up. */
+/** All that a row has added up: events and event types. */
 export const totalOf = (row: UsageRow | null): number =>
-  Math.max(0, row?.parts.reduce((sum, [, bytes]) => sum + bytes, 0) ?? 0);
+  Math.max(0, row?.parts.reduce((sum, [, bytes]) => sum + bytes, 0) ?? 0) + (row?.types?.bytes ?? 0);
 
 /** The row without the payload of an event that was erased. Null when the event was not added up yet. */
 export function without(row: UsageRow, event: EventKey, bytes: number): UsageRow | null {

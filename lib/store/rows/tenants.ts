@@ -66,6 +66,11 @@ export const usageRow = z.object({
   upto: z.string(),
   /** The time a part begins (Unix ms), and the bytes of its events. */
   parts: z.array(z.tuple([ms, z.number()])),
+  /**
+   * The size of the tenant's own event types, which each commit of a type updates. Absent: they are not counted yet.
+   * Releases before store version 8 do not update it, so a count from their time is not `exact`, and is repeated.
+   */
+  types: z.object({ bytes: z.number(), exact: z.boolean() }).optional(),
 });
 export type UsageRow = z.infer<typeof usageRow>;
 

@@ -22,7 +22,8 @@ export const policyPatch = z.strictObject({
   events_per_second: limit,
   event_bytes_per_second: limit,
   storage_quota_bytes: z.int().min(0).max(MAX_QUOTA_BYTES).nullable().optional().meta({
-    description: "The storage quota for the tenant's events. 0: no limit. Null: the service's default.",
+    description:
+      "The storage quota for the tenant's events and event types. 0: no limit. Null: the service's default.",
   }),
   max_endpoints: z.int().min(1).max(MAX_ENDPOINTS_PER_TENANT).nullable().optional().meta({
     description: "How many endpoints it may have. Null: the service's default. Lowering it deletes none.",

@@ -42,7 +42,8 @@ export function StorageWarning({ stored }: { stored: Stored }) {
 
 function warningOf({ usage, room }: Stored): [tone: "warn" | "bad", title: string, text: string] | null {
   if (usage !== null) {
-    const take = `Events take ${byteSize(usage.bytes)}`, sooner = "Keep events for fewer days, or have";
+    const take = `Events and types take ${byteSize(usage.bytes)}`,
+      sooner = "Keep events for fewer days, or have";
     const quota = usage.quota === null ? "" : ` of the quota of ${byteSize(usage.quota)}`;
     if (usage.refusal?.details?.limit === "disk") {
       const text = `${take}, and the service's disk is nearly full. ${sooner} the disk enlarged.`;
@@ -69,10 +70,10 @@ export function StorageCard({ stored: { usage, room, keptDays } }: { stored: Sto
     return (
       <Card title="Storage" hint={`Events are kept for ${plural(keptDays, "day")}`}>
         {quota === null
-          ? <p>Events take {byteSize(bytes)}. There is no quota.</p>
+          ? <p>Events and types take {byteSize(bytes)}. There is no quota.</p>
           : (
             <Level part={bytes} whole={quota} bad={nearlyFull(usage)}>
-              Events take {byteSize(bytes)} of {byteSize(quota)}
+              Events and types take {byteSize(bytes)} of {byteSize(quota)}
             </Level>
           )}
       </Card>

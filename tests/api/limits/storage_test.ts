@@ -90,7 +90,7 @@ Deno.test(
     const { message, fix, retryable, details } = answer.body.error;
     assert.match(
       message,
-      /^Cannot accept the event: the tenant's events take 3\.\d kB, and its quota is 1 kB\.$/,
+      /^Cannot accept the event: the tenant stores 3\.\d kB, and its quota is 1 kB\.$/,
     );
     assert.match(fix, /storage_quota_bytes raised.+retention\.events_days.+Erasures/);
     assert.deepEqual([retryable, answer.headers.get("retry-after")], [true, "60"]);
