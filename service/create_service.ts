@@ -194,7 +194,12 @@ async function openFoundation(
   const output: LogOutput | null = stdout &&
     new LogOutput({ to: stdout, timers, lost: (count) => log.warn("log_lines_lost", { count }) });
   const write = options.write ?? output?.write ?? console.log;
-  const telemetry = makeTelemetry({ level: config.log, now: host.now, write });
+  const telemetry = makeTelemetry({
+    level: config.log,
+    now: host.now,
+    write,
+    attributes: host.metricAttributes,
+  });
   const { log } = telemetry;
   const schema = await openSchema({ kv, now, timers, jobShards: parsed.jobShards ?? opened.can.jobShards })
     .catch((error) => error instanceof StoreInTransferError ? error : closeAndThrow(error));

@@ -40,6 +40,8 @@ export interface Host
   cpu: CpuGuard;
   /** Absent: the console shows times in UTC. */
   asyncContext?: AsyncContext;
+  /** Added to each exported data point, on a runtime whose exporter fixes its resource before our code runs. */
+  metricAttributes?: Record<string, string>;
   /** Null: side work and transformations run on the event loop, within their budgets. */
   threads: Threads | null;
   /** Runs transformations in place of QuickJS, on a host that cannot load it. */

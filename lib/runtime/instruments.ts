@@ -38,7 +38,8 @@ export class Instrument {
   readonly #series = new Map<string, Series>();
   readonly #mirror: (value: number, labels: Labels) => void;
 
-  constructor(readonly name: string, readonly shape: MetricShape, meter: Meter) {
+  /** @param attributes of every series in OpenTelemetry, beside its labels */
+  constructor(readonly name: string, readonly shape: MetricShape, meter: Meter, readonly attributes: Labels) {
     this.#mirror = mirror(name, shape, meter);
     // A counter without labels is there from the start, as 0. A gauge is absent until it is known.
     const isPlainCounter = shape.kind === "counter" && shape.labels.length === 0;
@@ -74,7 +75,10 @@ export class Instrument {
     if (known || this.#series.size >= MAX_SERIES) return known;
     const made: Series = {
       labels: names.map((name) => `${name}="${escape(labels[name] ?? "")}"`).join(","),
-      attributes: Object.fromEntries(names.map((name) => [name, labels[name] ?? ""])),
+      attributes: {
+        ...this.attributes,
+        ...Object.fromEntries(names.map((name) => [name, labels[name] ?? ""])),
+      },
       value: 0,
       counts: Array(1 + (this.shape.buckets?.length ?? 0)).fill(0),
       observations: 0,

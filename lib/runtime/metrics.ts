@@ -218,10 +218,12 @@ export interface Metrics {
 const NO_LABELS: Labels = {};
 
 /** A registry of all `METRICS`. It records the same in the global OpenTelemetry meter. */
-export function makeMetrics(): Metrics {
+export function makeMetrics(attributes: Labels = NO_LABELS): Metrics {
   const meter = otel.getMeter("pylota-webhooks");
   const all = new Map<string, Instrument>();
-  for (const [name, shape] of Object.entries(METRICS)) all.set(name, new Instrument(name, shape, meter));
+  for (const [name, shape] of Object.entries(METRICS)) {
+    all.set(name, new Instrument(name, shape, meter, attributes));
+  }
 
   const record = (kind: MetricShape["kind"], name: string, value: number, labels: Labels): void => {
     const instrument = all.get(name);

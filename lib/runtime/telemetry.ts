@@ -20,10 +20,12 @@ export interface TelemetryOptions {
   now(): number;
   /** Takes one line without its end. */
   write(line: string): void;
+  /** Of every metric that is exported over OTLP. */
+  attributes?: Record<string, string> | undefined;
 }
 
 export function makeTelemetry(options: TelemetryOptions): Telemetry {
-  const metrics = makeMetrics();
+  const metrics = makeMetrics(options.attributes);
   metrics.gauge("process_start_time_seconds", Math.floor(options.now() / SECOND_MS));
   return {
     log: makeLog(options.level, options.now, options.write),

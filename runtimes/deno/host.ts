@@ -7,6 +7,7 @@ import { GRACEFUL_STOP, type ProcessHost } from "../../service/host.ts";
 import { cpuGuard } from "../shared/cpu_guard.ts";
 import { asyncContext } from "../shared/async_context.ts";
 import { makeDialer } from "../shared/dialer/dialer.ts";
+import { instanceAttributes } from "../shared/otlp_instance.ts";
 import { serveWithNode } from "../shared/server/http_server.ts";
 import { smtpMailer } from "../shared/smtp/mailer.ts";
 import { hosting, readEnv } from "./config.ts";
@@ -42,6 +43,7 @@ export function denoHost({ onDeploy = false }: { onDeploy?: boolean } = {}): Pro
     threads,
     // The exporter of logs takes what goes through `console`, each call as one entry.
     stdout: exporting() ? null : Deno.stdout,
+    metricAttributes: instanceAttributes(),
     lifetime: { backgroundTimers: true },
     stopTimes: GRACEFUL_STOP,
     env: readEnv,
@@ -61,6 +63,7 @@ const ON_DEPLOY: Partial<ProcessHost> = {
       makeDialer({ ...options, fallbackTls: startTls, hidesCertificateDates: true }),
     ),
   threads: null,
+  metricAttributes: {}, // the platform collects the metrics, and its instances are short-lived
   stdout: null, // it takes what goes through `console`, too
   lifetime: { backgroundTimers: false, maxSweepMs: DEPLOY_STAY_MS },
   stopTimes: { stopMs: DEPLOY_STOP_MS, requestsMs: SECOND_MS / 2, closeMs: SECOND_MS / 2 },

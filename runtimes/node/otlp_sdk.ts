@@ -27,6 +27,7 @@ import { RELEASE } from "../../lib/release.ts";
 import type { LogLevel } from "../../lib/runtime/log.ts";
 import { realClock } from "../../lib/runtime/ports.ts";
 import { askedOnce } from "../../lib/runtime/waits.ts";
+import { instanceAttributes } from "../shared/otlp_instance.ts";
 import { errorLog } from "./error_log.ts";
 import type { OtlpSettings } from "../shared/otlp_settings.ts";
 
@@ -44,7 +45,9 @@ export interface Sdk {
 export function startSdk(settings: OtlpSettings): Sdk {
   reportFailedExports();
   const resource = defaultResource()
-    .merge(resourceFromAttributes({ "service.name": NAME, "service.version": RELEASE }))
+    .merge(
+      resourceFromAttributes({ "service.name": NAME, "service.version": RELEASE, ...instanceAttributes() }),
+    )
     .merge(detectResources({ detectors: [resourceAttributesEnvDetector, serviceNameEnvDetector] }));
   const tracers = tracerProvider(settings, resource), meters = meterProvider(settings, resource);
   const loggers = loggerProvider(settings, resource), logger = loggers?.getLogger(NAME);

@@ -26,6 +26,7 @@ function exported(texts: readonly string[]): Values {
     const points: Json[] = (sum ?? gauge ?? histogram).dataPoints;
     const labelsOf = ({ attributes }: Json) => {
       const values = new Map(attributes.map(({ key, value }: Json) => [key, value.stringValue]));
+      values.delete("service.instance.id");
       assert.deepEqual([...values.keys()].sort(), [...METRICS[name as "http_ms"].labels].sort(), name);
       return METRICS[name as "http_ms"].labels.map((label) => `${label}="${values.get(label)}"`).join(",");
     };
@@ -97,4 +98,15 @@ Deno.test("metrics: the exporter sends the names, labels and values of a scrape,
     () => shown(exported(collector.texts)).join("\n") === shown(said).join("\n"),
   );
   assert.equal((await service.end("SIGTERM")).code, 0, service.output);
+});
+
+Deno.test("metrics: two instances export their series under two ids", async () => {
+  await using collector = startCollector();
+  await using first = await makePlace(exportTo(collector.url));
+  await using second = await makePlace(exportTo(collector.url));
+  await using _one = spawn("start", first.env, [], { entry: SERVICE });
+  await using _other = spawn("start", second.env, [], { entry: SERVICE });
+  const ID = /(?<="service\.instance\.id",\s*"value":\s*\{\s*"stringValue":\s*")[\w-]+/g;
+  const ids = () => collector.texts.filter((text) => text.includes("resourceMetrics")).join().match(ID);
+  await eventually("both ids arrive", () => new Set(ids()).size === 2);
 });
