@@ -6,12 +6,12 @@
  * refused here.
  */
 import { Buffer } from "node:buffer";
-import { link, lstat, open, rm, stat, writeFile } from "node:fs/promises";
+import { lstat, open, rm, stat, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import type { Random } from "../../lib/runtime/ports.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
 import type { Storage } from "../../lib/store/storage.ts";
-import { hasCode, PRIVATE_MODE } from "../../runtimes/shared/files.ts";
+import { hasCode, PRIVATE_MODE, publishDraft } from "../../runtimes/shared/files.ts";
 import { BackupError, type Copied, copyRows, inspect } from "./sqlite_backup.ts";
 
 /** What SQLite keeps beside a database. */
@@ -36,13 +36,16 @@ export async function copyStore(
     await writeFile(draft, "", { flag: "wx", mode: PRIVATE_MODE });
     copyRows(from, draft);
     const copied = inspect(draft);
-    await persist(draft);
+    await persist(draft, "r+");
     const { size } = await stat(draft);
-    // Linked, not renamed: nothing is ever overwritten. Of two copies that race for the name one fails.
-    await link(draft, to).catch((error) => {
+    // Of two copies that race for the name one fails.
+    await publishDraft(draft, to).catch((error) => {
       throw hasCode(error, "EEXIST") ? taken(to) : error;
     });
-    await persist(dirname(to));
+    // Windows and some network file systems cannot flush a folder.
+    await persist(dirname(to), "r").catch((error) => {
+      if (!hasCode(error, "EPERM", "EACCES", "EISDIR", "EINVAL", "ENOTSUP")) throw error;
+    });
     return { ...copied, bytes: size };
   } catch (error) {
     if (error instanceof BackupError) throw error;
@@ -76,9 +79,9 @@ async function mustExist(path: string): Promise<void> {
   if (!found?.isFile()) throw new BackupError(`Cannot read ${path}: there is no such file. Check the path.`);
 }
 
-/** Waits until the disk has it. */
-async function persist(path: string): Promise<void> {
-  await using file = await open(path);
+/** Waits until the disk has it. Windows flushes only a file that is open for writing. */
+async function persist(path: string, flags: "r" | "r+"): Promise<void> {
+  await using file = await open(path, flags);
   await file.sync();
 }
 

@@ -1,7 +1,7 @@
 /** Files that hold events, secrets or keys. Nobody but the service's user may read them. */
 import { Buffer } from "node:buffer";
 import { closeSync, openSync, readSync, statSync } from "node:fs";
-import { chmod, link, mkdir, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { chmod, link, mkdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import type { Files } from "../../lib/store/storage.ts";
 import { diskRoom } from "./disk.ts";
@@ -44,6 +44,24 @@ export async function createStoreFile(path: string): Promise<void> {
   }
 }
 
+/**
+ * Gives a finished draft its name, and never overwrites a file. The caller removes the draft, if it is still there.
+ * @throws EEXIST when the name is taken
+ */
+export async function publishDraft(draft: string, path: string): Promise<void> {
+  try {
+    await link(draft, path);
+  } catch (error) {
+    if (hasCode(error, "EEXIST")) throw error;
+    // FAT, exFAT and many network shares have no hard links, and each system says so with another code.
+    await writeFile(path, "", { flag: "wx", mode: PRIVATE_MODE });
+    await rename(draft, path).catch(async (cause) => {
+      await rm(path);
+      throw cause;
+    });
+  }
+}
+
 export const files: Files = {
   isFile(path) {
     try {
@@ -79,13 +97,13 @@ export const files: Files = {
     const draft = `${path}.${Buffer.from(random.bytes(8)).toString("hex")}`;
     await writeFile(draft, text, { flag: "wx", mode: PRIVATE_MODE });
     try {
-      await link(draft, path);
+      await publishDraft(draft, path);
       return true;
     } catch (error) {
       if (!hasCode(error, "EEXIST")) throw error;
       return false;
     } finally {
-      await rm(draft);
+      await rm(draft, { force: true });
     }
   },
   disk: (path) => ({ room: () => diskRoom(path) }),
