@@ -109,7 +109,8 @@ function wayToTrust(reason: string, { authority }: TlsSettings): string {
     return `Give a host that it names (with hostaddr=IP to dial another address), or accept any name: ${anyName}.`;
   }
   return authority === null
-    ? `Give the file of its authority, or a self-signed certificate itself, as sslrootcert=FILE in the URL. ${unverified}`
+    ? `Give the file of its authority, or a self-signed certificate itself, as sslrootcert=FILE in the URL. ` +
+      `With the Helm chart, set ca.secretName instead. ${unverified}`
     : `Only ${authority} is trusted: put the server's authority into it, or remove sslrootcert if a public ` +
       `authority signed the certificate. ${unverified}`;
 }

@@ -18,6 +18,13 @@ postgres:
   secretName: ""
   secretKey: uri
 
+# An existing Secret or ConfigMap, and its key that holds certificate authorities in PEM. The service trusts them beside
+# the public ones: for PostgreSQL, SMTP and endpoints.
+ca:
+  secretName: ""
+  configMapName: ""
+  key: ca.crt
+
 # The volume of the file. It must be a block device: SQLite is not safe on a network file system.
 volume:
   size: 10Gi

@@ -17,7 +17,7 @@ const DEVELOPMENT = {
 };
 
 Deno.test("chart: helm lint accepts it, on a file and on PostgreSQL", needsHelm, async () => {
-  for (const values of [[], ON_POSTGRES]) {
+  for (const values of [[], ON_POSTGRES, ["--set", "ca.secretName=db-ca"], ["--set", "ca=null"]]) {
     const { code, stdout, stderr } = await runProgram("helm", ["lint", "--strict", ...CHART, ...values], {
       cwd: ROOT,
     });
@@ -71,6 +71,8 @@ Deno.test("chart: values that would lose data or be ignored are refused", needsH
     ["env.PM_EGRESS_PROXY=http://egress:secret@proxy:3128", /Put it into the Secret/],
     ["env.PM_SMTP_URL=smtp://user:secret@mail:587", /PM_SMTP_URL with a login/],
     ["env.PM_STORE=postgres://db.example.com/webhooks", /Cannot set env.PM_STORE/],
+    ["ca.secretName=a,ca.configMapName=b", /Cannot set both/],
+    ["ca.secretName=a,env.NODE_EXTRA_CA_CERTS=/a.pem", /Node reads one file/],
     ["image=", /Cannot install without an image/],
     ["postgres.secret=db", /additional propert.*secret/i],
   ];

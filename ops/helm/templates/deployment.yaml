@@ -3,6 +3,15 @@
 {{- fail "Cannot run several replicas on a file. Set postgres.secretName, or replicas=1." }}
 {{- end }}
 {{- $fixed := dict "PM_ENV" "production" "PM_HOST" "0.0.0.0" "PM_PORT" "8000" "PM_ALLOWED_TARGETS" "" "PM_KV_PATH" "" }}
+{{- /* An upgrade with --reuse-values has no defaults for values that its last chart lacked. */}}
+{{- $ca := .Values.ca | default dict }}
+{{- $hasCa := or $ca.secretName $ca.configMapName }}
+{{- if and $ca.secretName $ca.configMapName }}
+{{- fail "Cannot set both ca.secretName and ca.configMapName. Put all certificates into one of them." }}
+{{- end }}
+{{- if and $hasCa (hasKey .Values.env "NODE_EXTRA_CA_CERTS") }}
+{{- fail "Cannot set env.NODE_EXTRA_CA_CERTS beside ca: Node reads one file. Put all certificates into that of ca." }}
+{{- end }}
 {{- range $name, $_ := .Values.env }}
 {{- if or (hasKey $fixed $name) (eq $name "PM_STORE") }}
 {{- fail (printf "Cannot set env.%s: the chart sets it. Remove it; postgres.secretName chooses the store." $name) }}
@@ -66,6 +75,10 @@ spec:
             - name: {{ $name }}
               value: {{ quote $value }}
             {{- end }}
+            {{- if $hasCa }}
+            - name: NODE_EXTRA_CA_CERTS
+              value: /etc/pylota-webhooks/ca/ca.crt
+            {{- end }}
             - name: PM_STORE
               {{- if $onFile }}
               value: /data/pm.db
@@ -106,12 +119,35 @@ spec:
             capabilities:
               drop: [ALL]
           resources: {{- toYaml .Values.resources | nindent 12 }}
-          {{- if $onFile }}
+          {{- if or $onFile $hasCa }}
           volumeMounts:
+            {{- if $onFile }}
             - name: data
               mountPath: /data
+            {{- end }}
+            {{- if $hasCa }}
+            - name: ca
+              mountPath: /etc/pylota-webhooks/ca
+              readOnly: true
+            {{- end }}
       volumes:
+        {{- if $onFile }}
         - name: data
           persistentVolumeClaim:
             claimName: {{ include "pylota-webhooks.name" . }}
+        {{- end }}
+        {{- if $hasCa }}
+        - name: ca
+          {{- if $ca.secretName }}
+          secret:
+            secretName: {{ quote $ca.secretName }}
+          {{- else }}
+          configMap:
+            name: {{ quote $ca.configMapName }}
+          {{- end }}
+            # Only this key is mounted: the Secret may also hold the authority's private key.
+            items:
+              - key: {{ $ca.key | default "ca.crt" | quote }}
+                path: ca.crt
+        {{- end }}
           {{- end }}
