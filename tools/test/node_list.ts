@@ -104,4 +104,5 @@ export const ON_NEWEST_NODE: readonly string[] = [
   "tests/process/outbox_system_test.ts",
   "tests/process/pooler_system_test.ts",
   "tests/mutual_tls/nginx_system_test.ts",
+  "tests/public_url/nginx_system_test.ts",
 ];
