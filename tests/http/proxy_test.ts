@@ -112,7 +112,18 @@ test("D4: a fault of the proxy is ours, and a receiver that it cannot reach is n
     close = (socket) => socket.end();
   const diesLater = (socket) => socket.once("data", () => socket.destroy()).write(ESTABLISHED);
   const cases = [
-    ["no login", status("407 Proxy Authentication Required"), undefined, "proxy_login_refused"],
+    [
+      "no login",
+      status("407 Proxy Authentication Required\r\nproxy-Authenticate: Basic"),
+      undefined,
+      "proxy_login_refused",
+    ],
+    [
+      "Smokescreen's denial",
+      status("407 Rejected\r\nX-Smokescreen-Error: denied"),
+      undefined,
+      "proxy_denied",
+    ],
     ["tinyproxy's wrong password", status("401 Unauthorized"), undefined, "proxy_login_refused"],
     ["a port that is not allowed", status("403 Forbidden"), undefined, "proxy_denied"],
     ["another protocol", reply("SSH-2.0-OpenSSH_9.2"), undefined, "proxy_not_http"],

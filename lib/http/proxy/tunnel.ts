@@ -19,8 +19,12 @@ export async function openTunnel(
   port: number,
 ): Promise<void> {
   const authority = `${address.includes(":") ? `[${address}]` : address}:${port}`;
-  const status = await exchange(socket, proxy, `CONNECT ${authority} HTTP/1.1\r\nHost: ${authority}`);
-  if (status < 200 || status >= 300) throw new ProxyError(codeOf(status), status);
+  const { status, hasChallenge } = await exchange(
+    socket,
+    proxy,
+    `CONNECT ${authority} HTTP/1.1\r\nHost: ${authority}`,
+  );
+  if (status < 200 || status >= 300) throw new ProxyError(codeOf(status, hasChallenge), status);
 }
 
 /**
@@ -31,29 +35,37 @@ export async function probeProxy(socket: Socket, proxy: EgressProxy): Promise<vo
   await exchange(socket, proxy, "OPTIONS * HTTP/1.1\r\nMax-Forwards: 0");
 }
 
-/** When the receiver refuses the connection, tinyproxy responds 500 and Squid 503. A wrong password gets 401 and 407. */
-function codeOf(status: number): ProxyCode {
+/**
+ * When the receiver refuses the connection, tinyproxy responds 500 and Squid 503. A wrong password gets 401 and 407.
+ * Smokescreen denies a target with 407, too, but asks for no login.
+ */
+function codeOf(status: number, hasChallenge: boolean): ProxyCode {
   if (status >= 500) return "proxy_cannot_connect";
-  return status === 401 || status === 407 ? "proxy_login_refused" : "proxy_denied";
+  return status === 401 || status === 407 && hasChallenge ? "proxy_login_refused" : "proxy_denied";
 }
 
-/** @returns the status of the response */
-async function exchange(socket: Socket, proxy: EgressProxy, start: string): Promise<number> {
+interface ProxyResponse {
+  status: number;
+  /** The response has `Proxy-Authenticate`. */
+  hasChallenge: boolean;
+}
+
+async function exchange(socket: Socket, proxy: EgressProxy, start: string): Promise<ProxyResponse> {
   const authorization = proxy.authorization();
   const login = authorization === null ? "" : `Proxy-Authorization: ${authorization}\r\n`;
   const request = new TextEncoder().encode(`${start}\r\n${login}\r\n`);
   try {
     for (let sent = 0; sent < request.length;) sent += await socket.write(request.subarray(sent));
-    return await readStatus(socket);
+    return await readHead(socket);
   } catch (error) {
     throw error instanceof ProxyError ? error : new ProxyError("proxy_closed");
   }
 }
 
 /** Reads one byte at a time, because what follows the head belongs to the receiver. */
-async function readStatus(socket: Socket): Promise<number> {
+async function readHead(socket: Socket): Promise<ProxyResponse> {
   const byte = new Uint8Array(1);
-  let line = "", status: number | null = null;
+  let line = "", status: number | null = null, hasChallenge = false;
   for (let count = 0; count < MAX_PROXY_HEAD_BYTES; count++) {
     if (await socket.read(byte) === null) throw new ProxyError("proxy_closed");
     const char = String.fromCharCode(byte[0]!);
@@ -62,7 +74,8 @@ async function readStatus(socket: Socket): Promise<number> {
       if (status === null && !"HTTP/".startsWith(line.slice(0, 5))) break;
       continue;
     }
-    if (status !== null && line === "") return status;
+    if (status !== null && line === "") return { status, hasChallenge };
+    hasChallenge ||= /^proxy-authenticate:/i.test(line);
     status ??= Number(/^HTTP\/1\.\d +(\d{3})\b/.exec(line)?.[1]);
     if (Number.isNaN(status)) break;
     line = "";
