@@ -137,6 +137,8 @@ export const DNS_CHECK_MS = 3 * SECOND_MS;
  * connection.
  */
 export const KEEP_ALIVE_MS = 4 * SECOND_MS;
+/** A close that crossed our request arrives within a round trip and a retransmission. A later one is the receiver's failure. */
+export const IDLE_CLOSE_RACE_MS = 3 * SECOND_MS;
 /** An idle connection is closed this long before the timeout that its receiver has announced. */
 export const KEEP_ALIVE_MARGIN_MS = 2 * SECOND_MS;
 /** Connection pools: one per origin and judged address. */

@@ -1,8 +1,8 @@
-/** The dialer connects to the judged address (D3), checks the certificate, sends once and reuses connections. */
+/** The dialer connects to the judged address (D3), checks the certificate and reuses connections. */
 import assert from "node:assert/strict";
 import type { Socket } from "node:net";
 import { test } from "node:test";
-import { KEEP_ALIVE_MS, POOL_IDLE_MS } from "../../lib/limits.ts";
+import { IDLE_CLOSE_RACE_MS, KEEP_ALIVE_MS, POOL_IDLE_MS } from "../../lib/limits.ts";
 import { pinnedLookup } from "../../runtimes/shared/dialer/dialer_connect.ts";
 import { type PoolOptions, Pools } from "../../runtimes/shared/dialer/pools.ts";
 import { reservePort } from "../support/free_port.ts";
@@ -172,20 +172,45 @@ test("sent once: a connection reset after the request is one POST and one connec
   assert.deepEqual(rx.requests.map((r) => r.body), ['{"a":1}', "second"]);
 });
 
-test("sent once: also when the reset comes on a connection that has been used before", async () => {
-  await using rx = await receiver((socket, { body }) => {
-    if (body === "reset") socket.resetAndDestroy();
-    else socket.write(OK);
+const TIMED_OUT = "HTTP/1.1 408 Request Timeout\r\nContent-Length: 0\r\n";
+const ON_REUSE: [
+  what: string,
+  act: (socket: Socket, timers: ManualTimers) => unknown,
+  result: number | string,
+][] = [
+  ["a close", (socket) => socket.end(), 204],
+  ["an abrupt close", (socket) => "encrypted" in socket ? socket.destroy() : socket.resetAndDestroy(), 204],
+  ["a 408 that closes it", (socket) => socket.end(`${TIMED_OUT}Connection: close\r\n\r\n`), 204],
+  ["an application's 408", (socket) => socket.write(`${TIMED_OUT}\r\n`), 408],
+  ["a close inside the response", (socket) => socket.end("HTT"), "connect"],
+  ["a late close", (socket, timers) => (timers.advance(IDLE_CLOSE_RACE_MS + 1), socket.end()), "connect"],
+];
+
+for (const [what, act, expected] of ON_REUSE) {
+  test(`a request on a reused connection is ${expected === 204 ? "" : "not "}repeated after ${what}`, async () => {
+    for (const scheme of ["http", "https"] as const) {
+      const timers = new ManualTimers(), body = "b".repeat(10_000);
+      await using rx = await receiver((socket, seen) => {
+        if (seen.body === body && seen.connection === 1) act(socket, timers);
+        else socket.write(OK);
+      }, scheme === "https" ? { tls: TLS } : {});
+      await using dialer = testDialer({ timers, ca: cert("ca") });
+      await dialer.dial(request(rx.port, { scheme }));
+      const result = await dialer.dial(request(rx.port, { scheme, body: new TextEncoder().encode(body) }));
+      assert.equal(result.kind === "response" ? result.status : result.error, expected, scheme);
+      const connections = rx.requests.filter((seen) => seen.body === body).map((seen) => seen.connection);
+      assert.deepEqual(connections, expected === 204 ? [1, 2] : [1], scheme);
+    }
   });
-  await using dialer = testDialer();
-  await dialer.dial(request(rx.port));
-  const result = await dialer.dial(request(rx.port, { body: new TextEncoder().encode("reset") }));
-  assert.equal(result.kind === "failed" && result.error, "connect");
-  await dialer.dial(request(rx.port));
-  assert.deepEqual(rx.requests.map((r) => [r.body, r.connection]), [['{"a":1}', 1], ["reset", 1], [
-    '{"a":1}',
-    2,
-  ]]);
+}
+
+test("a request is repeated only once, and not on another idle connection", async () => {
+  await using rx = await receiver((socket, { body }) => body === "close" ? socket.end() : socket.write(OK));
+  await using dialer = testDialer({ timers: new ManualTimers() });
+  await Promise.all([dialer.dial(request(rx.port)), dialer.dial(request(rx.port))]);
+  const result = await dialer.dial(request(rx.port, { body: new TextEncoder().encode("close") }));
+  assert.equal(result.kind === "failed" && result.cause, "closed_without_response");
+  assert.deepEqual([rx.requests.length, rx.requests.at(-1)!.connection], [4, 3]);
 });
 
 test("a receiver that closes idle connections causes no failure once its close has arrived", async () => {

@@ -1,7 +1,7 @@
 /**
  * Address fallback with staggered connections ("Happy Eyeballs", RFC 8305). The next address is dialled when the
  * previous one has failed, or has not connected after a delay. The first connection that is ready gets the request.
- * No other does, whatever becomes of that one: a POST is never sent twice.
+ * No other does, whatever becomes of that one: a POST never goes to two addresses.
  */
 import { FALLBACK_DELAY_MS, MIN_FALLBACK_DELAY_MS } from "../../limits.ts";
 import type { Dialer, DialResult, TimerId, Timers } from "../../runtime/ports.ts";

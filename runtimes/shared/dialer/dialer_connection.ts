@@ -1,13 +1,15 @@
 /**
  * One HTTP/1.1 connection to a receiver, used for one request after the other.
  *
- * A request is written once. If the socket turns out to be closed before that, a new one is opened; afterwards the
- * request fails. All that arrives goes to the `ResponseReader` of the request that was written last, which keeps L1.
+ * A receiver may close an idle socket while a request is on its way. So when a reused socket ends soon after the write,
+ * without a response, the request is written again on a new socket. On a new socket a request is never repeated.
+ * All that arrives goes to the `ResponseReader` of the request that was written last, which keeps L1.
  * Bytes that arrive between two requests close the socket, so they are never taken for the next response.
  */
 import { Buffer } from "node:buffer";
 import type { Socket } from "node:net";
 import type { ResponseReader } from "../../../lib/http/response/response_reader.ts";
+import { IDLE_CLOSE_RACE_MS } from "../../../lib/limits.ts";
 import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
 import type { Connector } from "./dialer_connect.ts";
 
@@ -22,7 +24,7 @@ export interface Exchange {
   /** One character is one byte. */
   readonly head: string;
   readonly body: Uint8Array;
-  /** The socket is ready. Null: nothing is to be sent any more. */
+  /** The socket is ready, also the new one of a repeated request. Null: nothing is to be sent any more. */
   begin(): ResponseReader | null;
   /** All that has arrived was read, and the body goes on. */
   waits(): void;
@@ -49,6 +51,8 @@ export class Connection {
   /** Null until the request is written. */
   #reader: ResponseReader | null = null;
   #hasTurn = false;
+  /** When the request was written to a reused socket, on `clock`. NaN: the socket is new, or the response has begun. */
+  #reusedAt = NaN;
   /** Of the request that was written last. */
   #requestBytes = 0;
   /** When an idle socket is closed, on `clock`. The timer is not moved with it, and may fire earlier. */
@@ -70,6 +74,7 @@ export class Connection {
     if (exchange === null) return;
     if (socket === null || socket.destroyed) return this.#open();
     if ((this.#reader = exchange.begin()) === null) return;
+    this.#reusedAt = Number.isNaN(this.opened.ready) ? this.d.clock() : NaN;
     const { head, body } = exchange;
     this.#requestBytes = head.length + body.length;
     if (this.#requestBytes <= JOINED_BYTES) {
@@ -123,6 +128,7 @@ export class Connection {
 
   #open(): void {
     const exchange = this.#exchange!;
+    this.#reader = null;
     this.#closeSocket();
     this.d.connect((...[error, socket]) => {
       socket?.on("error", (error) => this.#ended(socket, error));
@@ -139,7 +145,15 @@ export class Connection {
     }, (step) => this.opened[step] = this.d.clock());
   }
 
-  #read(socket: Socket, chunk: Uint8Array): void {
+  /** Whether the receiver may have given up the socket before the request reached it. */
+  get #mayBeStale(): boolean {
+    return this.#reader !== null && this.d.clock() - this.#reusedAt <= IDLE_CLOSE_RACE_MS;
+  }
+
+  #read(socket: Socket, chunk: Buffer): void {
+    if (socket !== this.#socket) return;
+    if (isIdleTimeout(chunk) && this.#mayBeStale) return this.#open();
+    this.#reusedAt = NaN;
     for (let at = 0; at < chunk.length && socket === this.#socket;) {
       const reader = this.#reader, hasTurn = this.#hasTurn;
       if (reader === null) return this.#closeSocket();
@@ -166,6 +180,7 @@ export class Connection {
   /** The first error counts: in TLS 1.3 a client certificate is refused by an alert, and a close follows it. */
   #ended(socket: Socket, error: Error): void {
     if (socket !== this.#socket) return;
+    if (this.#mayBeStale) return this.#open();
     this.#closeSocket();
     if (this.#reader !== null) this.#exchange!.fail(error);
   }
@@ -176,6 +191,11 @@ export class Connection {
     this.#socket = null;
   }
 }
+
+/** Some servers announce the close of an idle socket with a 408 (RFC 9110, section 15.5.9). Its last digit is checked first, for speed. */
+const isIdleTimeout = (chunk: Buffer): boolean =>
+  chunk[11] === 0x38 &&
+  /^HTTP\/1\.(0 408|1 408.*\nconnection: *close)/is.test(chunk.toString("latin1", 0, PIECE_BYTES));
 
 /** With undici's code for it, like the errors of its connector. */
 const CLOSED = Object.assign(new Error("the other side closed the connection"), { code: "UND_ERR_SOCKET" });
