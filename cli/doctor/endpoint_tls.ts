@@ -2,6 +2,7 @@
 import { secretAad } from "../../actors/delivery/endpoints/secrets.ts";
 import { readIdentity } from "../../actors/delivery/endpoints/tls.ts";
 import type { TlsOptions } from "../../lib/postgres/sockets.ts";
+import { realNow } from "../../lib/runtime/ports.ts";
 import type { Sealer } from "../../lib/runtime/seal.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
@@ -12,7 +13,7 @@ export type TlsOf = (row: EndpointRow) => Promise<Partial<TlsOptions>>;
 export const tlsReader = (kv: Kv, sealer: Sealer): TlsOf => async (row) => {
   if (row.tls === undefined) return {};
   const key = row.tls_enc === undefined ? null : await sealer.open(row.tls_enc, secretAad("tls_enc", row.id));
-  const identity = await readIdentity(kv, row, key);
+  const identity = await readIdentity(kv, row, key, realNow());
   if (identity === null) throw new Error("its certificates are missing from the store");
   return {
     ...identity.ca !== undefined && { caCerts: identity.ca.split(/(?=-----BEGIN)/) },

@@ -1366,7 +1366,7 @@ export type WebhookCreate = {
   } | null;
   /** Mutual TLS and private authorities. A field that is left out stays, and null removes it, or all of them. When `url` moves to another origin, the key must be given again. */
   tls?: {
-    /** PEM: the certificate, then its intermediates. It may hold the key, too. Alone it renews the certificate of the stored key. Null removes both. */
+    /** PEM: the certificate and its intermediates, in any order. It may hold the key, too. Alone it renews the certificate of the stored key. Null removes both. */
     client_certificate?: string | null;
     /** PEM, without a passphrase. Never shown. */
     client_key?: string | null;
@@ -2054,7 +2054,7 @@ export type WebhookUpdate = {
   } | null;
   /** Mutual TLS and private authorities. A field that is left out stays, and null removes it, or all of them. When `url` moves to another origin, the key must be given again. */
   tls?: {
-    /** PEM: the certificate, then its intermediates. It may hold the key, too. Alone it renews the certificate of the stored key. Null removes both. */
+    /** PEM: the certificate and its intermediates, in any order. It may hold the key, too. Alone it renews the certificate of the stored key. Null removes both. */
     client_certificate?: string | null;
     /** PEM, without a passphrase. Never shown. */
     client_key?: string | null;

@@ -9,7 +9,7 @@ import {
 } from "../limits.ts";
 import { cleanLine } from "../text.ts";
 import { childrenOf, extensionsOf, firstElement, publicKeyOf, signatureAlgorithmOf } from "./der.ts";
-import { PemError } from "./pem.ts";
+import { PemError, readPem, toPem } from "./pem.ts";
 
 /** What may be shown of a certificate. */
 export interface CertificateFacts {
@@ -23,6 +23,7 @@ export interface CertificateFacts {
 
 /** OIDs in hex. */
 const RSA = "2a864886f70d010101", EXTENDED_KEY_USAGE = "551d25", CLIENT_AUTH = "2b06010505070302";
+const SUBJECT_KEY_ID = "551d0e", AUTHORITY_KEY_ID = "551d23";
 const WEAK_SIGNATURES = new Map([["2a864886f70d010104", "MD5"], ["2a864886f70d010105", "SHA-1"], [
   "2a8648ce3d0401",
   "SHA-1",
@@ -55,15 +56,14 @@ export function excludesClients(certificate: X509Certificate): boolean {
     childrenOf(usage.value).every(({ body }) => body.toString("hex") !== CLIENT_AUTH);
 }
 
-/** A client certificate, then its issuers. @param now Unix ms @throws PemError */
+/** A client certificate, then its issuers, in whatever order they are given. @param now Unix ms @throws PemError */
 export function readChain(ders: readonly Buffer[], now: number): X509Certificate[] {
   if (ders.length > MAX_CHAIN_CERTIFICATES) {
     throw new PemError(
       `has ${ders.length} certificates, and a chain may have ${MAX_CHAIN_CERTIFICATES}. Give only the client certificate and its intermediates`,
     );
   }
-  const chain = parseAll(ders);
-  checkOrder(chain);
+  const chain = sortChain(parseAll(ders));
   for (const certificate of chain) {
     const fault = dateFault(certificate, now) ?? keyFault(certificate) ?? signatureFault(certificate);
     if (fault !== null) throw new PemError(fault);
@@ -103,21 +103,46 @@ function parseAll(ders: readonly Buffer[]): X509Certificate[] {
   return [...new Map(parsed.map((certificate) => [certificate.fingerprint256, certificate])).values()];
 }
 
-function checkOrder(chain: X509Certificate[]): void {
-  const isIssuer = (a: X509Certificate, of: X509Certificate): boolean => a !== of && a.subject === of.issuer;
-  for (const [i, next] of chain.slice(1).entries()) {
-    if (isIssuer(next, chain[i]!)) continue;
-    const stranger = chain.findLast((a) => !chain.some((b) => isIssuer(a, b) || isIssuer(b, a)));
-    throw new PemError(
-      stranger === undefined
-        ? `has its chain in the wrong order: ${named(chain[i]!)} is followed by ${
-          named(next)
-        }, which did not issue it. Put the client certificate first, and each issuer after the certificate that it signed`
-        : `has a certificate that does not belong to the chain: ${
-          named(stranger)
-        }. The receiver's authority goes into ca`,
-    );
+/** The client certificate is the one whose issuers include all others. A cross-signed issuer may be there twice. */
+function sortChain(given: readonly X509Certificate[]): X509Certificate[] {
+  const chains = given.toSorted((a, b) => Number(a.ca) - Number(b.ca)).map((first) => {
+    const chain = new Set([first]);
+    for (const { issuer } of chain) for (const one of given) if (one.subject === issuer) chain.add(one);
+    return [...chain];
+  });
+  const longest = chains.reduce((best, chain) => chain.length > best.length ? chain : best);
+  const stranger = given.find((one) => !longest.includes(one));
+  if (stranger === undefined) return longest;
+  throw new PemError(
+    `has a certificate that does not belong to the chain: ${
+      named(stranger)
+    }. Add the intermediate that links it, or remove it. The receiver's authority goes into ca`,
+  );
+}
+
+/**
+ * Appends the intermediates that a sorted chain lacks and `ca` has. Only OpenSSL would do so by itself. All three are PEM.
+ * @param now Unix ms
+ */
+export function completeChain(chain: string, ca: string, now: number): string {
+  const links = parseAll(readPem(chain).certificates);
+  const usable = parseAll(readPem(ca).certificates).filter((one) =>
+    one.subject !== one.issuer && (dateFault(one, now) ?? signatureFault(one)) === null
+  );
+  while (links.length < MAX_CHAIN_CERTIFICATES) {
+    const next = usable.find((one) => isIssuerOf(one, links.at(-1)!));
+    if (next === undefined || links.some(({ subject }) => subject === next.subject)) break;
+    links.push(next);
   }
+  return links.map(({ raw }) => toPem("CERTIFICATE", raw)).join("");
+}
+
+/** An authority may keep its name when it gets a new key, so key identifiers count where both certificates have one. */
+function isIssuerOf(issuer: X509Certificate, certificate: X509Certificate): boolean {
+  if (issuer.subject !== certificate.issuer) return false;
+  const own = extensionsOf(issuer).get(SUBJECT_KEY_ID)?.value.body;
+  const wanted = extensionsOf(certificate).get(AUTHORITY_KEY_ID)?.value.body;
+  return own === undefined || wanted?.[0] !== 0x80 || wanted.includes(own); // 0x80 is the tag of `keyIdentifier`
 }
 
 function dateFault(certificate: X509Certificate, now: number): string | null {

@@ -38,7 +38,8 @@ const OTHER_BLOCKS: [label: RegExp, message: string][] = [
   [/CRL$/, "is a revocation list (CRL), not a certificate"],
 ];
 
-const CONVERT = "Convert a .p12 or .pfx file with: openssl pkcs12 -in FILE -nodes -out client.pem. " +
+const CONVERT = "Convert a .p12 or .pfx file with: openssl pkcs12 -in FILE -nodes -out client.pem " +
+  "(add -legacy if OpenSSL calls its algorithm unsupported). " +
   "Convert DER with: openssl x509 -inform der -in FILE, or for a key: openssl pkey -inform der -in FILE";
 
 /** Text around the blocks is ignored, and so is how their lines are broken. @throws PemError */

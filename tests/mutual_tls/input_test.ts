@@ -6,6 +6,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { readTls, type TlsGiven } from "../../actors/accounts/credentials/tls_input.ts";
 import { ApiError } from "../../lib/errors.ts";
+import { completeChain } from "../../lib/x509/certificates.ts";
 import { toPem } from "../../lib/x509/pem.ts";
 import { isKeyOf, toPkcs8 } from "../../lib/x509/private_key.ts";
 import { ecKey, inDays, issue, type Issued, type Order } from "./certificates.ts";
@@ -28,6 +29,13 @@ const keyAs = ({ privateKey }: Issued, type: "pkcs1" | "sec1"): string =>
   String(privateKey.export({ type, format: "pem" }));
 const EC_PARAMETERS = toPem("EC PARAMETERS", Buffer.from("06082a8648ce3d030107", "hex"));
 
+const crossSigned = issue("middle", {
+  issuer: issue("old root"),
+  isAuthority: true,
+  privateKey: middle.privateKey,
+});
+const namesake = issue("client", { isAuthority: true });
+
 const ACCEPTED: [what: string, given: TlsGiven, certificates: number][] = [
   ["a chain with a PKCS #8 key", both(String), 2],
   ["SEC 1 after EC PARAMETERS", pair({ cert, key: EC_PARAMETERS + keyAs(client, "sec1") }), 1],
@@ -46,6 +54,11 @@ const ACCEPTED: [what: string, given: TlsGiven, certificates: number][] = [
     both((pem) => pem.replaceAll("-----BEGIN", "Bag Attributes\n  friendlyName: Zoë\n$&")),
     2,
   ],
+  ["a cross-signed intermediate", pair({ cert: crossSigned.cert + root.cert + chain, key }), 4],
+  ["an authority of the same name first", {
+    client_certificate: namesake.cert +
+      issue("client", { issuer: namesake, privateKey: client.privateKey }).cert + key,
+  }, 2],
   ["the certificate twice", pair({ cert: cert + chain, key }), 2],
   ["one file as the certificate", { client_certificate: key + chain }, 2],
   ["one file as the key", { client_key: chain + key }, 2],
@@ -64,6 +77,36 @@ for (const [what, given, certificates] of ACCEPTED) {
     );
   });
 }
+
+test("a chain is sorted from every order", () => {
+  const files = [cert, middle.cert, root.cert];
+  for (const order of ["012", "021", "102", "120", "201", "210"]) {
+    const { chain } = readTls(pair({ cert: [...order].map((i) => files[Number(i)]).join(""), key }), NOW);
+    assert.deepEqual(chain!.map(({ subject }) => subject), ["CN=client", "CN=middle", "CN=root"], order);
+  }
+});
+
+test("a chain is completed with the usable intermediates among the authorities", () => {
+  const lower = (keyId: string, order: Order = {}): Issued =>
+    issue("lower", {
+      issuer: middle,
+      isAuthority: true,
+      extension: `300b0603551d0e04040402${keyId}`,
+      ...order,
+    });
+  const issuer = lower("aaaa"), leaf = issue("leaf", { issuer, extension: "300d0603551d23040630048002aaaa" });
+  const unusable = [
+    lower("bbbb"),
+    lower("aaaa", { until: inDays(-1, NOW) }),
+    lower("aaaa", { hash: "sha1" }),
+  ];
+  const ca = [root, middle, ...unusable, issuer].map(({ cert }) => cert).join("");
+  const whole = leaf.cert + issuer.cert + middle.cert;
+  for (const given of [leaf.cert, leaf.cert + issuer.cert, whole]) {
+    assert.equal(completeChain(given, ca, NOW), whole);
+  }
+  assert.equal(completeChain(rsa.cert, ca, NOW), rsa.cert);
+});
 
 test("a bundle of authorities keeps those that can be used, now or later", () => {
   const expired = issue("expired", { until: inDays(-1, NOW) }),
@@ -96,7 +139,7 @@ const REFUSED: [what: string, given: TlsGiven, message: RegExp][] = [
   ["a certificate as the key", pair({ cert, key: cert }), /client_key: is a certificate/],
   ["a key as the authority", { ca: key }, /ca: is a private key/],
   ["two keys", pair({ cert, key: key + root.key }), /several private keys/],
-  ["DER", { ca: der.toString("latin1") }, /binary \(DER or PKCS#12\)/],
+  ["DER", { ca: der.toString("latin1") }, /binary \(DER or PKCS#12\).*-legacy/],
   ["DER in base64", pair({ cert, key: toPkcs8(client.privateKey).toString("base64") }), /base64 of DER/],
   ["PKCS #7", { ca: toPem("PKCS7", der) }, /openssl pkcs7/],
   ["a file's name", { ca: "./ca.pem" }, /name of a file/],
@@ -108,8 +151,12 @@ const REFUSED: [what: string, given: TlsGiven, message: RegExp][] = [
   ["an expired certificate", issued({ until: inDays(-1, NOW) }), /expired on 2029-12-31 00:00 UTC/],
   ["an early certificate", issued({ from: inDays(1, NOW) }), /not valid before 2030-01-02/],
   ["an expired authority", { ca: issue("old", { until: NOW - 1_000 }).cert }, /ca: .*expired/],
-  ["a reversed chain", pair({ cert: middle.cert + cert, key }), /wrong order/],
-  ["the root before the intermediate", pair({ cert: cert + root.cert + middle.cert, key }), /wrong order/],
+  ["a gap in the chain", pair({ cert: root.cert + cert, key }), /CN=root.*Add the intermediate/],
+  [
+    "two client certificates",
+    pair({ cert: chain + issue("twin", { issuer: middle }).cert, key }),
+    /not belong.*CN=twin/,
+  ],
   ["a stranger in the chain", pair({ cert: chain + issue("other").cert, key }), /not belong.*CN=other/],
   ["RSA with 1,024 bits", issued({ privateKey: rsaKey(1024) }), /too weak: RSA with 1024 bits/],
   ["SHA-1", issued({ hash: "sha1" }), /too weak.*SHA-1/],

@@ -13,7 +13,7 @@ const pem = (description: string): z.ZodOptional<z.ZodNullable<z.ZodString>> =>
 
 export const tlsGiven = z.strictObject({
   client_certificate: pem(
-    "PEM: the certificate, then its intermediates. It may hold the key, too. Alone it renews the certificate of the stored key. Null removes both.",
+    "PEM: the certificate and its intermediates, in any order. It may hold the key, too. Alone it renews the certificate of the stored key. Null removes both.",
   ),
   client_key: pem("PEM, without a passphrase. Never shown."),
   ca: pem(

@@ -4,6 +4,7 @@ import type { Outcome } from "../../../lib/http/outcome.ts";
 import type { TlsIdentity } from "../../../lib/runtime/ports.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { completeChain } from "../../../lib/x509/certificates.ts";
 import { toPem } from "../../../lib/x509/pem.ts";
 import type { OpenSecrets } from "./secrets.ts";
 
@@ -14,10 +15,15 @@ const identities = new WeakMap<OpenSecrets, Promise<TlsIdentity | null>>();
  * Null: the certificates cannot be read, or have changed since the row was. Never rejects.
  * @param row one with `tls`
  */
-export function identityOf(kv: Kv, row: EndpointRow, secrets: OpenSecrets): Promise<TlsIdentity | null> {
+export function identityOf(
+  kv: Kv,
+  row: EndpointRow,
+  secrets: OpenSecrets,
+  now: number,
+): Promise<TlsIdentity | null> {
   const known = identities.get(secrets);
   if (known !== undefined) return known;
-  const reading = readIdentity(kv, row, secrets.clientKey).catch(() => null).then((identity) => {
+  const reading = readIdentity(kv, row, secrets.clientKey, now).catch(() => null).then((identity) => {
     if (identity === null) identities.delete(secrets);
     return identity;
   });
@@ -25,18 +31,21 @@ export function identityOf(kv: Kv, row: EndpointRow, secrets: OpenSecrets): Prom
   return reading;
 }
 
-/** Null: the certificates are not those of this row. @param key as PKCS #8 */
+/** Null: the certificates are not those of this row. @param key as PKCS #8 @param now Unix ms */
 export async function readIdentity(
   kv: Kv,
   row: EndpointRow,
   key: Uint8Array | null,
+  now: number,
 ): Promise<TlsIdentity | null> {
   const { value } = await kv.get(endpointKeys.certificates(row.id));
   if (value === null || value.revision !== row.tls?.revision) return null;
+  const { client_certificate: chain, ca } = value;
   return {
     id: `${row.id} ${value.revision}`,
-    ...key !== null && { certificate: value.client_certificate!, key: toPem("PRIVATE KEY", key) },
-    ...value.ca !== null && { ca: value.ca },
+    ...key !== null &&
+      { certificate: ca === null ? chain! : completeChain(chain!, ca, now), key: toPem("PRIVATE KEY", key) },
+    ...ca !== null && { ca },
   };
 }
 

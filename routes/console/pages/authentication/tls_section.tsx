@@ -30,7 +30,7 @@ const CLIENT: Part = {
     {
       name: "client_certificate",
       label: "Certificate",
-      hint: "PEM: the certificate, then its intermediates.",
+      hint: "PEM: the certificate and its intermediates.",
     },
     {
       name: "client_key",
