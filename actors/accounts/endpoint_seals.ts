@@ -5,7 +5,7 @@
  */
 import type { EndpointId } from "../../lib/ids.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
-import { type EndpointHeaders, normalHeaders } from "../../lib/http/endpoint_headers.ts";
+import { type EndpointHeaders, normalHeaders, spellingsOf } from "../../lib/http/endpoint_headers.ts";
 import type { LegacySignature } from "../../lib/legacy_signing.ts";
 import { v1aKeyPair } from "../../lib/signing.ts";
 import type { Random } from "../../lib/runtime/ports.ts";
@@ -33,7 +33,7 @@ export async function withHeaders(
   const names = Object.keys(normal);
   if (names.length === 0) return bare;
   const plain = new TextEncoder().encode(JSON.stringify(normal));
-  const spellings = Object.keys(headers ?? {}).filter((name) => name !== name.toLowerCase());
+  const spellings = spellingsOf(Object.keys(headers ?? {}));
   return {
     ...bare,
     headers_enc: await d.sealer.seal(plain, secretAad("headers_enc", row.id)),
@@ -48,7 +48,7 @@ export async function withLegacy(
   row: EndpointRow,
   given: LegacySignature | null,
 ): Promise<EndpointRow> {
-  const { legacy_enc: _, legacy_signature: __, ...bare } = row;
+  const { legacy_enc: _, legacy_signature: __, legacy_spellings: ___, ...bare } = row;
   if (given === null) return bare;
   const { secret, ...format } = {
     ...given,
@@ -56,10 +56,12 @@ export async function withLegacy(
     timestamp_header: given.timestamp_header?.toLowerCase() ?? null,
   };
   const plain = new TextEncoder().encode(JSON.stringify({ ...format, secret }));
+  const spellings = spellingsOf([given.header, given.timestamp_header ?? ""]);
   return {
     ...bare,
     legacy_enc: await d.sealer.seal(plain, secretAad("legacy_enc", row.id)),
     legacy_signature: format,
+    ...spellings.length > 0 && { legacy_spellings: spellings },
   };
 }
 

@@ -1,13 +1,14 @@
 /**
  * The fallback `Dialer` (`PM_HTTP_TRANSPORT=fetch`) for platforms that refuse raw sockets. The same results, with three
  * weaknesses that `docs/secure.md` admits: the platform resolves the name again, so the socket is not pinned to the judged
- * address (D3 holds only as far as DNS does not change in between), a reset pooled connection may send a POST twice, and
+ * address (D3 holds only as far as DNS does not change in between), the platform decides whether a POST is repeated, and
  * the head of an answer is read by the platform, which sets no limit to interim answers (L1 holds for bodies alone) and
  * rejects most untidy responses.
  */
 import { BODY_READ_MS, MAX_ANSWER_READS, MAX_DRAINING_PER_ADDRESS, MAX_RESPONSE_BYTES } from "../limits.ts";
 import { failure, headersToKeep } from "./dial_result.ts";
 import { fromFetchError } from "./fetch_failure.ts";
+import { spelledHeaders } from "./request_head.ts";
 import { USES_FETCH, withoutIdentities } from "./without_identities.ts";
 import { Shares } from "../runtime/fair/shares.ts";
 import type { Dialer, DialRequest, DialResult, Timers } from "../runtime/ports.ts";
@@ -85,7 +86,9 @@ const post = (request: DialRequest, { fetch, inflates = true }: FetchDialerOptio
   fetch(request.url, {
     method: "POST",
     // Else the platform unpacks what comes.
-    headers: inflates ? { ...request.headers, "accept-encoding": "identity" } : request.headers,
+    headers: inflates
+      ? { ...spelledHeaders(request), "accept-encoding": "identity" }
+      : spelledHeaders(request),
     body: request.body as Uint8Array<ArrayBuffer>,
     redirect: "manual",
     credentials: "omit",

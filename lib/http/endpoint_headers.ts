@@ -73,11 +73,15 @@ function fault(name: string, value: string, seen: ReadonlySet<string>, limits: H
   return VALUE.test(value) ? null : "must be visible ASCII without a line break or a space at its edge";
 }
 
-/** Lower-case names in order, which is how they are sealed, shown and sent. */
+/** Lower-case names in order, which is how they are sealed and shown. */
 export function normalHeaders(headers: EndpointHeaders): EndpointHeaders {
   const entries = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value] as const);
   return Object.fromEntries(entries.sort(([a], [b]) => a < b ? -1 : 1));
 }
+
+/** The names that are not in lower case. They are stored beside the lower-case ones. */
+export const spellingsOf = (names: readonly string[]): string[] =>
+  names.filter((name) => name !== name.toLowerCase());
 
 /** A stored, lower-case name as it was given: `X-Region` for `x-region`. */
 export const spelledName = (row: { header_spellings?: string[] | undefined }, name: string): string =>

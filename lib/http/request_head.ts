@@ -1,4 +1,5 @@
 /** The head of a POST as HTTP/1.1 text. Pure. */
+import type { DialRequest } from "../runtime/ports.ts";
 
 const NAME = /^[\w!#$%&'*+.^`|~-]+$/;
 const NOT_IN_VALUE = /[^\t\x20-\x7e\x80-\xff]/;
@@ -21,4 +22,15 @@ export function requestHead(
     head += `${name}: ${value}\r\n`;
   }
   return `${head}content-length: ${bodyBytes}\r\n\r\n`;
+}
+
+/** The headers under the names that go on the wire. Some receivers look a name up by its exact spelling. */
+export function spelledHeaders(
+  { headers, spellings = [] }: Pick<DialRequest, "headers" | "spellings">,
+): Record<string, string> {
+  if (spellings.length === 0) return headers;
+  const spelled = new Map(spellings.map((name) => [name.toLowerCase(), name]));
+  return Object.fromEntries(
+    Object.entries(headers).map(([name, value]) => [spelled.get(name) ?? name, value]),
+  );
 }

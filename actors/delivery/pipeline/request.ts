@@ -57,7 +57,7 @@ export async function request(
 ): Promise<Requested | "secret_unavailable"> {
   const secrets = await d.secrets.of(target.row, at);
   if (secrets === null) return "secret_unavailable";
-  const tls = target.row.tls === undefined ? undefined : await identityOf(d.kv, target.row, secrets);
+  const tls = target.row.tls === undefined ? undefined : await identityOf(d.kv, target.row, secrets, at);
   if (tls === null) return { outcome: { kind: "ours", reason: "certificates_unreadable" }, durationMs: 0 };
   const body = output?.body ?? bodyFor(target.row, event);
   const signedAt = d.signingTime();
@@ -84,6 +84,7 @@ export async function request(
     trusted,
     // The code's own are kept with its output, and not with an exchange: attempts of other events share that.
     headers: output === null ? headers : { ...output.headers, ...headers },
+    spellings: spellingsFor(target.row, output),
     body,
     endpoint,
     timeoutMs: timeoutMsOf(target.row),
@@ -106,6 +107,14 @@ export async function request(
   // A test also returns the response's body to its caller.
   return { ...test && own ? await redactSent(sent, Object.values(own).flatMap(secretsIn)) : sent, exchange };
 }
+
+/** Where several sources set a header, the source of its value also spells its name. */
+const spellingsFor = (row: EndpointRow, output: Output | null): string[] => [
+  ...output?.spellings?.filter((name) => !row.header_names?.includes(name.toLowerCase())) ?? [],
+  ...row.header_spellings ?? [],
+  ...row.legacy_spellings ?? [],
+  ...row.auth === undefined ? [] : ["Authorization"],
+];
 
 /** Our headers of the request that carries an event. @param at when it is signed, Unix ms */
 export function headersOf(

@@ -6,6 +6,7 @@ import {
   type EndpointHeaders,
   normalHeaders,
   OUTPUT_LIMITS,
+  spellingsOf,
 } from "../../../lib/http/endpoint_headers.ts";
 import { MAX_CODE_ERROR_CHARS, MAX_ENVELOPE_BYTES, OUTPUT_MORE_BYTES } from "../../../lib/limits.ts";
 import type { CodeOrder, CodeResult, Sandbox } from "../../../lib/runtime/ports.ts";
@@ -22,6 +23,8 @@ import { fieldWarnings, missingBody, readFields, slipOf } from "./result_fields.
 export interface Output {
   /** With `content-type`, unless that is `application/json`. */
   headers: EndpointHeaders;
+  /** The names that the code did not write in lower case. */
+  spellings?: string[];
   body: Uint8Array<ArrayBuffer>;
 }
 
@@ -157,5 +160,6 @@ function judged(
   const { body, contentType } = encoded;
   if (body.length > maxBytes) return { error: `The body is over ${maxBytes} bytes.` };
   if (contentType !== JSON_TYPE) headers["content-type"] = contentType;
-  return { headers: normalHeaders(headers), body };
+  const spellings = spellingsOf(given.map(([name]) => name));
+  return { headers: normalHeaders(headers), body, ...spellings.length > 0 && { spellings } };
 }

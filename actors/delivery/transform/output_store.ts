@@ -27,13 +27,13 @@ export function outputWrites(ref: OutputRef, sent: OutputSent, made: Made): Writ
   // An error or a skip is no output: it holds for its version, and another version may make one.
   if ("error" in made) return [setRow(key, { ...made, rules: CODE_RULES_VERSION })];
   if ("skipped" in made) return [setRow(key, made)];
-  const { headers, body } = made, chunks = Math.ceil(body.length / MAX_CHUNK_BYTES);
+  const { headers, spellings, body } = made, chunks = Math.ceil(body.length / MAX_CHUNK_BYTES);
   const parts = Array.from({ length: chunks }, (_, i): Write => {
     const value = body.slice(i * MAX_CHUNK_BYTES, (i + 1) * MAX_CHUNK_BYTES);
     return setRow(transformationKeys.outputChunk(ref, sent.version, i), value);
   });
   return [
-    setRow(key, { headers, chunks }),
+    setRow(key, { headers, ...spellings && { spellings }, chunks }),
     ...parts,
     setRow(transformationKeys.outputSent(ref), sent),
   ];
@@ -48,9 +48,11 @@ export async function readOutput(kv: Kv, ref: OutputRef, version: number): Promi
     Array.from({ length: row.chunks }, (_, i) => transformationKeys.outputChunk(ref, version, i)),
   );
   const parts = found.map(({ value }) => value).filter((part) => part !== null);
-  return parts.length < row.chunks
-    ? null
-    : { headers: row.headers, body: new Uint8Array(Buffer.concat(parts)) };
+  return parts.length < row.chunks ? null : {
+    headers: row.headers,
+    ...row.spellings && { spellings: row.spellings },
+    body: new Uint8Array(Buffer.concat(parts)),
+  };
 }
 
 /** What an attempt sent. Null: the envelope, or it has left with its event. */

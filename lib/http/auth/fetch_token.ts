@@ -71,6 +71,7 @@ export async function fetchToken(
     const sent = await d.http.send({
       url: auth.token_url,
       headers: { ...headers, "user-agent": d.userAgent },
+      spellings: ["Authorization", "Content-Type"],
       body,
       timeoutMs,
       tls,

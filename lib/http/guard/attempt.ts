@@ -161,6 +161,7 @@ class Attempt {
       url: this.url,
       address,
       headers,
+      spellings: this.request.spellings,
       body,
       timeoutMs,
       tls,

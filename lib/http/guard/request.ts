@@ -8,6 +8,8 @@ import type { ControlHeader } from "../dial_result.ts";
 export interface SendRequest {
   url: string;
   headers: Record<string, string>;
+  /** As in a `DialRequest`. */
+  spellings?: readonly string[] | undefined;
   body: Uint8Array;
   /** The attempt's deadline. Default: `DEADLINE_MS`. */
   timeoutMs?: number | undefined;

@@ -72,7 +72,7 @@ export const endpointRow = z.object({
   /** Static headers: JSON of name → value, sealed. `header_names` may be shown. Absent: none. */
   headers_enc: z.string().optional(),
   header_names: z.array(z.string()).optional(),
-  /** The names that were not given in lower case, as given. Only shown. An older release may leave stale ones. */
+  /** The names that were not given in lower case, as given and sent. An older release may leave stale ones. */
   header_spellings: z.array(z.string()).optional(),
   /** Attempts that may begin in a second. */
   max_per_second: z.number().positive().nullish(),
@@ -99,6 +99,8 @@ export const endpointRow = z.object({
   /** The signature of an old system: JSON of a `LegacySignature`, sealed, and all of it that may be shown. Absent: none. */
   legacy_enc: z.string().optional(),
   legacy_signature: legacyFormat.optional(),
+  /** As `header_spellings`, for the headers of that signature. */
+  legacy_spellings: z.array(z.string()).optional(),
   /** Credentials for `Authorization`: JSON of an `Auth`, sealed, and the parts that may be shown. Absent: none. */
   auth_enc: z.string().optional(),
   auth: authShown.optional(),

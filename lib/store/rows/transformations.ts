@@ -26,7 +26,11 @@ export const CODE_RULES_VERSION = 1;
 
 /** What a version made of an event (`actors/delivery/transform/output_store.ts`). Its body is in the rows below it. */
 export const outputRow = z.union([
-  z.object({ headers: z.record(z.string(), z.string()), chunks: z.int().nonnegative() }),
+  z.object({
+    headers: z.record(z.string(), z.string()),
+    spellings: z.array(z.string()).optional(),
+    chunks: z.int().nonnegative(),
+  }),
   /** `refused`: by a host that runs only the built-in templates. Another host runs the code after all. */
   z.object({ error: z.string(), refused: z.literal(true).optional(), rules: z.int().optional() }),
   /** From store version 5 on, as is a `content-type` among the headers. */

@@ -2,9 +2,7 @@
  * The delivery client: one POST to one judged address. In: a `DialRequest`. Out: a `DialResult`, never a rejection. Keeps D3: the socket
  * goes to the address it was given.
  *
- * - Sent once. Nothing here sends a request twice: one that loses its connection fails. A pooled connection the far
- *   side closes is noticed before the write if the close has arrived by then; in the round trip that remains the attempt fails as `connect`,
- *   because nobody can know whether the receiver got the event, and the retry schedule sends it again. We close idle
+ * - A request that loses its connection fails, unless it crossed the close of an idle one (`dialer_connection.ts`). We close idle
  *   connections after 4 s, earlier if the answer's `Keep-Alive` says so, so that it is mostly we who close first.
  * - The status line decides, and settles a 2xx at once. Its body is read on beside, for a second and 4 KB at most, so
  *   that the connection can be used again. The text of any other answer is for people: it is read as far before it is settled.
@@ -22,7 +20,7 @@ import {
 } from "../../../lib/http/dial_result.ts";
 import type { AttemptCause } from "../../../lib/attempt_causes.ts";
 import type { Field } from "../../../lib/http/response/lenient_head.ts";
-import { requestHead } from "../../../lib/http/request_head.ts";
+import { requestHead, spelledHeaders } from "../../../lib/http/request_head.ts";
 import { ResponseReader, type ResponseSink } from "../../../lib/http/response/response_reader.ts";
 import { tlsFails } from "./dialer_connect.ts";
 import { type Deadlined, Deadlines } from "../../../lib/runtime/deadlines.ts";
@@ -43,7 +41,7 @@ export function makeDialer(options: PoolOptions): Dialer {
       const now = options.clock();
       const pool = pools.get(request.url, request.address, now, request.tls);
       if (!pool) return Promise.resolve(failure("ssrf_blocked", "ssrf_blocked"));
-      const head = requestHead(partsOf(request.url), request.headers, request.body.length);
+      const head = requestHead(partsOf(request.url), spelledHeaders(request), request.body.length);
       if (head === null) return Promise.resolve(failure("connect", "UND_ERR_INVALID_ARG"));
       return new Promise((settle) => {
         const attempt = new Attempt(settle, deadlines, now, request, head, pool, drains);

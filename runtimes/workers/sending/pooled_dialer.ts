@@ -3,6 +3,7 @@
  * deadline runs. So the engine makes a few requests itself, and hands all further ones to senders.
  */
 import { failure } from "../../../lib/http/dial_result.ts";
+import { spelledHeaders } from "../../../lib/http/request_head.ts";
 import { withoutIdentities } from "../../../lib/http/without_identities.ts";
 import type { Dialer } from "../../../lib/runtime/ports.ts";
 import { MAX_OPEN_REQUESTS } from "../platform.ts";
@@ -23,7 +24,7 @@ export function pooledDialer(d: SendersDeps & { fetch: typeof fetch }): Dialer {
         ownOpen++;
         return await own.dial(request).finally(() => ownOpen--);
       }
-      const { url, headers, body, timeoutMs, inspect, maxBodyBytes } = request;
+      const { url, body, timeoutMs, inspect, maxBodyBytes } = request, headers = spelledHeaders(request);
       return await senders.send({ url: url.href, headers, body, timeoutMs, inspect, maxBodyBytes });
     },
     close() {
