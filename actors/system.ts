@@ -58,6 +58,7 @@ import { Heartbeat } from "./delivery/scheduling/heartbeat.ts";
 import { unpark } from "./delivery/scheduling/make_due.ts";
 import { makeScheduleOf, nextDelayMs } from "./delivery/attempts/retry_schedule.ts";
 import { makeSecrets } from "./delivery/endpoints/secrets.ts";
+import { makeTokenStore } from "./delivery/endpoints/stored_tokens.ts";
 import { BacklogReader } from "./delivery/operator/backlog_reader.ts";
 import { makeTransformer } from "./delivery/transform/transformer.ts";
 import { tryOut } from "./delivery/operator/try_transformation.ts";
@@ -209,6 +210,16 @@ export function makeSystem(deps: SystemDeps) {
     failed: (...fault) => observer.failed(...fault),
   });
 
+  const tokens = makeTokenStore({
+    background,
+    kv,
+    committer,
+    now,
+    sealer,
+    schema: deps.schema,
+    failed: (...fault) => observer.failed(...fault),
+  });
+
   const scheduleOf = makeScheduleOf(settings.retrySchedule);
   const shared = {
     ...settings,
@@ -237,7 +248,14 @@ export function makeSystem(deps: SystemDeps) {
       memoryBytes,
     }),
     http,
-    authenticator: new Authenticator({ http, clock, timers, userAgent: settings.userAgent, memoryBytes }),
+    authenticator: new Authenticator({
+      http,
+      clock,
+      timers,
+      tokens,
+      userAgent: settings.userAgent,
+      memoryBytes,
+    }),
     hashKey,
     windowOf,
     exchanges,

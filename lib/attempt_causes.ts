@@ -239,6 +239,12 @@ export const ATTEMPT_CAUSES = {
     text:
       "The receiver responded with 401 to a request with the endpoint's credentials. They may be wrong, or signature verification may have failed. Enter them again under Authentication, check that it expects this method, and compare its signing secret with this endpoint's.",
   },
+  oauth2_token_forbidden: {
+    label: "403 with token",
+    does: "responds with 403 to its OAuth2 token",
+    text:
+      "The receiver responded with 403 to a request with an OAuth2 token. The token probably lacks a scope or a role. Check the scopes under Authentication, and grant the client its roles at the token server. A test then gets a new token. If it still fails, read the receiver's response.",
+  },
   oauth2_token_rejected: {
     label: "401 with token",
     does: "responds with 401 to its OAuth2 token",

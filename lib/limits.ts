@@ -310,6 +310,10 @@ export const MAX_CACHED_TOKENS = 5_000;
 /** Without `expires_in`. A token that ends earlier is renewed after the receiver's 401. */
 export const DEFAULT_TOKEN_LIFETIME_MS = 10 * MINUTE_MS;
 export const MAX_TOKEN_LIFETIME_MS = DAY_MS;
+/** A stored token's row outlives the token, because it also tells which client authentication works. */
+export const TOKEN_STATE_KEPT_MS = 7 * DAY_MS;
+/** An attempt waits this long for the stored token, and then fetches one. */
+export const TOKEN_LOAD_MS = 3 * SECOND_MS;
 /** So long before it expires a token is renewed in the background, and so long before it is not sent any more. */
 export const TOKEN_RENEW_AHEAD_MS = MINUTE_MS, TOKEN_STOP_AHEAD_MS = 30 * SECOND_MS;
 /** After a failed token request. Attempts wait that long, within their deadline. */
@@ -320,7 +324,7 @@ export const TOKEN_RENEWAL_PAUSE_MS = SECOND_MS;
 export const MAX_TOKEN_PAUSE_MS = 5 * MINUTE_MS;
 /** So long into a token server's outage, deliveries wait out its pauses and use no attempt. Then they fail, so that they end. */
 export const MAX_TOKEN_WAIT_MS = HOUR_MS;
-/** After a 401, for a receiver that accepts some requests and rejects others. */
+/** After a 401 or 403, for a receiver that accepts some requests and rejects others. */
 export const MAX_TOKEN_RENEWALS_PER_MINUTE = 10;
 /** All type names and wildcards of one endpoint or recovery, which share a row with its other settings. */
 export const MAX_TYPE_LIST_CHARS = 25_600;

@@ -19,6 +19,12 @@ export const TOKEN_CAUSES = {
     text:
       "The token server does not let this client get a token (unauthorized_client, unsupported_grant_type). Enable the client credentials grant for it, and check its secret.",
   },
+  token_dpop_required: {
+    label: "token server requires DPoP",
+    does: "has an OAuth2 client that requires DPoP",
+    text:
+      "The token server requires a DPoP proof, which this service does not send. Turn DPoP off for this client. In Okta, the option is in the application's general settings.",
+  },
   token_refused: {
     label: "token refused",
     does: "gets no token from its token server",
@@ -58,7 +64,7 @@ export const TOKEN_CAUSES = {
     label: "unusable token",
     does: "gets a token that cannot be sent",
     text:
-      "The token server issued a token that cannot be sent as a bearer token. It must be of type Bearer, consist of visible ASCII, and fit into a header.",
+      "The token server issued a token that cannot be sent as a bearer token. It must be of type Bearer, consist of visible ASCII, and fit into a header. If its type is DPoP, turn DPoP off for this client.",
   },
   token_timeout: {
     label: "token server timeout",

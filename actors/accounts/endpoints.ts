@@ -19,6 +19,7 @@ import { type AuditEntry, auditWrites } from "./audit.ts";
 import { change } from "../../lib/store/change.ts";
 import { type Author, withFirstCode } from "./chat/first_code.ts";
 import { type IntegrationInput, withChatUrl, withIntegration } from "./chat/integration.ts";
+import { tokenDeletions } from "../delivery/endpoints/stored_tokens.ts";
 import { checkAuth, withAuth } from "./credentials/auth.ts";
 import { checkRowSize } from "./credentials/row_size.ts";
 import { checkTls, withTls } from "./credentials/tls.ts";
@@ -170,7 +171,7 @@ export async function updateEndpoint(
     const checks: Check[] = [{ key: endpointKeys.endpoint(id), versionstamp }, ...order.checks];
     const names = await nameChanges(d.kv, row, old);
     checks.push(...names.checks);
-    writes.push(...names.writes);
+    writes.push(...names.writes, ...tokenDeletions(old, row));
     if (patch.enabled === true) {
       row.disabled_reason = null;
       const health = await d.kv.get(endpointKeys.health(id));
@@ -244,6 +245,7 @@ export async function deleteEndpoint(d: EndpointDeps, id: EndpointId, by: By): P
       ...(await nameChanges(d.kv, order.row, old)).writes,
       ...order.writes,
       ...alertDeletions(old),
+      ...tokenDeletions(old, order.row),
       ...await changed(d, order.row, "webhook.deleted", by),
     ];
     return { unit: { checks, writes }, result: undefined };

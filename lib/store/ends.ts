@@ -18,6 +18,7 @@ import {
   PORTAL_REMEMBERED_MS,
   REPLAY_RUN_KEPT_MS,
   REPLAY_WINDOW_MS,
+  TOKEN_STATE_KEPT_MS,
   VISIBILITY_MS,
 } from "../limits.ts";
 import { decodePointer } from "./events/event_pointer.ts";
@@ -27,6 +28,7 @@ import type { AlertLimit, AlertNotice } from "./rows/alerts.ts";
 import { attemptKeys, type ExchangeRow } from "./rows/attempts.ts";
 import type { PortalLinkRow, ReplayRunRow, SessionRow } from "./rows/console.ts";
 import { controlKeys, type RequestRow } from "./rows/control.ts";
+import type { TokenRow } from "./rows/endpoint_auth.ts";
 import type { PayloadErasureRow } from "./rows/erasures.ts";
 import type { NotificationRow } from "./rows/mail.ts";
 import { RECEIPTS_KEPT_MS } from "./rows/outboxes.ts";
@@ -54,6 +56,7 @@ const ENDS: Record<string, (row: Row, now: number) => number> = {
   req: ({ value }) => endOfRequest(value as RequestRow),
   idem: ({ value }) => endOfRequest(value as RequestRow),
   ev_request: ({ value }) => endOfRequest(value as RequestRow),
+  oauth_token: ({ value }) => (value as TokenRow).saved_at + TOKEN_STATE_KEPT_MS,
   portal_link: ({ value }) => (value as PortalLinkRow).expires_at,
   session: ({ value }) => {
     const { expires_at, portal } = value as SessionRow;

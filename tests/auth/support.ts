@@ -32,7 +32,8 @@ export async function withOAuth2(w: World, more: Partial<Parameters<World["endpo
   return {
     id,
     url,
-    send: (events = 1) => w.done(w.append(tenant, events)),
+    tenant,
+    send: (events = 1) => w.done(w.append(tenant, events, "owner", w.isolates.at(-1))),
     fetches: () => w.net.to(TOKEN_URL).length,
     /** The token of each request to the receiver. */
     tokens: () => w.net.to(url).map(({ headers }) => headers.authorization!.replace("Bearer ", "")),

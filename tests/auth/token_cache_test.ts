@@ -73,28 +73,70 @@ Deno.test("oauth2: tokens are kept by endpoint, and dropped when the credentials
     assert.deepEqual([a.tokens(), b.tokens()], [["t1", "t1", "t3"], ["t2"]]);
   }));
 
-Deno.test("oauth2: a receiver that rejects every token causes ever fewer token requests", () =>
-  world(async (w) => {
-    const e = await withOAuth2(w, NO_RETRY);
-    w.net.at(HOOK, 401);
-    await e.send();
-    assert.deepEqual(e.tokens(), ["t1", "t2"]);
-    assert.deepEqual((await e.attempts()).map(({ http_status }) => http_status), [401]);
-    await e.send(20);
-    assert.equal(e.fetches(), 2);
-    for (const fetches of [3, 3, 4]) {
-      await w.advance(TOKEN_RENEWAL_PAUSE_MS);
+for (const status of [401, 403]) {
+  Deno.test(`oauth2, ${status}: a receiver that rejects every token causes ever fewer token requests`, () =>
+    world(async (w) => {
+      const e = await withOAuth2(w, NO_RETRY);
+      w.net.at(HOOK, status);
       await e.send();
-      assert.equal(e.fetches(), fetches);
-    }
+      assert.deepEqual(e.tokens(), ["t1", "t2"]);
+      assert.deepEqual((await e.attempts()).map(({ http_status }) => http_status), [status]);
+      await e.send(20);
+      assert.equal(e.fetches(), 2);
+      for (const fetches of [3, 3, 4]) {
+        await w.advance(TOKEN_RENEWAL_PAUSE_MS);
+        await e.send();
+        assert.equal(e.fetches(), fetches);
+      }
+    }));
+
+  Deno.test(`oauth2, ${status}: a receiver that accepts each token once gets a bounded number of them`, () =>
+    world(async (w) => {
+      const e = await withOAuth2(w, NO_RETRY), used = new Set<unknown>();
+      w.net.at(HOOK, ({ headers }) => used.size < used.add(headers.authorization).size ? 200 : status);
+      for (let i = 0; i < 15; i++) await e.send();
+      assert.equal(e.fetches(), 1 + MAX_TOKEN_RENEWALS_PER_MINUTE);
+    }));
+}
+
+Deno.test("oauth2: a role that is granted later reaches the retry, and the cause names roles until then", () =>
+  world(async (w) => {
+    const e = await withOAuth2(w, { retry_schedule: [2] });
+    w.net.at(HOOK, ({ headers }) => headers.authorization === "Bearer t3" ? 200 : 403);
+    await e.send();
+    assert.deepEqual((await e.attempts()).map(({ cause }) => cause), ["oauth2_token_forbidden"]);
+    await w.advance(5_000);
+    assert.deepEqual((await e.attempts()).map(({ http_status }) => http_status).sort(), [200, 403]);
   }));
 
-Deno.test("oauth2: a receiver that accepts each token once gets a bounded number of them", () =>
+Deno.test("oauth2: each test gets one new token, which later deliveries use", () =>
   world(async (w) => {
-    const e = await withOAuth2(w, NO_RETRY), used = new Set<unknown>();
-    w.net.at(HOOK, ({ headers }) => used.size < used.add(headers.authorization).size ? 200 : 401);
-    for (let i = 0; i < 15; i++) await e.send();
-    assert.equal(e.fetches(), 1 + MAX_TOKEN_RENEWALS_PER_MINUTE);
+    const e = await withOAuth2(w);
+    await e.send();
+    for (const status of [403, 401, 200]) {
+      w.net.at(HOOK, status);
+      await w.done(w.first.system.deliveries.test(e.id));
+    }
+    await e.send();
+    assert.deepEqual(e.tokens(), ["t1", "t2", "t3", "t4", "t4"]);
+  }));
+
+Deno.test("oauth2: a 403 that counts as delivered is not sent again", () =>
+  world(async (w) => {
+    const e = await withOAuth2(w, { success_statuses: [403] });
+    w.net.at(HOOK, 403);
+    await e.send();
+    assert.deepEqual([e.fetches(), e.tokens()], [1, ["t1"]]);
+  }));
+
+Deno.test("oauth2: a 403 for one event stops no other while the token server is down", () =>
+  world(async (w) => {
+    const e = await withOAuth2(w, NO_RETRY);
+    w.net.at(TOKEN_URL, (_, n) => n === 1 ? token(1) : 503);
+    w.net.at(HOOK, (_, n) => n === 1 ? 403 : 200);
+    await e.send();
+    await e.send();
+    assert.deepEqual((await e.attempts()).map(({ http_status }) => http_status).sort(), [200, 403]);
   }));
 
 Deno.test("oauth2: a token that is revoked again at once is renewed again, whatever else was responded", () =>

@@ -44,7 +44,14 @@ Deno.test("oauth2: each method of client authentication is found, and remembered
       body,
       "grant_type=client_credentials&scope=a+b%3Ac&audience=https%3A%2F%2Fapi.example.com%2F",
     );
-    assert.deepEqual(Object.keys(headers).sort(), ["accept", "authorization", "content-type", "user-agent"]);
+    assert.deepEqual(Object.keys(headers).sort(), [
+      "accept",
+      "accept-encoding",
+      "authorization",
+      "content-type",
+      "user-agent",
+    ]);
+    assert.equal(headers["accept-encoding"], "identity", "without it a server may compress the token");
   }));
 
 Deno.test("oauth2: a failed token request names its cause, and is not taken for the receiver's response", () =>
@@ -57,6 +64,13 @@ Deno.test("oauth2: a failed token request names its cause, and is not taken for 
       ["token_invalid_client", 200, reply(200, { error: "invalid_client" }), missed],
       ["token_refused", 403, INVALID_CLIENT, reply(403, { error: "access_denied" })],
       ["token_grant_refused", 400, reply(400, { error: "unauthorized_client" }), INVALID_CLIENT],
+      ["token_dpop_required", 400, reply(400, { error: "invalid_dpop_proof" }), INVALID_CLIENT],
+      [
+        "token_dpop_required",
+        400,
+        INVALID_CLIENT,
+        reply(400, { error: "invalid_request", error_description: "No DPoP proof" }),
+      ],
       ["token_invalid_scope", 400, reply(400, { error: "invalid_scope" })],
       ["token_url_not_found", 410, reply(410, "<h1>Gone</h1>")],
       ["token_rate_limited", 429, reply(429, "", "3600")],

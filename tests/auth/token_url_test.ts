@@ -37,15 +37,17 @@ async function requestToken(token_url: string, addresses: readonly string[], tls
     timers,
     now: realNow,
   });
-  const { outcome } = await new Authenticator({ http, timers, clock: realClock, userAgent: "test" }).send(
-    { url: HOOK, headers: {}, body: new Uint8Array(), tls },
-    {
-      endpoint: realIds().next("endpoint"),
-      auth: { type: "oauth2", token_url, client_id: "a", client_secret: "b", scopes: [], audience: null },
-      version: "1",
-      trusted: false,
-    },
-  );
+  const tokens = { load: async () => null, save() {} };
+  const { outcome } = await new Authenticator({ http, tokens, timers, clock: realClock, userAgent: "test" })
+    .send(
+      { url: HOOK, headers: {}, body: new Uint8Array(), tls },
+      {
+        endpoint: realIds().next("endpoint"),
+        auth: { type: "oauth2", token_url, client_id: "a", client_secret: "b", scopes: [], audience: null },
+        version: "1",
+        trusted: false,
+      },
+    );
   return { outcome, request: dialled[0] };
 }
 

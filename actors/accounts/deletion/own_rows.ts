@@ -107,6 +107,7 @@ async function* endpointRows(kv: Kv, endpoint: EndpointId): Pages {
   yield [
     endpointKeys.endpoint(endpoint),
     endpointKeys.certificates(endpoint),
+    endpointKeys.token(endpoint),
     endpointKeys.health(endpoint),
     endpointKeys.lastRequest(endpoint),
     recoveryKeys.replays(endpoint),

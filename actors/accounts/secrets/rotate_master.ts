@@ -114,6 +114,10 @@ async function resealBatch(d: RotateDeps, ids: readonly EndpointId[], at: Endpoi
       checks.push({ key, versionstamp });
       writes.push(setRow(key, row));
     }
+    // A token is bound to the sealed credentials, which change here. The next attempt fetches another.
+    for (const { key, value } of await getAll(d.kv, ids.map(endpointKeys.token))) {
+      if (value !== null && !d.sealer.isCurrent(value.sealed)) writes.push({ op: "delete", key });
+    }
     if (writes.length === 0) return { unit: null, result };
     const cursor: MasterRotationRow = { kid: d.sealer.kid, after: at };
     writes.push(

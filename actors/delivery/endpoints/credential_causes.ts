@@ -16,6 +16,9 @@ export function withCredentialCause(outcome: Outcome, { auth, tls }: EndpointRow
   if (tls?.ca && UNKNOWN_ISSUER.has(outcome.cause)) {
     return { ...outcome, cause: "certificate_other_authority" };
   }
+  if (auth?.type === "oauth2" && outcome.httpStatus === 403) {
+    return { ...outcome, cause: outcome.cause ?? "oauth2_token_forbidden" };
+  }
   if (auth === undefined || outcome.httpStatus !== 401) return outcome;
   return { ...outcome, cause: auth.type === "oauth2" ? "oauth2_token_rejected" : "credentials_rejected" };
 }

@@ -14,6 +14,7 @@ import type { Directory } from "../endpoints/directory.ts";
 import { type Kept, keptOf, secretsIn } from "../model/exchange.ts";
 import { withMaskedUrl } from "../model/exchange_url.ts";
 import { SEALED_COLUMNS, type Secrets } from "../endpoints/secrets.ts";
+import { credentialsVersion } from "../endpoints/stored_tokens.ts";
 import { identityOf, withClientCause } from "../endpoints/tls.ts";
 import { addFormatHeaders, bodyFor, type Payload } from "../model/request_format.ts";
 import type { Target } from "../model/target.ts";
@@ -96,7 +97,9 @@ export async function request(
   const answered = auth === null ? await d.http.send(outgoing) : await d.authenticator.send(outgoing, {
     endpoint,
     auth,
-    version: target.row.auth_enc!,
+    version: credentialsVersion(target.row),
+    isTest: test,
+    successStatuses: target.row.success_statuses,
     trusted: isTrustedTokenUrl(target.row),
   });
   const sent = applySuccessStatuses(answered, target.row, test);

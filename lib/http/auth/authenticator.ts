@@ -8,14 +8,14 @@ import type { SendRequest, Sent } from "../guard/request.ts";
 import { clientSecretsOf } from "./client_authentication.ts";
 import { type Auth, basicCredentials, bearerAuthorization, secretsOf } from "./credentials.ts";
 import type { TokenSource } from "./fetch_token.ts";
-import { OAuth2Attempt, type OAuth2Deps } from "./oauth2_attempt.ts";
+import { type AttemptRules, OAuth2Attempt } from "./oauth2_attempt.ts";
 import { redactSent } from "./redact.ts";
-import { TokenCache } from "./token_cache.ts";
+import { type OAuth2Deps, TokenCache } from "./token_cache.ts";
 
-export interface EndpointCredentials {
+export interface EndpointCredentials extends AttemptRules {
   endpoint: EndpointId;
   auth: Auth;
-  /** Differs whenever `auth` was saved again. */
+  /** Differs whenever `auth` or `tls` was saved again. */
   version: string;
   /** A platform key set the token URL. */
   trusted: boolean;
@@ -28,7 +28,7 @@ export class Authenticator {
     this.#caches = makeLru(fitted(MAX_CACHED_TOKENS, deps));
   }
 
-  /** As `GuardedHttp.send`. A request that is inspected is a test: it is made whatever failed before. */
+  /** As `GuardedHttp.send`. */
   async send(request: SendRequest, credentials: EndpointCredentials): Promise<Sent> {
     const { auth, endpoint, trusted } = credentials;
     if (auth.type !== "oauth2") {
@@ -40,9 +40,8 @@ export class Authenticator {
     }
     const tls = tokenIdentity(request, auth.token_url), timeoutMs = request.timeoutMs ?? DEADLINE_MS;
     const source: TokenSource = { endpoint, auth, trusted, tls, timeoutMs };
-    // A token may be bound to the client certificate (RFC 8705), so it goes with that, too.
-    const cache = this.#cacheOf(endpoint, `${credentials.version} ${tls?.id ?? ""}`), before = cache.issued;
-    const sent = await new OAuth2Attempt(request, source, cache, this.deps).run();
+    const cache = this.#cacheOf(endpoint, credentials.version), before = cache.issued;
+    const sent = await new OAuth2Attempt(request, source, cache, credentials, this.deps).run();
     if (sent.seen === undefined || sent.tokenRequest !== undefined) return sent;
     return await redactSent(sent, [...clientSecretsOf(auth), ...before, ...cache.issued]);
   }
@@ -50,7 +49,7 @@ export class Authenticator {
   #cacheOf(endpoint: EndpointId, version: string): TokenCache {
     const known = this.#caches.get(endpoint);
     if (known?.version === version) return known;
-    const cache = new TokenCache(version, this.deps);
+    const cache = new TokenCache(endpoint, version, this.deps);
     this.#caches.set(endpoint, cache);
     return cache;
   }

@@ -44,6 +44,7 @@ export function tokenRequestOf(
   });
   const headers = {
     "accept": "application/json",
+    "accept-encoding": "identity",
     "content-type": "application/x-www-form-urlencoded",
     ...method !== "post" && { authorization: `Basic ${credentialsOf(auth, method)}` },
   };

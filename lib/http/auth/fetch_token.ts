@@ -5,7 +5,7 @@ import { MAX_TOKEN_RESPONSE_BYTES } from "../../limits.ts";
 import type { TlsIdentity } from "../../runtime/ports.ts";
 import type { TokenCause } from "../../token_causes.ts";
 import type { GuardedHttp, Seen, Sent } from "../guarded_http.ts";
-import { failed } from "../outcome.ts";
+import { failed, type Outcome } from "../outcome.ts";
 import {
   type ClientMethod,
   clientSecretsOf,
@@ -96,9 +96,9 @@ export async function fetchToken(
   return { ...failure, sent: await redactSent(failure.sent, secrets) };
 }
 
-/** The result of an attempt whose time ended while it waited for a token. */
-export const timedOut = ({ token_url }: OAuth2Auth): Sent => ({
-  outcome: failed("timeout", "token_timeout"),
+/** The result of an attempt that has neither a token nor a response of the token server. */
+export const withoutResponse = ({ token_url }: OAuth2Auth, outcome: Outcome): Sent => ({
+  outcome,
   durationMs: 0,
   seen: {
     address: null,

@@ -1,5 +1,5 @@
 /**
- * One attempt at an endpoint with OAuth2: get a token, send, and after a 401 do both once more. All steps share the attempt's
+ * One attempt at an endpoint with OAuth2: get a token, send, and after a 401 or 403 do both once more. All steps share the attempt's
  * deadline, and end within its claim (J3). After each wait the request must still be wanted (D2). Time that the store takes is
  * not the endpoint's (D4).
  */
@@ -10,15 +10,19 @@ import {
   MAX_TIMER_LAG_MS,
   SECOND_MS,
 } from "../../limits.ts";
-import type { Timers } from "../../runtime/ports.ts";
 import { inTime, pause } from "../../runtime/waits.ts";
 import { type SendRequest, type Sent, STOOD_STILL, WITHDRAWN } from "../guard/request.ts";
+import { failed } from "../outcome.ts";
 import { bearerAuthorization } from "./credentials.ts";
-import { type FetchDeps, timedOut, type TokenSource } from "./fetch_token.ts";
-import type { Token, TokenCache } from "./token_cache.ts";
+import { type TokenSource, withoutResponse } from "./fetch_token.ts";
+import type { OAuth2Deps, TokenCache } from "./token_cache.ts";
+import type { Token } from "./token_state.ts";
 
-export interface OAuth2Deps extends FetchDeps {
-  timers: Timers;
+export interface AttemptRules {
+  /** A person asks, who may just have fixed something: the attempt gets a new token, whatever failed before. */
+  isTest?: boolean;
+  /** These statuses count as delivered, so they reject no token. */
+  successStatuses?: readonly number[] | null | undefined;
 }
 
 /** A fetch that began with the attempt also ends with it. Its own verdict is the more precise one, so it may come first. */
@@ -42,6 +46,7 @@ export class OAuth2Attempt {
     readonly request: SendRequest,
     readonly source: TokenSource,
     readonly cache: TokenCache,
+    readonly rules: AttemptRules,
     readonly deps: OAuth2Deps,
   ) {
     this.#startedAt = deps.clock();
@@ -54,11 +59,15 @@ export class OAuth2Attempt {
   }
 
   get #isTest(): boolean {
-    return this.request.inspect === true;
+    return this.rules.isTest === true;
   }
 
   get #leftMs(): number {
     return this.source.timeoutMs - (this.deps.clock() - this.#startedAt - this.#storeMs);
+  }
+
+  get #cachedToken(): Token | null {
+    return this.#isTest ? null : this.cache.peek(this.source);
   }
 
   /** How long until this attempt may ask for the token that it needs. */
@@ -67,20 +76,37 @@ export class OAuth2Attempt {
   }
 
   async #sendAndRenew(): Promise<Sent> {
+    if (this.cache.loading !== null) {
+      await this.cache.loading;
+      this.#storeMs += this.deps.clock() - this.#startedAt;
+      if (!await this.#isWanted()) return ours(WITHDRAWN);
+    }
     const waitMs = Math.ceil(this.#backoffMs);
     // An attempt that would ask nobody is not used up.
     if (waitMs > this.#leftMs / 2 && this.cache.postpones) {
       return { outcome: { kind: "ours", reason: TOKEN_BACKOFF, waitMs }, durationMs: 0 };
     }
     // This fetch has the attempt's timeout, and lasts longer only for a slow lookup, which may be our fault (D4).
-    const token = this.cache.peek(this.source) ??
+    const token = this.#cachedToken ??
       await this.#waitForToken(Math.max(this.#leftMs, DEADLINE_MS));
     if ("outcome" in token) return token;
-    const sent = await this.#send(token), { outcome } = sent;
-    const isRejected = outcome.kind === "failed" && outcome.httpStatus === 401;
-    if (!isRejected || !this.cache.reject(token, this.#isTest) || this.#leftMs <= 0) return sent;
+    const sent = await this.#send(token), rejection = this.#rejectionIn(sent);
+    if (rejection === null || this.#isTest || !this.cache.reject(token) || this.#leftMs <= 0) return sent;
     const renewed = await this.#waitForToken(this.#leftMs);
-    return "outcome" in renewed ? renewed : await this.#send(renewed);
+    if (!("outcome" in renewed)) return await this.#send(renewed);
+    if (rejection === 401) return renewed;
+    // A 403 may concern this event alone, so other events keep the token while the token server fails.
+    this.cache.reinstate(token);
+    return sent;
+  }
+
+  /** The status, if a new token may help. A 403 with a cause is about the connection. */
+  #rejectionIn({ outcome }: Sent): 401 | 403 | null {
+    if (outcome.kind !== "failed" || outcome.cause !== undefined) return null;
+    const status = outcome.httpStatus;
+    return (status === 401 || status === 403) && !this.rules.successStatuses?.includes(status)
+      ? status
+      : null;
   }
 
   /** A token, or the attempt's result. */
@@ -93,7 +119,7 @@ export class OAuth2Attempt {
       if (!await this.#isWanted()) return ours(WITHDRAWN);
     }
     const limitMs = Math.max(until - deps.clock(), 0) + VERDICT_GRACE_MS;
-    const result = cache.peek(source) ??
+    const result = this.#cachedToken ??
       await inTime(cache.fetch(source, this.#isTest), limitMs, null, deps.timers);
     const isFailure = result?.kind === "none";
     const isLate = result === null
@@ -102,7 +128,9 @@ export class OAuth2Attempt {
     if (!isFailure && isLate) return ours(STOOD_STILL);
     if (!await this.#isWanted()) return ours(WITHDRAWN);
     if (isFailure) return result.sent;
-    return result === null || this.#leftMs <= 0 ? timedOut(source.auth) : result;
+    return result === null || this.#leftMs <= 0
+      ? withoutResponse(source.auth, failed("timeout", "token_timeout"))
+      : result;
   }
 
   async #isWanted(): Promise<boolean> {
@@ -129,7 +157,7 @@ export class OAuth2Attempt {
       },
     });
     const status = sent.outcome.kind === "ours" ? null : sent.outcome.httpStatus;
-    if (status !== null && status !== 401) this.cache.accept(token);
+    if (status !== null && this.#rejectionIn(sent) === null) this.cache.accept(token);
     return isTooLate ? ours(OUT_OF_TIME) : sent;
   }
 }

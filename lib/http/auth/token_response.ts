@@ -51,12 +51,18 @@ const ERROR_CAUSES = new Map<unknown, TokenCause>([
 ]);
 
 /** Why a response with this status is no token. */
-export function refusalCause(status: number, { error }: TokenFields): TokenCause {
+export function refusalCause(status: number, { error, error_description: why }: TokenFields): TokenCause {
   if (status >= 500) return "token_server_error";
   if (status === 429) return "token_rate_limited";
   if (status >= 300 && status < 400) return "token_redirect";
   if (status === 404 || status === 405 || status === 410) return "token_url_not_found";
-  return ERROR_CAUSES.get(error) ?? (status === 401 ? "token_invalid_client" : "token_refused");
+  const known = ERROR_CAUSES.get(error);
+  if (known !== undefined) return known;
+  // Okta has an error code for a missing proof. Other servers name DPoP only in the description.
+  if ([error, why].some((text) => typeof text === "string" && /(\b|_)dpop/i.test(text))) {
+    return "token_dpop_required";
+  }
+  return status === 401 ? "token_invalid_client" : "token_refused";
 }
 
 /** Why there was no response. */

@@ -44,3 +44,7 @@ export const certificatesRow = z.object({
   ca: z.string().nullable(),
 });
 export type CertificatesRow = z.infer<typeof certificatesRow>;
+
+/** An endpoint's OAuth2 token and backoff: JSON of a `TokenState`, sealed. From store version 8 on. */
+export const tokenRow = z.object({ sealed: z.string(), saved_at: ms });
+export type TokenRow = z.infer<typeof tokenRow>;

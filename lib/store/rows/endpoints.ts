@@ -5,7 +5,7 @@ import type { EndpointId, EventKey, ExchangeId, IdentityId, PartnerId, TenantId 
 import { legacyFormat } from "../../legacy_signing.ts";
 import type { Key, Prefix } from "../key.ts";
 import { id, metadata, ms } from "./columns.ts";
-import { authShown, type CertificatesRow, tlsSummary } from "./endpoint_auth.ts";
+import { authShown, type CertificatesRow, tlsSummary, type TokenRow } from "./endpoint_auth.ts";
 import { type Scope, scopeName } from "./tenants.ts";
 
 /** `manual`: somebody disabled it. */
@@ -201,6 +201,7 @@ export const endpointKeys = {
   /** How many endpoints a scope has. Its check keeps the limit when two are made at once. */
   endpointCount: (scope: Scope): Key<number> => ["endpoint_count", scopeName(scope)],
   certificates: (endpoint: EndpointId): Key<CertificatesRow> => ["certificates", endpoint],
+  token: (endpoint: EndpointId): Key<TokenRow> => ["oauth_token", endpoint],
   health: (endpoint: EndpointId): Key<HealthRow> => ["health", endpoint],
   /** When the last request started, Unix ms. Only for a `max_per_second` below 1. */
   lastRequest: (endpoint: EndpointId): Key<number> => ["last_request", endpoint],

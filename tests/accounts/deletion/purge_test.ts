@@ -3,10 +3,11 @@ import assert from "node:assert/strict";
 import { deleteTenant } from "../../../actors/accounts/deletion/delete_tenant.ts";
 import { SETTLE_MS } from "../../../actors/accounts/deletion/purge.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
+import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import type { Json } from "../../api/support.ts";
-import { attempts } from "../../support/rows.ts";
+import { attempts, endpoints } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";
 import {
   complete,
@@ -32,7 +33,9 @@ const FILLED =
   endpoint_of ev ev_alias ev_chunk ev_deleted ev_expiry ev_given ev_message ev_partner ev_tenant event_type event_type_chunk exchange
   exchange_of health req job key key_id key_of last_request line mail_address missed notify notify_due notify_pref orders
   output own owner_of owners pair parked place portal_link recovery replays retire_due seq session superseded tenant
-  tenant_external tenant_of tenant_slug transformation usage dlq failure undelivered`.split(/\s+/);
+  tenant_external tenant_of tenant_slug transformation usage dlq failure undelivered oauth_token`.split(
+    /\s+/,
+  );
 
 /** Rows that all tenants share, which change with time or with any deletion. */
 const SHARED = /^(instance|endpoints_revision|lines_revision|ordering|tenant_deletions_used|hour (all|ptn_))/;
@@ -42,6 +45,8 @@ Deno.test("deletion: no row of a full tenant is left, and its neighbour's rows a
     const site = await siteOf(w), partner = await partnerKey(site);
     const neighbour = await fill(w, site, "staying", partner);
     const before = await dump(w), doomed = await fill(w, site, "doomed", partner);
+    const endpoint = (await endpoints(w)).find(({ value }) => value.tenant_id === doomed.id)!.value.id;
+    await w.store.set(endpointKeys.token(endpoint), { sealed: "", saved_at: 0 });
     const letter = w.first.ids.next("deadLetter"),
       job = { v: 1, kind: "fanout", events: [doomed.event.slice(4)] };
     await w.store.set(jobKeys.deadLetter(letter), {
