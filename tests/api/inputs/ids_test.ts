@@ -100,3 +100,37 @@ Deno.test(
     assert.doesNotMatch((await call("POST", "/v1/events", {})).body.error.fix, /body is empty/);
   }),
 );
+
+Deno.test(
+  "tenants: a slug in place of an id creates no second tenant, and each advice of the refusal works",
+  withApi(async (api) => {
+    const { call } = await shop(api);
+    const send = (tenant: string) => call("POST", "/v1/events", paid({ tenant }));
+    const { id } = (await call("POST", "/v1/tenants", { slug: "globex", name: "Globex" })).body;
+    await call("POST", "/v1/tenants", { slug: "initech", name: "Initech", external_id: "cus_7" });
+    for (
+      const answer of [
+        await send("globex"),
+        await call("POST", "/v1/tenants/globex/portal-links", { mode: "read" }),
+      ]
+    ) {
+      refused(answer, 400, "invalid_request");
+      assert.ok(answer.body.error.fix.includes(`PATCH /v1/tenants/${id}`));
+    }
+    assert.match((await send("initech")).body.error.fix, /"cus_7"/);
+    const batch = await call("POST", "/v1/events/batch", {
+      events: [paid({ tenant: "globex" }), paid({ tenant: id })],
+    });
+    assert.deepEqual(batch.body.data.map(({ error }: { error?: unknown }) => Boolean(error)), [
+      true,
+      false,
+    ]);
+    assert.equal((await call("GET", "/v1/tenants")).body.data.length, 3);
+
+    await call("PATCH", `/v1/tenants/${id}`, { external_id: "globex" });
+    assert.equal((await send("globex")).body.tenant_id, id);
+    const other = (await call("PUT", "/v1/tenants/initech", {})).body.id;
+    assert.equal((await send("initech")).body.tenant_id, other);
+    for (const name of ["Ann.Lee", "ann-lee"]) assert.equal((await send(name)).status, 201, name);
+  }),
+);
