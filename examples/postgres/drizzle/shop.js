@@ -1,14 +1,7 @@
 import { eq, sql } from "drizzle-orm";
 import { drizzle } from "drizzle-orm/node-postgres";
-import { integer, numeric, pgTable, text } from "drizzle-orm/pg-core";
 import pg from "pg";
-
-const orders = pgTable("orders", {
-  id: integer().primaryKey(),
-  customer: text().notNull(),
-  amount: numeric({ precision: 10, scale: 2 }).notNull(),
-  state: text().notNull(),
-});
+import { orders } from "./schema.js";
 
 /** Writes an event. It exists if and only if the transaction `tx` commits. */
 async function emit(tx, tenant, owner, type, data) {
