@@ -10,7 +10,11 @@ const [major, minor] = process.versions.node.split(".").map(Number);
 const supported = major > 24 || (major === 24 && minor >= 15);
 const entry = join(__dirname, "..", "dist", "bundle", supported ? "node" : "launcher", "main.js");
 
-if (major < 18) {
+if (process.versions.bun !== undefined) {
+  refuse(
+    "Bun is not supported, because it cannot read the store's format. Run the command with Node 24.15 or later.",
+  );
+} else if (major < 18) {
   refuse(`Node ${process.versions.node} is too old. Install Node 24.15 or later.`);
 } else if (!existsSync(entry)) {
   refuse(

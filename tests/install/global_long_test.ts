@@ -2,20 +2,35 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import manifest from "../../package.json" with { type: "json" };
+import { hasNode, requireNode } from "../../tools/test/nodes.ts";
 import { portOf, statusOf } from "../process/support/process.ts";
 import { cloneInto } from "../support/clone.ts";
 import { inFolder } from "../support/folder.ts";
-import { makeMachine, which } from "./machine.ts";
+import { makeMachine } from "./machine.ts";
+import { gitInstall, installNpm, NPM_VERSIONS } from "./npm_versions.ts";
 
-Deno.test("install: a global install from git leaves a working command", () =>
-  inFolder(async (folder) => {
-    const clone = join(folder, "clone"), prefix = join(folder, "global");
-    await cloneInto(clone);
-    const machine = await makeMachine(folder, { node: which("node")! });
-    await machine.expect("npm", ["install", "--global", "--prefix", prefix, `git+file://${clone}`]);
-    const { stdout } = await machine.expect(join(prefix, "bin", "pylota-webhooks"), ["--version"]);
-    assert.equal(stdout, `${manifest.version}\n`);
-  }));
+for (const version of NPM_VERSIONS) {
+  Deno.test(`install: a global install from git leaves a working command, with npm ${version}`, {
+    ignore: !hasNode(),
+  }, () =>
+    inFolder(async (folder) => {
+      const clone = join(folder, "clone"), prefix = join(folder, "global");
+      await cloneInto(clone);
+      const machine = await makeMachine(folder, {
+        node: requireNode().path,
+        ...await installNpm(folder, version),
+      });
+      await machine.expect("npm", [
+        ...gitInstall(clone),
+        "--prefix",
+        prefix,
+        "--cache",
+        join(folder, "empty-cache"),
+      ]);
+      const { stdout } = await machine.expect(join(prefix, "bin", "pylota-webhooks"), ["--version"]);
+      assert.equal(stdout, `${manifest.version}\n`);
+    }));
+}
 
 Deno.test("install: deno task install leaves a command that needs neither Node nor the clone", () =>
   inFolder(async (folder) => {

@@ -1,6 +1,6 @@
 /**
  * From a fresh clone to a running service, as a user installs it: from the tarball and from git, on this machine's
- * own Node and on the oldest one that runs the service itself. The clone is gone before the command first runs.
+ * own Node and on the oldest one that runs the service itself, with npm 12. The clone is gone before the command first runs.
  */
 import assert from "node:assert/strict";
 import { readdir } from "node:fs/promises";
@@ -16,6 +16,7 @@ import { inFolder } from "../support/folder.ts";
 import { firstUse } from "./first_use.ts";
 import { checkLauncher } from "./launcher_checks.ts";
 import { makeMachine, which } from "./machine.ts";
+import { gitInstall, installNpm } from "./npm_versions.ts";
 
 const SUPPORTED = nodeBinaries().at(-1)?.path;
 
@@ -32,13 +33,14 @@ Deno.test(
       await cloneInto(clone);
       const machineOf = (name: string, programs: Record<string, string>) =>
         makeMachine(join(folder, name), programs);
+      const newest = { node: SUPPORTED!, ...await installNpm(folder) };
       const fromGit = {
         "this machine's Node": await machineOf("a", { node: own }),
-        "a new Node": await machineOf("b", { node: SUPPORTED! }),
+        "a new Node": await machineOf("b", newest),
       };
       const fromTarball = {
         "this machine's Node": await machineOf("c", { node: own, deno: Deno.execPath() }),
-        "a new Node": await machineOf("d", { node: SUPPORTED! }),
+        "a new Node": await machineOf("d", newest),
       };
 
       // The README's own lines, in the clone.
@@ -48,14 +50,13 @@ Deno.test(
       });
       const tarball = join(folder, "package.tgz");
       await Deno.rename(join(clone, `${manifest.name}-${manifest.version}.tgz`), tarball);
-      const sources = [["git", fromGit, `git+file://${clone}`], [
-        "the tarball",
-        fromTarball,
-        tarball,
-      ]] as const;
-      for (const [, machines, source] of sources) {
+      const sources = [
+        ["git", fromGit, gitInstall(clone).filter((word) => word !== "--global")],
+        ["the tarball", fromTarball, ["install", tarball]],
+      ] as const;
+      for (const [, machines, install] of sources) {
         for (const machine of Object.values(machines)) {
-          await machine.expect("npm", ["install", "--prefix", ".", source]);
+          await machine.expect("npm", [...install, "--prefix", "."]);
         }
       }
       await Deno.remove(clone, { recursive: true });

@@ -23,7 +23,7 @@ export async function makeMachine(folder: string, programs: Record<string, strin
   const bin = join(folder, "bin"), home = join(folder, "my app");
   for (const path of [bin, home]) await Deno.mkdir(path, { recursive: true });
   const basics = ["npm", "npx", "git", "sh", "sed", "basename", "uname"].map((name) => [name, which(name)!]);
-  for (const [name, path] of [...basics, ...Object.entries(programs)]) {
+  for (const [name, path] of Object.entries<string>({ ...Object.fromEntries(basics), ...programs })) {
     await Deno.symlink(path!, join(bin, name!));
   }
   // The rest of the environment stays: it says where this machine's caches and package registry are.

@@ -4,6 +4,9 @@ import { fileURLToPath } from "node:url";
 import { Webhook } from "standardwebhooks";
 import { listenCommand } from "../../clients/command.ts";
 import { RELEASE } from "../../lib/release.ts";
+import { hasNode, requireNode } from "../../tools/test/nodes.ts";
+import { makeMachine } from "../install/machine.ts";
+import { installNpm, NPM_VERSIONS } from "../install/npm_versions.ts";
 import { makePlace, platformKey, Process, startService } from "../process/support/process.ts";
 import { eventually } from "../support/within.ts";
 
@@ -96,6 +99,23 @@ Deno.test("cli: npx brings it from the service, and keys send an event again", a
     await cli.process.end("SIGKILL");
     await service.end("SIGTERM");
     await receiver.stop();
+  }
+});
+
+Deno.test("cli: the printed npx command runs on npm 10, 11 and 12", { ignore: !hasNode() }, async () => {
+  await using place = await makePlace();
+  await using _service = await startService(place.env);
+  const command = listenCommand(
+    { origin: `http://127.0.0.1:${place.env.PM_PORT}`, version: RELEASE },
+    "pml_x",
+  );
+  for (const version of NPM_VERSIONS) {
+    const programs = { node: requireNode().path, ...await installNpm(place.folder, version) };
+    const machine = await makeMachine(`${place.folder}/${version}`, programs);
+    const { stdout } = await machine.expect("sh", ["-c", `${command} --help`], {
+      npm_config_cache: machine.home,
+    });
+    assert.match(stdout, /pylota listen/, version);
   }
 });
 

@@ -30,7 +30,7 @@ const movedInto = (root: string, text: string): string =>
   text.replace(/(?<![\w.}/])\/(src|app|data|usr\/local\/bin)\b/g, (path) => root + path);
 
 /** The package's `prepare` fetches Deno with `npx`. This one takes the Deno of the tests. */
-const NPX = `#!/bin/sh\nshift 2\nexec "${Deno.execPath()}" "$@"\n`;
+const NPX = `#!/bin/sh\nshift 3\nexec "${Deno.execPath()}" "$@"\n`;
 
 export async function buildImage(folder: string): Promise<Image> {
   await mkdir(join(folder, "tools"), { recursive: true });

@@ -2,6 +2,8 @@
  * Works around a fault of `npm install --global git+…` (npm 11). npm builds the package in a temporary clone, with a
  * nested `npm install` that inherits `--global` and so links the clone into the global folder. The package is then
  * unpacked through that link, and deleted with the clone: npm reports success, and there is no command.
+ *
+ * The `npx` of the `prepare` script inherits `--global` too. It turns that off, or npm 10 would not find the Deno that it downloads.
  */
 import { join } from "node:path";
 import manifest from "../../package.json" with { type: "json" };
