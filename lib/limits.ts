@@ -219,6 +219,12 @@ export const CONFIRMATION_LINK_MS = 7 * DAY_MS;
 export const CONFIRMATION_DECLINED_MS = 30 * DAY_MS;
 /** The least time since an endpoint's last alert of a kind, by how many it had in 24 hours. */
 export const ALERT_GAPS_MS: readonly number[] = [0, 0, HOUR_MS, 2 * HOUR_MS, 4 * HOUR_MS];
+/** In any hour. An address's budget is shared by all tenants. Further alerts go into a digest. */
+export const ALERTS_PER_HOUR = { address: 30, tenant: 100 } as const;
+export const DIGESTS_PER_HOUR = { address: 1, tenant: 30 } as const;
+/** A digest collects alerts for at least this long. */
+export const DIGEST_DELAY_MS = 5 * MINUTE_MS;
+export const MAX_DIGEST_ENDPOINTS = 50;
 /** Between the tries of an e-mail. The last one repeats until `ALERT_EXPIRY_MS`. */
 export const ALERT_RETRY_DELAYS_MS: readonly number[] = [5, 15, 30, 60, 120, 300].map((s) => s * SECOND_MS);
 export const ALERT_EXPIRY_MS = 3 * DAY_MS;

@@ -2,6 +2,7 @@
 import type { SystemDeps } from "../actors/system.ts";
 import { ConfigError, type Settings } from "../lib/settings/config.ts";
 import { consoleUrlOf } from "../lib/settings/public_url.ts";
+import { isEndpointSubject } from "../lib/store/rows/alerts.ts";
 import type { Host } from "./host.ts";
 import type { Foundation } from "./wire_system.ts";
 
@@ -20,10 +21,10 @@ export function wireAlerts(foundation: Foundation, port: () => number): SystemDe
     mailer: host.mailer!(config.smtp, host.timers),
     from: config.smtp.from,
     origin: () => consoleUrlOf(config, port())!, // the settings have a host name wherever one is needed
-    report({ result, kind, scope, subject, fault }) {
+    report({ result, kind, subject, fault }) {
       metrics.count("alert_emails_total", { kind: kind === "confirmation" ? kind : "alert", result });
-      const about = subject === scope ? {} : { endpoint_id: subject };
-      if (fault === null) log.info("alert_email_sent", { ...about, kind });
+      const about = isEndpointSubject(subject) ? { endpoint_id: subject } : {};
+      if (fault === null) log.info(`alert_email_${result}`, { ...about, kind });
       else log.warn(`alert_email_${result}`, { ...about, kind, ...fault });
     },
   };

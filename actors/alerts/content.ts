@@ -6,6 +6,7 @@ import type { AlertNotice } from "../../lib/store/rows/alerts.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { cleanLine } from "../../lib/text.ts";
+import type { DigestLine } from "./digest/lines.ts";
 import type { Brand, Content } from "./render.tsx";
 
 export interface AlertFacts {
@@ -62,8 +63,49 @@ export function alertContent(facts: AlertFacts, brand: Brand, endpointUrl: strin
       ...diagnosis && notice.reason !== "gone" ? [["Diagnosis", diagnosis] as [string, string]] : [],
     ],
     excerpt,
-    ...linksOf(endpoint, brand, endpointUrl),
-    footer: `You get this e-mail because your address was confirmed for alerts from ${brand.name}.`,
+    ...linksOf(endpoint, brand, { text: "View the endpoint", url: endpointUrl }),
+    footer: footerOf(brand),
+  };
+}
+
+const footerOf = ({ name }: Brand): string =>
+  `You get this e-mail because your address was confirmed for alerts from ${name}.`;
+
+/** @param digest `main` is a line of the scope that the links belong to */
+export function digestContent(
+  digest: { lines: DigestLine[]; main: DigestLine; unlisted: number },
+  brand: Brand,
+  url: string,
+): Content {
+  const { lines, main, unlisted } = digest, total = lines.reduce((sum, { alerts }) => sum + alerts, unlisted);
+  const count = (alerts: number): string => `${alerts} more webhook alert${alerts === 1 ? "" : "s"}`;
+  const clean = (text: string): string => cleanLine(text, MAX_FACT_CHARS);
+  const facts = lines.map(({ kind, at, row, account }): Content["facts"][number] => [
+    kind[0]!.toUpperCase() + kind.slice(1),
+    [
+      new URL(row.url).host,
+      row.description,
+      account,
+      row.id,
+      utc(at),
+      row.deleted_at !== null && "now deleted",
+    ]
+      .flatMap((part) => part ? clean(part) : []).join(" · "),
+  ]);
+  if (unlisted > 0) facts.push(["Not listed", count(unlisted)]);
+  const isMixed = lines.some(({ scope }) => scope !== main.scope);
+  return {
+    subject: `Digest: ${count(total)}`,
+    badge: null,
+    title: count(total),
+    lead:
+      "The hourly limit of alert e-mails was reached, so this digest lists the latest alert of each endpoint. " +
+      "You get at most one digest an hour.",
+    facts,
+    excerpt: "",
+    ...linksOf(main.row, brand, { text: "View the endpoints", url }),
+    footer: footerOf(brand) +
+      (isMixed ? ` Its links apply only to ${clean(main.account ?? brand.name)}.` : ""),
   };
 }
 
@@ -107,8 +149,11 @@ function causeOfDisabling(reason: AlertNotice["reason"], attempt: AttemptRow | n
 }
 
 /** No link signs anybody in. A customer has no key, and reaches the portal through the application. */
-function linksOf(endpoint: EndpointRow, brand: Brand, url: string): Pick<Content, "action" | "hint"> {
-  const page = { text: "View the endpoint", url };
+function linksOf(
+  endpoint: EndpointRow,
+  brand: Brand,
+  page: Content["action"],
+): Pick<Content, "action" | "hint"> {
   if (endpoint.tenant_id === null) return { action: page, hint: { text: "Sign in with your API key." } };
   if (brand.back_url === null) {
     const text = "If you are not signed in to the webhook portal, first open the webhook settings in the " +

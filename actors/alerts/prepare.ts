@@ -6,18 +6,25 @@ import type { EndpointId, PartnerId, TenantId } from "../../lib/ids.ts";
 import type { Email } from "../../lib/runtime/mailer.ts";
 import type { Sender } from "../../lib/settings/smtp/smtp.ts";
 import type { Kv } from "../../lib/store/kv.ts";
-import { alertKeys, type AlertNotice, type AlertRecipient } from "../../lib/store/rows/alerts.ts";
+import {
+  alertKeys,
+  type AlertNotice,
+  type AlertRecipient,
+  type QueuedEmail,
+} from "../../lib/store/rows/alerts.ts";
 import { attemptKeys } from "../../lib/store/rows/attempts.ts";
 import type { BrandingRow } from "../../lib/store/rows/console.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { type ScopeName, scopeNamed, tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { brandingOf } from "../accounts/branding.ts";
 import type { Exchanges } from "../delivery/attempts/exchange_store.ts";
-import { alertContent, type AlertFacts, confirmationContent } from "./content.ts";
+import { alertContent, type AlertFacts, confirmationContent, digestContent } from "./content.ts";
+import { largestScope } from "./digest/collect.ts";
+import { linesOf } from "./digest/lines.ts";
 import { excerptOf } from "./excerpt.ts";
 import { type AlertDeps, type AlertTarget, confirmedRecipients, entriesOfAddress } from "./lists.ts";
 import type { Lease } from "./queue.ts";
-import { type Brand, renderEmail } from "./render.tsx";
+import { type Brand, type Content, renderEmail } from "./render.tsx";
 import { addressKey, linkPath, mailboxKey, makeToken, type TokenPurpose } from "./tokens.ts";
 
 export interface PrepareDeps extends AlertDeps {
@@ -26,6 +33,15 @@ export interface PrepareDeps extends AlertDeps {
   /** Where people open the console, from the settings. */
   origin(): string;
 }
+
+export interface Prepared {
+  email: Email;
+  recipients: AlertRecipient[];
+  /** Its links and its budget are this scope's. */
+  scope: ScopeName;
+}
+
+type LinkOf = (purpose: TokenPurpose) => string;
 
 const UNBRANDED: Brand = { name: "Webhooks", logo: null, color: null, back_url: null, support: null };
 
@@ -44,8 +60,9 @@ export async function brandingOfScope(kv: Kv, name: ScopeName): Promise<Branding
 export async function prepareEmail(
   d: PrepareDeps,
   lease: Lease,
-): Promise<{ email: Email; recipients: AlertRecipient[] } | null> {
-  const { target, email: { id, to, notice, created_at } } = lease, { scope } = target;
+): Promise<Prepared | null> {
+  if (lease.email.digest) return await prepareDigest(d, lease.email);
+  const { target, email: { notice } } = lease, { scope } = target;
   if (scopeNamed(scope).level === "tenant") { // a deleted tenant's rows are removed later
     if ((await d.kv.get(tenantKeys.tenant(scope as TenantId))).value === null) return null;
   }
@@ -54,23 +71,45 @@ export async function prepareEmail(
   const facts = notice && await factsOf(d, target, notice);
   if (notice !== null && facts === null) return null;
   const brand: Brand = await brandingOfScope(d.kv, scope) ?? UNBRANDED;
+  return compose(d, lease.email, { scope, recipients, brand }, (link) => {
+    if (facts === null) return confirmationContent(brand, link("confirm"));
+    const { id, tenant_id } = facts.endpoint;
+    const url = tenant_id === null
+      ? `${d.origin()}/console/endpoints/${id}`
+      : `${link("open")}&endpoint=${id}`;
+    return alertContent(facts, brand, url);
+  });
+}
+
+/** A digest belongs to the scope with the most endpoints in it. */
+async function prepareDigest(d: PrepareDeps, queued: QueuedEmail): Promise<Prepared | null> {
+  const lines = await linesOf(d, queued.digest!, queued.to), [main] = largestScope(lines);
+  if (main === undefined) return null;
+  const { scope, recipient, row } = main, brand: Brand = await brandingOfScope(d.kv, scope) ?? UNBRANDED;
+  return compose(d, queued, { scope, recipients: [recipient], brand }, (link) => {
+    const url = row.tenant_id === null ? `${d.origin()}/console` : link("open");
+    return digestContent({ lines, main, unlisted: queued.digest!.unlisted }, brand, url);
+  });
+}
+
+function compose(
+  d: PrepareDeps,
+  { id, to, created_at }: QueuedEmail,
+  { scope, recipients, brand }: Omit<Prepared, "email"> & { brand: Brand },
+  contentOf: (link: LinkOf) => Content,
+): Prepared {
   const { address } = recipients[0]!;
   const claims = { scope, to, mailbox: mailboxKey(d.hashKey, address), at: created_at };
   const link = (purpose: TokenPurpose): string =>
     `${d.origin()}${linkPath(purpose)}?token=${makeToken(d.hashKey, purpose, claims)}`;
-  const endpointLink = ({ id, tenant_id }: AlertFacts["endpoint"]): string =>
-    tenant_id === null ? `${d.origin()}/console/endpoints/${id}` : `${link("open")}&endpoint=${id}`;
-  const content = facts
-    ? alertContent(facts, brand, endpointLink(facts.endpoint))
-    : confirmationContent(brand, link("confirm"));
   const email: Email = {
-    ...renderEmail(content, brand, link("unsubscribe")),
+    ...renderEmail(contentOf(link), brand, link("unsubscribe")),
     from: { name: d.from.name ?? brand.name, address: d.from.address },
     to: address,
     messageId: `<${id}@${d.from.address.split("@")[1]}>`,
     date: created_at,
   };
-  return { email, recipients };
+  return { email, recipients, scope };
 }
 
 async function recipientsOf(

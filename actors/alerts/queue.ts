@@ -5,6 +5,7 @@
 import type { EndpointId, Id } from "../../lib/ids.ts";
 import { ALERT_LEASE_MS } from "../../lib/limits.ts";
 import { change } from "../../lib/store/change.ts";
+import type { Unit } from "../../lib/store/committer.ts";
 import { setRow } from "../../lib/store/kv.ts";
 import { alertKeys, type AlertNotice, type QueuedEmail } from "../../lib/store/rows/alerts.ts";
 import { type AlertDeps, type AlertTarget, listWrite } from "./lists.ts";
@@ -16,7 +17,12 @@ export interface Lease {
 
 export type Settlement =
   /** It leaves the queue. `told`: the recipients that now know of a failure. `untold`: that it is over. */
-  | { kind: "done"; told?: Id<"alertRecipient">[]; untold?: Id<"alertRecipient">[] }
+  | {
+    kind: "done";
+    told?: Id<"alertRecipient">[];
+    untold?: Id<"alertRecipient">[];
+    intoDigest?(): Promise<Unit>;
+  }
   | { kind: "retry"; due: number; failures: number; fault?: QueuedEmail["fault"] };
 
 export function newEmail(d: AlertDeps, to: string, notice: AlertNotice | null, due = d.now()): QueuedEmail {
@@ -60,7 +66,7 @@ export function renewLease(d: AlertDeps, { target, email }: Lease): Promise<bool
 export function settle(d: AlertDeps, { target, email }: Lease, settlement: Settlement): Promise<void> {
   const key = alertKeys.queue(target.scope, target.subject);
   const historyKey = alertKeys.history(target.scope, target.subject as EndpointId);
-  return change(d.committer, queueName(target), async () => {
+  return change(d.committer, "intoDigest" in settlement ? "alert digests" : queueName(target), async () => {
     const [found, history] = await d.kv.getMany([key, historyKey]), queue = found.value ?? [];
     const own = queue.find(({ id }) => id === email.id), result = undefined;
     if (own === undefined) return { unit: null, result };
@@ -76,6 +82,10 @@ export function settle(d: AlertDeps, { target, email }: Lease, settlement: Settl
       for (const id of settlement.untold ?? []) told.delete(id);
       writes.push(setRow(historyKey, { ...history.value, told: [...told] }));
     }
-    return { unit: { checks: [found, history], writes }, result };
+    const digest = await settlement.intoDigest?.() ?? { checks: [], writes: [] };
+    return {
+      unit: { checks: [found, history, ...digest.checks], writes: [...writes, ...digest.writes] },
+      result,
+    };
   });
 }

@@ -11,6 +11,7 @@ import {
   ALERT_EXPIRY_MS,
   ALERT_LEASE_MS,
   ALERT_RETRY_DELAYS_MS,
+  DIGEST_DELAY_MS,
   MINUTE_MS,
   SECOND_MS,
 } from "../../lib/limits.ts";
@@ -18,21 +19,25 @@ import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
 import type { Run, Task } from "../../lib/runtime/background/task.ts";
 import type { Mailer, MailFault } from "../../lib/runtime/mailer.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
+import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../lib/store/formats.ts";
 import type { KvKey } from "../../lib/store/key.ts";
-import { alertKeys } from "../../lib/store/rows/alerts.ts";
+import { alertKeys, isEndpointSubject } from "../../lib/store/rows/alerts.ts";
+import { chargeBudgets, refundBudgets } from "./budget.ts";
+import { digestUnit, followsDigest } from "./digest/collect.ts";
 import { type AlertTarget, updateAddress } from "./lists.ts";
 import { planEmails } from "./plan.ts";
-import { type PrepareDeps, prepareEmail } from "./prepare.ts";
+import { type Prepared, type PrepareDeps, prepareEmail } from "./prepare.ts";
 import { headsOf, type Lease, leaseNext, renewLease, settle, type Settlement } from "./queue.ts";
 
 export interface EmailReport extends AlertTarget {
-  /** `deferred`: it is tried again. `failed`: it is given up. */
-  result: "sent" | "deferred" | "failed";
+  /** `deferred`: it is tried again. `failed`: it is given up. `digested`: a digest reports it. */
+  result: "sent" | "deferred" | "failed" | "digested";
   kind: string;
   fault: MailFault | null;
 }
 
 export interface SenderDeps extends PrepareDeps {
+  schema: StoreFormat;
   mailer: Mailer;
   timers: Timers;
   background: BackgroundRunner;
@@ -53,6 +58,15 @@ const STUCK_AFTER_MS = 15 * MINUTE_MS;
 
 /** The key of a queue's task: its scope and its subject, neither of which contains a space. */
 const taskKeyOf = ([, scope, subject]: KvKey): string => `${scope as string} ${subject as string}`;
+
+/** Only the recipients that were told of a failure get `recovered`. */
+function done(kind: string, { recipients }: Prepared, isTold: boolean): Settlement & { kind: "done" } {
+  const ids = recipients.map(({ id }) => id);
+  return {
+    kind: "done",
+    ...kind === "failing" && isTold ? { told: ids } : kind !== "disabled" && { untold: ids },
+  };
+}
 
 export class AlertSender {
   readonly #scan: Task;
@@ -100,7 +114,7 @@ export class AlertSender {
     }
     if (run.stopping()) return;
     const [scope, subject] = key.split(" "), target = { scope, subject } as AlertTarget;
-    if (subject !== scope) this.#wakeAt(await planEmails(this.d, target));
+    if (isEndpointSubject(target.subject)) this.#wakeAt(await planEmails(this.d, target));
     const next = await leaseNext(this.d, target);
     if (typeof next === "number") return this.#wakeAt(next);
     this.#visits.wake(key);
@@ -112,10 +126,13 @@ export class AlertSender {
   }
 
   async #send(run: Run, lease: Lease): Promise<void> {
-    const { d } = this, { target, email } = lease, kind = email.notice?.kind ?? "confirmation";
+    const { d } = this,
+      { target, email } = lease,
+      kind = email.notice?.kind ?? (email.digest ? "digest" : "confirmation");
     const prepared = await prepareEmail(d, lease);
     if (prepared === null) return await this.#settle(run, lease, { kind: "done" });
     const isExpired = d.now() - email.created_at > ALERT_EXPIRY_MS;
+    if (!isExpired && !await this.#admit(run, lease, prepared)) return;
     const fault: MailFault | null = isExpired
       ? { reason: "timeout" }
       : await this.#whileLeased(lease, (signal) => run.waitFor(d.mailer.send(prepared.email, signal)));
@@ -126,22 +143,42 @@ export class AlertSender {
       if (++this.#faultsInARow >= FAULTS_TO_PAUSE) this.#pausedUntil = d.now() + PAUSE_MS * d.retryScale;
       const delayMs = ALERT_RETRY_DELAYS_MS[email.failures] ?? ALERT_RETRY_DELAYS_MS.at(-1)!;
       const due = d.now() + Math.ceil(delayMs * d.retryScale);
+      await refundBudgets(d, prepared.scope, email).catch(d.failed);
       await this.#settle(run, lease, { kind: "retry", due, failures: email.failures + 1, fault });
       return d.report({ ...target, kind, result: "deferred", fault });
     }
     if (!isExpired) this.#faultsInARow = this.#pausedUntil = 0;
-    const ids = prepared.recipients.map(({ id }) => id), isSent = fault === null;
-    const known = kind === "failing" && isSent ? { told: ids } : kind === "disabled" ? {} : { untold: ids };
-    await this.#settle(run, lease, { kind: "done", ...known });
+    const isSent = fault === null;
+    await this.#settle(run, lease, done(kind, prepared, isSent));
     d.report({ ...target, kind, result: isSent ? "sent" : "failed", fault });
     if (isSent && prepared.recipients.every(({ failed_at }) => failed_at === null)) return;
     const failed_at = isSent ? null : d.now();
     await updateAddress(
       d,
-      target.scope,
+      prepared.scope,
       email.to,
       (old) => old.failed_at === failed_at ? null : { failed_at },
     );
+  }
+
+  /** Charges the budgets. @returns false if the e-mail has gone into a digest, or waits for room */
+  async #admit(run: Run, lease: Lease, prepared: Prepared): Promise<boolean> {
+    const { d } = this, { target, email } = lease, { notice, failures } = email;
+    const mayDigest = notice !== null && allowsVersion(d.schema, COMPACT_VERSION);
+    const freeAt = mayDigest && await followsDigest(d, lease)
+      ? Infinity
+      : await chargeBudgets(d, prepared.scope, email);
+    if (freeAt === null) return true;
+    if (mayDigest) {
+      const due = d.now() + Math.ceil(DIGEST_DELAY_MS * d.retryScale);
+      await this.#settle(run, lease, {
+        ...done(notice.kind, prepared, true),
+        intoDigest: () => digestUnit(d, lease, due),
+      });
+      this.#wakeAt(due);
+      d.report({ ...target, kind: notice.kind, result: "digested", fault: null });
+    } else await this.#settle(run, lease, { kind: "retry", due: freeAt, failures });
+    return false;
   }
 
   /** Renews the lease while `work` runs. Its signal aborts at a stop, and when the lease is lost. */

@@ -94,7 +94,7 @@ export const METRICS = {
   alert_emails_total: {
     kind: "counter",
     help:
-      "E-mail alerts and confirmations by result: sent, deferred (tried again later) or failed (given up).",
+      "E-mail alerts and confirmations by result: sent, deferred (tried again later), failed (given up) or digested (over a budget).",
     labels: ["kind", "result"],
     initial: ["alert", "confirmation"].flatMap((kind) =>
       ["sent", "deferred", "failed"].map((result) => ({ kind, result }))

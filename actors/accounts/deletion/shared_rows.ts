@@ -3,10 +3,12 @@
  * page by page, and a page may be read again after a crash.
  */
 import type { PartnerId, TenantId } from "../../../lib/ids.ts";
+import { change } from "../../../lib/store/change.ts";
 import { endpointOfKey } from "../../../lib/store/job_queues.ts";
 import { after, type KvKey, type Prefix } from "../../../lib/store/key.ts";
 import { getAll, type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
 import { pastEndpoint, pastOverdue } from "../../../lib/store/pending_jobs.ts";
+import { alertKeys, type DigestEntry, type QueuedEmail } from "../../../lib/store/rows/alerts.ts";
 import { consoleKeys, type SessionRow } from "../../../lib/store/rows/console.ts";
 import { controlKeys } from "../../../lib/store/rows/control.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
@@ -75,6 +77,23 @@ const sessions: Visit<SessionRow> = async (d, { tenants }, rows) => {
   });
 };
 
+/** A digest of e-mail alerts keeps the entries of other tenants. The sender drops one that is left empty. */
+const digests: Visit<QueuedEmail[]> = async (d, { tenants }, rows) => {
+  const stays = ({ scope }: DigestEntry): boolean => !tenants.has(scope as TenantId);
+  for (const { key, value } of rows) {
+    if (value.every(({ digest }) => digest?.entries.every(stays) ?? true)) continue;
+    await change(d.committer, "alert digests", async () => {
+      const found = await d.kv.get(key);
+      const queue = found.value?.map((email) => ({
+        ...email,
+        digest: { ...email.digest!, entries: email.digest!.entries.filter(stays) },
+      }));
+      return { unit: queue ? { checks: [found], writes: [setRow(key, queue)] } : null, result: undefined };
+    });
+  }
+  return [];
+};
+
 /** Keys are `[family, calling key, scope, …]`. A skip scan: the rows of other scopes are not read through. */
 const idempotent = (prefix: Prefix<unknown>): Family => async (d, { tenants }, from) => {
   const rows = await readPage(d, prefix, from, PAGE);
@@ -112,4 +131,5 @@ export const SHARED_FAMILIES: readonly Family[] = [
   ...controlKeys.idempotencyFamilies().map(idempotent),
   named(eventKeys.payloadExpiries(), ({ value }) => value),
   family(jobKeys.wakeups(), endWakeups),
+  family(alertKeys.queuesOf("platform"), digests),
 ];

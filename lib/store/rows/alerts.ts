@@ -1,6 +1,6 @@
 /** E-mail alerts: their recipients, and the queue that sends them. Only the recipient lists hold addresses (P1). */
 import * as z from "zod";
-import type { AttemptId, EndpointId, Id } from "../../ids.ts";
+import { type AttemptId, type EndpointId, type Id, PREFIX } from "../../ids.ts";
 import type { Key, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
 import { disabledReason } from "./endpoints.ts";
@@ -32,13 +32,27 @@ export const alertNotice = z.object({
 });
 export type AlertNotice = z.infer<typeof alertNotice>;
 
+/** An endpoint's latest alert in a digest, and how many of its alerts the digest replaces. */
+const digestEntry = alertNotice.pick({ kind: true, at: true }).extend({
+  scope: id<ScopeName>(),
+  endpoint: id<EndpointId>(),
+  alerts: z.int().positive(),
+});
+export type DigestEntry = z.infer<typeof digestEntry>;
+
+/** `unlisted` counts the alerts of endpoints that it has no room for. */
+const alertDigest = z.object({ entries: z.array(digestEntry), unlisted: z.int().nonnegative() });
+export type AlertDigest = z.infer<typeof alertDigest>;
+
 export const queuedEmail = z.object({
   /** A ULID, from which the Message-ID is made. */
   id: z.string(),
   /** The address's key (`actors/alerts/tokens.ts`). */
   to: z.string(),
-  /** Null: a confirmation. */
+  /** Null: a confirmation or a digest. */
   notice: alertNotice.nullable(),
+  /** From store version 8: an earlier release would take a digest for a confirmation. */
+  digest: alertDigest.optional(),
   created_at: ms,
   /** A lease moves it (J3). */
   due: ms,
@@ -68,8 +82,18 @@ export const alertLimit = z.object({
 });
 export type AlertLimit = z.infer<typeof alertLimit>;
 
-/** An endpoint, or its scope as a whole. */
-export type AlertSubject = EndpointId | ScopeName;
+/** The alerts or digests of the last hour, oldest first. `email` is the id of a queued e-mail. */
+export const alertBudget = z.object({
+  sent: z.array(z.object({ at: ms, email: z.string() })),
+  expires_at: ms,
+});
+export type AlertBudget = z.infer<typeof alertBudget>;
+
+/** An endpoint, its scope as a whole, or the digests of an address. */
+export type AlertSubject = EndpointId | ScopeName | `digest.${string}`;
+
+export const isEndpointSubject = (subject: AlertSubject): subject is EndpointId =>
+  subject.startsWith(PREFIX.endpoint);
 
 export const alertKeys = {
   recipients: (
@@ -92,10 +116,14 @@ export const alertKeys = {
   notices: (): Prefix<AlertNotice> => ["alert_notice"],
   /** An endpoint's alerts, or a scope's confirmations, oldest first. Absent when empty. */
   queue: (scope: ScopeName, subject: AlertSubject): Key<QueuedEmail[]> => ["alert_queue", scope, subject],
+  /** An address's digests may span tenants, so their queue is the platform's. */
+  digests: (to: string): Key<QueuedEmail[]> => ["alert_queue", "platform", `digest.${to}`],
   queuesOf: (scope: ScopeName): Prefix<QueuedEmail[]> => ["alert_queue", scope],
   queues: (): Prefix<QueuedEmail[]> => ["alert_queue"],
   history: (scope: ScopeName, endpoint: EndpointId): Key<AlertHistory> => ["alert_history", scope, endpoint],
   historiesOf: (scope: ScopeName): Prefix<AlertHistory> => ["alert_history", scope],
   /** @param hash keyed, of a mailbox, of a scope, or of both for a mailbox that has declined */
   limit: (hash: string): Key<AlertLimit> => ["alert_limit", hash],
+  /** @param hash keyed, of an address or a scope */
+  budget: (hash: string): Key<AlertBudget> => ["alert_limit", hash],
 };
