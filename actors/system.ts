@@ -49,6 +49,7 @@ import { cancel, type CancelChoice, previewCancel } from "./delivery/operator/ca
 import { Recoveries } from "./delivery/operator/recoveries.ts";
 import { previewReplay, replay, type Selection } from "./delivery/operator/replay.ts";
 import { skip } from "./delivery/operator/skip.ts";
+import { challengeEndpoint } from "./delivery/operator/challenge.ts";
 import { type Example, testDelivery } from "./delivery/operator/test_delivery.ts";
 import { trace } from "./delivery/operator/trace.ts";
 import { Tender } from "./delivery/order/tend.ts";
@@ -434,6 +435,10 @@ export function makeSystem(deps: SystemDeps) {
         const tested = await testDelivery(endpoint, pipeline, extra, example);
         if (tested.row.status === "succeeded") await catchUps.tested(endpoint);
         return tested;
+      },
+      async challenge(endpoint: EndpointId) {
+        if (!isDelivering) throw deliveriesOff("verify the endpoint");
+        return await challengeEndpoint(endpoint, { ...pipeline, random });
       },
       tryFilter: (endpoint: Receiver) => tryFilter(endpoint, pipeline),
       tryOut: (endpoint: EndpointId, code: string) => tryOut(endpoint, code, pipeline),

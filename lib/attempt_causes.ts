@@ -232,6 +232,14 @@ export const ATTEMPT_CAUSES = {
       "The endpoint's client certificate has expired, and the receiver rejected it. Give the endpoint a renewed certificate.",
   },
 
+  // The receiver's own decision.
+  aborted_by_receiver: {
+    label: "aborted by the receiver",
+    does: "refuses events and asks for no retry",
+    text:
+      "The receiver responded with the header webhook-delivery: abort-message, so this delivery is not retried. Replay the event to send it again.",
+  },
+
   // Our credentials.
   credentials_rejected: {
     label: "401 with credentials",

@@ -8,6 +8,8 @@ export const DISABLED_REASONS = {
     "The receiver responded with 410 Gone. Check the URL, then enable the endpoint and deliver what it missed.",
   failing:
     "At least 100 consecutive attempts failed over 24 hours or more. Fix the receiver, then enable the endpoint and deliver what it missed.",
+  requested:
+    "The receiver asked for it with the response header webhook-delivery: disable. When it wants events again, enable the endpoint and deliver what it missed.",
 } as const;
 
 export type DisabledReason = keyof typeof DISABLED_REASONS;

@@ -1,5 +1,5 @@
 /**
- * Signs requests as Standard Webhooks v1.0.0 says, and reads and writes its secrets.
+ * Signs requests as Standard Webhooks says, and reads and writes its secrets.
  *
  *   webhook-signature: v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=
  *
@@ -7,7 +7,10 @@
  * KB.
  */
 import { Buffer } from "node:buffer";
-import { createPrivateKey, createPublicKey, hash, sign } from "node:crypto";
+import { createHash, createPrivateKey, createPublicKey, hash, sign } from "node:crypto";
+
+export const SIGNATURE_VERSIONS = ["v1", "v1a", "v2a"] as const;
+export type SignatureVersion = (typeof SIGNATURE_VERSIONS)[number];
 
 export const SECRET_BYTES = 32;
 const SECRET_PREFIX = "whsec_";
@@ -117,7 +120,7 @@ const PKCS8_ED25519 = Buffer.from("302e020100300506032b657004220420", "hex");
 const V1A_KEY_BYTES = 64;
 
 /**
- * `v1a,` and the base64 of the Ed25519 signature: Standard Webhooks' asymmetric scheme.
+ * `v1a,` and the base64 of the Ed25519 signature: Standard Webhooks' first asymmetric scheme.
  * @param key seed and public key, 64 bytes.
  * @throws TypeError if it has another length.
  */
@@ -133,6 +136,19 @@ export function v1aSigner(key: Uint8Array): Signer {
 export function signV1a(privateKey: string, webhookId: string, timestamp: number, body: Uint8Array): string {
   if (!privateKey.startsWith("whsk_")) throw new TypeError("not a whsk_ key of 64 bytes");
   return v1aSigner(Buffer.from(privateKey.slice(5), "base64"))(webhookId, timestamp, body);
+}
+
+/** What `v2a` signs: the SHA-256 of the endpoint's id, a dot and the signed content. */
+export const v2aDigest = (endpointId: string, content: Uint8Array): Uint8Array =>
+  createHash("sha256").update(`${endpointId}.`).update(content).digest();
+
+/** `v2a,` and the base64 of the Ed25519 signature of `v2aDigest`. @param key as for `v1aSigner` */
+export function v2aSigner(key: Uint8Array, endpointId: string): Signer {
+  const privateKey = ed25519(key.subarray(0, 32));
+  return (webhookId, timestamp, body) => {
+    const digest = v2aDigest(endpointId, signedContent(webhookId, timestamp, body));
+    return "v2a," + Buffer.from(sign(null, digest, privateKey)).toString("base64");
+  };
 }
 
 /** A key from a random seed of 32 bytes: its 64 bytes (seed, then public key), and `whpk_…` for receivers. */

@@ -1,11 +1,11 @@
 /**
- * Verifies a request as a receiver does (Standard Webhooks v1.0.0): the holder of the secret signed this very
- * body, and lately. Knows `v1` (HMAC-SHA256) and `v1a` (Ed25519), with any number of secrets.
+ * Verifies a request as a receiver does (Standard Webhooks): the holder of the secret signed this very
+ * body, and lately. Knows `v1` (HMAC-SHA256), `v1a` and `v2a` (Ed25519), with any number of secrets.
  */
 import { Buffer } from "node:buffer";
 import { createHmac, createPublicKey, type KeyObject, timingSafeEqual, verify } from "node:crypto";
 import { isWeakPoint, parseSignature } from "./ed25519.ts";
-import { parseSecret, signedContent } from "./signing.ts";
+import { parseSecret, type SignatureVersion, signedContent, v2aDigest } from "./signing.ts";
 
 /** What Standard Webhooks asks for: five minutes either way. */
 export const TOLERANCE_S = 300;
@@ -21,13 +21,15 @@ export type VerifyFault =
   | "signature_mismatch";
 
 export type Verdict =
-  | { ok: true; id: string; /** Unix seconds. */ timestamp: number; scheme: "v1" | "v1a" }
+  | { ok: true; id: string; /** Unix seconds. */ timestamp: number; scheme: SignatureVersion }
   | { ok: false; fault: VerifyFault; message: string };
 
 export interface Signed {
   /** By header name, lower case. */
   header(name: string): string | null;
   body: Uint8Array;
+  /** The receiver's own endpoint id, never one from the request. With it a public key checks `v2a`, else `v1a`. */
+  endpointId?: string | undefined;
 }
 
 const DIGITS = /^\d{1,12}$/;
@@ -39,10 +41,10 @@ const SPKI_ED25519 = Buffer.from("302a300506032b6570032100", "hex");
 const MAX_V1A_CHECKS = 8;
 
 /** `holds` says whether one of the signatures, in base64, is valid for the content. */
-type Check = { scheme: "v1" | "v1a"; holds(signatures: string[], content: Uint8Array): boolean };
+type Check = { scheme: SignatureVersion; holds(signatures: string[], content: Uint8Array): boolean };
 
 /**
- * @param secrets `whsec_…` for `v1`, `whpk_…` for `v1a`. One that verifies is enough, so a rotation may
+ * @param secrets `whsec_…` for `v1`, `whpk_…` for Ed25519. One that verifies is enough, so a rotation may
  * happen at any time.
  * @param nowS Unix seconds.
  */
@@ -54,7 +56,7 @@ export function verifySigned(
 ): Verdict {
   const checks: Check[] = [];
   for (const secret of secrets) {
-    const check = checkOf(secret);
+    const check = checkOf(secret, signed.endpointId);
     if (typeof check === "string") return refuse("malformed_secret", check);
     checks.push(check);
   }
@@ -73,7 +75,7 @@ export function verifySigned(
   const parts = signatures!.split(" ");
   let usable = false;
   // Of two schemes that hold, the one that comes first in the header is reported.
-  for (const scheme of new Set(parts.map((part) => /^(v1a?),/.exec(part)?.[1]))) {
+  for (const scheme of new Set(parts.map((part) => /^(v1a?|v2a),/.exec(part)?.[1]))) {
     for (const check of checks.filter((check) => check.scheme === scheme)) {
       usable = true;
       const given = parts.filter((part) => part.startsWith(`${scheme},`)).map((part) =>
@@ -84,11 +86,14 @@ export function verifySigned(
   }
   return usable
     ? refuse("signature_mismatch", "no signature matches: another secret, or the body is not the one signed")
-    : refuse("no_usable_signature", "no signature of a kind the secrets can check (whsec_ v1, whpk_ v1a)");
+    : refuse(
+      "no_usable_signature",
+      "no signature of a kind the secrets can check (whsec_ v1, whpk_ v1a, whpk_ with an endpoint id v2a)",
+    );
 }
 
 /** @returns the reason, for a secret that cannot be used */
-function checkOf(secret: string): Check | string {
+function checkOf(secret: string, endpointId: string | undefined): Check | string {
   const hmac = parseSecret(secret);
   if (hmac !== null) {
     const holds: Check["holds"] = (signatures, content) => {
@@ -106,7 +111,8 @@ function checkOf(secret: string): Check | string {
   const holds: Check["holds"] = (signatures, content) =>
     key !== null && signatures.slice(0, MAX_V1A_CHECKS).map(parseSignature)
       .some((signature) => signature !== null && verify(null, content, key, signature));
-  return { scheme: "v1a", holds };
+  if (!endpointId) return { scheme: "v1a", holds };
+  return { scheme: "v2a", holds: (signatures, content) => holds(signatures, v2aDigest(endpointId, content)) };
 }
 
 /** Null where the runtime refuses bytes that are no point of the curve. Elsewhere no signature matches them. */

@@ -28,6 +28,7 @@ export const VERSIONS: readonly StoreVersion[] = [
   { version: 7, release: "0.9.0" },
   // Payloads are compressed, an idempotency key points to its event, and waiting deliveries are keyed by endpoint.
   // On PostgreSQL the queue has its own table.
+  // An endpoint may have `v2a`, verification and delivery control.
   { version: 8, release: "0.12.0" },
 ];
 

@@ -28,13 +28,13 @@ export interface Message {
 }
 
 /** What {@link verify} learned. */
-export interface Verified {
+export interface Verified<Scheme extends string = "v1" | "v1a"> {
   /** `webhook-id`. Deduplicate by it: a delivery may come more than once. */
   id: string;
   /** When the attempt was signed. */
   signedAt: Date;
   /** The scheme of the signature that fits. */
-  scheme: "v1" | "v1a";
+  scheme: Scheme;
 }
 
 /** Settings of {@link verify}. */
@@ -130,12 +130,25 @@ export function verify(
   secrets: string | readonly string[],
   headers: Headers | Record<string, string>,
   body: string | Uint8Array,
-  options: VerifyOptions = {},
-): Verified {
+  options?: VerifyOptions & { endpointId?: undefined },
+): Verified;
+/** With your endpoint's id (`whk_…`), a public key checks `v2a` instead of `v1a`. */
+export function verify(
+  secrets: string | readonly string[],
+  headers: Headers | Record<string, string>,
+  body: string | Uint8Array,
+  options: VerifyOptions & { endpointId: string },
+): Verified<"v1" | "v2a">;
+export function verify(
+  secrets: string | readonly string[],
+  headers: Headers | Record<string, string>,
+  body: string | Uint8Array,
+  options: VerifyOptions & { endpointId?: string | undefined } = {},
+): Verified<string> {
   const all = headers instanceof Headers ? headers : new Headers(headers);
   const verdict = verifySigned(
     [secrets].flat(),
-    { header: (name) => all.get(name), body: bytesOf(body) },
+    { header: (name) => all.get(name), body: bytesOf(body), endpointId: options.endpointId },
     Math.floor((options.now?.getTime() ?? realNow()) / 1_000),
     options.toleranceSeconds ?? TOLERANCE_S,
   );

@@ -1,5 +1,5 @@
 /**
- * What an endpoint keeps sealed besides its secret: static headers, the Ed25519 key of `v1a`, and the
+ * What an endpoint keeps sealed besides its secret: static headers, the Ed25519 key, and the
  * signature of an old system. Each function returns the row with its new columns. An absent column means
  * "none", so a row that uses none of them stays as it was.
  */
@@ -7,16 +7,18 @@ import type { EndpointId } from "../../lib/ids.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { type EndpointHeaders, normalHeaders, spellingsOf } from "../../lib/http/endpoint_headers.ts";
 import type { LegacySignature } from "../../lib/legacy_signing.ts";
-import { v1aKeyPair } from "../../lib/signing.ts";
+import { type SignatureVersion, v1aKeyPair } from "../../lib/signing.ts";
 import type { Random } from "../../lib/runtime/ports.ts";
 import type { Sealer } from "../../lib/runtime/seal.ts";
 import { secretAad } from "../delivery/endpoints/secrets.ts";
+import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../lib/store/formats.ts";
 
 /** Signatures an endpoint asks for; `v1` is always among them. */
-export type SignatureVersions = readonly ("v1" | "v1a")[];
+export type SignatureVersions = readonly SignatureVersion[];
 
 interface SealDeps {
   random: Random;
+  schema?: StoreFormat;
   sealer: Pick<Sealer, "seal" | "open">;
 }
 
@@ -66,7 +68,7 @@ export async function withLegacy(
 }
 
 /**
- * The row with these signature versions. With `v1a` an existing key stays. Without it
+ * The row with these signature versions. With `v1a` or `v2a` an existing key stays. Without both
  * the key is gone for good.
  */
 export async function withVersions(
@@ -74,9 +76,14 @@ export async function withVersions(
   row: EndpointRow,
   versions: SignatureVersions,
 ): Promise<EndpointRow> {
-  const { v1a_enc, v1a_public: _, prev_v1a_enc: __, ...bare } = row;
-  if (!versions.includes("v1a")) return bare;
-  return v1a_enc === undefined ? { ...bare, ...await newKey(d, row.id) } : row;
+  const { ed25519_versions: _, ...keyed } = row,
+    { v1a_enc, v1a_public: __, prev_v1a_enc: ___, ...bare } = keyed;
+  const ed25519_versions = versions.filter((version) => version !== "v1").sort();
+  if (ed25519_versions.length === 0) return bare;
+  const signing = v1a_enc === undefined ? { ...bare, ...await newKey(d, row.id) } : keyed;
+  if (!versions.includes("v2a")) return signing;
+  requireVersion(d.schema, COMPACT_VERSION, "v2a");
+  return { ...signing, ed25519_versions };
 }
 
 /**

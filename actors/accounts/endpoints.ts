@@ -42,6 +42,9 @@ import { endpointData } from "../delivery/endpoints/notices.ts";
 import { withoutStreak } from "../delivery/endpoints/health.ts";
 import { newSecret, resealed } from "./credentials/signing_secret.ts";
 import { type By, type EndpointPatch, platformUrl, withPatch } from "./settings/endpoint_patch.ts";
+import { withDeliveryControl } from "./settings/delivery_control.ts";
+import { withVerification } from "./verification/setting.ts";
+import type { StoreFormat } from "../../lib/store/formats.ts";
 
 export type { EndpointPatch };
 
@@ -50,6 +53,7 @@ export interface EndpointDeps extends TypeDeps, EndpointLimitDeps {
   now(): number;
   ids: Ids;
   random: Random;
+  schema?: StoreFormat;
   sealer: Pick<Sealer, "seal" | "open">;
   guard: Pick<GuardedHttp, "check" | "whyNoTls">;
 }
@@ -112,7 +116,8 @@ export async function createEndpoint(
       withChannels(withRequestFormat(coded.row, format), input.channels),
       null,
     );
-    const signed = await withVersions(d, order.row, input.signature_versions ?? ["v1"]);
+    const gated = await withVerification(d, withDeliveryControl(d, order.row, input), null, input);
+    const signed = await withVersions(d, gated, input.signature_versions ?? ["v1"]);
     const headed = await withHeaders(d, signed, input.headers ?? null);
     const legacy = await withLegacy(d, headed, input.legacy_signature ?? null);
     const { row, writes: certificates } = await withTls(d, await withAuth(d, legacy, auth), tls);
@@ -152,6 +157,7 @@ export async function updateEndpoint(
     const old = live(value);
     checkOriginChange(old, patch);
     let row = withDeliverySettings(withPatch(d, old, patch, filter, by), patch);
+    row = await withVerification(d, withDeliveryControl(d, row, patch), old, patch);
     row = withChannels(row, patch.channels);
     row = withLabels(withCatchUp(row, patch.catch_up), patch);
     if (patch.headers !== undefined) row = await withHeaders(d, row, patch.headers);

@@ -7,7 +7,7 @@
  * ever, because a replay selects by it. Suspending a partner holds the deliveries to its own endpoints and
  * to those of its tenants.
  */
-import { notFound } from "../../lib/errors.ts";
+import { ApiError, notFound } from "../../lib/errors.ts";
 import type { ExternalId, Ids, PartnerId, TenantId } from "../../lib/ids.ts";
 import { type Check, type Kv, setRow, type Write } from "../../lib/store/kv.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
@@ -34,6 +34,8 @@ import {
   patchedPolicy,
   type PolicyPatch,
 } from "./tenants/policy.ts";
+import type { StoreFormat } from "../../lib/store/formats.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
 
 export { DEFAULT_POLICY, type PolicyPatch };
 
@@ -42,6 +44,7 @@ export interface TenancyDeps {
   committer: Committer;
   now(): number;
   ids: Ids;
+  schema?: StoreFormat;
   /** `retention.events_days` of a new tenant. Absent: that of `DEFAULT_POLICY`. */
   eventsDays?: number;
   /** Absent where nothing is delivered. */
@@ -172,7 +175,7 @@ export async function createTenant(d: TenancyDeps, input: NewTenant, by: By): Pr
       ...metadata && { metadata },
       slug,
       name: input.name ?? external!,
-      policy: patchedPolicy(newPolicy(d.eventsDays), input.policy),
+      policy: patchedPolicy(newPolicy(d.eventsDays), input.policy, d.schema),
       created_at: now,
       updated_at: now,
     };
@@ -204,7 +207,7 @@ export async function updateTenant(
   d: TenancyDeps,
   id: TenantId,
   patch: TenantPatch,
-  by: By,
+  by: Pick<KeyRow, "id" | "level"> | null,
 ): Promise<{ row: TenantRow; event: PlatformAppended | null }> {
   let hasNewRate = false;
   const updated = await change(d.committer, id, async () => {
@@ -215,9 +218,17 @@ export async function updateTenant(
       ...patch.external_id !== undefined && { external_id: patch.external_id },
       ...patch.svix_id !== undefined && { svix_id: patch.svix_id },
       name: patch.name ?? old.name,
-      policy: patchedPolicy(old.policy, patch.policy),
+      policy: patchedPolicy(old.policy, patch.policy, d.schema),
       updated_at: d.now(),
     };
+    const isOperator = by === null || by.level === "platform" || by.level === "partner";
+    if (!isOperator && row.policy.require_verification !== old.policy.require_verification) {
+      throw new ApiError(
+        "scope_denied",
+        "Cannot change require_verification with this key.",
+        "Use a platform or partner key.",
+      );
+    }
     if (patch.metadata !== undefined) row.metadata = storedMetadata(patch.metadata);
     if (row.metadata === undefined) delete row.metadata;
     const called = await claimNames(d.kv, old, patch);

@@ -5,7 +5,7 @@ import type { Backlog } from "../delivery/operator/backlog.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { rateWords } from "../../lib/rate_words.ts";
 import { getAll, type Kv } from "../../lib/store/kv.ts";
-import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import { endpointKeys, type EndpointRow, isUnverified } from "../../lib/store/rows/endpoints.ts";
 import { type Finding, ok, warning } from "./finding.ts";
 
 /** A few retries are nothing to look at. Events that have waited for longer than this are. */
@@ -104,7 +104,7 @@ function named({ worst, endpoints }: Tally, now: number): string {
 
 function whyItWaits(row: EndpointRow, now: number): string {
   const until = throttledUntil(row, now);
-  if (row.paused_at) return ", paused";
+  if (row.paused_at) return isUnverified(row) ? ", unverified" : ", paused";
   if (until !== null) return `, whose receiver asked to wait until ${clock(until, now)}`;
   return row.enabled && row.max_per_second ? `, limited to ${rateWords(row.max_per_second)}` : "";
 }

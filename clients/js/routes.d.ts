@@ -85,6 +85,8 @@ export interface Routes {
       body?: WebhookRotateSecret,
       options?: CallOptions,
     ): Promise<WebhookRotateSecretAnswer>;
+    /** Send a verification challenge now. An unverified endpoint that passes gets its waiting events. */
+    verify(webhookId: string, options?: CallOptions): Promise<WebhookVerifyAnswer>;
     /** Read the signing secret, if the tenant's policy has readable_secrets. Each read is audited. */
     secret(webhookId: string): Promise<WebhookSecretAnswer>;
     /** Replay events, by their ids or by a time range of occurred_at. */
@@ -514,6 +516,7 @@ export type Tenant = {
     max_endpoints: number | null;
     keep_answers: boolean;
     readable_secrets: boolean;
+    require_verification: boolean;
     endpoint_defaults: {
       body: "envelope" | "data";
       svix_headers: boolean;
@@ -605,12 +608,28 @@ export type Webhook = {
   body: "envelope" | "data";
   /** Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another. */
   svix_headers: boolean;
+  /** The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`. */
+  require_verification: boolean;
+  /** Null without `require_verification`. */
+  verification: {
+    /** Null: the endpoint is paused until it passes. */
+    verified_at: string | null;
+    /** Why the last challenge failed. `error` is `challenge_response_missing`, `challenge_response_mismatch`, or an attempt's error code. */
+    failure: {
+      at: string;
+      error: string;
+      http_status: number | null;
+      explanation: string;
+    } | null;
+  } | null;
+  /** Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false. */
+  delivery_control: boolean;
   /** Names only: every value is `***`. */
   headers: Record<string, string>;
   /** Names that an earlier release stored and that are refused now. Absent when there is none. */
   headers_not_sent?: Array<string>;
-  signature_versions: Array<"v1" | "v1a">;
-  /** `whpk_…` verifies `v1a`; null without it. */
+  signature_versions: Array<"v1" | "v1a" | "v2a">;
+  /** `whpk_…` verifies `v1a`, and with the endpoint's `id` `v2a`. Null without them. */
   public_key: string | null;
   legacy_signature: {
     header: string;
@@ -659,7 +678,7 @@ export type Webhook = {
     message: string;
   }>;
   enabled: boolean;
-  disabled_reason: "manual" | "gone" | "failing" | null;
+  disabled_reason: "manual" | "gone" | "failing" | "requested" | null;
   /** When it was paused. Its deliveries wait, and none is lost. */
   paused_at: string | null;
   /** Its receiver asked, with `Retry-After`, to get nothing until then. What waits uses no attempt. */
@@ -741,7 +760,7 @@ export type Delivery = {
     | "filter_too_costly"
     | "cancelled"
     | null;
-  /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`. */
+  /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`. */
   cause: string | null;
   /** For people: why the attempt failed, and what usually helps. Null: it did not fail. */
   explanation: string | null;
@@ -1074,6 +1093,8 @@ export type TenantCreate = {
     keep_answers?: boolean;
     /** Whether the secrets and header values of its endpoints can be read back. Each read is audited. */
     readable_secrets?: boolean;
+    /** Whether its new endpoints and changed URLs must pass endpoint verification. Needs a platform or partner key. */
+    require_verification?: boolean;
     /** Defaults for the tenant's new endpoints. */
     endpoint_defaults?: {
       body?: "envelope" | "data";
@@ -1179,12 +1200,28 @@ export type WebhookCreateAnswer = {
   body: "envelope" | "data";
   /** Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another. */
   svix_headers: boolean;
+  /** The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`. */
+  require_verification: boolean;
+  /** Null without `require_verification`. */
+  verification: {
+    /** Null: the endpoint is paused until it passes. */
+    verified_at: string | null;
+    /** Why the last challenge failed. `error` is `challenge_response_missing`, `challenge_response_mismatch`, or an attempt's error code. */
+    failure: {
+      at: string;
+      error: string;
+      http_status: number | null;
+      explanation: string;
+    } | null;
+  } | null;
+  /** Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false. */
+  delivery_control: boolean;
   /** Names only: every value is `***`. */
   headers: Record<string, string>;
   /** Names that an earlier release stored and that are refused now. Absent when there is none. */
   headers_not_sent?: Array<string>;
-  signature_versions: Array<"v1" | "v1a">;
-  /** `whpk_…` verifies `v1a`; null without it. */
+  signature_versions: Array<"v1" | "v1a" | "v2a">;
+  /** `whpk_…` verifies `v1a`, and with the endpoint's `id` `v2a`. Null without them. */
   public_key: string | null;
   legacy_signature: {
     header: string;
@@ -1235,7 +1272,7 @@ export type WebhookCreateAnswer = {
     suggestion?: Record<string, unknown>;
   }>;
   enabled: boolean;
-  disabled_reason: "manual" | "gone" | "failing" | null;
+  disabled_reason: "manual" | "gone" | "failing" | "requested" | null;
   /** When it was paused. Its deliveries wait, and none is lost. */
   paused_at: string | null;
   /** Its receiver asked, with `Retry-After`, to get nothing until then. What waits uses no attempt. */
@@ -1327,8 +1364,12 @@ export type WebhookCreate = {
   body?: "envelope" | "data";
   /** Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another. */
   svix_headers?: boolean;
+  /** The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`. */
+  require_verification?: boolean;
+  /** Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false. */
+  delivery_control?: boolean;
   headers?: Record<string, string> | null;
-  signature_versions?: Array<"v1" | "v1a">;
+  signature_versions?: Array<"v1" | "v1a" | "v2a">;
   /** A second signature, in your previous system's format, until all receivers verify `webhook-signature`. */
   legacy_signature?: {
     /** The header that has the signature. */
@@ -1859,6 +1900,8 @@ export type TenantPut = {
     keep_answers?: boolean;
     /** Whether the secrets and header values of its endpoints can be read back. Each read is audited. */
     readable_secrets?: boolean;
+    /** Whether its new endpoints and changed URLs must pass endpoint verification. Needs a platform or partner key. */
+    require_verification?: boolean;
     /** Defaults for the tenant's new endpoints. */
     endpoint_defaults?: {
       body?: "envelope" | "data";
@@ -1894,6 +1937,7 @@ export type TenantPutAnswer = {
     max_endpoints: number | null;
     keep_answers: boolean;
     readable_secrets: boolean;
+    require_verification: boolean;
     endpoint_defaults: {
       body: "envelope" | "data";
       svix_headers: boolean;
@@ -1946,6 +1990,8 @@ export type TenantUpdate = {
     keep_answers?: boolean;
     /** Whether the secrets and header values of its endpoints can be read back. Each read is audited. */
     readable_secrets?: boolean;
+    /** Whether its new endpoints and changed URLs must pass endpoint verification. Needs a platform or partner key. */
+    require_verification?: boolean;
     /** Defaults for the tenant's new endpoints. */
     endpoint_defaults?: {
       body?: "envelope" | "data";
@@ -2010,13 +2056,17 @@ export type WebhookUpdate = {
   body?: "envelope" | "data";
   /** Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another. */
   svix_headers?: boolean;
+  /** The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`. */
+  require_verification?: boolean;
+  /** Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false. */
+  delivery_control?: boolean;
   enabled?: boolean;
   /** A paused endpoint gets nothing, loses nothing and uses up no attempts. `false` also ends the wait that its receiver asked for (`throttled_until`). */
   paused?: boolean;
   headers?: Record<string, string> | null;
   /** Sets these headers, or removes those that are null. The others stay. */
   header_changes?: Record<string, string | null>;
-  signature_versions?: Array<"v1" | "v1a">;
+  signature_versions?: Array<"v1" | "v1a" | "v2a">;
   /** A second signature, in your previous system's format, until all receivers verify `webhook-signature`. */
   legacy_signature?: {
     /** The header that has the signature. */
@@ -2102,12 +2152,28 @@ export type WebhookUpdateAnswer = {
   body: "envelope" | "data";
   /** Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another. */
   svix_headers: boolean;
+  /** The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`. */
+  require_verification: boolean;
+  /** Null without `require_verification`. */
+  verification: {
+    /** Null: the endpoint is paused until it passes. */
+    verified_at: string | null;
+    /** Why the last challenge failed. `error` is `challenge_response_missing`, `challenge_response_mismatch`, or an attempt's error code. */
+    failure: {
+      at: string;
+      error: string;
+      http_status: number | null;
+      explanation: string;
+    } | null;
+  } | null;
+  /** Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false. */
+  delivery_control: boolean;
   /** Names only: every value is `***`. */
   headers: Record<string, string>;
   /** Names that an earlier release stored and that are refused now. Absent when there is none. */
   headers_not_sent?: Array<string>;
-  signature_versions: Array<"v1" | "v1a">;
-  /** `whpk_…` verifies `v1a`; null without it. */
+  signature_versions: Array<"v1" | "v1a" | "v2a">;
+  /** `whpk_…` verifies `v1a`, and with the endpoint's `id` `v2a`. Null without them. */
   public_key: string | null;
   legacy_signature: {
     header: string;
@@ -2158,7 +2224,7 @@ export type WebhookUpdateAnswer = {
     suggestion?: Record<string, unknown>;
   }>;
   enabled: boolean;
-  disabled_reason: "manual" | "gone" | "failing" | null;
+  disabled_reason: "manual" | "gone" | "failing" | "requested" | null;
   /** When it was paused. Its deliveries wait, and none is lost. */
   paused_at: string | null;
   /** Its receiver asked, with `Retry-After`, to get nothing until then. What waits uses no attempt. */
@@ -2245,12 +2311,28 @@ export type WebhookRotateSecretAnswer = {
   body: "envelope" | "data";
   /** Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. The default is false, unless the tenant's `policy.endpoint_defaults` has another. */
   svix_headers: boolean;
+  /** The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each change of the URL. The default is false, unless the tenant's policy has `require_verification`. */
+  require_verification: boolean;
+  /** Null without `require_verification`. */
+  verification: {
+    /** Null: the endpoint is paused until it passes. */
+    verified_at: string | null;
+    /** Why the last challenge failed. `error` is `challenge_response_missing`, `challenge_response_mismatch`, or an attempt's error code. */
+    failure: {
+      at: string;
+      error: string;
+      http_status: number | null;
+      explanation: string;
+    } | null;
+  } | null;
+  /** Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, and `disable` disables the endpoint. Default: false. */
+  delivery_control: boolean;
   /** Names only: every value is `***`. */
   headers: Record<string, string>;
   /** Names that an earlier release stored and that are refused now. Absent when there is none. */
   headers_not_sent?: Array<string>;
-  signature_versions: Array<"v1" | "v1a">;
-  /** `whpk_…` verifies `v1a`; null without it. */
+  signature_versions: Array<"v1" | "v1a" | "v2a">;
+  /** `whpk_…` verifies `v1a`, and with the endpoint's `id` `v2a`. Null without them. */
   public_key: string | null;
   legacy_signature: {
     header: string;
@@ -2299,7 +2381,7 @@ export type WebhookRotateSecretAnswer = {
     message: string;
   }>;
   enabled: boolean;
-  disabled_reason: "manual" | "gone" | "failing" | null;
+  disabled_reason: "manual" | "gone" | "failing" | "requested" | null;
   /** When it was paused. Its deliveries wait, and none is lost. */
   paused_at: string | null;
   /** Its receiver asked, with `Retry-After`, to get nothing until then. What waits uses no attempt. */
@@ -2343,6 +2425,18 @@ export type WebhookRotateSecretAnswer = {
   secret: string;
   /** Present when the secret can be read again. */
   secret_readable?: true;
+};
+
+export type WebhookVerifyAnswer = {
+  webhook_id: string;
+  passed: boolean;
+  /** Why the last challenge failed. `error` is `challenge_response_missing`, `challenge_response_mismatch`, or an attempt's error code. */
+  failure: {
+    at: string;
+    error: string;
+    http_status: number | null;
+    explanation: string;
+  } | null;
 };
 
 export type WebhookSecretAnswer = {
@@ -2432,7 +2526,7 @@ export type WebhookTestAnswer = {
     | "filter_too_costly"
     | "cancelled"
     | null;
-  /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`. */
+  /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`. */
   cause: string | null;
   /** For people: why the attempt failed, and what usually helps. Null: it did not fail. */
   explanation: string | null;
@@ -2527,7 +2621,7 @@ export type DeliveryListItem = {
     | "filter_too_costly"
     | "cancelled"
     | null;
-  /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`. */
+  /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`. */
   cause: string | null;
   /** For people: why the attempt failed, and what usually helps. Null: it did not fail. */
   explanation: string | null;
@@ -2866,7 +2960,7 @@ export type EventTraceAnswer = {
         | "filter_too_costly"
         | "cancelled"
         | null;
-      /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`. */
+      /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`. */
       cause: string | null;
       /** For people: why the attempt failed, and what usually helps. Null: it did not fail. */
       explanation: string | null;

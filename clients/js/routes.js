@@ -34,6 +34,7 @@ export const routesOf = ({ call, list }) => ({
     delete: (webhookId) => call("DELETE", ["v1", "webhooks", webhookId]),
     rotateSecret: (webhookId, body, options) =>
       call("POST", ["v1", "webhooks", webhookId, "rotate-secret"], { body, ...options }),
+    verify: (webhookId, options) => call("POST", ["v1", "webhooks", webhookId, "verify"], options),
     secret: (webhookId) => call("GET", ["v1", "webhooks", webhookId, "secret"]),
     replay: (webhookId, body, options) =>
       call("POST", ["v1", "webhooks", webhookId, "replay"], { body, ...options }),

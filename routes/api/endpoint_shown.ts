@@ -22,6 +22,7 @@ import {
   type EndpointRow,
   type HealthRow,
   scopeOfEndpoint,
+  signatureVersionsOf,
 } from "../../lib/store/rows/endpoints.ts";
 import type { Policy } from "../../lib/store/rows/tenants.ts";
 import { instantShown, iso, isoOrNull } from "../server/schemas.ts";
@@ -32,6 +33,9 @@ import { showTls, tlsShown, tlsWarningsOf, tlsWarningsShown } from "./endpoint_t
 import { retriesShown, scheduleWarnings, showRetries } from "./endpoint_retries.ts";
 import { chatShown, readyWarnings, seesWholeUrls, showChat, urlWarnings } from "./endpoints/chat.ts";
 import { labelsShown, showLabels } from "./endpoints/labels.ts";
+import { deliveryControlSetting } from "../../actors/accounts/settings/delivery_control.ts";
+import { SIGNATURE_VERSIONS } from "../../lib/signing.ts";
+import { showVerification, verificationShown } from "./endpoints/verification_shown.ts";
 
 const endpointFields = {
   id: idOf("endpoint"),
@@ -51,12 +55,16 @@ const endpointFields = {
       "The effective rate limit: its own, else its tenant's `policy.endpoint_max_per_second`. Null: none.",
   }),
   ...requestFormat,
+  ...verificationShown,
+  ...deliveryControlSetting,
   headers: z.record(z.string(), z.string()).meta({ description: "Names only: every value is `***`." }),
   headers_not_sent: z.array(z.string()).optional().meta({
     description: "Names that an earlier release stored and that are refused now. Absent when there is none.",
   }),
-  signature_versions: z.array(z.enum(["v1", "v1a"])),
-  public_key: z.string().nullable().meta({ description: "`whpk_…` verifies `v1a`; null without it." }),
+  signature_versions: z.array(z.enum(SIGNATURE_VERSIONS)),
+  public_key: z.string().nullable().meta({
+    description: "`whpk_…` verifies `v1a`, and with the endpoint's `id` `v2a`. Null without them.",
+  }),
   legacy_signature: legacyFormat.nullable(),
   auth: authShown.nullable().meta({ description: "Without its secrets." }),
   tls: tlsShown,
@@ -126,11 +134,13 @@ export const showEndpoint = (
   ...showRetries(services, row),
   effective_max_per_second: withPolicy(row, policy).max_per_second ?? null,
   ...requestFormatOf(row),
+  ...showVerification(row),
+  delivery_control: row.delivery_control ?? false,
   headers: maskedHeaders(row.header_names ?? []),
   ...(headersNotSent(row.header_names).length > 0
     ? { headers_not_sent: headersNotSent(row.header_names) }
     : {}),
-  signature_versions: row.v1a_enc === undefined ? ["v1"] : ["v1", "v1a"],
+  signature_versions: signatureVersionsOf(row),
   public_key: row.v1a_public ?? null,
   legacy_signature: row.legacy_signature ?? null,
   auth: row.auth === undefined ? null : seesWholeUrls(key) ? row.auth : withMaskedQuery(row.auth),

@@ -25,7 +25,7 @@ import { requestFormat } from "../../actors/accounts/settings/request_format.ts"
 import { findEndpoint } from "../../actors/accounts/settings/endpoint_names.ts";
 import { policyOfScope } from "../../actors/accounts/tenants/scope_policy.ts";
 import { settings } from "../../actors/accounts/endpoint_settings.ts";
-import { MAX_SECRET_CHARS, parseSecret } from "../../lib/signing.ts";
+import { MAX_SECRET_CHARS, parseSecret, SIGNATURE_VERSIONS } from "../../lib/signing.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../lib/type_names.ts";
 import {
   endpointCreated,
@@ -44,6 +44,9 @@ import { listOf, listQuery } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
 import type { Services } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
+import { deliveryControlSetting } from "../../actors/accounts/settings/delivery_control.ts";
+import { verificationSetting } from "../../actors/accounts/verification/setting.ts";
+import { verifyRoute } from "./endpoints/verify.ts";
 
 const url = z.string().min(1).max(MAX_URL_BYTES, `must be at most ${MAX_URL_BYTES} bytes`);
 const events = z.array(z.string().min(1).max(MAX_TYPE_NAME_CHARS)).min(1).max(MAX_ENDPOINT_TYPES).meta({
@@ -58,12 +61,18 @@ const filter = z.unknown().meta({ type: "object", additionalProperties: {} }).nu
   description:
     'Only events whose `data` passes it are sent: `{ "amount": { "$gte": 100 } }`. Null and `{}`: all.',
 });
-const settingsGiven =
-  z.object({ ...settings, ...deliverySettings, ...catchUpSetting, ...requestFormat }).partial().shape;
+const settingsGiven = z.object({
+  ...settings,
+  ...deliverySettings,
+  ...catchUpSetting,
+  ...requestFormat,
+  ...verificationSetting,
+  ...deliveryControlSetting,
+}).partial().shape;
 
 /** Names and values are judged by `lib/http/endpoint_headers.ts`, each refused at its own path. */
 const headers = z.record(z.string(), z.string()).nullish();
-const signatureVersions = z.array(z.enum(["v1", "v1a"])).min(1).max(2)
+const signatureVersions = z.array(z.enum(SIGNATURE_VERSIONS)).min(1).max(SIGNATURE_VERSIONS.length)
   .refine((versions) => versions.includes("v1"), "must hold v1")
   .refine((versions) => new Set(versions).size === versions.length, "must not hold a version twice");
 
@@ -313,5 +322,6 @@ export const webhookRoutes: Route[] = [
       return { body: { ...await shown(services, row, key), secret, ...readable } };
     },
   }),
+  verifyRoute,
   ...readBackRoutes,
 ];

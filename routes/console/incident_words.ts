@@ -6,7 +6,7 @@ import type { AttemptError } from "../../lib/attempt_errors.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { rateWords } from "../../lib/rate_words.ts";
-import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import { type EndpointRow, isUnverified } from "../../lib/store/rows/endpoints.ts";
 import { nameOf } from "../api/endpoints/name.ts";
 import { asOfCount, lastSuccess, scheduleOf, sentences } from "./backlog/words.ts";
 import { count, moment, plural, relative, span, zonedMoment } from "./format.ts";
@@ -176,13 +176,14 @@ function whyOne(one: Failing, now: number): [string, string] {
     case "held":
       return ["Its partner is suspended", ". Events are sent when the partner is reactivated."];
     case "paused":
-      return ["Paused", `${time(row.paused_at)}. ${schedule}`];
+      return [isUnverified(row) ? "Unverified" : "Paused", `${time(row.paused_at)}. ${schedule}`];
     case "missed":
       return ["Enabled again", `. The events that it missed${time(missed_since)} have not been sent.`];
     case "given_up":
       return ["Some deliveries are dead", ". They get no further attempts, but can be sent again."];
     case "off":
       if (row.disabled_reason !== "manual" && hasNewUrl({ row, health })) return ["Disabled", `. ${NEW_URL}`];
+      if (row.disabled_reason === "requested") return ["Disabled at its receiver's request", `. ${good}`];
       return row.disabled_reason === "gone"
         ? [
           serviceOf(row) === null ? "Responded with 410 Gone" : "Reported its chat webhook as gone",

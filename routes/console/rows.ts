@@ -27,6 +27,7 @@ import {
   sendTest,
   setEnabled,
   setPaused,
+  verifyEndpoint,
 } from "./pages/endpoint_acts.tsx";
 import { choicePage, runChoice } from "./pages/endpoint/choice.tsx";
 import { decide } from "./pages/endpoint/order.tsx";
@@ -119,6 +120,7 @@ export const consoleRows: readonly ConsoleRow[] = [
   post(`${ENDPOINT}/disable`, "webhooks:manage", (c) => setEnabled(c, false)),
   post(`${ENDPOINT}/pause`, "webhooks:manage", (c) => setPaused(c, true)),
   post(`${ENDPOINT}/resume`, "webhooks:manage", (c) => setPaused(c, false)),
+  post(`${ENDPOINT}/verify`, "webhooks:manage", verifyEndpoint),
   post(`${ENDPOINT}/retry-now`, "webhooks:manage", retryEndpoint),
   post(`${ENDPOINT}/send-now`, "webhooks:manage", sendNow),
   get(`${ENDPOINT}/recover`, "webhooks:manage", (c) => choicePage(c, "recover")),

@@ -33,6 +33,7 @@ export interface EndpointCreated {
   url: string;
   /** Absent when the same form was sent before: a secret is shown once. */
   secret?: string;
+  require_verification: boolean;
   warnings?: FilterWarning[];
 }
 

@@ -2,7 +2,7 @@
 import { FAILING_FROM } from "../../actors/delivery/endpoints/outage.ts";
 import { throttledUntil } from "../../actors/delivery/endpoints/throttle.ts";
 import { causeText } from "../../lib/attempt_causes.ts";
-import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import { type EndpointRow, isUnverified } from "../../lib/store/rows/endpoints.ts";
 import type { RetrySchedule } from "../../lib/retries/schedule.ts";
 import type { Endpoint } from "./reach.ts";
 import type { Delivery } from "./shapes.ts";
@@ -19,7 +19,7 @@ export interface Health {
 export function healthOf({ row, health, codeFails, onlySkips }: Endpoint, now: number): Health {
   if (row.deleted_at !== null) return { tone: "idle", word: "Deleted" };
   if (!row.enabled) return disabled(row);
-  if (row.paused_at) return { tone: "warn", word: "Paused" };
+  if (row.paused_at) return { tone: "warn", word: isUnverified(row) ? "Unverified" : "Paused" };
   const streak = health?.consecutive_failures ?? 0;
   if (streak >= FAILING_FROM) return { tone: "bad", word: "Failing" };
   if (codeFails) return { tone: "bad", word: "Code fails" };

@@ -53,6 +53,7 @@ import type { BacklogReader } from "../../actors/delivery/operator/backlog_reade
 import type { KeyMode, ParsedKey } from "../../lib/api_key_text.ts";
 import { type KeyCache, makeKeyCache } from "./auth.ts";
 import type { AsyncContext } from "../../lib/runtime/async_context.ts";
+import type { Challenged } from "../../actors/delivery/operator/challenge.ts";
 
 /** What the routes read of the configuration. */
 export interface RouteConfig {
@@ -97,6 +98,8 @@ export interface Deliveries {
    * join its commit.
    */
   test(endpoint: EndpointId, extra: Write[], example?: Example): Promise<Tested>;
+  /** Sends a challenge of endpoint verification. Stores nothing. */
+  challenge(endpoint: EndpointId): Promise<Challenged>;
   /** Runs code on the endpoint's last events. Changes nothing. */
   tryOut(endpoint: EndpointId, code: string): Promise<Tried[]>;
   /** Counts which of its scope's last events such an endpoint would receive. */

@@ -224,6 +224,9 @@ const TABLE: Record<string, Case[]> = {
       force: "is not a known field",
     }]]]]),
   ),
+  "POST /v1/webhooks/{webhook_id}/verify": [
+    ["a field", { force: true }, { force: "is not a known field" }],
+  ],
   "POST /v1/webhooks/{webhook_id}/retry-now": [
     ["a field", { force: true }, { force: "is not a known field" }],
   ],

@@ -30,6 +30,8 @@ export interface EndpointPatch
   catch_up?: boolean | undefined;
   /** What is due waits until it goes on. Nothing is lost. */
   paused?: boolean | undefined;
+  require_verification?: boolean | undefined;
+  delivery_control?: boolean | undefined;
   /** All of them anew; null takes them away. */
   headers?: EndpointHeaders | null | undefined;
   /** In place of `headers`: those that it does not name stay. */

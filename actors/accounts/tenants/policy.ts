@@ -1,6 +1,7 @@
 /** A tenant's policy: defaults, how a patch applies, and which fields differ. Pure. */
 import { EVENTS_DAYS_DEFAULT, TEXT_BYTES_DEFAULT } from "../../../lib/limits.ts";
 import type { Policy } from "../../../lib/store/rows/tenants.ts";
+import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
 
 /** A policy as a caller gives it: absent fields stay as they are (or at their defaults). */
 export interface PolicyPatch {
@@ -14,6 +15,7 @@ export interface PolicyPatch {
   max_endpoints?: number | null | undefined;
   keep_answers?: boolean | undefined;
   readable_secrets?: boolean | undefined;
+  require_verification?: boolean | undefined;
   endpoint_defaults?: Partial<EndpointDefaults> | undefined;
   endpoint_events?: boolean | undefined;
   /** Null: no limit. */
@@ -42,6 +44,7 @@ export const WHEN_ABSENT = {
   max_endpoints: null,
   keep_answers: true,
   readable_secrets: false,
+  require_verification: false,
   endpoint_defaults: { body: "envelope", svix_headers: false },
   endpoint_events: true,
   endpoint_max_per_second: null,
@@ -61,7 +64,8 @@ export const SVIX_POLICY: PolicyPatch = {
 
 const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 
-export function patchedPolicy(base: Policy, patch: PolicyPatch = {}): Policy {
+export function patchedPolicy(base: Policy, patch: PolicyPatch = {}, format?: StoreFormat): Policy {
+  if (patch.require_verification) requireVersion(format, COMPACT_VERSION, "require_verification");
   const defaults = base.endpoint_defaults ?? WHEN_ABSENT.endpoint_defaults;
   const given = {
     ...patch,

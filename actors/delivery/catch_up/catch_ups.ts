@@ -12,12 +12,13 @@ import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts
 import type { Run, Task } from "../../../lib/runtime/background/task.ts";
 import type { Write } from "../../../lib/store/kv.ts";
 import type { LogContext } from "../model/log_context.ts";
-import { heldBy } from "../model/target.ts";
+import { heldBy, VERIFY_FIRST } from "../model/target.ts";
 import { Feeder, type FeederDeps } from "./feeder.ts";
 import { JobScanner, STUCK_AFTER_MS } from "./job_scanner.ts";
 import { findPending, OutageWatch } from "./outage_watch.ts";
 import { type Step, step, type StepDeps } from "./step.ts";
 import { begin } from "./transitions.ts";
+import { isUnverified } from "../../../lib/store/rows/endpoints.ts";
 
 export interface CatchUpsDeps extends StepDeps, FeederDeps {
   background: BackgroundRunner;
@@ -71,7 +72,10 @@ export class CatchUps {
     }
     if (heldBy(target) !== null) {
       throw target.row.paused_at
-        ? invalidState("Cannot retry now: the endpoint is paused.", "Resume it first.")
+        ? invalidState(
+          "Cannot retry now: the endpoint is paused.",
+          isUnverified(target.row) ? VERIFY_FIRST : "Resume it first.",
+        )
         : invalidState("Cannot retry now: the endpoint's partner is suspended.", "Reactivate it first.");
     }
     await begin(endpoint, "manual", this.d, extra);

@@ -41,7 +41,7 @@ export class EndpointChanges {
   #changed = new Map<EndpointId, EndpointRow>();
   #alerts: Write[] = [];
 
-  /** @param spare checks left for endpoints; one for each 410 and each death is counted already. */
+  /** @param spare checks left for endpoints; one for each 410, each request to disable and each death is counted already. */
   constructor(readonly d: EndpointChangesDeps, private spare: number) {}
 
   get hasChanges(): boolean {
@@ -51,7 +51,8 @@ export class EndpointChanges {
   /** Does nothing if others were faster, or if no check is left. The endpoint's next attempt does it then. */
   async add(cause: Cause): Promise<void> {
     const { target, attempt, health, reason } = cause, { id } = target.row;
-    const counted = reason === "gone" || attempt.status === "dead" || this.#changed.has(id);
+    const counted = reason === "gone" || reason === "requested" || attempt.status === "dead" ||
+      this.#changed.has(id);
     if (!counted && this.spare <= 0) return;
     const found = this.#found.get(id) ?? await this.d.kv.get(endpointKeys.endpoint(id));
     this.#found.set(id, found);

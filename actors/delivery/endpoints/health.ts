@@ -5,6 +5,7 @@ import type { HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { FAILING_SPAN_MS, FAILURES_TO_DISABLE, SECOND_MS } from "../../../lib/limits.ts";
 import type { Result } from "../model/delivery.ts";
 import { streakAfter } from "./outage.ts";
+import { asksToDisable } from "../model/delivery_control.ts";
 
 export const healthy: HealthRow = {
   consecutive_failures: 0,
@@ -54,6 +55,7 @@ export const isGone = (result: Result & { kind: "failed" }): boolean =>
 
 /** 410 disables at once; 100 consecutive failures over at least 24 h disable. Null: the endpoint stays. */
 export function judge(health: HealthRow, result: Result, now: number): DisabledReason | null {
+  if (asksToDisable(result)) return "requested";
   if (result.kind !== "failed") return null;
   if (isGone(result)) return "gone";
   const span = now - (health.failing_since ?? now);

@@ -6,19 +6,22 @@ import type { Auth } from "../../../lib/http/auth/credentials.ts";
 import { isDenied } from "../../../lib/http/denied_headers.ts";
 import { headersNotSent } from "../../../lib/http/endpoint_headers.ts";
 import { makeLru } from "../../../lib/lru.ts";
-import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { type EndpointRow, signatureVersionsOf } from "../../../lib/store/rows/endpoints.ts";
 import { CACHE_BYTES, SECRET_CACHE_MS } from "../../../lib/limits.ts";
 import { type LegacySignature, type LegacySigner, legacySigner } from "../../../lib/legacy_signing.ts";
-import { type Signer, v1aSigner, v1Signer } from "../../../lib/signing.ts";
+import { type Signer, v1aSigner, v1Signer, v2aSigner } from "../../../lib/signing.ts";
 import { sealAad } from "../../../lib/runtime/seal.ts";
 import { capacityOf, fitted, type MemoryDeps } from "../../../lib/memory.ts";
+import { type ChallengeKey, v1ChallengeKey, v2aChallengeKey } from "../../../lib/challenge.ts";
 
 const MAX_CACHED = 10_000;
 const SIGNER_BYTES = 500;
 
 export interface OpenSecrets {
-  /** In the header's order: `v1`, then `v1a` where the endpoint wants it; of each the current key, then, during a rotation's overlap, the one before. */
+  /** In the header's order: `v1`, then `v1a` and `v2a` where the endpoint wants them; of each the current key, then, during a rotation's overlap, the one before. */
   signers: readonly Signer[];
+  /** Each key that a receiver may respond to a challenge with. */
+  challengeKeys(): ChallengeKey[];
   /** Static headers by name. */
   headers: Record<string, string> | null;
   /** Signs as an old system did. */
@@ -73,7 +76,7 @@ export function makeSecrets(
     // Keyed by the sealed values: a rotation is seen with the row that carries it.
     let name = overlap ? `${row.secret_enc} ${row.prev_secret_enc}` : row.secret_enc;
     if (row.headers_enc !== undefined) name += ` ${row.headers_enc}`;
-    if (row.v1a_enc !== undefined) name += ` ${row.v1a_enc}`;
+    if (row.v1a_enc !== undefined) name += ` ${row.v1a_enc} ${row.ed25519_versions}`;
     if (row.legacy_enc !== undefined) name += ` ${row.legacy_enc}`;
     if (row.auth_enc !== undefined) name += ` ${row.auth_enc}`;
     if (row.tls !== undefined) name += ` ${row.tls.revision}`;
@@ -94,7 +97,7 @@ export function makeSecrets(
       return sealed ? open(sealed, secretAad(column, row.id)) : null;
     };
     try {
-      const [current, previous, headers, legacy, auth, clientKey, ...v1a] = await Promise.all([
+      const [current, previous, headers, legacy, auth, clientKey, ...pairs] = await Promise.all([
         open(row.secret_enc, secretAad("secret_enc", row.id)),
         overlap ? opened("prev_secret_enc") : null,
         opened("headers_enc"),
@@ -104,12 +107,12 @@ export function makeSecrets(
         opened("v1a_enc"),
         overlap && row.v1a_enc !== undefined ? opened("prev_v1a_enc") : null,
       ]);
-      const signers = [
-        [current, previous].map((key) => key && v1Signer(key)),
-        v1a.map((key) => key && v1aSigner(key)),
-      ];
       const secrets: OpenSecrets = {
-        signers: signers.flat().filter((signer) => signer !== null),
+        ...signingWith(
+          row,
+          [current, previous].filter((key) => key !== null),
+          pairs.filter((key) => key !== null),
+        ),
         headers: headers === null ? null : headersToSend(headers),
         legacy: legacy === null ? null : legacyOf(legacy),
         auth: auth === null ? null : parsed(auth),
@@ -136,6 +139,21 @@ export function makeSecrets(
   }
 
   return { of };
+}
+
+/** @param pairs Ed25519 keys: 32 bytes of seed, then the public key */
+function signingWith(
+  row: EndpointRow,
+  secrets: Uint8Array[],
+  pairs: Uint8Array[],
+): Pick<OpenSecrets, "signers" | "challengeKeys"> {
+  const { id } = row, versions = signatureVersionsOf(row);
+  const v1a = versions.includes("v1a") ? pairs : [], v2a = versions.includes("v2a") ? pairs : [];
+  return {
+    signers: [...secrets.map(v1Signer), ...v1a.map(v1aSigner), ...v2a.map((key) => v2aSigner(key, id))],
+    challengeKeys:
+      () => [...secrets.map(v1ChallengeKey), ...v2a.map((key) => v2aChallengeKey(key.subarray(32), id))],
+  };
 }
 
 const parsed = (opened: Uint8Array) => JSON.parse(new TextDecoder().decode(opened));

@@ -88,7 +88,14 @@ export interface OpenLine extends LineRead {
 
 /** How an attempt ended, before it is recorded. */
 export type Result =
-  | { kind: "succeeded"; delivery: Delivery; httpStatus: number; durationMs: number; at: number }
+  | {
+    kind: "succeeded";
+    delivery: Delivery;
+    httpStatus: number;
+    durationMs: number;
+    at: number;
+    disables?: true;
+  }
   | {
     kind: "failed";
     delivery: Delivery;
@@ -98,6 +105,8 @@ export type Result =
     durationMs: number;
     at: number;
     retryAfterMs?: number;
+    /** The receiver asked for its endpoint to be disabled. */
+    disables?: true;
     /** It was in flight when another response throttled the endpoint. Together they count as one failure. */
     alreadyThrottled?: true;
     /** What was sent and what came back. Absent: nothing was sent. */

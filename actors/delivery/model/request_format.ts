@@ -22,7 +22,7 @@ export function addFormatHeaders(headers: Record<string, string>, format: Format
   if (format.svix_headers) addSvixHeaders(headers);
 }
 
-/** Svix's verifiers skip a signature that is not `v1`, so `v1a` is copied, too. */
+/** Svix's verifiers skip a signature that is not `v1`, so the others are copied, too. */
 export function addSvixHeaders(headers: Record<string, string>): void {
   for (const field of SIGNED_FIELDS) headers[`svix-${field}`] = headers[`webhook-${field}`]!;
 }

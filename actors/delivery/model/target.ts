@@ -19,3 +19,6 @@ export interface Target {
 /** Who keeps its deliveries parked: the endpoint while it is paused, or its suspended partner. Null: nobody. */
 export const heldBy = ({ row, partner, suspended }: Target): EndpointId | PartnerId | null =>
   row.paused_at ? row.id : suspended ? partner : null;
+
+/** The `fix` of a refusal that concerns an unverified endpoint. */
+export const VERIFY_FIRST = "Verify it first: on its page, or with POST /v1/webhooks/{webhook_id}/verify.";

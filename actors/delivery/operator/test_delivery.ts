@@ -5,7 +5,7 @@
  * It may send the example of another type. The receiver then gets an envelope of that type, and the header `webhook-test: true` as with
  * every test. Here the event stays a `webhook.test`, so that nobody else ever gets it.
  */
-import { ApiError, notFound } from "../../../lib/errors.ts";
+import { ApiError, invalidState, notFound } from "../../../lib/errors.ts";
 import { WITHDRAWN } from "../../../lib/http/guarded_http.ts";
 import { isOwnFault, OWN_FAULTS } from "../../../lib/http/own_faults.ts";
 import { buildEnvelope } from "../../../lib/envelope.ts";
@@ -23,6 +23,8 @@ import type { Exchanges } from "../attempts/exchange_store.ts";
 import { type FailureIndexDeps, indexedAttemptWrites } from "../attempts/failure_index.ts";
 import { indexWrites } from "../../../lib/store/events/event_index.ts";
 import { eventWrites } from "../../../lib/store/events/event_store.ts";
+import { isUnverified } from "../../../lib/store/rows/endpoints.ts";
+import { VERIFY_FIRST } from "../model/target.ts";
 
 export interface TestDeps
   extends
@@ -53,7 +55,7 @@ export interface Example {
 }
 export const HELLO: Example = { type: "webhook.test", data: { message: "hello" } };
 
-/** One attempt now. Waits for the answer's text, too. @throws ApiError 404, 409 when the endpoint's code fails, or 503 when the fault is ours. */
+/** One attempt now. Waits for the answer's text, too. @throws ApiError 404, 409 when the endpoint is unverified or its code fails, or 503 when the fault is ours. */
 export async function testDelivery(
   endpoint: EndpointId,
   d: TestDeps,
@@ -63,6 +65,9 @@ export async function testDelivery(
   await d.directory.refresh();
   const target = await d.directory.endpoint(endpoint);
   if (target === null || target.row.deleted_at !== null) throw notFound("webhook");
+  if (isUnverified(target.row)) {
+    throw invalidState("Cannot test the endpoint: its URL is not verified.", VERIFY_FIRST);
+  }
   const { tenant_id } = target.row;
   const event = platformEvent(d.ids.next("event"), {
     type: "webhook.test",
@@ -110,13 +115,7 @@ export async function testDelivery(
     : sent.outcome;
   if (outcome.kind === "ours") {
     if (outcome.reason === WITHDRAWN) return await testDelivery(endpoint, d, extra, example); // as the endpoint is now
-    const what = isOwnFault(outcome.reason) ? ` ${OWN_FAULTS[outcome.reason].what}.` : "";
-    throw new ApiError(
-      "unavailable",
-      `Cannot test the endpoint: the fault is on our side.${what}`,
-      `Try again in a moment. If it persists, give the service's operator this code: ${outcome.reason}.`,
-      { reason: outcome.reason },
-    );
+    throw ownFaultError("test", outcome.reason);
   }
   const body = sent === "secret_unavailable" ? undefined : await sent.responseBody;
   const text = body === undefined ? null : new TextDecoder().decode(body);
@@ -140,4 +139,15 @@ export async function testDelivery(
   if (kept !== undefined) await d.exchanges.keep(endpoint, id, event, kept);
   d.observer.tested?.(endpoint, row);
   return { row, answer };
+}
+
+/** For a request that somebody waits for, and that could not be made (D4). */
+export function ownFaultError(verb: string, reason: string): ApiError {
+  const what = isOwnFault(reason) ? ` ${OWN_FAULTS[reason].what}.` : "";
+  return new ApiError(
+    "unavailable",
+    `Cannot ${verb} the endpoint: the fault is on our side.${what}`,
+    `Try again in a moment. If it persists, give the service's operator this code: ${reason}.`,
+    { reason },
+  );
 }

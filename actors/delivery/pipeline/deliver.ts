@@ -17,6 +17,7 @@ import { heldBy, type Target } from "../model/target.ts";
 import { isSlow } from "../scheduling/rate_limits/lane_rate.ts";
 import { mayBeTransformed, type Transformer } from "../transform/transformer.ts";
 import { request, type RequestDeps } from "./request.ts";
+import { applyDeliveryControl } from "../model/delivery_control.ts";
 
 export interface DeliverDeps extends RequestDeps {
   now(): number;
@@ -139,13 +140,20 @@ export async function attempt(delivery: Delivery, d: DeliverDeps, limits: Reques
   if (sent === "secret_unavailable") {
     return { kind: "failed", delivery, error: "secret_unavailable", httpStatus: null, durationMs: 0, at };
   }
-  const { outcome, durationMs } = sent;
+  const { outcome, durationMs, header } = sent;
   switch (outcome.kind) {
     case "succeeded":
-      return { kind: "succeeded", delivery, httpStatus: outcome.httpStatus, durationMs, at };
+      return applyDeliveryControl({
+        kind: "succeeded",
+        delivery,
+        httpStatus: outcome.httpStatus,
+        durationMs,
+        at,
+      }, header);
     case "failed": {
       const { exchange } = sent, sealing = exchange && d.exchanges.sealRequestIds(delivery, exchange);
-      return { ...outcome, delivery, durationMs, at, exchange, requestIds: sealing && await sealing };
+      const requestIds = sealing && await sealing;
+      return applyDeliveryControl({ ...outcome, delivery, durationMs, at, exchange, requestIds }, header);
     }
     case "ours": // an attempt that was withdrawn is looked at again at once, and ends by what is true then
       return {

@@ -14,6 +14,7 @@ import { isGone } from "../endpoints/health.ts";
 import { type Delivery, isRecorded, type OpenClaim, type OpenLine, type Result } from "../model/delivery.ts";
 import type { Lanes } from "../scheduling/lanes.ts";
 import type { LinesRevision } from "../order/revision.ts";
+import { asksToDisable, isAborted } from "../model/delivery_control.ts";
 
 /** Far below the commit's limits, so that a record shares its commit with appends. */
 export const MAX_RESULTS = 250;
@@ -164,11 +165,11 @@ export class RecordBatch {
     const names = checked ? recordChecks(delivery).map(checkName) : [];
     if (result.kind === "failed") {
       names.push(`health ${endpoint}`);
-      if (isGone(result) || isLastAttempt(delivery, this.scheduleOf)) {
+      if (isGone(result) || isAborted(result) || isLastAttempt(delivery, this.scheduleOf)) {
         names.push(`endpoint ${endpoint}`);
       }
     }
-    if (delivery.unsent === "filter_too_costly") names.push(`endpoint ${endpoint}`);
+    if (delivery.unsent === "filter_too_costly" || asksToDisable(result)) names.push(`endpoint ${endpoint}`);
     return names;
   }
 

@@ -39,6 +39,7 @@ import type { LinesRevision } from "../order/revision.ts";
 import { checkName, type Taken } from "./record_batch.ts";
 import { RecordJobs, type RecordJobsDeps } from "./record_jobs.ts";
 import { RecordOutages } from "./record_outages.ts";
+import { isAborted } from "../model/delivery_control.ts";
 
 export interface RecordCommitDeps extends RecordJobsDeps, FailureIndexDeps {
   kv: Kv;
@@ -243,6 +244,7 @@ export class RecordCommit {
   /** Null: it was the last attempt. */
   #retryOf(result: Result & { kind: "failed" }): Retry | null {
     const { delivery: { item, target }, at, retryAfterMs } = result, now = this.d.now();
+    if (isAborted(result)) return null;
     if (isEarly(item, at)) return retryAfterEarly(result, now);
     const delay = this.d.nextDelayMs(target.row, scheduledAttemptOfItem(item), retryAfterMs);
     return delay === null ? null : retryAt(result, now + delay, now);

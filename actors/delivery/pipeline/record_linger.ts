@@ -6,6 +6,7 @@
  */
 import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
 import type { Result } from "../model/delivery.ts";
+import { asksToDisable } from "../model/delivery_control.ts";
 
 /** So many results are worth a commit. The limit also bounds the payloads that they keep in memory. */
 export const MAX_LINGERING = 64;
@@ -33,7 +34,9 @@ export class RecordLinger {
   /** Whether the result waits for a later commit. */
   holds(result: Result): boolean {
     const leftMs = this.#until - this.d.clock();
-    if (leftMs <= 0 || isAwaited(result) || ++this.#results >= MAX_LINGERING) return false;
+    if (leftMs <= 0 || isAwaited(result) || asksToDisable(result) || ++this.#results >= MAX_LINGERING) {
+      return false;
+    }
     this.#timer ??= this.d.timers.after(leftMs, this.expired);
     return true;
   }

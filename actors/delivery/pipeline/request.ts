@@ -20,6 +20,7 @@ import { addFormatHeaders, bodyFor, type Payload } from "../model/request_format
 import type { Target } from "../model/target.ts";
 import { JSON_TYPE } from "../transform/body.ts";
 import type { Output } from "../transform/output.ts";
+import { CHALLENGE_HEADER, CHALLENGE_RESPONSE_HEADER } from "../../../lib/challenge.ts";
 
 export interface RequestDeps {
   kv: Kv;
@@ -38,6 +39,8 @@ interface How {
   wanted?: (now: Target) => Promise<boolean> | boolean;
   /** A test says so in a header, and its success has an `exchange`, too. */
   test?: boolean;
+  /** Of endpoint verification. Only a 2xx is a success then. */
+  challenge?: string;
   /** What is sent in place of the envelope. */
   output?: Output | null;
 }
@@ -54,7 +57,7 @@ export async function request(
   event: Pick<StoredEvent, "id"> & Payload,
   at: number,
   d: RequestDeps,
-  { wanted = () => true, test = false, output = null }: How = {},
+  { wanted = () => true, test = false, output = null, challenge }: How = {},
 ): Promise<Requested | "secret_unavailable"> {
   const secrets = await d.secrets.of(target.row, at);
   if (secrets === null) return "secret_unavailable";
@@ -72,6 +75,7 @@ export async function request(
     ...headersOf({ id: event.id, body }, secrets.signers, signedAt, userAgent),
     ...(test ? { "webhook-test": "true" } : {}),
   };
+  if (challenge) headers[CHALLENGE_HEADER] = challenge;
   addFormatHeaders(headers, target.row, event);
   if (output !== null) headers["content-type"] = output.headers["content-type"] ?? JSON_TYPE;
   const { url, id: endpoint } = target.row;
@@ -91,6 +95,7 @@ export async function request(
     timeoutMs: timeoutMsOf(target.row),
     tls,
     inspect: test,
+    readHeader: challenge ? CHALLENGE_RESPONSE_HEADER : target.row.delivery_control && "webhook-delivery",
     wanted: stillWanted,
   };
   const { auth } = secrets;
@@ -102,7 +107,7 @@ export async function request(
     successStatuses: target.row.success_statuses,
     trusted: isTrustedTokenUrl(target.row),
   });
-  const sent = applySuccessStatuses(answered, target.row, test);
+  const sent = challenge ? answered : applySuccessStatuses(answered, target.row, test);
   if (sent.seen === undefined) return sent;
   sent.outcome = withCredentialCause(withClientCause(sent, target.row, at), target.row);
   const shown = auth === null ? headers : { ...headers, authorization: MASK };
@@ -137,7 +142,7 @@ export function headersOf(
 }
 
 /** Whether a request that was made for an endpoint is right for it as it is now. */
-const isSameReceiver = (now: EndpointRow, then: EndpointRow): boolean =>
+export const isSameReceiver = (now: EndpointRow, then: EndpointRow): boolean =>
   now.deleted_at === null && now.url === then.url && isTrustedUrl(now) === isTrustedUrl(then) &&
   now.body === then.body && now.svix_headers === then.svix_headers &&
   now.tls?.revision === then.tls?.revision && SEALED_COLUMNS.every((column) => now[column] === then[column]);

@@ -177,6 +177,10 @@ class Webhooks(Group):
             idempotency_key=idempotency_key,
         )
 
+    def verify(self, webhook_id: str, *, idempotency_key: Optional[str] = None) -> Any:
+        """Send a verification challenge now. An unverified endpoint that passes gets its waiting events."""
+        return self._call("POST", ("v1", "webhooks", webhook_id, "verify"), idempotency_key=idempotency_key)
+
     def secret(self, webhook_id: str) -> Any:
         """Read the signing secret, if the tenant's policy has readable_secrets. Each read is audited."""
         return self._call("GET", ("v1", "webhooks", webhook_id, "secret"))

@@ -62,6 +62,12 @@ export function serviceOfUrl(text: string): Integration | null {
   }) ?? null;
 }
 
+/** Whether the URL is on a chat service's own host. Anybody can imitate a path, or name an `integration`. */
+export function isChatHost(url: string): boolean {
+  const host = URL.parse(url)?.hostname ?? "";
+  return INTEGRATIONS.some((name) => CHAT_SERVICES[name].hosts.test(host));
+}
+
 /** The service that an endpoint was made for, or that its URL belongs to. */
 export const serviceOf = ({ url, integration }: ChatTarget): Integration | null =>
   integration ?? serviceOfUrl(url);

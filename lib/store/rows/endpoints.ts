@@ -7,6 +7,7 @@ import type { Key, Prefix } from "../key.ts";
 import { id, metadata, ms } from "./columns.ts";
 import { authShown, type CertificatesRow, tlsSummary, type TokenRow } from "./endpoint_auth.ts";
 import { type Scope, scopeName } from "./tenants.ts";
+import type { SignatureVersion } from "../../signing.ts";
 
 /** `manual`: somebody disabled it. */
 export const disabledReason = z.enum(["manual", ...Object.keys(DISABLED_REASONS) as DisabledReason[]]);
@@ -38,6 +39,25 @@ export const throttle = z.object({
 });
 export type Throttle = z.infer<typeof throttle>;
 
+/** Why a challenge failed. `error` is an attempt's error code, or says what was wrong with the response header. */
+export const challengeFailure = z.object({
+  at: ms,
+  error: z.string(),
+  http_status: z.int().nullable(),
+  explanation: z.string(),
+});
+export type ChallengeFailure = z.infer<typeof challengeFailure>;
+
+/** Endpoint verification (`actors/accounts/verification/`). */
+const verification = z.object({
+  /** Null: its URL has not passed a challenge, and `paused_at` is set until it does. */
+  verified_at: ms.nullable(),
+  /** Somebody has also paused it, so passing does not resume it. */
+  stays_paused: z.boolean().optional(),
+  /** Of the last challenge. */
+  failure: challengeFailure.optional(),
+});
+
 /** An endpoint. Both ids null: a platform endpoint. */
 export const endpointRow = z.object({
   id: id<EndpointId>(),
@@ -62,6 +82,10 @@ export const endpointRow = z.object({
   deleted_at: ms.nullable(),
   /** Since when somebody has paused it. What is due for it is parked until it goes on. */
   paused_at: ms.nullish(),
+  /** Absent: it needs no verification. */
+  verification: verification.optional(),
+  /** Its receiver's `webhook-delivery` header is obeyed. */
+  delivery_control: z.literal(true).optional(),
   throttle: throttle.optional(),
   /** When it last got another URL while it was disabled. Only pages read it. */
   url_replaced_at: ms.optional(),
@@ -91,9 +115,11 @@ export const endpointRow = z.object({
   on_dead: z.enum(["continue", "stop"]).nullish(),
   /** `actors/delivery/order/holds.ts` */
   holds: z.record(z.string(), ms).optional(),
-  /** Ed25519 key for `v1a`, seed and public half sealed together. Absent: signed with `v1` alone. */
+  /** Ed25519 key for `v1a` and `v2a`, seed and public half sealed together. Absent: signed with `v1` alone. */
   v1a_enc: z.string().optional(),
   v1a_public: z.string().optional(),
+  /** The signatures of that key. Absent: `v1a` alone. */
+  ed25519_versions: z.array(z.enum(["v1a", "v2a"])).optional(),
   /** The key before a rotation. It ends with the secret before it. */
   prev_v1a_enc: z.string().optional(),
   /** The signature of an old system: JSON of a `LegacySignature`, sealed, and all of it that may be shown. Absent: none. */
@@ -129,6 +155,16 @@ export const isTrustedUrl = ({ url, platform_url }: Pick<EndpointRow, "url" | "p
 /** The same for its OAuth2 token URL. */
 export const isTrustedTokenUrl = ({ platform_token_url }: Pick<EndpointRow, "platform_token_url">): boolean =>
   platform_token_url !== undefined;
+
+/** Whether it waits for its URL to pass a challenge. */
+export const isUnverified = ({ verification }: Pick<EndpointRow, "verification">): boolean =>
+  verification?.verified_at === null;
+
+/** In the order of the header `webhook-signature`. */
+export const signatureVersionsOf = (
+  row: Pick<EndpointRow, "v1a_enc" | "ed25519_versions">,
+): SignatureVersion[] =>
+  row.v1a_enc === undefined ? ["v1"] : ["v1", ...row.ed25519_versions ?? ["v1a" as const]];
 
 /** An answer that was kept, so that the next one like it is not kept again. */
 export const answerSeen = z.object({

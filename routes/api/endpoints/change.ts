@@ -12,12 +12,13 @@ export async function changeEndpoint(
   patch: EndpointPatch,
 ): Promise<EndpointRow> {
   const { deliveries } = services, row = await updateEndpoint(services, old.id, patch, key, budget);
+  const isResumed = !row.paused_at && (patch.paused === false || Boolean(old.paused_at));
   // If this fails, the sweep finds what is parked under an endpoint that is not paused.
-  if (patch.paused === false) await deliveries.unpark(row.id);
+  if (isResumed) await deliveries.unpark(row.id);
   if (row.throttle?.lifts !== old.throttle?.lifts || row.max_per_second !== old.max_per_second) {
     await deliveries.wake(row.id);
   }
-  if (patch.paused === false || row.catch_up !== old.catch_up) services.catchUps.resume(row.id);
+  if (isResumed || row.catch_up !== old.catch_up) services.catchUps.resume(row.id);
   if (old.ordering && (!row.ordering || row.on_dead !== old.on_dead)) deliveries.tend(row.id);
   if (row.order !== old.order) await deliveries.orderKnown();
   return row;

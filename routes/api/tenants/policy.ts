@@ -35,6 +35,10 @@ export const policyPatch = z.strictObject({
     description:
       "Whether the secrets and header values of its endpoints can be read back. Each read is audited.",
   }),
+  require_verification: z.boolean().optional().meta({
+    description:
+      "Whether its new endpoints and changed URLs must pass endpoint verification. Needs a platform or partner key.",
+  }),
   endpoint_defaults: endpointDefaults.partial().optional().meta({
     description: "Defaults for the tenant's new endpoints.",
   }),
@@ -59,6 +63,7 @@ export const policyShown = z.object({
   max_endpoints: z.int().nullable(),
   keep_answers: z.boolean(),
   readable_secrets: z.boolean(),
+  require_verification: z.boolean(),
   endpoint_defaults: z.object(endpointDefaults.shape),
   endpoint_events: z.boolean(),
   endpoint_max_per_second: z.number().nullable(),

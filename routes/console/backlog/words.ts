@@ -2,7 +2,7 @@
 import { throttledUntil } from "../../../actors/delivery/endpoints/throttle.ts";
 import type { Backlog } from "../../../actors/delivery/operator/backlog.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import type { EndpointRow, HealthRow } from "../../../lib/store/rows/endpoints.ts";
+import { type EndpointRow, type HealthRow, isUnverified } from "../../../lib/store/rows/endpoints.ts";
 import { count, moment, plural, relative, span } from "../format.ts";
 import { type CurrentBacklog, outlookTexts, runningText } from "./catch_up_words.ts";
 
@@ -48,6 +48,7 @@ export function scheduleOf(w: Waiting, now: number): string {
   if (w.waiting === 0) return "";
   if (!w.row.enabled) return "Events that become due while the endpoint is disabled count as missed.";
   if (w.suspended) return "Nothing is sent until the partner is reactivated.";
+  if (isUnverified(w.row)) return "Nothing is sent until the endpoint is verified.";
   if (w.row.paused_at) return "Nothing is sent until the endpoint is resumed.";
   const queued = w.row.ordering ? w.waiting - w.due - w.in_backoff - (w.for_code ?? 0) : 0;
   return sentences(

@@ -20,6 +20,11 @@ export const TOPICS = {
     guide: "receive-and-verify#rotate-the-signing-secret",
     portal: "rotate-the-signing-secret",
   },
+  challenge: {
+    text: "Respond to a challenge",
+    guide: "receive-and-verify#respond-to-a-challenge",
+    portal: "respond-to-a-challenge",
+  },
   failures: {
     text: "Why an attempt failed",
     guide: "receive-and-verify#why-an-attempt-failed",

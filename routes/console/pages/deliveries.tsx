@@ -5,7 +5,7 @@ import { UNSENT } from "../../../lib/attempt_errors.ts";
 import type { AttemptId } from "../../../lib/ids.ts";
 import { ApiError, type FieldError } from "../../../lib/errors.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
-import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { type EndpointRow, isUnverified } from "../../../lib/store/rows/endpoints.ts";
 import { RefusedFilter, TimeRange } from "../filters.tsx";
 import { fromInputTime, span } from "../format.ts";
 import { type Endpoint, endpointOf, type Place } from "../reach.ts";
@@ -267,6 +267,7 @@ function whyNone(c: ConsoleContext, endpoint: Endpoint): Html {
   const { row, codeFails } = endpoint;
   if (row.deleted_at !== null) return "The endpoint is deleted.";
   if (!row.enabled) return "The endpoint is disabled. Events that it misses can be recovered later.";
+  if (isUnverified(row)) return "The endpoint's events wait until it is verified.";
   if (row.paused_at) return "The endpoint is paused. Its events wait until it is resumed.";
   if (codeFails) {
     return (

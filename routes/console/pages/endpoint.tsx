@@ -31,6 +31,7 @@ const DONE: Record<string, string> = {
   disabled: "Disabled. Nothing is delivered until it is enabled.",
   paused: "Paused. Events are kept until it is resumed.",
   resumed: "Resumed. Waiting events are sent as they become due.",
+  verified: "Verified. The receiver passed the challenge.",
   unthrottled: "Sending resumed. Another Retry-After throttles the endpoint again.",
   chat: "Added. Send a test to see a message in the channel.",
   saved: "Saved. The next attempt already uses the new settings.",

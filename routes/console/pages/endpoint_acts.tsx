@@ -37,6 +37,15 @@ export async function setPaused(c: ConsoleContext, paused: boolean): Promise<Vie
   return redirect(`/console/endpoints/${params.webhook_id}?done=${paused ? "paused" : "resumed"}`);
 }
 
+/** The endpoint's page says why a challenge failed. */
+export async function verifyEndpoint(c: ConsoleContext): Promise<View> {
+  const { passed } = await c.api.call<{ passed: boolean }>(
+    "POST /v1/webhooks/{webhook_id}/verify",
+    target(c),
+  );
+  return redirect(`/console/endpoints/${c.params.webhook_id}${passed ? "?done=verified" : ""}`);
+}
+
 export async function changeRecovery(c: ConsoleContext): Promise<View> {
   const { webhook_id, recovery_id } = c.params as { webhook_id: string; recovery_id: string };
   await c.api.call("PATCH /v1/webhooks/{webhook_id}/recoveries/{recovery_id}", {

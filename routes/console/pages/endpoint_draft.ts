@@ -3,13 +3,19 @@ import { ApiError, type FieldError } from "../../../lib/errors.ts";
 import { filterText } from "../../../lib/filter/compile.ts";
 import { malformed, readJson } from "../../../lib/json.ts";
 import { MAX_FILTER_CHARS } from "../../../lib/limits.ts";
-import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { type EndpointRow, signatureVersionsOf } from "../../../lib/store/rows/endpoints.ts";
 import { familiesOf } from "../../../lib/type_names.ts";
 import { pretty } from "../json_text.tsx";
 import { formatBody, type FormatTexts, formatTexts, formatTextsOf } from "./endpoint/form/request_format.tsx";
 import { retryBody, type RetryTexts, retryTexts, retryTextsOf } from "./endpoint/retries.tsx";
 import { type LegacyTexts, legacyTexts, NO_LEGACY } from "./endpoint_legacy.tsx";
 import { settingsBody, type SettingTexts, settingTexts } from "./endpoint_settings.tsx";
+import {
+  receiverBody,
+  type ReceiverTexts,
+  receiverTexts,
+  receiverTextsOf,
+} from "./endpoint/form/receiver.tsx";
 
 /** What the form holds: an endpoint's fields as text. */
 export interface Draft {
@@ -24,6 +30,8 @@ export interface Draft {
   filter: string;
   headers: string;
   v1a: boolean;
+  v2a: boolean;
+  receiver: ReceiverTexts;
   /** One that the receiver has already. Only of a new endpoint. */
   secret: string;
   legacy: LegacyTexts;
@@ -41,6 +49,8 @@ export const EMPTY_DRAFT: Draft = {
   filter: "",
   headers: "",
   v1a: false,
+  v2a: false,
+  receiver: receiverTexts(() => ""),
   secret: "",
   legacy: NO_LEGACY,
 };
@@ -56,7 +66,9 @@ export const draftOf = (row: EndpointRow): Draft => ({
   channels: (row.channels ?? []).join(", "),
   filter: row.filter ? indented(row.filter) : "",
   headers: "",
-  v1a: row.v1a_public !== undefined,
+  v1a: signatureVersionsOf(row).includes("v1a"),
+  v2a: signatureVersionsOf(row).includes("v2a"),
+  receiver: receiverTextsOf(row),
   secret: "",
   legacy: NO_LEGACY,
 });
@@ -75,6 +87,8 @@ export function draftFrom(form: URLSearchParams): Draft {
     filter: text("suggested_filter") || text("filter"),
     headers: text("headers"),
     v1a: form.get("v1a") === "1",
+    v2a: form.get("v2a") === "1",
+    receiver: receiverTexts(text),
     secret: text("secret"),
     legacy: legacyTexts(text),
   };
@@ -134,5 +148,6 @@ export const bodyOf = (draft: Draft) => ({
   ...settingsBody(draft.settings),
   ...retryBody(draft.retries),
   ...formatBody(draft.format),
-  signature_versions: draft.v1a ? ["v1", "v1a"] : ["v1"],
+  ...receiverBody(draft.receiver),
+  signature_versions: ["v1", ...draft.v1a ? ["v1a"] : [], ...draft.v2a ? ["v2a"] : []],
 });

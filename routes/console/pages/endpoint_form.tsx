@@ -59,7 +59,9 @@ export async function newEndpoint(c: ConsoleContext): Promise<View> {
       });
     return secretPage(
       "Endpoint created",
-      place.tenant === null
+      made.require_verification
+        ? "Its events wait until you have set up the receiver and verified the endpoint on its page."
+        : place.tenant === null
         ? "It receives the events of all customers from now on."
         : "The endpoint receives events from now on.",
       made,

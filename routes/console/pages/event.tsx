@@ -73,7 +73,7 @@ const STATES: Record<TraceState, { tone: Tone; word: string }> = {
 };
 
 const STATE_TEXT: Partial<Record<TraceState, string>> = {
-  held: "Its endpoint is paused, or its partner suspended. Delivery resumes afterwards.",
+  held: "Its endpoint is paused or unverified, or its partner suspended. Delivery resumes afterwards.",
   missed: "The endpoint was disabled. Recover its missed events on the endpoint's page.",
   waiting_for_code: "It waits for the next version of the endpoint's transformation.",
   dead_lettered: "Processing failed repeatedly in the service. An operator can redrive it.",

@@ -11,6 +11,7 @@ import { eventsOf, needsPerson } from "../trouble.ts";
 import { Mark, PostForm, type Tone } from "../ui.tsx";
 import { newOnce } from "./endpoint_acts.tsx";
 import { RegisterType } from "./outboxes.tsx";
+import { isUnverified } from "../../../lib/store/rows/endpoints.ts";
 
 const TONES: Record<Incident["cause"], Tone> = {
   failing: "bad",
@@ -193,7 +194,10 @@ function Act({ c, incident, place }: { c: ConsoleContext; incident: Incident; pl
     case "off":
       return [form("enable", "Enable"), open("Open", false)];
     case "paused":
-      return [form("resume", "Resume"), open("Open", false)];
+      return [
+        isUnverified(endpoints[0]!.row) ? form("verify", "Verify") : form("resume", "Resume"),
+        open("Open", false),
+      ];
     case "code":
       return [<a class="button primary" href={`${base}/transformation`}>Fix the code{which}</a>, retry];
     case "missed":

@@ -14,7 +14,7 @@ import { takes } from "../../../lib/match.ts";
 import { fieldOf, FRAMEWORKS, type ReceiverFill, secretNameOf } from "../../../clients/receiver_code.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
-import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { type EndpointRow, isUnverified } from "../../../lib/store/rows/endpoints.ts";
 import { createListenToken } from "../../../actors/accounts/listen_tokens.ts";
 import { holds, readsAnswers } from "../../../actors/accounts/reach.ts";
 import { requestFormatOf } from "../../../actors/accounts/settings/request_format.ts";
@@ -345,22 +345,32 @@ async function furtherSteps(
         </div>
       </Step>
       <Step n={3} id="try" open={row !== null} done={worked} title="Send an example">
-        {row === null ? <p class="muted">As soon as there is an endpoint.</p> : (
-          <>
-            <PostForm {...formOf(c, place)} inline into="try">
-              <input type="hidden" name="endpoint" value={row.id} />
-              <select name="type" aria-label="Event type">
-                {(types.length === 0 ? [type] : types).map((name) => (
-                  <option value={name} selected={name === type}>{name}</option>
-                ))}
-              </select>{" "}
-              <button type="submit" class={worked ? "" : "primary"} data-busy="Waiting for your server …">
-                {attempt === null ? "Send it" : "Send it again"}
-              </button>
-            </PostForm>
-            {result ?? <p class="hint">The request and your server’s response appear here.</p>}
-          </>
-        )}
+        {row === null ? <p class="muted">As soon as there is an endpoint.</p> : isUnverified(row)
+          ? (
+            <>
+              <p>
+                First make your server respond to a challenge, and{" "}
+                <a href={`/console/endpoints/${row.id}`}>verify the endpoint</a>.
+              </p>
+              <HelpLink topic="challenge" visitor={c.visitor} />
+            </>
+          )
+          : (
+            <>
+              <PostForm {...formOf(c, place)} inline into="try">
+                <input type="hidden" name="endpoint" value={row.id} />
+                <select name="type" aria-label="Event type">
+                  {(types.length === 0 ? [type] : types).map((name) => (
+                    <option value={name} selected={name === type}>{name}</option>
+                  ))}
+                </select>{" "}
+                <button type="submit" class={worked ? "" : "primary"} data-busy="Waiting for your server …">
+                  {attempt === null ? "Send it" : "Send it again"}
+                </button>
+              </PostForm>
+              {result ?? <p class="hint">The request and your server’s response appear here.</p>}
+            </>
+          )}
       </Step>
     </>
   );

@@ -14,6 +14,8 @@ const IRREGULAR = new Map([
   ["portal_link.expired", "Portal access revoked"],
   ["webhook.tested", "Test event sent"],
   ["webhook.redelivered", "Event resent"],
+  ["webhook.verified", "Endpoint verified"],
+  ["webhook.verification_failed", "Endpoint verification failed"],
   ["webhook.retried", "Pending deliveries retried"],
   ["webhook.replayed", "Events replayed"],
   ["webhook.event_skipped", "Event skipped"],

@@ -14,6 +14,7 @@ import type { Html, Visitor } from "../../table.ts";
 import { Mark } from "../../ui.tsx";
 import { mayManage } from "../endpoint_acts.tsx";
 import { baseOf } from "./frame.tsx";
+import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 
 /** So many endpoints are named. */
 const MAX_NAMED = 3;
@@ -81,7 +82,7 @@ function trouble(
   const lost = counted(missed, `It has missed ${plural(missed, "event")}.`);
   if (row.deleted_at !== null) return null;
   if (!row.enabled) return sentences("is disabled and receives nothing.", lost);
-  if (row.paused_at) return sentences("is paused.", wait);
+  if (row.paused_at) return sentences(isUnverified(row) ? "is not verified yet." : "is paused.", wait);
   if ((health?.consecutive_failures ?? 0) >= FAILING_FROM) return sentences("is failing.", wait);
   if (codeFails) return sentences("has a failing transformation.", wait);
   const until = throttledUntil(row, now);

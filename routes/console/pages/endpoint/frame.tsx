@@ -1,5 +1,5 @@
 /** What every page of an endpoint has: its name and address, what can be done with it, and the ways to its other pages. */
-import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
+import { type EndpointRow, isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import { nameOf } from "../../incident_words.ts";
 import type { Endpoint, Place } from "../../reach.ts";
 import { type Health, healthOf } from "../../status.tsx";
@@ -82,7 +82,7 @@ function Actions({ c, row }: { c: ConsoleContext; row: EndpointRow }) {
   const base = baseOf(row);
   return (
     <>
-      <Act c={c} action={`${base}/test`} busy="Sending …">Send a test</Act>
+      {isUnverified(row) ? null : <Act c={c} action={`${base}/test`} busy="Sending …">Send a test</Act>}
       {row.enabled && !row.paused_at
         ? (
           <Act c={c} action={`${base}/pause`}>

@@ -17,6 +17,7 @@ import { LabelRows } from "./form/labels.tsx";
 import { baseOf, endpointFrame } from "./frame.tsx";
 import { HeaderTags } from "./headers.tsx";
 import { RetryRows } from "./retries.tsx";
+import { ReceiverRows } from "./form/receiver.tsx";
 
 export async function settingsPage(c: ConsoleContext): Promise<PageView> {
   const found = await endpointOf({ kv: c.services.kv, key: c.visitor.key }, c.params.webhook_id!);
@@ -104,15 +105,7 @@ function Settings(
             {row.auth === undefined ? "None" : AUTH_METHODS[row.auth.type].label}
           </a>
         </dd>
-        <dt>Signatures</dt>
-        <dd>
-          {row.v1a_public === undefined ? "v1 (HMAC-SHA256)" : (
-            <>
-              v1 (HMAC-SHA256), v1a (Ed25519)<br />
-              <code class="wrap">{row.v1a_public}</code>
-            </>
-          )}
-        </dd>
+        <ReceiverRows row={row} now={now} />
         {row.legacy_signature === undefined ? null : (
           <>
             <dt>Old signature</dt>

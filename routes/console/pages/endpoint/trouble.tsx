@@ -6,7 +6,7 @@ import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.t
 import { diagnose } from "../../../../lib/diagnosis.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
 import { rateWords } from "../../../../lib/rate_words.ts";
-import type { HealthRow } from "../../../../lib/store/rows/endpoints.ts";
+import { type HealthRow, isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import type { AttemptRow } from "../../../../lib/store/rows/attempts.ts";
 import type { Exchange } from "../../../../actors/delivery/model/exchange.ts";
 import { canRetry, countAge, lastSuccess, scheduleOf, sentences, type Waiting } from "../../backlog/words.ts";
@@ -18,6 +18,7 @@ import { isCatchingUp } from "../../trouble.ts";
 import { Mark, Moment, type Tone } from "../../ui.tsx";
 import { Act, baseOf } from "./frame.tsx";
 import { chatDiagnosis } from "../chat/words.ts";
+import { HelpLink } from "../../help/links.tsx";
 
 export interface Standing extends Waiting {
   /** Whether the count was too early to know of this endpoint's backlog. */
@@ -48,6 +49,7 @@ export function Trouble({ c, s, manage }: { c: ConsoleContext; s: Standing; mana
                 : null}
             </h2>
             <p>{said.more}</p>
+            {said.act?.[0] === "verify" ? <HelpLink topic="challenge" visitor={c.visitor} /> : null}
             {said.answer && words !== "" ? <blockquote>{words.slice(0, MAX_WORDS)}</blockquote> : null}
           </div>
           <div class="actions">
@@ -103,7 +105,21 @@ function verdict(s: Standing, now: number): Verdict | null {
       what: "This endpoint was disabled automatically.",
       more,
       act,
-      ...!hasNewUrl({ row, health }) && { answer: true },
+      // A request to disable may have come with a success.
+      ...!hasNewUrl({ row, health }) && row.disabled_reason !== "requested" && { answer: true },
+    };
+  }
+  if (isUnverified(row)) {
+    const failure = row.verification?.failure;
+    return {
+      tone: failure ? "bad" : "warn",
+      what: failure ? `Verification failed ${relative(failure.at, now)}.` : "This URL is not verified yet.",
+      more: sentences(
+        failure?.explanation ??
+          "The receiver has to respond to a challenge, which shows that it holds this endpoint's key.",
+        "Events are kept, and delivered after it passes.",
+      ),
+      act: ["verify", failure ? "Verify again" : "Verify"],
     };
   }
   if (row.paused_at) {

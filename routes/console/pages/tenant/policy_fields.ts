@@ -33,6 +33,12 @@ export const POLICY_FIELDS: Record<string, PolicyField> = {
     choices: { false: "Shown once", true: "Can be revealed again" },
     levels: ["platform", "partner"],
   },
+  require_verification: {
+    label: "Endpoint verification",
+    hint: "Events wait until the receiver responds to a challenge. Needs a platform or partner key.",
+    choices: { false: "Optional", true: "Required for every new URL" },
+    levels: ["platform", "partner"],
+  },
   "endpoint_defaults.body": {
     label: "Request body of new endpoints",
     hint: "Existing endpoints keep theirs.",

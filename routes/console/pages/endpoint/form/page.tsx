@@ -28,6 +28,7 @@ import { LABEL_WORDS, LabelFields } from "./labels.tsx";
 import { refusedBy } from "./refused.ts";
 import { FORMAT_LABELS, FormatFields } from "./request_format.tsx";
 import { AudienceMark } from "../../../parts/audience.tsx";
+import { RECEIVER_LABELS, ReceiverFields } from "./receiver.tsx";
 
 const LABELS: Record<string, string> = {
   url: "Endpoint URL",
@@ -44,6 +45,7 @@ const LABELS: Record<string, string> = {
   ...LEGACY_LABELS,
   ...RETRY_LABELS,
   ...FORMAT_LABELS,
+  ...RECEIVER_LABELS,
   ...Object.fromEntries(Object.entries(SETTING_WORDS).map(([name, { label }]) => [name, label])),
 };
 
@@ -183,7 +185,7 @@ export async function formPage(
               {row === null ? <NewAuthFields form={c.form} error={error} /> : null}
               <details
                 class="group"
-                open={error("headers") !== undefined || draft.v1a || draft.headers !== "" ||
+                open={error("headers") !== undefined || draft.v1a || draft.v2a || draft.headers !== "" ||
                   draft.secret !== ""}
               >
                 <summary>Headers and signatures</summary>
@@ -226,10 +228,16 @@ export async function formPage(
                     )
                     : null}
                   <label class="check">
+                    <input id="v2a" type="checkbox" name="v2a" value="1" checked={draft.v2a} />
+                    <span>
+                      Also sign with Ed25519 (<code>v2a</code>), so that receivers can verify with a public
+                      key
+                    </span>
+                  </label>
+                  <label class="check">
                     <input id="v1a" type="checkbox" name="v1a" value="1" checked={draft.v1a} />
                     <span>
-                      Also sign with Ed25519 (<code>v1a</code>), so that receivers can verify with a public
-                      key
+                      Also sign with the older Ed25519 scheme (<code>v1a</code>)
                     </span>
                   </label>
                   {row === null ? <SecretField text={draft.secret} error={error("secret")} /> : null}
@@ -237,6 +245,7 @@ export async function formPage(
                 </div>
               </details>
               <FormatFields texts={draft.format} place={place} error={error} />
+              <ReceiverFields texts={draft.receiver} place={place} error={error} />
               <RetryFields
                 help={<HelpLink topic="retries" visitor={c.visitor} />}
                 texts={draft.retries}
