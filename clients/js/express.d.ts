@@ -1,8 +1,9 @@
-import type { BareEvent, WebhookEvent } from "./verify.js";
+import type { BareEvent, VerifyOptions, WebhookEvent } from "./verify.js";
 
 /**
  * A handler that verifies a webhook and passes its event on. It answers 204, or 400 to what is not signed. What
- * `handle` throws goes to Express, which answers 500, and the webhook comes again.
+ * `handle` throws goes to Express, which answers 500, and the webhook comes again. It responds to a challenge of
+ * endpoint verification without calling `handle`.
  *
  *     app.post("/hook", webhook(process.env.PYLOTA_SECRET, async (event) => { … })); // above express.json()
  *
@@ -12,5 +13,6 @@ import type { BareEvent, WebhookEvent } from "./verify.js";
 export function webhook<Event = WebhookEvent>(
   secret: string | undefined,
   handle: (event: Event, bare?: BareEvent) => unknown,
+  options?: VerifyOptions,
   // deno-lint-ignore no-explicit-any
 ): (request: any, response: any, next: (error?: unknown) => void) => Promise<void>;

@@ -1,15 +1,19 @@
 // @ts-self-types="./express.d.ts"
 /** Receives webhooks in Express, and wherever a handler takes Node's request and response. */
-import { VerificationError, verify } from "./verify.js";
+import { challengeResponse, VerificationError, verify } from "./verify.js";
 
 /** More than any webhook has. */
 const MAX_BODY_BYTES = 2_000_000;
 
-export const webhook = (secret, handle) => async (request, response, next) => {
+export const webhook = (secret, handle, options) => async (request, response, next) => {
   try {
-    const event = await verify(secret, request.headers, await rawBody(request));
-    const { "webhook-id": id, "webhook-event-type": type } = request.headers;
-    await (type ? handle(event, { id, type }) : handle(event));
+    const { "webhook-id": id, "webhook-event-type": type, "webhook-challenge": challenge } = request.headers;
+    if (challenge) {
+      response.setHeader("webhook-challenge-response", await challengeResponse(secret, challenge, options));
+    } else {
+      const event = await verify(secret, request.headers, await rawBody(request), options);
+      await (type ? handle(event, { id, type }) : handle(event));
+    }
     response.statusCode = 204;
     response.end();
   } catch (error) {

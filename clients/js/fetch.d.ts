@@ -1,4 +1,4 @@
-import type { BareEvent, WebhookEvent } from "./verify.js";
+import type { BareEvent, VerifyOptions, WebhookEvent } from "./verify.js";
 
 export interface Handler {
   (context: { req: { raw: Request } }): Promise<Response>;
@@ -7,7 +7,8 @@ export interface Handler {
 
 /**
  * A handler that verifies a webhook and passes its event on. It answers 204, or 400 to what is not signed. What
- * `handle` throws goes to the framework, which answers 500, and the webhook comes again.
+ * `handle` throws goes to the framework, which answers 500, and the webhook comes again. It responds to a challenge of
+ * endpoint verification without calling `handle`.
  *
  *     export const POST = webhook(process.env.PYLOTA_SECRET, async (event) => { … }); // Next.js
  *     app.post("/hook", webhook(secret, async (event) => { … })); // Hono
@@ -19,4 +20,5 @@ export interface Handler {
 export function webhook<Event = WebhookEvent>(
   secret: string | undefined,
   handle: (event: Event, bare?: BareEvent) => unknown,
+  options?: VerifyOptions,
 ): Handler;

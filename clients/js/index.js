@@ -4,7 +4,7 @@ import { routesOf } from "./routes.js";
 import { jsonOf, Service } from "./service.js";
 
 export { PylotaError } from "./service.js";
-export { VerificationError, verify } from "./verify.js";
+export { challengeResponse, VerificationError, verify } from "./verify.js";
 
 /** What the service takes in one request. */
 const MAX_BATCH = 1_000;

@@ -67,7 +67,8 @@ export class Service {
         // An attempt whose answer was lost has deleted it.
         if (method === "DELETE" && attempt > 0 && error.status === 404) return undefined;
         // A test delivery can outlast `timeoutMs`. Asking for its result uses no retry.
-        const polls = retries > 0 && error.code === "request_in_progress" && path.at(-1) === "test";
+        const polls = retries > 0 && error.code === "request_in_progress" &&
+          ["test", "verify"].includes(path.at(-1));
         const wait = Math.max(backoff(polls ? 0 : attempt), (error.retryAfter ?? 0) * 1000);
         if (!error.retryable || (attempt >= retries && !polls) || performance.now() + wait >= end) {
           throw error;

@@ -47,11 +47,29 @@ export type HeadersGiven =
   | { get(name: string): string | null }
   | Readonly<Record<string, string | readonly string[] | undefined>>;
 
+export interface VerifyOptions {
+  /** Your endpoint's id (`whk_…`), from your configuration. With it a public key checks `v2a` instead of `v1a`. */
+  endpointId?: string | undefined;
+}
+
+/**
+ * Endpoint verification: respond to a request that has the header `webhook-challenge` with 204 and this value in
+ * `webhook-challenge-response`, and do not process its body. The adapters do so by themselves.
+ *
+ * @param secret the endpoint's signing secret, or its public key together with `endpointId`
+ * @throws VerificationError
+ */
+export function challengeResponse(
+  secret: string | undefined,
+  challenge: string,
+  options?: VerifyOptions,
+): Promise<string>;
+
 /**
  * Checks who sent a webhook, and returns its event. At an endpoint with `body: "data"` that is the data alone:
  * give its type as `Event`, and read the event's type from the header `webhook-event-type`.
  *
- * @param secret the endpoint's signing secret (`whsec_…`, checks `v1`) or its public key (`whpk_…`, checks `v1a`)
+ * @param secret the endpoint's signing secret (`whsec_…`, checks `v1`) or its public key (`whpk_…`, checks `v2a` or `v1a`)
  * @param headers with the three `webhook-*` headers, or else the three `svix-*` headers
  * @param rawBody the body's exact text or bytes, not what a framework parsed
  * @throws VerificationError
@@ -60,4 +78,5 @@ export function verify<Event = WebhookEvent>(
   secret: string | undefined,
   headers: HeadersGiven,
   rawBody: string | Uint8Array | ArrayBuffer | Promise<string | Uint8Array | ArrayBuffer>,
+  options?: VerifyOptions,
 ): Promise<Event>;

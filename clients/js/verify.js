@@ -1,27 +1,24 @@
 // @ts-self-types="./verify.d.ts"
 /**
- * Verifies a webhook (Standard Webhooks 1.0): the endpoint's key signed this very body, and lately.
+ * Verifies a webhook (Standard Webhooks): the endpoint's key signed this very body, and lately.
  * It needs Web Crypto alone, so it runs in Node, Deno, Bun, browsers and workers.
  */
-import { signatureCheck } from "./internal/signatures.js";
+import { concat, signatureCheck } from "./internal/signatures.js";
 import { VerificationError } from "./internal/verification_error.js";
 
+export { challengeResponse } from "./internal/signatures.js";
 export { VerificationError } from "./internal/verification_error.js";
 
 /** How far the sender's clock and this one may differ, as Standard Webhooks says. */
 const TOLERANCE_S = 300;
 
-export async function verify(secret, headers, rawBody) {
-  const check = await signatureCheck(secret);
+export async function verify(secret, headers, rawBody, options) {
+  const check = await signatureCheck(secret, options?.endpointId);
   const body = bytesOf(await rawBody);
   const [id, time, signatures] = headersOf(headers);
   checkTime(time);
 
-  const head = new TextEncoder().encode(`${id}.${time}.`);
-  const signed = new Uint8Array(head.length + body.length);
-  signed.set(head);
-  signed.set(body, head.length);
-  await check(signatures, signed);
+  await check(signatures, concat(new TextEncoder().encode(`${id}.${time}.`), body));
   return eventOf(body);
 }
 

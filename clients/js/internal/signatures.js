@@ -1,6 +1,6 @@
 /**
- * The two signature schemes of Standard Webhooks. The key's prefix selects one, and signatures of the other are
- * ignored: `whsec_` checks `v1` (HMAC-SHA256), `whpk_` checks `v1a` (Ed25519).
+ * The signature schemes of Standard Webhooks. The key's prefix selects one, and signatures of the others are
+ * ignored: `whsec_` checks `v1` (HMAC-SHA256), `whpk_` checks Ed25519: `v2a` with an endpoint id, else `v1a`.
  */
 import { webCrypto } from "./platform.js";
 import { VerificationError } from "./verification_error.js";
@@ -21,34 +21,39 @@ const SMALL_ORDER_Y = [0n, 1n, P - 1n, ORDER_8_Y, P - ORDER_8_Y];
  * @returns `check(header, content)`, which resolves if a signature in `webhook-signature` is valid for these bytes
  * @throws VerificationError
  */
-export async function signatureCheck(secret) {
+export async function signatureCheck(secret, endpointId) {
+  const { isPublic, bytes } = parseKey(secret);
+  return isPublic ? await ed25519Check(bytes, endpointId) : hmacCheck(bytes);
+}
+
+export async function challengeResponse(secret, challenge, { endpointId } = {}) {
+  const { isPublic, bytes } = parseKey(secret);
+  if (isPublic && !endpointId) {
+    throw malformedSecret("a public key needs the option endpointId to respond to a challenge.");
+  }
+  const key = isPublic ? concat(bytes, utf8(`.${endpointId}`)) : bytes;
+  const proof = await hmac(await hmac(key, utf8("wev-v1")), utf8(challenge));
+  return `${isPublic ? "v2a" : "v1"},${btoa(String.fromCharCode(...proof))}`;
+}
+
+function parseKey(secret) {
   const text = String(secret ?? "");
   if (text === "") throw malformedSecret("there is no secret. Is its environment variable set?");
-  if (text.startsWith("whpk_")) return await ed25519Check(fromBase64(text.slice("whpk_".length)));
+  if (text.startsWith("whpk_")) return { isPublic: true, bytes: parsePublicKey(text) };
   if (text.startsWith("whsk_")) {
     throw malformedSecret("whsk_ is a private key. Pass the endpoint's public key, which begins with whpk_.");
   }
-  return await hmacCheck(text.startsWith("whsec_") ? fromBase64(text.slice("whsec_".length)) : null);
-}
-
-async function hmacCheck(bytes) {
+  const bytes = text.startsWith("whsec_") ? fromBase64(text.slice("whsec_".length)) : null;
   if (bytes === null || bytes.length === 0) {
     throw malformedSecret(
       "the secret is not whsec_ and base64. Copy the endpoint's signing secret, or its public key (whpk_), as a whole.",
     );
   }
-  const { subtle } = await webCrypto();
-  const key = await subtle.importKey("raw", bytes, { name: "HMAC", hash: "SHA-256" }, false, ["sign"]);
-  return async (header, content) => {
-    // The body is hashed once, however many signatures the header has.
-    const expected = new Uint8Array(await subtle.sign("HMAC", key, content));
-    if (!signaturesIn(header, "v1,").some((text) => timingSafeEqual(expected, fromBase64(text)))) {
-      throw mismatch("secret");
-    }
-  };
+  return { isPublic: false, bytes };
 }
 
-async function ed25519Check(bytes) {
+function parsePublicKey(text) {
+  const bytes = fromBase64(text.slice("whpk_".length));
   if (bytes?.length !== 32) {
     throw malformedSecret(
       "the public key is not whpk_ and the base64 of 32 bytes. Copy the endpoint's public_key as a whole.",
@@ -59,29 +64,53 @@ async function ed25519Check(bytes) {
       "the public key is unsafe: it has small order or is not canonical. Copy the endpoint's public_key.",
     );
   }
+  return bytes;
+}
+
+async function hmac(bytes, content) {
   const { subtle } = await webCrypto();
+  const key = await subtle.importKey("raw", bytes, { name: "HMAC", hash: "SHA-256" }, false, ["sign"]);
+  return new Uint8Array(await subtle.sign("HMAC", key, content));
+}
+
+const hmacCheck = (bytes) => async (header, content) => {
+  // The body is hashed once, however many signatures the header has.
+  const expected = await hmac(bytes, content);
+  if (!signaturesIn(header, "v1,").some((text) => timingSafeEqual(expected, fromBase64(text)))) {
+    throw mismatch("secret");
+  }
+};
+
+async function ed25519Check(bytes, endpointId) {
+  const { subtle } = await webCrypto(), version = endpointId ? "v2a" : "v1a";
   const key = await subtle.importKey("raw", bytes, "Ed25519", false, ["verify"]);
   return async (header, content) => {
-    const texts = signaturesIn(header, "v1a,");
+    const texts = signaturesIn(header, `${version},`);
     if (texts.length === 0) {
+      const fix = signaturesIn(header, "v2a,").length > 0
+        ? "To check its v2a signature, pass the option endpointId."
+        : `Set the endpoint's signature_versions to ["v1", "${version}"]. ` +
+          "With `pylota listen`, use the whsec_ secret that it prints.";
       throw new VerificationError(
         "no_usable_signature",
-        'a public key needs a v1a signature, and there is none. Set the endpoint\'s signature_versions to ["v1", "v1a"]. ' +
-          "With `pylota listen`, use the whsec_ secret that it prints.",
+        `a public key needs a ${version} signature, and there is none. ${fix}`,
       );
     }
+    const signed = endpointId
+      ? await subtle.digest("SHA-256", concat(utf8(`${endpointId}.`), content))
+      : content;
     const signatures = texts.slice(0, MAX_V1A_CHECKS).map(canonicalSignature).filter((one) => one !== null);
-    for (const signature of signatures) if (await subtle.verify("Ed25519", key, signature, content)) return;
+    for (const signature of signatures) if (await subtle.verify("Ed25519", key, signature, signed)) return;
     if (texts.length > MAX_V1A_CHECKS) {
       throw new VerificationError(
         "too_many_signatures",
-        `it has ${texts.length} v1a signatures, and none of the first ${MAX_V1A_CHECKS} matches. The service sends at most two.`,
+        `it has ${texts.length} ${version} signatures, and none of the first ${MAX_V1A_CHECKS} matches. The service sends at most two.`,
       );
     }
-    if (signatures.length > 0) throw mismatch("public key");
+    if (signatures.length > 0) throw mismatch(endpointId ? "id or public key" : "public key");
     throw new VerificationError(
       "malformed_signature",
-      "no v1a signature is the base64 of a canonical Ed25519 signature. Pass webhook-signature unchanged.",
+      `no ${version} signature is the base64 of a canonical Ed25519 signature. Pass webhook-signature unchanged.`,
     );
   };
 }
@@ -114,6 +143,15 @@ const mismatch = (key) =>
     "signature_mismatch",
     `no signature matches. Either this is the ${key} of another endpoint, or the body is not the exact text that was sent.`,
   );
+
+const utf8 = (text) => new TextEncoder().encode(text);
+
+export function concat(head, tail) {
+  const bytes = new Uint8Array(head.length + tail.length);
+  bytes.set(head);
+  bytes.set(tail, head.length);
+  return bytes;
+}
 
 function fromBase64(text) {
   try {

@@ -113,7 +113,7 @@ class Service:
                 if method == "DELETE" and attempt > 0 and error.status == 404:
                     return None  # an attempt whose answer was lost has deleted it
                 # A test delivery can outlast `timeout`. Asking for its result uses no retry.
-                polls = self._retries > 0 and error.code == "request_in_progress" and path[-1] == "test"
+                polls = self._retries > 0 and error.code == "request_in_progress" and path[-1] in ("test", "verify")
                 wait = max(_backoff(0 if polls else attempt), error.retry_after or 0)
                 if not error.retryable or (attempt >= self._retries and not polls) or time.monotonic() + wait >= end:
                     raise

@@ -1,15 +1,16 @@
-"""The two signature schemes of Standard Webhooks.
+"""The signature schemes of Standard Webhooks.
 
-The key's prefix selects one, and signatures of the other are ignored: `whsec_` checks `v1` (HMAC-SHA256), `whpk_`
-checks `v1a` (Ed25519, with the optional package `cryptography`).
+The key's prefix selects one, and signatures of the others are ignored: `whsec_` checks `v1` (HMAC-SHA256), `whpk_`
+checks Ed25519 (with the optional package `cryptography`): `v2a` with an endpoint id, else `v1a`.
 """
 
 from __future__ import annotations
 
 import binascii
+import hashlib
 import hmac
 import re
-from typing import Callable, List, Optional
+from typing import Callable, List, Optional, Tuple
 
 from ._errors import VerificationError
 
@@ -27,18 +28,39 @@ _ORDER_8_Y = 0x7A03AC9277FDC74EC6CC392CFA53202A0F67100D760B3CBA4FD84D3D706A17C7
 _SMALL_ORDER_Y = (0, 1, _P - 1, _ORDER_8_Y, _P - _ORDER_8_Y)
 
 
-def signature_check(secret: str) -> Check:
+def signature_check(secret: str, endpoint_id: Optional[str] = None) -> Check:
     """Raises VerificationError for a malformed key, and ImportError for a public key without `cryptography`."""
+    is_public, key = _parse_key(secret)
+    return _ed25519_check(key, endpoint_id) if is_public else _hmac_check(key)
+
+
+def challenge_response(secret: str, challenge: str, *, endpoint_id: Optional[str] = None) -> str:
+    """Endpoint verification: the `webhook-challenge-response` header for a request's `webhook-challenge`.
+
+    Respond with it and 204, and do not process the body. The adapters do so by themselves.
+    `secret` is the signing secret, or the public key together with `endpoint_id`. Raises VerificationError.
+    """
+    is_public, key = _parse_key(secret)
+    if is_public:
+        if not endpoint_id:
+            raise _malformed_secret("a public key needs the option endpoint_id to respond to a challenge.")
+        key += f".{endpoint_id}".encode()
+    proof = hmac.digest(hmac.digest(key, b"wev-v1", "sha256"), challenge.encode(errors="replace"), "sha256")
+    return ("v2a," if is_public else "v1,") + binascii.b2a_base64(proof, newline=False).decode()
+
+
+def _parse_key(secret: str) -> Tuple[bool, bytes]:
+    """Whether it is a public key, and its bytes."""
     if not secret:
         raise _malformed_secret("there is no secret. Is its environment variable set?")
     if secret.startswith("whpk_"):
-        return _ed25519_check(secret[len("whpk_") :].strip())
+        return True, _parse_public_key(secret[len("whpk_") :].strip())
     if secret.startswith("whsk_"):
         raise _malformed_secret("whsk_ is a private key. Pass the endpoint's public key, which begins with whpk_.")
-    return _hmac_check(secret[len("whsec_") :] if secret.startswith("whsec_") else "")
+    return False, _parse_secret(secret[len("whsec_") :] if secret.startswith("whsec_") else "")
 
 
-def _hmac_check(encoded: str) -> Check:
+def _parse_secret(encoded: str) -> bytes:
     try:
         key = binascii.a2b_base64(encoded)
     except ValueError:
@@ -48,7 +70,10 @@ def _hmac_check(encoded: str) -> Check:
             "the secret is not whsec_ and base64. "
             "Copy the endpoint's signing secret, or its public key (whpk_), as a whole."
         )
+    return key
 
+
+def _hmac_check(key: bytes) -> Check:
     def check(header: str, content: bytes) -> None:
         expected = binascii.b2a_base64(hmac.digest(key, content, "sha256"), newline=False)
         given = (text.encode(errors="replace") for text in _signatures_in(header, "v1,"))
@@ -58,7 +83,7 @@ def _hmac_check(encoded: str) -> Check:
     return check
 
 
-def _ed25519_check(encoded: str) -> Check:
+def _parse_public_key(encoded: str) -> bytes:
     if not re.fullmatch("[A-Za-z0-9+/]{43}=?", encoded):
         raise _malformed_secret(
             "the public key is not whpk_ and the base64 of 32 bytes. Copy the endpoint's public_key as a whole."
@@ -68,6 +93,10 @@ def _ed25519_check(encoded: str) -> Check:
         raise _malformed_secret(
             "the public key is unsafe: it has small order or is not canonical. Copy the endpoint's public_key."
         )
+    return raw
+
+
+def _ed25519_check(raw: bytes, endpoint_id: Optional[str]) -> Check:
     try:
         from cryptography.exceptions import InvalidSignature
         from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
@@ -78,15 +107,22 @@ def _ed25519_check(encoded: str) -> Check:
             "Run `pip install cryptography`, or use the endpoint's signing secret (whsec_)."
         ) from error
     key = Ed25519PublicKey.from_public_bytes(raw)
+    version = "v2a" if endpoint_id else "v1a"
 
     def check(header: str, content: bytes) -> None:
-        texts = _signatures_in(header, "v1a,")
+        texts = _signatures_in(header, f"{version},")
         if not texts:
-            raise VerificationError(
-                "no_usable_signature",
-                "a public key needs a v1a signature, and there is none. Set the endpoint's signature_versions to "
-                '["v1", "v1a"]. With `pylota listen`, use the whsec_ secret that it prints.',
+            fix = (
+                "To check its v2a signature, pass the option endpoint_id."
+                if _signatures_in(header, "v2a,")
+                else f'Set the endpoint\'s signature_versions to ["v1", "{version}"]. '
+                "With `pylota listen`, use the whsec_ secret that it prints."
             )
+            raise VerificationError(
+                "no_usable_signature", f"a public key needs a {version} signature, and there is none. {fix}"
+            )
+        if endpoint_id:
+            content = hashlib.sha256(f"{endpoint_id}.".encode() + content).digest()
         signatures = [one for one in map(_canonical_signature, texts[:MAX_V1A_CHECKS]) if one is not None]
         for signature in signatures:
             try:
@@ -97,14 +133,14 @@ def _ed25519_check(encoded: str) -> Check:
         if len(texts) > MAX_V1A_CHECKS:
             raise VerificationError(
                 "too_many_signatures",
-                f"it has {len(texts)} v1a signatures, and none of the first {MAX_V1A_CHECKS} matches. "
+                f"it has {len(texts)} {version} signatures, and none of the first {MAX_V1A_CHECKS} matches. "
                 "The service sends at most two.",
             )
         if signatures:
-            raise _mismatch("public key")
+            raise _mismatch("id or public key" if endpoint_id else "public key")
         raise VerificationError(
             "malformed_signature",
-            "no v1a signature is the base64 of a canonical Ed25519 signature. Pass webhook-signature unchanged.",
+            f"no {version} signature is the base64 of a canonical Ed25519 signature. Pass webhook-signature unchanged.",
         )
 
     return check

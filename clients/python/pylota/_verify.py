@@ -1,14 +1,14 @@
-"""Verifies a webhook (Standard Webhooks 1.0): the endpoint's key signed this very body, and lately."""
+"""Verifies a webhook (Standard Webhooks): the endpoint's key signed this very body, and lately."""
 
 from __future__ import annotations
 
 import json
 import re
 import time
-from typing import Any, Callable, Mapping, Tuple, Union
+from typing import Any, Callable, Dict, Mapping, Optional, Tuple, Union
 
 from ._errors import VerificationError
-from ._signatures import signature_check
+from ._signatures import challenge_response, signature_check
 
 TOLERANCE_S = 300
 """How far the sender's clock and this one may differ, as Standard Webhooks says."""
@@ -23,17 +23,19 @@ def verify(
     body: Union[bytes, str],
     *,
     parse_float: Callable[[str], Any] = float,
+    endpoint_id: Optional[str] = None,
 ) -> Any:
     """Returns the event: a dict with `id`, `type`, `data` and more.
 
     At an endpoint with `body: "data"` it is the data alone, and the header `webhook-event-type` names the type.
 
     `secret` is the endpoint's signing secret (`whsec_…`, checks `v1`) or its public key (`whpk_…`, checks `v1a`).
+    With `endpoint_id`, your endpoint's id (`whk_…`), a public key checks `v2a` instead.
     `headers` are those of the request, `body` is its raw body. With `parse_float=Decimal` amounts keep every digit.
 
     Raises VerificationError. Raises ImportError for a public key if the package `cryptography` is not installed.
     """
-    check = signature_check(secret)
+    check = signature_check(secret, endpoint_id)
     raw = _raw(body)
     message_id, timestamp, signatures = _signed_headers(headers)
     _check_time(timestamp)
@@ -43,6 +45,14 @@ def verify(
         return json.loads(raw, parse_float=parse_float)
     except ValueError:
         raise VerificationError("not_json", "the signature is valid, but the body is not JSON.") from None
+
+
+def challenge_headers(secret: str, headers: Mapping[str, str], endpoint_id: Optional[str]) -> Dict[str, str]:
+    """For the adapters: the response headers for a challenge. Empty for any other request."""
+    challenge = headers.get("webhook-challenge")
+    if not challenge:
+        return {}
+    return {"webhook-challenge-response": challenge_response(secret, challenge, endpoint_id=endpoint_id)}
 
 
 def _raw(body: Any) -> bytes:

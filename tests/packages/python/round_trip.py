@@ -16,7 +16,7 @@ from wsgiref.simple_server import WSGIRequestHandler, make_server
 
 from pylota import Pylota
 
-BOTH_SCHEMES = {"signature_versions": ["v1", "v1a"]}
+SETTINGS = {"signature_versions": ["v1", "v2a"], "require_verification": True}
 received = Queue()
 hooks = Pylota(os.environ["PYLOTA_KEY"], url=os.environ["PYLOTA_URL"])
 
@@ -31,28 +31,28 @@ def serve(application, port):
     threading.Thread(target=server.serve_forever, daemon=True).start()
 
 
-def flask(secret, port):
+def flask(secret, endpoint_id, port):
     from flask import Flask
     from pylota.flask import webhook
 
     app = Flask("receiver")
 
     @app.post("/hook")
-    @webhook(secret)
+    @webhook(secret, endpoint_id=endpoint_id)
     def take(event):
         received.put(("flask", event))
 
     serve(app, port)
 
 
-def django(secret, port):
+def django(secret, endpoint_id, port):
     import django
     from django.conf import settings
     from django.core.wsgi import get_wsgi_application
     from django.urls import path
     from pylota.django import webhook
 
-    @webhook(secret)
+    @webhook(secret, endpoint_id=endpoint_id)
     def take(event):
         received.put(("django", event))
 
@@ -66,7 +66,7 @@ def django(secret, port):
     serve(get_wsgi_application(), port)
 
 
-def fastapi(secret, port):
+def fastapi(secret, endpoint_id, port):
     import uvicorn
     from fastapi import Depends, FastAPI
     from pylota.fastapi import webhook
@@ -74,7 +74,7 @@ def fastapi(secret, port):
     app = FastAPI()
 
     @app.post("/hook")
-    async def take(event: dict = Depends(webhook(secret))):
+    async def take(event: dict = Depends(webhook(secret, endpoint_id=endpoint_id))):
         received.put(("fastapi", event))
 
     server = uvicorn.Server(uvicorn.Config(app, log_level="error"))
@@ -101,11 +101,13 @@ ports = json.loads(os.environ["PORTS"])
 frameworks = {"flask": flask, "django": django, "fastapi": fastapi}
 for name, start in frameworks.items():
     url = f"http://127.0.0.1:{ports[name]}/hook"
-    made = hooks.webhooks.create("customer_42", {"url": url, "events": ["order.paid"], **BOTH_SCHEMES})
+    made = hooks.webhooks.create("customer_42", {"url": url, "events": ["order.paid"], **SETTINGS})
     rotated = hooks.webhooks.rotate_secret(made["id"], {})
     # During a rotation a delivery has four signatures, and any of the four keys verifies it.
     keys = {"flask": made["public_key"], "django": rotated["secret"], "fastapi": rotated["public_key"]}
-    start(keys[name], ports[name])
+    start(keys[name], made["id"], ports[name])
+    challenged = hooks.webhooks.verify(made["id"])
+    assert challenged["passed"] and received.empty(), (name, challenged)
 
 sent = hooks.send("customer_42", "order.paid", {"amount": Decimal("42.50")}, owner="ord_1", event_id="pay_1")
 assert sent["event"]["sequence"] == 1, sent

@@ -8,7 +8,7 @@ from pylota import VerificationError, verify
 cases = json.loads(os.environ["CASES"])
 for case in cases:
     try:
-        event = verify(case["key"], case["headers"], case["body"])
+        event = verify(case["key"], case["headers"], case["body"], endpoint_id=case.get("endpointId"))
     except VerificationError as error:
         code, words = case["refusal"] or (None, "")
         assert error.code == code and words in str(error), (case["why"], error.code, str(error))

@@ -1,6 +1,7 @@
-/** Requests for every verifier of `v1a`: the two clients and the service's own. They are signed now. */
+/** Requests for every verifier of `v1a` and `v2a`: the two clients and the service's own. They are signed now. */
 import { Buffer } from "node:buffer";
 import { signV1, v1aKeyPair, v1aSigner } from "../../../lib/signing.ts";
+import { WebhookAsymmetricSigner } from "standardwebhooks";
 
 export const BODY = '{"id":"evt_1","data":{"name":"Grüße"}}';
 
@@ -21,6 +22,7 @@ const GROUP_ORDER = 2n ** 252n + 27742317777372353535851937790883648493n;
 export interface Case {
   why: string;
   key: string;
+  endpointId: string | undefined;
   headers: Record<string, string>;
   body: string;
   /** The clients' error code, and words of its message. Null: valid. */
@@ -47,8 +49,31 @@ export function v1aCases(): Case[] {
   const mismatch: Case["refusal"] = ["signature_mismatch", "of another endpoint"];
   const malformed: Case["refusal"] = ["malformed_signature", "canonical Ed25519 signature"];
   const badKey: Case["refusal"] = ["malformed_secret", "base64 of 32 bytes"];
-  type Row = [why: string, key: string, header: string, refusal: Case["refusal"], body?: string];
+  type Row = [
+    why: string,
+    key: string,
+    header: string,
+    refusal: Case["refusal"],
+    body?: string,
+    endpointId?: string,
+  ];
+  const v2a = new WebhookAsymmetricSigner(`whsk_${Buffer.alloc(32, 1).toString("base64")}`).sign(
+    "whk_1",
+    "evt_1",
+    new Date(now * 1_000),
+    BODY,
+  );
+  const asV2a = (signature: string): string => signature.replace("v1a", "v2a");
   const rows: Row[] = [
+    ["v2a during a rotation", key, `${v1} ${asV2a(other)} ${v2a}`, null, BODY, "whk_1"],
+    ["v1a beside v2a, without an id", key, `${v2a} ${mine}`, null],
+    ["a secret ignores the id", whsec, `${v2a} ${v1}`, null, BODY, "whk_1"],
+    ["v2a for another endpoint", key, `${mine} ${v2a}`, mismatch, BODY, "whk_2"],
+    ["v2a with a changed body", key, v2a, mismatch, `${BODY} `, "whk_1"],
+    ["v1a relabelled as v2a", key, asV2a(mine), mismatch, BODY, "whk_1"],
+    ["v2a that is not canonical", key, asV2a(unreduced), malformed, BODY, "whk_1"],
+    ["v2a without an id", key, v2a, ["no_usable_signature", "pass the option endpoint"]],
+    ["an id without v2a", key, mine, ["no_usable_signature", '["v1", "v2a"]'], BODY, "whk_1"],
     ["v1a alone", key, mine, null],
     ["v1 and v1a", key, `${v1} ${mine}`, null],
     ["the secret, with v1a beside v1", whsec, `${mine} ${v1}`, null],
@@ -90,7 +115,8 @@ export function v1aCases(): Case[] {
       ["malformed_secret", "small order or is not canonical"],
     ]),
   ];
-  return rows.map(([why, key, header, refusal, body = BODY]) => ({
+  return rows.map(([why, key, header, refusal, body = BODY, endpointId]) => ({
+    endpointId,
     why,
     key,
     headers: { "webhook-id": "evt_1", "webhook-timestamp": String(now), "webhook-signature": header },

@@ -1,4 +1,4 @@
-/** `v1a` in the JavaScript client, and in the verifier of `pmail verify` and the library. */
+/** `v1a` and `v2a` in the JavaScript client, and in the verifier of `pmail verify` and the library. */
 import assert from "node:assert/strict";
 import { webhook } from "../../../clients/js/fetch.js";
 import { VerificationError, verify } from "../../../clients/js/verify.js";
@@ -6,15 +6,15 @@ import { verifySigned } from "../../../lib/verify.ts";
 import { BODY, v1aCases } from "./cases.ts";
 
 Deno.test("v1a: the JavaScript client accepts and refuses each case, and says why", async () => {
-  for (const { why, key, headers, body, refusal } of v1aCases()) {
-    const result = await verify(key, headers, body).catch((error) => error);
+  for (const { why, key, headers, body, refusal, endpointId } of v1aCases()) {
+    const result = await verify(key, headers, body, { endpointId }).catch((error) => error);
     if (refusal === null) assert.deepEqual(result, JSON.parse(BODY), why);
     else {
       assert.ok(result instanceof VerificationError, `${why}: ${result}`);
       assert.equal(result.code, refusal[0], why);
       assert.ok(result.message.includes(refusal[1]), `${why}: ${result.message}`);
     }
-    const response = await webhook(key, () => {})(
+    const response = await webhook(key, () => {}, { endpointId })(
       new Request("http://localhost/hook", { method: "POST", headers, body }),
     );
     assert.equal(response.status, refusal === null ? 204 : 400, why);
@@ -22,8 +22,12 @@ Deno.test("v1a: the JavaScript client accepts and refuses each case, and says wh
 });
 
 Deno.test("v1a: the service's own verifier agrees with the clients", () => {
-  for (const { why, key, headers, body, refusal } of v1aCases()) {
-    const signed = { header: (name: string) => headers[name]!, body: new TextEncoder().encode(body) };
+  for (const { why, key, headers, body, refusal, endpointId } of v1aCases()) {
+    const signed = {
+      header: (name: string) => headers[name]!,
+      body: new TextEncoder().encode(body),
+      endpointId,
+    };
     const verdict = verifySigned([key], signed, Number(headers["webhook-timestamp"]));
     assert.equal(verdict.ok, refusal === null, why);
     assert.equal(
