@@ -10,12 +10,25 @@ import { verifySigned } from "../../lib/verify.ts";
 import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
 import { whyFetchFailed } from "../api.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
-import { SECRET, secretsOf } from "./verify.ts";
+import { ENDPOINT_ID, SECRET, secretsOf } from "./verify.ts";
 import { onOneLine } from "../../clients/cli/text.js";
+import {
+  CHALLENGE_HEADER,
+  CHALLENGE_RESPONSE_HEADER,
+  challengeResponse,
+  parseChallengeKey,
+} from "../../lib/challenge.ts";
 
 /** Headers that are passed on to the application: those that belong to a delivery. */
 const FORWARDED = /^(webhook-.*|svix-.*|content-type|user-agent)$/;
 const PORT = 9_000;
+
+interface Answered {
+  status: number;
+  error: string | null;
+  /** The application's `webhook-delivery` header. */
+  control?: string | null;
+}
 
 export const listenCommand: Command = {
   name: "listen",
@@ -23,6 +36,7 @@ export const listenCommand: Command = {
   summary: "receive deliveries on 127.0.0.1, verify and print them, hand them on",
   options: {
     secret: SECRET,
+    "endpoint-id": ENDPOINT_ID,
     port: { value: "PORT", about: `where to listen, 0 for any free one (default ${PORT})` },
     forward: {
       value: "URL",
@@ -88,7 +102,9 @@ async function receive(
   }
   const body = Buffer.from(await request.arrayBuffer());
   const header = (name: string) => request.headers.get(name);
-  const verdict = verifySigned(secrets, { header, body }, Math.floor(realNow() / 1_000));
+  const endpointId = line.text("endpoint-id"), challenge = header(CHALLENGE_HEADER);
+  if (challenge) return respondToChallenge(challenge, secrets[0]!, endpointId, line);
+  const verdict = verifySigned(secrets, { header, body, endpointId }, Math.floor(realNow() / 1_000));
   const shown = {
     at: new Date(realNow()).toISOString(),
     path: new URL(request.url).pathname,
@@ -98,7 +114,7 @@ async function receive(
     valid: verdict.ok,
     fault: verdict.ok ? null : verdict.fault,
   };
-  const answered = !verdict.ok
+  const answered: Answered = !verdict.ok
     ? { status: 400, error: null }
     : forward === undefined
     ? { status, error: null }
@@ -111,8 +127,26 @@ async function receive(
     { ...shown, answered: answered.status, error: answered.error, body: text },
     `${head.map(onOneLine).join(" ")}\n${text}`,
   );
-  // The application's answer text stays here. The sender needs only the status.
-  return new Response(null, { status: answered.status });
+  // The application's answer text stays here. The sender needs only the status and `webhook-delivery`.
+  const headers = answered.control ? { "webhook-delivery": answered.control } : undefined;
+  return new Response(null, { status: answered.status, headers });
+}
+
+/** A challenge is no delivery, so it is not forwarded. */
+function respondToChallenge(
+  challenge: string,
+  secret: string,
+  endpointId: string | undefined,
+  line: Line,
+): Response {
+  const key = parseChallengeKey(secret, endpointId);
+  if (key === null) {
+    line.notice("Cannot respond to a challenge: give a whsec_ secret, or a public key and --endpoint-id.");
+    return new Response(null, { status: 400 });
+  }
+  line.notice("responded to a verification challenge");
+  const headers = { [CHALLENGE_RESPONSE_HEADER]: challengeResponse(key, challenge) };
+  return new Response(null, { status: 204, headers });
 }
 
 async function handOn(url: string, from: Headers, body: Uint8Array<ArrayBuffer>) {
@@ -121,7 +155,7 @@ async function handOn(url: string, from: Headers, body: Uint8Array<ArrayBuffer>)
     const signal = AbortSignal.timeout(DEADLINE_MS);
     const response = await fetch(url, { method: "POST", headers, body, redirect: "manual", signal });
     await response.body?.cancel();
-    return { status: response.status, error: null };
+    return { status: response.status, error: null, control: response.headers.get("webhook-delivery") };
   } catch (error) {
     return { status: 502, error: `cannot forward to ${url}: ${whyFetchFailed(error)}` };
   }

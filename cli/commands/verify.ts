@@ -11,9 +11,11 @@ import { readBytes, readText } from "../files/read_file.ts";
 
 export const SECRET = {
   value: "S|@FILE",
-  about: "whsec_… or, for v1a, whpk_…; @FILE reads it from a file (needed)",
+  about: "whsec_… or a public key, whpk_…; @FILE reads it from a file (needed)",
   many: true,
 };
+
+export const ENDPOINT_ID = { value: "ID", about: "whk_…: with it a public key checks v2a instead of v1a" };
 
 /** The secrets on the command line. @throws CommandLineError without any. */
 export async function secretsOf(line: Line): Promise<string[]> {
@@ -61,6 +63,7 @@ export const verifyCommand: Command = {
   summary: "check a captured request: exit 0 when its signature holds, 1 with the reason when not",
   options: {
     secret: SECRET,
+    "endpoint-id": ENDPOINT_ID,
     headers: { value: "FILE", about: "its headers: lines or a JSON object (needed)" },
     body: { value: "FILE", about: "its body, byte for byte; - is standard input (needed)" },
     at: { value: "TIME", about: "judge its time as of then (default now)" },
@@ -76,8 +79,9 @@ export const verifyCommand: Command = {
     const body = await readBytes(line.need("body"));
     const nowS = Math.floor((line.time("at") ?? realNow()) / 1_000);
     const tolerance = line.whole("tolerance", 0, 999_999_999) ?? TOLERANCE_S;
+    const endpointId = line.text("endpoint-id");
     const judge = (bytes: Uint8Array, seconds: number) =>
-      verifySigned(secrets, { header: (name) => headers.get(name), body: bytes }, nowS, seconds);
+      verifySigned(secrets, { header: (name) => headers.get(name), body: bytes, endpointId }, nowS, seconds);
     const verdict = judge(body, tolerance);
     if (verdict.ok) {
       const { id, timestamp, scheme } = verdict;

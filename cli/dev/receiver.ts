@@ -4,6 +4,7 @@
  */
 import { Webhook } from "standardwebhooks";
 import { parseJson } from "../../lib/json.ts";
+import { CHALLENGE_HEADER, CHALLENGE_RESPONSE_HEADER } from "../../lib/challenge.ts";
 
 export const RECEIVER_PATH = "/dev/receiver";
 const KEPT = 50;
@@ -26,6 +27,11 @@ export function makeReceiver(secret: () => string | null, now: () => number, say
     const body = await request.text();
     if (body.length > MAX_BODY_BYTES) return new Response(null, { status: 413 });
     const headers = Object.fromEntries(request.headers);
+    const challenge = headers[CHALLENGE_HEADER], key = secret();
+    if (challenge && key) {
+      const response = new Webhook(key).endpointVerificationResponse(challenge);
+      return new Response(null, { status: 204, headers: { [CHALLENGE_RESPONSE_HEADER]: response } });
+    }
     let error: string | null = null;
     try {
       new Webhook(secret() ?? "").verify(body, headers);

@@ -35,6 +35,20 @@ export const deliveryCommands: Command[] = [
     },
   },
   {
+    name: "webhooks verify",
+    kind: "api",
+    summary: "send a verification challenge now; exit 1 when the receiver does not pass",
+    args: ["WEBHOOK_ID"],
+    options: IN_TENANT,
+    examples: ["pmail webhooks verify whk_01K…"],
+    async run(line) {
+      const result = await openApi(line).call("POST", `${await endpointPath(line)}/verify`),
+        { passed, failure } = result;
+      line.answer(result, passed ? "passed" : `failed: ${failure.error}\n${failure.explanation}`);
+      return passed ? 0 : 1;
+    },
+  },
+  {
     name: "webhooks retry",
     kind: "api",
     summary: "retry everything that waits in backoff now; no scheduled attempt is used",

@@ -9,10 +9,12 @@ import type { OptionGroup, ShownLine } from "./option_group.ts";
 import { rateOptions } from "./options/rate_options.ts";
 import { retryOptions } from "./options/retry_options.ts";
 import { tlsOptions } from "./options/tls_options.ts";
+import { receiverOptions } from "./options/receiver_options.ts";
 
 /** In the order of the help and of `show`. */
 const GROUPS: readonly OptionGroup[] = [
   basicOptions,
+  receiverOptions,
   formatOptions,
   rateOptions,
   retryOptions,

@@ -8,13 +8,15 @@ import { CHAT_OPTIONS, chatFields, shownUrl } from "./options/chat_options.ts";
 import { collectionPath, endpointPath, IN_TENANT, LIMIT, limitOf, TENANT } from "./common.ts";
 import { ENDPOINT_OPTIONS, endpointFields, settingLines, UNSET } from "./endpoint_options.ts";
 import { HEADER_CHANGE_OPTIONS, headerChangesOf } from "./options/header_options.ts";
-import type { ShownLine } from "./option_group.ts";
+import { type ShownLine, switchOf } from "./option_group.ts";
 import { readSecret, secretOptions } from "./secret_option.ts";
+import { isUnverified, signatureVersions } from "./options/receiver_options.ts";
 
 const SECRET = secretOptions("secret", "one that the receiver has already, whsec_… (default: a new one)");
 
 function stateOf(webhook: Json): string {
   if (!webhook.enabled) return `disabled (${webhook.disabled_reason})`;
+  if (isUnverified(webhook)) return "unverified";
   return webhook.paused_at ? "paused" : webhook.throttled_until ? "throttled" : "enabled";
 }
 
@@ -49,6 +51,8 @@ function describe(webhook: Json): string {
 const secretNote = (webhook: Json): string =>
   webhook.secret_readable ? "pmail webhooks secret shows it again" : "shown this once";
 
+const publicKeyLine = ({ public_key }: Json): string => public_key ? `\npublic key ${public_key}` : "";
+
 const headerLines = ({ headers, sensitive }: Json): string =>
   [
     ...Object.entries(headers).map(([name, value]) => `${name}: ${value}`),
@@ -59,12 +63,6 @@ function printWarnings(line: Line, webhook: Json): void {
   line.warn(webhook.warnings);
   const meant = webhook.warnings?.find((warning: Json) => warning.suggestion)?.suggestion;
   if (meant && !line.json) line.notice(`Did you mean the filter ${JSON.stringify(meant)}?`);
-}
-
-/** True for `--on`, false for `--off`, undefined for neither. */
-function switchOf(line: Line, on: string, off: string): boolean | undefined {
-  if (line.has(on) && line.has(off)) throw new CommandLineError(`give --${on} or --${off}, not both`);
-  return line.has(on) || line.has(off) ? line.has(on) : undefined;
 }
 
 export const endpointCommands: Command[] = [
@@ -80,7 +78,7 @@ export const endpointCommands: Command[] = [
     },
     examples: [
       "pmail webhooks create --tenant customer_42 --url https://hooks.example.com/in",
-      "pmail webhooks create --url https://hooks.example.com/all --events order.paid,order.shipped --v1a",
+      "pmail webhooks create --url https://hooks.example.com/all --events order.paid,order.shipped --v2a",
       "pmail webhooks create --integration slack --url https://hooks.slack.com/services/…",
     ],
     async run(line) {
@@ -89,6 +87,7 @@ export const endpointCommands: Command[] = [
         events: ["*"],
         ...await endpointFields(line),
         ...await chatFields(line),
+        signature_versions: await signatureVersions(line),
         secret: await readSecret(line, "secret"),
       });
       printWarnings(line, webhook);
@@ -98,7 +97,10 @@ export const endpointCommands: Command[] = [
           `warning: this endpoint receives the events of ${audience}. For one customer, use --tenant.`,
         );
       }
-      const key = webhook.public_key ? `\npublic key ${webhook.public_key}` : "";
+      if (isUnverified(webhook)) {
+        line.notice(`Its events wait. Set up the receiver, then run: pmail webhooks verify ${webhook.id}`);
+      }
+      const key = publicKeyLine(webhook);
       line.answer(
         webhook,
         `${webhook.id} → ${shownUrl(webhook)}\nsecret ${webhook.secret} (${secretNote(webhook)})${key}`,
@@ -153,7 +155,8 @@ export const endpointCommands: Command[] = [
       ...ENDPOINT_OPTIONS,
       ...HEADER_CHANGE_OPTIONS,
       unset: UNSET,
-      "no-v1a": { about: "sign with HMAC only" },
+      "no-v2a": { about: "stop signing with v2a" },
+      "no-v1a": { about: "stop signing with v1a" },
       enable: { about: "deliver to a disabled endpoint again" },
       disable: { about: "stop delivering; new events are missed" },
       pause: { about: "stop delivering; new events wait" },
@@ -165,9 +168,11 @@ export const endpointCommands: Command[] = [
       "pmail webhooks update whk_01K… --set-header 'X-Team: billing' --remove-header X-Old",
     ],
     async run(line) {
+      const current = async (): Promise<string[]> =>
+        (await openApi(line).call("GET", await endpointPath(line))).signature_versions;
       const body = {
         ...await endpointFields(line),
-        ...(switchOf(line, "v1a", "no-v1a") === false ? { signature_versions: ["v1"] } : {}),
+        signature_versions: await signatureVersions(line, current),
         header_changes: headerChangesOf(line),
         enabled: switchOf(line, "enable", "disable"),
         paused: switchOf(line, "pause", "resume"),
@@ -194,7 +199,10 @@ export const endpointCommands: Command[] = [
       });
       const until = webhook.previous_secret_expires_at;
       const old = until === null ? "the old one is gone" : `the old one signs beside it until ${until}`;
-      line.answer(webhook, `secret ${webhook.secret} (${secretNote(webhook)}); ${old}`);
+      line.answer(
+        webhook,
+        `secret ${webhook.secret} (${secretNote(webhook)}); ${old}${publicKeyLine(webhook)}`,
+      );
     },
   },
   {

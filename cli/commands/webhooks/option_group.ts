@@ -1,6 +1,6 @@
 /** How one feature of an endpoint appears in `pmail webhooks create`, `update` and `show`. */
 import type { Json } from "../../api.ts";
-import type { Line, Option } from "../../command.ts";
+import { CommandLineError, type Line, type Option } from "../../command.ts";
 
 /** A line of `webhooks show`. It is left out when its value is null or undefined. */
 export type ShownLine = readonly [label: string, value: string | number | null | undefined];
@@ -13,4 +13,10 @@ export interface OptionGroup {
   fields(line: Line): Record<string, unknown> | Promise<Record<string, unknown>>;
   /** @param webhook as the API returns it. An older service omits newer fields. */
   show(webhook: Json): ShownLine[];
+}
+
+/** True for `--on`, false for `--off`, undefined for neither. */
+export function switchOf(line: Line, on: string, off: string): boolean | undefined {
+  if (line.has(on) && line.has(off)) throw new CommandLineError(`give --${on} or --${off}, not both`);
+  return line.has(on) || line.has(off) ? line.has(on) : undefined;
 }

@@ -1,4 +1,4 @@
-/** An endpoint's URL, subscriptions, headers, ordering and signatures on the command line. */
+/** An endpoint's URL, subscriptions, headers and ordering on the command line. */
 import { jsonProblem } from "../../../../lib/json/diagnose.ts";
 import { withoutBom } from "../../../../lib/json/encoding.ts";
 import { CommandLineError, type Line } from "../../../command.ts";
@@ -34,7 +34,6 @@ export const basicOptions: OptionGroup = {
       about: "with ordering: whether a dead event blocks its owner",
       choices: ["continue", "stop"],
     },
-    v1a: { about: "sign with Ed25519 beside HMAC" },
   },
   unset: {
     identities: "identity_ids",
@@ -57,7 +56,6 @@ export const basicOptions: OptionGroup = {
       headers: headers.length > 0 ? Object.fromEntries(headers) : undefined,
       ordering: line.has("ordered") ? "owner" : undefined,
       on_dead: line.text("on-dead"),
-      signature_versions: line.has("v1a") ? ["v1", "v1a"] : undefined,
     };
   },
   show: (webhook) => [
@@ -70,7 +68,5 @@ export const basicOptions: OptionGroup = {
     ["filter", webhook.filter && JSON.stringify(webhook.filter)],
     ["headers", Object.keys(webhook.headers ?? {}).join(", ") || null],
     ["ordered", webhook.ordering && `by ${webhook.ordering}; on dead: ${webhook.on_dead ?? "continue"}`],
-    ["signatures", webhook.signature_versions?.join(", ")],
-    ["public key", webhook.public_key],
   ],
 };
