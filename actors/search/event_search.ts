@@ -110,7 +110,7 @@ export class EventSearch {
           return { hits, stage, scanned, reached, next: { stage, below, hasHits } };
         }
         if (stage === "similar") stage = "text";
-        else if (stage === "exact" && match === "auto" && (text!.isNumber || !hasHits && !text!.isOurId)) {
+        else if (stage === "exact" && match === "auto" && (text!.isAmbiguous || !hasHits && !text!.isOurId)) {
           stage = "similar";
         } else return { hits, stage, scanned, reached: null, next: null };
       }

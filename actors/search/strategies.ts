@@ -1,7 +1,8 @@
 /** The ways to find events: all that pass the filters, by an exact id, by a similar owner, and by text. */
 import { type EventKey, idOfKey, type TenantId, ulidOfEventId } from "../../lib/ids.ts";
 import { dataTextOf, matchText } from "../../lib/search/match_text.ts";
-import { looseName, type SearchText } from "../../lib/search/search_text.ts";
+import { fold, looseName } from "../../lib/search/fold.ts";
+import type { SearchText } from "../../lib/search/search_text.ts";
 import type { Range } from "../../lib/store/events/blocks.ts";
 import { type GivenIds, givenIdsOf } from "../../lib/store/events/event_ids.ts";
 import type { StoredRow } from "../../lib/store/events/event_row.ts";
@@ -124,6 +125,7 @@ export async function findText(
   afterHits: boolean,
 ): Promise<Strategy> {
   const { kv } = source, fieldOf = similarField(text);
+  const foldedNames = new Set(text.names.map((name) => looseName(fold(name))));
   const isExact = afterHits ? await exactTest(source, text) : null;
   let given: GivenIds = new Map(), bodyOf: BodyReader;
   return {
@@ -142,7 +144,10 @@ export async function findText(
         ["payload", body === null ? "" : dataTextOf(body)],
         ["type", row.type],
       ], pause);
-      return found === null ? undefined : { ...found, exact: false };
+      if (found !== null) return { ...found, exact: false };
+      // The index keeps an owner's accents, so only the scan finds `José_María` for `jose-maria`.
+      if (row.owner === "" || !foldedNames.has(looseName(fold(row.owner)))) return undefined;
+      return { field: "owner_id", exact: false, snippet: { before: "", match: row.owner, after: "" } };
     },
   };
 }

@@ -1,6 +1,7 @@
 /** Looks for a search's words in an event's names and in its `data`, never in the rest of the envelope. Pure. */
-import { ACCENTED } from "./accents.ts";
-import { fold, type Word } from "./search_text.ts";
+import { findGroupedNumber, type Span } from "./digit_groups.ts";
+import { fold } from "./fold.ts";
+import type { Word } from "./search_text.ts";
 
 /** The place of a match, as plain text. */
 export interface Snippet {
@@ -14,11 +15,10 @@ export interface TextMatch<Field> {
   snippet: Snippet;
 }
 
-/** Where a word is in a piece of a field. `at` counts in `folded`. */
-interface Place {
+/** Where a word is in a piece of a field. The span counts in `folded`. */
+interface Place extends Span {
   text: string;
   folded: string;
-  at: number;
 }
 
 const CONTEXT_CHARS = 40;
@@ -56,19 +56,23 @@ export async function matchText<Field>(
   fields: readonly (readonly [name: Field, text: string])[],
   pause: () => Promise<void>,
 ): Promise<TextMatch<Field> | null> {
-  const all = wanted.flatMap((word) => [word, ...word.parts ?? []]), places: Map<Word, Place>[] = [];
+  const all = [...new Set(wanted.flatMap((word) => [word, word.groupOf ?? word, ...word.parts ?? []]))];
+  const places: Map<Word, Place>[] = [];
   for (const [, text] of fields) {
     const found = new Map<Word, Place>();
     for (let from = 0; addPlaces(found, all, text, from); from += PIECE_CHARS) await pause();
     places.push(found);
   }
   const isFound = (word: Word): boolean => places.some((found) => found.has(word));
-  const words = wanted.flatMap((word) => word.parts === undefined || isFound(word) ? word : word.parts);
+  const words = wanted.flatMap((word) => {
+    if (word.groupOf !== undefined && isFound(word.groupOf)) return word.groupOf;
+    return word.parts === undefined || isFound(word) ? word : word.parts;
+  });
   if (!words.every(isFound)) return null;
   const last = words.at(-1)!;
   let best = places.findIndex((found) => words.every((word) => found.has(word)));
   if (best < 0) best = places.findIndex((found) => found.has(last));
-  return { field: fields[best]![0], snippet: snippetOf(places[best]!.get(last)!, last.text.length) };
+  return { field: fields[best]![0], snippet: snippetOf(places[best]!.get(last)!) };
 }
 
 /**
@@ -78,13 +82,14 @@ export async function matchText<Field>(
 function addPlaces(found: Map<Word, Place>, words: readonly Word[], whole: string, from: number): boolean {
   const to = from + PIECE_CHARS + OVERLAP_CHARS, isLast = to >= whole.length;
   const text = whole.slice(from, to), folded = fold(text);
-  let hasAccents: boolean | undefined;
   for (const word of words) {
     if (found.has(word)) continue;
-    let at = indexOf(folded, word, from === 0 ? 0 : 1);
-    if (at < 0 && word.accented && (hasAccents ??= ACCENTED.test(folded))) at = folded.search(word.accented);
-    if (at >= 0 && (isLast || at + word.text.length + CONTEXT_CHARS <= folded.length)) {
-      found.set(word, { text, folded, at });
+    const at = indexOf(folded, word, from === 0 ? 0 : 1);
+    const span = at >= 0
+      ? { at, length: word.text.length }
+      : word.grouped && findGroupedNumber(folded, word.grouped, from === 0 ? 0 : CONTEXT_CHARS);
+    if (span && (isLast || span.at + span.length + CONTEXT_CHARS <= folded.length)) {
+      found.set(word, { text, folded, ...span });
     }
   }
   return !isLast && found.size < words.length;
@@ -103,11 +108,13 @@ function indexOf(folded: string, { text, isWholeNumber }: Word, from: number): n
 
 const isDigit = (text: string, at: number): boolean => text.charCodeAt(at) >= 48 && text.charCodeAt(at) <= 57;
 
-function snippetOf({ text, folded, at }: Place, length: number): Snippet {
+function snippetOf({ text, folded, at, length }: Place): Snippet {
   const word = folded.slice(at, at + length);
   const isInPlace = fold(text.slice(at, at + word.length)) === word;
   const from = isInPlace ? at : unfoldedOffset(text, at);
-  const to = isInPlace ? at + word.length : from + unfoldedOffset(text.slice(from), word.length);
+  const to = isInPlace
+    ? endOfCharacter(text, at + length)
+    : from + unfoldedOffset(text.slice(from), word.length);
   // Where the place cannot be told, the folded text is shown.
   const [shown, start, end] = fold(text.slice(from, to)) === word
     ? [text, from, to]
@@ -120,14 +127,16 @@ function snippetOf({ text, folded, at }: Place, length: number): Snippet {
   };
 }
 
+/** Moves an offset that is between a letter and its marks behind them. */
+const endOfCharacter = (text: string, at: number): number =>
+  at + /^[\p{M}\uff9e\uff9f\udc00-\udfff]{0,8}/u.exec(text.slice(at, at + 8))![0].length;
+
 /** The length of the longest beginning of `text` that folds to at most `offset` characters, by bisection. */
 function unfoldedOffset(text: string, offset: number): number {
   let at = 0, left = offset;
   for (let step = 2 ** 12; step >= 1; step /= 2) {
     while (at < text.length) {
-      // Never between a letter and its marks.
-      const end = at + step +
-        /^[\p{M}\udc00-\udfff]{0,8}/u.exec(text.slice(at + step, at + step + 8))![0].length;
+      const end = endOfCharacter(text, at + step);
       const { length } = fold(text.slice(at, end));
       if (length > left) break;
       at = Math.min(end, text.length);

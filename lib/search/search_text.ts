@@ -5,7 +5,8 @@
  *   'Order 1001'   ids: "Order 1001"                               words: "order", "1001"
  */
 import { parseGivenId } from "../ids.ts";
-import { accentedPattern } from "./accents.ts";
+import { type GroupedNumber, groupRanges, parseGroupedNumber } from "./digit_groups.ts";
+import { DASHES, fold, foldWidth, INVISIBLE } from "./fold.ts";
 
 export interface SearchText {
   /** Spellings that are compared exactly. */
@@ -16,25 +17,26 @@ export interface SearchText {
   words: Word[];
   /** It has the shape of an event's or a tenant's id. */
   isOurId: boolean;
-  /** It is a number alone, like `1001` or `#1001`. */
-  isNumber: boolean;
+  /** Hits by id do not end the search: it is a number alone, like `#1001`, or was typed in full width. */
+  isAmbiguous: boolean;
 }
 
 export interface Word {
   text: string;
   /** It is a number, or ends in one, that does not match inside a longer one. */
   isWholeNumber: boolean;
-  /** Matches it with accents: `muller` is also found in `müller`. */
-  accented?: RegExp | undefined;
+  /** Matches it with other digit groups: `2025550188` is also found in `(202) 555-0188`. */
+  grouped?: GroupedNumber | undefined;
+  /** The number that it may be one group of, and which then stands for it: `202 555 0188` for `555`. */
+  groupOf?: Word;
   /** What may stand for it: `order-1001` is also found in `"order_id":1001`. */
   parts?: Word[];
 }
 
 /** Each word is a pass over every payload (L1). Further ones are ignored. */
 const MAX_WORDS = 12;
-const INVISIBLE = /[\p{Cf}\p{Variation_Selector}]/gu;
-/** Normalization takes quadratic time over a run of combining marks (L1). No script needs more than these. */
-const EXCESS_MARKS = /(\p{M}{8})\p{M}+/gu;
+/** So many words, and so many runs of words, also match with other digit groups, which costs more (L1). */
+const MAX_GROUPED = 2;
 const QUOTES = `"'\`‘’‚“”„«»‹›`;
 /** What comes along when a value is copied out of a sentence, a mail or JSON. */
 const LEADING = `${QUOTES}<([{ `, TRAILING = `${QUOTES}>)]} ,;:.`;
@@ -44,30 +46,6 @@ const BARE_ULID = /^[0-7][0-9a-hjkmnp-tv-z]{25}$/i;
 const LABELLED = /^(?:(?:webhook|svix)[-_]id["']? ?[:=](.+)|mailto:([^?]+).*)$/i;
 /** As in `Order no. 1001`. */
 const NUMBER_LABEL = /(?<=^| )(?:(?:no|nr|number)[.: ]{1,3}|(?:№|n[º°]) ?)(?=#?\d)/gi;
-const DASHES = /[\u2010-\u2015\u2043\u2212\u2e3a\u2e3b\ufe58\ufe63\uff0d]/g;
-/** Latin-1 needs only lower case, except for the soft hyphen and ß. */
-// deno-lint-ignore no-control-regex -- the range starts with ASCII
-const NOT_PLAIN = /[^\x00-\xac\xae-\xde\xe0-\xff]/;
-
-/** The form in which texts are compared: one case, one Unicode form, one kind of dash and apostrophe, nothing invisible. */
-export function fold(text: string): string {
-  if (!NOT_PLAIN.test(text)) return text.toLowerCase();
-  // NFKC would make up to 18 characters of one.
-  const lower = text.replace(INVISIBLE, "").replace(EXCESS_MARKS, "$1").toLowerCase().normalize("NFC");
-  return PLAIN_FORMS.reduce((plain, [variant, form]) => plain.replace(variant, form), lower);
-}
-
-const PLAIN_FORMS: [variant: RegExp, form: string][] = [
-  [/ß/g, "ss"],
-  [/ς/g, "σ"],
-  [/i\u0307/g, "i"],
-  [/[‘’]/g, "'"],
-  [DASHES, "-"],
-];
-
-/** What similar names have in common: `Order_1001`, `order #1001` and `order-1001` all give `order 1001`. */
-export const looseName = (name: string): string =>
-  fold(name).replace(/[^\p{L}\p{N}\p{M}]+/gu, " ").trim() || name;
 
 /**
  * Null: it holds nothing but whitespace and invisible characters.
@@ -79,7 +57,9 @@ export function parseSearchText(typed: string, inLongerNumbers = false): SearchT
   const whole = trimmed(visible, LEADING, TRAILING) || visible;
   const [, header, address] = LABELLED.exec(whole.replace(DASHES, "-")) ?? [];
   const bare = trimmed(header ?? address ?? "", LEADING, TRAILING) || whole;
-  const [, prefix, ulid] = OUR_ID.exec(bare) ?? [];
+  const dashed = bare.replace(DASHES, "-"),
+    narrow = foldWidth(dashed),
+    [, prefix, ulid] = OUR_ID.exec(narrow) ?? [];
   const spellings = [
     typed,
     typed.trim(),
@@ -87,20 +67,23 @@ export function parseSearchText(typed: string, inLongerNumbers = false): SearchT
     trimmed(visible, QUOTES, QUOTES),
     whole,
     bare,
-    bare.replace(DASHES, "-"),
+    dashed,
     bare.replace(/^# ?/, ""),
+    narrow,
   ];
   if (prefix !== undefined) spellings.push(prefix.toLowerCase() + ulid!.toUpperCase());
-  if (BARE_ULID.test(bare)) spellings.push(`evt_${bare.toUpperCase()}`);
+  if (BARE_ULID.test(narrow)) spellings.push(`evt_${narrow.toUpperCase()}`);
   const ids = new Set(spellings.flatMap((text) => [text, text.normalize("NFC"), text.normalize("NFD")]));
   const unlabelled = bare.replace(NUMBER_LABEL, "");
   const names = new Set([...ids, unlabelled, unlabelled.replace(/^(\p{L}{2,30})(\d+)$/u, "$1 $2")]);
+  const folded = fold(unlabelled);
+  names.add(folded).add(parseGroupedNumber(folded, false)?.plain ?? folded);
   return {
     ids: [...ids].filter((id) => parseGivenId(id) !== null),
     names: [...names].filter((name) => parseGivenId(name) !== null),
     words: wordsOf(unlabelled, inLongerNumbers),
     isOurId: prefix !== undefined,
-    isNumber: /^#? ?\d+$/.test(unlabelled),
+    isAmbiguous: /^#? ?\d+$/.test(unlabelled) || narrow !== dashed && prefix === undefined,
   };
 }
 
@@ -109,18 +92,38 @@ function wordsOf(text: string, inLongerNumbers: boolean): Word[] {
   const pieces = fold(text.replace(/\\(?:u[0-9a-fA-F]{4}|["\\/])/g, (escape) => JSON.parse(`"${escape}"`)))
     .split(/[ "“”„«»]/).map((piece) => trimmed(piece, `${LEADING}:,`, TRAILING))
     .filter((piece) => piece !== "" && piece !== "#");
-  if (pieces.length === 0) return [{ text: fold(text), isWholeNumber: false }];
-  return [...new Set(pieces)].slice(0, MAX_WORDS).map((piece) => {
-    const number = /^#?(\d+)$/.exec(piece)?.[1];
-    const [, name, digits] = /^(\p{L}{2,30})[-_#]*(\d{3,})$/u.exec(piece) ?? [];
-    const isWholeNumber = !inLongerNumbers && /(?:^\p{L}*|[-_#/])\d+$/u.test(piece);
-    if (name !== undefined) {
-      const parts = [{ text: name, isWholeNumber: false }, { text: digits!, isWholeNumber: true }];
-      return { text: piece, isWholeNumber, parts };
-    }
-    if (number !== undefined) return { text: number, isWholeNumber: isWholeNumber || number !== text };
-    return { text: piece, isWholeNumber, accented: accentedPattern(piece) };
-  });
+  // An accent alone folds to nothing, which every text would contain.
+  if (pieces.length === 0) return [{ text: fold(text) || text, isWholeNumber: false }];
+  const words = new Map(
+    [...new Set(pieces)].slice(0, MAX_WORDS).map((piece) => [piece, wordOf(piece, text, inLongerNumbers)]),
+  );
+  const numbers = [...words.values()].filter(({ grouped }) => grouped !== undefined);
+  for (const word of numbers.sort((a, b) => b.text.length - a.text.length).slice(MAX_GROUPED)) {
+    word.grouped = undefined;
+  }
+  for (const { at, length } of groupRanges(pieces).slice(0, MAX_GROUPED)) {
+    const groups = pieces.slice(at, at + length), spaced = groups.join(" ");
+    const number = {
+      text: spaced,
+      isWholeNumber: true,
+      grouped: parseGroupedNumber(spaced, inLongerNumbers),
+    };
+    if (number.grouped === undefined) continue;
+    for (const [piece, word] of words) if (groups.includes(piece)) word.groupOf = number;
+  }
+  return [...words.values()];
+}
+
+/** @param text the whole search */
+function wordOf(piece: string, text: string, inLongerNumbers: boolean): Word {
+  const number = /^#?(\d+)$/.exec(piece)?.[1];
+  const [, name, digits] = /^(\p{L}{2,30})[-_#]*(\d{3,})$/u.exec(piece) ?? [];
+  const isWholeNumber = !inLongerNumbers && /(?:^\p{L}*|[-_#/])\d+$/u.test(piece) ||
+    number !== undefined && number !== fold(text);
+  const grouped = parseGroupedNumber(piece, inLongerNumbers && !isWholeNumber);
+  if (name === undefined) return { text: number ?? piece, isWholeNumber, grouped };
+  const parts = [{ text: name, isWholeNumber: false }, { text: digits!, isWholeNumber: true }];
+  return { text: piece, isWholeNumber, grouped, parts };
 }
 
 function trimmed(text: string, leading: string, trailing: string): string {

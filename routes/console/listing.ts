@@ -1,5 +1,8 @@
 /** The endpoints and tenants of a place, newest first, and how words find them. */
 import type { Roster } from "../../actors/accounts/roster.ts";
+import { pause } from "../../lib/runtime/waits.ts";
+import { findGroupedNumber, parseGroupedNumber } from "../../lib/search/digit_groups.ts";
+import { fold } from "../../lib/search/fold.ts";
 import type { Services } from "../server/services.ts";
 import { endpointsOf, type Place, type Reach } from "./reach.ts";
 
@@ -21,11 +24,30 @@ export async function listedIn(s: Services, reach: Reach, place: Place): Promise
   return { ...all, tenants: all.tenants.filter(mine), endpoints: all.endpoints.filter(mine) };
 }
 
-/** Those of which some text has the words. Those that begin with them come first. */
-export function named<T>(items: readonly T[], words: string, texts: (item: T) => (string | null)[]): T[] {
-  const wanted = words.toLowerCase(), first: T[] = [], others: T[] = [];
+/** Other work runs after so many characters were searched (L1). */
+const CHARS_PER_STEP = 65_536;
+
+/** Those of which some text has the words, compared as in an event search. Those that begin with them come first. */
+export async function named<T>(
+  { timers }: Pick<Services, "timers">,
+  items: readonly T[],
+  words: string,
+  texts: (item: T) => (string | null)[],
+): Promise<T[]> {
+  const wanted = fold(words) || words, number = parseGroupedNumber(wanted, true);
+  const first: T[] = [], others: T[] = [];
+  let chars = 0;
+  const placeIn = (text: string | null): number => {
+    const folded = fold(text ?? ""), at = folded.indexOf(wanted);
+    chars += text?.length ?? 0;
+    return at >= 0 || number === undefined ? at : findGroupedNumber(folded, number)?.at ?? -1;
+  };
   for (const item of items) {
-    const found = texts(item).map((text) => text?.toLowerCase().indexOf(wanted) ?? -1);
+    if (chars >= CHARS_PER_STEP) {
+      chars = 0;
+      await pause(0, timers);
+    }
+    const found = texts(item).map(placeIn);
     if (found.includes(0)) first.push(item);
     else if (found.some((at) => at > 0)) others.push(item);
   }

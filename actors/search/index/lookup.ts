@@ -1,6 +1,6 @@
 /** Finds the events that may have an owner or a type: from the index below its watermark, and directly above it. */
 import { type EventKey, ulidFloor, ulidTime } from "../../../lib/ids.ts";
-import { looseName } from "../../../lib/search/search_text.ts";
+import { looseName } from "../../../lib/search/fold.ts";
 import { type Range, rowsIn } from "../../../lib/store/events/blocks.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { searchKeys, type SearchState } from "../../../lib/store/rows/search.ts";

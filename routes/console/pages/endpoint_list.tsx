@@ -56,7 +56,7 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
     : state === "off"
     ? all.filter(({ enabled }) => !enabled)
     : all.filter(({ id }) => state === "failing" ? worst.get(id) === "failing" : worst.has(id));
-  const fits = words === "" ? inState : named(inState, words, textsOf);
+  const fits = words === "" ? inState : await named(c.services, inState, words, textsOf);
   const from = Math.max(0, Number(c.query.get("cursor")) || 0);
   const shown = await readEndpoints(kv, fits.slice(from, from + PAGE).map(({ id }) => id));
   const lists = await Promise.all(shown.map(({ row }) => recentHours(c.services, row.id, c.now)));

@@ -128,8 +128,8 @@ async function listed(c: ConsoleContext, place: Place, words: string): Promise<R
   const tenants = withId(all.tenants, "app"), endpoints = withId(all.endpoints, "ep");
   if (tenants.length + endpoints.length > 0) return { tenants, endpoints, complete: all.complete };
   return {
-    tenants: named(all.tenants, words, textsOfTenant),
-    endpoints: named(all.endpoints, words, textsOf),
+    tenants: await named(c.services, all.tenants, words, textsOfTenant),
+    endpoints: await named(c.services, all.endpoints, words, textsOf),
     complete: all.complete,
   };
 }

@@ -5,6 +5,7 @@
  *   "the Retry-After header"    parts: retri, after, header    wholes: retryaft
  */
 import { stemmer } from "stemmer";
+import { fold } from "../../../lib/search/fold.ts";
 
 const WORD = /[\p{L}\p{N}]+(?:[_.-][\p{L}\p{N}]+)*/gu;
 const SEPARATOR = /[_.-]/g;
@@ -65,7 +66,7 @@ export function termsOf(text: string): Terms {
   const terms: Terms = { parts: [], wholes: [] };
   for (const [word] of text.toLowerCase().matchAll(WORD)) {
     if (word.length > MAX_WORD_CHARS) continue;
-    const parts = word.split(SEPARATOR);
+    const parts = fold(word).split(SEPARATOR);
     if (parts.length > 1) terms.wholes.push(stemmer(parts.join("")));
     for (const part of parts) if (!STOP_WORDS.has(part)) terms.parts.push(stemmer(part));
   }

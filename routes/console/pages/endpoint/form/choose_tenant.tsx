@@ -88,7 +88,9 @@ async function matching(
   words: string,
 ): Promise<Choice[]> {
   const id = parseId("tenant", words);
-  if (id === null) return named(tenants, words, ({ name, external, slug }) => [name, external, slug]);
+  if (id === null) {
+    return await named(services, tenants, words, ({ name, external, slug }) => [name, external, slug]);
+  }
   const { value: row } = await services.kv.get(tenantKeys.tenant(id));
   const isInPlace = row !== null && (partner === null || row.partner_id === partner.id);
   return isInPlace ? [{ id, name: row.name, external: row.external_id ?? null }] : [];
