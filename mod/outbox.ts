@@ -9,6 +9,7 @@ import { makeOutbox as makeRows } from "../actors/outbox/atomic_outbox.ts";
 import { auditWrites } from "../actors/accounts/audit.ts";
 import { FIRST_USE_ACTION } from "../actors/outbox/types/first_use.ts";
 import { catalogue } from "../actors/owner_kinds.ts";
+import { stringify } from "../clients/js/internal/json.js";
 
 /** What {@link Outbox.append} takes. */
 export interface OutboxEvent {
@@ -18,7 +19,7 @@ export interface OutboxEvent {
   owner: string;
   /** A registered type, such as `order.paid` or `orders/create`. */
   type: string;
-  /** A JSON value that the type's schema accepts. */
+  /** A JSON value that the type's schema accepts. A `Set` becomes an array, and a `Map` an object. */
   data: unknown;
   /**
    * An id of your own, made from what happened: 1 to 256 bytes without control characters. If this owner has it
@@ -142,6 +143,7 @@ export function makeOutbox(kv: Deno.Kv, options: OutboxOptions = {}): Outbox {
     now: realNow,
     ids,
     catalogue,
+    stringify,
     doorbell: options.doorbell ?? false,
     sender: { scope: { level: "platform" }, audit },
     unknownTypes: options.unknownTypes,

@@ -40,6 +40,8 @@ export interface OutboxDeps {
   catalogue: Catalogue;
   /** Also send a queue message in the commit. For a service in this process, or on a KV with queues. */
   doorbell: boolean;
+  /** Serializes an event's data. Default: `JSON.stringify`. */
+  stringify?: (data: unknown) => string | undefined;
   /** Registers unknown types, in the commit of their first event. Absent: they are refused. */
   sender?: Sender | undefined;
   /** For the tenants without that policy. Default: refuse. */
@@ -86,7 +88,7 @@ interface Carried {
 export type Outbox = ReturnType<typeof makeOutbox>;
 
 export function makeOutbox(deps: OutboxDeps) {
-  const { kv, now, ids, catalogue } = deps;
+  const { kv, now, ids, catalogue, stringify = JSON.stringify } = deps;
   const jobs = makeJobs({ now, ulid: ids.ulid, instance: WRITER, shards: SHARDS, doorbell: false });
   const { sender } = deps, format = { version: 0 };
   const eventTypes = makeEventTypes({
@@ -124,7 +126,7 @@ export function makeOutbox(deps: OutboxDeps) {
       ]);
       if (row === null) throw notFound("tenant"); // else the error would be about the type
       // The data as JSON has it: dates are text, undefined members are gone.
-      const data = readJson(JSON.stringify(event.data) ?? "", "data");
+      const data = readJson(stringify(event.data) ?? "", "data");
       const run = <T>(owner: OwnerRef, command: (tx: Tx) => Promise<T> | T) =>
         turnOnto(operation, carried, owner, row, command);
       const registers = (row.policy?.unknown_types ?? deps.unknownTypes) === "register";

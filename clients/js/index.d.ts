@@ -6,6 +6,12 @@ export * from "./service.js";
 export * from "./verify.js";
 
 /**
+ * `JSON.stringify` for the data of `pylota.emit` in PostgreSQL. It writes a `Set` as an array and a `Map` as an object,
+ * and warns of values that JSON loses.
+ */
+export function stringify(data: unknown): string;
+
+/**
  * An event to send. `Events` names the data of each type, as `pmail types generate` writes it:
  * `{ "order.paid": { amount: number } }`.
  */
@@ -15,7 +21,7 @@ export type NewEvent<Events = Record<string, unknown>> = {
     tenant?: string | null;
     /** Such as `order.paid`. */
     type: Type;
-    /** Any JSON value. */
+    /** Any JSON value. A `Set` is sent as an array, and a `Map` as an object. */
     data: Events[Type];
     /** What the event is about, such as an order. Its events are numbered, and arrive in order. */
     owner?: string;

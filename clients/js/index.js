@@ -1,8 +1,10 @@
 // @ts-self-types="./index.d.ts"
 /** Sends events to a Pylota service, and verifies the webhooks that it sends. */
+import { jsonOf } from "./internal/json.js";
 import { routesOf } from "./routes.js";
-import { jsonOf, Service } from "./service.js";
+import { Service } from "./service.js";
 
+export { stringify } from "./internal/json.js";
 export { PylotaError } from "./service.js";
 export { challengeResponse, VerificationError, verify } from "./verify.js";
 

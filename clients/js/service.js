@@ -3,6 +3,7 @@
  * Calls the API: attempts with time-outs, until one is answered. Each call may be made again without harm. All
  * attempts of a POST share an `Idempotency-Key`, so the service acts on it once.
  */
+import { jsonOf } from "./internal/json.js";
 import { brandClass, webCrypto } from "./internal/platform.js";
 
 const FIRST_WAIT_MS = 500;
@@ -189,22 +190,6 @@ function pathOf(parts) {
 function queryOf(query = {}) {
   const given = Object.entries(query).filter(([, value]) => value !== undefined && value !== null);
   return given.length === 0 ? "" : `?${new URLSearchParams(given)}`;
-}
-
-/**
- * Half an emoji, as `slice` may leave it, becomes U+FFFD. The service would refuse the event.
- * @throws TypeError for what JSON would leave out or change without a word
- */
-export function jsonOf(value) {
-  try {
-    return JSON.stringify(value, (name, inner) => {
-      if (typeof inner === "number" && !Number.isFinite(inner)) throw new TypeError(`${name} is ${inner}`);
-      if (typeof inner === "bigint") throw new TypeError(`${name} is a bigint. Send it as text`);
-      return typeof inner === "string" ? inner.replace(/\p{Surrogate}/gu, "\uFFFD") : inner;
-    });
-  } catch (error) {
-    throw new TypeError(`Cannot write this as JSON: ${error.message.split("\n")[0]}.`, { cause: error });
-  }
 }
 
 function parsed(text) {

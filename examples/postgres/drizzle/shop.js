@@ -3,9 +3,14 @@ import { drizzle } from "drizzle-orm/node-postgres";
 import pg from "pg";
 import { orders } from "./schema.js";
 
+/** JSON has no Set or Map, and would write both as {}. */
+const withCollections = (_name, value) =>
+  value instanceof Set ? [...value] : value instanceof Map ? Object.fromEntries(value) : value;
+
 /** Writes an event. It exists if and only if the transaction `tx` commits. */
 async function emit(tx, tenant, owner, type, data) {
-  await tx.execute(sql`select pylota.emit(${tenant}, ${owner}, ${type}, ${JSON.stringify(data)})`);
+  const json = JSON.stringify(data, withCollections);
+  await tx.execute(sql`select pylota.emit(${tenant}, ${owner}, ${type}, ${json})`);
 }
 
 async function pay(tx, id) {

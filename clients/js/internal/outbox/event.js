@@ -2,7 +2,7 @@
  * Validates an event by the API's rules, as far as they need no service, and serializes it as an element of
  * `POST /v1/events/batch`.
  */
-import { jsonOf } from "../../service.js";
+import { jsonOf } from "../json.js";
 
 const MAX_ID_BYTES = 256;
 /** Of data and type together: 512 KiB, less the envelope's other fields. */
