@@ -80,6 +80,7 @@ function wantedOf(app: Json, found: Findings): Wanted {
     throttleRate: app.throttleRate,
     rateLimit: app.rateLimit,
   }, "application"));
+  found.noteRate(policy?.endpoint_max_per_second, "here for each endpoint that has none");
   return { name: name!, external_id, metadata, rate: policy?.endpoint_max_per_second ?? null };
 }
 

@@ -14,6 +14,7 @@ import { importEndpoints } from "./endpoints/application_endpoints.ts";
 import type { EndpointContext } from "./endpoints/endpoint.ts";
 import { UrlCheck } from "./endpoints/url_check.ts";
 import { EventTypeImport } from "./event_types.ts";
+import { LeftBehind } from "./left_behind.ts";
 import type { Report, Subject } from "./report.ts";
 import { EndpointReader } from "./source/endpoint_details.ts";
 import { listApplications, listEndpoints, listEventTypes } from "./source/lists.ts";
@@ -35,12 +36,14 @@ export async function runImport(ctx: ImportContext): Promise<void> {
 
   await types.importAll(typeRows);
   const full = { ...ctx, types, reader: new EndpointReader(ctx.svix), urls: new UrlCheck(ctx.api) };
+  const leftBehind = new LeftBehind(ctx.svix, ctx.report);
   let done = 0, shownAt = realClock(), lastTurn = Promise.resolve();
   try {
     await forEachConcurrently(apps, async (app) => {
       const { promise, resolve } = Promise.withResolvers<void>(), turn = { start: lastTurn, end: resolve };
       lastTurn = turn.start.then(() => promise);
       await importApplication(full, tenants, app, turn).finally(turn.end);
+      await leftBehind.checkApplication(subjectOf(app.id, app.uid));
       if (++done < apps.length && realClock() - shownAt < PROGRESS_EVERY_MS) return;
       shownAt = realClock();
       ctx.notice(`Applications: ${done} of ${apps.length}.`);
@@ -52,6 +55,8 @@ export async function runImport(ctx: ImportContext): Promise<void> {
   }
   await types.archiveAgain();
 
+  await leftBehind.checkEnvironment(typeRows);
+  ctx.notice("Messages, pending retries and previous secrets in their grace period stay in Svix.");
   noteMissing(ctx.report, tenants);
   ctx.report.isComplete = true;
 }

@@ -40,6 +40,7 @@ export function translate(row: Json, details: EndpointDetails, found: Findings):
     const message = `Cannot import the endpoint: it lists more than ${MAX_ENDPOINT_TYPES} event types.`;
     throw new Refused("invalid_request", message, FIX_IN_SVIX);
   }
+  found.noteRate(input.throttleRate);
   return {
     url: input.url,
     events,

@@ -23,6 +23,12 @@ export interface SvixResponse {
   body: Json;
 }
 
+export const isAbsent = ({ status }: SvixResponse): boolean => [204, 404, 405, 501].includes(status);
+
+/** A 404 with an error object is about one row alone. */
+export const deniesRoute = ({ status, body }: SvixResponse): boolean =>
+  status === 404 ? body === undefined : status === 405 || status === 501;
+
 export interface SvixClientOptions {
   notice(text: string): void;
   timers?: Timers;
@@ -61,6 +67,7 @@ export class SvixClient {
 
   /**
    * A response that no retry would change: 2xx, 4xx or 501.
+   * @param path below `/api/v1`, or a whole path of the ingest API
    * @param exact numbers keep their digits
    * @throws Refused `svix_unavailable`, `svix_down`, `svix_redirect`
    */
@@ -115,7 +122,7 @@ export class SvixClient {
     const { timeoutMs = TIMEOUT_MS } = this.options, signal = AbortSignal.timeout(timeoutMs);
     let response: Response, text: string;
     try {
-      response = await fetch(`${this.serverUrl}/api/v1${path}`, {
+      response = await fetch(`${this.serverUrl}${path.startsWith("/ingest/") ? "" : "/api/v1"}${path}`, {
         headers: { authorization: this.#authorization, accept: "application/json" },
         redirect: "manual",
         signal,

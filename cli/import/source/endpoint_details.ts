@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { type Json, segment } from "../../api.ts";
 import { Refused } from "../../command.ts";
-import type { SvixClient, SvixResponse } from "./client.ts";
+import { deniesRoute, isAbsent, type SvixClient, type SvixResponse } from "./client.ts";
 
 export type Feature = "transformation" | "oauth" | "mtls" | "ca";
 
@@ -32,12 +32,6 @@ const PROBES: Record<Feature, Probe[]> = {
   mtls: [["mtls-config", isEnabled], ["mtls", () => true]],
   ca: [["ca", (body) => Boolean(body.cert)]],
 };
-
-const isAbsent = ({ status }: SvixResponse): boolean => [204, 404, 405, 501].includes(status);
-
-/** A 404 with an error object is about one endpoint alone. */
-const deniesRoute = ({ status, body }: SvixResponse): boolean =>
-  status === 404 ? body === undefined : status === 405 || status === 501;
 
 export class EndpointReader {
   /** Routes that this server lacks. Each is asked once, so the open server costs two requests an endpoint. */

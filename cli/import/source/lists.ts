@@ -44,7 +44,7 @@ export async function listEndpoints(svix: SvixClient, appId: string): Promise<Js
 }
 
 /** @throws Refused rather than return a part, whose missing rows would count as deleted */
-async function readList(svix: SvixClient, list: List): Promise<Json[]> {
+export async function readList(svix: SvixClient, list: List): Promise<Json[]> {
   const { path, what, key } = list, rows = new Map<string, Json>(), iterators = new Set<string>();
   const query = new URLSearchParams({ limit: String(PAGE_SIZE), order: "ascending", ...list.query });
   for (let idlePages = 0;;) {

@@ -227,7 +227,8 @@ Deno.test(
     assert.equal(scene.requests.length, 2 + 2 * count);
     assert.ok(scene.requests.every((line) => line.includes(" /v1/")), "PM_SVIX_API may be off");
     // Each of four workers may find out that six routes are missing.
-    assert.ok(svix.requests.length <= 2 + 3 * count + 4 * 6, String(svix.requests.length));
+    // Four applications at once find nine routes missing, and five are missing in the environment.
+    assert.ok(svix.requests.length <= 2 + 3 * count + 4 * 9 + 5, String(svix.requests.length));
     await assertSettled(scene);
     assert.equal(scene.requests.length, 2 + 2 * count);
   }),

@@ -37,6 +37,8 @@ export class MockSvix implements AsyncDisposable {
   apps: MockApp[] = [];
   /** Also has the routes of transformations, OAuth and mutual TLS. */
   isCloud = false;
+  /** Further routes of the cloud, by path: a list's rows, or a body. */
+  others: Record<string, object> = {};
   /** Path and query of each request. */
   readonly requests: string[] = [];
   /** A response that replaces the usual one. */
@@ -86,7 +88,10 @@ export class MockSvix implements AsyncDisposable {
   }
 
   #respond(url: URL): Response {
-    const [collection, appId, , endpointId, part] = url.pathname.split("/api/v1/")[1]?.split("/") ?? [];
+    const other = this.others[url.pathname];
+    if (other) return Array.isArray(other) ? page(url, other, "id") : Response.json(other);
+    const [collection, appId, kind, endpointId, part] = url.pathname.split("/api/v1/")[1]?.split("/") ?? [];
+    if (kind !== undefined && kind !== "endpoint") return new Response(null, { status: 404 });
     if (collection === "event-type") {
       const has = (flag: string): boolean => url.searchParams.get(flag) === "true";
       const types = this.types.filter(({ archived }) => !archived || has("include_archived"));
