@@ -19,7 +19,7 @@ export interface Run {
   /** Steps that are left. */
   steps: number;
   bound: Bound;
-  /** Whether `oneOf` lets a value match further branches, for `format` or `discriminator`, and whether it may have. */
+  /** Whether `oneOf` lets a value match further branches, for null, `format` or `discriminator`, and whether it may have. */
   overlap: "refused" | "allowed" | "used";
   depth: number;
   /** Null inside `anyOf`, `not` and the like, where only yes or no counts, and once enough errors are known. */

@@ -35,9 +35,16 @@ interface Union extends Index {
   message: string;
 }
 
-export function union(keyword: "anyOf" | "oneOf", nodes: Node[], { schema, node }: Site): Check {
+export function union(keyword: "anyOf" | "oneOf", nodes: Node[], site: Site): Check {
+  const { schema, node } = site;
   node.branches = nodes;
   const exactlyOne = keyword === "oneOf";
+  if (exactlyOne && hasDeadBranch(schema.oneOf as unknown[])) {
+    site.warn(
+      "oneOf",
+      "has a branch that takes every value, so it refuses those of its other branches: use anyOf",
+    );
+  }
   const message = `must satisfy ${exactlyOne ? "exactly " : ""}one of the schemas`;
   // Only the references are kept, not the branches' documents.
   const { discriminator } = schema;
@@ -75,7 +82,11 @@ export function union(keyword: "anyOf" | "oneOf", nodes: Node[], { schema, node 
       held++;
       if (!exactlyOne) continue;
       // Branches that differ by `format` alone, such as IPv4 and IPv6, would otherwise refuse every string.
-      const isExcused = run.overlap !== "refused" && isText(value) && hasFormat(node, run);
+      // A branch that names null is there to allow it, also beside `{}` or another nullable branch.
+      const isExcused = run.overlap !== "refused" &&
+        (value === null
+          ? node.nullable || outline.kinds !== ~0 || outline.constants !== null
+          : isText(value) && hasFormat(node, run));
       if (!isExcused && ++certain > 1) {
         return decides ? failAs(named, value, run) : fail(run, `${message}, but satisfies several`);
       }
@@ -84,6 +95,11 @@ export function union(keyword: "anyOf" | "oneOf", nodes: Node[], { schema, node 
     return held > 0 || (run.errors !== null && explain(made, named, value, run));
   };
 }
+
+/** Whether `{}` stands beside a branch for a type other than null. */
+const hasDeadBranch = (branches: readonly unknown[]): boolean =>
+  branches.some((branch) => isObject(branch) && isText(branch.type) && branch.type !== "null") &&
+  branches.some((branch) => branch === true || isObject(branch) && Object.keys(branch).length === 0);
 
 function indexed(branches: Branch[], run: Run): Index {
   spend(run, 16 + 2 * branches.length);
