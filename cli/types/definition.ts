@@ -1,11 +1,12 @@
 /** An event type as a file defines it, and the checks that it passes before anything is sent. */
 import { defineType, SHORT_DESCRIPTION_CHARS } from "../../actors/outbox/custom_types.ts";
+import type { WebhookLabels } from "../../actors/outbox/openapi/webhook_labels.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";
 import { ApiError, type FieldError } from "../../lib/errors.ts";
 import { withDoubles } from "../files/exact_numbers.ts";
 
 /** Numbers in `schema` and `example` are exact (`exact_numbers.ts`). An example that is null is none. */
-export interface Definition {
+export interface Definition extends WebhookLabels {
   description: string;
   schema: unknown;
   example: unknown;

@@ -10,7 +10,7 @@ import { type Definition, type Definitions, ofType } from "./definition.ts";
 /** More names than these are counted in a message, not listed. */
 const MAX_NAMES_LISTED = 10;
 
-/** What a type has that no file defines. A push keeps it. */
+/** What a push keeps, unless its file states it. */
 interface Details {
   deprecated?: boolean;
   group?: string | null;
@@ -52,7 +52,12 @@ export const withDocumentedSchemas = (types: Registered): Definitions =>
     return [name, lacksSchema ? { ...type, schema: schemas[version] } : type];
   }));
 
-export const isSame = (a: Definition, b: Definition): boolean => comparable(a) === comparable(b);
+export const isSame = (registered: RegisteredType, wanted: Definition): boolean =>
+  comparable(registered) === comparable(wanted) &&
+  comparableLabels(registered.details) === comparableLabels({ ...registered.details, ...wanted });
+
+const comparableLabels = ({ deprecated = false, group, feature_flags = [] }: Details): string =>
+  JSON.stringify([deprecated, group, feature_flags.toSorted()]);
 
 /** The service keeps a schema that is `true` or `false` as an object. */
 const comparable = ({ description, schema, example }: Definition): string =>
@@ -87,9 +92,9 @@ export async function putTypes(
   registered: Registered = new Map(),
 ): Promise<void> {
   const done: string[] = [];
-  for (const [name, { description, schema, example }] of types) {
+  for (const [name, definition] of types) {
     try {
-      const body = { ...registered.get(name)?.details, description, schema, example };
+      const body = { ...registered.get(name)?.details, ...definition };
       const response = await api.call("PUT", `${path}/${segment(name)}`, body);
       warn(ofType(name, response.warnings ?? []));
     } catch (error) {

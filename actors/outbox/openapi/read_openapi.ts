@@ -5,18 +5,18 @@
 import { type FieldError, invalidRequest } from "../../../lib/errors.ts";
 import { parseJson } from "../../../lib/json.ts";
 import { isMapping } from "../../../lib/json/exact_numbers.ts";
-import { isText } from "../../../lib/json_schema/run.ts";
 import { withoutBom } from "../../../lib/json/encoding.ts";
 import { parseLargeJson, type Run } from "../../../lib/json/large.ts";
 import { MAX_METERED_OPENAPI, PIECE_MS, SIDE_WORK_MS } from "../../../lib/limits.ts";
 import type { SideJob } from "../../../lib/runtime/workers/side_work.ts";
 import { MAX_CUSTOM_TYPES, MAX_DESCRIPTION_CHARS, shortened } from "../custom_types.ts";
-import { LABEL, MAX_FEATURE_FLAGS, MAX_LABEL_CHARS } from "../types/labels.ts";
 import { bundleSchema } from "./bundle_schema.ts";
 import { parseYaml } from "./parse_yaml.ts";
 import { Place } from "./place.ts";
 import { Resolver, WebhookFault } from "./resolver.ts";
+import { nameWarning, withoutLeadingSlash } from "./stated_name.ts";
 import { StepLimit, TooManySteps } from "./step_limit.ts";
+import { isLabel, labelsOfWebhook, type WebhookLabels } from "./webhook_labels.ts";
 import {
   addWebhooks,
   descriptionOf,
@@ -26,13 +26,11 @@ import {
   WEBHOOK_SECTIONS,
 } from "./webhooks.ts";
 
-export interface DocumentedWebhook {
+export interface DocumentedWebhook extends WebhookLabels {
   name: string;
   description: string;
-  deprecated: boolean;
-  /** Absent: the document does not say. */
-  group: string | undefined;
-  feature_flags: string[] | undefined;
+  /** Each continues a sentence that begins with the name. */
+  warnings: string[];
   /** Compact JSON, self-contained. Null: it has no JSON body. */
   schemaText: string | null;
 }
@@ -135,30 +133,23 @@ async function parseInPieces(text: string, path: string, run: Run): Promise<unkn
   );
 }
 
-const isLabel = (value: unknown): value is string =>
-  isText(value) && value.length <= MAX_LABEL_CHARS && LABEL.test(value);
-
 async function readWebhook(webhook: Place, resolver: Resolver): Promise<DocumentedWebhook> {
-  const { operation, media, described } = await operationOf(webhook, resolver);
-  const name = [webhook.key, operation.text("operationId")].find(isLabel);
+  const found = await operationOf(webhook, resolver), { operation, media, described } = found;
+  const name = [webhook.key, operation.text("operationId"), withoutLeadingSlash(webhook.key)].find(isLabel);
   if (name === undefined) {
     throw new WebhookFault("needs a name or an operationId of letters, digits and . _ -");
   }
-  const group = operation.at("x-svix-group-name").value ?? undefined;
-  const given = operation.at("x-svix-feature-flags").value ?? operation.at("x-svix-feature-flag").value;
-  const flags = given === undefined || given === null ? undefined : [given].flat();
-  if (group !== undefined && !isLabel(group) || flags !== undefined && !flags.every(isLabel)) {
-    throw new WebhookFault("has a group name or feature flag that is not letters, digits and . _ -");
-  }
-  if (flags !== undefined && flags.length > MAX_FEATURE_FLAGS) {
-    throw new WebhookFault(`has more than ${MAX_FEATURE_FLAGS} feature flags`);
+  const doubt = await nameWarning(name, media?.at("schema"), resolver),
+    warnings = doubt === null ? [] : [doubt];
+  if (name !== webhook.key) {
+    warnings.push(`is the name of the webhook ${JSON.stringify(shortened(webhook.key))}`);
   }
   return {
     name,
     description: shortened(descriptionOf(described), MAX_DESCRIPTION_CHARS),
-    deprecated: operation.at("deprecated").value === true,
-    group,
-    feature_flags: flags,
+    deprecated: false,
+    ...labelsOfWebhook(found, (message) => warnings.push(message)),
+    warnings,
     schemaText: media?.at("schema").exists
       ? (webhook.limit ?? JSON).stringify(await schemaOf(media, resolver))
       : null,

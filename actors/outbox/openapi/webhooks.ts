@@ -32,6 +32,8 @@ export interface WebhookOperation {
   hasBody: boolean;
   /** The places that may describe it, the nearest first. */
   described: Place[];
+  /** The places that may hold its labels, the nearest first. */
+  labelled: Place[];
 }
 
 /** @throws WebhookFault */
@@ -40,11 +42,12 @@ export async function operationOf(webhook: Place, resolver: Resolver): Promise<W
   const [operation, ...others] = METHODS.flatMap((method) => item.map((link) => link.at(method)))
     .filter(({ value }) => isMapping(value));
   if (operation === undefined) throw new WebhookFault("has no operation, such as post");
-  const request = await resolver.chain((await resolver.chain(operation)).at(-1)!.at("requestBody"));
+  const links = await resolver.chain(operation), labelled = [...links, ...item];
+  const request = await resolver.chain(links.at(-1)!.at("requestBody"));
   const content = request.at(-1)!.at("content").children;
   const [media] = JSON_MEDIA.flatMap((form) => content.filter(({ key }) => form.test(key)));
   const described = [operation, ...item, ...request];
-  return { operation, hasOthers: others.length > 0, media, hasBody: content.length > 0, described };
+  return { operation, hasOthers: others.length > 0, media, hasBody: content.length > 0, described, labelled };
 }
 
 /** The first description or summary that the places have. */

@@ -5,6 +5,8 @@
 import { isText } from "../../../lib/json_schema/run.ts";
 import type { Place } from "../../../actors/outbox/openapi/place.ts";
 import type { Resolver } from "../../../actors/outbox/openapi/resolver.ts";
+import { fieldsOf, partsOf, valuesOf } from "../../../actors/outbox/openapi/schema_parts.ts";
+import { simplified } from "../../../actors/outbox/openapi/stated_name.ts";
 
 export interface Envelope {
   /** The event's type, if the body states it. */
@@ -31,8 +33,6 @@ const METADATA = new Set([
   ...("data id eventid webhookid messageid object version apiversion livemode tenantid identityid sequence " +
     "specversion source subject datacontenttype dataschema").split(" "),
 ]);
-
-const simplified = (name: string): string => name.toLowerCase().replace(/[^a-z\d]/g, "");
 
 /**
  * The envelope that a body is, or one for each member of its `oneOf`. Empty when the body is the data itself.
@@ -91,26 +91,6 @@ export function resemblesEnvelope(parts: readonly Place[]): boolean {
   const names = fieldsOf(parts).map(({ key }) => key);
   return names.includes("data") && names.some((name) => TYPE_FIELDS.includes(name));
 }
-
-const fieldsOf = (parts: readonly Place[]): Place[] =>
-  parts.flatMap((part) => part.at("properties").children);
-
-/** A schema with all that its `$ref` and `allOf` add to it. */
-export async function partsOf(schema: Place, resolver: Resolver): Promise<Place[]> {
-  const parts = [schema];
-  for (const part of parts) {
-    const ref = part.text("$ref");
-    const more = [
-      ...ref === undefined ? [] : [await resolver.resolve(part, ref)],
-      ...part.at("allOf").children,
-    ];
-    parts.push(...more.filter((next) => !parts.some(({ value }) => value === next.value)));
-  }
-  return parts;
-}
-
-const valuesOf = (schema: Place): string[] =>
-  [schema.at("const"), ...schema.at("enum").children].map(({ value }) => value).filter(isText);
 
 /** Values that a schema shows without requiring them. `examples` is a list, or a map of OpenAPI's example objects. */
 const samplesOf = (schema: Place): string[] =>

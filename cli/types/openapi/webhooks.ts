@@ -5,9 +5,12 @@ import { typeNameProblem } from "../../../lib/type_names.ts";
 import { isMapping } from "../../../lib/json/exact_numbers.ts";
 import { type Definition, faultsOf, type Findings } from "../definition.ts";
 import { bundleSchema } from "../../../actors/outbox/openapi/bundle_schema.ts";
-import { envelopesOf, partsOf, resemblesEnvelope, TYPE_FIELDS } from "./envelope.ts";
+import { envelopesOf, resemblesEnvelope, TYPE_FIELDS } from "./envelope.ts";
 import type { Place } from "../../../actors/outbox/openapi/place.ts";
 import { Resolver, WebhookFault } from "../../../actors/outbox/openapi/resolver.ts";
+import { partsOf } from "../../../actors/outbox/openapi/schema_parts.ts";
+import { nameWarning } from "../../../actors/outbox/openapi/stated_name.ts";
+import { labelsOfWebhook } from "../../../actors/outbox/openapi/webhook_labels.ts";
 import {
   addWebhooks,
   descriptionOf,
@@ -54,18 +57,25 @@ class WebhookReader {
 
   /** @param webhooks the keys of all @throws WebhookFault */
   async read(webhook: Place, webhooks: readonly string[]): Promise<void> {
-    const { operation, hasOthers, media, hasBody, described } = await operationOf(webhook, this.resolver);
+    const found = await operationOf(webhook, this.resolver);
+    const { operation, hasOthers, media, hasBody, described } = found;
     const name = this.#nameOf(webhook, operation);
     if (hasOthers) this.#warn(name, `has several operations; only ${operation.key} is read`);
     if (media === undefined && hasBody) this.#warn(name, "has no JSON body, so it gets no schema");
     const schema = media?.at("schema");
     const parts = schema?.exists ? await partsOf(schema, this.resolver) : [];
     const description = this.#describe(name, [...described, ...parts]);
+    const labels = labelsOfWebhook(found, (message) => this.#warn(name, message), true);
+    const doubt = await nameWarning(name, schema, this.resolver);
+    const add = (type: string, schema: unknown, examples: readonly unknown[]): void => {
+      if (type === name && doubt !== null) this.#warn(name, doubt);
+      this.#add(type, { description, schema, ...labels }, examples);
+    };
     const examples = [
       ...media ? await this.#examplesOfMedia(name, media) : [],
       ...parts.flatMap(examplesOfSchema),
     ];
-    if (!schema?.exists) return this.#add(name, { description, schema: {} }, examples);
+    if (!schema?.exists) return add(name, {}, examples);
     const body = { webhook: name, webhooks, schema, examples: examples.filter(isMapping) };
     const envelopes = this.body === "data"
       ? []
@@ -78,7 +88,7 @@ class WebhookReader {
           "has a type and data in its body: all of it is used (--body envelope uses its data)",
         );
       }
-      return this.#add(name, { description, schema: await this.#bundle([schema]) }, examples);
+      return add(name, await this.#bundle([schema]), examples);
     }
     for (const { type = name, data } of envelopes) {
       if (type !== name) this.#warn(type, `is the type that the body of the webhook ${name} states`);
@@ -93,7 +103,7 @@ class WebhookReader {
         ...bodies.map((example) => example.data ?? example),
         ...own.flatMap(examplesOfSchema),
       ];
-      this.#add(type, { description, schema: await this.#bundle(data) }, candidates);
+      add(type, await this.#bundle(data), candidates);
     }
   }
 

@@ -24,6 +24,8 @@ export const importOut = z.object({
     modified: z.array(uid),
     to_modify: z.array(eventTypeOut.omit({ archived: true, createdAt: true, updatedAt: true })),
   }),
+  /** Not in Svix. Absent if there are none. */
+  warnings: z.array(z.object({ path: z.string(), message: z.string() })).optional(),
 });
 
 /** They share commits, and other requests wait behind no more than these (F1). */
@@ -49,7 +51,11 @@ export async function importOpenApi(changes: TypeChanges, input: z.output<typeof
   await checkImport(services, { whose, types, existing: new Set(existing.keys()), path }, budget);
 
   const modified = types.map(({ name }) => name);
-  if (input.dryRun) return { data: { modified, to_modify: types.map(showPlanned) } };
+  const warnings = webhooks.flatMap(({ name, warnings }) =>
+    warnings.map((message) => ({ path: name, message }))
+  );
+  const warned = warnings.length > 0 && { warnings };
+  if (input.dryRun) return { data: { modified, to_modify: types.map(showPlanned) }, ...warned };
   await inBatches(types, (type) => changes.put(type));
   if (input.replaceAll) {
     for (const name of modified) existing.delete(name);
@@ -57,7 +63,7 @@ export async function importOpenApi(changes: TypeChanges, input: z.output<typeof
     await inBatches(others, ({ name }) => changes.patch({ name, archived: true }));
   }
   // The npm SDK 1.61 cannot read a response without the list.
-  return { data: { modified, to_modify: [] } };
+  return { data: { modified, to_modify: [] }, ...warned };
 }
 
 /** A type keeps its group and feature flags unless the document has some, so an import never reveals it by accident. */

@@ -1,0 +1,49 @@
+/** Reads a webhook's `deprecated`, group and feature flags, for `types push` and for the import route. */
+import { isText } from "../../../lib/json_schema/run.ts";
+import { LABEL, MAX_FEATURE_FLAGS, MAX_LABEL_CHARS } from "../types/labels.ts";
+import { WebhookFault } from "./resolver.ts";
+import type { WebhookOperation } from "./webhooks.ts";
+
+/** A field is absent if the document does not state it. */
+export interface WebhookLabels {
+  deprecated?: boolean;
+  group?: string;
+  feature_flags?: string[];
+}
+
+export const isLabel = (value: unknown): value is string =>
+  isText(value) && value.length <= MAX_LABEL_CHARS && LABEL.test(value);
+
+/**
+ * @param skipsGroup an invalid group gets a warning. An invalid flag is always a fault: without it, every customer would
+ * see the type
+ * @throws WebhookFault
+ */
+export function labelsOfWebhook(
+  { labelled }: WebhookOperation,
+  warn: (message: string) => void,
+  skipsGroup = false,
+): WebhookLabels {
+  const stated = (key: string): unknown =>
+    labelled.map((place) => place.at(key).value).find((value) => value !== undefined && value !== null);
+  const deprecated = stated("deprecated"), group = stated("x-svix-group-name");
+  const given = stated("x-svix-feature-flags") ?? stated("x-svix-feature-flag"), flags = [given ?? []].flat();
+  const hasInvalidGroup = group !== undefined && !isLabel(group);
+  if (!flags.every(isLabel) || hasInvalidGroup && !skipsGroup) {
+    throw new WebhookFault("has a group name or feature flag that is not letters, digits and . _ -");
+  }
+  if (flags.length > MAX_FEATURE_FLAGS) {
+    throw new WebhookFault(`has more than ${MAX_FEATURE_FLAGS} feature flags`);
+  }
+  if (hasInvalidGroup) warn("has a group name that is ignored: it is not letters, digits and . _ -");
+  if (deprecated !== undefined && typeof deprecated !== "boolean") {
+    warn('has a "deprecated" that is ignored: it is neither true nor false');
+  }
+  const hiddenBy = flags.length === 0 && ["x-internal", "x-hidden"].find((key) => stated(key) === true);
+  if (hiddenBy) warn(`has ${hiddenBy}, which does not hide it from customers: use x-svix-feature-flags`);
+  return {
+    ...typeof deprecated === "boolean" && { deprecated },
+    ...isLabel(group) && { group },
+    ...given !== undefined && { feature_flags: [...new Set(flags)] },
+  };
+}
