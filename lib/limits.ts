@@ -309,6 +309,8 @@ export const MIN_RSA_BITS = 2_048;
 export const MAX_RSA_BITS = 4_096;
 /** So long before a certificate expires, its endpoint warns of it. */
 export const CERTIFICATE_WARNING_MS = 30 * DAY_MS;
+/** The extra parameters of a token request: how many values, and how long names and values are together. */
+export const MAX_TOKEN_PARAMS = 20, MAX_TOKEN_PARAMS_CHARS = 4_096;
 /** A token server's response may hold an ID token and a refresh token, too. */
 export const MAX_TOKEN_RESPONSE_BYTES = 65_536;
 /** Endpoints whose token an instance keeps. */

@@ -20,7 +20,7 @@ import { change } from "../../lib/store/change.ts";
 import { type Author, withFirstCode } from "./chat/first_code.ts";
 import { type IntegrationInput, withChatUrl, withIntegration } from "./chat/integration.ts";
 import { tokenDeletions } from "../delivery/endpoints/stored_tokens.ts";
-import { checkAuth, withAuth } from "./credentials/auth.ts";
+import { checkAuth, checkOAuth2Client, withAuth } from "./credentials/auth.ts";
 import { checkRowSize } from "./credentials/row_size.ts";
 import { checkTls, withTls } from "./credentials/tls.ts";
 import { checkOriginChange, moveUserinfo } from "./credentials/url_credentials.ts";
@@ -121,6 +121,7 @@ export async function createEndpoint(
     const headed = await withHeaders(d, signed, input.headers ?? null);
     const legacy = await withLegacy(d, headed, input.legacy_signature ?? null);
     const { row, writes: certificates } = await withTls(d, await withAuth(d, legacy, auth), tls);
+    checkOAuth2Client(d.schema, row);
     checkRowSize(row);
     const writes: Write[] = [
       setRow(endpointKeys.endpointOfScope(scope, id), true),
@@ -171,6 +172,7 @@ export async function updateEndpoint(
     const isAsChecked = old.url === found.url && old.auth_enc === found.auth_enc;
     row = await withAuth(d, row, isAsChecked ? auth : await checkAuth(d, patch, by, old));
     const secured = await withTls(d, row, tls, old);
+    checkOAuth2Client(d.schema, secured.row, old);
     checkRowSize(secured.row);
     const order = await withOrder(d, secured.row, old), writes = [...order.writes, ...secured.writes];
     row = order.row;

@@ -652,6 +652,10 @@ export type Webhook = {
     client_id: string;
     scopes: Array<string>;
     audience: string | null;
+    /** Present only if the client certificate takes the secret's place. */
+    client_secret?: null;
+    /** Values are `***`, except that of `resource`. Absent: there are none. */
+    extra_params?: Record<string, string | Array<string>>;
   } | null;
   /** The key is never shown. */
   tls: {
@@ -1244,6 +1248,10 @@ export type WebhookCreateAnswer = {
     client_id: string;
     scopes: Array<string>;
     audience: string | null;
+    /** Present only if the client certificate takes the secret's place. */
+    client_secret?: null;
+    /** Values are `***`, except that of `resource`. Absent: there are none. */
+    extra_params?: Record<string, string | Array<string>>;
   } | null;
   /** The key is never shown. */
   tls: {
@@ -1399,11 +1407,13 @@ export type WebhookCreate = {
     /** Checked like the endpoint's URL. */
     token_url: string;
     client_id: string;
-    /** Never shown. */
-    client_secret: string;
+    /** Never shown. Null: the client certificate of `tls` authenticates the client (RFC 8705). */
+    client_secret?: string | null;
     /** A list, or one text with spaces between them. */
     scopes?: Array<string> | string | null;
     audience?: string | null;
+    /** Further form fields of the token request, such as `resource`. A list repeats its name. In a change they replace all stored ones, and the value `***` keeps one. */
+    extra_params?: Record<string, string | Array<string>> | null;
   } | null;
   /** Mutual TLS and private authorities. A field that is left out stays, and null removes it, or all of them. When `url` moves to another origin, the key must be given again. */
   tls?: {
@@ -2096,11 +2106,13 @@ export type WebhookUpdate = {
     /** Checked like the endpoint's URL. */
     token_url?: string;
     client_id?: string;
-    /** Never shown. */
-    client_secret?: string;
+    /** Never shown. Null: the client certificate of `tls` authenticates the client (RFC 8705). */
+    client_secret?: string | null;
     /** A list, or one text with spaces between them. */
     scopes?: Array<string> | string | null;
     audience?: string | null;
+    /** Further form fields of the token request, such as `resource`. A list repeats its name. In a change they replace all stored ones, and the value `***` keeps one. */
+    extra_params?: Record<string, string | Array<string>> | null;
   } | null;
   /** Mutual TLS and private authorities. A field that is left out stays, and null removes it, or all of them. When `url` moves to another origin, the key must be given again. */
   tls?: {
@@ -2196,6 +2208,10 @@ export type WebhookUpdateAnswer = {
     client_id: string;
     scopes: Array<string>;
     audience: string | null;
+    /** Present only if the client certificate takes the secret's place. */
+    client_secret?: null;
+    /** Values are `***`, except that of `resource`. Absent: there are none. */
+    extra_params?: Record<string, string | Array<string>>;
   } | null;
   /** The key is never shown. */
   tls: {
@@ -2355,6 +2371,10 @@ export type WebhookRotateSecretAnswer = {
     client_id: string;
     scopes: Array<string>;
     audience: string | null;
+    /** Present only if the client certificate takes the secret's place. */
+    client_secret?: null;
+    /** Values are `***`, except that of `resource`. Absent: there are none. */
+    extra_params?: Record<string, string | Array<string>>;
   } | null;
   /** The key is never shown. */
   tls: {

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { type Api, type Json, URL_OK, withApi } from "../api/support.ts";
 import { signedIn, Visitor } from "../console/support.ts";
+import { issue } from "../mutual_tls/certificates.ts";
 
 async function setUp(api: Api) {
   const key = (await api.key()).secret, tenant = await api.tenant(key, "acme");
@@ -140,5 +141,41 @@ Deno.test(
       await api.call("POST", `/v1/webhooks/${(await stored()).id}/test`, { key });
       assert.equal(api.dialled.at(-1)!.headers.authorization, `Basic ${btoa(sent)}`);
     }
+  }),
+);
+
+Deno.test(
+  "console: extra parameters and a client without a secret survive a save of the form",
+  withApi(async (api) => {
+    const { key, base, stored } = await setUp(api), page = `${base}/authentication`;
+    const visitor = await signedIn(api, key),
+      { cert, key: client_key } = issue("client"),
+      path = `/v1/webhooks/${(await stored()).id}`;
+    await api.call("PATCH", path, { key, body: { tls: { client_certificate: cert, client_key } } });
+    const form = {
+      section: "auth",
+      type: "oauth2",
+      token_url: `${URL_OK}/token`,
+      client_id: "c",
+      no_client_secret: "1",
+    };
+    const typed = { ...form, extra_params: "resource=urn:a\r\n\r\nresource = urn:b\r\npin=s3cret==" };
+    for (const slip of [{ client_secret: "s3cret" }, { extra_params: "pin s3cret" }] as object[]) {
+      const { status, text } = await visitor.post(page, { ...typed, ...slip });
+      assert.deepEqual([status, text.includes("s3cret")], [400, false]);
+    }
+    await visitor.post(page, typed);
+    const { text } = await visitor.get(page),
+      extra_params = /name="extra_params"[^>]*>([^<]*)/.exec(text)![1]!;
+    assert.equal(extra_params, "resource=urn:a\nresource=urn:b\npin=***");
+    assert.match(text, /name="no_client_secret"[^>]* checked/);
+    await visitor.post(page, { ...form, extra_params, scopes: "new" });
+    await api.call("POST", `${path}/test`, { key });
+    assert.equal(
+      new TextDecoder().decode(api.dialled.at(-1)!.body),
+      "grant_type=client_credentials&scope=new&client_id=c&resource=urn%3Aa&resource=urn%3Ab&pin=s3cret%3D%3D",
+    );
+    const removed = await visitor.post(page, { section: "tls", remove: "1" });
+    assert.match(removed.text, /ertificate: cannot be removed/);
   }),
 );

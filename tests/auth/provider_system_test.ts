@@ -2,12 +2,16 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { Visitor } from "../console/support.ts";
+import { issue } from "../mutual_tls/certificates.ts";
+import { tlsReceiver } from "../mutual_tls/receiver.ts";
+import { OK, receiver as rawReceiver } from "../http/support.ts";
 import { json, pmail } from "../pmail/support.ts";
 import { expecting, type Json, listAll, makeApi, makeTenant, TYPE } from "../process/support/api.ts";
 import { FIRST_KEY, makePlace, startService } from "../process/support/process.ts";
 import { startReceiver } from "../process/support/receiver.ts";
 import { eventually } from "../support/within.ts";
 import { CLIENT_SECRET, startProvider } from "./provider.ts";
+import { checkStrictReceiver } from "./receiver_scenario.ts";
 
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 
@@ -104,6 +108,53 @@ Deno.test("oauth2 with oidc-provider: set by pmail, one token for many events, r
     const { stderr } of await Promise.all(slips.map((slip) => pmail(env, "webhooks", "update", id, ...slip)))
   ) {
     assert.match(stderr, /^(?![^]*s3cret)[^]*(put it in quotes|not the secret itself)/);
+  }
+});
+
+Deno.test("oauth2: a token is renewed after a 403 and outlives kill -9, and headers keep their spelling", () =>
+  checkStrictReceiver(startService));
+
+Deno.test("oauth2 with oidc-provider: a certificate, completed from ca, replaces the secret, and resource is sent", async () => {
+  const root = issue("root", { isAuthority: true }),
+    middle = issue("middle", { issuer: root, isAuthority: true });
+  const client = issue("orders", { issuer: middle });
+  const { cert, key } = issue("server", { issuer: root, extension: "300f0603551d110408300687047f000001" }); // for 127.0.0.1
+  const tls = { cert, key, ca: root.cert, requestCert: true };
+  await using provider = await startProvider(tls);
+  using receiver = await tlsReceiver(tls);
+  await using s = await start(provider.target, `127.0.0.1:${receiver.port}`);
+  await Deno.writeTextFile(`${s.folder}/client.pem`, client.cert + client.key);
+  await Deno.writeTextFile(`${s.folder}/ca.pem`, root.cert + middle.cert);
+  const { id } = await json({ ...s.env, PM_URL: s.origin, PM_API_KEY: FIRST_KEY }, [
+    ...["webhooks", "create", "--tenant", s.tenant, "--url", `https://127.0.0.1:${receiver.port}/in`],
+    ...["--client-certificate", `${s.folder}/client.pem`, "--ca", `${s.folder}/ca.pem`],
+    ...["--token-url", `https://${provider.target}/token`, "--client-id", "certificate"],
+    ...["--no-client-secret", "--token-param", "resource=urn:hooks"],
+  ]);
+  const tested = await expecting(200, s.call("POST", `/v1/webhooks/${id}/test`));
+  assert.equal(tested.status, "succeeded", JSON.stringify(tested));
+  assert.equal(await provider.audienceOf(provider.issued[0]!), "urn:hooks");
+});
+
+Deno.test("a transformation's header names keep their spelling, also when its stored output is sent", async () => {
+  let count = 0;
+  await using rx = await rawReceiver((socket) =>
+    socket.write(++count === 1 ? "HTTP/1.1 500 No\r\nContent-Length: 0\r\n\r\n" : OK)
+  );
+  await using s = await start(`127.0.0.1:${rx.port}`);
+  const endpoint = {
+    url: `http://127.0.0.1:${rx.port}/in`,
+    events: [TYPE],
+    headers: { "x-both": "own" },
+    retry_schedule: [1],
+  };
+  const { id } = await expecting(201, s.call("POST", `/v1/tenants/${s.tenant}/webhooks`, endpoint));
+  const code = 'export default (e) => ({ body: e.data, headers: { "X-API-Key": "k", "X-Both": "code" } });';
+  await expecting(200, s.call("PUT", `/v1/webhooks/${id}/transformation`, { code }));
+  await s.send(1);
+  await rx.arrived(2);
+  for (const { head } of rx.requests) {
+    assert.deepEqual(head.match(/^x-.*/gim), ["X-API-Key: k", "x-both: own"]);
   }
 });
 

@@ -1,8 +1,10 @@
 /** An endpoint's `auth`: checked before a change, and sealed into its row. */
 import { invalidRequest } from "../../../lib/errors.ts";
 import { type Auth, isUsernameSecret, MASK } from "../../../lib/http/auth/credentials.ts";
+import { maskParams } from "../../../lib/http/auth/extra_params.ts";
 import type { GuardedHttp } from "../../../lib/http/guarded_http.ts";
 import type { Sealer } from "../../../lib/runtime/seal.ts";
+import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { AuthShown } from "../../../lib/store/rows/endpoint_auth.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
@@ -65,6 +67,37 @@ export async function withAuth(
   };
 }
 
+/**
+ * Call it once the row has its `auth` and its `tls`.
+ * @param old the endpoint before this change
+ * @throws ApiError 400 for a client that cannot authenticate; 409 while a release runs that would send another request (U1)
+ */
+export function checkOAuth2Client(format: StoreFormat, { auth, tls }: EndpointRow, old?: EndpointRow): void {
+  if (auth?.type !== "oauth2") return;
+  if (auth.extra_params !== undefined) requireVersion(format, COMPACT_VERSION, "extra token parameters");
+  if (auth.client_secret !== null) return;
+  if (!tls?.client_certificate) {
+    throw invalidRequest([
+      old?.tls?.client_certificate
+        ? {
+          path: "tls.client_certificate",
+          message: "cannot be removed while the OAuth2 client has no secret",
+        }
+        : {
+          path: "auth.client_secret",
+          message: "is required, unless the endpoint has a client certificate",
+        },
+    ]);
+  }
+  if (URL.parse(auth.token_url)?.protocol !== "https:") {
+    throw invalidRequest([{
+      path: "auth.token_url",
+      message: "must use https for a client without a secret",
+    }]);
+  }
+  requireVersion(format, COMPACT_VERSION, "OAuth2 without a client secret");
+}
+
 function checkAuthorizationIsFree(row: EndpointRow, isAuthNew: boolean): void {
   const legacy = [row.legacy_signature?.header, row.legacy_signature?.timestamp_header];
   const other = row.header_names?.includes("authorization")
@@ -90,8 +123,16 @@ function withoutSecrets(auth: Auth): AuthShown {
     case "bearer":
       return { type: "bearer" };
     case "oauth2": {
-      const { type, token_url, client_id, scopes, audience } = auth;
-      return { type, token_url, client_id, scopes, audience };
+      const { type, token_url, client_id, scopes, audience, client_secret, extra_params } = auth;
+      return {
+        type,
+        token_url,
+        client_id,
+        scopes,
+        audience,
+        ...client_secret === null && { client_secret },
+        ...extra_params && { extra_params: maskParams(extra_params) },
+      };
     }
   }
 }

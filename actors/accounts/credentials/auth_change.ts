@@ -1,6 +1,6 @@
 /** Completes a change of `auth` with the stored fields that it leaves out. A stored secret never goes to another origin. */
 import { invalidRequest } from "../../../lib/errors.ts";
-import { type Auth, isUsernameSecret } from "../../../lib/http/auth/credentials.ts";
+import { type Auth, isUsernameSecret, MASK } from "../../../lib/http/auth/credentials.ts";
 import type { Sealer } from "../../../lib/runtime/seal.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { secretAad } from "../../delivery/endpoints/secrets.ts";
@@ -28,7 +28,34 @@ export async function completeAuth(
   url: string | undefined,
   old: EndpointRow | undefined,
 ): Promise<AuthGiven> {
-  const given = Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
+  const whole = await completeFields(sealer, change, url, old);
+  if (whole.type !== "oauth2" || change.type !== "oauth2" || old?.auth?.type !== "oauth2") return whole;
+  const params = Object.entries((change.extra_params === undefined ? old.auth : change).extra_params ?? {});
+  if (params.every(([, value]) => value !== MASK)) return whole;
+  if (!isSameOrigin(url ?? old.url, old.url) || !isSameOrigin(whole.token_url, old.auth.token_url)) {
+    throw refuse(
+      ["extra_params"],
+      "must be given again when the URL or the token URL moves to another scheme, host or port",
+    );
+  }
+  // A mask without a stored value stays, and `readAuth` refuses it.
+  const stored = await openAuth(sealer, old);
+  const values = new Map(Object.entries(stored?.type === "oauth2" && stored.extra_params || {}));
+  const kept = params.map(([name, value]) => [name, value === MASK ? values.get(name) ?? MASK : value]);
+  return { ...whole, extra_params: Object.fromEntries(kept) };
+}
+
+async function completeFields(
+  sealer: Pick<Sealer, "open">,
+  change: AuthChange,
+  url: string | undefined,
+  old: EndpointRow | undefined,
+): Promise<AuthGiven> {
+  const given: Record<string, unknown> = Object.fromEntries(
+    Object.entries(change).filter(([, value]) => value !== undefined),
+  );
+  const hasClientSecret = old?.auth?.type === "oauth2" && old.auth.client_secret !== null;
+  if (change.type === "oauth2" && !hasClientSecret) given.client_secret ??= null;
   const missing = REQUIRED[change.type].filter((field) => !(field in given));
   if (old?.auth?.type !== change.type) {
     if (missing.length === 0) return given as AuthGiven;

@@ -1,12 +1,21 @@
 /** What may be given as an endpoint's `auth`, and its normal form. Pure. No message repeats a value. */
 import * as z from "zod";
 import { type FieldError, invalidRequest } from "../../../lib/errors.ts";
-import { type Auth, isToken, isUsernameSecret, MASK } from "../../../lib/http/auth/credentials.ts";
+import {
+  type Auth,
+  type ExtraParams,
+  isToken,
+  isUsernameSecret,
+  MASK,
+} from "../../../lib/http/auth/credentials.ts";
+import { pairsOf } from "../../../lib/http/auth/extra_params.ts";
 import { hasMaskedQuery, secretParameter } from "../../../lib/http/auth/token_url.ts";
 import {
   MAX_CREDENTIAL_CHARS,
   MAX_SCOPES_CHARS,
   MAX_TOKEN_CHARS,
+  MAX_TOKEN_PARAMS,
+  MAX_TOKEN_PARAMS_CHARS,
   MAX_URL_BYTES,
 } from "../../../lib/limits.ts";
 
@@ -27,12 +36,21 @@ export const authGiven = z.discriminatedUnion("type", [
     type: z.literal("oauth2"),
     token_url: z.string().max(MAX_URL_BYTES).meta({ description: "Checked like the endpoint's URL." }),
     client_id: credential,
-    client_secret: credential.meta({ description: "Never shown." }),
+    client_secret: credential.nullish().meta({
+      description: "Never shown. Null: the client certificate of `tls` authenticates the client (RFC 8705).",
+    }),
     scopes: z.union([z.array(scopeText).max(100), scopeText])
       .nullish().meta({
         description: "A list, or one text with spaces between them.",
       }),
     audience: credential.nullish(),
+    extra_params: z.record(
+      z.string(),
+      z.union([z.string(), z.array(z.string()).min(1).max(MAX_TOKEN_PARAMS)]),
+    ).nullish().meta({
+      description:
+        "Further form fields of the token request, such as `resource`. A list repeats its name. In a change they replace all stored ones, and the value `***` keeps one.",
+    }),
   }),
 ]);
 export type AuthGiven = z.infer<typeof authGiven>;
@@ -43,7 +61,7 @@ const [basic, bearer, oauth2] = authGiven.options;
 export const authChange = z.discriminatedUnion("type", [
   basic.partial({ username: true, password: true }),
   bearer.partial({ token: true }),
-  oauth2.partial({ token_url: true, client_id: true, client_secret: true }),
+  oauth2.partial({ token_url: true, client_id: true }),
 ]);
 export type AuthChange = z.infer<typeof authChange>;
 
@@ -78,9 +96,10 @@ function normalise(given: AuthGiven): Auth {
         type: "oauth2",
         token_url: given.token_url.trim(),
         client_id: unquote(given.client_id),
-        client_secret: unquote(given.client_secret),
+        client_secret: typeof given.client_secret === "string" ? unquote(given.client_secret) : null,
         scopes: [...new Set([given.scopes ?? []].flat().join(" ").split(/\s+/))].filter(Boolean),
         audience: unquote(given.audience ?? "") || null,
+        ...Object.keys(given.extra_params ?? {}).length > 0 && { extra_params: given.extra_params! },
       };
   }
 }
@@ -111,9 +130,10 @@ export function faultsOf(auth: Auth): Faults {
       return {
         token_url: textFault(auth.token_url) ?? queryFault(auth.token_url),
         client_id: textFault(auth.client_id),
-        client_secret: textFault(auth.client_secret),
+        client_secret: auth.client_secret === null ? null : textFault(auth.client_secret),
         scopes: scopesFault(auth.scopes),
         audience: textFault(auth.audience ?? "", false),
+        extra_params: paramsFault(auth.extra_params),
       };
   }
 }
@@ -138,4 +158,27 @@ function scopesFault(scopes: readonly string[]): string | null {
   return /^[\x20\x21\x23-\x5b\x5d-\x7e]*$/.test(text)
     ? null
     : "must be visible ASCII without quotes or backslashes";
+}
+
+/** The form fields that a token request has already, and what to do instead. */
+const OWN_PARAMS = new Map([
+  ["grant_type", "only the client credentials grant is supported"],
+  ["client_id", "give it as the client id"],
+  ["client_secret", "give it as the client secret"],
+  ["scope", "give it as the scopes"],
+  ["audience", "give it as the audience"],
+]);
+
+function paramsFault(params: ExtraParams | undefined): string | null {
+  const pairs = pairsOf(params);
+  if (pairs.length > MAX_TOKEN_PARAMS || pairs.flat().join("").length > MAX_TOKEN_PARAMS_CHARS) {
+    return `must be at most ${MAX_TOKEN_PARAMS} values, and ${MAX_TOKEN_PARAMS_CHARS} characters in all`;
+  }
+  for (const [name, value] of pairs) {
+    if (!/^[\w.:[\]-]{1,64}$/.test(name)) return "must have names of 1 to 64 letters, digits and _ - . : [ ]";
+    const instead = OWN_PARAMS.get(name.toLowerCase()), fault = textFault(value);
+    if (instead !== undefined) return `must not have ${name}: ${instead}`;
+    if (fault !== null) return `the value of ${name} ${fault}`;
+  }
+  return null;
 }

@@ -25,17 +25,11 @@ export interface GapInput {
   siblings: readonly Json[];
 }
 
-const FEATURES: Record<Feature, Problem & { isSupplied(input: GapInput): boolean }> = {
+const FEATURES: Record<Exclude<Feature, "oauth">, Problem & { isSupplied(input: GapInput): boolean }> = {
   transformation: {
     reason: "It has a transformation, whose code does not run here.",
     fix: `Rewrite it (PUT /v1/webhooks/${WEBHOOK_ID}/transformation)`,
     isSupplied: ({ hasTransformation }) => hasTransformation,
-  },
-  oauth: {
-    reason: "It uses OAuth, and Svix does not show the client's secret.",
-    fix:
-      `Set it (pmail webhooks update ${WEBHOOK_ID} --token-url URL --client-id ID --client-secret-file FILE)`,
-    isSupplied: ({ here }) => here?.auth?.type === "oauth2",
   },
   mtls: {
     reason: "It uses mutual TLS, and Svix does not show the key.",
@@ -103,7 +97,9 @@ function headerGaps({ details, wanted, here }: GapInput): Problem[] {
 
 function featureGaps(input: GapInput): Problem[] {
   const { features, unknownFeatures } = input.details;
-  const gaps: Problem[] = features.map((name) => FEATURES[name]).filter((gap) => !gap.isSupplied(input));
+  const gaps: Problem[] = features.flatMap((name) =>
+    name === "oauth" ? oauthGaps(input) : FEATURES[name].isSupplied(input) ? [] : [FEATURES[name]]
+  );
   // Missing credentials make deliveries fail. A missing transformation could disclose data.
   if (unknownFeatures.includes("transformation") && !input.hasTransformation) {
     gaps.push({
@@ -112,6 +108,37 @@ function featureGaps(input: GapInput): Problem[] {
     });
   }
   return gaps;
+}
+
+/** Svix's extra parameters that have an option of their own here. */
+const PARAM_OPTIONS = new Map([["audience", "--audience TEXT"], ["scope", "--scopes SCOPES"]]);
+
+function oauthGaps({ details: { oauth }, here }: GapInput): Problem[] {
+  if (here?.auth?.type === "oauth2") return [];
+  const { grantType, authMethod, extraParams = [], extraHeaders = [] } = oauth ?? {};
+  const unsupported = [
+    grantType && grantType !== "clientCredentials" && `the grant ${grantType}`,
+    extraParams.includes("grant_type") && "its own grant_type",
+    authMethod && !/^clientSecret(Basic|Post)$/.test(authMethod) && `the login ${authMethod}`,
+    extraHeaders.length > 0 && `extra headers (${extraHeaders.join(", ")})`,
+  ].filter(Boolean);
+  const options = extraParams.filter((name) => !/^(grant_type|client_id|client_secret)$/.test(name))
+    .map((name) => PARAM_OPTIONS.get(name) ?? `--token-param ${shellWord(`${name}=VALUE`)}`);
+  const command = [
+    `pmail webhooks update ${WEBHOOK_ID} --token-url URL --client-id ID --client-secret-file FILE`,
+    ...options,
+  ].join(" ");
+  if (unsupported.length === 0) {
+    return [{
+      reason: "It uses OAuth, and Svix does not show the client's secret.",
+      fix: `Set it (${command})`,
+    }];
+  }
+  return [{
+    reason: `It uses OAuth with ${unsupported.join(" and ")}, which this service does not support.`,
+    fix:
+      `Get a client for the client credentials grant that needs only a secret or a client certificate, and set it (${command})`,
+  }];
 }
 
 function audienceGaps({ row, wanted, here, siblings }: GapInput): Problem[] {

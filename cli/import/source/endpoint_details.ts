@@ -15,11 +15,21 @@ export interface EndpointDetails {
   features: Feature[];
   /** Those that Svix does not tell this token about. */
   unknownFeatures: Feature[];
+  /** Its OAuth settings, as far as Svix shows them. */
+  oauth?: z.output<typeof oauthOut> | undefined;
 }
 
 const headersOut = z.object({
   headers: z.record(z.string(), z.string()),
   sensitive: z.array(z.string()).nullish().transform((names) => names ?? []),
+});
+
+const names = z.record(z.string(), z.unknown()).nullish().transform((map) => Object.keys(map ?? {}));
+const oauthOut = z.object({
+  grantType: z.string().nullish(),
+  authMethod: z.string().nullish(),
+  extraParams: names,
+  extraHeaders: names,
 });
 
 type Probe = [route: string, isOn: (body: Json) => boolean];
@@ -45,9 +55,11 @@ export class EndpointReader {
   async read(appId: string, endpointId: string): Promise<EndpointDetails | null> {
     const path = `/app/${segment(appId)}/endpoint/${segment(endpointId)}`;
     const features: Feature[] = [], unknownFeatures: Feature[] = [];
+    let oauth: EndpointDetails["oauth"];
     for (const feature of Object.keys(PROBES) as Feature[]) {
-      const isUsed = await this.#uses(path, feature);
-      if (isUsed !== false) (isUsed ? features : unknownFeatures).push(feature);
+      const settings = await this.#settingsOf(path, feature);
+      if (settings !== false) (settings ? features : unknownFeatures).push(feature);
+      if (settings && feature === "oauth") oauth = oauthOut.safeParse(settings.config ?? settings).data;
     }
     const headers = await this.#headers(path);
     // Last, because it shows that no earlier 404 meant a deleted endpoint.
@@ -56,7 +68,7 @@ export class EndpointReader {
     if (status !== 403 && (status !== 200 || typeof body?.key !== "string")) {
       throw this.svix.unexpected(response, "the secret");
     }
-    return { secret: status === 200 ? body.key : null, headers, features, unknownFeatures };
+    return { secret: status === 200 ? body.key : null, headers, features, unknownFeatures, oauth };
   }
 
   /** @throws Refused when a route that has worked seems to be missing, as behind a proxy during a deployment */
@@ -80,12 +92,12 @@ export class EndpointReader {
     return data;
   }
 
-  /** Null: unknown. */
-  async #uses(path: string, feature: Feature): Promise<boolean | null> {
+  /** False: the endpoint does not use the feature. Null: unknown. */
+  async #settingsOf(path: string, feature: Feature): Promise<Json | false | null> {
     for (const [route, isOn] of PROBES[feature]) {
       if (this.#missingRoutes.has(route) && !this.#workingRoutes.has(route)) continue;
       const response = await this.#get(path, route), { status, body } = response;
-      if (status === 200 && body) return isOn(body);
+      if (status === 200 && body) return isOn(body) && body;
       if (!isAbsent(response)) return null;
       if (deniesRoute(response)) this.#missingRoutes.add(route);
     }

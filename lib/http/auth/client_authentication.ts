@@ -3,15 +3,18 @@
  * they are tried in turn. Pure.
  */
 import { basicCredentials, type OAuth2Auth } from "./credentials.ts";
+import { isPublicParam, pairsOf } from "./extra_params.ts";
 import type { TokenFields } from "./token_response.ts";
 
 /**
  * `basic` is client_secret_basic, with id and secret form-encoded before the base64 (RFC 6749, section 2.3.1). `post` is
- * client_secret_post. `basic_unencoded` is for servers that skip the decoding.
+ * client_secret_post. `basic_unencoded` is for servers that skip the decoding. `certificate` is tls_client_auth or
+ * self_signed_tls_client_auth (RFC 8705), for a client without a secret.
  */
-export type ClientMethod = "basic" | "post" | "basic_unencoded";
+export type ClientMethod = "basic" | "post" | "basic_unencoded" | "certificate";
 
 function credentialsOf({ client_id, client_secret }: OAuth2Auth, method: ClientMethod): string {
+  client_secret ??= "";
   return method === "basic"
     ? basicCredentials(encodeURIComponent(client_id), encodeURIComponent(client_secret))
     : basicCredentials(client_id, client_secret);
@@ -19,17 +22,19 @@ function credentialsOf({ client_id, client_secret }: OAuth2Auth, method: ClientM
 
 /** The methods that differ for this client. @param known the one that worked last: it comes first */
 export function methodsFor(auth: OAuth2Auth, known: ClientMethod = "basic"): ClientMethod[] {
+  if (auth.client_secret === null) return ["certificate"];
   const methods = new Set<ClientMethod>([known, "basic", "post"]);
   const differs = credentialsOf(auth, "basic") !== credentialsOf(auth, "basic_unencoded");
   if (differs && !auth.client_id.includes(":")) methods.add("basic_unencoded");
   return [...methods];
 }
 
-/** The client secret in each form that is sent. */
+/** The client secret in each form that is sent, and the hidden values of the extra parameters. */
 export const clientSecretsOf = (auth: OAuth2Auth): string[] => [
-  auth.client_secret,
-  credentialsOf(auth, "basic"),
-  credentialsOf(auth, "basic_unencoded"),
+  ...auth.client_secret === null
+    ? []
+    : [auth.client_secret, credentialsOf(auth, "basic"), credentialsOf(auth, "basic_unencoded")],
+  ...pairsOf(auth.extra_params).flatMap(([name, value]) => isPublicParam(name) ? [] : [value]),
 ];
 
 export function tokenRequestOf(
@@ -40,13 +45,15 @@ export function tokenRequestOf(
     grant_type: "client_credentials",
     ...auth.scopes.length > 0 && { scope: auth.scopes.join(" ") },
     ...auth.audience !== null && { audience: auth.audience },
-    ...method === "post" && { client_id: auth.client_id, client_secret: auth.client_secret },
+    ...method === "post" && { client_id: auth.client_id, client_secret: auth.client_secret! },
+    ...method === "certificate" && { client_id: auth.client_id },
   });
+  for (const [name, value] of pairsOf(auth.extra_params)) form.append(name, value);
   const headers = {
     "accept": "application/json",
     "accept-encoding": "identity",
     "content-type": "application/x-www-form-urlencoded",
-    ...method !== "post" && { authorization: `Basic ${credentialsOf(auth, method)}` },
+    ...method.startsWith("basic") && { authorization: `Basic ${credentialsOf(auth, method)}` },
   };
   return { headers, body: new TextEncoder().encode(form.toString()) };
 }

@@ -12,14 +12,19 @@ export interface BearerAuth {
   token: string;
 }
 
+/** A list repeats its name in the form. */
+export type ExtraParams = Record<string, string | string[]>;
+
 /** The client credentials grant (RFC 6749, section 4.4). */
 export interface OAuth2Auth {
   type: "oauth2";
   token_url: string;
   client_id: string;
-  client_secret: string;
+  /** Null: the endpoint's client certificate authenticates the client (RFC 8705). */
+  client_secret: string | null;
   scopes: string[];
   audience: string | null;
+  extra_params?: ExtraParams;
 }
 
 export type Auth = BasicAuth | BearerAuth | OAuth2Auth;

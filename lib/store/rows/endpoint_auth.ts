@@ -18,6 +18,12 @@ export const authShown = z.discriminatedUnion("type", [
     client_id: z.string(),
     scopes: z.array(z.string()),
     audience: z.string().nullable(),
+    client_secret: z.null().optional().meta({
+      description: "Present only if the client certificate takes the secret's place.",
+    }),
+    extra_params: z.record(z.string(), z.union([z.string(), z.array(z.string())])).optional().meta({
+      description: "Values are `***`, except that of `resource`. Absent: there are none.",
+    }),
   }),
 ]);
 export type AuthShown = z.infer<typeof authShown>;

@@ -18,6 +18,8 @@ export interface MockEndpoint {
   headers: Record<string, string>;
   /** Of the cloud. */
   features: ("transformation" | "oauth" | "mtls" | "ca")[];
+  /** What differs from a plain OAuth client. */
+  oauthConfig?: object;
 }
 
 export interface MockApp {
@@ -109,7 +111,7 @@ export class MockSvix implements AsyncDisposable {
   }
 }
 
-function partsOf({ secret, headers, features }: MockEndpoint): Record<string, object> {
+function partsOf({ secret, headers, features, oauthConfig }: MockEndpoint): Record<string, object> {
   const [transformation, oauth, mtls, ca] = (["transformation", "oauth", "mtls", "ca"] as const)
     .map((feature) => features.includes(feature));
   return {
@@ -119,7 +121,7 @@ function partsOf({ secret, headers, features }: MockEndpoint): Record<string, ob
       sensitive: Object.keys(headers).filter((name) => SENSITIVE.test(name)),
     },
     transformation: { enabled: transformation, code: "function handler(webhook) { return webhook; }" },
-    "oauth-config": { enabled: oauth, ...oauth && { config: OAUTH } },
+    "oauth-config": { enabled: oauth, ...oauth && { config: { ...OAUTH, ...oauthConfig } } },
     "mtls-config": { enabled: mtls, ...mtls && { config: {} } },
     ca: { cert: ca ? "a certificate" : null },
   };

@@ -238,3 +238,31 @@ Deno.test(
     assert.deepEqual(states, [true, undefined, false, undefined]);
   }),
 );
+
+Deno.test(
+  "import: the fix for OAuth names the extra parameters, and what is not supported",
+  withScene(async (scene) => {
+    const { svix } = scene, app = svix.app("acme");
+    svix.isCloud = true;
+    const table: [oauthConfig: object, text: RegExp][] = [
+      [
+        { extraParams: { resource: "hidden", audience: "hidden" } },
+        /Set it .*--token-param '?resource=VALUE'? --audience/,
+      ],
+      [{ grantType: "refreshToken" }, /the grant refreshToken, which .* not support/],
+      [
+        { authMethod: "clientSecretJwt", extraHeaders: { "X-Key": "hidden" } },
+        /clientSecretJwt and extra headers \(X-Key\)/,
+      ],
+    ];
+    const ids = table.map(([oauthConfig]) =>
+      svix.endpoint(app, {}, { features: ["oauth"], oauthConfig }).row.id
+    );
+    const { problems } = await scene.run();
+    for (const [i, [, text]] of table.entries()) {
+      const { reason, fix } = problems.find(({ endpoint }: Json) => endpoint === ids[i]);
+      assert.match(`${reason} ${fix}`, text);
+    }
+    assert.doesNotMatch(JSON.stringify(problems), /hidden/);
+  }),
+);

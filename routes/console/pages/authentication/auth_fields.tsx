@@ -1,5 +1,6 @@
 /** The inputs for `auth`: of one method, and of all methods in the form of a new endpoint. No secret is shown again. */
 import { isUsernameSecret, MASK } from "../../../../lib/http/auth/credentials.ts";
+import { isPublicParam } from "../../../../lib/http/auth/extra_params.ts";
 import { maskQuery, secretParameter } from "../../../../lib/http/auth/token_url.ts";
 import { maskUserinfo } from "../../../../lib/http/auth/userinfo.ts";
 import type { AuthShown } from "../../../../lib/store/rows/endpoint_auth.ts";
@@ -15,7 +16,9 @@ import {
   hasTypedSecret,
   isHidden,
   NO_PASSWORD,
+  NO_SECRET,
   shownValue,
+  usesCertificate,
 } from "./auth_methods.ts";
 
 interface MethodProps {
@@ -27,13 +30,18 @@ interface MethodProps {
   error(name: string): string | undefined;
   /** The inputs may be hidden, and then the browser must not require them. */
   optional?: boolean;
+  /** The endpoint has a client certificate, which can replace the client secret. */
+  hasCertificate?: boolean;
 }
 
-export function MethodFields({ type, typed, stored, error, optional = false }: MethodProps): Html {
+export function MethodFields(
+  { type, typed, stored, error, optional = false, hasCertificate = false }: MethodProps,
+): Html {
   const valueOf = ({ name, secret }: AuthField): string => {
     if (secret) return "";
     if (typed !== null && (name !== "username" || hasPlainUsername(typed))) {
       const text = typed.get(name) ?? "";
+      if (name === "extra_params") return withoutSecretValues(text);
       if (name !== "token_url") return text;
       return maskUserinfo(secretParameter(text) === undefined ? text : maskQuery(text));
     }
@@ -45,6 +53,25 @@ export function MethodFields({ type, typed, stored, error, optional = false }: M
       {AUTH_METHODS[type].fields.map((field) => {
         const { name } = field, keeps = isHidden(type, field, stored);
         const hint = keeps ? "Leave it empty to keep the stored one." : field.hint;
+        if (name === "extra_params") {
+          return (
+            <Field id={name} label={field.label} hint={hint} error={error(name)}>
+              <textarea
+                id={name}
+                name={name}
+                class="mono"
+                rows={2}
+                placeholder={field.placeholder}
+                autocapitalize="none"
+                spellcheck={false}
+                {...described(name, error(name))}
+              >
+                {valueOf(field)}
+              </textarea>
+            </Field>
+          );
+        }
+        const isReplaceable = name === "client_secret" && hasCertificate;
         return (
           <Field id={name} label={field.label} hint={hint} error={error(name)}>
             <input
@@ -52,13 +79,24 @@ export function MethodFields({ type, typed, stored, error, optional = false }: M
               name={name}
               type={field.secret ? "password" : "text"}
               value={valueOf(field)}
-              required={field.required === true && !optional && !keeps}
+              required={field.required === true && !optional && !keeps && !isReplaceable}
               placeholder={field.placeholder}
               autocomplete={field.secret ? "new-password" : "off"}
               autocapitalize="none"
               spellcheck={false}
               {...described(name, error(name), hint !== undefined)}
             />
+            {!isReplaceable ? null : (
+              <label class="check">
+                <input
+                  type="checkbox"
+                  name={NO_SECRET}
+                  value="1"
+                  checked={typed?.has(NO_SECRET) ?? usesCertificate(stored)}
+                />
+                <span>No client secret: use the client certificate</span>
+              </label>
+            )}
           </Field>
         );
       })}
@@ -71,6 +109,15 @@ export function MethodFields({ type, typed, stored, error, optional = false }: M
     </>
   );
 }
+
+/** Leaves `name=` where a secret may have been typed. A mask in its place would save the old value instead. */
+const withoutSecretValues = (text: string): string =>
+  text.split("\n").map((line) => {
+    const at = line.indexOf("=");
+    return isPublicParam(line.slice(0, at).trim()) || line.slice(at + 1).trim() === MASK
+      ? line
+      : line.slice(0, at + 1);
+  }).join("\n");
 
 /** Without a real password the user name may be an API key, and after a colon comes a password. */
 function hasPlainUsername(form: URLSearchParams): boolean {
@@ -100,7 +147,7 @@ export const AUTH_LABELS = {
 };
 
 /** What `NewAuthFields` holds, for the API. */
-export function newAuthBody(form: URLSearchParams): { auth?: Record<string, string> } {
+export function newAuthBody(form: URLSearchParams): { auth?: Record<string, unknown> } {
   const type = authTypeOf(form.get("auth"));
   return type === undefined ? {} : { auth: authFrom(type, form) };
 }

@@ -1,6 +1,7 @@
 /** The methods of `auth` and their fields, as data for the form and for the list of what is set. */
 import { invalidRequest } from "../../../../lib/errors.ts";
 import { MASK } from "../../../../lib/http/auth/credentials.ts";
+import { paramLines, parseParamLines } from "../../../../lib/http/auth/extra_params.ts";
 import type { AuthShown } from "../../../../lib/store/rows/endpoint_auth.ts";
 
 export type AuthType = AuthShown["type"];
@@ -43,6 +44,13 @@ export const AUTH_METHODS: Record<AuthType, { label: string; fields: readonly Au
       { name: "client_secret", label: "Client secret", secret: true, required: true },
       { name: "scopes", label: "Scopes", hint: "Optional. Separate them with spaces." },
       { name: "audience", label: "Audience", hint: "Optional. Auth0 asks for the API's identifier here." },
+      {
+        name: "extra_params",
+        label: "Extra parameters",
+        hint:
+          "Optional. One name=value per line, for the token request. Values are hidden once saved, except that of resource: *** keeps one.",
+        placeholder: "resource=https://api.example.com",
+      },
     ],
   },
 };
@@ -55,17 +63,25 @@ export const authTypeOf = (text: string | null): AuthType | undefined =>
 /** The checkbox for an API key as the user name. */
 export const NO_PASSWORD = "no_password";
 
+/** The checkbox for a client certificate in place of the client secret. */
+export const NO_SECRET = "no_client_secret";
+
+export const usesCertificate = (auth: AuthShown | undefined): boolean =>
+  auth?.type === "oauth2" && auth.client_secret === null;
+
 /** Whether the field has a stored value that is not shown. Left empty, it keeps that value. */
 export const isHidden = (type: AuthType, field: AuthField, stored: AuthShown | undefined): boolean =>
-  stored?.type === type && (field.secret === true || shownValue(stored, field.name) === MASK);
+  stored?.type === type && !usesCertificate(stored) &&
+  (field.secret === true || shownValue(stored, field.name) === MASK);
 
 /** A method's fields in a form, as the API takes them. @throws ApiError 400 */
-export function authFrom(type: AuthType, form: URLSearchParams, stored?: AuthShown): Record<string, string> {
+export function authFrom(type: AuthType, form: URLSearchParams, stored?: AuthShown): Record<string, unknown> {
   const auth: Record<string, string> = { type };
   for (const field of AUTH_METHODS[type].fields) {
     const text = form.get(field.name) ?? "";
     if (text !== "" || !isHidden(type, field, stored)) auth[field.name] = text;
   }
+  if (type === "oauth2") return { ...auth, ...oauth2From(form) };
   if (type !== "basic") return auth;
   const refuse = (message: string) => invalidRequest([{ path: "auth.password", message }]);
   if (form.has(NO_PASSWORD)) {
@@ -78,6 +94,22 @@ export function authFrom(type: AuthType, form: URLSearchParams, stored?: AuthSho
   return auth;
 }
 
+function oauth2From(form: URLSearchParams): Record<string, unknown> {
+  const text = form.get("extra_params"),
+    extra_params = text === null ? undefined : parseParamLines(text.split("\n"));
+  if (extra_params === null) {
+    throw invalidRequest([{ path: "auth.extra_params", message: "must have name=value on each line" }]);
+  }
+  if (!form.has(NO_SECRET)) return { extra_params };
+  if (form.get("client_secret")) {
+    throw invalidRequest([{
+      path: "auth.client_secret",
+      message: "is given, and No client secret is ticked: choose one",
+    }]);
+  }
+  return { extra_params, client_secret: null };
+}
+
 /** Whether the form was sent with a secret of this method, which a page that shows the form again leaves out. */
 export const hasTypedSecret = (type: AuthType, form: URLSearchParams): boolean =>
   AUTH_METHODS[type].fields.some(({ name, secret }) => secret && form.get(name)) ||
@@ -85,4 +117,6 @@ export const hasTypedSecret = (type: AuthType, form: URLSearchParams): boolean =
 
 /** A field that is not secret, as text. Empty: it is not set. */
 export const shownValue = (auth: AuthShown, name: string): string =>
-  [(auth as Record<string, string | string[] | null>)[name] ?? []].flat().join(" ");
+  auth.type === "oauth2" && name === "extra_params"
+    ? paramLines(auth.extra_params).join("\n")
+    : [(auth as Record<string, unknown>)[name] ?? []].flat().join(" ");

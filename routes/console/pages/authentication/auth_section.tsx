@@ -5,7 +5,15 @@ import type { AuthShown } from "../../../../lib/store/rows/endpoint_auth.ts";
 import { Card, described, Field, PostForm, Refused } from "../../ui.tsx";
 import { newOnce } from "../endpoint_acts.tsx";
 import { MethodFields, SecretsAgain } from "./auth_fields.tsx";
-import { AUTH_METHODS, AUTH_TYPES, authFrom, type AuthType, authTypeOf, shownValue } from "./auth_methods.ts";
+import {
+  AUTH_METHODS,
+  AUTH_TYPES,
+  authFrom,
+  type AuthType,
+  authTypeOf,
+  shownValue,
+  usesCertificate,
+} from "./auth_methods.ts";
 import type { Section, SectionProps } from "./section.ts";
 import type { Html } from "../../table.ts";
 
@@ -62,7 +70,7 @@ function AuthFacts({ auth }: { auth: AuthShown }): Html {
       <dt>Method</dt>
       <dd>{label}</dd>
       {fields.map((field) => {
-        const value = field.secret ? MASK : shownValue(auth, field.name);
+        const value = field.secret && !usesCertificate(auth) ? MASK : shownValue(auth, field.name);
         return (
           <>
             <dt>{field.label}</dt>
@@ -89,6 +97,7 @@ function MethodForm(
           type={type}
           typed={isRefused ? c.form : null}
           stored={auth}
+          hasCertificate={Boolean(tls?.client_certificate)}
           error={(name) => isRefused ? refusal.errors.get(`auth.${name}`) : undefined}
         />
         {type === "oauth2" && tls?.client_certificate
