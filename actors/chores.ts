@@ -7,6 +7,7 @@ import { MINUTE_MS, RETENTION_LOOK_MINUTES } from "../lib/limits.ts";
 import type { BackgroundRunner } from "../lib/runtime/background/runner.ts";
 import type { Task, TaskOptions, Work } from "../lib/runtime/background/task.ts";
 import type { Schema } from "../lib/store/schema.ts";
+import { sealOldUrls, type UrlBackfillDeps } from "./accounts/chat/backfill.ts";
 import { purgeTenants } from "./accounts/deletion/purge.ts";
 import type { CatchUps } from "./delivery/catch_up/catch_ups.ts";
 import type { Erasures } from "./delivery/erasure/erasures.ts";
@@ -35,6 +36,7 @@ export type ChoresDeps =
   & Omit<Parameters<typeof purgeTenants>[0], "stopping">
   & PaceDeps
   & MoveDeps
+  & UrlBackfillDeps
   & {
     background: BackgroundRunner;
     observer: Pick<FlowObserver, "failed">;
@@ -93,6 +95,7 @@ export function registerChores(d: ChoresDeps): Chores {
     recoveries: () => d.recoveries.goOn(),
     payload_erasures: (run) => d.erasures.resume(run.checkpoint),
     old_jobs: (run) => moveOldJobs(d, run),
+    chat_urls: (run) => sealOldUrls(d, run),
     tenant_deletions: (run) => purgeTenants({ ...d, stopping: run.checkpoint }),
   });
   // These only move waiting deliveries. The sweep wakes them if there are any, which spares an idle store two reads.

@@ -340,6 +340,8 @@ export function makeSystem(deps: SystemDeps) {
   };
   const chores = registerChores({
     ...pipeline,
+    sealer,
+    random,
     pump: flow.pump,
     owners,
     heartbeat,

@@ -21,6 +21,7 @@ import { type Author, withFirstCode } from "./chat/first_code.ts";
 import { type IntegrationInput, withChatUrl, withIntegration } from "./chat/integration.ts";
 import { tokenDeletions } from "../delivery/endpoints/stored_tokens.ts";
 import { checkAuth, checkOAuth2Client, withAuth } from "./credentials/auth.ts";
+import { withSealedUrl, withWholeUrl } from "./chat/sealed_url.ts";
 import { checkRowSize } from "./credentials/row_size.ts";
 import { checkTls, withTls } from "./credentials/tls.ts";
 import { checkOriginChange, moveUserinfo } from "./credentials/url_credentials.ts";
@@ -147,7 +148,7 @@ export async function updateEndpoint(
   budget?: Budget,
 ): Promise<EndpointRow> {
   const before = await d.kv.get(endpointKeys.endpoint(id));
-  const found = live(before.value);
+  const found = await withWholeUrl(d, live(before.value));
   patch = withChatUrl(moveUserinfo(patch, found), found);
   const trusted = platformUrl(patch.url ?? found.url, by, found) !== null;
   await checkInput(d, scopeOfEndpoint(found), { ...patch, trusted, subscribed: found.events }, budget);
@@ -155,7 +156,7 @@ export async function updateEndpoint(
   const auth = await checkAuth(d, patch, by, found), tls = checkTls(d, patch.tls);
   return await change(d.committer, id, async () => {
     const { value, versionstamp } = await d.kv.get(endpointKeys.endpoint(id));
-    const old = live(value);
+    const old = await withWholeUrl(d, live(value));
     checkOriginChange(old, patch);
     let row = withDeliverySettings(withPatch(d, old, patch, filter, by), patch);
     row = await withVerification(d, withDeliveryControl(d, row, patch), old, patch);
@@ -292,7 +293,7 @@ export async function changed(
 ): Promise<Write[]> {
   const partner = await partnerOfEndpoint(d.kv, row);
   return [
-    setRow(endpointKeys.endpoint(row.id), row),
+    setRow(endpointKeys.endpoint(row.id), await withSealedUrl(d, row)),
     setRow(endpointKeys.endpointsRevision(), d.ids.ulid()),
     ...auditWrites(d, { action, by, tenant: row.tenant_id, partner, subject: row.id, before }),
   ];

@@ -42,8 +42,9 @@ export class SealCheck {
         findings.push(failed(
           "sealed values",
           `${column} of ${row.id} cannot be decrypted: ${error.code}`,
-          column === "auth_enc"
-            ? "Set PM_MASTER_KEY to the key that encrypted it, or set the endpoint's auth again: pmail webhooks update ID."
+          column === "auth_enc" || column === "url_enc"
+            ? "Set PM_MASTER_KEY to the key that encrypted it, or set the endpoint's " +
+              `${column === "url_enc" ? "URL" : "auth"} again: pmail webhooks update ID.`
             : "Set PM_MASTER_KEY to the key that encrypted it, or give the endpoint a new secret: " +
               "pmail webhooks rotate ID --overlap-hours 0.",
         ));

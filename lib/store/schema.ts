@@ -206,6 +206,15 @@ export class Schema {
     return this.#note({ jobs_queued: true });
   }
 
+  /** Whether a store of format 8 has no chat URL in plain text. */
+  get urlsSealed(): boolean {
+    return this.#row.urls_sealed ?? this.#row.raised_at === undefined;
+  }
+
+  noteUrlsSealed(): Promise<void> {
+    return this.#note({ urls_sealed: true });
+  }
+
   /** Does nothing if the row has changed meanwhile. */
   async #note(fields: Partial<SchemaRow>): Promise<void> {
     if (this.#inTransfer) return;

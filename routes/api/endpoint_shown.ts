@@ -1,5 +1,6 @@
 /** An endpoint as the API's responses show it. */
 import * as z from "zod";
+import { withWholeUrl } from "../../actors/accounts/chat/sealed_url.ts";
 import { settingsOf, settingsShown } from "../../actors/accounts/endpoint_settings.ts";
 import { requestFormat, requestFormatOf } from "../../actors/accounts/settings/request_format.ts";
 import { policyOfScope } from "../../actors/accounts/tenants/scope_policy.ts";
@@ -171,7 +172,7 @@ export async function shown(
     services.backlog.read(row.id),
     policyOfScope(services.kv, scopeOfEndpoint(row)),
   ]);
-  return showEndpoint(services, row, health.value, backlog, key, policy);
+  return showEndpoint(services, await withWholeUrl(services, row), health.value, backlog, key, policy);
 }
 
 export async function warningsOf(

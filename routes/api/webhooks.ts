@@ -1,5 +1,6 @@
 /** Endpoints: the rows of `/v1/webhooks` and `/v1/tenants/{tenant_id}/webhooks`. */
 import * as z from "zod";
+import { withWholeUrl } from "../../actors/accounts/chat/sealed_url.ts";
 import { authChange, authGiven } from "../../actors/accounts/credentials/auth_input.ts";
 import { tlsGiven } from "../../actors/accounts/credentials/tls_input.ts";
 import { legacyGiven } from "../../actors/accounts/legacy_signature.ts";
@@ -171,7 +172,8 @@ async function list(ctx: List, scope: Scope) {
           services.backlog.read(ids),
           policyOfScope(kv, scope),
         ]);
-        return found.map(({ value }, i) =>
+        const whole = await Promise.all(found.map(({ value }) => value && withWholeUrl(services, value)));
+        return whole.map((value, i) =>
           value === null ? null : showEndpoint(services, value, health[i]!.value, backlog, ctx.key, policy)
         );
       },

@@ -12,8 +12,8 @@ import {
   endpointKeys,
   type EndpointRow,
   type HealthRow,
-  isTrustedUrl,
   scopeOfEndpoint,
+  withUrlAs,
 } from "../../lib/store/rows/endpoints.ts";
 import { type PartnerRow, type Scope, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { MAX_ENDPOINTS_PER_TENANT } from "../../lib/limits.ts";
@@ -97,10 +97,7 @@ export interface Endpoint {
 /** Pages get this in place of the stored row, so none of them can show a chat's URL. */
 function masked(row: EffectiveEndpoint): EffectiveEndpoint {
   const url = maskedUrl(row);
-  if (url === row.url) return row;
-  // These two count only while their copy of the URL is the endpoint's.
-  const throttle = row.throttle?.url === row.url ? { ...row.throttle, url } : undefined;
-  return { ...row, url, platform_url: isTrustedUrl(row) ? url : null, throttle };
+  return url === row.url ? row : withUrlAs(row, url);
 }
 
 const codeFails = async (kv: Kv, row: EndpointRow): Promise<boolean> =>

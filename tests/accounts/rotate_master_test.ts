@@ -60,7 +60,7 @@ async function setting(body: (s: Setting) => Promise<void>): Promise<void> {
         for (let i = 0; i < count; i++) {
           const tenant = ids.next("tenant");
           const input = {
-            url: "https://hooks.example.com/in",
+            url: "https://hooks.slack.com/services/T0/B0/canary",
             events: ["*"],
             headers: { "x-key": "canary" },
             auth: { type: "bearer" as const, token: "canary" },

@@ -1,5 +1,6 @@
 /** What must hold at the end of every world, whatever happened in it (ARCHITECTURE.md, "Invariants"). */
 import assert from "node:assert/strict";
+import { withWholeUrl } from "../../actors/accounts/chat/sealed_url.ts";
 import { EVENT_TYPE_HEADER } from "../../lib/bare_body.ts";
 import { entriesOf } from "../../lib/store/events/event_index.ts";
 import { loadEvents } from "../../lib/store/events/event_store.ts";
@@ -101,15 +102,14 @@ async function j1SomeRowAnswers(w: World): Promise<void> {
 
 /** Every request carries the stored bytes, under a signature of its own moment. */
 async function o3SameBytesAndSigned(w: World): Promise<void> {
-  const urls = new Map((await endpoints(w)).map((row) => [row.value.url, row.value.id]));
-  const transformed = new Set(
-    (await endpoints(w)).flatMap(({ value }) => value.transformation ? value.url : []),
+  const rows = await Promise.all(
+    (await endpoints(w)).map(({ value }) => withWholeUrl(w.first.system, value)),
   );
+  const urls = new Map(rows.map(({ url, id }) => [url, id]));
+  const transformed = new Set(rows.flatMap(({ url, transformation }) => transformation ? url : []));
   const bodies = new Map<string, string>();
   const oauth2 = new Map(
-    (await endpoints(w)).flatMap(({ value: { url, auth } }) =>
-      auth?.type === "oauth2" ? [[url, auth.token_url]] : []
-    ),
+    rows.flatMap(({ url, auth }) => auth?.type === "oauth2" ? [[url, auth.token_url]] : []),
   );
   const tokenUrls = new Set(oauth2.values());
   for (const request of w.net.received) {

@@ -53,9 +53,9 @@ export function withPatch(
   filter: Exclude<EndpointRow["filter"], undefined>,
   by: By,
 ): EndpointRow {
-  const url = patch.url ?? old.url;
+  const url = patch.url ?? old.url, { url_enc: _, url_traits: __, ...unsealed } = old;
   const row: EndpointRow = {
-    ...old,
+    ...url === old.url ? old : unsealed,
     url,
     platform_url: platformUrl(url, by, old),
     events: patch.events ?? old.events,

@@ -29,6 +29,8 @@ export interface OpenSecrets {
   auth: Auth | null;
   /** Of the client certificate, as PKCS #8. */
   clientKey: Uint8Array | null;
+  /** A chat's URL. Null: the row has the whole URL. */
+  url: string | null;
 }
 
 interface Cached {
@@ -52,6 +54,7 @@ export const SEALED_COLUMNS = [
   "legacy_enc",
   "auth_enc",
   "tls_enc",
+  "url_enc",
 ] as const;
 export type SealedColumn = (typeof SEALED_COLUMNS)[number];
 
@@ -80,6 +83,7 @@ export function makeSecrets(
     if (row.legacy_enc !== undefined) name += ` ${row.legacy_enc}`;
     if (row.auth_enc !== undefined) name += ` ${row.auth_enc}`;
     if (row.tls !== undefined) name += ` ${row.tls.revision}`;
+    if (row.url_enc !== undefined) name += ` ${row.url_enc}`;
     const hit = cache.get(name);
     // Not too old. Nor from the future, as it looks when the clock went back.
     const good = hit !== undefined && hit.until > now && hit.until <= now + SECRET_CACHE_MS;
@@ -97,13 +101,14 @@ export function makeSecrets(
       return sealed ? open(sealed, secretAad(column, row.id)) : null;
     };
     try {
-      const [current, previous, headers, legacy, auth, clientKey, ...pairs] = await Promise.all([
+      const [current, previous, headers, legacy, auth, clientKey, url, ...pairs] = await Promise.all([
         open(row.secret_enc, secretAad("secret_enc", row.id)),
         overlap ? opened("prev_secret_enc") : null,
         opened("headers_enc"),
         opened("legacy_enc"),
         opened("auth_enc"),
         opened("tls_enc"),
+        opened("url_enc"),
         opened("v1a_enc"),
         overlap && row.v1a_enc !== undefined ? opened("prev_v1a_enc") : null,
       ]);
@@ -117,6 +122,7 @@ export function makeSecrets(
         legacy: legacy === null ? null : legacyOf(legacy),
         auth: auth === null ? null : parsed(auth),
         clientKey,
+        url: url && new TextDecoder().decode(url),
       };
       cache.set(name, {
         secrets,

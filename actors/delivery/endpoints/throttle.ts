@@ -38,7 +38,7 @@ export const hasOutwaited = (row: EndpointRow, event: EventKey, now: number): bo
 
 /** Whether a `Retry-After` that was given to one state of the endpoint applies to the other. */
 export const sharesThrottle = (a: EndpointRow, b: EndpointRow): boolean =>
-  a.url === b.url && a.enabled === b.enabled && a.deleted_at === b.deleted_at &&
+  a.url === b.url && a.url_enc === b.url_enc && a.enabled === b.enabled && a.deleted_at === b.deleted_at &&
   (a.throttle?.lifts ?? 0) === (b.throttle?.lifts ?? 0);
 
 /** The row with the response's throttle. Null: the response changes nothing. */

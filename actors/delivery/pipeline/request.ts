@@ -78,7 +78,7 @@ export async function request(
   if (challenge) headers[CHALLENGE_HEADER] = challenge;
   addFormatHeaders(headers, target.row, event);
   if (output !== null) headers["content-type"] = output.headers["content-type"] ?? JSON_TYPE;
-  const { url, id: endpoint } = target.row;
+  const endpoint = target.row.id, url = secrets.url ?? target.row.url;
   const stillWanted = async () => {
     const now = await d.directory.current(target);
     return now !== null && isSameReceiver(now.row, target.row) && await wanted(now);

@@ -1,5 +1,5 @@
 /** The chat services that an endpoint can be made for: their limits, and how their URLs are recognised. Pure. */
-import type { EndpointRow } from "../../store/rows/endpoints.ts";
+import type { EndpointRow, UrlTraits } from "../../store/rows/endpoints.ts";
 
 export type Integration = NonNullable<EndpointRow["integration"]>;
 
@@ -7,6 +7,7 @@ export type Integration = NonNullable<EndpointRow["integration"]>;
 export interface ChatTarget {
   url: string;
   integration?: Integration | null | undefined;
+  url_traits?: UrlTraits | undefined;
 }
 
 export interface ChatService {
@@ -68,9 +69,19 @@ export function isChatHost(url: string): boolean {
   return INTEGRATIONS.some((name) => CHAT_SERVICES[name].hosts.test(host));
 }
 
+export function traitsOfUrl(text: string): UrlTraits {
+  const { pathname, searchParams } = new URL(text);
+  return {
+    service: serviceOfUrl(text),
+    incoming: pathname.includes("/services/"),
+    signed: searchParams.has("sig"),
+    waits: searchParams.get("wait") === "true",
+  };
+}
+
 /** The service that an endpoint was made for, or that its URL belongs to. */
-export const serviceOf = ({ url, integration }: ChatTarget): Integration | null =>
-  integration ?? serviceOfUrl(url);
+export const serviceOf = ({ url, integration, url_traits }: ChatTarget): Integration | null =>
+  integration ?? url_traits?.service ?? serviceOfUrl(url);
 
 /**
  * Whether the service itself says that an integration's webhook is deleted or revoked. Discord restricts senders that

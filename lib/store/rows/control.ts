@@ -137,6 +137,7 @@ export const controlKeys = {
     scope: string,
     idempotencyKey: string,
   ): Key<IdempotencyRow> => ["idem", key, scope, idempotencyKey],
+  idempotencies: (): Prefix<IdempotencyRow> => ["idem"],
   idempotencyChunk: (
     key: string,
     scope: string,

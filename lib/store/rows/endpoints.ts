@@ -58,6 +58,19 @@ const verification = z.object({
   failure: challengeFailure.optional(),
 });
 
+const integration = z.enum(["slack", "teams", "discord"]);
+
+/** What warnings need to know of a chat's URL. None of it is secret. */
+const urlTraits = z.object({
+  service: integration.nullable(),
+  /** The path has Slack's `/services/`. */
+  incoming: z.boolean(),
+  /** The query has Teams' `sig`, and Discord's `wait=true`. */
+  signed: z.boolean(),
+  waits: z.boolean(),
+});
+export type UrlTraits = z.infer<typeof urlTraits>;
+
 /** An endpoint. Both ids null: a platform endpoint. */
 export const endpointRow = z.object({
   id: id<EndpointId>(),
@@ -92,7 +105,10 @@ export const endpointRow = z.object({
   /** The newest version of its code. `removed_at`: that one took the code away. Absent: it never had any. */
   transformation: z.object({ version: z.int().positive(), removed_at: ms.nullable() }).optional(),
   /** The chat service that it was made for (`lib/http/chat/`). */
-  integration: z.enum(["slack", "teams", "discord"]).optional(),
+  integration: integration.optional(),
+  /** A chat's URL, sealed. The stored `url` is masked then (`actors/accounts/chat/sealed_url.ts`). */
+  url_enc: z.string().optional(),
+  url_traits: urlTraits.optional(),
   /** Static headers: JSON of name → value, sealed. `header_names` may be shown. Absent: none. */
   headers_enc: z.string().optional(),
   header_names: z.array(z.string()).optional(),
@@ -165,6 +181,14 @@ export const signatureVersionsOf = (
   row: Pick<EndpointRow, "v1a_enc" | "ed25519_versions">,
 ): SignatureVersion[] =>
   row.v1a_enc === undefined ? ["v1"] : ["v1", ...row.ed25519_versions ?? ["v1a" as const]];
+
+/** The row with its URL in another form, masked or whole. The copies that count follow it, and stale ones are cleared. */
+export const withUrlAs = <T extends EndpointRow>(row: T, url: string): T => ({
+  ...row,
+  url,
+  platform_url: isTrustedUrl(row) ? url : null,
+  ...row.throttle && { throttle: { ...row.throttle, url: row.throttle.url === row.url ? url : "" } },
+});
 
 /** An answer that was kept, so that the next one like it is not kept again. */
 export const answerSeen = z.object({

@@ -15,6 +15,8 @@ export const storeSchema = z.object({
   raised_at: ms.optional(),
   /** The Deliver jobs from before format 8 have moved to their endpoints' queues. */
   jobs_queued: z.literal(true).optional(),
+  /** The chat URLs from before format 8 are sealed. */
+  urls_sealed: z.literal(true).optional(),
 });
 export type StoreSchema = z.infer<typeof storeSchema>;
 
@@ -111,6 +113,8 @@ export const storeKeys = {
   retention: (): Key<RetentionRow> => ["retention"],
   /** In this family because every release copies it with the store, and takes a store that has only it for new (U1). */
   secretsRecord: (): Key<SecretsRecord> => ["retention", "secrets"],
+  /** Where `actors/accounts/chat/backfill.ts` resumes. */
+  urlBackfill: (): Key<{ family: number; from: KvKey | null }> => ["url_backfill"],
   masterRotation: (): Key<MasterRotationRow> => ["master_rotation"],
   /** Number of the last commit that went through a slot of a process (`drivers/known_commits.ts`). */
   witness: (instance: string, slot: number): Key<number> => ["witness", instance, slot],

@@ -4,13 +4,20 @@
  * request's token, so only a repeat can read it, and a rotation of the master key need not know of it.
  */
 import { createHmac } from "node:crypto";
+import {
+  isAboutEndpoint,
+  openResponse,
+  sealResponse,
+} from "../../../actors/accounts/chat/sealed_responses.ts";
 import { JsonText } from "../../../lib/json.ts";
 import { makeSealer, type Sealer } from "../../../lib/runtime/seal.ts";
+import { allowsVersion, COMPACT_VERSION } from "../../../lib/store/formats.ts";
+import { joinResponse } from "../../../lib/store/response_chunks.ts";
 import type { IdempotencyRow } from "../../../lib/store/rows/control.ts";
 import type { Services } from "../services.ts";
 import type { Reply, Route } from "../table.ts";
 import type { RequestKey } from "./request_key.ts";
-import { readResponse } from "./rows.ts";
+import { changeLost } from "./rows.ts";
 
 const encoder = new TextEncoder(), decoder = new TextDecoder();
 
@@ -22,7 +29,12 @@ export async function storedBody(
   body: string,
 ): Promise<string> {
   if (secret !== null) return await sealerOf(d, secret).seal(encoder.encode(body), id[2]);
-  if (oneTime.length === 0) return body;
+  const kept = oneTime.length === 0 ? body : withoutSecrets(body, oneTime);
+  if (!isAboutEndpoint(kept) || !allowsVersion(d.schema, COMPACT_VERSION)) return kept;
+  return await sealResponse({ hashKey: d.config.hashKey, random: d.random }, id, kept);
+}
+
+function withoutSecrets(body: string, oneTime: Route["oneTime"]): string {
   const fields = JSON.parse(body) as Record<string, unknown>;
   for (const field of oneTime) delete fields[field];
   return JSON.stringify({ ...fields, secret_replayed: false });
@@ -36,8 +48,11 @@ export async function storedReply(
   { response }: IdempotencyRow,
 ): Promise<Reply<number> | null> {
   if (response === null) return null;
-  const stored = await readResponse(d.kv, id, response);
-  const body = secret === null ? stored : decoder.decode(await sealerOf(d, secret).open(stored, id[2]));
+  const stored = await joinResponse(d.kv, id, response);
+  if (stored === null) throw changeLost();
+  const body = secret === null
+    ? await openResponse({ hashKey: d.config.hashKey, random: d.random }, id, stored)
+    : decoder.decode(await sealerOf(d, secret).open(stored, id[2]));
   if (await isUsable?.(body, d) === false) return null;
   return { status: response.status, body: body === "" ? undefined : new JsonText(body, undefined) };
 }

@@ -10,14 +10,13 @@ import type { Committer } from "../../../lib/store/committer.ts";
 import type { Key, KvKey } from "../../../lib/store/key.ts";
 import { type Check, getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { storedBytes } from "../../../lib/store/measure.ts";
+import { splitResponse } from "../../../lib/store/response_chunks.ts";
 import { controlKeys, type IdempotencyRow, type RequestRow } from "../../../lib/store/rows/control.ts";
 import { isClaimRow } from "./lookup.ts";
 import type { RequestKey } from "./request_key.ts";
 
 /** Of results in one row. */
 export const MAX_RESULT_BYTES = 50_000;
-/** Characters of a body in one row. Even at two bytes each they stay below the limit of a value. */
-const CHUNK_CHARS = 25_000;
 /** With the longest keys, so many chunks and deletions together fit one commit. */
 const CHUNKS_PER_COMMIT = 10, DELETES_PER_COMMIT = 150;
 
@@ -112,16 +111,7 @@ export async function writeResponse(
   const { id, ran, versionstamp, parts } = claim;
   const key = claim.location, tenant = id[1];
   const options = { expireIn: row.expires_at - row.started_at };
-  const count = body.length > CHUNK_CHARS ? Math.ceil(body.length / CHUNK_CHARS) : 0;
-  const chunks = Array.from(
-    { length: count },
-    (_, i) =>
-      setRow(
-        controlKeys.idempotencyChunk(...id, i),
-        body.slice(i * CHUNK_CHARS, (i + 1) * CHUNK_CHARS),
-        options,
-      ),
-  );
+  const { response, chunks } = splitResponse(id, status, body, options);
   const deletes = Array.from(parts.values(), (key): Write => ({ op: "delete", key }));
   // Where the command ran, whoever else responds from its result writes the same.
   const checks: Check[] = ran === null ? [{ key, versionstamp }] : [];
@@ -135,7 +125,6 @@ export async function writeResponse(
     const settled = await committer.commit({ tenant, checks, writes: chunks.splice(0, CHUNKS_PER_COMMIT) });
     if (!settled.ok) return false;
   }
-  const response = count === 0 ? { status, body } : { status, body: "", chunks: count };
   const writes = [
     setRow(key, { ...row, response }, options),
     ...chunks,
@@ -148,15 +137,4 @@ export async function writeResponse(
   }
   await Promise.allSettled(deleting); // a part that stays expires by itself
   return true;
-}
-
-export async function readResponse(
-  kv: Kv,
-  id: Claimed["id"],
-  { body, chunks = 0 }: NonNullable<IdempotencyRow["response"]>,
-): Promise<string> {
-  const keys = Array.from({ length: chunks }, (_, i) => controlKeys.idempotencyChunk(...id, i));
-  const texts = (await getAll(kv, keys)).map(({ value }) => value);
-  if (texts.includes(null)) throw changeLost();
-  return body + texts.join("");
 }

@@ -1,5 +1,6 @@
 /** An endpoint as Svix's API shows it, also one that has settings which that API cannot express. */
 import * as z from "zod";
+import { withWholeUrl } from "../../../actors/accounts/chat/sealed_url.ts";
 import { maskedUrl } from "../../../lib/http/chat/masking.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
@@ -12,7 +13,7 @@ import { endpointIdOf, isUid } from "./find.ts";
 import { eventTypesOf, subscriptionsOf } from "./subscriptions.ts";
 
 export interface ShowContext {
-  services: Pick<Services, "catalogue" | "eventTypes">;
+  services: Pick<Services, "catalogue" | "eventTypes" | "sealer">;
   tenant: TenantRow;
   key: KeyRow;
 }
@@ -44,7 +45,9 @@ export async function typesFor(ctx: ShowContext, rows: readonly EndpointRow[]): 
 
 export async function showEndpoints(ctx: ShowContext, rows: readonly EndpointRow[]): Promise<EndpointOut[]> {
   const types = await typesFor(ctx, rows);
-  return rows.map((row) => showWithTypes(row, ctx.key, types));
+  return await Promise.all(
+    rows.map(async (row) => showWithTypes(await withWholeUrl(ctx.services, row), ctx.key, types)),
+  );
 }
 
 export const showEndpoint = async (ctx: ShowContext, row: EndpointRow): Promise<EndpointOut> =>

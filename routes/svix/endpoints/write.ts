@@ -4,6 +4,7 @@
  * A field that is sent as it is shown changes nothing. So what that API shows only roughly (a wildcard, a fractional
  * rate, the reason for being disabled) survives a read-modify-write, and so does what it does not show at all.
  */
+import { withWholeUrl } from "../../../actors/accounts/chat/sealed_url.ts";
 import { isSameOrigin, storedCredentials } from "../../../actors/accounts/credentials/url_credentials.ts";
 import { createEndpoint, type EndpointPatch } from "../../../actors/accounts/endpoints.ts";
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
@@ -55,11 +56,12 @@ export function create(ctx: WriteContext, body: EndpointIn): Promise<EndpointRow
 /** @param replaces true for PUT, which resets what is left out. @throws ApiError 400, 404, 409 */
 export function update(
   ctx: WriteContext,
-  old: EndpointRow,
+  stored: EndpointRow,
   body: EndpointFields,
   replaces: boolean,
 ): Promise<EndpointRow> {
   return inSvixTerms(body, async () => {
+    const old = await withWholeUrl(ctx.services, stored);
     const types = await typesFor(ctx, [old]), shown = showWithTypes(old, ctx.key, types);
     const given = <T>(value: T | undefined): T | null | undefined => replaces ? value ?? null : value;
     const eventTypes = given(aliased("eventTypes", body, shown, replaces));

@@ -1,5 +1,6 @@
 /** Attempts as Svix's API shows them. */
 import * as z from "zod";
+import { withWholeUrl } from "../../../actors/accounts/chat/sealed_url.ts";
 import { readsAnswers } from "../../../actors/accounts/reach.ts";
 import { inBatches, type ListedAttempt } from "../../../actors/delivery/history/list_attempts.ts";
 import { outcomeOf } from "../../../actors/delivery/history/progress.ts";
@@ -44,7 +45,7 @@ export interface AttemptView extends StatusQuery {
 }
 
 export async function showAttempts(
-  { services, key }: { services: Pick<Services, "kv" | "exchanges">; key: KeyRow },
+  { services, key }: { services: Pick<Services, "kv" | "exchanges" | "sealer">; key: KeyRow },
   attempts: readonly ListedAttempt[],
   view: AttemptView,
 ): Promise<AttemptOut[]> {
@@ -60,7 +61,7 @@ export async function showAttempts(
       id: svixIdOf("atmpt", row.id),
       msgId: svixIdOf("msg", row.event_id),
       endpointId: endpointIdOf(endpoint),
-      url: urlOf(endpoint, exchange, key),
+      url: urlOf(await withWholeUrl(services, endpoint), exchange, key),
       response: withContent ? responseOf(row, exchange) : "",
       responseStatusCode: row.http_status ?? 0,
       responseDurationMs: row.duration_ms,
