@@ -31,7 +31,7 @@ import { DeliveriesOffNote } from "./parts/deliveries_off.tsx";
 import { isInFrame, type Look, lookOf } from "./look.ts";
 import { portalBanner } from "./pages/endpoint/banner.tsx";
 import { ErrorBody } from "./pages/error.tsx";
-import { nowOf } from "./incidents.ts";
+import { incidentsFor, nowOf } from "./incidents.ts";
 import { homeOf, type Place, placeOf } from "./reach.ts";
 import { consoleRows, openRows } from "./rows.ts";
 import { cookieOf, isSecure, sessionCookie, setCookie, visitorOf, wasInPortal } from "./session.ts";
@@ -263,7 +263,7 @@ class ConsoleRequest {
   async #needs(place: Place, { key }: Visitor, status = 200): Promise<number | null> {
     if (status === 404 || !holds(key, "webhooks:read")) return 0;
     const now = await inTime(nowOf(this.services, place), BADGE_MS, null, this.services.timers);
-    return now && now.incidents.filter(needsPerson).length;
+    return now && incidentsFor(key, now).filter(needsPerson).length;
   }
 
   async #framed(view: PageView, visitor: Visitor): Promise<string> {

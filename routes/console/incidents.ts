@@ -4,13 +4,12 @@
  */
 import type { Backlog } from "../../actors/delivery/operator/backlog.ts";
 import { firstCodeError } from "../../actors/delivery/transform/waiting_for_code.ts";
-import type { TenantId } from "../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import type { Services } from "../server/services.ts";
 import { type LastFailure, lastFailure, NO_FAILURE } from "./backlog/last_failure.ts";
 import { wordsOf } from "./incident_words.ts";
 import { type OutboxCause, outboxesInTrouble, type OutboxTrouble } from "./outbox_trouble.ts";
-import { type Place, tenantNames } from "./reach.ts";
+import type { Place } from "./reach.ts";
 import {
   type Cause,
   eventsOf,
@@ -23,6 +22,8 @@ import {
   troubleIn,
   type Troubles,
 } from "./trouble.ts";
+import { holds } from "../../actors/accounts/reach.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
 
 /** An endpoint with its last attempt that failed, if that was looked up. */
 export interface Failing extends Trouble, LastFailure {}
@@ -51,8 +52,6 @@ export interface Now extends Troubles {
   incidents: Incident[];
   /** The count behind the figures. */
   counted: Backlog;
-  /** Names of the tenants that the endpoints belong to. */
-  tenants: ReadonlyMap<TenantId, string>;
 }
 
 /** How many endpoints' last failures are looked up. The others that fail are one incident. */
@@ -84,6 +83,10 @@ export async function nowOf(s: Services, place: Place): Promise<Now> {
     throw error;
   }
 }
+
+/** The incidents that a key may see. Dead letters and outboxes need `platform:ops`, as in the API. */
+export const incidentsFor = (key: KeyRow, { incidents }: Now): Incident[] =>
+  incidents.filter(({ stuck, outbox }) => holds(key, "platform:ops") || !stuck && !outbox);
 
 async function look(s: Services, place: Place, backlog: Backlog): Promise<Now> {
   const ours = place.scope.level === "platform" ? await stuckJobs(s.kv) : null;
@@ -129,7 +132,6 @@ async function look(s: Services, place: Place, backlog: Backlog): Promise<Now> {
     ...troubles,
     incidents,
     counted: backlog,
-    tenants: await tenantNames(s.kv, failing.map(({ row }) => row.tenant_id)),
   };
 }
 

@@ -4,10 +4,14 @@ import { pause } from "../../lib/runtime/waits.ts";
 import { findGroupedNumber, parseGroupedNumber } from "../../lib/search/digit_groups.ts";
 import { fold } from "../../lib/search/fold.ts";
 import type { Services } from "../server/services.ts";
-import { endpointsOf, type Place, type Reach } from "./reach.ts";
+import { endpointsOf, nameFor, type Place, type Reach } from "./reach.ts";
+import { holds } from "../../actors/accounts/reach.ts";
 
-/** All that is in a place and below it. The caller has checked that the key reaches the place. */
-export async function listedIn(s: Services, reach: Reach, place: Place): Promise<Roster> {
+/**
+ * All that is in a place and below it. The caller has checked that the key reaches the place.
+ * @param words of a search. As in the API, every key finds a tenant by the application's whole id for it.
+ */
+export async function listedIn(s: Services, reach: Reach, place: Place, words = ""): Promise<Roster> {
   const { scope } = place;
   if (scope.level === "tenant") {
     const own = await endpointsOf(reach, place);
@@ -18,7 +22,15 @@ export async function listedIn(s: Services, reach: Reach, place: Place): Promise
     }));
     return { tenants: [], endpoints, complete: true };
   }
-  const all = await s.roster.read();
+  const all = { ...await s.roster.read() };
+  if (!holds(reach.key, "tenants:manage")) {
+    all.tenants = all.tenants.map((tenant) => ({
+      ...tenant,
+      name: nameFor(reach.key, tenant),
+      slug: "",
+      external: tenant.external === words ? words : null,
+    }));
+  }
   if (scope.level === "platform") return all;
   const mine = ({ partner }: { partner: string | null }) => partner === scope.partner;
   return { ...all, tenants: all.tenants.filter(mine), endpoints: all.endpoints.filter(mine) };

@@ -17,7 +17,7 @@ import {
 } from "../../lib/store/rows/endpoints.ts";
 import { type PartnerRow, type Scope, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { MAX_ENDPOINTS_PER_TENANT } from "../../lib/limits.ts";
-import { scopeOf } from "../../actors/accounts/reach.ts";
+import { holds, scopeOf } from "../../actors/accounts/reach.ts";
 import { withPolicies } from "../../actors/accounts/tenants/scope_policy.ts";
 import { type EffectiveEndpoint, withPolicy } from "../../actors/delivery/model/endpoint_policy.ts";
 import { newestAttempts } from "../../actors/delivery/attempts/attempt_store.ts";
@@ -50,18 +50,33 @@ const PLATFORM: Place = {
   partner: null,
 };
 
+/**
+ * A tenant's or partner's name, or its id where the API would not tell the key that name. The audit log's export has
+ * the names, too. Every visitor sees the name of their own scope.
+ */
+export function nameFor(key: KeyRow, { id, name }: { id: TenantId | PartnerId; name: string }): string {
+  const manages = holds(key, id.startsWith("ten_") ? "tenants:manage" : "partners:manage");
+  return manages || holds(key, "audit:read") || id === homeOf(key) ? name : id;
+}
+
 /** The place of a path's `{scope}`. @throws ApiError 404 */
 export async function placeOf(r: Reach, path: string): Promise<Place> {
   if (path.startsWith("ten_")) {
     const tenant = await tenantInReach(r.kv, path as TenantId, r.key);
-    return { scope: { level: "tenant", tenant: tenant.id }, path, name: tenant.name, tenant, partner: null };
+    return {
+      scope: { level: "tenant", tenant: tenant.id },
+      path,
+      name: nameFor(r.key, tenant),
+      tenant,
+      partner: null,
+    };
   }
   if (path.startsWith("ptn_")) {
     const partner = await partnerInReach(r.kv, path as PartnerId, r.key);
     return {
       scope: { level: "partner", partner: partner.id },
       path,
-      name: partner.name,
+      name: nameFor(r.key, partner),
       tenant: null,
       partner,
     };
@@ -130,6 +145,17 @@ export async function readEndpoints(kv: Kv, ids: EndpointId[]): Promise<Endpoint
   );
 }
 
+/** The rows of endpoints that a response of the API names by id. All are null for a key that may not read endpoints. */
+export async function endpointRows(
+  { kv, key }: Reach,
+  ids: readonly string[],
+): Promise<(EndpointRow | null)[]> {
+  if (!holds(key, "webhooks:read")) return ids.map(() => null);
+  return (await getAll(kv, ids.map((id) => endpointKeys.endpoint(id as EndpointId)))).map(({ value }) =>
+    value
+  );
+}
+
 /** One endpoint, deleted ones included. @throws ApiError 403, 404 */
 export async function endpointOf(r: Reach, id: string): Promise<Endpoint & { place: Place }> {
   demand(r.key, "webhooks:read");
@@ -164,10 +190,10 @@ export async function endpointsOf(r: Reach, place: Place): Promise<Endpoint[]> {
 
 /** What the tenants of things in reach are called. */
 export async function tenantNames(
-  kv: Kv,
+  { kv, key }: Reach,
   tenants: Iterable<TenantId | null>,
 ): Promise<ReadonlyMap<TenantId, string>> {
   const ids = [...new Set(tenants)].filter((id) => id !== null);
   const rows = await getAll(kv, ids.map(tenantKeys.tenant));
-  return new Map(ids.map((id, i) => [id, rows[i]!.value?.name ?? id]));
+  return new Map(ids.map((id, i) => [id, nameFor(key, rows[i]!.value ?? { id, name: id })]));
 }

@@ -27,7 +27,7 @@ export async function attemptsPage(c: ConsoleContext): Promise<PageView> {
     OF_EACH,
     ({ status }) => status === "failed" || status === "dead",
   );
-  const owners = wide ? await tenantNames(reach.kv, looked.map(({ row }) => row.tenant_id)) : null;
+  const owners = wide ? await tenantNames(reach, looked.map(({ row }) => row.tenant_id)) : null;
   return page(
     "Failed attempts",
     <>

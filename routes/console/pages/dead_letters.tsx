@@ -1,8 +1,6 @@
 /** Dead letters: jobs that kept failing on our side, each with a button that puts it back in line. */
 import { ApiError } from "../../../lib/errors.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
-import { getAll } from "../../../lib/store/kv.ts";
-import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { count } from "../format.ts";
 import { nameOf } from "../incident_words.ts";
 import type { DeadLetterShown, List } from "../shapes.ts";
@@ -10,15 +8,16 @@ import { type ConsoleContext, page, type PageView, redirect, type View } from ".
 import { Card, CopyId, Empty, Head, Note, pager, PostForm, Table, Th, Time } from "../ui.tsx";
 import { newOnce } from "./endpoint_acts.tsx";
 import { AudienceMark } from "../parts/audience.tsx";
+import { endpointRows } from "../reach.ts";
 
 export async function deadLetters(c: ConsoleContext): Promise<PageView> {
   const list = await c.api.call<List<DeadLetterShown>>("GET /v1/platform/dlq", {
     query: { cursor: c.query.get("cursor") ?? undefined },
   });
   const ids = list.data.flatMap(({ webhook_id }) => webhook_id === null ? [] : [webhook_id as EndpointId]);
-  const rows = await getAll(c.services.kv, ids.map(endpointKeys.endpoint));
+  const rows = await endpointRows({ kv: c.services.kv, key: c.visitor.key }, ids);
   const names = new Map<string, string>(
-    ids.map((id, i) => [id, rows[i]!.value ? nameOf(rows[i]!.value!) : id]),
+    ids.map((id, i) => [id, rows[i] ? nameOf(rows[i]) : id]),
   );
   return page(
     "Dead letters",
@@ -72,7 +71,7 @@ export async function deadLetters(c: ConsoleContext): Promise<PageView> {
                       {item.webhook_id === null
                         ? <span class="muted">–</span>
                         : <a href={`/console/endpoints/${item.webhook_id}`}>{names.get(item.webhook_id)}</a>}
-                      <AudienceMark row={rows[ids.indexOf(item.webhook_id as EndpointId)]?.value} />
+                      <AudienceMark row={rows[ids.indexOf(item.webhook_id as EndpointId)]} />
                     </td>
                     <td>
                       <PostForm

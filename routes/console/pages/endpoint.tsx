@@ -50,7 +50,7 @@ export async function endpointPage(c: ConsoleContext): Promise<PageView> {
     backlog.read(row.id),
     lastFailure(kv, row.id),
     readsAnswers(c.visitor.key) ? exchanges.latest(row.id) : null,
-    recoveries.of(row.id),
+    c.visitor.key.level === "identity" ? [] : recoveries.of(row.id),
     waitingOwners(c, row, manage),
     directory.endpoint(row.id),
     kv.get(catchUpKeys.run(row.id)),

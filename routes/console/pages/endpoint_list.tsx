@@ -60,7 +60,7 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
   const from = Math.max(0, Number(c.query.get("cursor")) || 0);
   const shown = await readEndpoints(kv, fits.slice(from, from + PAGE).map(({ id }) => id));
   const lists = await Promise.all(shown.map(({ row }) => recentHours(c.services, row.id, c.now)));
-  const owners = wide ? await tenantNames(kv, shown.map(({ row }) => row.tenant_id)) : null;
+  const owners = wide ? await tenantNames(reach, shown.map(({ row }) => row.tenant_id)) : null;
   const atLimit = mayCreate(place, c.visitor) && !wide ? await limitNote(c, place) : null;
   const create = mayCreate(place, c.visitor) && atLimit === null
     ? <a class="button primary" href={`/console/${place.path}/endpoints/new`}>New endpoint</a>

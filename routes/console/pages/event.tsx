@@ -4,16 +4,14 @@
  */
 import { maskedUrl } from "../../../lib/http/chat/masking.ts";
 import { serviceOf } from "../../../lib/http/chat/services.ts";
-import type { EndpointId } from "../../../lib/ids.ts";
 import { rateWords } from "../../../lib/rate_words.ts";
-import { getAll } from "../../../lib/store/kv.ts";
-import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { holds } from "../../../actors/accounts/reach.ts";
 import type { EndpointTrace, TraceRule, TraceState } from "../../../actors/delivery/operator/trace.ts";
 import { plural } from "../format.ts";
 import { pretty } from "../json_text.tsx";
 import { nameOf } from "../incident_words.ts";
-import { homeOf, placeOf } from "../reach.ts";
+import { endpointRows, homeOf, placeOf } from "../reach.ts";
 import type { Delivery } from "../shapes.ts";
 import { outcomeText } from "../status.tsx";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
@@ -115,20 +113,15 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
   const sent = event.erased ? null : await c.api.text("GET /v1/events/{event_id}", { params });
   const reach = { kv, key: c.visitor.key };
   const place = await placeOf(reach, event.tenant_id ?? homeOf(c.visitor.key));
-  const rows = await getAll(
-    kv,
-    endpoints.map((one) => endpointKeys.endpoint(one.webhook_id as EndpointId)),
-  );
-  const labels = rows.map(({ value }, i) => labelOf(value, endpoints[i]!.webhook_id));
+  const rows = await endpointRows(reach, endpoints.map((one) => one.webhook_id));
+  const labels = rows.map((row, i) => labelOf(row, endpoints[i]!.webhook_id));
   const transformed = labels.filter((_, i) => {
-    const code = rows[i]!.value?.transformation;
+    const code = rows[i]?.transformation;
     return code !== undefined &&
       (code.removed_at ?? Infinity) > Date.parse(event.occurred_at) &&
       endpoints[i]!.state !== "not_matched";
   });
-  const bare = labels.filter((_, i) =>
-    rows[i]!.value?.body === "data" && endpoints[i]!.state !== "not_matched"
-  );
+  const bare = labels.filter((_, i) => rows[i]?.body === "data" && endpoints[i]!.state !== "not_matched");
   const manage = holds(c.visitor.key, "webhooks:manage") &&
     c.visitor.key.level !== "identity";
   const { portal } = c.visitor;
@@ -399,7 +392,7 @@ function TraceRow(
   return (
     <tr>
       <th scope="row" class="wrap">
-        <a href={base}>{name}</a>
+        {row ? <a href={base}>{name}</a> : name}
         {url === null ? null : <span class="sub">{url}</span>}
         {portal ? null : <span class="sub">{one.scope} endpoint</span>}
         <AudienceMark row={row} />
@@ -459,6 +452,8 @@ function TraceRow(
       <td class="nowrap" data-label="Attempts">
         {last === undefined
           ? <span class="muted">none</span>
+          : row === undefined
+          ? plural(attemptsMade(one.attempts).length, "attempt")
           : (
             <a href={`${base}/deliveries/${(attemptsMade(one.attempts).at(-1) ?? last).id}`}>
               {plural(attemptsMade(one.attempts).length, "attempt")}

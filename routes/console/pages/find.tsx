@@ -32,7 +32,10 @@ export async function find(c: ConsoleContext): Promise<View> {
   const sole = c.query.size === 1 ? soleHit(words, roster, results) : null;
   if (sole !== null) return redirect(sole);
   const { tenants, endpoints, complete } = roster;
-  const owners = await tenantNames(c.services.kv, endpoints.slice(0, SHOWN).map(({ tenant }) => tenant));
+  const owners = await tenantNames(
+    { kv: c.services.kv, key },
+    endpoints.slice(0, SHOWN).map(({ tenant }) => tenant),
+  );
   const kinds = place.tenant === null ? "tenant or endpoint" : "endpoint";
   const hasNoNames = words !== "" && tenants.length + endpoints.length === 0 && !results?.page?.data.length &&
     !c.query.has("cursor");
@@ -119,7 +122,7 @@ const shown = (found: number): string =>
 async function listed(c: ConsoleContext, place: Place, words: string): Promise<Roster> {
   const { key } = c.visitor, reach = { kv: c.services.kv, key };
   if (words === "" || !holds(key, "webhooks:read")) return { tenants: [], endpoints: [], complete: true };
-  const all = await listedIn(c.services, reach, place);
+  const all = await listedIn(c.services, reach, place, words);
   // An id as `/api/v1` shows it.
   const withId = <T extends { id: string; svix_id?: string | undefined }>(
     rows: readonly T[],

@@ -42,13 +42,20 @@ const stateOf = ({ cause }: Incident): string =>
 /** So many incidents have a row. The title counts all. */
 const MAX_ROWS = 20;
 
-export function IncidentRows({ c, now, place }: { c: ConsoleContext; now: Now; place: Place }) {
+export function IncidentRows(
+  { c, now, place, names }: {
+    c: ConsoleContext;
+    names: ReadonlyMap<TenantId, string>;
+    now: Now;
+    place: Place;
+  },
+) {
   const rest = now.incidents.length - MAX_ROWS;
   return (
     <section class="card" aria-label="Incidents">
       <ul class="incidents">
         {now.incidents.slice(0, MAX_ROWS).map((incident) => (
-          <Row c={c} incident={incident} tenants={now.tenants} place={place} />
+          <Row c={c} incident={incident} tenants={names} place={place} />
         ))}
       </ul>
       {rest > 0 || !now.complete

@@ -15,9 +15,9 @@ import { NOT_COUNTED, totalText } from "../backlog/words.ts";
 import { chartsOfPlace } from "../charts/card.tsx";
 import { recentHours } from "../charts/recent_hours.ts";
 import { count, share, span } from "../format.ts";
-import { type Now, nowOf } from "../incidents.ts";
+import { incidentsFor, type Now, nowOf } from "../incidents.ts";
 import { faultsMet, OwnFaultNotes } from "../own_faults.tsx";
-import { endpointsOf, placeOf } from "../reach.ts";
+import { endpointsOf, placeOf, tenantNames } from "../reach.ts";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
 import { type Cause, needsPerson, type Trouble } from "../trouble.ts";
 import { Card, Empty, LiveBar, Table, Th } from "../ui.tsx";
@@ -31,11 +31,13 @@ export async function overview(c: ConsoleContext): Promise<PageView> {
   const reach = { kv: c.services.kv, key: c.visitor.key };
   const place = await placeOf(reach, c.params.scope!);
   const wide = place.scope.level !== "tenant";
-  const [now, stored, endpoints] = await Promise.all([
+  const [all, stored, endpoints] = await Promise.all([
     nowOf(c.services, place),
-    storedAt(c.services, place),
+    storedAt(c.services, place, reach.key),
     wide ? [] : endpointsOf(reach, place),
   ]);
+  const now = { ...all, incidents: incidentsFor(reach.key, all) };
+  const names = await tenantNames(reach, now.found.map(({ row }) => row.tenant_id));
   const lists = await Promise.all(endpoints.map(({ row }) => recentHours(c.services, row.id, c.now)));
   const subject = place.scope.level === "platform" ? ALL_ENDPOINTS : place.path;
   const hours = wide ? await readHours(reach.kv, subject, c.now) : sumHours(lists, c.now);
@@ -63,12 +65,12 @@ export async function overview(c: ConsoleContext): Promise<PageView> {
       <div class="stack" id="now" data-live="10000">
         <OwnFaultNotes c={c} faults={faults} />
         <StorageWarning stored={stored} />
-        {calm ? null : <IncidentRows c={c} now={now} place={place} />}
+        {calm ? null : <IncidentRows c={c} now={now} place={place} names={names} />}
         {charts}
         {hours.every(({ succeeded, failed }) => succeeded + failed === 0)
           ? null
           : <Figures hours={hours} known={wide ? now.found : endpoints} />}
-        {wide && now.found.length > 0 ? <Tenants now={now} /> : null}
+        {wide && now.found.length > 0 ? <Tenants now={now} names={names} /> : null}
         {wide ? null : (
           <Card
             title="Endpoints"
@@ -99,7 +101,7 @@ export async function overview(c: ConsoleContext): Promise<PageView> {
               )}
           </Card>
         )}
-        {c.visitor.portal && (stored.usage?.quota ?? null) === null ? null : <StorageCard stored={stored} />}
+        <StorageCard stored={stored} />
       </div>
     </>,
     { place, nav: "now", needs: now.incidents.filter(needsPerson).length },
@@ -176,7 +178,7 @@ const IN_WORDS: Record<Cause, string> = {
 const FIGURES = { waiting: "Waiting", missed: "Missed", given_up: "Dead" } as const;
 
 /** Tenants with endpoints in trouble, worst first. */
-function Tenants({ now }: { now: Now }) {
+function Tenants({ now, names }: { now: Now; names: ReadonlyMap<string, string> }) {
   const tenants = Map.groupBy(now.found, ({ row }) => row.tenant_id);
   const sum = (list: readonly Trouble[], what: keyof typeof FIGURES) =>
     list.reduce((total, one) => total + one[what], 0);
@@ -198,7 +200,7 @@ function Tenants({ now }: { now: Now }) {
         {[...tenants].slice(0, MAX_TENANTS).map(([id, list]) => (
           <tr>
             <th scope="row">
-              {id === null ? "All customers" : <a href={`/console/${id}`}>{now.tenants.get(id)}</a>}
+              {id === null ? "All customers" : <a href={`/console/${id}`}>{names.get(id)}</a>}
             </th>
             <td>
               {Array.from(

@@ -57,7 +57,7 @@ export async function scopesPage(c: ConsoleContext): Promise<PageView> {
           {tenants === null
             ? (
               <Empty title="Your key cannot list tenants">
-                It needs tenants:manage. Search for a tenant by name or id.
+                It needs tenants:manage. Search for a tenant by its id.
               </Empty>
             )
             : tenants.data.length === 0

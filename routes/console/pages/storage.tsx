@@ -7,6 +7,8 @@ import type { Services } from "../../server/services.ts";
 import { plural } from "../format.ts";
 import type { Place } from "../reach.ts";
 import { Card, Note } from "../ui.tsx";
+import { holds } from "../../../actors/accounts/reach.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
 
 export interface Stored {
   /** Of a tenant's place. */
@@ -16,11 +18,17 @@ export interface Stored {
   keptDays: number;
 }
 
-export async function storedAt({ storage }: Services, { scope, tenant }: Place): Promise<Stored> {
-  const [usage = null] = tenant === null ? [] : await storage.usageOf([tenant]);
+/** What the key may read of it through the API: a tenant's row, or the metrics. */
+export async function storedAt(
+  { storage }: Services,
+  { scope, tenant }: Place,
+  key: KeyRow,
+): Promise<Stored> {
+  const readsTenant = key.level !== "identity" && holds(key, "tenants:manage");
+  const [usage = null] = tenant === null || !readsTenant ? [] : await storage.usageOf([tenant]);
   return {
     usage,
-    room: scope.level === "platform" ? storage.disk.room : null,
+    room: scope.level === "platform" && holds(key, "platform:ops") ? storage.disk.room : null,
     keptDays: tenant?.policy.retention.events_days ?? 0,
   };
 }

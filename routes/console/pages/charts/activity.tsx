@@ -69,7 +69,9 @@ async function activityPage(
   const rows = attempts.flatMap(({ endpoint, row }) =>
     byId.has(endpoint) ? { attempt: row, endpoint: byId.get(endpoint)! } : []
   );
-  const owners = place.tenant === null ? await tenantNames(kv, found.map(({ row }) => row.tenant_id)) : null;
+  const owners = place.tenant === null
+    ? await tenantNames({ kv, key: c.visitor.key }, found.map(({ row }) => row.tenant_id))
+    : null;
   const isWhole = position === null && next === null, counted = bar!.succeeded + bar!.failed;
   return page(
     "Attempts",

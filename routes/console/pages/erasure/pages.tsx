@@ -8,6 +8,7 @@ import { type ConsoleContext, page, redirect, type View } from "../../table.ts";
 import { Card, described, Field, Head, Note, PostForm, Refused, Time } from "../../ui.tsx";
 import { refusedFields } from "../deliveries.tsx";
 import { newOnce } from "../endpoint_acts.tsx";
+import { holds } from "../../../../actors/accounts/reach.ts";
 
 function Consequences() {
   return (
@@ -48,7 +49,7 @@ export async function eraseEventPage(c: ConsoleContext): Promise<View> {
         title="Erase payload"
         lead={
           <span class="wrap">
-            {event.type} <span class="mono">{event.id}</span>
+            {holds(key, "events:read") ? event.type : "Event"} <span class="mono">{event.id}</span>
           </span>
         }
       />
@@ -97,7 +98,7 @@ export async function eraseOwnerPage(c: ConsoleContext): Promise<View> {
   return page(
     "Erase an owner's payloads",
     <>
-      <Head title="Erase an owner's payloads" lead={tenant.name} />
+      <Head title="Erase an owner's payloads" lead={place.name} />
       <div class="stack">
         {error ? <Refused title="Nothing was erased." errors={errors} /> : null}
         <Consequences />
@@ -144,7 +145,7 @@ export async function erasurePage(c: ConsoleContext): Promise<View> {
   return page(
     "Erasure",
     <>
-      <Head title="Erasure" lead={tenant.name}>
+      <Head title="Erasure" lead={place.name}>
         <a class="button" href={`/console/${tenant.id}/events`}>Events</a>
       </Head>
       <div class="stack" id="erasure" {...completed_at === null && { "data-live": "2000" }}>

@@ -51,7 +51,10 @@ async function subscriberCard(c: ConsoleContext, scope: Scope, name: string): Pr
     return <Card title="Subscribed endpoints">Your key needs webhooks:read to list them.</Card>;
   }
   const { rows, total, complete } = await subscribersOf(c, scope, name);
-  const tenants = await tenantNames(c.services.kv, rows.map(({ tenant_id }) => tenant_id));
+  const tenants = await tenantNames(
+    { kv: c.services.kv, key: c.visitor.key },
+    rows.map(({ tenant_id }) => tenant_id),
+  );
   const hint = `${complete ? "" : "At least "}${plural(total, "endpoint")}` +
     (total > rows.length ? `, of which ${count(rows.length)} are shown` : "");
   return (

@@ -4,7 +4,7 @@ import type { PartnerId, TenantId } from "../../../../lib/ids.ts";
 import { getAll } from "../../../../lib/store/kv.ts";
 import { permission } from "../../../../lib/store/rows/control.ts";
 import { tenantKeys } from "../../../../lib/store/rows/tenants.ts";
-import { placeOf, tenantNames } from "../../reach.ts";
+import { nameFor, placeOf, tenantNames } from "../../reach.ts";
 import type { List } from "../../shapes.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
 import { Card, Empty, Head, Note, pager, Table, Th, Time } from "../../ui.tsx";
@@ -18,16 +18,16 @@ const LEADS = {
 
 /** The names of the keys' tenants and partners, by id. */
 async function scopeNames(
-  { services: { kv } }: ConsoleContext,
+  { services: { kv }, visitor: { key } }: ConsoleContext,
   keys: KeyShown[],
 ): Promise<Map<string, string>> {
   const partnerIds = [...new Set(keys.flatMap(({ partner_id }) => partner_id ?? []))] as PartnerId[];
   const [tenants, partners] = await Promise.all([
-    tenantNames(kv, keys.map(({ tenant_id }) => tenant_id as TenantId | null)),
+    tenantNames({ kv, key }, keys.map(({ tenant_id }) => tenant_id as TenantId | null)),
     getAll(kv, partnerIds.map(tenantKeys.partner)),
   ]);
   const names = new Map<string, string>(tenants);
-  for (const { value } of partners) if (value !== null) names.set(value.id, value.name);
+  for (const { value } of partners) if (value !== null) names.set(value.id, nameFor(key, value));
   return names;
 }
 

@@ -79,7 +79,9 @@ export async function namesOf(
   const { kv } = c.services;
   const ids = new Set(events.flatMap(({ delivery }) => delivery.endpoints.map((one) => one.webhook_id)));
   const [tenants, rows] = await Promise.all([
-    place.tenant === null ? tenantNames(kv, events.map((event) => event.tenant_id as TenantId | null)) : null,
+    place.tenant === null
+      ? tenantNames({ kv, key: c.visitor.key }, events.map((event) => event.tenant_id as TenantId | null))
+      : null,
     holds(c.visitor.key, "webhooks:read")
       ? getAll(kv, [...ids].map((id) => endpointKeys.endpoint(id as EndpointId)))
       : null,

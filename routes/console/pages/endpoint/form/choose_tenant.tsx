@@ -10,6 +10,8 @@ import { type ConsoleContext, type Html, page, type PageView } from "../../../ta
 import { Card, Empty, Head, Table, Th } from "../../../ui.tsx";
 import { crumbsOf } from "../frame.tsx";
 import { ALL_CUSTOMERS, everyCustomerOf } from "./all_customers.tsx";
+import { holds } from "../../../../../actors/accounts/reach.ts";
+import { nameFor } from "../../../reach.ts";
 
 const MAX_SHOWN = 20;
 
@@ -22,7 +24,7 @@ export async function chooseTenantPage(
 ): Promise<PageView | null> {
   if (place.tenant !== null || offersAll && c.query.has(ALL_CUSTOMERS)) return null;
   const words = (c.query.get("q") ?? "").trim().slice(0, MAX_WORDS);
-  const { tenants } = await listedIn(c.services, { kv: c.services.kv, key: c.visitor.key }, place);
+  const { tenants } = await listedIn(c.services, { kv: c.services.kv, key: c.visitor.key }, place, words);
   const found = words === "" ? tenants : await matching(c, place, tenants, words);
   const form = c.url.pathname.slice(`/console/${place.path}`.length);
   return page(
@@ -82,7 +84,7 @@ type Choice = Pick<ListedTenant, "id" | "name" | "external">;
 
 /** An id is looked up in the store: the roster leaves out the oldest of very many tenants. */
 async function matching(
-  { services }: ConsoleContext,
+  { services, visitor: { key } }: ConsoleContext,
   { partner }: Place,
   tenants: readonly ListedTenant[],
   words: string,
@@ -93,7 +95,12 @@ async function matching(
   }
   const { value: row } = await services.kv.get(tenantKeys.tenant(id));
   const isInPlace = row !== null && (partner === null || row.partner_id === partner.id);
-  return isInPlace ? [{ id, name: row.name, external: row.external_id ?? null }] : [];
+  if (!isInPlace) return [];
+  return [{
+    id,
+    name: nameFor(key, row),
+    external: holds(key, "tenants:manage") ? row.external_id ?? null : null,
+  }];
 }
 
 /** @param form the form's path below a place */

@@ -73,9 +73,9 @@ export async function formPage(
       <Head
         title={title}
         lead={row === null
-          ? `For ${place.tenant?.name ?? "all customers"}. The secret to verify deliveries is shown${
-            readable ? "" : " once,"
-          } after this.`
+          ? `For ${
+            place.tenant === null ? "all customers" : place.name
+          }. The secret to verify deliveries is shown${readable ? "" : " once,"} after this.`
           : (
             <>
               {row.url}
