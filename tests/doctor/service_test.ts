@@ -130,6 +130,13 @@ Deno.test("D3: the probe goes to PM_API_HOST whatever the request's host, once f
   assert.deepEqual(dialled, ["https://api.example.com 93.184.216.99"]);
 });
 
+Deno.test("doctor: the probe goes to the port and path of PM_PUBLIC_URL", async () => {
+  await using s = await start({ PM_PUBLIC_URL: "https://example.com:8443/hooks" });
+  s.network.name("example.com", async () => ({ a: ["93.184.216.99"], aaaa: [] }));
+  await s.examine();
+  assert.match(String(s.network.received[0]?.url), /^https:\/\/example\.com:8443\/hooks\/doctor\/receiver\//);
+});
+
 Deno.test("probe receiver: a stranger is refused before their body is awaited", async () => {
   await using s = await start();
   const forged = `hold.${Date.now() + 5_000}.${"0".repeat(16)}.${"0".repeat(32)}`;

@@ -5,6 +5,7 @@ import { makeGuardedHttp } from "../../lib/http/guarded_http.ts";
 import { telling } from "../../lib/http/telling.ts";
 import { TLS_LOOK_EVERY_MS } from "../../lib/limits.ts";
 import { makeLog } from "../../lib/runtime/log.ts";
+import { publicUrl } from "../../lib/settings/public_url.ts";
 import { reservePort } from "../support/free_port.ts";
 import { ALERT, cert, ManualTimers, OK, type Receiver, receiver, reply, testDialer } from "./support.ts";
 
@@ -17,11 +18,12 @@ const serving = (name: string) =>
   receiver(reply(OK), { tls: { key: cert(`${name}_key`), cert: cert(name) } });
 const closed = async () => ({ port: await reservePort(), [Symbol.asyncDispose]: () => Promise.resolve() });
 
-function setup(endpoint: Receiver, ownPort: number | null) {
+function setup(endpoint: Receiver, ownPort: number | null, ownUrl?: string) {
   const timers = new ManualTimers(), lines: string[] = [];
   const dialer = testDialer({ ca: cert("ca"), timers });
   const rules = {
     apiHost: ownPort === null ? null : `hooks.example.com:${ownPort}`,
+    publicUrl: publicUrl.optional().parse(ownUrl),
     consoleHost: null,
     platformDomain: null,
     allowedTargets: new Set([`hooks.example.com:${endpoint.port}`]),
@@ -57,6 +59,13 @@ for (
     assert.equal(way.http.tlsFailing(), outcome === OURS);
   });
 }
+
+test("D4: our own address has the port of PM_PUBLIC_URL", async () => {
+  await using endpoint = await alerting();
+  await using own = await alerting();
+  await using way = setup(endpoint, null, `https://hooks.example.com:${own.port}/hooks`);
+  assert.deepEqual(await way.send(), OURS);
+});
 
 test("D4: our own address is asked once a minute, however many endpoints fail, and the log tells it once", async () => {
   await using endpoint = await alerting();

@@ -38,7 +38,9 @@ export async function behindNginx({ strips }: { strips: boolean }): Promise<Prox
   await Deno.writeTextFile(pem, server.cert);
   await Deno.writeTextFile(`${folder}/nginx.key`, server.key);
   const tls = "ssl_certificate nginx.pem; ssl_certificate_key nginx.key;";
-  used.use(await startNginx(folder, `server { listen ${address} ssl; ${tls} ${location} }`));
+  const application =
+    'location = /app { default_type text/html; return 200 "<link rel=icon href=data:,><iframe></iframe>"; }';
+  used.use(await startNginx(folder, `server { listen ${address} ssl; ${tls} ${location} ${application} }`));
   const env = {
     ...SECRETS,
     PM_TRANSFER_KEY: "t".repeat(32),

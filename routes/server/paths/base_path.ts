@@ -6,10 +6,10 @@ import type { MiddlewareHandler } from "hono";
 import { copyRequest } from "../../../lib/listen/base_path.ts";
 
 /**
- * A start tag, and its content where that is raw text. Elsewhere users' text is escaped: it opens no tag, and inside a
- * tag it has no quote.
+ * A start tag with its raw text, or one that holds a path. Outside raw text, users' text is escaped: it opens no tag,
+ * and inside a tag it has no quote.
  */
-const START_TAG = /(<(textarea|script|style)\b[^<>]*>)([^]*?<\/\2)|<[a-z][^<>]*>/gi;
+const START_TAG = /(<(textarea|script|style)\b[^<>]*>)([^]*?<\/\2)|<[a-z](?=[^<>]*="\/)[^<>]*>/gi;
 const BEFORE_ROOT_LINK = /\s(?:href|src|action|formaction)="(?=\/(?!\/))/gi;
 /** Users' text is code or escaped in our Markdown. Those parts match first, and stay as they are. */
 const LITERAL_OR_ROOT_LINK = /^```[^]*?\n```$|\\.|`[^`\n]*`|\]\((?=\/(?!\/))/gm;
