@@ -8,6 +8,7 @@ import { eventually } from "../support/within.ts";
 const CODE = `export default ({ data }) => ({
   body: { order: data.n, buyer: data.customer.name },
   headers: { "x-shop": "north" },
+  status: 200,
 });`;
 
 inBrowser(
@@ -33,6 +34,7 @@ inBrowser(
       await editor.fill(CODE);
       await press("Save");
       await page.getByText("Version 1 is in use").waitFor();
+      await shows('ignores "status"', "warned");
 
       const append = (data: unknown) =>
         expecting(201, call("POST", `/v1/tenants/${tenant}/owners/o/events`, { type: TYPE, data }));
@@ -54,6 +56,8 @@ inBrowser(
       await page.getByRole("link", { name: "Fix the code" }).click();
       await press("Try on the last events");
       await shows("waits for the code", "fails");
+      await page.getByText("Works", { exact: true }).click();
+      await shows('ignores "status"', "tried-warned");
       await editor.fill(CODE.replace(".name", '?.name ?? "a guest"'));
       await press("Save");
       await shows("Version 2 is in use", "saved");
