@@ -10,7 +10,7 @@ import { type Config, ConfigError, type ParsedConfig, readSettings } from "../li
 import { FILE_SETTINGS, fileVariableOf, readSettingFiles } from "../lib/settings/setting_files.ts";
 import type { Kv } from "../lib/store/kv.ts";
 import { realIds, realNow, realRandom } from "../lib/runtime/ports.ts";
-import { parseTime, TIME_RULE } from "../lib/time_input.ts";
+import { parseTime, throughDay, TIME_RULE } from "../lib/time_input.ts";
 import { type IdKind, type Ids, parseId } from "../lib/ids.ts";
 import type { FieldError } from "../lib/errors.ts";
 import { nearest } from "../lib/nearest.ts";
@@ -146,13 +146,13 @@ export class Line {
     return number;
   }
 
-  /** A time (local if it has no zone), a date, or an age such as `15m`, `2h`, `7d`. Unix ms. */
+  /** A time (local if it has no zone), a date, or an age such as `15m`, `2h`, `7d`. Unix ms. A date as `--until` includes that day. */
   time(name: string): number | undefined {
     const value = this.text(name);
     if (value === undefined) return undefined;
     const [, count, unit] = /^(\d{1,6})([smhd])$/.exec(value) ?? [];
     if (unit) return realNow() - Number(count) * { s: 1e3, m: 6e4, h: 36e5, d: 864e5 }[unit]!;
-    const time = parseTime(value, "local");
+    const time = parseTime(name === "until" ? throughDay(value) : value, "local");
     if ("ms" in time) return time.ms;
     const problem = time.problem === TIME_RULE
       ? "must be a time such as 2026-10-09T12:00:00Z, or 2h"

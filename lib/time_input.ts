@@ -18,6 +18,9 @@ const CLOCK = String.raw`(\d\d):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?`;
 /** A space stands for the `+` that a query string has lost. */
 const ZONE = String.raw` ?(Z|UTC|GMT)| ?([-+ ])(\d\d)(?::?(\d\d))?`;
 const TIME = new RegExp(`^${DATE}(?:[T ]${CLOCK}(?:${ZONE})?)?$`, "i");
+const BARE_DATE = new RegExp(`^${DATE}$`);
+/** It stands for "no end", and RFC 3339 cannot write the day after it. */
+const LAST_DATE = "9999-12-31";
 const MONTHS = "January February March April May June July August September October November December".split(
   " ",
 );
@@ -42,6 +45,12 @@ export function parseTime(given: string, defaultZone: DefaultZone = "refuse"): P
   const offset = (sign === "-" ? -1 : 1) * (Number(zoneHours) * 60 + Number(zoneMinutes));
   return { ms: utcDate(year, month, day).setUTCHours(hour, minute - offset, second, ms) };
 }
+
+/** The end of a range as people mean it: a bare date includes that day. Any other text stays as it is. */
+export const throughDay = (text: string): string =>
+  BARE_DATE.test(text.trim()) && "ms" in parseTime(text) && text.trim() !== LAST_DATE
+    ? `${text.trim()}T24:00Z`
+    : text;
 
 /** `Date.UTC` would read the year 26 as 1926. */
 const utcDate = (year: number, month: number, day: number): Date =>

@@ -116,7 +116,7 @@ export interface Routes {
       event_id?: string;
       /** From this time on. A date alone means 00:00 UTC. */
       after?: string;
-      /** Before this time. A date alone means 00:00 UTC, so that day is not included. */
+      /** Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. */
       before?: string;
     }): Pages<DeliveryListItem>;
     /** Read one attempt, with its request and response. */
@@ -179,7 +179,7 @@ export interface Routes {
         | "skipped";
       /** From this time on. A date alone means 00:00 UTC. */
       since?: string;
-      /** Before this time. A date alone means 00:00 UTC, so that day is not included. */
+      /** Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. */
       until?: string;
       /** The tenant's id (`ten_…`), or your own id of it. */
       tenant_id?: string;
@@ -214,7 +214,7 @@ export interface Routes {
         | "skipped";
       /** From this time on. A date alone means 00:00 UTC. */
       since?: string;
-      /** Before this time. A date alone means 00:00 UTC, so that day is not included. */
+      /** Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. */
       until?: string;
       event_id?: string;
     }): Pages<EventListItem>;
@@ -311,7 +311,7 @@ export interface Routes {
       action?: string;
       /** From this time on. A date alone means 00:00 UTC. */
       since?: string;
-      /** Before this time. A date alone means 00:00 UTC, so that day is not included. */
+      /** Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. */
       until?: string;
     }): Pages<AuditEvent>;
   };
@@ -1459,7 +1459,7 @@ export type RecoveryCreate = {
   types?: Array<string>;
   /** From this time on. A date alone means 00:00 UTC. */
   since?: string;
-  /** Before this time. A date alone means 00:00 UTC, so that day is not included. Absent: up to now. */
+  /** Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. Absent: up to now. */
   until?: string;
   /** Responds with 200 and the count, and changes nothing. */
   dry_run?: boolean;
@@ -2469,7 +2469,7 @@ export type WebhookReplay = {
 } | {
   /** From this time on. A date alone means 00:00 UTC. */
   since: string;
-  /** Before this time. A date alone means 00:00 UTC, so that day is not included. */
+  /** Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. */
   until: string;
   status?: "succeeded" | "failed" | "dead" | "skipped";
 };
@@ -2488,7 +2488,7 @@ export type WebhookCancel = {
   types?: Array<string>;
   /** From this time on. A date alone means 00:00 UTC. */
   since?: string;
-  /** Before this time. A date alone means 00:00 UTC, so that day is not included. */
+  /** Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. */
   until?: string;
   /** Only counts, and changes nothing. */
   dry_run?: boolean;
@@ -3239,7 +3239,7 @@ export type DoctorRun = {
   deep?: {
     /** From this time on. A date alone means 00:00 UTC. */
     since?: string;
-    /** Before this time. A date alone means 00:00 UTC, so that day is not included. */
+    /** Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. */
     until?: string;
     cursor?: string;
     /** Count dropped deliveries, and repair nothing. */

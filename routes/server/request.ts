@@ -10,6 +10,7 @@ import type { Budget } from "../../lib/runtime/budget.ts";
 import type { Body } from "./body.ts";
 import { validationMessage } from "../../lib/json/validation_messages.ts";
 import type { Route } from "./table.ts";
+import { throughDay } from "../../lib/time_input.ts";
 
 export const NO_BODY: Body = { bytes: new Uint8Array(0), json: null, raw: false };
 
@@ -76,7 +77,12 @@ export function queryOf(url: URL): Record<string, string> {
     if (Object.hasOwn(values, name)) {
       throw invalidRequest([{ path: name || "query", message: "is given twice" }]);
     }
-    Object.defineProperty(values, name, { value, enumerable: true });
+    Object.defineProperty(values, name, { value, enumerable: true, writable: true });
+  }
+  // A range excludes its end, but the same date at both ends can only mean that day.
+  for (const [from, to] of [["since", "until"], ["after", "before"]] as const) {
+    const end = values[to];
+    if (end !== undefined && end === values[from]) values[to] = throughDay(end);
   }
   return values;
 }

@@ -23,7 +23,8 @@ export const instant = z.string({ error: ({ input }) => input === undefined ? un
 /** The bounds of a window of time. */
 export const windowStart = instant.meta({ description: "From this time on. A date alone means 00:00 UTC." });
 export const windowEnd = instant.meta({
-  description: "Before this time. A date alone means 00:00 UTC, so that day is not included.",
+  description: "Before this time. A date alone means 00:00 UTC, so that day is not included. " +
+    "In a query, the same date at both ends selects that day.",
 });
 
 /** A time in an answer. */

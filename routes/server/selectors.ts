@@ -94,12 +94,16 @@ export async function listedTypeWarning(
 
 /** Not an error: a program that polls may compute such a window, and the empty list is the right result. */
 export function windowWarning<From extends string, To extends string>(
-  query: NoInfer<Record<From | To, number | undefined>>,
+  query: NoInfer<Partial<Record<From | To, number | undefined>>>,
   from: From,
   to: To,
 ): FieldError | null {
-  if ((query[from] ?? -Infinity) <= (query[to] ?? Infinity)) return null;
-  return { path: to, message: `is earlier than "${from}", so the window is empty` };
+  const start: number = query[from] ?? -Infinity, end: number = query[to] ?? Infinity;
+  if (start < end) return null;
+  return {
+    path: to,
+    message: `is ${start === end ? "the same as" : "earlier than"} "${from}", so the window is empty`,
+  };
 }
 
 export const selectorWarnings = z.array(z.object({ path: z.string(), message: z.string() })).optional().meta({

@@ -14,7 +14,7 @@ const TAIL_CHARS = 2_000;
 
 export const LIST_OPTIONS: Record<string, Option> = {
   since: { value: "TIME", about: "from this time on, or this age (2h)" },
-  until: { value: "TIME", about: "before this time" },
+  until: { value: "TIME", about: "before this time, or through this date" },
   limit: { value: "N", about: `at most this many (default ${DEFAULT_LIMIT}; with --format, all)` },
   format: { value: "FORMAT", about: "export all pages as csv or jsonl", choices: EXPORT_FORMATS },
 };
@@ -42,6 +42,9 @@ export async function writeExport(
   format: ExportFormat,
 ): Promise<void> {
   const limit = limitOf(line), decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+  if ((line.time("since") ?? -Infinity) >= (line.time("until") ?? Infinity)) {
+    line.notice("warning: --until is not after --since, so the window is empty");
+  }
   let tail = "";
   for await (const chunk of openApi(line).download(path, { ...query, format, max_rows: limit?.toString() })) {
     const text = decoder.decode(chunk, { stream: true });

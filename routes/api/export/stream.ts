@@ -12,9 +12,12 @@ import type { Services } from "../../server/services.ts";
 import type { Reply } from "../../server/table.ts";
 import { type Column, type Encoder, ENCODERS, type ExportFormat, type Row } from "./formats.ts";
 import { PageScheduler } from "./page_scheduler.ts";
+import { windowWarning } from "../../server/selectors.ts";
 
 export interface ExportContext {
-  query: { format: ExportFormat; max_rows: number };
+  query:
+    & { format: ExportFormat; max_rows: number }
+    & { [Bound in "since" | "until" | "after" | "before"]?: number | undefined };
   key: KeyRow;
   requestId: Id<"request">;
   services: Services;
@@ -47,7 +50,11 @@ export async function exportReply(ctx: ExportContext, source: ExportSource): Pro
     cancel: async () => void await chunks.return(),
   }, { highWaterMark: 0 });
   const time = iso(services.now()).slice(0, 19).replaceAll(":", "");
-  const headers = { "content-disposition": `attachment; filename="${source.name}-${time}Z.${query.format}"` };
+  const empty = windowWarning(query, "since", "until") ?? windowWarning(query, "after", "before");
+  const headers = {
+    "content-disposition": `attachment; filename="${source.name}-${time}Z.${query.format}"`,
+    ...empty && { "pylota-warning": `${empty.path} ${empty.message}` },
+  };
   return { stream, contentType: encoder.mediaType, headers };
 }
 

@@ -1,5 +1,5 @@
 /** Times in forms. A `datetime-local` field has no zone: it shows the viewer's wall clock. */
-import { type ParsedTime, parseTime } from "../../../lib/time_input.ts";
+import { type ParsedTime, parseTime, throughDay } from "../../../lib/time_input.ts";
 import { viewerZone } from "./viewer_zone.ts";
 import { instantOf, wallClock, type Zone, zoneNamed } from "./zone.ts";
 
@@ -40,9 +40,13 @@ const RANGE_FIELDS = { since: "first", after: "first", until: "second", before: 
 
 /**
  * Replaces the wall-clock times of a sent form with instants, by the zone that it names. So a filter's URL selects the
- * same rows for a colleague in another zone.
+ * same rows for a colleague in another zone. A bare date at the end of a range includes that day.
  */
 export function resolveTimeFields(fields: URLSearchParams): void {
+  for (const end of ["until", "before"]) {
+    const given = fields.get(end) ?? "";
+    if (throughDay(given) !== given) fields.set(end, throughDay(given));
+  }
   const zone = zoneNamed(fields.get(ZONE_FIELD) ?? "");
   if (zone === null) return;
   for (const [name, pass] of Object.entries(RANGE_FIELDS)) {
