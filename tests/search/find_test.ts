@@ -1,5 +1,6 @@
 /** `GET /v1/events?q=`: what a text finds, for whom, and what a row says. */
 import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
 import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import { type Api, refused, withApi, world as accounts } from "../api/support.ts";
@@ -206,4 +207,23 @@ Deno.test(
       assert.deepEqual(idsOf(await search(api, platform, { q: text })), [ofQ, ofP], text);
     }
   }, OPEN_TYPES),
+);
+
+Deno.test(
+  "search: a scan that stops at another identity's event shows neither its id nor its time",
+  withApi(async (api) => {
+    const { p: { tenant }, identity, identityKey } = await accounts(api), at = api.now - 90_123;
+    const [other] = await plant(
+      api.kv,
+      Array.from({ length: 3_000 }, () => ({ tenant, owner: "other", at })),
+    );
+    const own = await plant(
+      api.kv,
+      [at + 1, at - 1].map((at) => ({ tenant, identity, owner: identity, at })),
+    );
+    const { next_cursor, search: { searched_back_to } } = await search(api, identityKey, { limit: "1" });
+    assert.ok(!Buffer.from(next_cursor!.slice(2), "base64url").includes(other!.key.slice(0, 10)));
+    assert.equal(searched_back_to, "2026-10-09T11:59:00.000Z");
+    assert.deepEqual(idsOf(...await allPages(api, identityKey, { limit: "1" })), own.map(({ id }) => id));
+  }),
 );

@@ -1,7 +1,14 @@
 /** What the tests of event search share. */
 import assert from "node:assert/strict";
 import { buildEnvelope } from "../../lib/envelope.ts";
-import { type EventKey, idOfKey, type PartnerId, type TenantId, ulidFrom } from "../../lib/ids.ts";
+import {
+  type EventKey,
+  type IdentityId,
+  idOfKey,
+  type PartnerId,
+  type TenantId,
+  ulidFrom,
+} from "../../lib/ids.ts";
 import { makeTelemetry } from "../../lib/runtime/telemetry.ts";
 import { writeAll } from "../../lib/store/commit_batch.ts";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
@@ -35,6 +42,7 @@ export const idsOf = (...pages: SearchPage[]): string[] =>
 export interface Planted {
   tenant: TenantId;
   partner?: PartnerId | null;
+  identity?: IdentityId | null;
   owner: string;
   at: number;
   type?: string;
@@ -46,18 +54,18 @@ let planted = 0;
 /** Stores events at any time, without jobs, as the commits of any release do. */
 export async function plant(kv: Kv, wanted: readonly Planted[]): Promise<StoredEvent[]> {
   const events = wanted.map(
-    ({ tenant, partner = null, owner, at, type = "order.paid", data = {} }): StoredEvent => {
+    ({ tenant, partner = null, identity = null, owner, at, type = "order.paid", data = {} }): StoredEvent => {
       const serial = new Uint8Array(10);
       new DataView(serial.buffer).setUint32(6, ++planted);
       const key = ulidFrom(at, serial) as EventKey, id = idOfKey(key);
-      const body = buildEnvelope({ id, type, occurredAt: at, tenant, identity: null, sequence: 1, data });
+      const body = buildEnvelope({ id, type, occurredAt: at, tenant, identity, sequence: 1, data });
       return {
         key,
         id,
         type,
         tenant,
         partner,
-        identity: null,
+        identity,
         about: null,
         kind: "custom",
         owner,
