@@ -6,6 +6,10 @@ import { type Json, refused } from "../api/support.ts";
 import { attempts } from "../support/rows.ts";
 import { world } from "../support/world.ts";
 import { sceneOf } from "./support.ts";
+import { commitAll, jobOf, QUEUE_FAMILIES, unsentItems } from "../delivery/queues/support.ts";
+import { meterRows } from "../support/row_meter.ts";
+import type { EventKey } from "../../lib/ids.ts";
+import { HOUR_MS } from "../../lib/limits.ts";
 
 const responseWith = (text: string) => ({
   kind: "response" as const,
@@ -149,4 +153,30 @@ Deno.test("erasing needs erasure:manage, and leaves mail to its own erasure", ()
       refused(response, 409, "invalid_state");
       assert.match(response.text, /POST \/v1\/erasure-requests/);
     }
+  }));
+
+Deno.test("a request to erase does not read a large backlog, and erasures share the scan that ends their deliveries", () =>
+  world(async (w) => {
+    const { send, failing, erase, eraseOwner, outcomes, tenant } = await sceneOf(w),
+      { system, kv, ids } = w.first;
+    const [unsent] = await w.done(unsentItems(system, tenant.id, 1)), rows = 1_000;
+    await w.advance(1);
+    const { id } = await failing("down");
+    const events = [await send("a", 1), await send("b", 2), await send("c", 3), await send("d", 4)];
+    const backlog = Array.from({ length: rows }, (_, i) => {
+      const items = Array.from({ length: 10 }, () => ({ ...unsent!, event: ids.ulid() as EventKey }));
+      return system.jobs.write({ ...jobOf(id, unsent!), items }, w.now() + HOUR_MS, i > 0).writes;
+    }).flat();
+    await commitAll(system, backlog);
+    const readBy = async (work: () => Promise<unknown>): Promise<number> =>
+      (await meterRows(kv, work, QUEUE_FAMILIES)).read;
+    for (const event of events.slice(0, 3)) assert.ok(await readBy(() => erase(event)) < 0.6 * rows);
+    assert.ok(await readBy(() => eraseOwner("d")) < 0.6 * rows);
+    await w.jump(SECOND_PASS_AFTER_MS);
+    assert.ok(await readBy(() => w.done(system.erasures.resume(() => false))) < 2.5 * rows);
+    for (const event of events) assert.deepEqual(await outcomes(id, event), [500, "event_unavailable"]);
+    await commitAll(
+      system,
+      backlog.flatMap((write) => write.op === "set" ? { op: "delete", key: write.key } : []),
+    );
   }));

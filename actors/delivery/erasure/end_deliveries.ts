@@ -6,7 +6,7 @@ import type { EventKey } from "../../../lib/ids.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import { getAll } from "../../../lib/store/kv.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
-import { pendingJobs } from "../../../lib/store/pending_jobs.ts";
+import { type JobRange, pendingJobs } from "../../../lib/store/pending_jobs.ts";
 import type { DeliverJob } from "../../../lib/store/rows/jobs.ts";
 import { orderKeys } from "../../../lib/store/rows/order.ts";
 import type { Target } from "../model/target.ts";
@@ -33,13 +33,25 @@ export async function leaveLines(d: LineDeps, targets: readonly Target[], events
   }
 }
 
-/** Nothing leads from an event to its job rows, so this reads all that waits for the endpoints. */
+/** Nothing leads from an event to its job rows, so this reads what waits for the endpoints, up to `maxDeliveries`. */
 export async function endJobs(
   d: WaitingDeps,
   targets: readonly Target[],
   events: ReadonlySet<EventKey>,
+  maxDeliveries = Infinity,
 ): Promise<void> {
   const ofErased = (job: DeliverJob, key: KvKey) =>
     job.cancelled || !mayEnd(job, key, d.now()) ? [] : job.items.filter(({ event }) => events.has(event));
-  await makeDue(pendingJobs(d, targets), d, ofErased, { cancelled: true });
+  await makeDue([firstJobs(pendingJobs(d, targets), maxDeliveries)], d, ofErased, { cancelled: true });
+}
+
+async function* firstJobs(ranges: readonly JobRange[], maxDeliveries: number): JobRange {
+  let read = 0;
+  for (const range of ranges) {
+    for await (const row of range) {
+      yield row;
+      read += row.value.kind === "deliver" ? row.value.items.length : 1;
+      if (read >= maxDeliveries) return;
+    }
+  }
 }

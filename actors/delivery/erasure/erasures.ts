@@ -3,7 +3,8 @@
  *
  *   first pass ─▶ completed ─▶ wait for attempts in flight ─▶ second pass ─▶ row deleted
  *
- * The second pass ends the retries of attempts that were in flight during the first. A pass over an owner runs in bounded
+ * The second pass ends the retries of attempts that were in flight during the first, and the deliveries deep in a
+ * backlog, which a request does not read. A tenant's single events share that scan. A pass over an owner runs in bounded
  * steps. Each is safe to repeat and then commits its progress, so any instance resumes it after a crash.
  */
 import type { EventKey, TenantId } from "../../../lib/ids.ts";
@@ -32,13 +33,14 @@ export interface ErasuresDeps extends ContentDeps, LineDeps, WaitingDeps {
   wake(): void;
 }
 
-/** The owner's events that a step erases, and the tenant's that it looks through. */
+/** The owner's events that a step erases, the tenant's that it looks through, and the waiting deliveries it reads. */
 interface StepLimits {
   erased: number;
   scanned: number;
+  waiting: number;
 }
-const IN_REQUEST: StepLimits = { erased: 500, scanned: 20_000 };
-const IN_BACKGROUND: StepLimits = { erased: 2_000, scanned: 50_000 };
+const IN_REQUEST: StepLimits = { erased: 500, scanned: 20_000, waiting: 1_000 };
+const IN_BACKGROUND: StepLimits = { erased: 2_000, scanned: 50_000, waiting: Infinity };
 /** With their chunks they stay far below a commit's limits. */
 const EVENTS_PER_COMMIT = 40;
 /** By then every claim from before the erasure has ended (J3). */
@@ -53,7 +55,7 @@ export class Erasures {
    */
   async eraseEvent(tenant: TenantId, event: EventKey, audit: Write[]): Promise<void> {
     const secondPass = setRow(erasureKeys.event(tenant, event), this.d.now() + SECOND_PASS_AFTER_MS);
-    await this.#erase(tenant, [event], { extra: [secondPass, ...audit] });
+    await this.#erase(tenant, [event], { extra: [secondPass, ...audit], waiting: IN_REQUEST.waiting });
   }
 
   /**
@@ -125,7 +127,7 @@ export class Erasures {
   ): Promise<PayloadErasureRow | null> {
     const { d } = this, { erasure, owner, sequence } = work, tenant = erasure.tenant_id;
     const { keys, position } = await this.#nextEvents(work, limits);
-    const erased = await this.#erase(tenant, keys, { stopping, upTo: sequence });
+    const erased = await this.#erase(tenant, keys, { stopping, upTo: sequence, waiting: limits.waiting });
     if (stopping()) return null;
     const found = work.found + erased, isEnd = position === null || found >= sequence;
     const isFirstPass = erasure.completed_at === null, now = d.now();
@@ -167,7 +169,12 @@ export class Erasures {
   async #erase(
     tenant: TenantId,
     keys: readonly EventKey[],
-    { extra, upTo, stopping }: { extra?: Write[]; upTo?: number; stopping?: () => boolean },
+    { extra, upTo, waiting, stopping }: {
+      waiting?: number;
+      extra?: Write[];
+      upTo?: number;
+      stopping?: () => boolean;
+    },
   ): Promise<number> {
     const { d } = this,
       size = Math.min(EVENTS_PER_COMMIT, d.checksPerCommit - 2),
@@ -185,7 +192,7 @@ export class Erasures {
       await leaveLines(d, targets, events);
       for (const key of events.keys()) erased.add(key);
     }
-    if (!stopping?.()) await endJobs(d, targets, erased);
+    if (!stopping?.()) await endJobs(d, targets, erased, waiting);
     if (!stopping?.()) await scrubPayloads(d.kv, tenant, erased);
     return erased.size;
   }
