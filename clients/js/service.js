@@ -117,10 +117,10 @@ export class Service {
     }
     const json = parsed(text);
     if (answer.status >= 200 && answer.status < 300 && (text === "" || json !== undefined)) return json;
-    throw this.#refusal(answer, json?.error);
+    throw this.#refusal(answer, json?.error, text);
   }
 
-  #refusal({ status, headers }, error) {
+  #refusal({ status, headers }, error, text) {
     const shared = {
       status,
       // An attempt whose answer was lost may still run. Its answer is kept for the next one.
@@ -136,7 +136,10 @@ export class Service {
       ...shared,
       code: "unexpected_answer",
       message: `Cannot use the response of ${this.#base}: status ${status}, and not in the API's format.`,
-      fix: location === null
+      fix: text.trim() === "error code: 1042"
+        ? "This is Cloudflare's error 1042. Check the url. To call a Worker of the same zone, pass a service binding as " +
+          "fetch, or set the compatibility flag global_fetch_strictly_public."
+        : location === null
         ? "Check the url, and any proxy in front of the service."
         : `It leads to ${location}: use that as the url.`,
     });

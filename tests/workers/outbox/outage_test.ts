@@ -156,3 +156,13 @@ Deno.test(
     assert.doesNotMatch(seen, /idempotency-key/, "the service would store a row for it");
   }),
 );
+
+Deno.test(
+  "outbox: Cloudflare's refusal of a Worker in the same zone is explained",
+  withRig(async (rig) => {
+    rig.network = () => new Response("error code: 1042", { status: 404 });
+    rig.emit("a", 0);
+    await rig.advance(1);
+    assert.match(rig.outbox.status().error!.fix, /1042.*service binding.*global_fetch_strictly_public/);
+  }),
+);
