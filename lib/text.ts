@@ -1,17 +1,5 @@
-/**
- * Text that people write, and text of mails that goes into payloads. The latter is cleaned and cut to a
- * number of bytes.
- */
-import * as z from "zod";
+/** Cleans text, such as that of mails in payloads, and cuts it to a number of bytes. */
 import { TEXT_BYTES_DEFAULT, TEXT_BYTES_MAX } from "./limits.ts";
-
-/** Text that a person wrote. It is not trimmed. Control characters are refused. */
-export const text = (max: number) =>
-  z.string().min(1).max(max).regex(/^[^\p{Cc}]*$/u, "must not contain control characters");
-
-/** Like `text`, with tabs and line breaks. */
-export const multilineText = (max: number): z.ZodString =>
-  z.string().min(1).max(max).regex(/^[\P{Cc}\t\n\r]*$/u, "must not contain control characters");
 
 const encoder = new TextEncoder();
 

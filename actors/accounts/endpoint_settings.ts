@@ -8,7 +8,7 @@
 import * as z from "zod";
 import { endpointRow } from "../../lib/store/rows/endpoints.ts";
 import { MAX_ENDPOINT_DESCRIPTION_CHARS, MAX_PER_SECOND, MIN_PER_SECOND } from "../../lib/limits.ts";
-import { multilineText } from "../../lib/text.ts";
+import { multilineText } from "../../lib/text_schemas.ts";
 
 /** What may be given. */
 export const settings = {

@@ -4,7 +4,7 @@ import { givenId } from "../../lib/json/id_schemas.ts";
 import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from "../../lib/limits.ts";
 import { parseTime, TIME_RULE } from "../../lib/time_input.ts";
 
-export { text } from "../../lib/text.ts";
+export { text } from "../../lib/text_schemas.ts";
 
 /** Unix ms → `2026-10-09T12:00:00.000Z` */
 export const iso = (ms: number): string => new Date(ms).toISOString();
