@@ -11,6 +11,7 @@ import type { Client } from "../lib/listen/client.ts";
 import { listen, type Listening } from "../lib/listen/listen.ts";
 import { RELEASE } from "../lib/release.ts";
 import { LogOutput } from "../lib/runtime/log_output.ts";
+import type { Metrics } from "../lib/runtime/metrics.ts";
 import { logIgnoredParameters } from "../lib/postgres/url/notices.ts";
 import { realIds } from "../lib/runtime/ports.ts";
 import { makeTelemetry } from "../lib/runtime/telemetry.ts";
@@ -44,6 +45,8 @@ export interface ServiceOptions {
   before?(request: Request): Promise<Response> | Response | null;
   /** Takes a log line. */
   write?(line: string): void;
+  /** For a host that keeps the counters from one service to the next. */
+  metrics?: Metrics;
 }
 
 /**
@@ -199,6 +202,7 @@ async function openFoundation(
     now: host.now,
     write,
     attributes: host.metricAttributes,
+    metrics: options.metrics,
   });
   const { log } = telemetry;
   const schema = await openSchema({ kv, now, timers, jobShards: parsed.jobShards ?? opened.can.jobShards })

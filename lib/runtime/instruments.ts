@@ -33,6 +33,14 @@ interface Series {
   observations: number;
 }
 
+/** What a counter or histogram has recorded, as JSON. `form` tells whether another release may continue from it. */
+export interface Totals {
+  form: string;
+  series: Omit<Series, "labels">[];
+}
+
+const formOf = ({ kind, labels, buckets = [] }: MetricShape): string => `${kind} ${labels} ${buckets}`;
+
 /** One metric. To record a value costs a string and a map look-up. */
 export class Instrument {
   readonly #series = new Map<string, Series>();
@@ -65,6 +73,18 @@ export class Instrument {
     while (i < bounds.length && value > bounds[i]!) i++;
     series.counts[i]!++;
     series.observations++;
+  }
+
+  /** A gauge has none: it is measured again. */
+  totals(): Totals {
+    const series = this.shape.kind === "gauge" ? [] : [...this.#series.values()];
+    return { form: formOf(this.shape), series: series.map(({ labels: _, ...rest }) => rest) };
+  }
+
+  /** Continues from earlier totals, unless the labels or buckets have changed since. */
+  restore(totals: Totals | undefined): void {
+    if (totals?.form !== formOf(this.shape)) return;
+    for (const series of totals.series) Object.assign(this.#at(series.attributes) ?? {}, series);
   }
 
   #at(labels: Labels): Series | undefined {

@@ -6,7 +6,7 @@ import { metrics as otel } from "@opentelemetry/api";
 import { ATTEMPT_ERRORS } from "../attempt_errors.ts";
 import { DISABLED_REASONS } from "../disabled_reasons.ts";
 import { invariant } from "../errors.ts";
-import { Instrument, type Labels, type MetricShape } from "./instruments.ts";
+import { Instrument, type Labels, type MetricShape, type Totals } from "./instruments.ts";
 
 /** Bounds in ms. 30 s and 120 s are the service objective (docs/monitoring.md). */
 const LATENCY_MS = [
@@ -215,14 +215,24 @@ export interface Metrics {
   render(): string;
 }
 
+export interface MetricsRegistry extends Metrics {
+  /** By metric. `makeMetrics` continues from them. */
+  totals(): Record<string, Totals>;
+}
+
 const NO_LABELS: Labels = {};
 
 /** A registry of all `METRICS`. It records the same in the global OpenTelemetry meter. */
-export function makeMetrics(attributes: Labels = NO_LABELS): Metrics {
+export function makeMetrics(
+  attributes: Labels = NO_LABELS,
+  earlier: Readonly<Record<string, Totals>> = {},
+): MetricsRegistry {
   const meter = otel.getMeter("pylota-webhooks");
   const all = new Map<string, Instrument>();
   for (const [name, shape] of Object.entries(METRICS)) {
-    all.set(name, new Instrument(name, shape, meter, attributes));
+    const instrument = new Instrument(name, shape, meter, attributes);
+    instrument.restore(earlier[name]);
+    all.set(name, instrument);
   }
 
   const record = (kind: MetricShape["kind"], name: string, value: number, labels: Labels): void => {
@@ -234,6 +244,7 @@ export function makeMetrics(attributes: Labels = NO_LABELS): Metrics {
     count: (name, labels = NO_LABELS, by = 1) => record("counter", name, by, labels),
     observe: (name, value, labels = NO_LABELS) => record("histogram", name, value, labels),
     gauge: (name, value, labels = NO_LABELS) => record("gauge", name, value, labels),
+    totals: () => Object.fromEntries([...all].map(([name, instrument]) => [name, instrument.totals()])),
     render: () => [...all.values()].map((instrument) => instrument.render()).join(""),
   };
 }

@@ -22,11 +22,15 @@ export interface TelemetryOptions {
   write(line: string): void;
   /** Of every metric that is exported over OTLP. */
   attributes?: Record<string, string> | undefined;
+  /** A registry that has its start time already. Default: a new one. */
+  metrics?: Metrics;
 }
 
 export function makeTelemetry(options: TelemetryOptions): Telemetry {
-  const metrics = makeMetrics(options.attributes);
-  metrics.gauge("process_start_time_seconds", Math.floor(options.now() / SECOND_MS));
+  const metrics = options.metrics ?? makeMetrics(options.attributes);
+  if (options.metrics === undefined) {
+    metrics.gauge("process_start_time_seconds", Math.floor(options.now() / SECOND_MS));
+  }
   return {
     log: makeLog(options.level, options.now, options.write),
     metrics,

@@ -82,3 +82,15 @@ Deno.test("metrics: no label names a tenant, message, thread or identity", () =>
     ],
   );
 });
+
+Deno.test("metrics: a registry continues from saved totals, except for gauges and changed buckets", () => {
+  const earlier = makeMetrics();
+  earlier.count("rate_limited_total", { bucket: 'a"b' }, 2);
+  earlier.observe("http_ms", 7, { route: "/v1/events" });
+  const expected = earlier.render();
+  earlier.gauge("dlq_items", 1);
+  earlier.observe("outbox_undispatched_age_ms", 7);
+  const totals = JSON.parse(JSON.stringify(earlier.totals()));
+  totals.outbox_undispatched_age_ms.form += ",7200000";
+  assert.equal(makeMetrics({}, totals).render(), expected);
+});
