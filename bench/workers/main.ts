@@ -1,5 +1,5 @@
 /**
- * `deno task bench workers [--rounds N] [--n EVENTS] [--seconds S] [--only rate,hanging,bill,memory]`: the service in
+ * `deno task bench workers [--rounds N] [--n EVENTS] [--seconds S] [--only startup,rate,hanging,bill,memory]`: the service in
  * workerd against its targets. Exits 1 when one is missed.
  */
 import { parseArgs } from "node:util";
@@ -14,11 +14,12 @@ import { figure, say, table } from "../report.ts";
 import { choiceOf, countOf, orExit } from "../runtimes/flags.ts";
 import { denoSide } from "../runtimes/sides.ts";
 import { type Billed, measureBill, measureHanging, measureMemory, measureRate } from "./phases.ts";
+import { buildReleasedWorker, measureStartup } from "./startup.ts";
 import { startWorkerd } from "./workerd.ts";
 
 /** The service under Cloudflare's limits, which counts what is billed. */
 const LIMITED_WORKER = "tests/workers/support/limited_worker.ts";
-const PHASES = ["rate", "hanging", "bill", "memory"] as const;
+const PHASES = ["startup", "rate", "hanging", "bill", "memory"] as const;
 const text = { type: "string" } as const;
 const { values: flags } = orExit(() =>
   parseArgs({ options: { rounds: text, n: text, seconds: text, only: text } })
@@ -61,6 +62,16 @@ async function inRounds<T extends object>(
 }
 
 const MEASURES: Record<(typeof PHASES)[number], (run: Run) => Promise<Verdict>> = {
+  async startup({ dir, own }) {
+    const released = await buildReleasedWorker("0.11.0", dir);
+    const found = await inRounds("startup", async () => ({
+      beforeMs: await measureStartup(released, dir),
+      nowMs: await measureStartup(own, dir),
+    }));
+    const ratio = median(found.map(({ beforeMs, nowMs }) => nowMs / beforeMs));
+    const ms = figure(median(found.map(({ nowMs }) => nowMs)));
+    return ["CPU time to load the bundle / 0.11.0's", `${figure(ratio)} (${ms} ms)`, "< 0.4", ratio < 0.4];
+  },
   async rate({ dir, origin, own }) {
     const receivers = await openReceivers(origin, ["http_key"], dir);
     const found = await inRounds("rate", async (round) => {

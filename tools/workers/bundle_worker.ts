@@ -1,11 +1,19 @@
-/** Bundles a Worker into one ES module. What the platform provides stays an import. */
+/**
+ * Bundles a Worker into one minified ES module. What the platform provides stays an import. Code behind `import()` is
+ * part of the module, and is evaluated at its first use.
+ */
 import { resolve } from "node:path";
 import { deno, ROOT } from "../build/bundle.ts";
 
 export const WORKERS_MAIN = "runtimes/workers/main.ts";
 
-/** @param entry absolute, or relative to the project's root @param file where the module is written */
+/** QuickJS cannot run on Workers, whose host has a sandbox of its own and never imports this file. */
+const QUICKJS = "./lib/runtime/sandbox/engine.ts";
+
+/** @param entry absolute, or relative to the project's root @param file where the module is written, beside its source map */
 export async function bundleWorker(entry: string, file: string): Promise<void> {
-  const external = ["--external=cloudflare:*", "--external=node:*"];
-  await deno("bundle", "--platform=browser", ...external, "--output", file, resolve(ROOT, entry));
+  const external = ["cloudflare:*", "node:*", QUICKJS].map((name) => `--external=${name}`);
+  // The log names an error by its class and its place.
+  const minify = ["--minify", "--keep-names", "--sourcemap=external"];
+  await deno("bundle", "--platform=browser", ...external, ...minify, "--output", file, resolve(ROOT, entry));
 }
