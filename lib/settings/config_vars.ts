@@ -13,6 +13,7 @@ import { parseSchedule } from "../retries/schedule_text.ts";
 import { publicUrl } from "./public_url.ts";
 import { MAX_RATE } from "./rates.ts";
 import { smtpFrom, smtpUrl } from "./smtp/smtp.ts";
+import { WORKERS_PLACEMENT } from "./workers_placement.ts";
 
 /** Key material that no log, error or dump shows. Only `bytes` gives it out. */
 export class Secret {
@@ -205,6 +206,8 @@ export const VARIABLES = z.strictObject({
   PM_REQUESTS_PER_MINUTE: whole(0, MAX_RATE).optional(),
   PM_TENANT_REQUESTS_PER_MINUTE: whole(0, MAX_RATE).optional(),
   PM_JOB_SHARDS: whole(1, 256).optional(),
+  PM_WORKERS_LOCATION: oneOf(...WORKERS_PLACEMENT.PM_WORKERS_LOCATION).optional(),
+  PM_WORKERS_JURISDICTION: oneOf(...WORKERS_PLACEMENT.PM_WORKERS_JURISDICTION).optional(),
   PM_DELIVERIES: oneOf("on", "off").optional(),
   PM_RETRY_SCHEDULE: schedule.optional(),
   PM_RETRY_SCALE: scale.optional(),

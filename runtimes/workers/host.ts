@@ -5,6 +5,7 @@ import { realClock, realNow, realRandom, realTimers } from "../../lib/runtime/po
 import { GRACEFUL_STOP, type Host } from "../../service/host.ts";
 import { asyncContext } from "../shared/async_context.ts";
 import { smtpMailer } from "../shared/smtp/mailer.ts";
+import type { Invocation } from "./engine/invocation.ts";
 import { type ObjectNamespace, platformFetch } from "./platform.ts";
 import { presetSandbox } from "./presets.ts";
 import { pooledDialer } from "./sending/pooled_dialer.ts";
@@ -15,13 +16,14 @@ import { objectTimers } from "./timers.ts";
 export interface HostParts {
   table: Table;
   senders: ObjectNamespace;
+  invocation: Invocation;
   serve: Serve;
 }
 
 /** Only settings that `settings.ts` refuses would ask for these. */
 const absent = (): Promise<never> => Promise.reject(new Error("A Worker has no such capability."));
 
-export const workersHost = ({ table, senders, serve }: HostParts): Host => ({
+export const workersHost = ({ table, senders, invocation, serve }: HostParts): Host => ({
   storage: { drivers: [objectDriver(table)], files: null },
   now: realNow,
   clock: realClock,
@@ -30,7 +32,8 @@ export const workersHost = ({ table, senders, serve }: HostParts): Host => ({
   resolver: { resolve: absent },
   serve,
   pinnedDialer: null,
-  platformDialer: ({ timers, clock }) => pooledDialer({ fetch: platformFetch, senders, timers, clock }),
+  platformDialer: ({ timers, clock }) =>
+    pooledDialer({ fetch: platformFetch, senders, invocation, timers, clock }),
   fetch: platformFetch,
   sockets: { connectTcp: absent, connectUnix: absent, startTls: absent, readCertificate: absent },
   mailer: (smtp, timers) => smtpMailer(smtp, timers, { opensTlsItself: true }),

@@ -1,26 +1,38 @@
-/** The entry on Cloudflare Workers. The Worker itself only passes requests on to the one engine. */
-import { faultOf } from "../../routes/server/errors.ts";
-import { Engine, errorLog, REVIVE_URL } from "./engine/engine.ts";
-import { unavailable } from "./engine/messages.ts";
-import type { Env } from "./platform.ts";
-import { Sender } from "./sending/sender.ts";
+/**
+ * The entry on Cloudflare Workers. The Worker itself passes requests on to the one engine.
+ *
+ * Cloudflare gives a Worker one second to start, and a request 30. So this file imports little, and the service is
+ * evaluated at the engine's first request or alarm.
+ */
+import type * as loaded from "./engine/engine.ts";
+import { engineOf, REVIVE_URL } from "./placement.ts";
+import type { Env, ObjectState } from "./platform.ts";
+import { answerProbe } from "./probe.ts";
 
-export { Engine, Sender };
+export { Sender } from "./sending/sender.ts";
 
-/** The name is part of the store's identity: another one is a new, empty store. */
-const engineOf = ({ ENGINE }: Env): ReturnType<Env["ENGINE"]["getByName"]> => ENGINE.getByName("engine");
+export class Engine {
+  readonly #engine: Promise<loaded.Engine>;
+
+  constructor(state: ObjectState, env: Env) {
+    this.#engine = import("./engine/engine.ts").then(({ Engine }) => new Engine(state, env));
+  }
+
+  async fetch(request: Request): Promise<Response> {
+    return await (await this.#engine).fetch(request);
+  }
+
+  async alarm(): Promise<void> {
+    await (await this.#engine).alarm();
+  }
+}
 
 export default {
   async fetch(request: Request, env: Env): Promise<Response> {
     try {
-      return await engineOf(env).fetch(request);
+      return await answerProbe(request, env) ?? await engineOf(env).fetch(request);
     } catch (error) {
-      const reason = (error as { overloaded?: boolean }).overloaded ? "overloaded" : "restarted";
-      errorLog.error("engine_unavailable", { reason, ...faultOf(error) });
-      return unavailable(
-        "Cannot complete the request: the engine was restarted or is overloaded.",
-        "Send it again with the same Idempotency-Key. It may have been applied.",
-      );
+      return (await import("./engine/messages.ts")).engineUnavailable(error);
     }
   },
   async scheduled(_controller: unknown, env: Env): Promise<void> {

@@ -21,18 +21,28 @@ export interface ObjectStorage {
 }
 
 export interface ObjectState {
+  readonly id: { readonly jurisdiction?: string };
   readonly storage: ObjectStorage;
+}
+
+export interface ObjectStub {
+  fetch(request: Request | string, init?: RequestInit): Promise<Response>;
 }
 
 export interface ObjectNamespace {
   /** A stub that has thrown may stay broken, so each call takes a new one. */
-  getByName(name: string): { fetch(request: Request | string, init?: RequestInit): Promise<Response> };
+  getByName(name: string, options?: { locationHint: string }): ObjectStub;
+}
+
+export interface ObjectBinding extends ObjectNamespace {
+  /** The same names stand for other objects there. A local workerd throws. */
+  jurisdiction(name: string): ObjectNamespace;
 }
 
 /** The bindings of `wrangler.json`, with the variables and secrets. */
 export interface Env {
-  readonly ENGINE: ObjectNamespace;
-  readonly SENDER: ObjectNamespace;
+  readonly ENGINE: ObjectBinding;
+  readonly SENDER: ObjectBinding;
   readonly [name: string]: unknown;
 }
 
@@ -45,3 +55,11 @@ export const MAX_OPEN_REQUESTS = 6;
 export const MAX_STORAGE_BYTES = 10_000_000_000;
 /** Of an isolate, which the engine may share with senders. */
 export const MAX_MEMORY_BYTES = 128_000_000;
+/** Of one request or alarm. Further lines are dropped. */
+export const MAX_LOG_BYTES = 256_000;
+/** Workers and objects that one chain of requests may pass. */
+export const MAX_HOPS = 16;
+
+/** What a call throws beyond `MAX_HOPS`. It was not sent. */
+export const isHopLimitError = (error: unknown): boolean =>
+  error instanceof Error && error.message.includes("Subrequest depth limit exceeded");

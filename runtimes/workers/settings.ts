@@ -2,6 +2,7 @@
 import { ConfigError, type Hosting, type ParsedConfig, parseSettings } from "../../lib/settings/config.ts";
 import { MAX_MEMORY_BYTES } from "./platform.ts";
 import { OBJECT_STORE } from "./store/driver.ts";
+import { textsOf } from "./variables.ts";
 
 /** Of new tenants. An object stores 10 GB at most. */
 const RETENTION_DAYS = "7";
@@ -22,12 +23,6 @@ const REFUSED: Record<string, { why: string; unless?: string }> = {
   PM_EGRESS_PROXY: { why: "deliveries cannot go through a proxy. Unset it." },
   PM_HTTP_TRANSPORT: { why: "deliveries always leave through fetch. Unset it.", unless: "fetch" },
 };
-
-/** `wrangler.json` may give a variable as a number. Bindings are objects, and are left out unless they have our prefix. */
-const textsOf = (env: Readonly<Record<string, unknown>>): Record<string, string> =>
-  Object.fromEntries(
-    Object.entries(env).filter(([name]) => /^pm/i.test(name)).map(([name, value]) => [name, String(value)]),
-  );
 
 /** @param env the Worker's variables, secrets and bindings @throws ConfigError */
 export function workerSettings(

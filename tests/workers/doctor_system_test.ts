@@ -13,13 +13,16 @@ async function examine({ PM_PORT }: Env, ...skip: string[]): Promise<string> {
 }
 
 Deno.test("doctor on Workers: senders keep requests independent; their failure and a full object are found", async () => {
-  await using workers = await onWorkers();
+  await using workers = await onWorkers({ PM_HASH_KEY: btoa("h".repeat(32)) });
   const { env } = workers, lines = await examine(env);
   assert.match(lines, /^ok concurrency: \d+ quick requests? ended while 12 others hung/m);
   assert.match(lines, /^ok room: /m);
   assert.doesNotMatch(lines, /^failed/m);
-  const { queued, constructed } = await platform(env);
+  const { queued, constructed, deepestHop } = await platform(env);
   assert.deepEqual([queued, constructed.Sender], [0, 2]);
+  assert.ok(deepestHop <= 3, `${deepestHop} hops, where Worker, engine and sender are three`);
+  const forged = `/doctor/receiver/quick.${Date.now()}.${"0".repeat(16)}.${"0".repeat(32)}`;
+  assert.equal((await workers.call("POST", forged)).status, 400);
 
   await platform(env, { sendersThrow: true, extraBytes: 0.8 * MAX_STORAGE_BYTES });
   assert.match(await examine(env), /^failed concurrency: 8 of the probe's requests could not be sent/m);
@@ -36,6 +39,7 @@ Deno.test("doctor on Workers: the concurrency check fails when all objects share
     await examine(place.env),
     /^failed concurrency: only 6 of 12 hanging requests were open at once/m,
   );
+  assert.ok((await platform(place.env)).deepestHop <= 3, "also with a generated hash key");
 });
 
 Deno.test("doctor on Workers: an engine that refuses its settings says why", async () => {

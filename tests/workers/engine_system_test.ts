@@ -1,5 +1,6 @@
 /** The service in workerd: what it serves, what it refuses, and whom it blames. */
 import assert from "node:assert/strict";
+import { RELEASED } from "../../clients/released/files.ts";
 import { MAX_STORAGE_BYTES } from "../../runtimes/workers/platform.ts";
 import { Visitor } from "../console/support.ts";
 import { issue } from "../mutual_tls/certificates.ts";
@@ -64,6 +65,15 @@ Deno.test("workers: console, portal, docs, exports and Svix's API are served, co
   assert.ok((await call("GET", `/v1/export/events?tenant_id=${tenant}`)).text.includes(event.id));
   const app = await expecting(201, call("POST", "/api/v1/app", { name: "Svix" }));
   await expecting(202, call("POST", `/api/v1/app/${app.id}/msg`, { eventType: "a.b", payload: { n: 1 } }));
+});
+
+Deno.test("workers: the clients of every release are served with their own bytes", async () => {
+  for (const [name, bytes] of Object.values(RELEASED).flatMap(Object.entries)) {
+    const served = fetch(`http://127.0.0.1:${service.env.PM_PORT}/${name}`).then((response) =>
+      response.bytes()
+    );
+    assert.deepEqual(await within(`${name} is served`, served), bytes, name);
+  }
 });
 
 Deno.test("workers: a healthy endpoint gets its event while twelve others hang, and no request is queued", async () => {

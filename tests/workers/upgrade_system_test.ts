@@ -7,7 +7,7 @@ import { type Answer, listAll, makeApi, makeEndpoint, makeTenant, TYPE } from ".
 import { FIRST_KEY, makePlace } from "../process/support/process.ts";
 import { startReceiver } from "../process/support/receiver.ts";
 import { eventually } from "../support/within.ts";
-import { startOnWorkers } from "./support/service.ts";
+import { refusalOnWorkers, startOnWorkers } from "./support/service.ts";
 
 const EVENTS = 4;
 
@@ -32,7 +32,12 @@ Deno.test("U1: a Workers store of 0.11.0 opens with its events, its keys and its
   });
   await release.end("SIGKILL");
 
-  await using upgraded = await startOnWorkers(env);
+  const inEu = { PM_WORKERS_JURISDICTION: "eu" };
+  assert.match(
+    await refusalOnWorkers({ ...env, ...inEu }),
+    /without a jurisdiction.* Unset PM_WORKERS_JURISDICTION/,
+  );
+  await using upgraded = await startOnWorkers({ ...env, PM_WORKERS_LOCATION: "weur" });
   isUp = true;
   for (const [n, first] of firsts.entries()) {
     const { status, text, headers } = await send(n);
@@ -45,4 +50,9 @@ Deno.test("U1: a Workers store of 0.11.0 opens with its events, its keys and its
   assert.ok(receiver.arrivals.every(({ error }) => error === null));
   assert.equal((await listAll(call, `/v1/tenants/${tenant}/events`)).length, EVENTS + 1);
   await upgraded.end("SIGKILL");
+
+  // After a rollback, the release must not put an empty store in the place of one in a jurisdiction.
+  await using other = await makePlace();
+  await (await startOnWorkers({ ...other.env, ...inEu })).end("SIGKILL");
+  assert.match(await refusalOnWorkers(other.env, `${folder}/release/${WORKERS_MAIN}`), /A later release/);
 });

@@ -40,6 +40,7 @@ export function localRunOf(env: Readonly<Record<string, string>>): LocalRun {
     !/:\/\/|^:/.test(variables.PM_STORE!);
   const dataFolder = folderAt(isFolder ? variables.PM_STORE! : DEFAULT_FOLDER);
   if (isFolder) delete variables.PM_STORE;
+  delete variables.PM_WORKERS_JURISDICTION; // workerd has none, and the settings may be those of a deployment
   const port = freePort(host, PM_PORT),
     withPort = (name: string): string => `${name.includes(":") ? `[${name}]` : name}:${port}`;
   return {

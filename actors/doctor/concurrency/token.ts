@@ -26,10 +26,12 @@ export function signToken({ kind, until, run }: ProbeToken, hashKey: Uint8Array)
   return `${payload}.${macOf(payload, hashKey)}`;
 }
 
-/** Null unless it was signed with this key. It may have expired. */
-export function verifyToken(text: string, hashKey: Uint8Array): ProbeToken | null {
+/** Null unless it was signed with this key. It may have expired. @param hashKey null: any signature passes */
+export function verifyToken(text: string, hashKey: Uint8Array | null): ProbeToken | null {
   const [, payload, kind, until, run, mac] = FORMAT.exec(text) ?? [];
   if (payload === undefined) return null;
-  if (!timingSafeEqual(Buffer.from(mac!), Buffer.from(macOf(payload, hashKey)))) return null;
+  if (hashKey !== null && !timingSafeEqual(Buffer.from(mac!), Buffer.from(macOf(payload, hashKey)))) {
+    return null;
+  }
   return { kind: kind as ProbeToken["kind"], until: Number(until), run: run! };
 }

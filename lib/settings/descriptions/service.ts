@@ -79,6 +79,17 @@ export const STORE = {
       about: "How many shards the job queue of a new store has. An existing store keeps its number.",
       unset: "8 for a file, 1 for a remote store",
     },
+    PM_WORKERS_LOCATION: {
+      about:
+        "On Cloudflare Workers, the [region](workers.md#location-and-jurisdiction) near which a new store is " +
+        "created. An existing store stays where it is.",
+      unset: "near the first request or cron trigger",
+    },
+    PM_WORKERS_JURISDICTION: {
+      about:
+        "On Cloudflare Workers, the [jurisdiction](workers.md#location-and-jurisdiction) that the store and the " +
+        "senders never leave. It cannot change after the first start.",
+    },
   },
 } as const satisfies Group;
 

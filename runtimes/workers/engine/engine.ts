@@ -1,6 +1,6 @@
 /**
  * The engine: the Durable Object that runs the service and holds its store. The platform may end it at any moment,
- * and only a request or its alarm starts it again. So the alarm is always set.
+ * and only a request or its alarm starts it again. So the alarm of an engine with a store is always set.
  *
  * - asleep: no service and no timer, so the platform evicts it and bills no time. The alarm is the first due job, or
  *   the next time for chores. A request or the alarm wakes it.
@@ -12,14 +12,21 @@ import { OperatorError } from "../../../lib/errors.ts";
 import { MINUTE_MS, RETENTION_LOOK_MINUTES, SECOND_MS } from "../../../lib/limits.ts";
 import { isStreamed } from "../../../lib/listen/listen.ts";
 import { isText, toResponse } from "../../../lib/listen/plain_messages.ts";
-import { type Log, makeLog } from "../../../lib/runtime/log.ts";
 import { realNow as now, realTimers } from "../../../lib/runtime/ports.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import { inWords } from "../../../lib/store/store_fault.ts";
 import { faultOf } from "../../../routes/server/errors.ts";
+import { REVIVE_URL } from "../placement.ts";
 import type { Env, ObjectState, ObjectStorage } from "../platform.ts";
+import {
+  checkJurisdiction,
+  decideJurisdiction,
+  holdsStore,
+  JURISDICTION_URL,
+} from "../store/jurisdiction.ts";
 import { Table } from "../store/table.ts";
-import { forPlatform, unavailable } from "./messages.ts";
+import { Invocation } from "./invocation.ts";
+import { errorLog, forPlatform, startRefused } from "./messages.ts";
 import { type RunningService, startService } from "./running_service.ts";
 
 /** How far away the alarm is while the engine is awake. */
@@ -32,14 +39,9 @@ const EXPIRED_PER_STATEMENT = 1_000;
 /** Each event's idempotency key expires, so this is several times the events that an engine can accept in a minute. */
 const MAX_EXPIRED_PER_SWEEP = 500_000;
 
-/** The cron trigger's request. No client reaches the Worker under this name, and it would do no harm. */
-export const REVIVE_URL = "https://cron.invalid/revive";
-
-/** For faults outside a running service, whose settings may not be known. */
-export const errorLog: Log = makeLog("error", now, (line) => console.log(line));
-
 export class Engine {
   readonly #storage: ObjectStorage;
+  readonly #invocation: Invocation;
   #table: Table | null = null;
   #awake: Promise<RunningService> | null = null;
   #stopped: Promise<void> = Promise.resolve();
@@ -51,11 +53,14 @@ export class Engine {
   /** Why the last start failed, so that it is logged once. */
   #refusal: string | null = null;
 
-  constructor({ storage }: ObjectState, readonly env: Env) {
-    this.#storage = storage;
+  constructor(readonly state: ObjectState, readonly env: Env) {
+    this.#storage = state.storage;
+    this.#invocation = new Invocation(state.storage);
   }
 
   async fetch(request: Request): Promise<Response> {
+    this.#invocation.beginRequest(request);
+    if (request.url === JURISDICTION_URL) return Response.json(decideJurisdiction(this.#storage, this.env));
     if (request.url === REVIVE_URL) return await this.#revive();
     const done = (): void => {
       this.#requests--;
@@ -65,7 +70,7 @@ export class Engine {
     let isStreaming = false;
     try {
       const service = await this.#wake().catch(() => null);
-      if (service === null) return unavailable(this.#refusal!, "The service's operator must correct this.");
+      if (service === null) return startRefused(this.#refusal!);
       const response = await service.respond(request);
       if (isText(response)) return toResponse(response);
       if (!isStreamed(response) || response.body === null) return forPlatform(response);
@@ -80,6 +85,8 @@ export class Engine {
 
   /** Never throws: the platform gives up on an alarm after six retries. */
   async alarm(): Promise<void> {
+    this.#invocation.beginAlarm();
+    if (this.#awake === null && !holdsStore(this.#storage)) return; // only a request creates a store
     await this.#storage.setAlarm(now() + TICK_MS);
     const service = await this.#wake().catch(() => null);
     if (service === null) return await this.#storage.setAlarm(now() + MINUTE_MS);
@@ -102,9 +109,10 @@ export class Engine {
 
   #wake(): Promise<RunningService> {
     return this.#awake ??= this.#stopped.then(async () => {
+      await checkJurisdiction(this.state, this.env);
       await this.#storage.setAlarm(now() + TICK_MS);
       const table = this.#table ??= new Table(this.#storage);
-      const service = await startService(this.env, table);
+      const service = await startService(this.env, table, this.#invocation);
       this.#refusal = null;
       return service;
     }).catch((thrown) => {

@@ -1,9 +1,14 @@
 /** Requests as the platform hands them over, and responses as it takes them. */
-import { ApiError } from "../../../lib/errors.ts";
+import { ApiError, OperatorError } from "../../../lib/errors.ts";
 import { type Client, clientBehind, isProxy, type Proxies } from "../../../lib/listen/client.ts";
-import { realIds } from "../../../lib/runtime/ports.ts";
-import { errorAnswer } from "../../../routes/server/errors.ts";
+import { type Log, makeLog } from "../../../lib/runtime/log.ts";
+import { realIds, realNow } from "../../../lib/runtime/ports.ts";
+import { errorAnswer, faultOf } from "../../../routes/server/errors.ts";
 import { JSON_HEADERS } from "../../../routes/server/stages/render.ts";
+import { isHopLimitError, MAX_HOPS } from "../platform.ts";
+
+/** For faults outside a running service, whose settings may not be known. */
+export const errorLog: Log = makeLog("error", realNow, (line) => console.log(line));
 
 /** `[::1]:4711`, `127.0.0.1:4711` */
 const PEER = /^\[?(.*?)\]?:\d+$/;
@@ -33,3 +38,27 @@ export function refusal(error: ApiError): Response {
 
 export const unavailable = (message: string, fix: string): Response =>
   refusal(new ApiError("unavailable", message, fix, undefined, { "retry-after": "5" }));
+
+export const startRefused = (why: string): Response =>
+  unavailable(why, "The service's operator must correct this.");
+
+/** Logs why the Worker got no response from the engine, and tells the client. */
+export function engineUnavailable(error: unknown): Response {
+  if (error instanceof OperatorError) {
+    console.error(error.message);
+    return startRefused(error.message);
+  }
+  if (isHopLimitError(error)) {
+    errorLog.error("engine_unavailable", { reason: "hop_limit" });
+    return unavailable(
+      `Cannot complete the request: its chain has reached Cloudflare's limit of ${MAX_HOPS} Workers and objects.`,
+      "Send it again from an alarm or a queue, which starts a new chain. It was not applied.",
+    );
+  }
+  const reason = (error as { overloaded?: boolean }).overloaded ? "overloaded" : "restarted";
+  errorLog.error("engine_unavailable", { reason, ...faultOf(error) });
+  return unavailable(
+    "Cannot complete the request: the engine was restarted or is overloaded.",
+    "Send it again with the same Idempotency-Key. It may have been applied.",
+  );
+}

@@ -12,10 +12,13 @@ import { JOB_SHARDS_BEFORE } from "../../../lib/store/schema.ts";
 import { slow } from "../../../routes/server/body.ts";
 import { createService, type Service } from "../../../service/create_service.ts";
 import { workersHost } from "../host.ts";
+import { sendersOf } from "../placement.ts";
 import type { Env } from "../platform.ts";
 import { workerSettings } from "../settings.ts";
 import { ObjectKv } from "../store/kv.ts";
+import { SavedMetrics } from "../store/saved_metrics.ts";
 import type { Table } from "../store/table.ts";
+import type { Invocation } from "./invocation.ts";
 import { clientOf, refusal } from "./messages.ts";
 
 export interface RunningService extends Pick<Service, "sweep" | "busy" | "nextDueAt"> {
@@ -28,11 +31,12 @@ export interface RunningService extends Pick<Service, "sweep" | "busy" | "nextDu
 const WHOLE_BODY_BYTES = MAX_OPEN_FORM_BYTES;
 
 /** @throws OperatorError when the settings or the store cannot be used */
-export async function startService(env: Env, table: Table): Promise<RunningService> {
+export async function startService(env: Env, table: Table, invocation: Invocation): Promise<RunningService> {
   let server: ListenOptions;
   const host = workersHost({
     table,
-    senders: env.SENDER,
+    senders: sendersOf(env),
+    invocation,
     async serve(options) {
       server = options;
       return { port: options.port, async close() {}, end() {} };
@@ -41,7 +45,15 @@ export async function startService(env: Env, table: Table): Promise<RunningServi
   const config = workerSettings(env, host.storage);
   const kv = new ObjectKv(table, host);
   await endEarlierInstances(kv);
-  const service = await createService(host, config);
+  const saved = new SavedMetrics(table.storage.sql, host.now());
+  const service = await createService(host, config, {
+    metrics: saved.metrics,
+    write(line) {
+      console.log(line);
+      invocation.countLogged(line);
+    },
+  });
+  saved.discard();
   return {
     sweep: () => service.sweep(),
     busy: () => service.busy(),
@@ -49,6 +61,7 @@ export async function startService(env: Env, table: Table): Promise<RunningServi
     async stop() {
       const [dueAt, before] = await Promise.all([service.nextDueAt(), firstJobDue(kv)]);
       await service.stop();
+      saved.save();
       const after = await firstJobDue(kv);
       return after < before ? after : dueAt;
     },

@@ -4,6 +4,7 @@ import { failure } from "../../../lib/http/dial_result.ts";
 import { makeFetchDialer } from "../../../lib/http/dialer_fetch.ts";
 import { PLATFORM_FAULT } from "../../../lib/http/guard/request.ts";
 import type { Dialer, DialResult, Timers } from "../../../lib/runtime/ports.ts";
+import { isHopLimitError } from "../platform.ts";
 
 /** The platform's errors have no codes. These messages are about the receiver. */
 const OF_RECEIVER: [words: RegExp, result: (message: string) => DialResult][] = [
@@ -20,8 +21,12 @@ const OF_RECEIVER: [words: RegExp, result: (message: string) => DialResult][] = 
 
 export const platformFault = (): DialResult => failure("connect", PLATFORM_FAULT);
 
+/** The detail of a failure that `hop_limit.ts` handles. It never leaves the dialer. */
+export const HOP_LIMIT = "hop_limit";
+
 /** Any other error is the platform's: a limit, an internal error, a resolver that is away. */
 export function fromPlatformError(error: unknown): DialResult {
+  if (isHopLimitError(error)) return failure("connect", HOP_LIMIT);
   const message = error instanceof Error ? error.message : "";
   return OF_RECEIVER.find(([words]) => words.test(message))?.[1](message) ?? platformFault();
 }

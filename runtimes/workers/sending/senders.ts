@@ -9,9 +9,9 @@ import { invariant } from "../../../lib/errors.ts";
 import { failure } from "../../../lib/http/dial_result.ts";
 import { BODY_READ_MS, COMMIT_SLACK_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { DialResult, Ports, TimerId } from "../../../lib/runtime/ports.ts";
-import { MAX_OPEN_REQUESTS, type ObjectNamespace } from "../platform.ts";
+import { isHopLimitError, MAX_OPEN_REQUESTS, type ObjectNamespace } from "../platform.ts";
 import { type Order, readFrames, type Report, toFrame } from "./frames.ts";
-import { platformFault } from "./post.ts";
+import { HOP_LIMIT, platformFault } from "./post.ts";
 
 export interface SendersDeps extends Pick<Ports, "timers" | "clock"> {
   senders: ObjectNamespace;
@@ -89,6 +89,7 @@ export class Senders {
     const untold = new Set(batch),
       coolDown = (): void => void (slot.coolsUntil = this.d.clock() + COOL_DOWN_MS);
     slot.open += batch.length;
+    let isTooDeep = false;
     try {
       for await (const { index, result } of this.#reportsOf(slot, batch)) {
         const pending = batch[index]!;
@@ -100,12 +101,12 @@ export class Senders {
           this.#gather(pending);
         }
       }
-    } catch {
-      // It was reset, overloaded or out of reach.
+    } catch (error) {
+      isTooDeep = isHopLimitError(error); // else it was reset, overloaded or out of reach
     }
-    if (untold.size > 0) coolDown();
+    if (untold.size > 0 && !isTooDeep) coolDown();
     slot.open -= untold.size;
-    for (const pending of untold) pending.settle(platformFault());
+    for (const pending of untold) pending.settle(isTooDeep ? failure("connect", HOP_LIMIT) : platformFault());
   }
 
   async *#reportsOf({ name }: Slot, batch: readonly Pending[]): AsyncGenerator<Report> {

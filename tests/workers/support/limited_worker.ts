@@ -3,7 +3,7 @@
  * it takes `Faults` and returns its counts. Only `cron: true`, which fires the trigger, and `measure: true`, which adds
  * the size of the store, reach the engine.
  */
-import { counts, limited, limitedStorage } from "./platform_limits.ts";
+import { advance, counts, hopsLeftIn, limited, limitedEnv, limitedStorage } from "./platform_limits.ts";
 import worker, * as service from "../../../runtimes/workers/main.ts";
 
 export interface Faults {
@@ -27,7 +27,7 @@ globalThis.fetch = (request, init) =>
 export const Engine = limited("Engine", (state, env) => {
   const storage = limitedStorage(state.storage, () => faults.extraBytes ?? 0);
   const setAlarm = (at) => faults.loseAlarms ? state.storage.deleteAlarm() : storage.setAlarm(at);
-  const engine = new service.Engine({ storage: { ...storage, setAlarm } }, env);
+  const engine = new service.Engine({ ...state, storage: { ...storage, setAlarm } }, env);
   const measure = () => {
     const { sql } = state.storage;
     const { rowsKept } = sql.exec("select count(*) + count(expires_at) as rowsKept from pylota_rows").one();
@@ -50,7 +50,9 @@ export const Sender = limited("Sender", () => {
 });
 
 export default {
-  async fetch(request, env) {
+  async fetch(request, bindings) {
+    advance();
+    const env = limitedEnv(bindings, { hopsLeft: hopsLeftIn(request) });
     if (!request.url.endsWith("/_platform")) return await worker.fetch(request, env);
     const { cron, measure, ...more } = await request.json();
     Object.assign(faults, more);

@@ -1,10 +1,11 @@
 /**
  * Runs inside workerd, which enforces none of Cloudflare's limits, and imitates them around a Durable Object's class:
- * six requests that wait for headers, a clock that advances only with I/O, and the limits of SQL. It also counts what
- * Cloudflare bills. Import it before the code under test.
+ * six requests that wait for headers, 16 hops, a clock that advances only with I/O, and the limits of SQL. It also
+ * imitates jurisdictions, and counts what Cloudflare bills. Import it before the code under test.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { Buffer } from "node:buffer";
+import type { Env, ObjectBinding } from "../../../runtimes/workers/platform.ts";
 
 const OPEN_REQUESTS = 6, ROW_BYTES = 2_000_000, PARAMETERS = 100, STATEMENT_BYTES = 100_000;
 
@@ -20,13 +21,18 @@ export const counts = {
   constructed: {} as Record<string, number>,
   requests: {} as Record<string, number>,
   alarms: 0,
+  /** The longest chain of requests that has reached an object, and the calls that were refused for its length. */
+  deepestHop: 0,
+  hopsRefused: 0,
+  /** The location hint of each object's first call, by `BINDING jurisdiction/name`. */
+  placed: {} as Record<string, string | null>,
 };
 
 // The clock
 
 const real = { now: Date.now, setTimeout, clearTimeout, fetch };
 let frozen = real.now();
-const advance = () => void (frozen = real.now());
+export const advance = () => void (frozen = real.now());
 Date.now = () => frozen;
 Object.defineProperty(performance, "now", { value: () => frozen });
 
@@ -72,8 +78,54 @@ class Connections {
   }
 }
 
-const connectionsOfObject = new AsyncLocalStorage<Connections>();
-globalThis.fetch = (request, init) => connectionsOfObject.getStore()!.fetch(request, init);
+// Sixteen hops
+
+const HOPS = 16;
+/** Carries the hops that are left. The service does not know this header. */
+const HOPS_HEADER = "x-hops-left";
+/** URLs that stand for a Worker: the service's own, and a test's receiver that passes the header on. */
+const ON_WORKERS = /\/doctor\/receiver\/|\/on-workers/;
+
+/** An object's are those of its newest request or alarm. */
+interface Chain {
+  hopsLeft: number;
+}
+
+export const hopsLeftIn = ({ headers }: Request): number => Number(headers.get(HOPS_HEADER) ?? HOPS - 1);
+
+function nextHop({ hopsLeft }: Chain, input: RequestInfo | URL, init?: RequestInit): Request {
+  const request = new Request(input, init);
+  request.headers.set(HOPS_HEADER, String(hopsLeft - 1));
+  return request;
+}
+
+const currentObject = new AsyncLocalStorage<Chain & { connections: Connections }>();
+globalThis.fetch = async (url, init) => {
+  const object = currentObject.getStore()!;
+  if (!ON_WORKERS.test(String(url))) return await object.connections.fetch(url, init);
+  if (object.hopsLeft > 0) return await object.connections.fetch(nextHop(object, url, init), undefined);
+  counts.hopsRefused++;
+  return new Response("error code: 1019", { status: 503 });
+};
+
+/** Bindings whose calls are hops of `chain`. An object in a jurisdiction gets another name, such as `eu/engine`. */
+export function limitedEnv(env: Env, chain: Chain): Env {
+  const namespace = (binding: "ENGINE" | "SENDER", prefix = ""): ObjectBinding => ({
+    jurisdiction: (name) => namespace(binding, `${name}/`),
+    getByName: (name, options) => ({
+      async fetch(input, init) {
+        if (chain.hopsLeft <= 0) {
+          counts.hopsRefused++;
+          throw new Error("Subrequest depth limit exceeded.");
+        }
+        const id = `${binding} ${prefix}${name}`;
+        if (!(id in counts.placed)) counts.placed[id] = options?.locationHint ?? null;
+        return await env[binding].getByName(prefix + name, options).fetch(nextHop(chain, input, init));
+      },
+    }),
+  });
+  return { ...env, ENGINE: namespace("ENGINE"), SENDER: namespace("SENDER") };
+}
 
 // SQL
 
@@ -108,27 +160,30 @@ export function limitedStorage(storage, extraBytes = () => 0) {
 /** The class of an object that `create` builds, held to the limits. */
 export function limited(name: string, create) {
   return class {
-    #connections = new Connections();
+    #limits = { connections: new Connections(), hopsLeft: HOPS - 1 };
     #object;
 
     constructor(state, env) {
       counts.constructed[name] = (counts.constructed[name] ?? 0) + 1;
-      this.#object = create(state, env);
+      const id = { jurisdiction: /^(.+)\//.exec(state.id.name)?.[1] };
+      this.#object = create({ id, storage: state.storage }, limitedEnv(env, this.#limits));
     }
 
     fetch(request) {
       counts.requests[name] = (counts.requests[name] ?? 0) + 1;
-      return this.#enter(() => this.#object.fetch(request));
+      return this.#enter(hopsLeftIn(request), () => this.#object.fetch(request));
     }
 
     alarm() {
       counts.alarms++;
-      return this.#enter(() => this.#object.alarm());
+      return this.#enter(HOPS - 1, () => this.#object.alarm());
     }
 
-    #enter(work) {
+    #enter(hopsLeft: number, work) {
+      this.#limits.hopsLeft = hopsLeft;
+      counts.deepestHop = Math.max(counts.deepestHop, HOPS - hopsLeft);
       advance();
-      return connectionsOfObject.run(this.#connections, work).finally(advance);
+      return currentObject.run(this.#limits, work).finally(advance);
     }
   };
 }

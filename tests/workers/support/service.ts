@@ -30,6 +30,13 @@ export async function startOnWorkers(env: Env, entry = LIMITED_WORKER): Promise<
   return workerd;
 }
 
+/** Runs a deployment that must refuse to start. @returns its reason */
+export async function refusalOnWorkers(env: Env, entry = LIMITED_WORKER): Promise<string> {
+  await using workerd = spawnOnWorkers(env, entry);
+  await workerd.says(/Listening on/);
+  return (await expecting(503, makeApi(env.PM_PORT!, null)("GET", "/health"))).error.message;
+}
+
 /** @returns the platform's counts */
 export async function platform(env: Env, order: Faults & { cron?: true } = {}): Promise<Json> {
   return await expecting(200, makeApi(env.PM_PORT!, null)("POST", "/_platform", order));

@@ -99,7 +99,34 @@ async function afterSenderFault(): Promise<void> {
   }
 }
 
+async function withCountersAsleep(): Promise<void> {
+  await using receiver = startReceiver(({ path }) => path === "/gone" ? 410 : 204);
+  await using service = await onWorkers({ PM_ALLOWED_TARGETS: receiver.target });
+  const { call, env } = service, tenant = await makeTenant(call, "acme");
+  const scrape = async (): Promise<string[]> => (await call("GET", "/metrics")).text.split("\n");
+  const startTime = (await scrape()).find((line) => line.startsWith("process_start_time_seconds"))!;
+  for (const path of ["/gone", "/in"]) {
+    await expecting(
+      201,
+      call("POST", `/v1/tenants/${tenant}/webhooks`, { url: receiver.url(path), events: [TYPE] }),
+    );
+  }
+  await expecting(201, call("POST", "/v1/events", { tenant, type: TYPE, data: { n: "1" } }));
+  await slowly("the engine sleeps", async () => (await platform(env)).timers === 0);
+  const kept = [
+    startTime,
+    'webhook_disabled_total{reason="gone"} 1',
+    'webhook_delivery_latency_ms_bucket{event_class="other",first_attempt="succeeded",le="+Inf"} 1',
+  ];
+  const afterSleep = await scrape();
+  assert.deepEqual(kept.filter((line) => afterSleep.includes(line)), kept);
+  await service.restart();
+  const afterCrash = await scrape();
+  assert.deepEqual(kept.filter((line) => afterCrash.includes(line)), []);
+}
+
 const CASES = {
+  "metrics continue after a sleep, and begin anew after a crash": withCountersAsleep,
   "an idle engine leaves no timer and is evicted, and a retry comes by the alarm alone": afterEviction,
   "a retry comes by the alarm alone after kill -9": afterRestart,
   "the cron trigger brings a retry whose alarm was lost": afterLostAlarm,
