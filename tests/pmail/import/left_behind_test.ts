@@ -31,7 +31,8 @@ Deno.test(
     const { svix } = scene, app = svix.app("acme", { rateLimit: 3 });
     svix.type("order.paid");
     svix.endpoint(app, { throttleRate: 1 });
-    svix.endpoint(svix.app("plain"));
+    const plain = svix.app("plain");
+    svix.endpoint(plain);
     svix.others = {
       "/api/v1/operational-webhook/endpoint": [{ id: "ep_ops" }],
       "/api/v1/connector": [{ id: "con_1" }],
@@ -44,6 +45,7 @@ Deno.test(
       },
       "/api/v1/event-type/order.paid/retry-schedule": { retrySchedule: [5] },
       [`/api/v1/app/${app.row.id}/integration`]: [{ id: "integ_1", name: "CRM" }],
+      [`/api/v1/app/${plain.row.id}/integration`]: [],
     };
     const { problems, notes } = await scene.run();
     const wanted = [
