@@ -245,7 +245,12 @@ export async function formPage(
                 </div>
               </details>
               <FormatFields texts={draft.format} place={place} error={error} />
-              <ReceiverFields texts={draft.receiver} place={place} error={error} />
+              <ReceiverFields
+                help={<HelpLink topic="challenge" visitor={c.visitor} />}
+                texts={draft.receiver}
+                place={place}
+                error={error}
+              />
               <RetryFields
                 help={<HelpLink topic="retries" visitor={c.visitor} />}
                 texts={draft.retries}

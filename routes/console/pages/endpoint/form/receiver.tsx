@@ -35,7 +35,8 @@ export const receiverBody = (texts: ReceiverTexts): Record<string, boolean> =>
   Object.fromEntries(NAMES.filter((name) => texts[name] !== "").map((name) => [name, texts[name] === "on"]));
 
 export function ReceiverFields(
-  { texts, place, error }: {
+  { texts, place, help, error }: {
+    help: Html;
     texts: ReceiverTexts;
     place: Place;
     error: (name: string) => string | undefined;
@@ -60,6 +61,7 @@ export function ReceiverFields(
             </select>
           </Field>
         ))}
+        {help}
       </div>
     </details>
   );
