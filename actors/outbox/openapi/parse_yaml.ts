@@ -23,15 +23,18 @@ const DECIMAL = /^([-+]?)(\d*)(?:\.(\d*))?(e[-+]?\d+)?$/i;
 /** One value for each document that is not empty. @throws SyntaxError with the cause, line and column */
 export function parseYaml(text: string): unknown[] {
   const options = { schema: "core", uniqueKeys: false, prettyErrors: false, resolveKnownTags: false };
-  return Array.from(new Composer(options).compose(tokensOf(text)), ({ errors: [error], contents }) => {
-    if (error === undefined) return new Converter(text).convert(contents, 0);
-    const position = positionIn(text, error.pos[0]);
-    throw new SyntaxError(
-      error.code === "RESOURCE_EXHAUSTION"
-        ? `${TOO_DEEP} at ${position}`
-        : `is not valid YAML: ${position}: ${error.message}${hint(text)}`,
-    );
-  }).filter((value) => value !== null);
+  return Array.from(
+    new Composer(options).compose(tokensOf(text), true, text.length),
+    ({ errors: [error], contents }) => {
+      if (error === undefined) return new Converter(text).convert(contents, 0);
+      const position = positionIn(text, error.pos[0]);
+      throw new SyntaxError(
+        error.code === "RESOURCE_EXHAUSTION"
+          ? `${TOO_DEEP} at ${position}`
+          : `is not valid YAML: ${position}: ${error.message}${hint(text)}`,
+      );
+    },
+  ).filter((value) => value !== null);
 }
 
 /** The library's syntax trees. Reading ends at the first node that is too deep, and at the first stray token. */
