@@ -172,7 +172,8 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
                 <dd>
                   {event.tenant_id === null ? "None: a platform event" : (
                     <>
-                      {place.name} <span class="mono muted">{event.tenant_id}</span>
+                      {place.name === event.tenant_id ? "" : place.name}{" "}
+                      <span class="mono muted">{event.tenant_id}</span>
                     </>
                   )}
                 </dd>
