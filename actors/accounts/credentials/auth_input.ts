@@ -47,6 +47,9 @@ export const authGiven = z.discriminatedUnion("type", [
     extra_params: z.record(
       z.string(),
       z.union([z.string(), z.array(z.string()).min(1).max(MAX_TOKEN_PARAMS)]),
+    ).refine(
+      (params) => Object.keys(params).length <= MAX_TOKEN_PARAMS,
+      `must be at most ${MAX_TOKEN_PARAMS} values`,
     ).nullish().meta({
       description:
         "Further form fields of the token request, such as `resource`. A list repeats its name. In a change they replace all stored ones, and the value `***` keeps one.",

@@ -45,7 +45,7 @@ function forms(now: number): Record<string, Form> {
     oauth2: {
       settings: { auth: { type: "oauth2", ...oauth2, audience: "api" } },
       expected: {
-        headers: { authorization: "Bearer fetched" },
+        headers: { authorization: "Bearer before" }, // the stored token
         token: {
           url: TOKEN_URL,
           authorization: basic("orders:s3cret"),

@@ -41,7 +41,7 @@ function checkDial({ headers, tls, timeoutMs }: DialRequest, facts: ReceiverFact
 
 /** @param fresh an event that came after the upgrade */
 async function checkDeliveries(w: World, facts: ReceiverFacts, fresh: string): Promise<void> {
-  const sent = w.net.to(facts.url), { notBefore = 0, gapMs, token } = facts;
+  const sent = w.net.to(facts.url), { notBefore = 0, gapMs } = facts;
   assert.deepEqual(sent.map(({ id }) => id).sort(), [...Object.keys(facts.owed), fresh].sort());
   for (const { id, body, at } of sent) {
     if (id === fresh) assert.ok(body.includes(facts.bodyHas ?? fresh), body);
@@ -51,7 +51,12 @@ async function checkDeliveries(w: World, facts: ReceiverFacts, fresh: string): P
     }
     assert.equal((await attemptsOf(w, facts, id)).at(-1)!.status, "succeeded");
   }
+}
+
+async function checkTokenRequest(w: World, { id, token }: ReceiverFacts): Promise<void> {
   if (!token) return;
+  // A snapshot may hold a token that is still valid, but a test always fetches one.
+  await w.done(w.first.system.deliveries.test(id as EndpointId));
   const asked = w.net.to(token.url)[0]!;
   assert.equal(asked.headers.authorization, token.authorization);
   assert.deepEqual(Object.fromEntries(new URLSearchParams(asked.body)), token.form);
@@ -92,6 +97,7 @@ for (const release of releasesFrom("0.7.0")) {
         await t.step(receiver.name, async () => {
           await checkDeliveries(w, receiver, fresh[i]!);
           for (const dial of dials) if (dial.url.href === receiver.url) checkDial(dial, receiver);
+          await checkTokenRequest(w, receiver);
           if (receiver.schedule) await checkSchedule(w, receiver, receiver.schedule);
           if (!receiver.skips) return;
           const rows = await attemptsOf(w, receiver, await send(w, receiver, receiver.skips));
