@@ -82,7 +82,9 @@ function Actions({ c, row }: { c: ConsoleContext; row: EndpointRow }) {
   const base = baseOf(row);
   return (
     <>
-      {isUnverified(row) ? null : <Act c={c} action={`${base}/test`} busy="Sending …">Send a test</Act>}
+      {isUnverified(row)
+        ? <Act c={c} action={`${base}/verify`} busy="Verifying …">Verify</Act>
+        : <Act c={c} action={`${base}/test`} busy="Sending …">Send a test</Act>}
       {row.enabled && !row.paused_at
         ? (
           <Act c={c} action={`${base}/pause`}>
