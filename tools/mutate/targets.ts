@@ -32,6 +32,7 @@ export const TARGETS: readonly Target[] = [
       "tests/signing/signing_test.ts",
       "tests/signing/signature_header_test.ts",
       "tests/signing/v1a_test.ts",
+      "tests/standard_webhooks/v2a_test.ts",
     ],
   },
   { file: "lib/match.ts", tests: ["tests/lib/match_test.ts"] },

@@ -28,10 +28,10 @@ async function main() {
   }
 
   const cases = JSON.parse(process.env.CASES);
-  for (const { why, key, headers, body, refusal } of cases) {
+  for (const { why, key, headers, body, refusal, endpointId } of cases) {
     // Of another realm, as under Jest.
     const { buffer } = runInNewContext("Uint8Array").from(Buffer.from(body));
-    const code = await required.verify(key, headers, buffer).then(
+    const code = await required.verify(key, headers, buffer, { endpointId }).then(
       () => undefined,
       (error) => error.code ?? error,
     );

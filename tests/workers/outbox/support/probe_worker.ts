@@ -85,7 +85,7 @@ export class Probe {
       deleteAll: () => outbox.deleteAll(),
       deleteStorage: () => storage.deleteAll(),
       send: () => new Pylota(this.env.PYLOTA_KEY, { url: this.env.PYLOTA_URL }).send(TENANT, TYPE, input),
-      verify: () => verify(input.key, input.headers, input.body),
+      verify: () => verify(input.key, input.headers, input.body, { endpointId: input.endpointId }),
       state: async () => ({
         ...outbox.status(),
         instance: this.#instance,
