@@ -13,12 +13,13 @@ const sizes = (s: Scene): number[] => digests(s).map(({ subject }) => Number(/\d
 async function disable(s: Scene, count: number, tenant = s.tenant): Promise<string[]> {
   const ids: string[] = [];
   for (let i = 0; i < count; i++) {
-    const { id } = await s.w.endpoint(tenant, `https://example.com/secret-path/${i}`);
+    const { id } = await s.w.endpoint(tenant, `https://example.com/secret-path/${s.w.secrets.size}`);
     await s.site.ok("PATCH", `/v1/webhooks/${id}`, { enabled: false, description: "<b>shop</b>" });
     ids.push(id);
   }
   for (const { system } of s.w.isolates) system.alerts!.wake();
-  await s.w.advance(2 * SECOND_MS);
+  await s.w.settle();
+  await s.w.jump(2 * SECOND_MS); // all instances find them due at the same moment
   return ids;
 }
 
