@@ -14,22 +14,34 @@ export interface WebhookLabels {
 export const isLabel = (value: unknown): value is string =>
   isText(value) && value.length <= MAX_LABEL_CHARS && LABEL.test(value);
 
+const asLabel = (value: unknown): string =>
+  (isText(value) ? value : JSON.stringify(value)).replace(/[^\w.-]/g, "_").slice(0, MAX_LABEL_CHARS) || "_";
+
 /**
- * @param skipsGroup an invalid group gets a warning. An invalid flag is always a fault: without it, every customer would
- * see the type
+ * @param repairs invalid labels get a warning, since `types push` has always taken such files. An invalid flag is
+ * respelled and never dropped: without it, every customer would see the type
  * @throws WebhookFault
  */
 export function labelsOfWebhook(
   { labelled }: WebhookOperation,
   warn: (message: string) => void,
-  skipsGroup = false,
+  repairs = false,
 ): WebhookLabels {
   const stated = (key: string): unknown =>
     labelled.map((place) => place.at(key).value).find((value) => value !== undefined && value !== null);
   const deprecated = stated("deprecated"), group = stated("x-svix-group-name");
-  const given = stated("x-svix-feature-flags") ?? stated("x-svix-feature-flag"), flags = [given ?? []].flat();
+  const given = stated("x-svix-feature-flags") ?? stated("x-svix-feature-flag"),
+    written = [given ?? []].flat();
+  const flags = repairs ? written.slice(0, MAX_FEATURE_FLAGS).map(asLabel) : written;
+  if (written.some((flag, i) => flag !== flags[i])) {
+    warn(
+      `gets the feature flags ${
+        flags.join(", ")
+      }: a type has at most ${MAX_FEATURE_FLAGS}, of letters, digits and . _ -`,
+    );
+  }
   const hasInvalidGroup = group !== undefined && !isLabel(group);
-  if (!flags.every(isLabel) || hasInvalidGroup && !skipsGroup) {
+  if (!flags.every(isLabel) || hasInvalidGroup && !repairs) {
     throw new WebhookFault("has a group name or feature flag that is not letters, digits and . _ -");
   }
   if (flags.length > MAX_FEATURE_FLAGS) {

@@ -109,15 +109,16 @@ for (const [way, register] of [["types push", push], ["the import route", import
 }
 
 Deno.test(
-  "types push: a changed label is a change, an absent one stays, and a bad flag is refused",
+  "types push: a changed label is a change, an absent one stays, and a bad flag still hides",
   withSvixApi(async (api) => {
     const pushed = (post: object): Promise<Json> => push(api, openApi({ a: { post } }));
     await pushed({});
     assert.deepEqual((await pushed(LABELS)).changed, ["a"]);
     assert.deepEqual((await pushed(LABELS)).unchanged, ["a"]);
     assert.match(said(await pushed({ summary: "New.", "x-svix-group-name": "A b" })).join(), /group name/);
-    await assert.rejects(pushed({ "x-svix-feature-flags": ["a b"] }), /feature flag/);
     assert.deepEqual(await listed(api), [["a", true, "Lending", ["lending"]]]);
+    assert.match(said(await pushed({ "x-svix-feature-flags": ["a b"] })).join(), /feature flags a_b/);
+    assert.deepEqual(await listed(api), [["a", true, "Lending", ["a_b"]]]);
     await pushed({ "x-svix-feature-flags": [], deprecated: false });
     assert.deepEqual(await listed(api), [["a", false, "Lending", []]]);
   }),
