@@ -71,6 +71,8 @@ export const optionsOf = (command: Command): Record<string, Option> => ({ ...com
 
 /** A command line that was read: options by name, arguments in order. */
 export class Line {
+  #hasNotedEndDate = false;
+
   #env: Record<string, string> | undefined;
 
   constructor(
@@ -146,13 +148,20 @@ export class Line {
     return number;
   }
 
-  /** A time (local if it has no zone), a date, or an age such as `15m`, `2h`, `7d`. Unix ms. A date as `--until` includes that day. */
+  /** A time (local if it has no zone), a date, or an age such as `15m`, `2h`, `7d`. Unix ms. The same date as `--since` and `--until` is that day. */
   time(name: string): number | undefined {
     const value = this.text(name);
     if (value === undefined) return undefined;
     const [, count, unit] = /^(\d{1,6})([smhd])$/.exec(value) ?? [];
     if (unit) return realNow() - Number(count) * { s: 1e3, m: 6e4, h: 36e5, d: 864e5 }[unit]!;
-    const time = parseTime(name === "until" ? throughDay(value) : value, "local");
+    const isEndDate = name === "until" && throughDay(value) !== value;
+    const isOneDay = isEndDate && value === this.values.since;
+    // Scripts export day by day, from one date to the next, so another date stays the range's excluded end.
+    if (isEndDate && !isOneDay && !this.#hasNotedEndDate) {
+      this.#hasNotedEndDate = true;
+      this.notice(`--until ${value} ends before that day. To include it, write --until ${throughDay(value)}`);
+    }
+    const time = parseTime(isOneDay ? throughDay(value) : value, "local");
     if ("ms" in time) return time.ms;
     const problem = time.problem === TIME_RULE
       ? "must be a time such as 2026-10-09T12:00:00Z, or 2h"

@@ -18,7 +18,7 @@ export const doctorCommand: Command = {
     skip: { value: "A,B", about: "leave out: dns, endpoints, smtp; with --api also concurrency" },
     deep: { about: "also find deliveries that have neither a result nor a job, and queue them" },
     since: { value: "TIME", about: "with --deep: events from this time on, or this age (default 30d)" },
-    until: { value: "TIME", about: "with --deep: before this time, or through this date (default now)" },
+    until: { value: "TIME", about: "with --deep: events before this time (default now)" },
     "dry-run": { about: "with --deep: only report, and queue nothing" },
   },
   examples: [

@@ -14,7 +14,7 @@ const TAIL_CHARS = 2_000;
 
 export const LIST_OPTIONS: Record<string, Option> = {
   since: { value: "TIME", about: "from this time on, or this age (2h)" },
-  until: { value: "TIME", about: "before this time, or through this date" },
+  until: { value: "TIME", about: "before this time" },
   limit: { value: "N", about: `at most this many (default ${DEFAULT_LIMIT}; with --format, all)` },
   format: { value: "FORMAT", about: "export all pages as csv or jsonl", choices: EXPORT_FORMATS },
 };

@@ -72,7 +72,7 @@ export const deliveryCommands: Command[] = [
       ...IN_TENANT,
       event: { value: "ID", about: "the event of this id, on the wire or its producer's", many: true },
       since: { value: "TIME", about: "from this time on, or this age (2h)" },
-      until: { value: "TIME", about: "before this time, or through this date (default now)" },
+      until: { value: "TIME", about: "before this time (default now)" },
       status: { value: "STATUS", about: "only those in this state", choices: attemptStatus.options },
     },
     examples: [

@@ -18,7 +18,7 @@ async function withHistory(api: Api) {
 }
 
 Deno.test(
-  "commands: a date as --until includes that day, and an empty range gets a warning",
+  "commands: the same date at both ends selects that day, consecutive dates do not overlap, and an empty range gets a warning",
   withApi(async (api) => {
     const { key, id } = await withHistory(api);
     await using server = Deno.serve(
@@ -47,13 +47,11 @@ Deno.test(
       const list of ["events list", "events search order.paid", "audit list", `webhooks deliveries ${id}`]
     ) {
       for (const command of [list, `${list} --format csv`]) {
-        for (const since of [TODAY, YESTERDAY]) {
-          assert.match(
-            await outputOf(`${command} --since ${since} --until ${TODAY}`),
-            /(evt|aud)_0/,
-            command,
-          );
-        }
+        assert.match(await outputOf(`${command} --since ${TODAY} --until ${TODAY}`), /(evt|aud)_0/, command);
+        const before = await outputOf(`${command} --since ${YESTERDAY} --until ${TODAY}`);
+        assert.doesNotMatch(before, /(evt|aud)_0/, command);
+        const [advice] = /--until \S+?Z/.exec(before)!;
+        assert.match(await outputOf(`${command} ${advice}`), /(evt|aud)_0/, command);
         assert.match(
           await outputOf(`${command} --since ${TODAY} --until ${YESTERDAY}`),
           /window is empty/,
