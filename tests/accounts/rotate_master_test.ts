@@ -60,7 +60,8 @@ async function setting(body: (s: Setting) => Promise<void>): Promise<void> {
         for (let i = 0; i < count; i++) {
           const tenant = ids.next("tenant");
           const input = {
-            url: "https://hooks.slack.com/services/T0/B0/canary",
+            url: "https://chat.example.com/services/T0/B0/canary",
+            integration: "slack" as const,
             events: ["*"],
             headers: { "x-key": "canary" },
             auth: { type: "bearer" as const, token: "canary" },
