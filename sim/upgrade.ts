@@ -15,6 +15,8 @@ export function upgradingSchema(msSinceUpgrade: () => number, now: () => number)
     release: "simulated",
     jobsQueued: false as boolean,
     noteJobsQueued: async (): Promise<void> => void (schema.jobsQueued = true),
+    urlsSealed: false,
+    noteUrlsSealed: async (): Promise<void> => void (schema.urlsSealed = true),
     failuresIndexed: false as boolean,
     noteFailuresIndexed: async (): Promise<void> => void (schema.failuresIndexed = true),
     check: () => ({ key: storeKeys.schema(), versionstamp: null }),
