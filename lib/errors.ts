@@ -109,7 +109,8 @@ const WAYS_TO_FIND: { readonly [thing in NotFoundThing]?: string } = {
   route: "Check the method and the path. /docs/api lists all.",
   event_type: "Check its name and its scope: a type belongs to the platform, a partner or one tenant.",
   tenant_deletion: "Use the ten_… id that the deletion returned.",
-  tenant: "Check the id and the key's scope. Create a tenant with PUT /v1/tenants/{your id}.",
+  tenant:
+    "Check the id and the key's scope: a slug is not an id. Create a tenant with PUT /v1/tenants/{your id}.",
 };
 
 /** 409 `invalid_state`: the thing's present state does not allow this. */
