@@ -144,7 +144,8 @@ export interface CodeOrder {
 
 /**
  * A field of what code returns: its name, its type, and its value if that is a string, else whether it is truthy.
- * The type is `spread` for what came with another object's fields, and `unknown` where only a run can tell.
+ * The type is `copied` for a field that came along from the event. In an outline it is `spread` for all fields of an
+ * object, and `unknown` where only a run can tell.
  */
 export type ResultField = [name: string, type: string, value: string | boolean];
 

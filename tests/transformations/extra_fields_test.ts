@@ -10,6 +10,10 @@ Deno.test("transformation: what release 0.4.0 sent is sent, by stored and by new
   const extras = [
     "...event",
     "status: 200",
+    "readers: ['a']",
+    "cancel: 'false'",
+    "get debug() { return d.no.such }",
+    "contentType: 'application/json; charset=ISO-8859-1'",
     "method: 'PUT'",
     "url: 'https://example.com/other'",
     "cancel: 0",
@@ -37,12 +41,23 @@ Deno.test("transformation: what release 0.4.0 sent is sent, by stored and by new
       ["{ body: { 2: 'two' }[String(d.n)] }", "two"],
       ["{ body: { 2: 'two' }[`${d.n}`].length }", "3"],
     ], lenient);
-    for (const data of payloads) await check(JSON.stringify(data), [["{ ...d, body: [1] }", "[1]"]], lenient);
+    for (const data of payloads) {
+      await check(JSON.stringify(data), [["{ ...d, body: [1] }", "[1]"], [
+        "{ ...d, body: [{ cancel: d.cancel, type: d.contentType }].length /* cancel */ }",
+        "1",
+      ]], lenient);
+    }
   }
 });
 
 Deno.test("transformation: a payload's cancel counts if the code names it, or if the payload is a whole result", async () => {
   await check('{"order":1,"cancel":true}', [["{ ...d, body: 1, cancel: d.cancel }", "skipped"]]);
+  await check('{"skip":true,"header":"a","cancel":false}', [
+    ["{ body: 1, skip: d.skip }", /Did you mean "cancel"/],
+    ["{ body: 1, skip: 1 }", /Did you mean "cancel"/],
+    ["{ body: 1, header: {} }", /Did you mean "headers"/],
+    ["((r) => (r.cancel = true, r))({ ...d, body: 1 })", "skipped"],
+  ]);
   await check('{"body":1,"cancel":true}', [["d", "skipped"]]);
   await check('{"body":"a","contentType":"text/xml","method":"POST"}', [["d", "text/xml|a"]]);
 });
@@ -62,6 +77,7 @@ Deno.test(
       ["() => ({ body: 1, method: 'PUT' })", /"method" is ignored\. Every request is a POST/],
       ["(e) => ({ body: 1, url: e.data.url })", /"url" is ignored/],
       ["(e) => ({ body: 1, skip: e.data.test })", /"skip"\. Did you mean "cancel"/],
+      ["(e) => e", /names no body.*Events may wait/],
       ["() => ({ body: 1, header: {} })", /Did you mean "headers"\? Events may wait/],
       ["(e) => ({ body: { ...e, body: 1, n: 2 }, cancel: e.data.test, contentType: 'a/json' })", /^$/],
       [
@@ -86,13 +102,13 @@ Deno.test(
 Deno.test(
   "transformation: extra fields and a wrong locale are delivered, and a try-out warns of both",
   scene(async ({ w, tenant, path, call, set, bodies }) => {
-    const code = returning("{ ...event, body: (1000).toLocaleString('en_US') }");
+    const code = returning("{ ...event, body: (1000).toLocaleString('xx') }");
     await set(code);
     await w.done(w.append(tenant, 1));
     await w.advance(1_000);
     assert.deepEqual(bodies(), ["1,000"]);
     const { results: [tried] } = await call("POST", `${path}/try`, { code });
-    assert.match(tried.warnings.join("\n"), /"en_US" is not a locale.*\n.*ignores "id", "type"/);
+    assert.match(tried.warnings.join("\n"), /"xx" is not supported.*\n.*ignores "id", "type"/);
   }),
 );
 

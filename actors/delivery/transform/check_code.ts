@@ -35,6 +35,9 @@ export async function codeWarnings(
   const result = await sandbox.run(order, shareKeyOfEndpoint(endpoint), "people");
   const ignored = result.kind === "made" ? readFields(result.rest)?.ignored ?? [] : [];
   const slips = ignored.flatMap((field) => slipOf(field) ?? []);
+  if (!/body|cancel/.test(code)) {
+    slips.push("The code names no body. Return { body: event.data } to send the payload.");
+  }
   return [
     ...slips.map((slip) => `${slip} Events may wait until the code is corrected.`),
     ...fieldWarnings(ignored.filter((field) => slipOf(field) === null)),

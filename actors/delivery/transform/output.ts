@@ -118,11 +118,9 @@ function judged(
   const fields = readFields(result.rest);
   if (fields === null) return { error: "The function must return a plain object." };
   if (fields.cancel) return { skipped: true };
-  // A name that the event has was probably copied from there, and is no slip.
-  const isInEvent = (name: string): boolean => event?.includes(JSON.stringify(name)) ?? false;
   for (const field of fields.ignored) {
     const error = slipOf(field), [name] = field;
-    if (error !== null && (name === "cancel" || !lenient && !isInEvent(name))) return { error };
+    if (error !== null && (name === "cancel" || !lenient)) return { error };
   }
   if (result.body === "") return { error: missingBody(fields.ignored) };
   onWarnings?.(fieldWarnings(fields.ignored));
@@ -151,8 +149,12 @@ function judged(
   let encoded = isAsProduced
     ? { body: bareBody(envelope.slice(), rawType), contentType: named[0] ?? rawType ?? JSON_TYPE }
     : encodeBody(result.body, named[0] ?? null, fields.encoding);
-  // In an earlier release's code, or copied from the event, a `contentType` that does not fit is just another extra field.
-  if ("error" in encoded && types.length === 0 && (lenient || isInEvent("contentType"))) {
+  // A `contentType` that does not fit is just another extra field: in an earlier release's code, if it is a value of
+  // the event, or if it asks for JSON anyway.
+  const isExtra = (type: string): boolean =>
+    lenient || type.startsWith(JSON_TYPE) && fields.encoding === undefined ||
+    event!.includes(JSON.stringify(type));
+  if ("error" in encoded && types.length === 0 && isExtra(named[0] ?? "")) {
     onWarnings?.([`The result's "contentType" is ignored. ${encoded.error}`]);
     encoded = encodeBody(result.body, null, fields.encoding);
   }

@@ -50,7 +50,7 @@ export function readFields(json = '{"fields":[]}'): ResultFields | null {
   const result: ResultFields = { cancel: false, contentType: null, encoding, unchanged, ignored: [] };
   for (const field of rest.fields) {
     const [name, type, value] = field;
-    if (FIELDS.includes(name) && (!value || type === "unknown")) continue;
+    if (FIELDS.includes(name) && (!value || value === "false" || type === "unknown")) continue;
     if (name === "cancel" && type === "boolean") result.cancel = true;
     else if (name === "contentType" && String(value).includes("/")) result.contentType = String(value);
     else if (name !== "method" || String(value).toUpperCase() !== "POST") result.ignored.push(field);
@@ -60,12 +60,12 @@ export function readFields(json = '{"fields":[]}'): ResultFields | null {
 
 /** The error for an ignored field that seems meant to skip the event or to set headers. Null: the field is harmless. */
 export function slipOf([name, type, value]: ResultField): string | null {
-  if (!value || type === "spread") return null;
+  if (!value || type === "spread" || type === "copied") return null;
   if (name === "cancel") {
     return `"cancel" must be true or false, not ${type === "object" ? "an" : "a"} ${type}.`;
   }
   const meant = meantBy(name);
-  const isSlip = meant === "cancel" && type === "boolean" || meant === "headers" && type === "object";
+  const isSlip = type !== "string" && (meant === "cancel" || meant === "headers");
   return isSlip ? unknownField(name, meant) : null;
 }
 
@@ -87,7 +87,8 @@ export function fieldWarnings(ignored: readonly ResultField[]): string[] {
   const warnings: string[] = [], plain: string[] = [];
   for (const [name, type] of ignored) {
     const meant = meantBy(name);
-    if (type === "spread") plain.push(FIELDS.includes(name) ? `"${name}"` : `the other fields of ${name}`);
+    if (type === "spread") plain.push(`the other fields of ${name}`);
+    else if (type === "copied") plain.push(`"${name}"`);
     else if (FIXED.has(name)) warnings.push(`The result's "${name}" is ignored. ${FIXED.get(name)}`);
     else if (meant === undefined || meant === "body") plain.push(`"${name}"`);
     else warnings.push(unknownField(name, meant));
@@ -102,7 +103,9 @@ export function fieldWarnings(ignored: readonly ResultField[]): string[] {
 function meantBy(name: string): string | undefined {
   if (FIELDS.includes(name)) return undefined;
   const plain = name.toLowerCase().replace(/[-_]/g, "");
-  return FIELDS.find((field) => misspells(plain, [field.toLowerCase()]) || SYNONYMS[field]?.test(plain));
+  return FIELDS.find((field) =>
+    plain[0] === field[0] && misspells(plain, [field.toLowerCase()]) || SYNONYMS[field]?.test(plain)
+  );
 }
 
 const unknownField = (name: string, meant: string): string =>

@@ -71,18 +71,17 @@ export class Guest {
     isOver: () => boolean,
     prepared = (): unknown => null,
   ): string {
-    this.#host = makeHostCalls(null);
+    this.#host = makeHostCalls(null, code);
     if (outline) return `{}\n${JSON.stringify({ fields: outlineOf(code) })}\nnull`;
     const context = this.#context;
     const digits = event === null ? null : EventNumbers.of(event, code, lenient || fallback);
-    const unnamed = ["cancel", "contentType"].filter((name) => !code.includes(name));
     if (digits !== null) {
       const marksOperators = digits.long.hasMoved || !digits.long.isEmpty && USES_BIGINT.test(code);
       const key = `${+marksOperators}${code}`;
       const marked = instrumented.get(key) ?? instrument(code, marksOperators);
       instrumented.set(key, marked);
+      this.#host = makeHostCalls(digits, code);
       [code, event, digits.copies] = [marked.code, digits.event, marked.copies];
-      this.#host = makeHostCalls(digits);
       prepared();
     }
     this.#isOver = isOver;
@@ -90,7 +89,7 @@ export class Guest {
     let step = call(
       "prepare",
       context.newString(
-        JSON.stringify({ maxBytes, lenient, fallback, bare, logs, unnamed, spelled: digits?.values }),
+        JSON.stringify({ maxBytes, lenient, fallback, bare, logs, spelled: digits?.values }),
       ),
     );
     if (!step.error) step = context.evalCode(code, "code.js", { type: "module" });

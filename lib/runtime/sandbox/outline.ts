@@ -1,8 +1,5 @@
 /**
- * Finds the fields that a transformation returns by reading its syntax tree, since a new endpoint has no event to run it on. Pure.
- * The result serves only warnings, so scopes are ignored and an expression that is not understood has no fields.
- *
- *   (e) => ({ ...e, body: 1, status: 200 })   →   ["e", "spread", true], ["status", "number", true]
+ * Reads from a transformation's syntax tree which fields it returns. Pure.
  */
 import type { AnyNode } from "acorn";
 import type { ResultField } from "../ports.ts";
@@ -11,6 +8,12 @@ import { childrenOf, nodesOf } from "./syntax.ts";
 const MAX_FIELDS = 20;
 const MAX_NAME_CHARS = 64;
 
+/**
+ * The fields that code seems to return, for a new endpoint that has no event to run it on. The result serves only
+ * warnings, so scopes are ignored and an expression that is not understood has no fields.
+ *
+ *   (e) => ({ ...e, body: 1, status: 200 })   →   ["e", "spread", true], ["status", "number", true]
+ */
 export function outlineOf(code: string): ResultField[] {
   const nodes = nodesOf(code), visited = new Set<AnyNode>();
 
@@ -79,6 +82,26 @@ export function outlineOf(code: string): ResultField[] {
   const found = exported.flatMap(fieldsOf).filter(([name]) => name !== "body" && name !== "headers");
   return [...new Map(found.map((one) => [one[0], one])).values()].slice(0, MAX_FIELDS)
     .map(([name, type, value]) => [name.slice(0, MAX_NAME_CHARS), type, value]);
+}
+
+/** Every name that the code may give to a field outside its body. A result's field of another name was copied from the event. */
+export function writtenNames(code: string): string[] {
+  const names = new Set<string | null>(), nodes = nodesOf(code).slice(0, 1);
+  for (const node of nodes) { // grows
+    const target = node.type === "Property"
+      ? node.key
+      : node.type === "AssignmentExpression" && node.left.type === "MemberExpression"
+      ? node.left.property
+      : node.type === "PropertyDefinition" || node.type === "MethodDefinition"
+      ? node.key
+      : null;
+    if (target !== null) names.add(nameOf(target));
+    if (node.type === "Literal") names.add(String(node.value));
+    if (node.type === "TemplateElement") names.add(node.value.raw);
+    const isBody = nameOf(node.type === "VariableDeclarator" ? node.id : target ?? node) === "body";
+    if (!isBody && node.type !== "ObjectPattern") nodes.push(...childrenOf(node));
+  }
+  return [...names].filter((name) => name !== null);
 }
 
 const nameOf = (node: AnyNode): string | null => node.type === "Identifier" ? node.name : null;

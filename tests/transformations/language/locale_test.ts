@@ -94,7 +94,7 @@ test("code: a locale method whose error is not caught falls back, and Intl does 
 test("L1: a locale call that cannot be honoured, or is too large, throws", () =>
   checkCaught([
     ["d.amount.toLocaleString('xx')", /RangeError: The locale "xx" is not supported\./],
-    ["'a'.localeCompare('b', 'de_DE')", /"de_DE" is not a locale/],
+    ["'a'.localeCompare('b', 'de DE')", /"de DE" is not a locale/],
     ["new Date().toLocaleString('en', { timeZone: 'Mars/Base' })", /RangeError.*Mars\/Base/],
     ["new Date().toLocaleString('en', { timezone: 'Asia/Tokyo' })", /Did you mean "timeZone"/],
     ["new Date().toLocaleString('en', { calendar: 'klingon' })", /calendar "klingon" is not supported/],

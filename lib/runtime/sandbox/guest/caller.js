@@ -46,16 +46,18 @@ export default function install(shared, { maxErrorChars }) {
     });
   }
 
-  /** The type of each field, and its value if that is a string or a boolean. */
+  /** The type of each field, and its value if that is a string or a boolean. `cancel` comes first. */
   function fieldsOf(made) {
     const names = new Set(["cancel", "contentType", "method", "url", ...Object.keys(made).slice(0, 20)]);
-    return [...names].filter((name) => name !== "body" && name !== "headers" && made[name] !== undefined).map(
-      (name) => {
-        const value = made[name] instanceof shared.URL ? made[name].href : made[name];
-        const type = value === null ? "null" : typeof value;
-        return [cut(name, 0, 64), type, type === "string" ? cut(value, 0, 2100) : Boolean(value)];
-      },
-    );
+    return [...names].filter((name) => name !== "body" && name !== "headers").flatMap((name) => {
+      // An extra field's getter may throw, and its value is not needed.
+      if (!isInstruction(name) && Object.getOwnPropertyDescriptor(made, name)?.get) return [];
+      const value = made[name] instanceof shared.URL ? made[name].href : made[name];
+      const type = value === null ? "null" : typeof value;
+      return value === undefined
+        ? []
+        : [[cut(name, 0, 64), type, type === "string" ? cut(value, 0, 2100) : Boolean(value)]];
+    });
   }
 
   const isInstruction = (name, value) =>
@@ -66,15 +68,21 @@ export default function install(shared, { maxErrorChars }) {
     event.endsWith(`,"data":${json}}`) || json === stringify(parse(event).data);
 
   /** @param given what the code got: `event`, parsed */
-  function describe(made, { maxBytes, lenient, bare, unnamed = [] }, event, given) {
+  function describe(made, { maxBytes, lenient, bare }, event, given) {
     if (typeof made !== "object" || made === null) {
       return "!The function must return { body } or { cancel: true }.";
     }
     const fields = fieldsOf(made);
-    // In `{ ...event.data, body }` a `cancel` is one of the payload's fields, and no instruction.
-    const spread = fields.some(([name, , value]) => !isInstruction(name, value)) ? unnamed : [];
-    for (const field of fields) if (spread.includes(field[0])) [field[1], field[2]] = ["spread", true];
-    if (made.cancel === true && !spread.includes("cancel")) return `{}\n${stringify({ fields })}\n`;
+    // In `{ ...event.data, body }` a `cancel` or `skip` is one of the payload's fields, and no instruction.
+    if (fields.some(([name, , value]) => !isInstruction(name, value))) {
+      const written = shared.host("writtenNames");
+      for (const field of fields) {
+        if (!written.includes(field[0]) && event.includes(stringify(field[0]))) {
+          field.splice(1, 2, "copied", true);
+        }
+      }
+    }
+    if (made.cancel === true && fields[0][1] !== "copied") return `{}\n${stringify({ fields })}\n`;
     if (!lenient) defineMissingJson();
     let { body } = made, encoding;
     if (bare && body === given) body = given.data;

@@ -3,10 +3,8 @@ export default function install(shared, methodsByClass) {
   const { host, define, stringify } = shared;
   function listOf(locales = []) {
     // An earlier release took any value, so `null` and `en_US` must not hold events.
-    const lenient = shared.settings.lenient || shared.settings.fallback;
-    if (lenient && !locales) return [];
-    const list = typeof locales === "string" ? [locales] : Array.from(locales, String);
-    return lenient ? list.map((locale) => locale.replaceAll("_", "-")) : list;
+    const list = typeof locales === "string" && locales ? [locales] : Array.from(locales || [], String);
+    return list.map((locale) => locale.replaceAll("_", "-"));
   }
 
   // JSON has no NaN, -0 or BigInt, and a text keeps all digits.

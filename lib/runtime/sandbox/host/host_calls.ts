@@ -12,8 +12,10 @@ import {
   MAX_CODE_LOG_LINES,
   MAX_CODE_URL_CHARS,
 } from "../../../limits.ts";
+import { makeLru } from "../../../lru.ts";
 import { realRandom } from "../../ports.ts";
 import type { EventNumbers } from "../numbers/event_numbers.ts";
+import { writtenNames } from "../outline.ts";
 import { changeCase, IntlCalls, supportedLocales } from "./intl.ts";
 
 const URL_PARTS = "href origin protocol username password host hostname port pathname search hash".split(" ");
@@ -25,6 +27,9 @@ const MAX_CHARS: Record<string, number> = {
   url: MAX_CODE_URL_CHARS,
 };
 
+const CODES_CACHED = 50;
+const namesByCode = makeLru<string, string[]>(CODES_CACHED);
+
 export interface HostCalls {
   /** Never throws. */
   call(name: string, json: string): string;
@@ -32,10 +37,15 @@ export interface HostCalls {
   logs: string[];
 }
 
-export function makeHostCalls(numbers: EventNumbers | null): HostCalls {
+export function makeHostCalls(numbers: EventNumbers | null, code = ""): HostCalls {
   const logs: string[] = [], intl = new IntlCalls();
   const restore = (text: string): string => numbers?.long.restoreIn(text) ?? text;
   const functions: Record<string, (...args: never[]) => unknown> = {
+    writtenNames(): string[] {
+      const names = namesByCode.get(code) ?? writtenNames(code);
+      namesByCode.set(code, names);
+      return names;
+    },
     seed: () => [...new Uint32Array(realRandom.bytes(16).buffer)],
     /** @returns whether there is room for another line */
     log(given: unknown): boolean {
