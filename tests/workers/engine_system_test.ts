@@ -1,5 +1,6 @@
 /** The service in workerd: what it serves, what it refuses, and whom it blames. */
 import assert from "node:assert/strict";
+import { Buffer } from "node:buffer";
 import { RELEASED } from "../../clients/released/files.ts";
 import { MAX_STORAGE_BYTES } from "../../runtimes/workers/platform.ts";
 import { Visitor } from "../console/support.ts";
@@ -72,7 +73,7 @@ Deno.test("workers: the clients of every release are served with their own bytes
     const served = fetch(`http://127.0.0.1:${service.env.PM_PORT}/${name}`).then((response) =>
       response.bytes()
     );
-    assert.deepEqual(await within(`${name} is served`, served), bytes, name);
+    assert.ok(Buffer.from(bytes).equals(await within(`${name} is served`, served)), name);
   }
 });
 
