@@ -13,21 +13,22 @@ import type { KeyRow } from "../../../lib/store/rows/control.ts";
 export interface Stored {
   /** Of a tenant's place. */
   usage: Usage | null;
+  /** Whether the key may read the usage through the API. Other visitors get only a warning. */
+  showsFigures: boolean;
   /** Of the platform's place, if its store is a file. */
   room: DiskRoom | null;
   keptDays: number;
 }
 
-/** What the key may read of it through the API: a tenant's row, or the metrics. */
 export async function storedAt(
   { storage }: Services,
   { scope, tenant }: Place,
   key: KeyRow,
 ): Promise<Stored> {
-  const readsTenant = key.level !== "identity" && holds(key, "tenants:manage");
-  const [usage = null] = tenant === null || !readsTenant ? [] : await storage.usageOf([tenant]);
+  const [usage = null] = tenant === null ? [] : await storage.usageOf([tenant]);
   return {
     usage,
+    showsFigures: key.level !== "identity" && holds(key, "tenants:manage"),
     room: scope.level === "platform" && holds(key, "platform:ops") ? storage.disk.room : null,
     keptDays: tenant?.policy.retention.events_days ?? 0,
   };
@@ -48,8 +49,20 @@ export function StorageWarning({ stored }: { stored: Stored }) {
   );
 }
 
-function warningOf({ usage, room }: Stored): [tone: "warn" | "bad", title: string, text: string] | null {
+type Warning = [tone: "warn" | "bad", title: string, text: string];
+
+function warningWithoutFigures(usage: Usage): Warning | null {
+  const fix = "Ask the operator of this service for more storage.";
+  if (usage.refusal !== null) {
+    return ["bad", "New events are refused", `The storage for events is full. ${fix}`];
+  }
+  if (!nearlyFull(usage)) return null;
+  return ["warn", "The storage is nearly full", `Once it is full, new events are refused. ${fix}`];
+}
+
+function warningOf({ usage, showsFigures, room }: Stored): Warning | null {
   if (usage !== null) {
+    if (!showsFigures) return warningWithoutFigures(usage);
     const take = `Events and types take ${byteSize(usage.bytes)}`,
       sooner = "Keep events for fewer days, or have";
     const quota = usage.quota === null ? "" : ` of the quota of ${byteSize(usage.quota)}`;
@@ -72,8 +85,8 @@ function warningOf({ usage, room }: Stored): [tone: "warn" | "bad", title: strin
     : ["warn", "The disk is filling up", `${free}. Under a tenth, the largest tenants are refused. ${mend}`];
 }
 
-export function StorageCard({ stored: { usage, room, keptDays } }: { stored: Stored }) {
-  if (usage !== null) {
+export function StorageCard({ stored: { usage, showsFigures, room, keptDays } }: { stored: Stored }) {
+  if (usage !== null && showsFigures) {
     const { bytes, quota } = usage;
     return (
       <Card title="Storage" hint={`Events are kept for ${plural(keptDays, "day")}`}>
