@@ -79,7 +79,7 @@ function withCollections(value) {
     if (wellFormed(name) !== name) throw new RangeError("a key has half of a surrogate pair");
     if (typeof inner === "string" || typeof inner === "bigint") return wellFormed(String(inner));
     if (!isCollection(inner)) warnOfLoss(this, name, inner);
-    else inner = kindOf(inner) === "Set" ? [...inner] : membersOf(inner, fieldOf(this, name));
+    else inner = (kindOf(inner) === "Set" ? elementsOf : membersOf)(inner, fieldOf(this, name));
     if (typeof inner === "object" && inner !== null) {
       const depth = (depths.get(this) ?? 0) + 1;
       if (depth > MAX_DEPTH) throw new RangeError(`the data is circular, or deeper than ${MAX_DEPTH} levels`);
@@ -92,14 +92,25 @@ function withCollections(value) {
 }
 
 /**
+ * @param {Set<unknown>} set
+ * @param {string} field
+ */
+function elementsOf(set, field) {
+  if (Object.keys(set).length > 0) warn(`${field} is a Set, so its properties are left out`);
+  return [...set];
+}
+
+/**
+ * Properties, as from `map[key] = value`, are kept: `JSON.stringify` writes them too.
  * @param {Map<any, unknown>} map
  * @param {string} field
  */
 function membersOf(map, field) {
-  const entries = Array.from(map, ([key, value]) => [key?.toJSON?.() ?? key, value]);
+  const properties = Object.entries(map).filter(([key]) => !map.has(key));
+  const entries = [...properties, ...map].map(([key, value]) => [key?.toJSON?.() ?? key, value]);
   if (entries.every(([key]) => Object(key) !== key)) {
     const members = Object.fromEntries(entries.map(([key, value]) => [wellFormed(String(key)), value]));
-    if (Object.keys(members).length === map.size) return members;
+    if (Object.keys(members).length === entries.length) return members;
   }
   warn(`${field} is a Map whose keys are not distinct texts, so it is sent as an array of [key, value]`);
   return entries;
