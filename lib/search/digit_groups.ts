@@ -9,6 +9,8 @@ export interface GroupedNumber {
   plain: string;
   /** Its characters with any separators between them. A match is only a candidate. */
   pattern: RegExp;
+  /** An amount whose cents end in zero, as a JSON field has it: `"total":42.5` for `42.50`. */
+  shortened: RegExp | undefined;
 }
 
 export interface Span {
@@ -56,17 +58,32 @@ export function parseGroupedNumber(text: string, inLongerNumbers: boolean): Grou
   if (plain.length < MIN_CHARS || plain.length > MAX_CHARS || digitsIn(plain) < 2) return undefined;
   const start = !inLongerNumbers && /^\d/.test(plain) ? "(?<!\\d)" : "";
   const end = !inLongerNumbers && /\d$/.test(plain) ? "(?!\\d)" : "";
-  return { plain, pattern: new RegExp(start + [...plain.replace(".", "")].join(SEPARATORS) + end, "g") };
+  const pattern = new RegExp(start + [...plain.replace(".", "")].join(SEPARATORS) + end, "g");
+  return { plain, pattern, shortened: shortenedAmount(plain) };
 }
 
-export function findGroupedNumber(text: string, { plain, pattern }: GroupedNumber, from = 0): Span | null {
+function shortenedAmount(plain: string): RegExp | undefined {
+  const [, whole, tenths] = /^(\d+)\.(\d)0$/.exec(plain) ?? [];
+  if (whole === undefined) return undefined;
+  const fraction = tenths === "0" ? "(?:\\.0)?" : `\\.${tenths}`;
+  return new RegExp(`(?<=": ?-?)${whole}${fraction}(?=[\\s,}])`, "g");
+}
+
+export function findGroupedNumber(
+  text: string,
+  { plain, pattern, shortened }: GroupedNumber,
+  from = 0,
+): Span | null {
   pattern.lastIndex = from;
   for (let i = 0, match; i < MAX_CANDIDATES && (match = pattern.exec(text)) !== null; i++) {
     const span = { at: match.index, length: match[0].length };
     if (ungrouped(match[0]) === plain && (match[0] === plain || standsAlone(text, span))) return span;
     pattern.lastIndex = match.index + 1;
   }
-  return null;
+  if (shortened === undefined) return null;
+  shortened.lastIndex = from;
+  const match = shortened.exec(text);
+  return match && { at: match.index, length: match[0].length };
 }
 
 /** False for JSON's own numbers, as in `[1,234]`, and for a part of a longer amount, as in `1,001,000`. */

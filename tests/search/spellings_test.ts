@@ -103,6 +103,23 @@ Deno.test("search: another number or word is not found, and one group of a numbe
   assert.equal(await marked("1001 2002", '{"a":2002,"b":1001}'), "2002");
 });
 
+Deno.test("search: an amount with cents finds the JSON number without its trailing zeros", async () => {
+  const cases: [typed: string, stored: string, match?: string][] = [
+    ["42.50", "42.5", "42.5"],
+    ["$98,765.50", "98765.5", "98765.5"],
+    ["1.200,00", " -1200", "1200"],
+    ["1 200,00", "1200.0", "1200.0"],
+    ["42.50", "42.55"],
+    ["42.50", "142.5"],
+    ["42.00", "42.5"],
+    ["420.00", "42"],
+    ["3.10", '"3.1"'],
+  ];
+  for (const [typed, stored, match] of cases) {
+    assert.equal(await marked(typed, `{"total":${stored}}`), match, `${typed} in ${stored}`);
+  }
+});
+
 Deno.test("search: every letter folds like its other case and its decomposed form", () => {
   for (let code = 0x80; code < 0x1f000; code++) {
     const letter = String.fromCodePoint(code), decomposed = letter.normalize("NFD");
