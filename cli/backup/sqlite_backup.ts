@@ -81,7 +81,10 @@ export function mustBeStore(database: DatabaseSync, path: string, verb: string):
   let tables: unknown[];
   try {
     tables = database.prepare("SELECT name FROM sqlite_master").all().map((row) => row.name);
-  } catch {
+  } catch (error) {
+    if (/malformed/.test((error as Error).message)) {
+      throw new BackupError(`Cannot ${verb} ${path}: it is damaged or incomplete. Use another copy of it.`);
+    }
     tables = [];
   }
   if (!TABLES.every((name) => tables.includes(name))) {

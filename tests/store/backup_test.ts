@@ -44,6 +44,15 @@ Deno.test("backup: what is there is never overwritten, not even what SQLite woul
   });
 });
 
+Deno.test("backup: a file that was cut short is called damaged, not a wrong path", async () => {
+  await inFolder(async (folder) => {
+    (await Deno.openKv(`${folder}/pm.db`)).close();
+    const { bytes } = await copy(`${folder}/pm.db`, `${folder}/cut.db`);
+    await Deno.truncate(`${folder}/cut.db`, bytes / 2);
+    await assert.rejects(copy(`${folder}/cut.db`, `${folder}/new.db`), /damaged or incomplete/);
+  });
+});
+
 Deno.test("backup: what cannot be copied is refused with the reason", async () => {
   await inFolder(async (folder) => {
     await Deno.writeTextFile(`${folder}/text`, "no store ".repeat(1_000));
