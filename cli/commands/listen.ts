@@ -103,8 +103,12 @@ async function receive(
   const body = Buffer.from(await request.arrayBuffer());
   const header = (name: string) => request.headers.get(name);
   const endpointId = line.text("endpoint-id"), challenge = header(CHALLENGE_HEADER);
-  if (challenge) return respondToChallenge(challenge, secrets[0]!, endpointId, line);
-  const verdict = verifySigned(secrets, { header, body, endpointId }, Math.floor(realNow() / 1_000));
+  const signed = { header, body, endpointId }, nowSeconds = Math.floor(realNow() / 1_000);
+  if (challenge) {
+    const signer = secrets.find((secret) => verifySigned([secret], signed, nowSeconds).ok);
+    return respondToChallenge(challenge, signer ?? secrets[0]!, endpointId, line);
+  }
+  const verdict = verifySigned(secrets, signed, nowSeconds);
   const shown = {
     at: new Date(realNow()).toISOString(),
     path: new URL(request.url).pathname,

@@ -1,9 +1,27 @@
 /** `v2a` and endpoint verification through `pmail webhooks` and `pmail listen`. */
 import assert from "node:assert/strict";
+import { Webhook } from "standardwebhooks";
+import { sign } from "../../mod.ts";
 import { json, pmail } from "../pmail/support.ts";
 import { FIRST_KEY, makePlace, spawn, startService } from "../process/support/process.ts";
 import { freePort } from "../support/free_port.ts";
 import { eventually } from "../support/within.ts";
+
+const SECRET = `whsec_${btoa("a".repeat(24))}`, OTHER = `whsec_${btoa("b".repeat(24))}`;
+
+/** Sends a signed request to `pmail listen` once it listens. */
+async function post(
+  listener: { output: string },
+  secret: string,
+  body: string,
+  extra: Record<string, string> = {},
+): Promise<Response> {
+  const url = await eventually("it listens", () => /http:\/\/127\.0\.0\.1:\d+/.exec(listener.output)?.[0]);
+  const headers = { ...sign(secret, { id: "evt_1", body }), ...extra };
+  const response = await fetch(url, { method: "POST", headers, body, signal: AbortSignal.timeout(30_000) });
+  await response.body?.cancel();
+  return response;
+}
 
 Deno.test("commands: pmail listen passes verification and checks v2a with a public key", async () => {
   const port = String(freePort()), url = `http://127.0.0.1:${port}/`;
@@ -44,4 +62,34 @@ Deno.test("commands: pmail listen passes verification and checks v2a with a publ
     "v2a",
   ]);
   assert.equal((await json(env, ["webhooks", "test", id])).status, "succeeded");
+
+  const rotated = await pmail(env, "webhooks", "rotate", id);
+  const current = (await json(env, ["webhooks", "show", id])).public_key;
+  assert.notEqual(current, public_key);
+  assert.equal(rotated.stdout.split("\n")[1], `public key ${current}`, "rotate prints the new public key");
+});
+
+Deno.test("commands: pmail listen responds to a challenge with the secret that signed it", async () => {
+  await using listener = spawn("pmail", {}, ["listen", "--secret", OTHER, "--secret", SECRET, "--port", "0"]);
+  const challenge = btoa("c".repeat(32));
+  for (const secret of [OTHER, SECRET]) {
+    const { headers } = await post(listener, secret, "{}", { "webhook-challenge": challenge });
+    assert.equal(
+      headers.get("webhook-challenge-response"),
+      new Webhook(secret).endpointVerificationResponse(challenge),
+    );
+  }
+});
+
+Deno.test("commands: pmail listen --forward passes on webhook-delivery", async () => {
+  await using application = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, async (request) => {
+    const { control } = await request.json();
+    return new Response(null, { status: 422, headers: control ? { "webhook-delivery": control } : {} });
+  });
+  const forward = ["--forward", `http://127.0.0.1:${application.addr.port}/`];
+  await using listener = spawn("pmail", {}, ["listen", "--secret", SECRET, "--port", "0", ...forward]);
+  for (const control of ["abort-message", "disable", null]) {
+    const { status, headers } = await post(listener, SECRET, JSON.stringify({ control }));
+    assert.deepEqual([status, headers.get("webhook-delivery")], [422, control]);
+  }
 });
