@@ -147,6 +147,8 @@ the command shown there: it forwards events to your machine.
   }.
 - **If your endpoint receives only the data**, the body has no \`type\` or \`data\` field, and the header
   \`webhook-event-type\` names the type. Its settings show code for that.
+- **If your endpoint is "Unverified"**, the code above must also
+  [respond to a challenge](${DETAILS.path}#respond-to-a-challenge).
 - **Your endpoint can have its own** timeout and retry schedule, in the same settings.
 
 [${DETAILS.title}](${DETAILS.path}) has the details.${

@@ -56,3 +56,12 @@ Deno.test(
     }
   }),
 );
+
+Deno.test(
+  "docs: the receiver's start page links to the challenge, to which its code does not respond",
+  withApi(async (api) => {
+    const path = /href="([^"#]+)#respond-to-a-challenge"/.exec(await shown(api, "/docs/receive"))?.[1];
+    assert.ok(path);
+    assert.match(await shown(api, path), /id="respond-to-a-challenge"/);
+  }),
+);
