@@ -724,6 +724,7 @@ Deno.test(
 
 /** Fields that may hold anything: what stands there is the caller's own. */
 const FREE = [
+  "extra_params",
   "schema",
   "schemas",
   "example",
