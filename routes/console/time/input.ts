@@ -40,12 +40,12 @@ const RANGE_FIELDS = { since: "first", after: "first", until: "second", before: 
 
 /**
  * Replaces the wall-clock times of a sent form with instants, by the zone that it names. So a filter's URL selects the
- * same rows for a colleague in another zone. A bare date at the end of a range includes that day.
+ * same rows for a colleague in another zone. The same bare date at both ends of a range selects that day.
  */
 export function resolveTimeFields(fields: URLSearchParams): void {
-  for (const end of ["until", "before"]) {
+  for (const [start, end] of [["since", "until"], ["after", "before"]] as const) {
     const given = fields.get(end) ?? "";
-    if (throughDay(given) !== given) fields.set(end, throughDay(given));
+    if (given !== "" && given === fields.get(start)) fields.set(end, throughDay(given));
   }
   const zone = zoneNamed(fields.get(ZONE_FIELD) ?? "");
   if (zone === null) return;

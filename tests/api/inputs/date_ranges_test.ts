@@ -65,18 +65,21 @@ Deno.test(
 );
 
 Deno.test(
-  "console: a date at the end of a range includes that day",
+  "console: the same date at both ends selects that day",
   withApi(async (api) => {
     const { key, tenant, id } = await withHistory(api), visitor = await signedIn(api, key);
     const forms = ["replay", "recover", "cancel", "deliveries"].map((page) => `endpoints/${id}/${page}`);
     for (const page of [...forms, `${tenant}/events`, `${tenant}/audit`]) {
       const range = page.endsWith("deliveries")
-        ? `before=${TODAY}`
+        ? `after=${TODAY}&before=${TODAY}`
         : `what=dead&since=${TODAY}&until=${TODAY}`;
       const { status, text } = await visitor.get(`/console/${page}?${range}`);
       assert.ok(status === 200 && /name="(until|before)"[^>]* value="2026-10-10T00:00"/.test(text), page);
     }
-    assert.match((await visitor.get(`/console/${tenant}/events/export?until=${TODAY}`)).text, /evt_0/);
+    assert.match(
+      (await visitor.get(`/console/${tenant}/events/export?since=${TODAY}&until=${TODAY}`)).text,
+      /evt_0/,
+    );
   }),
 );
 
