@@ -204,6 +204,7 @@ Deno.test("completion: bash offers commands, their options and an option's value
       "rotate",
       "secret",
       "test",
+      "verify",
       "retry",
       "replay",
       "skip",
