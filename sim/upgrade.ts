@@ -15,7 +15,7 @@ export function upgradingSchema(msSinceUpgrade: () => number, now: () => number)
     release: "simulated",
     jobsQueued: false as boolean,
     noteJobsQueued: async (): Promise<void> => void (schema.jobsQueued = true),
-    urlsSealed: false,
+    urlsSealed: false as boolean,
     noteUrlsSealed: async (): Promise<void> => void (schema.urlsSealed = true),
     failuresIndexed: false as boolean,
     noteFailuresIndexed: async (): Promise<void> => void (schema.failuresIndexed = true),
