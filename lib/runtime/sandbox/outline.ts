@@ -86,23 +86,30 @@ export function outlineOf(code: string): ResultField[] {
 
 /** Every name that the code may give to a field outside its body. A result's field of another name was copied from the event. */
 export function writtenNames(code: string): string[] {
-  const names = new Set<string | null>(), nodes = nodesOf(code).slice(0, 1);
-  for (const node of nodes) { // grows
-    const target = node.type === "Property"
-      ? node.key
-      : node.type === "AssignmentExpression" && node.left.type === "MemberExpression"
-      ? node.left.property
-      : node.type === "PropertyDefinition" || node.type === "MethodDefinition"
-      ? node.key
-      : null;
-    if (target !== null) names.add(nameOf(target));
+  const names = new Set<string | null>();
+  for (const node of nodesOf(code, (node) => !definesBody(node) && node.type !== "ObjectPattern")) {
+    names.add(fieldSetBy(node));
     if (node.type === "Literal") names.add(String(node.value));
     if (node.type === "TemplateElement") names.add(node.value.raw);
-    const isBody = nameOf(node.type === "VariableDeclarator" ? node.id : target ?? node) === "body";
-    if (!isBody && node.type !== "ObjectPattern") nodes.push(...childrenOf(node));
   }
   return [...names].filter((name) => name !== null);
 }
+
+function fieldSetBy(node: AnyNode): string | null {
+  switch (node.type) {
+    case "Property":
+    case "PropertyDefinition":
+    case "MethodDefinition":
+      return nameOf(node.key);
+    case "AssignmentExpression":
+      return node.left.type === "MemberExpression" ? nameOf(node.left.property) : null;
+    default:
+      return null;
+  }
+}
+
+const definesBody = (node: AnyNode): boolean =>
+  (node.type === "VariableDeclarator" ? nameOf(node.id) : fieldSetBy(node)) === "body";
 
 const nameOf = (node: AnyNode): string | null => node.type === "Identifier" ? node.name : null;
 

@@ -10,14 +10,17 @@ export function childrenOf(node: AnyNode): AnyNode[] {
   return children;
 }
 
-/** Every node, parents first. Empty: the code does not parse. */
-export function nodesOf(code: string): AnyNode[] {
+/**
+ * Every node, parents first. Empty: the code does not parse.
+ * @param descends says whether a node's children are included
+ */
+export function nodesOf(code: string, descends: (node: AnyNode) => boolean = () => true): AnyNode[] {
   let nodes: AnyNode[];
   try {
     nodes = [parse(code, { ecmaVersion: "latest", sourceType: "module" })];
   } catch {
     return [];
   }
-  for (const node of nodes) nodes.push(...childrenOf(node)); // grows
+  for (const node of nodes) if (descends(node)) nodes.push(...childrenOf(node)); // grows
   return nodes;
 }
