@@ -52,6 +52,19 @@ export const throughDay = (text: string): string =>
     ? `${text.trim()}T24:00Z`
     : text;
 
+/**
+ * A range excludes its end, but the same date at both ends can only mean that day.
+ * @returns the query parameters that end such a range, each with the value to use
+ */
+export function sameDayEnds(
+  get: (name: string) => string | null | undefined,
+): [name: string, value: string][] {
+  return ([["since", "until"], ["after", "before"]] as const).flatMap(([from, to]) => {
+    const end = get(to);
+    return end && end === get(from) ? [[to, throughDay(end)]] : [];
+  });
+}
+
 /** `Date.UTC` would read the year 26 as 1926. */
 const utcDate = (year: number, month: number, day: number): Date =>
   new Date(new Date(0).setUTCFullYear(year, month - 1, day));

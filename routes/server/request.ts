@@ -10,7 +10,7 @@ import type { Budget } from "../../lib/runtime/budget.ts";
 import type { Body } from "./body.ts";
 import { validationMessage } from "../../lib/json/validation_messages.ts";
 import type { Route } from "./table.ts";
-import { throughDay } from "../../lib/time_input.ts";
+import { sameDayEnds } from "../../lib/time_input.ts";
 
 export const NO_BODY: Body = { bytes: new Uint8Array(0), json: null, raw: false };
 
@@ -79,11 +79,7 @@ export function queryOf(url: URL): Record<string, string> {
     }
     Object.defineProperty(values, name, { value, enumerable: true, writable: true });
   }
-  // A range excludes its end, but the same date at both ends can only mean that day.
-  for (const [from, to] of [["since", "until"], ["after", "before"]] as const) {
-    const end = values[to];
-    if (end !== undefined && end === values[from]) values[to] = throughDay(end);
-  }
+  for (const [name, end] of sameDayEnds((name) => values[name])) values[name] = end;
   return values;
 }
 

@@ -1,5 +1,5 @@
 /** Times in forms. A `datetime-local` field has no zone: it shows the viewer's wall clock. */
-import { type ParsedTime, parseTime, throughDay } from "../../../lib/time_input.ts";
+import { type ParsedTime, parseTime, sameDayEnds } from "../../../lib/time_input.ts";
 import { viewerZone } from "./viewer_zone.ts";
 import { instantOf, wallClock, type Zone, zoneNamed } from "./zone.ts";
 
@@ -43,10 +43,7 @@ const RANGE_FIELDS = { since: "first", after: "first", until: "second", before: 
  * same rows for a colleague in another zone. The same bare date at both ends of a range selects that day.
  */
 export function resolveTimeFields(fields: URLSearchParams): void {
-  for (const [start, end] of [["since", "until"], ["after", "before"]] as const) {
-    const given = fields.get(end) ?? "";
-    if (given !== "" && given === fields.get(start)) fields.set(end, throughDay(given));
-  }
+  for (const [name, end] of sameDayEnds((name) => fields.get(name))) fields.set(name, end);
   const zone = zoneNamed(fields.get(ZONE_FIELD) ?? "");
   if (zone === null) return;
   for (const [name, pass] of Object.entries(RANGE_FIELDS)) {
