@@ -252,13 +252,18 @@ export class Schema {
   }
 
   /** Raises the version by one, if there is a next one and no instance lives that does not know it. */
-  async raise(): Promise<void> {
+  raise(): Promise<void> {
+    return retryOnConflict(() => this.#tryRaise()); // The backfills of the same sweep write the row too.
+  }
+
+  async #tryRaise(): Promise<void | typeof CONFLICT> {
     const next = this.d.versions[this.#row.version];
     if (next === undefined || this.version < this.#row.version) return;
     if ((await heartbeatsBefore(this.d.kv, next.release)).length > 0) return;
     if (this.#inTransfer) return; // the row must keep saying so
     const raised: SchemaRow = { ...this.#row, version: next.version, raised_at: this.d.now() };
-    await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), raised).commit();
+    const { ok } = await this.d.kv.atomic().check(this.check()).set(storeKeys.schema(), raised).commit();
     await this.refresh();
+    if (!ok) return CONFLICT;
   }
 }

@@ -67,6 +67,18 @@ for (const end of ["stops", "is killed"]) {
     }));
 }
 
+Deno.test("U1: the version rises after a backfill has written the schema row, and only by one", () =>
+  store(async (w) => {
+    const open = () => Schema.open({ kv: w.store, now: w.now, jobShards: 1, ...NEW });
+    const backfill = await open(), stale = [await open(), await open()];
+    await backfill.noteUrlsSealed();
+    for (const schema of stale) {
+      await schema.raise();
+      assert.equal(await stored(w), BEFORE + 1);
+      assert.ok(schema.urlsSealed);
+    }
+  }));
+
 Deno.test("U1: release 0.2.0, whose signs of life name none, is an older one", () =>
   store(async (w, start) => {
     const newer = await start(NEW);
