@@ -42,7 +42,9 @@ export async function against(commit: string, flags: Flags): Promise<number> {
     throw new Error(`Cannot compare "${unknown}": the phases are ${known.join(", ")}.`);
   }
   const id = await findCommit(commit || lastRelease(await listTags())), short = id.slice(0, 7);
-  const possible = await commitHas(id, "routes/api/send_events.ts") ? known : [...PHASES];
+  const takesEvents = await commitHas(id, "routes/api/events/send_events.ts") ||
+    await commitHas(id, "routes/api/send_events.ts"); // its path in earlier commits
+  const possible = takesEvents ? known : [...PHASES];
   const absent = only?.find((phase) => !possible.includes(phase));
   if (absent !== undefined) throw new Error(`Cannot compare "${absent}": ${short} has no POST /v1/events.`);
   const plan: Plan = {

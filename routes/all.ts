@@ -3,23 +3,23 @@
  * each method and path. The server (`app.ts`), the OpenAPI document and the isolation tests are made from
  * this list. The console has rows of its own (`console/rows.ts`).
  */
-import { alertRecipientRoutes } from "./api/alerts/recipients.ts";
-import { auditRoutes } from "./api/audit.ts";
+import { alertRecipientRoutes } from "./api/alert_recipients.ts";
+import { auditRoutes } from "./api/audit/routes.ts";
 import { brandingRoutes } from "./api/branding.ts";
 import { deliveryRoutes } from "./api/deliveries.ts";
 import { docsRoutes } from "./docs/docs.tsx";
 import { doctorRoutes } from "./api/doctor.ts";
-import { erasureRoutes } from "./api/erasure/routes.ts";
-import { eventTypeRoutes } from "./api/event_types.ts";
-import { eventRoutes } from "./api/events.ts";
+import { erasureRoutes } from "./api/events/erasure.ts";
+import { eventTypeRoutes } from "./api/event_types/routes.ts";
+import { eventRoutes } from "./api/events/routes.ts";
 import { exportRoutes } from "./api/export/routes.ts";
 import { keyRoutes } from "./api/api_keys.ts";
 import { listenRoutes } from "./api/listen.ts";
 import { documentOf } from "./api/openapi.ts";
 import { mailRoutes } from "./mail/all.ts";
 import { orderRoutes } from "./api/order.ts";
-import { outboxRoutes } from "./api/outboxes.ts";
-import { relayRoutes } from "./api/relay.ts";
+import { outboxRoutes } from "./api/outboxes/routes.ts";
+import { relayRoutes } from "./api/outboxes/relay.ts";
 import { ownerRoutes } from "./api/owners.ts";
 import { packageRoutes } from "./packages/packages.ts";
 import { partnerRoutes } from "./api/partners.ts";
@@ -30,11 +30,11 @@ import { recoveryRoutes } from "./api/recoveries.ts";
 import type { RouteConfig } from "./server/services.ts";
 import type { Route } from "./server/table.ts";
 import { searchRoutes } from "./api/search/routes.ts";
-import { tenantRoutes } from "./api/tenants.ts";
+import { tenantRoutes } from "./api/tenants/routes.ts";
 import { tenantDeletionRoutes } from "./api/tenants/deletion.ts";
-import { sendingRoutes } from "./api/send_events.ts";
+import { sendingRoutes } from "./api/events/send_events.ts";
 import { svixRoutes } from "./svix/all.ts";
-import { traceRoutes } from "./api/trace.ts";
+import { traceRoutes } from "./api/events/trace.ts";
 import { transformationRoutes } from "./api/transformations.ts";
 import { webhookRoutes } from "./api/webhooks.ts";
 

@@ -9,7 +9,7 @@ import { holds } from "../../actors/accounts/reach.ts";
 import { instantShown, iso } from "../server/schemas.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 import { audit } from "./deliveries.ts";
-import { eventNamed } from "./event_named.ts";
+import { eventNamed } from "./events/event_named.ts";
 
 const params = { webhook_id: idOf("endpoint") };
 

@@ -22,7 +22,7 @@ import {
 import { surelyReaches } from "../server/scope.ts";
 import type { Services } from "../server/services.ts";
 import { idOf, type Reply, type Route, route } from "../server/table.ts";
-import { bothIds } from "./event_named.ts";
+import { bothIds } from "./events/event_named.ts";
 
 /** The event a command caused, as every owner route answers it. */
 export const eventCaused = z.object({ ...bothIds, type: z.string(), sequence: z.int() });

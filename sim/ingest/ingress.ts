@@ -15,7 +15,7 @@ import { Away, type AwayDeps } from "../../lib/store/away.ts";
 import type { Key } from "../../lib/store/key.ts";
 import { controlKeys, type KeyRow, permission } from "../../lib/store/rows/control.ts";
 import { ownerRoutes } from "../../routes/api/owners.ts";
-import { sendingRoutes } from "../../routes/api/send_events.ts";
+import { sendingRoutes } from "../../routes/api/events/send_events.ts";
 import { type App, createApp, limiterOf } from "../../routes/app.ts";
 import { type RouteConfig, type Services, servicesOf } from "../../routes/server/services.ts";
 import { messageRoutes } from "../../routes/svix/messages/create.ts";

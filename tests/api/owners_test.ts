@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { createIdentity } from "../../actors/mail/mailbox/identity.ts";
 import type { IdentityId, TenantId } from "../../lib/ids.ts";
 import { domainRoutes } from "../../routes/mail/domains.ts";
-import { eventTypeRoutes } from "../../routes/api/event_types.ts";
+import { eventTypeRoutes } from "../../routes/api/event_types/routes.ts";
 import { requestRoutes } from "../../routes/mail/requests.ts";
 import { ownerRoutes } from "../../routes/api/owners.ts";
 import { type Api, refused, withApi, world } from "./support.ts";

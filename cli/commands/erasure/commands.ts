@@ -2,7 +2,7 @@
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
-import type { PayloadErasureShown } from "../../../routes/api/erasure/routes.ts";
+import type { PayloadErasureShown } from "../../../routes/api/events/erasure.ts";
 import { type Api, openApi, segment } from "../../api.ts";
 import { type Command, CommandLineError, type Line } from "../../command.ts";
 

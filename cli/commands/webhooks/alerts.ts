@@ -1,6 +1,6 @@
 /** `pmail alerts …`: who gets e-mail alerts about an endpoint or a tenant. */
 import { parseAddress, splitAddresses } from "../../../lib/email_address.ts";
-import type { RecipientList } from "../../../routes/api/alerts/recipients.ts";
+import type { RecipientList } from "../../../routes/api/alert_recipients.ts";
 import { openApi, segment } from "../../api.ts";
 import { type Command, CommandLineError, Line, type Option, Refused, table } from "../../command.ts";
 import { endpointPath } from "./common.ts";

@@ -20,7 +20,7 @@ import { readRows } from "../../../lib/store/events/event_store.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
 import type { Services } from "../../server/services.ts";
 import { idOf } from "../../server/table.ts";
-import { bothIds } from "../event_named.ts";
+import { bothIds } from "../events/event_named.ts";
 import { transformedShown } from "../transformations.ts";
 
 export const deliveryShown = z.object({

@@ -10,7 +10,7 @@ import { MAX_TYPE_NAME_CHARS } from "../../../lib/type_names.ts";
 import { instantShown, listQuery, windowEnd, windowStart } from "../../server/schemas.ts";
 import { windowedListOf } from "../../server/selectors.ts";
 import { idOf } from "../../server/table.ts";
-import { eventShown } from "../event_named.ts";
+import { eventShown } from "../events/event_named.ts";
 
 export const searchQuery = {
   ...listQuery,

@@ -9,7 +9,7 @@ import { cursorScopeOf, makeCursor, openCursor } from "../../server/cursor.ts";
 import { iso, isoOrNull } from "../../server/schemas.ts";
 import { listedTypeWarning, windowWarning, withWarnings } from "../../server/selectors.ts";
 import type { BaseContext } from "../../server/table.ts";
-import { showEventRow } from "../event_named.ts";
+import { showEventRow } from "../events/event_named.ts";
 import type { FoundEvent, SearchPage, SearchQuery } from "./schemas.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 

@@ -4,7 +4,7 @@ import { maskedUrl } from "../../../lib/http/chat/masking.ts";
 import type { Write } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { eraseEvent } from "../../api/erasure/routes.ts";
+import { eraseEvent } from "../../api/events/erasure.ts";
 import type { Services } from "../../server/services.ts";
 import type { Route } from "../../server/table.ts";
 import { svixRoute } from "../dialect/route.ts";

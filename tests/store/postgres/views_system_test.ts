@@ -9,7 +9,7 @@ import { encodeEventRow } from "../../../lib/store/events/event_row.ts";
 import { attemptKeys } from "../../../lib/store/rows/attempts.ts";
 import { eventKeys, type EventRow } from "../../../lib/store/rows/events.ts";
 import { deletionKeys } from "../../../lib/store/rows/tenants.ts";
-import { showEventRow } from "../../../routes/api/event_named.ts";
+import { showEventRow } from "../../../routes/api/events/event_named.ts";
 import { type Site, siteOf } from "../../accounts/deletion/support.ts";
 import type { Json } from "../../api/support.ts";
 import { blocksOf } from "../../docs/support/blocks.ts";

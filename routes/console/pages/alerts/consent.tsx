@@ -11,7 +11,7 @@ import {
 import { brandingOfScope } from "../../../../actors/alerts/prepare.ts";
 import { linkPath, makeToken, readToken } from "../../../../actors/alerts/tokens.ts";
 import { CONFIRMATION_DECLINED_MS, DAY_MS } from "../../../../lib/limits.ts";
-import { alertDepsOf } from "../../../api/alerts/recipients.ts";
+import { alertDepsOf } from "../../../api/alert_recipients.ts";
 import { scopeNamed } from "../../../../lib/store/rows/tenants.ts";
 import { Support } from "../../layout.tsx";
 import { type Look, PLAIN } from "../../look.ts";

@@ -2,7 +2,7 @@
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { ApiError, notFound } from "../../../../lib/errors.ts";
 import { MAX_ALERT_RECIPIENTS } from "../../../../lib/limits.ts";
-import type { RecipientList } from "../../../api/alerts/recipients.ts";
+import type { RecipientList } from "../../../api/alert_recipients.ts";
 import { fieldErrorsOf } from "../../field_errors.ts";
 import { endpointOf, placeOf } from "../../reach.ts";
 import {

@@ -1,7 +1,7 @@
 /** The ways to an erasure from an event's page and from lists of events, for keys that may erase. */
 import { holds } from "../../../../actors/accounts/reach.ts";
-import { isErasable } from "../../../api/erasure/routes.ts";
-import { eventNamed } from "../../../api/event_named.ts";
+import { isErasable } from "../../../api/events/erasure.ts";
+import { eventNamed } from "../../../api/events/event_named.ts";
 import type { ConsoleContext, Html, Visitor } from "../../table.ts";
 import { Card } from "../../ui.tsx";
 import type { Results } from "../search/results.ts";

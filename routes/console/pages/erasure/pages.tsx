@@ -1,7 +1,7 @@
 /** Erasing payloads: the confirmations for one event and for an owner, and the status of an owner's erasure. */
 import { notFound } from "../../../../lib/errors.ts";
-import { isErasable, type PayloadErasureShown } from "../../../api/erasure/routes.ts";
-import { eventNamed } from "../../../api/event_named.ts";
+import { isErasable, type PayloadErasureShown } from "../../../api/events/erasure.ts";
+import { eventNamed } from "../../../api/events/event_named.ts";
 import { count, plural } from "../../format.ts";
 import { homeOf, placeOf } from "../../reach.ts";
 import { type ConsoleContext, page, redirect, type View } from "../../table.ts";

@@ -1,13 +1,13 @@
 /** What `pmail relay` calls to send an outbox's events with receipts (`actors/ingest/receipts.ts`). */
 import * as z from "zod";
-import { deliveriesOff } from "../../actors/deliveries_off.ts";
-import { acceptWithReceipt, checkReceipt } from "../../actors/ingest/receipts.ts";
-import { StaleReceipt } from "../../actors/outbox/relay/service.ts";
-import type { Receipt } from "../../actors/outbox/relay/session.ts";
-import { BATCH_DATA } from "../../lib/json/reader/payloads.ts";
-import { MAX_SENT_EVENTS } from "../../lib/limits.ts";
-import { idOf, type Route, route } from "../server/table.ts";
-import { BATCH_ITEMS, batchEvents, batchResults, readBatch, showBatch } from "./send_events.ts";
+import { deliveriesOff } from "../../../actors/deliveries_off.ts";
+import { acceptWithReceipt, checkReceipt } from "../../../actors/ingest/receipts.ts";
+import { StaleReceipt } from "../../../actors/outbox/relay/service.ts";
+import type { Receipt } from "../../../actors/outbox/relay/session.ts";
+import { BATCH_DATA } from "../../../lib/json/reader/payloads.ts";
+import { MAX_SENT_EVENTS } from "../../../lib/limits.ts";
+import { idOf, type Route, route } from "../../server/table.ts";
+import { BATCH_ITEMS, batchEvents, batchResults, readBatch, showBatch } from "../events/send_events.ts";
 
 const receiptId = z.string().regex(/^[0-9A-Z]{26}\.[0-9A-Z]{26}$/, "must be a receipt of this service");
 

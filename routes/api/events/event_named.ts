@@ -1,16 +1,16 @@
 /** Finds the event that a path names: by its id on the wire, or by the one its producer gave it. */
-import { ApiError, notFound } from "../../lib/errors.ts";
-import { type EventKey, type GivenId, idOfKey, SOURCE_NAMES } from "../../lib/ids.ts";
-import { withoutDeletedTenants } from "../../lib/store/events/deleted_tenants.ts";
-import { type GivenIds, givenIdsOf, keysOfIds } from "../../lib/store/events/event_ids.ts";
-import type { StoredRow } from "../../lib/store/events/event_row.ts";
-import { loadEvent, readRows, type StoredEvent } from "../../lib/store/events/event_store.ts";
-import type { Kv } from "../../lib/store/kv.ts";
-import type { KeyRow } from "../../lib/store/rows/control.ts";
-import { reachesEvent, scopeOf } from "../../actors/accounts/reach.ts";
+import { ApiError, notFound } from "../../../lib/errors.ts";
+import { type EventKey, type GivenId, idOfKey, SOURCE_NAMES } from "../../../lib/ids.ts";
+import { withoutDeletedTenants } from "../../../lib/store/events/deleted_tenants.ts";
+import { type GivenIds, givenIdsOf, keysOfIds } from "../../../lib/store/events/event_ids.ts";
+import type { StoredRow } from "../../../lib/store/events/event_row.ts";
+import { loadEvent, readRows, type StoredEvent } from "../../../lib/store/events/event_store.ts";
+import type { Kv } from "../../../lib/store/kv.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import { reachesEvent, scopeOf } from "../../../actors/accounts/reach.ts";
 import * as z from "zod";
-import { instantShown, iso } from "../server/schemas.ts";
-import { idOf } from "../server/table.ts";
+import { instantShown, iso } from "../../server/schemas.ts";
+import { idOf } from "../../server/table.ts";
 
 /** As answers show it. Wherever an event is named, `id` and `event_id` mean the same. */
 export const bothIds = {

@@ -1,24 +1,24 @@
 /** Tenants: the rows of `/v1/tenants`. */
 import * as z from "zod";
-import { principalOf } from "../../actors/accounts/principal.ts";
-import { idText, ruleError, tenantRef } from "../../lib/json/id_schemas.ts";
-import { getAll } from "../../lib/store/kv.ts";
-import type { KeyRow } from "../../lib/store/rows/control.ts";
-import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
-import { EXTERNAL_ID_RULE, type ExternalId, parseExternalId, type TenantId } from "../../lib/ids.ts";
-import { MAX_GIVEN_ID_BYTES, MAX_TENANT_NAME_CHARS } from "../../lib/limits.ts";
-import { metadataInput } from "../../lib/metadata.ts";
-import { scopeOf } from "../../actors/accounts/reach.ts";
-import type { Usage } from "../../actors/outbox/storage/storage.ts";
-import { createTenant, updateTenant } from "../../actors/accounts/tenancy.ts";
-import { page } from "../server/cursor.ts";
-import { showEventOrNull } from "./owners.ts";
-import { checkMaySet, policyPatch, policyShown, showPolicy } from "./tenants/policy.ts";
-import { platformEventCaused } from "./platform_events.ts";
-import { instantShown, iso, listOf, listQuery, text } from "../server/schemas.ts";
-import { partnerInReach, resolveScope, scopeDenied } from "../server/scope.ts";
-import type { Services } from "../server/services.ts";
-import { idOf, type Route, route } from "../server/table.ts";
+import { principalOf } from "../../../actors/accounts/principal.ts";
+import { idText, ruleError, tenantRef } from "../../../lib/json/id_schemas.ts";
+import { getAll } from "../../../lib/store/kv.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { EXTERNAL_ID_RULE, type ExternalId, parseExternalId, type TenantId } from "../../../lib/ids.ts";
+import { MAX_GIVEN_ID_BYTES, MAX_TENANT_NAME_CHARS } from "../../../lib/limits.ts";
+import { metadataInput } from "../../../lib/metadata.ts";
+import { scopeOf } from "../../../actors/accounts/reach.ts";
+import type { Usage } from "../../../actors/outbox/storage/storage.ts";
+import { createTenant, updateTenant } from "../../../actors/accounts/tenancy.ts";
+import { page } from "../../server/cursor.ts";
+import { showEventOrNull } from "../owners.ts";
+import { checkMaySet, policyPatch, policyShown, showPolicy } from "./policy.ts";
+import { platformEventCaused } from "../platform_events.ts";
+import { instantShown, iso, listOf, listQuery, text } from "../../server/schemas.ts";
+import { partnerInReach, resolveScope, scopeDenied } from "../../server/scope.ts";
+import type { Services } from "../../server/services.ts";
+import { idOf, type Route, route } from "../../server/table.ts";
 
 /**
  * What is sent to a name goes to the tenant that has it. So no tenant takes one by itself: it could take that of

@@ -1,22 +1,22 @@
 /** The recipients of e-mail alerts: the same four operations for an endpoint and for a tenant. */
 import * as z from "zod";
-import { live } from "../../../actors/accounts/endpoints.ts";
-import type { AlertTarget } from "../../../actors/alerts/lists.ts";
+import { live } from "../../actors/accounts/endpoints.ts";
+import type { AlertTarget } from "../../actors/alerts/lists.ts";
 import {
   addRecipients,
   listRecipients,
   type RecipientDeps,
   removeRecipient,
   resendConfirmation,
-} from "../../../actors/alerts/recipients.ts";
-import { tenantRef } from "../../../lib/json/id_schemas.ts";
-import { MAX_ALERT_RECIPIENTS } from "../../../lib/limits.ts";
-import { alertRecipient } from "../../../lib/store/rows/alerts.ts";
-import { type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
-import { scopeName, type TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
-import type { Services } from "../../server/services.ts";
-import { idOf, type Route, route } from "../../server/table.ts";
+} from "../../actors/alerts/recipients.ts";
+import { tenantRef } from "../../lib/json/id_schemas.ts";
+import { MAX_ALERT_RECIPIENTS } from "../../lib/limits.ts";
+import { alertRecipient } from "../../lib/store/rows/alerts.ts";
+import { type EndpointRow, scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
+import { scopeName, type TenantRow } from "../../lib/store/rows/tenants.ts";
+import { instantShown, iso, isoOrNull } from "../server/schemas.ts";
+import type { Services } from "../server/services.ts";
+import { idOf, type Route, route } from "../server/table.ts";
 
 const MAX_ADDRESS_LIST_CHARS = 4_000;
 

@@ -3,18 +3,18 @@
  * reaches, and what comes next.
  */
 import * as z from "zod";
-import type { EventKey } from "../../lib/ids.ts";
-import { givenId } from "../../lib/json/id_schemas.ts";
-import { attemptError } from "../../lib/store/rows/attempts.ts";
-import { scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
-import { tenantKeys } from "../../lib/store/rows/tenants.ts";
-import { reachesEndpoint } from "../../actors/accounts/reach.ts";
-import type { GivenIds } from "../../lib/store/events/event_ids.ts";
-import type { EndpointTrace } from "../../actors/delivery/operator/trace.ts";
-import { deliveryShown, showDelivery } from "./endpoints/delivery_shown.ts";
+import type { EventKey } from "../../../lib/ids.ts";
+import { givenId } from "../../../lib/json/id_schemas.ts";
+import { attemptError } from "../../../lib/store/rows/attempts.ts";
+import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
+import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
+import { reachesEndpoint } from "../../../actors/accounts/reach.ts";
+import type { GivenIds } from "../../../lib/store/events/event_ids.ts";
+import type { EndpointTrace } from "../../../actors/delivery/operator/trace.ts";
+import { deliveryShown, showDelivery } from "../endpoints/delivery_shown.ts";
 import { bothIds, eventNamed } from "./event_named.ts";
-import { instantShown, iso, isoOrNull } from "../server/schemas.ts";
-import { idOf, type Route, route } from "../server/table.ts";
+import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
+import { idOf, type Route, route } from "../../server/table.ts";
 
 const STATES = [
   "not_matched",

@@ -1,20 +1,20 @@
 /** Events as they were sent, and the list of a tenant's events. */
 import * as z from "zod";
-import { invalidRequest, notFound } from "../../lib/errors.ts";
-import { type EventKey, type TenantId, ulidFloor } from "../../lib/ids.ts";
-import { givenId, tenantRef } from "../../lib/json/id_schemas.ts";
-import { takes, takesChannels } from "../../lib/match.ts";
-import { reachesEvent } from "../../actors/accounts/reach.ts";
-import { givenIdsOf, newestNamed } from "../../lib/store/events/event_ids.ts";
-import { type IndexEntry, newestOf } from "../../lib/store/events/event_index.ts";
-import { readRows } from "../../lib/store/events/event_store.ts";
-import { page } from "../server/cursor.ts";
-import { instantShown } from "../server/schemas.ts";
-import { listedTypeWarning, windowedListOf, windowWarning, withWarnings } from "../server/selectors.ts";
-import { idOf, type Reply, type Route, route } from "../server/table.ts";
+import { invalidRequest, notFound } from "../../../lib/errors.ts";
+import { type EventKey, type TenantId, ulidFloor } from "../../../lib/ids.ts";
+import { givenId, tenantRef } from "../../../lib/json/id_schemas.ts";
+import { takes, takesChannels } from "../../../lib/match.ts";
+import { reachesEvent } from "../../../actors/accounts/reach.ts";
+import { givenIdsOf, newestNamed } from "../../../lib/store/events/event_ids.ts";
+import { type IndexEntry, newestOf } from "../../../lib/store/events/event_index.ts";
+import { readRows } from "../../../lib/store/events/event_store.ts";
+import { page } from "../../server/cursor.ts";
+import { instantShown } from "../../server/schemas.ts";
+import { listedTypeWarning, windowedListOf, windowWarning, withWarnings } from "../../server/selectors.ts";
+import { idOf, type Reply, type Route, route } from "../../server/table.ts";
 import { eventNamed, eventShown, showEventRow } from "./event_named.ts";
-import { foundFields, searchProgress, searchQuery } from "./search/schemas.ts";
-import { searchPage } from "./search/search_page.ts";
+import { foundFields, searchProgress, searchQuery } from "../search/schemas.ts";
+import { searchPage } from "../search/search_page.ts";
 
 const envelope = z.object({
   id: idOf("event"),

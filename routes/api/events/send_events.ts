@@ -1,19 +1,19 @@
 /** `POST /v1/events` and its batch form: a translation between HTTP and `actors/ingest/accept_events.ts`. */
 import * as z from "zod";
-import { acceptEvents, type IngestRequest } from "../../actors/ingest/accept_events.ts";
-import type { AcceptedEvent, IngestResult } from "../../actors/ingest/append_events.ts";
-import { eventBudgets } from "../../actors/ingest/event_budgets.ts";
-import { sentEvent } from "../../actors/ingest/event_schema.ts";
-import { ApiError } from "../../lib/errors.ts";
-import { elementsOf, type JsonText, membersOf } from "../../lib/json.ts";
-import { cuttingMs } from "../../lib/json/large.ts";
-import { BATCH_DATA, EVENT_DATA } from "../../lib/json/reader/payloads.ts";
-import { MAX_SENT_EVENTS } from "../../lib/limits.ts";
-import type { KeyRow } from "../../lib/store/rows/control.ts";
-import { shownError } from "../server/errors.ts";
-import { scopeDenied } from "../server/scope.ts";
-import { type BaseContext, idOf, type Reply, type Route, route } from "../server/table.ts";
-import { eventCaused } from "./owners.ts";
+import { acceptEvents, type IngestRequest } from "../../../actors/ingest/accept_events.ts";
+import type { AcceptedEvent, IngestResult } from "../../../actors/ingest/append_events.ts";
+import { eventBudgets } from "../../../actors/ingest/event_budgets.ts";
+import { sentEvent } from "../../../actors/ingest/event_schema.ts";
+import { ApiError } from "../../../lib/errors.ts";
+import { elementsOf, type JsonText, membersOf } from "../../../lib/json.ts";
+import { cuttingMs } from "../../../lib/json/large.ts";
+import { BATCH_DATA, EVENT_DATA } from "../../../lib/json/reader/payloads.ts";
+import { MAX_SENT_EVENTS } from "../../../lib/limits.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import { shownError } from "../../server/errors.ts";
+import { scopeDenied } from "../../server/scope.ts";
+import { type BaseContext, idOf, type Reply, type Route, route } from "../../server/table.ts";
+import { eventCaused } from "../owners.ts";
 
 const taken = z.object({
   tenant_id: idOf("tenant"),

@@ -13,7 +13,7 @@ import { ownerKeys } from "../../../lib/store/rows/owners.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
 import type { Services } from "../../server/services.ts";
 import { idOf, type Route, route } from "../../server/table.ts";
-import { eventNamed } from "../event_named.ts";
+import { eventNamed } from "./event_named.ts";
 
 export const payloadErasureShown = z.object({
   id: idOf("payloadErasure"),

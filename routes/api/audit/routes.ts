@@ -1,20 +1,20 @@
 /** The audit trail: the row of `/v1/audit-events`. */
 import * as z from "zod";
-import type { Id } from "../../lib/ids.ts";
-import { tenantRef } from "../../lib/json/id_schemas.ts";
-import { type AuditRow, controlKeys } from "../../lib/store/rows/control.ts";
-import { ulidFloor } from "../../lib/ids.ts";
-import { misspells, nearest } from "../../lib/nearest.ts";
-import type { FieldError } from "../../lib/errors.ts";
-import { page } from "../server/cursor.ts";
-import { namedScope } from "./api_keys.ts";
-import { instantShown, iso, listQuery, windowEnd, windowStart } from "../server/schemas.ts";
-import { windowedListOf, windowWarning, withWarnings } from "../server/selectors.ts";
-import { scopeDenied } from "../server/scope.ts";
-import { idOf, type Route, route } from "../server/table.ts";
-import { getAll, type Kv } from "../../lib/store/kv.ts";
-import { eventKeys } from "../../lib/store/rows/events.ts";
-import { isCustomer, isShownTo, type Viewer } from "../../actors/outbox/types/labels.ts";
+import type { Id } from "../../../lib/ids.ts";
+import { tenantRef } from "../../../lib/json/id_schemas.ts";
+import { type AuditRow, controlKeys } from "../../../lib/store/rows/control.ts";
+import { ulidFloor } from "../../../lib/ids.ts";
+import { misspells, nearest } from "../../../lib/nearest.ts";
+import type { FieldError } from "../../../lib/errors.ts";
+import { page } from "../../server/cursor.ts";
+import { namedScope } from "../api_keys.ts";
+import { instantShown, iso, listQuery, windowEnd, windowStart } from "../../server/schemas.ts";
+import { windowedListOf, windowWarning, withWarnings } from "../../server/selectors.ts";
+import { scopeDenied } from "../../server/scope.ts";
+import { idOf, type Route, route } from "../../server/table.ts";
+import { getAll, type Kv } from "../../../lib/store/kv.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { isCustomer, isShownTo, type Viewer } from "../../../actors/outbox/types/labels.ts";
 
 const auditShown = z.object({
   id: idOf("audit"),

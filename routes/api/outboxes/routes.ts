@@ -1,12 +1,12 @@
 /** The outboxes in applications' databases. `pmail relay` says how each is doing, and the console shows it. */
 import * as z from "zod";
-import { deliveriesOff } from "../../actors/deliveries_off.ts";
-import { MAX_REFUSED_SHOWN, showOutbox } from "../../actors/outbox/outboxes.ts";
-import { OUTBOX_VERSION } from "../../lib/postgres/outbox_version.ts";
-import { outboxKeys, type OutboxRow } from "../../lib/store/rows/outboxes.ts";
-import { page } from "../server/cursor.ts";
-import { instant, instantShown, iso, listOf, listQuery, text } from "../server/schemas.ts";
-import { type Route, route } from "../server/table.ts";
+import { deliveriesOff } from "../../../actors/deliveries_off.ts";
+import { MAX_REFUSED_SHOWN, showOutbox } from "../../../actors/outbox/outboxes.ts";
+import { OUTBOX_VERSION } from "../../../lib/postgres/outbox_version.ts";
+import { outboxKeys, type OutboxRow } from "../../../lib/store/rows/outboxes.ts";
+import { page } from "../../server/cursor.ts";
+import { instant, instantShown, iso, listOf, listQuery, text } from "../../server/schemas.ts";
+import { type Route, route } from "../../server/table.ts";
 
 const name = text(300).meta({
   description: "The database's address without a password: `db.example.com:5432/shop`.",

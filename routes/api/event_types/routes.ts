@@ -4,24 +4,24 @@
  */
 import { Buffer } from "node:buffer";
 import type * as z from "zod";
-import { scopeOf } from "../../actors/accounts/reach.ts";
-import { type SeenType, sourcesOf, typeSeen, typesOf } from "../../actors/outbox/seen_types.ts";
-import { isShownTo } from "../../actors/outbox/types/labels.ts";
-import { notFound } from "../../lib/errors.ts";
-import { type JsonText, membersOf } from "../../lib/json.ts";
-import { tenantRef } from "../../lib/json/id_schemas.ts";
-import { cuttingMs } from "../../lib/json/large.ts";
-import { MAX_TYPE_PAGE_BYTES } from "../../lib/limits.ts";
-import type { Budget } from "../../lib/runtime/budget.ts";
-import type { KeyRow } from "../../lib/store/rows/control.ts";
-import type { ScopeName, TenantRow } from "../../lib/store/rows/tenants.ts";
-import { fitted } from "../../lib/memory.ts";
-import { cursorScopeOf, makeCursor, openCursor, type PageContext } from "../server/cursor.ts";
-import { listOf } from "../server/schemas.ts";
-import { scopeDenied } from "../server/scope.ts";
-import type { Services } from "../server/services.ts";
-import { type Route, route } from "../server/table.ts";
-import { TypeChanges, type TypeOwner } from "./event_types/changes.ts";
+import { scopeOf } from "../../../actors/accounts/reach.ts";
+import { type SeenType, sourcesOf, typeSeen, typesOf } from "../../../actors/outbox/seen_types.ts";
+import { isShownTo } from "../../../actors/outbox/types/labels.ts";
+import { notFound } from "../../../lib/errors.ts";
+import { type JsonText, membersOf } from "../../../lib/json.ts";
+import { tenantRef } from "../../../lib/json/id_schemas.ts";
+import { cuttingMs } from "../../../lib/json/large.ts";
+import { MAX_TYPE_PAGE_BYTES } from "../../../lib/limits.ts";
+import type { Budget } from "../../../lib/runtime/budget.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { ScopeName, TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { fitted } from "../../../lib/memory.ts";
+import { cursorScopeOf, makeCursor, openCursor, type PageContext } from "../../server/cursor.ts";
+import { listOf } from "../../server/schemas.ts";
+import { scopeDenied } from "../../server/scope.ts";
+import type { Services } from "../../server/services.ts";
+import { type Route, route } from "../../server/table.ts";
+import { TypeChanges, type TypeOwner } from "./changes.ts";
 import {
   name,
   showType,
@@ -30,7 +30,7 @@ import {
   typePatch,
   typeShown,
   typeWritten,
-} from "./event_types/schemas.ts";
+} from "./schemas.ts";
 
 const params = { tenant_id: tenantRef, name };
 
