@@ -1,7 +1,7 @@
 /** The check of the store's secrets at the start, with its log lines, and the later proof of an unproven pepper. */
 import { hash } from "node:crypto";
 import { provePepper, requireStoreSecrets } from "../actors/accounts/secrets/store_secrets.ts";
-import { secretChecksOf } from "../actors/accounts/transfer/secret_checks.ts";
+import { secretChecksOf } from "../actors/accounts/secrets/secret_checks.ts";
 import { HOUR_MS } from "../lib/limits.ts";
 import { countEndpoints } from "../actors/accounts/secrets/master_key.ts";
 import { unprovenIn } from "../actors/accounts/secrets/verdict.ts";

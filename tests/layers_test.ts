@@ -18,6 +18,7 @@ const ROOMS: [name: string, files: RegExp][] = [
   ["actors/outbox", /^actors\/outbox\//],
   ...DELIVERY_LAYERS,
   ["actors/accounts", /^actors\/accounts\//],
+  ["actors/transfer", /^actors\/transfer\//],
   ["actors/alerts", /^actors\/alerts\//],
   ["actors/search", /^actors\/search\//],
   ["actors/ingest", /^actors\/ingest\//],

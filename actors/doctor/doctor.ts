@@ -7,6 +7,7 @@ import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
 import type { DiskRoom } from "../../lib/runtime/ports.ts";
 import type { Smtp } from "../../lib/settings/smtp/smtp.ts";
 import type { OpenedStore } from "../../lib/store/open_store.ts";
+import { liveHeartbeats } from "../../lib/store/live_instances.ts";
 import { outboxKeys } from "../../lib/store/rows/outboxes.ts";
 import type { Backlog } from "../delivery/operator/backlog.ts";
 import type { RangePage, RangeRequest } from "../delivery/repair/check_range.ts";
@@ -22,15 +23,7 @@ import { type Finding, SKIPPABLE, type Skippable, warning } from "./finding.ts";
 import { checkNetwork, type NetworkDeps } from "./network.ts";
 import { checkOutboxes, checkReportedVersions } from "./outboxes.ts";
 import { checkQuotas, checkRetention, checkRoom } from "./storage.ts";
-import {
-  checkClock,
-  checkDeadLetters,
-  checkJobs,
-  checkSchema,
-  checkTables,
-  liveHeartbeats,
-  storeOpens,
-} from "./store.ts";
+import { checkClock, checkDeadLetters, checkJobs, checkSchema, checkTables, storeOpens } from "./store.ts";
 
 export type DoctorDeps = EndpointScanDeps & NetworkDeps & ProbeDeps & MailPorts & {
   store: Pick<OpenedStore, "name" | "time"> & {

@@ -2,9 +2,9 @@
 import { firstDue } from "../../lib/store/jobs.ts";
 import { ulidTime } from "../../lib/ids.ts";
 import type { Opened, StoreTime } from "../../lib/store/drivers/driver.ts";
-import type { Kv, KvEntry } from "../../lib/store/kv.ts";
+import type { Kv } from "../../lib/store/kv.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
-import { deadAfterOf, type Heartbeat, jobKeys } from "../../lib/store/rows/jobs.ts";
+import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { type SchemaRow, schemaRow, storeKeys } from "../../lib/store/rows/store.ts";
 import { JOB_SHARDS_BEFORE } from "../../lib/store/schema.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
@@ -51,12 +51,6 @@ export function checkTables(store: Pick<Opened, "upgradeObstacle">): Finding[] {
   return obstacle === null
     ? []
     : [warning("tables", "the store still has the tables of an earlier release", obstacle)];
-}
-
-/** The last heartbeat of each running instance. @param now Unix ms */
-export async function liveHeartbeats(kv: Kv, now: () => number): Promise<KvEntry<Heartbeat>[]> {
-  const rows = await Array.fromAsync(kv.list({ prefix: jobKeys.heartbeats() }));
-  return rows.filter(({ value }) => now() - value.at <= deadAfterOf(value));
 }
 
 /** @param name of the store, for people */

@@ -15,7 +15,6 @@ import {
   checkJobs,
   checkSchema,
   checkTables,
-  liveHeartbeats,
   storeOpens,
 } from "../../actors/doctor/store.ts";
 import { outboxesIn } from "../../actors/outbox/outboxes.ts";
@@ -29,6 +28,7 @@ import { completeConfig, ConfigError, type ParsedConfig, parseSettings } from ".
 import { LocalSecretsError, secretsPath } from "../../lib/settings/local_secrets.ts";
 import { storeSetting } from "../../lib/settings/store_setting.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
+import { liveHeartbeats } from "../../lib/store/live_instances.ts";
 import type { Files } from "../../lib/store/storage.ts";
 import { FAULT_WORDS, storeFault } from "../../lib/store/store_fault.ts";
 import { VERSIONS } from "../../migrations/versions.ts";

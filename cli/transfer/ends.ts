@@ -1,8 +1,8 @@
 /** The two ends of a transfer. Each is a running service, or a store that the command opens. */
 import { resolve } from "node:path";
-import { importUnfinished } from "../../actors/accounts/transfer/export.ts";
-import type { SecretChecks } from "../../actors/accounts/transfer/secret_checks.ts";
-import { transferEnded, type TransferStatus } from "../../actors/accounts/transfer/status.ts";
+import { importUnfinished } from "../../actors/transfer/export.ts";
+import type { SecretChecks } from "../../actors/accounts/secrets/secret_checks.ts";
+import { transferEnded, type TransferStatus } from "../../actors/transfer/status.ts";
 import { realIds, realNow } from "../../lib/runtime/ports.ts";
 import { digestOf } from "../../lib/store/transfer/page.ts";
 import { readPage } from "../../lib/store/transfer/read_page.ts";

@@ -13,7 +13,7 @@ import { VERSIONS } from "../../migrations/versions.ts";
 import { exists } from "../../runtimes/shared/files.ts";
 import type { ProcessHost } from "../../service/host.ts";
 import { CommandLineError, openStore, Refused } from "../command.ts";
-import { liveHeartbeats } from "../../actors/doctor/store.ts";
+import { liveHeartbeats } from "../../lib/store/live_instances.ts";
 
 const LOOK_MS = SECOND_MS / 4;
 

@@ -2,8 +2,8 @@
  * Drives a transfer: check both ends, hold the source still, prepare the target, copy the pages, compare, finish. It
  * keeps no state of its own. The target knows how far it has come, so the same command resumes it.
  */
-import { type ImportRequest, requireImportable } from "../../actors/accounts/transfer/import.ts";
-import type { TransferStatus } from "../../actors/accounts/transfer/status.ts";
+import { type ImportRequest, requireImportable } from "../../actors/transfer/import.ts";
+import type { TransferStatus } from "../../actors/transfer/status.ts";
 import { ApiError } from "../../lib/errors.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";

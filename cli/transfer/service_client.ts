@@ -2,7 +2,7 @@
  * Calls the transfer routes of a running service with `PM_TRANSFER_KEY`. Every call may be repeated, so a broken
  * connection, a restart of the service and a page that was damaged on its way are retried with backoff.
  */
-import { transferStatus } from "../../actors/accounts/transfer/status.ts";
+import { transferStatus } from "../../actors/transfer/status.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";

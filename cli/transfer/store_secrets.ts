@@ -1,6 +1,6 @@
 /** The secrets that belong to a store which `pmail` opens itself, found as its service would find them. */
 import { inspectSecrets } from "../../actors/accounts/secrets/store_secrets.ts";
-import { type SecretChecks, secretChecksOf } from "../../actors/accounts/transfer/secret_checks.ts";
+import { type SecretChecks, secretChecksOf } from "../../actors/accounts/secrets/secret_checks.ts";
 import { type Secret, VARIABLES } from "../../lib/settings/config_vars.ts";
 import { keptSecrets } from "../../lib/settings/local_secrets.ts";
 import { type Line, Refused } from "../command.ts";

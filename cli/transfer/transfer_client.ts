@@ -1,7 +1,7 @@
 /** The routes of a transfer as typed calls, whether they go to a service or to a store that the command has opened. */
-import type { ExportRequest } from "../../actors/accounts/transfer/export.ts";
-import type { ImportRequest } from "../../actors/accounts/transfer/import.ts";
-import type { TransferStatus } from "../../actors/accounts/transfer/status.ts";
+import type { ExportRequest } from "../../actors/transfer/export.ts";
+import type { ImportRequest } from "../../actors/transfer/import.ts";
+import type { TransferStatus } from "../../actors/transfer/status.ts";
 import type { Page } from "../../lib/store/transfer/page.ts";
 
 /** @param path below `/v1/store` @param body absent: the request is a GET */

@@ -3,21 +3,15 @@
  * they are served while the rest of the API is not, and no API key reaches them.
  */
 import * as z from "zod";
-import {
-  exportPage,
-  exportRequest,
-  freeze,
-  thaw,
-  transferId,
-} from "../../actors/accounts/transfer/export.ts";
+import { exportPage, exportRequest, freeze, thaw, transferId } from "../../actors/transfer/export.ts";
 import {
   discardImport,
   finishImport,
   importPage,
   importRequest,
   prepareImport,
-} from "../../actors/accounts/transfer/import.ts";
-import { statusOf, type TransferDeps } from "../../actors/accounts/transfer/status.ts";
+} from "../../actors/transfer/import.ts";
+import { statusOf, type TransferDeps } from "../../actors/transfer/status.ts";
 import { page } from "../../lib/store/transfer/page.ts";
 
 export const TRANSFER_PREFIX = "/v1/store";

@@ -4,7 +4,7 @@
  * store's keys are replaced.
  */
 import { hash, timingSafeEqual } from "node:crypto";
-import type { TransferDeps } from "../../actors/accounts/transfer/status.ts";
+import type { TransferDeps } from "../../actors/transfer/status.ts";
 import type { RateLimiter } from "../../actors/ingest/rate_limiter.ts";
 import { ApiError, invalidRequest, notFound } from "../../lib/errors.ts";
 import type { Ids } from "../../lib/ids.ts";

@@ -7,8 +7,8 @@
  * - stopped: no further mode starts.
  */
 import { WrongSecretsError } from "../../actors/accounts/secrets/refusal.ts";
-import { secretChecksOf } from "../../actors/accounts/transfer/secret_checks.ts";
-import type { TransferDeps } from "../../actors/accounts/transfer/status.ts";
+import { secretChecksOf } from "../../actors/accounts/secrets/secret_checks.ts";
+import type { TransferDeps } from "../../actors/transfer/status.ts";
 import { makeRateLimiter } from "../../actors/ingest/rate_limiter.ts";
 import { ApiError, type OperatorError } from "../../lib/errors.ts";
 import { SECOND_MS, STOP_EXTENSION_MS } from "../../lib/limits.ts";

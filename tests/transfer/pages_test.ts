@@ -1,6 +1,6 @@
 /** Pages are bounded, carry every kind of value, and hold no secret. */
 import assert from "node:assert/strict";
-import { secretChecksOf } from "../../actors/accounts/transfer/secret_checks.ts";
+import { secretChecksOf } from "../../actors/accounts/secrets/secret_checks.ts";
 import { MAX_BODY_BYTES } from "../../lib/limits.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
 import { completeConfig, parseSettings } from "../../lib/settings/config.ts";

@@ -16,7 +16,7 @@ import { driverIn } from "../../../lib/store/open_store.ts";
 import { type SecretsRecord, storeKeys } from "../../../lib/store/rows/store.ts";
 import type { Storage } from "../../../lib/store/storage.ts";
 import { auditWrites } from "../audit.ts";
-import { checkOf } from "../transfer/secret_checks.ts";
+import { checkOf } from "./secret_checks.ts";
 import { hasApiKeys } from "./evidence.ts";
 import { countEndpoints } from "./master_key.ts";
 import { WrongSecretsError } from "./refusal.ts";

@@ -24,7 +24,7 @@ export type StoreSchema = z.infer<typeof storeSchema>;
 const freeze = z.object({ state: z.literal("frozen"), id: z.string(), schema: storeSchema });
 export type Freeze = z.infer<typeof freeze>;
 
-/** An import under way. `actors/accounts/transfer/import.ts` explains its phases. */
+/** An import under way. `actors/transfer/import.ts` explains its phases. */
 const storeImport = z.object({
   state: z.literal("importing"),
   id: z.string(),

@@ -3,11 +3,11 @@
  * row. So any instance can take the next request, also one that has just started.
  */
 import * as z from "zod";
-import { ApiError, invalidState } from "../../../lib/errors.ts";
-import type { Ids } from "../../../lib/ids.ts";
-import { RELEASE } from "../../../lib/release.ts";
-import type { Atomic, Check, Kv } from "../../../lib/store/kv.ts";
-import { deadAfterOf, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { ApiError, invalidState } from "../../lib/errors.ts";
+import type { Ids } from "../../lib/ids.ts";
+import { RELEASE } from "../../lib/release.ts";
+import type { Atomic, Check, Kv } from "../../lib/store/kv.ts";
+import { countActiveInstances } from "../../lib/store/live_instances.ts";
 import {
   importPhase,
   lastImportRow,
@@ -16,11 +16,11 @@ import {
   schemaRow,
   storeKeys,
   storeSchema,
-} from "../../../lib/store/rows/store.ts";
-import { isEmpty } from "../../../lib/store/transfer/is_empty.ts";
-import { writeAll } from "../../../lib/store/commit_batch.ts";
-import { auditWrites } from "../audit.ts";
-import { type SecretChecks, secretChecks } from "./secret_checks.ts";
+} from "../../lib/store/rows/store.ts";
+import { isEmpty } from "../../lib/store/transfer/is_empty.ts";
+import { writeAll } from "../../lib/store/commit_batch.ts";
+import { auditWrites } from "../accounts/audit.ts";
+import { type SecretChecks, secretChecks } from "../accounts/secrets/secret_checks.ts";
 
 export interface TransferDeps {
   kv: Kv;
@@ -108,12 +108,6 @@ export function audited(d: TransferDeps, action: string, subject: string): Atomi
   const operation = d.kv.atomic();
   writeAll(operation, auditWrites(d, { action, by: null, tenant: null, partner: null, subject }));
   return operation;
-}
-
-/** An instance removes its heartbeat after its last write. That of a killed one expires. */
-export async function countActiveInstances({ kv, now }: Pick<TransferDeps, "kv" | "now">): Promise<number> {
-  const beats = await Array.fromAsync(kv.list({ prefix: jobKeys.heartbeats() }));
-  return beats.filter(({ value }) => now() - value.at <= deadAfterOf(value)).length;
 }
 
 export const transferEnded = (): ApiError =>

@@ -1,10 +1,10 @@
 /** The source's side of a transfer: freeze the store, read its pages, thaw it. Each call may be repeated. */
 import * as z from "zod";
-import { invalidState } from "../../../lib/errors.ts";
-import { NO_VERSION, type SchemaRow, type StoreSchema } from "../../../lib/store/rows/store.ts";
-import { SchemaTooNewError } from "../../../lib/store/schema.ts";
-import { cursor, type Page } from "../../../lib/store/transfer/page.ts";
-import { readPage } from "../../../lib/store/transfer/read_page.ts";
+import { invalidState } from "../../lib/errors.ts";
+import { NO_VERSION, type SchemaRow, type StoreSchema } from "../../lib/store/rows/store.ts";
+import { SchemaTooNewError } from "../../lib/store/schema.ts";
+import { cursor, type Page } from "../../lib/store/transfer/page.ts";
+import { readPage } from "../../lib/store/transfer/read_page.ts";
 import { audited, commitState, readState, type TransferDeps, transferEnded } from "./status.ts";
 
 export const transferId = z.string().min(1).max(64);

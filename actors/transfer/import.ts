@@ -8,8 +8,9 @@
  * - discarding: the rows are deleted, and the store is then an empty one again.
  */
 import * as z from "zod";
-import { type ApiError, invalidRequest, invalidState } from "../../../lib/errors.ts";
-import type { Atomic } from "../../../lib/store/kv.ts";
+import { type ApiError, invalidRequest, invalidState } from "../../lib/errors.ts";
+import type { Atomic } from "../../lib/store/kv.ts";
+import { countActiveInstances } from "../../lib/store/live_instances.ts";
 import {
   NO_VERSION,
   schemaOfRows,
@@ -17,17 +18,16 @@ import {
   type StoreImport,
   storeKeys,
   storeSchema,
-} from "../../../lib/store/rows/store.ts";
-import { isEmpty } from "../../../lib/store/transfer/is_empty.ts";
-import { checksumOf, type Page } from "../../../lib/store/transfer/page.ts";
-import { readKeys } from "../../../lib/store/transfer/read_page.ts";
-import { commitPage } from "../../../lib/store/transfer/write_page.ts";
+} from "../../lib/store/rows/store.ts";
+import { isEmpty } from "../../lib/store/transfer/is_empty.ts";
+import { checksumOf, type Page } from "../../lib/store/transfer/page.ts";
+import { readKeys } from "../../lib/store/transfer/read_page.ts";
+import { commitPage } from "../../lib/store/transfer/write_page.ts";
 import { frozenRow, transferId } from "./export.ts";
-import { requireSameSecrets, secretChecks } from "./secret_checks.ts";
+import { requireSameSecrets, secretChecks } from "../accounts/secrets/secret_checks.ts";
 import {
   audited,
   commitState,
-  countActiveInstances,
   isAbandoned,
   readState,
   type State,
