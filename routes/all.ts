@@ -36,7 +36,7 @@ import { sendingRoutes } from "./api/events/send_events.ts";
 import { svixRoutes } from "./svix/all.ts";
 import { traceRoutes } from "./api/events/trace.ts";
 import { transformationRoutes } from "./api/transformations.ts";
-import { webhookRoutes } from "./api/webhooks.ts";
+import { webhookRoutes } from "./api/endpoints/routes.ts";
 
 const rows: readonly Route[] = [
   ...tenantRoutes,

@@ -17,9 +17,9 @@ import {
   deleteEndpoint,
   rotateSecret,
   updateEndpoint,
-} from "../actors/accounts/endpoints.ts";
+} from "../actors/accounts/endpoints/endpoints.ts";
 import { updatePartner } from "../actors/accounts/tenancy.ts";
-import { setTransformation } from "../actors/accounts/transformations.ts";
+import { setTransformation } from "../actors/accounts/endpoints/transformations.ts";
 import { deleteEvents } from "../actors/delivery/matching/erased_events.ts";
 import type { Selection } from "../actors/delivery/operator/replay.ts";
 import type { Isolate } from "./isolate.ts";

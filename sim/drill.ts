@@ -3,7 +3,7 @@
  * catch-up stops when the receiver fails again, and in the end everything arrives long before it is due, also when
  * the isolate that saw the success is killed.
  */
-import { createEndpoint } from "../actors/accounts/endpoints.ts";
+import { createEndpoint } from "../actors/accounts/endpoints/endpoints.ts";
 import { MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
 import type { AttemptRow } from "../lib/store/rows/attempts.ts";
 import { MOODS } from "./acts.ts";

@@ -4,7 +4,7 @@
  */
 import { HOUR_MS, MAX_DEADLINE_MS, MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
 import { updatePartner } from "../actors/accounts/tenancy.ts";
-import { setTransformation } from "../actors/accounts/transformations.ts";
+import { setTransformation } from "../actors/accounts/endpoints/transformations.ts";
 import { codeVersionOf } from "../lib/store/rows/transformations.ts";
 import { act, goOn, skip } from "./actions.ts";
 import { NEVER_FAILS } from "./code.ts";

@@ -10,7 +10,7 @@ import { alertKeys, type AlertRecipient } from "../../lib/store/rows/alerts.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { type AuditEntry, auditWrites, type By } from "../accounts/audit.ts";
-import { live, partnerOfEndpoint } from "../accounts/endpoints.ts";
+import { live, partnerOfEndpoint } from "../accounts/endpoints/endpoints.ts";
 import { confirmationUnit } from "./confirmations.ts";
 import { type AlertDeps, type AlertTarget, listsOfScope, listWrite } from "./lists.ts";
 

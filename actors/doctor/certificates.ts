@@ -1,5 +1,5 @@
 /** Checks endpoints' own TLS settings: expiry, and whether this host can use them. */
-import { tlsWarnings } from "../accounts/credentials/tls_warnings.ts";
+import { tlsWarnings } from "../accounts/endpoints/credentials/tls_warnings.ts";
 import { USES_FETCH } from "../../lib/http/without_identities.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { failed, type Finding, warning } from "./finding.ts";

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import process from "node:process";
-import { createEndpoint } from "../../actors/accounts/endpoints.ts";
+import { createEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { createTenant } from "../../actors/accounts/tenancy.ts";
 import { retain } from "../../actors/delivery/retention/retain.ts";
 import { registerRetention } from "../../actors/delivery/retention/task.ts";

@@ -17,7 +17,7 @@ import { storeCommands } from "./store.ts";
 import { tenantCommands } from "./tenants.ts";
 import { typeCommands } from "./types.ts";
 import { verifyCommand } from "./verify.ts";
-import { webhookCommands } from "./webhooks.ts";
+import { webhookCommands } from "./webhooks/all.ts";
 
 export const COMMANDS: readonly Command[] = [
   ...serviceCommands,

@@ -1,6 +1,6 @@
 /** The recipients of e-mail alerts: the same four operations for an endpoint and for a tenant. */
 import * as z from "zod";
-import { live } from "../../actors/accounts/endpoints.ts";
+import { live } from "../../actors/accounts/endpoints/endpoints.ts";
 import type { AlertTarget } from "../../actors/alerts/lists.ts";
 import {
   addRecipients,

@@ -1,6 +1,6 @@
 /** Recoveries: whatever an endpoint has not received is delivered again, in order and however much it is. */
 import * as z from "zod";
-import { live } from "../../actors/accounts/endpoints.ts";
+import { live } from "../../actors/accounts/endpoints/endpoints.ts";
 import type { RecoveryChange } from "../../actors/delivery/operator/recoveries.ts";
 import { notFound } from "../../lib/errors.ts";
 import type { Id } from "../../lib/ids.ts";

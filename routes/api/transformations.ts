@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { isOfPortal } from "../../actors/accounts/portal.ts";
 import { readsAnswers, wider } from "../../actors/accounts/reach.ts";
-import { setTransformation, versionsOf } from "../../actors/accounts/transformations.ts";
+import { setTransformation, versionsOf } from "../../actors/accounts/endpoints/transformations.ts";
 import { codeWarnings } from "../../actors/delivery/transform/check_code.ts";
 import type { Output } from "../../actors/delivery/transform/output.ts";
 import { outputOfAttempt } from "../../actors/delivery/transform/output_store.ts";

@@ -19,7 +19,7 @@ import { addChat } from "./pages/chat/add_chat.tsx";
 import { deadLetters, redrive, redriveAll } from "./pages/dead_letters.tsx";
 import { deliveriesPage, deliveryPage } from "./pages/deliveries.tsx";
 import { redeliver } from "./pages/delivery.tsx";
-import { endpointPage } from "./pages/endpoint.tsx";
+import { endpointPage } from "./pages/endpoint/page.tsx";
 import {
   changeRecovery,
   removeEndpoint,
@@ -28,12 +28,12 @@ import {
   setEnabled,
   setPaused,
   verifyEndpoint,
-} from "./pages/endpoint_acts.tsx";
+} from "./pages/endpoint/acts.tsx";
 import { choicePage, runChoice } from "./pages/endpoint/choice.tsx";
 import { decide } from "./pages/endpoint/order.tsx";
 import { settingsPage } from "./pages/endpoint/settings.tsx";
-import { editEndpoint, newEndpoint } from "./pages/endpoint_form.tsx";
-import { endpointList } from "./pages/endpoint_list.tsx";
+import { editEndpoint, newEndpoint } from "./pages/endpoint/form/handlers.tsx";
+import { endpointList } from "./pages/endpoint/list.tsx";
 import { eraseEventPage, eraseOwnerPage, erasurePage } from "./pages/erasure/pages.tsx";
 import { eventPage } from "./pages/event.tsx";
 import { changeType } from "./pages/event_type/actions.tsx";

@@ -18,7 +18,7 @@ import { attemptKeys, type AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { catchUpKeys } from "../../lib/store/rows/catch_up.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
-import { backlogMs } from "../api/endpoint_backlog.ts";
+import { backlogMs } from "../api/endpoints/backlog.ts";
 import type { Services } from "../server/services.ts";
 import { withCurrentRun } from "./backlog/catch_up_words.ts";
 import type { Waiting } from "./backlog/words.ts";

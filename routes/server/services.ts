@@ -45,7 +45,7 @@ import type { Tried } from "../../actors/delivery/operator/try_transformation.ts
 import type { Doctor } from "../../actors/doctor/doctor.ts";
 import type { System } from "../../actors/system.ts";
 import type { Roster } from "../../actors/accounts/roster.ts";
-import type { TypeDeps } from "../../actors/accounts/endpoint_input.ts";
+import type { TypeDeps } from "../../actors/accounts/endpoints/input.ts";
 import type { TenantNames } from "../../actors/accounts/tenant_names.ts";
 import type { Catalogue } from "../../actors/outbox/catalogue.ts";
 import { firstKey } from "../../actors/accounts/api_keys.ts";

@@ -2,9 +2,9 @@
  * Static headers of an endpoint: which may be set, how they are stored, and that every attempt sends them.
  */
 import assert from "node:assert/strict";
-import { updateEndpoint } from "../../actors/accounts/endpoints.ts";
+import { updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { checkHeaders, maskedHeaders, MAX_ENDPOINT_HEADERS } from "../../lib/http/endpoint_headers.ts";
-import { withHeaders } from "../../actors/accounts/endpoint_seals.ts";
+import { withHeaders } from "../../actors/accounts/endpoints/seals.ts";
 import { isDenied } from "../../lib/http/denied_headers.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { SECRET_CACHE_MS } from "../../lib/limits.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { settingsOf } from "../../actors/accounts/endpoint_settings.ts";
+import { settingsOf } from "../../actors/accounts/endpoints/settings/plain.ts";
 
 Deno.test("endpoint settings: what is given counts, null takes away, what is not given stays", () => {
   const old = { description: "old" };

@@ -1,6 +1,6 @@
 /** A stored header whose name is denied now is named wherever people look, and survives changes of other fields. */
 import assert from "node:assert/strict";
-import { withHeaders } from "../../actors/accounts/endpoint_seals.ts";
+import { withHeaders } from "../../actors/accounts/endpoints/seals.ts";
 import { checkHeaders, liveEndpoints } from "../../actors/doctor/endpoints.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { URL_OK, withApi, world } from "../api/support.ts";

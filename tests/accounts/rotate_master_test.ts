@@ -8,7 +8,7 @@ import {
   deleteEndpoint,
   type EndpointDeps,
   rotateSecret,
-} from "../../actors/accounts/endpoints.ts";
+} from "../../actors/accounts/endpoints/endpoints.ts";
 import { rotateMaster } from "../../actors/accounts/secrets/rotate_master.ts";
 import { SEALED_COLUMNS, secretAad } from "../../actors/delivery/endpoints/secrets.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";

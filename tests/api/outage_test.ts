@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { EndpointId } from "../../lib/ids.ts";
 import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
-import { showBacklog } from "../../routes/api/endpoint_backlog.ts";
+import { showBacklog } from "../../routes/api/endpoints/backlog.ts";
 import { iso } from "../../routes/server/schemas.ts";
 import { measure } from "../../routes/api/platform.ts";
 import { checkBacklog } from "../../actors/doctor/backlog.ts";

@@ -1,6 +1,6 @@
 /** What an endpoint's OAuth2 token and its backoff outlive, and what ends them. */
 import assert from "node:assert/strict";
-import { deleteEndpoint, updateEndpoint } from "../../actors/accounts/endpoints.ts";
+import { deleteEndpoint, updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { rotateMaster } from "../../actors/accounts/secrets/rotate_master.ts";
 import type { EndpointId } from "../../lib/ids.ts";
 import { TOKEN_STATE_KEPT_MS } from "../../lib/limits.ts";

@@ -1,5 +1,5 @@
 /** A scripted token server and an endpoint that uses it, in a world on manual time. */
-import type { AuthGiven } from "../../actors/accounts/credentials/auth_input.ts";
+import type { AuthGiven } from "../../actors/accounts/endpoints/credentials/auth_input.ts";
 import type { DialResult } from "../../lib/runtime/ports.ts";
 import { attempts } from "../support/rows.ts";
 import type { World } from "../support/world.ts";

@@ -1,6 +1,6 @@
 /** When OAuth2 tokens are fetched, and what an attempt does while it waits for one. */
 import assert from "node:assert/strict";
-import { deleteEndpoint, updateEndpoint } from "../../actors/accounts/endpoints.ts";
+import { deleteEndpoint, updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import {
   DEADLINE_MS,
   JOB_RETRY_MS,

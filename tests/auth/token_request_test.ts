@@ -1,6 +1,6 @@
 /** Extra parameters of a token request, and a client certificate in place of the secret. */
 import assert from "node:assert/strict";
-import { updateEndpoint } from "../../actors/accounts/endpoints.ts";
+import { updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import type { ExtraParams } from "../../lib/http/auth/credentials.ts";
 import { issue } from "../mutual_tls/certificates.ts";
 import { endpointRow } from "../support/rows.ts";

@@ -2,7 +2,7 @@
  * An outage for the console to show, over three tenants: an endpoint that fails, one whose database is broken, three that are
  * switched off, one that is on again and missed events, and a stuck job. Each figure is counted here as its rows are written.
  */
-import { createEndpoint } from "../../actors/accounts/endpoints.ts";
+import { createEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { createTenant } from "../../actors/accounts/tenancy.ts";
 import { hourOf } from "../../actors/delivery/operator/stats.ts";
 import type { AttemptError } from "../../lib/attempt_errors.ts";

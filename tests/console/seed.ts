@@ -2,7 +2,7 @@
  * Data for the console to show: tenants, endpoints in every state, a day of figures, events with
  * attempts of every outcome.
  */
-import { createEndpoint, type EndpointDeps } from "../../actors/accounts/endpoints.ts";
+import { createEndpoint, type EndpointDeps } from "../../actors/accounts/endpoints/endpoints.ts";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
 import { hourOf } from "../../actors/delivery/operator/stats.ts";

@@ -1,6 +1,6 @@
 /** Endpoints that are disabled, by their failures or by somebody, and what becomes of their deliveries (D2). */
 import assert from "node:assert/strict";
-import { deleteEndpoint, rotateSecret, updateEndpoint } from "../../actors/accounts/endpoints.ts";
+import { deleteEndpoint, rotateSecret, updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
 import type { EndpointId } from "../../lib/ids.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";

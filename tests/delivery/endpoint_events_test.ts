@@ -1,6 +1,6 @@
 /** What others are told of an endpoint that fails (`endpoint.*`), and that it is told once. */
 import assert from "node:assert/strict";
-import { updateEndpoint } from "../../actors/accounts/endpoints.ts";
+import { updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { HOUR_MS, MINUTE_MS } from "../../lib/limits.ts";
 import { ENDPOINT_EVENTS } from "../../lib/match.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";

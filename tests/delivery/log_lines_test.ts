@@ -1,6 +1,6 @@
 /** What the log says of attempts and of faults: which event, which endpoint, how it ended. */
 import assert from "node:assert/strict";
-import { updateEndpoint } from "../../actors/accounts/endpoints.ts";
+import { updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { attempts, changeEvent } from "../support/rows.ts";

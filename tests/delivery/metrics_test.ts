@@ -1,6 +1,6 @@
 /** What each metric of the pipeline counts: things happen a known number of times, and the scrape says so. */
 import assert from "node:assert/strict";
-import { updateEndpoint } from "../../actors/accounts/endpoints.ts";
+import { updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import type { OwnerRef } from "../../lib/store/rows/owners.ts";

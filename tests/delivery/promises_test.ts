@@ -3,7 +3,7 @@
  * when these rules were broken.
  */
 import assert from "node:assert/strict";
-import { deleteEndpoint, updateEndpoint } from "../../actors/accounts/endpoints.ts";
+import { deleteEndpoint, updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import type { Appended } from "../../actors/outbox/owner.ts";
 import type { EventId } from "../../lib/ids.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";

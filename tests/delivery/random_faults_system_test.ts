@@ -3,7 +3,7 @@
  * invariants hold at the end.
  */
 import assert from "node:assert/strict";
-import { updateEndpoint } from "../../actors/accounts/endpoints.ts";
+import { updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { updatePartner } from "../../actors/accounts/tenancy.ts";
 import { loadEvent } from "../../lib/store/events/event_store.ts";
 import type { Appended } from "../../actors/outbox/owner.ts";

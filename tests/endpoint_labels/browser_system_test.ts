@@ -1,6 +1,6 @@
 /** A tenant's settings, an endpoint's labels and a revealed secret in Chromium. */
 import assert from "node:assert/strict";
-import { createEndpoint } from "../../actors/accounts/endpoints.ts";
+import { createEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { faults, withPage } from "../console/browser/page.ts";
 import { inBrowser, signIn } from "../console/browser/support.ts";
 import { expecting, makeApi } from "../process/support/api.ts";

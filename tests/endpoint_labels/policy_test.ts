@@ -1,7 +1,7 @@
 /** The policy fields `max_endpoints` and `readable_secrets`. */
 import assert from "node:assert/strict";
-import { readSecret } from "../../actors/accounts/credentials/read_back.ts";
-import { requireRoom } from "../../actors/accounts/settings/endpoint_limit.ts";
+import { readSecret } from "../../actors/accounts/endpoints/credentials/read_back.ts";
+import { requireRoom } from "../../actors/accounts/endpoints/limit.ts";
 import { type Json, refused, URL_OK } from "../api/support.ts";
 import { withTenant } from "./support.ts";
 

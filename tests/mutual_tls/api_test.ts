@@ -1,7 +1,7 @@
 /** An endpoint's `tls` in the API, in deliveries and on the pages. */
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
-import { updateEndpoint } from "../../actors/accounts/endpoints.ts";
+import { updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { DAY_MS } from "../../lib/limits.ts";
 import type { DialResult, TlsIdentity } from "../../lib/runtime/ports.ts";
 import { denoHost } from "../../runtimes/deno/host.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { X509Certificate } from "node:crypto";
-import { createEndpoint } from "../../actors/accounts/endpoints.ts";
+import { createEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { expecting, makeApi } from "../process/support/api.ts";
 import { faults, withPage } from "../console/browser/page.ts";
 import { inBrowser } from "../console/browser/support.ts";

@@ -4,7 +4,7 @@ import { Buffer } from "node:buffer";
 import { createPublicKey, generateKeyPairSync, X509Certificate } from "node:crypto";
 import { test } from "node:test";
 import fc from "fast-check";
-import { readTls, type TlsGiven } from "../../actors/accounts/credentials/tls_input.ts";
+import { readTls, type TlsGiven } from "../../actors/accounts/endpoints/credentials/tls_input.ts";
 import { ApiError } from "../../lib/errors.ts";
 import { completeChain } from "../../lib/x509/certificates.ts";
 import { toPem } from "../../lib/x509/pem.ts";

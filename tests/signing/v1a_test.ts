@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { createPublicKey, verify } from "node:crypto";
-import { rotateSecret, updateEndpoint } from "../../actors/accounts/endpoints.ts";
+import { rotateSecret, updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
 import { signedContent, v1aKeyPair, v1aSigner } from "../../lib/signing.ts";
 import { refused, URL_OK, withApi } from "../api/support.ts";

@@ -1,6 +1,6 @@
 /** Failovers and kills at chosen commits of a simulated world. Seeds reach these moments too seldom to guard them. */
 import assert from "node:assert/strict";
-import { setTransformation } from "../../actors/accounts/transformations.ts";
+import { setTransformation } from "../../actors/accounts/endpoints/transformations.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { pause } from "../../lib/runtime/waits.ts";

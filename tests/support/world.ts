@@ -4,7 +4,7 @@
  * and answers nothing. At the end of each world its invariants are checked (invariants.ts).
  */
 import assert from "node:assert/strict";
-import { createEndpoint } from "../../actors/accounts/endpoints.ts";
+import { createEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import type { Appended, NewEvent } from "../../actors/outbox/owner.ts";
 import { createPartner, createTenant, type PolicyPatch } from "../../actors/accounts/tenancy.ts";
 import { makeIds as defaultIds, type PartnerId } from "../../lib/ids.ts";

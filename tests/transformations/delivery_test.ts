@@ -1,6 +1,6 @@
 /** An output is made once and sent by every attempt. An error of the code lets the event wait. */
 import assert from "node:assert/strict";
-import { setTransformation } from "../../actors/accounts/transformations.ts";
+import { setTransformation } from "../../actors/accounts/endpoints/transformations.ts";
 import { retain } from "../../actors/delivery/retention/retain.ts";
 import { DAY_MS, MINUTE_MS } from "../../lib/limits.ts";
 import type { CodeResult } from "../../lib/runtime/ports.ts";

@@ -1,5 +1,5 @@
 /** The PATCH that makes an imported endpoint follow Svix. Settings that Svix does not have are never in it. Pure. */
-import { isSameOrigin } from "../../../actors/accounts/credentials/url_credentials.ts";
+import { isSameOrigin } from "../../../actors/accounts/endpoints/credentials/url_credentials.ts";
 import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
 import type { EndpointHeaders } from "../../../lib/http/endpoint_headers.ts";
 import type { Json } from "../../api.ts";

@@ -2,7 +2,7 @@
  * Gaps: the reasons why an endpoint's receiver would get more, or something else, than it gets from Svix. An endpoint
  * with a gap is kept disabled. A gap closes when the user supplies the missing part here. Pure.
  */
-import { isSameOrigin } from "../../../actors/accounts/credentials/url_credentials.ts";
+import { isSameOrigin } from "../../../actors/accounts/endpoints/credentials/url_credentials.ts";
 import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
 import { nameFault } from "../../../lib/http/endpoint_headers.ts";
 import type { Json } from "../../api.ts";

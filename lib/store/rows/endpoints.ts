@@ -48,7 +48,7 @@ export const challengeFailure = z.object({
 });
 export type ChallengeFailure = z.infer<typeof challengeFailure>;
 
-/** Endpoint verification (`actors/accounts/verification/`). */
+/** Endpoint verification (`actors/accounts/endpoints/verification/`). */
 const verification = z.object({
   /** Null: its URL has not passed a challenge, and `paused_at` is set until it does. */
   verified_at: ms.nullable(),

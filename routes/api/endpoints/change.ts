@@ -1,5 +1,5 @@
 /** Changes an endpoint, and tells the delivery side what the change lets go. */
-import { type EndpointPatch, updateEndpoint } from "../../../actors/accounts/endpoints.ts";
+import { type EndpointPatch, updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";

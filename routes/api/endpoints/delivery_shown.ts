@@ -14,7 +14,7 @@ import {
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { scheduledAttemptOf } from "../../../actors/delivery/attempts/early_retries.ts";
 import { reachesEvent, readsAnswers } from "../../../actors/accounts/reach.ts";
-import { requestFormat } from "../../../actors/accounts/settings/request_format.ts";
+import { requestFormat } from "../../../actors/accounts/endpoints/settings/request_format.ts";
 import { type GivenIds, givenIds } from "../../../lib/store/events/event_ids.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";

@@ -1,6 +1,6 @@
 /** `metadata`, `external_id` and `svix_id` in the endpoint routes. */
 import * as z from "zod";
-import { endpointExternalId, endpointName } from "../../../actors/accounts/settings/endpoint_names.ts";
+import { endpointExternalId, endpointName } from "../../../actors/accounts/endpoints/names.ts";
 import { metadataInput } from "../../../lib/metadata.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 

@@ -4,7 +4,7 @@ import {
   hasReadableSecrets,
   readHeaders,
   readSecret,
-} from "../../../actors/accounts/credentials/read_back.ts";
+} from "../../../actors/accounts/endpoints/credentials/read_back.ts";
 import { tenantOf } from "../../../actors/accounts/tenancy.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { TenantId } from "../../../lib/ids.ts";

@@ -1,6 +1,6 @@
 /** "Retry now": every delivery that waits for a retry at an endpoint is tried at once. */
 import * as z from "zod";
-import { live } from "../../../actors/accounts/endpoints.ts";
+import { live } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { NOTHING } from "../../../actors/delivery/operator/backlog.ts";
 import { instantShown, iso } from "../../server/schemas.ts";
 import { idOf, type Route, route } from "../../server/table.ts";

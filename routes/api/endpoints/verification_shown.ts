@@ -1,6 +1,6 @@
 /** Endpoint verification in the API's responses. */
 import * as z from "zod";
-import { verificationSetting } from "../../../actors/accounts/verification/setting.ts";
+import { verificationSetting } from "../../../actors/accounts/endpoints/verification/setting.ts";
 import {
   type ChallengeFailure,
   challengeFailure,

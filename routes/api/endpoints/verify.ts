@@ -1,6 +1,6 @@
 /** Endpoint verification: sends a challenge, and releases the waiting deliveries if the receiver passes. */
 import * as z from "zod";
-import { recordChallenge } from "../../../actors/accounts/verification/record_challenge.ts";
+import { recordChallenge } from "../../../actors/accounts/endpoints/verification/record_challenge.ts";
 import { idOf, type Route, route } from "../../server/table.ts";
 import { failureShown, showFailure } from "./verification_shown.ts";
 

@@ -1,6 +1,6 @@
 /** A tenant's policy in requests and responses, and which keys may set which of its fields. */
 import * as z from "zod";
-import { settings } from "../../../actors/accounts/endpoint_settings.ts";
+import { settings } from "../../../actors/accounts/endpoints/settings/plain.ts";
 import { WHEN_ABSENT } from "../../../actors/accounts/tenants/policy.ts";
 import { MAX_ENDPOINTS_PER_TENANT, MAX_EVENTS_DAYS, TEXT_BYTES_MAX } from "../../../lib/limits.ts";
 import { MAX_RATE } from "../../../lib/settings/rates.ts";

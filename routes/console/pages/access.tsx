@@ -4,7 +4,7 @@ import { HelpLink } from "../help/links.tsx";
 import { placeOf } from "../reach.ts";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
 import { Card, Head, Note, PostForm, Secret, Time } from "../ui.tsx";
-import { newOnce } from "./endpoint_acts.tsx";
+import { newOnce } from "./endpoint/acts.tsx";
 
 interface Link {
   url?: string;

@@ -10,7 +10,7 @@ import { placeOf } from "../reach.ts";
 import { type ConsoleContext, page, redirect, type View } from "../table.ts";
 import { themePath } from "../theme.ts";
 import { Card, described, Field, Head, Note, PostForm, Refused } from "../ui.tsx";
-import { newOnce } from "./endpoint_acts.tsx";
+import { newOnce } from "./endpoint/acts.tsx";
 import { refusedBy } from "./endpoint/form/refused.ts";
 
 interface Control {

@@ -6,7 +6,7 @@ import { nameOf } from "../incident_words.ts";
 import type { DeadLetterShown, List } from "../shapes.ts";
 import { type ConsoleContext, page, type PageView, redirect, type View } from "../table.ts";
 import { Card, CopyId, Empty, Head, Note, pager, PostForm, Table, Th, Time } from "../ui.tsx";
-import { newOnce } from "./endpoint_acts.tsx";
+import { newOnce } from "./endpoint/acts.tsx";
 import { AudienceMark } from "../parts/audience.tsx";
 import { endpointRows } from "../reach.ts";
 

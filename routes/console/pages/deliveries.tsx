@@ -14,7 +14,7 @@ import { attemptText, outcomeText } from "../status.tsx";
 import { attemptStatus, type FollowUp, readFollowUps } from "../parts/attempt_status.tsx";
 import type { ConsoleContext, Html, PageView } from "../table.ts";
 import { Empty, LiveBar, Mark, Moment, pager } from "../ui.tsx";
-import { mayManage } from "./endpoint_acts.tsx";
+import { mayManage } from "./endpoint/acts.tsx";
 import { baseOf, endpointFrame } from "./endpoint/frame.tsx";
 import { ExportMenu } from "./export/menu.tsx";
 import { openDelivery } from "./delivery.tsx";

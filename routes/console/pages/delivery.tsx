@@ -28,7 +28,7 @@ import { Code, Head, Mark, Note } from "../ui.tsx";
 import { chatDiagnosis, TEAMS_ACCEPTS } from "./chat/words.ts";
 import { NotSent } from "./delivery/not_sent.tsx";
 import { TestResult } from "./delivery/test_result.tsx";
-import { mayManage } from "./endpoint_acts.tsx";
+import { mayManage } from "./endpoint/acts.tsx";
 import { Answer, Request } from "./endpoint/exchange.tsx";
 import { Act, baseOf } from "./endpoint/frame.tsx";
 

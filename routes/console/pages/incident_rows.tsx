@@ -9,7 +9,7 @@ import type { Place } from "../reach.ts";
 import type { ConsoleContext } from "../table.ts";
 import { eventsOf, needsPerson } from "../trouble.ts";
 import { Mark, PostForm, type Tone } from "../ui.tsx";
-import { newOnce } from "./endpoint_acts.tsx";
+import { newOnce } from "./endpoint/acts.tsx";
 import { RegisterType } from "./outboxes.tsx";
 import { isUnverified } from "../../../lib/store/rows/endpoints.ts";
 
@@ -35,7 +35,7 @@ const TONES: Record<Incident["cause"], Tone> = {
   off: "idle",
 };
 
-/** Which endpoints the list shows for an incident of several (`endpoint_list.tsx`). */
+/** Which endpoints the list shows for an incident of several (`endpoint/list.tsx`). */
 const stateOf = ({ cause }: Incident): string =>
   cause === "failing" ? "failing" : cause === "off" ? "off" : "waiting";
 

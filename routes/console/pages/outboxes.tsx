@@ -8,7 +8,7 @@ import { unknownTypes } from "../outbox_trouble.ts";
 import { faultWords } from "../outbox_words.ts";
 import { type ConsoleContext, page, type PageView, redirect, type View } from "../table.ts";
 import { Card, Code, Head, Moment, Note, Pill, PostForm, Time } from "../ui.tsx";
-import { newOnce } from "./endpoint_acts.tsx";
+import { newOnce } from "./endpoint/acts.tsx";
 
 const INSTALL = `pmail outbox install --postgres postgres://USER:PASSWORD@HOST/DATABASE`;
 

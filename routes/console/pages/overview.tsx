@@ -21,7 +21,7 @@ import { endpointsOf, placeOf, tenantNames } from "../reach.ts";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
 import { type Cause, needsPerson, type Trouble } from "../trouble.ts";
 import { Card, Empty, LiveBar, Table, Th } from "../ui.tsx";
-import { EndpointRows, mayCreate } from "./endpoint_list.tsx";
+import { EndpointRows, mayCreate } from "./endpoint/list.tsx";
 import { IncidentRows } from "./incident_rows.tsx";
 import { StorageCard, StorageWarning, storedAt } from "./storage.tsx";
 

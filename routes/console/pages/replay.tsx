@@ -12,7 +12,7 @@ import { nameOf } from "../incident_words.ts";
 import { type ConsoleContext, page, type PageView, redirect, type View } from "../table.ts";
 import { Card, described, Field, Head, Note, PostForm, Refused, TimeField, ZoneField } from "../ui.tsx";
 import { refusedFields } from "./deliveries.tsx";
-import { newOnce } from "./endpoint_acts.tsx";
+import { newOnce } from "./endpoint/acts.tsx";
 import { type Choice, choiceOf, REPLAY_STATUSES, selectionOf } from "./replay_choice.ts";
 
 async function manageable(c: ConsoleContext): Promise<{ row: EndpointRow; place: Place }> {

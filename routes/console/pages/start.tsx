@@ -2,7 +2,7 @@
  * "Get started": a customer's first page, until an endpoint of his works. Three steps: an endpoint and its secret, code that
  * verifies, and a real type's example that is sent there and back before his eyes.
  */
-import { hasReadableSecrets } from "../../../actors/accounts/credentials/read_back.ts";
+import { hasReadableSecrets } from "../../../actors/accounts/endpoints/credentials/read_back.ts";
 import { HelpLink } from "../help/links.tsx";
 import { listenCommand } from "../../../clients/command.ts";
 import { plainOf } from "../../../lib/json.ts";
@@ -17,7 +17,7 @@ import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import { type EndpointRow, isUnverified } from "../../../lib/store/rows/endpoints.ts";
 import { createListenToken } from "../../../actors/accounts/listen_tokens.ts";
 import { holds, readsAnswers } from "../../../actors/accounts/reach.ts";
-import { requestFormatOf } from "../../../actors/accounts/settings/request_format.ts";
+import { requestFormatOf } from "../../../actors/accounts/endpoints/settings/request_format.ts";
 import { attemptOf, attemptsIn } from "../../../actors/delivery/attempts/attempt_store.ts";
 import { exampleOf } from "../../api/deliveries.ts";
 import { CodeText } from "../code_text.tsx";
@@ -33,7 +33,7 @@ import { RevealButton } from "./authentication/reveal.tsx";
 import { Code, described, Field, Head, Note, PostForm, Secret } from "../ui.tsx";
 import { AddChatLinks, UrlNotice } from "./chat/parts.tsx";
 import { headersFor, sentBy } from "./delivery.tsx";
-import { mayManage, newOnce } from "./endpoint_acts.tsx";
+import { mayManage, newOnce } from "./endpoint/acts.tsx";
 import { refusedBy } from "./endpoint/form/refused.ts";
 import { Answer, Request } from "./endpoint/exchange.tsx";
 import { baseOf } from "./endpoint/frame.tsx";

@@ -1,6 +1,6 @@
 /** The endpoint that a path names, and the id that this API shows for it. */
 import * as z from "zod";
-import { endpointExternalId, findEndpoint } from "../../../actors/accounts/settings/endpoint_names.ts";
+import { endpointExternalId, findEndpoint } from "../../../actors/accounts/endpoints/names.ts";
 import { notFound } from "../../../lib/errors.ts";
 import { getAll, type Kv } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";

@@ -4,7 +4,7 @@ import {
   hasReadableSecrets,
   type HeadersRead,
   readHeaders,
-} from "../../../actors/accounts/credentials/read_back.ts";
+} from "../../../actors/accounts/endpoints/credentials/read_back.ts";
 import { holds } from "../../../actors/accounts/reach.ts";
 import { maskedHeaders, spelledName } from "../../../lib/http/endpoint_headers.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";

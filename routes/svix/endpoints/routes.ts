@@ -1,5 +1,5 @@
 /** The rows of `/api/v1/app/{tenant_id}/endpoint`. */
-import { deleteEndpoint } from "../../../actors/accounts/endpoints.ts";
+import { deleteEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { parseId } from "../../../lib/ids.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { svixIdOf, ulidOfSvixId } from "../../../lib/svix_ids.ts";

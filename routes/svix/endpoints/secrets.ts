@@ -1,7 +1,7 @@
 /** The rows that read and rotate an endpoint's signing secret. */
 import * as z from "zod";
-import { readSecret } from "../../../actors/accounts/credentials/read_back.ts";
-import { rotateSecret } from "../../../actors/accounts/endpoints.ts";
+import { readSecret } from "../../../actors/accounts/endpoints/credentials/read_back.ts";
+import { rotateSecret } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { DEFAULT_OVERLAP_HOURS, HOUR_MS, MAX_OVERLAP_HOURS, SECOND_MS } from "../../../lib/limits.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Route } from "../../server/table.ts";

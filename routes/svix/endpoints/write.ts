@@ -5,8 +5,11 @@
  * rate, the reason for being disabled) survives a read-modify-write, and so does what it does not show at all.
  */
 import { withWholeUrl } from "../../../actors/accounts/chat/sealed_url.ts";
-import { isSameOrigin, storedCredentials } from "../../../actors/accounts/credentials/url_credentials.ts";
-import { createEndpoint, type EndpointPatch } from "../../../actors/accounts/endpoints.ts";
+import {
+  isSameOrigin,
+  storedCredentials,
+} from "../../../actors/accounts/endpoints/credentials/url_credentials.ts";
+import { createEndpoint, type EndpointPatch } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
 import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
 import { maskedUrl } from "../../../lib/http/chat/masking.ts";

@@ -1,6 +1,6 @@
 /** After an outage the waiting retries come forward: once, at the endpoint's rate, and without using a scheduled attempt. */
 import assert from "node:assert/strict";
-import { updateEndpoint } from "../../../actors/accounts/endpoints.ts";
+import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";

@@ -1,5 +1,5 @@
 /** An endpoint whose receiver has an outage, for the tests of catch-up. */
-import type { EndpointPatch } from "../../../actors/accounts/endpoints.ts";
+import type { EndpointPatch } from "../../../actors/accounts/endpoints/endpoints.ts";
 import type { NewEvent } from "../../../actors/outbox/owner.ts";
 import { HOUR_S } from "../../../lib/retries/schedule.ts";
 import type { Answer, Received } from "../../support/network.ts";

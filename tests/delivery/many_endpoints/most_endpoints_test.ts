@@ -1,6 +1,6 @@
 /** A tenant with as many endpoints as it may have: every commit still fits the store. */
 import assert from "node:assert/strict";
-import { updateEndpoint } from "../../../actors/accounts/endpoints.ts";
+import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import {
   MAX_DELIVERIES_PER_FANOUT,
   MAX_ENDPOINTS_PER_TENANT,

@@ -1,6 +1,6 @@
 /** T1: every event that matched an endpoint is delivered, dead, cancelled, waiting or missed, and the figures say so. */
 import assert from "node:assert/strict";
-import { updateEndpoint } from "../../../actors/accounts/endpoints.ts";
+import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { updatePartner } from "../../../actors/accounts/tenancy.ts";
 import { NOTHING } from "../../../actors/delivery/operator/backlog.ts";
 import type { EndpointId } from "../../../lib/ids.ts";

@@ -1,6 +1,6 @@
 /** Recoveries: what an endpoint missed, what is dead and what fails is delivered again, in order and once. */
 import assert from "node:assert/strict";
-import { updateEndpoint } from "../../../actors/accounts/endpoints.ts";
+import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import type { Recoveries } from "../../../actors/delivery/operator/recoveries.ts";
 import type { Appended } from "../../../actors/outbox/owner.ts";
 import type { ApiError } from "../../../lib/errors.ts";

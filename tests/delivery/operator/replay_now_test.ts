@@ -1,6 +1,6 @@
 /** A replay waits for a first attempt under way, and for nothing else. */
 import assert from "node:assert/strict";
-import { updateEndpoint } from "../../../actors/accounts/endpoints.ts";
+import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import type { EventId } from "../../../lib/ids.ts";
 import { attempts, jobs } from "../../support/rows.ts";
 import { world } from "../../support/world.ts";

@@ -1,6 +1,6 @@
 /** Replays by ids and by window (R1), events whose payload is gone, and test deliveries. */
 import assert from "node:assert/strict";
-import { deleteEndpoint, updateEndpoint } from "../../../actors/accounts/endpoints.ts";
+import { deleteEndpoint, updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import type { ApiError } from "../../../lib/errors.ts";
 import type { EventKey, GivenId } from "../../../lib/ids.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";

@@ -1,6 +1,6 @@
 /** The trace of an event: who receives it, who does not and why, its attempts, and what comes next. */
 import assert from "node:assert/strict";
-import { updateEndpoint } from "../../../actors/accounts/endpoints.ts";
+import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";
 import type { Appended } from "../../../actors/outbox/owner.ts";
 import { updatePartner } from "../../../actors/accounts/tenancy.ts";

@@ -1,5 +1,5 @@
 /** A world with one ordered endpoint. Events are called by their owner and sequence: `a1`, `b2`. */
-import { type EndpointPatch, updateEndpoint } from "../../../actors/accounts/endpoints.ts";
+import { type EndpointPatch, updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import type { Appended } from "../../../actors/outbox/owner.ts";
 import { DAY_MS, MAX_ATTEMPTS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";

@@ -1,6 +1,6 @@
 /** A `max_per_second` below 1 holds across instances and restarts, and its backlog waits in the store. */
 import assert from "node:assert/strict";
-import { updateEndpoint } from "../../../actors/accounts/endpoints.ts";
+import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { eventually } from "../../support/within.ts";

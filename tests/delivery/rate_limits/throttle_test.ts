@@ -1,6 +1,6 @@
 /** A receiver's `Retry-After` stops all requests to its endpoint, and what waits uses no attempt. */
 import assert from "node:assert/strict";
-import { type EndpointPatch, updateEndpoint } from "../../../actors/accounts/endpoints.ts";
+import { type EndpointPatch, updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { response } from "../../support/network.ts";

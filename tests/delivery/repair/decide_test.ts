@@ -1,9 +1,13 @@
 /** S1: a repair sends only what the store shows to have been matched and not ended. */
 import assert from "node:assert/strict";
 import { auditWrites } from "../../../actors/accounts/audit.ts";
-import { deleteEndpoint, type EndpointPatch, rotateSecret } from "../../../actors/accounts/endpoints.ts";
+import {
+  deleteEndpoint,
+  type EndpointPatch,
+  rotateSecret,
+} from "../../../actors/accounts/endpoints/endpoints.ts";
 import { updateTenant } from "../../../actors/accounts/tenancy.ts";
-import { setTransformation } from "../../../actors/accounts/transformations.ts";
+import { setTransformation } from "../../../actors/accounts/endpoints/transformations.ts";
 import type { Doubt } from "../../../actors/delivery/repair/report.ts";
 import type { EventKey } from "../../../lib/ids.ts";
 import { DAY_MS, SECOND_MS } from "../../../lib/limits.ts";

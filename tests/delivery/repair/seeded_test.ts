@@ -1,6 +1,6 @@
 /** J1: job rows vanish at random from a mixed workload, and the background check delivers everything all the same. */
 import assert from "node:assert/strict";
-import { updateEndpoint } from "../../../actors/accounts/endpoints.ts";
+import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { seeded } from "../../support/manual_time.ts";
 import { jobs } from "../../support/rows.ts";

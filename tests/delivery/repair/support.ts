@@ -1,6 +1,6 @@
 /** Drops deliveries in a test's world, and runs the check for them. */
 import assert from "node:assert/strict";
-import { type EndpointPatch, updateEndpoint } from "../../../actors/accounts/endpoints.ts";
+import { type EndpointPatch, updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import type { RangePage, RangeRequest } from "../../../actors/delivery/repair/check_range.ts";
 import type { NewEvent } from "../../../actors/outbox/owner.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";

@@ -1,6 +1,6 @@
 /** Retention: which rows are deleted, when, and which stay. */
 import assert from "node:assert/strict";
-import { deleteEndpoint } from "../../../actors/accounts/endpoints.ts";
+import { deleteEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import type { Appended } from "../../../actors/outbox/owner.ts";
 import { appendPlatformEvent } from "../../../actors/outbox/platform_event.ts";
 import { retain } from "../../../actors/delivery/retention/retain.ts";

@@ -1,6 +1,6 @@
 /** The service's and an endpoint's own retry schedule, timeout and success statuses, in the pipeline. */
 import assert from "node:assert/strict";
-import { updateEndpoint } from "../../../actors/accounts/endpoints.ts";
+import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { MAX_RETRIES } from "../../../lib/limits.ts";
 import { attempts, endpointRow, health, jobs } from "../../support/rows.ts";

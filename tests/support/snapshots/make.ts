@@ -9,7 +9,7 @@
  * `outages.ts` those of format 7. All is sealed under the tests' own master key.
  */
 import assert from "node:assert/strict";
-import { rotateSecret } from "../../../actors/accounts/endpoints.ts";
+import { rotateSecret } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { createKey } from "../../../actors/accounts/api_keys.ts";
 import { createIdentity } from "../../../actors/mail/mailbox/identity.ts";
 import { receiveMessage } from "../../../actors/mail/mailbox/receive.ts";

@@ -1,6 +1,6 @@
 /** Input that Svix accepts, and that our own API would refuse. */
 import assert from "node:assert/strict";
-import { settingsBody, settingTexts } from "../../../routes/console/pages/endpoint_settings.tsx";
+import { settingsBody, settingTexts } from "../../../routes/console/pages/endpoint/plain_settings.tsx";
 import { URL_OK } from "../../api/support.ts";
 import { signedIn } from "../../console/support.ts";
 import { invalidFields, succeeded } from "../support/api.ts";

@@ -1,6 +1,6 @@
 /** Where only the built-in templates run, other code is refused by name, and what an imported store has of it waits. */
 import assert from "node:assert/strict";
-import { setTransformation } from "../../../actors/accounts/transformations.ts";
+import { setTransformation } from "../../../actors/accounts/endpoints/transformations.ts";
 import { READY } from "../../../actors/delivery/transform/ready.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import { presetsOnly } from "../../support/presets_only.ts";

@@ -28,7 +28,7 @@ import {
   type Tone,
 } from "../../ui.tsx";
 import { Act, baseOf, endpointFrame } from "../endpoint/frame.tsx";
-import { newOnce } from "../endpoint_acts.tsx";
+import { newOnce } from "../endpoint/acts.tsx";
 
 /** The list that a page manages. */
 interface Owner {

@@ -1,10 +1,10 @@
 /** An endpoint's Authentication page: one card, with a form of its own, for each kind of credentials. */
-import { live } from "../../../../actors/accounts/endpoints.ts";
+import { live } from "../../../../actors/accounts/endpoints/endpoints.ts";
 import { HelpLink } from "../../help/links.tsx";
 import { endpointOf } from "../../reach.ts";
 import { type ConsoleContext, type PageView, redirect, type View } from "../../table.ts";
 import { Note } from "../../ui.tsx";
-import { mayManage } from "../endpoint_acts.tsx";
+import { mayManage } from "../endpoint/acts.tsx";
 import { refusedBy } from "../endpoint/form/refused.ts";
 import { baseOf, endpointFrame } from "../endpoint/frame.tsx";
 import { authSection } from "./auth_section.tsx";

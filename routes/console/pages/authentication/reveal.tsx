@@ -1,9 +1,9 @@
 /** Shows an endpoint's signing secret and header values again. It is a POST, since each read writes an audit row. */
-import type { HeadersRead } from "../../../../actors/accounts/credentials/read_back.ts";
+import type { HeadersRead } from "../../../../actors/accounts/endpoints/credentials/read_back.ts";
 import { endpointOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
 import { Card, Head, PostForm, Secret } from "../../ui.tsx";
-import { newOnce } from "../endpoint_acts.tsx";
+import { newOnce } from "../endpoint/acts.tsx";
 
 export function RevealButton({ c, id }: { c: ConsoleContext; id: string }): Html {
   return (

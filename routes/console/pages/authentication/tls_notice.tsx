@@ -1,5 +1,5 @@
 /** The warning on each page of an endpoint whose certificates have expired, or soon do. */
-import { tlsWarnings } from "../../../../actors/accounts/credentials/tls_warnings.ts";
+import { tlsWarnings } from "../../../../actors/accounts/endpoints/credentials/tls_warnings.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import type { ConsoleContext, Html } from "../../table.ts";
 

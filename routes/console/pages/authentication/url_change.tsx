@@ -1,5 +1,5 @@
 /** What the endpoint's form does about stored credentials when its URL moves to another origin. */
-import { storedCredentials } from "../../../../actors/accounts/credentials/url_credentials.ts";
+import { storedCredentials } from "../../../../actors/accounts/endpoints/credentials/url_credentials.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import type { Html } from "../../table.ts";
 

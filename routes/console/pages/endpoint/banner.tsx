@@ -12,7 +12,7 @@ import { type Endpoint, endpointsOf, type Place } from "../../reach.ts";
 import { FAILING_FROM, healthOf } from "../../status.tsx";
 import type { Html, Visitor } from "../../table.ts";
 import { Mark } from "../../ui.tsx";
-import { mayManage } from "../endpoint_acts.tsx";
+import { mayManage } from "./acts.tsx";
 import { baseOf } from "./frame.tsx";
 import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 

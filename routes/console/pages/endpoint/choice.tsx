@@ -13,7 +13,7 @@ import { endpointOf, type Place } from "../../reach.ts";
 import { type ConsoleContext, page, type PageView, redirect, type View } from "../../table.ts";
 import { Card, described, Field, Head, Note, PostForm, Refused, TimeField, ZoneField } from "../../ui.tsx";
 import { refusedFields } from "../deliveries.tsx";
-import { newOnce } from "../endpoint_acts.tsx";
+import { newOnce } from "./acts.tsx";
 import { baseOf, crumbsOf } from "./frame.tsx";
 
 /** What becomes of the chosen events. Both rows of the API take the same fields, and count with `dry_run`. */

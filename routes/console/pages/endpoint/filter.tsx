@@ -12,7 +12,7 @@ import type { Place } from "../../reach.ts";
 import type { ConsoleContext, Html } from "../../table.ts";
 import { described, Field, Note } from "../../ui.tsx";
 import { FilterWarnings } from "./filter_warnings.tsx";
-import { bodyOf, type Draft, filterOf } from "../endpoint_draft.ts";
+import { bodyOf, type Draft, filterOf } from "./form/draft.ts";
 
 const CLAUSES_SHOWN = 5;
 

@@ -7,8 +7,8 @@ import { type ConsoleContext, type Html, page, type PageView } from "../../table
 import { Head, Pill, PostForm } from "../../ui.tsx";
 import { UrlNotice } from "../chat/parts.tsx";
 import { TlsNotice } from "../authentication/tls_notice.tsx";
-import { mayManage, newOnce } from "../endpoint_acts.tsx";
-import { mayCreate } from "../endpoint_list.tsx";
+import { mayManage, newOnce } from "./acts.tsx";
+import { mayCreate } from "./list.tsx";
 import { HeadersNotice } from "./headers.tsx";
 import { AudienceMark } from "../../parts/audience.tsx";
 

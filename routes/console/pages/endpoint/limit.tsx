@@ -1,5 +1,5 @@
 /** Says that a scope has as many endpoints as it may have, before anybody fills in a form. */
-import { endpointLimitOf } from "../../../../actors/accounts/settings/endpoint_limit.ts";
+import { endpointLimitOf } from "../../../../actors/accounts/endpoints/limit.ts";
 import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
 import { count, plural } from "../../format.ts";
 import type { Place } from "../../reach.ts";

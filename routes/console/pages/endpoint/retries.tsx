@@ -3,7 +3,7 @@ import {
   type DeliverySettingName,
   deliverySettingNames,
   type DeliverySettings,
-} from "../../../../actors/accounts/settings/delivery_settings.ts";
+} from "../../../../actors/accounts/endpoints/settings/delivery_settings.ts";
 import { timeoutMsOf } from "../../../../actors/delivery/attempts/attempt_rules.ts";
 import { type FieldError, invalidRequest } from "../../../../lib/errors.ts";
 import { DEADLINE_MS, MAX_DEADLINE_MS, SECOND_MS } from "../../../../lib/limits.ts";

@@ -1,5 +1,5 @@
 /** The settings of an endpoint, its signing secret, and its removal. */
-import { hasReadableSecrets } from "../../../../actors/accounts/credentials/read_back.ts";
+import { hasReadableSecrets } from "../../../../actors/accounts/endpoints/credentials/read_back.ts";
 import { HelpLink } from "../../help/links.tsx";
 import { CHAT_SERVICES } from "../../../../lib/http/chat/services.ts";
 import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../../lib/limits.ts";
@@ -9,9 +9,9 @@ import type { ConsoleContext, PageView } from "../../table.ts";
 import { Card, PostForm, Time } from "../../ui.tsx";
 import { AUTH_METHODS } from "../authentication/auth_methods.ts";
 import { RevealButton } from "../authentication/reveal.tsx";
-import { mayManage, newOnce, SecretField } from "../endpoint_acts.tsx";
-import { legacyShown } from "../endpoint_legacy.tsx";
-import { SettingRows } from "../endpoint_settings.tsx";
+import { mayManage, newOnce, SecretField } from "./acts.tsx";
+import { legacyShown } from "./form/legacy.tsx";
+import { SettingRows } from "./plain_settings.tsx";
 import { FormatRows } from "./form/request_format.tsx";
 import { LabelRows } from "./form/labels.tsx";
 import { baseOf, endpointFrame } from "./frame.tsx";

@@ -1,7 +1,7 @@
 /** The event types in an endpoint's form. */
 import { familyOf } from "../../../../lib/type_names.ts";
 import { described, Field } from "../../ui.tsx";
-import type { Draft } from "../endpoint_draft.ts";
+import type { Draft } from "./form/draft.ts";
 import { MailGroup } from "../mail_group.tsx";
 import type { Family, TypesOfPlace } from "../types.ts";
 

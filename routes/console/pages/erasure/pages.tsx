@@ -7,7 +7,7 @@ import { homeOf, placeOf } from "../../reach.ts";
 import { type ConsoleContext, page, redirect, type View } from "../../table.ts";
 import { Card, described, Field, Head, Note, PostForm, Refused, Time } from "../../ui.tsx";
 import { refusedFields } from "../deliveries.tsx";
-import { newOnce } from "../endpoint_acts.tsx";
+import { newOnce } from "../endpoint/acts.tsx";
 import { holds } from "../../../../actors/accounts/reach.ts";
 
 function Consequences() {

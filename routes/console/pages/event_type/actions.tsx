@@ -4,7 +4,7 @@ import { invalidRequest, notFound } from "../../../../lib/errors.ts";
 import { type Place, placeOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, redirect, type View } from "../../table.ts";
 import { Card, Note, PostForm } from "../../ui.tsx";
-import { newOnce } from "../endpoint_acts.tsx";
+import { newOnce } from "../endpoint/acts.tsx";
 import { typePath } from "../types.ts";
 import { audienceOf, typeActionPath, typeRouteOf } from "./access.ts";
 

@@ -13,7 +13,7 @@ import { listedIn } from "../../listing.ts";
 import { placeOf, placeOfScope, tenantNames } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
 import { Card, Empty, Head, PostForm, Table, Th } from "../../ui.tsx";
-import { newOnce } from "../endpoint_acts.tsx";
+import { newOnce } from "../endpoint/acts.tsx";
 import { typePath } from "../types.ts";
 import { audienceOf, typeRouteOf } from "./access.ts";
 import { AudienceMark } from "../../parts/audience.tsx";

@@ -8,7 +8,7 @@ import { type Place, placeOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, redirect, type View } from "../../table.ts";
 import { Card, Head, Note, PostForm } from "../../ui.tsx";
 import { EditedField } from "../endpoint/form/edited_fields.tsx";
-import { newOnce } from "../endpoint_acts.tsx";
+import { newOnce } from "../endpoint/acts.tsx";
 import { typePath } from "../types.ts";
 import { audienceOf, mayCreateType, newTypePath, typeActionPath, typeRouteOf } from "./access.ts";
 import { jsonField } from "./json_field.tsx";

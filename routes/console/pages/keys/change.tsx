@@ -7,7 +7,7 @@ import { homeOf, type Place, placeOf } from "../../reach.ts";
 import type { List } from "../../shapes.ts";
 import { type ConsoleContext, type Html, page, redirect, type View } from "../../table.ts";
 import { Card, described, Field, Head, Note, PostForm } from "../../ui.tsx";
-import { newOnce } from "../endpoint_acts.tsx";
+import { newOnce } from "../endpoint/acts.tsx";
 import { isActive, KeyFacts, type KeyShown, keysPath, newKeyPage, placePathOf } from "./shared.tsx";
 
 const LABELS = { overlap_hours: "The old key stops working" };

@@ -6,7 +6,7 @@ import { type Refusal, refusalAt, RefusalNote, refusalOf } from "../../forms/ref
 import { type Place, placeOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
 import { Card, Head, PostForm, TimeField } from "../../ui.tsx";
-import { newOnce } from "../endpoint_acts.tsx";
+import { newOnce } from "../endpoint/acts.tsx";
 import { expiriesFor, expiryOf, heldBy, PERMISSION_HINTS, presetsFor } from "./choices.ts";
 import { type KeyShown, keysPath, newKeyPage, placePathOf } from "./shared.tsx";
 

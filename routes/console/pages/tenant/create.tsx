@@ -8,7 +8,7 @@ import type { TenantShown } from "../../shapes.ts";
 import { type ConsoleContext, page, redirect, type View } from "../../table.ts";
 import { Card, Head, PostForm } from "../../ui.tsx";
 import { EditedField, METADATA_HINT, metadataBody } from "../endpoint/form/edited_fields.tsx";
-import { newOnce } from "../endpoint_acts.tsx";
+import { newOnce } from "../endpoint/acts.tsx";
 
 const LABELS = { name: "Name", external_id: "Your id", partner_id: "Partner", metadata: "Metadata" };
 

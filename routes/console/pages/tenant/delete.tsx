@@ -6,7 +6,7 @@ import type { TenantRow } from "../../../../lib/store/rows/tenants.ts";
 import { placeOf } from "../../reach.ts";
 import { type ConsoleContext, page, redirect, type View } from "../../table.ts";
 import { Card, described, Field, Head, Note, PostForm, Refused, Time } from "../../ui.tsx";
-import { newOnce } from "../endpoint_acts.tsx";
+import { newOnce } from "../endpoint/acts.tsx";
 
 /** Far longer than any name. Normalizing takes quadratic time in the worst case (L1). */
 const MAX_TYPED_CHARS = 2_000;

@@ -1,6 +1,6 @@
 /** A tenant's settings: its name, ids, metadata and policy. */
 import { holds } from "../../../../actors/accounts/reach.ts";
-import { endpointLimitOf } from "../../../../actors/accounts/settings/endpoint_limit.ts";
+import { endpointLimitOf } from "../../../../actors/accounts/endpoints/limit.ts";
 import { ApiError, notFound } from "../../../../lib/errors.ts";
 import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
 import { fieldErrorsOf } from "../../field_errors.ts";
@@ -17,7 +17,7 @@ import {
   metadataText,
 } from "../endpoint/form/edited_fields.tsx";
 import { refusedBy } from "../endpoint/form/refused.ts";
-import { newOnce } from "../endpoint_acts.tsx";
+import { newOnce } from "../endpoint/acts.tsx";
 import { EXTERNAL_ID_HINT } from "./create.tsx";
 import { DeleteTenantCard } from "./delete.tsx";
 import { POLICY_FIELDS, policyBody, policyText } from "./policy_fields.ts";

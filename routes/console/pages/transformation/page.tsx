@@ -13,7 +13,7 @@ import { endpointOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, type PageView, redirect, type View } from "../../table.ts";
 import { Card, Code, described, Empty, Field, Note, PostForm } from "../../ui.tsx";
 import { baseOf, endpointFrame } from "../endpoint/frame.tsx";
-import { mayManage, newOnce } from "../endpoint_acts.tsx";
+import { mayManage, newOnce } from "../endpoint/acts.tsx";
 import { tried } from "./tried.tsx";
 import { Versions } from "./versions.tsx";
 

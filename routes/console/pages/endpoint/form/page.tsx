@@ -1,5 +1,5 @@
 /** The form that creates or edits an endpoint, with each error beside its field. */
-import { hasReadableSecrets } from "../../../../../actors/accounts/credentials/read_back.ts";
+import { hasReadableSecrets } from "../../../../../actors/accounts/endpoints/credentials/read_back.ts";
 import { HelpLink } from "../../../help/links.tsx";
 import { hasMask } from "../../../../../lib/http/chat/masking.ts";
 import { maskUserinfo } from "../../../../../lib/http/auth/userinfo.ts";
@@ -13,10 +13,10 @@ import { described, Field, Head, Note, PostForm, Refused } from "../../../ui.tsx
 import { AUTH_LABELS, NewAuthFields, SecretsAgain } from "../../authentication/auth_fields.tsx";
 import { moveErrorsToUrl, RemoveCredentials } from "../../authentication/url_change.tsx";
 import { headerList } from "../headers.tsx";
-import { channelsOf, type Draft } from "../../endpoint_draft.ts";
-import { newOnce, SecretField } from "../../endpoint_acts.tsx";
-import { LEGACY_LABELS, LegacyFields } from "../../endpoint_legacy.tsx";
-import { SETTING_WORDS, SettingFields } from "../../endpoint_settings.tsx";
+import { channelsOf, type Draft } from "./draft.ts";
+import { newOnce, SecretField } from "../acts.tsx";
+import { LEGACY_LABELS, LegacyFields } from "./legacy.tsx";
+import { SETTING_WORDS, SettingFields } from "../plain_settings.tsx";
 import { FilterField, type FilterFindings } from "../filter.tsx";
 import { RETRY_LABELS, RetryFields } from "../retries.tsx";
 import { TypeWarnings } from "../type_warnings.tsx";

@@ -6,7 +6,7 @@ import { unknownType } from "../../../../../actors/outbox/catalogue.ts";
 import { fieldErrorsOf } from "../../../field_errors.ts";
 import { plural } from "../../../format.ts";
 import { AUTH_FIELDS } from "../../authentication/auth_fields.tsx";
-import { LEGACY_FIELDS } from "../../endpoint_legacy.tsx";
+import { LEGACY_FIELDS } from "./legacy.tsx";
 import { RETRY_LABELS } from "../retries.tsx";
 
 /** The field of the form a path of the API belongs to. */

@@ -2,7 +2,7 @@
 import {
   type RequestFormat,
   requestFormatOf,
-} from "../../../../../actors/accounts/settings/request_format.ts";
+} from "../../../../../actors/accounts/endpoints/settings/request_format.ts";
 import type { EndpointRow } from "../../../../../lib/store/rows/endpoints.ts";
 import type { Place } from "../../../reach.ts";
 import type { Html } from "../../../table.ts";

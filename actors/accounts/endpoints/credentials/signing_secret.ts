@@ -1,0 +1,38 @@
+/** An endpoint's signing secret: creating it, and sealing the old one again for a rotation's overlap. */
+import { ApiError, invariant } from "../../../../lib/errors.ts";
+import type { EndpointId } from "../../../../lib/ids.ts";
+import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
+import type { Random } from "../../../../lib/runtime/ports.ts";
+import type { Sealer } from "../../../../lib/runtime/seal.ts";
+import { formatSecret, parseSecret, SECRET_BYTES } from "../../../../lib/signing.ts";
+import { secretAad } from "../../../delivery/endpoints/secrets.ts";
+
+interface SecretDeps {
+  random: Random;
+  sealer: Pick<Sealer, "seal" | "open">;
+}
+
+export async function newSecret(
+  d: SecretDeps,
+  id: EndpointId,
+  given?: string,
+): Promise<{ secret: string; sealed: string }> {
+  const bytes = given === undefined ? d.random.bytes(SECRET_BYTES) : parseSecret(given);
+  invariant(bytes !== null, "a given secret is one that was checked");
+  const sealed = await d.sealer.seal(bytes, secretAad("secret_enc", id));
+  return { secret: formatSecret(bytes), sealed };
+}
+
+export async function resealed(d: SecretDeps, row: EndpointRow): Promise<string> {
+  let plain: Uint8Array<ArrayBuffer>;
+  try {
+    plain = await d.sealer.open(row.secret_enc, secretAad("secret_enc", row.id));
+  } catch {
+    throw new ApiError(
+      "unavailable",
+      "Cannot rotate with an overlap: the current secret cannot be decrypted.",
+      "Rotate with overlap_hours 0, or restore the master key.",
+    );
+  }
+  return await d.sealer.seal(plain, secretAad("prev_secret_enc", row.id));
+}

@@ -1,0 +1,69 @@
+/** An endpoint's code. Every change is a new version, which says who made it. Going back is a new version, too. */
+import type { EndpointId } from "../../../lib/ids.ts";
+import { CODE_VERSIONS_KEPT } from "../../../lib/limits.ts";
+import type { Sandbox } from "../../../lib/runtime/ports.ts";
+import { change } from "../../../lib/store/change.ts";
+import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
+import {
+  codeVersionOf,
+  transformationKeys,
+  type TransformationRow,
+} from "../../../lib/store/rows/transformations.ts";
+import { checkCode } from "../../delivery/transform/check_code.ts";
+import { isLenientCode } from "../../delivery/transform/lenient_code.ts";
+import { demandCodeRemovable } from "../chat/integration.ts";
+import { changed, type EndpointDeps, live } from "./endpoints.ts";
+
+/**
+ * The caller then lets go on what waits for the endpoint. Else the next sweep does.
+ * @param code null takes it away
+ * @returns the new version; null when there was no code to take away
+ * @throws ApiError 400 for code that does not load, 404, 503
+ */
+export async function setTransformation(
+  d: EndpointDeps & { sandbox: Sandbox },
+  id: EndpointId,
+  code: string | null,
+  by: Pick<KeyRow, "id" | "name" | "level"> | null,
+): Promise<TransformationRow | null> {
+  const key = endpointKeys.endpoint(id);
+  const lenient = code !== null && await isLenientCode(d.kv, id, code);
+  if (code !== null) {
+    await checkCode(d.sandbox, { endpoint: live((await d.kv.get(key)).value), code, lenient }, "code");
+  }
+  return await change(d.committer, id, async () => {
+    const { value, versionstamp } = await d.kv.get(key);
+    const old = live(value), now = d.now(), version = (old.transformation?.version ?? 0) + 1;
+    if (code === null && codeVersionOf(old) === null) return { unit: null, result: null };
+    if (code === null) demandCodeRemovable(old);
+    const author = by && { id: by.id, name: by.name, level: by.level };
+    const made: TransformationRow = {
+      version,
+      code,
+      by: author,
+      created_at: now,
+      ...!lenient && { strict: true },
+    };
+    const row = {
+      ...old,
+      transformation: { version, removed_at: code === null ? now : null },
+      updated_at: now,
+    };
+    const writes: Write[] = [
+      setRow(transformationKeys.transformation(id, version), made),
+      ...await changed(d, row, `webhook.transformation_${code === null ? "removed" : "changed"}`, by),
+    ];
+    const oldest = version - CODE_VERSIONS_KEPT;
+    if (oldest > 0) writes.push({ op: "delete", key: transformationKeys.transformation(id, oldest) });
+    return { unit: { checks: [{ key, versionstamp }], writes }, result: made };
+  });
+}
+
+/** All that are kept, the newest first. */
+export const versionsOf = (kv: Kv, id: EndpointId): Promise<TransformationRow[]> =>
+  Array.fromAsync(
+    kv.list({ prefix: transformationKeys.transformationsOf(id) }, { reverse: true }),
+    ({ value }) => value,
+  );

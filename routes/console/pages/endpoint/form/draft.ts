@@ -1,0 +1,148 @@
+/** An endpoint as the fields of a form, and back to what the API takes. */
+import { ApiError, type FieldError } from "../../../../../lib/errors.ts";
+import { filterText } from "../../../../../lib/filter/compile.ts";
+import { malformed, readJson } from "../../../../../lib/json.ts";
+import { MAX_FILTER_CHARS } from "../../../../../lib/limits.ts";
+import { type EndpointRow, signatureVersionsOf } from "../../../../../lib/store/rows/endpoints.ts";
+import { familiesOf } from "../../../../../lib/type_names.ts";
+import { pretty } from "../../../json_text.tsx";
+import { formatBody, type FormatTexts, formatTexts, formatTextsOf } from "./request_format.tsx";
+import { retryBody, type RetryTexts, retryTexts, retryTextsOf } from "../retries.tsx";
+import { type LegacyTexts, legacyTexts, NO_LEGACY } from "./legacy.tsx";
+import { settingsBody, type SettingTexts, settingTexts } from "../plain_settings.tsx";
+import { receiverBody, type ReceiverTexts, receiverTexts, receiverTextsOf } from "./receiver.tsx";
+
+/** What the form holds: an endpoint's fields as text. */
+export interface Draft {
+  url: string;
+  settings: SettingTexts;
+  retries: RetryTexts;
+  format: FormatTexts;
+  all: boolean;
+  events: string[];
+  identities: string;
+  channels: string;
+  filter: string;
+  headers: string;
+  v1a: boolean;
+  v2a: boolean;
+  receiver: ReceiverTexts;
+  /** One that the receiver has already. Only of a new endpoint. */
+  secret: string;
+  legacy: LegacyTexts;
+}
+
+export const EMPTY_DRAFT: Draft = {
+  url: "",
+  settings: settingTexts(() => null),
+  retries: retryTexts(() => ""),
+  format: formatTexts(() => ""),
+  all: true,
+  events: [],
+  identities: "",
+  channels: "",
+  filter: "",
+  headers: "",
+  v1a: false,
+  v2a: false,
+  receiver: receiverTexts(() => ""),
+  secret: "",
+  legacy: NO_LEGACY,
+};
+
+export const draftOf = (row: EndpointRow): Draft => ({
+  url: row.url,
+  settings: settingTexts((name) => row[name]),
+  retries: retryTextsOf(row),
+  format: formatTextsOf(row),
+  all: row.events[0] === "*",
+  events: row.events.filter((type) => type !== "*"),
+  identities: (row.identity_ids ?? []).join("\n"),
+  channels: (row.channels ?? []).join(", "),
+  filter: row.filter ? indented(row.filter) : "",
+  headers: "",
+  v1a: signatureVersionsOf(row).includes("v1a"),
+  v2a: signatureVersionsOf(row).includes("v2a"),
+  receiver: receiverTextsOf(row),
+  secret: "",
+  legacy: NO_LEGACY,
+});
+
+export function draftFrom(form: URLSearchParams): Draft {
+  const text = (name: string) => (form.get(name) ?? "").trim();
+  return {
+    url: text("url"),
+    settings: settingTexts(text),
+    retries: retryTexts(text),
+    format: formatTexts(text),
+    all: form.get("all") === "1",
+    events: withoutCovered([...new Set(form.getAll("events").flatMap(linesOf))]),
+    identities: text("identities"),
+    channels: text("channels"),
+    filter: text("suggested_filter") || text("filter"),
+    headers: text("headers"),
+    v1a: form.get("v1a") === "1",
+    v2a: form.get("v2a") === "1",
+    receiver: receiverTexts(text),
+    secret: text("secret"),
+    legacy: legacyTexts(text),
+  };
+}
+
+/** Who takes `order.*` needs no other type that begins with `order.` */
+function withoutCovered(events: readonly string[]): string[] {
+  const chosen = new Set(events);
+  return events.filter((name) =>
+    [...familiesOf([name])].every((family) => name === family || !chosen.has(family))
+  );
+}
+
+const linesOf = (text: string): string[] => text.split(/[\s,]+/).filter((line) => line !== "");
+
+/** `Name: value` lines. @throws ApiError 400 for a line that is not one. */
+export function headersOf(text: string): Record<string, string> {
+  const headers: Record<string, string> = {};
+  const errors: FieldError[] = [];
+  for (const line of text.split("\n").map((line) => line.trim()).filter((line) => line !== "")) {
+    const [, name, value] = /^([^:\s]+)\s*:\s*(.*)$/.exec(line) ?? [];
+    if (name === undefined || value === undefined) {
+      errors.push({ path: "headers", message: "must be lines of Name: value" });
+    } else Object.defineProperty(headers, name, { value, enumerable: true, configurable: true });
+  }
+  if (errors.length > 0) {
+    throw new ApiError("invalid_request", "Cannot read the headers.", "", { errors: errors.slice(0, 1) });
+  }
+  return headers;
+}
+
+/** With white space. A longer text is not read (L1). */
+const MAX_TYPED_CHARS = 4 * MAX_FILTER_CHARS;
+
+/** As a row would hold it. @throws ApiError 400 */
+export function filterOf({ filter }: Draft): string | null {
+  if (filter.length > MAX_TYPED_CHARS) throw malformed("is too long", "filter");
+  return filterText(readJson(filter || "null", "filter").value);
+}
+
+function indented(filter: string): string {
+  const text = pretty(filter);
+  return text.length > MAX_FILTER_CHARS ? filter : text;
+}
+
+export function channelsOf(draft: Draft): string[] | null {
+  const names = linesOf(draft.channels);
+  return names.length === 0 ? null : names;
+}
+
+export const bodyOf = (draft: Draft) => ({
+  url: draft.url,
+  events: draft.all ? ["*"] : draft.events,
+  identity_ids: linesOf(draft.identities).length === 0 ? null : linesOf(draft.identities),
+  channels: channelsOf(draft),
+  filter: JSON.parse(filterOf(draft) ?? "null"),
+  ...settingsBody(draft.settings),
+  ...retryBody(draft.retries),
+  ...formatBody(draft.format),
+  ...receiverBody(draft.receiver),
+  signature_versions: ["v1", ...draft.v1a ? ["v1a"] : [], ...draft.v2a ? ["v2a"] : []],
+});
