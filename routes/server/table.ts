@@ -89,7 +89,7 @@ export type Resolved<S extends ScopeRule> = S extends { by: "tenant" } ? { tenan
   : Record<never, never>;
 
 /** What a handler is given. */
-export interface BaseContext<P, Q, B, K> {
+export interface BaseContext<P, Q, B, K, Needs> {
   params: P;
   query: Q;
   /**
@@ -125,10 +125,12 @@ export interface BaseContext<P, Q, B, K> {
   parts: Parts | null;
   /** Under an idempotency key, for a row with `eventReply` or `replay`: runs the command that appends the event. */
   keyedEvent: KeyedEvent | null;
-  services: Services;
+  /** What the row states that it needs (`Route`). */
+  services: Needs;
 }
 
-export type Context<P, Q, B, K, S extends ScopeRule> = BaseContext<P, Q, B, K> & Resolved<S>;
+/** A row that needs what the server does not have gets `never`, so that its handler does not compile. */
+type Provided<Needs> = unknown extends Needs ? Services : Services extends Needs ? Needs : never;
 
 /**
  * What a handler answers. `body` is sent as JSON, its `JsonText` parts as written.
@@ -160,7 +162,8 @@ export interface RouteInput<
   S extends ScopeRule,
   Usual extends SuccessStatus,
   Other extends SuccessStatus,
-> extends DialectOptions<Out<P>, B extends z.ZodType ? z.output<B> : undefined> {
+  Needs,
+> extends DialectOptions<Out<P>, B extends z.ZodType ? z.output<B> : undefined, Needs> {
   method: Method;
   /** `/v1/tenants/{tenant_id}/webhooks` */
   path: string;
@@ -210,21 +213,32 @@ export interface RouteInput<
   /** How many events a request makes. Default: one where the permission is `events:write` and the path names a tenant or an owner. */
   events?: { atMost: number; in: (body: B extends z.ZodType ? z.output<B> : undefined) => number } | null;
   /** Begins reads that the handler will need, while the scope is looked up. Changes nothing. */
-  expect?: (params: Out<P>, services: Services, key: KeyRow) => void;
+  expect?: (params: Out<P>, services: Needs, key: KeyRow) => void;
   handler: (
-    ctx: Context<
-      Out<P>,
-      Out<Q>,
-      B extends z.ZodType ? (R extends readonly string[] ? z.output<B> | undefined : z.output<B>) : undefined,
-      N extends "public" ? null : KeyRow,
-      S
-    >,
+    ctx:
+      & Resolved<S>
+      & BaseContext<
+        Out<P>,
+        Out<Q>,
+        B extends z.ZodType ? (R extends readonly string[] ? z.output<B> | undefined : z.output<B>)
+          : undefined,
+        N extends "public" ? null : KeyRow,
+        Needs
+      >,
   ) => Promise<Reply<NoInfer<Usual | Other>>> | Reply<NoInfer<Usual | Other>>;
 }
 
-/** A row with its types erased, as the server uses it. */
+/**
+ * A row with its types erased, as the server uses it.
+ *
+ * `Needs` states which services the row's handlers may use, by name or as an actor's own type of dependencies:
+ * `const routes: Route<TenantDeps & Uses<"storage">>[] = [route({ … })]`. `route` takes it from that annotation, and
+ * the compiler refuses any other service. Every handler gets the same object, so a request pays nothing for this.
+ */
 // deno-lint-ignore no-explicit-any
-export interface Route extends Readonly<DialectOptions<any, any>> {
+export interface Route<Needs = unknown> extends Readonly<DialectOptions<any, any, any>> {
+  /** Never set: it carries the type. */
+  readonly needs?: Needs;
   readonly method: Method;
   readonly path: string;
   readonly permission: Permission | "public";
@@ -251,7 +265,7 @@ export interface Route extends Readonly<DialectOptions<any, any>> {
   // deno-lint-ignore no-explicit-any
   readonly events: { atMost: number; in: (body: any) => number } | null;
   // deno-lint-ignore no-explicit-any
-  readonly expect: ((params: any, services: Services, key: KeyRow) => void) | undefined;
+  readonly expect: ((params: any, services: any, key: KeyRow) => void) | undefined;
   // deno-lint-ignore no-explicit-any
   readonly handler: (ctx: any) => Promise<Reply<number>> | Reply<number>;
 }
@@ -271,7 +285,8 @@ export function route<
   Q extends Fields | undefined = undefined,
   B extends z.ZodType | undefined = undefined,
   const R extends readonly string[] | undefined = undefined,
->(input: RouteInput<P, Q, B, R, N, S, Usual, Other>): Route {
+  Needs = unknown,
+>(input: RouteInput<P, Q, B, R, N, S, Usual, Other, NoInfer<Provided<Needs>>>): Route<Needs> {
   const named = [...input.path.matchAll(/\{([a-z_]+)\}/g)].map((match) => match[1]!);
   const declared = Object.keys(input.params ?? {});
   if (named.length !== declared.length || named.some((name) => !declared.includes(name))) {

@@ -12,6 +12,7 @@ import { MAX_SENT_EVENTS } from "../../../lib/limits.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { shownError } from "../../server/errors.ts";
 import { scopeDenied } from "../../server/scope.ts";
+import type { Services } from "../../server/services.ts";
 import { type BaseContext, idOf, type Reply, type Route, route } from "../../server/table.ts";
 import { eventCaused } from "../owners.ts";
 
@@ -39,7 +40,7 @@ export const batchResults = z.array(z.union([taken, refused]));
 export const BATCH_ITEMS = { key: "events", maxItems: MAX_SENT_EVENTS, keeps: ["tenant", "owner"] };
 
 type Context = Pick<
-  BaseContext<unknown, unknown, unknown, KeyRow>,
+  BaseContext<unknown, unknown, unknown, KeyRow, Services>,
   "key" | "services" | "admission" | "refusedItems" | "json" | "budget" | "keyedEvent"
 >;
 

@@ -8,6 +8,7 @@ import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { cursorScopeOf, makeCursor, openCursor } from "../../server/cursor.ts";
 import { iso, isoOrNull } from "../../server/schemas.ts";
 import { listedTypeWarning, windowWarning, withWarnings } from "../../server/selectors.ts";
+import type { Services } from "../../server/services.ts";
 import type { BaseContext } from "../../server/table.ts";
 import { showEventRow } from "../events/event_named.ts";
 import type { FoundEvent, SearchPage, SearchQuery } from "./schemas.ts";
@@ -20,7 +21,7 @@ const METHODS = { list: "list", exact: "id", similar: "id", text: "text" } as co
 
 /** @param scope within the key's reach */
 export async function searchPage(
-  ctx: BaseContext<unknown, SearchQuery, unknown, KeyRow>,
+  ctx: BaseContext<unknown, SearchQuery, unknown, KeyRow, Services>,
   scope: Scope,
 ): Promise<SearchPage> {
   const { query, key, services: { kv, now, search } } = ctx;

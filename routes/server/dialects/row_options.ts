@@ -1,23 +1,22 @@
 /** What only the rows of a dialect declare. */
 import type { EventKey, TenantId } from "../../../lib/ids.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import type { Services } from "../services.ts";
 import type { BaseContext, Reply } from "../table.ts";
 import type { PlainRequest } from "../../../lib/listen/plain_messages.ts";
 
-type BeforeScope<Params, Body> = Pick<
-  BaseContext<Params, never, Body, KeyRow>,
+type BeforeScope<Params, Body, Needs> = Pick<
+  BaseContext<Params, never, Body, KeyRow, Needs>,
   "params" | "body" | "json" | "key" | "admission" | "services"
 >;
 
-export interface DialectOptions<Params, Body> {
+export interface DialectOptions<Params, Body, Needs> {
   /** Whether a response kept for an idempotency key is still of use. If not, a repeat runs again. */
-  isUsable?: ((response: string, services: Services) => Promise<boolean>) | undefined;
+  isUsable?: ((response: string, services: Needs) => Promise<boolean>) | undefined;
   /**
    * The handler appends one event through `keyedEvent`, and no response is kept.
    * This builds the reply to a repeat from the first request's event.
    */
-  replay?: ((event: EventKey, url: URL, services: Services) => Promise<Reply<number>>) | undefined;
+  replay?: ((event: EventKey, url: URL, services: Needs) => Promise<Reply<number>>) | undefined;
   /**
    * Whether the request is a get-or-create, which callers send before each event. Such a request is limited like an
    * event, and the row's others as requests. The handler charges its tenant (`Admission.shared`).
@@ -28,5 +27,5 @@ export interface DialectOptions<Params, Body> {
    * @returns the tenant that the body says to create
    * @throws ApiError 404 when it says nothing
    */
-  missingTenant?: ((ctx: BeforeScope<Params, Body>) => Promise<TenantId>) | undefined;
+  missingTenant?: ((ctx: BeforeScope<Params, Body, Needs>) => Promise<TenantId>) | undefined;
 }

@@ -25,7 +25,7 @@ interface KeyedCall {
   key: RequestKey;
   received: Received;
   context: Pick<
-    BaseContext<unknown, unknown, unknown, unknown>,
+    BaseContext<unknown, unknown, unknown, unknown, Services>,
     "services" | "admission" | "parts" | "keyedEvent"
   >;
 }

@@ -35,7 +35,8 @@ export const SVIX: Dialect = {
 };
 
 /** Like `route`. A row without a schema for its body ignores the body. */
-export const svixRoute: typeof route = (input) => {
-  const row = route(input);
+export const svixRoute: typeof route = (input) => inDialect(route(input));
+
+function inDialect<Needs>(row: Route<Needs>): Route<Needs> {
   return { ...row, tag: "svix", body: row.body ?? z.unknown(), dialect: SVIX };
-};
+}
