@@ -15,6 +15,7 @@ const ROOMS: [name: string, files: RegExp][] = [
   ["lib/store", /^lib\/store\//],
   ["lib/settings", /^lib\/settings\//],
   ["lib/http", /^lib\/http\//],
+  ["lib/destinations", /^lib\/destinations\//],
   ["actors/outbox", /^actors\/outbox\//],
   ...DELIVERY_LAYERS,
   ["actors/accounts", /^actors\/accounts\//],

@@ -2,7 +2,7 @@
  * Who there is: the names of all tenants and endpoints, newest first, for pages that search and list them. One pass reads
  * the rows, and whoever asks shares it.
  */
-import { maskedUrl } from "../../lib/http/chat/masking.ts";
+import { maskedUrl } from "../../lib/destinations/chat/masking.ts";
 import type { EndpointId, PartnerId, TenantId } from "../../lib/ids.ts";
 import { sharedPass, type SharedPassDeps } from "../../lib/runtime/shared_pass.ts";
 import type { Kv } from "../../lib/store/kv.ts";

@@ -20,6 +20,8 @@ export type Failed = {
   cause?: AttemptCause;
   httpStatus: number | null;
   retryAfterMs?: number;
+  /** The destination says that it is gone for good, by other means than 410. */
+  gone?: true;
 };
 
 /**

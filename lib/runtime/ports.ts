@@ -92,6 +92,7 @@ export type DialResult =
     | { kind: "failed"; error: AttemptError; detail: string; cause?: AttemptCause }
   )
   & { steps?: Steps };
+export type DialResponse = Extract<DialResult, { kind: "response" }>;
 
 /**
  * At most 4 KB of an answer's body. A 2xx is settled by its status line, so its body may still be on the way. Then

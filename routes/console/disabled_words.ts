@@ -1,6 +1,6 @@
 /** What pages say about an endpoint that the service has disabled. */
 import { DISABLED_REASONS, type DisabledReason } from "../../lib/disabled_reasons.ts";
-import { CHAT_SERVICES, serviceOf } from "../../lib/http/chat/services.ts";
+import { CHAT_SERVICES, serviceOf } from "../../lib/destinations/chat/services.ts";
 import type { Endpoint } from "./reach.ts";
 
 type Disabled = Pick<Endpoint, "row" | "health">;

@@ -1,6 +1,6 @@
 /** How an incident reads: its title, what happens, and what it costs. Pure. */
 import { throttledUntil } from "../../actors/delivery/endpoints/throttle.ts";
-import { serviceOf } from "../../lib/http/chat/services.ts";
+import { serviceOf } from "../../lib/destinations/chat/services.ts";
 import { causeText } from "../../lib/attempt_causes.ts";
 import type { AttemptError } from "../../lib/attempt_errors.ts";
 import { SECOND_MS } from "../../lib/limits.ts";

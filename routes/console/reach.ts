@@ -2,8 +2,8 @@
  * Finds the things that a page names, by the API's own rules of reach (`routes/server/scope.ts`). What the
  * visitor's key does not reach is not found.
  */
-import { maskedUrl } from "../../lib/http/chat/masking.ts";
-import { type UrlProblem, urlProblemOf } from "../../lib/http/chat/url_problem.ts";
+import { maskedUrl } from "../../lib/destinations/chat/masking.ts";
+import { type UrlProblem, urlProblemOf } from "../../lib/destinations/chat/url_problem.ts";
 import { notFound } from "../../lib/errors.ts";
 import type { EndpointId, PartnerId, TenantId } from "../../lib/ids.ts";
 import { getAll, type Kv } from "../../lib/store/kv.ts";

@@ -1,5 +1,5 @@
 /** Every row of the console. */
-import { INTEGRATIONS } from "../../lib/http/chat/services.ts";
+import { INTEGRATIONS } from "../../lib/destinations/chat/services.ts";
 import { helpPage } from "./help/page.tsx";
 import { MAX_TYPE_FORM_BYTES } from "../../lib/limits.ts";
 import { assetRows } from "./assets.ts";

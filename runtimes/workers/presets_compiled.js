@@ -1,4 +1,4 @@
-// Generated from actors/delivery/transform/ready/ and tests/transformations/presets/earlier/. Do not edit:
+// Generated from lib/destinations/ and tests/transformations/presets/earlier/. Do not edit:
 // UPDATE_GOLDEN=1 deno task test tests/transformations/presets
 // deno-fmt-ignore-file
 // deno-lint-ignore-file

@@ -1,6 +1,6 @@
 /** An endpoint that is made for a chat: one call, no envelope, the service's rate, and its ways of saying no. */
 import assert from "node:assert/strict";
-import { type Integration, INTEGRATIONS } from "../../lib/http/chat/services.ts";
+import { type Integration, INTEGRATIONS } from "../../lib/destinations/chat/services.ts";
 import { type Json, refused } from "../api/support.ts";
 import { returning, scene } from "../transformations/support.ts";
 import { DIALLED, DISCORD_V10, responding, URLS } from "./support.ts";

@@ -1,7 +1,7 @@
 /** The chat services' URLs: which are recognised, what is shown of them, and what Discord needs. */
 import assert from "node:assert/strict";
-import { discordUrl, discordUserAgent, standardRetryAfter } from "../../lib/http/chat/discord.ts";
-import { maskedUrl } from "../../lib/http/chat/masking.ts";
+import { discordUrl, discordUserAgent, standardRetryAfter } from "../../lib/destinations/discord/api.ts";
+import { maskedUrl } from "../../lib/destinations/chat/masking.ts";
 import { responding, URLS } from "./support.ts";
 
 Deno.test("chat: a service's URL is masked, also behind a proxy, and no other is", () => {

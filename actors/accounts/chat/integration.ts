@@ -1,12 +1,17 @@
 /** An endpoint that is made for a chat service: its URL, its rate limit and its code follow from the service. */
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
-import { discordUrl } from "../../../lib/http/chat/discord.ts";
-import { hasMask, maskedUrl } from "../../../lib/http/chat/masking.ts";
-import { CHAT_SERVICES, type ChatTarget, serviceOf } from "../../../lib/http/chat/services.ts";
+import { hasMask, maskedUrl } from "../../../lib/destinations/chat/masking.ts";
+import {
+  CHAT_SERVICES,
+  type ChatTarget,
+  type Integration,
+  serviceOf,
+} from "../../../lib/destinations/chat/services.ts";
+import { kindOf } from "../../../lib/destinations/kinds.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { READY } from "../../delivery/transform/ready.ts";
 
 export interface IntegrationInput extends ChatTarget {
+  integration?: Integration | null | undefined;
   max_per_second?: number | null | undefined;
   /** The first version of its transformation. */
   code?: string | undefined;
@@ -24,7 +29,7 @@ export function withIntegration<T extends IntegrationInput>(input: T): T {
     ...input,
     url: serviceUrl(input),
     max_per_second: input.max_per_second ?? CHAT_SERVICES[integration].perSecond,
-    code: input.code ?? READY[integration].code,
+    code: input.code ?? CHAT_SERVICES[integration].template,
   };
 }
 
@@ -42,17 +47,17 @@ export function withChatUrl<T extends { url?: string | undefined }>(patch: T, ol
 }
 
 /** @throws ApiError 409 for an integration, which would be sent envelopes without its code */
-export function demandCodeRemovable({ integration }: EndpointRow): void {
-  if (integration === undefined) return;
+export function demandCodeRemovable(row: EndpointRow): void {
+  if (row.integration === undefined) return;
   throw new ApiError(
     "invalid_state",
-    `Cannot remove the transformation: ${CHAT_SERVICES[integration].title} cannot read an event's envelope.`,
+    `Cannot remove the transformation: ${kindOf(row).title} cannot read an event's envelope.`,
     "Save other code, or pause or delete the endpoint.",
   );
 }
 
 const serviceUrl = ({ url, integration }: ChatTarget): string =>
-  integration === "discord" ? discordUrl(url) : url;
+  integration && CHAT_SERVICES[integration as Integration].normalizeUrl?.(url) || url;
 
 function refuseMask(url: string): void {
   if (!hasMask(url)) return;

@@ -1,5 +1,4 @@
 /** An endpoint's health: its streak of failures, and when that disables it. Pure. */
-import { isChatGone } from "../../../lib/http/chat/services.ts";
 import type { DisabledReason } from "../../../lib/disabled_reasons.ts";
 import type { HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { FAILING_SPAN_MS, FAILURES_TO_DISABLE, SECOND_MS } from "../../../lib/limits.ts";
@@ -48,10 +47,9 @@ export function worthWriting(before: HealthRow, after: HealthRow): boolean {
   return (after.last_success_at ?? 0) - (before.last_success_at ?? -SECOND_MS) >= SECOND_MS;
 }
 
-/** Whether the receiver says that it is gone for good: with 410, or as a chat service says it. */
+/** Whether the receiver says that it is gone for good. */
 export const isGone = (result: Result & { kind: "failed" }): boolean =>
-  result.error === "status_410" ||
-  isChatGone(result.delivery.target.row, result.httpStatus, result.exchange?.answer?.body);
+  result.error === "status_410" || result.gone === true;
 
 /** 410 disables at once; 100 consecutive failures over at least 24 h disable. Null: the endpoint stays. */
 export function judge(health: HealthRow, result: Result, now: number): DisabledReason | null {

@@ -105,6 +105,7 @@ export type Result =
     durationMs: number;
     at: number;
     retryAfterMs?: number;
+    gone?: true;
     /** The receiver asked for its endpoint to be disabled. */
     disables?: true;
     /** It was in flight when another response throttled the endpoint. Together they count as one failure. */

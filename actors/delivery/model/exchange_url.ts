@@ -1,9 +1,8 @@
 /** Keeps the secret part of a chat's URL out of an exchange. Error pages and redirects often repeat it. Pure. */
-import { maskedUrl, secretsOfUrl } from "../../../lib/http/chat/masking.ts";
-import type { Integration } from "../../../lib/http/chat/services.ts";
+import { maskedUrl, secretsOfUrl } from "../../../lib/destinations/chat/masking.ts";
 import { type Kept, without } from "./exchange.ts";
 
-export function withMaskedUrl(kept: Kept, integration?: Integration): Kept {
+export function withMaskedUrl(kept: Kept, integration?: string): Kept {
   const target = { url: kept.url, integration }, url = maskedUrl(target);
   if (url === kept.url) return kept;
   const secrets = secretsOfUrl(target);

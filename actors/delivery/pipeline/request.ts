@@ -2,8 +2,8 @@
 import type { Authenticator } from "../../../lib/http/auth/authenticator.ts";
 import { MASK } from "../../../lib/http/auth/credentials.ts";
 import { redactSent } from "../../../lib/http/auth/redact.ts";
-import { discordUserAgent } from "../../../lib/http/chat/discord.ts";
-import type { GuardedHttp, SendRequest, Sent } from "../../../lib/http/guarded_http.ts";
+import { kindOf } from "../../../lib/destinations/kinds.ts";
+import type { GuardedHttp, Sent } from "../../../lib/http/guarded_http.ts";
 import { signatureHeader, type Signer } from "../../../lib/signing.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
@@ -65,14 +65,14 @@ export async function request(
   if (tls === null) return { outcome: { kind: "ours", reason: "certificates_unreadable" }, durationMs: 0 };
   const body = output?.body ?? bodyFor(target.row, event);
   const signedAt = d.signingTime();
-  const userAgent = target.row.integration === "discord" ? discordUserAgent(d.userAgent) : d.userAgent;
+  const kind = kindOf(target.row);
   const own = secrets.legacy === null
     ? secrets.headers
     : { ...secrets.headers, ...secrets.legacy(Math.floor(signedAt / 1_000), body) };
   const headers: Record<string, string> = {
     ...(output?.headers["accept"] === undefined && { accept: "*/*" }), // some firewalls refuse a request without it
     ...own, // before ours: none of ours can be overwritten
-    ...headersOf({ id: event.id, body }, secrets.signers, signedAt, userAgent),
+    ...headersOf({ id: event.id, body }, secrets.signers, signedAt, d.userAgent),
     ...(test ? { "webhook-test": "true" } : {}),
   };
   if (challenge) headers[CHALLENGE_HEADER] = challenge;
@@ -84,7 +84,7 @@ export async function request(
     return now !== null && isSameReceiver(now.row, target.row) && await wanted(now);
   };
   const trusted = isTrustedUrl(target.row);
-  const outgoing: SendRequest = {
+  const outgoing = kind.buildRequest({
     url,
     trusted,
     // The code's own are kept with its output, and not with an exchange: attempts of other events share that.
@@ -96,8 +96,9 @@ export async function request(
     tls,
     inspect: test,
     readHeader: challenge ? CHALLENGE_RESPONSE_HEADER : target.row.delivery_control && "webhook-delivery",
+    readResponse: kind.readResponse,
     wanted: stillWanted,
-  };
+  });
   const { auth } = secrets;
   const answered = auth === null ? await d.http.send(outgoing) : await d.authenticator.send(outgoing, {
     endpoint,
@@ -110,7 +111,11 @@ export async function request(
   const sent = challenge ? answered : applySuccessStatuses(answered, target.row, test);
   if (sent.seen === undefined) return sent;
   sent.outcome = withCredentialCause(withClientCause(sent, target.row, at), target.row);
-  const shown = auth === null ? headers : { ...headers, authorization: MASK };
+  const shown = {
+    ...headers,
+    "user-agent": outgoing.headers["user-agent"]!,
+    ...auth && { authorization: MASK },
+  };
   const exchange = withMaskedUrl(await keptOf(url, shown, own, sent, sent.seen), target.row.integration);
   // A test also returns the response's body to its caller.
   return { ...test && own ? await redactSent(sent, Object.values(own).flatMap(secretsIn)) : sent, exchange };

@@ -1,17 +1,10 @@
 /** Code that is ready to use. An endpoint gets a copy, so a later release changes nothing that it sends. */
-import discord from "./ready/discord.js" with { type: "text" };
-import fields from "./ready/fields.js" with { type: "text" };
-import slack from "./ready/slack.js" with { type: "text" };
-import teams from "./ready/teams.js" with { type: "text" };
+import { CHAT_SERVICES, type Integration, INTEGRATIONS } from "../../../lib/destinations/chat/services.ts";
 
-/** A transformation is one module, so the shared functions follow each service's own. */
-const oneModule = (code: string): string =>
-  `${code.replace(/^import .*\r?\n/, "")}\n${fields.replace(/^export /gm, "")}`;
-
-export const READY = {
-  slack: { title: "Slack", code: oneModule(slack) },
-  teams: { title: "Teams", code: oneModule(teams) },
-  discord: { title: "Discord", code: oneModule(discord) },
-};
-export type ReadyName = keyof typeof READY;
-export const READY_NAMES = Object.keys(READY) as ReadyName[];
+export type ReadyName = Integration;
+export const READY_NAMES = INTEGRATIONS;
+export const READY = Object.fromEntries(
+  INTEGRATIONS.map((
+    name,
+  ) => [name, { title: CHAT_SERVICES[name].title, code: CHAT_SERVICES[name].template }]),
+) as Record<ReadyName, { title: string; code: string }>;

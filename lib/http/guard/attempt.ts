@@ -174,7 +174,7 @@ class Attempt {
   /** @param others the other addresses that were dialled in vain */
   #done(address: string, result: DialResult, others: readonly Unreached[]): Done {
     const { request } = this;
-    const reached = dialOutcome(result, this.url, this.d.now);
+    const reached = dialOutcome(result, this.url, this.d.now, request.readResponse);
     if (request.readHeader && result.kind === "response") {
       reached.header = result.headers?.[request.readHeader];
     }

@@ -1,25 +1,24 @@
 /** From the dialer's result to the attempt's outcome. Pure. */
-import type { DialResult } from "../../runtime/ports.ts";
+import type { DialResponse, DialResult } from "../../runtime/ports.ts";
 import { causeOfPage } from "../causes.ts";
-import { standardRetryAfter } from "../chat/discord.ts";
-import { classifyResponse, failed, isOurCode } from "../outcome.ts";
-import type { Sent } from "./request.ts";
+import { classifyResponse, failed, isOurCode, type Outcome } from "../outcome.ts";
+import type { ReadResponse, Sent } from "./request.ts";
 
 export type Done = Omit<Sent, "durationMs">;
 
-export function dialOutcome(result: DialResult, url: URL, now: () => number): Done {
+/** What a response means by HTTP alone. @param retryAfter in place of the response's header */
+export function readStatus(response: DialResponse, now: number, retryAfter = response.retryAfter): Outcome {
+  const outcome = classifyResponse(response.status, retryAfter, now, response.headers?.date);
+  if (outcome.kind === "failed" && response.body instanceof Uint8Array) {
+    const cause = causeOfPage(response.status, response.body);
+    if (cause !== undefined) outcome.cause = cause;
+  }
+  return outcome;
+}
+
+export function dialOutcome(result: DialResult, url: URL, now: () => number, read?: ReadResponse): Done {
   if (result.kind === "response") {
-    const outcome = classifyResponse(
-      result.status,
-      standardRetryAfter(result, url),
-      now(),
-      result.headers?.date,
-    );
-    if (outcome.kind === "failed" && result.body instanceof Uint8Array) {
-      const cause = causeOfPage(result.status, result.body);
-      if (cause !== undefined) outcome.cause = cause;
-    }
-    return { outcome, responseBody: result.body };
+    return { outcome: read?.(result, url, now()) ?? readStatus(result, now()), responseBody: result.body };
   }
   return {
     outcome: isOurCode(result.detail)

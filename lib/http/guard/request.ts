@@ -1,9 +1,12 @@
 /** What goes into `GuardedHttp.send`, and what comes out. */
 import type { EndpointId } from "../../ids.ts";
-import type { AnswerBody, TlsIdentity } from "../../runtime/ports.ts";
+import type { AnswerBody, DialResponse, TlsIdentity } from "../../runtime/ports.ts";
 import type { FailedAddress, Timing } from "../../store/rows/attempts.ts";
 import type { Outcome } from "../outcome.ts";
 import type { ControlHeader } from "../dial_result.ts";
+
+/** What a response to a request to `url` means. @param now Unix ms */
+export type ReadResponse = (response: DialResponse, url: URL, now: number) => Outcome;
 
 export interface SendRequest {
   url: string;
@@ -24,6 +27,8 @@ export interface SendRequest {
   readHeader?: ControlHeader | undefined;
   /** As in a `DialRequest`. */
   maxBodyBytes?: number;
+  /** Default: the status alone decides. */
+  readResponse?: ReadResponse;
   /** Asked after the look-up, and before each further address: whether the request is still to be made (D2). False: `ours`, `withdrawn`. */
   wanted?(): Promise<boolean>;
 }

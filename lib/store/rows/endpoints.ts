@@ -58,11 +58,9 @@ const verification = z.object({
   failure: challengeFailure.optional(),
 });
 
-const integration = z.enum(["slack", "teams", "discord"]);
-
 /** What warnings need to know of a chat's URL. None of it is secret. */
 const urlTraits = z.object({
-  service: integration.nullable(),
+  service: z.string().nullable(),
   /** The path has Slack's `/services/`. */
   incoming: z.boolean(),
   /** The query has Teams' `sig`, and Discord's `wait=true`. */
@@ -104,8 +102,8 @@ export const endpointRow = z.object({
   url_replaced_at: ms.optional(),
   /** The newest version of its code. `removed_at`: that one took the code away. Absent: it never had any. */
   transformation: z.object({ version: z.int().positive(), removed_at: ms.nullable() }).optional(),
-  /** The chat service that it was made for (`lib/http/chat/`). */
-  integration: integration.optional(),
+  /** The chat service that it was made for (`lib/destinations/chat/`). */
+  integration: z.string().optional(),
   /** A chat's URL, sealed. The stored `url` is masked then (`actors/accounts/chat/sealed_url.ts`). */
   url_enc: z.string().optional(),
   url_traits: urlTraits.optional(),

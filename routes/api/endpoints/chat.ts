@@ -3,9 +3,14 @@ import * as z from "zod";
 import { holds } from "../../../actors/accounts/reach.ts";
 import { READY, READY_NAMES } from "../../../actors/delivery/transform/ready.ts";
 import type { FieldError } from "../../../lib/errors.ts";
-import { maskedUrl } from "../../../lib/http/chat/masking.ts";
-import { CHAT_SERVICES, INTEGRATIONS, serviceOf } from "../../../lib/http/chat/services.ts";
-import { urlProblemOf } from "../../../lib/http/chat/url_problem.ts";
+import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
+import {
+  CHAT_SERVICES,
+  type Integration,
+  INTEGRATIONS,
+  serviceOf,
+} from "../../../lib/destinations/chat/services.ts";
+import { urlProblemOf } from "../../../lib/destinations/chat/url_problem.ts";
 import { MAX_CODE_CHARS } from "../../../lib/limits.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
@@ -45,7 +50,7 @@ export const seesWholeUrls = (key: KeyRow): boolean =>
 
 export const showChat = (row: EndpointRow, key: KeyRow): z.infer<z.ZodObject<typeof chatShown>> => ({
   url: seesWholeUrls(key) ? row.url : maskedUrl(row),
-  integration: row.integration ?? null,
+  integration: row.integration as Integration ?? null,
 });
 
 /** For another service's ready code, which this endpoint's service cannot read. */

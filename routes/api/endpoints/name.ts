@@ -1,6 +1,6 @@
 /** An endpoint's name on pages and in exports. */
-import { maskedUrl } from "../../../lib/http/chat/masking.ts";
-import { CHAT_SERVICES, serviceOf } from "../../../lib/http/chat/services.ts";
+import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
+import { CHAT_SERVICES, serviceOf } from "../../../lib/destinations/chat/services.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 
 /** What people call an endpoint: its description, else its chat service, else where it is. */

@@ -4,7 +4,7 @@ import { reachesEvent } from "../../../actors/accounts/reach.ts";
 import { endpointsWithFailures } from "../../../actors/delivery/history/failures/failed_attempts.ts";
 import { isIndexComplete } from "../../../actors/delivery/attempts/failure_index.ts";
 import { maskQuery } from "../../../lib/http/auth/token_url.ts";
-import { maskedUrl } from "../../../lib/http/chat/masking.ts";
+import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
 import { type EndpointId, ulidOfEventId } from "../../../lib/ids.ts";
 import { type JsonText, readJson } from "../../../lib/json.ts";
 import { readingMs } from "../../../lib/json/large.ts";

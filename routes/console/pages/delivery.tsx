@@ -25,7 +25,7 @@ import { type Endpoint, endpointOf } from "../reach.ts";
 import { attemptStatus } from "../parts/attempt_status.tsx";
 import { type ConsoleContext, type Html, page, redirect, type View, type Visitor } from "../table.ts";
 import { Code, Head, Mark, Note } from "../ui.tsx";
-import { chatDiagnosis, TEAMS_ACCEPTS } from "./chat/words.ts";
+import { afterSuccess, chatDiagnosis } from "./chat/words.ts";
 import { NotSent } from "./delivery/not_sent.tsx";
 import { TestResult } from "./delivery/test_result.tsx";
 import { mayManage } from "./endpoint/acts.tsx";
@@ -235,7 +235,7 @@ function Why({ endpoint: { row, health }, attempt, delivered, deliveredLater, ex
         <p>
           <b>Delivered.</b> The receiver responded {attempt.http_status} in {span(attempt.duration_ms)}.
         </p>
-        {row.integration === "teams" ? <p>{TEAMS_ACCEPTS}</p> : null}
+        {afterSuccess(row) && <p>{afterSuccess(row)}</p>}
       </div>
     );
   }

@@ -2,8 +2,8 @@
  * The page of one event: its envelope, and what became of it at
  * every endpoint in reach.
  */
-import { maskedUrl } from "../../../lib/http/chat/masking.ts";
-import { serviceOf } from "../../../lib/http/chat/services.ts";
+import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
+import { serviceOf } from "../../../lib/destinations/chat/services.ts";
 import { rateWords } from "../../../lib/rate_words.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { holds } from "../../../actors/accounts/reach.ts";

@@ -12,7 +12,7 @@ import {
 import { createEndpoint, type EndpointPatch } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
 import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
-import { maskedUrl } from "../../../lib/http/chat/masking.ts";
+import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
 import { MAX_ENDPOINT_TYPES } from "../../../lib/limits.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";

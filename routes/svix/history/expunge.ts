@@ -1,6 +1,6 @@
 /** Erasing content: a message's payload, and the response that an attempt got. */
 import { auditWrites } from "../../../actors/accounts/audit.ts";
-import { maskedUrl } from "../../../lib/http/chat/masking.ts";
+import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
 import type { Write } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";

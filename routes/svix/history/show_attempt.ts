@@ -6,7 +6,7 @@ import { inBatches, type ListedAttempt } from "../../../actors/delivery/history/
 import { outcomeOf } from "../../../actors/delivery/history/progress.ts";
 import type { Exchange } from "../../../actors/delivery/model/exchange.ts";
 import { explain } from "../../../lib/diagnosis.ts";
-import { maskedUrl } from "../../../lib/http/chat/masking.ts";
+import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
 import type { EventKey } from "../../../lib/ids.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
 import type { Kv } from "../../../lib/store/kv.ts";

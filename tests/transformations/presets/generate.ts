@@ -7,8 +7,7 @@ import { instrument } from "../../../lib/runtime/sandbox/numbers/instrument.ts";
 import { digestOf } from "../../../runtimes/workers/presets_digest.ts";
 
 const EARLIER = new URL("earlier/", import.meta.url);
-const HEAD =
-  `// Generated from actors/delivery/transform/ready/ and tests/transformations/presets/earlier/. Do not edit:
+const HEAD = `// Generated from lib/destinations/ and tests/transformations/presets/earlier/. Do not edit:
 // UPDATE_GOLDEN=1 deno task test tests/transformations/presets
 // deno-fmt-ignore-file
 // deno-lint-ignore-file

@@ -4,7 +4,7 @@
  */
 import * as z from "zod";
 import { invalidRequest, invalidState } from "../../../../lib/errors.ts";
-import { isChatHost } from "../../../../lib/http/chat/services.ts";
+import { isChatHost } from "../../../../lib/destinations/chat/services.ts";
 import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../../lib/store/formats.ts";
 import type { Kv } from "../../../../lib/store/kv.ts";
 import { type EndpointRow, isUnverified, scopeOfEndpoint } from "../../../../lib/store/rows/endpoints.ts";

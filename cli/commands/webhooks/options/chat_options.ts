@@ -1,6 +1,6 @@
 /** What only `pmail webhooks create` takes: a chat service, and code that applies from the first event on. */
-import { maskedUrl } from "../../../../lib/http/chat/masking.ts";
-import { INTEGRATIONS } from "../../../../lib/http/chat/services.ts";
+import { maskedUrl } from "../../../../lib/destinations/chat/masking.ts";
+import { INTEGRATIONS } from "../../../../lib/destinations/chat/services.ts";
 import type { Json } from "../../../api.ts";
 import type { Line, Option } from "../../../command.ts";
 import { readText } from "../../../files/read_file.ts";

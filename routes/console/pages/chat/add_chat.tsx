@@ -1,7 +1,7 @@
 /** "Add Slack", "Add Teams" and "Add Discord": one short form, and one call of the API. */
 import { ApiError } from "../../../../lib/errors.ts";
 import { maskUserinfo } from "../../../../lib/http/auth/userinfo.ts";
-import { CHAT_SERVICES, type Integration } from "../../../../lib/http/chat/services.ts";
+import { CHAT_SERVICES, type Integration } from "../../../../lib/destinations/chat/services.ts";
 import { MAX_URL_BYTES } from "../../../../lib/limits.ts";
 import { type Place, placeOf } from "../../reach.ts";
 import type { EndpointCreated } from "../../shapes.ts";
@@ -17,7 +17,6 @@ import { refusedBy } from "../endpoint/form/refused.ts";
 import { mayCreate } from "../endpoint/list.tsx";
 import { typesFor } from "../types.ts";
 import { addChatPath, addChatTitle } from "./parts.tsx";
-import { CHAT_WORDS } from "./words.ts";
 import {
   ALL_CUSTOMERS,
   ALL_CUSTOMERS_LABEL,
@@ -74,7 +73,7 @@ async function formPage(
   draft: Draft,
   refused?: ReturnType<typeof refusedBy>,
 ): Promise<PageView> {
-  const title = addChatTitle(integration), { steps, placeholder, limit } = CHAT_WORDS[integration];
+  const title = addChatTitle(integration), { steps, placeholder, limit } = CHAT_SERVICES[integration].words;
   const error = (id: string) => refused?.errors.get(id);
   const errors = [...refused?.errors ?? []].map(([id, text]) => ({
     id,

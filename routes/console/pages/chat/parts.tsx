@@ -1,6 +1,6 @@
 /** Chat services on other pages: the links that add one, and the notice about a URL that will not work. */
-import { CHAT_SERVICES, type Integration, INTEGRATIONS } from "../../../../lib/http/chat/services.ts";
-import type { UrlProblem } from "../../../../lib/http/chat/url_problem.ts";
+import { CHAT_SERVICES, type Integration, INTEGRATIONS } from "../../../../lib/destinations/chat/services.ts";
+import type { UrlProblem } from "../../../../lib/destinations/chat/url_problem.ts";
 import type { Place } from "../../reach.ts";
 import type { Html } from "../../table.ts";
 

@@ -1,52 +1,10 @@
 /** What the console and the portal say about each chat service. */
 import type { Diagnosis } from "../../../../lib/diagnosis.ts";
-import {
-  CHAT_SERVICES,
-  type ChatTarget,
-  type Integration,
-  serviceOf,
-} from "../../../../lib/http/chat/services.ts";
+import { CHAT_SERVICES, type ChatTarget, serviceOf } from "../../../../lib/destinations/chat/services.ts";
 
-interface ChatWords {
-  /** How to get the URL. */
-  steps: readonly string[];
-  placeholder: string;
-  limit: string;
-}
-
-/** Teams' 202 comes from the workflow's trigger. */
-export const TEAMS_ACCEPTS =
-  "Teams responds before its workflow posts. If no message appears, look at the workflow's run history.";
-
-export const CHAT_WORDS: Readonly<Record<Integration, ChatWords>> = {
-  slack: {
-    steps: [
-      "At api.slack.com/apps, create an app for your workspace, or open one.",
-      "Under Incoming Webhooks, switch them on and add a new webhook.",
-      "Choose the channel, and copy the webhook URL.",
-    ],
-    placeholder: "https://hooks.slack.com/services/…",
-    limit: "Slack takes one message a second. Further events wait their turn.",
-  },
-  teams: {
-    steps: [
-      "In Teams, open the channel's ⋯ menu and choose Workflows.",
-      "Choose the template “Send webhook alerts to a channel”.",
-      "Save the workflow, and copy its webhook link.",
-    ],
-    placeholder: "https://….api.powerplatform.com/…",
-    limit: `Teams posts 25 messages in 5 minutes. Further events wait their turn. ${TEAMS_ACCEPTS}`,
-  },
-  discord: {
-    steps: [
-      "In Discord, choose Edit Channel, then Integrations, then Webhooks.",
-      "Choose New Webhook, and open it.",
-      "Choose Copy Webhook URL. For a thread or a forum post, append ?thread_id= and its id.",
-    ],
-    placeholder: "https://discord.com/api/webhooks/…",
-    limit: "Discord takes 30 messages a minute in a channel. Further events wait their turn.",
-  },
-};
+/** What a success at an integration does not prove. */
+export const afterSuccess = (endpoint: ChatTarget): string | undefined =>
+  endpoint.integration ? CHAT_SERVICES[serviceOf(endpoint)!].words.afterSuccess : undefined;
 
 /** A chat's refusal. The general advice is about signatures and servers, which its user does not have. */
 export function chatDiagnosis(

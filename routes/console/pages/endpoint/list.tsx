@@ -1,6 +1,6 @@
 /** The endpoints of a place and below it, each with its health and its last 24 hours. */
 import { hasReadableSecrets } from "../../../../actors/accounts/endpoints/credentials/read_back.ts";
-import { serviceOf } from "../../../../lib/http/chat/services.ts";
+import { serviceOf } from "../../../../lib/destinations/chat/services.ts";
 import type { TenantId } from "../../../../lib/ids.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { type Hour, totalOf } from "../../../../actors/delivery/operator/stats.ts";

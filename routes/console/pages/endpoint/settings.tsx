@@ -1,7 +1,7 @@
 /** The settings of an endpoint, its signing secret, and its removal. */
 import { hasReadableSecrets } from "../../../../actors/accounts/endpoints/credentials/read_back.ts";
 import { HelpLink } from "../../help/links.tsx";
-import { CHAT_SERVICES } from "../../../../lib/http/chat/services.ts";
+import { kindOf } from "../../../../lib/destinations/kinds.ts";
 import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../../lib/limits.ts";
 import type { RetrySchedule } from "../../../../lib/retries/schedule.ts";
 import { type Endpoint, endpointOf, type Place } from "../../reach.ts";
@@ -65,7 +65,7 @@ function Settings(
         {row.integration === undefined ? null : (
           <>
             <dt>Posts to</dt>
-            <dd>{CHAT_SERVICES[row.integration].title}</dd>
+            <dd>{kindOf(row).title}</dd>
           </>
         )}
         <SettingRows row={row} />

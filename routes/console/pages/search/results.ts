@@ -5,7 +5,7 @@ import { DAY_MS, HOUR_MS } from "../../../../lib/limits.ts";
 import { keysOfScope } from "../../../../lib/store/events/event_index.ts";
 import { getAll } from "../../../../lib/store/kv.ts";
 import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
-import { maskedUrl } from "../../../../lib/http/chat/masking.ts";
+import { maskedUrl } from "../../../../lib/destinations/chat/masking.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
 import type { FoundEvent, SearchPage } from "../../../api/search/schemas.ts";
 import { nameOf } from "../../incident_words.ts";

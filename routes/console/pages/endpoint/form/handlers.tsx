@@ -1,5 +1,5 @@
 /** Creating an endpoint and changing one: the same form, with what the API refuses said beside its field. */
-import { maskedUrl } from "../../../../../lib/http/chat/masking.ts";
+import { maskedUrl } from "../../../../../lib/destinations/chat/masking.ts";
 import { ApiError } from "../../../../../lib/errors.ts";
 import { live } from "../../../../../actors/accounts/endpoints/endpoints.ts";
 import { withoutPolicy } from "../../../../../actors/delivery/model/endpoint_policy.ts";

@@ -1,7 +1,7 @@
 /** The form that creates or edits an endpoint, with each error beside its field. */
 import { hasReadableSecrets } from "../../../../../actors/accounts/endpoints/credentials/read_back.ts";
 import { HelpLink } from "../../../help/links.tsx";
-import { hasMask } from "../../../../../lib/http/chat/masking.ts";
+import { hasMask } from "../../../../../lib/destinations/chat/masking.ts";
 import { maskUserinfo } from "../../../../../lib/http/auth/userinfo.ts";
 import { MAX_URL_BYTES } from "../../../../../lib/limits.ts";
 import type { EndpointRow } from "../../../../../lib/store/rows/endpoints.ts";

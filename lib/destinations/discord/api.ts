@@ -1,8 +1,13 @@
 /** What Discord's API asks of a sender: a versioned URL, its own form of User-Agent, and two units of `Retry-After`. Pure. */
 import { SECOND_MS } from "../../limits.ts";
 import { RELEASE } from "../../release.ts";
-import type { DialResult } from "../../runtime/ports.ts";
-import { CHAT_SERVICES, serviceOfUrl } from "./services.ts";
+import type { DialResponse } from "../../runtime/ports.ts";
+
+export const DISCORD_URLS = {
+  hosts: /^((ptb|canary|www)\.)?discord(app)?\.com$/,
+  paths: /^\/api\/(v\d+\/)?webhooks\/./,
+  shape: /\/api\/(v\d+\/)?webhooks\/\d{17,20}\/[\w-]{60}/,
+};
 
 const URL_PARTS = /^(https?:\/\/(?:[^/?#@]*@)?)([^/?#]*)([^?#]*)(?:\?([^#]*))?$/i;
 const WEBHOOK_PATH = /\/api(?:\/v\d+)?\/webhooks\/([^/]+\/[^/]+)(?:\/slack|\/github)?\/?$/;
@@ -21,7 +26,7 @@ export function discordUrl(text: string): string {
   if (parts === null) return text;
   const [, scheme, host = "", path = "", query = ""] = parts;
   const kept = query.split("&").filter((pair) => pair !== "" && !/^wait(=|$)/.test(pair));
-  const apiHost = CHAT_SERVICES.discord.hosts.test(host.toLowerCase()) ? "discord.com" : host;
+  const apiHost = DISCORD_URLS.hosts.test(host.toLowerCase()) ? "discord.com" : host;
   const apiPath = path.replace(WEBHOOK_PATH, "/api/v10/webhooks/$1");
   return `${scheme}${apiHost}${apiPath}?${[...kept, "wait=true"].join("&")}`;
 }
@@ -32,14 +37,12 @@ export function discordUserAgent(userAgent: string): string {
   return `DiscordBot (${url}, ${RELEASE}) ${userAgent}`;
 }
 
-type Response = Extract<DialResult, { kind: "response" }>;
-
 /**
  * A response's `Retry-After` as HTTP defines it. Before API v8, and so at every URL that Discord's settings offer
  * to copy, the header counts milliseconds. The response has to show that: the same URLs get seconds from the firewall
  * in front of Discord.
  */
-export function standardRetryAfter(response: Response, url: URL): string | null {
+export function standardRetryAfter(response: DialResponse, url: URL): string | null {
   const { status, retryAfter, headers } = response;
   if (status !== 429 || retryAfter === null || !/^\d{1,9}$/.test(retryAfter.trim())) return retryAfter;
   const given = Number(retryAfter);
@@ -49,7 +52,7 @@ export function standardRetryAfter(response: Response, url: URL): string | null 
   return String(Math.ceil(Math.min(given, Math.max(given / SECOND_MS, resetAfter))));
 }
 
-function countsMilliseconds(given: number, resetAfter: number, { body }: Response, url: URL): boolean {
+function countsMilliseconds(given: number, resetAfter: number, { body }: DialResponse, url: URL): boolean {
   const text = body instanceof Uint8Array ? new TextDecoder().decode(body) : "";
   // From v8 on the body has a fraction, of which the header is the ceiling.
   const isRepeated = /"global"\s*:/.test(text) &&
@@ -57,7 +60,8 @@ function countsMilliseconds(given: number, resetAfter: number, { body }: Respons
   const api = /\/api(?:\/v(\d+))?\/webhooks\/\d+\//.exec(url.pathname);
   // Other receivers have such paths, too.
   if (api !== null && Number(api[1] ?? 6) < 8) {
-    return isRepeated || text === "" && (serviceOfUrl(url.href) === "discord" || resetAfter > 0);
+    const isDiscord = DISCORD_URLS.hosts.test(url.hostname) || DISCORD_URLS.shape.test(url.pathname);
+    return isRepeated || text === "" && (isDiscord || resetAfter > 0);
   }
   if (!isRepeated || resetAfter <= 0) return false;
   if (api === null) return given >= 100 * Math.max(1, resetAfter); // a proxy hides the version

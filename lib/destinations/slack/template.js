@@ -1,4 +1,4 @@
-import { fieldsOf, footerOf, partsOf, short } from "./fields.js";
+import { fieldsOf, footerOf, partsOf, short } from "../chat/fields.js";
 // For an incoming webhook of Slack. A section takes 10 fields.
 export default (event) => {
   const fields = [], linked = [];

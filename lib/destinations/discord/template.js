@@ -1,4 +1,4 @@
-import { fieldsOf, footerOf, partsOf, short } from "./fields.js";
+import { fieldsOf, footerOf, partsOf, short } from "../chat/fields.js";
 // For a webhook of Discord. A field takes 1,024 characters, and an embed 6,000 in all.
 export default (event) => {
   const title = plain(short(event.type, 128)).replace(/(?<!\\):/g, "\\:"); // no link, no emoji

@@ -1,15 +1,14 @@
 /** A chat's URL is a credential: whoever has it can post. This is what may be shown of it. Pure. */
-import { type ChatTarget, serviceOf } from "./services.ts";
-import { MASK } from "../auth/credentials.ts";
+import { CHAT_SERVICES, type ChatTarget, INTEGRATIONS, serviceOf } from "./services.ts";
+import { MASK } from "../../http/auth/credentials.ts";
 
-/** Slack's workspace and webhook ids, and Discord's webhook id. They tell two endpoints apart. */
-const PUBLIC_PATH = /^\/(services\/T\w+\/B\w+|api(\/v\d+)?\/webhooks\/\d+)\/(?=.)/;
 /** Parts of such URLs that are the same for everybody, and that error messages use as words. */
 const COMMON_PART =
   /^(services|webhooks|webhookb2|workflows|triggers|powerautomate|automations|IncomingWebhook)$/;
 const SECRET_CHARS = 8;
 
-const publicPath = ({ pathname }: URL): string => PUBLIC_PATH.exec(pathname)?.[0] ?? "/";
+const publicPath = ({ pathname }: URL): string =>
+  INTEGRATIONS.map((name) => CHAT_SERVICES[name].publicPath?.exec(pathname)?.[0]).find(Boolean) ?? "/";
 
 /** `https://hooks.slack.com/services/T01/B02/***`. Any other endpoint's URL stays as it is, and so does a masked one. */
 export function maskedUrl(endpoint: ChatTarget): string {

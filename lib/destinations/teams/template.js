@@ -1,4 +1,4 @@
-import { fieldsOf, footerOf, partsOf, short } from "./fields.js";
+import { fieldsOf, footerOf, partsOf, short } from "../chat/fields.js";
 // For a webhook of Workflows in Microsoft Teams. A message may have 28 KB: without links any event fits.
 export default (event) => {
   const body = message(event, 1_000), json = JSON.stringify(body);

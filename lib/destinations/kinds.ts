@@ -1,0 +1,21 @@
+/** Every destination kind, by the name that the API and the store use. */
+import type { EndpointRow } from "../store/rows/endpoints.ts";
+import { discord } from "./discord/kind.ts";
+import type { DestinationKind } from "./kind.ts";
+import { slack } from "./slack/kind.ts";
+import { teams } from "./teams/kind.ts";
+import { webhook } from "./webhook/kind.ts";
+
+export const DESTINATION_KINDS = {
+  webhook,
+  slack,
+  teams,
+  discord,
+} satisfies Record<string, DestinationKind>;
+
+type Kinds = typeof DESTINATION_KINDS;
+/** The names of the kinds that are a `T`. */
+export type KindName<T = unknown> = { [N in keyof Kinds]: Kinds[N] extends T ? N : never }[keyof Kinds];
+
+export const kindOf = (row: Pick<EndpointRow, "integration">): DestinationKind =>
+  DESTINATION_KINDS[row.integration as KindName ?? "webhook"];
