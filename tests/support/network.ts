@@ -47,6 +47,12 @@ export class Network {
     this.#scripts.set(url, typeof script === "function" ? script : () => script);
   }
 
+  /** The same for every URL of a host that has no script of its own. `nth` counts the host's requests. */
+  atHost(host: string, script: Script): void {
+    const countOf = () => this.received.filter(({ url }) => new URL(url).host === host).length;
+    this.#scripts.set(host, (request) => script(request, countOf()));
+  }
+
   /** What DNS says of a host from now on: addresses, at once or in time, or a throw. */
   name(host: string, answer: () => Addresses | Promise<Addresses>): void {
     this.#names.set(host, answer);
@@ -94,7 +100,7 @@ export class Network {
     this.#counts.set(url, nth);
     this.#enter(url, 1);
     const deadline = new Promise<DialResult>((resolve) => {
-      const answer = this.#scripts.get(url)?.(received, nth) ?? 200;
+      const answer = (this.#scripts.get(url) ?? this.#scripts.get(request.url.host))?.(received, nth) ?? 200;
       if (answer === "hang") {
         const late: DialResult = { kind: "failed", error: "timeout", detail: "deadline" };
         timers.after(request.timeoutMs, () => resolve(late));
