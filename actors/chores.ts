@@ -3,7 +3,7 @@
  * that fails or hangs holds up no other. Code that leaves work for a chore also wakes it at once, by its name.
  */
 import { ApiError } from "../lib/errors.ts";
-import { MINUTE_MS, RETENTION_LOOK_MINUTES } from "../lib/limits.ts";
+import { MINUTE_MS } from "../lib/limits.ts";
 import type { BackgroundRunner } from "../lib/runtime/background/runner.ts";
 import type { Task, TaskOptions, Work } from "../lib/runtime/background/task.ts";
 import type { Schema } from "../lib/store/schema.ts";
@@ -16,7 +16,7 @@ import type { Recoveries } from "./delivery/operator/recoveries.ts";
 import type { Tender } from "./delivery/order/tend.ts";
 import type { PaceDeps } from "./delivery/repair/pace.ts";
 import type { Repairer } from "./delivery/repair/repairer.ts";
-import { registerRetention } from "./delivery/retention/task.ts";
+import { registerRetention, RETENTION_LOOK_MINUTES } from "./delivery/retention/task.ts";
 import type { Heartbeat } from "./delivery/scheduling/heartbeat.ts";
 import { endDeleted } from "./delivery/scheduling/make_due.ts";
 import { type MoveDeps, moveOldJobs } from "./delivery/scheduling/move_old_jobs.ts";

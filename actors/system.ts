@@ -3,7 +3,7 @@
  * Nothing in it reaches for the clock, the network or a file.
  */
 import type { EndpointId, Id, PartnerId, TenantId } from "../lib/ids.ts";
-import { DAY_MS, REPLAY_WINDOW_MS, TENANT_CACHE_MS } from "../lib/limits.ts";
+import { DAY_MS, REPLAY_WINDOW_MS } from "../lib/limits.ts";
 import { Authenticator } from "../lib/http/auth/authenticator.ts";
 import { type GuardedHttp, makeGuardedHttp } from "../lib/http/guarded_http.ts";
 import type { UrlRules } from "../lib/http/ssrf/url.ts";
@@ -67,7 +67,7 @@ import { makeMail } from "./mail/types.ts";
 import { makeNotifier } from "./mail/notifier/notifier.ts";
 import { makeEventTypes } from "./outbox/event_types.ts";
 import { makeOutboxes } from "./outbox/outboxes.ts";
-import { makeOwners } from "./outbox/owner.ts";
+import { makeOwners, TENANT_CACHE_MS } from "./outbox/owner.ts";
 import { Storage } from "./outbox/storage/storage.ts";
 import { catalogue } from "./owner_kinds.ts";
 import { EventSearch } from "./search/event_search.ts";

@@ -6,7 +6,7 @@
  */
 import { createServer } from "node:http";
 import process from "node:process";
-import { RECORD_LINGER_MS } from "../lib/limits.ts";
+import { RECORD_LINGER_MS } from "../actors/delivery/pipeline/record_linger.ts";
 import { denoHost } from "../runtimes/deno/host.ts";
 import { startReceiver, stopAll } from "./children.ts";
 import { EVENT_TYPE, sleep } from "./payload.ts";

@@ -6,6 +6,7 @@ import { open } from "node:fs/promises";
 import { makeObserver } from "../actors/delivery/observe.ts";
 import { makeSystem, type System } from "../actors/system.ts";
 import { secretAad } from "../actors/delivery/endpoints/secrets.ts";
+import { SUCCESSES_LOGGED } from "../lib/settings/descriptions/service.ts";
 import type { Host } from "../service/host.ts";
 import { permits } from "../lib/http/guarded_http.ts";
 import type { Kv } from "../lib/store/kv.ts";
@@ -19,7 +20,6 @@ import { LogOutput } from "../lib/runtime/log_output.ts";
 import { makeSealer } from "../lib/runtime/seal.ts";
 import { makeTelemetry } from "../lib/runtime/telemetry.ts";
 import type { EndpointId, TenantId } from "../lib/ids.ts";
-import { SUCCESSES_LOGGED } from "../lib/limits.ts";
 import { EVENT_TYPE, invoice, SECRET } from "./payload.ts";
 
 export const TENANT = "ten_01BENCH0000000000000000000" as TenantId;

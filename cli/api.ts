@@ -1,6 +1,7 @@
 /** Calls the HTTP API for the commands, with `PM_URL` and `PM_API_KEY`. */
-import { MAX_EXPORT_MS, SECOND_MS } from "../lib/limits.ts";
+import { SECOND_MS } from "../lib/limits.ts";
 import { artifactIn } from "../lib/settings/clean_text.ts";
+import { MAX_EXPORT_MS } from "../routes/api/export/limits.ts";
 import { type Line, Refused } from "./command.ts";
 import { RateLimitWaiter } from "./rate_limit_waiter.ts";
 

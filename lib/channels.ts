@@ -3,7 +3,10 @@
  * These are the schemas of what may be given. The matching rule is in `match.ts`.
  */
 import * as z from "zod";
-import { MAX_CHANNEL_CHARS, MAX_CHANNELS } from "./limits.ts";
+
+/** Of one event, and of one endpoint. */
+export const MAX_CHANNELS = 10;
+export const MAX_CHANNEL_CHARS = 128;
 
 /** No name has a comma or a space, so either can separate names in an index row, a form or a command. */
 export const channelName: z.ZodString = z.string("must be a string")

@@ -8,8 +8,10 @@
  */
 import { createHash } from "node:crypto";
 import { monotonicFactory } from "ulid";
-import { MAX_GIVEN_ID_BYTES } from "./limits.ts";
 import { makeLru } from "./lru.ts";
+
+/** An id that a producer gives an event. */
+export const MAX_GIVEN_ID_BYTES = 256;
 
 export const PREFIX = {
   tenant: "ten",

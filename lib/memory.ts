@@ -2,7 +2,18 @@
  * How caches, queues and pages follow the setting `memoryBytes`. Without it, or with a gigabyte, each has its full size.
  * With less, all shrink in proportion, and those whose entries differ much in size count bytes instead of entries.
  */
-import { FULL_MEMORY_BYTES, LEAST_MEMORY_BYTES, MAX_PAYLOADS_PER_READ } from "./limits.ts";
+
+/** With less than the first, limits shrink in proportion, down to what they are at the second. */
+const FULL_MEMORY_BYTES = 1_000_000_000, LEAST_MEMORY_BYTES = 100_000_000;
+/** These count only where memory is tight, and are given for `FULL_MEMORY_BYTES`. */
+export const CACHE_BYTES = {
+  schemas: 100_000_000,
+  typeNames: 16_000_000,
+  endpoints: 24_000_000,
+  secrets: 16_000_000,
+} as const;
+/** Events that are read with their payloads at once where memory is tight. */
+export const MAX_PAYLOADS_PER_READ = 10;
 
 export interface MemoryDeps {
   /** See `PipelineSettings`. Absent or null: no limit is known. */

@@ -1,6 +1,8 @@
 /** Metadata: an application's own key-value notes on a tenant or an endpoint. The service never interprets them. */
 import * as z from "zod";
-import { MAX_METADATA_BYTES } from "./limits.ts";
+
+/** Keys and values of one tenant's or endpoint's metadata, as UTF-8. */
+export const MAX_METADATA_BYTES = 4_096;
 
 export type Metadata = Record<string, string>;
 

@@ -2,8 +2,10 @@
  * What a piece of work costs where no clock can tell (`STILL_CLOCK`). Work that gets a meter will not be ended from
  * outside, so it must bound itself. Work whose size does not tell its cost reports its steps here.
  */
-import { ROUND_MS, STEPS_PER_MS } from "./limits.ts";
+import { ROUND_MS } from "./limits.ts";
 
+/** Steps of a schema or a filter that count as a millisecond where the clock stands still (`STILL_CLOCK`). */
+export const STEPS_PER_MS = 10_000;
 /** Real input takes a fraction of the worst case, and an estimate that is too high wastes rounds of the event loop. */
 const SHARE_OF_WORST = 0.5;
 

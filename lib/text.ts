@@ -1,5 +1,7 @@
 /** Cleans text, such as that of mails in payloads, and cuts it to a number of bytes. */
-import { TEXT_BYTES_DEFAULT, TEXT_BYTES_MAX } from "./limits.ts";
+
+export const TEXT_BYTES_DEFAULT = 16_384;
+export const TEXT_BYTES_MAX = 65_536;
 
 const encoder = new TextEncoder();
 

@@ -2,13 +2,14 @@
 import { makeObserver } from "../actors/delivery/observe.ts";
 import { BacklogSampler } from "../actors/delivery/operator/charts/backlog_sampler.ts";
 import { Stats } from "../actors/delivery/operator/stats.ts";
+import { RECORD_LINGER_MS } from "../actors/delivery/pipeline/record_linger.ts";
 import { makeSystem, type System, type SystemDeps } from "../actors/system.ts";
 import { makeFetchDialer } from "../lib/http/dialer_fetch.ts";
 import { permits } from "../lib/http/guarded_http.ts";
 import { ProxyHealth } from "../lib/http/proxy/health.ts";
 import { checkProxy } from "../lib/http/proxy/sockets.ts";
 import { telling } from "../lib/http/telling.ts";
-import { MINUTE_MS, RECORD_LINGER_MS } from "../lib/limits.ts";
+import { MINUTE_MS } from "../lib/limits.ts";
 import type { Log } from "../lib/runtime/log.ts";
 import { type Dialer, type Ports, realIds } from "../lib/runtime/ports.ts";
 import { inThread, onEventLoop } from "../lib/runtime/sandbox/runners.ts";

@@ -5,8 +5,8 @@
  * The code `skip TYPE` skips most events of that type, by chance, so a skip that one version decides again shows, too.
  */
 import type { EndpointId } from "../lib/ids.ts";
-import { CODE_WAIT_MS } from "../lib/limits.ts";
 import type { CodeResult, Sandbox, Timers } from "../lib/runtime/ports.ts";
+import { CODE_WAIT_MS } from "../lib/runtime/sandbox/sandbox.ts";
 import type { AttemptRow } from "../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../lib/store/rows/endpoints.ts";
 import {

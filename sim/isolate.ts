@@ -3,7 +3,7 @@
  * it is killed, nothing of it goes on: its timers are silent, its promises never settle, its answers are
  * lost. When it is frozen, the world goes on without it. Whatever reaches it meanwhile waits until it goes on.
  */
-import { RECORD_LINGER_MS } from "../lib/limits.ts";
+import { RECORD_LINGER_MS } from "../actors/delivery/pipeline/record_linger.ts";
 import { makeSystem, type System } from "../actors/system.ts";
 import { ApiError } from "../lib/errors.ts";
 import type { DialResult, Timers } from "../lib/runtime/ports.ts";

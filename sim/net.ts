@@ -2,11 +2,11 @@
  * The simulated network: DNS, and receivers that each have a mood drawn from the seed. It tells the model
  * every request that arrives and every answer that is given (D4, O3, S1).
  */
+import { CONNECT_TIMEOUT_MS, MAX_RESPONSE_BYTES } from "../lib/http/dial_result.ts";
 import { askToWait } from "./retry_after.ts";
 import type { AttemptError } from "../lib/attempt_errors.ts";
 import { DnsFailure } from "../lib/http/dns_failure.ts";
 import type { Addresses, Dialer, DialRequest, DialResult, Resolver, Timers } from "../lib/runtime/ports.ts";
-import { CONNECT_TIMEOUT_MS, MAX_RESPONSE_BYTES } from "../lib/limits.ts";
 import { type Act, CHARGED, type Mood, MOODS } from "./acts.ts";
 import type { Rng } from "./rng.ts";
 import type { Tally } from "./tally.ts";

@@ -8,7 +8,7 @@
  *
  * A delivery whose end was lost in a failover comes again, perhaps behind later events. All others keep their order.
  */
-import { TENANT_CACHE_MS } from "../lib/limits.ts";
+import { TENANT_CACHE_MS } from "../actors/outbox/owner.ts";
 import type { AttemptRow, DeliveryState } from "../lib/store/rows/attempts.ts";
 import { type LineRow, orderKeys } from "../lib/store/rows/order.ts";
 import { type Rollback, saveEntries } from "./checkpoint.ts";

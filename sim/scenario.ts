@@ -2,7 +2,7 @@
  * A short script for the tests of crash points, which kill the isolate at each of its commits. One isolate,
  * no faults, and every part of the pipeline runs within seconds.
  */
-import { LEAST_CHECKS_PER_COMMIT } from "../lib/limits.ts";
+import { LEAST_CHECKS_PER_COMMIT } from "../lib/store/kv.ts";
 import { Rng } from "./rng.ts";
 import type { Config, Script, Step, StepKind } from "./script.ts";
 

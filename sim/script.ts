@@ -2,7 +2,7 @@
  * What a seed makes of its world: a configuration and timed steps. Each step has a seed of its own, so steps
  * can be left out.
  */
-import { LEAST_CHECKS_PER_COMMIT, MAX_CHECKS_PER_COMMIT } from "../lib/limits.ts";
+import { LEAST_CHECKS_PER_COMMIT, MAX_CHECKS_PER_COMMIT } from "../lib/store/kv.ts";
 import type { Rng } from "./rng.ts";
 
 export interface Config {

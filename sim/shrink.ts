@@ -2,7 +2,7 @@
  * Makes a failing script smaller as long as it breaks the same rule: fewer steps, fewer isolates, fewer
  * faults.
  */
-import { MAX_CHECKS_PER_COMMIT } from "../lib/limits.ts";
+import { MAX_CHECKS_PER_COMMIT } from "../lib/store/kv.ts";
 import type { Config, Script } from "./script.ts";
 import { runScript } from "./seed.ts";
 

@@ -3,11 +3,10 @@
  * instant and has no faults; those are the handles' (kv.ts). It tells `watch` every commit, and the model
  * believes nothing else.
  */
-import { MAX_CHECKS_PER_COMMIT } from "../lib/limits.ts";
 import { encodeKey } from "../lib/store/drivers/key_bytes.ts";
 import { type Mutated, refuse } from "../lib/store/drivers/refusals.ts";
 import type { KvKey } from "../lib/store/key.ts";
-import type { Check } from "../lib/store/kv.ts";
+import { type Check, MAX_CHECKS_PER_COMMIT } from "../lib/store/kv.ts";
 import { valueBytes } from "./codec.ts";
 import { OrderedRows } from "./ordered_rows.ts";
 

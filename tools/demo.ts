@@ -6,10 +6,11 @@
  * as stored and every signature verified with the `standardwebhooks` package.
  */
 import { createKey } from "../actors/accounts/api_keys.ts";
+import { MAX_BATCH_EVENTS } from "../actors/outbox/custom_owner.ts";
 import { realIds, realNow } from "../lib/runtime/ports.ts";
 import { refuseStart } from "../lib/runtime/process_end.ts";
 import { permission } from "../lib/store/rows/control.ts";
-import { MAX_BATCH_EVENTS, MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
+import { MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
 import { type Server, startServer } from "../main.ts";
 import { parseConfig } from "../runtimes/deno/config.ts";
 import { denoProcess, endProcess } from "../runtimes/deno/process.ts";

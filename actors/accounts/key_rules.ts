@@ -11,6 +11,9 @@ import type { KeySpec } from "./api_keys.ts";
 import { holds, reachesTenant } from "./reach.ts";
 import { tenantOf } from "./tenancy.ts";
 
+export const MAX_OVERLAP_HOURS = 168;
+export const DEFAULT_OVERLAP_HOURS = 24;
+
 /**
  * The ids that a level needs. They must exist and be within reach. An id that the level
  * does not need is refused.

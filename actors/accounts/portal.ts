@@ -8,6 +8,7 @@ import { Buffer } from "node:buffer";
 import { createHmac } from "node:crypto";
 import { ApiError } from "../../lib/errors.ts";
 import { type Ids, parseId } from "../../lib/ids.ts";
+import { PORTAL_REMEMBERED_MS } from "../../lib/store/ends.ts";
 import { type Kv, setRow, type Write } from "../../lib/store/kv.ts";
 import {
   type Appearance,
@@ -17,7 +18,7 @@ import {
 } from "../../lib/store/rows/console.ts";
 import { controlKeys, type KeyRow, type Permission } from "../../lib/store/rows/control.ts";
 import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
-import { HOUR_MS, PORTAL_REMEMBERED_MS } from "../../lib/limits.ts";
+import { HOUR_MS } from "../../lib/limits.ts";
 import { holds } from "./reach.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import type { Random } from "../../lib/runtime/ports.ts";

@@ -3,13 +3,17 @@
  * An e-mail is charged in a checked commit just before it is sent, so neither several instances nor the backlog of an
  * outage can exceed a budget.
  */
-import { ALERTS_PER_HOUR, DIGESTS_PER_HOUR, HOUR_MS } from "../../lib/limits.ts";
+import { HOUR_MS } from "../../lib/limits.ts";
 import { changeWith, CONFLICT } from "../../lib/store/change.ts";
 import { setRow } from "../../lib/store/kv.ts";
 import { type AlertBudget, alertKeys, type QueuedEmail } from "../../lib/store/rows/alerts.ts";
 import type { ScopeName } from "../../lib/store/rows/tenants.ts";
 import type { AlertDeps } from "./lists.ts";
 import { keyedHash } from "./tokens.ts";
+
+/** In any hour. An address's budget is shared by all tenants. Further alerts go into a digest. */
+const ALERTS_PER_HOUR = { address: 30, tenant: 100 } as const;
+const DIGESTS_PER_HOUR = { address: 1, tenant: 30 } as const;
 
 /** An e-mail that is charged again counts once. @returns null if it may be sent, else when there is room, Unix ms */
 export const chargeBudgets = (d: AlertDeps, scope: ScopeName, email: QueuedEmail): Promise<number | null> =>

@@ -1,14 +1,6 @@
 /** Queues a confirmation e-mail, within limits that are stored apart from the recipients and so outlast their removal. */
 import { ApiError } from "../../lib/errors.ts";
-import {
-  CONFIRMATION_DECLINED_MS,
-  CONFIRMATIONS_PER_MAILBOX,
-  CONFIRMATIONS_PER_MAILBOX_AND_TENANT,
-  CONFIRMATIONS_PER_TENANT,
-  DAY_MS,
-  HOUR_MS,
-  SECOND_MS,
-} from "../../lib/limits.ts";
+import { DAY_MS, HOUR_MS, SECOND_MS } from "../../lib/limits.ts";
 import type { Unit } from "../../lib/store/committer.ts";
 import type { Key } from "../../lib/store/key.ts";
 import { type KvEntryMaybe, setRow, type Write } from "../../lib/store/kv.ts";
@@ -17,6 +9,13 @@ import type { ScopeName } from "../../lib/store/rows/tenants.ts";
 import type { AlertDeps } from "./lists.ts";
 import { newEmail } from "./queue.ts";
 import { addressKey, keyedHash, mailboxKey } from "./tokens.ts";
+
+/** Confirmation e-mails in any 24 hours. */
+const CONFIRMATIONS_PER_MAILBOX_AND_TENANT = 3;
+export const CONFIRMATIONS_PER_MAILBOX = 10;
+export const CONFIRMATIONS_PER_TENANT = 30;
+/** A tenant sends no confirmation to a mailbox for this long after it has declined one. */
+export const CONFIRMATION_DECLINED_MS = 30 * DAY_MS;
 
 const declinedKey = (d: AlertDeps, scope: ScopeName, mailbox: string): Key<AlertLimit> =>
   alertKeys.limit(keyedHash(d.hashKey, "declined", scope, mailbox));

@@ -1,7 +1,7 @@
 /** What the owner of an address does through the links in its e-mails: confirm, and unsubscribe. */
-import { CONFIRMATION_LINK_MS } from "../../lib/limits.ts";
 import type { AlertRecipient } from "../../lib/store/rows/alerts.ts";
 import { declineWrite } from "./confirmations.ts";
+import { CONFIRMATION_LINK_MS } from "./content.ts";
 import { type AlertDeps, entriesOfAddress, updateAddress } from "./lists.ts";
 import type { TokenClaims } from "./tokens.ts";
 

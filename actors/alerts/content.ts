@@ -1,7 +1,7 @@
 /** What each e-mail says, apart from its layout. Pure. */
 import { explain } from "../../lib/diagnosis.ts";
 import { DISABLED_REASONS } from "../../lib/disabled_reasons.ts";
-import { CONFIRMATION_LINK_MS, DAY_MS } from "../../lib/limits.ts";
+import { DAY_MS } from "../../lib/limits.ts";
 import type { AlertNotice } from "../../lib/store/rows/alerts.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
@@ -20,6 +20,7 @@ export interface AlertFacts {
   excerpt: string;
 }
 
+export const CONFIRMATION_LINK_MS = 7 * DAY_MS;
 const MAX_FACT_CHARS = 200;
 
 /** It has no text that the person who added the address could choose. */

@@ -1,8 +1,8 @@
 /** The part of a receiver's response that an e-mail quotes. Error pages often repeat the URL, which may be a secret. Pure. */
 import { MASK } from "../../lib/http/auth/credentials.ts";
-import { ALERT_EXCERPT_BYTES } from "../../lib/limits.ts";
 import { capUtf8 } from "../../lib/text.ts";
 
+const ALERT_EXCERPT_BYTES = 500;
 /** A shorter query value is masked only behind its name. */
 const SECRET_VALUE_CHARS = 6;
 /** A path segment this long, or half as long with a digit, may be a token. */

@@ -1,7 +1,8 @@
 /** Turns an endpoint's notices into one e-mail per address, in the commit that deletes them. It damps flapping. */
 import type { EndpointId } from "../../lib/ids.ts";
-import { ALERT_EXPIRY_MS, ALERT_GAPS_MS, DAY_MS, SECOND_MS } from "../../lib/limits.ts";
+import { DAY_MS, HOUR_MS, SECOND_MS } from "../../lib/limits.ts";
 import { change } from "../../lib/store/change.ts";
+import { ALERT_EXPIRY_MS } from "../../lib/store/ends.ts";
 import { setRow, type Write } from "../../lib/store/kv.ts";
 import { type AlertHistory, alertKeys, type AlertNotice } from "../../lib/store/rows/alerts.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
@@ -9,6 +10,8 @@ import { type AlertDeps, type AlertTarget, confirmedRecipients, listWrite } from
 import { headsOf, newEmail, queueName } from "./queue.ts";
 import { addressKey } from "./tokens.ts";
 
+/** The least time since an endpoint's last alert of a kind, by how many it had in 24 hours. */
+const ALERT_GAPS_MS: readonly number[] = [0, 0, HOUR_MS, 2 * HOUR_MS, 4 * HOUR_MS];
 /** The receiver's response is stored by a commit of its own, just after the notice. */
 const RESPONSE_STORED_MS = SECOND_MS;
 const NOTICES_PER_COMMIT = 100;

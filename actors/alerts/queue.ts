@@ -3,11 +3,15 @@
  * one that waits holds up no other address.
  */
 import type { EndpointId, Id } from "../../lib/ids.ts";
-import { ALERT_LEASE_MS } from "../../lib/limits.ts";
 import { change } from "../../lib/store/change.ts";
 import type { Unit } from "../../lib/store/committer.ts";
 import { setRow } from "../../lib/store/kv.ts";
-import { alertKeys, type AlertNotice, type QueuedEmail } from "../../lib/store/rows/alerts.ts";
+import {
+  ALERT_LEASE_MS,
+  alertKeys,
+  type AlertNotice,
+  type QueuedEmail,
+} from "../../lib/store/rows/alerts.ts";
 import { type AlertDeps, type AlertTarget, listWrite } from "./lists.ts";
 
 export interface Lease {

@@ -2,7 +2,7 @@
 import { parseAddress, splitAddresses } from "../../lib/email_address.ts";
 import { ApiError, type FieldError, invalidRequest, invalidState, notFound } from "../../lib/errors.ts";
 import type { EndpointId, Id, TenantId } from "../../lib/ids.ts";
-import { HOUR_MS, MAX_ALERT_RECIPIENTS } from "../../lib/limits.ts";
+import { HOUR_MS } from "../../lib/limits.ts";
 import { change } from "../../lib/store/change.ts";
 import type { Unit } from "../../lib/store/committer.ts";
 import type { Check } from "../../lib/store/kv.ts";
@@ -22,6 +22,8 @@ export interface RecipientDeps extends AlertDeps {
 /** A list as it is to be, and what else its commit holds. */
 type Edit = { list: AlertRecipient[]; also?: Unit } | null;
 
+/** Of an endpoint, and of a tenant. */
+export const MAX_ALERT_RECIPIENTS = 10;
 const QUOTED_CHARS = 80;
 
 export const listRecipients = async (

@@ -7,21 +7,15 @@
  * A circuit breaker spares a server that takes nothing: after `FAULTS_TO_PAUSE` e-mails in a row were deferred, each
  * further one pauses all sending for `PAUSE_MS`. One that it accepts or rejects closes it.
  */
-import {
-  ALERT_EXPIRY_MS,
-  ALERT_LEASE_MS,
-  ALERT_RETRY_DELAYS_MS,
-  DIGEST_DELAY_MS,
-  MINUTE_MS,
-  SECOND_MS,
-} from "../../lib/limits.ts";
+import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
 import type { Run, Task } from "../../lib/runtime/background/task.ts";
 import type { Mailer, MailFault } from "../../lib/runtime/mailer.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
+import { ALERT_EXPIRY_MS } from "../../lib/store/ends.ts";
 import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../lib/store/formats.ts";
 import type { KvKey } from "../../lib/store/key.ts";
-import { alertKeys, isEndpointSubject } from "../../lib/store/rows/alerts.ts";
+import { ALERT_LEASE_MS, alertKeys, isEndpointSubject } from "../../lib/store/rows/alerts.ts";
 import { chargeBudgets, refundBudgets } from "./budget.ts";
 import { digestUnit, followsDigest } from "./digest/collect.ts";
 import { type AlertTarget, updateAddress } from "./lists.ts";
@@ -47,6 +41,10 @@ export interface SenderDeps extends PrepareDeps {
   failed(error: unknown): void;
 }
 
+/** A digest collects alerts for at least this long. */
+export const DIGEST_DELAY_MS = 5 * MINUTE_MS;
+/** Between the tries of an e-mail. The last one repeats until `ALERT_EXPIRY_MS`. */
+const ALERT_RETRY_DELAYS_MS: readonly number[] = [5, 15, 30, 60, 120, 300].map((s) => s * SECOND_MS);
 /** SMTP sessions of one instance at a time. */
 const MAX_SESSIONS = 4;
 const RENEW_MS = ALERT_LEASE_MS / 4;

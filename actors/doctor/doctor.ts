@@ -2,7 +2,6 @@
  * The doctor inside the service, for `pmail doctor --api`. `examine` changes nothing in the store, and reads a bounded number of
  * rows (`DOCTOR_LIMITS`) beside the backlog, whose count it shares with the metrics.
  */
-import { DOCTOR_LIMITS } from "../../lib/limits.ts";
 import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
 import type { DiskRoom } from "../../lib/runtime/ports.ts";
 import type { Smtp } from "../../lib/settings/smtp/smtp.ts";
@@ -19,7 +18,7 @@ import { judgeProbe, NO_PUBLIC_URL } from "./concurrency/verdict.ts";
 import { droppedFindings } from "./dropped.ts";
 import { checkEmail, type MailPorts } from "./email/check.ts";
 import { type EndpointScanDeps, scanEndpoints } from "./endpoint_scan.ts";
-import { type Finding, SKIPPABLE, type Skippable, warning } from "./finding.ts";
+import { DOCTOR_LIMITS, type Finding, SKIPPABLE, type Skippable, warning } from "./finding.ts";
 import { checkNetwork, type NetworkDeps } from "./network.ts";
 import { checkOutboxes, checkReportedVersions } from "./outboxes.ts";
 import { checkQuotas, checkRetention, checkRoom } from "./storage.ts";

@@ -3,7 +3,6 @@
  * each check, and yields to the event loop between pages (L1).
  */
 import type { UrlRules } from "../../lib/http/ssrf/url.ts";
-import { DOCTOR_LIMITS } from "../../lib/limits.ts";
 import type { Ports, Sandbox } from "../../lib/runtime/ports.ts";
 import type { Sealer } from "../../lib/runtime/seal.ts";
 import { pause } from "../../lib/runtime/waits.ts";
@@ -12,7 +11,7 @@ import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.t
 import { codeVersionOf, transformationKeys } from "../../lib/store/rows/transformations.ts";
 import { checkCertificates } from "./certificates.ts";
 import { checkHeaders, SealCheck } from "./endpoints.ts";
-import { failed, type Finding, warning } from "./finding.ts";
+import { DOCTOR_LIMITS, failed, type Finding, warning } from "./finding.ts";
 import { checkDisabled, judgeTarget, targetsOf } from "./targets.ts";
 
 export interface EndpointScanDeps extends Pick<Ports, "now" | "timers"> {

@@ -1,6 +1,15 @@
 /** The result of one check of `pmail doctor`. It holds ids, host names and counts, never content or secrets. */
 import * as z from "zod";
 
+/** How many of each one run reads or reports. */
+export const DOCTOR_LIMITS = {
+  endpoints: 10_000,
+  tenants: 1_000,
+  indexRowsPerTenant: 100,
+  outboxes: 50,
+  findingsPerCheck: 20,
+} as const;
+
 export const findingSchema = z.object({
   check: z.string(),
   status: z.enum(["ok", "warning", "failed"]).meta({

@@ -2,8 +2,8 @@
 import { DNS_FAULTS } from "../../lib/http/dns_failure.ts";
 import type { GuardedHttp } from "../../lib/http/guarded_http.ts";
 import { OWN_FAULTS } from "../../lib/http/own_faults.ts";
+import { NETWORK_RECHECK_WAIT_MS } from "../../lib/http/own_network.ts";
 import { TLS_FAILS_NOTE } from "../../lib/http/own_tls.ts";
-import { NETWORK_RECHECK_WAIT_MS } from "../../lib/limits.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
 import { failed, type Finding, ok } from "./finding.ts";

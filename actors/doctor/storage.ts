@@ -1,5 +1,5 @@
 /** Checks of free space: in the store and in the tenants' quotas, and whether retention keeps up. */
-import { DISK_WARNING_SHARE, HOUR_MS, QUOTA_WARNING_SHARE } from "../../lib/limits.ts";
+import { HOUR_MS } from "../../lib/limits.ts";
 import type { DiskRoom, Timers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
 import { currentTotal } from "../../lib/store/events/usage.ts";
@@ -8,6 +8,7 @@ import { retentionLagMs } from "../../lib/store/rows/retention.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { byteSize } from "../../lib/text.ts";
+import { DISK_WARNING_SHARE, QUOTA_WARNING_SHARE } from "../outbox/storage/limits.ts";
 import { type Finding, ok, warning } from "./finding.ts";
 import { countTypes } from "../outbox/storage/type_usage.ts";
 

@@ -4,9 +4,12 @@
  * need slow work are put off, with an error that may be retried.
  */
 import { ApiError } from "../../lib/errors.ts";
-import { BATCH_SLOW_WORK_MS, QUICK_MS } from "../../lib/limits.ts";
+import { QUICK_MS, SECOND_MS } from "../../lib/limits.ts";
 import { type Budget, untimed } from "../../lib/runtime/budget.ts";
 import type { StepMeter, Work } from "../../lib/step_meter.ts";
+
+/** The events of a batch have a budget each. Together their work that is not quick may take so long. */
+export const BATCH_SLOW_WORK_MS = 5 * SECOND_MS;
 
 /** @returns a function that gives each event its budget */
 export function eventBudgets(newBudget: () => Budget, now: () => number): () => Budget {

@@ -1,9 +1,8 @@
 /** Splits a request's events into commands: up to a hundred events of one owner that surely fit one commit. */
 import { channelChars } from "../../lib/channels.ts";
 import { JsonText } from "../../lib/json.ts";
-import { MAX_BATCH_EVENTS } from "../../lib/limits.ts";
 import { isNobody, type OwnerRef } from "../../lib/store/rows/owners.ts";
-import type { CustomEvent } from "../outbox/custom_owner.ts";
+import { type CustomEvent, MAX_BATCH_EVENTS } from "../outbox/custom_owner.ts";
 
 /** Events of an owner that are one command. */
 export interface Group {

@@ -6,12 +6,17 @@
  * The wait is bounded by `MAX_HOLD_MS`, and the number of waiting requests by fair shares (F1). The server waits
  * before it reads the body, so a held request takes little memory.
  */
-import { MAX_HOLD_MS } from "../../lib/limits.ts";
+import { invariant } from "../../lib/errors.ts";
+import { GRACEFUL_STOP_MS, SECOND_MS } from "../../lib/limits.ts";
 import type { Shares } from "../../lib/runtime/fair/shares.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
 import type { FairSemaphore } from "./fair_semaphore.ts";
 import type { BucketName, RateLimiter } from "./rate_limiter.ts";
+
+/** Where clients do not retry a 429, a request waits up to so long for its rate limit. Their timeouts are 15 s and more. */
+export const MAX_HOLD_MS = 10 * SECOND_MS;
+invariant(MAX_HOLD_MS < GRACEFUL_STOP_MS, "a stop waits for a request that is held");
 
 export class HoldingLimiter implements RateLimiter {
   #waits: Promise<void>[] | null = null;

@@ -5,7 +5,8 @@
  * Each instance counts for itself. An address is only a key in a map: it is never logged and never a label.
  */
 import { ApiError } from "../../lib/errors.ts";
-import { EVENT_BURST_S, FAILED_AUTH_PER_MINUTE, MAX_HELD_REQUESTS, SECOND_MS } from "../../lib/limits.ts";
+import { SECOND_MS } from "../../lib/limits.ts";
+import { CONNECTION_LIMITS } from "../../lib/listen/limits.ts";
 import { type Lru, makeLru } from "../../lib/lru.ts";
 import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
 import { Shares } from "../../lib/runtime/fair/shares.ts";
@@ -14,6 +15,11 @@ import type { Rates } from "../../lib/settings/rates.ts";
 import { fitted, type MemoryDeps } from "../../lib/memory.ts";
 import { FairSemaphore, ingestionActivity } from "./fair_semaphore.ts";
 
+export const EVENT_BURST_S = 10;
+/** Requests of one tenant or key that wait so. All together never have twice as many. */
+export const MAX_HELD_REQUESTS = CONNECTION_LIMITS.burstPerClient;
+/** Failed authentications a client address may make. */
+export const FAILED_AUTH_PER_MINUTE = 60;
 /** Of one kind. Beyond that the least recently used bucket goes: it has drained most. */
 const MAX_BUCKETS = 20_000;
 

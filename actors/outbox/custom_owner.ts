@@ -9,9 +9,12 @@ import type { GivenId, TenantId } from "../../lib/ids.ts";
 import type { JsonText } from "../../lib/json.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import type { OwnerRef } from "../../lib/store/rows/owners.ts";
-import { MAX_BATCH_EVENTS, MAX_OWNER_KEY_BYTES } from "../../lib/limits.ts";
 import type { TypeCheck } from "./event_types.ts";
 import type { Appended, NewEvent, Owners } from "./owner.ts";
+
+/** Events that one commit of an owner takes. */
+export const MAX_BATCH_EVENTS = 100;
+export const MAX_OWNER_KEY_BYTES = 256;
 
 export interface CustomEvent extends Pick<NewEvent, "channels" | "raw_type"> {
   type: string;

@@ -4,11 +4,11 @@ import { type FieldError, invalidRequest } from "../../lib/errors.ts";
 import { JsonText, plainOf } from "../../lib/json.ts";
 import { compactJson, numbersSurviveParsing } from "../../lib/json/layout.ts";
 import { type CompiledSchema, compileSchema } from "../../lib/json_schema/compile.ts";
-import { MAX_EXAMPLE_BYTES, MAX_SCHEMA_BYTES } from "../../lib/limits.ts";
 import { isObject } from "../../lib/json_schema/run.ts";
 import { typeNameProblem } from "../../lib/type_names.ts";
 import type { StepMeter } from "../../lib/step_meter.ts";
 import { type Catalogue, isReserved } from "./catalogue.ts";
+import { MAX_EXAMPLE_BYTES, MAX_SCHEMA_BYTES } from "./types/documented.ts";
 import type { TypeLabels } from "./types/labels.ts";
 
 export { MAX_EXAMPLE_BYTES, MAX_SCHEMA_BYTES };

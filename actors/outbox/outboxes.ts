@@ -3,12 +3,12 @@
  * still. People see it in the console. Nothing that delivers reads it.
  */
 import { createHmac } from "node:crypto";
-import { MAX_VALUE_BYTES, MINUTE_MS } from "../../lib/limits.ts";
+import { MINUTE_MS } from "../../lib/limits.ts";
 import { invariant } from "../../lib/errors.ts";
 import { invisibleProblem, withoutInvisible } from "../../lib/json/invisible.ts";
 import { PG_FAULTS, type PgFault } from "../../lib/postgres/faults.ts";
 import type { Committer } from "../../lib/store/committer.ts";
-import { type Kv, setRow } from "../../lib/store/kv.ts";
+import { type Kv, MAX_VALUE_BYTES, setRow } from "../../lib/store/kv.ts";
 import { outboxKeys, type OutboxRow } from "../../lib/store/rows/outboxes.ts";
 import { capUtf8 } from "../../lib/text.ts";
 import { isForUnknownType } from "./catalogue.ts";

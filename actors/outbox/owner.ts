@@ -16,17 +16,11 @@
 import { ApiError, invariant, notFound } from "../../lib/errors.ts";
 import type { EventId, EventKey, GivenId, IdentityId, Ids, TenantId } from "../../lib/ids.ts";
 import type { Key, KvKey } from "../../lib/store/key.ts";
-import type { Check, Kv, KvEntryMaybe } from "../../lib/store/kv.ts";
+import { type Check, type Kv, type KvEntryMaybe, MAX_MUTATIONS_PER_COMMIT } from "../../lib/store/kv.ts";
 import { orderKeys, type OrdersRow } from "../../lib/store/rows/order.ts";
 import { isNobody, ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { deletionKeys, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
-import {
-  MAX_MUTATIONS_PER_COMMIT,
-  MAX_READS_OF_OTHERS,
-  MINUTE_MS,
-  SECOND_MS,
-  TENANT_CACHE_MS,
-} from "../../lib/limits.ts";
+import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { Cache, MAX_ENTRIES } from "../../lib/runtime/cache.ts";
 import type { Committer } from "../../lib/store/committer.ts";
 import type { PayloadLayout } from "../../lib/store/events/payload/layout.ts";
@@ -34,7 +28,7 @@ import type { StoreFormat } from "../../lib/store/formats.ts";
 import { newLines, ordersOf } from "../../lib/store/orders.ts";
 import { fitted, type MemoryDeps } from "../../lib/memory.ts";
 import type { Storage } from "./storage/storage.ts";
-import { Turn, TurnFull } from "./turn.ts";
+import { MAX_READS_OF_OTHERS, Turn, TurnFull } from "./turn.ts";
 
 /**
  * What a command appends. `data` is a JSON value.
@@ -143,6 +137,8 @@ export interface OwnerDeps extends MemoryDeps {
   storage?: Pick<Storage, "met" | "refusal">;
 }
 
+/** How long an instance appends by what it has read of a tenant and of the orders that see it. */
+export const TENANT_CACHE_MS = 5 * SECOND_MS;
 const MAX_ACTORS = 20_000;
 const MAX_CONFLICTS = 32;
 /** For so long after another isolate wrote to one of our owners, others are taken to write to any. */

@@ -8,15 +8,17 @@
 import { ApiError, invariant } from "../../lib/errors.ts";
 import type { EventKey } from "../../lib/ids.ts";
 import type { KvKey } from "../../lib/store/key.ts";
-import { type Check, setRow, type Write } from "../../lib/store/kv.ts";
-import { isNobody, ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
-import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import {
+  type Check,
+  LEAST_CHECKS_PER_COMMIT,
   MAX_COMMIT_BYTES,
   MAX_COMMIT_KEY_BYTES,
   MAX_MUTATIONS_PER_COMMIT,
-  MAX_READS_OF_OTHERS,
-} from "../../lib/limits.ts";
+  setRow,
+  type Write,
+} from "../../lib/store/kv.ts";
+import { isNobody, ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
+import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import type { Unit } from "../../lib/store/committer.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import { measure } from "../../lib/store/measure.ts";
@@ -25,6 +27,11 @@ import type { OwnerDeps, Tx } from "./owner.ts";
 
 type TurnDeps = Pick<OwnerDeps, "kv" | "now" | "ids" | "storage" | "maxReads" | "schema" | "payloadLayout">;
 
+/**
+ * Rows of others that a command of an owner may read. Its commit checks each, and the owner's counter
+ * (`actors/outbox/turn.ts`). So a command fits every store.
+ */
+export const MAX_READS_OF_OTHERS = LEAST_CHECKS_PER_COMMIT - 1;
 /**
  * Room that a commit keeps for the meta row, the Fanout job and framing.
  * Index rows are counted apart, for each event.

@@ -3,7 +3,6 @@
  * instance, scopes take turns, and after each step the event loop and the store are left to others.
  */
 import { ApiError } from "../../lib/errors.ts";
-import { MAX_SCANS, MAX_SCANS_PER_SCOPE } from "../../lib/limits.ts";
 import { Turns } from "../../lib/runtime/fair/turns.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 
@@ -14,6 +13,8 @@ export interface Scan {
   end(): void;
 }
 
+/** Text scans that one instance runs at once: for one tenant, partner or the platform, and in all. */
+export const MAX_SCANS_PER_SCOPE = 8, MAX_SCANS = 64;
 /** A rest is so many times as long as its step. A step of many milliseconds waited for a remote store, and needs less. */
 const REST_FACTOR = 2, MAX_REST_MS = 10;
 

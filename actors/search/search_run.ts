@@ -1,6 +1,6 @@
 /** One request's walk through candidates: it loads and judges them in steps, until its page is full or its budget is spent. */
 import type { EventKey } from "../../lib/ids.ts";
-import { MAX_SEARCH_BYTES, MAX_SEARCH_EVENTS, MAX_SEARCH_MS } from "../../lib/limits.ts";
+import { SECOND_MS } from "../../lib/limits.ts";
 import type { Snippet } from "../../lib/search/match_text.ts";
 import { withoutDeletedTenants } from "../../lib/store/events/deleted_tenants.ts";
 import type { StoredRow } from "../../lib/store/events/event_row.ts";
@@ -10,6 +10,8 @@ import type { Kv } from "../../lib/store/kv.ts";
 import type { Candidate, Candidates, Names } from "./candidates.ts";
 import type { Scan, ScanScheduler } from "./scan_scheduler.ts";
 
+/** One search request ends, with a cursor, when it has read so many events or bytes, or has taken so long. */
+export const MAX_SEARCH_EVENTS = 10_000, MAX_SEARCH_BYTES = 32 * 1_024 * 1_024, MAX_SEARCH_MS = 3 * SECOND_MS;
 export const MATCHED_FIELDS = ["id", "event_id", "owner_id", "tenant_id", "type", "payload"] as const;
 
 export interface Match {

@@ -5,7 +5,7 @@
  * The neighbour gets the service's port, its own tenant and key, the port it listens on, and optionally the ms between two
  * events as arguments.
  */
-import { CONNECTION_LIMITS } from "../../lib/limits.ts";
+import { CONNECTION_LIMITS } from "../../lib/listen/limits.ts";
 import { makeApi, makeEndpoint, makeTenantType, TYPE } from "../../tests/process/support/api.ts";
 import { endWithParent } from "../../tests/hostile/end_with_parent.ts";
 import { LateTimer } from "./late_timer.ts";

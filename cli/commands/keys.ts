@@ -1,10 +1,11 @@
 /** `pmail keys …`: makes the first key of a store without a running service; more keys over the API. */
 import { resolve } from "node:path";
 import { createKey } from "../../actors/accounts/api_keys.ts";
+import { MAX_OVERLAP_HOURS } from "../../actors/accounts/key_rules.ts";
 import { keyModeOf, mintKey } from "../../lib/api_key_text.ts";
 import { realNow, realRandom } from "../../lib/runtime/ports.ts";
 import { type KeyLevel, keyLevel, type Permission, permission } from "../../lib/store/rows/control.ts";
-import { DAY_MS, MAX_OVERLAP_HOURS } from "../../lib/limits.ts";
+import { DAY_MS } from "../../lib/limits.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
 import { isoOf, type Json, openApi, segment } from "../api.ts";
 import { type Command, CommandLineError, type Line, table, withStore } from "../command.ts";

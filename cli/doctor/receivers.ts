@@ -1,13 +1,13 @@
 /** Whether receivers and token servers can be reached. The doctor asks the guard first, and sends no request. */
+import { CONNECT_TIMEOUT_MS } from "../../lib/http/dial_result.ts";
 import type { Settings } from "../../lib/settings/config.ts";
 import { DNS_FAULTS, DnsFailure, type DnsFault } from "../../lib/http/dns_failure.ts";
-import { interleave, LOCALHOST } from "../../lib/http/guard/address_order.ts";
+import { interleave, LOCALHOST, MAX_ADDRESSES_PER_ATTEMPT } from "../../lib/http/guard/address_order.ts";
 import { isProxyFault, PROXY_FAULTS, ProxyError } from "../../lib/http/proxy/faults.ts";
 import { closeQuietly, HandshakeRetry, type Socket, type TlsOptions } from "../../lib/postgres/sockets.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
 import type { Host } from "../../service/host.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
-import { CONNECT_TIMEOUT_MS, MAX_ADDRESSES_PER_ATTEMPT } from "../../lib/limits.ts";
 import { judgeAnswers } from "../../lib/http/ssrf/address.ts";
 import { literalOf } from "../../lib/http/ssrf/url.ts";
 import type { TlsOf } from "./endpoint_tls.ts";

@@ -1,6 +1,6 @@
 /** Creates or updates the tenant of one application. */
 import { SVIX_POLICY } from "../../actors/accounts/tenants/policy.ts";
-import { MAX_TENANT_NAME_CHARS } from "../../lib/limits.ts";
+import { MAX_TENANT_NAME_CHARS } from "../../lib/store/rows/tenants.ts";
 import { applicationIn, tenantPatchOf } from "../../routes/svix/applications/schemas.ts";
 import type { Json } from "../api.ts";
 import { Refused } from "../command.ts";

@@ -1,9 +1,10 @@
 /** A filter from its JSON to clauses, or to the error that says what is wrong with it. Pure. */
 import { invalidRequest } from "../errors.ts";
-import { MAX_FILTER_CHARS } from "../limits.ts";
 import { misspells, nearest } from "../nearest.ts";
 import { type Clause, holdsEach, passesAsNumber, passesNot, passesOne, type Source } from "./judge.ts";
 import { isObject, isOrHolds, isPlain, OPERATORS } from "./operators.ts";
+
+export const MAX_FILTER_CHARS = 4_096;
 
 /** The text of a filter, as it is stored. Null: it asks for nothing. @throws ApiError 400 at `filter` or a path in it. */
 export function filterText(given: unknown): string | null {

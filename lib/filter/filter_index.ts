@@ -7,7 +7,7 @@
  * not used, because that clause may run out of steps, which is another verdict. Nor is data used that has a list on a
  * condition's path, for the same reason.
  */
-import { MAX_FILTER_CHARS } from "../limits.ts";
+import { MAX_FILTER_CHARS } from "./compile.ts";
 import type { Clause } from "./judge.ts";
 import { isObject, isPlain, valuesPassing } from "./operators.ts";
 

@@ -4,7 +4,6 @@
  *
  *   { "amount": { "$gte": 100 }, "country": { "$in": ["de", "fr"] } }   says no with   {"amount":{"$gte":100}}
  */
-import { MAX_FILTER_STEPS } from "../limits.ts";
 import { decimalOf, isObject, orAnElement, type Spend, type Test } from "./operators.ts";
 
 /** `clause`: the JSON of the part that said no. It holds nothing of the event. */
@@ -29,6 +28,8 @@ export interface Clause {
   verdict: FilterVerdict;
 }
 
+/** Of one filter for one event: some milliseconds. */
+export const MAX_FILTER_STEPS = 100_000;
 const STEPS_PER_DECIMAL = 5;
 const TOO_COSTLY = { rule: "filter_too_costly" } as const;
 

@@ -1,11 +1,27 @@
 /** What dialling came to, as data. Shared by both transports. Pure. */
 import type { AttemptCause } from "../attempt_causes.ts";
 import { type AttemptError, isAttemptError } from "../attempt_errors.ts";
-import { KEPT_HEADER_CHARS, KEPT_HEADERS } from "../limits.ts";
+import { invariant } from "../errors.ts";
+import { DEADLINE_MS, SECOND_MS } from "../limits.ts";
 import { cleanLine } from "../text.ts";
 import { causeOfError, isClosedCode } from "./causes.ts";
 import { classifyCode } from "./outcome.ts";
 import type { DialRequest, DialResult } from "../runtime/ports.ts";
+
+export const CONNECT_TIMEOUT_MS = 5 * SECOND_MS;
+/** What is kept of a response: bytes of its body, headers, and characters of a header's value. */
+export const MAX_RESPONSE_BYTES = 4_096;
+export const KEPT_HEADERS = 20;
+export const KEPT_HEADER_CHARS = 256;
+/** How long a body is read once the status is known. */
+export const BODY_READ_MS = SECOND_MS;
+/** Answers that one address has read to their end, after their results are known. All together never have twice as many. */
+export const MAX_DRAINING_PER_ADDRESS = 128;
+/** Each header, and each chunk of a body, is parsed by itself. */
+export const MAX_ANSWER_LINES = 512;
+/** In how many pieces a body may come. Each costs a round of the event loop. */
+export const MAX_ANSWER_READS = 64;
+invariant(CONNECT_TIMEOUT_MS < DEADLINE_MS, "D4");
 
 /** Errors of undici, node:net and node:tls carry `code`; a timeout's may be the number 23, and a few have a name alone. */
 export function fromError(error: unknown): DialResult {

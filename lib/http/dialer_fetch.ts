@@ -5,8 +5,14 @@
  * the head of an answer is read by the platform, which sets no limit to interim answers (L1 holds for bodies alone) and
  * rejects most untidy responses.
  */
-import { BODY_READ_MS, MAX_ANSWER_READS, MAX_DRAINING_PER_ADDRESS, MAX_RESPONSE_BYTES } from "../limits.ts";
-import { failure, headersToKeep } from "./dial_result.ts";
+import {
+  BODY_READ_MS,
+  failure,
+  headersToKeep,
+  MAX_ANSWER_READS,
+  MAX_DRAINING_PER_ADDRESS,
+  MAX_RESPONSE_BYTES,
+} from "./dial_result.ts";
 import { fromFetchError } from "./fetch_failure.ts";
 import { spelledHeaders } from "./request_head.ts";
 import { USES_FETCH, withoutIdentities } from "./without_identities.ts";

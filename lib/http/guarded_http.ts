@@ -5,7 +5,7 @@
  *
  * Keeps D3 (nothing unjudged is dialled, nothing judged earlier is trusted) and D4 (our own faults are `ours`).
  */
-import { DEADLINE_MS, DNS_CHECK_MS } from "../limits.ts";
+import { DEADLINE_MS, SECOND_MS } from "../limits.ts";
 import type { Dialer, Resolver, Timers } from "../runtime/ports.ts";
 import { inTime } from "../runtime/waits.ts";
 import { AddressOrder } from "./guard/address_order.ts";
@@ -21,6 +21,9 @@ import { judgeAddress, judgeAnswers } from "./ssrf/address.ts";
 import { embeddedIpv4 } from "./ssrf/nat64.ts";
 import { isAllowed, judgeUrl, type UrlRules } from "./ssrf/url.ts";
 import { wayOut } from "./ssrf/way_out.ts";
+
+/** How long the creation of an endpoint waits for DNS. After that the first attempt finds out. */
+export const DNS_CHECK_MS = 3 * SECOND_MS;
 
 export { type Seen, type SendRequest, type Sent, TLS_FAILS, WITHDRAWN } from "./guard/request.ts";
 

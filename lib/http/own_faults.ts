@@ -1,11 +1,26 @@
 /** Which endpoints' deliveries wait for our own DNS, network or egress proxy (D4), as far as this instance has seen. */
+import { invariant } from "../errors.ts";
 import type { EndpointId } from "../ids.ts";
-import { MAX_REMEMBERED_HOSTS, NETWORK_FAULT_SHOWN_MS } from "../limits.ts";
+import { DEADLINE_MS, MINUTE_MS } from "../limits.ts";
 import { makeLru } from "../lru.ts";
+import { JOB_RETRY_MS } from "../store/rows/jobs.ts";
+import { CONNECT_TIMEOUT_MS } from "./dial_result.ts";
 import { DNS_FAULTS } from "./dns_failure.ts";
 import { NO_ROUTE, PLATFORM_FAULT } from "./guard/request.ts";
 import type { Outcome } from "./outcome.ts";
 import { PROXY_FAULTS } from "./proxy/faults.ts";
+
+/** A look-up with its probe has at least this long, whatever the endpoint's timeout. */
+export const MAX_LOOKUP_MS = 9_500;
+/** `/health` shows a fault of our DNS, routing or proxy for so long after an attempt met it, unless it ends before. */
+export const NETWORK_FAULT_SHOWN_MS = 2 * MINUTE_MS;
+/** Hosts of which failed addresses, or a missing route, are remembered. */
+export const MAX_REMEMBERED_HOSTS = 4_096;
+invariant(JOB_RETRY_MS + MAX_LOOKUP_MS < NETWORK_FAULT_SHOWN_MS, "a waiting delivery keeps its fault shown");
+invariant(
+  MAX_LOOKUP_MS + CONNECT_TIMEOUT_MS < DEADLINE_MS,
+  "J3 (an attempt with a short timeout ends by then)",
+);
 
 /** Words for the operator, by the outcome's reason. They name no host. */
 export const OWN_FAULTS = {

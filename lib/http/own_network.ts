@@ -1,10 +1,10 @@
 /** What is wrong with this instance's own DNS or routing, for the log, `/health` and `/ready` (D4). */
-import { MAX_LOOKUP_MS, NETWORK_FAULT_SHOWN_MS, NETWORK_RECHECK_EVERY_MS } from "../limits.ts";
+import { SECOND_MS } from "../limits.ts";
 import type { Resolver, Timers } from "../runtime/ports.ts";
 import { DNS_FAULTS, type DnsFault, isConfigFault } from "./dns_failure.ts";
 import type { RouteOutages } from "./guard/blame.ts";
 import { type Answer, lookUp } from "./guard/look_up.ts";
-import { OWN_FAULTS } from "./own_faults.ts";
+import { MAX_LOOKUP_MS, NETWORK_FAULT_SHOWN_MS, OWN_FAULTS } from "./own_faults.ts";
 
 export interface NetworkFault {
   /** The name of its check in `/ready`. */
@@ -22,6 +22,9 @@ export interface OwnNetworkDeps {
   clock(): number;
 }
 
+const NETWORK_RECHECK_EVERY_MS = SECOND_MS;
+/** How long `/health` and `/ready` wait for such a recheck. */
+export const NETWORK_RECHECK_WAIT_MS = 250;
 const UNREADABLE = "resolv_conf_unreadable";
 const WAITING = "deliveries wait and use no attempt";
 const NO_ROUTE: NetworkFault = {

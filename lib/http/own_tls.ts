@@ -2,8 +2,14 @@
  * Whether a TLS fault is ours (D4): it is, when a handshake with this service's own public address fails, too. A platform can lose its TLS while
  * everything else works, and no endpoint is charged for that.
  */
-import { TLS_LOOK_EVERY_MS } from "../limits.ts";
+import { invariant } from "../errors.ts";
+import { DEADLINE_MS, MINUTE_MS } from "../limits.ts";
 import type { Dialer, Resolver } from "../runtime/ports.ts";
+import { JOB_RETRY_MS } from "../store/rows/jobs.ts";
+
+/** After a TLS fault of an endpoint, how often at most a handshake with our own address tells whose it is. */
+export const TLS_LOOK_EVERY_MS = MINUTE_MS;
+invariant(JOB_RETRY_MS + DEADLINE_MS < TLS_LOOK_EVERY_MS, "D4"); // a fault of ours comes again before it is no news
 
 /** For people, while it is so. */
 export const TLS_FAILS_NOTE =

@@ -4,8 +4,9 @@
  *   a delay:   60    1.5    60s    500 ms    1m30s
  *   a time:    Thu, 01 Oct 2026 12:01:00 GMT    2026-10-01T12:01:00Z    1790856060    1790856060000
  */
-import { DAY_MS, HOUR_MS, MAX_RETRY_AFTER_MS, MINUTE_MS, SECOND_MS } from "../limits.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../limits.ts";
 
+export const MAX_RETRY_AFTER_MS = 24 * HOUR_MS;
 /** A number this close to the present, as seconds or milliseconds since 1970, is a time. As a delay it is decades. */
 const UNIX_TIME_RANGE_MS = 366 * DAY_MS;
 /** September 2001. Less is a delay, even for a receiver whose clock says 1970. */

@@ -2,9 +2,9 @@
  * Finds where and why a JSON text is refused. It runs only after the fast reader (`lib/json.ts`) has failed, and does
  * not use the engine's messages, which differ between runtimes and quote content.
  */
-import { MAX_JSON_DEPTH } from "../limits.ts";
 import { brokenItemEnd } from "./broken_item.ts";
 import { causeAt, characterName, CUT_OFF, type Expected } from "./causes.ts";
+import { MAX_JSON_DEPTH } from "./reader/validator.ts";
 
 export interface JsonProblem {
   kind: "syntax" | "duplicate" | "depth" | "surrogate";

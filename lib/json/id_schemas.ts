@@ -3,12 +3,12 @@ import {
   EXTERNAL_ID_RULE,
   GIVEN_ID_RULE,
   type GivenId,
+  MAX_GIVEN_ID_BYTES,
   parseExternalId,
   parseGivenId,
   parseId,
   type TenantId,
 } from "../ids.ts";
-import { MAX_GIVEN_ID_BYTES } from "../limits.ts";
 import * as z from "zod";
 import { invisibleProblem } from "./invisible.ts";
 

@@ -7,7 +7,7 @@
  * quick look, which takes 1 ms at most. What takes longer belongs into a request's budget (`lib/runtime/budget.ts`).
  */
 import type { FieldError } from "../errors.ts";
-import { MAX_METERED_SCHEMA_STEPS, PIECE_MS, QUICK_MS } from "../limits.ts";
+import { PIECE_MS, QUICK_MS } from "../limits.ts";
 import type { StepMeter } from "../step_meter.ts";
 import { type Compilation, Compiler } from "./compiler.ts";
 import { compilePattern, type Pattern } from "./pattern.ts";
@@ -45,6 +45,8 @@ export interface CompiledSchema {
   bytes: number;
 }
 
+/** One check of a value against its schema, where the clock stands still (`STILL_CLOCK`). */
+export const MAX_METERED_SCHEMA_STEPS = 800_000;
 const PATTERN_CHARS_PER_PIECE = 1_000;
 
 const STEPS: Record<Bound, number> = {

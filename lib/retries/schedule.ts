@@ -1,9 +1,20 @@
 /** A retry schedule is the list of delays between a delivery's attempts, in seconds: its default and its bounds. Pure. */
 import { invariant } from "../errors.ts";
-import { MAX_ATTEMPTS, MAX_DELAY_S, MAX_RETRIES, MAX_SCHEDULE_S, MIN_DELAY_S } from "../limits.ts";
+import { REPLAY_WINDOW_MS, SECOND_MS } from "../limits.ts";
 
 export type RetrySchedule = readonly number[];
 
+/** Of the default retry schedule. */
+export const MAX_ATTEMPTS = 13;
+/** Bounds of any retry schedule: its number of delays, each of them, and their sum. */
+export const MAX_RETRIES = 30;
+export const MIN_DELAY_S = 1;
+export const MAX_DELAY_S = 86_400;
+export const MAX_SCHEDULE_S = 14 * 86_400;
+invariant(
+  2 * MAX_SCHEDULE_S * SECOND_MS < REPLAY_WINDOW_MS,
+  "R1 (a delivery that died can still be replayed)",
+);
 export const MINUTE_S = 60, HOUR_S = 60 * MINUTE_S, DAY_S = 24 * HOUR_S;
 
 /** About 72 hours in all. */

@@ -4,13 +4,14 @@
  *   30, 5m, 1h30m    [30, 300, 5400]
  *   none             []
  */
-import { MAX_RETRIES, MAX_SCHEDULE_S } from "../limits.ts";
 import {
   COUNT_RULE,
   DAY_S,
   DELAY_RULE,
   HOUR_S,
   isDelay,
+  MAX_RETRIES,
+  MAX_SCHEDULE_S,
   MINUTE_S,
   type RetrySchedule,
   SPAN_RULE,

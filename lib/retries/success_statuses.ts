@@ -1,5 +1,6 @@
 /** Which statuses an endpoint may count as delivered, beside 2xx. Pure. */
 
+export const MAX_SUCCESS_STATUSES = 20;
 const NO_CREDENTIALS = "which means that credentials were refused and the event was not taken";
 
 /** Statuses that say that the event was not taken, or that the service acts on. */

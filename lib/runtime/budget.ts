@@ -13,13 +13,19 @@
  * Where the clock stands still, nothing can be measured or ended. A piece then bounds itself, and a `StepMeter` stands in
  * for its duration.
  */
-import { ApiError } from "../errors.ts";
-import { BUSY_PIECE_MS, PIECE_MS, QUICK_MS, REQUEST_BUDGET_MS, ROUND_MS } from "../limits.ts";
+import { ApiError, invariant } from "../errors.ts";
+import { PIECE_MS, QUICK_MS, ROUND_MS } from "../limits.ts";
 import { StepMeter, type Work } from "../step_meter.ts";
 import { type CpuGuard, LATE } from "./cpu_guard.ts";
 import { headStartMs, type Pacer } from "./fair/pacer.ts";
 import { Turns } from "./fair/turns.ts";
 import type { Timers } from "./ports.ts";
+
+/** All work on untrusted input that one request causes, in ms of the processor's time (L1). */
+export const REQUEST_BUDGET_MS = 250;
+/** Replaces `PIECE_MS` while other processes use the processor as well. */
+const BUSY_PIECE_MS = 75;
+invariant(2 * ROUND_MS + QUICK_MS + BUSY_PIECE_MS < 90, "L1");
 
 export interface Budget {
   /**

@@ -2,9 +2,13 @@
  * Takes log lines to standard output: those of some ms in one write, which a thread of the runtime's makes. So a line costs little, and a console
  * that takes nothing does not hold the event loop. Lines then wait up to a limit. How many found no room is told once it goes on.
  */
-import { LOG_GATHER_MS, MAX_LOG_WAITING } from "../limits.ts";
 import type { Timers } from "./ports.ts";
 import { pause } from "./waits.ts";
+
+/** Lines of so long are written together. */
+export const LOG_GATHER_MS = 50;
+/** Characters that wait for a console which takes nothing: some 4,000 lines. */
+export const MAX_LOG_WAITING = 1_000_000;
 
 export interface LogOutputDeps {
   /** Standard output. Says how many of the bytes it took. */

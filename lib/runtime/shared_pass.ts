@@ -1,4 +1,5 @@
 /** A pass over many rows whose result all callers share. A large store is read a twentieth of the time at the most. */
+import { SECOND_MS } from "../limits.ts";
 import type { Timers } from "./ports.ts";
 import { inTime } from "./waits.ts";
 
@@ -10,6 +11,8 @@ export interface SharedPassDeps {
   isClockStill?: true | undefined;
 }
 
+/** An answer about the service itself that anybody may ask for is made once for all who ask within this time. */
+export const SHARED_ANSWER_MS = SECOND_MS / 4;
 /** Passes take this part of the time at the most. */
 const PART = 1 / 20;
 /** Who asks while a long pass is under way gets the last one's result after this time. */

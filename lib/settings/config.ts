@@ -3,7 +3,7 @@
  * start stops. It lists every fault, with the variable's name and what it must look like.
  */
 import { OperatorError } from "../errors.ts";
-import { SECOND_MS, SUCCESSES_LOGGED } from "../limits.ts";
+import { SECOND_MS } from "../limits.ts";
 import type { Proxies } from "../listen/client.ts";
 import type { Network } from "../private_networks.ts";
 import { driverIn } from "../store/open_store.ts";
@@ -11,6 +11,7 @@ import type { Storage } from "../store/storage.ts";
 import { artifactIn, cleanEnvironment } from "./clean_text.ts";
 import { PROXY_NAMES, type Secret, VARIABLES, type Variables } from "./config_vars.ts";
 import { faultsBetween } from "./config_rules.ts";
+import { SUCCESSES_LOGGED } from "./descriptions/service.ts";
 import type { Egress } from "./egress.ts";
 import { localSecrets } from "./local_secrets.ts";
 import { pipelineOf } from "./pipeline.ts";

@@ -4,10 +4,11 @@
  */
 import { Buffer } from "node:buffer";
 import * as z from "zod";
-import { MAX_ENDPOINTS_PER_TENANT, MAX_EVENTS_DAYS } from "../limits.ts";
+import { MAX_ENDPOINTS_PER_TENANT } from "../limits.ts";
 import { type Proxies, rangeOf } from "../listen/client.ts";
 import { addressOf, splitUrls } from "../postgres/address.ts";
 import { mayBeLetIn, type Network, PRIVATE_NETWORKS } from "../private_networks.ts";
+import { MAX_EVENTS_DAYS } from "../store/rows/tenants.ts";
 import { egressAddresses, egressProxy } from "./egress.ts";
 import { parseSchedule } from "../retries/schedule_text.ts";
 import { publicUrl } from "./public_url.ts";

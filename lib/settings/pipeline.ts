@@ -3,11 +3,13 @@
  * simulator and bench start from the defaults, too.
  */
 import { type Heartbeats, IN_PROCESS } from "../store/drivers/driver.ts";
-import { EVENTS_DAYS_DEFAULT, MAX_CHECKS_PER_COMMIT, MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../limits.ts";
+import { MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../limits.ts";
 import { RELEASE } from "../release.ts";
 import { DEFAULT_SCHEDULE, type RetrySchedule } from "../retries/schedule.ts";
 import type { PayloadLayout } from "../store/events/payload/layout.ts";
+import { MAX_CHECKS_PER_COMMIT } from "../store/kv.ts";
 import type { OpenedStore } from "../store/open_store.ts";
+import { EVENTS_DAYS_DEFAULT } from "../store/rows/tenants.ts";
 import type { Variables } from "./config_vars.ts";
 
 export interface PipelineSettings {

@@ -1,12 +1,12 @@
 /** How much callers may send, with a service's defaults, and which variables change it. 0: as much as they like. */
-import {
-  EVENT_BYTES_PER_SECOND,
-  EVENTS_PER_SECOND,
-  REQUESTS_PER_MINUTE,
-  TENANT_REQUESTS_PER_MINUTE,
-} from "../limits.ts";
+import { TENANT_REQUESTS_PER_MINUTE } from "../runtime/fair/pacer.ts";
 import type { Variables } from "./config_vars.ts";
 
+/** Requests of a key, and of a tenant, but for those that make events. */
+export const REQUESTS_PER_MINUTE = 600;
+/** What a tenant's events may come to. What it did not use in the last seconds it may use at once. */
+export const EVENTS_PER_SECOND = 1_000;
+export const EVENT_BYTES_PER_SECOND = 10_000_000;
 /** The highest that may be set, in the service and for a tenant. */
 export const MAX_RATE = 999_999_999;
 

@@ -7,17 +7,20 @@
  * commit. Else its check would not see the write, and two writers would get one versionstamp for different
  * values.
  */
+import { invariant } from "../errors.ts";
+import { endsByItself } from "./ends.ts";
+import type { KvKey } from "./key.ts";
 import {
+  type Atomic,
+  type CommitResult,
+  type Kv,
   MAX_COMMIT_BYTES,
   MAX_COMMIT_KEY_BYTES,
   MAX_KEY_BYTES,
   MAX_MUTATIONS_PER_COMMIT,
   MAX_VALUE_BYTES,
-} from "../limits.ts";
-import { invariant } from "../errors.ts";
-import { endsByItself } from "./ends.ts";
-import type { KvKey } from "./key.ts";
-import type { Atomic, CommitResult, Kv, Write } from "./kv.ts";
+  type Write,
+} from "./kv.ts";
 import { measure, type Measured, type Size } from "./measure.ts";
 import type { Settled, Unit } from "./committer.ts";
 

@@ -24,9 +24,8 @@ import {
   tooLarge,
 } from "./commit_batch.ts";
 import { invariant } from "../errors.ts";
-import { LEAST_CHECKS_PER_COMMIT } from "../limits.ts";
 import type { KvKey } from "./key.ts";
-import type { Check, Kv, Peeked, Write } from "./kv.ts";
+import { type Check, type Kv, LEAST_CHECKS_PER_COMMIT, type Peeked, type Write } from "./kv.ts";
 import { measure } from "./measure.ts";
 import { storeFault } from "./store_fault.ts";
 import { type Answer, Waiting } from "./waiting.ts";

@@ -7,11 +7,18 @@
  * Doorbells stay behind: the sweep finds what is due. Jobs keep their shard, and the store its number of shards.
  */
 import { isDeepStrictEqual } from "node:util";
-import { MAX_COMMIT_BYTES, MAX_COMMIT_KEY_BYTES, MAX_MUTATIONS_PER_COMMIT } from "../limits.ts";
 import { writeAll } from "./commit_batch.ts";
 import { endOf, endsByItself } from "./ends.ts";
 import type { KvKey } from "./key.ts";
-import { type Kv, type KvEntry, setRow, type Write } from "./kv.ts";
+import {
+  type Kv,
+  type KvEntry,
+  MAX_COMMIT_BYTES,
+  MAX_COMMIT_KEY_BYTES,
+  MAX_MUTATIONS_PER_COMMIT,
+  setRow,
+  type Write,
+} from "./kv.ts";
 import { jobKeys } from "./rows/jobs.ts";
 import { type LocalSecretsRow, NO_VERSION, schemaOfRows, type SchemaRow, storeKeys } from "./rows/store.ts";
 import { keyBytes, storedBytes } from "./measure.ts";

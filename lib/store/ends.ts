@@ -6,33 +6,34 @@
  *   ["idem_chunk", "key_1", …]   "…"                                ends with the request's own row
  */
 import { type EndpointId, type ExchangeId, type Id, ulidTime } from "../ids.ts";
-import {
-  ALERT_EXPIRY_MS,
-  DAY_MS,
-  FIRST_RESPONSE_TTL_MS,
-  HOUR_KEPT_MS,
-  HOUR_MS,
-  IDEMPOTENCY_TTL_MS,
-  NOTIFICATION_SHOWN_MS,
-  PAYLOAD_ERASURE_KEPT_MS,
-  PORTAL_REMEMBERED_MS,
-  REPLAY_RUN_KEPT_MS,
-  REPLAY_WINDOW_MS,
-  TOKEN_STATE_KEPT_MS,
-  VISIBILITY_MS,
-} from "../limits.ts";
+import { DAY_MS, HOUR_MS, REPLAY_WINDOW_MS, VISIBILITY_MS } from "../limits.ts";
 import { decodePointer } from "./events/event_pointer.ts";
 import type { KvKey } from "./key.ts";
 import type { Kv } from "./kv.ts";
 import type { AlertLimit, AlertNotice } from "./rows/alerts.ts";
 import { attemptKeys, type ExchangeRow } from "./rows/attempts.ts";
-import type { PortalLinkRow, ReplayRunRow, SessionRow } from "./rows/console.ts";
+import { HOUR_KEPT_MS, type PortalLinkRow, type ReplayRunRow, type SessionRow } from "./rows/console.ts";
 import { controlKeys, type RequestRow } from "./rows/control.ts";
 import type { TokenRow } from "./rows/endpoint_auth.ts";
 import type { PayloadErasureRow } from "./rows/erasures.ts";
 import type { NotificationRow } from "./rows/mail.ts";
 import { RECEIPTS_KEPT_MS } from "./rows/outboxes.ts";
 import { recoveryKeys, type RecoveryRow } from "./rows/recoveries.ts";
+
+/** How long the status of a completed erasure can be read. */
+export const PAYLOAD_ERASURE_KEPT_MS = 30 * DAY_MS;
+export const ALERT_EXPIRY_MS = 3 * DAY_MS;
+/** A stored token's row outlives the token, because it also tells which client authentication works. */
+export const TOKEN_STATE_KEPT_MS = 7 * DAY_MS;
+export const IDEMPOTENCY_TTL_MS = 30 * DAY_MS;
+/** How long a portal's session that is over still tells whose portal it was. */
+export const PORTAL_REMEMBERED_MS = 30 * DAY_MS;
+/** Notifications are shown this long. */
+export const NOTIFICATION_SHOWN_MS = 30 * DAY_MS;
+/** How long the page with a replay's progress is there. */
+export const REPLAY_RUN_KEPT_MS = DAY_MS;
+/** How long a key is remembered where requests are not compared (`routes/server/idempotency/request_key.ts`). */
+export const FIRST_RESPONSE_TTL_MS = 12 * HOUR_MS;
 
 interface Row {
   key: KvKey;

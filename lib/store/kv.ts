@@ -2,8 +2,31 @@
  * The store's port: an ordered key-value store with optimistic transactions. Every driver implements it, and
  * `tests/store/kv_conformance_test.ts` holds all of them to the same results.
  */
-import { MAX_GET_MANY_KEYS } from "../limits.ts";
+import { invariant } from "../errors.ts";
+import { MAX_ENDPOINTS_PER_SCOPE_OWNER, MAX_ENDPOINTS_PER_TENANT, MAX_ENVELOPE_BYTES } from "../limits.ts";
 import type { Bound, Key, KvKey, Prefix } from "./key.ts";
+
+/** Deno KV's measured limits, kept below the edge. The driver of a remote store needs one more mutation for itself. */
+export const MAX_MUTATIONS_PER_COMMIT = 999;
+export const MAX_CHECKS_PER_COMMIT = 100;
+/** As many checks every store takes. Self-hosted `denokv` takes ten, and its driver needs one for itself. */
+export const LEAST_CHECKS_PER_COMMIT = 9;
+/** The platform's limit is 819,200 B. The rest is room for keys and framing, which we only estimate. */
+export const MAX_COMMIT_BYTES = 700_000;
+export const MAX_COMMIT_KEY_BYTES = 72_000;
+export const MAX_VALUE_BYTES = 65_536;
+export const MAX_KEY_BYTES = 2_048;
+export const MAX_CHUNK_BYTES = 60_000;
+/** A block: a row that tells of several events or attempts. */
+export const MAX_BLOCK_BYTES = 60_000;
+export const MAX_GET_MANY_KEYS = 10;
+invariant(
+  MAX_ENDPOINTS_PER_TENANT + 2 * MAX_ENDPOINTS_PER_SCOPE_OWNER < MAX_MUTATIONS_PER_COMMIT / 4,
+  "Q1 (an owner's first commit has room for a line at each endpoint)",
+);
+invariant(MAX_CHUNK_BYTES < MAX_VALUE_BYTES, "O3");
+invariant(MAX_BLOCK_BYTES < MAX_VALUE_BYTES, "O1");
+invariant(MAX_ENVELOPE_BYTES < MAX_COMMIT_BYTES, "O1");
 
 export type CallKind = "read" | "write";
 

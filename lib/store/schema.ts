@@ -13,7 +13,7 @@
  * - A transfer (`transfer/`) is announced in the same row, so every instance learns of it in the same way.
  */
 import { invariant, OperatorError } from "../errors.ts";
-import { GRACEFUL_STOP_MS, MAX_HEARTBEAT_MS, MINUTE_MS, STOP_EXTENSION_MS } from "../limits.ts";
+import { GRACEFUL_STOP_MS, MINUTE_MS, SECOND_MS, STOP_EXTENSION_MS } from "../limits.ts";
 import { realTimers, type Timers } from "../runtime/ports.ts";
 import { CONFLICT, retryOnConflict } from "./change.ts";
 import type { Check, Kv } from "./kv.ts";
@@ -39,6 +39,8 @@ export interface SchemaDeps {
   jobShards: number;
 }
 
+/** The longest pause between two signs of life of an instance. */
+export const MAX_HEARTBEAT_MS = 10 * SECOND_MS;
 /** Forms up to this version are written without asking: a start raises an older store to it. */
 const ALWAYS_WRITTEN = 7;
 /** The last release that can run beside all earlier ones. */

@@ -1,12 +1,6 @@
 /** Reads the certificates of an endpoint's TLS settings, and refuses those that would fail on Deno or on Node. Pure. */
 import type { Buffer } from "node:buffer";
 import { X509Certificate } from "node:crypto";
-import {
-  MAX_AUTHORITIES,
-  MAX_CERTIFICATE_NAME_CHARS,
-  MAX_CHAIN_CERTIFICATES,
-  MIN_RSA_BITS,
-} from "../limits.ts";
 import { cleanLine } from "../text.ts";
 import { childrenOf, extensionsOf, firstElement, publicKeyOf, signatureAlgorithmOf } from "./der.ts";
 import { PemError, readPem, toPem } from "./pem.ts";
@@ -21,6 +15,13 @@ export interface CertificateFacts {
   expires_at: number;
 }
 
+/** A client certificate with its issuers, and an endpoint's authorities. Deno parses them for each connection (L1). */
+const MAX_CHAIN_CERTIFICATES = 8;
+const MAX_AUTHORITIES = 20;
+/** What is shown of a certificate's subject or issuer. */
+const MAX_CERTIFICATE_NAME_CHARS = 160;
+export const MIN_RSA_BITS = 2_048;
+export const MAX_RSA_BITS = 4_096;
 /** OIDs in hex. */
 const RSA = "2a864886f70d010101", EXTENDED_KEY_USAGE = "551d25", CLIENT_AUTH = "2b06010505070302";
 const SUBJECT_KEY_ID = "551d0e", AUTHORITY_KEY_ID = "551d23";

@@ -1,7 +1,7 @@
 /** Reads a client certificate's key. Only what both Deno and Node can use is accepted, since they may share a store. Pure. */
 import { Buffer } from "node:buffer";
 import { createPrivateKey, type KeyObject, sign, verify, type X509Certificate } from "node:crypto";
-import { MAX_RSA_BITS, MIN_RSA_BITS } from "../limits.ts";
+import { MAX_RSA_BITS, MIN_RSA_BITS } from "./certificates.ts";
 import { childrenOf, firstElement, publicKeyOf } from "./der.ts";
 import { PemError } from "./pem.ts";
 

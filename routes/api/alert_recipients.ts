@@ -5,12 +5,12 @@ import type { AlertTarget } from "../../actors/alerts/lists.ts";
 import {
   addRecipients,
   listRecipients,
+  MAX_ALERT_RECIPIENTS,
   type RecipientDeps,
   removeRecipient,
   resendConfirmation,
 } from "../../actors/alerts/recipients.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
-import { MAX_ALERT_RECIPIENTS } from "../../lib/limits.ts";
 import { alertRecipient } from "../../lib/store/rows/alerts.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
 import { scopeName, type TenantRow } from "../../lib/store/rows/tenants.ts";

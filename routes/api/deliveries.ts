@@ -1,13 +1,13 @@
 /** The log of an endpoint's attempts, and what makes new ones: test, replay, redeliver. */
 import { throttledUntil } from "../../actors/delivery/endpoints/throttle.ts";
 import * as z from "zod";
+import { MAX_REPLAY_IDS } from "../../actors/delivery/operator/replay.ts";
 import { invalidRequest } from "../../lib/errors.ts";
 import { givenId } from "../../lib/json/id_schemas.ts";
 import { attemptStatus } from "../../lib/store/rows/attempts.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
 import { type Scope, scopeName } from "../../lib/store/rows/tenants.ts";
-import { MAX_REPLAY_IDS } from "../../lib/limits.ts";
 import { attemptOf } from "../../actors/delivery/attempts/attempt_store.ts";
 import type { Example } from "../../actors/delivery/operator/test_delivery.ts";
 import { typeSeen } from "../../actors/outbox/seen_types.ts";

@@ -11,13 +11,13 @@ import { elementsOf, type JsonText, membersOf } from "../../lib/json.ts";
 import { cuttingMs } from "../../lib/json/large.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import { BATCH_DATA, EVENT_DATA } from "../../lib/json/reader/payloads.ts";
-import { MAX_BATCH_EVENTS } from "../../lib/limits.ts";
 import type { Appended } from "../../actors/outbox/owner.ts";
 import {
   appendCustom,
   appendCustomBatch,
   type CustomEvent,
   customOwner,
+  MAX_BATCH_EVENTS,
 } from "../../actors/outbox/custom_owner.ts";
 import { surelyReaches } from "../server/scope.ts";
 import type { Services } from "../server/services.ts";

@@ -1,10 +1,10 @@
 /** Running the service: health, readiness, metrics, the OpenAPI document, dead letters. */
 import * as z from "zod";
 import { ApiError, notFound } from "../../lib/errors.ts";
-import { NETWORK_RECHECK_WAIT_MS, SHARED_ANSWER_MS } from "../../lib/limits.ts";
 import { describeStuck } from "../../lib/runtime/background/runner.ts";
+import { SHARED_ANSWER_MS } from "../../lib/runtime/shared_pass.ts";
 import { askedOnce, inTime } from "../../lib/runtime/waits.ts";
-import type { NetworkFault } from "../../lib/http/own_network.ts";
+import { NETWORK_RECHECK_WAIT_MS, type NetworkFault } from "../../lib/http/own_network.ts";
 import { TLS_FAILS_NOTE } from "../../lib/http/own_tls.ts";
 import type { Id } from "../../lib/ids.ts";
 import type { Metrics } from "../../lib/runtime/metrics.ts";

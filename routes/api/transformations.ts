@@ -9,7 +9,7 @@ import { outputOfAttempt } from "../../actors/delivery/transform/output_store.ts
 import { READY, READY_NAMES } from "../../actors/delivery/transform/ready.ts";
 import { firstCodeError } from "../../actors/delivery/transform/waiting_for_code.ts";
 import { invalidRequest } from "../../lib/errors.ts";
-import { CODE_VERSIONS_KEPT, MAX_CODE_CHARS, MAX_CODE_LOG_LINES } from "../../lib/limits.ts";
+import { CODE_VERSIONS_KEPT, MAX_CODE_CHARS, MAX_CODE_LOG_LINES } from "../../lib/runtime/sandbox/limits.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";

@@ -8,7 +8,6 @@
  */
 import type { Context as HonoContext, Hono } from "hono";
 import { ApiError, notFound } from "../../lib/errors.ts";
-import { MAX_FORM_BYTES, MAX_OPEN_FORM_BYTES } from "../../lib/limits.ts";
 import type { Id } from "../../lib/ids.ts";
 import type { Client } from "../../lib/listen/client.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
@@ -16,7 +15,7 @@ import { storeFault } from "../../lib/store/store_fault.ts";
 import { newToken } from "../../actors/accounts/portal.ts";
 import { holds } from "../../actors/accounts/reach.ts";
 import { demand } from "../server/auth.ts";
-import { readBody } from "../server/body.ts";
+import { MAX_OPEN_FORM_BYTES, readBody } from "../server/body.ts";
 import { faultOf, unavailable } from "../server/errors.ts";
 import { keptAnswer } from "../server/kept.ts";
 import type { RateLimiter } from "../../actors/ingest/rate_limiter.ts";
@@ -52,6 +51,8 @@ import { inViewerZone } from "./time/viewer_zone.ts";
 // deno-lint-ignore no-explicit-any
 type AnyContext = HonoContext<any>;
 
+/** A form of the console. The longest names a thousand event types. */
+const MAX_FORM_BYTES = 262_144;
 const FORM_TYPE = "application/x-www-form-urlencoded";
 /**
  * How long the guest cookie lives. It names a browser before it signs in, so that its

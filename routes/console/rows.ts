@@ -1,7 +1,7 @@
 /** Every row of the console. */
 import { INTEGRATIONS } from "../../lib/destinations/chat/services.ts";
+import { MAX_BODY_BYTES } from "../../lib/limits.ts";
 import { helpPage } from "./help/page.tsx";
-import { MAX_TYPE_FORM_BYTES } from "../../lib/limits.ts";
 import { assetRows } from "./assets.ts";
 import { retryEndpoint, retryIncident, sendNow } from "./backlog/retry_now.tsx";
 import { accessPage } from "./pages/access.tsx";
@@ -61,6 +61,9 @@ import { tenantSettingsPage } from "./pages/tenant/settings.tsx";
 import { changeTransformation, transformationPage } from "./pages/transformation/page.tsx";
 import { homeOf } from "./reach.ts";
 import type { ConsoleRow, OpenRow } from "./table.ts";
+
+/** The form of an event type: the largest schema and example, indented and URL-encoded. */
+const MAX_TYPE_FORM_BYTES = 4 * MAX_BODY_BYTES;
 
 export const openRows: readonly OpenRow[] = [
   ...assetRows,

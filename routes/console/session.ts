@@ -5,10 +5,11 @@
  * Each request reads that row and the API key behind it. So signing out, an expiry or a revoked key ends the
  * session at once. A key revoked in another isolate ends it within the 5 s of the key cache.
  */
+import { PORTAL_REMEMBERED_MS } from "../../lib/store/ends.ts";
 import { setRow } from "../../lib/store/kv.ts";
 import { consoleKeys, type SessionRow } from "../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
-import { HOUR_MS, PORTAL_REMEMBERED_MS } from "../../lib/limits.ts";
+import { HOUR_MS } from "../../lib/limits.ts";
 import {
   isGood,
   newToken,

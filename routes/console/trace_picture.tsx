@@ -8,7 +8,7 @@
  */
 import type { TraceRule, TraceState } from "../../actors/delivery/operator/trace.ts";
 import { UNSENT } from "../../lib/attempt_errors.ts";
-import { MAX_ATTEMPTS } from "../../lib/limits.ts";
+import { MAX_ATTEMPTS } from "../../lib/retries/schedule.ts";
 import { plural, relative } from "./format.ts";
 import type { Delivery } from "./shapes.ts";
 import { outcomeText } from "./status.tsx";

@@ -2,13 +2,13 @@
 import * as z from "zod";
 import type { Id } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
+import { NOTIFICATION_SHOWN_MS } from "../../lib/store/ends.ts";
 import {
   mailKeys,
   type NotificationPref,
   notificationPref,
   type NotificationRow,
 } from "../../lib/store/rows/mail.ts";
-import { NOTIFICATION_SHOWN_MS } from "../../lib/limits.ts";
 import { setPreference } from "../../actors/mail/notifier/notifier.ts";
 import { page } from "../server/cursor.ts";
 import { instantShown, iso, listOf, listQuery } from "../server/schemas.ts";

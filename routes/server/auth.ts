@@ -7,16 +7,18 @@
 import { hash } from "node:crypto";
 import { ApiError } from "../../lib/errors.ts";
 import { keyMatches, parseKey } from "../../lib/api_key_text.ts";
+import { SECOND_MS } from "../../lib/limits.ts";
 import { networkOf } from "../../lib/listen/client.ts";
 import { makeLru } from "../../lib/lru.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { controlKeys, type KeyRow, type Permission } from "../../lib/store/rows/control.ts";
-import { KEY_CACHE_MS } from "../../lib/limits.ts";
 import { isListenToken, keyOfListenToken } from "../../actors/accounts/listen_tokens.ts";
 import { holds } from "../../actors/accounts/reach.ts";
 import type { HeaderReader } from "../../lib/listen/plain_messages.ts";
 import { fitted, type MemoryDeps } from "../../lib/memory.ts";
 
+/** How long a change by another isolate (a revoked key) may go unnoticed. */
+export const KEY_CACHE_MS = 5 * SECOND_MS;
 const MAX_CACHED_KEYS = 10_000;
 
 /**

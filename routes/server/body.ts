@@ -11,8 +11,13 @@ import { readLargeJson, type Run } from "../../lib/json/large.ts";
 import type { PayloadPlace } from "../../lib/json/reader/payloads.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import type { BodyRoom } from "../../lib/runtime/fair/body_memory.ts";
-import { MAX_BODY_BYTES, SMALL_BODY_BYTES } from "../../lib/limits.ts";
+import { MAX_BODY_BYTES } from "../../lib/limits.ts";
 import type { PlainRequest } from "../../lib/listen/plain_messages.ts";
+
+/** A form that anybody may send: an API key or a link's token, and the page to go on to. */
+export const MAX_OPEN_FORM_BYTES = 8_192;
+/** A body up to this size waits for no room. */
+const SMALL_BODY_BYTES = 32_768;
 
 /** A body as it came. `json` is null for an empty or a raw one. */
 export interface Body {

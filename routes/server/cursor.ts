@@ -7,10 +7,10 @@
  */
 import { Buffer } from "node:buffer";
 import { createCipheriv, createHmac, timingSafeEqual } from "node:crypto";
+import { CURSOR_TTL_MS } from "../../actors/delivery/listeners/place.ts";
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
 import type { Key, Prefix } from "../../lib/store/key.ts";
 import type { Kv, KvListSelector } from "../../lib/store/kv.ts";
-import { CURSOR_TTL_MS } from "../../lib/limits.ts";
 import { allowsVersion, type StoreFormat } from "../../lib/store/formats.ts";
 
 /**

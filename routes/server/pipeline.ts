@@ -4,8 +4,8 @@
  */
 import type { Admission } from "../../actors/ingest/admission.ts";
 import { ApiError, type ApiErrorCode } from "../../lib/errors.ts";
-import { IDEMPOTENCY_TTL_MS } from "../../lib/limits.ts";
 import { untimed } from "../../lib/runtime/budget.ts";
+import { IDEMPOTENCY_TTL_MS } from "../../lib/store/ends.ts";
 import { refuseIfTenantDeleted, requestToRepeat } from "./deleted_tenants.ts";
 import { admissionOf, bringsEvents } from "./event_admission.ts";
 import { locationsOf } from "./idempotency/lookup.ts";

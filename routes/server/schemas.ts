@@ -1,8 +1,10 @@
 /** Small schemas that the rows share (times, list parameters), and how times and lists are shown. */
 import * as z from "zod";
 import { givenId } from "../../lib/json/id_schemas.ts";
-import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from "../../lib/limits.ts";
 import { parseTime, TIME_RULE } from "../../lib/time_input.ts";
+
+export const LIST_LIMIT_DEFAULT = 25;
+export const LIST_LIMIT_MAX = 100;
 
 export { text } from "../../lib/text_schemas.ts";
 

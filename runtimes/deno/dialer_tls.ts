@@ -6,7 +6,9 @@
 import { Buffer } from "node:buffer";
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
-import { MAX_TLS_WAITING } from "../../lib/limits.ts";
+
+/** Connections with Deno's own TLS whose far side keeps them from closing. */
+const MAX_TLS_WAITING = 1_024;
 
 /** Of the whole process, like the file descriptors. */
 let waiting = 0;

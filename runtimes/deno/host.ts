@@ -1,6 +1,6 @@
 /** Deno as a host of the service: on a machine of its own, or on Deno Deploy. */
 import { withoutIdentities } from "../../lib/http/without_identities.ts";
-import { DEPLOY_STAY_MS, DEPLOY_STOP_MS, SECOND_MS } from "../../lib/limits.ts";
+import { SECOND_MS } from "../../lib/limits.ts";
 import { realClock, realNow, realRandom, realTimers } from "../../lib/runtime/ports.ts";
 import { exporting } from "../../lib/runtime/spans.ts";
 import { GRACEFUL_STOP, type ProcessHost } from "../../service/host.ts";
@@ -18,6 +18,14 @@ import { serveWithDeno } from "./serve.ts";
 import { sockets } from "./sockets.ts";
 import { threads } from "./threads/threads.ts";
 import { verifyReceivers } from "./tls/receivers.ts";
+
+/** Replaces `GRACEFUL_STOP_MS` on Deno Deploy, which kills an instance 5 s after it asked it to end. */
+export const DEPLOY_STOP_MS = 4 * SECOND_MS;
+/**
+ * On Deno Deploy a sweep keeps its instance up for so long, for what it started. It is less than the time to
+ * the next sweep.
+ */
+const DEPLOY_STAY_MS = 50 * SECOND_MS;
 
 export function denoHost({ onDeploy = false }: { onDeploy?: boolean } = {}): ProcessHost {
   const onMachine: ProcessHost = {

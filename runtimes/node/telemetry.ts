@@ -1,7 +1,7 @@
 /** OpenTelemetry on Node: the SDK that the user has preloaded, or else ours (`otlp_sdk.ts`) if `OTEL_*` asks for it. */
 import process from "node:process";
 import { metrics, type ProxyTracerProvider, trace } from "@opentelemetry/api";
-import { TELEMETRY_FLUSH_MS } from "../../lib/limits.ts";
+import { SECOND_MS } from "../../lib/limits.ts";
 import type { LogOutputDeps } from "../../lib/runtime/log_output.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { exporting } from "../../lib/runtime/spans.ts";
@@ -11,6 +11,8 @@ import { otlpSettings } from "../shared/otlp_settings.ts";
 
 type Output = LogOutputDeps["to"];
 
+/** How long the end of a Node process waits for an OpenTelemetry collector. */
+export const TELEMETRY_FLUSH_MS = 2 * SECOND_MS;
 /** Where every copy of `@opentelemetry/api` 1.x keeps the providers. */
 const API_REGISTRY = Symbol.for("opentelemetry.js.api.1");
 type ApiRegistry = { version: string; trace?: unknown; metrics?: unknown };

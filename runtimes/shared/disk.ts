@@ -6,7 +6,7 @@
 import { statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { DISK_LOW_SHARE } from "../../lib/limits.ts";
+import { DISK_LOW_SHARE } from "../../actors/outbox/storage/limits.ts";
 import type { DiskRoom } from "../../lib/runtime/ports.ts";
 
 /** With so much free the pages inside the file change nothing. */

@@ -7,16 +7,27 @@
  * A name is charged only if it fails between two probes that succeed. One probe alone may meet a resolver that has just
  * come back.
  */
+import { invariant } from "../../lib/errors.ts";
 import { DNS_FAULTS, DnsFailure, type DnsFault } from "../../lib/http/dns_failure.ts";
+import { MAX_LOOKUP_MS } from "../../lib/http/own_faults.ts";
 import { embeddedIpv4 } from "../../lib/http/ssrf/nat64.ts";
-import { DNS_DIAGNOSIS_MS, DNS_RECHECK_MS, DNS_TIMEOUT_MS } from "../../lib/limits.ts";
+import { SECOND_MS } from "../../lib/limits.ts";
 import { type Addresses, realTimers, type Resolver, type Timers } from "../../lib/runtime/ports.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
 import { BothFamilies, type Replies } from "./dns/both_families.ts";
 import type { LocalNames } from "./dns/hosts_file.ts";
 import { configOf, type DnsConfig } from "./dns/resolv_conf.ts";
-import { ResolverProbe } from "./dns/resolver_probe.ts";
+import { DNS_PROBE_MS, ResolverProbe } from "./dns/resolver_probe.ts";
 import { askServers, type RecordType, type Reply, SILENT } from "./dns/stub_resolver.ts";
+
+/** One look-up. After one has failed, the resolver itself is asked whether it works (`DNS_PROBE_MS`). */
+export const DNS_TIMEOUT_MS = 5 * SECOND_MS;
+/** The repetition of a look-up that found nothing, for the code of its response. */
+export const DNS_RECHECK_MS = 1_500;
+/** All that follows a look-up without a clear result: repetitions and probes. */
+const DNS_DIAGNOSIS_MS = 4_250;
+invariant(DNS_TIMEOUT_MS + DNS_DIAGNOSIS_MS < MAX_LOOKUP_MS, "D4");
+invariant(DNS_RECHECK_MS + DNS_PROBE_MS < DNS_DIAGNOSIS_MS, "D4 (no name is charged without a probe)");
 
 export type { RecordType };
 

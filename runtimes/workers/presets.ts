@@ -3,7 +3,6 @@
  * part of the bundle, and refuses any other text. Tenants take turns, and a large event is followed by a rest (L1).
  */
 import { readingMs } from "../../lib/json/large.ts";
-import { MAX_METERED_TEMPLATE_NUMBERS } from "../../lib/limits.ts";
 import { Gate } from "../../lib/runtime/budget.ts";
 import type { CodeOrder, CodeResult, Sandbox, Timers } from "../../lib/runtime/ports.ts";
 import type { Copies } from "../../lib/runtime/sandbox/numbers/copies.ts";
@@ -15,6 +14,8 @@ import { COMPILED } from "./presets_compiled.js";
 import { digestOf, plainText } from "./presets_digest.ts";
 import { runTemplate, type Template } from "./presets_run.ts";
 
+/** Numbers of an event for a built-in template, if some have digits that a double does not keep. */
+const MAX_METERED_TEMPLATE_NUMBERS = 10_000;
 const TEMPLATES: ReadonlyMap<string, Template> = new Map(Object.entries(COMPILED));
 /** By their text, which spares each delivery a digest. */
 const known = new Map<string, Template>();

@@ -2,8 +2,9 @@
  * Applications that send events over HTTP. Each request has an idempotency key, or an `event_id` on each event. A
  * client repeats its request, at any isolate, until it is accepted, and sometimes once more as if the response were lost.
  */
-import { FIRST_RESPONSE_TTL_MS, SECOND_MS } from "../../lib/limits.ts";
+import { SECOND_MS } from "../../lib/limits.ts";
 import { backoffMs, inTime, pause } from "../../lib/runtime/waits.ts";
+import { FIRST_RESPONSE_TTL_MS } from "../../lib/store/ends.ts";
 import type { Isolate } from "../isolate.ts";
 import type { Rng } from "../rng.ts";
 import type { World } from "../world.ts";

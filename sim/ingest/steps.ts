@@ -1,6 +1,7 @@
 /** Steps that bring events through ingestion, and the faults of the store that are aimed at such traffic. */
-import { IDEMPOTENCY_RUNNING_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
+import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { pause } from "../../lib/runtime/waits.ts";
+import { IDEMPOTENCY_RUNNING_MS } from "../../lib/store/rows/control.ts";
 import { MOODS } from "../acts.ts";
 import type { Stage } from "../actions.ts";
 import { FAMILY } from "../facts.ts";

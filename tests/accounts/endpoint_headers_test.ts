@@ -3,11 +3,11 @@
  */
 import assert from "node:assert/strict";
 import { updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
+import { SECRET_CACHE_MS } from "../../actors/delivery/endpoints/secrets.ts";
 import { checkHeaders, maskedHeaders, MAX_ENDPOINT_HEADERS } from "../../lib/http/endpoint_headers.ts";
 import { withHeaders } from "../../actors/accounts/endpoints/seals.ts";
 import { isDenied } from "../../lib/http/denied_headers.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
-import { SECRET_CACHE_MS } from "../../lib/limits.ts";
 import { refused, URL_OK, withApi } from "../api/support.ts";
 import { attempts, endpointRow } from "../support/rows.ts";
 import { world } from "../support/world.ts";

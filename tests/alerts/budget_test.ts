@@ -1,6 +1,7 @@
 /** The hourly budgets of an address and a tenant, and the digest that reports what is over them. */
 import assert from "node:assert/strict";
-import { DIGEST_DELAY_MS, HOUR_MS, SECOND_MS } from "../../lib/limits.ts";
+import { DIGEST_DELAY_MS } from "../../actors/alerts/sender.ts";
+import { HOUR_MS, SECOND_MS } from "../../lib/limits.ts";
 import type { Email } from "../../lib/runtime/mailer.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { complete, dump, mentioning } from "../accounts/deletion/support.ts";

@@ -1,6 +1,6 @@
 /** The service as a process with a real SMTP server: the commands, the doctor, and kill -9 while an alert is sent. */
 import assert from "node:assert/strict";
-import { FAILURES_TO_TELL } from "../../lib/limits.ts";
+import { FAILURES_TO_TELL } from "../../actors/delivery/endpoints/notices.ts";
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../process/support/api.ts";
 import { FIRST_KEY, makePlace, run, startService } from "../process/support/process.ts";
 import { startReceiver } from "../process/support/receiver.ts";

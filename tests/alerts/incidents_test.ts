@@ -1,7 +1,9 @@
 /** Which alerts an incident causes, what they say, and what SMTP faults, crashes and stops change about that. */
 import assert from "node:assert/strict";
-import { ALERT_EXPIRY_MS, ALERT_LEASE_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import type { DialResult } from "../../lib/runtime/ports.ts";
+import { ALERT_EXPIRY_MS } from "../../lib/store/ends.ts";
+import { ALERT_LEASE_MS } from "../../lib/store/rows/alerts.ts";
 import { dump, mentioning } from "../accounts/deletion/support.ts";
 import { HOOK, OPS, type Scene, scene } from "./support.ts";
 

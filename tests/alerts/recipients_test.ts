@@ -1,13 +1,13 @@
 /** Recipients of e-mail alerts: input, confirmation, unsubscription, limits and deletion. */
 import assert from "node:assert/strict";
-import { parseAddress, splitAddresses } from "../../lib/email_address.ts";
 import {
   CONFIRMATION_DECLINED_MS,
-  CONFIRMATION_LINK_MS,
   CONFIRMATIONS_PER_MAILBOX,
   CONFIRMATIONS_PER_TENANT,
-  DAY_MS,
-} from "../../lib/limits.ts";
+} from "../../actors/alerts/confirmations.ts";
+import { CONFIRMATION_LINK_MS } from "../../actors/alerts/content.ts";
+import { parseAddress, splitAddresses } from "../../lib/email_address.ts";
+import { DAY_MS } from "../../lib/limits.ts";
 import { complete, dump, mentioning, siteOf } from "../accounts/deletion/support.ts";
 import { Visitor } from "../console/support.ts";
 import { world } from "../support/world.ts";

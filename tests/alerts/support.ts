@@ -1,7 +1,8 @@
 /** A world with one tenant, its endpoint, and a mailer whose replies a test scripts. */
 import assert from "node:assert/strict";
+import { FAILURES_TO_TELL } from "../../actors/delivery/endpoints/notices.ts";
 import type { SystemDeps } from "../../actors/system.ts";
-import { FAILURES_TO_TELL, SECOND_MS } from "../../lib/limits.ts";
+import { SECOND_MS } from "../../lib/limits.ts";
 import type { Email, MailFault } from "../../lib/runtime/mailer.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";

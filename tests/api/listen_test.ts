@@ -2,11 +2,17 @@
 import assert from "node:assert/strict";
 import { Webhook } from "standardwebhooks";
 import { createListenToken } from "../../actors/accounts/listen_tokens.ts";
-import { advance, parsePlace, placeNow, placeText } from "../../actors/delivery/listeners/place.ts";
-import type { Listeners } from "../../actors/delivery/listeners/listeners.ts";
+import {
+  advance,
+  CURSOR_TTL_MS,
+  parsePlace,
+  placeNow,
+  placeText,
+} from "../../actors/delivery/listeners/place.ts";
+import { LISTEN_MS, type Listeners } from "../../actors/delivery/listeners/listeners.ts";
+import { MAX_WAITING_OF_TENANT } from "../../actors/delivery/listeners/waits.ts";
 import { platformEvent } from "../../actors/outbox/platform_event.ts";
 import { type Id, ulidFloor } from "../../lib/ids.ts";
-import { CURSOR_TTL_MS, LISTEN_MS, MAX_WAITING_OF_TENANT } from "../../lib/limits.ts";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
 import { eventWrites } from "../../lib/store/events/event_store.ts";
 import { type Answer, type Api, type Json, refused, URL_OK, withApi, world } from "./support.ts";

@@ -1,12 +1,13 @@
 /** Lists, cursors, the delivery log and events. */
 import assert from "node:assert/strict";
+import { MAX_FIRST_LAG_MS } from "../../actors/delivery/attempts/delivery_state.ts";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
 import { writeAll } from "../../lib/store/commit_batch.ts";
 import { type EndpointId, type EventKey, firstAttemptId, type TenantId, ulidFrom } from "../../lib/ids.ts";
 import { attemptKeys, type AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
-import { HOUR_MS, MAX_FIRST_LAG_MS, SECOND_MS } from "../../lib/limits.ts";
+import { HOUR_MS, SECOND_MS } from "../../lib/limits.ts";
 import { changeEvent } from "../support/rows.ts";
 import { storeAttempt } from "../support/store_attempt.ts";
 import { type Api, type Json, refused, URL_OK, withApi, world } from "./support.ts";

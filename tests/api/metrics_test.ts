@@ -1,7 +1,7 @@
 /** What each metric of the API and of the store counts: requests are made, and the scrape says exactly how many. */
 import assert from "node:assert/strict";
+import { EVENT_BURST_S, FAILED_AUTH_PER_MINUTE } from "../../actors/ingest/rate_limiter.ts";
 import type { JobId } from "../../lib/ids.ts";
-import { EVENT_BURST_S, FAILED_AUTH_PER_MINUTE } from "../../lib/limits.ts";
 import { ratesOf } from "../../lib/settings/rates.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";

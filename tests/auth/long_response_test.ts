@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import type { Socket } from "node:net";
 import { test } from "node:test";
+import { MAX_TOKEN_RESPONSE_BYTES } from "../../lib/http/auth/fetch_token.ts";
+import { BODY_READ_MS } from "../../lib/http/dial_result.ts";
 import { makeFetchDialer } from "../../lib/http/dialer_fetch.ts";
-import { BODY_READ_MS, MAX_TOKEN_RESPONSE_BYTES } from "../../lib/limits.ts";
 import type { Dialer } from "../../lib/runtime/ports.ts";
 import { ManualTimers, receiver, request, testDialer } from "../http/support.ts";
 

@@ -1,7 +1,7 @@
 /** An endpoint's `auth` through the API: what is accepted, shown, sent and refused. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { MAX_TOKEN_CHARS } from "../../lib/limits.ts";
+import { MAX_TOKEN_CHARS } from "../../lib/http/auth/token_response.ts";
 import { type Answer, type Api, type Json, URL_OK, withApi } from "../api/support.ts";
 import { signedIn } from "../console/support.ts";
 import { reply, token } from "./support.ts";

@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { deleteEndpoint, updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import {
-  DEADLINE_MS,
-  JOB_RETRY_MS,
   MAX_TOKEN_BACKOFF_MS,
   MAX_TOKEN_RENEWALS_PER_MINUTE,
   MAX_TOKEN_WAIT_MS,
   TOKEN_RENEWAL_PAUSE_MS,
-} from "../../lib/limits.ts";
+} from "../../lib/http/auth/token_cache.ts";
+import { DEADLINE_MS } from "../../lib/limits.ts";
+import { JOB_RETRY_MS } from "../../lib/store/rows/jobs.ts";
 import { endpointRow } from "../support/rows.ts";
 import { type World, world } from "../support/world.ts";
 import { CLIENT, HOOK, reply, token, TOKEN_URL, withOAuth2 } from "./support.ts";

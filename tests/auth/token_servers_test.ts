@@ -1,8 +1,13 @@
 /** Token servers as they really are: how they want the client to authenticate, and what they respond. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { fieldsOf, tokenOf } from "../../lib/http/auth/token_response.ts";
-import { DEFAULT_TOKEN_LIFETIME_MS, MAX_TOKEN_CHARS, MAX_TOKEN_LIFETIME_MS } from "../../lib/limits.ts";
+import {
+  DEFAULT_TOKEN_LIFETIME_MS,
+  fieldsOf,
+  MAX_TOKEN_CHARS,
+  MAX_TOKEN_LIFETIME_MS,
+  tokenOf,
+} from "../../lib/http/auth/token_response.ts";
 import type { DialResult } from "../../lib/runtime/ports.ts";
 import { type Received, refused } from "../support/network.ts";
 import { endpointRow } from "../support/rows.ts";

@@ -1,7 +1,7 @@
 /** Sessions: how to sign in, what the cookie looks like, and everything that ends a session. */
 import assert from "node:assert/strict";
+import { FAILED_AUTH_PER_MINUTE } from "../../actors/ingest/rate_limiter.ts";
 import { consoleKeys } from "../../lib/store/rows/console.ts";
-import { FAILED_AUTH_PER_MINUTE } from "../../lib/limits.ts";
 import { SESSION_MS } from "../../routes/console/session.ts";
 import { revokeKey } from "../../actors/accounts/api_keys.ts";
 import { withApi, world } from "../api/support.ts";

@@ -1,6 +1,7 @@
 /** A store that takes nine checks a commit: everything is recorded as on any other, in more commits. */
 import assert from "node:assert/strict";
-import { HOUR_MS, LEAST_CHECKS_PER_COMMIT, MINUTE_MS } from "../../lib/limits.ts";
+import { HOUR_MS, MINUTE_MS } from "../../lib/limits.ts";
+import { LEAST_CHECKS_PER_COMMIT } from "../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { attempts, endpointRow, health, jobs } from "../support/rows.ts";

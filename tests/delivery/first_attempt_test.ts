@@ -1,9 +1,11 @@
 /** What a first attempt leaves in the store (D1, J1): its own row, and a state row only where one is needed. */
 import assert from "node:assert/strict";
+import { MAX_FIRST_LAG_MS } from "../../actors/delivery/attempts/delivery_state.ts";
 import { type EndpointId, type EventKey, firstAttemptId, type JobId } from "../../lib/ids.ts";
+import { HANDOVER_AFTER_MS } from "../../lib/store/jobs.ts";
 import { attemptKeys } from "../../lib/store/rows/attempts.ts";
 import { type FanoutJob, jobKeys } from "../../lib/store/rows/jobs.ts";
-import { HANDOVER_AFTER_MS, MAX_FIRST_LAG_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
+import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { allAttempts, attempts, jobs, stateOf, stateRows } from "../support/rows.ts";
 import { type Isolate, type World, world } from "../support/world.ts";
 import { eventually, PATIENCE_MS, turn } from "../support/within.ts";

@@ -2,9 +2,9 @@
  * The delivery log is listed newest first, by when an attempt began; a first one may stand up to 3 s earlier.
  */
 import assert from "node:assert/strict";
+import { MAX_FIRST_LAG_MS } from "../../actors/delivery/attempts/delivery_state.ts";
 import { ulidTime } from "../../lib/ids.ts";
 import { attemptKeys } from "../../lib/store/rows/attempts.ts";
-import { MAX_FIRST_LAG_MS } from "../../lib/limits.ts";
 import { allAttempts, stateRows } from "../support/rows.ts";
 import { world } from "../support/world.ts";
 

@@ -1,7 +1,6 @@
 /** Which results wait to share a commit, and what ends the wait. */
 import assert from "node:assert/strict";
-import { MAX_LINGERING } from "../../actors/delivery/pipeline/record_linger.ts";
-import { RECORD_LINGER_MS } from "../../lib/limits.ts";
+import { MAX_LINGERING, RECORD_LINGER_MS } from "../../actors/delivery/pipeline/record_linger.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { allAttempts, jobs } from "../support/rows.ts";
 import { type World, world } from "../support/world.ts";

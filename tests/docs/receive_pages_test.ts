@@ -1,7 +1,7 @@
 /** The half of /docs that an application's customers read. */
 import assert from "node:assert/strict";
 import { FRAMEWORKS } from "../../clients/receiver_code.ts";
-import { ENDPOINT_CACHE_MS } from "../../lib/limits.ts";
+import { ENDPOINT_CACHE_MS } from "../../lib/store/rows/endpoints.ts";
 import { type Api, type Json, withApi } from "../api/support.ts";
 
 const HOSTILE = "A parcel | is *on* its way. <script>alert(1)</script>\n\n## `x` [y](javascript:z)";

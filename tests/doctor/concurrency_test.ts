@@ -1,11 +1,16 @@
 /** The concurrency probe and its receiver, on virtual time and a network that limits open requests. */
 import assert from "node:assert/strict";
 import { runProbe } from "../../actors/doctor/concurrency/probe.ts";
-import { ProbeReceiver } from "../../actors/doctor/concurrency/receiver.ts";
-import { type ProbeToken, signToken, verifyToken } from "../../actors/doctor/concurrency/token.ts";
+import { MAX_PROBES_HELD, ProbeReceiver } from "../../actors/doctor/concurrency/receiver.ts";
+import {
+  MAX_PROBE_HOLD_MS,
+  type ProbeToken,
+  signToken,
+  verifyToken,
+} from "../../actors/doctor/concurrency/token.ts";
 import { judgeProbe } from "../../actors/doctor/concurrency/verdict.ts";
 import { failure } from "../../lib/http/dial_result.ts";
-import { MAX_PROBE_HOLD_MS, MAX_PROBES_HELD, MINUTE_MS } from "../../lib/limits.ts";
+import { MINUTE_MS } from "../../lib/limits.ts";
 import { type DialRequest, type DialResult, realRandom } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
 import { SimClock } from "../../sim/clock.ts";

@@ -1,7 +1,7 @@
 /** Exports of attempts and of the audit log: all pages, the list's filters, the key's reach, and what is missing. */
 import assert from "node:assert/strict";
-import { MAX_EXPORT_MS } from "../../lib/limits.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
+import { MAX_EXPORT_MS } from "../../routes/api/export/limits.ts";
 import { PageScheduler } from "../../routes/api/export/page_scheduler.ts";
 import { type Api, refused, URL_OK, withApi, world } from "../api/support.ts";
 import { signedIn } from "../console/support.ts";

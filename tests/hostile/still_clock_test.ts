@@ -3,13 +3,18 @@ import assert from "node:assert/strict";
 import { readMail } from "../../actors/mail/message/jobs.ts";
 import { readOpenApi } from "../../actors/outbox/openapi/read_openapi.ts";
 import type { ApiError } from "../../lib/errors.ts";
-import { type CompiledSchema, compileSchema, TOO_COSTLY } from "../../lib/json_schema/compile.ts";
-import { MAX_METERED_SCHEMA_STEPS, PIECE_MS, STEPS_PER_MS } from "../../lib/limits.ts";
+import {
+  type CompiledSchema,
+  compileSchema,
+  MAX_METERED_SCHEMA_STEPS,
+  TOO_COSTLY,
+} from "../../lib/json_schema/compile.ts";
+import { PIECE_MS } from "../../lib/limits.ts";
 import { makeBudgets } from "../../lib/runtime/budget.ts";
 import { STILL_CLOCK } from "../../lib/runtime/cpu_guard.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { makeSideWork, type SideJob } from "../../lib/runtime/workers/side_work.ts";
-import { StepMeter } from "../../lib/step_meter.ts";
+import { StepMeter, STEPS_PER_MS } from "../../lib/step_meter.ts";
 import { COSTLY_BODIES, senderOf } from "../api/limits/costly_bodies.ts";
 import { withApi } from "../api/support.ts";
 import { ATTACKS, hostileMail } from "../mail/hostile_mails.ts";

@@ -1,8 +1,9 @@
 /** The transport over `fetch`, for platforms that refuse raw sockets: the same results as the dialer's. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { BODY_READ_MS, MAX_RESPONSE_BYTES } from "../../lib/http/dial_result.ts";
 import { makeFetchDialer } from "../../lib/http/dialer_fetch.ts";
-import { BODY_READ_MS, DEADLINE_MS, MAX_RESPONSE_BYTES } from "../../lib/limits.ts";
+import { DEADLINE_MS } from "../../lib/limits.ts";
 import { reservePort } from "../support/free_port.ts";
 import { cert, ManualTimers, receiver, request } from "./support.ts";
 

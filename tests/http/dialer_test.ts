@@ -2,9 +2,10 @@
 import assert from "node:assert/strict";
 import type { Socket } from "node:net";
 import { test } from "node:test";
-import { IDLE_CLOSE_RACE_MS, KEEP_ALIVE_MS, POOL_IDLE_MS } from "../../lib/limits.ts";
+import { KEEP_ALIVE_MS } from "../../lib/http/response/strict_head.ts";
 import { pinnedLookup } from "../../runtimes/shared/dialer/dialer_connect.ts";
-import { type PoolOptions, Pools } from "../../runtimes/shared/dialer/pools.ts";
+import { IDLE_CLOSE_RACE_MS } from "../../runtimes/shared/dialer/dialer_connection.ts";
+import { POOL_IDLE_MS, type PoolOptions, Pools } from "../../runtimes/shared/dialer/pools.ts";
 import { reservePort } from "../support/free_port.ts";
 import { RUNTIME } from "../support/runtime.ts";
 import {

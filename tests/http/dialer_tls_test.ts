@@ -3,8 +3,9 @@
  * handshake with the alert that is reported from Deno Deploy.
  */
 import assert from "node:assert/strict";
+import { MAX_RESPONSE_BYTES } from "../../lib/http/dial_result.ts";
 import { startTls } from "../../runtimes/deno/dialer_tls.ts";
-import { DEADLINE_MS, MAX_RESPONSE_BYTES } from "../../lib/limits.ts";
+import { DEADLINE_MS } from "../../lib/limits.ts";
 import { eventually, turn, within } from "../support/within.ts";
 import {
   ALERT,

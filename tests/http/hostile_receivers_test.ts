@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type net from "node:net";
-import { BODY_READ_MS, MAX_ANSWER_READS, MAX_DRAINING_PER_ADDRESS } from "../../lib/limits.ts";
+import { BODY_READ_MS, MAX_ANSWER_READS, MAX_DRAINING_PER_ADDRESS } from "../../lib/http/dial_result.ts";
 import { turn } from "../support/within.ts";
 import { ManualTimers, OK, receiver, reply, request, SEVERAL_LOOPBACKS, testDialer } from "./support.ts";
 

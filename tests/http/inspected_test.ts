@@ -1,8 +1,8 @@
 /** What a dialer tells of an answer beside its status: some headers, and how long each step took. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { KEPT_HEADER_CHARS, KEPT_HEADERS } from "../../lib/http/dial_result.ts";
 import { makeFetchDialer } from "../../lib/http/dialer_fetch.ts";
-import { KEPT_HEADER_CHARS, KEPT_HEADERS } from "../../lib/limits.ts";
 import { type DialResult, realTimers } from "../../lib/runtime/ports.ts";
 import { cert, receiver, reply, request, testDialer } from "./support.ts";
 

@@ -1,9 +1,8 @@
 /** What an answer or a failure means for a delivery, and how long `Retry-After` makes it wait. */
 import assert from "node:assert/strict";
 import { attemptError } from "../../lib/store/rows/attempts.ts";
-import { MAX_RETRY_AFTER_MS } from "../../lib/limits.ts";
 import { classifyCode, classifyResponse, isOurCode } from "../../lib/http/outcome.ts";
-import { parseRetryAfter } from "../../lib/http/retry_after.ts";
+import { MAX_RETRY_AFTER_MS, parseRetryAfter } from "../../lib/http/retry_after.ts";
 import { headersToKeep } from "../../lib/http/dial_result.ts";
 import { dialOutcome } from "../../lib/http/guard/dial_outcome.ts";
 import { fc } from "../support/runs.ts";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { makeGuardedHttp } from "../../lib/http/guarded_http.ts";
+import { TLS_LOOK_EVERY_MS } from "../../lib/http/own_tls.ts";
 import { telling } from "../../lib/http/telling.ts";
-import { TLS_LOOK_EVERY_MS } from "../../lib/limits.ts";
 import { makeLog } from "../../lib/runtime/log.ts";
 import { publicUrl } from "../../lib/settings/public_url.ts";
 import { reservePort } from "../support/free_port.ts";

@@ -1,7 +1,13 @@
 /** Cleaning and cutting text. */
 import assert from "node:assert/strict";
-import { TEXT_BYTES_DEFAULT, TEXT_BYTES_MAX } from "../../lib/limits.ts";
-import { capUtf8, cleanLine, cleanText, textBytes } from "../../lib/text.ts";
+import {
+  capUtf8,
+  cleanLine,
+  cleanText,
+  TEXT_BYTES_DEFAULT,
+  TEXT_BYTES_MAX,
+  textBytes,
+} from "../../lib/text.ts";
 import { fc } from "../support/runs.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text).length;

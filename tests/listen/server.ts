@@ -1,8 +1,8 @@
 /** The HTTP server of the service on a port of its own, and a client that sends bytes as they are. */
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
+import { CONNECTION_LIMITS } from "../../lib/listen/limits.ts";
 import { HttpServer, type HttpServerOptions } from "../../runtimes/shared/server/http_server.ts";
-import { CONNECTION_LIMITS } from "../../lib/limits.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";
 import { within } from "../support/within.ts";
 

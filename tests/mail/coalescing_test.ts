@@ -14,7 +14,8 @@ import {
   TRIAGE_HOLD_MS,
   visible,
 } from "../../actors/mail/notifier/notify.ts";
-import { MAX_VALUE_BYTES, SECOND_MS } from "../../lib/limits.ts";
+import { SECOND_MS } from "../../lib/limits.ts";
+import { MAX_VALUE_BYTES } from "../../lib/store/kv.ts";
 
 const id = (n: number) => `msg_${String(n).padStart(26, "0")}` as Id<"message">;
 const mail = (n: number, more: Partial<MailNews> = {}): MailNews => ({

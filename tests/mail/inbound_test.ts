@@ -3,11 +3,12 @@ import assert from "node:assert/strict";
 import { releaseMessage, reprocessMessage, triageMessage } from "../../actors/mail/mailbox/receive.ts";
 import { viewMessage } from "../../actors/mail/mailbox/views.ts";
 import { messageReceived } from "../../actors/mail/mailbox/payloads/message.ts";
+import { MAX_VALUE_BYTES } from "../../lib/store/kv.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import { ownerKeys } from "../../lib/store/rows/owners.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
-import { MAX_VALUE_BYTES, TEXT_BYTES_MAX } from "../../lib/limits.ts";
 import { parseMail } from "../../actors/mail/message/parse.ts";
+import { TEXT_BYTES_MAX } from "../../lib/text.ts";
 import { type Box, MARTA, type MessageId, NOOR, paths, refuses, withBox } from "./support.ts";
 
 const demo = async (name: string) =>

@@ -1,11 +1,10 @@
 /** Reading a raw mail: its text, its verdicts, its limits, and what is refused. */
 import assert from "node:assert/strict";
 import { ApiError, type FieldError } from "../../lib/errors.ts";
-import { TEXT_BYTES_DEFAULT } from "../../lib/limits.ts";
 import { htmlToText } from "../../actors/mail/message/html_text.ts";
 import { parseMail } from "../../actors/mail/message/parse.ts";
 import { authOf } from "../../actors/mail/message/headers.ts";
-import { capUtf8 } from "../../lib/text.ts";
+import { capUtf8, TEXT_BYTES_DEFAULT } from "../../lib/text.ts";
 import { fc } from "../support/runs.ts";
 
 const demo = (name: string) => Deno.readFile(new URL(`../../demo/mails/${name}`, import.meta.url));

@@ -1,7 +1,8 @@
 /** O4: one id on the wire is one event, for every receiver, whatever ids producers give. */
 import assert from "node:assert/strict";
-import { type GivenId, parseGivenId } from "../../lib/ids.ts";
-import { DAY_MS, HOUR_MS, MAX_GIVEN_ID_BYTES, MAX_OWNER_KEY_BYTES } from "../../lib/limits.ts";
+import { MAX_OWNER_KEY_BYTES } from "../../actors/outbox/custom_owner.ts";
+import { type GivenId, MAX_GIVEN_ID_BYTES, parseGivenId } from "../../lib/ids.ts";
+import { DAY_MS, HOUR_MS } from "../../lib/limits.ts";
 import { createIdentity } from "../../actors/mail/mailbox/identity.ts";
 import { createSuppression } from "../../actors/mail/mailbox/suppressions.ts";
 import { NOOR } from "../mail/support.ts";

@@ -1,6 +1,6 @@
 /** A command that arrives while its owner's turn is running. */
 import assert from "node:assert/strict";
-import { TENANT_CACHE_MS } from "../../lib/limits.ts";
+import { TENANT_CACHE_MS } from "../../actors/outbox/owner.ts";
 import { ownerName } from "../../lib/store/orders.ts";
 import { orderKeys } from "../../lib/store/rows/order.ts";
 import { world } from "../support/owner_world.ts";

@@ -5,7 +5,7 @@ import { makeOwners } from "../../actors/outbox/owner.ts";
 import { type Committer, makeCommitter } from "../../lib/store/committer.ts";
 import { ApiError } from "../../lib/errors.ts";
 import type { EventId } from "../../lib/ids.ts";
-import { LEAST_CHECKS_PER_COMMIT } from "../../lib/limits.ts";
+import { LEAST_CHECKS_PER_COMMIT } from "../../lib/store/kv.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import { mailKeys } from "../../lib/store/rows/mail.ts";
 import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";

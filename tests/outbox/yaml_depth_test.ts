@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Parser } from "yaml";
 import { parseYaml } from "../../actors/outbox/openapi/parse_yaml.ts";
-import { MAX_JSON_DEPTH } from "../../lib/limits.ts";
+import { MAX_JSON_DEPTH } from "../../lib/json/reader/validator.ts";
 
 const NESTINGS: Record<string, (levels: number) => string> = {
   "flow sequences": (n) => `${"[".repeat(n)}1${"]".repeat(n)}`,

@@ -4,13 +4,13 @@
  * `production_test.ts` has production.
  */
 import assert from "node:assert/strict";
+import { DEPLOY_STOP_MS } from "../../runtimes/deno/host.ts";
 import { startReceiver } from "../process/support/receiver.ts";
 import { checkAttempts, jobRows } from "../process/support/store.ts";
 import type { Platform } from "../support/platform/platform.ts";
 import { eventually, PATIENCE_MS, pause, within } from "../support/within.ts";
 import { deploy, type Deployed } from "./deployed.ts";
 import { ARRIVES_MS, checkEvents, eventOf } from "./world.ts";
-import { DEPLOY_STOP_MS } from "../../lib/limits.ts";
 import { STOP_MS } from "../support/platform/instance.ts";
 
 /** Runs the cron until `done`, three seconds between two runs, and nothing else. */

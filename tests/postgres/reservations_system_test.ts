@@ -1,9 +1,10 @@
 /** `Kv.reserve` in PostgreSQL: instances wait for each other's rows, but never for long, and leave no lock behind. */
 import assert from "node:assert/strict";
 import { makeOwners } from "../../actors/outbox/owner.ts";
-import { MAX_RESERVATIONS, MINUTE_MS, RESERVATION_WAIT_MS } from "../../lib/limits.ts";
+import { MINUTE_MS } from "../../lib/limits.ts";
 import { realIds, realNow } from "../../lib/runtime/ports.ts";
 import { makeCommitter, type Unit } from "../../lib/store/committer.ts";
+import { MAX_RESERVATIONS, RESERVATION_WAIT_MS } from "../../lib/store/drivers/postgres/reservations.ts";
 import type { Key } from "../../lib/store/key.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { openStore } from "../../runtimes/deno/store/storage.ts";

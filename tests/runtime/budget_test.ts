@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
-import { PIECE_MS, QUICK_MS, REQUEST_BUDGET_MS, ROUND_MS } from "../../lib/limits.ts";
-import { Gate, makeBudgets, untimed } from "../../lib/runtime/budget.ts";
+import { PIECE_MS, QUICK_MS, ROUND_MS } from "../../lib/limits.ts";
+import { Gate, makeBudgets, REQUEST_BUDGET_MS, untimed } from "../../lib/runtime/budget.ts";
 import type { CpuGuard } from "../../lib/runtime/cpu_guard.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";
 import { MAX_STALL_MS, watchDeadlines } from "../support/deadlines.ts";

@@ -1,7 +1,6 @@
 /** Log lines on their way to a console: few writes, and a console that takes nothing holds up nobody. */
 import assert from "node:assert/strict";
-import { LOG_GATHER_MS, MAX_LOG_WAITING } from "../../lib/limits.ts";
-import { LogOutput } from "../../lib/runtime/log_output.ts";
+import { LOG_GATHER_MS, LogOutput, MAX_LOG_WAITING } from "../../lib/runtime/log_output.ts";
 import { ManualTime } from "../support/manual_time.ts";
 import { turn } from "../support/within.ts";
 

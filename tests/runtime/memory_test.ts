@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { receivable } from "../../actors/delivery/operator/replay.ts";
 import { MemoryBudget } from "../../actors/delivery/scheduling/memory_budget.ts";
-import { MAX_BODY_BYTES, MAX_ENVELOPE_BYTES, MAX_PAYLOADS_PER_READ } from "../../lib/limits.ts";
-import { capacityOf, fitted } from "../../lib/memory.ts";
+import { MAX_BODY_BYTES, MAX_ENVELOPE_BYTES } from "../../lib/limits.ts";
+import { capacityOf, fitted, MAX_PAYLOADS_PER_READ } from "../../lib/memory.ts";
 import { Cache } from "../../lib/runtime/cache.ts";
 import { BodyMemory } from "../../lib/runtime/fair/body_memory.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";

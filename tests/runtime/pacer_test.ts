@@ -1,10 +1,10 @@
 /** F1: a tenant's long work and its changes of endpoints are paced, and only while another tenant has events. */
 import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
-import { PACING, QUICK_MS } from "../../lib/limits.ts";
+import { QUICK_MS } from "../../lib/limits.ts";
 import { makeBudgets } from "../../lib/runtime/budget.ts";
 import type { CpuGuard } from "../../lib/runtime/cpu_guard.ts";
-import { Pacer } from "../../lib/runtime/fair/pacer.ts";
+import { Pacer, PACING } from "../../lib/runtime/fair/pacer.ts";
 import { realIds } from "../../lib/runtime/ports.ts";
 import { ManualTime } from "../support/manual_time.ts";
 

@@ -1,16 +1,16 @@
 /** Where the clock stands still, steps and sizes decide when the event loop goes round, and when a request has had enough. */
 import assert from "node:assert/strict";
 import { Matcher } from "../../actors/delivery/matching/matcher.ts";
-import { eventBudgets } from "../../actors/ingest/event_budgets.ts";
+import { BATCH_SLOW_WORK_MS, eventBudgets } from "../../actors/ingest/event_budgets.ts";
 import { ScanScheduler } from "../../actors/search/scan_scheduler.ts";
 import { SearchRun, type Strategy } from "../../actors/search/search_run.ts";
 import type { ApiError } from "../../lib/errors.ts";
-import { BATCH_SLOW_WORK_MS, PIECE_MS, QUICK_MS, ROUND_MS, STEPS_PER_MS } from "../../lib/limits.ts";
+import { PIECE_MS, QUICK_MS, ROUND_MS } from "../../lib/limits.ts";
 import { makeBudgets } from "../../lib/runtime/budget.ts";
 import { STILL_CLOCK } from "../../lib/runtime/cpu_guard.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { sharedPass } from "../../lib/runtime/shared_pass.ts";
-import type { Work } from "../../lib/step_meter.ts";
+import { STEPS_PER_MS, type Work } from "../../lib/step_meter.ts";
 
 /** Each timer fires at once. `waits` has what was asked for. */
 function stillHost(): { timers: Timers; clock(): number; cpu: typeof STILL_CLOCK; waits: number[] } {

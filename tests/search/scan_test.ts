@@ -1,7 +1,7 @@
 /** A text scan is bounded, resumes where it stopped, and leaves room for others. */
 import assert from "node:assert/strict";
-import { ScanScheduler } from "../../actors/search/scan_scheduler.ts";
-import { MAX_SCANS, MAX_SCANS_PER_SCOPE, MAX_SEARCH_BYTES } from "../../lib/limits.ts";
+import { MAX_SCANS, MAX_SCANS_PER_SCOPE, ScanScheduler } from "../../actors/search/scan_scheduler.ts";
+import { MAX_SEARCH_BYTES } from "../../actors/search/search_run.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { matchText, OVERLAP_CHARS, PIECE_CHARS } from "../../lib/search/match_text.ts";
 import { parseSearchText } from "../../lib/search/search_text.ts";

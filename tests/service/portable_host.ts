@@ -1,8 +1,8 @@
 /** A host with nothing of Deno's: the simulator's store, a scripted network, no threads, no files and no sockets. */
-import { MAX_CHECKS_PER_COMMIT } from "../../lib/limits.ts";
 import type { ListenOptions } from "../../lib/listen/listen.ts";
 import { realClock, realNow, realRandom, realTimers } from "../../lib/runtime/ports.ts";
 import { IN_PROCESS, type StoreDriver } from "../../lib/store/drivers/driver.ts";
+import { MAX_CHECKS_PER_COMMIT } from "../../lib/store/kv.ts";
 import { GRACEFUL_STOP, type ProcessHost } from "../../service/host.ts";
 import { SimStore } from "../../sim/store.ts";
 import { Network } from "../support/network.ts";

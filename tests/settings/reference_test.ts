@@ -1,6 +1,6 @@
 /** The settings reference and `.env.example` say what the settings' table says, and that is true. */
 import assert from "node:assert/strict";
-import { IDLE_TIMEOUT_MS } from "../../lib/limits.ts";
+import { IDLE_TIMEOUT_MS } from "../../lib/listen/limits.ts";
 import { VARIABLE_NAMES } from "../../lib/settings/config_vars.ts";
 import { GROUPS } from "../../lib/settings/descriptions/all.ts";
 import { parseConfig } from "../../runtimes/deno/config.ts";

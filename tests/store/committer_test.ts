@@ -2,8 +2,7 @@
 import assert from "node:assert/strict";
 import { COMBINE_MUTATIONS } from "../../lib/store/commit_batch.ts";
 import { CommitTooLargeError, makeCommitter, type Settled, type Unit } from "../../lib/store/committer.ts";
-import type { Kv } from "../../lib/store/kv.ts";
-import { MAX_CHECKS_PER_COMMIT, MAX_MUTATIONS_PER_COMMIT } from "../../lib/limits.ts";
+import { type Kv, MAX_CHECKS_PER_COMMIT, MAX_MUTATIONS_PER_COMMIT } from "../../lib/store/kv.ts";
 import { turn, within } from "../support/within.ts";
 
 /** A KV that counts its commits; `hold` keeps the first one from starting until it is released. */

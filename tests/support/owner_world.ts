@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { makeCommitter } from "../../lib/store/committer.ts";
 import { type EventId, type EventKey, makeIds, type OwnerKind, type TenantId } from "../../lib/ids.ts";
-import { LEAST_CHECKS_PER_COMMIT } from "../../lib/limits.ts";
+import { LEAST_CHECKS_PER_COMMIT } from "../../lib/store/kv.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import { ownerKeys } from "../../lib/store/rows/owners.ts";
 import { tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";

@@ -1,6 +1,6 @@
 /** Versions, the try-out and tests, and who may see what of them. */
 import assert from "node:assert/strict";
-import { CODE_VERSIONS_KEPT, MAX_CODE_CHARS } from "../../lib/limits.ts";
+import { CODE_VERSIONS_KEPT, MAX_CODE_CHARS } from "../../lib/runtime/sandbox/limits.ts";
 import { JsonText } from "../../routes/console/json_text.tsx";
 import { changesOf } from "../../routes/console/pages/transformation/changes.ts";
 import { type Json, refused } from "../api/support.ts";

@@ -1,11 +1,10 @@
 /** What code may do in the sandbox, and whose turn it is. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { CODE_WAIT_MS } from "../../lib/limits.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { openEngine } from "../../lib/runtime/sandbox/engine.ts";
 import { inThread } from "../../lib/runtime/sandbox/runners.ts";
-import { FairSandbox, type Runner } from "../../lib/runtime/sandbox/sandbox.ts";
+import { CODE_WAIT_MS, FairSandbox, type Runner } from "../../lib/runtime/sandbox/sandbox.ts";
 import { currentHost } from "../support/host.ts";
 import { ManualTime } from "../support/manual_time.ts";
 import { turn } from "../support/within.ts";

@@ -1,7 +1,8 @@
 /** The store of a Durable Object in the real workerd: the conformance suite, and what only this driver does. */
 import assert from "node:assert/strict";
 import { type EventKey, type TenantId, ulidFloor } from "../../lib/ids.ts";
-import { DAY_MS, IDEMPOTENCY_TTL_MS } from "../../lib/limits.ts";
+import { DAY_MS } from "../../lib/limits.ts";
+import { IDEMPOTENCY_TTL_MS } from "../../lib/store/ends.ts";
 import { encodePointer } from "../../lib/store/events/event_pointer.ts";
 import { controlKeys } from "../../lib/store/rows/control.ts";
 import type { Kv } from "../../lib/store/kv.ts";

@@ -1,8 +1,7 @@
 /** The commits of a purge: bounded in size, and each under a check of the row that holds the progress. */
-import { MAX_COMMIT_KEY_BYTES } from "../../../lib/limits.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import type { Key, KvKey } from "../../../lib/store/key.ts";
-import { setRow, type Write } from "../../../lib/store/kv.ts";
+import { MAX_COMMIT_KEY_BYTES, setRow, type Write } from "../../../lib/store/kv.ts";
 import { keyBytes } from "../../../lib/store/measure.ts";
 import type { LineDeps } from "../../delivery/order/changes.ts";
 

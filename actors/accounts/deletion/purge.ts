@@ -11,7 +11,8 @@
  */
 import { invariant } from "../../../lib/errors.ts";
 import type { TenantId } from "../../../lib/ids.ts";
-import { BODY_DEADLINE_MS, SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
+import { SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
+import { BODY_DEADLINE_MS } from "../../../lib/listen/limits.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import { getAll, type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";

@@ -9,11 +9,12 @@ import { ApiError } from "../../../lib/errors.ts";
 import { type EndpointId, parseId } from "../../../lib/ids.ts";
 import { idText } from "../../../lib/json/id_schemas.ts";
 import { invisibleProblem } from "../../../lib/json/invisible.ts";
-import { MAX_ENDPOINT_NAME_CHARS } from "../../../lib/limits.ts";
 import { type Check, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { type Scope, scopeName } from "../../../lib/store/rows/tenants.ts";
 
+/** An endpoint's `external_id` or `svix_id`. */
+const MAX_ENDPOINT_NAME_CHARS = 256;
 const NAME_FIELDS = ["external_id", "svix_id"] as const;
 type NameField = (typeof NAME_FIELDS)[number];
 

@@ -1,7 +1,7 @@
 /** An endpoint's code. Every change is a new version, which says who made it. Going back is a new version, too. */
 import type { EndpointId } from "../../../lib/ids.ts";
-import { CODE_VERSIONS_KEPT } from "../../../lib/limits.ts";
 import type { Sandbox } from "../../../lib/runtime/ports.ts";
+import { CODE_VERSIONS_KEPT } from "../../../lib/runtime/sandbox/limits.ts";
 import { change } from "../../../lib/store/change.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";

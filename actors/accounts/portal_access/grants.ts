@@ -3,10 +3,9 @@
  * listen token that came from the link, work only while it lasts. So shortening it ends them all.
  */
 import type { Ids } from "../../../lib/ids.ts";
-import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
 import { change } from "../../../lib/store/change.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
-import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { type Kv, LEAST_CHECKS_PER_COMMIT, setRow, type Write } from "../../../lib/store/kv.ts";
 import { consoleKeys, type PortalLinkRow, type SessionRow } from "../../../lib/store/rows/console.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { auditWrites, type By } from "../audit.ts";

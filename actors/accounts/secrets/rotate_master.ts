@@ -11,10 +11,9 @@
 import { ApiError } from "../../../lib/errors.ts";
 import type { EndpointId, Ids } from "../../../lib/ids.ts";
 import { after, within } from "../../../lib/store/key.ts";
-import { getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { getAll, type Kv, LEAST_CHECKS_PER_COMMIT, setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { type MasterRotationRow, storeKeys } from "../../../lib/store/rows/store.ts";
-import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import { type Sealer, SealError } from "../../../lib/runtime/seal.ts";
 import { auditWrites } from "../audit.ts";

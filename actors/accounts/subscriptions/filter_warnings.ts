@@ -8,10 +8,11 @@ import { type Evidence, type FilterWarning, reviewFilter } from "../../../lib/fi
 import type { EventKey } from "../../../lib/ids.ts";
 import { readLargeJson } from "../../../lib/json/large.ts";
 import { References } from "../../../lib/json_schema/references.ts";
-import { MAX_GET_MANY_KEYS, PIECE_MS, QUICK_MS } from "../../../lib/limits.ts";
+import { PIECE_MS, QUICK_MS } from "../../../lib/limits.ts";
 import { filtered, takes } from "../../../lib/match.ts";
 import { type Budget, untimed } from "../../../lib/runtime/budget.ts";
 import type { Log } from "../../../lib/runtime/log.ts";
+import { MAX_GET_MANY_KEYS } from "../../../lib/store/kv.ts";
 import { typesTaken } from "./sorted_types.ts";
 import { keysOfScope } from "../../../lib/store/events/event_index.ts";
 import { loadEvents } from "../../../lib/store/events/event_store.ts";

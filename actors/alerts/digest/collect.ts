@@ -1,6 +1,5 @@
 /** Collects the alerts that are over a budget in one queued e-mail for each address, whatever their scopes. */
 import type { EndpointId } from "../../../lib/ids.ts";
-import { MAX_DIGEST_ENDPOINTS } from "../../../lib/limits.ts";
 import type { Unit } from "../../../lib/store/committer.ts";
 import { setRow } from "../../../lib/store/kv.ts";
 import {
@@ -11,6 +10,8 @@ import {
 } from "../../../lib/store/rows/alerts.ts";
 import type { AlertDeps } from "../lists.ts";
 import { type Lease, newEmail } from "../queue.ts";
+
+const MAX_DIGEST_ENDPOINTS = 50;
 
 /** A digest that is being sent takes no more alerts. */
 const openDigest = (queue: QueuedEmail[] | null): QueuedEmail | undefined =>

@@ -5,15 +5,20 @@
  * then the first attempt itself is the state (first_attempts.ts says where it lies).
  */
 import { type EndpointId, type EventKey, firstAttemptId, ulidTime } from "../../../lib/ids.ts";
-import { MAX_FIRST_LAG_MS, MAX_GET_MANY_KEYS } from "../../../lib/limits.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
 import { after, type Key } from "../../../lib/store/key.ts";
-import { type Check, getAll, type Kv, type KvEntryMaybe } from "../../../lib/store/kv.ts";
+import { type Check, getAll, type Kv, type KvEntryMaybe, MAX_GET_MANY_KEYS } from "../../../lib/store/kv.ts";
 import { attemptKeys, type DeliveryState } from "../../../lib/store/rows/attempts.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import type { Delivery, Recorded, StateRead } from "../model/delivery.ts";
 import { stateAfter } from "./attempt_store.ts";
 import { markOf, readFirsts } from "./first_attempts.ts";
 
+/**
+ * A first attempt that begins this soon after its event has the id `firstAttemptId` gives it, with the event's
+ * time. So `created_at` may be this much later than the time in the id.
+ */
+export const MAX_FIRST_LAG_MS = 3 * SECOND_MS;
 /** No attempt is known. The record checks that this still holds. */
 export const NO_STATE: StateRead = { row: null, versionstamp: null, mark: null };
 

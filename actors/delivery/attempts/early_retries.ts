@@ -7,13 +7,17 @@
  *   { attempt: 4, backoff: { attempt: 4, due: 12:10, … }, early_attempts: 1 }  that failed: it waits as before
  */
 import { ulidTime } from "../../../lib/ids.ts";
-import { MAX_ATTEMPTS_OF_DELIVERY, MAX_EARLY_FAILURES } from "../../../lib/limits.ts";
 import { dueOf } from "../../../lib/store/jobs.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { CatchUpRow } from "../../../lib/store/rows/catch_up.ts";
 import type { Backoff, DeliverItem, DeliverJob } from "../../../lib/store/rows/jobs.ts";
 import type { Result } from "../model/delivery.ts";
+
+/** A state row lists its attempts and is one value: past so many the delivery is not replayed or tried early. */
+export const MAX_ATTEMPTS_OF_DELIVERY = 500;
+/** After so many failed early attempts a delivery waits for its scheduled one, unless somebody asks to retry now. */
+export const MAX_EARLY_FAILURES = 3;
 
 type Failed = Extract<Result, { kind: "failed" }>;
 

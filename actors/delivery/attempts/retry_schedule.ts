@@ -1,6 +1,7 @@
 /** The retry schedule: which one is in force, and when the next attempt comes after the k-th failed. Pure. */
-import { MAX_DELAY_S, MAX_RETRY_AFTER_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { DEFAULT_SCHEDULE, type RetrySchedule } from "../../../lib/retries/schedule.ts";
+import { MAX_RETRY_AFTER_MS } from "../../../lib/http/retry_after.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
+import { DEFAULT_SCHEDULE, MAX_DELAY_S, type RetrySchedule } from "../../../lib/retries/schedule.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 
 /** After attempt k fails by default: `DELAYS_MS[k - 1]`, before jitter. */

@@ -6,8 +6,8 @@
  * Nothing here is durable. After a crash, or on a second instance, another feeder finds the rows that are left.
  */
 import type { EndpointId } from "../../../lib/ids.ts";
-import { MAX_ITEMS_PER_JOB, VISIBILITY_MS } from "../../../lib/limits.ts";
-import { deliverWrites } from "../../../lib/store/jobs.ts";
+import { VISIBILITY_MS } from "../../../lib/limits.ts";
+import { deliverWrites, MAX_ITEMS_PER_JOB } from "../../../lib/store/jobs.ts";
 import type { Key } from "../../../lib/store/key.ts";
 import { type Check, getAll, setRow, type Write } from "../../../lib/store/kv.ts";
 import type { CatchUpRow } from "../../../lib/store/rows/catch_up.ts";

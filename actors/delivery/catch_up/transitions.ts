@@ -8,8 +8,9 @@
  * The recorder writes an outage's row with the failure that makes it one, and the catch-up that follows deletes it.
  * So there is one catch-up per outage, whichever instance sees the success, and also after a crash (C2).
  */
+import { MAX_RETRY_AFTER_MS } from "../../../lib/http/retry_after.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
-import { MAX_RETRY_AFTER_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { change } from "../../../lib/store/change.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import { type Check, type Kv, type KvEntryMaybe, setRow, type Write } from "../../../lib/store/kv.ts";

@@ -1,12 +1,12 @@
 /** The rows of e-mail alerts that share a commit with a change of their endpoint. `actors/alerts/` sends them. */
-import { ALERT_EXPIRY_MS, FAILURES_TO_TELL } from "../../../lib/limits.ts";
 import { ENDPOINT_EVENTS } from "../../../lib/match.ts";
+import { ALERT_EXPIRY_MS } from "../../../lib/store/ends.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { alertKeys, type AlertNotice } from "../../../lib/store/rows/alerts.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import { type EndpointRow, type HealthRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { scopeName } from "../../../lib/store/rows/tenants.ts";
-import { isFailing } from "./notices.ts";
+import { FAILURES_TO_TELL, isFailing } from "./notices.ts";
 
 /** An attempt, and its endpoint's health after it. */
 interface Attempted {

@@ -6,12 +6,11 @@
 import type { EndpointId, PartnerId, TenantId } from "../../../lib/ids.ts";
 import { makeLru } from "../../../lib/lru.ts";
 import { getAll, type Kv, type KvEntry, type Peeked } from "../../../lib/store/kv.ts";
-import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { ENDPOINT_CACHE_MS, endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { type Policy, type Scope, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { CACHE_BYTES, ENDPOINT_CACHE_MS } from "../../../lib/limits.ts";
 import type { MatchEvent } from "../../../lib/match.ts";
 import { Cache, MAX_ENTRIES } from "../../../lib/runtime/cache.ts";
-import { capacityOf, fitted, type MemoryDeps } from "../../../lib/memory.ts";
+import { CACHE_BYTES, capacityOf, fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import { sameForEndpoints, withPolicy } from "../model/endpoint_policy.ts";
 import type { Target } from "../model/target.ts";
 import { throttledBetween } from "./revision.ts";

@@ -1,10 +1,13 @@
 /** An endpoint's health: its streak of failures, and when that disables it. Pure. */
 import type { DisabledReason } from "../../../lib/disabled_reasons.ts";
 import type { HealthRow } from "../../../lib/store/rows/endpoints.ts";
-import { FAILING_SPAN_MS, FAILURES_TO_DISABLE, SECOND_MS } from "../../../lib/limits.ts";
+import { HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { Result } from "../model/delivery.ts";
 import { streakAfter } from "./outage.ts";
 import { asksToDisable } from "../model/delivery_control.ts";
+
+const FAILURES_TO_DISABLE = 100;
+const FAILING_SPAN_MS = 24 * HOUR_MS;
 
 export const healthy: HealthRow = {
   consecutive_failures: 0,

@@ -5,12 +5,7 @@
  * Delivering a notice never causes another, so endpoints that fail together do not notify each other in a loop.
  */
 import { rfc3339 } from "../../../lib/envelope.ts";
-import {
-  FAILING_TO_TELL_MS,
-  FAILURES_TO_TELL,
-  TELL_DEAD_EVERY_MS,
-  TELL_FAILING_EVERY_MS,
-} from "../../../lib/limits.ts";
+import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { ENDPOINT_EVENTS } from "../../../lib/match.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { EndpointRow, EndpointTold, HealthRow } from "../../../lib/store/rows/endpoints.ts";
@@ -24,6 +19,12 @@ export interface Notice {
   told: EndpointTold;
 }
 
+/** Others are told of a streak of so many failures, or of one that lasts so long. */
+export const FAILURES_TO_TELL = 10;
+const FAILING_TO_TELL_MS = HOUR_MS;
+/** How often at most others are told that an endpoint fails, or that deliveries to it died. */
+const TELL_FAILING_EVERY_MS = 10 * MINUTE_MS;
+const TELL_DEAD_EVERY_MS = HOUR_MS;
 const NOTHING: readonly Notice[] = [];
 
 /** What an attempt makes worth telling. @param health the endpoint's after the attempt. */

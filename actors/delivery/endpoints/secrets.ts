@@ -5,15 +5,16 @@
 import type { Auth } from "../../../lib/http/auth/credentials.ts";
 import { isDenied } from "../../../lib/http/denied_headers.ts";
 import { headersNotSent } from "../../../lib/http/endpoint_headers.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
 import { makeLru } from "../../../lib/lru.ts";
 import { type EndpointRow, signatureVersionsOf } from "../../../lib/store/rows/endpoints.ts";
-import { CACHE_BYTES, SECRET_CACHE_MS } from "../../../lib/limits.ts";
 import { type LegacySignature, type LegacySigner, legacySigner } from "../../../lib/legacy_signing.ts";
 import { type Signer, v1aSigner, v1Signer, v2aSigner } from "../../../lib/signing.ts";
 import { sealAad } from "../../../lib/runtime/seal.ts";
-import { capacityOf, fitted, type MemoryDeps } from "../../../lib/memory.ts";
+import { CACHE_BYTES, capacityOf, fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import { type ChallengeKey, v1ChallengeKey, v2aChallengeKey } from "../../../lib/challenge.ts";
 
+export const SECRET_CACHE_MS = 60 * SECOND_MS;
 const MAX_CACHED = 10_000;
 const SIGNER_BYTES = 500;
 

@@ -4,8 +4,8 @@
  */
 import type { TokenState, TokenStore } from "../../../lib/http/auth/token_state.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
-import { TOKEN_STATE_KEPT_MS } from "../../../lib/limits.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
+import { TOKEN_STATE_KEPT_MS } from "../../../lib/store/ends.ts";
 import type { LogContext } from "../model/log_context.ts";
 import { sealAad, type Sealer, SealError } from "../../../lib/runtime/seal.ts";
 import { change } from "../../../lib/store/change.ts";

@@ -8,7 +8,8 @@
  * steps. Each is safe to repeat and then commits its progress, so any instance resumes it after a crash.
  */
 import type { EventKey, TenantId } from "../../../lib/ids.ts";
-import { PAYLOAD_ERASURE_KEPT_MS, SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
+import { SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
+import { PAYLOAD_ERASURE_KEPT_MS } from "../../../lib/store/ends.ts";
 import { BUCKET_CHARS, rowsIn } from "../../../lib/store/events/blocks.ts";
 import { scrubPayloads } from "../../../lib/store/events/payload/erase_payload.ts";
 import { eventsIn } from "../../../lib/store/events/event_index.ts";

@@ -1,13 +1,12 @@
 /** Pages of attempts in the order of their ids: those at one endpoint, and those of one event. */
 import { type AttemptId, type EventKey, PREFIX, ulidFloor } from "../../../lib/ids.ts";
-import { MAX_FIRST_LAG_MS } from "../../../lib/limits.ts";
 import type { Range } from "../../../lib/store/events/blocks.ts";
 import { readRows, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { AttemptRow, AttemptStatus } from "../../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { readAttempts } from "../attempts/attempt_store.ts";
-import { readState } from "../attempts/delivery_state.ts";
+import { MAX_FIRST_LAG_MS, readState } from "../attempts/delivery_state.ts";
 import { type EventFilter, fitsEvent } from "./list_events.ts";
 import {
   isInRange,

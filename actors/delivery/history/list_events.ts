@@ -1,6 +1,5 @@
 /** Pages of the events that an application sent for a tenant. The service's own events are left out. */
 import { type EventKey, type TenantId, ulidFloor } from "../../../lib/ids.ts";
-import { MAX_PAGE_PAYLOAD_BYTES } from "../../../lib/limits.ts";
 import { takesChannels } from "../../../lib/match.ts";
 import { eventsIn, type IndexEntry } from "../../../lib/store/events/event_index.ts";
 import type { StoredRow } from "../../../lib/store/events/event_row.ts";
@@ -11,6 +10,9 @@ import type { Kv } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import { type Page, type PageRequest, rangeOf, readPage, type TimeWindow } from "./page.ts";
+
+/** A page of events with their payloads ends once it has this much. */
+export const MAX_PAGE_PAYLOAD_BYTES = 8 * 2 ** 20;
 
 export interface EventFilter extends TimeWindow {
   /** Exact names. */

@@ -2,9 +2,9 @@
  * Joins the reads that one request makes for many endpoints at the same time. Its keys are `[family, endpoint, position]`.
  * A call to the store costs as much as several keys, and most of these keys have no row.
  */
-import { MAX_GET_MANY_KEYS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { after, type Key } from "../../../lib/store/key.ts";
-import { getAll, type Kv, type KvEntryMaybe } from "../../../lib/store/kv.ts";
+import { getAll, type Kv, type KvEntryMaybe, MAX_GET_MANY_KEYS } from "../../../lib/store/kv.ts";
 import { readNearby, spanOf } from "./read_nearby.ts";
 
 type Density = "sparse" | "dense";

@@ -8,7 +8,7 @@ import { createHmac } from "node:crypto";
 import { typeSent } from "../../../lib/bare_body.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import type { EndpointId, EventKey, IdentityId, TenantId } from "../../../lib/ids.ts";
-import { LISTEN_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
 import { filtered, isServiceEvent } from "../../../lib/match.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
@@ -65,6 +65,8 @@ export interface ListenersDeps {
   instances(): number;
 }
 
+/** How long a listener's request waits for events. Proxies cut off what is silent for 30 s. */
+export const LISTEN_MS = 25 * SECOND_MS;
 /** Requests in an answer. */
 const MAX_HEARD = 10;
 /** They end with the one that passes this. */

@@ -8,7 +8,7 @@
  */
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
 import { ulidFloor, ulidTime } from "../../../lib/ids.ts";
-import { CURSOR_TTL_MS } from "../../../lib/limits.ts";
+import { HOUR_MS } from "../../../lib/limits.ts";
 import { parts } from "../../../lib/store/events/blocks.ts";
 
 export interface Place {
@@ -16,6 +16,7 @@ export interface Place {
   readonly done: ReadonlySet<string>;
 }
 
+export const CURSOR_TTL_MS = 24 * HOUR_MS;
 const ULID_CHARS = 26;
 /** An event that is committed later than this after it began is not found. */
 const LATE_MS = 20_000;

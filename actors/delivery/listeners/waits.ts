@@ -3,9 +3,13 @@
  * too many another has to go: of the same tenant if that has its share, else of the tenant with the most (F1).
  */
 import type { TenantId } from "../../../lib/ids.ts";
-import { MAX_WAITING, MAX_WAITING_OF_TENANT } from "../../../lib/limits.ts";
+import { CONNECTION_LIMITS } from "../../../lib/listen/limits.ts";
 import { Seats } from "../../../lib/listen/seats.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
+
+/** Listeners that may wait at once, each on a connection of its own, and those of one tenant. */
+const MAX_WAITING = CONNECTION_LIMITS.connections / 4;
+export const MAX_WAITING_OF_TENANT = 20;
 
 /** `crowded`: another one needed the place. `stopped`: the service ends. */
 export type Ended = "crowded" | "stopped";

@@ -3,15 +3,17 @@
  * (S1). An event's data is read once for all endpoints, and only if a filter needs it. The work is done in short pieces (L1), and tenants
  * take turns (F1). A long list of endpoints is indexed by its filters, so that an event is judged by few of them.
  */
+import { invariant } from "../../../lib/errors.ts";
 import { compileFilter } from "../../../lib/filter/compile.ts";
 import { FilterIndex } from "../../../lib/filter/filter_index.ts";
 import { type Clause, type FilterVerdict, Judge } from "../../../lib/filter/judge.ts";
 import { readLargeJson, type Run } from "../../../lib/json/large.ts";
-import { FILTER_ROUND_MS, FILTER_WAIT_MS, PIECE_MS, QUICK_MS } from "../../../lib/limits.ts";
+import { PIECE_MS, QUICK_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { filtered, type MatchEndpoint, type Mismatch } from "../../../lib/match.ts";
 import { type BudgetDeps, Gate } from "../../../lib/runtime/budget.ts";
 import { headStartMs } from "../../../lib/runtime/fair/pacer.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { HANDOVER_AFTER_MS } from "../../../lib/store/jobs.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { StepMeter } from "../../../lib/step_meter.ts";
 import { shareKeyOfEvent } from "../model/share_key.ts";
@@ -21,6 +23,11 @@ export type Verdict = FilterVerdict | { rule: Mismatch };
 export type Receiver = MatchEndpoint & Pick<EndpointRow, "filter">;
 type Targets = readonly { row: Receiver }[];
 
+/** As `ROUND_MS`. It is shorter, for filters may have work all the time, and a delivery takes many rounds. */
+const FILTER_ROUND_MS = 1;
+/** An event that has waited longer for its tenant's filters goes back to the store. */
+const FILTER_WAIT_MS = SECOND_MS;
+invariant(FILTER_WAIT_MS < HANDOVER_AFTER_MS, "J3 (a job is opened long before its claim ends)");
 /** A piece of work ends after so many steps, or when it has compiled a filter. */
 const PIECE_STEPS = 300;
 /** What compiling the largest filter counts as. */

@@ -3,7 +3,7 @@ import { createHmac } from "node:crypto";
 import type { AttemptError } from "../../../lib/attempt_errors.ts";
 import type { Seen, Sent } from "../../../lib/http/guarded_http.ts";
 import { type AttemptId, type EventKey, type ExchangeId, ulidTime } from "../../../lib/ids.ts";
-import { HOUR_MS, KEPT_BODY_BYTES } from "../../../lib/limits.ts";
+import { HOUR_MS } from "../../../lib/limits.ts";
 import type { FailedAddress, Timing } from "../../../lib/store/rows/attempts.ts";
 import type { AnswerSeen, HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { cleanText } from "../../../lib/text.ts";
@@ -37,6 +37,8 @@ export interface Exchange {
 /** What is stored of one. */
 export type Kept = Omit<Exchange, "same" | "shared">;
 
+/** What is stored of a response's body. */
+export const KEPT_BODY_BYTES = 2_048;
 /** An answer that goes on is kept anew after this time, for it leaves with the event that it was given to. */
 const RENEWED_AFTER_MS = HOUR_MS;
 /** Receivers that fail in more ways by turns have answers kept more than once. */

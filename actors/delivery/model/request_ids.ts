@@ -1,6 +1,7 @@
 /** The response headers by which a receiver finds a request in its own logs, such as `x-request-id`. Pure. */
-import { KEPT_REQUEST_ID_CHARS, KEPT_REQUEST_IDS } from "../../../lib/limits.ts";
 
+/** Request ids that an attempt keeps of a response that it shares with others, and the size of one with its name. */
+const KEPT_REQUEST_IDS = 3, KEPT_REQUEST_ID_CHARS = 160;
 const ID_NAME = /(?:request|correlation|trace|execution)-?id$/;
 const OTHER_NAMES = new Set(["cf-ray", "x-amz-cf-id", "x-azure-ref", "x-cloud-trace-context", "x-vercel-id"]);
 

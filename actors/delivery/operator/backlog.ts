@@ -9,7 +9,6 @@
  * `backlog_reader.ts` decides when to count, and which endpoints.
  */
 import { type EndpointId, type EventKey, ulidTime } from "../../../lib/ids.ts";
-import { MAX_EARLY_FAILURES } from "../../../lib/limits.ts";
 import { dueOf } from "../../../lib/store/jobs.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import { getAll, type Kv, type KvEntry } from "../../../lib/store/kv.ts";
@@ -18,7 +17,7 @@ import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { type DeliverItem, type DeliverJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { orderKeys } from "../../../lib/store/rows/order.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
-import { backoffOf, covers } from "../attempts/early_retries.ts";
+import { backoffOf, covers, MAX_EARLY_FAILURES } from "../attempts/early_retries.ts";
 import { listPlaces } from "../order/changes.ts";
 import { failedVersionOf } from "../transform/waiting_for_code.ts";
 import { type BacklogRows, rowsOfAll } from "./backlog_rows.ts";

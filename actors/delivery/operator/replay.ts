@@ -12,17 +12,12 @@ import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import type { DeliverItem } from "../../../lib/store/rows/jobs.ts";
 import type { PlaceRow } from "../../../lib/store/rows/order.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
-import {
-  KEEP_OFF_MS,
-  MAX_ATTEMPTS_OF_DELIVERY,
-  MAX_REPLAY_EVENTS,
-  REPLAY_WINDOW_MS,
-  VISIBILITY_MS,
-} from "../../../lib/limits.ts";
+import { REPLAY_WINDOW_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
 import { longestAttemptMs } from "../attempts/attempt_rules.ts";
 import { inScope } from "../../../lib/match.ts";
-import { deliverWrites } from "../../../lib/store/jobs.ts";
+import { deliverWrites, KEEP_OFF_MS } from "../../../lib/store/jobs.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
+import { MAX_ATTEMPTS_OF_DELIVERY } from "../attempts/early_retries.ts";
 import { ofDeletedOwners } from "../matching/erased_events.ts";
 import type { Matcher } from "../matching/matcher.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
@@ -55,6 +50,8 @@ export type Selection =
   | { keys: EventKey[] }
   | { since: number; until: number; status?: AttemptStatus };
 
+export const MAX_REPLAY_EVENTS = 1_000;
+export const MAX_REPLAY_IDS = 100;
 /** Events looked at for one request before it is asked to be narrower. */
 const MAX_SCANNED = 50_000;
 export { MAX_ATTEMPTS_OF_DELIVERY };

@@ -8,9 +8,9 @@ import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts
 import type { Task } from "../../../lib/runtime/background/task.ts";
 import { within } from "../../../lib/store/key.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
-import { consoleKeys, type HourRow } from "../../../lib/store/rows/console.ts";
+import { consoleKeys, HOUR_KEPT_MS, type HourRow } from "../../../lib/store/rows/console.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
-import { HOUR_KEPT_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import type { FlowObserver } from "../model/observer.ts";
 

@@ -1,9 +1,9 @@
 /** How many of a scope's last events an endpoint would have received, with settings that are not saved yet. It only reads. */
 import type { EventKey } from "../../../lib/ids.ts";
-import { MAX_GET_MANY_KEYS, MAX_METERED_TRY_BYTES, SECOND_MS } from "../../../lib/limits.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
 import { keysOfScope } from "../../../lib/store/events/event_index.ts";
 import { loadEvents } from "../../../lib/store/events/event_store.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
+import { type Kv, MAX_GET_MANY_KEYS } from "../../../lib/store/kv.ts";
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { ofDeletedOwners } from "../matching/erased_events.ts";
 import type { Matcher, Receiver } from "../matching/matcher.ts";
@@ -19,6 +19,8 @@ export interface FilterTried {
   clauses: Map<string, number>;
 }
 
+/** The payloads that the try-out of a filter reads, under `STILL_CLOCK`. */
+const MAX_METERED_TRY_BYTES = 32 * 2 ** 20;
 export const EVENTS_TRIED = 1_000;
 const TRY_MS = 5 * SECOND_MS;
 

@@ -4,7 +4,7 @@
  *   { seen: 9, gaps: [[4, 5], [8, 8]] }   all up to 9, but for 4, 5 and 8
  */
 import { invariant } from "../../../lib/errors.ts";
-import { MAX_VALUE_BYTES } from "../../../lib/limits.ts";
+import { MAX_VALUE_BYTES } from "../../../lib/store/kv.ts";
 import type { LineRow } from "../../../lib/store/rows/order.ts";
 import { storedBytes } from "../../../lib/store/measure.ts";
 

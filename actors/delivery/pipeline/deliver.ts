@@ -3,10 +3,10 @@
  * D2 (no disabled or deleted endpoint is dialled), D3 (the guard judges in this very attempt) and D4 (a fault of ours is not charged).
  */
 import { WITHDRAWN } from "../../../lib/http/guarded_http.ts";
-import { COMMIT_SLACK_MS, JOB_RETRY_MS } from "../../../lib/limits.ts";
+import { COMMIT_SLACK_MS } from "../../../lib/limits.ts";
 import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
-import type { DeliverJob } from "../../../lib/store/rows/jobs.ts";
+import { type DeliverJob, JOB_RETRY_MS } from "../../../lib/store/rows/jobs.ts";
 import { deadlineMsOf } from "../attempts/attempt_rules.ts";
 import type { Exchanges } from "../attempts/exchange_store.ts";
 import { fillStates, isSuperseded } from "../attempts/delivery_state.ts";

@@ -4,12 +4,14 @@
  * memory allows. Pure.
  */
 import type { EventKey } from "../../../lib/ids.ts";
-import { MAX_DELIVERIES_PER_FANOUT } from "../../../lib/limits.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { FanoutJob } from "../../../lib/store/rows/jobs.ts";
 import { byRules } from "../matching/matcher.ts";
 import { shareKeyOfEvent } from "../model/share_key.ts";
 import type { Target } from "../model/target.ts";
+
+/** What one Fanout job makes of a tenant's events that more than 20 endpoints can see. The rest gets jobs of its own. */
+export const MAX_DELIVERIES_PER_FANOUT = 1_000;
 
 interface Part {
   events: EventKey[];

@@ -8,9 +8,9 @@
  */
 import type { DisabledReason } from "../../../lib/disabled_reasons.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
-import { HANDOVER_AFTER_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
 import { type Committer, CommitTooLargeError } from "../../../lib/store/committer.ts";
-import type { Claim } from "../../../lib/store/jobs.ts";
+import { type Claim, HANDOVER_AFTER_MS } from "../../../lib/store/jobs.ts";
 import { nothingWritten } from "../../../lib/store/store_fault.ts";
 import type { MemoryDeps } from "../../../lib/memory.ts";
 import { NO_STATE } from "../attempts/delivery_state.ts";

@@ -3,16 +3,17 @@
  * the commit that lets the old row go (J1, J2).
  */
 import type { EndpointId, Ids, JobId } from "../../../lib/ids.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { setRow, type Write } from "../../../lib/store/kv.ts";
-import { type DeliverItem, type DeliverJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import {
-  FANOUT_BACKOFF_MAX_MS,
-  FANOUT_BACKOFF_MIN_MS,
+  type DeliverItem,
+  type DeliverJob,
+  type Job,
   JOB_RETRY_MS,
-  MAX_ITEMS_PER_JOB,
+  jobKeys,
   MAX_JOB_THROWS,
-} from "../../../lib/limits.ts";
-import { type Claim, dueOf, type Jobs } from "../../../lib/store/jobs.ts";
+} from "../../../lib/store/rows/jobs.ts";
+import { type Claim, dueOf, type Jobs, MAX_ITEMS_PER_JOB } from "../../../lib/store/jobs.ts";
 import { type Delivery, type OpenClaim, openClaim } from "../model/delivery.ts";
 import { heldBy } from "../model/target.ts";
 
@@ -26,6 +27,8 @@ export interface RecordJobsDeps {
   takesJobs(): boolean;
 }
 
+const FANOUT_BACKOFF_MIN_MS = 30 * SECOND_MS;
+const FANOUT_BACKOFF_MAX_MS = 5 * MINUTE_MS;
 /** Items whose due times lie this close become one job. */
 const SAME_DUE_MS = 100;
 

@@ -8,6 +8,8 @@ import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
 import type { Result } from "../model/delivery.ts";
 import { asksToDisable } from "../model/delivery_control.ts";
 
+/** A successful first attempt is recorded at most this much later. A crash repeats the requests of that time. */
+export const RECORD_LINGER_MS = 100;
 /** So many results are worth a commit. The limit also bounds the payloads that they keep in memory. */
 export const MAX_LINGERING = 64;
 

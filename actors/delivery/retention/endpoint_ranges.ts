@@ -1,7 +1,8 @@
 /** What retention deletes of an endpoint: attempts, delivery states, missed events, ended lines, and a deleted endpoint itself. */
 import { invariant } from "../../../lib/errors.ts";
 import { type EndpointId, type EventKey, PREFIX, ulidFloor, ulidTime } from "../../../lib/ids.ts";
-import { DAY_MS, HOUR_MS, MAX_SCHEDULE_S, SECOND_MS } from "../../../lib/limits.ts";
+import { DAY_MS, HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { MAX_SCHEDULE_S } from "../../../lib/retries/schedule.ts";
 import { BUCKET_MS } from "../../../lib/store/events/blocks.ts";
 import { after, type KvKey, type Prefix, within } from "../../../lib/store/key.ts";
 import { getAll, type Kv } from "../../../lib/store/kv.ts";

@@ -2,10 +2,10 @@
  * The progress of one run of retention, and its commits. Each commit checks the progress row, and a run's first commit
  * also writes it. So the instance that began last takes over, and two never delete side by side.
  */
-import { HOUR_MS, MAX_COMMIT_KEY_BYTES } from "../../../lib/limits.ts";
+import { HOUR_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
-import { setRow, type Write } from "../../../lib/store/kv.ts";
+import { MAX_COMMIT_KEY_BYTES, setRow, type Write } from "../../../lib/store/kv.ts";
 import { measure } from "../../../lib/store/measure.ts";
 import type { OverdueRange, RetentionCursor, RetentionRow } from "../../../lib/store/rows/retention.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";

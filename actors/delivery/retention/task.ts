@@ -12,6 +12,8 @@ export interface RetentionTask {
   wake(look: boolean): Promise<void>;
 }
 
+/** What is old can wait. While there is something to delete, retention goes on every minute. */
+export const RETENTION_LOOK_MINUTES = 10;
 /** The share of time that retention works, waits for the store included: usually, and once it is behind. */
 const SHARE = 0.5, SHARE_WHEN_BEHIND = 0.8;
 

@@ -1,10 +1,10 @@
 /** What retention deletes of a tenant, and of the platform (null): events, transformation outputs and expired payloads. */
 import { type EventKey, ulidFloor, ulidTime } from "../../../lib/ids.ts";
-import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
 import { BUCKET_MS } from "../../../lib/store/events/blocks.ts";
 import { erasePayloads, scrubPayloads } from "../../../lib/store/events/payload/erase_payload.ts";
 import { entriesOf } from "../../../lib/store/events/event_index.ts";
 import { type Prefix, within } from "../../../lib/store/key.ts";
+import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
 import { type EventBlock, type EventIndex, eventKeys } from "../../../lib/store/rows/events.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { transformationKeys } from "../../../lib/store/rows/transformations.ts";

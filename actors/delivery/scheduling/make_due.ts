@@ -5,10 +5,9 @@
  * - those that were cancelled or belong to a deleted mailbox, whose next attempt may be hours away.
  */
 import type { EndpointId, EventKey, PartnerId, TenantId } from "../../../lib/ids.ts";
-import { KEEP_OFF_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import { eventsIn } from "../../../lib/store/events/event_index.ts";
-import { dueOf, type Jobs } from "../../../lib/store/jobs.ts";
+import { dueOf, type Jobs, KEEP_OFF_MS } from "../../../lib/store/jobs.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import { type Kv, type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
 import {

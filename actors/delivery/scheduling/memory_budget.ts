@@ -3,10 +3,11 @@
  * fairly (F1). Work that does not fit stays due in the store (backpressure), so memory is bounded however large
  * the backlog is.
  */
-import { MAX_COMMIT_BYTES, MAX_ENVELOPE_BYTES } from "../../../lib/limits.ts";
+import { MAX_ENVELOPE_BYTES } from "../../../lib/limits.ts";
 import { type Lru, makeLru } from "../../../lib/lru.ts";
 import { Shares } from "../../../lib/runtime/fair/shares.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { MAX_COMMIT_BYTES } from "../../../lib/store/kv.ts";
 import type { FanoutJob, Job } from "../../../lib/store/rows/jobs.ts";
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import type { Delivery } from "../model/delivery.ts";

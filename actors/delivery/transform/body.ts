@@ -1,9 +1,10 @@
 /** The bytes and the content type of what code returned as `body`. Pure. */
 import { Buffer } from "node:buffer";
-import { MAX_FORM_FIELDS } from "../../../lib/limits.ts";
 import { quoteNumbers } from "../../../lib/runtime/sandbox/numbers/json_numbers.ts";
 import type { ResultFields } from "./result_fields.ts";
 
+/** Of a form that is built from an object. */
+const MAX_FORM_FIELDS = 10_000;
 export const JSON_TYPE = "application/json";
 const FORM_TYPE = "application/x-www-form-urlencoded";
 const DEFAULT_TYPES = { form: FORM_TYPE, bytes: "application/octet-stream" };

@@ -8,8 +8,9 @@ import {
   OUTPUT_LIMITS,
   spellingsOf,
 } from "../../../lib/http/endpoint_headers.ts";
-import { MAX_CODE_ERROR_CHARS, MAX_ENVELOPE_BYTES, OUTPUT_MORE_BYTES } from "../../../lib/limits.ts";
+import { MAX_ENVELOPE_BYTES } from "../../../lib/limits.ts";
 import type { CodeOrder, CodeResult, Sandbox } from "../../../lib/runtime/ports.ts";
+import { MAX_CODE_ERROR_CHARS } from "../../../lib/runtime/sandbox/limits.ts";
 import { quoteNumbers } from "../../../lib/runtime/sandbox/numbers/json_numbers.ts";
 import { usesLocaleMethods } from "../../../lib/runtime/sandbox/sandbox.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
@@ -18,6 +19,9 @@ import { shareKeyOfEndpoint } from "../model/share_key.ts";
 import { encodeBody, JSON_TYPE } from "./body.ts";
 import { refusedBy } from "./own_code.ts";
 import { fieldWarnings, missingBody, readFields, slipOf } from "./result_fields.ts";
+
+/** A body may have twice the size of its event, and this. */
+const OUTPUT_MORE_BYTES = 16_384;
 
 /** What is sent in place of the envelope. */
 export interface Output {

@@ -10,9 +10,8 @@
  */
 import { Buffer } from "node:buffer";
 import type { EndpointId, EventKey, TenantId } from "../../../lib/ids.ts";
-import { MAX_CHUNK_BYTES } from "../../../lib/limits.ts";
 import { type KvKey, within } from "../../../lib/store/key.ts";
-import { getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { getAll, type Kv, MAX_CHUNK_BYTES, setRow, type Write } from "../../../lib/store/kv.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import {
   CODE_RULES_VERSION,

@@ -7,14 +7,14 @@
  */
 import { Buffer } from "node:buffer";
 import * as z from "zod";
+import { MAX_RESPONSE_BYTES } from "../../../lib/http/dial_result.ts";
 import { type GuardedHttp, makeGuardedHttp } from "../../../lib/http/guarded_http.ts";
 import type { Outcome } from "../../../lib/http/outcome.ts";
 import { target, type UrlRules } from "../../../lib/http/ssrf/url.ts";
-import { MAX_PROBE_HOLD_MS, MAX_RESPONSE_BYTES, PROBE_HANGING_REQUESTS } from "../../../lib/limits.ts";
 import type { Ports } from "../../../lib/runtime/ports.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import { type ProbeReceiver, type Receipt, RECEIVER_PATH } from "./receiver.ts";
-import { type ProbeToken, signToken } from "./token.ts";
+import { MAX_PROBE_HOLD_MS, PROBE_HANGING_REQUESTS, type ProbeToken, signToken } from "./token.ts";
 
 export interface ProbeDeps
   extends Pick<Ports, "now" | "clock" | "timers" | "random" | "resolver" | "dialer"> {

@@ -3,11 +3,13 @@
  * probe releases it. Behind a load balancer the probe may run on another instance, and then only the time ends it.
  */
 import { ApiError, invalidRequest, invariant } from "../../../lib/errors.ts";
-import { DEADLINE_MS, MAX_PROBE_HOLD_MS, MAX_PROBES_HELD, SECOND_MS } from "../../../lib/limits.ts";
+import { DEADLINE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { Ports } from "../../../lib/runtime/ports.ts";
 import { inTime } from "../../../lib/runtime/waits.ts";
-import type { ProbeToken } from "./token.ts";
+import { MAX_PROBE_HOLD_MS, PROBE_HANGING_REQUESTS, type ProbeToken } from "./token.ts";
 
+/** By one instance, which may also receive the probes of others. */
+export const MAX_PROBES_HELD = 4 * PROBE_HANGING_REQUESTS;
 export const RECEIVER_PATH = "/doctor/receiver";
 
 /** When a request was open at the receiver, Unix ms. */

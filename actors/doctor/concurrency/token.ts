@@ -6,6 +6,7 @@
  */
 import { Buffer } from "node:buffer";
 import { createHmac, timingSafeEqual } from "node:crypto";
+import { SECOND_MS } from "../../../lib/limits.ts";
 
 export interface ProbeToken {
   kind: "hold" | "quick";
@@ -15,6 +16,9 @@ export interface ProbeToken {
   run: string;
 }
 
+/** Twice as many as a Durable Object may wait for. */
+export const PROBE_HANGING_REQUESTS = 12;
+export const MAX_PROBE_HOLD_MS = 8 * SECOND_MS;
 const MAC_DIGITS = 32;
 const FORMAT = /^((hold|quick)\.(\d{1,15})\.([0-9a-f]{16}))\.([0-9a-f]{32})$/;
 

@@ -11,11 +11,11 @@ import { ApiError, invalidRequest, invariant, notFound } from "../../../lib/erro
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
-import { jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { JOB_RETRY_MS, jobKeys, MAX_JOB_THROWS } from "../../../lib/store/rows/jobs.ts";
 import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import type { EventKey, Id, IdentityId, Ids, PartnerId, TenantId } from "../../../lib/ids.ts";
-import { JOB_RETRY_MS, MAX_JOB_THROWS, MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
+import { MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
 import type { ErasureScope } from "./types.ts";
 import type { ErasureRow, ExportRow, RequestRow } from "./rows.ts";
 import { auditWrites, type By } from "../../accounts/audit.ts";

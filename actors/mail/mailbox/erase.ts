@@ -4,11 +4,10 @@
  * The row of the sequence stays, so that no number is given out twice (O2).
  */
 import type { KvKey } from "../../../lib/store/key.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
+import { type Kv, MAX_COMMIT_KEY_BYTES } from "../../../lib/store/kv.ts";
 import { mailKeys } from "../../../lib/store/rows/mail.ts";
 import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
 import type { Id } from "../../../lib/ids.ts";
-import { MAX_COMMIT_KEY_BYTES } from "../../../lib/limits.ts";
 import { keyBytes } from "../../../lib/store/measure.ts";
 import type { AddressRow } from "./payloads/rows.ts";
 import type { Owners, Tx } from "../../outbox/owner.ts";

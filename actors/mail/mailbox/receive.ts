@@ -4,7 +4,6 @@
  */
 import { invalidState } from "../../../lib/errors.ts";
 import type { Id } from "../../../lib/ids.ts";
-import { TEXT_BYTES_MAX } from "../../../lib/limits.ts";
 import type { ParsedMessage } from "../message/parse.ts";
 import {
   messageQuarantined,
@@ -23,7 +22,7 @@ import {
 import type { AddressRow, MessageHeader, MessageRow } from "./payloads/rows.ts";
 import type { MessageSummary, QuarantineReason, Triage } from "./payloads/shapes.ts";
 import { normalAddress } from "./payloads/suppression.ts";
-import { capUtf8, textBytes } from "../../../lib/text.ts";
+import { capUtf8, TEXT_BYTES_MAX, textBytes } from "../../../lib/text.ts";
 import type { Appended, Tx } from "../../outbox/owner.ts";
 import {
   type Done,

@@ -1,11 +1,11 @@
 /** Reads and writes a mailbox's rows, through the transaction of its owner. */
 import type * as z from "zod";
+import { MAX_CHUNK_BYTES } from "../../../lib/store/kv.ts";
 import { emit as emitBuiltIn } from "../../outbox/built_in_event.ts";
 import type { EventType } from "../../outbox/catalogue.ts";
 import { invalidRequest, invalidState, invariant, notFound } from "../../../lib/errors.ts";
 import type { Id, IdentityId } from "../../../lib/ids.ts";
 import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
-import { MAX_CHUNK_BYTES } from "../../../lib/limits.ts";
 import type { AddressRow, IdentityRow, MailboxRows, MessageHeader, MessageRow } from "./payloads/rows.ts";
 import type { Appended, NewEvent, Tx } from "../../outbox/owner.ts";
 import type { Bound } from "../../../lib/store/key.ts";

@@ -3,10 +3,9 @@
  * There is no transaction, but an identity or a message is read in one snapshot.
  */
 import { invariant, notFound } from "../../../lib/errors.ts";
-import { getAll, type Kv } from "../../../lib/store/kv.ts";
+import { getAll, type Kv, MAX_GET_MANY_KEYS } from "../../../lib/store/kv.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { MAX_GET_MANY_KEYS } from "../../../lib/limits.ts";
 import { addressOf, identityOf } from "./payloads/identity.ts";
 import { summarize } from "./payloads/message.ts";
 import type { MessageHeader, MessageRow, RecipientsRow } from "./payloads/rows.ts";

@@ -1,10 +1,12 @@
 /** What a mail costs is decided by who wrote it. So this is work for the side thread. */
-import { MAX_METERED_MAIL_HEADER_BYTES, STEPS_PER_MS } from "../../../lib/limits.ts";
 import type { SideJob } from "../../../lib/runtime/workers/side_work.ts";
+import { STEPS_PER_MS } from "../../../lib/step_meter.ts";
 import { cleanText } from "../../../lib/text.ts";
 import { htmlToText } from "./html_text.ts";
 import { type ParsedMessage, parseMail } from "./parse.ts";
 
+/** The headers of a mail and its parts, under `STILL_CLOCK`. Addresses are its dearest bytes. */
+const MAX_METERED_MAIL_HEADER_BYTES = 65_536;
 /** What the dearest bytes cost that were found, on a machine that has little else to do. */
 const BYTES_PER_MS = 10_000;
 /** Half of that, for the rest that follows a mail where no clock tells what it took. */

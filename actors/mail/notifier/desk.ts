@@ -4,6 +4,7 @@
  * A notification is made from the mailbox as it is then. So mail that was erased meanwhile is not in it.
  */
 import type { Id, Ids, TenantId } from "../../../lib/ids.ts";
+import { NOTIFICATION_SHOWN_MS } from "../../../lib/store/ends.ts";
 import { getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import {
   mailKeys,
@@ -12,7 +13,6 @@ import {
   type NotifyRow,
 } from "../../../lib/store/rows/mail.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
-import { NOTIFICATION_SHOWN_MS } from "../../../lib/limits.ts";
 import { expired, type MailNews, needsReply, noted, NOTHING, ripe, told, visible } from "./notify.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
 import { change } from "../../../lib/store/change.ts";

@@ -7,7 +7,7 @@
  */
 import { Composer, isAlias, isMap, isScalar, Lexer, Parser } from "yaml";
 import type { CST, ParsedNode, Scalar, YAMLMap } from "yaml";
-import { MAX_JSON_DEPTH } from "../../../lib/limits.ts";
+import { MAX_JSON_DEPTH } from "../../../lib/json/reader/validator.ts";
 import { positionIn } from "../../../lib/text_position.ts";
 import { exactNumber, isMapping } from "../../../lib/json/exact_numbers.ts";
 

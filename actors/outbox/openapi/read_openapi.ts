@@ -7,7 +7,7 @@ import { parseJson } from "../../../lib/json.ts";
 import { isMapping } from "../../../lib/json/exact_numbers.ts";
 import { withoutBom } from "../../../lib/json/encoding.ts";
 import { parseLargeJson, type Run } from "../../../lib/json/large.ts";
-import { MAX_METERED_OPENAPI, PIECE_MS, SIDE_WORK_MS } from "../../../lib/limits.ts";
+import { PIECE_MS, SIDE_WORK_MS } from "../../../lib/limits.ts";
 import type { SideJob } from "../../../lib/runtime/workers/side_work.ts";
 import { MAX_CUSTOM_TYPES, MAX_DESCRIPTION_CHARS, shortened } from "../custom_types.ts";
 import { bundleSchema } from "./bundle_schema.ts";
@@ -15,7 +15,7 @@ import { parseYaml } from "./parse_yaml.ts";
 import { Place } from "./place.ts";
 import { Resolver, WebhookFault } from "./resolver.ts";
 import { nameWarning, withoutLeadingSlash } from "./stated_name.ts";
-import { StepLimit, TooManySteps } from "./step_limit.ts";
+import { MAX_METERED_OPENAPI, StepLimit, TooManySteps } from "./step_limit.ts";
 import { isLabel, labelsOfWebhook, type WebhookLabels } from "./webhook_labels.ts";
 import {
   addWebhooks,

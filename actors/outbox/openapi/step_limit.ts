@@ -1,6 +1,12 @@
 /** Bounds the reading of a document by its steps, where no deadline can end it (L1). */
-import { MAX_METERED_OPENAPI } from "../../../lib/limits.ts";
 
+/** An OpenAPI document, under `STILL_CLOCK`. YAML is parsed in one piece, and JSON in many. */
+export const MAX_METERED_OPENAPI = {
+  yamlChars: 32_768,
+  bundledChars: 4_000_000,
+  stepsPerWebhook: 200_000,
+  steps: 5_000_000,
+} as const;
 /** Characters that count as one step. */
 export const CHARS_PER_STEP = 32;
 

@@ -2,11 +2,14 @@
  * Watches the disk of a store's file. While less than a tenth of it is free, `left` says how much. Whoever stores more than that may add
  * nothing (`storage.ts`).
  */
-import { DISK_LOOK_MS, DISK_LOW_SHARE } from "../../../lib/limits.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import type { Task } from "../../../lib/runtime/background/task.ts";
 import type { DiskRoom, Ports } from "../../../lib/runtime/ports.ts";
+import { DISK_LOW_SHARE } from "./limits.ts";
 
+/** How often the disk is asked. */
+const DISK_LOOK_MS = 5 * SECOND_MS;
 /** `left` falls at once. It rises only when a quarter more is free, so that nobody is let in and shut out in turns. */
 const RISE = 1.25;
 

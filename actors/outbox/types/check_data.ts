@@ -12,9 +12,9 @@ import { parsePayload } from "../../../lib/json/large.ts";
 import { UnparsedJson } from "../../../lib/json/reader/payloads.ts";
 import { type CompiledSchema, TOO_COSTLY } from "../../../lib/json_schema/compile.ts";
 import { QUICK_STEPS } from "../../../lib/json_schema/run.ts";
-import { PIECE_MS, QUICK_MS, STEPS_PER_MS } from "../../../lib/limits.ts";
+import { PIECE_MS, QUICK_MS } from "../../../lib/limits.ts";
 import { type Budget, untimed } from "../../../lib/runtime/budget.ts";
-import type { Work } from "../../../lib/step_meter.ts";
+import { STEPS_PER_MS, type Work } from "../../../lib/step_meter.ts";
 
 /** Characters of data whose first try is a quick look. */
 const QUICK_CHARS = 16_384;

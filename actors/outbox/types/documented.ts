@@ -2,9 +2,16 @@
  * The schema and the example that readers of a type are shown. Those that it lacks come from the latest version of its
  * `schemas`, which no event is checked against. Texts are cut, never parsed, so numbers keep their digits. Pure.
  */
+import { invariant } from "../../../lib/errors.ts";
 import { elementsOf, JsonText, membersOf } from "../../../lib/json.ts";
-import { MAX_EXAMPLE_BYTES } from "../../../lib/limits.ts";
 import type { StoredType } from "../../../lib/store/events/type_row.ts";
+import { MAX_COMMIT_BYTES } from "../../../lib/store/kv.ts";
+
+/** An event type's schema and example, as compact JSON in UTF-8. GitHub's largest have 103 kB and 27 kB. */
+export const MAX_SCHEMA_BYTES = 512 * 1024, MAX_EXAMPLE_BYTES = 128 * 1024;
+/** A page of event types ends once it has so many bytes. */
+export const MAX_TYPE_PAGE_BYTES = 5_000_000;
+invariant(MAX_SCHEMA_BYTES + MAX_EXAMPLE_BYTES + 32_000 < MAX_COMMIT_BYTES, "a type is one commit");
 
 export interface DocumentedType {
   schemaText: string;

@@ -3,7 +3,7 @@ import { type ApiError, type FieldError, invalidRequest, notFound } from "../../
 import { type JsonText, plainOf } from "../../../lib/json.ts";
 import { readLargeJson } from "../../../lib/json/large.ts";
 import { type CompiledSchema, compileSchemaInPieces } from "../../../lib/json_schema/compile.ts";
-import { CACHE_BYTES, PIECE_MS } from "../../../lib/limits.ts";
+import { PIECE_MS } from "../../../lib/limits.ts";
 import { type Budget, UNBOUNDED, untimed } from "../../../lib/runtime/budget.ts";
 import { changeWith, CONFLICT } from "../../../lib/store/change.ts";
 import type { Committer, Settled, Unit } from "../../../lib/store/committer.ts";
@@ -19,7 +19,7 @@ import {
 import type { Kv, Write } from "../../../lib/store/kv.ts";
 import { eventKeys, type EventTypeRow } from "../../../lib/store/rows/events.ts";
 import { type ScopeName, scopeNamed } from "../../../lib/store/rows/tenants.ts";
-import { fitted, isMemoryTight, type MemoryDeps } from "../../../lib/memory.ts";
+import { CACHE_BYTES, fitted, isMemoryTight, type MemoryDeps } from "../../../lib/memory.ts";
 import type { Catalogue } from "../catalogue.ts";
 import {
   acceptedSchema,

@@ -8,14 +8,15 @@
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
 import { readingMs } from "../../../lib/json/large.ts";
 import { type CompiledSchema, compileSchemaInPieces } from "../../../lib/json_schema/compile.ts";
-import { CACHE_BYTES, ENDPOINT_CACHE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
 import { type Lru, makeLru } from "../../../lib/lru.ts";
 import { type Budget, untimed } from "../../../lib/runtime/budget.ts";
 import { Cache, MAX_ENTRIES } from "../../../lib/runtime/cache.ts";
 import { readType, type TypeEntry, type TypeSummary } from "../../../lib/store/events/type_row.ts";
+import { ENDPOINT_CACHE_MS } from "../../../lib/store/rows/endpoints.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { type ScopeName, scopeNamed } from "../../../lib/store/rows/tenants.ts";
-import { capacityOf, fitted, isMemoryTight, type MemoryDeps } from "../../../lib/memory.ts";
+import { CACHE_BYTES, capacityOf, fitted, isMemoryTight, type MemoryDeps } from "../../../lib/memory.ts";
 import { KeyedMutex } from "../../../lib/runtime/keyed_mutex.ts";
 import { type ListDeps, sourcesOf, typeRows } from "../seen_types.ts";
 import { isPublic } from "./labels.ts";

@@ -11,8 +11,8 @@
  * each event's row.
  */
 import type { EventKey } from "../../../lib/ids.ts";
-import { MAX_BLOCK_BYTES, MAX_COMMIT_BYTES } from "../../../lib/limits.ts";
 import { looseName } from "../../../lib/search/fold.ts";
+import { MAX_BLOCK_BYTES, MAX_COMMIT_BYTES } from "../../../lib/store/kv.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import type { ScopedEvent } from "./all_events.ts";
 

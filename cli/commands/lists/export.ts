@@ -1,8 +1,8 @@
 /** `--format csv|jsonl` of the list commands: writes the API's export to standard output, as it arrives. */
 import { stdout } from "node:process";
-import { MAX_EXPORT_ROWS } from "../../../lib/limits.ts";
 import { EXPORT_FORMATS, type ExportFormat, incompleteIn } from "../../../routes/api/export/formats.ts";
 import { visible } from "../../../clients/cli/text.js";
+import { MAX_EXPORT_ROWS } from "../../../routes/api/export/limits.ts";
 import { isoOf, openApi } from "../../api.ts";
 import { CommandLineError, type Line, type Option, Refused } from "../../command.ts";
 

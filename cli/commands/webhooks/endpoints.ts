@@ -1,6 +1,6 @@
 /** `pmail webhooks create`, `list`, `show`, `update`, `rotate` and `secret`: endpoints and their settings. */
+import { MAX_OVERLAP_HOURS } from "../../../actors/accounts/key_rules.ts";
 import { onOneLine } from "../../../clients/cli/text.js";
-import { MAX_OVERLAP_HOURS } from "../../../lib/limits.ts";
 import { type Json, openApi } from "../../api.ts";
 import { type Command, CommandLineError, type Line, table } from "../../command.ts";
 import { backlogLines } from "./backlog_lines.ts";

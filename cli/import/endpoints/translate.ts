@@ -1,7 +1,7 @@
 /** An endpoint of Svix as the body of `POST /v1/tenants/{tenant_id}/webhooks`, by the rules of `/api/v1`. Pure. */
 import { checkHeaders, type EndpointHeaders } from "../../../lib/http/endpoint_headers.ts";
-import { MAX_ENDPOINT_DESCRIPTION_CHARS, MAX_ENDPOINT_TYPES } from "../../../lib/limits.ts";
 import type { Metadata } from "../../../lib/metadata.ts";
+import { MAX_ENDPOINT_DESCRIPTION_CHARS, MAX_ENDPOINT_TYPES } from "../../../lib/store/rows/endpoints.ts";
 import { endpointIn, secret } from "../../../routes/svix/endpoints/input.ts";
 import { eventsOf } from "../../../routes/svix/endpoints/subscriptions.ts";
 import type { Json } from "../../api.ts";

@@ -1,6 +1,6 @@
 /** Sends a request with its endpoint's credentials. They replace any other `Authorization`, and no result repeats them. */
 import type { EndpointId } from "../../ids.ts";
-import { DEADLINE_MS, MAX_CACHED_TOKENS } from "../../limits.ts";
+import { DEADLINE_MS } from "../../limits.ts";
 import { makeLru } from "../../lru.ts";
 import { fitted, type MemoryDeps } from "../../memory.ts";
 import type { TlsIdentity } from "../../runtime/ports.ts";
@@ -11,6 +11,9 @@ import type { TokenSource } from "./fetch_token.ts";
 import { type AttemptRules, OAuth2Attempt } from "./oauth2_attempt.ts";
 import { redactSent } from "./redact.ts";
 import { type OAuth2Deps, TokenCache } from "./token_cache.ts";
+
+/** Endpoints whose token an instance keeps. */
+const MAX_CACHED_TOKENS = 5_000;
 
 export interface EndpointCredentials extends AttemptRules {
   endpoint: EndpointId;

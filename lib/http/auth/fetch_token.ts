@@ -1,7 +1,6 @@
 /** Gets one token from a token server, through the guarded client (D3). Redirects are not followed. */
 import type { AttemptError } from "../../attempt_errors.ts";
 import type { EndpointId } from "../../ids.ts";
-import { MAX_TOKEN_RESPONSE_BYTES } from "../../limits.ts";
 import type { TlsIdentity } from "../../runtime/ports.ts";
 import type { TokenCause } from "../../token_causes.ts";
 import type { GuardedHttp, Seen, Sent } from "../guarded_http.ts";
@@ -25,6 +24,9 @@ import {
   tokenOf,
 } from "./token_response.ts";
 import { maskQuery, querySecretsOf } from "./token_url.ts";
+
+/** A token server's response may hold an ID token and a refresh token, too. */
+export const MAX_TOKEN_RESPONSE_BYTES = 65_536;
 
 export interface TokenSource {
   endpoint: EndpointId;

@@ -3,14 +3,10 @@
  * deadline, and end within its claim (J3). After each wait the request must still be wanted (D2). Time that the store takes is
  * not the endpoint's (D4).
  */
-import {
-  COMMIT_SLACK_MS,
-  CONNECT_TIMEOUT_MS,
-  DEADLINE_MS,
-  MAX_TIMER_LAG_MS,
-  SECOND_MS,
-} from "../../limits.ts";
+import { COMMIT_SLACK_MS, DEADLINE_MS, SECOND_MS } from "../../limits.ts";
 import { inTime, pause } from "../../runtime/waits.ts";
+import { CONNECT_TIMEOUT_MS } from "../dial_result.ts";
+import { MAX_TIMER_LAG_MS } from "../guard/attempt.ts";
 import { type SendRequest, type Sent, STOOD_STILL, WITHDRAWN } from "../guard/request.ts";
 import { failed } from "../outcome.ts";
 import { bearerAuthorization } from "./credentials.ts";

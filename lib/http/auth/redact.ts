@@ -5,7 +5,7 @@
  * searched, and any run of `RUN_CHARS` characters of a secret counts.
  */
 import { Buffer } from "node:buffer";
-import { MAX_RESPONSE_BYTES } from "../../limits.ts";
+import { MAX_RESPONSE_BYTES } from "../dial_result.ts";
 import type { Sent } from "../guard/request.ts";
 import { MASK } from "./credentials.ts";
 

@@ -8,19 +8,7 @@
  * - Backing off, after a fetch failed: the server is left alone. Attempts wait or are postponed, and in a long outage get that failure.
  */
 import type { EndpointId } from "../../ids.ts";
-import {
-  MAX_TOKEN_BACKOFF_MS,
-  MAX_TOKEN_PAUSE_MS,
-  MAX_TOKEN_RENEWALS_PER_MINUTE,
-  MAX_TOKEN_WAIT_MS,
-  MIN_TOKEN_BACKOFF_MS,
-  MINUTE_MS,
-  SECOND_MS,
-  TOKEN_LOAD_MS,
-  TOKEN_RENEW_AHEAD_MS,
-  TOKEN_RENEWAL_PAUSE_MS,
-  TOKEN_STOP_AHEAD_MS,
-} from "../../limits.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../limits.ts";
 import type { Timers } from "../../runtime/ports.ts";
 import { inTime } from "../../runtime/waits.ts";
 import {
@@ -31,6 +19,21 @@ import {
   withoutResponse,
 } from "./fetch_token.ts";
 import type { Token, TokenState, TokenStore } from "./token_state.ts";
+
+/** An attempt waits this long for the stored token, and then fetches one. */
+const TOKEN_LOAD_MS = 3 * SECOND_MS;
+/** So long before it expires a token is renewed in the background, and so long before it is not sent any more. */
+const TOKEN_RENEW_AHEAD_MS = MINUTE_MS, TOKEN_STOP_AHEAD_MS = 30 * SECOND_MS;
+/** After a failed token request. Attempts wait that long, within their deadline. */
+export const MIN_TOKEN_BACKOFF_MS = SECOND_MS / 2, MAX_TOKEN_BACKOFF_MS = 5 * SECOND_MS;
+/** Between renewals while the receiver rejects every token. It doubles each time. */
+export const TOKEN_RENEWAL_PAUSE_MS = SECOND_MS;
+/** The most that this pause, or a token server's `Retry-After`, comes to. */
+const MAX_TOKEN_PAUSE_MS = 5 * MINUTE_MS;
+/** So long into a token server's outage, deliveries wait out its pauses and use no attempt. Then they fail, so that they end. */
+export const MAX_TOKEN_WAIT_MS = HOUR_MS;
+/** After a 401 or 403, for a receiver that accepts some requests and rejects others. */
+export const MAX_TOKEN_RENEWALS_PER_MINUTE = 10;
 
 export interface OAuth2Deps extends FetchDeps {
   timers: Timers;

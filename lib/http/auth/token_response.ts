@@ -1,13 +1,14 @@
 /** Reads a token server's response (RFC 6749, sections 5.1 and 5.2), and what real servers make of it. Pure. */
-import {
-  DEFAULT_TOKEN_LIFETIME_MS,
-  MAX_TOKEN_CHARS,
-  MAX_TOKEN_LIFETIME_MS,
-  SECOND_MS,
-} from "../../limits.ts";
+import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../limits.ts";
 import type { TokenCause } from "../../token_causes.ts";
 import type { Failed } from "../outcome.ts";
 import { isToken } from "./credentials.ts";
+
+/** A bearer token, given or fetched. A JWT with many groups has over 8,000. */
+export const MAX_TOKEN_CHARS = 16_384;
+/** Without `expires_in`. A token that ends earlier is renewed after the receiver's 401. */
+export const DEFAULT_TOKEN_LIFETIME_MS = 10 * MINUTE_MS;
+export const MAX_TOKEN_LIFETIME_MS = DAY_MS;
 
 export interface IssuedToken {
   value: string;

@@ -2,9 +2,10 @@
  * The order in which an attempt dials a host's addresses: as DNS lists them, alternating between the families, IPv4
  * first. It remembers failures by origin. It only sorts the addresses that it is given, and never adds one (D3).
  */
-import { ADDRESS_PENALTY_MS, MAX_ADDRESSES_PER_ATTEMPT, MAX_REMEMBERED_HOSTS } from "../../limits.ts";
+import { MINUTE_MS } from "../../limits.ts";
 import { makeLru } from "../../lru.ts";
 import type { Addresses } from "../../runtime/ports.ts";
+import { MAX_REMEMBERED_HOSTS } from "../own_faults.ts";
 import { endsFallback, isIpv6 } from "./blame.ts";
 import type { Dialled } from "./fallback.ts";
 
@@ -15,6 +16,9 @@ interface Failure {
   unreached: boolean;
 }
 
+export const MAX_ADDRESSES_PER_ATTEMPT = 8;
+/** How long an address that took no connection is dialled last. */
+export const ADDRESS_PENALTY_MS = 10 * MINUTE_MS;
 /** Where the allowed target `localhost` is, without DNS. */
 export const LOCALHOST: Addresses = { a: ["127.0.0.1"], aaaa: ["::1"] };
 

@@ -1,13 +1,9 @@
 /** One attempt: judge the URL, resolve its name, judge every address, dial until one connects (D3, D4). */
-import {
-  COMMIT_SLACK_MS,
-  CONNECT_TIMEOUT_MS,
-  DEADLINE_MS,
-  MAX_LOOKUP_MS,
-  MAX_TIMER_LAG_MS,
-} from "../../limits.ts";
+import { COMMIT_SLACK_MS, DEADLINE_MS, SECOND_MS } from "../../limits.ts";
 import type { Addresses, Dialer, DialResult, Resolver, Steps, Timers } from "../../runtime/ports.ts";
+import { CONNECT_TIMEOUT_MS } from "../dial_result.ts";
 import { failed, type Outcome } from "../outcome.ts";
+import { MAX_LOOKUP_MS } from "../own_faults.ts";
 import type { OwnNetwork } from "../own_network.ts";
 import { judgeAnswers } from "../ssrf/address.ts";
 import { type AddressOrder, LOCALHOST } from "./address_order.ts";
@@ -29,6 +25,8 @@ export interface AttemptDeps {
   network: OwnNetwork;
 }
 
+/** A busy process runs its timers late by less. */
+export const MAX_TIMER_LAG_MS = SECOND_MS;
 /** For so long an attempt waits to hear whether it is still wanted. It has to end while its claim lasts (J3). */
 const MAX_ASKED_MS = COMMIT_SLACK_MS / 2;
 

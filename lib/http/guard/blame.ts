@@ -1,9 +1,12 @@
 /** Whose fault it is when no address of a host takes a connection (D4). */
-import { MAX_REMEMBERED_HOSTS, NO_ROUTE_GRACE_MS } from "../../limits.ts";
+import { MINUTE_MS } from "../../limits.ts";
 import { makeLru } from "../../lru.ts";
 import { isOurCode } from "../outcome.ts";
+import { MAX_REMEMBERED_HOSTS } from "../own_faults.ts";
 import type { DialFailure, Unreached } from "./fallback.ts";
 
+/** How long at most a host without any route counts as an outage of our network. */
+export const NO_ROUTE_GRACE_MS = 60 * MINUTE_MS;
 const NO_ROUTE = new Set(["ENETUNREACH", "ENETDOWN", "EAFNOSUPPORT"]);
 /**
  * Codes that can differ from one address to the next. Over IPv4 they are ours: no free port, a local firewall. Over

@@ -3,9 +3,13 @@
  * previous one has failed, or has not connected after a delay. The first connection that is ready gets the request.
  * No other does, whatever becomes of that one: a POST never goes to two addresses.
  */
-import { FALLBACK_DELAY_MS, MIN_FALLBACK_DELAY_MS } from "../../limits.ts";
+import { SECOND_MS } from "../../limits.ts";
 import type { Dialer, DialResult, TimerId, Timers } from "../../runtime/ports.ts";
 import { endsFallback } from "./blame.ts";
+
+/** When an address has not connected after this time, the next is dialled beside it. Less within a short timeout. */
+export const FALLBACK_DELAY_MS = SECOND_MS;
+const MIN_FALLBACK_DELAY_MS = 50;
 
 export type DialFailure = Extract<DialResult, { kind: "failed" }>;
 

@@ -3,11 +3,16 @@
  * so the proxy is probed after each, and the attempt is charged only if the proxy responds. A proxy that stalled may be
  * back by then, so it is also probed while a dial waits for long.
  */
-import { NETWORK_FAULT_SHOWN_MS, PROXY_PROBE_EVERY_MS, PROXY_STALL_MS } from "../../limits.ts";
+import { SECOND_MS } from "../../limits.ts";
 import type { Dialer, DialRequest, DialResult, TimerId, Timers } from "../../runtime/ports.ts";
 import { failure } from "../dial_result.ts";
 import { isOurCode } from "../outcome.ts";
+import { NETWORK_FAULT_SHOWN_MS } from "../own_faults.ts";
 import { isProxyFault, PROXY_FAULTS, type ProxyFault } from "./faults.ts";
+
+const PROXY_PROBE_EVERY_MS = 250;
+/** While a dial has waited this long the proxy is probed, at most this often. A probe that takes as long is a stall. */
+const PROXY_STALL_MS = SECOND_MS;
 
 export interface ProxyHealthDeps {
   /** Null: the proxy responds. Never rejects. */

@@ -1,10 +1,13 @@
 /** The egress proxy over a host's `Sockets`, for the health check and for `pmail doctor`. */
-import { PROXY_PROBE_MS } from "../../limits.ts";
+import { SECOND_MS } from "../../limits.ts";
 import { closeQuietly, type Socket, type Sockets } from "../../postgres/sockets.ts";
 import type { Timers } from "../../runtime/ports.ts";
 import type { EgressProxy } from "../../settings/egress.ts";
 import { ProxyError, type ProxyFault } from "./faults.ts";
 import { openTunnel, probeProxy } from "./tunnel.ts";
+
+/** An egress proxy that does not respond to a probe in this time is away. */
+export const PROXY_PROBE_MS = 2 * SECOND_MS;
 
 /** The same sockets, whose TCP connections go through the proxy. Their `connectTcp` throws `ProxyError`. */
 export const tunnelledSockets = (sockets: Sockets, proxy: EgressProxy): Sockets => ({

@@ -2,10 +2,12 @@
  * The two requests that an egress proxy gets: CONNECT (RFC 9110 §9.3.6), and a probe. CONNECT names the IP address
  * that the guard checked, never a host name, so the proxy resolves nothing (D3).
  */
-import { MAX_PROXY_HEAD_BYTES } from "../../limits.ts";
 import type { Socket } from "../../postgres/sockets.ts";
 import type { EgressProxy } from "../../settings/egress.ts";
 import { type ProxyCode, ProxyError } from "./faults.ts";
+
+/** The head of an egress proxy's response. */
+const MAX_PROXY_HEAD_BYTES = 16_384;
 
 /**
  * Asks the proxy at the other end of `socket` for a tunnel. Afterwards the socket leads to the address. The caller

@@ -6,16 +6,15 @@
  * Keeps L1: it holds the beginning of each line and a few dozen headers, however long the head is.
  */
 import type { AttemptCause } from "../../attempt_causes.ts";
-import {
-  KEPT_HEADER_CHARS,
-  KEPT_HEADERS,
-  MAX_INTERIM_ANSWERS,
-  MAX_RESPONSE_HEAD_LINES,
-} from "../../limits.ts";
+import { KEPT_HEADER_CHARS, KEPT_HEADERS } from "../dial_result.ts";
 import { COLON, CR, equalsIgnoringCase, type Framing, hasNoBody, isBlank, LF } from "./bytes.ts";
 
 export type Field = [name: string, value: string];
 
+/** Interim answers (1xx) before the final one. */
+const MAX_INTERIM_ANSWERS = 256;
+/** Room for the 5,000 headers that curl reads. */
+const MAX_RESPONSE_HEAD_LINES = 5_120;
 /** Room for a name and for as much of a value as is ever stored. */
 const LINE_BYTES = 2 * KEPT_HEADER_CHARS;
 /** More than are stored, because names may repeat. */

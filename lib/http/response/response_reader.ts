@@ -7,14 +7,8 @@
  * Keeps L1: a response that is too long, or comes in too many pieces, is cut off. A status that was read stands.
  */
 import type { AttemptCause } from "../../attempt_causes.ts";
-import {
-  MAX_ANSWER_BYTES,
-  MAX_ANSWER_HEAD_BYTES,
-  MAX_ANSWER_LINES,
-  MAX_ANSWER_READS,
-  MAX_RESPONSE_HEAD_BYTES,
-  MAX_RESPONSE_HEAD_READS,
-} from "../../limits.ts";
+import { invariant } from "../../errors.ts";
+import { MAX_ANSWER_LINES, MAX_ANSWER_READS, MAX_RESPONSE_BYTES } from "../dial_result.ts";
 import { type Framing, LF } from "./bytes.ts";
 import { LenientBody } from "./lenient_body.ts";
 import { type Field, LenientHead } from "./lenient_head.ts";
@@ -30,6 +24,15 @@ export interface ResponseSink {
   stop(fault: AttemptCause): void;
 }
 
+/** A response's head together with its interim responses. curl reads as many bytes. */
+export const MAX_RESPONSE_HEAD_BYTES = 307_200;
+/** In how many small pieces a head may arrive. Each costs a round of the event loop. */
+const MAX_RESPONSE_HEAD_READS = 256;
+/** The longest head that counts as strict. A longer one is skimmed, and its connection is not reused. */
+const MAX_ANSWER_HEAD_BYTES = 16_384;
+/** A body on the wire, with its framing. */
+const MAX_ANSWER_BYTES = 24_576;
+invariant(2 * MAX_RESPONSE_BYTES < MAX_ANSWER_BYTES, "L1"); // framing has room, too
 /** A piece of this size is a full packet, not a drip. */
 const PACKET_BYTES = 512;
 

@@ -2,11 +2,12 @@
  * Validates a JSON text in one pass, without building its value: grammar, depth, well-formed Unicode, no duplicate
  * keys. It stops at a comma every few thousand characters, so that the event loop can run in between (L1).
  */
-import { MAX_JSON_DEPTH } from "../../limits.ts";
 import { CLOSE_ARRAY, CLOSE_OBJECT, COMMA, OPEN_ARRAY, OPEN_OBJECT, QUOTE, skipSpace } from "../scan.ts";
 import { OpenKeys } from "./open_keys.ts";
 import { afterLiteral, afterString, JsonFault, SPACE, surrogateFault, syntaxFault } from "./tokens.ts";
 
+/** Nesting of a request's JSON: deep enough for people, shallow enough for recursive readers. */
+export const MAX_JSON_DEPTH = 64;
 export const PIECE_CHARS = 4_096;
 export const IN_ARRAY = -1;
 const COLON = 0x3a;

@@ -2,10 +2,12 @@
  * Backpressure for large request bodies where memory is tight. A body takes many times its size once it is parsed, so
  * only so many are read and worked on at once. Senders share the room and take turns (F1); the others wait unread.
  */
-import { BODIES_IN_MEMORY_BYTES } from "../../limits.ts";
 import { fitted, type MemoryDeps } from "../../memory.ts";
 import { Shares } from "./shares.ts";
 import { Turns } from "./turns.ts";
+
+/** One sender's large request bodies where memory is tight, given for `FULL_MEMORY_BYTES`. All senders have about twice as much. */
+const BODIES_IN_MEMORY_BYTES = 8_000_000;
 
 /** The room of one request. */
 export interface BodyRoom {

@@ -7,10 +7,29 @@
  * - Changes of endpoints are spaced by a token bucket. Each costs a commit, and empties every instance's endpoint cache.
  */
 import { parseId } from "../../ids.ts";
-import { PACING } from "../../limits.ts";
+import { MINUTE_MS, SECOND_MS } from "../../limits.ts";
 import { type Lru, makeLru } from "../../lru.ts";
 import type { Timers } from "../ports.ts";
 import { pause } from "../waits.ts";
+
+export const TENANT_REQUESTS_PER_MINUTE = 1_800;
+/** Of a tenant's work while another tenant has events (F1). */
+export const PACING = {
+  /** A tenant counts as active for so long after an event. */
+  activeMs: 10 * SECOND_MS,
+  /** So much of one request's or event's work is not paced, unless its input is larger than `freeBytes`. */
+  freeMs: 2,
+  freeBytes: 65_536,
+  /** After a slice of work the tenant rests so many times as long. */
+  sliceMs: 0.5,
+  rest: 4,
+  /** A slice that asks for more has probably spanned a pause of the process. */
+  maxRestMs: 200,
+  /** Changes of endpoints: a few at once, and then as many as a tenant's default rate limit allows. */
+  changeBurst: 4,
+  changeEveryMs: MINUTE_MS / TENANT_REQUESTS_PER_MINUTE,
+  maxChangeWaitMs: 3 * SECOND_MS,
+} as const;
 
 /** Must be called once a piece of work has run, with its duration in ms. */
 export type EndTurn = (tookMs: number) => void;

@@ -14,14 +14,15 @@ import {
   newVariant,
   type QuickJSSyncVariant,
 } from "quickjs-emscripten-core";
-import { CODE_MEMORY_BYTES, type CodeTime } from "../../limits.ts";
 import { type CpuGuard, LATE } from "../cpu_guard.ts";
 import { type CodeOrder, type CodeResult, realClock } from "../ports.ts";
 import { Guest } from "./guest.ts";
 import { adviceFor } from "./host/advice.ts";
 import { inUtc } from "./host/utc.ts";
+import { type CodeTime } from "./limits.ts";
 import { type Ran, ranTooLong, usesLocaleMethods } from "./sandbox.ts";
 
+const CODE_MEMORY_BYTES = 32 * 2 ** 20;
 const PAGE_BYTES = 65_536;
 /** The build of QuickJS starts with no less. */
 const FIRST_MEMORY_BYTES = 16 * 2 ** 20;

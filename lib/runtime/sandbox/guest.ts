@@ -1,6 +1,5 @@
 /** A QuickJS context with all that code may use (`guest/`), and one run in it. The engine restores its memory after each run. */
 import type { QuickJSContext, QuickJSHandle, QuickJSWASMModule } from "quickjs-emscripten-core";
-import { MAX_CODE_ERROR_CHARS } from "../../limits.ts";
 import { makeLru } from "../../lru.ts";
 import type { CodeOrder } from "../ports.ts";
 import base from "./guest/base.js" with { type: "text" };
@@ -12,6 +11,7 @@ import web from "./guest/web.js" with { type: "text" };
 import { withCallee } from "./host/callee.ts";
 import { type HostCalls, makeHostCalls } from "./host/host_calls.ts";
 import { INTL_METHODS } from "./host/intl.ts";
+import { MAX_CODE_ERROR_CHARS } from "./limits.ts";
 import { EventNumbers } from "./numbers/event_numbers.ts";
 import { instrument, type Instrumented } from "./numbers/instrument.ts";
 import { outlineOf } from "./outline.ts";

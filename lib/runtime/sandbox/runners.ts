@@ -1,9 +1,10 @@
 /** Where code runs: in a thread without permissions, or on the event loop. Neither loads anything before its first order. */
-import { CODE_ON_LOOP, SECOND_MS } from "../../limits.ts";
+import { SECOND_MS } from "../../limits.ts";
 import type { CpuGuard } from "../cpu_guard.ts";
 import { pauseProof } from "../pause_proof_timers.ts";
 import type { CodeOrder, Timers } from "../ports.ts";
 import type { StartThread, Thread } from "../workers/thread.ts";
+import { CODE_ON_LOOP } from "./limits.ts";
 import type { Ran, Runner } from "./sandbox.ts";
 
 /** The host ends a late run. If the thread does not answer within this time, its start included, it is given up. */

@@ -5,10 +5,14 @@
  *
  * Turns alone would give an endless loop a hundred times the share of ordinary code. So after a long run its tenant rests.
  */
-import { CODE_WAIT_MS, type CodeTime } from "../../limits.ts";
+import { SECOND_MS } from "../../limits.ts";
 import { Turns } from "../fair/turns.ts";
 import { pauseProof } from "../pause_proof_timers.ts";
 import type { CodeOrder, CodeResult, Sandbox, TimerId, Timers } from "../ports.ts";
+import { type CodeTime } from "./limits.ts";
+
+/** Who waits longer for the sandbox comes again later. */
+export const CODE_WAIT_MS = 4 * SECOND_MS;
 
 export interface Ran {
   result: CodeResult;

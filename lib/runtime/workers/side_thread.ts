@@ -6,13 +6,15 @@
  * - After a job that was ended, or that broke the worker, the next job gets a new worker.
  */
 import { ApiError, type ApiErrorCode } from "../../errors.ts";
-import { SECOND_MS, SIDE_WORK_MS, SIDE_WORK_WAIT_MS } from "../../limits.ts";
+import { SECOND_MS, SIDE_WORK_MS } from "../../limits.ts";
 import { Turns } from "../fair/turns.ts";
 import { pauseProof } from "../pause_proof_timers.ts";
 import type { TimerId, Timers } from "../ports.ts";
 import type { SideJob } from "./side_work.ts";
 import type { StartThread, Thread } from "./thread.ts";
 
+/** Who waits longer for that thread is told to come again. */
+const SIDE_WORK_WAIT_MS = 15 * SECOND_MS;
 /** The host ends a late job. If no answer comes so much later, as on a busy machine, the job counts as late too. */
 const GIVE_UP_MS = 5 * SECOND_MS;
 

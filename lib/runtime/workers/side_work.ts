@@ -9,9 +9,11 @@
  * all run within the budget.
  */
 import type { Run } from "../../json/large.ts";
-import { SIDE_WORK_WORTH_MS } from "../../limits.ts";
 import { type Budget, untimed } from "../budget.ts";
 import type { SideThread } from "./side_thread.ts";
+
+/** Work that takes less at the worst is not worth the way to the thread. */
+const SIDE_WORK_WORTH_MS = 5;
 
 export interface SideJob<In, Out> {
   /** The thread finds the job by it. */

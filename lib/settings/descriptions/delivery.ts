@@ -1,12 +1,8 @@
 /** The settings of events and their delivery: what is accepted, how much, and how it is sent. */
-import {
-  EVENT_BYTES_PER_SECOND,
-  EVENTS_PER_SECOND,
-  MAX_RETRIES,
-  REQUESTS_PER_MINUTE,
-  TENANT_REQUESTS_PER_MINUTE,
-} from "../../limits.ts";
+import { MAX_RETRIES } from "../../retries/schedule.ts";
+import { TENANT_REQUESTS_PER_MINUTE } from "../../runtime/fair/pacer.ts";
 import { PIPELINE_DEFAULTS } from "../pipeline.ts";
+import { EVENT_BYTES_PER_SECOND, EVENTS_PER_SECOND, REQUESTS_PER_MINUTE } from "../rates.ts";
 import type { Group } from "./description.ts";
 
 export const DELIVERY = {

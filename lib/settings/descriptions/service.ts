@@ -1,7 +1,10 @@
 /** The settings of the process: where it listens, its store, its secrets and its log. */
-import { IDLE_TIMEOUT_MS, SECOND_MS, SUCCESSES_LOGGED } from "../../limits.ts";
+import { SECOND_MS } from "../../limits.ts";
+import { IDLE_TIMEOUT_MS } from "../../listen/limits.ts";
 import type { Group } from "./description.ts";
 
+/** Attempts that succeeded get so many lines a second, unless `PM_LOG_SUCCESSES` says else. */
+export const SUCCESSES_LOGGED = 100;
 const HOST_NAME = "a host name without scheme, port or path, such as `hooks.example.com`";
 
 export const SERVER = {

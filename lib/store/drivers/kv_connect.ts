@@ -1,6 +1,6 @@
 /** What the stores have in common that Deno's client reaches over the protocol KV Connect. */
-import { MAX_CHECKS_PER_COMMIT, SECOND_MS } from "../../limits.ts";
-import type { Kv } from "../kv.ts";
+import { SECOND_MS } from "../../limits.ts";
+import { type Kv, MAX_CHECKS_PER_COMMIT } from "../kv.ts";
 import { storeKeys } from "../rows/store.ts";
 import { isMalformed } from "./answers.ts";
 import type { Abilities, Opened, StorePorts } from "./driver.ts";

@@ -1,9 +1,10 @@
 /** A store in PostgreSQL. It has a schema of its own in its database, `pylota_store`. */
-import { MAX_CHECKS_PER_COMMIT, SECOND_MS } from "../../limits.ts";
+import { SECOND_MS } from "../../limits.ts";
 import { AddressError, addressOf, isPostgresUrl, shownAddress } from "../../postgres/address.ts";
 import type { Connection, ConnectionOptions } from "../../postgres/connection.ts";
 import { openWithBackoff } from "../../postgres/login_backoff.ts";
 import type { Sockets } from "../../postgres/sockets.ts";
+import { MAX_CHECKS_PER_COMMIT } from "../kv.ts";
 import type { StoreDriver, StorePorts } from "./driver.ts";
 import { overNetwork } from "./over_network.ts";
 import { Bells } from "./postgres/bells.ts";

@@ -1,5 +1,6 @@
 /** What Deno KV refuses, in its words. `tests/store/kv_conformance_test.ts` holds it to the real store. */
-import { DAY_MS, MAX_VALUE_BYTES } from "../../limits.ts";
+import { DAY_MS } from "../../limits.ts";
+import { MAX_VALUE_BYTES } from "../kv.ts";
 
 const MAX_KEY_BYTES = 2_048;
 const MAX_MUTATIONS = 1_000;

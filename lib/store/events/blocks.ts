@@ -8,8 +8,7 @@
  * bucket, never across two, so a reader merges bucket by bucket.
  */
 import { after, type KvKey, type Prefix, within } from "../key.ts";
-import type { Kv } from "../kv.ts";
-import { MAX_BLOCK_BYTES } from "../../limits.ts";
+import { type Kv, MAX_BLOCK_BYTES } from "../kv.ts";
 
 /** The first characters of a ULID name its bucket: all of its time but the last five bits. */
 export const BUCKET_CHARS = 9;

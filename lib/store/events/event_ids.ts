@@ -23,7 +23,6 @@ import {
   type TenantId,
   ulidOfEventId,
 } from "../../ids.ts";
-import { MAX_EVENTS_OF_ID } from "../../limits.ts";
 import { readRows } from "./event_store.ts";
 import { after } from "../key.ts";
 import { getAll, type Kv, type KvEntry } from "../kv.ts";
@@ -31,6 +30,9 @@ import { type EventAlias, type EventIndexRow, eventKeys } from "../rows/events.t
 import { type Scope, tenantKeys } from "../rows/tenants.ts";
 import { eventRowOf, type StoredRow } from "./event_row.ts";
 import type { Range } from "./blocks.ts";
+
+/** Events with one `event_id` that a request may name by it. */
+const MAX_EVENTS_OF_ID = 1_000;
 
 /** What the API shows as `event_id` of events: for each that has one, what a repeat of it is known by. */
 export type GivenIds = ReadonlyMap<EventKey, GivenId>;

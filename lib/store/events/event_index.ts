@@ -10,7 +10,6 @@
  */
 import { channelChars } from "../../channels.ts";
 import type { EventKey, TenantId } from "../../ids.ts";
-import { EVENT_OVERHEAD_BYTES } from "../../limits.ts";
 import type { Prefix } from "../key.ts";
 import { type Kv, setRow, type Write } from "../kv.ts";
 import { type EventBlock, type EventIndex, type EventIndexRow, eventKeys } from "../rows/events.ts";
@@ -31,6 +30,9 @@ import {
   WIDE_BYTES,
 } from "./blocks.ts";
 import type { StoredEvent } from "./event_store.ts";
+
+/** What an event takes in the store beside its envelope: keys, fields, its place in the index. Roughly. */
+export const EVENT_OVERHEAD_BYTES = 300;
 
 // --- Writing -----------------------------------------------------------------------------------------
 

@@ -36,7 +36,7 @@ import { Buffer } from "node:buffer";
 import { API_VERSIONS, envelopeHead } from "../../envelope.ts";
 import { invariant } from "../../errors.ts";
 import { type EventId, type EventKey, idOfKey, PREFIX, SOURCE_NAMES, ulidTime } from "../../ids.ts";
-import { MAX_CHUNK_BYTES } from "../../limits.ts";
+import { MAX_CHUNK_BYTES } from "../kv.ts";
 import type { EventRow } from "../rows/events.ts";
 import { compress, decompress, MIN_COMPRESSED_BYTES } from "./payload/compression.ts";
 import { cutIntoChunks, type PayloadLayout, tailChunks } from "./payload/layout.ts";

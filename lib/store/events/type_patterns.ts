@@ -1,6 +1,8 @@
 /** What a row may hold of type names and wildcards, such as an endpoint's `events` or a recovery's `types`. */
 import { invalidRequest } from "../../errors.ts";
-import { MAX_TYPE_LIST_CHARS } from "../../limits.ts";
+
+/** All type names and wildcards of one endpoint or recovery, which share a row with its other settings. */
+export const MAX_TYPE_LIST_CHARS = 25_600;
 
 /**
  * @param path of the list in the request

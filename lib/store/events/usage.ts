@@ -10,12 +10,12 @@
  * hundredth of the time that the tenant keeps its events, so the figure is that much too high at the most.
  */
 import { type EventKey, type TenantId, ulidFloor, ulidTime } from "../../ids.ts";
-import { EVENT_OVERHEAD_BYTES, MAX_GET_MANY_KEYS, MINUTE_MS } from "../../limits.ts";
-import type { Kv } from "../kv.ts";
+import { MINUTE_MS } from "../../limits.ts";
+import { type Kv, MAX_GET_MANY_KEYS } from "../kv.ts";
 import { type EventIndex, eventKeys } from "../rows/events.ts";
 import type { UsageRow } from "../rows/tenants.ts";
 import { rowsIn } from "./blocks.ts";
-import { entriesOf } from "./event_index.ts";
+import { entriesOf, EVENT_OVERHEAD_BYTES } from "./event_index.ts";
 import { eventRowOf, type StoredRow } from "./event_row.ts";
 
 /** Younger events are not added up yet: one that another instance is committing may still come before them. */

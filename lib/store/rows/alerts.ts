@@ -1,10 +1,14 @@
 /** E-mail alerts: their recipients, and the queue that sends them. Only the recipient lists hold addresses (P1). */
 import * as z from "zod";
 import { type AttemptId, type EndpointId, type Id, PREFIX } from "../../ids.ts";
+import { SECOND_MS } from "../../limits.ts";
 import type { Key, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
 import { disabledReason } from "./endpoints.ts";
 import type { ScopeName } from "./tenants.ts";
+
+/** It is renewed while the e-mail is being sent. */
+export const ALERT_LEASE_MS = 20 * SECOND_MS;
 
 export const alertRecipient = z.object({
   id: id<Id<"alertRecipient">>(),

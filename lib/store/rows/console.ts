@@ -1,9 +1,15 @@
 /** The console and the portal: sessions, links, branding, and the hourly figures behind the charts. */
 import * as z from "zod";
 import type { EndpointId, EventKey, Id, PartnerId, TenantId } from "../../ids.ts";
+import { DAY_MS, MINUTE_MS } from "../../limits.ts";
 import type { Key, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
 import { permission } from "./control.ts";
+
+/** An hour's figures: the 30 days of the longest chart, in any time zone. */
+export const HOUR_KEPT_MS = 32 * DAY_MS;
+/** Every time zone's offset is a multiple of it, and clocks change on one. */
+export const QUARTER_MS = 15 * MINUTE_MS;
 
 /** What the URL of a portal link asked for. `color` is like `#0f766e`. */
 const appearance = z.object({ scheme: z.enum(["light", "dark"]).optional(), color: z.string().optional() });

@@ -2,10 +2,17 @@
 import { hash } from "node:crypto";
 import * as z from "zod";
 import { type EventKey, type Id, type IdentityId, type PartnerId, PREFIX, type TenantId } from "../../ids.ts";
+import { MINUTE_MS } from "../../limits.ts";
 import { after, type Key, type KvKey, type Prefix } from "../key.ts";
 import type { KvListSelector } from "../kv.ts";
 import { id, ms } from "./columns.ts";
 import { type Scope, scopeName } from "./tenants.ts";
+
+/**
+ * A `POST` with an `Idempotency-Key` that has not ended by then died with its process. A new one may take
+ * over.
+ */
+export const IDEMPOTENCY_RUNNING_MS = 2 * MINUTE_MS;
 
 export const keyLevel = z.enum(["platform", "partner", "tenant", "identity"]);
 export type KeyLevel = z.infer<typeof keyLevel>;

@@ -3,11 +3,21 @@ import * as z from "zod";
 import { DISABLED_REASONS, type DisabledReason } from "../../disabled_reasons.ts";
 import type { EndpointId, EventKey, ExchangeId, IdentityId, PartnerId, TenantId } from "../../ids.ts";
 import { legacyFormat } from "../../legacy_signing.ts";
+import { SECOND_MS } from "../../limits.ts";
 import type { Key, Prefix } from "../key.ts";
 import { id, metadata, ms } from "./columns.ts";
 import { authShown, type CertificatesRow, tlsSummary, type TokenRow } from "./endpoint_auth.ts";
 import { type Scope, scopeName } from "./tenants.ts";
 import type { SignatureVersion } from "../../signing.ts";
+
+/** The highest `max_per_second` that an endpoint can be given. */
+export const MAX_PER_SECOND = 65_535;
+/** The lowest: one request in about 17 minutes. */
+export const MIN_PER_SECOND = 0.001;
+export const ENDPOINT_CACHE_MS = 30 * SECOND_MS;
+/** Type names and wildcards of one endpoint. */
+export const MAX_ENDPOINT_TYPES = 500;
+export const MAX_ENDPOINT_DESCRIPTION_CHARS = 2_000;
 
 /** `manual`: somebody disabled it. */
 export const disabledReason = z.enum(["manual", ...Object.keys(DISABLED_REASONS) as DisabledReason[]]);

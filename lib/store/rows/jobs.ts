@@ -10,6 +10,9 @@ import { SECOND_MS } from "../../limits.ts";
 import type { Key, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
 
+export const JOB_RETRY_MS = 30 * SECOND_MS;
+export const MAX_JOB_THROWS = 13;
+
 export const fanoutJob = z.object({
   v: z.literal(1),
   kind: z.literal("fanout"),

@@ -1,8 +1,14 @@
 /** Partners, tenants, their policies and storage use, and the scopes that they form. */
 import * as z from "zod";
 import { type EndpointId, type ExternalId, parseId, type PartnerId, type TenantId } from "../../ids.ts";
+import { DAY_MS, REPLAY_WINDOW_MS } from "../../limits.ts";
 import type { Key, Prefix } from "../key.ts";
 import { id, metadata, ms } from "./columns.ts";
+
+export const MAX_TENANT_NAME_CHARS = 1_024;
+export const EVENTS_DAYS_DEFAULT = 30;
+/** The longest retention: twelve replay windows. After the first one, payloads can be looked at but not replayed. */
+export const MAX_EVENTS_DAYS = 12 * REPLAY_WINDOW_MS / DAY_MS;
 
 export const policy = z.object({
   webhook_text_bytes: z.int(),

@@ -1,13 +1,13 @@
 /** How large a page of a transfer is. A page is one request and one commit. */
 import { invariant } from "../../errors.ts";
+import { MAX_BODY_BYTES } from "../../limits.ts";
 import {
-  MAX_BODY_BYTES,
   MAX_COMMIT_BYTES,
   MAX_COMMIT_KEY_BYTES,
   MAX_KEY_BYTES,
   MAX_MUTATIONS_PER_COMMIT,
   MAX_VALUE_BYTES,
-} from "../../limits.ts";
+} from "../kv.ts";
 
 export const MAX_PAGE_ROWS = 900;
 /** Both as stored and on the wire. A page's first row may be larger. */

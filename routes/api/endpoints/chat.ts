@@ -11,7 +11,7 @@ import {
   serviceOf,
 } from "../../../lib/destinations/chat/services.ts";
 import { urlProblemOf } from "../../../lib/destinations/chat/url_problem.ts";
-import { MAX_CODE_CHARS } from "../../../lib/limits.ts";
+import { MAX_CODE_CHARS } from "../../../lib/runtime/sandbox/limits.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 

@@ -1,9 +1,9 @@
 /** A page of an endpoint's attempts, for the list and its export. */
 import * as z from "zod";
+import { MAX_FIRST_LAG_MS } from "../../../actors/delivery/attempts/delivery_state.ts";
 import { candidateAttempts } from "../../../actors/delivery/history/failures/failed_attempts.ts";
 import { ulidFloor } from "../../../lib/ids.ts";
 import { givenId } from "../../../lib/json/id_schemas.ts";
-import { MAX_FIRST_LAG_MS } from "../../../lib/limits.ts";
 import { inScope, takes } from "../../../lib/match.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
 import type { StoredRow } from "../../../lib/store/events/event_row.ts";

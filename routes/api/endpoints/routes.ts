@@ -4,19 +4,15 @@ import { withWholeUrl } from "../../../actors/accounts/chat/sealed_url.ts";
 import { authChange, authGiven } from "../../../actors/accounts/endpoints/credentials/auth_input.ts";
 import { tlsGiven } from "../../../actors/accounts/endpoints/credentials/tls_input.ts";
 import { legacyGiven } from "../../../actors/accounts/endpoints/credentials/legacy_signature.ts";
+import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../actors/accounts/key_rules.ts";
 import { endpointChannels } from "../../../lib/channels.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import { getAll } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
+import { endpointKeys, MAX_ENDPOINT_TYPES } from "../../../lib/store/rows/endpoints.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
-import {
-  DEFAULT_OVERLAP_HOURS,
-  MAX_ENDPOINT_TYPES,
-  MAX_OVERLAP_HOURS,
-  MAX_URL_BYTES,
-} from "../../../lib/limits.ts";
+import { MAX_URL_BYTES } from "../../../lib/limits.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import { scopeOf } from "../../../actors/accounts/reach.ts";
 import {

@@ -2,9 +2,11 @@
  * Round-robin scheduling of all exports of an instance (F1): one page is read at a time, tenants take turns, and each
  * page is followed by a rest. However many exports run, they use at most about half of the event loop.
  */
-import { MAX_EXPORT_REST_MS } from "../../../lib/limits.ts";
 import { Turns } from "../../../lib/runtime/fair/turns.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
+
+/** After a page, exports rest for as long as it took, up to this (F1). */
+const MAX_EXPORT_REST_MS = 50;
 
 export class PageScheduler {
   readonly #waiting = new Turns<() => void>();

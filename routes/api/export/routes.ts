@@ -1,12 +1,12 @@
 /** Exports of lists as CSV or JSON Lines. Each takes the filters of its list. */
 import * as z from "zod";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
-import { MAX_EXPORT_ROWS } from "../../../lib/limits.ts";
 import { iso } from "../../server/schemas.ts";
 import { idOf, type Route, route } from "../../server/table.ts";
 import { namedScope } from "../api_keys.ts";
 import { deliveryFilters } from "../endpoints/list_deliveries.ts";
 import { EXPORT_FORMATS, type Row } from "./formats.ts";
+import { MAX_EXPORT_ROWS } from "./limits.ts";
 import {
   AUDIT_COLUMNS,
   deliveriesOf,

@@ -9,7 +9,6 @@ import { type EndpointId, ulidOfEventId } from "../../../lib/ids.ts";
 import { type JsonText, readJson } from "../../../lib/json.ts";
 import { readingMs } from "../../../lib/json/large.ts";
 import { type Budget, untimed } from "../../../lib/runtime/budget.ts";
-import { EXPORT_PAYLOADS_PER_PAGE, LIST_LIMIT_MAX } from "../../../lib/limits.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
 import { loadEvents } from "../../../lib/store/events/event_store.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
@@ -17,10 +16,14 @@ import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoint
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { FAILURE_STATUSES } from "../../../lib/store/rows/failures.ts";
 import type { AttemptStatus } from "../../../lib/store/rows/attempts.ts";
+import { LIST_LIMIT_MAX } from "../../server/schemas.ts";
 import type { Services } from "../../server/services.ts";
 import { type AuditEntry, auditNames } from "../audit/names.ts";
 import { type DeliveryListContext, listDeliveries } from "../endpoints/list_deliveries.ts";
 import type { Column, Row } from "./formats.ts";
+
+/** Envelopes that an export encodes in one step (L1). */
+const EXPORT_PAYLOADS_PER_PAGE = 4;
 
 interface ListPage {
   data: unknown[];

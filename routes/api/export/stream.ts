@@ -4,13 +4,14 @@
  */
 import { ApiError } from "../../../lib/errors.ts";
 import type { Id } from "../../../lib/ids.ts";
-import { MAX_EXPORT_MS, MINUTE_MS } from "../../../lib/limits.ts";
+import { MINUTE_MS } from "../../../lib/limits.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { asApiError, faultOf } from "../../server/errors.ts";
 import { iso } from "../../server/schemas.ts";
 import type { Services } from "../../server/services.ts";
 import type { Reply } from "../../server/table.ts";
 import { type Column, type Encoder, ENCODERS, type ExportFormat, type Row } from "./formats.ts";
+import { MAX_EXPORT_MS } from "./limits.ts";
 import { PageScheduler } from "./page_scheduler.ts";
 import { windowWarning } from "../../server/selectors.ts";
 

@@ -1,16 +1,19 @@
 /** The parameters and the response of an event search. */
 import * as z from "zod";
+import { MAX_OWNER_KEY_BYTES } from "../../../actors/outbox/custom_owner.ts";
 import { DELIVERY_STATUSES } from "../../../actors/search/delivery_status.ts";
 import { MATCHED_FIELDS } from "../../../actors/search/search_run.ts";
 import { STATUS_FILTERS } from "../../../actors/search/status_filter.ts";
 import { channelName } from "../../../lib/channels.ts";
-import { MAX_OWNER_KEY_BYTES, MAX_SEARCH_CHARS } from "../../../lib/limits.ts";
 import { attemptError } from "../../../lib/store/rows/attempts.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../../lib/type_names.ts";
 import { instantShown, listQuery, windowEnd, windowStart } from "../../server/schemas.ts";
 import { windowedListOf } from "../../server/selectors.ts";
 import { idOf } from "../../server/table.ts";
 import { eventShown } from "../events/event_named.ts";
+
+/** The longest search text. */
+export const MAX_SEARCH_CHARS = 500;
 
 export const searchQuery = {
   ...listQuery,

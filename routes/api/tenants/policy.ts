@@ -2,10 +2,11 @@
 import * as z from "zod";
 import { settings } from "../../../actors/accounts/endpoints/settings/plain.ts";
 import { WHEN_ABSENT } from "../../../actors/accounts/tenants/policy.ts";
-import { MAX_ENDPOINTS_PER_TENANT, MAX_EVENTS_DAYS, TEXT_BYTES_MAX } from "../../../lib/limits.ts";
+import { MAX_ENDPOINTS_PER_TENANT } from "../../../lib/limits.ts";
 import { MAX_RATE } from "../../../lib/settings/rates.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import type { Policy } from "../../../lib/store/rows/tenants.ts";
+import { MAX_EVENTS_DAYS, type Policy } from "../../../lib/store/rows/tenants.ts";
+import { TEXT_BYTES_MAX } from "../../../lib/text.ts";
 import { scopeDenied } from "../../server/scope.ts";
 
 /** More than any disk. Numbers up to it are exact. */

@@ -4,9 +4,14 @@ import { principalOf } from "../../../actors/accounts/principal.ts";
 import { idText, ruleError, tenantRef } from "../../../lib/json/id_schemas.ts";
 import { getAll } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { EXTERNAL_ID_RULE, type ExternalId, parseExternalId, type TenantId } from "../../../lib/ids.ts";
-import { MAX_GIVEN_ID_BYTES, MAX_TENANT_NAME_CHARS } from "../../../lib/limits.ts";
+import { MAX_TENANT_NAME_CHARS, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
+import {
+  EXTERNAL_ID_RULE,
+  type ExternalId,
+  MAX_GIVEN_ID_BYTES,
+  parseExternalId,
+  type TenantId,
+} from "../../../lib/ids.ts";
 import { metadataInput } from "../../../lib/metadata.ts";
 import { scopeOf } from "../../../actors/accounts/reach.ts";
 import type { Usage } from "../../../actors/outbox/storage/storage.ts";

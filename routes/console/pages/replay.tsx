@@ -1,9 +1,10 @@
 /** The pages of a replay: choose events, see how many they are, run it. */
+import { MAX_REPLAY_EVENTS, MAX_REPLAY_IDS } from "../../../actors/delivery/operator/replay.ts";
 import { notFound } from "../../../lib/errors.ts";
+import { REPLAY_RUN_KEPT_MS } from "../../../lib/store/ends.ts";
 import { setRow } from "../../../lib/store/kv.ts";
 import { consoleKeys, type ReplayRunRow } from "../../../lib/store/rows/console.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { MAX_REPLAY_EVENTS, MAX_REPLAY_IDS, REPLAY_RUN_KEPT_MS } from "../../../lib/limits.ts";
 import { demand } from "../../server/auth.ts";
 import { scopeDenied } from "../../server/scope.ts";
 import { count, plural } from "../format.ts";

@@ -2,8 +2,8 @@
 import { ApiError } from "../../../lib/errors.ts";
 import { parseGivenId } from "../../../lib/ids.ts";
 import { attemptStatus } from "../../../lib/store/rows/attempts.ts";
-import { DAY_MS, HOUR_MS, MAX_REPLAY_IDS } from "../../../lib/limits.ts";
-import type { Selection } from "../../../actors/delivery/operator/replay.ts";
+import { DAY_MS, HOUR_MS } from "../../../lib/limits.ts";
+import { MAX_REPLAY_IDS, type Selection } from "../../../actors/delivery/operator/replay.ts";
 import { TIME_RULE } from "../../../lib/time_input.ts";
 import { inputTime, parseInputTime } from "../time/input.ts";
 

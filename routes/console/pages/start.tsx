@@ -3,13 +3,14 @@
  * verifies, and a real type's example that is sent there and back before his eyes.
  */
 import { hasReadableSecrets } from "../../../actors/accounts/endpoints/credentials/read_back.ts";
+import { DEFAULT_OVERLAP_HOURS } from "../../../actors/accounts/key_rules.ts";
 import { HelpLink } from "../help/links.tsx";
 import { listenCommand } from "../../../clients/command.ts";
 import { plainOf } from "../../../lib/json.ts";
 import { diagnose } from "../../../lib/diagnosis.ts";
 import type { AttemptId, TenantId } from "../../../lib/ids.ts";
 import { maskUserinfo } from "../../../lib/http/auth/userinfo.ts";
-import { DEFAULT_OVERLAP_HOURS, MAX_URL_BYTES } from "../../../lib/limits.ts";
+import { MAX_URL_BYTES } from "../../../lib/limits.ts";
 import { takes } from "../../../lib/match.ts";
 import { fieldOf, FRAMEWORKS, type ReceiverFill, secretNameOf } from "../../../clients/receiver_code.ts";
 import type { Kv } from "../../../lib/store/kv.ts";

@@ -1,6 +1,10 @@
 /** How much a tenant stores, or how full the disk is: a warning on top of the overview, and the figures at its end. */
+import {
+  DISK_LOW_SHARE,
+  DISK_WARNING_SHARE,
+  QUOTA_WARNING_SHARE,
+} from "../../../actors/outbox/storage/limits.ts";
 import type { Usage } from "../../../actors/outbox/storage/storage.ts";
-import { DISK_LOW_SHARE, DISK_WARNING_SHARE, QUOTA_WARNING_SHARE } from "../../../lib/limits.ts";
 import type { DiskRoom } from "../../../lib/runtime/ports.ts";
 import { byteSize } from "../../../lib/text.ts";
 import type { Services } from "../../server/services.ts";

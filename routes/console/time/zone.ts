@@ -1,5 +1,6 @@
 /** Converts between instants and the wall clock of an IANA time zone. Pure; instants are Unix ms. */
-import { DAY_MS, MINUTE_MS, QUARTER_MS } from "../../../lib/limits.ts";
+import { DAY_MS, MINUTE_MS } from "../../../lib/limits.ts";
+import { QUARTER_MS } from "../../../lib/store/rows/console.ts";
 
 export interface Zone {
   /** `Europe/Berlin` */

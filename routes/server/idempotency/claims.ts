@@ -8,10 +8,10 @@
  * - gets 409 `request_in_progress` when the holder shows that it lives. In a dialect it waits for the response.
  */
 import { ApiError } from "../../../lib/errors.ts";
-import { FIRST_RESPONSE_LEASE_MS, IDEMPOTENCY_RUNNING_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { MAX_DEADLINE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import { setRow } from "../../../lib/store/kv.ts";
-import type { IdempotencyRow } from "../../../lib/store/rows/control.ts";
+import { IDEMPOTENCY_RUNNING_MS, type IdempotencyRow } from "../../../lib/store/rows/control.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import type { Services } from "../services.ts";
 import type { Reply, Route } from "../table.ts";
@@ -22,6 +22,8 @@ import { changeLost, type Claimed, hasLostCommit, readParts, rowFor, writeRespon
 
 export type Begun = { kind: "run"; claim: Claimed } | { kind: "replay"; reply: Reply<number> };
 
+/** A repeat waits so long there for a first request that may have died. That one may be a test delivery. */
+export const FIRST_RESPONSE_LEASE_MS = MAX_DEADLINE_MS + 5 * SECOND_MS;
 const FIRST_POLL_MS = 25, MAX_POLL_MS = SECOND_MS / 2;
 const MAX_WAIT_MS = FIRST_RESPONSE_LEASE_MS + SECOND_MS;
 

@@ -7,9 +7,10 @@
  * When the process or the store fails in between, a repeat finds these rows and goes on with the other events.
  */
 import { ApiError } from "../../../lib/errors.ts";
+import { IDEMPOTENCY_TTL_MS } from "../../../lib/store/ends.ts";
+import { IDEMPOTENCY_RUNNING_MS } from "../../../lib/store/rows/control.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import type { Owners, Tx } from "../../../actors/outbox/owner.ts";
-import { IDEMPOTENCY_RUNNING_MS, IDEMPOTENCY_TTL_MS } from "../../../lib/limits.ts";
 import { storedBytes } from "../../../lib/store/measure.ts";
 import { inProgress } from "./claims.ts";
 import { isClaimRow } from "./lookup.ts";

@@ -5,8 +5,8 @@
  */
 import type { Tx } from "../../../actors/outbox/owner.ts";
 import { ApiError } from "../../../lib/errors.ts";
-import { IDEMPOTENCY_TTL_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/committer.ts";
+import { IDEMPOTENCY_TTL_MS } from "../../../lib/store/ends.ts";
 import type { Key, KvKey } from "../../../lib/store/key.ts";
 import { type Check, getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { storedBytes } from "../../../lib/store/measure.ts";

@@ -1,7 +1,7 @@
 /** Answers a request that matched a row: checks its key, rate and permission, and turns what is thrown into an error. */
 import type { Context as HonoContext } from "hono";
 import { ApiError } from "../../../lib/errors.ts";
-import { RATE_LIMITED_PAUSE_MS } from "../../../lib/limits.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { callerOf, demand } from "../auth.ts";
 import { errorAnswer, faultOf } from "../errors.ts";
@@ -16,6 +16,9 @@ import { type Env, note } from "./request_log.ts";
 import { type AnyResponse, type PlainRequest, toResponse } from "../../../lib/listen/plain_messages.ts";
 import type { Client } from "../../../lib/listen/client.ts";
 import type { Id } from "../../../lib/ids.ts";
+
+/** An answer of 429 comes this late. Who asks again and again at once is slowed down by it. */
+export const RATE_LIMITED_PAUSE_MS = SECOND_MS / 4;
 
 /** `{name}` → `:name` */
 export const pattern = (path: string): string => withTypeNamePattern(path).replace(/\{([a-z_]+)\}/g, ":$1");

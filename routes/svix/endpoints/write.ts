@@ -13,9 +13,8 @@ import { createEndpoint, type EndpointPatch } from "../../../actors/accounts/end
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
 import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
 import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
-import { MAX_ENDPOINT_TYPES } from "../../../lib/limits.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
-import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { type EndpointRow, MAX_ENDPOINT_TYPES } from "../../../lib/store/rows/endpoints.ts";
 import { changeEndpoint } from "../../api/endpoints/change.ts";
 import type { Services } from "../../server/services.ts";
 import { renamingFields } from "../dialect/errors.ts";

@@ -4,9 +4,11 @@ import * as z from "zod";
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
 import { JsonText, membersOf } from "../../../lib/json.ts";
 import { cuttingMs, read, readingMs } from "../../../lib/json/large.ts";
-import { MAX_PAYLOAD_BYTES } from "../../../lib/limits.ts";
+import { MAX_ENVELOPE_BYTES } from "../../../lib/limits.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 
+/** The data of a message of Svix's API. The rest is for the envelope's other fields, with the longest type. */
+export const MAX_PAYLOAD_BYTES = MAX_ENVELOPE_BYTES - 512;
 const JSON_TYPE = "application/json";
 const MAX_MEDIA_TYPE_CHARS = 255;
 /** `type/subtype`, and parameters in printable ASCII. It goes into a header as it is. */

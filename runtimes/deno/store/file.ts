@@ -1,5 +1,5 @@
 /** A Deno KV file on this machine. Several processes may share it. */
-import { MAX_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
+import { MAX_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
 import { patient } from "../../../lib/store/patience.ts";
 import { createStoreFile, makePrivate } from "../../shared/files.ts";
 import type { StoreDriver } from "../../../lib/store/drivers/driver.ts";

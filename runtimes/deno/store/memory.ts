@@ -1,7 +1,7 @@
 /** A store in this process's memory, for tests. Each one opened is new, and it ends with its process. */
-import { MAX_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
 import type { StoreDriver } from "../../../lib/store/drivers/driver.ts";
 import { MEMORY_STORE } from "../../../lib/store/drivers/embedded.ts";
+import { MAX_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
 
 export const memory: StoreDriver = {
   ...MEMORY_STORE,

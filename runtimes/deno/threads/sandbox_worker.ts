@@ -1,7 +1,7 @@
 /** The file of the sandbox's thread. It answers each order. A fault ends the thread, and the next order gets a new one. */
-import { CODE_IN_THREAD } from "../../../lib/limits.ts";
 import type { CodeOrder } from "../../../lib/runtime/ports.ts";
 import { openEngine } from "../../../lib/runtime/sandbox/engine.ts";
+import { CODE_IN_THREAD } from "../../../lib/runtime/sandbox/limits.ts";
 import type { Ran } from "../../../lib/runtime/sandbox/sandbox.ts";
 import { cpuGuard } from "../../shared/cpu_guard.ts";
 

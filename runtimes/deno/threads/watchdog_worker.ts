@@ -8,9 +8,14 @@
  *
  * It imports little, for it takes memory from every process. So it has the clock and timers from the platform itself.
  */
-import { STOP_KILL_MS, STUCK_MS } from "../../../lib/limits.ts";
+import { STOP_KILL_MS } from "../../../lib/limits.ts";
 import { makeLog } from "../../../lib/runtime/log.ts";
-import { type StopExtension, watchBeats, type WatchdogMessage } from "../../shared/threads/beats.ts";
+import {
+  type StopExtension,
+  STUCK_MS,
+  watchBeats,
+  type WatchdogMessage,
+} from "../../shared/threads/beats.ts";
 
 const log = makeLog("error", Date.now, console.error);
 let stopExtensionMs = 0;

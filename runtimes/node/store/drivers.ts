@@ -1,8 +1,8 @@
 /** Node's embedded stores: a Deno KV file, which processes of both runtimes may share, and one in memory. */
 import { resolve } from "node:path";
-import { MAX_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
 import type { StoreDriver } from "../../../lib/store/drivers/driver.ts";
 import { FILE_STORE, MEMORY_STORE } from "../../../lib/store/drivers/embedded.ts";
+import { MAX_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
 import { patient } from "../../../lib/store/patience.ts";
 import { createStoreFile, makePrivate } from "../../shared/files.ts";
 import { SqliteKv } from "./kv.ts";

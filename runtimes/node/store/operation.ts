@@ -1,11 +1,10 @@
 /** `kv.atomic()`: collects checks and writes, and sends them to the writer thread as one message. */
-import { MAX_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
 import { realNow } from "../../../lib/runtime/ports.ts";
 import { encodeKey } from "../../../lib/store/drivers/key_bytes.ts";
 import { type Mutated, refuse, refuseDelay, refuseValue } from "../../../lib/store/drivers/refusals.ts";
 import { serializeForKv } from "../../../lib/store/drivers/v8_values.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
-import type { Atomic, Check, CommitResult } from "../../../lib/store/kv.ts";
+import { type Atomic, type Check, type CommitResult, MAX_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
 import { FrameWriter } from "./frames.ts";
 import { CHECK, DELETE, ENQUEUE, NEVER_EXPIRES, NO_VERSION, PEEK, SET } from "./protocol.ts";
 import type { StoreThread } from "./store_thread.ts";

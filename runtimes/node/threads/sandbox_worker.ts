@@ -1,8 +1,8 @@
 /** The sandbox's thread. It answers each order. A fault ends the thread, and the next order gets a new one. */
 import { parentPort, workerData } from "node:worker_threads";
-import { CODE_IN_THREAD } from "../../../lib/limits.ts";
 import type { CodeOrder } from "../../../lib/runtime/ports.ts";
 import { openEngine } from "../../../lib/runtime/sandbox/engine.ts";
+import { CODE_IN_THREAD } from "../../../lib/runtime/sandbox/limits.ts";
 import { processorTime } from "../../shared/cpu_guard.ts";
 import { JobClock } from "./job_clock.ts";
 

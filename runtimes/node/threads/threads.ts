@@ -1,8 +1,11 @@
 /** Side work and the sandbox on `node:worker_threads`. */
-import { CODE_IN_THREAD, SANDBOX_HEAP_MB, SIDE_WORK_HEAP_MB } from "../../../lib/limits.ts";
+import { CODE_IN_THREAD } from "../../../lib/runtime/sandbox/limits.ts";
 import { ranTooLong } from "../../../lib/runtime/sandbox/sandbox.ts";
 import type { Threads } from "../../../service/host.ts";
 import { SupervisedWorker } from "./supervised_worker.ts";
+
+/** The JavaScript heap of each thread. The sandbox's WebAssembly memory is not part of it. */
+const SIDE_WORK_HEAP_MB = 1_024, SANDBOX_HEAP_MB = 128;
 
 /** @param module a worker that calls `serveSideWork` */
 export const sideWorkIn = (module: URL): Threads["sideWork"] => (listener) =>

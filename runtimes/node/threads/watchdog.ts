@@ -1,11 +1,13 @@
 /** Starts and feeds the thread that ends the process when the process cannot: `watchdog_worker.ts`. */
 import inspector from "node:inspector";
 import process from "node:process";
-import { BEAT_MS, STOP_KILL_MS, WATCHDOG_HEAP_MB } from "../../../lib/limits.ts";
+import { STOP_KILL_MS } from "../../../lib/limits.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";
-import { startBeats, type WatchdogMessage } from "../../shared/threads/beats.ts";
+import { BEAT_MS, startBeats, type WatchdogMessage } from "../../shared/threads/beats.ts";
 import { errorLog } from "../error_log.ts";
 import { startWorker } from "./start_worker.ts";
+
+const WATCHDOG_HEAP_MB = 32;
 
 let stopExtensionMs = 0;
 

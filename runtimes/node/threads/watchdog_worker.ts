@@ -7,9 +7,8 @@ import process from "node:process";
 import { setFlagsFromString } from "node:v8";
 import { runInThisContext } from "node:vm";
 import { parentPort } from "node:worker_threads";
-import { STUCK_MS } from "../../../lib/limits.ts";
 import { makeLog } from "../../../lib/runtime/log.ts";
-import { watchBeats, type WatchdogMessage } from "../../shared/threads/beats.ts";
+import { STUCK_MS, watchBeats, type WatchdogMessage } from "../../shared/threads/beats.ts";
 
 /** How long standard error may take to accept the last line. */
 const LAST_LINE_MS = 250;

@@ -9,12 +9,14 @@
  *   If a body drips, breaks off or runs on, the status stands and the connection is dropped.
  * - A `ResponseReader` also reads untidy responses, and cuts off those that do not end (L1).
  */
-import { BODY_READ_MS, MAX_DRAINING_PER_ADDRESS, MAX_RESPONSE_BYTES } from "../../../lib/limits.ts";
 import type { Connection, Exchange } from "./dialer_connection.ts";
 import {
+  BODY_READ_MS,
   failure,
   fromError,
   headersToKeep,
+  MAX_DRAINING_PER_ADDRESS,
+  MAX_RESPONSE_BYTES,
   type Progress,
   withProgress,
 } from "../../../lib/http/dial_result.ts";

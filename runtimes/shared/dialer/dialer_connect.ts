@@ -10,8 +10,8 @@
 import type { LookupFunction, Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { buildConnector } from "undici";
+import { CONNECT_TIMEOUT_MS } from "../../../lib/http/dial_result.ts";
 import { classifyCode } from "../../../lib/http/outcome.ts";
-import { CONNECT_TIMEOUT_MS } from "../../../lib/limits.ts";
 import type { EgressProxy } from "../../../lib/settings/egress.ts";
 import { explainHandshakeFailure } from "./handshake_causes.ts";
 import { openTcp } from "./open_socket.ts";

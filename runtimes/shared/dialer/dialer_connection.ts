@@ -9,10 +9,12 @@
 import { Buffer } from "node:buffer";
 import type { Socket } from "node:net";
 import type { ResponseReader } from "../../../lib/http/response/response_reader.ts";
-import { IDLE_CLOSE_RACE_MS } from "../../../lib/limits.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
 import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
 import type { Connector } from "./dialer_connect.ts";
 
+/** A close that crossed our request arrives within a round trip and a retransmission. A later one is the receiver's failure. */
+export const IDLE_CLOSE_RACE_MS = 3 * SECOND_MS;
 /** What is parsed at once. Before the next piece it is known whether more is wanted. */
 const PIECE_BYTES = 4_096;
 /** Up to here, copying a request into one buffer costs less than writing two. */

@@ -1,9 +1,9 @@
 /** A tunnel through the egress proxy, as the stream that a `Connection` and `node:tls` take. */
 import { once } from "node:events";
 import net from "node:net";
+import { CONNECT_TIMEOUT_MS } from "../../../lib/http/dial_result.ts";
 import { ProxyError } from "../../../lib/http/proxy/faults.ts";
 import { openTunnel } from "../../../lib/http/proxy/tunnel.ts";
-import { CONNECT_TIMEOUT_MS } from "../../../lib/limits.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";
 import type { EgressProxy } from "../../../lib/settings/egress.ts";
 import { StreamSocket } from "../sockets/stream_socket.ts";

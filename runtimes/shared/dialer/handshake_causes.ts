@@ -3,7 +3,7 @@ import type tls from "node:tls";
 import { buildConnector } from "undici";
 import type { AttemptCause } from "../../../lib/attempt_causes.ts";
 import { causeOfError } from "../../../lib/http/causes.ts";
-import { CONNECT_TIMEOUT_MS } from "../../../lib/limits.ts";
+import { CONNECT_TIMEOUT_MS } from "../../../lib/http/dial_result.ts";
 import { realNow } from "../../../lib/runtime/ports.ts";
 import type { Connector } from "./dialer_connect.ts";
 import { openSocket, openTcp } from "./open_socket.ts";

@@ -6,13 +6,13 @@
  * A pool hands out whole connections, for one request at a time, and never queues an attempt behind others while its
  * deadline runs. How many connections are open is bounded by the attempts in flight.
  */
+import { SECOND_MS } from "../../../lib/limits.ts";
 import { Entrance } from "../../../lib/runtime/fair/entrance.ts";
 import type { Timers, TlsIdentity } from "../../../lib/runtime/ports.ts";
 import { Connection, type ConnectionDeps } from "./dialer_connection.ts";
 import { makeConnector, type TlsOptions, withIdentity } from "./dialer_connect.ts";
 import { withDateCheck } from "./handshake_causes.ts";
 import { literalOf } from "../../../lib/http/ssrf/url.ts";
-import { MAX_POOLS, POOL_IDLE_MS } from "../../../lib/limits.ts";
 
 export interface PoolOptions extends TlsOptions {
   timers: Timers;
@@ -23,6 +23,9 @@ export interface PoolOptions extends TlsOptions {
   maxPools?: number;
 }
 
+/** Connection pools: one per origin and judged address. */
+const MAX_POOLS = 1_024;
+export const POOL_IDLE_MS = 60 * SECOND_MS;
 /** Connections that are opened, or pieces of long heads that are parsed, in one round of the event loop. Each costs up to half a millisecond (L1). */
 const OPEN_IN_A_ROUND = 4;
 /** Steps of handshakes with an endpoint's own TLS settings. Each costs up to tens of milliseconds (L1). */

@@ -4,7 +4,7 @@
  *
  * A name whose late family did have addresses is waited for in full from then on, so that the guard sees all of them.
  */
-import { DNS_WAIT_FOR_A_MS, DNS_WAIT_FOR_AAAA_MS, MAX_REMEMBERED_HOSTS } from "../../../lib/limits.ts";
+import { MAX_REMEMBERED_HOSTS } from "../../../lib/http/own_faults.ts";
 import { makeLru } from "../../../lib/lru.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import { inTime } from "../../../lib/runtime/waits.ts";
@@ -19,6 +19,10 @@ export interface Replies<R extends Reply = Reply> {
   complete?: Promise<[a: Reply, aaaa: Reply]>;
 }
 
+/** How long a look-up that has IPv4 addresses still waits for IPv6 addresses. */
+export const DNS_WAIT_FOR_AAAA_MS = 250;
+/** The reverse. It covers one lost query, since many machines have no IPv6. */
+const DNS_WAIT_FOR_A_MS = 1_250;
 /** Each holds sockets. Beyond this number lookups wait in full. */
 const MAX_LATE_QUERIES = 128;
 

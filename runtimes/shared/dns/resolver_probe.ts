@@ -9,7 +9,7 @@
  * A receiver cannot make these fail, so a broken zone earns no free retries.
  */
 import { judgeAddress } from "../../../lib/http/ssrf/address.ts";
-import { DNS_PROBE_MS } from "../../../lib/limits.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
 import { realRandom, type Timers } from "../../../lib/runtime/ports.ts";
 import { inTime } from "../../../lib/runtime/waits.ts";
 import { type RecordType, type Reply, SILENT } from "./stub_resolver.ts";
@@ -21,6 +21,7 @@ export interface ProbeDeps {
   timers: Timers;
 }
 
+export const DNS_PROBE_MS = 2 * SECOND_MS;
 const MAX_KNOWN_NAMES = 3;
 /** The first questions mostly settle it. The others are asked when those have failed, or after this time. */
 const FIRST_ROUND_MS = DNS_PROBE_MS / 4;

@@ -13,7 +13,7 @@ import { closeSync, openSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import { stripBasePath } from "../../../lib/listen/base_path.ts";
-import { CONNECTION_LIMITS, IDLE_TIMEOUT_MS, MAX_PIPELINED } from "../../../lib/limits.ts";
+import { CONNECTION_LIMITS, IDLE_TIMEOUT_MS } from "../../../lib/listen/limits.ts";
 import type { Listening, ListenOptions } from "../../../lib/listen/listen.ts";
 import { Entrance } from "../../../lib/runtime/fair/entrance.ts";
 import type { TimerId } from "../../../lib/runtime/ports.ts";
@@ -42,6 +42,8 @@ interface Connection {
   sendingSince: number | null;
 }
 
+/** Requests that one connection may send ahead of their answers. */
+const MAX_PIPELINED = 100;
 /**
  * Deno's server accepts no connection any more, without a word, once the process could open no file for one. So a look at
  * each so many connections keeps some files free. If they ran out all the same, it listens anew.

@@ -1,7 +1,6 @@
 /** Node's request as a `PlainRequest` or a `Request`, and a response as Node's. */
 import { Buffer } from "node:buffer";
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { ANSWER_PIECE_BYTES } from "../../../lib/limits.ts";
 import { isStreamed } from "../../../lib/listen/listen.ts";
 import {
   type AnyResponse,
@@ -12,6 +11,8 @@ import {
   toResponse,
 } from "../../../lib/listen/plain_messages.ts";
 
+/** A long answer is sent in pieces of this size. */
+const ANSWER_PIECE_BYTES = 65_536;
 /**
  * Routes go by the path alone. No URL has the host that the client named, so that nothing is made from it by
  * mistake.

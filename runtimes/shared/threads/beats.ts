@@ -1,6 +1,11 @@
 /** The heartbeat between the event loop and the watchdog's thread: a counter in shared memory. */
-import { BEAT_MS, STUCK_MS } from "../../../lib/limits.ts";
+import { SECOND_MS } from "../../../lib/limits.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
+
+/** A process whose event loop has stood still for so long is killed, so that it is started again. */
+export const STUCK_MS = 10 * SECOND_MS;
+/** How often the event loop says that it lives. */
+export const BEAT_MS = 2 * SECOND_MS;
 
 /** What the watchdog is told: to watch a counter, or to kill the process after so many ms. */
 export type WatchdogMessage = { beats: Int32Array } | { killInMs: number };

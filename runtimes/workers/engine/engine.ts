@@ -8,8 +8,9 @@
  *   a crash. It also runs the sweep of each minute, and lets an idle engine fall asleep.
  * - falling asleep: the service stops. A request waits for that, and then wakes a new one.
  */
+import { RETENTION_LOOK_MINUTES } from "../../../actors/delivery/retention/task.ts";
 import { OperatorError } from "../../../lib/errors.ts";
-import { MINUTE_MS, RETENTION_LOOK_MINUTES, SECOND_MS } from "../../../lib/limits.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { isStreamed } from "../../../lib/listen/listen.ts";
 import { isText, toResponse } from "../../../lib/listen/plain_messages.ts";
 import { realNow as now, realTimers } from "../../../lib/runtime/ports.ts";

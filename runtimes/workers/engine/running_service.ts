@@ -1,6 +1,6 @@
 /** One life of the service inside the engine, from a wake to the next sleep. */
 import { withoutBasePath } from "../../../lib/listen/base_path.ts";
-import { BODY_DEADLINE_MS, MAX_OPEN_FORM_BYTES } from "../../../lib/limits.ts";
+import { BODY_DEADLINE_MS } from "../../../lib/listen/limits.ts";
 import type { ListenOptions } from "../../../lib/listen/listen.ts";
 import type { AnyResponse } from "../../../lib/listen/plain_messages.ts";
 import { inTime } from "../../../lib/runtime/waits.ts";
@@ -9,7 +9,7 @@ import type { Kv } from "../../../lib/store/kv.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { JOB_SHARDS_BEFORE } from "../../../lib/store/schema.ts";
-import { slow } from "../../../routes/server/body.ts";
+import { MAX_OPEN_FORM_BYTES, slow } from "../../../routes/server/body.ts";
 import { createService, type Service } from "../../../service/create_service.ts";
 import { workersHost } from "../host.ts";
 import { sendersOf } from "../placement.ts";

@@ -6,8 +6,8 @@
  */
 import { Buffer } from "node:buffer";
 import { invariant } from "../../../lib/errors.ts";
-import { failure } from "../../../lib/http/dial_result.ts";
-import { BODY_READ_MS, COMMIT_SLACK_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { BODY_READ_MS, failure } from "../../../lib/http/dial_result.ts";
+import { COMMIT_SLACK_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { DialResult, Ports, TimerId } from "../../../lib/runtime/ports.ts";
 import { isHopLimitError, MAX_OPEN_REQUESTS, type ObjectNamespace } from "../platform.ts";
 import { type Order, readFrames, type Report, toFrame } from "./frames.ts";

@@ -1,7 +1,9 @@
 /** The store of an engine: the SQLite storage of its own Durable Object. */
-import { MAX_CHECKS_PER_COMMIT, MAX_HEARTBEAT_MS, MINUTE_MS } from "../../../lib/limits.ts";
+import { MINUTE_MS } from "../../../lib/limits.ts";
 import type { DiskRoom } from "../../../lib/runtime/ports.ts";
 import type { StoreDriver } from "../../../lib/store/drivers/driver.ts";
+import { MAX_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
+import { MAX_HEARTBEAT_MS } from "../../../lib/store/schema.ts";
 import { MAX_STORAGE_BYTES } from "../platform.ts";
 import { ObjectKv } from "./kv.ts";
 import type { Table } from "./table.ts";

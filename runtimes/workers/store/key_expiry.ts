@@ -5,8 +5,9 @@
  * Such a row holds its event's time (`event_pointer.ts`). The scan's position is stored, so it survives an eviction.
  */
 import { Buffer } from "node:buffer";
-import { DAY_MS, IDEMPOTENCY_TTL_MS } from "../../../lib/limits.ts";
+import { DAY_MS } from "../../../lib/limits.ts";
 import { boundsOf } from "../../../lib/store/drivers/key_bytes.ts";
+import { IDEMPOTENCY_TTL_MS } from "../../../lib/store/ends.ts";
 import { EVENT_AT } from "../../../lib/store/events/event_pointer.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import { controlKeys, isCompactRequest } from "../../../lib/store/rows/control.ts";

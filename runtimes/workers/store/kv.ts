@@ -5,7 +5,6 @@
  * Such calls would never let the event loop go round, and the platform's clock advances only when it does. So a long
  * run of reads yields now and then (L1), and a commit always does, which lets the next one gather its units.
  */
-import { MAX_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import type { StorePorts } from "../../../lib/store/drivers/driver.ts";
 import { boundsOf, decodeKey, encodeKey } from "../../../lib/store/drivers/key_bytes.ts";
@@ -18,15 +17,16 @@ import {
 } from "../../../lib/store/drivers/refusals.ts";
 import { fromTaggedJson, toTaggedJson } from "../../../lib/store/drivers/tagged_json.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
-import type {
-  Atomic,
-  Check,
-  CommitResult,
-  Kv,
-  KvEntry,
-  KvEntryMaybe,
-  KvListOptions,
-  KvListSelector,
+import {
+  type Atomic,
+  type Check,
+  type CommitResult,
+  type Kv,
+  type KvEntry,
+  type KvEntryMaybe,
+  type KvListOptions,
+  type KvListSelector,
+  MAX_CHECKS_PER_COMMIT,
 } from "../../../lib/store/kv.ts";
 import { BadResource } from "../../../lib/store/store_fault.ts";
 import { expiresByScan } from "./key_expiry.ts";

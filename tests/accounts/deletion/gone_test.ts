@@ -2,9 +2,10 @@
 import assert from "node:assert/strict";
 import { makeRelayedEvents } from "../../../actors/ingest/relayed_events.ts";
 import { makeOutbox } from "../../../actors/outbox/atomic_outbox.ts";
+import { TENANT_CACHE_MS } from "../../../actors/outbox/owner.ts";
 import { catalogue } from "../../../actors/owner_kinds.ts";
 import { makeIds } from "../../../lib/ids.ts";
-import { HOUR_MS, TENANT_CACHE_MS } from "../../../lib/limits.ts";
+import { HOUR_MS } from "../../../lib/limits.ts";
 import { limiterOf } from "../../../routes/app.ts";
 import { type Json, refused } from "../../api/support.ts";
 import { Visitor } from "../../console/support.ts";

@@ -1,7 +1,7 @@
 /** What a deletion leaves as it was for the tenants that stay. */
 import assert from "node:assert/strict";
 import type { EndpointId, TenantId } from "../../../lib/ids.ts";
-import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
+import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import type { Json } from "../../api/support.ts";
 import { type World, world } from "../../support/world.ts";

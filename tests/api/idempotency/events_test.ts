@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { type EventKey, type TenantId, ulidFrom } from "../../../lib/ids.ts";
-import { DAY_MS, IDEMPOTENCY_TTL_MS } from "../../../lib/limits.ts";
+import { DAY_MS } from "../../../lib/limits.ts";
+import { IDEMPOTENCY_TTL_MS } from "../../../lib/store/ends.ts";
 import { decodePointer, encodePointer } from "../../../lib/store/events/event_pointer.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { type Answer, type Api, refused, withApi } from "../support.ts";

@@ -1,8 +1,8 @@
 /** Repeated requests under an `Idempotency-Key`. */
 import assert from "node:assert/strict";
 import * as z from "zod";
-import { DAY_MS, IDEMPOTENCY_RUNNING_MS } from "../../../lib/limits.ts";
-import type { IdempotencyRow } from "../../../lib/store/rows/control.ts";
+import { DAY_MS } from "../../../lib/limits.ts";
+import { IDEMPOTENCY_RUNNING_MS, type IdempotencyRow } from "../../../lib/store/rows/control.ts";
 import { idOf, route } from "../../../routes/server/table.ts";
 import { refused, URL_OK, withApi, world } from "../support.ts";
 import { eventually, within } from "../../support/within.ts";

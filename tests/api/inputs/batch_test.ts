@@ -1,9 +1,9 @@
 /** One bad event of a batch is named in its place, and refuses no other. */
 import assert from "node:assert/strict";
-import { eventBudgets } from "../../../actors/ingest/event_budgets.ts";
+import { BATCH_SLOW_WORK_MS, eventBudgets } from "../../../actors/ingest/event_budgets.ts";
 import { invalidRequest } from "../../../lib/errors.ts";
 import { readItems } from "../../../lib/json/items.ts";
-import { BATCH_SLOW_WORK_MS, PIECE_MS, QUICK_MS } from "../../../lib/limits.ts";
+import { PIECE_MS, QUICK_MS } from "../../../lib/limits.ts";
 import { type Budget, UNBOUNDED } from "../../../lib/runtime/budget.ts";
 import { fc, runs } from "../../support/runs.ts";
 import { type Json, refused, withApi } from "../support.ts";

@@ -1,14 +1,12 @@
 /** What a request without a key costs: pages are made once, bodies have limits of their door, guesses end. */
 import assert from "node:assert/strict";
-import {
-  FAILED_AUTH_PER_MINUTE,
-  MAX_BODY_BYTES,
-  MAX_OPEN_FORM_BYTES,
-  RATE_LIMITED_PAUSE_MS,
-} from "../../../lib/limits.ts";
+import { FAILED_AUTH_PER_MINUTE } from "../../../actors/ingest/rate_limiter.ts";
+import { MAX_BODY_BYTES } from "../../../lib/limits.ts";
 import { realTimers, type Timers } from "../../../lib/runtime/ports.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
+import { MAX_OPEN_FORM_BYTES } from "../../../routes/server/body.ts";
 import type { Kept } from "../../../routes/server/kept.ts";
+import { RATE_LIMITED_PAUSE_MS } from "../../../routes/server/stages/answer.ts";
 import { Visitor } from "../../console/support.ts";
 import { refused, withApi } from "../support.ts";
 

@@ -4,12 +4,13 @@
  */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
+import { CURSOR_TTL_MS } from "../../../actors/delivery/listeners/place.ts";
 import { hashKey, keyMatches, mintKey, parseKey } from "../../../lib/api_key_text.ts";
 import { realRandom } from "../../../lib/runtime/ports.ts";
 import { makeSealer, SealError } from "../../../lib/runtime/seal.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import { type IdKind, parseId, PREFIX, ulidFloor, ulidFrom, ulidTime } from "../../../lib/ids.ts";
-import { CURSOR_TTL_MS, DAY_MS } from "../../../lib/limits.ts";
+import { DAY_MS } from "../../../lib/limits.ts";
 import { parseRetryAfter } from "../../../lib/http/retry_after.ts";
 import { type CursorScope, makeCursor, openCursor } from "../../../routes/server/cursor.ts";
 import { fc, mutated, runs } from "../../support/runs.ts";

@@ -1,7 +1,7 @@
 /** Support's way in Chromium: from an order's number to the attempt and its response, and a scan that continues by itself. */
 import assert from "node:assert/strict";
 import type { Page } from "playwright-core";
-import { MAX_SEARCH_EVENTS } from "../../../lib/limits.ts";
+import { MAX_SEARCH_EVENTS } from "../../../actors/search/search_run.ts";
 import { eventually } from "../../support/within.ts";
 import { faults, withPage } from "./page.ts";
 import { inBrowser, type Served, shoot, signIn } from "./support.ts";

@@ -8,11 +8,11 @@ import {
   readAttempts,
 } from "../../../actors/delivery/attempts/attempt_store.ts";
 import { firstWrites, markOf, readFirsts } from "../../../actors/delivery/attempts/first_attempts.ts";
-import { readStates } from "../../../actors/delivery/attempts/delivery_state.ts";
+import { MAX_FIRST_LAG_MS, readStates } from "../../../actors/delivery/attempts/delivery_state.ts";
 import { lateWrites } from "../../../actors/delivery/attempts/late_writes.ts";
 import type { Range } from "../../../lib/store/events/blocks.ts";
 import { writeAll } from "../../../lib/store/commit_batch.ts";
-import type { Write } from "../../../lib/store/kv.ts";
+import { MAX_VALUE_BYTES, type Write } from "../../../lib/store/kv.ts";
 import {
   attemptKeys,
   type AttemptRow,
@@ -20,7 +20,6 @@ import {
   storedAttempt,
 } from "../../../lib/store/rows/attempts.ts";
 import type { AttemptId, EventId, EventKey, TenantId } from "../../../lib/ids.ts";
-import { MAX_FIRST_LAG_MS, MAX_VALUE_BYTES } from "../../../lib/limits.ts";
 import { ENDPOINT, firstOf, START, ulidAt } from "./attempts.ts";
 import { fc } from "../../support/runs.ts";
 

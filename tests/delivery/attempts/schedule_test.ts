@@ -1,7 +1,8 @@
 /** The retry schedule: 13 attempts over about 72 hours, each delay varied by 10 %. */
 import assert from "node:assert/strict";
-import { HOUR_MS, MAX_DELAY_S, SECOND_MS } from "../../../lib/limits.ts";
+import { HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { nextDelayMs } from "../../../actors/delivery/attempts/retry_schedule.ts";
+import { MAX_DELAY_S } from "../../../lib/retries/schedule.ts";
 import { fc } from "../../support/runs.ts";
 
 /** The delay after each failed attempt, in seconds. */

@@ -1,14 +1,10 @@
 /** A tenant with as many endpoints as it may have: every commit still fits the store. */
 import assert from "node:assert/strict";
 import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
-import {
-  MAX_DELIVERIES_PER_FANOUT,
-  MAX_ENDPOINTS_PER_TENANT,
-  MAX_METADATA_BYTES,
-  MINUTE_MS,
-  SECOND_MS,
-  TENANT_CACHE_MS,
-} from "../../../lib/limits.ts";
+import { MAX_DELIVERIES_PER_FANOUT } from "../../../actors/delivery/pipeline/fan_out_split.ts";
+import { TENANT_CACHE_MS } from "../../../actors/outbox/owner.ts";
+import { MAX_ENDPOINTS_PER_TENANT, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { MAX_METADATA_BYTES } from "../../../lib/metadata.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { endpointRow, jobs } from "../../support/rows.ts";

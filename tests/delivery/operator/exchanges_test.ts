@@ -1,12 +1,13 @@
 /** What was sent and what came back: what is kept, how often, and how long. */
 import assert from "node:assert/strict";
 import { updateTenant } from "../../../actors/accounts/tenancy.ts";
+import { KEPT_BODY_BYTES } from "../../../actors/delivery/model/exchange.ts";
 import { requestErasure, runDueRequests } from "../../../actors/mail/erasure/requests.ts";
 import { createIdentity } from "../../../actors/mail/mailbox/identity.ts";
 import { receiveMessage } from "../../../actors/mail/mailbox/receive.ts";
 import { retain } from "../../../actors/delivery/retention/retain.ts";
 import type { EndpointId, IdentityId } from "../../../lib/ids.ts";
-import { DAY_MS, HOUR_MS, KEPT_BODY_BYTES, MINUTE_MS } from "../../../lib/limits.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import type { DialResult } from "../../../lib/runtime/ports.ts";
 import { attemptKeys } from "../../../lib/store/rows/attempts.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";

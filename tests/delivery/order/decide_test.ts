@@ -1,6 +1,8 @@
 /** What becomes of an owner whose event does not arrive, and what a person can do about it. */
 import assert from "node:assert/strict";
-import { DAY_MS, LEAST_CHECKS_PER_COMMIT, MAX_ATTEMPTS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { MAX_ATTEMPTS } from "../../../lib/retries/schedule.ts";
+import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
 import { attempts, endpointRow } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";
 import { ordered, run } from "./support.ts";

@@ -1,6 +1,7 @@
 /** An order meets what else is going on: requests under way, deliveries from before it, recoveries, faults of ours. */
 import assert from "node:assert/strict";
-import { DAY_MS, MAX_JOB_THROWS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { MAX_JOB_THROWS } from "../../../lib/store/rows/jobs.ts";
 import { changeEvent } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";
 import { ordered } from "./support.ts";

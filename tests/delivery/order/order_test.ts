@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { MAX_GAPS } from "../../../actors/delivery/order/seen.ts";
 import { makeOutbox } from "../../../actors/outbox/atomic_outbox.ts";
-import { HOUR_MS, LEAST_CHECKS_PER_COMMIT, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { orderKeys } from "../../../lib/store/rows/order.ts";
 import { jobs } from "../../support/rows.ts";

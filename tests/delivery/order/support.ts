@@ -1,7 +1,8 @@
 /** A world with one ordered endpoint. Events are called by their owner and sequence: `a1`, `b2`. */
 import { type EndpointPatch, updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import type { Appended } from "../../../actors/outbox/owner.ts";
-import { DAY_MS, MAX_ATTEMPTS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
+import { MAX_ATTEMPTS } from "../../../lib/retries/schedule.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";
 import { orderKeys } from "../../../lib/store/rows/order.ts";
 import type { Answer } from "../../support/network.ts";

@@ -1,11 +1,11 @@
 /** A pump over a real KV, committer and job rows, with the clock and the room in the test's hands. */
 import assert from "node:assert/strict";
+import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
 import { testRunner } from "../../support/background.ts";
 import { makeCommitter } from "../../../lib/store/committer.ts";
 import { type Claim, dueOf, makeJobs } from "../../../lib/store/jobs.ts";
 import { type Admission, Pump } from "../../../actors/delivery/scheduling/pump/pump.ts";
 import type { EventKey, JobId } from "../../../lib/ids.ts";
-import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/limits.ts";
 import { type FanoutJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { ManualTime } from "../../support/manual_time.ts";
 import { watch } from "../../support/watched_kv.ts";

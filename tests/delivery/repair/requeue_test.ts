@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { checkRange } from "../../../actors/delivery/repair/check_range.ts";
 import type { EventKey } from "../../../lib/ids.ts";
-import { DAY_MS, LEAST_CHECKS_PER_COMMIT, MINUTE_MS } from "../../../lib/limits.ts";
+import { DAY_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";
+import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { attempts, changeEvent, jobs } from "../../support/rows.ts";
 import { check, deleteJobs, finished, ORDERED, repairsLogged, scene, URL } from "./support.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
-import { MAX_RETRIES } from "../../../lib/limits.ts";
+import { MAX_RETRIES } from "../../../lib/retries/schedule.ts";
 import { attempts, endpointRow, health, jobs } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";
 

@@ -1,5 +1,5 @@
 /** Erasures and exports. */
-import { JOB_RETRY_MS, MAX_JOB_THROWS } from "../../../lib/limits.ts";
+import { JOB_RETRY_MS, MAX_JOB_THROWS } from "../../../lib/store/rows/jobs.ts";
 import { type Causes, NOOR, type Scene } from "../scene.ts";
 
 /** Receives a mail. @returns its summary. */

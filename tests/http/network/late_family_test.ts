@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { makeGuardedHttp } from "../../../lib/http/guarded_http.ts";
-import { DNS_WAIT_FOR_AAAA_MS } from "../../../lib/limits.ts";
 import type { DialRequest, DialResult } from "../../../lib/runtime/ports.ts";
+import { DNS_WAIT_FOR_AAAA_MS } from "../../../runtimes/shared/dns/both_families.ts";
 import { configOf } from "../../../runtimes/shared/dns/resolv_conf.ts";
 import { resolverOn } from "../../../runtimes/shared/resolver.ts";
 import { within } from "../../support/within.ts";

@@ -1,6 +1,6 @@
 /** A process that hangs comes to an end: when it is told to, and by itself, so that whatever restarts it can. */
 import assert from "node:assert/strict";
-import { BEAT_MS, STUCK_MS } from "../../../lib/limits.ts";
+import { BEAT_MS, STUCK_MS } from "../../../runtimes/shared/threads/beats.ts";
 import {
   makePlace,
   type Place,

@@ -1,6 +1,6 @@
 /** A preload that extends the deadline of the last export, so that a busy machine does not reach it. */
 import process from "node:process";
-import { TELEMETRY_FLUSH_MS } from "../../../lib/limits.ts";
+import { TELEMETRY_FLUSH_MS } from "../../../runtimes/node/telemetry.ts";
 import { PATIENCE_MS } from "../../support/within.ts";
 
 const { setTimeout } = globalThis;

@@ -4,13 +4,12 @@ import { Buffer } from "node:buffer";
 import { DatabaseSync } from "node:sqlite";
 import { buildEnvelope } from "../../../lib/envelope.ts";
 import { type EventKey, idOfKey, type TenantId, ulidFrom } from "../../../lib/ids.ts";
-import { MAX_CHUNK_BYTES } from "../../../lib/limits.ts";
 import { writeAll } from "../../../lib/store/commit_batch.ts";
 import { makeCommitter } from "../../../lib/store/committer.ts";
 import { encodeEvent, eventRowOf } from "../../../lib/store/events/event_row.ts";
 import { eventWrites, loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { erasePayloads } from "../../../lib/store/events/payload/erase_payload.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
+import { type Kv, MAX_CHUNK_BYTES } from "../../../lib/store/kv.ts";
 import { noise, storedText } from "../../support/payloads.ts";
 import { fc } from "../../support/runs.ts";
 

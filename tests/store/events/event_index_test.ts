@@ -1,5 +1,6 @@
 /** The index of events: a row names many events of one commit, rows of earlier releases one each. */
 import assert from "node:assert/strict";
+import { MAX_OWNER_KEY_BYTES } from "../../../actors/outbox/custom_owner.ts";
 import {
   behind,
   entriesOf,
@@ -11,11 +12,12 @@ import type { Range } from "../../../lib/store/events/blocks.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { retain, type RetentionDeps } from "../../../actors/delivery/retention/retain.ts";
 import { addRoom, NO_ROOM, writeAll } from "../../../lib/store/commit_batch.ts";
+import { MAX_BLOCK_BYTES } from "../../../lib/store/kv.ts";
 import { measure } from "../../../lib/store/measure.ts";
 import type { EventId, EventKey, GivenId, IdentityId, PartnerId, TenantId } from "../../../lib/ids.ts";
 import { ulidFrom } from "../../../lib/ids.ts";
 import { type EventIndex, eventIndex, eventKeys } from "../../../lib/store/rows/events.ts";
-import { DAY_MS, HOUR_MS, MAX_BLOCK_BYTES, MAX_OWNER_KEY_BYTES } from "../../../lib/limits.ts";
+import { DAY_MS, HOUR_MS } from "../../../lib/limits.ts";
 import { world } from "../../support/world.ts";
 import { fc } from "../../support/runs.ts";
 

@@ -1,12 +1,13 @@
 /** The stored form of an event: small, read back as it was written (O3), and readable in later releases. */
 import assert from "node:assert/strict";
+import { MAX_OWNER_KEY_BYTES } from "../../../actors/outbox/custom_owner.ts";
 import { encodeEventRow, eventRowOf } from "../../../lib/store/events/event_row.ts";
 import { API_VERSIONS, buildEnvelope } from "../../../lib/envelope.ts";
 import { InvariantError } from "../../../lib/errors.ts";
 import { type EventId, type EventKey, type Id, SOURCE_NAMES, ulidFrom, ulidTime } from "../../../lib/ids.ts";
 import { parseJson, readJson } from "../../../lib/json.ts";
+import { MAX_CHUNK_BYTES, MAX_VALUE_BYTES } from "../../../lib/store/kv.ts";
 import { type EventRow, eventRow } from "../../../lib/store/rows/events.ts";
-import { MAX_CHUNK_BYTES, MAX_OWNER_KEY_BYTES, MAX_VALUE_BYTES } from "../../../lib/limits.ts";
 import { envelope } from "../../../bench/payload.ts";
 import { fc } from "../../support/runs.ts";
 

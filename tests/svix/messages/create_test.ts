@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { retain } from "../../../actors/delivery/retention/retain.ts";
-import { DAY_MS, HOUR_MS, MAX_PAYLOAD_BYTES, TENANT_CACHE_MS } from "../../../lib/limits.ts";
+import { TENANT_CACHE_MS } from "../../../actors/outbox/owner.ts";
+import { DAY_MS, HOUR_MS } from "../../../lib/limits.ts";
+import { MAX_PAYLOAD_BYTES } from "../../../routes/svix/messages/content.ts";
 import { START, world } from "../../api/support.ts";
 import { failed, invalidFields, succeeded, type SvixApi, withSvixApi } from "../support/api.ts";
 import { keyed, MESSAGE, messageCount, rowsOf, send, storedEvent, withSecondInstance } from "./support.ts";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { HoldingLimiter } from "../../../actors/ingest/holding_limiter.ts";
-import { makeRateLimiter } from "../../../actors/ingest/rate_limiter.ts";
-import { MAX_HELD_REQUESTS, MAX_HOLD_MS, RATE_LIMITED_PAUSE_MS } from "../../../lib/limits.ts";
+import { HoldingLimiter, MAX_HOLD_MS } from "../../../actors/ingest/holding_limiter.ts";
+import { makeRateLimiter, MAX_HELD_REQUESTS } from "../../../actors/ingest/rate_limiter.ts";
 import { realTimers, type TimerId, type Timers } from "../../../lib/runtime/ports.ts";
 import { ratesOf } from "../../../lib/settings/rates.ts";
+import { RATE_LIMITED_PAUSE_MS } from "../../../routes/server/stages/answer.ts";
 import type { Answer } from "../../api/support.ts";
 import { eventually } from "../../support/within.ts";
 import { failed, succeeded, withSvixApi } from "../support/api.ts";

@@ -1,7 +1,7 @@
 /** The fields that code may return, and the functions that it may call. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MAX_CODE_LOG_CHARS, MAX_CODE_LOG_LINES } from "../../../lib/limits.ts";
+import { MAX_CODE_LOG_CHARS, MAX_CODE_LOG_LINES } from "../../../lib/runtime/sandbox/limits.ts";
 import { patientSandbox } from "../../support/sandbox.ts";
 import { madeBy, orderOf, returning, textOf } from "../code.ts";
 import { check, checkBodies } from "./table.ts";

@@ -1,8 +1,8 @@
 /** The time of code that an earlier release stored. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { CODE_IN_THREAD } from "../../../lib/limits.ts";
 import { openEngine } from "../../../lib/runtime/sandbox/engine.ts";
+import { CODE_IN_THREAD } from "../../../lib/runtime/sandbox/limits.ts";
 import { orderOf, returning } from "../code.ts";
 
 test("code: an earlier release's code has more time, for its locale calls have become slower", async () => {

@@ -9,15 +9,15 @@ import {
   MASK,
 } from "../../../../lib/http/auth/credentials.ts";
 import { pairsOf } from "../../../../lib/http/auth/extra_params.ts";
+import { MAX_TOKEN_CHARS } from "../../../../lib/http/auth/token_response.ts";
 import { hasMaskedQuery, secretParameter } from "../../../../lib/http/auth/token_url.ts";
-import {
-  MAX_CREDENTIAL_CHARS,
-  MAX_SCOPES_CHARS,
-  MAX_TOKEN_CHARS,
-  MAX_TOKEN_PARAMS,
-  MAX_TOKEN_PARAMS_CHARS,
-  MAX_URL_BYTES,
-} from "../../../../lib/limits.ts";
+import { MAX_URL_BYTES } from "../../../../lib/limits.ts";
+
+/** A user name, password, client id, client secret or audience. */
+const MAX_CREDENTIAL_CHARS = 2_048;
+const MAX_SCOPES_CHARS = 2_048;
+/** The extra parameters of a token request: how many values, and how long names and values are together. */
+const MAX_TOKEN_PARAMS = 20, MAX_TOKEN_PARAMS_CHARS = 4_096;
 
 const credential = z.string().max(MAX_CREDENTIAL_CHARS);
 const scopeText = z.string().max(MAX_SCOPES_CHARS);

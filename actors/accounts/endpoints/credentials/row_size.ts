@@ -1,6 +1,6 @@
 /** Long credentials and metadata share one stored value with the endpoint's other settings. Pure. */
 import { invalidRequest } from "../../../../lib/errors.ts";
-import { MAX_VALUE_BYTES } from "../../../../lib/limits.ts";
+import { MAX_VALUE_BYTES } from "../../../../lib/store/kv.ts";
 import { storedBytes } from "../../../../lib/store/measure.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 

@@ -2,11 +2,21 @@
 import type { Buffer } from "node:buffer";
 import type { KeyObject, X509Certificate } from "node:crypto";
 import * as z from "zod";
-import { type ApiError, invalidRequest } from "../../../../lib/errors.ts";
-import { MAX_AUTHORITIES_BYTES, MAX_CHAIN_BYTES, MAX_PEM_CHARS } from "../../../../lib/limits.ts";
+import { type ApiError, invalidRequest, invariant } from "../../../../lib/errors.ts";
+import { MAX_VALUE_BYTES } from "../../../../lib/store/kv.ts";
 import { readAuthorities, readChain } from "../../../../lib/x509/certificates.ts";
 import { ENCRYPTED_KEY, type PemContent, PemError, readPem } from "../../../../lib/x509/pem.ts";
 import { readPrivateKey } from "../../../../lib/x509/private_key.ts";
+
+/** A field of an endpoint's `tls`, as it is given. A bundle of all public authorities fits, so that it gets its own error. */
+const MAX_PEM_CHARS = 262_144;
+/** Bytes of DER: a client certificate with its issuers, and an endpoint's authorities. */
+const MAX_CHAIN_BYTES = 14_336;
+const MAX_AUTHORITIES_BYTES = 30_720;
+invariant(
+  1.4 * (MAX_CHAIN_BYTES + MAX_AUTHORITIES_BYTES) < MAX_VALUE_BYTES,
+  "the certificates fit one row as PEM",
+);
 
 const pem = (description: string): z.ZodOptional<z.ZodNullable<z.ZodString>> =>
   z.string().max(MAX_PEM_CHARS).nullish().meta({ description });

@@ -1,8 +1,11 @@
 /** What is wrong with an endpoint's stored TLS settings, or soon will be. For the API, the pages and `doctor`. Pure. */
 import type { FieldError } from "../../../../lib/errors.ts";
-import { CERTIFICATE_WARNING_MS, DAY_MS } from "../../../../lib/limits.ts";
+import { DAY_MS } from "../../../../lib/limits.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { type CertificateFacts, dateText } from "../../../../lib/x509/certificates.ts";
+
+/** So long before a certificate expires, its endpoint warns of it. */
+const CERTIFICATE_WARNING_MS = 30 * DAY_MS;
 
 export interface TlsWarning extends FieldError {
   /** What `message` speaks of, for a sentence: `The client certificate`. */

@@ -1,16 +1,17 @@
 /** An endpoint's own retry schedule, timeout and success statuses: what may be given, and how it is stored. */
 import * as z from "zod";
+import { MAX_DEADLINE_MS, SECOND_MS } from "../../../../lib/limits.ts";
 import {
-  MAX_DEADLINE_MS,
+  COUNT_RULE,
+  DELAY_RULE,
   MAX_DELAY_S,
   MAX_RETRIES,
   MAX_SCHEDULE_S,
-  MAX_SUCCESS_STATUSES,
   MIN_DELAY_S,
-  SECOND_MS,
-} from "../../../../lib/limits.ts";
-import { COUNT_RULE, DELAY_RULE, SPAN_RULE, spanOf } from "../../../../lib/retries/schedule.ts";
-import { STATUS_RULE, whyReserved } from "../../../../lib/retries/success_statuses.ts";
+  SPAN_RULE,
+  spanOf,
+} from "../../../../lib/retries/schedule.ts";
+import { MAX_SUCCESS_STATUSES, STATUS_RULE, whyReserved } from "../../../../lib/retries/success_statuses.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 
 const MAX_TIMEOUT_S = MAX_DEADLINE_MS / SECOND_MS;

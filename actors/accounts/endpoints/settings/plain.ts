@@ -6,8 +6,12 @@
  * bounds here, and its words for people (`routes/console/pages/endpoint/plain_settings.tsx`).
  */
 import * as z from "zod";
-import { endpointRow } from "../../../../lib/store/rows/endpoints.ts";
-import { MAX_ENDPOINT_DESCRIPTION_CHARS, MAX_PER_SECOND, MIN_PER_SECOND } from "../../../../lib/limits.ts";
+import {
+  endpointRow,
+  MAX_ENDPOINT_DESCRIPTION_CHARS,
+  MAX_PER_SECOND,
+  MIN_PER_SECOND,
+} from "../../../../lib/store/rows/endpoints.ts";
 import { multilineText } from "../../../../lib/text_schemas.ts";
 
 /** What may be given. */

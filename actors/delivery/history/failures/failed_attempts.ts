@@ -1,10 +1,9 @@
 /** Reads attempts by their status. Failures come from the failure index, so no success is read for them. */
 import type { AttemptId, EndpointId } from "../../../../lib/ids.ts";
-import { MAX_GET_MANY_KEYS } from "../../../../lib/limits.ts";
 import { merged } from "../../../../lib/merged.ts";
 import { type Range, rowsIn } from "../../../../lib/store/events/blocks.ts";
 import type { Prefix } from "../../../../lib/store/key.ts";
-import { getAll, type Kv, type KvListSelector } from "../../../../lib/store/kv.ts";
+import { getAll, type Kv, type KvListSelector, MAX_GET_MANY_KEYS } from "../../../../lib/store/kv.ts";
 import { attemptKeys, type AttemptRow, type AttemptStatus } from "../../../../lib/store/rows/attempts.ts";
 import { failureKeys } from "../../../../lib/store/rows/failures.ts";
 import { attemptsIn } from "../../attempts/attempt_store.ts";

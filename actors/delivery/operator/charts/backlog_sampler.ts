@@ -5,9 +5,9 @@
  * An idle service reads and writes nothing for it. A large backlog is sampled less often.
  */
 import type { EndpointId } from "../../../../lib/ids.ts";
-import { DAY_MS, HOUR_KEPT_MS, MINUTE_MS, QUARTER_MS } from "../../../../lib/limits.ts";
+import { DAY_MS, MINUTE_MS } from "../../../../lib/limits.ts";
 import { getAll, type Kv, setRow } from "../../../../lib/store/kv.ts";
-import { consoleKeys, type HourRow } from "../../../../lib/store/rows/console.ts";
+import { consoleKeys, HOUR_KEPT_MS, type HourRow, QUARTER_MS } from "../../../../lib/store/rows/console.ts";
 import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
 import { orderKeys } from "../../../../lib/store/rows/order.ts";
 import { tenantKeys } from "../../../../lib/store/rows/tenants.ts";

@@ -1,7 +1,7 @@
 /** The figures of a chart: attempts, latency and backlog between given edges. */
-import { HOUR_MS, MINUTE_MS, QUARTER_MS } from "../../../../lib/limits.ts";
+import { HOUR_MS, MINUTE_MS } from "../../../../lib/limits.ts";
 import type { Kv } from "../../../../lib/store/kv.ts";
-import { consoleKeys } from "../../../../lib/store/rows/console.ts";
+import { consoleKeys, QUARTER_MS } from "../../../../lib/store/rows/console.ts";
 import { ALL_ENDPOINTS, type Hour, hourOf, readHoursOfAll } from "../stats.ts";
 import { firstOpenDay, readDays, type Source, type SummaryDeps } from "./day_summaries.ts";
 import { addSlot, dayOf, emptySlot, type Slot, slotsOf } from "./slots.ts";

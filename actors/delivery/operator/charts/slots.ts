@@ -3,8 +3,8 @@
  * of an hour, which every time zone's days consist of. Pure.
  */
 import { addHistogram } from "../../../../lib/histogram.ts";
-import { DAY_MS, MINUTE_MS, QUARTER_MS } from "../../../../lib/limits.ts";
-import type { SlotFigures } from "../../../../lib/store/rows/console.ts";
+import { DAY_MS, MINUTE_MS } from "../../../../lib/limits.ts";
+import { QUARTER_MS, type SlotFigures } from "../../../../lib/store/rows/console.ts";
 import { type Hour, LATENCY_SLOT_MINUTES } from "../stats.ts";
 
 export interface Slot extends SlotFigures {

@@ -9,7 +9,8 @@
  * back prolongs none.
  */
 import type { EventKey } from "../../../../lib/ids.ts";
-import { MAX_ITEMS_PER_JOB, MINUTE_MS } from "../../../../lib/limits.ts";
+import { MINUTE_MS } from "../../../../lib/limits.ts";
+import { MAX_ITEMS_PER_JOB } from "../../../../lib/store/jobs.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { sharesThrottle, throttleOf } from "../../endpoints/throttle.ts";
 import type { Target } from "../../model/target.ts";

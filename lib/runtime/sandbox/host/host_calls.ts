@@ -5,15 +5,15 @@
  *   "btoa", '["hi"]'   →   '{"value":"aGk="}'   or   '{"name":"RangeError","message":"…"}'
  */
 import { Buffer } from "node:buffer";
+import { makeLru } from "../../../lru.ts";
+import { realRandom } from "../../ports.ts";
 import {
   MAX_CODE_CALL_CHARS,
   MAX_CODE_LOCALE_CHARS,
   MAX_CODE_LOG_CHARS,
   MAX_CODE_LOG_LINES,
   MAX_CODE_URL_CHARS,
-} from "../../../limits.ts";
-import { makeLru } from "../../../lru.ts";
-import { realRandom } from "../../ports.ts";
+} from "../limits.ts";
 import type { EventNumbers } from "../numbers/event_numbers.ts";
 import { writtenNames } from "../outline.ts";
 import { changeCase, IntlCalls, supportedLocales } from "./intl.ts";

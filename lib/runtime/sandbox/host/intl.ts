@@ -2,7 +2,6 @@
  * Locale calls of the code, answered by the host's `Intl`. The host's own locale and time zone never show:
  * the defaults are en-US and UTC, and what `Intl` would replace by a default throws.
  */
-import { MAX_CODE_FORMATTERS } from "../../../limits.ts";
 import { makeLru } from "../../../lru.ts";
 import { misspells } from "../../../nearest.ts";
 import { Ranks } from "./ranks.ts";
@@ -14,6 +13,8 @@ interface FormatterClass {
   supportedLocalesOf(locales: string[]): string[];
 }
 
+/** Different combinations of locale and options in one run. */
+const MAX_CODE_FORMATTERS = 100;
 const FORMATS = ["format", "formatToParts"], RANGES = ["formatRange", "formatRangeToParts"];
 /** The classes that code may use, with their methods. A collator compares through `rank`. */
 export const INTL_METHODS: Record<string, readonly string[]> = {

@@ -1,5 +1,5 @@
 /** Gives texts numbers that compare as a collator compares the texts, one text at a time. Pure. */
-import { MAX_CODE_LOCALE_CHARS } from "../../../limits.ts";
+import { MAX_CODE_LOCALE_CHARS } from "../limits.ts";
 
 interface Entry {
   text: string;

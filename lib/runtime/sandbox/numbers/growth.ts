@@ -1,5 +1,5 @@
 /** Bounds what restoring digits adds to one text: a number may have 500,000 digits, and code may repeat it (L1). */
-import { MAX_CODE_CALL_CHARS } from "../../../limits.ts";
+import { MAX_CODE_CALL_CHARS } from "../limits.ts";
 
 /** @returns a function that passes each replacement through, and throws RangeError once they are too long together */
 export function limitGrowth(): (text: string) => string {

@@ -9,13 +9,20 @@
  * releases that came meanwhile, and tries again for those whose lock was taken.
  */
 import { Buffer } from "node:buffer";
-import { MAX_RESERVATIONS, MINUTE_MS, RESERVATION_WAIT_MS, SECOND_MS } from "../../../limits.ts";
+import { MINUTE_MS, SECOND_MS } from "../../../limits.ts";
 import { arrayOf, BYTEA, intArrayOf } from "../../../postgres/binary/arrays.ts";
 import type { TimerId } from "../../../runtime/ports.ts";
 import { inTime } from "../../../runtime/waits.ts";
 import type { Session, SessionPorts } from "./session.ts";
 import type { Row } from "./values.ts";
 
+/**
+ * Rows that an instance has reserved at once (`Kv.reserve`). All sessions of a PostgreSQL server share one lock table,
+ * by default with 64 entries for each connection. An instance has five connections, so it stays within its share.
+ */
+export const MAX_RESERVATIONS = 256;
+/** How long a reservation waits for another instance's. After that the commit's check decides. */
+export const RESERVATION_WAIT_MS = 250;
 /** Releases and repeated requests wait so long for a new request to share a statement with. */
 const POLL_MS = 2;
 /** While locks are held, a statement will follow for their release. Repeated requests wait for that, up to this long. */

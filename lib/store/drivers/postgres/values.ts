@@ -3,7 +3,7 @@
  * several times as fast as the serializer that takes everything.
  */
 import { Buffer } from "node:buffer";
-import { MAX_VALUE_BYTES } from "../../../limits.ts";
+import { MAX_VALUE_BYTES } from "../../kv.ts";
 import { deserializeValue, serializeForPostgres } from "../v8_values.ts";
 
 /** A row of the table, as the reading statements return it. */

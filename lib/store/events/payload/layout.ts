@@ -5,7 +5,7 @@
  * rest in overflow pages that no other row shares. So a row of 1,100 bytes takes 4,600. The bytes that would begin a
  * mostly empty page go into chunk rows instead, which stay in the B-tree.
  */
-import { MAX_CHUNK_BYTES } from "../../../limits.ts";
+import { MAX_CHUNK_BYTES } from "../../kv.ts";
 
 /** `plain` is what every release reads. `paged` is compressed, and fitted to the pages of a file. */
 export type PayloadLayout = "plain" | "compressed" | "paged";

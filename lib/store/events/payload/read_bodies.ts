@@ -1,8 +1,7 @@
 /** Reads the envelopes of events whose rows are at hand, with their chunk rows if they have any. */
 import type { EventKey } from "../../../ids.ts";
-import { MAX_CHUNK_BYTES } from "../../../limits.ts";
 import type { Key } from "../../key.ts";
-import { getAll, type Kv, type KvEntryMaybe } from "../../kv.ts";
+import { getAll, type Kv, type KvEntryMaybe, MAX_CHUNK_BYTES } from "../../kv.ts";
 import { eventKeys } from "../../rows/events.ts";
 import type { StoredRow } from "../event_row.ts";
 

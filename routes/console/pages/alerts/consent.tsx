@@ -2,6 +2,7 @@
  * The pages behind an e-mail's links: confirm and unsubscribe. A GET changes nothing, because mail scanners follow
  * links. A POST needs only its URL, as one-click unsubscription demands (RFC 8058).
  */
+import { CONFIRMATION_DECLINED_MS } from "../../../../actors/alerts/confirmations.ts";
 import {
   confirmAddress,
   consentOf,
@@ -10,7 +11,7 @@ import {
 } from "../../../../actors/alerts/consent.ts";
 import { brandingOfScope } from "../../../../actors/alerts/prepare.ts";
 import { linkPath, makeToken, readToken } from "../../../../actors/alerts/tokens.ts";
-import { CONFIRMATION_DECLINED_MS, DAY_MS } from "../../../../lib/limits.ts";
+import { DAY_MS } from "../../../../lib/limits.ts";
 import { alertDepsOf } from "../../../api/alert_recipients.ts";
 import { scopeNamed } from "../../../../lib/store/rows/tenants.ts";
 import { Support } from "../../layout.tsx";

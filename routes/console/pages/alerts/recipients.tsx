@@ -1,7 +1,7 @@
 /** Who gets e-mail alerts: a tab of each endpoint, and a page of each tenant. */
 import { holds } from "../../../../actors/accounts/reach.ts";
+import { MAX_ALERT_RECIPIENTS } from "../../../../actors/alerts/recipients.ts";
 import { ApiError, notFound } from "../../../../lib/errors.ts";
-import { MAX_ALERT_RECIPIENTS } from "../../../../lib/limits.ts";
 import type { RecipientList } from "../../../api/alert_recipients.ts";
 import { fieldErrorsOf } from "../../field_errors.ts";
 import { endpointOf, placeOf } from "../../reach.ts";

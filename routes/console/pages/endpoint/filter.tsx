@@ -2,10 +2,9 @@
 import { EVENTS_TRIED, type FilterTried } from "../../../../actors/delivery/operator/try_filter.ts";
 import { filterWarnings } from "../../../../actors/accounts/subscriptions/filter_warnings.ts";
 import type { Receiver } from "../../../../actors/delivery/matching/matcher.ts";
-import { storedChannels } from "../../../../lib/channels.ts";
+import { MAX_CHANNELS, storedChannels } from "../../../../lib/channels.ts";
 import type { FilterWarning } from "../../../../lib/filter/review/review.ts";
 import type { EndpointId, IdentityId } from "../../../../lib/ids.ts";
-import { MAX_CHANNELS } from "../../../../lib/limits.ts";
 import { demand } from "../../../server/auth.ts";
 import { count, plural } from "../../format.ts";
 import type { Place } from "../../reach.ts";

@@ -1,8 +1,8 @@
 /** The settings of an endpoint, its signing secret, and its removal. */
 import { hasReadableSecrets } from "../../../../actors/accounts/endpoints/credentials/read_back.ts";
+import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../../actors/accounts/key_rules.ts";
 import { HelpLink } from "../../help/links.tsx";
 import { kindOf } from "../../../../lib/destinations/kinds.ts";
-import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../../lib/limits.ts";
 import type { RetrySchedule } from "../../../../lib/retries/schedule.ts";
 import { type Endpoint, endpointOf, type Place } from "../../reach.ts";
 import type { ConsoleContext, PageView } from "../../table.ts";

@@ -4,11 +4,12 @@
  */
 import { hash } from "node:crypto";
 import { raw } from "hono/html";
+import { MAX_SCHEMA_BYTES } from "../../../../actors/outbox/types/documented.ts";
 import { ApiError } from "../../../../lib/errors.ts";
 import { JsonText, malformed } from "../../../../lib/json.ts";
 import { readLargeJson } from "../../../../lib/json/large.ts";
 import { indentJson } from "../../../../lib/json/layout.ts";
-import { MAX_SCHEMA_BYTES, PIECE_MS } from "../../../../lib/limits.ts";
+import { PIECE_MS } from "../../../../lib/limits.ts";
 import { type Budget, untimed } from "../../../../lib/runtime/budget.ts";
 import { fieldErrorsOf } from "../../field_errors.ts";
 import type { FieldProps } from "../../forms/fields.tsx";

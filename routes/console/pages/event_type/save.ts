@@ -1,14 +1,11 @@
 /** Turns the form of an event type into a request to the API. An edit sends only the fields that were edited. */
 import { principalOf } from "../../../../actors/accounts/principal.ts";
 import { typeSeen } from "../../../../actors/outbox/seen_types.ts";
+import { MAX_EXAMPLE_BYTES, MAX_SCHEMA_BYTES } from "../../../../actors/outbox/types/documented.ts";
 import { ApiError, type FieldError, invalidRequest, notFound } from "../../../../lib/errors.ts";
+import { MAX_GIVEN_ID_BYTES } from "../../../../lib/ids.ts";
 import { JsonText, stringify } from "../../../../lib/json.ts";
-import {
-  MAX_BODY_BYTES,
-  MAX_EXAMPLE_BYTES,
-  MAX_GIVEN_ID_BYTES,
-  MAX_SCHEMA_BYTES,
-} from "../../../../lib/limits.ts";
+import { MAX_BODY_BYTES } from "../../../../lib/limits.ts";
 import { scopeName } from "../../../../lib/store/rows/tenants.ts";
 import { typeNameProblem } from "../../../../lib/type_names.ts";
 import { fieldErrorsOf } from "../../field_errors.ts";

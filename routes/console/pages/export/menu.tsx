@@ -1,5 +1,5 @@
 /** The "Export" menu of a list. */
-import { MAX_EXPORT_ROWS } from "../../../../lib/limits.ts";
+import { MAX_EXPORT_ROWS } from "../../../api/export/limits.ts";
 import { count } from "../../format.ts";
 
 /**

@@ -1,6 +1,6 @@
 /** The confirmations that rotate and revoke an API key. */
+import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../../actors/accounts/key_rules.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
-import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../../lib/limits.ts";
 import { plural } from "../../format.ts";
 import { type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 import { homeOf, type Place, placeOf } from "../../reach.ts";

@@ -3,8 +3,9 @@
  * also when the link or the visit is over.
  */
 import { findPortalLink, redeemPortalLink, tokenHash } from "../../../../actors/accounts/portal.ts";
-import { PORTAL_REMEMBERED_MS, SECOND_MS } from "../../../../lib/limits.ts";
+import { SECOND_MS } from "../../../../lib/limits.ts";
 import { networkOf } from "../../../../lib/listen/client.ts";
+import { PORTAL_REMEMBERED_MS } from "../../../../lib/store/ends.ts";
 import { slowGuesses } from "../../../server/auth.ts";
 import { CSRF_FIELD } from "../../csrf.ts";
 import { BackLink, OwnBrand, Support } from "../../layout.tsx";

@@ -1,7 +1,7 @@
 /** What a search has found and how far it has looked, with the link that continues it (`search.js` follows that). */
-import { LIST_LIMIT_DEFAULT } from "../../../../lib/limits.ts";
 import { adviceFor } from "../../../../lib/search/search_advice.ts";
 import type { SearchPage } from "../../../api/search/schemas.ts";
+import { LIST_LIMIT_DEFAULT } from "../../../server/schemas.ts";
 import { plural, stamp, zoneLabel } from "../../format.ts";
 import type { ConsoleContext } from "../../table.ts";
 import type { Results } from "./results.ts";

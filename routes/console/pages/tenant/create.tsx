@@ -1,7 +1,7 @@
 /** The form that creates a tenant. Its policy is set afterwards, on its settings page. */
 import { slugOf } from "../../../../actors/accounts/tenancy.ts";
 import { ApiError, notFound } from "../../../../lib/errors.ts";
-import { MAX_GIVEN_ID_BYTES } from "../../../../lib/limits.ts";
+import { MAX_GIVEN_ID_BYTES } from "../../../../lib/ids.ts";
 import { ChoiceField, choicesOf, TextField, typed } from "../../forms/fields.tsx";
 import { type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 import type { TenantShown } from "../../shapes.ts";

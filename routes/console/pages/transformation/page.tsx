@@ -1,11 +1,11 @@
 /** An endpoint's own code: write it, try it on real events, save it. A link with `ready` or `version` fills the editor, and saves nothing. */
 import { isOfPortal } from "../../../../actors/accounts/portal.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
+import { MAX_CODE_CHARS } from "../../../../lib/runtime/sandbox/limits.ts";
 import { HelpLink } from "../../help/links.tsx";
 import { codeWarnings } from "../../../../actors/delivery/transform/check_code.ts";
 import { READY, READY_NAMES } from "../../../../actors/delivery/transform/ready.ts";
 import { ApiError, type FieldError } from "../../../../lib/errors.ts";
-import { MAX_CODE_CHARS } from "../../../../lib/limits.ts";
 import { readyWarnings } from "../../../api/endpoints/chat.ts";
 import type { TransformationShown } from "../../../api/transformations.ts";
 import { plural } from "../../format.ts";

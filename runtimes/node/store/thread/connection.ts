@@ -1,7 +1,7 @@
 /** Opens a Deno KV file and runs transactions on it. The schema is that of denoland/denokv, `sqlite/backend.rs`. */
 import { existsSync, statfsSync } from "node:fs";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
-import { DISK_LOW_SHARE } from "../../../../lib/limits.ts";
+import { DISK_LOW_SHARE } from "../../../../actors/outbox/storage/limits.ts";
 import { realClock } from "../../../../lib/runtime/ports.ts";
 import { IN_MEMORY } from "../protocol.ts";
 

@@ -1,12 +1,11 @@
 /** `kv.atomic()`: checks and writes are put together here, and go to the database in one call. */
 import { Buffer } from "node:buffer";
-import { MAX_CHECKS_PER_COMMIT } from "../../../../limits.ts";
 import { PgError, type Values } from "../../../../postgres/connection.ts";
 import { pgFaultOf } from "../../../../postgres/faults.ts";
 import type { Timers } from "../../../../runtime/ports.ts";
 import { backoffMs, pause } from "../../../../runtime/waits.ts";
 import type { KvKey } from "../../../key.ts";
-import type { Atomic, Check } from "../../../kv.ts";
+import { type Atomic, type Check, MAX_CHECKS_PER_COMMIT } from "../../../kv.ts";
 import { StoreError } from "../../../store_fault.ts";
 import { encodeKey } from "../../key_bytes.ts";
 import { type Mutated, refuse, refuseDelay, refuseExpiry } from "../../refusals.ts";

@@ -1,8 +1,7 @@
 /** An endpoint as the fields of a form, and back to what the API takes. */
 import { ApiError, type FieldError } from "../../../../../lib/errors.ts";
-import { filterText } from "../../../../../lib/filter/compile.ts";
+import { filterText, MAX_FILTER_CHARS } from "../../../../../lib/filter/compile.ts";
 import { malformed, readJson } from "../../../../../lib/json.ts";
-import { MAX_FILTER_CHARS } from "../../../../../lib/limits.ts";
 import { type EndpointRow, signatureVersionsOf } from "../../../../../lib/store/rows/endpoints.ts";
 import { familiesOf } from "../../../../../lib/type_names.ts";
 import { pretty } from "../../../json_text.tsx";

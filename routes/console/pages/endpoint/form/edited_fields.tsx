@@ -3,8 +3,7 @@
  * so saving a form does not undo what an application changed while it was open.
  */
 import { malformed, readJson } from "../../../../../lib/json.ts";
-import { MAX_METADATA_BYTES } from "../../../../../lib/limits.ts";
-import type { Metadata } from "../../../../../lib/metadata.ts";
+import { MAX_METADATA_BYTES, type Metadata } from "../../../../../lib/metadata.ts";
 import { escapeBidi } from "../../../format.ts";
 import type { Html } from "../../../table.ts";
 import { described, Field } from "../../../ui.tsx";

@@ -1,6 +1,6 @@
 /** Maps what the API refused to the fields of a form. */
+import { MAX_CHANNEL_CHARS } from "../../../../../lib/channels.ts";
 import { ApiError } from "../../../../../lib/errors.ts";
-import { MAX_CHANNEL_CHARS } from "../../../../../lib/limits.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../../../../lib/type_names.ts";
 import { unknownType } from "../../../../../actors/outbox/catalogue.ts";
 import { fieldErrorsOf } from "../../../field_errors.ts";
