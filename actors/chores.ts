@@ -3,56 +3,29 @@
  * that fails or hangs holds up no other. Code that leaves work for a chore also wakes it at once, by its name.
  */
 import { ApiError } from "../lib/errors.ts";
-import { MINUTE_MS } from "../lib/limits.ts";
-import type { BackgroundRunner } from "../lib/runtime/background/runner.ts";
 import type { Task, TaskOptions, Work } from "../lib/runtime/background/task.ts";
-import type { Schema } from "../lib/store/schema.ts";
-import { sealOldUrls, type UrlBackfillDeps } from "./accounts/chat/backfill.ts";
+import { sealOldUrls } from "./accounts/chat/backfill.ts";
 import { purgeTenants } from "./accounts/deletion/purge.ts";
-import type { CatchUps } from "./delivery/catch_up/catch_ups.ts";
-import type { Erasures } from "./delivery/erasure/erasures.ts";
-import type { FlowObserver } from "./delivery/model/observer.ts";
-import type { Recoveries } from "./delivery/operator/recoveries.ts";
-import type { Tender } from "./delivery/order/tend.ts";
-import type { PaceDeps } from "./delivery/repair/pace.ts";
-import type { Repairer } from "./delivery/repair/repairer.ts";
-import { registerRetention, RETENTION_LOOK_MINUTES } from "./delivery/retention/task.ts";
-import type { Heartbeat } from "./delivery/scheduling/heartbeat.ts";
+import { isTimeForOldRows, registerRetention } from "./delivery/retention/task.ts";
 import { endDeleted } from "./delivery/scheduling/make_due.ts";
-import { type MoveDeps, moveOldJobs } from "./delivery/scheduling/move_old_jobs.ts";
+import { moveOldJobs } from "./delivery/scheduling/move_old_jobs.ts";
 import { restoreWakeups } from "./delivery/scheduling/pump/lost_wakeups.ts";
-import type { Pump } from "./delivery/scheduling/pump/pump.ts";
-import { sweep, type SweepDeps } from "./delivery/scheduling/sweep.ts";
-import { type BackfillDeps, backfillFailures } from "./delivery/history/failures/backfill.ts";
+import { sweep } from "./delivery/scheduling/sweep.ts";
+import { backfillFailures } from "./delivery/history/failures/backfill.ts";
+import type { Operations } from "./delivery/wire_operations.ts";
+import type { Pipeline } from "./delivery/wire_pipeline.ts";
 import type { Notifier } from "./mail/notifier/notifier.ts";
 import type { Owners } from "./outbox/owner.ts";
 import type { Storage } from "./outbox/storage/storage.ts";
 import { OWNER_KINDS } from "./owner_kinds.ts";
 import type { Indexer } from "./search/index/indexer.ts";
 
-export type ChoresDeps =
-  & BackfillDeps
-  & Omit<SweepDeps, "recover" | "glance">
-  & Omit<Parameters<typeof purgeTenants>[0], "stopping">
-  & PaceDeps
-  & MoveDeps
-  & UrlBackfillDeps
-  & {
-    background: BackgroundRunner;
-    observer: Pick<FlowObserver, "failed">;
-    schema: Schema | undefined;
-    owners: Owners;
-    pump: Pump;
-    heartbeat: Heartbeat;
-    tender: Tender;
-    repairer: Repairer | null;
-    indexer: Indexer;
-    recoveries: Recoveries;
-    catchUps: CatchUps;
-    erasures: Erasures;
-    notifier: Notifier;
-    storage: Storage;
-  };
+export interface ChoresDeps extends Pipeline {
+  owners: Owners;
+  storage: Storage;
+  notifier: Notifier;
+  indexer: Indexer;
+}
 
 export interface Chores {
   /** Resumes the work that an earlier process or a dead instance left in the store. */
@@ -63,12 +36,8 @@ export interface Chores {
   sawParkedAt(): number;
 }
 
-/** Old rows are looked for only in some minutes, which spares an idle store most of those reads. */
-export const isTimeForOldRows = (now: number): boolean =>
-  Math.floor(now / MINUTE_MS) % RETENTION_LOOK_MINUTES === 0;
-
-export function registerChores(d: ChoresDeps): Chores {
-  const { background, repairer } = d;
+export function registerChores(d: ChoresDeps, { members, tender, repairer }: Operations): Chores {
+  const { background, flow: { pump } } = d, { recoveries, erasures, catchUps } = members;
   let isWarm = false, sawParkedAt = -Infinity;
 
   function register(chores: Record<string, Work<void>>, options: TaskOptions<void> = {}): Task[] {
@@ -91,9 +60,9 @@ export function registerChores(d: ChoresDeps): Chores {
     ...Object.fromEntries(ofOwners),
     failure_index: (run) => backfillFailures(d, run),
     search_index: (run) => d.indexer.run(run.checkpoint),
-    lines: (run) => d.tender.run(run.checkpoint),
-    recoveries: () => d.recoveries.goOn(),
-    payload_erasures: (run) => d.erasures.resume(run.checkpoint),
+    lines: (run) => tender.run(run.checkpoint),
+    recoveries: () => recoveries.goOn(),
+    payload_erasures: (run) => erasures.resume(run.checkpoint),
     old_jobs: (run) => moveOldJobs(d, run),
     chat_urls: (run) => sealOldUrls(d, run),
     tenant_deletions: (run) => purgeTenants({ ...d, stopping: run.checkpoint }),
@@ -101,7 +70,7 @@ export function registerChores(d: ChoresDeps): Chores {
   // These only move waiting deliveries. The sweep wakes them if there are any, which spares an idle store two reads.
   const ofWaiting = register({
     deleted: (run) => endDeleted(d, run.checkpoint),
-    catch_up: () => d.catchUps.resumeAll(),
+    catch_up: () => catchUps.resumeAll(),
   });
   let failovers = 0;
   const wakeups = register({
@@ -120,7 +89,7 @@ export function registerChores(d: ChoresDeps): Chores {
       sweep({
         ...d,
         recover: () => d.heartbeat.glance(),
-        glance: () => d.pump.glance(),
+        glance: () => pump.glance(),
         progress: run.progress,
         sawParked() {
           sawParkedAt = d.now();
@@ -150,7 +119,7 @@ export function registerChores(d: ChoresDeps): Chores {
       const checksWakeups = (isWarm || d.kv.onFailover !== undefined) && isTimeForOldRows(d.now());
       if (failovers > 0 || checksWakeups) wakeAll(wakeups);
       const isNew = !isWarm;
-      d.pump.whenJobsExist(() => {
+      pump.whenJobsExist(() => {
         wakeAll(ofWaiting);
         // A new instance does not know whether the last one left old rows. On a store in use that is worth a read.
         if (isNew) retention.wake(true);

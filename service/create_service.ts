@@ -4,7 +4,7 @@
  * transfer, a standby runs in place of all that (`modes/`).
  */
 import { findSecrets } from "../actors/accounts/secrets/store_secrets.ts";
-import { DELIVERIES_OFF_NOTE } from "../actors/deliveries_off.ts";
+import { DELIVERIES_OFF_NOTE } from "../actors/delivery/deliveries_off.ts";
 import { STOP_EXTENSION_MS } from "../lib/limits.ts";
 import { resolve } from "node:path";
 import type { Client } from "../lib/listen/client.ts";

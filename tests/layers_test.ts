@@ -16,6 +16,7 @@ const ROOMS: [name: string, files: RegExp][] = [
   ["lib/settings", /^lib\/settings\//],
   ["lib/http", /^lib\/http\//],
   ["lib/destinations", /^lib\/destinations\//],
+  ["actors/core", /^actors\/core\//],
   ["actors/outbox", /^actors\/outbox\//],
   ...DELIVERY_LAYERS,
   ["actors/accounts", /^actors\/accounts\//],

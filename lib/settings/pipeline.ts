@@ -39,7 +39,7 @@ export interface PipelineSettings {
   hotHandOff: boolean;
   /** How long successes may wait to share a commit. The default is 0, because a manual clock would never end the wait. */
   recordLingerMs: number;
-  /** False: nothing is sent (`actors/deliveries_off.ts`). */
+  /** False: nothing is sent (`actors/delivery/deliveries_off.ts`). */
   deliveries: boolean;
   /** How much a tenant may store unless its policy says otherwise, bytes. Null: any amount. */
   storageQuotaBytes: number | null;

@@ -1,4 +1,5 @@
 /** Retention as a background task: one run follows another until no old row is left, within a share of time. */
+import { MINUTE_MS } from "../../../lib/limits.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import type { Task } from "../../../lib/runtime/background/task.ts";
 import { Pace, type PaceDeps } from "../repair/pace.ts";
@@ -18,6 +19,10 @@ export const RETENTION_LOOK_MINUTES = 10;
 const SHARE = 0.5, SHARE_WHEN_BEHIND = 0.8;
 
 const restFactorOf = (isBehind: boolean): number => 1 / (isBehind ? SHARE_WHEN_BEHIND : SHARE) - 1;
+
+/** Old rows are looked for only in some minutes, which spares an idle store most of those reads. */
+export const isTimeForOldRows = (now: number): boolean =>
+  Math.floor(now / MINUTE_MS) % RETENTION_LOOK_MINUTES === 0;
 
 export function registerRetention(
   d: RetentionDeps & PaceDeps & { background: BackgroundRunner },

@@ -18,6 +18,7 @@ import type { Heartbeats } from "../../../lib/store/drivers/driver.ts";
 import { type StoreFault, storeFault } from "../../../lib/store/store_fault.ts";
 import type { Schema } from "../../../lib/store/schema.ts";
 import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
+import { TENANT_CACHE_MS } from "../../outbox/owner.ts";
 
 export interface HeartbeatDeps {
   background: BackgroundRunner;
@@ -91,6 +92,12 @@ export class Heartbeat {
   /** The same as `recover`, unless that was done a moment ago. */
   async glance(): Promise<void> {
     if (Math.abs(this.d.now() - this.#lookedAt) > this.d.heartbeats.everyMs) await this.recover();
+  }
+
+  /** Resolves when no other instance uses a tenant that it cached before now. */
+  async tenantCachesExpired(): Promise<void> {
+    await this.recover(); // counts them anew
+    if (this.living > 1) await new Promise<void>((resolve) => this.d.timers.after(TENANT_CACHE_MS, resolve));
   }
 
   /** Frees the claims of instances that show no sign of life. */

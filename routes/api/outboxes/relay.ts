@@ -1,6 +1,6 @@
 /** What `pmail relay` calls to send an outbox's events with receipts (`actors/ingest/receipts.ts`). */
 import * as z from "zod";
-import { deliveriesOff } from "../../../actors/deliveries_off.ts";
+import { deliveriesOff } from "../../../actors/delivery/deliveries_off.ts";
 import { acceptWithReceipt, checkReceipt } from "../../../actors/ingest/receipts.ts";
 import { StaleReceipt } from "../../../actors/outbox/relay/service.ts";
 import type { Receipt } from "../../../actors/outbox/relay/session.ts";

@@ -2,9 +2,9 @@
  * `serve --no-deliveries`: the API and the console work on a restored copy, and nothing leaves it. The pump never starts,
  * so no job is claimed and no attempt is used. New events and replays wait in the store for a normal start.
  */
-import { ApiError } from "../lib/errors.ts";
-import type { GuardedHttp } from "../lib/http/guarded_http.ts";
-import type { Check } from "./delivery/operator/readiness.ts";
+import { ApiError } from "../../lib/errors.ts";
+import type { GuardedHttp } from "../../lib/http/guarded_http.ts";
+import type { Check } from "./operator/readiness.ts";
 
 export const DELIVERIES_OFF_NOTE: string =
   "Deliveries are off (--no-deliveries or PM_DELIVERIES=off): no webhook or e-mail is sent, and no outbox is read.";

@@ -1,0 +1,29 @@
+/** Builds the accounts' part of the system. Their other commands are functions that take the system itself. */
+import type { TenantId } from "../../lib/ids.ts";
+import type { Pipeline } from "../delivery/wire_pipeline.ts";
+import type { Owners } from "../outbox/owner.ts";
+import type { By } from "./audit.ts";
+import { deleteTenant } from "./deletion/delete_tenant.ts";
+import { makeRoster } from "./roster.ts";
+import { makeTenantNames } from "./tenant_names.ts";
+
+export function wireAccounts(d: Pipeline, owners: Owners) {
+  const { kv, now, ids, memoryBytes, eventsDays } = d, tenancy = { kv, committer: d.watched, now, ids };
+  const tenantCachesExpired = (): Promise<void> => d.heartbeat.tenantCachesExpired();
+  return {
+    /** `PM_ENDPOINTS_PER_TENANT`. */
+    endpointsPerTenant: d.endpointsPerTenant,
+    /** `PM_RETENTION_DAYS`. */
+    eventsDays,
+    /** The names of all tenants and endpoints. */
+    roster: makeRoster(d),
+    /** Tenants by what the application calls them. */
+    tenantNames: makeTenantNames({ ...tenancy, owners, memoryBytes, eventsDays }),
+    /** Deletes a tenant, and begins to remove its rows. */
+    async deleteTenant(tenant: TenantId, by: By) {
+      const deletion = await deleteTenant({ ...tenancy, tenantCachesExpired }, tenant, by);
+      d.background.wake("tenant_deletions");
+      return deletion;
+    },
+  };
+}

@@ -1,0 +1,68 @@
+/** Builds what every area of the system works with: the settings, the ports, the store's writers and the background runner. */
+import { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
+import { Pacer } from "../../lib/runtime/fair/pacer.ts";
+import type { Ports, Sandbox } from "../../lib/runtime/ports.ts";
+import type { Sealer } from "../../lib/runtime/seal.ts";
+import { PIPELINE_DEFAULTS, type PipelineSettings } from "../../lib/settings/pipeline.ts";
+import { type CommitterOptions, makeCommitter } from "../../lib/store/committer.ts";
+import { layoutOf } from "../../lib/store/job_queues.ts";
+import { makeJobs } from "../../lib/store/jobs.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import type { Schema } from "../../lib/store/schema.ts";
+import { watchWrites } from "../../lib/store/watched_committer.ts";
+
+export interface CoreDeps {
+  kv: Kv;
+  /** Absent where no other release can run on the store, as in the simulator and the bench. */
+  schema?: Schema | undefined;
+  ports: Ports;
+  sealer: Pick<Sealer, "seal" | "open">;
+  /** The key of deterministic ids. */
+  hashKey: Uint8Array;
+  /** What differs from the defaults. */
+  settings?: Partial<PipelineSettings>;
+}
+
+interface CoreHooks extends Pick<CommitterOptions, "combine" | "roomOf"> {
+  /** The only background tasks that run while deliveries are off. */
+  tasksWithoutDeliveries: ReadonlySet<string>;
+  /** Reports a fault of ours, by the name of the stage. */
+  failed(what: string, error: unknown): void;
+}
+
+export type Core = ReturnType<typeof wireCore>;
+
+const NO_SANDBOX: Sandbox = { run: async () => ({ kind: "busy" }) };
+
+export function wireCore({ kv, schema, sealer, hashKey, ...deps }: CoreDeps, hooks: CoreHooks) {
+  const { now, signingTime = now, clock, timers, ids, random, cpu, disk, sandbox = NO_SANDBOX } = deps.ports;
+  const settings: PipelineSettings = { ...PIPELINE_DEFAULTS, ...deps.settings };
+  const { combine, roomOf, failed } = hooks;
+  const only = settings.deliveries ? undefined : hooks.tasksWithoutDeliveries;
+  const { commitsInFlight: maxInFlight, checksPerCommit: maxChecks, jobShards: shards, doorbell } = settings;
+  const committer = makeCommitter(kv, { maxInFlight, maxChecks, combine, roomOf });
+  const layout = () => layoutOf(schema);
+  return {
+    ...settings,
+    kv,
+    schema,
+    sealer,
+    hashKey,
+    now,
+    signingTime,
+    clock,
+    isClockStill: cpu.isClockStill,
+    timers,
+    ids,
+    random,
+    disk,
+    sandbox,
+    failed,
+    committer,
+    /** For changes of tenants, partners and endpoints, which caches must hear of. Events and attempts bypass it. */
+    watched: watchWrites(committer),
+    jobs: makeJobs({ now, ulid: ids.ulid, instance: ids.ulid(), shards, doorbell, layout }),
+    background: new BackgroundRunner({ only, timers, clock, failed }),
+    pacer: new Pacer(timers, clock),
+  };
+}

@@ -1,0 +1,123 @@
+/** Builds the delivery's part of the system on top of the pipeline: what routes ask of it, and what chores drive. */
+import type { EndpointId, Id, PartnerId } from "../../lib/ids.ts";
+import type { StoredEvent } from "../../lib/store/events/event_store.ts";
+import type { Write } from "../../lib/store/kv.ts";
+import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import type { TenantRow } from "../../lib/store/rows/tenants.ts";
+import { CatchUps } from "./catch_up/catch_ups.ts";
+import { deliveriesOff } from "./deliveries_off.ts";
+import { Erasures } from "./erasure/erasures.ts";
+import { History } from "./history/history.ts";
+import type { Receiver } from "./matching/matcher.ts";
+import { BacklogReader } from "./operator/backlog_reader.ts";
+import { cancel, type CancelChoice, previewCancel } from "./operator/cancel.ts";
+import { challengeEndpoint } from "./operator/challenge.ts";
+import { Recoveries } from "./operator/recoveries.ts";
+import { redrive } from "./operator/redrive.ts";
+import { previewReplay, replay, type Selection } from "./operator/replay.ts";
+import { skip } from "./operator/skip.ts";
+import { type Example, testDelivery } from "./operator/test_delivery.ts";
+import { trace } from "./operator/trace.ts";
+import { tryFilter } from "./operator/try_filter.ts";
+import { tryOut } from "./operator/try_transformation.ts";
+import { Tender } from "./order/tend.ts";
+import { checkRange, type RangeRequest } from "./repair/check_range.ts";
+import { Repairer } from "./repair/repairer.ts";
+import { isTimeForOldRows } from "./retention/task.ts";
+import { unpark } from "./scheduling/make_due.ts";
+import type { Pipeline } from "./wire_pipeline.ts";
+
+export type Operations = ReturnType<typeof wireOperations>;
+
+export function wireOperations(d: Pipeline) {
+  const backlog = new BacklogReader(d), recoveries = new Recoveries(d), catchUps = new CatchUps(d);
+  const repairer = d.repairs ? new Repairer({ ...d, isBusy: () => d.flow.busy }) : null;
+  const tender = new Tender({ ...d, repairer, isTime: () => isTimeForOldRows(d.now()) });
+  const members = {
+    /** False with `--no-deliveries`. */
+    isDelivering: d.deliveries,
+    deliveries: deliveriesOf(d, catchUps, tender),
+    flow: d.flow,
+    /** The pace of each endpoint. */
+    lanes: d.flow.lanes,
+    /** Judges a URL when an endpoint is created or changed. */
+    guard: d.http,
+    /** What this instance knows of endpoints and erased events. */
+    directory: d.directory,
+    /** The retry schedule in force. */
+    scheduleOf: d.scheduleOf,
+    /** What was sent to endpoints, and what came back. */
+    exchanges: d.exchanges,
+    /** Events for developers' own machines. */
+    listeners: d.listeners,
+    /** How much waits for each endpoint, and how much it missed. */
+    backlog,
+    /** Where many deliveries stand, and counts of attempts. */
+    history: new History({ ...d, backlog }),
+    /** Erases the payloads of an event or an owner. */
+    erasures: new Erasures({ ...d, wake: () => d.background.wake("payload_erasures") }),
+    /** Deliver again what endpoints have not received. */
+    recoveries,
+    /** Early retries of what waits in backoff. */
+    catchUps,
+    /** Finds and repairs the dropped deliveries of a time range. */
+    checkRange: (request: RangeRequest) =>
+      checkRange(d.deliveries ? request : { ...request, dry_run: true }, d),
+    /** Something may be due: look, and return at once. */
+    poke: d.poke,
+    /** Why the store did not take this instance's last sign of life. Null: it did. */
+    storeFault: () => d.heartbeat.fault,
+  };
+  return { members, repairer, tender };
+}
+
+/** What routes ask of the delivery side. `extra` writes (audit rows) join the command's commit. */
+function deliveriesOf(d: Pipeline, catchUps: CatchUps, tender: Tender) {
+  return {
+    /** Sends one test now, with the example if there is one, and returns the attempt. */
+    async test(endpoint: EndpointId, extra?: Write[], example?: Example) {
+      if (!d.deliveries) throw deliveriesOff("send a test");
+      const tested = await testDelivery(endpoint, d, extra, example);
+      if (tested.row.status === "succeeded") await catchUps.tested(endpoint);
+      return tested;
+    },
+    /** Sends a challenge of endpoint verification. Stores nothing. */
+    async challenge(endpoint: EndpointId) {
+      if (!d.deliveries) throw deliveriesOff("verify the endpoint");
+      return await challengeEndpoint(endpoint, d);
+    },
+    /** Counts which of its scope's last events such an endpoint would receive. */
+    tryFilter: (endpoint: Receiver) => tryFilter(endpoint, d),
+    /** Runs code on the endpoint's last events. Changes nothing. */
+    tryOut: (endpoint: EndpointId, code: string) => tryOut(endpoint, code, d),
+    /** Queues a replay. Throws `invalid_request` over 1,000 events. */
+    replay: (endpoint: EndpointId, selection: Selection, extra?: Write[]) =>
+      replay(endpoint, selection, d, extra),
+    /** What a replay would queue now: each event with the number of its first attempt. Changes nothing. */
+    previewReplay: (endpoint: EndpointId, selection: Selection) => previewReplay(endpoint, selection, d),
+    /** Puts a dead letter's job back. Null when there is none. */
+    redrive: (id: Id<"deadLetter">, extra?: Write[]) => redrive(id, d, extra),
+    /** Puts jobs back in line that were parked while a partner was suspended or an endpoint paused. */
+    unpark: (whose: PartnerId | EndpointId) => unpark(whose, d),
+    /** Makes due what waits for a throttle that was lifted, or for a rate that has changed. */
+    wake: (endpoint: EndpointId) => d.flow.rateLimits.wake(endpoint),
+    /** The same for the endpoints of a tenant whose `endpoint_max_per_second` has changed. */
+    wakeTenant: (tenant: TenantRow) => d.flow.rateLimits.wakeTenant(tenant),
+    /** Ends what waits for an endpoint, each delivery with a dead row. */
+    cancel: (endpoint: EndpointId, choice: CancelChoice, extra?: Write[]) =>
+      cancel(endpoint, choice, d, extra),
+    /** What `cancel` would end now. Changes nothing. */
+    previewCancel: (endpoint: EndpointId, choice: CancelChoice) => previewCancel(endpoint, choice, d),
+    /** What became of an event at each endpoint that `shown` lets through, and what comes next. */
+    trace: (event: StoredEvent, shown: (endpoint: EndpointRow) => boolean) => trace(event, shown, d),
+    /** Lets the owner of an event go on without it. False: it holds up nothing. Throws `invalid_state`. */
+    skip: (endpoint: EndpointRow, event: StoredEvent, extra?: Write[]) => skip(endpoint, event, d, extra),
+    /** Called after a change of an endpoint that may let go what waits in its lines. */
+    tend(endpoint: EndpointId): void {
+      tender.changed(endpoint);
+      d.background.wake("lines");
+    },
+    /** Resolves when every instance appends by an order that has just begun. */
+    orderKnown: () => d.heartbeat.tenantCachesExpired(),
+  };
+}

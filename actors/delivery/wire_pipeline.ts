@@ -1,0 +1,103 @@
+/** Builds the delivery pipeline: the guarded client, what its stages share, the `Flow` that joins them, and the heartbeat. */
+import { Authenticator } from "../../lib/http/auth/authenticator.ts";
+import { type GuardedHttp, makeGuardedHttp } from "../../lib/http/guarded_http.ts";
+import type { UrlRules } from "../../lib/http/ssrf/url.ts";
+import type { StoredEvent } from "../../lib/store/events/event_store.ts";
+import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import type { Core, CoreDeps } from "../core/wire.ts";
+import { makeEventPolicies } from "./attempts/event_policies.ts";
+import { makeExchanges } from "./attempts/exchange_store.ts";
+import { makeScheduleOf, nextDelayMs } from "./attempts/retry_schedule.ts";
+import { withoutSending } from "./deliveries_off.ts";
+import { makeDirectory } from "./endpoints/directory.ts";
+import { makeSecrets } from "./endpoints/secrets.ts";
+import { makeTokenStore } from "./endpoints/stored_tokens.ts";
+import { Flow, type FlowDeps } from "./flow.ts";
+import { Listeners } from "./listeners/listeners.ts";
+import { Matcher } from "./matching/matcher.ts";
+import type { FlowObserver } from "./model/observer.ts";
+import { Heartbeat } from "./scheduling/heartbeat.ts";
+import { makeTransformer } from "./transform/transformer.ts";
+
+export interface PipelineDeps extends CoreDeps {
+  /** Which URLs may be dialled. */
+  rules: UrlRules;
+  observer?: Partial<FlowObserver>;
+  /** Goes around the guarded client: to tell of its faults, or to stand in for the network. */
+  around?(http: GuardedHttp): GuardedHttp;
+}
+
+/** What the pipeline tells the other areas. */
+interface PipelineHooks extends Pick<FlowDeps, "outages">, Pick<FlowObserver, "noticesWritten"> {
+  appended(events: readonly StoredEvent[]): void;
+  fanned(event: StoredEvent): void;
+  /** The claims of a dead instance were released. */
+  freed(): void;
+}
+
+export type Pipeline = ReturnType<typeof wirePipeline>;
+
+const SILENT: FlowObserver = { fanned() {}, recorded() {}, disabled() {}, failed() {} };
+
+export function wirePipeline(core: Core, deps: PipelineDeps, hooks: PipelineHooks) {
+  const told: FlowObserver = { ...SILENT, ...deps.observer }, { pacer } = core;
+  const shared = sharedByStages(core, deps, {
+    ...told,
+    appended(events) {
+      hooks.appended(events);
+      for (const { tenant } of events) listeners.wake(tenant);
+      told.appended?.(events);
+    },
+    fanned(event, since) {
+      told.fanned(event, since);
+      if (event.tenant !== null) pacer.sawEventOf(event.tenant);
+      hooks.fanned(event);
+    },
+    noticesWritten: hooks.noticesWritten,
+    tested(endpoint, attempt) {
+      told.tested?.(endpoint, attempt);
+      listeners.wake(attempt.tenant_id);
+    },
+  });
+  const instances = (): number => heartbeat.living, poke = (): void => flow.pump.poke();
+  const heartbeat: Heartbeat = new Heartbeat({ ...core, freed: () => (poke(), hooks.freed()) });
+  const flow: Flow = new Flow({
+    ...shared,
+    hotHandOff: core.hotHandOff && core.deliveries,
+    instances,
+    life: () => heartbeat.life(),
+    outages: hooks.outages,
+  });
+  const listeners: Listeners = new Listeners({ ...shared, instances });
+  const betweenRecords = <T>(work: () => Promise<T>): Promise<T> => flow.recorder.between(work);
+  return { ...shared, flow, heartbeat, listeners, instances, poke, betweenRecords };
+}
+
+function sharedByStages(core: Core, deps: PipelineDeps, observer: FlowObserver) {
+  const { timers, clock, now, random, pacer } = core, { resolver, dialer, cpu } = deps.ports;
+  const guarded = makeGuardedHttp({ rules: deps.rules, resolver, dialer, timers, now, clock });
+  const http = core.deliveries ? deps.around?.(guarded) ?? guarded : withoutSending(guarded);
+  const directory = makeDirectory(core);
+  core.watched.onWrite(endpointKeys.endpointsRevision(), () => directory.invalidate());
+  const { windowOf, keepsAnswers } = makeEventPolicies(core), scheduleOf = makeScheduleOf(core.retrySchedule);
+  return {
+    ...core,
+    observer,
+    http,
+    directory,
+    windowOf,
+    matcher: new Matcher({ timers, clock, cpu, pacer }),
+    secrets: makeSecrets(
+      core.sealer.open,
+      (endpoint_id) => observer.failed("secret", new Error("does not open"), { endpoint_id }),
+      (endpoint, header) => observer.headerNotSent?.(endpoint, header),
+      core,
+    ),
+    transformer: makeTransformer({ ...core, directory, windowOf }),
+    exchanges: makeExchanges({ ...core, windowOf, keepsAnswers }),
+    authenticator: new Authenticator({ ...core, http, tokens: makeTokenStore(core) }),
+    scheduleOf,
+    nextDelayMs: (endpoint: EndpointRow, k: number, retryAfterMs?: number): number | null =>
+      nextDelayMs(k, random.unit(), retryAfterMs, core.retryScale, scheduleOf(endpoint)),
+  };
+}
