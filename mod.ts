@@ -29,4 +29,4 @@ export {
   type WebhookHeaders,
   WebhookVerificationError,
 } from "./mod/webhooks.ts";
-export type { VerifyFault } from "./lib/verify.ts";
+export type { VerifyFault } from "./lib/signing/verify.ts";

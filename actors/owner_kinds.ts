@@ -6,9 +6,9 @@ import type { OwnerKind } from "../lib/ids.ts";
 import { domainKind } from "./mail/domains/kind.ts";
 import { requestKind } from "./mail/erasure/kind.ts";
 import { mailboxKind } from "./mail/mailbox/kind.ts";
-import { type Catalogue, catalogueOf } from "./outbox/catalogue.ts";
+import { type Catalogue, catalogueOf } from "./event_types/catalogue.ts";
 import type { OwnerKindParts } from "./outbox/owner_kind.ts";
-import { platformTypes } from "./outbox/platform_types.ts";
+import { platformTypes } from "./outbox/platform/platform_types.ts";
 
 /** An application's own things have the types that it registers, and nothing happens to them by time alone. */
 const customKind: OwnerKindParts = { title: "Own types", types: [], chores: {} };

@@ -4,6 +4,6 @@
  */
 import "./mail/message/ready_blob.ts";
 import { mailJobs } from "./mail/message/jobs.ts";
-import { readOpenApi } from "./outbox/openapi/read_openapi.ts";
+import { readOpenApi } from "./event_types/openapi/read_openapi.ts";
 
 export const SIDE_JOBS = [...mailJobs, readOpenApi];

@@ -4,7 +4,7 @@
  */
 import { isMemoryTight } from "../lib/memory.ts";
 import { BodyMemory } from "../lib/runtime/fair/body_memory.ts";
-import type { Committer } from "../lib/store/committer.ts";
+import type { Committer } from "../lib/store/commit/committer.ts";
 import type { StoredEvent } from "../lib/store/events/event_store.ts";
 import { wireAccounts } from "./accounts/wire.ts";
 import { type EmailDeps, wireAlerts } from "./alerts/wire.ts";

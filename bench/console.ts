@@ -3,13 +3,13 @@
  * endpoints and 24 hours, beside 10,000 other endpoints, of which 200 need a person, on a KV file. Prints each page's median and exits 1 when one is over 100 ms,
  * or when event search misses a target (`search.ts`).
  */
-import { createKey } from "../actors/accounts/api_keys.ts";
-import { DEFAULT_POLICY } from "../actors/accounts/tenancy.ts";
+import { createKey } from "../actors/accounts/keys/api_keys.ts";
+import { DEFAULT_POLICY } from "../actors/accounts/tenants/tenancy.ts";
 import { firstWrites } from "../actors/delivery/attempts/first_attempts.ts";
 import { indexedAttemptWrites } from "../actors/delivery/attempts/failure_index.ts";
 import { indexWrites } from "../lib/store/events/event_index.ts";
 import { eventWrites, type StoredEvent } from "../lib/store/events/event_store.ts";
-import { writeAll } from "../lib/store/commit_batch.ts";
+import { writeAll } from "../lib/store/commit/commit_batch.ts";
 import type { Write } from "../lib/store/kv.ts";
 import type { AttemptRow } from "../lib/store/rows/attempts.ts";
 import { consoleKeys, type HourRow } from "../lib/store/rows/console.ts";
@@ -19,7 +19,7 @@ import { jobKeys } from "../lib/store/rows/jobs.ts";
 import { recoveryKeys } from "../lib/store/rows/recoveries.ts";
 import { tenantKeys } from "../lib/store/rows/tenants.ts";
 import { realIds, realNow, realRandom } from "../lib/runtime/ports.ts";
-import { buildEnvelope } from "../lib/envelope.ts";
+import { buildEnvelope } from "../lib/events/envelope.ts";
 import { countDuration } from "../lib/histogram.ts";
 import {
   type EndpointId,

@@ -7,7 +7,7 @@
  */
 import { Pool } from "undici";
 import { makeDialer } from "../runtimes/shared/dialer/dialer.ts";
-import { makeGuardedHttp, permits } from "../lib/http/guarded_http.ts";
+import { makeGuardedHttp, permits } from "../lib/http/guard/guarded_http.ts";
 import { realTimers } from "../lib/runtime/ports.ts";
 
 const [n = 20_000, c = 64, rounds = 3, givenPort = 0] = Deno.args.map(Number);

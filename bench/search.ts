@@ -1,5 +1,5 @@
 /** The rows of `bench console` for event search: lookups by id, and another tenant's latency during a text scan. */
-import { createKey } from "../actors/accounts/api_keys.ts";
+import { createKey } from "../actors/accounts/keys/api_keys.ts";
 import { Indexer } from "../actors/search/index/indexer.ts";
 import type { TenantId } from "../lib/ids.ts";
 import { realRandom, realTimers } from "../lib/runtime/ports.ts";

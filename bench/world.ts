@@ -8,7 +8,7 @@ import { makeSystem, type System } from "../actors/system.ts";
 import { secretAad } from "../actors/delivery/endpoints/secrets.ts";
 import { SUCCESSES_LOGGED } from "../lib/settings/descriptions/service.ts";
 import type { Host } from "../service/host.ts";
-import { permits } from "../lib/http/guarded_http.ts";
+import { permits } from "../lib/http/guard/guarded_http.ts";
 import type { Kv } from "../lib/store/kv.ts";
 import { openStoreIn } from "../lib/store/open_store.ts";
 import { endpointKeys, type EndpointRow } from "../lib/store/rows/endpoints.ts";

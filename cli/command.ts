@@ -4,7 +4,7 @@
  */
 import { parseArgs } from "node:util";
 import { findSecrets, requireStoreSecrets } from "../actors/accounts/secrets/store_secrets.ts";
-import { type Committer, makeCommitter } from "../lib/store/committer.ts";
+import { type Committer, makeCommitter } from "../lib/store/commit/committer.ts";
 import { cleanEnvironment, mayHoldSecret } from "../lib/settings/clean_text.ts";
 import { type Config, ConfigError, type ParsedConfig, readSettings } from "../lib/settings/config.ts";
 import { FILE_SETTINGS, fileVariableOf, readSettingFiles } from "../lib/settings/setting_files.ts";

@@ -7,7 +7,7 @@ import {
   StaleReceipt,
 } from "../actors/outbox/relay/service.ts";
 import type { ApiError } from "../lib/errors.ts";
-import { readJson } from "../lib/json.ts";
+import { readJson } from "../lib/json/json.ts";
 import { SECOND_MS } from "../lib/limits.ts";
 import type { Api, Json } from "./api.ts";
 import { Refused } from "./command.ts";

@@ -14,7 +14,7 @@ import { ApiError, OperatorError } from "../lib/errors.ts";
 import { nearest } from "../lib/nearest.ts";
 import { RELEASE } from "../lib/release.ts";
 import { refuseMisspeltNames } from "../lib/settings/config.ts";
-import { inWords } from "../lib/store/store_fault.ts";
+import { inWords } from "../lib/store/faults/store_fault.ts";
 import type { ProcessHost } from "../service/host.ts";
 import { type Command, CommandLineError, Line, quotable, readLine, Refused } from "./command.ts";
 import { COMMANDS } from "./commands/all.ts";

@@ -5,7 +5,7 @@
  * JavaScript uses `standardwebhooks` from npm. The other languages have HMAC, so their code needs no package.
  * Without its secret none of them starts, or each request is refused: an empty key would let everybody sign.
  */
-import { EVENT_TYPE_HEADER } from "../lib/bare_body.ts";
+import { EVENT_TYPE_HEADER } from "../lib/events/bare_body.ts";
 
 /** What an application's name and types fill in. */
 export interface ReceiverFill {

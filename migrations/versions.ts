@@ -2,11 +2,11 @@
  * Every version of the store, in order. A version stands for forms of rows that older releases cannot read.
  *
  * What older releases read past, such as a new field, needs no version. Anything else gets the next one here.
- * The code then asks `schema.version` before it writes the new form (`lib/store/schema.ts` says why). It reads
+ * The code then asks `schema.version` before it writes the new form (`lib/store/versions/schema.ts` says why). It reads
  * the older form, too, for rows are not moved.
  */
 import { RELEASE } from "../lib/release.ts";
-import { Schema, type SchemaDeps, type StoreVersion } from "../lib/store/schema.ts";
+import { Schema, type SchemaDeps, type StoreVersion } from "../lib/store/versions/schema.ts";
 
 export const VERSIONS: readonly StoreVersion[] = [
   { version: 1, release: "0.1.0" },
@@ -15,7 +15,7 @@ export const VERSIONS: readonly StoreVersion[] = [
   // An endpoint's `events` may name a family of types, such as `order.*`. An endpoint may have an order, a filter
   // and a transformation.
   { version: 3, release: "0.4.0" },
-  // A type may have any name of `lib/type_names.ts` or a built-in one, a large schema, and any keyword of JSON Schema.
+  // A type may have any name of `lib/events/type_names.ts` or a built-in one, a large schema, and any keyword of JSON Schema.
   // A wildcard may end in any separator, and a filter may have `$number`.
   { version: 4, release: "0.6.0" },
   // An endpoint may have `auth`, `tls`, `success_statuses`, its own schedule and timeout, and a fractional rate. Its code

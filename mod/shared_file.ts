@@ -1,5 +1,5 @@
 /** For a store file that your application and the service both write to. */
-import { patient } from "../lib/store/patience.ts";
+import { patient } from "../lib/store/faults/patience.ts";
 import { realTimers } from "../lib/runtime/ports.ts";
 
 /**

@@ -1,10 +1,10 @@
 /**
- * Signs and verifies for users of the library: `lib/signing.ts` and `lib/verify.ts` with this machine's
+ * Signs and verifies for users of the library: `lib/signing/signing.ts` and `lib/signing/verify.ts` with this machine's
  * clock.
  */
 import { Buffer } from "node:buffer";
-import { parseSecret, signV1, signV1a } from "../lib/signing.ts";
-import { TOLERANCE_S, type VerifyFault, verifySigned } from "../lib/verify.ts";
+import { parseSecret, signV1, signV1a } from "../lib/signing/signing.ts";
+import { TOLERANCE_S, type VerifyFault, verifySigned } from "../lib/signing/verify.ts";
 import { realNow } from "../lib/runtime/ports.ts";
 
 /** The three headers of a signed request. */

@@ -17,7 +17,7 @@ import type { SideAnswer, SideOrder } from "../lib/runtime/workers/side_thread.t
 import type { StartThread } from "../lib/runtime/workers/thread.ts";
 import type { Hosting } from "../lib/settings/config.ts";
 import type { EgressProxy } from "../lib/settings/egress.ts";
-import type { Smtp } from "../lib/settings/smtp/smtp.ts";
+import type { Smtp } from "../lib/settings/smtp.ts";
 
 /** What `createService` needs. Store drivers and files are in `storage`. */
 export interface Host

@@ -5,7 +5,7 @@
 import type { OperatorError } from "../lib/errors.ts";
 import { refuseStart, stopOnSignal } from "../lib/runtime/process_end.ts";
 import { type ParsedConfig, readSettings } from "../lib/settings/config.ts";
-import { inWords } from "../lib/store/store_fault.ts";
+import { inWords } from "../lib/store/faults/store_fault.ts";
 import { createService, type Service } from "./create_service.ts";
 import type { ProcessHost } from "./host.ts";
 import { Startup } from "./startup.ts";

@@ -3,7 +3,7 @@ import { isPostgresUrl } from "../lib/postgres/address.ts";
 import { ConnectionEnded, PgError } from "../lib/postgres/connection.ts";
 import { PG_FAULTS, type PgFault, pgFaultOf } from "../lib/postgres/faults.ts";
 import { OpenStoreError } from "../lib/store/open_store.ts";
-import { sentencesOf, type StoreFault, storeFault } from "../lib/store/store_fault.ts";
+import { sentencesOf, type StoreFault, storeFault } from "../lib/store/faults/store_fault.ts";
 
 /** Why the store is away. Neither field names a host or a credential: `/ready` is public. */
 export interface Outage {

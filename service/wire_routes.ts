@@ -21,7 +21,7 @@ import type { SideThread } from "../lib/runtime/workers/side_thread.ts";
 import { makeSideWork } from "../lib/runtime/workers/side_work.ts";
 import type { Settings } from "../lib/settings/config.ts";
 import { consoleUrlOf } from "../lib/settings/public_url.ts";
-import type { Away } from "../lib/store/away.ts";
+import type { Away } from "../lib/store/faults/away.ts";
 import { faultOf } from "../routes/server/errors.ts";
 import { type Services, servicesOf } from "../routes/server/services.ts";
 import { SVIX } from "../routes/svix/dialect/route.ts";

@@ -5,7 +5,7 @@ import { Stats } from "../actors/delivery/operator/stats.ts";
 import { RECORD_LINGER_MS } from "../actors/delivery/pipeline/record_linger.ts";
 import { makeSystem, type System, type SystemDeps } from "../actors/system.ts";
 import { makeFetchDialer } from "../lib/http/dialer_fetch.ts";
-import { permits } from "../lib/http/guarded_http.ts";
+import { permits } from "../lib/http/guard/guarded_http.ts";
 import { ProxyHealth } from "../lib/http/proxy/health.ts";
 import { checkProxy } from "../lib/http/proxy/sockets.ts";
 import { telling } from "../lib/http/telling.ts";
@@ -19,7 +19,7 @@ import type { Telemetry } from "../lib/runtime/telemetry.ts";
 import { type Config, ConfigError, type Settings } from "../lib/settings/config.ts";
 import { settingsOfStore } from "../lib/settings/pipeline.ts";
 import type { OpenedStore } from "../lib/store/open_store.ts";
-import type { Schema } from "../lib/store/schema.ts";
+import type { Schema } from "../lib/store/versions/schema.ts";
 import type { Host } from "./host.ts";
 
 /** What stands before the system does. */

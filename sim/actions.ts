@@ -18,7 +18,7 @@ import {
   rotateSecret,
   updateEndpoint,
 } from "../actors/accounts/endpoints/endpoints.ts";
-import { updatePartner } from "../actors/accounts/tenancy.ts";
+import { updatePartner } from "../actors/accounts/tenants/tenancy.ts";
 import { setTransformation } from "../actors/accounts/endpoints/transformations.ts";
 import { deleteEvents } from "../actors/delivery/matching/erased_events.ts";
 import type { Selection } from "../actors/delivery/operator/replay.ts";

@@ -1,5 +1,5 @@
 /** What can happen to a request, and what receivers are like. */
-import type { AttemptError } from "../lib/attempt_errors.ts";
+import type { AttemptError } from "../lib/failures/attempt_errors.ts";
 
 /** What a receiver, its DNS or our own machine can do to a request. Every outcome is among them. */
 export type Act =

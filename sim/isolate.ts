@@ -9,7 +9,7 @@ import { ApiError } from "../lib/errors.ts";
 import type { DialResult, Timers } from "../lib/runtime/ports.ts";
 import { overNetwork } from "../lib/store/drivers/over_network.ts";
 import type { Kv } from "../lib/store/kv.ts";
-import { storeFault } from "../lib/store/store_fault.ts";
+import { storeFault } from "../lib/store/faults/store_fault.ts";
 import { makeIds } from "../lib/ids.ts";
 import { cpuGuard } from "../runtimes/shared/cpu_guard.ts";
 import { simSandbox } from "./code.ts";

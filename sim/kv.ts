@@ -7,7 +7,7 @@ import { refuseKey, refuseKeys } from "../lib/store/drivers/refusals.ts";
 import type { KvKey } from "../lib/store/key.ts";
 import type { Kv, KvEntryMaybe, KvListSelector, Reserved } from "../lib/store/kv.ts";
 import { storeKeys } from "../lib/store/rows/store.ts";
-import { StoreError as DriverError } from "../lib/store/store_fault.ts";
+import { StoreError as DriverError } from "../lib/store/faults/store_fault.ts";
 import type { Timers } from "../lib/runtime/ports.ts";
 import { SimAtomic } from "./atomic.ts";
 import { copy } from "./codec.ts";

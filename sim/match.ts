@@ -1,5 +1,5 @@
 /**
- * Which endpoints receive an event, written a second time. It does not use lib/match.ts on purpose: the model
+ * Which endpoints receive an event, written a second time. It does not use lib/events/match.ts on purpose: the model
  * must not share the mistakes of what it judges.
  */
 import type { EndpointRow } from "../lib/store/rows/endpoints.ts";

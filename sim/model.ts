@@ -2,7 +2,7 @@
  * The reference model. It sees every commit, request and answer, and checks the invariants at once
  * (ARCHITECTURE.md, "Invariants"). Of the pipeline it shares only the keys and the rows' formats.
  */
-import type { AttemptError } from "../lib/attempt_errors.ts";
+import type { AttemptError } from "../lib/failures/attempt_errors.ts";
 import { type Rollback, saveEntries, together } from "./checkpoint.ts";
 import { AttemptBlocks } from "./attempt_blocks.ts";
 import { CatchUpRules } from "./catch_up_rules.ts";

@@ -4,7 +4,7 @@
  */
 import { CONNECT_TIMEOUT_MS, MAX_RESPONSE_BYTES } from "../lib/http/dial_result.ts";
 import { askToWait } from "./retry_after.ts";
-import type { AttemptError } from "../lib/attempt_errors.ts";
+import type { AttemptError } from "../lib/failures/attempt_errors.ts";
 import { DnsFailure } from "../lib/http/dns_failure.ts";
 import type { Addresses, Dialer, DialRequest, DialResult, Resolver, Timers } from "../lib/runtime/ports.ts";
 import { type Act, CHARGED, type Mood, MOODS } from "./acts.ts";

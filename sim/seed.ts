@@ -3,7 +3,7 @@
  * do.
  */
 import { HOUR_MS, MAX_DEADLINE_MS, MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
-import { updatePartner } from "../actors/accounts/tenancy.ts";
+import { updatePartner } from "../actors/accounts/tenants/tenancy.ts";
 import { setTransformation } from "../actors/accounts/endpoints/transformations.ts";
 import { codeVersionOf } from "../lib/store/rows/transformations.ts";
 import { act, goOn, skip } from "./actions.ts";

@@ -1,7 +1,7 @@
 /** The store's version as one instance sees it during the upgrade from format 7 to format 8. */
-import { COMPACT_VERSION } from "../lib/store/formats.ts";
+import { COMPACT_VERSION } from "../lib/store/versions/formats.ts";
 import { storeKeys } from "../lib/store/rows/store.ts";
-import type { Schema } from "../lib/store/schema.ts";
+import type { Schema } from "../lib/store/versions/schema.ts";
 
 /** For a store without a schema row. Each instance finds out for itself that the old rows have been converted. */
 export function upgradingSchema(msSinceUpgrade: () => number, now: () => number): Schema {

@@ -7,7 +7,7 @@
  * - J3: an isolate that stood still sends nothing that others delivered meanwhile.
  * - D4: nothing is recorded that the receiver did not answer.
  */
-import type { AttemptError } from "../lib/attempt_errors.ts";
+import type { AttemptError } from "../lib/failures/attempt_errors.ts";
 import { SECOND_MS } from "../lib/limits.ts";
 import type { AttemptRow } from "../lib/store/rows/attempts.ts";
 import { type Rollback, saveEntries } from "./checkpoint.ts";

@@ -6,9 +6,12 @@ import { DELIVERY_LAYERS } from "./delivery_layers.ts";
 import { runProgram } from "./support/within.ts";
 
 const ROOT = new URL("../", import.meta.url);
+/** The top of `lib/` and its folders of pure code. */
+const PURE_LIB =
+  /^lib\/([^/]+|(events|failures|filter|json|json_schema|retries|search|signing|text|x509)\/[\w/]+)\.ts$/;
 /** From the inside out: a file may import from its own room and from those before it. */
 const ROOMS: [name: string, files: RegExp][] = [
-  ["lib", /^lib\/([^/]+|(filter|json|json_schema|retries|search|x509)\/[\w/]+)\.ts$/],
+  ["lib", PURE_LIB],
   ["lib/runtime", /^lib\/runtime\//],
   ["lib/listen", /^lib\/listen\//],
   ["lib/postgres", /^lib\/postgres\//],
@@ -17,6 +20,7 @@ const ROOMS: [name: string, files: RegExp][] = [
   ["lib/http", /^lib\/http\//],
   ["lib/destinations", /^lib\/destinations\//],
   ["actors/core", /^actors\/core\//],
+  ["actors/event_types", /^actors\/event_types\//],
   ["actors/outbox", /^actors\/outbox\//],
   ...DELIVERY_LAYERS,
   ["actors/accounts", /^actors\/accounts\//],
@@ -45,7 +49,7 @@ const ROOMS: [name: string, files: RegExp][] = [
   ["main.ts", /^main\.ts$/],
 ];
 /** Code without any effect: small things that everybody uses. */
-const PURE = /^lib\/([^/]+|(filter|json|json_schema|retries|search|x509)\/[\w/]+|http\/ssrf\/\w+)\.ts$/;
+const PURE = new RegExp(`${PURE_LIB.source}|^lib/http/ssrf/\\w+\\.ts$`);
 /** What pure code may import beside its own: no effect among it. */
 const PURE_IMPORTS =
   /^(npm:\/?(zod|ulid|fastest-levenshtein|ipaddr\.js|postal-mime|re2js|@eslint-community\/regexpp|fflate|lru-cache)@|node:(crypto|buffer)$)/;

@@ -5,7 +5,7 @@
  * endpoints of a receiver that refuses everything twice. It exits with 0 only if every event arrived exactly
  * as stored and every signature verified with the `standardwebhooks` package.
  */
-import { createKey } from "../actors/accounts/api_keys.ts";
+import { createKey } from "../actors/accounts/keys/api_keys.ts";
 import { MAX_BATCH_EVENTS } from "../actors/outbox/custom_owner.ts";
 import { realIds, realNow } from "../lib/runtime/ports.ts";
 import { refuseStart } from "../lib/runtime/process_end.ts";

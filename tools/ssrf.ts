@@ -13,7 +13,7 @@
  *   expected             allow or refuse
  *   reason
  */
-import { makeGuardedHttp, permits } from "../lib/http/guarded_http.ts";
+import { makeGuardedHttp, permits } from "../lib/http/guard/guarded_http.ts";
 import { type Addresses, type Dialer, realNow, realTimers } from "../lib/runtime/ports.ts";
 import type { UrlRules } from "../lib/http/ssrf/url.ts";
 

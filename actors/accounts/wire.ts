@@ -5,7 +5,7 @@ import type { Owners } from "../outbox/owner.ts";
 import type { By } from "./audit.ts";
 import { deleteTenant } from "./deletion/delete_tenant.ts";
 import { makeRoster } from "./roster.ts";
-import { makeTenantNames } from "./tenant_names.ts";
+import { makeTenantNames } from "./tenants/tenant_names.ts";
 
 export function wireAccounts(d: Pipeline, owners: Owners) {
   const { kv, now, ids, memoryBytes, eventsDays } = d, tenancy = { kv, committer: d.watched, now, ids };

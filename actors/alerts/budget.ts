@@ -4,7 +4,7 @@
  * outage can exceed a budget.
  */
 import { HOUR_MS } from "../../lib/limits.ts";
-import { changeWith, CONFLICT } from "../../lib/store/change.ts";
+import { changeWith, CONFLICT } from "../../lib/store/commit/change.ts";
 import { setRow } from "../../lib/store/kv.ts";
 import { type AlertBudget, alertKeys, type QueuedEmail } from "../../lib/store/rows/alerts.ts";
 import type { ScopeName } from "../../lib/store/rows/tenants.ts";

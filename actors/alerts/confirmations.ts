@@ -1,7 +1,7 @@
 /** Queues a confirmation e-mail, within limits that are stored apart from the recipients and so outlast their removal. */
 import { ApiError } from "../../lib/errors.ts";
 import { DAY_MS, HOUR_MS, SECOND_MS } from "../../lib/limits.ts";
-import type { Unit } from "../../lib/store/committer.ts";
+import type { Unit } from "../../lib/store/commit/committer.ts";
 import type { Key } from "../../lib/store/key.ts";
 import { type KvEntryMaybe, setRow, type Write } from "../../lib/store/kv.ts";
 import { alertKeys, type AlertLimit } from "../../lib/store/rows/alerts.ts";

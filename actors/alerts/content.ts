@@ -1,11 +1,11 @@
 /** What each e-mail says, apart from its layout. Pure. */
-import { explain } from "../../lib/diagnosis.ts";
-import { DISABLED_REASONS } from "../../lib/disabled_reasons.ts";
+import { explain } from "../../lib/failures/diagnosis.ts";
+import { DISABLED_REASONS } from "../../lib/failures/disabled_reasons.ts";
 import { DAY_MS } from "../../lib/limits.ts";
 import type { AlertNotice } from "../../lib/store/rows/alerts.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
-import { cleanLine } from "../../lib/text.ts";
+import { cleanLine } from "../../lib/text/text.ts";
 import type { DigestLine } from "./digest/lines.ts";
 import type { Brand, Content } from "./render.tsx";
 

@@ -1,6 +1,6 @@
 /** The part of a receiver's response that an e-mail quotes. Error pages often repeat the URL, which may be a secret. Pure. */
 import { MASK } from "../../lib/http/auth/credentials.ts";
-import { capUtf8 } from "../../lib/text.ts";
+import { capUtf8 } from "../../lib/text/text.ts";
 
 const ALERT_EXCERPT_BYTES = 500;
 /** A shorter query value is masked only behind its name. */

@@ -1,7 +1,7 @@
 /** Turns an endpoint's notices into one e-mail per address, in the commit that deletes them. It damps flapping. */
 import type { EndpointId } from "../../lib/ids.ts";
 import { DAY_MS, HOUR_MS, SECOND_MS } from "../../lib/limits.ts";
-import { change } from "../../lib/store/change.ts";
+import { change } from "../../lib/store/commit/change.ts";
 import { ALERT_EXPIRY_MS } from "../../lib/store/ends.ts";
 import { setRow, type Write } from "../../lib/store/kv.ts";
 import { type AlertHistory, alertKeys, type AlertNotice } from "../../lib/store/rows/alerts.ts";

@@ -4,7 +4,7 @@
  */
 import type { EndpointId, PartnerId, TenantId } from "../../lib/ids.ts";
 import type { Email } from "../../lib/runtime/mailer.ts";
-import type { Sender } from "../../lib/settings/smtp/smtp.ts";
+import type { Sender } from "../../lib/settings/smtp.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import {
   alertKeys,
@@ -16,7 +16,7 @@ import { attemptKeys } from "../../lib/store/rows/attempts.ts";
 import type { BrandingRow } from "../../lib/store/rows/console.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { type ScopeName, scopeNamed, tenantKeys } from "../../lib/store/rows/tenants.ts";
-import { brandingOf } from "../accounts/branding.ts";
+import { brandingOf } from "../accounts/portal/branding.ts";
 import type { Exchanges } from "../delivery/attempts/exchange_store.ts";
 import { alertContent, type AlertFacts, confirmationContent, digestContent } from "./content.ts";
 import { largestScope } from "./digest/collect.ts";

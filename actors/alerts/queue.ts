@@ -3,8 +3,8 @@
  * one that waits holds up no other address.
  */
 import type { EndpointId, Id } from "../../lib/ids.ts";
-import { change } from "../../lib/store/change.ts";
-import type { Unit } from "../../lib/store/committer.ts";
+import { change } from "../../lib/store/commit/change.ts";
+import type { Unit } from "../../lib/store/commit/committer.ts";
 import { setRow } from "../../lib/store/kv.ts";
 import {
   ALERT_LEASE_MS,

@@ -13,7 +13,7 @@ import type { Run, Task } from "../../lib/runtime/background/task.ts";
 import type { Mailer, MailFault } from "../../lib/runtime/mailer.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { ALERT_EXPIRY_MS } from "../../lib/store/ends.ts";
-import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../lib/store/formats.ts";
+import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../lib/store/versions/formats.ts";
 import type { KvKey } from "../../lib/store/key.ts";
 import { ALERT_LEASE_MS, alertKeys, isEndpointSubject } from "../../lib/store/rows/alerts.ts";
 import { chargeBudgets, refundBudgets } from "./budget.ts";

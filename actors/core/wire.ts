@@ -4,11 +4,11 @@ import { Pacer } from "../../lib/runtime/fair/pacer.ts";
 import type { Ports, Sandbox } from "../../lib/runtime/ports.ts";
 import type { Sealer } from "../../lib/runtime/seal.ts";
 import { PIPELINE_DEFAULTS, type PipelineSettings } from "../../lib/settings/pipeline.ts";
-import { type CommitterOptions, makeCommitter } from "../../lib/store/committer.ts";
-import { layoutOf } from "../../lib/store/job_queues.ts";
-import { makeJobs } from "../../lib/store/jobs.ts";
+import { type CommitterOptions, makeCommitter } from "../../lib/store/commit/committer.ts";
+import { layoutOf } from "../../lib/store/jobs/job_queues.ts";
+import { makeJobs } from "../../lib/store/jobs/jobs.ts";
 import type { Kv } from "../../lib/store/kv.ts";
-import type { Schema } from "../../lib/store/schema.ts";
+import type { Schema } from "../../lib/store/versions/schema.ts";
 import { watchWrites } from "../../lib/store/watched_committer.ts";
 
 export interface CoreDeps {

@@ -3,7 +3,7 @@
  * so no job is claimed and no attempt is used. New events and replays wait in the store for a normal start.
  */
 import { ApiError } from "../../lib/errors.ts";
-import type { GuardedHttp } from "../../lib/http/guarded_http.ts";
+import type { GuardedHttp } from "../../lib/http/guard/guarded_http.ts";
 import type { Check } from "./operator/readiness.ts";
 
 export const DELIVERIES_OFF_NOTE: string =

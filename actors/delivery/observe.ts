@@ -1,10 +1,10 @@
 /** What the pipeline tells the outside: metrics, log lines and spans. They hold ids and codes, never content (P1). */
-import type { AttemptError } from "../../lib/attempt_errors.ts";
+import type { AttemptError } from "../../lib/failures/attempt_errors.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import type { Log, LogFields } from "../../lib/runtime/log.ts";
 import { eventClass, type Metrics } from "../../lib/runtime/metrics.ts";
 import type { Spans } from "../../lib/runtime/spans.ts";
-import { codeOf } from "../../lib/store/store_fault.ts";
+import { codeOf } from "../../lib/store/faults/store_fault.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import { isRecorded, type Result } from "./model/delivery.ts";
 import { isEarly } from "./attempts/early_retries.ts";

@@ -1,6 +1,6 @@
 /** Builds the delivery pipeline: the guarded client, what its stages share, the `Flow` that joins them, and the heartbeat. */
 import { Authenticator } from "../../lib/http/auth/authenticator.ts";
-import { type GuardedHttp, makeGuardedHttp } from "../../lib/http/guarded_http.ts";
+import { type GuardedHttp, makeGuardedHttp } from "../../lib/http/guard/guarded_http.ts";
 import type { UrlRules } from "../../lib/http/ssrf/url.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
 import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";

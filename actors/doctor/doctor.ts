@@ -4,9 +4,9 @@
  */
 import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
 import type { DiskRoom } from "../../lib/runtime/ports.ts";
-import type { Smtp } from "../../lib/settings/smtp/smtp.ts";
+import type { Smtp } from "../../lib/settings/smtp.ts";
 import type { OpenedStore } from "../../lib/store/open_store.ts";
-import { liveHeartbeats } from "../../lib/store/live_instances.ts";
+import { liveHeartbeats } from "../../lib/store/versions/live_instances.ts";
 import { outboxKeys } from "../../lib/store/rows/outboxes.ts";
 import type { Backlog } from "../delivery/operator/backlog.ts";
 import type { RangePage, RangeRequest } from "../delivery/repair/check_range.ts";

@@ -1,6 +1,6 @@
 /** Reports the faults of our own network or platform that this instance has met. Deliveries wait for them (D4). */
 import { DNS_FAULTS } from "../../lib/http/dns_failure.ts";
-import type { GuardedHttp } from "../../lib/http/guarded_http.ts";
+import type { GuardedHttp } from "../../lib/http/guard/guarded_http.ts";
 import { OWN_FAULTS } from "../../lib/http/own_faults.ts";
 import { NETWORK_RECHECK_WAIT_MS } from "../../lib/http/own_network.ts";
 import { TLS_FAILS_NOTE } from "../../lib/http/own_tls.ts";

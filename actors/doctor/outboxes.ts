@@ -1,7 +1,7 @@
 /** Checks of the outboxes in applications' databases, from their relays' reports. */
 import { outdatedOutbox } from "../../lib/postgres/outbox_version.ts";
 import type { OutboxRow } from "../../lib/store/rows/outboxes.ts";
-import { whyStopped, wordsOf } from "../outbox/outboxes.ts";
+import { whyStopped, wordsOf } from "../outbox/relay/outboxes.ts";
 import { failed, type Finding, ok, warning } from "./finding.ts";
 
 /** One finding for each. @param now Unix ms */

@@ -7,10 +7,10 @@ import type { Kv } from "../../lib/store/kv.ts";
 import { retentionLagMs } from "../../lib/store/rows/retention.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
-import { byteSize } from "../../lib/text.ts";
+import { byteSize } from "../../lib/text/text.ts";
 import { DISK_WARNING_SHARE, QUOTA_WARNING_SHARE } from "../outbox/storage/limits.ts";
 import { type Finding, ok, warning } from "./finding.ts";
-import { countTypes } from "../outbox/storage/type_usage.ts";
+import { countTypes } from "../event_types/type_usage.ts";
 
 /** So many tenants are named. */
 const NAMED = 5;

@@ -1,12 +1,12 @@
 /** Checks of the store: its version, the clock against the times in it, stuck jobs and dead letters. */
-import { firstDue } from "../../lib/store/jobs.ts";
+import { firstDue } from "../../lib/store/jobs/jobs.ts";
 import { ulidTime } from "../../lib/ids.ts";
 import type { Opened, StoreTime } from "../../lib/store/drivers/driver.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { type SchemaRow, schemaRow, storeKeys } from "../../lib/store/rows/store.ts";
-import { JOB_SHARDS_BEFORE } from "../../lib/store/schema.ts";
+import { JOB_SHARDS_BEFORE } from "../../lib/store/versions/schema.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { failed, type Finding, ok, warning } from "./finding.ts";
 

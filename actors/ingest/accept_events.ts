@@ -6,12 +6,12 @@
  */
 import { ApiError } from "../../lib/errors.ts";
 import type { TenantId } from "../../lib/ids.ts";
-import type { JsonText } from "../../lib/json.ts";
+import type { JsonText } from "../../lib/json/json.ts";
 import { cuttingMs } from "../../lib/json/large.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import { partnerOf } from "../accounts/principal.ts";
 import { customOwner } from "../outbox/custom_owner.ts";
-import type { EventTypes, TypeCheck } from "../outbox/event_types.ts";
+import type { EventTypes, TypeCheck } from "../event_types/event_types.ts";
 import type { Owners } from "../outbox/owner.ts";
 import type { Admission, Share } from "./admission.ts";
 import {

@@ -8,7 +8,7 @@ import { nobody } from "../../lib/store/rows/owners.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import type { Principal } from "../accounts/principal.ts";
 import { type CustomEvent, newEvent } from "../outbox/custom_owner.ts";
-import type { EventTypes } from "../outbox/event_types.ts";
+import type { EventTypes } from "../event_types/event_types.ts";
 import type { Appended, Owners } from "../outbox/owner.ts";
 import { type SenderDeps, senderOf } from "./sender.ts";
 

@@ -7,7 +7,7 @@ import type { EventId, GivenId, TenantId } from "../../lib/ids.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import { isNobody, nobody, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { type CustomEvent, customOwner, newEvent } from "../outbox/custom_owner.ts";
-import type { TypeCheck } from "../outbox/event_types.ts";
+import type { TypeCheck } from "../event_types/event_types.ts";
 import type { Owners, Tx } from "../outbox/owner.ts";
 import { type Group, grouped, nameOf } from "./event_groups.ts";
 

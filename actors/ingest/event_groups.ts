@@ -1,6 +1,6 @@
 /** Splits a request's events into commands: up to a hundred events of one owner that surely fit one commit. */
-import { channelChars } from "../../lib/channels.ts";
-import { JsonText } from "../../lib/json.ts";
+import { channelChars } from "../../lib/events/channels.ts";
+import { JsonText } from "../../lib/json/json.ts";
 import { isNobody, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { type CustomEvent, MAX_BATCH_EVENTS } from "../outbox/custom_owner.ts";
 

@@ -1,11 +1,11 @@
 /** The shape of an event as a producer sends it. The API's documentation is generated from these schemas. */
 import * as z from "zod";
-import { eventChannels } from "../../lib/channels.ts";
+import { eventChannels } from "../../lib/events/channels.ts";
 import { type ApiError, invalidRequest } from "../../lib/errors.ts";
-import { type JsonText, membersOf } from "../../lib/json.ts";
+import { type JsonText, membersOf } from "../../lib/json/json.ts";
 import { givenId, idText, tenantRef } from "../../lib/json/id_schemas.ts";
 import { fieldErrors, validate } from "../../lib/json/validate.ts";
-import { MAX_TYPE_NAME_CHARS } from "../../lib/type_names.ts";
+import { MAX_TYPE_NAME_CHARS } from "../../lib/events/type_names.ts";
 
 /** This limit counts characters. The actor checks the one that counts bytes. */
 export const ownerKey = idText.min(1).max(256);

@@ -10,8 +10,8 @@
  */
 import { ApiError, invariant } from "../../lib/errors.ts";
 import type { GivenId, Ids, TenantId } from "../../lib/ids.ts";
-import type { JsonText } from "../../lib/json.ts";
-import type { Committer } from "../../lib/store/committer.ts";
+import type { JsonText } from "../../lib/json/json.ts";
+import type { Committer } from "../../lib/store/commit/committer.ts";
 import type { Key } from "../../lib/store/key.ts";
 import { getAll, type Kv, type KvEntryMaybe, setRow } from "../../lib/store/kv.ts";
 import { type EventAlias, eventKeys } from "../../lib/store/rows/events.ts";

@@ -3,12 +3,12 @@
  * by `POST /v1/events/batch` with `in_order`: under their tenants' limits, but without HTTP or an API key.
  */
 import { ApiError } from "../../lib/errors.ts";
-import { readJson } from "../../lib/json.ts";
+import { readJson } from "../../lib/json/json.ts";
 import { readLargeJson } from "../../lib/json/large.ts";
 import { EVENT_DATA } from "../../lib/json/reader/payloads.ts";
 import { MAX_SENT_EVENTS } from "../../lib/limits.ts";
 import { type Budget, untimed } from "../../lib/runtime/budget.ts";
-import type { Away } from "../../lib/store/away.ts";
+import type { Away } from "../../lib/store/faults/away.ts";
 import type { Principal } from "../accounts/principal.ts";
 import { refusalToKeep, type RelayDeps } from "../outbox/relay/relay.ts";
 import { Admission } from "./admission.ts";

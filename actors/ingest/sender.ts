@@ -3,7 +3,7 @@ import type { Ids, PartnerId } from "../../lib/ids.ts";
 import { auditWrites } from "../accounts/audit.ts";
 import { partnerOf, type Principal } from "../accounts/principal.ts";
 import type { Owners } from "../outbox/owner.ts";
-import { FIRST_USE_ACTION, type Sender } from "../outbox/types/first_use.ts";
+import { FIRST_USE_ACTION, type Sender } from "../event_types/first_use.ts";
 
 export interface SenderDeps {
   now(): number;

@@ -4,7 +4,7 @@
  */
 import type { Kv } from "../../lib/store/kv.ts";
 import { ownerKeys } from "../../lib/store/rows/owners.ts";
-import type { EventType } from "../outbox/catalogue.ts";
+import type { EventType } from "../event_types/catalogue.ts";
 import { domainKind } from "./domains/kind.ts";
 import { requestKind } from "./erasure/kind.ts";
 import { mailboxKind } from "./mailbox/kind.ts";

@@ -1,7 +1,7 @@
 /** Appends events of the built-in types. Data that its schema refuses is our fault: it is never sent. */
 import type * as z from "zod";
 import { invariant } from "../../lib/errors.ts";
-import type { EventType } from "./catalogue.ts";
+import type { EventType } from "../event_types/catalogue.ts";
 import type { Appended, NewEvent, Tx } from "./owner.ts";
 
 /** Appends an event to the owner of the transaction. */

@@ -6,10 +6,10 @@
 import { Buffer } from "node:buffer";
 import { invalidRequest } from "../../lib/errors.ts";
 import type { GivenId, TenantId } from "../../lib/ids.ts";
-import type { JsonText } from "../../lib/json.ts";
+import type { JsonText } from "../../lib/json/json.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import type { OwnerRef } from "../../lib/store/rows/owners.ts";
-import type { TypeCheck } from "./event_types.ts";
+import type { TypeCheck } from "../event_types/event_types.ts";
 import type { Appended, NewEvent, Owners } from "./owner.ts";
 
 /** Events that one commit of an owner takes. */

@@ -2,21 +2,21 @@
  * What one command of an owner sees and writes, on top of the commands before it in its turn (`turn.ts`). Here an
  * event gets its number and its bytes.
  */
-import { channelChars, storedChannels } from "../../lib/channels.ts";
+import { channelChars, storedChannels } from "../../lib/events/channels.ts";
 import { invariant } from "../../lib/errors.ts";
-import { buildEnvelope } from "../../lib/envelope.ts";
+import { buildEnvelope } from "../../lib/events/envelope.ts";
 import { type EventKey, type GivenId, idOfKey, type Ids, messageIdOfKey, ulidTime } from "../../lib/ids.ts";
 import { indexRoom } from "../../lib/store/events/event_index.ts";
 import { eventRowOf } from "../../lib/store/events/event_row.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
 import type { PayloadLayout } from "../../lib/store/events/payload/layout.ts";
-import { allowsVersion, COMPACT_VERSION } from "../../lib/store/formats.ts";
+import { allowsVersion, COMPACT_VERSION } from "../../lib/store/versions/formats.ts";
 import type { Key, KvKey } from "../../lib/store/key.ts";
 import { type Check, setRow, type Write } from "../../lib/store/kv.ts";
 import { type EventAlias, eventKeys } from "../../lib/store/rows/events.ts";
 import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
-import { keyBytes } from "../../lib/store/measure.ts";
+import { keyBytes } from "../../lib/store/commit/measure.ts";
 import type { Appended, NewEvent, Tx } from "./owner.ts";
 import type { Turn } from "./turn.ts";
 

@@ -22,9 +22,9 @@ import { isNobody, ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.
 import { deletionKeys, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { Cache, MAX_ENTRIES } from "../../lib/runtime/cache.ts";
-import type { Committer } from "../../lib/store/committer.ts";
+import type { Committer } from "../../lib/store/commit/committer.ts";
 import type { PayloadLayout } from "../../lib/store/events/payload/layout.ts";
-import type { StoreFormat } from "../../lib/store/formats.ts";
+import type { StoreFormat } from "../../lib/store/versions/formats.ts";
 import { newLines, ordersOf } from "../../lib/store/orders.ts";
 import { fitted, type MemoryDeps } from "../../lib/memory.ts";
 import type { Storage } from "./storage/storage.ts";

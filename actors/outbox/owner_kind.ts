@@ -2,9 +2,9 @@
  * What a kind of owner brings with it. Its folder's `kind.ts` exports one.
  * `actors/owner_kinds.ts` lists them.
  */
-import type { Jobs } from "../../lib/store/jobs.ts";
+import type { Jobs } from "../../lib/store/jobs/jobs.ts";
 import type { Kv } from "../../lib/store/kv.ts";
-import type { EventType } from "./catalogue.ts";
+import type { EventType } from "../event_types/catalogue.ts";
 import type { Owners } from "./owner.ts";
 
 export interface OwnerKindParts {

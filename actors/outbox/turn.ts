@@ -19,9 +19,9 @@ import {
 } from "../../lib/store/kv.ts";
 import { isNobody, ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
-import type { Unit } from "../../lib/store/committer.ts";
+import type { Unit } from "../../lib/store/commit/committer.ts";
 import type { StoredEvent } from "../../lib/store/events/event_store.ts";
-import { measure } from "../../lib/store/measure.ts";
+import { measure } from "../../lib/store/commit/measure.ts";
 import { Draft, nameOf, type Written } from "./draft.ts";
 import type { OwnerDeps, Tx } from "./owner.ts";
 

@@ -3,9 +3,9 @@ import type { TenantId } from "../../lib/ids.ts";
 import { orderKeys } from "../../lib/store/rows/order.ts";
 import { deletionKeys, tenantKeys } from "../../lib/store/rows/tenants.ts";
 import type { Core } from "../core/wire.ts";
-import type { Catalogue } from "./catalogue.ts";
-import { makeEventTypes } from "./event_types.ts";
-import { makeOutboxes } from "./outboxes.ts";
+import type { Catalogue } from "../event_types/catalogue.ts";
+import { makeEventTypes } from "../event_types/event_types.ts";
+import { makeOutboxes } from "./relay/outboxes.ts";
 import { makeOwners } from "./owner.ts";
 import { Storage } from "./storage/storage.ts";
 

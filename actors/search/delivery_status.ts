@@ -1,7 +1,7 @@
 /** The delivery status of listed events, over the endpoints that a key may know of. */
-import { UNSENT } from "../../lib/attempt_errors.ts";
+import { UNSENT } from "../../lib/failures/attempt_errors.ts";
 import type { EndpointId, EventKey } from "../../lib/ids.ts";
-import { filtered } from "../../lib/match.ts";
+import { filtered } from "../../lib/events/match.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";

@@ -7,13 +7,13 @@
  * budget says where the next one resumes.
  */
 import { type IdentityId, type TenantId, ulidFloor, ulidTime } from "../../lib/ids.ts";
-import { takes, takesChannels } from "../../lib/match.ts";
+import { takes, takesChannels } from "../../lib/events/match.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import type { SearchText } from "../../lib/search/search_text.ts";
 import type { Range } from "../../lib/store/events/blocks.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { type Scope, scopeName } from "../../lib/store/rows/tenants.ts";
-import { isFamily } from "../../lib/type_names.ts";
+import { isFamily } from "../../lib/events/type_names.ts";
 import { reachesEvent, scopeOf } from "../accounts/reach.ts";
 import type { ListedEvent } from "../delivery/history/list_events.ts";
 import type { TimeWindow } from "../delivery/history/page.ts";

@@ -5,7 +5,7 @@ import type { Range } from "../../lib/store/events/blocks.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
-import { tenantOf } from "../accounts/tenancy.ts";
+import { tenantOf } from "../accounts/tenants/tenancy.ts";
 import { candidateEvents, type UndeliveredDeps } from "../delivery/history/failures/undelivered_events.ts";
 import { inBatches } from "../delivery/history/list_attempts.ts";
 import type { DeliveryStatus, ProgressReader } from "../delivery/history/progress.ts";

@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { invalidState } from "../../lib/errors.ts";
 import { NO_VERSION, type SchemaRow, type StoreSchema } from "../../lib/store/rows/store.ts";
-import { SchemaTooNewError } from "../../lib/store/schema.ts";
+import { SchemaTooNewError } from "../../lib/store/versions/schema.ts";
 import { cursor, type Page } from "../../lib/store/transfer/page.ts";
 import { readPage } from "../../lib/store/transfer/read_page.ts";
 import { audited, commitState, readState, type TransferDeps, transferEnded } from "./status.ts";

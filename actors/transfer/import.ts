@@ -10,7 +10,7 @@
 import * as z from "zod";
 import { type ApiError, invalidRequest, invalidState } from "../../lib/errors.ts";
 import type { Atomic } from "../../lib/store/kv.ts";
-import { countActiveInstances } from "../../lib/store/live_instances.ts";
+import { countActiveInstances } from "../../lib/store/versions/live_instances.ts";
 import {
   NO_VERSION,
   schemaOfRows,

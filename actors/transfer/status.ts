@@ -7,7 +7,7 @@ import { ApiError, invalidState } from "../../lib/errors.ts";
 import type { Ids } from "../../lib/ids.ts";
 import { RELEASE } from "../../lib/release.ts";
 import type { Atomic, Check, Kv } from "../../lib/store/kv.ts";
-import { countActiveInstances } from "../../lib/store/live_instances.ts";
+import { countActiveInstances } from "../../lib/store/versions/live_instances.ts";
 import {
   importPhase,
   lastImportRow,
@@ -18,7 +18,7 @@ import {
   storeSchema,
 } from "../../lib/store/rows/store.ts";
 import { isEmpty } from "../../lib/store/transfer/is_empty.ts";
-import { writeAll } from "../../lib/store/commit_batch.ts";
+import { writeAll } from "../../lib/store/commit/commit_batch.ts";
 import { auditWrites } from "../accounts/audit.ts";
 import { type SecretChecks, secretChecks } from "../accounts/secrets/secret_checks.ts";
 

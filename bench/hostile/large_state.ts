@@ -1,6 +1,6 @@
 /** The stalls of requests that are cheap alone, but not after a tenant has stored the most that it may. */
-import { MAX_CUSTOM_TYPES } from "../../actors/outbox/custom_types.ts";
-import { MAX_SCHEMA_BYTES } from "../../actors/outbox/types/documented.ts";
+import { MAX_CUSTOM_TYPES } from "../../actors/event_types/custom_types.ts";
+import { MAX_SCHEMA_BYTES } from "../../actors/event_types/documented.ts";
 import type { Who } from "../../tests/api/things.ts";
 import { makeApi } from "../../tests/process/support/api.ts";
 import { appendTo, ask, ownPath } from "../../tests/hostile/attacker.ts";

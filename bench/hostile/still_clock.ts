@@ -1,7 +1,7 @@
 /** The stalls of a host that can neither time nor end its work (`STILL_CLOCK`): what sizes and steps alone allow. */
 import { READY } from "../../actors/delivery/transform/ready.ts";
 import { readMail } from "../../actors/mail/message/jobs.ts";
-import { readOpenApi } from "../../actors/outbox/openapi/read_openapi.ts";
+import { readOpenApi } from "../../actors/event_types/openapi/read_openapi.ts";
 import { type CompiledSchema, compileSchema } from "../../lib/json_schema/compile.ts";
 import { MAX_ENVELOPE_BYTES, PIECE_MS } from "../../lib/limits.ts";
 import { makeBudgets } from "../../lib/runtime/budget.ts";

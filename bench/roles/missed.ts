@@ -2,7 +2,7 @@
  * N events that an endpoint missed are recovered, while another one gets 200 a second: how long that one's deliveries take meanwhile and
  * without, and how much memory all of it needs.
  */
-import { writeAll } from "../../lib/store/commit_batch.ts";
+import { writeAll } from "../../lib/store/commit/commit_batch.ts";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
 import { eventWrites } from "../../lib/store/events/event_store.ts";
 import { recoveryKeys, type RecoveryRow } from "../../lib/store/rows/recoveries.ts";

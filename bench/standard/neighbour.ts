@@ -7,7 +7,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { createEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
-import { createTenant } from "../../actors/accounts/tenancy.ts";
+import { createTenant } from "../../actors/accounts/tenants/tenancy.ts";
 import { makeSystem, type System } from "../../actors/system.ts";
 import { classifyResponse } from "../../lib/http/outcome.ts";
 import { type EndpointId, makeIds, type TenantId } from "../../lib/ids.ts";

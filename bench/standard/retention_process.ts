@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import process from "node:process";
 import { createEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
-import { createTenant } from "../../actors/accounts/tenancy.ts";
+import { createTenant } from "../../actors/accounts/tenants/tenancy.ts";
 import { retain } from "../../actors/delivery/retention/retain.ts";
 import { registerRetention } from "../../actors/delivery/retention/task.ts";
 import { type TenantId, ulidTime } from "../../lib/ids.ts";

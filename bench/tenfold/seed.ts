@@ -5,7 +5,7 @@
 import { Buffer } from "node:buffer";
 import { DatabaseSync } from "node:sqlite";
 import { secretAad } from "../../actors/delivery/endpoints/secrets.ts";
-import { buildEnvelope } from "../../lib/envelope.ts";
+import { buildEnvelope } from "../../lib/events/envelope.ts";
 import type { EventId, EventKey, Ids, JobId, TenantId } from "../../lib/ids.ts";
 import { realIds, realRandom } from "../../lib/runtime/ports.ts";
 import { makeSealer } from "../../lib/runtime/seal.ts";

@@ -10,7 +10,7 @@ import { readdir, realpath, rm, stat, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { backup, DatabaseSync } from "node:sqlite";
 import type { Random } from "../../lib/runtime/ports.ts";
-import { byteSize } from "../../lib/text.ts";
+import { byteSize } from "../../lib/text/text.ts";
 import { freeBytesOf } from "../../runtimes/shared/disk.ts";
 import { PRIVATE_MODE } from "../../runtimes/shared/files.ts";
 import { Refused } from "../command.ts";

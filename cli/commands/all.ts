@@ -2,9 +2,9 @@
 import type { Command } from "../command.ts";
 import { importCommand } from "../import/command.ts";
 import { alertCommands } from "./webhooks/alerts.ts";
-import { backupCommands } from "./backup.ts";
+import { backupCommands } from "../backup/command.ts";
 import { completionCommand } from "./completion.ts";
-import { doctorCommand } from "./doctor.ts";
+import { doctorCommand } from "../doctor/command.ts";
 import { eventCommands } from "./events.ts";
 import { keyCommands } from "./keys.ts";
 import { listenCommand } from "./listen.ts";
@@ -15,7 +15,7 @@ import { secretCommands } from "./secrets.ts";
 import { serviceCommands } from "./serve.ts";
 import { storeCommands } from "./store.ts";
 import { tenantCommands } from "./tenants.ts";
-import { typeCommands } from "./types.ts";
+import { typeCommands } from "../types/command.ts";
 import { verifyCommand } from "./verify.ts";
 import { webhookCommands } from "./webhooks/all.ts";
 

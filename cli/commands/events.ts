@@ -10,7 +10,7 @@ import { SECOND_MS } from "../../lib/limits.ts";
 import { type Api, isoOf, type Json, openApi, segment } from "../api.ts";
 import type { Command, Line } from "../command.ts";
 import { onOneLine, visible } from "../../clients/cli/text.js";
-import { eraseCommands } from "./erasure/commands.ts";
+import { eraseCommands } from "./erasure.ts";
 import { eventCells, eventListCommands, eventQuery, FILTERS } from "./lists/events.ts";
 
 const POLL_MS = SECOND_MS;

@@ -1,7 +1,7 @@
 /** `pmail keys …`: makes the first key of a store without a running service; more keys over the API. */
 import { resolve } from "node:path";
-import { createKey } from "../../actors/accounts/api_keys.ts";
-import { MAX_OVERLAP_HOURS } from "../../actors/accounts/key_rules.ts";
+import { createKey } from "../../actors/accounts/keys/api_keys.ts";
+import { MAX_OVERLAP_HOURS } from "../../actors/accounts/keys/key_rules.ts";
 import { keyModeOf, mintKey } from "../../lib/api_key_text.ts";
 import { realNow, realRandom } from "../../lib/runtime/ports.ts";
 import { type KeyLevel, keyLevel, type Permission, permission } from "../../lib/store/rows/control.ts";

@@ -3,10 +3,10 @@
  * application.
  */
 import { Buffer } from "node:buffer";
-import { EVENT_TYPE_HEADER } from "../../lib/bare_body.ts";
+import { EVENT_TYPE_HEADER } from "../../lib/events/bare_body.ts";
 import { realNow } from "../../lib/runtime/ports.ts";
 import { DEADLINE_MS, MAX_BODY_BYTES } from "../../lib/limits.ts";
-import { verifySigned } from "../../lib/verify.ts";
+import { verifySigned } from "../../lib/signing/verify.ts";
 import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
 import { whyFetchFailed } from "../api.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
@@ -17,7 +17,7 @@ import {
   CHALLENGE_RESPONSE_HEADER,
   challengeResponse,
   parseChallengeKey,
-} from "../../lib/challenge.ts";
+} from "../../lib/signing/challenge.ts";
 
 /** Headers that are passed on to the application: those that belong to a delivery. */
 const FORWARDED = /^(webhook-.*|svix-.*|content-type|user-agent)$/;

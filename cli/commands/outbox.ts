@@ -1,6 +1,6 @@
 /** `pmail outbox …`: installs the outbox in an application's database, shows what waits there, and drops events. */
 import { readState } from "../../actors/outbox/relay/state.ts";
-import { correction, showOutbox } from "../../actors/outbox/outboxes.ts";
+import { correction, showOutbox } from "../../actors/outbox/relay/outboxes.ts";
 import { shownAddress } from "../../lib/postgres/address.ts";
 import { PgError } from "../../lib/postgres/connection.ts";
 import outbox from "../../lib/postgres/outbox.sql" with { type: "text" };

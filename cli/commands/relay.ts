@@ -2,7 +2,7 @@
 import { isPassing, type OutboxState, type Refusal, Relay } from "../../actors/outbox/relay/relay.ts";
 import { TurnOverrun } from "../../actors/outbox/relay/deadlines.ts";
 import { readState } from "../../actors/outbox/relay/state.ts";
-import { showOutbox, wordsOf } from "../../actors/outbox/outboxes.ts";
+import { showOutbox, wordsOf } from "../../actors/outbox/relay/outboxes.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { shownAddress } from "../../lib/postgres/address.ts";
 import { PG_FAULTS } from "../../lib/postgres/faults.ts";

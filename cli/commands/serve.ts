@@ -1,6 +1,6 @@
 /** `serve` and `dev` run the service. Its code is loaded only then, so that the other commands start quickly. */
 import { refuseStart } from "../../lib/runtime/process_end.ts";
-import { inWords } from "../../lib/store/store_fault.ts";
+import { inWords } from "../../lib/store/faults/store_fault.ts";
 import type { ProcessHost } from "../../service/host.ts";
 import type { Command, Line, Option } from "../command.ts";
 

@@ -7,7 +7,7 @@ import { SECOND_MS } from "../../lib/limits.ts";
 import { realClock } from "../../lib/runtime/ports.ts";
 import type { Copied, CopyDeps } from "../../lib/store/copy.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
-import { byteSize } from "../../lib/text.ts";
+import { byteSize } from "../../lib/text/text.ts";
 import { compactStore } from "../backup/compact_store.ts";
 import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
 import { storeArgument, storeOption } from "../store_argument.ts";

@@ -4,7 +4,7 @@
  */
 import { Buffer } from "node:buffer";
 import { realNow } from "../../lib/runtime/ports.ts";
-import { TOLERANCE_S, type Verdict, verifySigned } from "../../lib/verify.ts";
+import { TOLERANCE_S, type Verdict, verifySigned } from "../../lib/signing/verify.ts";
 import { type Command, CommandLineError, type Line } from "../command.ts";
 import { decodeText } from "../files/decode_text.ts";
 import { readBytes, readText } from "../files/read_file.ts";

@@ -3,8 +3,8 @@
  * as a customer would. It shows the last deliveries as a page, or as JSON with `Accept: application/json`.
  */
 import { Webhook } from "standardwebhooks";
-import { parseJson } from "../../lib/json.ts";
-import { CHALLENGE_HEADER, CHALLENGE_RESPONSE_HEADER } from "../../lib/challenge.ts";
+import { parseJson } from "../../lib/json/json.ts";
+import { CHALLENGE_HEADER, CHALLENGE_RESPONSE_HEADER } from "../../lib/signing/challenge.ts";
 
 export const RECEIVER_PATH = "/dev/receiver";
 const KEPT = 50;

@@ -4,9 +4,9 @@
  * webhook that its receiver verified. Only with `PM_ENV=local`.
  */
 import { readFile, writeFile } from "node:fs/promises";
-import { createKey } from "../../actors/accounts/api_keys.ts";
+import { createKey } from "../../actors/accounts/keys/api_keys.ts";
 import { OperatorError } from "../../lib/errors.ts";
-import { parseJson } from "../../lib/json.ts";
+import { parseJson } from "../../lib/json/json.ts";
 import { stopOnSignal } from "../../lib/runtime/process_end.ts";
 import { readSettings } from "../../lib/settings/config.ts";
 import { driverIn } from "../../lib/store/open_store.ts";

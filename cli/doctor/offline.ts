@@ -17,7 +17,7 @@ import {
   checkTables,
   storeOpens,
 } from "../../actors/doctor/store.ts";
-import { outboxesIn } from "../../actors/outbox/outboxes.ts";
+import { outboxesIn } from "../../actors/outbox/relay/outboxes.ts";
 import { tunnelledSockets } from "../../lib/http/proxy/sockets.ts";
 import { USES_FETCH } from "../../lib/http/without_identities.ts";
 import { PgError } from "../../lib/postgres/connection.ts";
@@ -28,9 +28,9 @@ import { completeConfig, ConfigError, type ParsedConfig, parseSettings } from ".
 import { LocalSecretsError, secretsPath } from "../../lib/settings/local_secrets.ts";
 import { storeSetting } from "../../lib/settings/store_setting.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
-import { liveHeartbeats } from "../../lib/store/live_instances.ts";
+import { liveHeartbeats } from "../../lib/store/versions/live_instances.ts";
 import type { Files } from "../../lib/store/storage.ts";
-import { FAULT_WORDS, storeFault } from "../../lib/store/store_fault.ts";
+import { FAULT_WORDS, storeFault } from "../../lib/store/faults/store_fault.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
 import { exists } from "../../runtimes/shared/files.ts";
 import type { ProcessHost } from "../../service/host.ts";

@@ -1,7 +1,7 @@
 /** Checks the version of the outbox SQL in applications' databases. */
 import { failed, type Finding, warning } from "../../actors/doctor/finding.ts";
 import { checkReportedVersions, versionFinding } from "../../actors/doctor/outboxes.ts";
-import { outboxesIn } from "../../actors/outbox/outboxes.ts";
+import { outboxesIn } from "../../actors/outbox/relay/outboxes.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { shownAddress } from "../../lib/postgres/address.ts";
 import { Connection, ConnectionEnded, type ConnectionPorts, silence } from "../../lib/postgres/connection.ts";

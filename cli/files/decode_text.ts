@@ -1,6 +1,6 @@
 /** Decodes a text file as `lib/json/encoding.ts` does, and gives it `\n` as its line end. Pure. */
 import { decodeText as decode } from "../../lib/json/encoding.ts";
-import { positionIn } from "../../lib/text_position.ts";
+import { positionIn } from "../../lib/text/text_position.ts";
 
 /** The text, or why there is none: "it is not valid UTF-8: line 2, column 13: …". */
 export type Decoded = { text: string } | { problem: string };

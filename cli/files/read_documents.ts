@@ -15,7 +15,7 @@ export async function readDocuments(path: string): Promise<unknown[]> {
   try {
     // The YAML library is loaded only here, so no other command pays for it.
     documents = isYaml(path, text)
-      ? (await import("../../actors/outbox/openapi/parse_yaml.ts")).parseYaml(text)
+      ? (await import("../../actors/event_types/openapi/parse_yaml.ts")).parseYaml(text)
       : [parseJsonFile(text)];
   } catch (error) {
     throw error instanceof SyntaxError ? refused(error.message) : error;

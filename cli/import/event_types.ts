@@ -1,5 +1,5 @@
 /** Imports the event types, and lets endpoints subscribe to archived ones as they do in Svix. */
-import { MAX_CUSTOM_TYPES, nameProblem } from "../../actors/outbox/custom_types.ts";
+import { MAX_CUSTOM_TYPES, nameProblem } from "../../actors/event_types/custom_types.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";
 import { definitionOf, eventTypeIn } from "../../routes/svix/event_types/schemas.ts";
 import { type Json, segment } from "../api.ts";

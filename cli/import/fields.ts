@@ -1,7 +1,7 @@
 /** Validates and compares the fields of one row. Pure. */
 import type * as z from "zod";
 import type { Metadata } from "../../lib/metadata.ts";
-import { cleanLine } from "../../lib/text.ts";
+import { cleanLine } from "../../lib/text/text.ts";
 import type { Json } from "../api.ts";
 import { Refused } from "../command.ts";
 import { exactCanonical } from "../files/exact_numbers.ts";

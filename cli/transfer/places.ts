@@ -7,13 +7,13 @@ import type { Kv } from "../../lib/store/kv.ts";
 import { driverIn, type OpenedStore } from "../../lib/store/open_store.ts";
 import { deadAfterOf } from "../../lib/store/rows/jobs.ts";
 import { schemaOfRows, type SchemaRow, storeKeys } from "../../lib/store/rows/store.ts";
-import { SchemaTooNewError, UnfinishedStoreError } from "../../lib/store/schema.ts";
+import { SchemaTooNewError, UnfinishedStoreError } from "../../lib/store/versions/schema.ts";
 import type { Storage } from "../../lib/store/storage.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
 import { exists } from "../../runtimes/shared/files.ts";
 import type { ProcessHost } from "../../service/host.ts";
 import { CommandLineError, openStore, Refused } from "../command.ts";
-import { liveHeartbeats } from "../../lib/store/live_instances.ts";
+import { liveHeartbeats } from "../../lib/store/versions/live_instances.ts";
 
 const LOOK_MS = SECOND_MS / 4;
 

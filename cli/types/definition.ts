@@ -1,6 +1,6 @@
 /** An event type as a file defines it, and the checks that it passes before anything is sent. */
-import { defineType, SHORT_DESCRIPTION_CHARS } from "../../actors/outbox/custom_types.ts";
-import type { WebhookLabels } from "../../actors/outbox/openapi/webhook_labels.ts";
+import { defineType, SHORT_DESCRIPTION_CHARS } from "../../actors/event_types/custom_types.ts";
+import type { WebhookLabels } from "../../actors/event_types/openapi/webhook_labels.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";
 import { ApiError, type FieldError } from "../../lib/errors.ts";
 import { withDoubles } from "../files/exact_numbers.ts";

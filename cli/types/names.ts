@@ -1,6 +1,6 @@
 /** Identifiers for generated code. */
 import { pascalCase } from "../../lib/json_schema/python.ts";
-import { isFormat3Name } from "../../lib/type_names.ts";
+import { isFormat3Name } from "../../lib/events/type_names.ts";
 import type { Definition, Definitions } from "./definition.ts";
 
 /** `order.paid`, `orderPaid` and `ORDER_PAID` all become `OrderPaid`. */

@@ -11,7 +11,7 @@ import { isMapping } from "../../lib/json/exact_numbers.ts";
 import { readDocuments } from "../files/read_documents.ts";
 import { fileName, STDIN } from "../files/read_file.ts";
 import { type Definitions, Findings, ofType } from "./definition.ts";
-import { Place } from "../../actors/outbox/openapi/place.ts";
+import { Place } from "../../actors/event_types/openapi/place.ts";
 import { type BodyKind, readWebhooks } from "./openapi/webhooks.ts";
 
 const FIX = 'Correct the file. It holds { "order.paid": { "description": …, "schema": …, "example": … } }, ' +

@@ -1,6 +1,6 @@
 /** The event types of a running service: lists them, compares them with a file's, and registers what differs. */
-import { MAX_CUSTOM_TYPES } from "../../actors/outbox/custom_types.ts";
-import { latestVersion } from "../../actors/outbox/types/documented.ts";
+import { MAX_CUSTOM_TYPES } from "../../actors/event_types/custom_types.ts";
+import { latestVersion } from "../../actors/event_types/documented.ts";
 import type { FieldError } from "../../lib/errors.ts";
 import { type Api, segment } from "../api.ts";
 import { Refused } from "../command.ts";

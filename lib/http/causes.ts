@@ -1,5 +1,5 @@
-/** Finds the cause of a failure (`lib/attempt_causes.ts`) in an error's code or in a server's error page. Pure. */
-import type { AttemptCause } from "../attempt_causes.ts";
+/** Finds the cause of a failure (`lib/failures/attempt_causes.ts`) in an error's code or in a server's error page. Pure. */
+import type { AttemptCause } from "../failures/attempt_causes.ts";
 
 /** Codes of `node:net` and `node:tls`. The first match counts. OpenSSL's versions differ in the prefix of an alert. */
 const BY_CODE: [code: RegExp, cause: AttemptCause][] = [

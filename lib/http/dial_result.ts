@@ -1,9 +1,9 @@
 /** What dialling came to, as data. Shared by both transports. Pure. */
-import type { AttemptCause } from "../attempt_causes.ts";
-import { type AttemptError, isAttemptError } from "../attempt_errors.ts";
+import type { AttemptCause } from "../failures/attempt_causes.ts";
+import { type AttemptError, isAttemptError } from "../failures/attempt_errors.ts";
 import { invariant } from "../errors.ts";
 import { DEADLINE_MS, SECOND_MS } from "../limits.ts";
-import { cleanLine } from "../text.ts";
+import { cleanLine } from "../text/text.ts";
 import { causeOfError, isClosedCode } from "./causes.ts";
 import { classifyCode } from "./outcome.ts";
 import type { DialRequest, DialResult } from "../runtime/ports.ts";

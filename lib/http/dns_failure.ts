@@ -1,5 +1,5 @@
 /** How a DNS lookup fails, and whose fault that is (D4). Pure. */
-import type { AttemptCause } from "../attempt_causes.ts";
+import type { AttemptCause } from "../failures/attempt_causes.ts";
 
 const NO_FALLBACK = "and no name server responds at 127.0.0.1";
 const UPSTREAM = "Check the name servers in /etc/resolv.conf";

@@ -2,7 +2,7 @@
  * From an error of the platform's `fetch` to a result. Node's has the socket's or the parser's error as its `cause`. Deno's
  * has no codes, only a message. No message goes further than here. Pure.
  */
-import type { AttemptCause } from "../attempt_causes.ts";
+import type { AttemptCause } from "../failures/attempt_causes.ts";
 import type { DialResult } from "../runtime/ports.ts";
 import { causeOfRustlsMessage } from "./causes.ts";
 import { failure, fromError } from "./dial_result.ts";

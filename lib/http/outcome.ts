@@ -2,8 +2,8 @@
  * What an attempt came to, and the tables that say so. Pure.
  * `ours` is a fault on our side (D4): it uses no attempt and counts no failure, the job just comes again.
  */
-import type { AttemptCause } from "../attempt_causes.ts";
-import { type AttemptError, isAttemptError } from "../attempt_errors.ts";
+import type { AttemptCause } from "../failures/attempt_causes.ts";
+import { type AttemptError, isAttemptError } from "../failures/attempt_errors.ts";
 import { PROXY_FAULTS } from "./proxy/faults.ts";
 import { parseRetryAfter } from "./retry_after.ts";
 

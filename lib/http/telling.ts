@@ -1,7 +1,7 @@
 /**
  * Faults of ours in the log. They are charged to nobody (D4) and show in no delivery log: unsaid, they would be silence.
  */
-import { type GuardedHttp, TLS_FAILS, WITHDRAWN } from "./guarded_http.ts";
+import { type GuardedHttp, TLS_FAILS, WITHDRAWN } from "./guard/guarded_http.ts";
 import type { Log } from "../runtime/log.ts";
 import type { Metrics } from "../runtime/metrics.ts";
 

@@ -1,5 +1,5 @@
 /**
- * Finds where and why a JSON text is refused. It runs only after the fast reader (`lib/json.ts`) has failed, and does
+ * Finds where and why a JSON text is refused. It runs only after the fast reader (`lib/json/json.ts`) has failed, and does
  * not use the engine's messages, which differ between runtimes and quote content.
  */
 import { brokenItemEnd } from "./broken_item.ts";

@@ -3,7 +3,7 @@
  * refuse is refused alone. A syntax error that leaves the ends of items in doubt refuses the whole text.
  */
 import { ApiError } from "../errors.ts";
-import { type JsonText, malformed } from "../json.ts";
+import { type JsonText, malformed } from "./json.ts";
 import { cuttingMs, diagnoseLarge, readText, type Run } from "./large.ts";
 import { placeholder } from "./placeholder.ts";
 import type { PayloadPlace } from "./reader/payloads.ts";

@@ -3,7 +3,7 @@
  * what `readJson` does.
  */
 import { ApiError, invariant } from "../errors.ts";
-import { JsonText, malformed, validatePiece, withDigits } from "../json.ts";
+import { JsonText, malformed, validatePiece, withDigits } from "./json.ts";
 import { diagnose, type DiagnoseOptions, type Diagnosis } from "./diagnose.ts";
 import { withoutBom } from "./encoding.ts";
 import { Assembler } from "./reader/assembler.ts";

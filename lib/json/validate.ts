@@ -1,7 +1,7 @@
 /** Validates a value against a zod schema, and reports what is wrong as field errors with dotted paths. Pure. */
 import type * as z from "zod";
 import type { FieldError } from "../errors.ts";
-import { fieldsAt, suggestion } from "./suggestions/meant_field.ts";
+import { fieldsAt, suggestion } from "./meant_field.ts";
 import { validationMessage } from "./validation_messages.ts";
 
 export const MAX_FIELD_ERRORS = 20;

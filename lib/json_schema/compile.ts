@@ -10,7 +10,7 @@ import type { FieldError } from "../errors.ts";
 import { PIECE_MS, QUICK_MS } from "../limits.ts";
 import type { StepMeter } from "../step_meter.ts";
 import { type Compilation, Compiler } from "./compiler.ts";
-import { compilePattern, type Pattern } from "./pattern.ts";
+import { compilePattern, type Pattern } from "./pattern/pattern.ts";
 import {
   type Bound,
   evaluate,

@@ -11,7 +11,7 @@ import { elements } from "./keywords/arrays.ts";
 import type { Matcher, Site } from "./keywords/keyword.ts";
 import { members } from "./keywords/objects.ts";
 import { FORMAT_3_KEYWORDS, isAnnotation, KEYWORDS } from "./keywords/vocabulary.ts";
-import type { Pattern } from "./pattern.ts";
+import type { Pattern } from "./pattern/pattern.ts";
 import { pointed } from "./pointed.ts";
 import { References, type Resource } from "./references.ts";
 import { fail, isObject, isText, Node, type Schema, spend } from "./run.ts";

@@ -6,7 +6,7 @@
  * A field that is not on the list is not written, nor one that does not look like an id, a code, a number or
  * a host name. So content cannot reach a log by mistake (P1).
  */
-import { rfc3339 } from "../envelope.ts";
+import { rfc3339 } from "../events/envelope.ts";
 
 export type LogLevel = "debug" | "info" | "warn" | "error";
 export type LogValue = string | number | boolean | null | undefined;

@@ -3,8 +3,8 @@
  * text, nor the id of a message, a thread or an identity.
  */
 import { metrics as otel } from "@opentelemetry/api";
-import { ATTEMPT_ERRORS } from "../attempt_errors.ts";
-import { DISABLED_REASONS } from "../disabled_reasons.ts";
+import { ATTEMPT_ERRORS } from "../failures/attempt_errors.ts";
+import { DISABLED_REASONS } from "../failures/disabled_reasons.ts";
 import { invariant } from "../errors.ts";
 import { Instrument, type Labels, type MetricShape, type Totals } from "./instruments.ts";
 

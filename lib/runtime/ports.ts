@@ -2,8 +2,8 @@
  * The ports: clock, timers, randomness, ids, DNS and dialling, with the real ones that web standards give.
  * Only this file, the hosts in `runtimes/` and tests touch the clock, randomness, timers or the network.
  */
-import type { AttemptCause } from "../attempt_causes.ts";
-import type { AttemptError } from "../attempt_errors.ts";
+import type { AttemptCause } from "../failures/attempt_causes.ts";
+import type { AttemptError } from "../failures/attempt_errors.ts";
 import { type Ids, makeIds } from "../ids.ts";
 import type { CpuGuard } from "./cpu_guard.ts";
 

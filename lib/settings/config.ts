@@ -18,7 +18,7 @@ import { pipelineOf } from "./pipeline.ts";
 import { consoleUrlOf, type PublicUrl, publicUrlFaults } from "./public_url.ts";
 import { type Rates, ratesOf } from "./rates.ts";
 import { readSettingFiles, SERVICE_FILE_SETTINGS } from "./setting_files.ts";
-import { type Smtp, smtpFaults, smtpOf } from "./smtp/smtp.ts";
+import { type Smtp, smtpFaults, smtpOf } from "./smtp.ts";
 import { checkStore, isNewFile } from "./store_setting.ts";
 import { checkNames, joinedLineFaults } from "./variable_names.ts";
 import type { Kv } from "../store/kv.ts";

@@ -13,7 +13,7 @@ import { egressAddresses, egressProxy } from "./egress.ts";
 import { parseSchedule } from "../retries/schedule_text.ts";
 import { publicUrl } from "./public_url.ts";
 import { MAX_RATE } from "./rates.ts";
-import { smtpFrom, smtpUrl } from "./smtp/smtp.ts";
+import { smtpFrom, smtpUrl } from "./smtp.ts";
 import { WORKERS_PLACEMENT } from "./workers_placement.ts";
 
 /** Key material that no log, error or dump shows. Only `bytes` gives it out. */

@@ -7,7 +7,7 @@
  * Doorbells stay behind: the sweep finds what is due. Jobs keep their shard, and the store its number of shards.
  */
 import { isDeepStrictEqual } from "node:util";
-import { writeAll } from "./commit_batch.ts";
+import { writeAll } from "./commit/commit_batch.ts";
 import { endOf, endsByItself } from "./ends.ts";
 import type { KvKey } from "./key.ts";
 import {
@@ -21,7 +21,7 @@ import {
 } from "./kv.ts";
 import { jobKeys } from "./rows/jobs.ts";
 import { type LocalSecretsRow, NO_VERSION, schemaOfRows, type SchemaRow, storeKeys } from "./rows/store.ts";
-import { keyBytes, storedBytes } from "./measure.ts";
+import { keyBytes, storedBytes } from "./commit/measure.ts";
 import type { OpenedStore } from "./open_store.ts";
 
 type Row = KvEntry<unknown>;

@@ -1,7 +1,7 @@
 /** Opens the store that `PM_STORE` names, with the host's driver for it (`drivers/driver.ts`). */
 import { OperatorError } from "../errors.ts";
 import type { Abilities, Opened, StoreDriver, StorePorts } from "./drivers/driver.ts";
-import { patiently } from "./patience.ts";
+import { patiently } from "./faults/patience.ts";
 import { findDriver, type Storage, storeForms } from "./storage.ts";
 
 export interface OpenedStore extends Opened {

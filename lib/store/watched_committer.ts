@@ -1,5 +1,5 @@
 /** A committer that reports durable writes by key family, so that an isolate drops at once what it caches of those rows. */
-import type { Committer } from "./committer.ts";
+import type { Committer } from "./commit/committer.ts";
 import type { KvKey } from "./key.ts";
 import type { Write } from "./kv.ts";
 

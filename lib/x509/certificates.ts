@@ -1,7 +1,7 @@
 /** Reads the certificates of an endpoint's TLS settings, and refuses those that would fail on Deno or on Node. Pure. */
 import type { Buffer } from "node:buffer";
 import { X509Certificate } from "node:crypto";
-import { cleanLine } from "../text.ts";
+import { cleanLine } from "../text/text.ts";
 import { childrenOf, extensionsOf, firstElement, publicKeyOf, signatureAlgorithmOf } from "./der.ts";
 import { PemError, readPem, toPem } from "./pem.ts";
 

@@ -1,6 +1,6 @@
 /** API keys: the rows of `/v1/keys`. A key's secret is shown once, when the key is made. */
 import * as z from "zod";
-import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../actors/accounts/key_rules.ts";
+import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../actors/accounts/keys/key_rules.ts";
 import { invalidRequest } from "../../lib/errors.ts";
 import type { Id } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
@@ -8,7 +8,13 @@ import { getAll } from "../../lib/store/kv.ts";
 import { controlKeys, keyLevel, type KeyRow, permission } from "../../lib/store/rows/control.ts";
 import { type Scope, scopeName, tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { reachesKey, scopeOf } from "../../actors/accounts/reach.ts";
-import { createKey, type KeyDeps, readKey, revokeKey, rotateKey } from "../../actors/accounts/api_keys.ts";
+import {
+  createKey,
+  type KeyDeps,
+  readKey,
+  revokeKey,
+  rotateKey,
+} from "../../actors/accounts/keys/api_keys.ts";
 import { page, type PageContext } from "../server/cursor.ts";
 import { instant, instantShown, iso, isoOrNull, listOf, listQuery, text } from "../server/schemas.ts";
 import { partnerInReach, tenantInReach } from "../server/scope.ts";

@@ -1,7 +1,7 @@
 /** Branding: the name, the logo and the colour that an application's customers see in their portal. */
 import { Buffer } from "node:buffer";
 import * as z from "zod";
-import { type Branding, brandingOf, setBranding } from "../../actors/accounts/branding.ts";
+import { type Branding, brandingOf, setBranding } from "../../actors/accounts/portal/branding.ts";
 import { scopeOf } from "../../actors/accounts/reach.ts";
 import { HEX } from "../../lib/colour.ts";
 import type { PartnerId } from "../../lib/ids.ts";

@@ -10,15 +10,15 @@ import { type EndpointRow, scopeOfEndpoint } from "../../lib/store/rows/endpoint
 import { type Scope, scopeName } from "../../lib/store/rows/tenants.ts";
 import { attemptOf } from "../../actors/delivery/attempts/attempt_store.ts";
 import type { Example } from "../../actors/delivery/operator/test_delivery.ts";
-import { typeSeen } from "../../actors/outbox/seen_types.ts";
-import { documented } from "../../actors/outbox/types/documented.ts";
-import { isShownTo, type Viewer } from "../../actors/outbox/types/labels.ts";
+import { typeSeen } from "../../actors/event_types/seen_types.ts";
+import { documented } from "../../actors/event_types/documented.ts";
+import { isShownTo, type Viewer } from "../../actors/event_types/labels.ts";
 import { auditWrites } from "../../actors/accounts/audit.ts";
 import { requestFormatOf } from "../../actors/accounts/endpoints/settings/request_format.ts";
 import { live, partnerOfEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
-import { readJson } from "../../lib/json.ts";
+import { readJson } from "../../lib/json/json.ts";
 import { nearest } from "../../lib/nearest.ts";
-import { MAX_TYPE_NAME_CHARS } from "../../lib/type_names.ts";
+import { MAX_TYPE_NAME_CHARS } from "../../lib/events/type_names.ts";
 import { instantShown, iso, listQuery, windowEnd, windowStart } from "../server/schemas.ts";
 import {
   checkOperationTypes,

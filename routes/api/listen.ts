@@ -1,12 +1,12 @@
 /** A tenant's events for who cannot be reached from here. `pylota listen` asks for them on a developer's machine. */
 import * as z from "zod";
-import { channelsText } from "../../lib/channels.ts";
+import { channelsText } from "../../lib/events/channels.ts";
 import { invalidRequest } from "../../lib/errors.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { MAX_URL_BYTES } from "../../lib/limits.ts";
 import { checkInput } from "../../actors/accounts/endpoints/input.ts";
-import { isOfPortal } from "../../actors/accounts/portal.ts";
+import { isOfPortal } from "../../actors/accounts/portal/portal.ts";
 import { requestFormat } from "../../actors/accounts/endpoints/settings/request_format.ts";
 import type { Listener } from "../../actors/delivery/listeners/listeners.ts";
 import { tenantInReach } from "../server/scope.ts";

@@ -4,10 +4,10 @@
  * expressions into `pattern`.
  */
 import * as z from "zod";
-import type { EventType } from "../../actors/outbox/catalogue.ts";
+import type { EventType } from "../../actors/event_types/catalogue.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";
-import { EVENT_TYPE_HEADER } from "../../lib/bare_body.ts";
-import { API_VERSION } from "../../lib/envelope.ts";
+import { EVENT_TYPE_HEADER } from "../../lib/events/bare_body.ts";
+import { API_VERSION } from "../../lib/events/envelope.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
 import type { Success } from "../server/successes.ts";

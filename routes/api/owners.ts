@@ -7,7 +7,7 @@ import { invalidRequest } from "../../lib/errors.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
-import { elementsOf, type JsonText, membersOf } from "../../lib/json.ts";
+import { elementsOf, type JsonText, membersOf } from "../../lib/json/json.ts";
 import { cuttingMs } from "../../lib/json/large.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import { BATCH_DATA, EVENT_DATA } from "../../lib/json/reader/payloads.ts";

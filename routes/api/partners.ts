@@ -5,7 +5,7 @@
 import * as z from "zod";
 import type { PartnerId } from "../../lib/ids.ts";
 import { type PartnerRow, tenantKeys } from "../../lib/store/rows/tenants.ts";
-import { createPartner, updatePartner } from "../../actors/accounts/tenancy.ts";
+import { createPartner, updatePartner } from "../../actors/accounts/tenants/tenancy.ts";
 import { page } from "../server/cursor.ts";
 import { instantShown, iso, listOf, listQuery, text } from "../server/schemas.ts";
 import { idOf, type Route, route } from "../server/table.ts";

@@ -1,9 +1,9 @@
 /** Platform events that an application tells of: what happens to a tenant's members and to its plan. */
 import * as z from "zod";
 import { invariant } from "../../lib/errors.ts";
-import { membersOf } from "../../lib/json.ts";
-import { appendPlatformEvent } from "../../actors/outbox/platform_event.ts";
-import { emittable } from "../../actors/outbox/platform_types.ts";
+import { membersOf } from "../../lib/json/json.ts";
+import { appendPlatformEvent } from "../../actors/outbox/platform/platform_event.ts";
+import { emittable } from "../../actors/outbox/platform/platform_types.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { emissionOf } from "../server/schemas.ts";
 import { type Route, route } from "../server/table.ts";

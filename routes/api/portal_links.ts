@@ -3,7 +3,7 @@ import * as z from "zod";
 import { invalidState } from "../../lib/errors.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
-import { createPortalLink } from "../../actors/accounts/portal.ts";
+import { createPortalLink } from "../../actors/accounts/portal/portal.ts";
 import { instantShown, iso } from "../server/schemas.ts";
 import type { RouteConfig } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";

@@ -4,10 +4,10 @@ import { live } from "../../actors/accounts/endpoints/endpoints.ts";
 import type { RecoveryChange } from "../../actors/delivery/operator/recoveries.ts";
 import { notFound } from "../../lib/errors.ts";
 import type { Id } from "../../lib/ids.ts";
-import { STOP_REASONS } from "../../lib/stop_reasons.ts";
+import { STOP_REASONS } from "../../lib/failures/stop_reasons.ts";
 import { requireStorablePatterns } from "../../lib/store/events/type_patterns.ts";
 import { loss, recoveryKeys, type RecoveryRow, recoveryState } from "../../lib/store/rows/recoveries.ts";
-import { MAX_TYPE_NAME_CHARS } from "../../lib/type_names.ts";
+import { MAX_TYPE_NAME_CHARS } from "../../lib/events/type_names.ts";
 import { page } from "../server/cursor.ts";
 import {
   instantShown,

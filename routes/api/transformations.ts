@@ -1,6 +1,6 @@
 /** An endpoint's own code: set it, try it out, read its versions, take it away. */
 import * as z from "zod";
-import { isOfPortal } from "../../actors/accounts/portal.ts";
+import { isOfPortal } from "../../actors/accounts/portal/portal.ts";
 import { readsAnswers, wider } from "../../actors/accounts/reach.ts";
 import { setTransformation, versionsOf } from "../../actors/accounts/endpoints/transformations.ts";
 import { codeWarnings } from "../../actors/delivery/transform/check_code.ts";

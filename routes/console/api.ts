@@ -4,7 +4,7 @@
  * idempotency, audit) as a request over HTTP.
  */
 import type { Id } from "../../lib/ids.ts";
-import { JsonText } from "../../lib/json.ts";
+import { JsonText } from "../../lib/json/json.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { demand } from "../server/auth.ts";
 import { serve } from "../server/pipeline.ts";

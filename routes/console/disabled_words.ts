@@ -1,5 +1,5 @@
 /** What pages say about an endpoint that the service has disabled. */
-import { DISABLED_REASONS, type DisabledReason } from "../../lib/disabled_reasons.ts";
+import { DISABLED_REASONS, type DisabledReason } from "../../lib/failures/disabled_reasons.ts";
 import { CHAT_SERVICES, serviceOf } from "../../lib/destinations/chat/services.ts";
 import type { Endpoint } from "./reach.ts";
 

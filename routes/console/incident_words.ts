@@ -1,8 +1,8 @@
 /** How an incident reads: its title, what happens, and what it costs. Pure. */
 import { throttledUntil } from "../../actors/delivery/endpoints/throttle.ts";
 import { serviceOf } from "../../lib/destinations/chat/services.ts";
-import { causeText } from "../../lib/attempt_causes.ts";
-import type { AttemptError } from "../../lib/attempt_errors.ts";
+import { causeText } from "../../lib/failures/attempt_causes.ts";
+import type { AttemptError } from "../../lib/failures/attempt_errors.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { rateWords } from "../../lib/rate_words.ts";

@@ -1,5 +1,5 @@
 /** JSON as people read it: indented, with its names and texts marked. A stranger's text may pass for it, and stays text. */
-import { parseJson } from "../../lib/json.ts";
+import { parseJson } from "../../lib/json/json.ts";
 
 /** Indented, with every number as it was written. What is no JSON stays as it is. */
 export function pretty(text: string): string {

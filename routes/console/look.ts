@@ -1,5 +1,5 @@
 /** How the portal looks to whoever came through one of its links: as the application says, and never like the operators' console. */
-import { brandingOf } from "../../actors/accounts/branding.ts";
+import { brandingOf } from "../../actors/accounts/portal/branding.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { Appearance, BrandingRow } from "../../lib/store/rows/console.ts";

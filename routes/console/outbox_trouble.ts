@@ -1,7 +1,7 @@
 /** The outboxes in applications' databases that need a person: nothing goes on there, or events were refused. */
-import { whyStopped } from "../../actors/outbox/outboxes.ts";
-import { isForUnknownType } from "../../actors/outbox/catalogue.ts";
-import { typeSeen } from "../../actors/outbox/seen_types.ts";
+import { whyStopped } from "../../actors/outbox/relay/outboxes.ts";
+import { isForUnknownType } from "../../actors/event_types/catalogue.ts";
+import { typeSeen } from "../../actors/event_types/seen_types.ts";
 import type { OutboxRow } from "../../lib/store/rows/outboxes.ts";
 import type { Services } from "../server/services.ts";
 

@@ -1,5 +1,5 @@
 /** How an outbox that needs a person reads. Pure. */
-import { wordsOf } from "../../actors/outbox/outboxes.ts";
+import { wordsOf } from "../../actors/outbox/relay/outboxes.ts";
 import type { OutboxRow } from "../../lib/store/rows/outboxes.ts";
 import { count, moment, plural, span } from "./format.ts";
 import type { OutboxTrouble } from "./outbox_trouble.ts";

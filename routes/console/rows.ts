@@ -2,14 +2,14 @@
 import { INTEGRATIONS } from "../../lib/destinations/chat/services.ts";
 import { MAX_BODY_BYTES } from "../../lib/limits.ts";
 import { helpPage } from "./help/page.tsx";
-import { assetRows } from "./assets.ts";
+import { assetRows } from "./assets/assets.ts";
 import { retryEndpoint, retryIncident, sendNow } from "./backlog/retry_now.tsx";
 import { accessPage } from "./pages/access.tsx";
 import { consentRows } from "./pages/alerts/consent.tsx";
 import { alertLinkRow } from "./pages/alerts/open.tsx";
 import { alertRecipientRows } from "./pages/alerts/recipients.tsx";
 import { attemptsPage } from "./pages/attempts.tsx";
-import { auditPage } from "./pages/audit.tsx";
+import { auditPage } from "./pages/audit/page.tsx";
 import { authenticationPage, saveAuthentication } from "./pages/authentication/page.tsx";
 import { reveal } from "./pages/authentication/reveal.tsx";
 import { brandingPage } from "./pages/branding.tsx";
@@ -18,7 +18,7 @@ import { endpointActivity, placeActivity } from "./pages/charts/activity.tsx";
 import { addChat } from "./pages/chat/add_chat.tsx";
 import { deadLetters, redrive, redriveAll } from "./pages/dead_letters.tsx";
 import { deliveriesPage, deliveryPage } from "./pages/deliveries.tsx";
-import { redeliver } from "./pages/delivery.tsx";
+import { redeliver } from "./pages/delivery/page.tsx";
 import { endpointPage } from "./pages/endpoint/page.tsx";
 import {
   changeRecovery,

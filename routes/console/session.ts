@@ -16,8 +16,8 @@ import {
   PORTAL_SESSION_PREFIX,
   portalKey,
   tokenHash,
-} from "../../actors/accounts/portal.ts";
-import { isGranted } from "../../actors/accounts/portal_access/grants.ts";
+} from "../../actors/accounts/portal/portal.ts";
+import { isGranted } from "../../actors/accounts/portal/grants.ts";
 import { hasLostItsTenant } from "../server/deleted_tenants.ts";
 import type { Services } from "../server/services.ts";
 import type { Visitor } from "./table.ts";

@@ -5,7 +5,7 @@
  */
 import type { Id } from "../../lib/ids.ts";
 import type { SessionRow } from "../../lib/store/rows/console.ts";
-import { MAX_TYPE_NAME_CHARS } from "../../lib/type_names.ts";
+import { MAX_TYPE_NAME_CHARS } from "../../lib/events/type_names.ts";
 import type { KeyRow, Permission } from "../../lib/store/rows/control.ts";
 import type { Kept } from "../server/kept.ts";
 import type { Services } from "../server/services.ts";

@@ -7,7 +7,7 @@
  * table below it says more.
  */
 import type { TraceRule, TraceState } from "../../actors/delivery/operator/trace.ts";
-import { UNSENT } from "../../lib/attempt_errors.ts";
+import { UNSENT } from "../../lib/failures/attempt_errors.ts";
 import { MAX_ATTEMPTS } from "../../lib/retries/schedule.ts";
 import { plural, relative } from "./format.ts";
 import type { Delivery } from "./shapes.ts";

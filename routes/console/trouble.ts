@@ -10,7 +10,7 @@ import {
   type AttemptSourceDeps,
   candidateAttempts,
 } from "../../actors/delivery/history/failures/failed_attempts.ts";
-import type { AttemptError } from "../../lib/attempt_errors.ts";
+import type { AttemptError } from "../../lib/failures/attempt_errors.ts";
 import type { EndpointId, EventKey } from "../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { getAll, type Kv } from "../../lib/store/kv.ts";

@@ -2,10 +2,10 @@
  * The half of /docs for who receives webhooks: an application's customers. It speaks in the application's name and
  * shows its event types, once `PUT /v1/branding` has set the name.
  */
-import { brandingOf } from "../../actors/accounts/branding.ts";
-import { type ListDeps, typesSeen } from "../../actors/outbox/seen_types.ts";
-import { documented } from "../../actors/outbox/types/documented.ts";
-import { isPublic } from "../../actors/outbox/types/labels.ts";
+import { brandingOf } from "../../actors/accounts/portal/branding.ts";
+import { type ListDeps, typesSeen } from "../../actors/event_types/seen_types.ts";
+import { documented } from "../../actors/event_types/documented.ts";
+import { isPublic } from "../../actors/event_types/labels.ts";
 import { fieldOf, FRAMEWORKS, secretNameOf } from "../../clients/receiver_code.ts";
 import { indentJson } from "../../lib/json/layout.ts";
 import { DEFAULT_SCHEDULE, type RetrySchedule } from "../../lib/retries/schedule.ts";

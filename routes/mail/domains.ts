@@ -1,6 +1,6 @@
 /** Routes of domains: add one, report what a check found, remove it. */
 import * as z from "zod";
-import { requireBuiltIn } from "../../actors/outbox/types/built_in_names.ts";
+import { requireBuiltIn } from "../../actors/event_types/built_in_names.ts";
 import { checkResult, type DomainRow } from "../../actors/mail/domains/states.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { getAll } from "../../lib/store/kv.ts";

@@ -1,6 +1,6 @@
 /** Routes of identities. Their messages are in `messages.ts`, their suppressions in `mailbox_events.ts`. */
 import * as z from "zod";
-import { requireBuiltIn } from "../../actors/outbox/types/built_in_names.ts";
+import { requireBuiltIn } from "../../actors/event_types/built_in_names.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import {

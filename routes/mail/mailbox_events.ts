@@ -1,7 +1,7 @@
 /** Routes for suppressions, and for events whose cause lies outside the mailbox. */
 import * as z from "zod";
 import { invariant } from "../../lib/errors.ts";
-import { membersOf } from "../../lib/json.ts";
+import { membersOf } from "../../lib/json/json.ts";
 import { emailAddress } from "../../actors/mail/mailbox/payloads/shapes.ts";
 import { suppressionReason } from "../../actors/mail/mailbox/payloads/suppression.ts";
 import { emitEvent, emittable } from "../../actors/mail/mailbox/emit_event.ts";

@@ -18,7 +18,7 @@ import {
   trust,
   word,
 } from "../../actors/mail/mailbox/payloads/shapes.ts";
-import { cleanLine } from "../../lib/text.ts";
+import { cleanLine } from "../../lib/text/text.ts";
 import { instant } from "../server/schemas.ts";
 import { idOf } from "../server/table.ts";
 

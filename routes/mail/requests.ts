@@ -1,9 +1,9 @@
 /** Routes of erasure requests and exports. */
 import * as z from "zod";
-import { requireBuiltIn } from "../../actors/outbox/types/built_in_names.ts";
+import { requireBuiltIn } from "../../actors/event_types/built_in_names.ts";
 import { invariant, notFound } from "../../lib/errors.ts";
 import type { EventKey } from "../../lib/ids.ts";
-import { JsonText } from "../../lib/json.ts";
+import { JsonText } from "../../lib/json/json.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import type { EventIndexRow } from "../../lib/store/rows/events.ts";
 import type { OwnerRef } from "../../lib/store/rows/owners.ts";

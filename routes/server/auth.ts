@@ -12,7 +12,7 @@ import { networkOf } from "../../lib/listen/client.ts";
 import { makeLru } from "../../lib/lru.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { controlKeys, type KeyRow, type Permission } from "../../lib/store/rows/control.ts";
-import { isListenToken, keyOfListenToken } from "../../actors/accounts/listen_tokens.ts";
+import { isListenToken, keyOfListenToken } from "../../actors/accounts/portal/listen_tokens.ts";
 import { holds } from "../../actors/accounts/reach.ts";
 import type { HeaderReader } from "../../lib/listen/plain_messages.ts";
 import { fitted, type MemoryDeps } from "../../lib/memory.ts";

@@ -4,7 +4,7 @@
  */
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
-import { type JsonText, malformed } from "../../lib/json.ts";
+import { type JsonText, malformed } from "../../lib/json/json.ts";
 import { decodeText } from "../../lib/json/encoding.ts";
 import { type ItemList, readItems } from "../../lib/json/items.ts";
 import { readLargeJson, type Run } from "../../lib/json/large.ts";

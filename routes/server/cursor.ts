@@ -11,7 +11,7 @@ import { CURSOR_TTL_MS } from "../../actors/delivery/listeners/place.ts";
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
 import type { Key, Prefix } from "../../lib/store/key.ts";
 import type { Kv, KvListSelector } from "../../lib/store/kv.ts";
-import { allowsVersion, type StoreFormat } from "../../lib/store/formats.ts";
+import { allowsVersion, type StoreFormat } from "../../lib/store/versions/formats.ts";
 
 /**
  * Rows one request looks at while its filters refuse them. A page may then be short

@@ -3,7 +3,7 @@
  * no writes is `unavailable`. Anything else is `internal_error` and tells nothing of the inside.
  */
 import { ApiError, InvariantError } from "../../lib/errors.ts";
-import { codeOf, storeFault } from "../../lib/store/store_fault.ts";
+import { codeOf, storeFault } from "../../lib/store/faults/store_fault.ts";
 
 /** Headers and body of an error answer. */
 export interface ErrorAnswer {

@@ -4,7 +4,7 @@
  */
 import { type FieldError, invalidRequest } from "../../lib/errors.ts";
 import { readingMs } from "../../lib/json/large.ts";
-import { suggestion } from "../../lib/json/suggestions/meant_field.ts";
+import { suggestion } from "../../lib/json/meant_field.ts";
 import { fieldErrors, MAX_FIELD_ERRORS, validate } from "../../lib/json/validate.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import type { Body } from "./body.ts";

@@ -6,7 +6,7 @@ import { parseTime, TIME_RULE } from "../../lib/time_input.ts";
 export const LIST_LIMIT_DEFAULT = 25;
 export const LIST_LIMIT_MAX = 100;
 
-export { text } from "../../lib/text_schemas.ts";
+export { text } from "../../lib/text/text_schemas.ts";
 
 /** Unix ms → `2026-10-09T12:00:00.000Z` */
 export const iso = (ms: number): string => new Date(ms).toISOString();

@@ -10,7 +10,7 @@ import {
   type PartnerId,
   type TenantId,
 } from "../../lib/ids.ts";
-import { tenantOf } from "../../actors/accounts/tenancy.ts";
+import { tenantOf } from "../../actors/accounts/tenants/tenancy.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";

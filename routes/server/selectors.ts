@@ -3,7 +3,7 @@ import * as z from "zod";
 import { checkSelection } from "../../actors/accounts/subscriptions/check_selection.ts";
 import { type FieldError, invalidRequest } from "../../lib/errors.ts";
 import type { EventKey } from "../../lib/ids.ts";
-import { filtered, inScope, type Mismatch } from "../../lib/match.ts";
+import { filtered, inScope, type Mismatch } from "../../lib/events/match.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import { keysOfEachId } from "../../lib/store/events/event_ids.ts";
 import { eventRowOf, type StoredRow } from "../../lib/store/events/event_row.ts";
@@ -11,7 +11,7 @@ import { getAll, type Kv } from "../../lib/store/kv.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
-import { isFamily } from "../../lib/type_names.ts";
+import { isFamily } from "../../lib/events/type_names.ts";
 import { listOf } from "./schemas.ts";
 import type { Services } from "./services.ts";
 

@@ -20,7 +20,7 @@
 import * as z from "zod";
 import type { ApiError } from "../../lib/errors.ts";
 import { aKind, EVENT_ID_PATTERN, type Id, type IdKind, type OwnedThing, PREFIX } from "../../lib/ids.ts";
-import type { JsonText } from "../../lib/json.ts";
+import type { JsonText } from "../../lib/json/json.ts";
 import { ruleError } from "../../lib/json/id_schemas.ts";
 import type { ItemList } from "../../lib/json/items.ts";
 import type { PayloadPlace } from "../../lib/json/reader/payloads.ts";
@@ -100,7 +100,7 @@ export interface BaseContext<P, Q, B, K, Needs> {
   /** The JSON body as it was sent. "" when there was none, or when it came raw. */
   bodyText: string;
   /**
-   * The JSON body as `lib/json.ts` read it: each value with its source text. Null when there was
+   * The JSON body as `lib/json/json.ts` read it: each value with its source text. Null when there was
    * none, or when it came raw.
    */
   json: JsonText | null;

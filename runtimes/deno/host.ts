@@ -11,7 +11,7 @@ import { instanceAttributes } from "../shared/otlp_instance.ts";
 import { serveWithNode } from "../shared/server/http_server.ts";
 import { smtpMailer } from "../shared/smtp/mailer.ts";
 import { hosting, readEnv } from "./config.ts";
-import { startTls } from "./dialer_tls.ts";
+import { startTls } from "./tls/dialer_tls.ts";
 import { cron, denoProcess } from "./process.ts";
 import { makeResolver } from "./resolver.ts";
 import { serveWithDeno } from "./serve.ts";

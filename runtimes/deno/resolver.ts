@@ -1,9 +1,9 @@
-/** DNS queries with `Deno.resolveDns`, for the resolver in `runtimes/shared/resolver.ts`. */
+/** DNS queries with `Deno.resolveDns`, for the resolver in `runtimes/shared/dns/resolver.ts`. */
 import { DnsFailure } from "../../lib/http/dns_failure.ts";
 import type { Resolver, Timers } from "../../lib/runtime/ports.ts";
 import { localNames } from "../shared/dns/hosts_file.ts";
 import { configOf, systemConfig } from "../shared/dns/resolv_conf.ts";
-import { type Query, resolverOn } from "../shared/resolver.ts";
+import { type Query, resolverOn } from "../shared/dns/resolver.ts";
 
 export interface ResolverOptions {
   resolveDns: typeof Deno.resolveDns;

@@ -1,10 +1,10 @@
-/** DNS queries with `node:dns` (c-ares), for the resolver in `runtimes/shared/resolver.ts`. */
+/** DNS queries with `node:dns` (c-ares), for the resolver in `runtimes/shared/dns/resolver.ts`. */
 import { Resolver as Channel } from "node:dns/promises";
 import { SECOND_MS } from "../../lib/limits.ts";
 import type { Resolver, Timers } from "../../lib/runtime/ports.ts";
 import { localNames } from "../shared/dns/hosts_file.ts";
 import { configOf, parseServer, systemConfig } from "../shared/dns/resolv_conf.ts";
-import { type RecordType, resolverOn } from "../shared/resolver.ts";
+import { type RecordType, resolverOn } from "../shared/dns/resolver.ts";
 
 export interface ResolverOptions {
   timers: Timers;

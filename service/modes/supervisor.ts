@@ -20,7 +20,7 @@ import { inTime } from "../../lib/runtime/waits.ts";
 import type { ParsedConfig } from "../../lib/settings/config.ts";
 import type { Atomic } from "../../lib/store/kv.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
-import { SchemaTooNewError, StoreInTransferError } from "../../lib/store/schema.ts";
+import { SchemaTooNewError, StoreInTransferError } from "../../lib/store/versions/schema.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
 import { faultOf } from "../../routes/server/errors.ts";
 import { isTransferRequest, serveTransfer, type TransferServices } from "../../routes/transfer/serve.ts";

@@ -12,7 +12,7 @@ import { makeLog } from "../../lib/runtime/log.ts";
 import { makeMetrics } from "../../lib/runtime/metrics.ts";
 import { makeSideWork } from "../../lib/runtime/workers/side_work.ts";
 import { ratesOf } from "../../lib/settings/rates.ts";
-import { Away, type AwayDeps } from "../../lib/store/away.ts";
+import { Away, type AwayDeps } from "../../lib/store/faults/away.ts";
 import type { Key } from "../../lib/store/key.ts";
 import { controlKeys, type KeyRow, permission } from "../../lib/store/rows/control.ts";
 import { ownerRoutes } from "../../routes/api/owners.ts";

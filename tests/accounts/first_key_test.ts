@@ -1,10 +1,10 @@
 /** `PM_FIRST_KEY`: a key that the store takes when it is first presented, and that is then one like any other. */
 import assert from "node:assert/strict";
-import { firstKey } from "../../actors/accounts/api_keys.ts";
+import { firstKey } from "../../actors/accounts/keys/api_keys.ts";
 import { mintKey } from "../../lib/api_key_text.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
-import { makeCommitter } from "../../lib/store/committer.ts";
+import { makeCommitter } from "../../lib/store/commit/committer.ts";
 import { controlKeys, type KeyRow } from "../../lib/store/rows/control.ts";
 import { ALL, type Api, refused, withApi } from "../api/support.ts";
 

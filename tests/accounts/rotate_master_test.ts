@@ -12,7 +12,7 @@ import {
 import { rotateMaster } from "../../actors/accounts/secrets/rotate_master.ts";
 import { SEALED_COLUMNS, secretAad } from "../../actors/delivery/endpoints/secrets.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";
-import { makeCommitter } from "../../lib/store/committer.ts";
+import { makeCommitter } from "../../lib/store/commit/committer.ts";
 import { realIds, realRandom } from "../../lib/runtime/ports.ts";
 import { kidOf, makeSealer, type Sealer } from "../../lib/runtime/seal.ts";
 import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";

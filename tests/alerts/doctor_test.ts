@@ -6,7 +6,7 @@ import { summaryLine } from "../../actors/doctor/finding.ts";
 import { DAY_MS, SECOND_MS } from "../../lib/limits.ts";
 import { realRandom, realTimers } from "../../lib/runtime/ports.ts";
 import { makeSealer } from "../../lib/runtime/seal.ts";
-import { smtpOf, smtpUrl } from "../../lib/settings/smtp/smtp.ts";
+import { smtpOf, smtpUrl } from "../../lib/settings/smtp.ts";
 import { type Scene, scene } from "./support.ts";
 
 async function report({ mail, w }: Scene): Promise<string> {

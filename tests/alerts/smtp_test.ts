@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { checkServer } from "../../actors/doctor/email/check.ts";
 import type { Email } from "../../lib/runtime/mailer.ts";
 import { realTimers, type Timers } from "../../lib/runtime/ports.ts";
-import { smtpOf, smtpUrl } from "../../lib/settings/smtp/smtp.ts";
+import { smtpOf, smtpUrl } from "../../lib/settings/smtp.ts";
 import { smtpMailer } from "../../runtimes/shared/smtp/mailer.ts";
 import { within } from "../support/within.ts";
 import { PASSWORD, startSmtp, USER } from "./smtp_server.ts";

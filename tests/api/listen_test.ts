@@ -1,7 +1,7 @@
 /** Events for a machine that cannot be reached: `GET /v1/listen`. */
 import assert from "node:assert/strict";
 import { Webhook } from "standardwebhooks";
-import { createListenToken } from "../../actors/accounts/listen_tokens.ts";
+import { createListenToken } from "../../actors/accounts/portal/listen_tokens.ts";
 import {
   advance,
   CURSOR_TTL_MS,
@@ -11,7 +11,7 @@ import {
 } from "../../actors/delivery/listeners/place.ts";
 import { LISTEN_MS, type Listeners } from "../../actors/delivery/listeners/listeners.ts";
 import { MAX_WAITING_OF_TENANT } from "../../actors/delivery/listeners/waits.ts";
-import { platformEvent } from "../../actors/outbox/platform_event.ts";
+import { platformEvent } from "../../actors/outbox/platform/platform_event.ts";
 import { type Id, ulidFloor } from "../../lib/ids.ts";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
 import { eventWrites } from "../../lib/store/events/event_store.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { MAX_FIRST_LAG_MS } from "../../actors/delivery/attempts/delivery_state.ts";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
-import { writeAll } from "../../lib/store/commit_batch.ts";
+import { writeAll } from "../../lib/store/commit/commit_batch.ts";
 import { type EndpointId, type EventKey, firstAttemptId, type TenantId, ulidFrom } from "../../lib/ids.ts";
 import { attemptKeys, type AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { OUTBOX_VERSION } from "../../lib/postgres/outbox_version.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
-import { whyStopped } from "../../actors/outbox/outboxes.ts";
+import { whyStopped } from "../../actors/outbox/relay/outboxes.ts";
 import { iso } from "../../routes/server/schemas.ts";
 import { checkOutboxes } from "../../actors/doctor/outboxes.ts";
 import { seedOutboxes } from "../console/outboxes.ts";

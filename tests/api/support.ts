@@ -4,10 +4,10 @@
  */
 import { within } from "../support/within.ts";
 import type { BackgroundRunner } from "../../lib/runtime/background/runner.ts";
-import { Away } from "../../lib/store/away.ts";
+import { Away } from "../../lib/store/faults/away.ts";
 import assert from "node:assert/strict";
 import * as z from "zod";
-import { createKey, type KeySpec } from "../../actors/accounts/api_keys.ts";
+import { createKey, type KeySpec } from "../../actors/accounts/keys/api_keys.ts";
 import type { ParsedKey } from "../../lib/api_key_text.ts";
 import { makeObserver } from "../../actors/delivery/observe.ts";
 import { makeSystem } from "../../actors/system.ts";

@@ -1,6 +1,6 @@
 /** Event types that are registered once, for all tenants or a partner's, and what a tenant sees of them. */
 import assert from "node:assert/strict";
-import { createTenant } from "../../actors/accounts/tenancy.ts";
+import { createTenant } from "../../actors/accounts/tenants/tenancy.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import type { TenantId } from "../../lib/ids.ts";

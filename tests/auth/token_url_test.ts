@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { Authenticator } from "../../lib/http/auth/authenticator.ts";
-import { makeGuardedHttp } from "../../lib/http/guarded_http.ts";
+import { makeGuardedHttp } from "../../lib/http/guard/guarded_http.ts";
 import {
   type DialRequest,
   realClock,

@@ -3,9 +3,9 @@
  * switched off, one that is on again and missed events, and a stuck job. Each figure is counted here as its rows are written.
  */
 import { createEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
-import { createTenant } from "../../actors/accounts/tenancy.ts";
+import { createTenant } from "../../actors/accounts/tenants/tenancy.ts";
 import { hourOf } from "../../actors/delivery/operator/stats.ts";
-import type { AttemptError } from "../../lib/attempt_errors.ts";
+import type { AttemptError } from "../../lib/failures/attempt_errors.ts";
 import {
   type EndpointId,
   type EventId,

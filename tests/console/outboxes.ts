@@ -1,5 +1,5 @@
 /** Outboxes for the console to show: one that goes on, one with refused events, and one whose database is away. */
-import type { OutboxState } from "../../actors/outbox/outboxes.ts";
+import type { OutboxState } from "../../actors/outbox/relay/outboxes.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import type { Services } from "../../routes/server/services.ts";
 

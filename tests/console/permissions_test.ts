@@ -3,7 +3,7 @@
  * the markers on all pages must be among those in the API's responses. Both lists of requests come from the route tables.
  */
 import assert from "node:assert/strict";
-import type { KeySpec } from "../../actors/accounts/api_keys.ts";
+import type { KeySpec } from "../../actors/accounts/keys/api_keys.ts";
 import { HOUR_MS, SECOND_MS } from "../../lib/limits.ts";
 import type { Permission } from "../../lib/store/rows/control.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";

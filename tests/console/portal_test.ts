@@ -1,7 +1,7 @@
 /** Portal links: they work once, grant no more than their maker has, and end with their maker's key. */
 import assert from "node:assert/strict";
-import { revokeKey } from "../../actors/accounts/api_keys.ts";
-import { PORTAL_SESSION_MS } from "../../actors/accounts/portal.ts";
+import { revokeKey } from "../../actors/accounts/keys/api_keys.ts";
+import { PORTAL_SESSION_MS } from "../../actors/accounts/portal/portal.ts";
 import type { EventKey } from "../../lib/ids.ts";
 import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
 import { type Api, refused, URL_OK, withApi, world } from "../api/support.ts";

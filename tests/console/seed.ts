@@ -6,11 +6,11 @@ import { createEndpoint, type EndpointDeps } from "../../actors/accounts/endpoin
 import { indexWrites } from "../../lib/store/events/event_index.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
 import { hourOf } from "../../actors/delivery/operator/stats.ts";
-import { createPartner, createTenant } from "../../actors/accounts/tenancy.ts";
-import { buildEnvelope } from "../../lib/envelope.ts";
+import { createPartner, createTenant } from "../../actors/accounts/tenants/tenancy.ts";
+import { buildEnvelope } from "../../lib/events/envelope.ts";
 import { countDuration } from "../../lib/histogram.ts";
 import { type EventKey, firstAttemptId } from "../../lib/ids.ts";
-import type { AttemptError } from "../../lib/attempt_errors.ts";
+import type { AttemptError } from "../../lib/failures/attempt_errors.ts";
 import { attemptKeys, type AttemptRow, type DeliveryState } from "../../lib/store/rows/attempts.ts";
 import { consoleKeys, type HourRow } from "../../lib/store/rows/console.ts";
 import { endpointKeys, type EndpointRow, type HealthRow } from "../../lib/store/rows/endpoints.ts";

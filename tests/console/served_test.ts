@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { ALL_ENDPOINTS, readHours, totalOf } from "../../actors/delivery/operator/stats.ts";
-import { createKey } from "../../actors/accounts/api_keys.ts";
+import { createKey } from "../../actors/accounts/keys/api_keys.ts";
 import type { Config } from "../../lib/settings/config.ts";
 import { realIds, realNow, realRandom } from "../../lib/runtime/ports.ts";
 import { permission } from "../../lib/store/rows/control.ts";

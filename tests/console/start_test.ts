@@ -1,7 +1,7 @@
 /** "Get started": a customer's way to a first event, without a script. */
 import assert from "node:assert/strict";
 import type { DialRequest, DialResult } from "../../lib/runtime/ports.ts";
-import { parseSecret } from "../../lib/signing.ts";
+import { parseSecret } from "../../lib/signing/signing.ts";
 import { type Api, URL_OK, withApi, world } from "../api/support.ts";
 import { Visitor } from "./support.ts";
 

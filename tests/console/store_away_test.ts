@@ -1,8 +1,8 @@
 /** The console while a store behind a network is silent, or refuses calls. */
 import assert from "node:assert/strict";
-import { Away } from "../../lib/store/away.ts";
+import { Away } from "../../lib/store/faults/away.ts";
 import type { Kv } from "../../lib/store/kv.ts";
-import { StoreError } from "../../lib/store/store_fault.ts";
+import { StoreError } from "../../lib/store/faults/store_fault.ts";
 import { type Api, withApi, world } from "../api/support.ts";
 import { ManualTime } from "../support/manual_time.ts";
 import { eventually, PATIENCE_MS, turn } from "../support/within.ts";

@@ -6,7 +6,7 @@ import { attempts, heartbeats, jobs } from "../support/rows.ts";
 import { within } from "../support/within.ts";
 import { world } from "../support/world.ts";
 import { HOUR_MS, VISIBILITY_MS } from "../../lib/limits.ts";
-import { StoreError } from "../../lib/store/store_fault.ts";
+import { StoreError } from "../../lib/store/faults/store_fault.ts";
 
 const URL = "https://hooks.example.com/in";
 

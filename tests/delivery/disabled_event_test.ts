@@ -3,7 +3,7 @@
  */
 import assert from "node:assert/strict";
 import { loadEvents } from "../../lib/store/events/event_store.ts";
-import { endpointEventId } from "../../lib/envelope.ts";
+import { endpointEventId } from "../../lib/events/envelope.ts";
 import type { EventKey } from "../../lib/ids.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import { VISIBILITY_MS } from "../../lib/limits.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type DeliverJob, type FanoutJob, jobKeys } from "../../lib/store/rows/jobs.ts";
 import type { JobId } from "../../lib/ids.ts";
-import { readJson } from "../../lib/json.ts";
+import { readJson } from "../../lib/json/json.ts";
 import { attempts, jobs, stateOf } from "../support/rows.ts";
 import { type World, world } from "../support/world.ts";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { HOUR_MS, MINUTE_MS } from "../../lib/limits.ts";
-import { ENDPOINT_EVENTS } from "../../lib/match.ts";
+import { ENDPOINT_EVENTS } from "../../lib/events/match.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { attempts, endpointRow, health, jobs } from "../support/rows.ts";
 import { type World, world } from "../support/world.ts";

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
-import { updatePartner } from "../../actors/accounts/tenancy.ts";
+import { updatePartner } from "../../actors/accounts/tenants/tenancy.ts";
 import { loadEvent } from "../../lib/store/events/event_store.ts";
 import type { Appended } from "../../actors/outbox/owner.ts";
 import { jobs, parked, states } from "../support/rows.ts";

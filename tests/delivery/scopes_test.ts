@@ -1,9 +1,9 @@
 /** Which endpoints receive an event (S1, `filters`, `j15_partner_scope_filter`), by fan-out and by replay. */
 import assert from "node:assert/strict";
 import { updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
-import { appendPlatformEvent } from "../../actors/outbox/platform_event.ts";
+import { appendPlatformEvent } from "../../actors/outbox/platform/platform_event.ts";
 import type { Id, IdentityId, PartnerId, TenantId } from "../../lib/ids.ts";
-import { type MatchEndpoint, type MatchEvent, mismatch } from "../../lib/match.ts";
+import { type MatchEndpoint, type MatchEvent, mismatch } from "../../lib/events/match.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { jobs } from "../support/rows.ts";
 import { world } from "../support/world.ts";

@@ -1,8 +1,8 @@
 /** D4: while the store is full or locked, nobody is charged, nothing is sent twice, and callers get a 503. */
 import assert from "node:assert/strict";
 import { attemptWrite, stateWrite } from "../../actors/delivery/attempts/attempt_store.ts";
-import { makeCommitter } from "../../lib/store/committer.ts";
-import { nothingWritten, storeFault } from "../../lib/store/store_fault.ts";
+import { makeCommitter } from "../../lib/store/commit/committer.ts";
+import { nothingWritten, storeFault } from "../../lib/store/faults/store_fault.ts";
 import { SECOND_MS, VISIBILITY_MS } from "../../lib/limits.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { errorAnswer } from "../../routes/server/errors.ts";

@@ -1,7 +1,7 @@
 /** Deliveries of a suspended partner: parked, looked at by nobody, and moved back when it is active again. */
 import assert from "node:assert/strict";
 import { deleteEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
-import { updatePartner } from "../../actors/accounts/tenancy.ts";
+import { updatePartner } from "../../actors/accounts/tenants/tenancy.ts";
 import type { PartnerId } from "../../lib/ids.ts";
 import { DAY_MS } from "../../lib/limits.ts";
 import { attempts, health, jobs, parked, states } from "../support/rows.ts";

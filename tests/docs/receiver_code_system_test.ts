@@ -1,7 +1,7 @@
 /** The code that receivers copy, run in its framework: it takes what is signed, and nothing else. */
 import assert from "node:assert/strict";
 import { FRAMEWORKS } from "../../clients/receiver_code.ts";
-import { formatSecret, signV1 } from "../../lib/signing.ts";
+import { formatSecret, signV1 } from "../../lib/signing/signing.ts";
 import { eventually } from "../support/within.ts";
 import { programOf, startReceiver } from "./support/receivers.ts";
 

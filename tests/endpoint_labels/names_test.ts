@@ -1,7 +1,7 @@
 /** An endpoint's `metadata`, `external_id` and `svix_id`. */
 import assert from "node:assert/strict";
 import { createEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
-import { makeCommitter } from "../../lib/store/committer.ts";
+import { makeCommitter } from "../../lib/store/commit/committer.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { type Json, refused, URL_OK } from "../api/support.ts";
 import { type Tenant, withTenant } from "./support.ts";

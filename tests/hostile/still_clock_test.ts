@@ -1,7 +1,7 @@
 /** L1 where no work can be timed or ended: input is refused by its steps or its size, and ordinary input is not. */
 import assert from "node:assert/strict";
 import { readMail } from "../../actors/mail/message/jobs.ts";
-import { readOpenApi } from "../../actors/outbox/openapi/read_openapi.ts";
+import { readOpenApi } from "../../actors/event_types/openapi/read_openapi.ts";
 import type { ApiError } from "../../lib/errors.ts";
 import {
   type CompiledSchema,

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { MAX_RESPONSE_BYTES } from "../../lib/http/dial_result.ts";
-import { startTls } from "../../runtimes/deno/dialer_tls.ts";
+import { startTls } from "../../runtimes/deno/tls/dialer_tls.ts";
 import { DEADLINE_MS } from "../../lib/limits.ts";
 import { eventually, turn, within } from "../support/within.ts";
 import {

@@ -3,7 +3,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DnsFailure } from "../../lib/http/dns_failure.ts";
 import { DEADLINE_MS } from "../../lib/limits.ts";
-import { DNS_CHECK_MS, type GuardedHttp, makeGuardedHttp, permits } from "../../lib/http/guarded_http.ts";
+import {
+  DNS_CHECK_MS,
+  type GuardedHttp,
+  makeGuardedHttp,
+  permits,
+} from "../../lib/http/guard/guarded_http.ts";
 import type { Addresses, Dialer, DialRequest, DialResult } from "../../lib/runtime/ports.ts";
 import type { UrlRules } from "../../lib/http/ssrf/url.ts";
 import { ManualTimers, OK, receiver, reply, testDialer } from "./support.ts";

@@ -1,7 +1,7 @@
 /** D4: whose fault a TLS fault is. Endpoint and own address are real sockets; the endpoint's handshake always ends with an alert. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { makeGuardedHttp } from "../../lib/http/guarded_http.ts";
+import { makeGuardedHttp } from "../../lib/http/guard/guarded_http.ts";
 import { TLS_LOOK_EVERY_MS } from "../../lib/http/own_tls.ts";
 import { telling } from "../../lib/http/telling.ts";
 import { makeLog } from "../../lib/runtime/log.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import net from "node:net";
 import { test } from "node:test";
-import { makeGuardedHttp, permits } from "../../lib/http/guarded_http.ts";
+import { makeGuardedHttp, permits } from "../../lib/http/guard/guarded_http.ts";
 import { NETWORK_FAULT_SHOWN_MS } from "../../lib/http/own_faults.ts";
 import { ProxyHealth } from "../../lib/http/proxy/health.ts";
 import { checkProxy, PROXY_PROBE_MS } from "../../lib/http/proxy/sockets.ts";

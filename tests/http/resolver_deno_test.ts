@@ -1,7 +1,7 @@
 /** What only Deno's resolver does: it repeats a slow query in a way that cannot be cancelled. */
 import assert from "node:assert/strict";
 import { makeResolver } from "../../runtimes/deno/resolver.ts";
-import { DNS_TIMEOUT_MS } from "../../runtimes/shared/resolver.ts";
+import { DNS_TIMEOUT_MS } from "../../runtimes/shared/dns/resolver.ts";
 import { rest, within } from "../support/within.ts";
 import { nameServer, NXDOMAIN, SERVFAIL } from "./name_server.ts";
 import { ManualTimers } from "./support.ts";

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { DnsFailure } from "../../lib/http/dns_failure.ts";
 import { configOf } from "../../runtimes/shared/dns/resolv_conf.ts";
 import { DNS_PROBE_MS } from "../../runtimes/shared/dns/resolver_probe.ts";
-import { DNS_RECHECK_MS, resolverOn } from "../../runtimes/shared/resolver.ts";
+import { DNS_RECHECK_MS, resolverOn } from "../../runtimes/shared/dns/resolver.ts";
 import { reservePort } from "../support/free_port.ts";
 import { eventually, within } from "../support/within.ts";
 import { nameServer, NOERROR, NXDOMAIN, REFUSED, resolverAt, SERVFAIL, type Zone } from "./name_server.ts";

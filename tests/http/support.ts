@@ -194,7 +194,7 @@ const patientTimers: Timers = {
 };
 
 const fallbackTls = RUNTIME === "deno"
-  ? (await importOnDeno<{ startTls: TlsOptions["fallbackTls"] }>("runtimes/deno/dialer_tls.ts")).startTls
+  ? (await importOnDeno<{ startTls: TlsOptions["fallbackTls"] }>("runtimes/deno/tls/dialer_tls.ts")).startTls
   : undefined;
 
 const ownVerifier = RUNTIME === "deno"

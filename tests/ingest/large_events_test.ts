@@ -1,7 +1,7 @@
 /** Large events on each way in: ordinary ones start no watchdog, and all are checked as small ones are. */
 import assert from "node:assert/strict";
 import { makeRelayedEvents } from "../../actors/ingest/relayed_events.ts";
-import { checkData } from "../../actors/outbox/types/check_data.ts";
+import { checkData } from "../../actors/event_types/check_data.ts";
 import { ordersText } from "../../bench/standard/order.ts";
 import { UnparsedJson } from "../../lib/json/reader/payloads.ts";
 import { makeBudgets } from "../../lib/runtime/budget.ts";

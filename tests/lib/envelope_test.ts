@@ -1,10 +1,10 @@
 /** The envelope: its fields, its limit, its dates, and ids that are the same each time. */
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
-import { buildEnvelope, endpointEventId, rfc3339 } from "../../lib/envelope.ts";
+import { buildEnvelope, endpointEventId, rfc3339 } from "../../lib/events/envelope.ts";
 import { ApiError } from "../../lib/errors.ts";
 import { type EndpointId, type EventId, parseId, ulidTime } from "../../lib/ids.ts";
-import { readJson } from "../../lib/json.ts";
+import { readJson } from "../../lib/json/json.ts";
 import { MAX_ENVELOPE_BYTES } from "../../lib/limits.ts";
 import { fc } from "../support/runs.ts";
 

@@ -1,7 +1,7 @@
 /** JSON as editors save it is read, and a refusal names its line, column and cause. */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { readJson, readValue } from "../../lib/json.ts";
+import { readJson, readValue } from "../../lib/json/json.ts";
 import { diagnose, jsonProblem } from "../../lib/json/diagnose.ts";
 import { decodeText } from "../../lib/json/encoding.ts";
 import { readLargeJson } from "../../lib/json/large.ts";

@@ -1,7 +1,7 @@
 /** The one-pass reader against `JSON.parse` and the diagnosis, with and without unparsed payloads. */
 import assert from "node:assert/strict";
 import { ApiError } from "../../lib/errors.ts";
-import { elementsOf, membersOf, readValue } from "../../lib/json.ts";
+import { elementsOf, membersOf, readValue } from "../../lib/json/json.ts";
 import { jsonProblem } from "../../lib/json/diagnose.ts";
 import { parseLargeJson, parsePayload, readLargeJson, type Run } from "../../lib/json/large.ts";
 import { BATCH_DATA, EVENT_DATA, UnparsedJson } from "../../lib/json/reader/payloads.ts";

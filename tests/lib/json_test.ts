@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { ApiError } from "../../lib/errors.ts";
 import { readLargeJson } from "../../lib/json/large.ts";
-import { elementsOf, JsonText, membersOf, parseJson, readJson, stringify } from "../../lib/json.ts";
+import { elementsOf, JsonText, membersOf, parseJson, readJson, stringify } from "../../lib/json/json.ts";
 import { fc } from "../support/runs.ts";
 
 const refused = (run: () => unknown, message: RegExp) =>

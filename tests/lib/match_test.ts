@@ -1,10 +1,10 @@
 /**
  * S1: which endpoints receive an event, over every combination. The rules are written here a second time, and
- * `lib/match.ts` must agree.
+ * `lib/events/match.ts` must agree.
  */
 import assert from "node:assert/strict";
 import type { EndpointId, IdentityId, PartnerId, TenantId } from "../../lib/ids.ts";
-import { filtered, inScope, type MatchEndpoint, type MatchEvent, mismatch } from "../../lib/match.ts";
+import { filtered, inScope, type MatchEndpoint, type MatchEvent, mismatch } from "../../lib/events/match.ts";
 
 const TENANTS = ["ten_1", "ten_2"] as TenantId[], PARTNERS = ["ptn_1", "ptn_2"] as PartnerId[];
 const IDENTITIES = ["idn_1", "idn_2"] as IdentityId[],

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import * as z from "zod";
-import { compilePattern } from "../../lib/json_schema/pattern.ts";
+import { compilePattern } from "../../lib/json_schema/pattern/pattern.ts";
 import { compileLinear } from "../../lib/json_schema/pattern/linear.ts";
 import { QUICK_STEPS, TooCostly } from "../../lib/json_schema/run.ts";
 import { fc, runs } from "../support/runs.ts";

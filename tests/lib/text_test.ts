@@ -7,7 +7,7 @@ import {
   TEXT_BYTES_DEFAULT,
   TEXT_BYTES_MAX,
   textBytes,
-} from "../../lib/text.ts";
+} from "../../lib/text/text.ts";
 import { fc } from "../support/runs.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text).length;

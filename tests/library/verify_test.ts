@@ -1,7 +1,7 @@
 /** The library's signer and verifier, against the published vectors and the `standardwebhooks` package. */
 import assert from "node:assert/strict";
 import { Webhook } from "standardwebhooks";
-import { v1aKeyPair } from "../../lib/signing.ts";
+import { v1aKeyPair } from "../../lib/signing/signing.ts";
 import { sign, verify, type VerifyFault, WebhookVerificationError } from "../../mod.ts";
 import { fc } from "../support/runs.ts";
 

@@ -1,7 +1,7 @@
 /** Requests that bring events skip the router on a socket. Each must get what the router would have given it. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createKey } from "../../actors/accounts/api_keys.ts";
+import { createKey } from "../../actors/accounts/keys/api_keys.ts";
 import { parseSettings } from "../../lib/settings/config.ts";
 import { permission } from "../../lib/store/rows/control.ts";
 import { allRoutes } from "../../routes/all.ts";

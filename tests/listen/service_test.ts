@@ -1,7 +1,7 @@
 /** The whole service behind its own sockets. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { createKey } from "../../actors/accounts/api_keys.ts";
+import { createKey } from "../../actors/accounts/keys/api_keys.ts";
 import { permission } from "../../lib/store/rows/control.ts";
 import { parseSettings } from "../../lib/settings/config.ts";
 import { createService, type Service } from "../../service/create_service.ts";

@@ -3,7 +3,7 @@
  * Here its erasure does not run, unless a test says so.
  */
 import assert from "node:assert/strict";
-import { updatePartner } from "../../actors/accounts/tenancy.ts";
+import { updatePartner } from "../../actors/accounts/tenants/tenancy.ts";
 import {
   type ErasureRequest,
   requestErasure,

@@ -8,7 +8,7 @@ import { eventKeys } from "../../lib/store/rows/events.ts";
 import { ownerKeys } from "../../lib/store/rows/owners.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { parseMail } from "../../actors/mail/message/parse.ts";
-import { TEXT_BYTES_MAX } from "../../lib/text.ts";
+import { TEXT_BYTES_MAX } from "../../lib/text/text.ts";
 import { type Box, MARTA, type MessageId, NOOR, paths, refuses, withBox } from "./support.ts";
 
 const demo = async (name: string) =>

@@ -4,7 +4,7 @@ import { ApiError, type FieldError } from "../../lib/errors.ts";
 import { htmlToText } from "../../actors/mail/message/html_text.ts";
 import { parseMail } from "../../actors/mail/message/parse.ts";
 import { authOf } from "../../actors/mail/message/headers.ts";
-import { capUtf8, TEXT_BYTES_DEFAULT } from "../../lib/text.ts";
+import { capUtf8, TEXT_BYTES_DEFAULT } from "../../lib/text/text.ts";
 import { fc } from "../support/runs.ts";
 
 const demo = (name: string) => Deno.readFile(new URL(`../../demo/mails/${name}`, import.meta.url));

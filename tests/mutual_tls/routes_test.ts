@@ -4,7 +4,7 @@ import { once } from "node:events";
 import net from "node:net";
 import { PassThrough } from "node:stream";
 import { test } from "node:test";
-import { makeGuardedHttp } from "../../lib/http/guarded_http.ts";
+import { makeGuardedHttp } from "../../lib/http/guard/guarded_http.ts";
 import { egressProxy } from "../../lib/settings/egress.ts";
 import { identityConnector } from "../../runtimes/shared/dialer/identity_connect.ts";
 import { PacedStream } from "../../runtimes/shared/dialer/paced_stream.ts";

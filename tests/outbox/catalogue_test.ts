@@ -1,6 +1,6 @@
 /** The event catalogue: every type with its schema and its example. */
 import assert from "node:assert/strict";
-import { unknownType } from "../../actors/outbox/catalogue.ts";
+import { unknownType } from "../../actors/event_types/catalogue.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";
 import { nearest } from "../../lib/nearest.ts";
 

@@ -3,12 +3,12 @@
  */
 import assert from "node:assert/strict";
 import { appendCustom, appendCustomBatch, customOwner } from "../../actors/outbox/custom_owner.ts";
-import { type EventTypes, makeEventTypes } from "../../actors/outbox/event_types.ts";
+import { type EventTypes, makeEventTypes } from "../../actors/event_types/event_types.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";
 import { ApiError } from "../../lib/errors.ts";
 import type { EventId } from "../../lib/ids.ts";
-import { elementsOf, readJson } from "../../lib/json.ts";
-import { defineType } from "../../actors/outbox/custom_types.ts";
+import { elementsOf, readJson } from "../../lib/json/json.ts";
+import { defineType } from "../../actors/event_types/custom_types.ts";
 import { eventBudgets } from "../../actors/ingest/event_budgets.ts";
 import type { CpuGuard } from "../../lib/runtime/cpu_guard.ts";
 import { makeBudgets } from "../../lib/runtime/budget.ts";

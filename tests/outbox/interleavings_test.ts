@@ -1,7 +1,7 @@
 /** Owners and the committer, in every order in which a KV may answer. Several isolates share one store. */
 import assert from "node:assert/strict";
 import { makeOwners, type Owners } from "../../actors/outbox/owner.ts";
-import { makeCommitter, type Settled } from "../../lib/store/committer.ts";
+import { makeCommitter, type Settled } from "../../lib/store/commit/committer.ts";
 import { ApiError } from "../../lib/errors.ts";
 import { type EventId, makeIds, type TenantId, ulidFrom } from "../../lib/ids.ts";
 import type { EventRow } from "../../lib/store/rows/events.ts";

@@ -1,6 +1,6 @@
 /** Events without an owner: no number, no counter, and an id of the producer's own counts among them alone. */
 import assert from "node:assert/strict";
-import { makeEventTypes } from "../../actors/outbox/event_types.ts";
+import { makeEventTypes } from "../../actors/event_types/event_types.ts";
 import { type AppendDeps, appendEvents } from "../../actors/ingest/append_events.ts";
 import { makeOwners, type Owners } from "../../actors/outbox/owner.ts";
 import { catalogue } from "../../actors/owner_kinds.ts";

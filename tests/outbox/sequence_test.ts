@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { loadEvent } from "../../lib/store/events/event_store.ts";
 import { makeOwners } from "../../actors/outbox/owner.ts";
-import { type Committer, makeCommitter } from "../../lib/store/committer.ts";
+import { type Committer, makeCommitter } from "../../lib/store/commit/committer.ts";
 import { ApiError } from "../../lib/errors.ts";
 import type { EventId } from "../../lib/ids.ts";
 import { LEAST_CHECKS_PER_COMMIT } from "../../lib/store/kv.ts";

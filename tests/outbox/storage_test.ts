@@ -11,7 +11,7 @@ import { eventRowOf } from "../../lib/store/events/event_row.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";
 import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import { type Isolate, type World, world } from "../support/world.ts";
-import { countTypes } from "../../actors/outbox/storage/type_usage.ts";
+import { countTypes } from "../../actors/event_types/type_usage.ts";
 
 const TEXT = { data: { text: "x".repeat(1_000) } };
 const GB = 1_000 ** 3;

@@ -1,7 +1,7 @@
 /** L1: the YAML reader of the API and the command stops where a document becomes too deep. */
 import assert from "node:assert/strict";
 import { Parser } from "yaml";
-import { parseYaml } from "../../actors/outbox/openapi/parse_yaml.ts";
+import { parseYaml } from "../../actors/event_types/openapi/parse_yaml.ts";
 import { MAX_JSON_DEPTH } from "../../lib/json/reader/validator.ts";
 
 const NESTINGS: Record<string, (levels: number) => string> = {

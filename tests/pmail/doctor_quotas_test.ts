@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { checkQuotas } from "../../actors/doctor/storage.ts";
 import { currentTotal } from "../../lib/store/events/usage.ts";
-import { byteSize } from "../../lib/text.ts";
+import { byteSize } from "../../lib/text/text.ts";
 import { world } from "../support/world.ts";
 
 Deno.test("doctor: events count towards a quota right after a crash", () =>

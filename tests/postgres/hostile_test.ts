@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { Connection } from "../../lib/postgres/connection.ts";
 import { pgFaultOf } from "../../lib/postgres/faults.ts";
 import { realIds, realNow } from "../../lib/runtime/ports.ts";
-import { postgresDriver } from "../../lib/store/drivers/postgres.ts";
+import { postgresDriver } from "../../lib/store/drivers/postgres/driver.ts";
 import { postgresPorts } from "../support/postgres_ports.ts";
 import { ManualTime } from "../support/manual_time.ts";
 import { within } from "../support/within.ts";

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { PgError } from "../../lib/postgres/connection.ts";
 import { type PgFault, pgFaultOf } from "../../lib/postgres/faults.ts";
-import { openWithBackoff } from "../../lib/postgres/login_backoff.ts";
+import { openWithBackoff } from "../../lib/postgres/login/login_backoff.ts";
 import { faultOf } from "../../lib/store/drivers/postgres/faults.ts";
 import { OpenStoreError } from "../../lib/store/open_store.ts";
-import { storeFault } from "../../lib/store/store_fault.ts";
+import { storeFault } from "../../lib/store/faults/store_fault.ts";
 import { outageOf } from "../../service/store_outage.ts";
 import { ManualTime } from "../support/manual_time.ts";
 import { postgresPorts } from "../support/postgres_ports.ts";

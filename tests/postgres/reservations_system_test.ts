@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { makeOwners } from "../../actors/outbox/owner.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { realIds, realNow } from "../../lib/runtime/ports.ts";
-import { makeCommitter, type Unit } from "../../lib/store/committer.ts";
+import { makeCommitter, type Unit } from "../../lib/store/commit/committer.ts";
 import { MAX_RESERVATIONS, RESERVATION_WAIT_MS } from "../../lib/store/drivers/postgres/reservations.ts";
 import type { Key } from "../../lib/store/key.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
 import { MINUTE_MS } from "../../lib/limits.ts";
-import { verifySigned } from "../../lib/verify.ts";
+import { verifySigned } from "../../lib/signing/verify.ts";
 import { type Json, refused } from "../api/support.ts";
 import { endpointRow } from "../support/rows.ts";
 import { DATA, OTHER, scene, URL } from "./support.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { Webhook } from "svix-2.8";
-import { formatSecret } from "../../lib/signing.ts";
+import { formatSecret } from "../../lib/signing/signing.ts";
 import { json, pmail } from "../pmail/support.ts";
 import { expecting, makeApi, makeTenant, TYPE } from "../process/support/api.ts";
 import { FIRST_KEY, makePlace, Process, spawn, startService } from "../process/support/process.ts";

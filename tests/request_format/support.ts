@@ -1,6 +1,6 @@
 /** A running world with its API, a tenant and a portal. */
 import assert from "node:assert/strict";
-import type { PolicyPatch } from "../../actors/accounts/tenancy.ts";
+import type { PolicyPatch } from "../../actors/accounts/tenants/tenancy.ts";
 import { makeTelemetry } from "../../lib/runtime/telemetry.ts";
 import { callsOf, type Json, serve } from "../api/support.ts";
 import { Visitor } from "../console/support.ts";

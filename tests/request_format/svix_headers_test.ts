@@ -5,7 +5,7 @@ import { Webhook as Middle } from "svix-1.99";
 import { Webhook as Newest } from "svix-2.8";
 import { signedNow } from "../../clients/cli/receiver.js";
 import { formatOf, Mistake } from "../../clients/cli/settings.js";
-import { formatSecret } from "../../lib/signing.ts";
+import { formatSecret } from "../../lib/signing/signing.ts";
 import type { Json } from "../api/support.ts";
 import { DATA, scene, URL } from "./support.ts";
 

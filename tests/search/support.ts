@@ -1,6 +1,6 @@
 /** What the tests of event search share. */
 import assert from "node:assert/strict";
-import { buildEnvelope } from "../../lib/envelope.ts";
+import { buildEnvelope } from "../../lib/events/envelope.ts";
 import {
   type EventKey,
   type IdentityId,
@@ -10,7 +10,7 @@ import {
   ulidFrom,
 } from "../../lib/ids.ts";
 import { makeTelemetry } from "../../lib/runtime/telemetry.ts";
-import { writeAll } from "../../lib/store/commit_batch.ts";
+import { writeAll } from "../../lib/store/commit/commit_batch.ts";
 import { indexWrites } from "../../lib/store/events/event_index.ts";
 import { eventWrites, type StoredEvent } from "../../lib/store/events/event_store.ts";
 import type { Kv } from "../../lib/store/kv.ts";

@@ -5,7 +5,7 @@ import { realTimers } from "../../lib/runtime/ports.ts";
 import { parseSettings } from "../../lib/settings/config.ts";
 import { NewerSchemaError } from "../../lib/store/drivers/postgres/schema/migrate.ts";
 import { OpenStoreError } from "../../lib/store/open_store.ts";
-import { StoreError } from "../../lib/store/store_fault.ts";
+import { StoreError } from "../../lib/store/faults/store_fault.ts";
 import { runService } from "../../service/run_service.ts";
 import { Startup } from "../../service/startup.ts";
 import { outageOf } from "../../service/store_outage.ts";

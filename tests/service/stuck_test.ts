@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { checkBackground } from "../../actors/doctor/background.ts";
 import { SKIPPABLE } from "../../actors/doctor/finding.ts";
-import { liveHeartbeats } from "../../lib/store/live_instances.ts";
+import { liveHeartbeats } from "../../lib/store/versions/live_instances.ts";
 import { mintKey } from "../../lib/api_key_text.ts";
 import { realRandom } from "../../lib/runtime/ports.ts";
 import { parseSettings } from "../../lib/settings/config.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { test } from "node:test";
-import { v1Signer } from "../../lib/signing.ts";
+import { v1Signer } from "../../lib/signing/signing.ts";
 
 test("signing: no part of the padded secret stays in the buffer pool", () => {
   const secret = Uint8Array.from({ length: 64 }, (_, i) => 255 - 3 * i), sign = v1Signer(secret);

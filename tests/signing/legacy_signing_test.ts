@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
 import { legacyGiven } from "../../actors/accounts/endpoints/credentials/legacy_signature.ts";
-import { legacySigner } from "../../lib/legacy_signing.ts";
+import { legacySigner } from "../../lib/signing/legacy_signing.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const sign = (given: unknown, timestamp: number, body: string) =>

@@ -12,7 +12,7 @@ import {
   signV1a,
   v1aSigner,
   v1Signer,
-} from "../../lib/signing.ts";
+} from "../../lib/signing/signing.ts";
 import { fc, mutated, runs } from "../support/runs.ts";
 import { world } from "../support/world.ts";
 

@@ -11,7 +11,7 @@ import {
   signV1,
   signV1a,
   v1Signer,
-} from "../../lib/signing.ts";
+} from "../../lib/signing/signing.ts";
 import { fc } from "../support/runs.ts";
 
 const encode = (text: string) => new TextEncoder().encode(text);

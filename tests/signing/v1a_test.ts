@@ -4,7 +4,7 @@ import { Buffer } from "node:buffer";
 import { createPublicKey, verify } from "node:crypto";
 import { rotateSecret, updateEndpoint } from "../../actors/accounts/endpoints/endpoints.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
-import { signedContent, v1aKeyPair, v1aSigner } from "../../lib/signing.ts";
+import { signedContent, v1aKeyPair, v1aSigner } from "../../lib/signing/signing.ts";
 import { refused, URL_OK, withApi } from "../api/support.ts";
 import type { Received } from "../support/network.ts";
 import { endpointRow } from "../support/rows.ts";

@@ -2,16 +2,16 @@
 import assert from "node:assert/strict";
 import { makeDirectory } from "../../actors/delivery/endpoints/directory.ts";
 import { makeDue } from "../../actors/delivery/scheduling/make_due.ts";
-import type { Committer } from "../../lib/store/committer.ts";
-import { makeGuardedHttp } from "../../lib/http/guarded_http.ts";
-import { makeJobs } from "../../lib/store/jobs.ts";
+import type { Committer } from "../../lib/store/commit/committer.ts";
+import { makeGuardedHttp } from "../../lib/http/guard/guarded_http.ts";
+import { makeJobs } from "../../lib/store/jobs/jobs.ts";
 import type { EndpointId, EventId, EventKey, JobId, PartnerId } from "../../lib/ids.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { type DeliverJob, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { attempts } from "../support/rows.ts";
 import { world } from "../support/world.ts";
 import { DAY_MS, DEADLINE_MS, SECOND_MS } from "../../lib/limits.ts";
-import { parkedUnder } from "../../lib/store/pending_jobs.ts";
+import { parkedUnder } from "../../lib/store/jobs/pending_jobs.ts";
 
 Deno.test("D4: a clock that jumps during the look-up uses up no deadline", async () => {
   let wall = 0;

@@ -1,7 +1,7 @@
 /** Endpoint verification at the receiver of the `dev` command. */
 import assert from "node:assert/strict";
 import { makeReceiver, RECEIVER_PATH } from "../../cli/dev/receiver.ts";
-import { challengeResponse, parseChallengeKey } from "../../lib/challenge.ts";
+import { challengeResponse, parseChallengeKey } from "../../lib/signing/challenge.ts";
 
 Deno.test("dev receiver: responds to a challenge, and does not list it as a delivery", async () => {
   const secret = `whsec_${btoa("a".repeat(24))}`, challenge = btoa("c".repeat(32));

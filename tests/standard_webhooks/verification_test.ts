@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { WebhookAsymmetric } from "standardwebhooks";
 import { HOUR_MS, MINUTE_MS } from "../../lib/limits.ts";
-import { formatSecret } from "../../lib/signing.ts";
+import { formatSecret } from "../../lib/signing/signing.ts";
 import type { Json } from "../api/support.ts";
 import { OTHER, type Scene, scene, URL } from "../request_format/support.ts";
 import { type Answer, refused, type Script } from "../support/network.ts";

@@ -1,6 +1,6 @@
 /** Callers while a store behind a network is away. */
 import assert from "node:assert/strict";
-import { Away } from "../../lib/store/away.ts";
+import { Away } from "../../lib/store/faults/away.ts";
 import { ManualTime } from "../support/manual_time.ts";
 import { turn } from "../support/within.ts";
 

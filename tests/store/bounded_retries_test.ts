@@ -1,13 +1,13 @@
 /** V1: loops that repeat a call of the store end or pause, and no cache outlives what a failover lost. */
 import assert from "node:assert/strict";
-import { TypeCache } from "../../actors/outbox/types/type_cache.ts";
-import { deleteType, patchType, putType, type RegistryDeps } from "../../actors/outbox/types/registry.ts";
+import { TypeCache } from "../../actors/event_types/type_cache.ts";
+import { deleteType, patchType, putType, type RegistryDeps } from "../../actors/event_types/registry.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { UNBOUNDED } from "../../lib/runtime/budget.ts";
-import { type Committer, makeCommitter } from "../../lib/store/committer.ts";
+import { type Committer, makeCommitter } from "../../lib/store/commit/committer.ts";
 import { Answers } from "../../lib/store/drivers/answers.ts";
 import { ENDPOINT_CACHE_MS } from "../../lib/store/rows/endpoints.ts";
-import { StoreError } from "../../lib/store/store_fault.ts";
+import { StoreError } from "../../lib/store/faults/store_fault.ts";
 import { openStore } from "../../runtimes/deno/store/storage.ts";
 import { ManualTime } from "../support/manual_time.ts";
 import { pause } from "../support/within.ts";

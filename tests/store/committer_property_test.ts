@@ -1,9 +1,9 @@
 /** The committer against a plain model that runs the same units one after the other. */
 import assert from "node:assert/strict";
-import { makeCommitter, type Unit } from "../../lib/store/committer.ts";
+import { makeCommitter, type Unit } from "../../lib/store/commit/committer.ts";
 import type { KvKey } from "../../lib/store/key.ts";
 import type { Write } from "../../lib/store/kv.ts";
-import { keyBytes, keyName, measure } from "../../lib/store/measure.ts";
+import { keyBytes, keyName, measure } from "../../lib/store/commit/measure.ts";
 import { fc } from "../support/runs.ts";
 
 /** A unit over five keys: what it expects of some (a value seen by then, or nothing) and what it writes. */

@@ -1,7 +1,12 @@
 /** The committer over a real KV. Some tests replace the answer of `commit()`, for a failure or a queue. */
 import assert from "node:assert/strict";
-import { COMBINE_MUTATIONS } from "../../lib/store/commit_batch.ts";
-import { CommitTooLargeError, makeCommitter, type Settled, type Unit } from "../../lib/store/committer.ts";
+import { COMBINE_MUTATIONS } from "../../lib/store/commit/commit_batch.ts";
+import {
+  CommitTooLargeError,
+  makeCommitter,
+  type Settled,
+  type Unit,
+} from "../../lib/store/commit/committer.ts";
 import { type Kv, MAX_CHECKS_PER_COMMIT, MAX_MUTATIONS_PER_COMMIT } from "../../lib/store/kv.ts";
 import { turn, within } from "../support/within.ts";
 

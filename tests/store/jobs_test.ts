@@ -1,6 +1,6 @@
 /** Job rows: where they go, how they are claimed, and which doorbell rings for them (J3, P1). */
 import assert from "node:assert/strict";
-import { dueOf, headOfShard, makeJobs } from "../../lib/store/jobs.ts";
+import { dueOf, headOfShard, makeJobs } from "../../lib/store/jobs/jobs.ts";
 import type { Write } from "../../lib/store/kv.ts";
 import { type DeliverJob, type FanoutJob, jobKeys } from "../../lib/store/rows/jobs.ts";
 import type { EndpointId, EventId, EventKey } from "../../lib/ids.ts";

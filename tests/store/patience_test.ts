@@ -1,6 +1,6 @@
 /** Retries while the store's file is locked, and when they end. */
 import assert from "node:assert/strict";
-import { patiently } from "../../lib/store/patience.ts";
+import { patiently } from "../../lib/store/faults/patience.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
 import { ManualTime } from "../support/manual_time.ts";
 

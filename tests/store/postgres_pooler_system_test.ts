@@ -4,7 +4,7 @@ import { Connection } from "../../lib/postgres/connection.ts";
 import { PooledCalls } from "../../lib/store/drivers/postgres/pooled_calls.ts";
 import { BEGIN_POOLED } from "../../lib/store/drivers/postgres/statements.ts";
 import type { Key } from "../../lib/store/key.ts";
-import { storeFault } from "../../lib/store/store_fault.ts";
+import { storeFault } from "../../lib/store/faults/store_fault.ts";
 import { postgresPorts } from "../../runtimes/deno/sockets.ts";
 import { openStore } from "../../runtimes/deno/store/storage.ts";
 import { BadLine } from "../support/bad_line.ts";

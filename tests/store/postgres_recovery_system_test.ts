@@ -4,7 +4,7 @@ import { MINUTE_MS } from "../../lib/limits.ts";
 import { realClock, realIds, realNow } from "../../lib/runtime/ports.ts";
 import type { KvKey } from "../../lib/store/key.ts";
 import { type OpenedStore, openStoreIn } from "../../lib/store/open_store.ts";
-import { postgresDriver } from "../../lib/store/drivers/postgres.ts";
+import { postgresDriver } from "../../lib/store/drivers/postgres/driver.ts";
 import { Connection } from "../../lib/postgres/connection.ts";
 import { Pool } from "../../lib/store/drivers/postgres/pool.ts";
 import { migrate } from "../../lib/store/drivers/postgres/schema/migrate.ts";

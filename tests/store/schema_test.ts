@@ -1,7 +1,7 @@
 /** The store's row about itself: made, read and refused at a start. `tests/upgrade/releases_test.ts` has the rest. */
 import assert from "node:assert/strict";
 import { type SchemaRow, storeKeys } from "../../lib/store/rows/store.ts";
-import { SchemaTooNewError } from "../../lib/store/schema.ts";
+import { SchemaTooNewError } from "../../lib/store/versions/schema.ts";
 import { openSchema, VERSIONS } from "../../migrations/versions.ts";
 import { watch } from "../support/watched_kv.ts";
 

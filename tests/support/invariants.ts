@@ -1,15 +1,15 @@
 /** What must hold at the end of every world, whatever happened in it (ARCHITECTURE.md, "Invariants"). */
 import assert from "node:assert/strict";
 import { withWholeUrl } from "../../actors/accounts/chat/sealed_url.ts";
-import { EVENT_TYPE_HEADER } from "../../lib/bare_body.ts";
+import { EVENT_TYPE_HEADER } from "../../lib/events/bare_body.ts";
 import { entriesOf } from "../../lib/store/events/event_index.ts";
 import { loadEvents } from "../../lib/store/events/event_store.ts";
 import { type EventKey, idOfKey } from "../../lib/ids.ts";
 import { type EventIndex, eventKeys } from "../../lib/store/rows/events.ts";
 import { deliverJob, fanoutJob, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { orderKeys, type PlaceRow } from "../../lib/store/rows/order.ts";
-import { inScope } from "../../lib/match.ts";
-import { parseSecret, signV1 } from "../../lib/signing.ts";
+import { inScope } from "../../lib/events/match.ts";
+import { parseSecret, signV1 } from "../../lib/signing/signing.ts";
 import { allAttempts, deadLetters, endpoints, events, jobs, parked, states } from "./rows.ts";
 import type { World } from "./world.ts";
 

@@ -5,7 +5,7 @@ import { makeLog } from "../../lib/runtime/log.ts";
 import { makeMetrics, type Metrics } from "../../lib/runtime/metrics.ts";
 import type { Ports, Random } from "../../lib/runtime/ports.ts";
 import { makeSealer } from "../../lib/runtime/seal.ts";
-import type { Schema } from "../../lib/store/schema.ts";
+import type { Schema } from "../../lib/store/versions/schema.ts";
 import type { Ids } from "../../lib/ids.ts";
 import type { PipelineSettings } from "../../lib/settings/pipeline.ts";
 import type { UrlRules } from "../../lib/http/ssrf/url.ts";

@@ -1,5 +1,5 @@
 /** Types within the limits that no single value of a store holds. */
-import { MAX_EXAMPLE_BYTES, MAX_SCHEMA_BYTES } from "../../actors/outbox/types/documented.ts";
+import { MAX_EXAMPLE_BYTES, MAX_SCHEMA_BYTES } from "../../actors/event_types/documented.ts";
 
 export interface LargeType {
   schema: Record<string, unknown>;

@@ -3,7 +3,7 @@
  * commit holds as few checks as on any store.
  */
 import assert from "node:assert/strict";
-import { makeCommitter } from "../../lib/store/committer.ts";
+import { makeCommitter } from "../../lib/store/commit/committer.ts";
 import { type EventId, type EventKey, makeIds, type OwnerKind, type TenantId } from "../../lib/ids.ts";
 import { LEAST_CHECKS_PER_COMMIT } from "../../lib/store/kv.ts";
 import { eventKeys } from "../../lib/store/rows/events.ts";

@@ -1,7 +1,7 @@
 import { attemptWrite } from "../../actors/delivery/attempts/attempt_store.ts";
 import { failureWrites } from "../../actors/delivery/attempts/failure_index.ts";
 import type { EndpointId } from "../../lib/ids.ts";
-import { writeAll } from "../../lib/store/commit_batch.ts";
+import { writeAll } from "../../lib/store/commit/commit_batch.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { createHmac } from "node:crypto";
-import { redeemPortalLink } from "../../actors/accounts/portal.ts";
+import { redeemPortalLink } from "../../actors/accounts/portal/portal.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
 import { type Json, START } from "../api/support.ts";
 import { failed, invalidFields, succeeded, type SvixApi, withSvixApi } from "./support/api.ts";

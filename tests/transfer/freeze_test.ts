@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { realTimers, type TimerId } from "../../lib/runtime/ports.ts";
 import { parseSettings } from "../../lib/settings/config.ts";
-import { Schema } from "../../lib/store/schema.ts";
+import { Schema } from "../../lib/store/versions/schema.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
 import { TRANSFER_ROUTES } from "../../routes/transfer/rows.ts";

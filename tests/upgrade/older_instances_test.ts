@@ -4,7 +4,7 @@ import { HOUR_MS, SECOND_MS } from "../../lib/limits.ts";
 import type { TimerId } from "../../lib/runtime/ports.ts";
 import { type Heartbeat, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { type SchemaRow, storeKeys } from "../../lib/store/rows/store.ts";
-import { Schema, SchemaTooNewError } from "../../lib/store/schema.ts";
+import { Schema, SchemaTooNewError } from "../../lib/store/versions/schema.ts";
 import { openSchema, VERSIONS } from "../../migrations/versions.ts";
 
 const START = 1_800_000_000_000;

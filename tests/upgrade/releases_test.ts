@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { SECOND_MS } from "../../lib/limits.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { type SchemaRow, storeKeys } from "../../lib/store/rows/store.ts";
-import { Schema, SchemaTooNewError, type StoreVersion } from "../../lib/store/schema.ts";
+import { Schema, SchemaTooNewError, type StoreVersion } from "../../lib/store/versions/schema.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
 import { heartbeats } from "../support/rows.ts";
 import { within } from "../support/within.ts";

@@ -3,11 +3,11 @@
  * row has the shape its family declares, and what was still to be delivered is delivered once.
  */
 import assert from "node:assert/strict";
-import { updatePartner } from "../../actors/accounts/tenancy.ts";
+import { updatePartner } from "../../actors/accounts/tenants/tenancy.ts";
 import { keyMatches, parseKey } from "../../lib/api_key_text.ts";
 import type { EndpointId, EventId, Id, PartnerId, TenantId } from "../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
-import { parseSecret, signV1 } from "../../lib/signing.ts";
+import { parseSecret, signV1 } from "../../lib/signing/signing.ts";
 import { checkInvariants } from "../support/invariants.ts";
 import { checkShapes, FAMILIES } from "../support/row_shapes.ts";
 import { attempts, deadLetters, endpoints, jobs, parked } from "../support/rows.ts";

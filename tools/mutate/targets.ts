@@ -27,7 +27,7 @@ export const TARGETS: readonly Target[] = [
     tests: ["tests/delivery/attempts/schedule_test.ts", "tests/delivery/attempts/schedule_rounding_test.ts"],
   },
   {
-    file: "lib/signing.ts",
+    file: "lib/signing/signing.ts",
     tests: [
       "tests/signing/signing_test.ts",
       "tests/signing/signature_header_test.ts",
@@ -35,9 +35,12 @@ export const TARGETS: readonly Target[] = [
       "tests/standard_webhooks/v2a_test.ts",
     ],
   },
-  { file: "lib/match.ts", tests: ["tests/lib/match_test.ts"] },
+  { file: "lib/events/match.ts", tests: ["tests/lib/match_test.ts"] },
   { file: "actors/accounts/reach.ts", tests: ["tests/accounts/reach_test.ts"] },
-  { file: "lib/store/jobs.ts", tests: ["tests/store/jobs_test.ts", "tests/delivery/queues/queues_test.ts"] },
+  {
+    file: "lib/store/jobs/jobs.ts",
+    tests: ["tests/store/jobs_test.ts", "tests/delivery/queues/queues_test.ts"],
+  },
   { file: "actors/delivery/scheduling/merge_jobs.ts", tests: ["tests/delivery/pump/pump_test.ts"] },
   {
     file: "actors/delivery/scheduling/pump/pump.ts",

@@ -8,7 +8,7 @@
  */
 import { notFound } from "../../../lib/errors.ts";
 import type { TenantId } from "../../../lib/ids.ts";
-import { change } from "../../../lib/store/change.ts";
+import { change } from "../../../lib/store/commit/change.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
@@ -21,7 +21,7 @@ import {
   type TenantRow,
 } from "../../../lib/store/rows/tenants.ts";
 import { auditWrites, type By } from "../audit.ts";
-import type { TenancyDeps } from "../tenancy.ts";
+import type { TenancyDeps } from "../tenants/tenancy.ts";
 
 export interface DeleteTenantDeps extends TenancyDeps {
   /** Resolves when no other instance uses a tenant that it cached before now. */

@@ -2,7 +2,7 @@
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import type { Key, KvKey } from "../../../lib/store/key.ts";
 import { MAX_COMMIT_KEY_BYTES, setRow, type Write } from "../../../lib/store/kv.ts";
-import { keyBytes } from "../../../lib/store/measure.ts";
+import { keyBytes } from "../../../lib/store/commit/measure.ts";
 import type { LineDeps } from "../../delivery/order/changes.ts";
 
 export interface PurgeDeps extends LineDeps {

@@ -3,11 +3,11 @@
  * page by page, and a page may be read again after a crash.
  */
 import type { PartnerId, TenantId } from "../../../lib/ids.ts";
-import { change } from "../../../lib/store/change.ts";
-import { endpointOfKey } from "../../../lib/store/job_queues.ts";
+import { change } from "../../../lib/store/commit/change.ts";
+import { endpointOfKey } from "../../../lib/store/jobs/job_queues.ts";
 import { after, type KvKey, type Prefix } from "../../../lib/store/key.ts";
 import { getAll, type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
-import { pastEndpoint, pastOverdue } from "../../../lib/store/pending_jobs.ts";
+import { pastEndpoint, pastOverdue } from "../../../lib/store/jobs/pending_jobs.ts";
 import { alertKeys, type DigestEntry, type QueuedEmail } from "../../../lib/store/rows/alerts.ts";
 import { consoleKeys, type SessionRow } from "../../../lib/store/rows/console.ts";
 import { controlKeys } from "../../../lib/store/rows/control.ts";

@@ -8,15 +8,15 @@ import { type Check, type Kv, setRow, type Write } from "../../../lib/store/kv.t
 import { endpointKeys, type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { type Scope, scopeName, tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
-import type { Committer } from "../../../lib/store/committer.ts";
-import type { GuardedHttp } from "../../../lib/http/guarded_http.ts";
+import type { Committer } from "../../../lib/store/commit/committer.ts";
+import type { GuardedHttp } from "../../../lib/http/guard/guarded_http.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { Random, Sandbox } from "../../../lib/runtime/ports.ts";
 import type { Sealer } from "../../../lib/runtime/seal.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { platformEvent, platformEventWrites } from "../../outbox/platform_event.ts";
+import { platformEvent, platformEventWrites } from "../../outbox/platform/platform_event.ts";
 import { type AuditEntry, auditWrites } from "../audit.ts";
-import { change } from "../../../lib/store/change.ts";
+import { change } from "../../../lib/store/commit/change.ts";
 import { type Author, withFirstCode } from "../chat/first_code.ts";
 import { type IntegrationInput, withChatUrl, withIntegration } from "../chat/integration.ts";
 import { tokenDeletions } from "../../delivery/endpoints/stored_tokens.ts";
@@ -45,7 +45,7 @@ import { newSecret, resealed } from "./credentials/signing_secret.ts";
 import { type By, type EndpointPatch, platformUrl, withPatch } from "./settings/endpoint_patch.ts";
 import { withDeliveryControl } from "./settings/delivery_control.ts";
 import { withVerification } from "./verification/setting.ts";
-import type { StoreFormat } from "../../../lib/store/formats.ts";
+import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 
 export type { EndpointPatch };
 

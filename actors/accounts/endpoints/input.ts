@@ -6,11 +6,11 @@ import type { IdentityId, TenantId } from "../../../lib/ids.ts";
 import { getAll, type Kv } from "../../../lib/store/kv.ts";
 import { ownerKeys } from "../../../lib/store/rows/owners.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
-import type { GuardedHttp } from "../../../lib/http/guarded_http.ts";
+import type { GuardedHttp } from "../../../lib/http/guard/guarded_http.ts";
 import { UNBOUNDED } from "../../../lib/runtime/budget.ts";
 import { PIECE_MS } from "../../../lib/limits.ts";
 import { checkSubscriptions, type TypeDeps } from "../subscriptions/check_subscriptions.ts";
-import { tenantOf } from "../tenancy.ts";
+import { tenantOf } from "../tenants/tenancy.ts";
 
 export type { TypeDeps };
 

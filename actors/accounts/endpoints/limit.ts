@@ -3,7 +3,7 @@ import { ApiError } from "../../../lib/errors.ts";
 import { MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../../../lib/limits.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
-import { tenantOf } from "../tenancy.ts";
+import { tenantOf } from "../tenants/tenancy.ts";
 
 export interface EndpointLimitDeps {
   kv: Kv;

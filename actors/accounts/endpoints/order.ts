@@ -1,6 +1,6 @@
 /** An endpoint's order begins and ends with a change of the endpoint. Its scope's `orders` row tells appends of it (`lib/store/orders.ts`). */
 import { invalidState } from "../../../lib/errors.ts";
-import type { Unit } from "../../../lib/store/committer.ts";
+import type { Unit } from "../../../lib/store/commit/committer.ts";
 import { setRow } from "../../../lib/store/kv.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { orderKeys } from "../../../lib/store/rows/order.ts";

@@ -6,12 +6,12 @@
 import type { EndpointId } from "../../../lib/ids.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { type EndpointHeaders, normalHeaders, spellingsOf } from "../../../lib/http/endpoint_headers.ts";
-import type { LegacySignature } from "../../../lib/legacy_signing.ts";
-import { type SignatureVersion, v1aKeyPair } from "../../../lib/signing.ts";
+import type { LegacySignature } from "../../../lib/signing/legacy_signing.ts";
+import { type SignatureVersion, v1aKeyPair } from "../../../lib/signing/signing.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
 import type { Sealer } from "../../../lib/runtime/seal.ts";
 import { secretAad } from "../../delivery/endpoints/secrets.ts";
-import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
+import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 
 /** Signatures an endpoint asks for; `v1` is always among them. */
 export type SignatureVersions = readonly SignatureVersion[];

@@ -2,7 +2,7 @@
 import type { EndpointId } from "../../../lib/ids.ts";
 import type { Sandbox } from "../../../lib/runtime/ports.ts";
 import { CODE_VERSIONS_KEPT } from "../../../lib/runtime/sandbox/limits.ts";
-import { change } from "../../../lib/store/change.ts";
+import { change } from "../../../lib/store/commit/change.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";

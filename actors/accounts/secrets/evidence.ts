@@ -1,6 +1,6 @@
 /** What the rows of an earlier release tell about its pepper and hash key. Those releases recorded neither. */
 import { keyMatches, parseKey } from "../../../lib/api_key_text.ts";
-import { ATTEMPT_ERRORS, type AttemptError } from "../../../lib/attempt_errors.ts";
+import { ATTEMPT_ERRORS, type AttemptError } from "../../../lib/failures/attempt_errors.ts";
 import type { Sealer } from "../../../lib/runtime/seal.ts";
 import type { Secrets } from "../../../lib/settings/config.ts";
 import { getAll, type Kv } from "../../../lib/store/kv.ts";

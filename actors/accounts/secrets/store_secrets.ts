@@ -10,7 +10,7 @@ import {
   secretsOfRow,
   secretsPath,
 } from "../../../lib/settings/local_secrets.ts";
-import { writeAll } from "../../../lib/store/commit_batch.ts";
+import { writeAll } from "../../../lib/store/commit/commit_batch.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { driverIn } from "../../../lib/store/open_store.ts";
 import { type SecretsRecord, storeKeys } from "../../../lib/store/rows/store.ts";

@@ -12,7 +12,7 @@ import { kidOf, makeSealer } from "../../../lib/runtime/seal.ts";
 import type { Secrets } from "../../../lib/settings/config.ts";
 import type { LocalSecrets } from "../../../lib/settings/local_secrets.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
-import { countActiveInstances } from "../../../lib/store/live_instances.ts";
+import { countActiveInstances } from "../../../lib/store/versions/live_instances.ts";
 import type { RecordedSecret, SecretsRecord } from "../../../lib/store/rows/store.ts";
 import { isEmpty } from "../../../lib/store/transfer/is_empty.ts";
 import { checkOf } from "./secret_checks.ts";

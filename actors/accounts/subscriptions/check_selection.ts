@@ -6,9 +6,9 @@ import type { FieldError } from "../../../lib/errors.ts";
 import { PIECE_MS, QUICK_MS } from "../../../lib/limits.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import { type Scope, type ScopeName, scopeName } from "../../../lib/store/rows/tenants.ts";
-import { isFamily, typePatternProblem } from "../../../lib/type_names.ts";
-import { unknownType } from "../../outbox/catalogue.ts";
-import { typeSeen } from "../../outbox/seen_types.ts";
+import { isFamily, typePatternProblem } from "../../../lib/events/type_names.ts";
+import { unknownType } from "../../event_types/catalogue.ts";
+import { typeSeen } from "../../event_types/seen_types.ts";
 import { MAX_TENANTS_SEARCHED, newestTenants, type TypeDeps, unmatched } from "./check_subscriptions.ts";
 import { isTypoOf, nearestPattern } from "./nearest_pattern.ts";
 

@@ -8,7 +8,7 @@
 import type { FieldError } from "../../../lib/errors.ts";
 import type { TenantId } from "../../../lib/ids.ts";
 import { PIECE_MS, QUICK_MS } from "../../../lib/limits.ts";
-import { isOf } from "../../../lib/match.ts";
+import { isOf } from "../../../lib/events/match.ts";
 import { misspells } from "../../../lib/nearest.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import { rangeOf } from "./sorted_types.ts";
@@ -16,9 +16,9 @@ import { requireStorablePatterns } from "../../../lib/store/events/type_patterns
 import type { Kv } from "../../../lib/store/kv.ts";
 import { type Scope, scopeName, tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { nearestPattern } from "./nearest_pattern.ts";
-import { familiesOf, isFamily, typePatternProblem } from "../../../lib/type_names.ts";
-import { type Catalogue, unknownType } from "../../outbox/catalogue.ts";
-import type { EventTypes } from "../../outbox/event_types.ts";
+import { familiesOf, isFamily, typePatternProblem } from "../../../lib/events/type_names.ts";
+import { type Catalogue, unknownType } from "../../event_types/catalogue.ts";
+import type { EventTypes } from "../../event_types/event_types.ts";
 
 export interface TypeDeps {
   kv: Kv;

@@ -7,7 +7,7 @@ import { PIECE_MS } from "../../../lib/limits.ts";
 import { type Budget, untimed } from "../../../lib/runtime/budget.ts";
 import type { Log } from "../../../lib/runtime/log.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
-import { typeSeen } from "../../outbox/seen_types.ts";
+import { typeSeen } from "../../event_types/seen_types.ts";
 import { searchTypes } from "./check_selection.ts";
 import type { TypeDeps } from "./check_subscriptions.ts";
 import { isTypoOf, nearestPattern } from "./nearest_pattern.ts";

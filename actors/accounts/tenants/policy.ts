@@ -1,7 +1,7 @@
 /** A tenant's policy: defaults, how a patch applies, and which fields differ. Pure. */
 import { EVENTS_DAYS_DEFAULT, type Policy } from "../../../lib/store/rows/tenants.ts";
-import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/formats.ts";
-import { TEXT_BYTES_DEFAULT } from "../../../lib/text.ts";
+import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/versions/formats.ts";
+import { TEXT_BYTES_DEFAULT } from "../../../lib/text/text.ts";
 
 /** A policy as a caller gives it: absent fields stay as they are (or at their defaults). */
 export interface PolicyPatch {

@@ -1,6 +1,6 @@
 /** Collects the alerts that are over a budget in one queued e-mail for each address, whatever their scopes. */
 import type { EndpointId } from "../../../lib/ids.ts";
-import type { Unit } from "../../../lib/store/committer.ts";
+import type { Unit } from "../../../lib/store/commit/committer.ts";
 import { setRow } from "../../../lib/store/kv.ts";
 import {
   type AlertDigest,

@@ -1,5 +1,5 @@
 /** What an endpoint's own settings mean for one attempt: how long it may take, and which response is a success. Pure. */
-import type { Sent } from "../../../lib/http/guarded_http.ts";
+import type { Sent } from "../../../lib/http/guard/guarded_http.ts";
 import { DEADLINE_MS, MAX_DEADLINE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 

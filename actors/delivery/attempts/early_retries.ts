@@ -7,7 +7,7 @@
  *   { attempt: 4, backoff: { attempt: 4, due: 12:10, … }, early_attempts: 1 }  that failed: it waits as before
  */
 import { ulidTime } from "../../../lib/ids.ts";
-import { dueOf } from "../../../lib/store/jobs.ts";
+import { dueOf } from "../../../lib/store/jobs/jobs.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { CatchUpRow } from "../../../lib/store/rows/catch_up.ts";

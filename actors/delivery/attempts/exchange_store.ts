@@ -11,7 +11,7 @@
  * An exchange is written after its attempt, by a commit of its own, so that no delivery depends on it. While attempts point to it, it is
  * looked up once a minute. So one that is not there, or was erased with its event, is written with a later attempt.
  */
-import { EVENT_TYPE_HEADER } from "../../../lib/bare_body.ts";
+import { EVENT_TYPE_HEADER } from "../../../lib/events/bare_body.ts";
 import {
   type EndpointId,
   type EventKey,
@@ -23,7 +23,7 @@ import { DAY_MS, MINUTE_MS, REPLAY_WINDOW_MS } from "../../../lib/limits.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import { Cache } from "../../../lib/runtime/cache.ts";
 import { sealAad, type Sealer } from "../../../lib/runtime/seal.ts";
-import type { Committer } from "../../../lib/store/committer.ts";
+import type { Committer } from "../../../lib/store/commit/committer.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { type KvKey, within } from "../../../lib/store/key.ts";

@@ -8,12 +8,12 @@
  * that succeeds has no entry. Entries only name candidates: readers (`history/failures/`) judge the rows themselves.
  */
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
-import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../../lib/store/formats.ts";
+import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import { setRow, type Write } from "../../../lib/store/kv.ts";
 import type { AttemptRow, DeliveryState } from "../../../lib/store/rows/attempts.ts";
 import { failureKeys, type FailureStatus, type UndeliveredStage } from "../../../lib/store/rows/failures.ts";
-import type { Schema } from "../../../lib/store/schema.ts";
+import type { Schema } from "../../../lib/store/versions/schema.ts";
 import { attemptWrite, stateAfter, stateWrite } from "./attempt_store.ts";
 
 export interface FailureIndexDeps {

@@ -7,7 +7,7 @@
  */
 import type { EndpointId } from "../../../lib/ids.ts";
 import { VISIBILITY_MS } from "../../../lib/limits.ts";
-import { deliverWrites, MAX_ITEMS_PER_JOB } from "../../../lib/store/jobs.ts";
+import { deliverWrites, MAX_ITEMS_PER_JOB } from "../../../lib/store/jobs/jobs.ts";
 import type { Key } from "../../../lib/store/key.ts";
 import { type Check, getAll, setRow, type Write } from "../../../lib/store/kv.ts";
 import type { CatchUpRow } from "../../../lib/store/rows/catch_up.ts";

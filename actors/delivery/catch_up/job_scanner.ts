@@ -10,7 +10,7 @@ import type { Key } from "../../../lib/store/key.ts";
 import type { CatchUpRow } from "../../../lib/store/rows/catch_up.ts";
 import type { Backoff, DeliverItem, Job } from "../../../lib/store/rows/jobs.ts";
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
-import { futureJobs, type PendingDeps } from "../../../lib/store/pending_jobs.ts";
+import { futureJobs, type PendingDeps } from "../../../lib/store/jobs/pending_jobs.ts";
 import { backoffOf, covers } from "../attempts/early_retries.ts";
 
 export interface JobScannerDeps extends MemoryDeps, PendingDeps {

@@ -11,8 +11,8 @@
 import { MAX_RETRY_AFTER_MS } from "../../../lib/http/retry_after.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { change } from "../../../lib/store/change.ts";
-import type { Committer } from "../../../lib/store/committer.ts";
+import { change } from "../../../lib/store/commit/change.ts";
+import type { Committer } from "../../../lib/store/commit/committer.ts";
 import { type Check, type Kv, type KvEntryMaybe, setRow, type Write } from "../../../lib/store/kv.ts";
 import { catchUpKeys, type CatchUpRow, type OutageRow } from "../../../lib/store/rows/catch_up.ts";
 import { endpointKeys, type HealthRow } from "../../../lib/store/rows/endpoints.ts";

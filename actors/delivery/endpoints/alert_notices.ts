@@ -1,5 +1,5 @@
 /** The rows of e-mail alerts that share a commit with a change of their endpoint. `actors/alerts/` sends them. */
-import { ENDPOINT_EVENTS } from "../../../lib/match.ts";
+import { ENDPOINT_EVENTS } from "../../../lib/events/match.ts";
 import { ALERT_EXPIRY_MS } from "../../../lib/store/ends.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { alertKeys, type AlertNotice } from "../../../lib/store/rows/alerts.ts";

@@ -1,5 +1,5 @@
 /** What an endpoint's own credentials and authorities add to the cause of a failure. Pure. */
-import type { AttemptCause } from "../../../lib/attempt_causes.ts";
+import type { AttemptCause } from "../../../lib/failures/attempt_causes.ts";
 import type { Outcome } from "../../../lib/http/outcome.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 

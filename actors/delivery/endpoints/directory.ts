@@ -8,7 +8,7 @@ import { makeLru } from "../../../lib/lru.ts";
 import { getAll, type Kv, type KvEntry, type Peeked } from "../../../lib/store/kv.ts";
 import { ENDPOINT_CACHE_MS, endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { type Policy, type Scope, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
-import type { MatchEvent } from "../../../lib/match.ts";
+import type { MatchEvent } from "../../../lib/events/match.ts";
 import { Cache, MAX_ENTRIES } from "../../../lib/runtime/cache.ts";
 import { CACHE_BYTES, capacityOf, fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import { sameForEndpoints, withPolicy } from "../model/endpoint_policy.ts";

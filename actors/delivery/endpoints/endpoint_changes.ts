@@ -2,15 +2,15 @@
  * The changes to endpoints in one record commit: disabling them, and notices about them. The event and the
  * endpoint's row share the commit, under a check of that row, so each notice is written exactly once.
  */
-import type { DisabledReason } from "../../../lib/disabled_reasons.ts";
-import { endpointEventId } from "../../../lib/envelope.ts";
+import type { DisabledReason } from "../../../lib/failures/disabled_reasons.ts";
+import { endpointEventId } from "../../../lib/events/envelope.ts";
 import type { EndpointId, Ids } from "../../../lib/ids.ts";
-import { ENDPOINT_EVENTS } from "../../../lib/match.ts";
+import { ENDPOINT_EVENTS } from "../../../lib/events/match.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { type Check, type Kv, type KvEntryMaybe, setRow, type Write } from "../../../lib/store/kv.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import { endpointKeys, type EndpointRow, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
-import { platformEvent, platformEventWrites } from "../../outbox/platform_event.ts";
+import { platformEvent, platformEventWrites } from "../../outbox/platform/platform_event.ts";
 import type { Target } from "../model/target.ts";
 import { mayAlert, withAlertNotice } from "./alert_notices.ts";
 import { endpointData, noticesOf } from "./notices.ts";

@@ -1,5 +1,5 @@
 /** An endpoint's health: its streak of failures, and when that disables it. Pure. */
-import type { DisabledReason } from "../../../lib/disabled_reasons.ts";
+import type { DisabledReason } from "../../../lib/failures/disabled_reasons.ts";
 import type { HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { Result } from "../model/delivery.ts";

@@ -4,9 +4,9 @@
  *
  * Delivering a notice never causes another, so endpoints that fail together do not notify each other in a loop.
  */
-import { rfc3339 } from "../../../lib/envelope.ts";
+import { rfc3339 } from "../../../lib/events/envelope.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
-import { ENDPOINT_EVENTS } from "../../../lib/match.ts";
+import { ENDPOINT_EVENTS } from "../../../lib/events/match.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { EndpointRow, EndpointTold, HealthRow } from "../../../lib/store/rows/endpoints.ts";
 

@@ -4,8 +4,8 @@
  * An endpoint that is shown as failing has an outage, unless all those failures are of one event. With fewer failures
  * only first attempts count, so that a few bad events are none. A request that never arrives is an outage by itself.
  */
-import type { AttemptCause } from "../../../lib/attempt_causes.ts";
-import type { AttemptError } from "../../../lib/attempt_errors.ts";
+import type { AttemptCause } from "../../../lib/failures/attempt_causes.ts";
+import type { AttemptError } from "../../../lib/failures/attempt_errors.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import type { HealthRow, Streak } from "../../../lib/store/rows/endpoints.ts";
 import type { Result } from "../model/delivery.ts";

@@ -1,5 +1,5 @@
 /** What an endpoint's row takes in memory, roughly, for the caches that count bytes. */
-import { storedBytes } from "../../../lib/store/measure.ts";
+import { storedBytes } from "../../../lib/store/commit/measure.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 
 /** Each clause of a filter is compiled to several objects, and may have two characters. */

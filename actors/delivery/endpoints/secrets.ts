@@ -8,11 +8,15 @@ import { headersNotSent } from "../../../lib/http/endpoint_headers.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { makeLru } from "../../../lib/lru.ts";
 import { type EndpointRow, signatureVersionsOf } from "../../../lib/store/rows/endpoints.ts";
-import { type LegacySignature, type LegacySigner, legacySigner } from "../../../lib/legacy_signing.ts";
-import { type Signer, v1aSigner, v1Signer, v2aSigner } from "../../../lib/signing.ts";
+import {
+  type LegacySignature,
+  type LegacySigner,
+  legacySigner,
+} from "../../../lib/signing/legacy_signing.ts";
+import { type Signer, v1aSigner, v1Signer, v2aSigner } from "../../../lib/signing/signing.ts";
 import { sealAad } from "../../../lib/runtime/seal.ts";
 import { CACHE_BYTES, capacityOf, fitted, type MemoryDeps } from "../../../lib/memory.ts";
-import { type ChallengeKey, v1ChallengeKey, v2aChallengeKey } from "../../../lib/challenge.ts";
+import { type ChallengeKey, v1ChallengeKey, v2aChallengeKey } from "../../../lib/signing/challenge.ts";
 
 export const SECRET_CACHE_MS = 60 * SECOND_MS;
 const MAX_CACHED = 10_000;

@@ -8,9 +8,9 @@ import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts
 import { TOKEN_STATE_KEPT_MS } from "../../../lib/store/ends.ts";
 import type { LogContext } from "../model/log_context.ts";
 import { sealAad, type Sealer, SealError } from "../../../lib/runtime/seal.ts";
-import { change } from "../../../lib/store/change.ts";
-import type { Committer } from "../../../lib/store/committer.ts";
-import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../../lib/store/formats.ts";
+import { change } from "../../../lib/store/commit/change.ts";
+import type { Committer } from "../../../lib/store/commit/committer.ts";
+import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../../lib/store/versions/formats.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 

@@ -1,5 +1,5 @@
 /** An endpoint's TLS settings as the dialer takes them, and what they add to the cause of a failure. */
-import type { Sent } from "../../../lib/http/guarded_http.ts";
+import type { Sent } from "../../../lib/http/guard/guarded_http.ts";
 import type { Outcome } from "../../../lib/http/outcome.ts";
 import type { TlsIdentity } from "../../../lib/runtime/ports.ts";
 import type { Kv } from "../../../lib/store/kv.ts";

@@ -6,7 +6,7 @@ import type { EventKey } from "../../../lib/ids.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import { getAll } from "../../../lib/store/kv.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
-import { type JobRange, pendingJobs } from "../../../lib/store/pending_jobs.ts";
+import { type JobRange, pendingJobs } from "../../../lib/store/jobs/pending_jobs.ts";
 import type { DeliverJob } from "../../../lib/store/rows/jobs.ts";
 import { orderKeys } from "../../../lib/store/rows/order.ts";
 import type { Target } from "../model/target.ts";

@@ -1,6 +1,6 @@
 /** Erases what holds the content of events: payloads, transformation outputs and stored responses. Safe to repeat. */
 import { type EndpointId, type EventKey, type Ids, type TenantId, ulidTime } from "../../../lib/ids.ts";
-import type { Committer } from "../../../lib/store/committer.ts";
+import type { Committer } from "../../../lib/store/commit/committer.ts";
 import { erasePayloads } from "../../../lib/store/events/payload/erase_payload.ts";
 import type { StoredRow } from "../../../lib/store/events/event_row.ts";
 import { getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";

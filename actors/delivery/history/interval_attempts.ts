@@ -2,7 +2,7 @@
  * The attempts that a bar of a chart counts, page by page. Attempts are stored by endpoint, so a page merges the newest
  * ones of a group of endpoints, and then goes on to the next group. A tenant's endpoints are one group.
  */
-import { UNSENT } from "../../../lib/attempt_errors.ts";
+import { UNSENT } from "../../../lib/failures/attempt_errors.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { MAX_ENDPOINTS_PER_TENANT } from "../../../lib/limits.ts";
 import type { Kv } from "../../../lib/store/kv.ts";

@@ -1,6 +1,6 @@
 /** Pages of the events that an application sent for a tenant. The service's own events are left out. */
 import { type EventKey, type TenantId, ulidFloor } from "../../../lib/ids.ts";
-import { takesChannels } from "../../../lib/match.ts";
+import { takesChannels } from "../../../lib/events/match.ts";
 import { eventsIn, type IndexEntry } from "../../../lib/store/events/event_index.ts";
 import type { StoredRow } from "../../../lib/store/events/event_row.ts";
 import type { Range } from "../../../lib/store/events/blocks.ts";

@@ -12,7 +12,7 @@ import {
   queuedJobs,
   scheduledJobs,
   shardedJobs,
-} from "../../../lib/store/pending_jobs.ts";
+} from "../../../lib/store/jobs/pending_jobs.ts";
 import { type DeliverItem, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { orderKeys } from "../../../lib/store/rows/order.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";

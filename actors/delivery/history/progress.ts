@@ -5,12 +5,12 @@
  * endpoint receives it (J1). An endpoint that has changed since the event no longer tells that, so job rows do.
  */
 import type { AttemptId, EndpointId, EventKey } from "../../../lib/ids.ts";
-import { filtered } from "../../../lib/match.ts";
+import { filtered } from "../../../lib/events/match.ts";
 import type { StoredRow } from "../../../lib/store/events/event_row.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";
 import type { Key } from "../../../lib/store/key.ts";
 import type { getAll, Kv } from "../../../lib/store/kv.ts";
-import type { PendingDeps } from "../../../lib/store/pending_jobs.ts";
+import type { PendingDeps } from "../../../lib/store/jobs/pending_jobs.ts";
 import type { AttemptRow, DeliveryState } from "../../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";

@@ -5,14 +5,14 @@
  * Nothing is stored of a listener. It keeps its place itself (`place.ts`), and its secret follows from who it is.
  */
 import { createHmac } from "node:crypto";
-import { typeSent } from "../../../lib/bare_body.ts";
+import { typeSent } from "../../../lib/events/bare_body.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import type { EndpointId, EventKey, IdentityId, TenantId } from "../../../lib/ids.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import { filtered, isServiceEvent } from "../../../lib/match.ts";
+import { filtered, isServiceEvent } from "../../../lib/events/match.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
-import { formatSecret, type Signer, v1Signer } from "../../../lib/signing.ts";
+import { formatSecret, type Signer, v1Signer } from "../../../lib/signing/signing.ts";
 import { behind, eventsIn, type IndexEntry } from "../../../lib/store/events/event_index.ts";
 import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { Kv } from "../../../lib/store/kv.ts";

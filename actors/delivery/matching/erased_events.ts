@@ -12,7 +12,7 @@
  */
 import type { EventKey, Ids } from "../../../lib/ids.ts";
 import { VISIBILITY_MS } from "../../../lib/limits.ts";
-import type { Unit } from "../../../lib/store/committer.ts";
+import type { Unit } from "../../../lib/store/commit/committer.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { getAll, type Kv, setRow } from "../../../lib/store/kv.ts";

@@ -1,5 +1,5 @@
 /**
- * Whether endpoints receive an event, by the rules of `lib/match.ts` and then by their filters. Fan-out, replay, recovery and trace ask here
+ * Whether endpoints receive an event, by the rules of `lib/events/match.ts` and then by their filters. Fan-out, replay, recovery and trace ask here
  * (S1). An event's data is read once for all endpoints, and only if a filter needs it. The work is done in short pieces (L1), and tenants
  * take turns (F1). A long list of endpoints is indexed by its filters, so that an event is judged by few of them.
  */
@@ -9,11 +9,11 @@ import { FilterIndex } from "../../../lib/filter/filter_index.ts";
 import { type Clause, type FilterVerdict, Judge } from "../../../lib/filter/judge.ts";
 import { readLargeJson, type Run } from "../../../lib/json/large.ts";
 import { PIECE_MS, QUICK_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { filtered, type MatchEndpoint, type Mismatch } from "../../../lib/match.ts";
+import { filtered, type MatchEndpoint, type Mismatch } from "../../../lib/events/match.ts";
 import { type BudgetDeps, Gate } from "../../../lib/runtime/budget.ts";
 import { headStartMs } from "../../../lib/runtime/fair/pacer.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { HANDOVER_AFTER_MS } from "../../../lib/store/jobs.ts";
+import { HANDOVER_AFTER_MS } from "../../../lib/store/jobs/jobs.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { StepMeter } from "../../../lib/step_meter.ts";
 import { shareKeyOfEvent } from "../model/share_key.ts";

@@ -5,9 +5,9 @@
  */
 import type { EventKey } from "../../../lib/ids.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import type { Claim } from "../../../lib/store/jobs.ts";
-import type { AttemptCause } from "../../../lib/attempt_causes.ts";
-import type { AttemptError } from "../../../lib/attempt_errors.ts";
+import type { Claim } from "../../../lib/store/jobs/jobs.ts";
+import type { AttemptCause } from "../../../lib/failures/attempt_causes.ts";
+import type { AttemptError } from "../../../lib/failures/attempt_errors.ts";
 import type { DeliveryState } from "../../../lib/store/rows/attempts.ts";
 import type { DeliverItem, Job } from "../../../lib/store/rows/jobs.ts";
 import type { LineRef, LineRow } from "../../../lib/store/rows/order.ts";

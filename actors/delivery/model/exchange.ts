@@ -1,12 +1,12 @@
 /** An exchange is the request sent to an endpoint and its response. Similar responses are grouped. Pure. */
 import { createHmac } from "node:crypto";
-import type { AttemptError } from "../../../lib/attempt_errors.ts";
-import type { Seen, Sent } from "../../../lib/http/guarded_http.ts";
+import type { AttemptError } from "../../../lib/failures/attempt_errors.ts";
+import type { Seen, Sent } from "../../../lib/http/guard/guarded_http.ts";
 import { type AttemptId, type EventKey, type ExchangeId, ulidTime } from "../../../lib/ids.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import type { FailedAddress, Timing } from "../../../lib/store/rows/attempts.ts";
 import type { AnswerSeen, HealthRow } from "../../../lib/store/rows/endpoints.ts";
-import { cleanText } from "../../../lib/text.ts";
+import { cleanText } from "../../../lib/text/text.ts";
 import { MASK } from "../../../lib/http/auth/credentials.ts";
 
 export interface Exchange {

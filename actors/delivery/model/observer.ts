@@ -1,5 +1,5 @@
 /** The observer of the pipeline, for metrics, logs and spans. It sees ids and codes, never content (P1). */
-import type { DisabledReason } from "../../../lib/disabled_reasons.ts";
+import type { DisabledReason } from "../../../lib/failures/disabled_reasons.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";

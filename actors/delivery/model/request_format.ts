@@ -1,5 +1,5 @@
 /** The body and our own headers of a request, by the endpoint's `body` and `svix_headers`. Pure. */
-import { bareBody, EVENT_TYPE_HEADER, typeSent } from "../../../lib/bare_body.ts";
+import { bareBody, EVENT_TYPE_HEADER, typeSent } from "../../../lib/events/bare_body.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 

@@ -9,7 +9,7 @@
  * `backlog_reader.ts` decides when to count, and which endpoints.
  */
 import { type EndpointId, type EventKey, ulidTime } from "../../../lib/ids.ts";
-import { dueOf } from "../../../lib/store/jobs.ts";
+import { dueOf } from "../../../lib/store/jobs/jobs.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import { getAll, type Kv, type KvEntry } from "../../../lib/store/kv.ts";
 import { catchUpKeys, type CatchUpRow, isCatchUpRow } from "../../../lib/store/rows/catch_up.ts";

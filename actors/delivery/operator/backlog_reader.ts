@@ -7,7 +7,7 @@ import { HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { type Lru, makeLru } from "../../../lib/lru.ts";
 import { sharedPass, type SharedPassDeps } from "../../../lib/runtime/shared_pass.ts";
 import { type Check, getAll } from "../../../lib/store/kv.ts";
-import type { PendingDeps } from "../../../lib/store/pending_jobs.ts";
+import type { PendingDeps } from "../../../lib/store/jobs/pending_jobs.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { type Backlog, countBacklog, sizeOf } from "./backlog.ts";
 import { rowsOfAll, rowsOfEndpoint, type Tally, TooManyRowsError } from "./backlog_rows.ts";

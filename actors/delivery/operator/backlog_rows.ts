@@ -1,6 +1,6 @@
 /** The rows that a count of the backlog reads: those of one endpoint, or of all. */
 import type { EndpointId } from "../../../lib/ids.ts";
-import { endpointOfKey } from "../../../lib/store/job_queues.ts";
+import { endpointOfKey } from "../../../lib/store/jobs/job_queues.ts";
 import { type Prefix, within } from "../../../lib/store/key.ts";
 import type { Check, Kv, KvEntry } from "../../../lib/store/kv.ts";
 import {
@@ -9,7 +9,7 @@ import {
   type PendingDeps,
   rowsExcept,
   scheduledJobs,
-} from "../../../lib/store/pending_jobs.ts";
+} from "../../../lib/store/jobs/pending_jobs.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 
 export interface BacklogRows {

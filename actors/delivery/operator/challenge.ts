@@ -1,13 +1,13 @@
 /**
- * Sends one challenge of endpoint verification (`lib/challenge.ts`). It takes the path of a test: the same guard (D3),
+ * Sends one challenge of endpoint verification (`lib/signing/challenge.ts`). It takes the path of a test: the same guard (D3),
  * credentials and signatures. It is no event and no attempt, and the endpoint's code does not run.
  */
 import { Buffer } from "node:buffer";
-import { CHALLENGE_BYTES, isChallengeMet } from "../../../lib/challenge.ts";
-import { explain } from "../../../lib/diagnosis.ts";
-import { buildEnvelope } from "../../../lib/envelope.ts";
+import { CHALLENGE_BYTES, isChallengeMet } from "../../../lib/signing/challenge.ts";
+import { explain } from "../../../lib/failures/diagnosis.ts";
+import { buildEnvelope } from "../../../lib/events/envelope.ts";
 import { type ApiError, invalidState, notFound } from "../../../lib/errors.ts";
-import { WITHDRAWN } from "../../../lib/http/guarded_http.ts";
+import { WITHDRAWN } from "../../../lib/http/guard/guarded_http.ts";
 import { type Failed, failed } from "../../../lib/http/outcome.ts";
 import type { EndpointId, Ids } from "../../../lib/ids.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";

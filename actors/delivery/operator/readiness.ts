@@ -2,7 +2,7 @@
 import type { CallKind, Kv } from "../../../lib/store/kv.ts";
 import { deadAfterOf, type Heartbeat, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import { codeOf, sentencesOf, type StoreFault, storeFault } from "../../../lib/store/store_fault.ts";
+import { codeOf, sentencesOf, type StoreFault, storeFault } from "../../../lib/store/faults/store_fault.ts";
 import type { Silence } from "../../../lib/store/drivers/driver.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import { inTime } from "../../../lib/runtime/waits.ts";

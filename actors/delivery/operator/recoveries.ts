@@ -12,11 +12,11 @@
 import { invalidState, notFound } from "../../../lib/errors.ts";
 import type { EndpointId, EventKey, Id } from "../../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { takes } from "../../../lib/match.ts";
+import { takes } from "../../../lib/events/match.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import type { Run, Task } from "../../../lib/runtime/background/task.ts";
-import { change } from "../../../lib/store/change.ts";
-import type { Unit } from "../../../lib/store/committer.ts";
+import { change } from "../../../lib/store/commit/change.ts";
+import type { Unit } from "../../../lib/store/commit/committer.ts";
 import type { Write } from "../../../lib/store/kv.ts";
 import {
   type Loss,

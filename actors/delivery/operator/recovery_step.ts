@@ -11,14 +11,14 @@
 import { ApiError } from "../../../lib/errors.ts";
 import type { EventKey } from "../../../lib/ids.ts";
 import { REPLAY_WINDOW_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { takes } from "../../../lib/match.ts";
+import { takes } from "../../../lib/events/match.ts";
 import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { type Check, setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { type Loss, recoveryKeys, type RecoveryRow } from "../../../lib/store/rows/recoveries.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
-import { storeFault } from "../../../lib/store/store_fault.ts";
-import type { StopReason } from "../../../lib/stop_reasons.ts";
+import { storeFault } from "../../../lib/store/faults/store_fault.ts";
+import type { StopReason } from "../../../lib/failures/stop_reasons.ts";
 import { payloadsPerRead } from "../../../lib/memory.ts";
 import { readStates } from "../attempts/delivery_state.ts";
 import { heldBy, type Target } from "../model/target.ts";

@@ -11,7 +11,7 @@ import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { consoleKeys, HOUR_KEPT_MS, type HourRow } from "../../../lib/store/rows/console.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import type { Committer } from "../../../lib/store/committer.ts";
+import type { Committer } from "../../../lib/store/commit/committer.ts";
 import type { FlowObserver } from "../model/observer.ts";
 
 /** How late the figures are at the most. */

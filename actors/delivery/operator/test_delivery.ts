@@ -6,14 +6,14 @@
  * every test. Here the event stays a `webhook.test`, so that nobody else ever gets it.
  */
 import { ApiError, invalidState, notFound } from "../../../lib/errors.ts";
-import { WITHDRAWN } from "../../../lib/http/guarded_http.ts";
+import { WITHDRAWN } from "../../../lib/http/guard/guarded_http.ts";
 import { isOwnFault, OWN_FAULTS } from "../../../lib/http/own_faults.ts";
-import { buildEnvelope } from "../../../lib/envelope.ts";
+import { buildEnvelope } from "../../../lib/events/envelope.ts";
 import { type EndpointId, idAt, type Ids, messageIdOfKey } from "../../../lib/ids.ts";
 import type { Write } from "../../../lib/store/kv.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
-import type { Committer } from "../../../lib/store/committer.ts";
-import { platformEvent } from "../../outbox/platform_event.ts";
+import type { Committer } from "../../../lib/store/commit/committer.ts";
+import { platformEvent } from "../../outbox/platform/platform_event.ts";
 import type { FlowObserver } from "../model/observer.ts";
 import type { DeliverDeps } from "../pipeline/deliver.ts";
 import { request } from "../pipeline/request.ts";

@@ -3,7 +3,7 @@
  * and when. It only reads. The rules are those of fan-out (S1). The caller says which endpoints a trace may name.
  */
 import type { EndpointId } from "../../../lib/ids.ts";
-import type { AttemptError } from "../../../lib/attempt_errors.ts";
+import type { AttemptError } from "../../../lib/failures/attempt_errors.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { within } from "../../../lib/store/key.ts";
 import { getAll, type Kv } from "../../../lib/store/kv.ts";
@@ -12,8 +12,8 @@ import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
-import { isServiceEvent, type Mismatch, mismatch } from "../../../lib/match.ts";
-import { holdersOf, type PendingDeps } from "../../../lib/store/pending_jobs.ts";
+import { isServiceEvent, type Mismatch, mismatch } from "../../../lib/events/match.ts";
+import { holdersOf, type PendingDeps } from "../../../lib/store/jobs/pending_jobs.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import { throttledUntil } from "../endpoints/throttle.ts";
 import type { Matcher, Verdict } from "../matching/matcher.ts";

@@ -1,9 +1,9 @@
 /** Finds the jobs that hold an event, for its trace. */
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
-import { mismatch } from "../../../lib/match.ts";
+import { mismatch } from "../../../lib/events/match.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { endpointOfKey } from "../../../lib/store/job_queues.ts";
-import { dueOf } from "../../../lib/store/jobs.ts";
+import { endpointOfKey } from "../../../lib/store/jobs/job_queues.ts";
+import { dueOf } from "../../../lib/store/jobs/jobs.ts";
 import type { KvEntry } from "../../../lib/store/kv.ts";
 import {
   claimedJobs,
@@ -11,7 +11,7 @@ import {
   type JobRange,
   type PendingDeps,
   queuedJobsSince,
-} from "../../../lib/store/pending_jobs.ts";
+} from "../../../lib/store/jobs/pending_jobs.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 

@@ -1,13 +1,13 @@
 /** Runs code on an endpoint's last real events. Nothing is sent or stored. Keeps S1: they are events that a replay would send it. */
-import { buildEnvelope } from "../../../lib/envelope.ts";
+import { buildEnvelope } from "../../../lib/events/envelope.ts";
 import { notFound } from "../../../lib/errors.ts";
 import type { EndpointId, EventId, EventKey, Ids } from "../../../lib/ids.ts";
-import { takes, takesChannels } from "../../../lib/match.ts";
+import { takes, takesChannels } from "../../../lib/events/match.ts";
 import type { Sandbox } from "../../../lib/runtime/ports.ts";
 import { keysOfScope } from "../../../lib/store/events/event_index.ts";
 import { loadEvent, readRows } from "../../../lib/store/events/event_store.ts";
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
-import { cleanText } from "../../../lib/text.ts";
+import { cleanText } from "../../../lib/text/text.ts";
 import type { Target } from "../model/target.ts";
 import { receivable, type ReplayDeps } from "./replay.ts";
 import { HELLO } from "./test_delivery.ts";

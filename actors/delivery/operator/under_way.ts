@@ -6,7 +6,7 @@ import type { EventKey } from "../../../lib/ids.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { getAll } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
-import { fanoutJobsSince, type PendingDeps } from "../../../lib/store/pending_jobs.ts";
+import { fanoutJobsSince, type PendingDeps } from "../../../lib/store/jobs/pending_jobs.ts";
 
 /** Job rows looked through before it is left at "may be". */
 const MAX_JOBS = 2_000;

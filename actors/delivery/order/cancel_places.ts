@@ -1,6 +1,6 @@
 /** Cancels deliveries that wait in lines. Each leaves its line for a job row that ends it without a request, as any cancelled one (J1). */
 import type { EndpointId } from "../../../lib/ids.ts";
-import { deliverWrites } from "../../../lib/store/jobs.ts";
+import { deliverWrites } from "../../../lib/store/jobs/jobs.ts";
 import type { DeliverItem } from "../../../lib/store/rows/jobs.ts";
 import { type LineRef, orderKeys, type PlaceRow } from "../../../lib/store/rows/order.ts";
 import { changeLine, type LineDeps, type Listed, placesIn } from "./changes.ts";

@@ -1,9 +1,9 @@
 /** Changes of lines from outside the pipeline: by a replay, a person or the sweep. */
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
-import { change } from "../../../lib/store/change.ts";
-import type { Committer, Unit } from "../../../lib/store/committer.ts";
+import { change } from "../../../lib/store/commit/change.ts";
+import type { Committer, Unit } from "../../../lib/store/commit/committer.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { deliverWrites, type Jobs } from "../../../lib/store/jobs.ts";
+import { deliverWrites, type Jobs } from "../../../lib/store/jobs/jobs.ts";
 import type { Prefix } from "../../../lib/store/key.ts";
 import { type Kv, type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
 import type { InLine } from "../../../lib/store/rows/jobs.ts";

@@ -1,7 +1,7 @@
 /** Which row has a delivery that its line has sent out. Nothing leads from a place to that row, so rows are looked through. It only reads. */
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
-import { claimedJobs, type PendingDeps } from "../../../lib/store/pending_jobs.ts";
+import { claimedJobs, type PendingDeps } from "../../../lib/store/jobs/pending_jobs.ts";
 import { type DeliverItem, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import type { PlaceRow } from "../../../lib/store/rows/order.ts";
 import { isOut } from "./line.ts";

@@ -6,8 +6,8 @@
  */
 import { type EndpointId, type Ids, ulidTime } from "../../../lib/ids.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import { change } from "../../../lib/store/change.ts";
-import type { Committer, Unit } from "../../../lib/store/committer.ts";
+import { change } from "../../../lib/store/commit/change.ts";
+import type { Committer, Unit } from "../../../lib/store/commit/committer.ts";
 import { type Kv, setRow } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Directory } from "../endpoints/directory.ts";

@@ -6,7 +6,7 @@
 import { invariant } from "../../../lib/errors.ts";
 import { MAX_VALUE_BYTES } from "../../../lib/store/kv.ts";
 import type { LineRow } from "../../../lib/store/rows/order.ts";
-import { storedBytes } from "../../../lib/store/measure.ts";
+import { storedBytes } from "../../../lib/store/commit/measure.ts";
 
 type Gap = [first: number, last: number];
 

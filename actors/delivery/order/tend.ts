@@ -8,15 +8,15 @@
  */
 import { type EndpointId, type EventKey, ulidTime } from "../../../lib/ids.ts";
 import { HOUR_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
-import { CONFLICT, retryOnConflict } from "../../../lib/store/change.ts";
+import { CONFLICT, retryOnConflict } from "../../../lib/store/commit/change.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
-import { deliverWrites } from "../../../lib/store/jobs.ts";
+import { deliverWrites } from "../../../lib/store/jobs/jobs.ts";
 import type { Prefix } from "../../../lib/store/key.ts";
 import { setRow, type Write } from "../../../lib/store/kv.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { type LineRef, orderKeys, type PlaceRow } from "../../../lib/store/rows/order.ts";
 import { orderOf, ownerName } from "../../../lib/store/orders.ts";
-import { shardedJobs } from "../../../lib/store/pending_jobs.ts";
+import { shardedJobs } from "../../../lib/store/jobs/pending_jobs.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import { changeLine, type LineDeps, type Listed, placesIn } from "./changes.ts";
 import { isDeadLetter } from "./holders.ts";

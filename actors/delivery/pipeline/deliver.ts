@@ -2,7 +2,7 @@
  * Stage 2, deliver: one attempt of one delivery, from what is known before it to its result. Keeps O3 (exactly the stored bytes are sent),
  * D2 (no disabled or deleted endpoint is dialled), D3 (the guard judges in this very attempt) and D4 (a fault of ours is not charged).
  */
-import { WITHDRAWN } from "../../../lib/http/guarded_http.ts";
+import { WITHDRAWN } from "../../../lib/http/guard/guarded_http.ts";
 import { COMMIT_SLACK_MS } from "../../../lib/limits.ts";
 import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";

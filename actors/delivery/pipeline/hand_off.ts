@@ -2,12 +2,12 @@
  * What each commit with events gets beside them: their index, and Fanout job rows. Events of tenants that have room go on in memory, and
  * their row is written claimed. Those of each other tenant get a row that is due now, for the pump, so that nobody else's wait with them (F1).
  */
-import { isServiceEvent } from "../../../lib/match.ts";
-import type { Room as CommitRoom } from "../../../lib/store/commit_batch.ts";
-import type { Combined } from "../../../lib/store/committer.ts";
+import { isServiceEvent } from "../../../lib/events/match.ts";
+import type { Room as CommitRoom } from "../../../lib/store/commit/commit_batch.ts";
+import type { Combined } from "../../../lib/store/commit/committer.ts";
 import { indexRoom, indexWrites } from "../../../lib/store/events/event_index.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import type { Claim, Jobs } from "../../../lib/store/jobs.ts";
+import type { Claim, Jobs } from "../../../lib/store/jobs/jobs.ts";
 import type { Peeked } from "../../../lib/store/kv.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import type { FanoutJob } from "../../../lib/store/rows/jobs.ts";

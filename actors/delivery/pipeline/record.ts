@@ -6,12 +6,12 @@
  * results are kept and tried again for as long as their claims last, so that nothing is sent twice for it (D4).
  * Keeps J1, J2 (a job row leaves only with its results) and D1 (only the holder of the claim records; the commit checks it).
  */
-import type { DisabledReason } from "../../../lib/disabled_reasons.ts";
+import type { DisabledReason } from "../../../lib/failures/disabled_reasons.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import { type Committer, CommitTooLargeError } from "../../../lib/store/committer.ts";
-import { type Claim, HANDOVER_AFTER_MS } from "../../../lib/store/jobs.ts";
-import { nothingWritten } from "../../../lib/store/store_fault.ts";
+import { type Committer, CommitTooLargeError } from "../../../lib/store/commit/committer.ts";
+import { type Claim, HANDOVER_AFTER_MS } from "../../../lib/store/jobs/jobs.ts";
+import { nothingWritten } from "../../../lib/store/faults/store_fault.ts";
 import type { MemoryDeps } from "../../../lib/memory.ts";
 import { NO_STATE } from "../attempts/delivery_state.ts";
 import type { ScheduleOf } from "../attempts/retry_schedule.ts";

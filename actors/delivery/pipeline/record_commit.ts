@@ -2,7 +2,7 @@
 import { invariant, unreachable } from "../../../lib/errors.ts";
 import { type EndpointId, firstAttemptId, idAt, ulidTime } from "../../../lib/ids.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import type { Unit } from "../../../lib/store/committer.ts";
+import type { Unit } from "../../../lib/store/commit/committer.ts";
 import type { Key } from "../../../lib/store/key.ts";
 import { type Check, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";

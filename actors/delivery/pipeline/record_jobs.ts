@@ -13,7 +13,7 @@ import {
   jobKeys,
   MAX_JOB_THROWS,
 } from "../../../lib/store/rows/jobs.ts";
-import { type Claim, dueOf, type Jobs, MAX_ITEMS_PER_JOB } from "../../../lib/store/jobs.ts";
+import { type Claim, dueOf, type Jobs, MAX_ITEMS_PER_JOB } from "../../../lib/store/jobs/jobs.ts";
 import { type Delivery, type OpenClaim, openClaim } from "../model/delivery.ts";
 import { heldBy } from "../model/target.ts";
 

@@ -3,8 +3,8 @@ import type { Authenticator } from "../../../lib/http/auth/authenticator.ts";
 import { MASK } from "../../../lib/http/auth/credentials.ts";
 import { redactSent } from "../../../lib/http/auth/redact.ts";
 import { kindOf } from "../../../lib/destinations/kinds.ts";
-import type { GuardedHttp, Sent } from "../../../lib/http/guarded_http.ts";
-import { signatureHeader, type Signer } from "../../../lib/signing.ts";
+import type { GuardedHttp, Sent } from "../../../lib/http/guard/guarded_http.ts";
+import { signatureHeader, type Signer } from "../../../lib/signing/signing.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { type EndpointRow, isTrustedTokenUrl, isTrustedUrl } from "../../../lib/store/rows/endpoints.ts";
@@ -20,7 +20,7 @@ import { addFormatHeaders, bodyFor, type Payload } from "../model/request_format
 import type { Target } from "../model/target.ts";
 import { JSON_TYPE } from "../transform/body.ts";
 import type { Output } from "../transform/output.ts";
-import { CHALLENGE_HEADER, CHALLENGE_RESPONSE_HEADER } from "../../../lib/challenge.ts";
+import { CHALLENGE_HEADER, CHALLENGE_RESPONSE_HEADER } from "../../../lib/signing/challenge.ts";
 
 export interface RequestDeps {
   kv: Kv;

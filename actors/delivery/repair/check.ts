@@ -10,7 +10,7 @@
 import { InvariantError } from "../../../lib/errors.ts";
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
 import { fitted, type MemoryDeps, payloadsPerRead } from "../../../lib/memory.ts";
-import { CONFLICT, retryOnConflict } from "../../../lib/store/change.ts";
+import { CONFLICT, retryOnConflict } from "../../../lib/store/commit/change.ts";
 import { rowsIn } from "../../../lib/store/events/blocks.ts";
 import { behind } from "../../../lib/store/events/event_index.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";

@@ -5,7 +5,7 @@
  */
 import { PREFIX, ulidFloor } from "../../../lib/ids.ts";
 import { DAY_MS, MINUTE_MS } from "../../../lib/limits.ts";
-import { isServiceEvent, takes } from "../../../lib/match.ts";
+import { isServiceEvent, takes } from "../../../lib/events/match.ts";
 import { rowsIn } from "../../../lib/store/events/blocks.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { type AuditRow, controlKeys } from "../../../lib/store/rows/control.ts";

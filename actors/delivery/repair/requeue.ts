@@ -3,7 +3,7 @@
  * and that no other check has queued anything since this one began to scan the jobs.
  */
 import { invariant } from "../../../lib/errors.ts";
-import { deliverWrites, MAX_ITEMS_PER_JOB } from "../../../lib/store/jobs.ts";
+import { deliverWrites, MAX_ITEMS_PER_JOB } from "../../../lib/store/jobs/jobs.ts";
 import { type Check, LEAST_CHECKS_PER_COMMIT, setRow, type Write } from "../../../lib/store/kv.ts";
 import type { DeliverItem } from "../../../lib/store/rows/jobs.ts";
 import { repairKeys } from "../../../lib/store/rows/repair.ts";

@@ -3,7 +3,7 @@
  * So a suspect counts as dropped only if several scans, with pauses between them, all miss it, and its own rows stay
  * unchanged throughout. On a healthy store the first scan ends as soon as it has seen every suspect.
  */
-import type { PendingDeps } from "../../../lib/store/pending_jobs.ts";
+import type { PendingDeps } from "../../../lib/store/jobs/pending_jobs.ts";
 import type { DeliverItem } from "../../../lib/store/rows/jobs.ts";
 import { holderFamilies } from "../history/open_deliveries.ts";
 import { isItemOf } from "../order/holders.ts";

@@ -3,10 +3,10 @@
  * also writes it. So the instance that began last takes over, and two never delete side by side.
  */
 import { HOUR_MS } from "../../../lib/limits.ts";
-import type { Committer } from "../../../lib/store/committer.ts";
+import type { Committer } from "../../../lib/store/commit/committer.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import { MAX_COMMIT_KEY_BYTES, setRow, type Write } from "../../../lib/store/kv.ts";
-import { measure } from "../../../lib/store/measure.ts";
+import { measure } from "../../../lib/store/commit/measure.ts";
 import type { OverdueRange, RetentionCursor, RetentionRow } from "../../../lib/store/rows/retention.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 

@@ -1,7 +1,7 @@
 /** A range is one family of rows of one tenant or endpoint. Retention deletes from its oldest end, a page at a time. */
 import { type EventKey, ulidTime } from "../../../lib/ids.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
-import type { Committer } from "../../../lib/store/committer.ts";
+import type { Committer } from "../../../lib/store/commit/committer.ts";
 import { type KvKey, type Prefix, within } from "../../../lib/store/key.ts";
 import type { Kv, KvEntry, KvListSelector } from "../../../lib/store/kv.ts";
 import type { RetentionCursor } from "../../../lib/store/rows/retention.ts";

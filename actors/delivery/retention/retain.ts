@@ -11,7 +11,7 @@
 import type { TenantId } from "../../../lib/ids.ts";
 import { HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { type Lru, makeLru } from "../../../lib/lru.ts";
-import type { Unit } from "../../../lib/store/committer.ts";
+import type { Unit } from "../../../lib/store/commit/committer.ts";
 import { after, type Prefix, within } from "../../../lib/store/key.ts";
 import { type KvEntry, setRow } from "../../../lib/store/kv.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";

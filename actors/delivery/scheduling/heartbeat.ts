@@ -6,17 +6,17 @@
  * Clocks may jump. A sign of life from a time to come counts as long as it keeps changing. Claims are looked for
  * wherever the instance's clock has been.
  */
-import { CONFLICT, retryOnConflict } from "../../../lib/store/change.ts";
+import { CONFLICT, retryOnConflict } from "../../../lib/store/commit/change.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import { within } from "../../../lib/store/key.ts";
 import { type Kv, type KvEntry, setRow } from "../../../lib/store/kv.ts";
 import { deadAfterOf, type Heartbeat as Beat, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { VISIBILITY_MS } from "../../../lib/limits.ts";
-import type { Committer } from "../../../lib/store/committer.ts";
-import { dueOf, type Jobs } from "../../../lib/store/jobs.ts";
+import type { Committer } from "../../../lib/store/commit/committer.ts";
+import { dueOf, type Jobs } from "../../../lib/store/jobs/jobs.ts";
 import type { Heartbeats } from "../../../lib/store/drivers/driver.ts";
-import { type StoreFault, storeFault } from "../../../lib/store/store_fault.ts";
-import type { Schema } from "../../../lib/store/schema.ts";
+import { type StoreFault, storeFault } from "../../../lib/store/faults/store_fault.ts";
+import type { Schema } from "../../../lib/store/versions/schema.ts";
 import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
 import { TENANT_CACHE_MS } from "../../outbox/owner.ts";
 

@@ -5,9 +5,9 @@
  * - those that were cancelled or belong to a deleted mailbox, whose next attempt may be hours away.
  */
 import type { EndpointId, EventKey, PartnerId, TenantId } from "../../../lib/ids.ts";
-import type { Committer } from "../../../lib/store/committer.ts";
+import type { Committer } from "../../../lib/store/commit/committer.ts";
 import { eventsIn } from "../../../lib/store/events/event_index.ts";
-import { dueOf, type Jobs, KEEP_OFF_MS } from "../../../lib/store/jobs.ts";
+import { dueOf, type Jobs, KEEP_OFF_MS } from "../../../lib/store/jobs/jobs.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import { type Kv, type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
 import {
@@ -16,7 +16,7 @@ import {
   parkedHolders,
   parkedUnder,
   pendingJobs,
-} from "../../../lib/store/pending_jobs.ts";
+} from "../../../lib/store/jobs/pending_jobs.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { type DeliverItem, type DeliverJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { tenantKeys } from "../../../lib/store/rows/tenants.ts";

@@ -1,5 +1,5 @@
 /** Merges due job rows that are claimed or postponed together into fewer rows. Pure. */
-import { MAX_ITEMS_PER_JOB } from "../../../lib/store/jobs.ts";
+import { MAX_ITEMS_PER_JOB } from "../../../lib/store/jobs/jobs.ts";
 import type { KvEntry } from "../../../lib/store/kv.ts";
 import type { DeliverJob, FanoutJob, Job } from "../../../lib/store/rows/jobs.ts";
 

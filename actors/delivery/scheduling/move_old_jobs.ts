@@ -5,8 +5,8 @@
  */
 import type { JobId } from "../../../lib/ids.ts";
 import type { Run } from "../../../lib/runtime/background/task.ts";
-import { queueOf } from "../../../lib/store/job_queues.ts";
-import { dueOf } from "../../../lib/store/jobs.ts";
+import { queueOf } from "../../../lib/store/jobs/job_queues.ts";
+import { dueOf } from "../../../lib/store/jobs/jobs.ts";
 import { type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
 import {
   isPartner,
@@ -14,9 +14,9 @@ import {
   parkedHolders,
   parkedUnder,
   shardedJobs,
-} from "../../../lib/store/pending_jobs.ts";
+} from "../../../lib/store/jobs/pending_jobs.ts";
 import { type DeliverJob, jobKeys } from "../../../lib/store/rows/jobs.ts";
-import type { Schema } from "../../../lib/store/schema.ts";
+import type { Schema } from "../../../lib/store/versions/schema.ts";
 import type { WaitingDeps } from "./make_due.ts";
 import { replaceRows } from "./pump/claims.ts";
 

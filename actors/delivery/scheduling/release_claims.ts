@@ -1,6 +1,6 @@
 /** Releases this instance's claims at a graceful stop: their job rows become due now, for another instance. */
-import type { Committer } from "../../../lib/store/committer.ts";
-import type { Jobs } from "../../../lib/store/jobs.ts";
+import type { Committer } from "../../../lib/store/commit/committer.ts";
+import type { Jobs } from "../../../lib/store/jobs/jobs.ts";
 import type { OpenClaim } from "../model/delivery.ts";
 
 export async function releaseClaims(

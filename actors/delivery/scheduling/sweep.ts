@@ -9,7 +9,7 @@ import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import type { Sandbox } from "../../../lib/runtime/ports.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import { loadEvent, type StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { allParked } from "../../../lib/store/pending_jobs.ts";
+import { allParked } from "../../../lib/store/jobs/pending_jobs.ts";
 import { heldBy } from "../model/target.ts";
 import { hasStaleError, waitsForCode } from "../transform/waiting_for_code.ts";
 import { makeDue, type WaitingDeps } from "./make_due.ts";

@@ -2,7 +2,7 @@
 import { type FieldError, invalidRequest } from "../../../lib/errors.ts";
 import type { Sandbox } from "../../../lib/runtime/ports.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { cleanText } from "../../../lib/text.ts";
+import { cleanText } from "../../../lib/text/text.ts";
 import { shareKeyOfEndpoint } from "../model/share_key.ts";
 import { type Run, runCodeNow } from "./output.ts";
 import { ownCodeRefused } from "./own_code.ts";

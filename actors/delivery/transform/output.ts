@@ -1,5 +1,5 @@
 /** What an endpoint's code makes of an event. All that comes out of the sandbox is a stranger's, and is judged here. */
-import { bareBody } from "../../../lib/bare_body.ts";
+import { bareBody } from "../../../lib/events/bare_body.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import {
   checkHeaders,
@@ -14,7 +14,7 @@ import { MAX_CODE_ERROR_CHARS } from "../../../lib/runtime/sandbox/limits.ts";
 import { quoteNumbers } from "../../../lib/runtime/sandbox/numbers/json_numbers.ts";
 import { usesLocaleMethods } from "../../../lib/runtime/sandbox/sandbox.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { cleanLine, cleanText } from "../../../lib/text.ts";
+import { cleanLine, cleanText } from "../../../lib/text/text.ts";
 import { shareKeyOfEndpoint } from "../model/share_key.ts";
 import { encodeBody, JSON_TYPE } from "./body.ts";
 import { refusedBy } from "./own_code.ts";

@@ -12,7 +12,7 @@ import { ApiError } from "../../../lib/errors.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { Cache } from "../../../lib/runtime/cache.ts";
 import type { Sandbox } from "../../../lib/runtime/ports.ts";
-import type { Committer } from "../../../lib/store/committer.ts";
+import type { Committer } from "../../../lib/store/commit/committer.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { Kv, Write } from "../../../lib/store/kv.ts";

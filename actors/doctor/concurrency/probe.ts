@@ -8,7 +8,7 @@
 import { Buffer } from "node:buffer";
 import * as z from "zod";
 import { MAX_RESPONSE_BYTES } from "../../../lib/http/dial_result.ts";
-import { type GuardedHttp, makeGuardedHttp } from "../../../lib/http/guarded_http.ts";
+import { type GuardedHttp, makeGuardedHttp } from "../../../lib/http/guard/guarded_http.ts";
 import type { Outcome } from "../../../lib/http/outcome.ts";
 import { target, type UrlRules } from "../../../lib/http/ssrf/url.ts";
 import type { Ports } from "../../../lib/runtime/ports.ts";

@@ -2,7 +2,7 @@
 import type { EnvelopeFault, Mailer } from "../../../lib/runtime/mailer.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
 import type { Settings } from "../../../lib/settings/config.ts";
-import type { Smtp } from "../../../lib/settings/smtp/smtp.ts";
+import type { Smtp } from "../../../lib/settings/smtp.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { alertKeys } from "../../../lib/store/rows/alerts.ts";
 import { failed, type Finding, ok, warning } from "../finding.ts";

@@ -5,7 +5,7 @@
  */
 import * as z from "zod";
 import { DAY_MS, HOUR_MS } from "../../../lib/limits.ts";
-import { rfc3339 } from "../../../lib/envelope.ts";
+import { rfc3339 } from "../../../lib/events/envelope.ts";
 import {
   type DomainIssue,
   domainIssue,

@@ -1,6 +1,6 @@
 /** The types of `domain.*` events: schema of `data`, example, description. Their `identity_id` is null. */
 import * as z from "zod";
-import type { EventType } from "../../outbox/catalogue.ts";
+import type { EventType } from "../../event_types/catalogue.ts";
 
 export const domainState = z.enum([
   "pending",

@@ -5,7 +5,7 @@
  * Every step can run again after a crash. Counts stay exact: the commit that erases an event also counts it.
  */
 import { unreachable } from "../../../lib/errors.ts";
-import { rfc3339 } from "../../../lib/envelope.ts";
+import { rfc3339 } from "../../../lib/events/envelope.ts";
 import type { EventKey, Id, IdentityId } from "../../../lib/ids.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";

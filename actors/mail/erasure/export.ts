@@ -4,7 +4,7 @@
  * Nothing is copied: who reads the export reads the events as they are now.
  * So what was erased since is not in it.
  */
-import { rfc3339 } from "../../../lib/envelope.ts";
+import { rfc3339 } from "../../../lib/events/envelope.ts";
 import { type EventIndexRow, eventKeys } from "../../../lib/store/rows/events.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import { DAY_MS } from "../../../lib/limits.ts";

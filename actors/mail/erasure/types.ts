@@ -3,7 +3,7 @@
  * Only `identity.deleted` has an `identity_id`.
  */
 import * as z from "zod";
-import type { EventType } from "../../outbox/catalogue.ts";
+import type { EventType } from "../../event_types/catalogue.ts";
 
 export const erasureScope = z.enum(["message", "thread", "identity"]);
 export type ErasureScope = z.infer<typeof erasureScope>;

@@ -8,7 +8,7 @@ import { type Kv, MAX_COMMIT_KEY_BYTES } from "../../../lib/store/kv.ts";
 import { mailKeys } from "../../../lib/store/rows/mail.ts";
 import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
 import type { Id } from "../../../lib/ids.ts";
-import { keyBytes } from "../../../lib/store/measure.ts";
+import { keyBytes } from "../../../lib/store/commit/measure.ts";
 import type { AddressRow } from "./payloads/rows.ts";
 import type { Owners, Tx } from "../../outbox/owner.ts";
 import { headerKeys, loadHeader, PARTS, stateKey, textKeys } from "./store.ts";

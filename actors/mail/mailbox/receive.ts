@@ -22,7 +22,7 @@ import {
 import type { AddressRow, MessageHeader, MessageRow } from "./payloads/rows.ts";
 import type { MessageSummary, QuarantineReason, Triage } from "./payloads/shapes.ts";
 import { normalAddress } from "./payloads/suppression.ts";
-import { capUtf8, TEXT_BYTES_MAX, textBytes } from "../../../lib/text.ts";
+import { capUtf8, TEXT_BYTES_MAX, textBytes } from "../../../lib/text/text.ts";
 import type { Appended, Tx } from "../../outbox/owner.ts";
 import {
   type Done,

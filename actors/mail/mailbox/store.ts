@@ -2,7 +2,7 @@
 import type * as z from "zod";
 import { MAX_CHUNK_BYTES } from "../../../lib/store/kv.ts";
 import { emit as emitBuiltIn } from "../../outbox/built_in_event.ts";
-import type { EventType } from "../../outbox/catalogue.ts";
+import type { EventType } from "../../event_types/catalogue.ts";
 import { invalidRequest, invalidState, invariant, notFound } from "../../../lib/errors.ts";
 import type { Id, IdentityId } from "../../../lib/ids.ts";
 import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";

@@ -18,7 +18,7 @@ import type {
   Triage,
   Trust,
 } from "./payloads/shapes.ts";
-import { capUtf8, textBytes } from "../../../lib/text.ts";
+import { capUtf8, textBytes } from "../../../lib/text/text.ts";
 import { headerKeys, joinChunks, stateKey, textKeys } from "./store.ts";
 
 /** An identity with its addresses. */

@@ -1,7 +1,7 @@
 /** What a mail costs is decided by who wrote it. So this is work for the side thread. */
 import type { SideJob } from "../../../lib/runtime/workers/side_work.ts";
 import { STEPS_PER_MS } from "../../../lib/step_meter.ts";
-import { cleanText } from "../../../lib/text.ts";
+import { cleanText } from "../../../lib/text/text.ts";
 import { htmlToText } from "./html_text.ts";
 import { type ParsedMessage, parseMail } from "./parse.ts";
 

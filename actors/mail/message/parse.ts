@@ -24,7 +24,7 @@ import {
   type QuarantineReason,
   type Trust,
 } from "../mailbox/payloads/shapes.ts";
-import { cleanLine, cleanText } from "../../../lib/text.ts";
+import { cleanLine, cleanText } from "../../../lib/text/text.ts";
 
 export const MAX_MIME_DEPTH = 50;
 export const MAX_HEADER_BYTES = 256 * 1024;

@@ -14,8 +14,8 @@ import {
 } from "../../../lib/store/rows/mail.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import { expired, type MailNews, needsReply, noted, NOTHING, ripe, told, visible } from "./notify.ts";
-import type { Committer } from "../../../lib/store/committer.ts";
-import { change } from "../../../lib/store/change.ts";
+import type { Committer } from "../../../lib/store/commit/committer.ts";
+import { change } from "../../../lib/store/commit/change.ts";
 import { stateKey } from "../mailbox/store.ts";
 
 export interface DeskDeps {

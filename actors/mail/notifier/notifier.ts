@@ -18,7 +18,7 @@ import { mailKeys, type NotificationPref } from "../../../lib/store/rows/mail.ts
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { auditWrites } from "../../accounts/audit.ts";
-import { change } from "../../../lib/store/change.ts";
+import { change } from "../../../lib/store/commit/change.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { type DeskDeps, updateNotifications } from "./desk.ts";
 import { isMailNews, newsOf } from "./news.ts";

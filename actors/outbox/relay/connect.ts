@@ -1,6 +1,6 @@
 /** Opens a relay's sessions with PostgreSQL. */
 import type { Connection, ConnectionPorts } from "../../../lib/postgres/connection.ts";
-import { openWithBackoff } from "../../../lib/postgres/login_backoff.ts";
+import { openWithBackoff } from "../../../lib/postgres/login/login_backoff.ts";
 import { readOutboxVersion } from "../../../lib/postgres/outbox_version.ts";
 import type { Ports } from "../../../lib/runtime/ports.ts";
 import { answered } from "./deadlines.ts";

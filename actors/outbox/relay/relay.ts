@@ -17,7 +17,7 @@ import { OUTBOX_VERSION } from "../../../lib/postgres/outbox_version.ts";
 import type { Activity, Operation } from "../../../lib/runtime/background/activity.ts";
 import type { Ports } from "../../../lib/runtime/ports.ts";
 import { backoffMs } from "../../../lib/runtime/waits.ts";
-import type { OutboxState } from "../outboxes.ts";
+import type { OutboxState } from "./outboxes.ts";
 import { postgresOutbox } from "./connect.ts";
 import type { RelayService } from "./service.ts";
 import type { OpenOutbox, OutboxSession } from "./session.ts";
@@ -25,7 +25,7 @@ import { type Found, LOOK_SHARE, Turns } from "./turns.ts";
 import { answered, ServiceFailure, TURN_DEADLINE_MS, TurnOverrun } from "./deadlines.ts";
 
 export { isPassing, type Refusal, refusalThere, refusalToKeep } from "./events.ts";
-export type { OutboxState } from "../outboxes.ts";
+export type { OutboxState } from "./outboxes.ts";
 
 export interface RelayDeps extends RelayService {
   /** `postgres://…` of the application's database. */

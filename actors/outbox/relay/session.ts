@@ -5,7 +5,7 @@
  * ends the session of a relay that is silent in its turn for `TURN_LEASE_MS`. Every call on an ended session rejects.
  */
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import type { OutboxState } from "../outboxes.ts";
+import type { OutboxState } from "./outboxes.ts";
 import type { Kept, Waiting } from "./events.ts";
 
 export const TURN_LEASE_MS = 10 * SECOND_MS;

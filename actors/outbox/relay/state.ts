@@ -2,7 +2,7 @@
 import type { Connection } from "../../../lib/postgres/connection.ts";
 import { readOutboxVersion } from "../../../lib/postgres/outbox_version.ts";
 import type { Refusal } from "./events.ts";
-import { MAX_REFUSED_SHOWN, type OutboxState } from "../outboxes.ts";
+import { MAX_REFUSED_SHOWN, type OutboxState } from "./outboxes.ts";
 import { splitTypeColumn } from "./type_column.ts";
 
 const ALL = `select count(refused_at) as refused, count(*) filter (where refused_at is null) as waiting,

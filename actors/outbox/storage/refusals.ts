@@ -3,7 +3,7 @@
  * taken. Most drop an event after any other 4xx, and a 5xx would be a fault of the service.
  */
 import { ApiError } from "../../../lib/errors.ts";
-import { byteSize } from "../../../lib/text.ts";
+import { byteSize } from "../../../lib/text/text.ts";
 
 /** Room is made by the minute at the soonest. */
 const RETRY = { "retry-after": "60" };

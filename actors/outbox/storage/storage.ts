@@ -16,7 +16,7 @@ import { makeLru } from "../../../lib/lru.ts";
 import type { Activity } from "../../../lib/runtime/background/activity.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import type { Ports } from "../../../lib/runtime/ports.ts";
-import type { Committer, Settled, Unit } from "../../../lib/store/committer.ts";
+import type { Committer, Settled, Unit } from "../../../lib/store/commit/committer.ts";
 import { bytesOf } from "../../../lib/store/events/event_index.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { getAll, setRow, type Write } from "../../../lib/store/kv.ts";
@@ -24,9 +24,9 @@ import { tenantKeys, type TenantRow, type UsageRow } from "../../../lib/store/ro
 import { addUp, totalOf } from "../../../lib/store/events/usage.ts";
 import { DiskWatch } from "./disk_watch.ts";
 import { diskLow, quotaReached } from "./refusals.ts";
-import { allowsVersion, type StoreFormat } from "../../../lib/store/formats.ts";
-import type { ListDeps } from "../seen_types.ts";
-import { countTypes, hasTypes } from "./type_usage.ts";
+import { allowsVersion, type StoreFormat } from "../../../lib/store/versions/formats.ts";
+import type { ListDeps } from "../../event_types/seen_types.ts";
+import { countTypes, hasTypes } from "../../event_types/type_usage.ts";
 
 export interface StorageDeps extends ListDeps {
   schema: StoreFormat;

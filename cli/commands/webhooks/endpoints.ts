@@ -1,5 +1,5 @@
 /** `pmail webhooks create`, `list`, `show`, `update`, `rotate` and `secret`: endpoints and their settings. */
-import { MAX_OVERLAP_HOURS } from "../../../actors/accounts/key_rules.ts";
+import { MAX_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
 import { onOneLine } from "../../../clients/cli/text.js";
 import { type Json, openApi } from "../../api.ts";
 import { type Command, CommandLineError, type Line, table } from "../../command.ts";

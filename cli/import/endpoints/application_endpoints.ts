@@ -2,7 +2,7 @@
  * Imports the endpoints of one application, each by itself. An imported endpoint that can no longer follow Svix, because
  * it was deleted there or its new settings are refused, is disabled: its receiver no longer asks for what it would get.
  */
-import { cleanLine } from "../../../lib/text.ts";
+import { cleanLine } from "../../../lib/text/text.ts";
 import type { Json } from "../../api.ts";
 import { Refused } from "../../command.ts";
 import type { ImportedTenant } from "../application.ts";

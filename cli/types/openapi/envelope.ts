@@ -3,10 +3,10 @@
  * in its own, so only the schema of `data` is registered. Otherwise receivers would get `data.data`.
  */
 import { isText } from "../../../lib/json_schema/run.ts";
-import type { Place } from "../../../actors/outbox/openapi/place.ts";
-import type { Resolver } from "../../../actors/outbox/openapi/resolver.ts";
-import { fieldsOf, partsOf, valuesOf } from "../../../actors/outbox/openapi/schema_parts.ts";
-import { simplified } from "../../../actors/outbox/openapi/stated_name.ts";
+import type { Place } from "../../../actors/event_types/openapi/place.ts";
+import type { Resolver } from "../../../actors/event_types/openapi/resolver.ts";
+import { fieldsOf, partsOf, valuesOf } from "../../../actors/event_types/openapi/schema_parts.ts";
+import { simplified } from "../../../actors/event_types/openapi/stated_name.ts";
 
 export interface Envelope {
   /** The event's type, if the body states it. */

@@ -4,8 +4,8 @@
  */
 import { realpath } from "node:fs/promises";
 import { dirname, isAbsolute, relative, resolve, sep } from "node:path";
-import { Place } from "../../../actors/outbox/openapi/place.ts";
-import { type LoadFile, referenceFault } from "../../../actors/outbox/openapi/resolver.ts";
+import { Place } from "../../../actors/event_types/openapi/place.ts";
+import { type LoadFile, referenceFault } from "../../../actors/event_types/openapi/resolver.ts";
 import { Refused } from "../../command.ts";
 import { readDocuments } from "../../files/read_documents.ts";
 

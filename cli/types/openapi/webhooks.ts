@@ -1,16 +1,16 @@
 /** Turns the `webhooks` of an OpenAPI 3.1 document, and the `x-webhooks` of a 3.0 one, into event types. */
-import { nameProblem, SHORT_DESCRIPTION_CHARS, shortened } from "../../../actors/outbox/custom_types.ts";
+import { nameProblem, SHORT_DESCRIPTION_CHARS, shortened } from "../../../actors/event_types/custom_types.ts";
 import { catalogue } from "../../../actors/owner_kinds.ts";
-import { typeNameProblem } from "../../../lib/type_names.ts";
+import { typeNameProblem } from "../../../lib/events/type_names.ts";
 import { isMapping } from "../../../lib/json/exact_numbers.ts";
 import { type Definition, faultsOf, type Findings } from "../definition.ts";
-import { bundleSchema } from "../../../actors/outbox/openapi/bundle_schema.ts";
+import { bundleSchema } from "../../../actors/event_types/openapi/bundle_schema.ts";
 import { envelopesOf, resemblesEnvelope, TYPE_FIELDS } from "./envelope.ts";
-import type { Place } from "../../../actors/outbox/openapi/place.ts";
-import { Resolver, WebhookFault } from "../../../actors/outbox/openapi/resolver.ts";
-import { partsOf } from "../../../actors/outbox/openapi/schema_parts.ts";
-import { nameWarning } from "../../../actors/outbox/openapi/stated_name.ts";
-import { labelsOfWebhook } from "../../../actors/outbox/openapi/webhook_labels.ts";
+import type { Place } from "../../../actors/event_types/openapi/place.ts";
+import { Resolver, WebhookFault } from "../../../actors/event_types/openapi/resolver.ts";
+import { partsOf } from "../../../actors/event_types/openapi/schema_parts.ts";
+import { nameWarning } from "../../../actors/event_types/openapi/stated_name.ts";
+import { labelsOfWebhook } from "../../../actors/event_types/openapi/webhook_labels.ts";
 import {
   addWebhooks,
   descriptionOf,
@@ -18,7 +18,7 @@ import {
   isBeforeVersion31,
   operationOf,
   WEBHOOK_SECTIONS,
-} from "../../../actors/outbox/openapi/webhooks.ts";
+} from "../../../actors/event_types/openapi/webhooks.ts";
 import { fileLoader } from "./load_file.ts";
 
 /** What a documented request body is: an event's data, an envelope around it, or whichever it looks like. */

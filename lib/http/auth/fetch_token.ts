@@ -1,9 +1,9 @@
 /** Gets one token from a token server, through the guarded client (D3). Redirects are not followed. */
-import type { AttemptError } from "../../attempt_errors.ts";
+import type { AttemptError } from "../../failures/attempt_errors.ts";
 import type { EndpointId } from "../../ids.ts";
 import type { TlsIdentity } from "../../runtime/ports.ts";
-import type { TokenCause } from "../../token_causes.ts";
-import type { GuardedHttp, Seen, Sent } from "../guarded_http.ts";
+import type { TokenCause } from "../../failures/token_causes.ts";
+import type { GuardedHttp, Seen, Sent } from "../guard/guarded_http.ts";
 import { failed, type Outcome } from "../outcome.ts";
 import {
   type ClientMethod,

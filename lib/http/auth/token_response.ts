@@ -1,6 +1,6 @@
 /** Reads a token server's response (RFC 6749, sections 5.1 and 5.2), and what real servers make of it. Pure. */
 import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../limits.ts";
-import type { TokenCause } from "../../token_causes.ts";
+import type { TokenCause } from "../../failures/token_causes.ts";
 import type { Failed } from "../outcome.ts";
 import { isToken } from "./credentials.ts";
 

@@ -1,5 +1,5 @@
 /** A DNS lookup with a deadline, as data. */
-import type { AttemptCause } from "../../attempt_causes.ts";
+import type { AttemptCause } from "../../failures/attempt_causes.ts";
 import type { Addresses, Resolver, Timers } from "../../runtime/ports.ts";
 import { inTime } from "../../runtime/waits.ts";
 import type { DnsFailure, DnsFault } from "../dns_failure.ts";

@@ -5,7 +5,7 @@
  *
  * Keeps L1: it holds the beginning of each line and a few dozen headers, however long the head is.
  */
-import type { AttemptCause } from "../../attempt_causes.ts";
+import type { AttemptCause } from "../../failures/attempt_causes.ts";
 import { KEPT_HEADER_CHARS, KEPT_HEADERS } from "../dial_result.ts";
 import { COLON, CR, equalsIgnoringCase, type Framing, hasNoBody, isBlank, LF } from "./bytes.ts";
 

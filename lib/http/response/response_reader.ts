@@ -6,7 +6,7 @@
  *
  * Keeps L1: a response that is too long, or comes in too many pieces, is cut off. A status that was read stands.
  */
-import type { AttemptCause } from "../../attempt_causes.ts";
+import type { AttemptCause } from "../../failures/attempt_causes.ts";
 import { invariant } from "../../errors.ts";
 import { MAX_ANSWER_LINES, MAX_ANSWER_READS, MAX_RESPONSE_BYTES } from "../dial_result.ts";
 import { type Framing, LF } from "./bytes.ts";

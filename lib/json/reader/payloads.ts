@@ -4,7 +4,7 @@
  *
  *   {"type":"order.paid","data":{"items":[…]}}   →   { type: "order.paid", data: {} }
  */
-import { JsonText } from "../../json.ts";
+import { JsonText } from "../json.ts";
 import { type Cut, IN_ARRAY, type MemberListener } from "./validator.ts";
 
 /** Which members of a request are payloads. Its own schema must accept any value there. */

@@ -16,7 +16,7 @@ import {
 } from "quickjs-emscripten-core";
 import { type CpuGuard, LATE } from "../cpu_guard.ts";
 import { type CodeOrder, type CodeResult, realClock } from "../ports.ts";
-import { Guest } from "./guest.ts";
+import { Guest } from "./guest/guest.ts";
 import { adviceFor } from "./host/advice.ts";
 import { inUtc } from "./host/utc.ts";
 import { type CodeTime } from "./limits.ts";

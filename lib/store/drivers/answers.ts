@@ -11,7 +11,7 @@ import { type Deadlined, Deadlines } from "../../runtime/deadlines.ts";
 import type { Timers } from "../../runtime/ports.ts";
 import { backoffMs, pause } from "../../runtime/waits.ts";
 import type { CallKind } from "../kv.ts";
-import { isClosed, StoreError } from "../store_fault.ts";
+import { isClosed, StoreError } from "../faults/store_fault.ts";
 import type { Silence } from "./driver.ts";
 
 /** A connection can be dead without a sign, so after this long a call is given up. */

@@ -6,7 +6,7 @@ import type { Ids } from "../../ids.ts";
 import { SECOND_MS } from "../../limits.ts";
 import type { DiskRoom, Random, Timers } from "../../runtime/ports.ts";
 import type { CallKind, Kv } from "../kv.ts";
-import type { StoreFault } from "../store_fault.ts";
+import type { StoreFault } from "../faults/store_fault.ts";
 
 /** How often an instance gives a sign of life, and when one without is taken for dead, ms. */
 export interface Heartbeats {

@@ -20,7 +20,7 @@ import { pause } from "../../runtime/waits.ts";
 import type { Key } from "../key.ts";
 import type { Atomic, Check, Kv } from "../kv.ts";
 import { storeKeys } from "../rows/store.ts";
-import { StoreError } from "../store_fault.ts";
+import { StoreError } from "../faults/store_fault.ts";
 import type { Answers } from "./answers.ts";
 
 /**

@@ -8,13 +8,13 @@
  * Both keys end alike, so retention that finds one row can name the other. Release 0.1.0 wrote a row for each
  * event. Such rows are read, too.
  */
-import { channelChars } from "../../channels.ts";
+import { channelChars } from "../../events/channels.ts";
 import type { EventKey, TenantId } from "../../ids.ts";
 import type { Prefix } from "../key.ts";
 import { type Kv, setRow, type Write } from "../kv.ts";
 import { type EventBlock, type EventIndex, type EventIndexRow, eventKeys } from "../rows/events.ts";
 import type { Scope } from "../rows/tenants.ts";
-import type { Room } from "../commit_batch.ts";
+import type { Room } from "../commit/commit_batch.ts";
 import {
   type Blocks,
   BUCKET_CHARS,

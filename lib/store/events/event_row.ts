@@ -33,7 +33,7 @@
  * the whole envelope is stored. Either way what is read is what was written.
  */
 import { Buffer } from "node:buffer";
-import { API_VERSIONS, envelopeHead } from "../../envelope.ts";
+import { API_VERSIONS, envelopeHead } from "../../events/envelope.ts";
 import { invariant } from "../../errors.ts";
 import { type EventId, type EventKey, idOfKey, PREFIX, SOURCE_NAMES, ulidTime } from "../../ids.ts";
 import { MAX_CHUNK_BYTES } from "../kv.ts";

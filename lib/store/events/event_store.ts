@@ -17,7 +17,7 @@ import {
 import { after } from "../key.ts";
 import { getAll, type Kv, MAX_GET_MANY_KEYS, setRow, type Write } from "../kv.ts";
 import { type EventIndexRow, eventKeys, type EventRow } from "../rows/events.ts";
-import { ENDPOINT_EVENTS, type MatchEvent } from "../../match.ts";
+import { ENDPOINT_EVENTS, type MatchEvent } from "../../events/match.ts";
 import type { PayloadLayout } from "./payload/layout.ts";
 import { type Body, prefetchBodies, readBody } from "./payload/read_bodies.ts";
 

@@ -12,7 +12,7 @@
 import { Buffer } from "node:buffer";
 import { invariant } from "../../errors.ts";
 import { getAll, type Kv, MAX_CHUNK_BYTES, MAX_VALUE_BYTES, setRow, type Write } from "../kv.ts";
-import { storedBytes } from "../measure.ts";
+import { storedBytes } from "../commit/measure.ts";
 import { eventKeys, type EventTypeRow } from "../rows/events.ts";
 import type { ScopeName } from "../rows/tenants.ts";
 

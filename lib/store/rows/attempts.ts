@@ -1,6 +1,6 @@
 /** Delivery attempts, the requests and responses kept of them, and the state of each delivery. */
 import * as z from "zod";
-import { ATTEMPT_ERRORS, type AttemptError } from "../../attempt_errors.ts";
+import { ATTEMPT_ERRORS, type AttemptError } from "../../failures/attempt_errors.ts";
 import type {
   AttemptId,
   EndpointId,

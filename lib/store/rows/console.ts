@@ -66,7 +66,7 @@ export const portalLinkRow = z.object({
   feature_flags: z.array(z.string()).optional(),
   created_at: ms,
   expires_at: ms,
-  /** It has a grant (`actors/accounts/portal_access/grants.ts`), and its sessions do not outlast `expires_at`. */
+  /** It has a grant (`actors/accounts/portal/grants.ts`), and its sessions do not outlast `expires_at`. */
   ends_session: z.literal(true).optional(),
   /** The application's name for the user, by which the grant can be ended. */
   session_id: z.string().optional(),

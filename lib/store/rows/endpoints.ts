@@ -1,14 +1,14 @@
 /** Endpoints, their lists by scope, and their health. */
 import * as z from "zod";
-import { DISABLED_REASONS, type DisabledReason } from "../../disabled_reasons.ts";
+import { DISABLED_REASONS, type DisabledReason } from "../../failures/disabled_reasons.ts";
 import type { EndpointId, EventKey, ExchangeId, IdentityId, PartnerId, TenantId } from "../../ids.ts";
-import { legacyFormat } from "../../legacy_signing.ts";
+import { legacyFormat } from "../../signing/legacy_signing.ts";
 import { SECOND_MS } from "../../limits.ts";
 import type { Key, Prefix } from "../key.ts";
 import { id, metadata, ms } from "./columns.ts";
 import { authShown, type CertificatesRow, tlsSummary, type TokenRow } from "./endpoint_auth.ts";
 import { type Scope, scopeName } from "./tenants.ts";
-import type { SignatureVersion } from "../../signing.ts";
+import type { SignatureVersion } from "../../signing/signing.ts";
 
 /** The highest `max_per_second` that an endpoint can be given. */
 export const MAX_PER_SECOND = 65_535;

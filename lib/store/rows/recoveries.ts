@@ -1,7 +1,7 @@
 /** What an endpoint has not received, and the replays and recoveries that send it again. */
 import * as z from "zod";
 import type { EndpointId, EventKey, Id } from "../../ids.ts";
-import { STOP_REASONS, type StopReason } from "../../stop_reasons.ts";
+import { STOP_REASONS, type StopReason } from "../../failures/stop_reasons.ts";
 import type { Key, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
 

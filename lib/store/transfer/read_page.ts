@@ -5,7 +5,7 @@ import { staysBehind } from "../copy.ts";
 import { endOf, endsByItself } from "../ends.ts";
 import type { KvKey } from "../key.ts";
 import type { Kv, KvEntry } from "../kv.ts";
-import { keyBytes, storedBytes } from "../measure.ts";
+import { keyBytes, storedBytes } from "../commit/measure.ts";
 import { storeKeys } from "../rows/store.ts";
 import { MAX_PAGE_BYTES, MAX_PAGE_KEY_BYTES, MAX_PAGE_ROWS, ROWS_PER_READ } from "./limits.ts";
 import { checksumOf, digestOf, pack, type Page, type PageRow, unpackKey } from "./page.ts";

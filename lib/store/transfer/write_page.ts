@@ -3,8 +3,8 @@ import { type ApiError, invalidRequest } from "../../errors.ts";
 import { type Copied, staysBehind } from "../copy.ts";
 import type { Key } from "../key.ts";
 import type { Atomic, Kv } from "../kv.ts";
-import { keyBytes, storedBytes } from "../measure.ts";
-import { storeFault } from "../store_fault.ts";
+import { keyBytes, storedBytes } from "../commit/measure.ts";
+import { storeFault } from "../faults/store_fault.ts";
 import { type Page, unpack, unpackKey } from "./page.ts";
 
 /**

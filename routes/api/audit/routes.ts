@@ -14,7 +14,7 @@ import { scopeDenied } from "../../server/scope.ts";
 import { idOf, type Route, route } from "../../server/table.ts";
 import { getAll, type Kv } from "../../../lib/store/kv.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
-import { isCustomer, isShownTo, type Viewer } from "../../../actors/outbox/types/labels.ts";
+import { isCustomer, isShownTo, type Viewer } from "../../../actors/event_types/labels.ts";
 
 const auditShown = z.object({
   id: idOf("audit"),

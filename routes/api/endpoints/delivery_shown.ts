@@ -1,7 +1,7 @@
 /** An attempt as the API shows it, alone or with what was sent and what came back. */
 import * as z from "zod";
-import { ATTEMPT_CAUSES } from "../../../lib/attempt_causes.ts";
-import { explain } from "../../../lib/diagnosis.ts";
+import { ATTEMPT_CAUSES } from "../../../lib/failures/attempt_causes.ts";
+import { explain } from "../../../lib/failures/diagnosis.ts";
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import {

@@ -4,13 +4,13 @@ import { MAX_FIRST_LAG_MS } from "../../../actors/delivery/attempts/delivery_sta
 import { candidateAttempts } from "../../../actors/delivery/history/failures/failed_attempts.ts";
 import { ulidFloor } from "../../../lib/ids.ts";
 import { givenId } from "../../../lib/json/id_schemas.ts";
-import { inScope, takes } from "../../../lib/match.ts";
+import { inScope, takes } from "../../../lib/events/match.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
 import type { StoredRow } from "../../../lib/store/events/event_row.ts";
 import { type AttemptRow, type AttemptStatus, attemptStatus } from "../../../lib/store/rows/attempts.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
-import { MAX_TYPE_NAME_CHARS } from "../../../lib/type_names.ts";
+import { MAX_TYPE_NAME_CHARS } from "../../../lib/events/type_names.ts";
 import { page, type PageContext } from "../../server/cursor.ts";
 import { windowEnd, windowStart } from "../../server/schemas.ts";
 import type { Services } from "../../server/services.ts";

@@ -5,7 +5,7 @@ import {
   readHeaders,
   readSecret,
 } from "../../../actors/accounts/endpoints/credentials/read_back.ts";
-import { tenantOf } from "../../../actors/accounts/tenancy.ts";
+import { tenantOf } from "../../../actors/accounts/tenants/tenancy.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { TenantId } from "../../../lib/ids.ts";
 import { idOf, type Route, route } from "../../server/table.ts";

@@ -16,7 +16,7 @@ import type { Backlog } from "../../../actors/delivery/operator/backlog.ts";
 import type { FilterWarning } from "../../../lib/filter/review/review.ts";
 import { withMaskedQuery } from "../../../lib/http/auth/token_url.ts";
 import { headersNotSent, maskedHeaders } from "../../../lib/http/endpoint_headers.ts";
-import { legacyFormat } from "../../../lib/legacy_signing.ts";
+import { legacyFormat } from "../../../lib/signing/legacy_signing.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { authShown } from "../../../lib/store/rows/endpoint_auth.ts";
@@ -38,7 +38,7 @@ import { retriesShown, scheduleWarnings, showRetries } from "./retries.ts";
 import { chatShown, readyWarnings, seesWholeUrls, showChat, urlWarnings } from "./chat.ts";
 import { labelsShown, showLabels } from "./labels.ts";
 import { deliveryControlSetting } from "../../../actors/accounts/endpoints/settings/delivery_control.ts";
-import { SIGNATURE_VERSIONS } from "../../../lib/signing.ts";
+import { SIGNATURE_VERSIONS } from "../../../lib/signing/signing.ts";
 import { showVerification, verificationShown } from "./verification_shown.ts";
 
 const endpointFields = {

@@ -1,7 +1,7 @@
 /** Registers, changes and deletes an event type for a key, each with its audit entry. */
 import { auditWrites } from "../../../actors/accounts/audit.ts";
-import type { TypeDefinition } from "../../../actors/outbox/custom_types.ts";
-import type { PutOptions, Registered } from "../../../actors/outbox/types/registry.ts";
+import type { TypeDefinition } from "../../../actors/event_types/custom_types.ts";
+import type { PutOptions, Registered } from "../../../actors/event_types/registry.ts";
 import type { PartnerId, TenantId } from "../../../lib/ids.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { Write } from "../../../lib/store/kv.ts";

@@ -5,11 +5,11 @@
 import { Buffer } from "node:buffer";
 import type * as z from "zod";
 import { scopeOf } from "../../../actors/accounts/reach.ts";
-import { type SeenType, sourcesOf, typeSeen, typesOf } from "../../../actors/outbox/seen_types.ts";
-import { MAX_TYPE_PAGE_BYTES } from "../../../actors/outbox/types/documented.ts";
-import { isShownTo } from "../../../actors/outbox/types/labels.ts";
+import { type SeenType, sourcesOf, typeSeen, typesOf } from "../../../actors/event_types/seen_types.ts";
+import { MAX_TYPE_PAGE_BYTES } from "../../../actors/event_types/documented.ts";
+import { isShownTo } from "../../../actors/event_types/labels.ts";
 import { notFound } from "../../../lib/errors.ts";
-import { type JsonText, membersOf } from "../../../lib/json.ts";
+import { type JsonText, membersOf } from "../../../lib/json/json.ts";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import { cuttingMs } from "../../../lib/json/large.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";

@@ -1,11 +1,11 @@
 /** An event type in requests and responses. */
 import * as z from "zod";
-import { MAX_DESCRIPTION_CHARS } from "../../../actors/outbox/custom_types.ts";
-import type { SeenType } from "../../../actors/outbox/seen_types.ts";
-import { LABEL, MAX_FEATURE_FLAGS, MAX_LABEL_CHARS } from "../../../actors/outbox/types/labels.ts";
-import { JsonText } from "../../../lib/json.ts";
+import { MAX_DESCRIPTION_CHARS } from "../../../actors/event_types/custom_types.ts";
+import type { SeenType } from "../../../actors/event_types/seen_types.ts";
+import { LABEL, MAX_FEATURE_FLAGS, MAX_LABEL_CHARS } from "../../../actors/event_types/labels.ts";
+import { JsonText } from "../../../lib/json/json.ts";
 import { scopeNamed } from "../../../lib/store/rows/tenants.ts";
-import { MAX_TYPE_NAME_CHARS } from "../../../lib/type_names.ts";
+import { MAX_TYPE_NAME_CHARS } from "../../../lib/events/type_names.ts";
 import { instantShown, iso, listQuery } from "../../server/schemas.ts";
 
 export const name = z.string().min(1).max(MAX_TYPE_NAME_CHARS);

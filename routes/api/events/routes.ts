@@ -3,7 +3,7 @@ import * as z from "zod";
 import { invalidRequest, notFound } from "../../../lib/errors.ts";
 import { type EventKey, type TenantId, ulidFloor } from "../../../lib/ids.ts";
 import { givenId, tenantRef } from "../../../lib/json/id_schemas.ts";
-import { takes, takesChannels } from "../../../lib/match.ts";
+import { takes, takesChannels } from "../../../lib/events/match.ts";
 import { reachesEvent } from "../../../actors/accounts/reach.ts";
 import { givenIdsOf, newestNamed } from "../../../lib/store/events/event_ids.ts";
 import { type IndexEntry, newestOf } from "../../../lib/store/events/event_index.ts";

@@ -5,7 +5,7 @@ import type { AcceptedEvent, IngestResult } from "../../../actors/ingest/append_
 import { eventBudgets } from "../../../actors/ingest/event_budgets.ts";
 import { sentEvent } from "../../../actors/ingest/event_schema.ts";
 import { ApiError } from "../../../lib/errors.ts";
-import { elementsOf, type JsonText, membersOf } from "../../../lib/json.ts";
+import { elementsOf, type JsonText, membersOf } from "../../../lib/json/json.ts";
 import { cuttingMs } from "../../../lib/json/large.ts";
 import { BATCH_DATA, EVENT_DATA } from "../../../lib/json/reader/payloads.ts";
 import { MAX_SENT_EVENTS } from "../../../lib/limits.ts";

@@ -1,5 +1,5 @@
 /** The file formats of an export. A file that lacks rows ends with a line that says so. */
-import { stringify } from "../../../lib/json.ts";
+import { stringify } from "../../../lib/json/json.ts";
 import { BYTE_ORDER_MARK, type Cell, csvLine } from "./csv.ts";
 
 export const EXPORT_FORMATS = ["csv", "jsonl"] as const;

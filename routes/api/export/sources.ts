@@ -1,12 +1,12 @@
 /** What the exports read, and their CSV columns. Rows come from the lists' own handlers, so reach and filters are theirs. */
-import { tenantOf } from "../../../actors/accounts/tenancy.ts";
+import { tenantOf } from "../../../actors/accounts/tenants/tenancy.ts";
 import { reachesEvent } from "../../../actors/accounts/reach.ts";
 import { endpointsWithFailures } from "../../../actors/delivery/history/failures/failed_attempts.ts";
 import { isIndexComplete } from "../../../actors/delivery/attempts/failure_index.ts";
 import { maskQuery } from "../../../lib/http/auth/token_url.ts";
 import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
 import { type EndpointId, ulidOfEventId } from "../../../lib/ids.ts";
-import { type JsonText, readJson } from "../../../lib/json.ts";
+import { type JsonText, readJson } from "../../../lib/json/json.ts";
 import { readingMs } from "../../../lib/json/large.ts";
 import { type Budget, untimed } from "../../../lib/runtime/budget.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";

@@ -1,7 +1,7 @@
 /** The outboxes in applications' databases. `pmail relay` says how each is doing, and the console shows it. */
 import * as z from "zod";
 import { deliveriesOff } from "../../../actors/delivery/deliveries_off.ts";
-import { MAX_REFUSED_SHOWN, showOutbox } from "../../../actors/outbox/outboxes.ts";
+import { MAX_REFUSED_SHOWN, showOutbox } from "../../../actors/outbox/relay/outboxes.ts";
 import { OUTBOX_VERSION } from "../../../lib/postgres/outbox_version.ts";
 import { outboxKeys, type OutboxRow } from "../../../lib/store/rows/outboxes.ts";
 import { page } from "../../server/cursor.ts";

@@ -6,7 +6,7 @@ import { MAX_ENDPOINTS_PER_TENANT } from "../../../lib/limits.ts";
 import { MAX_RATE } from "../../../lib/settings/rates.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { MAX_EVENTS_DAYS, type Policy } from "../../../lib/store/rows/tenants.ts";
-import { TEXT_BYTES_MAX } from "../../../lib/text.ts";
+import { TEXT_BYTES_MAX } from "../../../lib/text/text.ts";
 import { scopeDenied } from "../../server/scope.ts";
 
 /** More than any disk. Numbers up to it are exact. */

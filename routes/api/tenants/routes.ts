@@ -15,7 +15,7 @@ import {
 import { metadataInput } from "../../../lib/metadata.ts";
 import { scopeOf } from "../../../actors/accounts/reach.ts";
 import type { Usage } from "../../../actors/outbox/storage/storage.ts";
-import { createTenant, updateTenant } from "../../../actors/accounts/tenancy.ts";
+import { createTenant, updateTenant } from "../../../actors/accounts/tenants/tenancy.ts";
 import { page } from "../../server/cursor.ts";
 import { showEventOrNull } from "../owners.ts";
 import { checkMaySet, policyPatch, policyShown, showPolicy } from "./policy.ts";

@@ -1,7 +1,7 @@
 /** Where the platform or a partner says how its customers' portal looks, with a preview. */
 import { notFound } from "../../../lib/errors.ts";
 import { HelpLink } from "../help/links.tsx";
-import { brandingOf } from "../../../actors/accounts/branding.ts";
+import { brandingOf } from "../../../actors/accounts/portal/branding.ts";
 import { MAX_LOGO_CHARS } from "../../api/branding.ts";
 import { OwnBrand } from "../layout.tsx";
 import { type Look, PLAIN } from "../look.ts";

@@ -1,7 +1,7 @@
 /** An endpoint's deliveries: the list beside the one that is open, with filters, pages, and a part that renews itself. */
-import { isForUnknownType } from "../../../actors/outbox/catalogue.ts";
+import { isForUnknownType } from "../../../actors/event_types/catalogue.ts";
 import { readAttempts } from "../../../actors/delivery/attempts/attempt_store.ts";
-import { UNSENT } from "../../../lib/attempt_errors.ts";
+import { UNSENT } from "../../../lib/failures/attempt_errors.ts";
 import type { AttemptId } from "../../../lib/ids.ts";
 import { ApiError, type FieldError } from "../../../lib/errors.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
@@ -17,7 +17,7 @@ import { Empty, LiveBar, Mark, Moment, pager } from "../ui.tsx";
 import { mayManage } from "./endpoint/acts.tsx";
 import { baseOf, endpointFrame } from "./endpoint/frame.tsx";
 import { ExportMenu } from "./export/menu.tsx";
-import { openDelivery } from "./delivery.tsx";
+import { openDelivery } from "./delivery/page.tsx";
 import { healthAbove } from "./delivery/test_result.tsx";
 
 const STATUSES = {

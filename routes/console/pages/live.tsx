@@ -1,6 +1,6 @@
 /** The live tail: the newest events and the newest attempts of a place, renewed every two seconds. */
 import type { ScheduleOf } from "../../../actors/delivery/attempts/retry_schedule.ts";
-import { UNSENT } from "../../../lib/attempt_errors.ts";
+import { UNSENT } from "../../../lib/failures/attempt_errors.ts";
 import type { TenantId } from "../../../lib/ids.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import { scheduledAttemptOf } from "../../../actors/delivery/attempts/early_retries.ts";

@@ -1,5 +1,5 @@
 /** The outboxes in applications' databases: what waits, what was refused, and what to do about it. */
-import { correction, whyStopped } from "../../../actors/outbox/outboxes.ts";
+import { correction, whyStopped } from "../../../actors/outbox/relay/outboxes.ts";
 import { HelpLink } from "../help/links.tsx";
 import type { OutboxRow } from "../../../lib/store/rows/outboxes.ts";
 import { scopeDenied } from "../../server/scope.ts";

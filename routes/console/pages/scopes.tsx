@@ -1,7 +1,7 @@
 /** The page where a platform or partner key switches between the tenants and partners it reaches. */
 import { notFound } from "../../../lib/errors.ts";
 import { holds } from "../../../actors/accounts/reach.ts";
-import { byteSize } from "../../../lib/text.ts";
+import { byteSize } from "../../../lib/text/text.ts";
 import { homeOf } from "../reach.ts";
 import type { List, PartnerShown, TenantShown } from "../shapes.ts";
 import { type ConsoleContext, page, type PageView } from "../table.ts";

@@ -3,20 +3,20 @@
  * verifies, and a real type's example that is sent there and back before his eyes.
  */
 import { hasReadableSecrets } from "../../../actors/accounts/endpoints/credentials/read_back.ts";
-import { DEFAULT_OVERLAP_HOURS } from "../../../actors/accounts/key_rules.ts";
+import { DEFAULT_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
 import { HelpLink } from "../help/links.tsx";
 import { listenCommand } from "../../../clients/command.ts";
-import { plainOf } from "../../../lib/json.ts";
-import { diagnose } from "../../../lib/diagnosis.ts";
+import { plainOf } from "../../../lib/json/json.ts";
+import { diagnose } from "../../../lib/failures/diagnosis.ts";
 import type { AttemptId, TenantId } from "../../../lib/ids.ts";
 import { maskUserinfo } from "../../../lib/http/auth/userinfo.ts";
 import { MAX_URL_BYTES } from "../../../lib/limits.ts";
-import { takes } from "../../../lib/match.ts";
+import { takes } from "../../../lib/events/match.ts";
 import { fieldOf, FRAMEWORKS, type ReceiverFill, secretNameOf } from "../../../clients/receiver_code.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import { type EndpointRow, isUnverified } from "../../../lib/store/rows/endpoints.ts";
-import { createListenToken } from "../../../actors/accounts/listen_tokens.ts";
+import { createListenToken } from "../../../actors/accounts/portal/listen_tokens.ts";
 import { holds, readsAnswers } from "../../../actors/accounts/reach.ts";
 import { requestFormatOf } from "../../../actors/accounts/endpoints/settings/request_format.ts";
 import { attemptOf, attemptsIn } from "../../../actors/delivery/attempts/attempt_store.ts";
@@ -33,7 +33,7 @@ import { type ConsoleContext, type Html, page, redirect, type View } from "../ta
 import { RevealButton } from "./authentication/reveal.tsx";
 import { Code, described, Field, Head, Note, PostForm, Secret } from "../ui.tsx";
 import { AddChatLinks, UrlNotice } from "./chat/parts.tsx";
-import { headersFor, sentBy } from "./delivery.tsx";
+import { headersFor, sentBy } from "./delivery/page.tsx";
 import { mayManage, newOnce } from "./endpoint/acts.tsx";
 import { refusedBy } from "./endpoint/form/refused.ts";
 import { Answer, Request } from "./endpoint/exchange.tsx";

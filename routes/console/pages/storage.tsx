@@ -6,7 +6,7 @@ import {
 } from "../../../actors/outbox/storage/limits.ts";
 import type { Usage } from "../../../actors/outbox/storage/storage.ts";
 import type { DiskRoom } from "../../../lib/runtime/ports.ts";
-import { byteSize } from "../../../lib/text.ts";
+import { byteSize } from "../../../lib/text/text.ts";
 import type { Services } from "../../server/services.ts";
 import { plural } from "../format.ts";
 import type { Place } from "../reach.ts";

@@ -3,11 +3,11 @@
  * what the service tells of itself, then mail.
  */
 import { isMailType } from "../../../actors/mail/types.ts";
-import { shortened } from "../../../actors/outbox/custom_types.ts";
-import { typesSeen } from "../../../actors/outbox/seen_types.ts";
-import { SERVICE_TYPES } from "../../../lib/match.ts";
-import { isShownTo } from "../../../actors/outbox/types/labels.ts";
-import { familyOf } from "../../../lib/type_names.ts";
+import { shortened } from "../../../actors/event_types/custom_types.ts";
+import { typesSeen } from "../../../actors/event_types/seen_types.ts";
+import { SERVICE_TYPES } from "../../../lib/events/match.ts";
+import { isShownTo } from "../../../actors/event_types/labels.ts";
+import { familyOf } from "../../../lib/events/type_names.ts";
 import type { Place } from "../reach.ts";
 import type { ConsoleContext } from "../table.ts";
 

@@ -1,6 +1,6 @@
 /** The status of an attempt in a list. Its row has only the retry that was planned then, so its delivery's state is read. */
 import { readStates } from "../../../actors/delivery/attempts/delivery_state.ts";
-import { UNSENT } from "../../../lib/attempt_errors.ts";
+import { UNSENT } from "../../../lib/failures/attempt_errors.ts";
 import type { AttemptId } from "../../../lib/ids.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { AttemptRow, DeliveryState } from "../../../lib/store/rows/attempts.ts";

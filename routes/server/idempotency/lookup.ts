@@ -12,7 +12,7 @@ import { endOfRequest } from "../../../lib/store/ends.ts";
 import { withoutDeletedTenants } from "../../../lib/store/events/deleted_tenants.ts";
 import { decodePointer } from "../../../lib/store/events/event_pointer.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
-import { allowsVersion, COMPACT_VERSION } from "../../../lib/store/formats.ts";
+import { allowsVersion, COMPACT_VERSION } from "../../../lib/store/versions/formats.ts";
 import type { Key } from "../../../lib/store/key.ts";
 import { type Check, getAll } from "../../../lib/store/kv.ts";
 import { controlKeys, type IdempotencyRow, type RequestRow } from "../../../lib/store/rows/control.ts";

@@ -11,7 +11,7 @@ import { IDEMPOTENCY_TTL_MS } from "../../../lib/store/ends.ts";
 import { IDEMPOTENCY_RUNNING_MS } from "../../../lib/store/rows/control.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import type { Owners, Tx } from "../../../actors/outbox/owner.ts";
-import { storedBytes } from "../../../lib/store/measure.ts";
+import { storedBytes } from "../../../lib/store/commit/measure.ts";
 import { inProgress } from "./claims.ts";
 import { isClaimRow } from "./lookup.ts";
 import { type Claimed, MAX_RESULT_BYTES, readParts, rowFor, writeParts } from "./rows.ts";

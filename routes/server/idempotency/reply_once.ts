@@ -6,7 +6,7 @@ import { ApiError } from "../../../lib/errors.ts";
 import { type GivenId, idOfKey } from "../../../lib/ids.ts";
 import { decodePointer, encodePointer } from "../../../lib/store/events/event_pointer.ts";
 import { isCompactRequest, type RequestRow } from "../../../lib/store/rows/control.ts";
-import { storeFault } from "../../../lib/store/store_fault.ts";
+import { storeFault } from "../../../lib/store/faults/store_fault.ts";
 import { tenantInReach } from "../scope.ts";
 import type { Services } from "../services.ts";
 import type { Call, Received } from "../stages/receive.ts";

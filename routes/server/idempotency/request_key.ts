@@ -10,7 +10,7 @@
 import { hash } from "node:crypto";
 import { invalidRequest } from "../../../lib/errors.ts";
 import type { HeaderReader, PlainRequest } from "../../../lib/listen/plain_messages.ts";
-import { type Hmac, makeHmac } from "../../../lib/signing.ts";
+import { type Hmac, makeHmac } from "../../../lib/signing/signing.ts";
 import { FIRST_RESPONSE_TTL_MS } from "../../../lib/store/ends.ts";
 import type { Key } from "../../../lib/store/key.ts";
 import {

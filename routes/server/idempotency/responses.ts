@@ -9,9 +9,9 @@ import {
   openResponse,
   sealResponse,
 } from "../../../actors/accounts/chat/sealed_responses.ts";
-import { JsonText } from "../../../lib/json.ts";
+import { JsonText } from "../../../lib/json/json.ts";
 import { makeSealer, type Sealer } from "../../../lib/runtime/seal.ts";
-import { allowsVersion, COMPACT_VERSION } from "../../../lib/store/formats.ts";
+import { allowsVersion, COMPACT_VERSION } from "../../../lib/store/versions/formats.ts";
 import { joinResponse } from "../../../lib/store/response_chunks.ts";
 import type { IdempotencyRow } from "../../../lib/store/rows/control.ts";
 import type { Services } from "../services.ts";

@@ -5,11 +5,11 @@
  */
 import type { Tx } from "../../../actors/outbox/owner.ts";
 import { ApiError } from "../../../lib/errors.ts";
-import type { Committer } from "../../../lib/store/committer.ts";
+import type { Committer } from "../../../lib/store/commit/committer.ts";
 import { IDEMPOTENCY_TTL_MS } from "../../../lib/store/ends.ts";
 import type { Key, KvKey } from "../../../lib/store/key.ts";
 import { type Check, getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
-import { storedBytes } from "../../../lib/store/measure.ts";
+import { storedBytes } from "../../../lib/store/commit/measure.ts";
 import { splitResponse } from "../../../lib/store/response_chunks.ts";
 import { controlKeys, type IdempotencyRow, type RequestRow } from "../../../lib/store/rows/control.ts";
 import { isClaimRow } from "./lookup.ts";

@@ -1,5 +1,5 @@
 /** Turns a handler's reply into a response. */
-import { stringify } from "../../../lib/json.ts";
+import { stringify } from "../../../lib/json/json.ts";
 import { STREAMED } from "../../../lib/listen/listen.ts";
 import { keptAnswer } from "../kept.ts";
 import type { Reply } from "../table.ts";

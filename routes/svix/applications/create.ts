@@ -1,6 +1,6 @@
 /** Creates the tenant of a Svix application. Messages and portal calls may do so, too. */
 import { principalOf } from "../../../actors/accounts/principal.ts";
-import { createTenant } from "../../../actors/accounts/tenancy.ts";
+import { createTenant } from "../../../actors/accounts/tenants/tenancy.ts";
 import { SVIX_POLICY } from "../../../actors/accounts/tenants/policy.ts";
 import type { Admission } from "../../../actors/ingest/admission.ts";
 import { ApiError, invalidRequest, notFound } from "../../../lib/errors.ts";

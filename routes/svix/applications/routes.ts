@@ -1,6 +1,6 @@
 /** The rows of `/api/v1/app`. */
 import type * as z from "zod";
-import { updateTenant } from "../../../actors/accounts/tenancy.ts";
+import { updateTenant } from "../../../actors/accounts/tenants/tenancy.ts";
 import { ApiError, invalidRequest, notFound } from "../../../lib/errors.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { scopeDenied } from "../../server/scope.ts";

@@ -1,6 +1,6 @@
 /** Svix's application object, and its translation to and from a tenant. */
 import * as z from "zod";
-import type { TenantPatch } from "../../../actors/accounts/tenancy.ts";
+import type { TenantPatch } from "../../../actors/accounts/tenants/tenancy.ts";
 import { type ExternalId, parseExternalId } from "../../../lib/ids.ts";
 import { MAX_PER_SECOND } from "../../../lib/store/rows/endpoints.ts";
 import { MAX_TENANT_NAME_CHARS, type TenantRow } from "../../../lib/store/rows/tenants.ts";

@@ -10,8 +10,8 @@
 import { createHmac } from "node:crypto";
 import { decode, verify } from "hono/jwt";
 import * as z from "zod";
-import { ensureKey } from "../../../actors/accounts/api_keys.ts";
-import { GRANTED, portalKey } from "../../../actors/accounts/portal.ts";
+import { ensureKey } from "../../../actors/accounts/keys/api_keys.ts";
+import { GRANTED, portalKey } from "../../../actors/accounts/portal/portal.ts";
 import { principalOf } from "../../../actors/accounts/principal.ts";
 import { mintKey, type ParsedKey } from "../../../lib/api_key_text.ts";
 import { type Id, parseExternalId, parseId, PREFIX } from "../../../lib/ids.ts";

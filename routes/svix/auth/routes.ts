@@ -5,9 +5,9 @@ import {
   isAppToken,
   keyOfAppToken,
   revokeAppToken,
-} from "../../../actors/accounts/portal_access/app_tokens.ts";
-import { findPortalLink, isOfPortal, type PortalMode } from "../../../actors/accounts/portal.ts";
-import { endGrants } from "../../../actors/accounts/portal_access/grants.ts";
+} from "../../../actors/accounts/portal/app_tokens.ts";
+import { findPortalLink, isOfPortal, type PortalMode } from "../../../actors/accounts/portal/portal.ts";
+import { endGrants } from "../../../actors/accounts/portal/grants.ts";
 import { invalidRequest } from "../../../lib/errors.ts";
 import { DAY_MS, HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { portalBase, portalUrl } from "../../api/portal_links.ts";

@@ -1,10 +1,10 @@
 /** The row that sends a type's example to one endpoint, as a test delivery: one attempt, within the request. */
 import * as z from "zod";
-import { typeSeen } from "../../../actors/outbox/seen_types.ts";
-import { documented, exampleIn, versionsOf } from "../../../actors/outbox/types/documented.ts";
-import { isShownTo } from "../../../actors/outbox/types/labels.ts";
+import { typeSeen } from "../../../actors/event_types/seen_types.ts";
+import { documented, exampleIn, versionsOf } from "../../../actors/event_types/documented.ts";
+import { isShownTo } from "../../../actors/event_types/labels.ts";
 import { invalidRequest, notFound } from "../../../lib/errors.ts";
-import { elementsOf, JsonText, membersOf, readJson } from "../../../lib/json.ts";
+import { elementsOf, JsonText, membersOf, readJson } from "../../../lib/json/json.ts";
 import { PIECE_MS } from "../../../lib/limits.ts";
 import type { StoredType } from "../../../lib/store/events/type_row.ts";
 import { audit } from "../../api/deliveries.ts";

@@ -1,17 +1,17 @@
 /** The request bodies of the endpoint routes. Pure. */
 import * as z from "zod";
-import { channelName, MAX_CHANNELS } from "../../../lib/channels.ts";
+import { channelName, MAX_CHANNELS } from "../../../lib/events/channels.ts";
 import { MAX_ENDPOINT_HEADERS } from "../../../lib/http/endpoint_headers.ts";
 import { withoutFragment } from "../../../lib/http/fragment.ts";
 import { MAX_URL_BYTES } from "../../../lib/limits.ts";
 import { metadataInput } from "../../../lib/metadata.ts";
-import { MAX_SECRET_CHARS, parseSecret } from "../../../lib/signing.ts";
+import { MAX_SECRET_CHARS, parseSecret } from "../../../lib/signing/signing.ts";
 import {
   MAX_ENDPOINT_DESCRIPTION_CHARS,
   MAX_ENDPOINT_TYPES,
   MAX_PER_SECOND,
 } from "../../../lib/store/rows/endpoints.ts";
-import { MAX_TYPE_NAME_CHARS } from "../../../lib/type_names.ts";
+import { MAX_TYPE_NAME_CHARS } from "../../../lib/events/type_names.ts";
 import { freeText } from "../dialect/schemas.ts";
 import { isUid } from "./find.ts";
 

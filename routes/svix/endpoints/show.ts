@@ -5,7 +5,7 @@ import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { isFamily } from "../../../lib/type_names.ts";
+import { isFamily } from "../../../lib/events/type_names.ts";
 import { seesWholeUrls } from "../../api/endpoints/chat.ts";
 import { instantShown, iso } from "../../server/schemas.ts";
 import type { Services } from "../../server/services.ts";

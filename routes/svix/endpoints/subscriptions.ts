@@ -8,7 +8,7 @@
  */
 import { rangeOf } from "../../../actors/accounts/subscriptions/sorted_types.ts";
 import { MAX_TYPE_LIST_CHARS } from "../../../lib/store/events/type_patterns.ts";
-import { isFamily, MAX_TYPE_NAME_CHARS } from "../../../lib/type_names.ts";
+import { isFamily, MAX_TYPE_NAME_CHARS } from "../../../lib/events/type_names.ts";
 
 /** The types that are shown for each entry of `events`. Null: the endpoint takes all types. */
 export type Subscriptions = ReadonlyMap<string, readonly string[]> | null;

@@ -1,11 +1,11 @@
 /** `POST /event-type/import/openapi`: the webhooks of an OpenAPI document become event types. */
 import * as z from "zod";
-import type { TypeDefinition } from "../../../actors/outbox/custom_types.ts";
-import type { DocumentedWebhook } from "../../../actors/outbox/openapi/read_openapi.ts";
-import { typesOf } from "../../../actors/outbox/seen_types.ts";
-import { checkImport } from "../../../actors/outbox/types/check_import.ts";
-import { labelsOf } from "../../../actors/outbox/types/labels.ts";
-import { JsonText } from "../../../lib/json.ts";
+import type { TypeDefinition } from "../../../actors/event_types/custom_types.ts";
+import type { DocumentedWebhook } from "../../../actors/event_types/openapi/read_openapi.ts";
+import { typesOf } from "../../../actors/event_types/seen_types.ts";
+import { checkImport } from "../../../actors/event_types/check_import.ts";
+import { labelsOf } from "../../../actors/event_types/labels.ts";
+import { JsonText } from "../../../lib/json/json.ts";
 import type { TypeSummary } from "../../../lib/store/events/type_row.ts";
 import type { TypeChanges } from "../../api/event_types/changes.ts";
 import { svixError } from "../dialect/errors.ts";
@@ -42,7 +42,7 @@ export async function importOpenApi(changes: TypeChanges, input: z.output<typeof
     );
   }
   // Loaded here, so that a service that imports nothing does not load the YAML library.
-  const { readOpenApi } = await import("../../../actors/outbox/openapi/read_openapi.ts");
+  const { readOpenApi } = await import("../../../actors/event_types/openapi/read_openapi.ts");
   const text = input.specRaw ?? spec!.text;
   const webhooks = await services.sideWork.run(readOpenApi, { text, path }, { stranger: key.id, budget });
   const existing = new Map<string, TypeSummary>();

@@ -1,8 +1,8 @@
 /** `GET /event-type`: the application's types that the key sees, by name. */
 import { scopeOf } from "../../../actors/accounts/reach.ts";
-import { type ListedType, sourcesOf, typesOf } from "../../../actors/outbox/seen_types.ts";
-import { MAX_TYPE_PAGE_BYTES } from "../../../actors/outbox/types/documented.ts";
-import { isCustomer, isShownTo } from "../../../actors/outbox/types/labels.ts";
+import { type ListedType, sourcesOf, typesOf } from "../../../actors/event_types/seen_types.ts";
+import { MAX_TYPE_PAGE_BYTES } from "../../../actors/event_types/documented.ts";
+import { isCustomer, isShownTo } from "../../../actors/event_types/labels.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { fitted } from "../../../lib/memory.ts";
 import type { Services } from "../../server/services.ts";

@@ -1,10 +1,10 @@
 /** The rows of `/api/v1/event-type`. A type belongs to the calling key's scope. Built-in types are not among them. */
 import type * as z from "zod";
 import { scopeOf } from "../../../actors/accounts/reach.ts";
-import type { TypeDefinition } from "../../../actors/outbox/custom_types.ts";
-import { typeSeen } from "../../../actors/outbox/seen_types.ts";
+import type { TypeDefinition } from "../../../actors/event_types/custom_types.ts";
+import { typeSeen } from "../../../actors/event_types/seen_types.ts";
 import { notFound } from "../../../lib/errors.ts";
-import { type JsonText, membersOf } from "../../../lib/json.ts";
+import { type JsonText, membersOf } from "../../../lib/json/json.ts";
 import { cuttingMs } from "../../../lib/json/large.ts";
 import type { StoredType } from "../../../lib/store/events/type_row.ts";
 import { TypeChanges } from "../../api/event_types/changes.ts";

@@ -1,8 +1,8 @@
 /** An event type as Svix's API writes and shows it. */
 import * as z from "zod";
-import type { TypeDefinition } from "../../../actors/outbox/custom_types.ts";
-import { MAX_FEATURE_FLAGS } from "../../../actors/outbox/types/labels.ts";
-import { JsonText } from "../../../lib/json.ts";
+import type { TypeDefinition } from "../../../actors/event_types/custom_types.ts";
+import { MAX_FEATURE_FLAGS } from "../../../actors/event_types/labels.ts";
+import { JsonText } from "../../../lib/json/json.ts";
 import type { StoredType, TypeSummary } from "../../../lib/store/events/type_row.ts";
 import { description, label } from "../../api/event_types/schemas.ts";
 import { instantShown, iso } from "../../server/schemas.ts";

@@ -2,7 +2,7 @@
 import * as z from "zod";
 import type { EventFilter } from "../../../actors/delivery/history/list_events.ts";
 import type { Page as ScannedPage, PageRequest } from "../../../actors/delivery/history/page.ts";
-import { channelName } from "../../../lib/channels.ts";
+import { channelName } from "../../../lib/events/channels.ts";
 import { PREFIX } from "../../../lib/ids.ts";
 import { svixIdOf, ulidOfSvixId } from "../../../lib/svix_ids.ts";
 import { instant } from "../../server/schemas.ts";

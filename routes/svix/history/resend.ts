@@ -4,7 +4,7 @@ import { reachesTenant } from "../../../actors/accounts/reach.ts";
 import { MAX_ATTEMPTS_OF_DELIVERY } from "../../../actors/delivery/operator/replay.ts";
 import { invalidRequest, invalidState, notFound } from "../../../lib/errors.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
-import { STOP_REASONS } from "../../../lib/stop_reasons.ts";
+import { STOP_REASONS } from "../../../lib/failures/stop_reasons.ts";
 import { loss, type RecoveryState } from "../../../lib/store/rows/recoveries.ts";
 import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { audit } from "../../api/deliveries.ts";

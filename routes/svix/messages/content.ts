@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import * as z from "zod";
 import { ApiError, invalidRequest } from "../../../lib/errors.ts";
-import { JsonText, membersOf } from "../../../lib/json.ts";
+import { JsonText, membersOf } from "../../../lib/json/json.ts";
 import { cuttingMs, read, readingMs } from "../../../lib/json/large.ts";
 import { MAX_ENVELOPE_BYTES } from "../../../lib/limits.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";

@@ -1,9 +1,9 @@
 /** `POST /api/v1/app/{app}/msg`: a translation between Svix's message and `actors/ingest/accept_message.ts`. */
 import { principalOf } from "../../../actors/accounts/principal.ts";
 import { acceptMessage } from "../../../actors/ingest/accept_message.ts";
-import { storedChannels } from "../../../lib/channels.ts";
+import { storedChannels } from "../../../lib/events/channels.ts";
 import type { EventKey } from "../../../lib/ids.ts";
-import type { JsonText } from "../../../lib/json.ts";
+import type { JsonText } from "../../../lib/json/json.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import { givenIds } from "../../../lib/store/events/event_ids.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";

@@ -1,6 +1,6 @@
 /** The body of a new message, by the wider rule where Svix's open server and its cloud differ. */
 import * as z from "zod";
-import { eventChannels } from "../../../lib/channels.ts";
+import { eventChannels } from "../../../lib/events/channels.ts";
 import { invalidRequest } from "../../../lib/errors.ts";
 import type { GivenId } from "../../../lib/ids.ts";
 import { DAY_MS, HOUR_MS } from "../../../lib/limits.ts";

@@ -1,9 +1,9 @@
 /** An event as Svix's API shows a message. The `id` of one that was sent here is the one that receivers get. */
 import * as z from "zod";
-import { bareBody } from "../../../lib/bare_body.ts";
-import { rfc3339 } from "../../../lib/envelope.ts";
+import { bareBody } from "../../../lib/events/bare_body.ts";
+import { rfc3339 } from "../../../lib/events/envelope.ts";
 import type { EventId } from "../../../lib/ids.ts";
-import { JsonText } from "../../../lib/json.ts";
+import { JsonText } from "../../../lib/json/json.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { svixIdOf } from "../../../lib/svix_ids.ts";
 import { uidShown } from "../dialect/schemas.ts";

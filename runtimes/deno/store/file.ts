@@ -1,6 +1,6 @@
 /** A Deno KV file on this machine. Several processes may share it. */
 import { MAX_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
-import { patient } from "../../../lib/store/patience.ts";
+import { patient } from "../../../lib/store/faults/patience.ts";
 import { createStoreFile, makePrivate } from "../../shared/files.ts";
 import type { StoreDriver } from "../../../lib/store/drivers/driver.ts";
 import { FILE_STORE } from "../../../lib/store/drivers/embedded.ts";

@@ -1,7 +1,7 @@
 /** The store that Deno Deploy gives an application. It is reached over KV Connect. */
 import type { StoreDriver } from "../../../lib/store/drivers/driver.ts";
 import { connect, KV_CONNECT } from "../../../lib/store/drivers/kv_connect.ts";
-import { MAX_HEARTBEAT_MS } from "../../../lib/store/schema.ts";
+import { MAX_HEARTBEAT_MS } from "../../../lib/store/versions/schema.ts";
 
 const PATH = "platform";
 

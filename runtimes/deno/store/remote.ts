@@ -4,7 +4,7 @@ import type { Timers } from "../../../lib/runtime/ports.ts";
 import { inTime } from "../../../lib/runtime/waits.ts";
 import type { StoreDriver } from "../../../lib/store/drivers/driver.ts";
 import { connect, KV_CONNECT } from "../../../lib/store/drivers/kv_connect.ts";
-import { StoreError } from "../../../lib/store/store_fault.ts";
+import { StoreError } from "../../../lib/store/faults/store_fault.ts";
 
 const FORM = "a URL such as https://kv.example.com/connect";
 /** `Deno.openKv` has no deadline of its own. */

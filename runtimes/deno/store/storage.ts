@@ -1,7 +1,7 @@
 /** The stores that Deno can open. A new kind of store is one line in this list. */
 import { realClock, realIds, realNow, realRandom, realTimers } from "../../../lib/runtime/ports.ts";
 import type { StoreDriver, StorePorts } from "../../../lib/store/drivers/driver.ts";
-import { postgresDriver } from "../../../lib/store/drivers/postgres.ts";
+import { postgresDriver } from "../../../lib/store/drivers/postgres/driver.ts";
 import { driverIn, type OpenedStore, openStoreIn } from "../../../lib/store/open_store.ts";
 import type { Storage } from "../../../lib/store/storage.ts";
 import { sockets } from "../sockets.ts";

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import type { StoreDriver } from "../../../lib/store/drivers/driver.ts";
 import { FILE_STORE, MEMORY_STORE } from "../../../lib/store/drivers/embedded.ts";
 import { MAX_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
-import { patient } from "../../../lib/store/patience.ts";
+import { patient } from "../../../lib/store/faults/patience.ts";
 import { createStoreFile, makePrivate } from "../../shared/files.ts";
 import { SqliteKv } from "./kv.ts";
 import { IN_MEMORY } from "./protocol.ts";

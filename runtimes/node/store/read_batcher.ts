@@ -2,7 +2,7 @@
  * Batches reads: all that one turn of the event loop asks for goes to the reader thread in one message, and is
  * read in one transaction.
  */
-import { BadResource } from "../../../lib/store/store_fault.ts";
+import { BadResource } from "../../../lib/store/faults/store_fault.ts";
 import { FrameReader, FrameWriter } from "./frames.ts";
 import { END, GET, NO_ROW, RANGE } from "./protocol.ts";
 import type { StoreThread } from "./store_thread.ts";

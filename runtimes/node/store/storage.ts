@@ -1,6 +1,6 @@
 /** The stores that Node can open. A new kind of store is one line in this list. */
 import type { DiskRoom } from "../../../lib/runtime/ports.ts";
-import { postgresDriver } from "../../../lib/store/drivers/postgres.ts";
+import { postgresDriver } from "../../../lib/store/drivers/postgres/driver.ts";
 import type { Storage } from "../../../lib/store/storage.ts";
 import { diskRoom } from "../../shared/disk.ts";
 import { files } from "../../shared/files.ts";

@@ -5,7 +5,7 @@
  * (W1, `thread/writer.ts`). The thread keeps the process alive only while a call is pending.
  */
 import { Worker } from "node:worker_threads";
-import { BadResource, StoreError } from "../../../lib/store/store_fault.ts";
+import { BadResource, StoreError } from "../../../lib/store/faults/store_fault.ts";
 import { type Call, type Calls, type FromThread, IN_MEMORY, type ThreadData } from "./protocol.ts";
 
 /** A thread holds one message at a time, so a small heap is enough, and keeps the process small. */

@@ -20,7 +20,7 @@ import {
   type Progress,
   withProgress,
 } from "../../../lib/http/dial_result.ts";
-import type { AttemptCause } from "../../../lib/attempt_causes.ts";
+import type { AttemptCause } from "../../../lib/failures/attempt_causes.ts";
 import type { Field } from "../../../lib/http/response/lenient_head.ts";
 import { requestHead, spelledHeaders } from "../../../lib/http/request_head.ts";
 import { ResponseReader, type ResponseSink } from "../../../lib/http/response/response_reader.ts";

@@ -1,7 +1,7 @@
 /** Tells apart failed TLS handshakes that have the same error code, by the certificate that the server presents. */
 import type tls from "node:tls";
 import { buildConnector } from "undici";
-import type { AttemptCause } from "../../../lib/attempt_causes.ts";
+import type { AttemptCause } from "../../../lib/failures/attempt_causes.ts";
 import { causeOfError } from "../../../lib/http/causes.ts";
 import { CONNECT_TIMEOUT_MS } from "../../../lib/http/dial_result.ts";
 import { realNow } from "../../../lib/runtime/ports.ts";

@@ -10,7 +10,7 @@ import SMTPConnection from "nodemailer/lib/smtp-connection";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { Email, EnvelopeFault } from "../../../lib/runtime/mailer.ts";
 import type { Timers } from "../../../lib/runtime/ports.ts";
-import type { Smtp } from "../../../lib/settings/smtp/smtp.ts";
+import type { Smtp } from "../../../lib/settings/smtp.ts";
 import { isStrictVersion3 } from "../../../lib/x509/der.ts";
 import { tryEnvelope } from "./envelope.ts";
 import { faultOf, type SmtpError } from "./faults.ts";

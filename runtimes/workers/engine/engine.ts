@@ -15,7 +15,7 @@ import { isStreamed } from "../../../lib/listen/listen.ts";
 import { isText, toResponse } from "../../../lib/listen/plain_messages.ts";
 import { realNow as now, realTimers } from "../../../lib/runtime/ports.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
-import { inWords } from "../../../lib/store/store_fault.ts";
+import { inWords } from "../../../lib/store/faults/store_fault.ts";
 import { faultOf } from "../../../routes/server/errors.ts";
 import { REVIVE_URL } from "../placement.ts";
 import type { Env, ObjectState, ObjectStorage } from "../platform.ts";

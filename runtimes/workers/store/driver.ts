@@ -3,7 +3,7 @@ import { MINUTE_MS } from "../../../lib/limits.ts";
 import type { DiskRoom } from "../../../lib/runtime/ports.ts";
 import type { StoreDriver } from "../../../lib/store/drivers/driver.ts";
 import { MAX_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
-import { MAX_HEARTBEAT_MS } from "../../../lib/store/schema.ts";
+import { MAX_HEARTBEAT_MS } from "../../../lib/store/versions/schema.ts";
 import { MAX_STORAGE_BYTES } from "../platform.ts";
 import { ObjectKv } from "./kv.ts";
 import type { Table } from "./table.ts";

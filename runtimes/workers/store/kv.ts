@@ -28,7 +28,7 @@ import {
   type KvListSelector,
   MAX_CHECKS_PER_COMMIT,
 } from "../../../lib/store/kv.ts";
-import { BadResource } from "../../../lib/store/store_fault.ts";
+import { BadResource } from "../../../lib/store/faults/store_fault.ts";
 import { expiresByScan } from "./key_expiry.ts";
 import type { Change, Row, Table } from "./table.ts";
 import { v8Bytes } from "./v8_bytes.ts";

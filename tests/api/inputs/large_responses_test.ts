@@ -1,7 +1,7 @@
 /** A repeat under an `Idempotency-Key` gets the first response, however large it is and wherever the first one died. */
 import assert from "node:assert/strict";
 import { ratesOf } from "../../../lib/settings/rates.ts";
-import type { Unit } from "../../../lib/store/committer.ts";
+import type { Unit } from "../../../lib/store/commit/committer.ts";
 import { IDEMPOTENCY_RUNNING_MS } from "../../../lib/store/rows/control.ts";
 import { createApp } from "../../../routes/app.ts";
 import { within } from "../../support/within.ts";

@@ -1,7 +1,7 @@
 /** A tenant's event types count towards its storage quota. */
 import assert from "node:assert/strict";
 import { checkQuotas } from "../../../actors/doctor/storage.ts";
-import { makeEventTypes } from "../../../actors/outbox/event_types.ts";
+import { makeEventTypes } from "../../../actors/event_types/event_types.ts";
 import { Storage } from "../../../actors/outbox/storage/storage.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import { signedIn } from "../../console/support.ts";

@@ -1,6 +1,6 @@
 /** Archived types, and what a type keeps beside its enforced schema. */
 import assert from "node:assert/strict";
-import { MAX_SCHEMA_BYTES } from "../../../actors/outbox/types/documented.ts";
+import { MAX_SCHEMA_BYTES } from "../../../actors/event_types/documented.ts";
 import { exampleOf } from "../../../routes/api/deliveries.ts";
 import { type Json, refused, withApi, world } from "../support.ts";
 

@@ -1,6 +1,6 @@
 /** The tenant policy `unknown_types`, which overrides `PM_UNKNOWN_TYPES`. */
 import assert from "node:assert/strict";
-import { MAX_TYPES_BY_POLICY } from "../../../actors/outbox/types/first_use.ts";
+import { MAX_TYPES_BY_POLICY } from "../../../actors/event_types/first_use.ts";
 import type { TenantId } from "../../../lib/ids.ts";
 import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { type Api, type Json, refused, withApi, world } from "../support.ts";

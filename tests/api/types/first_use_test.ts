@@ -1,6 +1,6 @@
 /** `PM_UNKNOWN_TYPES=register`: the first event of a type registers it. */
 import assert from "node:assert/strict";
-import { MAX_CUSTOM_TYPES } from "../../../actors/outbox/custom_types.ts";
+import { MAX_CUSTOM_TYPES } from "../../../actors/event_types/custom_types.ts";
 import { MAX_ENVELOPE_BYTES } from "../../../lib/limits.ts";
 import { type Api, type Json, refused, withApi, world } from "../support.ts";
 

@@ -1,8 +1,8 @@
 /** Types of any size within the limits, and numbers that a double would change. */
 import assert from "node:assert/strict";
-import { makeEventTypes } from "../../../actors/outbox/event_types.ts";
-import { MAX_SCHEMA_BYTES, MAX_TYPE_PAGE_BYTES } from "../../../actors/outbox/types/documented.ts";
-import { MAX_LOADED_CHARS } from "../../../actors/outbox/types/type_cache.ts";
+import { makeEventTypes } from "../../../actors/event_types/event_types.ts";
+import { MAX_SCHEMA_BYTES, MAX_TYPE_PAGE_BYTES } from "../../../actors/event_types/documented.ts";
+import { MAX_LOADED_CHARS } from "../../../actors/event_types/type_cache.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";
 import { atTheLimits, LARGE_TYPES, manyFields } from "../../support/large_types.ts";
 import { watch } from "../../support/watched_kv.ts";

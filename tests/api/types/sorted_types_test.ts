@@ -1,6 +1,6 @@
 /** The binary search finds the same types as matching each one does. */
 import assert from "node:assert/strict";
-import { takes } from "../../../lib/match.ts";
+import { takes } from "../../../lib/events/match.ts";
 import { countTakers, typesTaken } from "../../../actors/accounts/subscriptions/sorted_types.ts";
 
 const TYPES = ["push", "order.sent", "orders/create", "order", "pushed", "order.item.added", "Order.paid"];

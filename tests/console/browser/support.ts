@@ -1,6 +1,6 @@
 /** A running console over an in-memory store with seeded data, and Chromium to look at it. */
 import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
-import { createKey } from "../../../actors/accounts/api_keys.ts";
+import { createKey } from "../../../actors/accounts/keys/api_keys.ts";
 import type { Config } from "../../../lib/settings/config.ts";
 import { realClock, realIds, realNow, realRandom } from "../../../lib/runtime/ports.ts";
 import { permission } from "../../../lib/store/rows/control.ts";

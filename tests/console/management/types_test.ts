@@ -1,7 +1,7 @@
 /** Creating, editing and deleting event types in the console. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { MAX_SCHEMA_BYTES } from "../../../actors/outbox/types/documented.ts";
+import { MAX_SCHEMA_BYTES } from "../../../actors/event_types/documented.ts";
 import { UNBOUNDED } from "../../../lib/runtime/budget.ts";
 import { readLargeForm } from "../../../routes/console/forms/large_form.ts";
 import { URL_OK, withApi, world } from "../../api/support.ts";

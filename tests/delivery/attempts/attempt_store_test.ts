@@ -11,7 +11,7 @@ import { firstWrites, markOf, readFirsts } from "../../../actors/delivery/attemp
 import { MAX_FIRST_LAG_MS, readStates } from "../../../actors/delivery/attempts/delivery_state.ts";
 import { lateWrites } from "../../../actors/delivery/attempts/late_writes.ts";
 import type { Range } from "../../../lib/store/events/blocks.ts";
-import { writeAll } from "../../../lib/store/commit_batch.ts";
+import { writeAll } from "../../../lib/store/commit/commit_batch.ts";
 import { MAX_VALUE_BYTES, type Write } from "../../../lib/store/kv.ts";
 import {
   attemptKeys,

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { backfillFailures, STATES_PER_STEP } from "../../../actors/delivery/history/failures/backfill.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { makeCommitter } from "../../../lib/store/committer.ts";
+import { makeCommitter } from "../../../lib/store/commit/committer.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { openSchema } from "../../../migrations/versions.ts";
 import { siteOf } from "../../accounts/deletion/support.ts";

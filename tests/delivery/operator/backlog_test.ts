@@ -1,7 +1,7 @@
 /** T1: every event that matched an endpoint is delivered, dead, cancelled, waiting or missed, and the figures say so. */
 import assert from "node:assert/strict";
 import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
-import { updatePartner } from "../../../actors/accounts/tenancy.ts";
+import { updatePartner } from "../../../actors/accounts/tenants/tenancy.ts";
 import { NOTHING } from "../../../actors/delivery/operator/backlog.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";

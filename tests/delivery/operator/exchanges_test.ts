@@ -1,6 +1,6 @@
 /** What was sent and what came back: what is kept, how often, and how long. */
 import assert from "node:assert/strict";
-import { updateTenant } from "../../../actors/accounts/tenancy.ts";
+import { updateTenant } from "../../../actors/accounts/tenants/tenancy.ts";
 import { KEPT_BODY_BYTES } from "../../../actors/delivery/model/exchange.ts";
 import { requestErasure, runDueRequests } from "../../../actors/mail/erasure/requests.ts";
 import { createIdentity } from "../../../actors/mail/mailbox/identity.ts";

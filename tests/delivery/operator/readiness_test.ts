@@ -4,7 +4,7 @@ import { type Check, readiness } from "../../../actors/delivery/operator/readine
 import type { Kv } from "../../../lib/store/kv.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";
-import { StoreError } from "../../../lib/store/store_fault.ts";
+import { StoreError } from "../../../lib/store/faults/store_fault.ts";
 import { ManualTime } from "../../support/manual_time.ts";
 
 const NOW = 1_796_097_801_469;

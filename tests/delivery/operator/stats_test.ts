@@ -13,7 +13,7 @@ import type { Result } from "../../../actors/delivery/model/delivery.ts";
 import { bucketOf, countDuration, quantile } from "../../../lib/histogram.ts";
 import { DEADLINE_MS, HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { testRunner } from "../../support/background.ts";
-import { makeCommitter } from "../../../lib/store/committer.ts";
+import { makeCommitter } from "../../../lib/store/commit/committer.ts";
 import { ManualTime } from "../../support/manual_time.ts";
 import { fc } from "../../support/runs.ts";
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";
 import type { Appended } from "../../../actors/outbox/owner.ts";
-import { updatePartner } from "../../../actors/accounts/tenancy.ts";
+import { updatePartner } from "../../../actors/accounts/tenants/tenancy.ts";
 import type { EndpointTrace } from "../../../actors/delivery/operator/trace.ts";
 import type { EndpointId, EventId, EventKey } from "../../../lib/ids.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";

@@ -5,10 +5,10 @@
 import { makeSystem, type System } from "../../../actors/system.ts";
 import { indexWrites } from "../../../lib/store/events/event_index.ts";
 import { eventWrites, type StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { writeAll } from "../../../lib/store/commit_batch.ts";
-import { makeJobs } from "../../../lib/store/jobs.ts";
+import { writeAll } from "../../../lib/store/commit/commit_batch.ts";
+import { makeJobs } from "../../../lib/store/jobs/jobs.ts";
 import { realClock, realIds, realNow, realRandom, realTimers } from "../../../lib/runtime/ports.ts";
-import { buildEnvelope } from "../../../lib/envelope.ts";
+import { buildEnvelope } from "../../../lib/events/envelope.ts";
 import type { EndpointId, EventId, EventKey, TenantId } from "../../../lib/ids.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";

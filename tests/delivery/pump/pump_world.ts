@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { LEAST_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
 import { testRunner } from "../../support/background.ts";
-import { makeCommitter } from "../../../lib/store/committer.ts";
-import { type Claim, dueOf, makeJobs } from "../../../lib/store/jobs.ts";
+import { makeCommitter } from "../../../lib/store/commit/committer.ts";
+import { type Claim, dueOf, makeJobs } from "../../../lib/store/jobs/jobs.ts";
 import { type Admission, Pump } from "../../../actors/delivery/scheduling/pump/pump.ts";
 import type { EventKey, JobId } from "../../../lib/ids.ts";
 import { type FanoutJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";

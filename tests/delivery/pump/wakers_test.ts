@@ -1,6 +1,6 @@
 /** What finds a row once it is due: timers, doorbells, the sweep. And that no endpoint holds up another. */
 import assert from "node:assert/strict";
-import { updateTenant } from "../../../actors/accounts/tenancy.ts";
+import { updateTenant } from "../../../actors/accounts/tenants/tenancy.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { type FanoutJob, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import type { JobId } from "../../../lib/ids.ts";

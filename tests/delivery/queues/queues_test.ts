@@ -1,10 +1,10 @@
 /** The endpoints' queues and their wake-ups: what a backlog costs while it waits, and that none is forgotten. */
 import assert from "node:assert/strict";
 import { checkJobs } from "../../../actors/doctor/store.ts";
-import { updatePartner } from "../../../actors/accounts/tenancy.ts";
+import { updatePartner } from "../../../actors/accounts/tenants/tenancy.ts";
 import type { JobId } from "../../../lib/ids.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { firstDue } from "../../../lib/store/jobs.ts";
+import { firstDue } from "../../../lib/store/jobs/jobs.ts";
 import { setRow } from "../../../lib/store/kv.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { upgradingSchema } from "../../../sim/upgrade.ts";

@@ -6,7 +6,7 @@ import {
   type EndpointPatch,
   rotateSecret,
 } from "../../../actors/accounts/endpoints/endpoints.ts";
-import { updateTenant } from "../../../actors/accounts/tenancy.ts";
+import { updateTenant } from "../../../actors/accounts/tenants/tenancy.ts";
 import { setTransformation } from "../../../actors/accounts/endpoints/transformations.ts";
 import type { Doubt } from "../../../actors/delivery/repair/report.ts";
 import type { EventKey } from "../../../lib/ids.ts";

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { deleteEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
 import type { Appended } from "../../../actors/outbox/owner.ts";
-import { appendPlatformEvent } from "../../../actors/outbox/platform_event.ts";
+import { appendPlatformEvent } from "../../../actors/outbox/platform/platform_event.ts";
 import { retain } from "../../../actors/delivery/retention/retain.ts";
 import type { GivenId } from "../../../lib/ids.ts";
-import { readJson } from "../../../lib/json.ts";
+import { readJson } from "../../../lib/json/json.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";

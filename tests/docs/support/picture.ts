@@ -2,7 +2,7 @@
  * `deno run -A tests/docs/support/picture.ts` takes the README's picture of the console anew: a delivery that failed, and was
  * made again.
  */
-import { createKey } from "../../../actors/accounts/api_keys.ts";
+import { createKey } from "../../../actors/accounts/keys/api_keys.ts";
 import { Pylota } from "../../../clients/js/index.js";
 import type { Config } from "../../../lib/settings/config.ts";
 import { permission } from "../../../lib/store/rows/control.ts";

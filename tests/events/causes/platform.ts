@@ -3,7 +3,7 @@ import type { EndpointId } from "../../../lib/ids.ts";
 import { DAY_MS, DEADLINE_MS, HOUR_MS } from "../../../lib/limits.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { emittable } from "../../../actors/outbox/platform_types.ts";
+import { emittable } from "../../../actors/outbox/platform/platform_types.ts";
 import type { Causes, Scene } from "../scene.ts";
 
 const URL = "https://hooks.acme.dev/in";

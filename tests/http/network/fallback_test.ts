@@ -7,7 +7,7 @@ import { CONNECT_TIMEOUT_MS } from "../../../lib/http/dial_result.ts";
 import { ADDRESS_PENALTY_MS, MAX_ADDRESSES_PER_ATTEMPT } from "../../../lib/http/guard/address_order.ts";
 import { NO_ROUTE_GRACE_MS } from "../../../lib/http/guard/blame.ts";
 import { FALLBACK_DELAY_MS } from "../../../lib/http/guard/fallback.ts";
-import { makeGuardedHttp, permits, type SendRequest } from "../../../lib/http/guarded_http.ts";
+import { makeGuardedHttp, permits, type SendRequest } from "../../../lib/http/guard/guarded_http.ts";
 import type { Addresses, Dialer, DialResult } from "../../../lib/runtime/ports.ts";
 import { within } from "../../support/within.ts";
 import { cert, ManualTimers, OK, receiver, reply, SEVERAL_LOOPBACKS, testDialer } from "../support.ts";

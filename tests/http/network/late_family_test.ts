@@ -1,11 +1,11 @@
 /** A name whose AAAA query is dropped or slow: what is waited for, and what is dialled (D3). */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { makeGuardedHttp } from "../../../lib/http/guarded_http.ts";
+import { makeGuardedHttp } from "../../../lib/http/guard/guarded_http.ts";
 import type { DialRequest, DialResult } from "../../../lib/runtime/ports.ts";
 import { DNS_WAIT_FOR_AAAA_MS } from "../../../runtimes/shared/dns/both_families.ts";
 import { configOf } from "../../../runtimes/shared/dns/resolv_conf.ts";
-import { resolverOn } from "../../../runtimes/shared/resolver.ts";
+import { resolverOn } from "../../../runtimes/shared/dns/resolver.ts";
 import { within } from "../../support/within.ts";
 import { ManualTimers } from "../support.ts";
 

@@ -6,7 +6,7 @@ import { RouteOutages } from "../../../lib/http/guard/blame.ts";
 import { OwnNetwork } from "../../../lib/http/own_network.ts";
 import { configOf, parseResolvConf, parseServer } from "../../../runtimes/shared/dns/resolv_conf.ts";
 import { askServers } from "../../../runtimes/shared/dns/stub_resolver.ts";
-import { DNS_TIMEOUT_MS } from "../../../runtimes/shared/resolver.ts";
+import { DNS_TIMEOUT_MS } from "../../../runtimes/shared/dns/resolver.ts";
 import { reservePort } from "../../support/free_port.ts";
 import { within } from "../../support/within.ts";
 import { nameServer, NOERROR, NXDOMAIN, REFUSED, resolverAt, SERVFAIL, type Zone } from "../name_server.ts";

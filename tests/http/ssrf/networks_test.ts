@@ -1,7 +1,7 @@
 /** PM_ALLOWED_NETWORKS: what an operator may let in, and that nothing else is dialled. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { makeGuardedHttp, permits } from "../../../lib/http/guarded_http.ts";
+import { makeGuardedHttp, permits } from "../../../lib/http/guard/guarded_http.ts";
 import type { Dialer } from "../../../lib/runtime/ports.ts";
 import { realNow, realTimers } from "../../../lib/runtime/ports.ts";
 import type { ConfigError } from "../../../lib/settings/config.ts";

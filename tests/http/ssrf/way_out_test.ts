@@ -1,6 +1,6 @@
 /** What people are told to do about a refused URL, and the development server's open door to this machine. */
 import assert from "node:assert/strict";
-import { permits } from "../../../lib/http/guarded_http.ts";
+import { permits } from "../../../lib/http/guard/guarded_http.ts";
 import { judgeUrl, type UrlRules } from "../../../lib/http/ssrf/url.ts";
 import { wayOut } from "../../../lib/http/ssrf/way_out.ts";
 

@@ -1,7 +1,7 @@
 /** `pylota.emit` with channels: its call forms, its rules, and relays and outboxes of other versions. */
 import assert from "node:assert/strict";
 import pg from "pg";
-import { eventChannels } from "../../../lib/channels.ts";
+import { eventChannels } from "../../../lib/events/channels.ts";
 import sql from "../../../lib/postgres/outbox.sql" with { type: "text" };
 import { eventually } from "../../support/within.ts";
 import { emit, outbox, postgres } from "./outbox_world.ts";

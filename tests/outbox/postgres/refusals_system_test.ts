@@ -1,6 +1,6 @@
 /** Events that `emit` accepts and the service refuses wait with their reason, and hold up nobody else. */
 import assert from "node:assert/strict";
-import { correction } from "../../../actors/outbox/outboxes.ts";
+import { correction } from "../../../actors/outbox/relay/outboxes.ts";
 import { eventually } from "../../support/within.ts";
 import { emit, outbox, postgres } from "./outbox_world.ts";
 

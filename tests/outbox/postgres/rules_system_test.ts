@@ -1,8 +1,8 @@
 /** `pylota.emit` refuses at once what the API would refuse later, and nothing else. */
 import assert from "node:assert/strict";
-import { typeNameProblem } from "../../../lib/type_names.ts";
+import { typeNameProblem } from "../../../lib/events/type_names.ts";
 import { customOwner } from "../../../actors/outbox/custom_owner.ts";
-import { API_VERSION, envelopeHead } from "../../../lib/envelope.ts";
+import { API_VERSION, envelopeHead } from "../../../lib/events/envelope.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import type { TenantId } from "../../../lib/ids.ts";
 import { givenId, tenantRef } from "../../../lib/json/id_schemas.ts";

@@ -1,6 +1,6 @@
 /** Requests for every verifier of `v1a` and `v2a`: the two clients and the service's own. They are signed now. */
 import { Buffer } from "node:buffer";
-import { signV1, v1aKeyPair, v1aSigner } from "../../../lib/signing.ts";
+import { signV1, v1aKeyPair, v1aSigner } from "../../../lib/signing/signing.ts";
 import { WebhookAsymmetricSigner } from "standardwebhooks";
 
 export const BODY = '{"id":"evt_1","data":{"name":"Grüße"}}';

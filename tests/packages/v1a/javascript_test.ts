@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { webhook } from "../../../clients/js/fetch.js";
 import { VerificationError, verify } from "../../../clients/js/verify.js";
-import { verifySigned } from "../../../lib/verify.ts";
+import { verifySigned } from "../../../lib/signing/verify.ts";
 import { BODY, v1aCases } from "./cases.ts";
 
 Deno.test("v1a: the JavaScript client accepts and refuses each case, and says why", async () => {

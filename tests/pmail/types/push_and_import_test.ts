@@ -1,7 +1,7 @@
 /** `types push` and the import route take a document's labels, and warn of what its author may not expect. */
 import assert from "node:assert/strict";
 import { Line } from "../../../cli/command.ts";
-import { typeCommands } from "../../../cli/commands/types.ts";
+import { typeCommands } from "../../../cli/types/command.ts";
 import type { ProcessHost } from "../../../service/host.ts";
 import type { Json } from "../../api/support.ts";
 import { inFolder } from "../../support/folder.ts";

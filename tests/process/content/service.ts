@@ -1,5 +1,5 @@
 /** Runs the whole service in this process, with a receiver, and keeps everything it says. */
-import { createKey } from "../../../actors/accounts/api_keys.ts";
+import { createKey } from "../../../actors/accounts/keys/api_keys.ts";
 import { realRandom } from "../../../lib/runtime/ports.ts";
 import { permission } from "../../../lib/store/rows/control.ts";
 import { startServer } from "../../../main.ts";

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { DatabaseSync } from "node:sqlite";
-import { buildEnvelope } from "../../../lib/envelope.ts";
+import { buildEnvelope } from "../../../lib/events/envelope.ts";
 import { type EventKey, idOfKey, type TenantId, ulidFrom } from "../../../lib/ids.ts";
-import { writeAll } from "../../../lib/store/commit_batch.ts";
-import { makeCommitter } from "../../../lib/store/committer.ts";
+import { writeAll } from "../../../lib/store/commit/commit_batch.ts";
+import { makeCommitter } from "../../../lib/store/commit/committer.ts";
 import { encodeEvent, eventRowOf } from "../../../lib/store/events/event_row.ts";
 import { eventWrites, loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { erasePayloads } from "../../../lib/store/events/payload/erase_payload.ts";

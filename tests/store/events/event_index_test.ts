@@ -11,9 +11,9 @@ import {
 import type { Range } from "../../../lib/store/events/blocks.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { retain, type RetentionDeps } from "../../../actors/delivery/retention/retain.ts";
-import { addRoom, NO_ROOM, writeAll } from "../../../lib/store/commit_batch.ts";
+import { addRoom, NO_ROOM, writeAll } from "../../../lib/store/commit/commit_batch.ts";
 import { MAX_BLOCK_BYTES } from "../../../lib/store/kv.ts";
-import { measure } from "../../../lib/store/measure.ts";
+import { measure } from "../../../lib/store/commit/measure.ts";
 import type { EventId, EventKey, GivenId, IdentityId, PartnerId, TenantId } from "../../../lib/ids.ts";
 import { ulidFrom } from "../../../lib/ids.ts";
 import { type EventIndex, eventIndex, eventKeys } from "../../../lib/store/rows/events.ts";

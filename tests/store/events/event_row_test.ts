@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { MAX_OWNER_KEY_BYTES } from "../../../actors/outbox/custom_owner.ts";
 import { encodeEventRow, eventRowOf } from "../../../lib/store/events/event_row.ts";
-import { API_VERSIONS, buildEnvelope } from "../../../lib/envelope.ts";
+import { API_VERSIONS, buildEnvelope } from "../../../lib/events/envelope.ts";
 import { InvariantError } from "../../../lib/errors.ts";
 import { type EventId, type EventKey, type Id, SOURCE_NAMES, ulidFrom, ulidTime } from "../../../lib/ids.ts";
-import { parseJson, readJson } from "../../../lib/json.ts";
+import { parseJson, readJson } from "../../../lib/json/json.ts";
 import { MAX_CHUNK_BYTES, MAX_VALUE_BYTES } from "../../../lib/store/kv.ts";
 import { type EventRow, eventRow } from "../../../lib/store/rows/events.ts";
 import { envelope } from "../../../bench/payload.ts";

@@ -5,7 +5,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { test } from "node:test";
 import workerThreads, { type WorkerOptions } from "node:worker_threads";
 import type { Kv } from "../../../lib/store/kv.ts";
-import { storeFault } from "../../../lib/store/store_fault.ts";
+import { storeFault } from "../../../lib/store/faults/store_fault.ts";
 import { eventually, within } from "../../support/within.ts";
 import { type Fixture, withFile } from "./open.ts";
 

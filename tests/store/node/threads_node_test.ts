@@ -6,7 +6,7 @@ import { DatabaseSync, StatementSync } from "node:sqlite";
 import { test } from "node:test";
 import type { Worker } from "node:worker_threads";
 import type { Kv } from "../../../lib/store/kv.ts";
-import { storeFault } from "../../../lib/store/store_fault.ts";
+import { storeFault } from "../../../lib/store/faults/store_fault.ts";
 import { SqliteKv } from "../../../runtimes/node/store/kv.ts";
 import { eventually, turn, within } from "../../support/within.ts";
 import { countOf, withFile } from "./open.ts";

@@ -1,7 +1,7 @@
 /** A snapshot's rows in each form of store format 6: an application whose retries wait, and unfinished deletions. */
 import assert from "node:assert/strict";
 import { deleteTenant } from "../../../actors/accounts/deletion/delete_tenant.ts";
-import { formatSecret } from "../../../lib/signing.ts";
+import { formatSecret } from "../../../lib/signing/signing.ts";
 import { type Site, siteOf } from "../../accounts/deletion/support.ts";
 import type { World } from "../world.ts";
 import type { ApplicationFacts } from "./facts.ts";

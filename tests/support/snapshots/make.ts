@@ -10,21 +10,21 @@
  */
 import assert from "node:assert/strict";
 import { rotateSecret } from "../../../actors/accounts/endpoints/endpoints.ts";
-import { createKey } from "../../../actors/accounts/api_keys.ts";
+import { createKey } from "../../../actors/accounts/keys/api_keys.ts";
 import { createIdentity } from "../../../actors/mail/mailbox/identity.ts";
 import { receiveMessage } from "../../../actors/mail/mailbox/receive.ts";
 import { readState } from "../../../actors/delivery/attempts/delivery_state.ts";
-import { updatePartner } from "../../../actors/accounts/tenancy.ts";
-import { appendPlatformEvent } from "../../../actors/outbox/platform_event.ts";
+import { updatePartner } from "../../../actors/accounts/tenants/tenancy.ts";
+import { appendPlatformEvent } from "../../../actors/outbox/platform/platform_event.ts";
 import type { Appended } from "../../../actors/outbox/owner.ts";
 import type { EventId, IdentityId } from "../../../lib/ids.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { type DeadLetter, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { readJson } from "../../../lib/json.ts";
+import { readJson } from "../../../lib/json/json.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import { filtered } from "../../../lib/match.ts";
+import { filtered } from "../../../lib/events/match.ts";
 import { RELEASE } from "../../../lib/release.ts";
 import { openSchema } from "../../../migrations/versions.ts";
 import { Mailbox } from "../../alerts/support.ts";

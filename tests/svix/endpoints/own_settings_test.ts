@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { takes } from "../../../lib/match.ts";
+import { takes } from "../../../lib/events/match.ts";
 import { eventsOf, eventTypesOf, subscriptionsOf } from "../../../routes/svix/endpoints/subscriptions.ts";
 import { URL_OK } from "../../api/support.ts";
 import { invalidFields, succeeded } from "../support/api.ts";

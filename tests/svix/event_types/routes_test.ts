@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { Svix as Svix145 } from "svix-1.45";
 import { Svix as Svix199 } from "svix-1.99";
 import { Svix as Svix28 } from "svix-2.8";
-import { MAX_SCHEMA_BYTES } from "../../../actors/outbox/types/documented.ts";
+import { MAX_SCHEMA_BYTES } from "../../../actors/event_types/documented.ts";
 import type { Json } from "../../api/support.ts";
 import { failed, invalidFields, listen, succeeded, type SvixApi, withSvixApi } from "../support/api.ts";
 

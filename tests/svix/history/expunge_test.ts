@@ -5,7 +5,7 @@ import type { Json } from "../../api/support.ts";
 import { failed, succeeded } from "../support/api.ts";
 import { responseWith, type Scene, scene, urlOf } from "./scene.ts";
 import { storedText } from "../../support/payloads.ts";
-import type { KeySpec } from "../../../actors/accounts/api_keys.ts";
+import type { KeySpec } from "../../../actors/accounts/keys/api_keys.ts";
 
 /** The families of the rows that hold a text in their bytes. */
 async function familiesWith({ w }: Scene, text: string): Promise<unknown[]> {

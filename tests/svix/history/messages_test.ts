@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { MAX_PAGE_PAYLOAD_BYTES } from "../../../actors/delivery/history/list_events.ts";
 import { MAX_LOADED, MAX_SCANNED, readPage } from "../../../actors/delivery/history/page.ts";
-import { readJson } from "../../../lib/json.ts";
+import { readJson } from "../../../lib/json/json.ts";
 import { iso } from "../../../routes/server/schemas.ts";
 import { showPage } from "../../../routes/svix/history/lists.ts";
 import type { Json } from "../../api/support.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { redeemPortalLink } from "../../../actors/accounts/portal.ts";
+import { redeemPortalLink } from "../../../actors/accounts/portal/portal.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";
 import { FIRST_RESPONSE_TTL_MS } from "../../../lib/store/ends.ts";

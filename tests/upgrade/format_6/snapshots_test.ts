@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { retain } from "../../../actors/delivery/retention/retain.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
-import { parseSecret, signV1 } from "../../../lib/signing.ts";
+import { parseSecret, signV1 } from "../../../lib/signing/signing.ts";
 import {
   complete,
   dump,

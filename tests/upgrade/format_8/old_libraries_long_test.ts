@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { RELEASES } from "../../../bench/suite/releases.ts";
 import { realIds } from "../../../lib/runtime/ports.ts";
-import { isBefore } from "../../../lib/store/older_instances.ts";
+import { isBefore } from "../../../lib/store/versions/older_instances.ts";
 import { expecting, makeApi, makeEndpoint, makeTenant } from "../../process/support/api.ts";
 import { drain } from "../../process/support/drain.ts";
 import { FIRST_KEY, makePlace, startService } from "../../process/support/process.ts";

@@ -8,7 +8,7 @@ import { RELEASES } from "../../../bench/suite/releases.ts";
 import type { JobId } from "../../../lib/ids.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
-import { queueHeads, shardedJobs } from "../../../lib/store/pending_jobs.ts";
+import { queueHeads, shardedJobs } from "../../../lib/store/jobs/pending_jobs.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { storeKeys } from "../../../lib/store/rows/store.ts";
 import { openStore } from "../../../runtimes/deno/store/storage.ts";

@@ -9,7 +9,7 @@ import type { KvKey } from "../../../lib/store/key.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { type SchemaRow, storeKeys } from "../../../lib/store/rows/store.ts";
-import { writableVersion } from "../../../lib/store/schema.ts";
+import { writableVersion } from "../../../lib/store/versions/schema.ts";
 import { openStore } from "../../../runtimes/deno/store/storage.ts";
 import { attemptsOf, makeApi } from "../../process/support/api.ts";
 import { drain } from "../../process/support/drain.ts";

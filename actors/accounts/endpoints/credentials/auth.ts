@@ -2,9 +2,9 @@
 import { invalidRequest } from "../../../../lib/errors.ts";
 import { type Auth, isUsernameSecret, MASK } from "../../../../lib/http/auth/credentials.ts";
 import { maskParams } from "../../../../lib/http/auth/extra_params.ts";
-import type { GuardedHttp } from "../../../../lib/http/guarded_http.ts";
+import type { GuardedHttp } from "../../../../lib/http/guard/guarded_http.ts";
 import type { Sealer } from "../../../../lib/runtime/seal.ts";
-import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../../lib/store/formats.ts";
+import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../../lib/store/versions/formats.ts";
 import type { KeyRow } from "../../../../lib/store/rows/control.ts";
 import type { AuthShown } from "../../../../lib/store/rows/endpoint_auth.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";

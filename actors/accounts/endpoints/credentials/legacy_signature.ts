@@ -1,7 +1,7 @@
-/** What may be given as the signature of an old system (`lib/legacy_signing.ts` makes it). Pure. */
+/** What may be given as the signature of an old system (`lib/signing/legacy_signing.ts` makes it). Pure. */
 import * as z from "zod";
-import { LEGACY_ALGORITHMS } from "../../../../lib/legacy_signing.ts";
-import { text } from "../../../../lib/text_schemas.ts";
+import { LEGACY_ALGORITHMS } from "../../../../lib/signing/legacy_signing.ts";
+import { text } from "../../../../lib/text/text_schemas.ts";
 import { nameFault } from "../../../../lib/http/endpoint_headers.ts";
 
 /** Visible ASCII and spaces, without braces, or the timestamp's place. */

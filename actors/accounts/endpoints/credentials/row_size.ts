@@ -1,7 +1,7 @@
 /** Long credentials and metadata share one stored value with the endpoint's other settings. Pure. */
 import { invalidRequest } from "../../../../lib/errors.ts";
 import { MAX_VALUE_BYTES } from "../../../../lib/store/kv.ts";
-import { storedBytes } from "../../../../lib/store/measure.ts";
+import { storedBytes } from "../../../../lib/store/commit/measure.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 
 /** For what the service itself adds later: rotated secrets, holds, notices. */

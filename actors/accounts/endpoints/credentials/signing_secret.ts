@@ -4,7 +4,7 @@ import type { EndpointId } from "../../../../lib/ids.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import type { Random } from "../../../../lib/runtime/ports.ts";
 import type { Sealer } from "../../../../lib/runtime/seal.ts";
-import { formatSecret, parseSecret, SECRET_BYTES } from "../../../../lib/signing.ts";
+import { formatSecret, parseSecret, SECRET_BYTES } from "../../../../lib/signing/signing.ts";
 import { secretAad } from "../../../delivery/endpoints/secrets.ts";
 
 interface SecretDeps {

@@ -5,7 +5,7 @@
 import { Buffer } from "node:buffer";
 import { type KeyObject, X509Certificate } from "node:crypto";
 import { invalidRequest, invalidState } from "../../../../lib/errors.ts";
-import type { GuardedHttp } from "../../../../lib/http/guarded_http.ts";
+import type { GuardedHttp } from "../../../../lib/http/guard/guarded_http.ts";
 import type { Ids } from "../../../../lib/ids.ts";
 import type { Sealer } from "../../../../lib/runtime/seal.ts";
 import { type Kv, setRow, type Write } from "../../../../lib/store/kv.ts";

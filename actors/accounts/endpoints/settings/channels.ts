@@ -1,5 +1,5 @@
 /** An endpoint's `channels`. The column exists only where it has some. */
-import { storedChannels } from "../../../../lib/channels.ts";
+import { storedChannels } from "../../../../lib/events/channels.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 
 /** @param given valid by `endpointChannels`. Undefined keeps the row's, and null removes them. */

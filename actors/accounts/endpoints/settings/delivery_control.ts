@@ -1,6 +1,6 @@
 /** An endpoint's `delivery_control` setting: what may be given, and how it is stored. */
 import * as z from "zod";
-import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../../lib/store/formats.ts";
+import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../../lib/store/versions/formats.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import type { EndpointPatch } from "./endpoint_patch.ts";
 

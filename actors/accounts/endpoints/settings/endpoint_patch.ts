@@ -3,7 +3,7 @@ import type { EndpointHeaders } from "../../../../lib/http/endpoint_headers.ts";
 import type { IdentityId } from "../../../../lib/ids.ts";
 import type { KeyRow } from "../../../../lib/store/rows/control.ts";
 import { type EndpointRow, isTrustedUrl } from "../../../../lib/store/rows/endpoints.ts";
-import type { LegacySignature } from "../../../../lib/legacy_signing.ts";
+import type { LegacySignature } from "../../../../lib/signing/legacy_signing.ts";
 import type { AuthChange } from "../credentials/auth_input.ts";
 import type { TlsGiven } from "../credentials/tls_input.ts";
 import type { HeaderChanges } from "./header_changes.ts";

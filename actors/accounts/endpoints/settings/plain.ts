@@ -12,7 +12,7 @@ import {
   MAX_PER_SECOND,
   MIN_PER_SECOND,
 } from "../../../../lib/store/rows/endpoints.ts";
-import { multilineText } from "../../../../lib/text_schemas.ts";
+import { multilineText } from "../../../../lib/text/text_schemas.ts";
 
 /** What may be given. */
 export const settings = {

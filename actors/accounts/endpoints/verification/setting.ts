@@ -5,7 +5,7 @@
 import * as z from "zod";
 import { invalidRequest, invalidState } from "../../../../lib/errors.ts";
 import { isChatHost } from "../../../../lib/destinations/chat/services.ts";
-import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../../lib/store/formats.ts";
+import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../../lib/store/versions/formats.ts";
 import type { Kv } from "../../../../lib/store/kv.ts";
 import { type EndpointRow, isUnverified, scopeOfEndpoint } from "../../../../lib/store/rows/endpoints.ts";
 import { VERIFY_FIRST } from "../../../delivery/model/target.ts";

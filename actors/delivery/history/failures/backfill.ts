@@ -5,13 +5,13 @@
 import type { EndpointId, EventKey } from "../../../../lib/ids.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
 import type { Run } from "../../../../lib/runtime/background/task.ts";
-import type { Committer } from "../../../../lib/store/committer.ts";
-import { COMPACT_VERSION } from "../../../../lib/store/formats.ts";
+import type { Committer } from "../../../../lib/store/commit/committer.ts";
+import { COMPACT_VERSION } from "../../../../lib/store/versions/formats.ts";
 import { after } from "../../../../lib/store/key.ts";
 import { getAll, type Kv, type KvEntryMaybe, setRow } from "../../../../lib/store/kv.ts";
 import { attemptKeys, type DeliveryState } from "../../../../lib/store/rows/attempts.ts";
 import { type BackfillCursor, failureKeys } from "../../../../lib/store/rows/failures.ts";
-import type { Schema } from "../../../../lib/store/schema.ts";
+import type { Schema } from "../../../../lib/store/versions/schema.ts";
 import { failureWrites, indexKeysOf, stageWrites } from "../../attempts/failure_index.ts";
 
 export interface BackfillDeps {

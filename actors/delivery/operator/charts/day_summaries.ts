@@ -5,7 +5,7 @@
 import { hash } from "node:crypto";
 import { PREFIX, ulidFloor } from "../../../../lib/ids.ts";
 import { DAY_MS, HOUR_MS } from "../../../../lib/limits.ts";
-import type { Committer } from "../../../../lib/store/committer.ts";
+import type { Committer } from "../../../../lib/store/commit/committer.ts";
 import { getAll, type Kv, setRow } from "../../../../lib/store/kv.ts";
 import { consoleKeys, HOUR_KEPT_MS, QUARTER_MS } from "../../../../lib/store/rows/console.ts";
 import { hourOf, LATE_RESULT_MS, readHoursOfAll } from "../stats.ts";

@@ -1,6 +1,6 @@
 /** Claims job rows for the pump. A claim is a lease, stored as a moved due time (J3). */
-import type { Committer, Settled } from "../../../../lib/store/committer.ts";
-import type { Claim, Jobs } from "../../../../lib/store/jobs.ts";
+import type { Committer, Settled } from "../../../../lib/store/commit/committer.ts";
+import type { Claim, Jobs } from "../../../../lib/store/jobs/jobs.ts";
 import type { Kv, KvEntry, Write } from "../../../../lib/store/kv.ts";
 import type { Job } from "../../../../lib/store/rows/jobs.ts";
 import { type LogContext, logContextOf } from "../../model/log_context.ts";

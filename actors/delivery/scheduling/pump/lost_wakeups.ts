@@ -3,7 +3,7 @@
  * queue's wake-up. This reads one row of each queue. A wake-up too many costs one visit.
  */
 import type { EndpointId } from "../../../../lib/ids.ts";
-import { queueHeads } from "../../../../lib/store/pending_jobs.ts";
+import { queueHeads } from "../../../../lib/store/jobs/pending_jobs.ts";
 import type { WaitingDeps } from "../make_due.ts";
 
 const ENDPOINTS_PER_COMMIT = 50;

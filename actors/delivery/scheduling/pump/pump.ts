@@ -13,7 +13,7 @@ import type { KvEntry } from "../../../../lib/store/kv.ts";
 import { type Job, jobKeys } from "../../../../lib/store/rows/jobs.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../../lib/limits.ts";
 import type { EndpointId } from "../../../../lib/ids.ts";
-import { dueOf, hasJobs, headOfShard } from "../../../../lib/store/jobs.ts";
+import { dueOf, hasJobs, headOfShard } from "../../../../lib/store/jobs/jobs.ts";
 import type { TimerId, Timers } from "../../../../lib/runtime/ports.ts";
 import { logContextOf } from "../../model/log_context.ts";
 import { groupMergeable, mergeJobs, type Move } from "../merge_jobs.ts";

@@ -1,9 +1,9 @@
 /** Reads the queues of one endpoint as one stream in due order (a k-way merge), and no further than it is consumed. */
 import type { EndpointId } from "../../../../lib/ids.ts";
-import { dueOf } from "../../../../lib/store/jobs.ts";
+import { dueOf } from "../../../../lib/store/jobs/jobs.ts";
 import { after, type Bound } from "../../../../lib/store/key.ts";
 import type { Kv, KvEntry } from "../../../../lib/store/kv.ts";
-import { pastQueue, queuesOf } from "../../../../lib/store/pending_jobs.ts";
+import { pastQueue, queuesOf } from "../../../../lib/store/jobs/pending_jobs.ts";
 import type { DeliverJob, Job } from "../../../../lib/store/rows/jobs.ts";
 
 /** Pages grow, so that a look at an endpoint without capacity reads next to nothing. */

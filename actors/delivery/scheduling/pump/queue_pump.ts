@@ -1,5 +1,5 @@
 /**
- * The part of the pump that takes jobs from the endpoints' queues (`lib/store/job_queues.ts`). It visits an endpoint
+ * The part of the pump that takes jobs from the endpoints' queues (`lib/store/jobs/job_queues.ts`). It visits an endpoint
  * when a wake-up is due, or when the endpoint's lane has room again. A visit claims what can start and leaves the rest
  * untouched, so postponing a backlog of any size moves one row: its wake-up.
  *
@@ -8,8 +8,8 @@
  */
 import type { EndpointId } from "../../../../lib/ids.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
-import { isForward } from "../../../../lib/store/job_queues.ts";
-import { dueOf, dueOfWakeup } from "../../../../lib/store/jobs.ts";
+import { isForward } from "../../../../lib/store/jobs/job_queues.ts";
+import { dueOf, dueOfWakeup } from "../../../../lib/store/jobs/jobs.ts";
 import { type KvEntry, setRow, type Write } from "../../../../lib/store/kv.ts";
 import { type DeliverJob, jobKeys } from "../../../../lib/store/rows/jobs.ts";
 import type { FullLane } from "../lane.ts";

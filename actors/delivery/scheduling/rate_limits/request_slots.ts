@@ -3,7 +3,7 @@
  * So the rate holds across instances and restarts, and an instance that is alone with the work gets all of it.
  */
 import type { EndpointId } from "../../../../lib/ids.ts";
-import type { Committer } from "../../../../lib/store/committer.ts";
+import type { Committer } from "../../../../lib/store/commit/committer.ts";
 import { type Kv, setRow } from "../../../../lib/store/kv.ts";
 import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
 

@@ -1,6 +1,6 @@
 /** Payloads of `identity.*`: the identity, its addresses and its signing keys. */
 import * as z from "zod";
-import { rfc3339 } from "../../../../lib/envelope.ts";
+import { rfc3339 } from "../../../../lib/events/envelope.ts";
 import { EXAMPLE } from "./examples.ts";
 import type { AddressRow, IdentityRow } from "./rows.ts";
 import {

@@ -3,8 +3,8 @@
  * They are built from rows that the command has read. No body goes out but the capped `extracted_text`.
  */
 import * as z from "zod";
-import { rfc3339 } from "../../../../lib/envelope.ts";
-import { capUtf8 } from "../../../../lib/text.ts";
+import { rfc3339 } from "../../../../lib/events/envelope.ts";
+import { capUtf8 } from "../../../../lib/text/text.ts";
 import { EXAMPLE, exampleSummary } from "./examples.ts";
 import type { MessageHeader, MessageRow } from "./rows.ts";
 import {

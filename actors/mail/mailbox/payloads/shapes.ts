@@ -4,7 +4,7 @@
  * No shape here can hold a body. Only `message.received` has one, the capped `extracted_text`.
  */
 import * as z from "zod";
-import type { EventType } from "../../../outbox/catalogue.ts";
+import type { EventType } from "../../../event_types/catalogue.ts";
 import { aKind, type IdKind, PREFIX } from "../../../../lib/ids.ts";
 
 export const MAX_ADDRESS_CHARS = 254;

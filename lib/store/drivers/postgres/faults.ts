@@ -1,7 +1,7 @@
 /** What an error of the database means to the rest of the system. */
 import { ConnectionEnded, PgError } from "../../../postgres/connection.ts";
 import { type ProxyFault, proxyFaultOf } from "../../../postgres/proxy_faults.ts";
-import { StoreError } from "../../store_fault.ts";
+import { StoreError } from "../../faults/store_fault.ts";
 
 /** SQLSTATEs. The last two are data_corrupted and index_corrupted. */
 const FULL = "53100", LOCKED = "55P03", CORRUPTED = ["XX001", "XX002"];

@@ -17,7 +17,7 @@ import { type PgFault, pgFaultOf } from "../../../postgres/faults.ts";
 import { Deadlines } from "../../../runtime/deadlines.ts";
 import type { Timers } from "../../../runtime/ports.ts";
 import { backoffMs, inTime } from "../../../runtime/waits.ts";
-import { BadResource } from "../../store_fault.ts";
+import { BadResource } from "../../faults/store_fault.ts";
 import { READ_ONLY, STATEMENT_MS } from "./statements.ts";
 
 const FIRST_BACKOFF_MS = SECOND_MS / 4, MAX_BACKOFF_MS = SECOND_MS;

@@ -3,8 +3,8 @@
  * and its open deliveries end as `event_unavailable`.
  */
 import type { EventKey, TenantId } from "../../../ids.ts";
-import { change } from "../../change.ts";
-import type { Committer, Unit } from "../../committer.ts";
+import { change } from "../../commit/change.ts";
+import type { Committer, Unit } from "../../commit/committer.ts";
 import { within } from "../../key.ts";
 import { getAll, type Kv, setRow, type Write } from "../../kv.ts";
 import { eventKeys } from "../../rows/events.ts";

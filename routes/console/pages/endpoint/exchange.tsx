@@ -1,5 +1,5 @@
 /** What an attempt sent and what came back, beside each other. The answer is a stranger's text, and is shown as nothing else. */
-import { causeText } from "../../../../lib/attempt_causes.ts";
+import { causeText } from "../../../../lib/failures/attempt_causes.ts";
 import type { AttemptRow, Timing } from "../../../../lib/store/rows/attempts.ts";
 import type { Exchange } from "../../../../actors/delivery/model/exchange.ts";
 import { count, span } from "../../format.ts";

@@ -2,7 +2,7 @@
 import { EVENTS_TRIED, type FilterTried } from "../../../../actors/delivery/operator/try_filter.ts";
 import { filterWarnings } from "../../../../actors/accounts/subscriptions/filter_warnings.ts";
 import type { Receiver } from "../../../../actors/delivery/matching/matcher.ts";
-import { MAX_CHANNELS, storedChannels } from "../../../../lib/channels.ts";
+import { MAX_CHANNELS, storedChannels } from "../../../../lib/events/channels.ts";
 import type { FilterWarning } from "../../../../lib/filter/review/review.ts";
 import type { EndpointId, IdentityId } from "../../../../lib/ids.ts";
 import { demand } from "../../../server/auth.ts";

@@ -6,7 +6,7 @@ import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { type Hour, totalOf } from "../../../../actors/delivery/operator/stats.ts";
 import type { Backlog } from "../../../../actors/delivery/operator/backlog.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
-import { Spark } from "../../charts.tsx";
+import { Spark } from "../../charts/sparkline.tsx";
 import { recentHours } from "../../charts/recent_hours.ts";
 import { EgressAddresses } from "../../egress_addresses.tsx";
 import { isAged, isUncounted, totalText } from "../../backlog/words.ts";

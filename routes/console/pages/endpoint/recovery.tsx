@@ -1,5 +1,5 @@
 /** How far a recovery is, and how to pause or end it. */
-import { STOP_REASONS } from "../../../../lib/stop_reasons.ts";
+import { STOP_REASONS } from "../../../../lib/failures/stop_reasons.ts";
 import type { RecoveryRow, RecoveryState } from "../../../../lib/store/rows/recoveries.ts";
 import { count, plural } from "../../format.ts";
 import type { ConsoleContext } from "../../table.ts";

@@ -1,6 +1,6 @@
 /** The settings of an endpoint, its signing secret, and its removal. */
 import { hasReadableSecrets } from "../../../../actors/accounts/endpoints/credentials/read_back.ts";
-import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../../actors/accounts/key_rules.ts";
+import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../../actors/accounts/keys/key_rules.ts";
 import { HelpLink } from "../../help/links.tsx";
 import { kindOf } from "../../../../lib/destinations/kinds.ts";
 import type { RetrySchedule } from "../../../../lib/retries/schedule.ts";

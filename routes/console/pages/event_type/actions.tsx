@@ -1,5 +1,5 @@
 /** Archives, restores and deletes an application's event type, on the type's page. */
-import { type SeenType, typeSeen } from "../../../../actors/outbox/seen_types.ts";
+import { type SeenType, typeSeen } from "../../../../actors/event_types/seen_types.ts";
 import { invalidRequest, notFound } from "../../../../lib/errors.ts";
 import { type Place, placeOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, redirect, type View } from "../../table.ts";

@@ -1,8 +1,8 @@
 /** The confirmation before an event type is deleted. It lists the endpoints that subscribe to the type. */
 import { holds } from "../../../../actors/accounts/reach.ts";
-import { typeSeen } from "../../../../actors/outbox/seen_types.ts";
+import { typeSeen } from "../../../../actors/event_types/seen_types.ts";
 import { notFound } from "../../../../lib/errors.ts";
-import { takes } from "../../../../lib/match.ts";
+import { takes } from "../../../../lib/events/match.ts";
 import { pause } from "../../../../lib/runtime/waits.ts";
 import { getAll } from "../../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../../lib/store/rows/endpoints.ts";

@@ -1,5 +1,5 @@
 /** The forms that create and edit an event type. */
-import { type SeenType, typeSeen } from "../../../../actors/outbox/seen_types.ts";
+import { type SeenType, typeSeen } from "../../../../actors/event_types/seen_types.ts";
 import { notFound } from "../../../../lib/errors.ts";
 import { scopeName } from "../../../../lib/store/rows/tenants.ts";
 import { ChoiceField, choicesOf, TextField } from "../../forms/fields.tsx";

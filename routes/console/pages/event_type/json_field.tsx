@@ -4,9 +4,9 @@
  */
 import { hash } from "node:crypto";
 import { raw } from "hono/html";
-import { MAX_SCHEMA_BYTES } from "../../../../actors/outbox/types/documented.ts";
+import { MAX_SCHEMA_BYTES } from "../../../../actors/event_types/documented.ts";
 import { ApiError } from "../../../../lib/errors.ts";
-import { JsonText, malformed } from "../../../../lib/json.ts";
+import { JsonText, malformed } from "../../../../lib/json/json.ts";
 import { readLargeJson } from "../../../../lib/json/large.ts";
 import { indentJson } from "../../../../lib/json/layout.ts";
 import { PIECE_MS } from "../../../../lib/limits.ts";

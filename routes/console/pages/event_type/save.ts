@@ -1,13 +1,13 @@
 /** Turns the form of an event type into a request to the API. An edit sends only the fields that were edited. */
 import { principalOf } from "../../../../actors/accounts/principal.ts";
-import { typeSeen } from "../../../../actors/outbox/seen_types.ts";
-import { MAX_EXAMPLE_BYTES, MAX_SCHEMA_BYTES } from "../../../../actors/outbox/types/documented.ts";
+import { typeSeen } from "../../../../actors/event_types/seen_types.ts";
+import { MAX_EXAMPLE_BYTES, MAX_SCHEMA_BYTES } from "../../../../actors/event_types/documented.ts";
 import { ApiError, type FieldError, invalidRequest, notFound } from "../../../../lib/errors.ts";
 import { MAX_GIVEN_ID_BYTES } from "../../../../lib/ids.ts";
-import { JsonText, stringify } from "../../../../lib/json.ts";
+import { JsonText, stringify } from "../../../../lib/json/json.ts";
 import { MAX_BODY_BYTES } from "../../../../lib/limits.ts";
 import { scopeName } from "../../../../lib/store/rows/tenants.ts";
-import { typeNameProblem } from "../../../../lib/type_names.ts";
+import { typeNameProblem } from "../../../../lib/events/type_names.ts";
 import { fieldErrorsOf } from "../../field_errors.ts";
 import { typed } from "../../forms/fields.tsx";
 import { type Place, placeOf } from "../../reach.ts";

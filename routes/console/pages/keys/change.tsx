@@ -1,5 +1,5 @@
 /** The confirmations that rotate and revoke an API key. */
-import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../../actors/accounts/key_rules.ts";
+import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../../actors/accounts/keys/key_rules.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { plural } from "../../format.ts";
 import { type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";

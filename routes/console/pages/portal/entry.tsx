@@ -2,7 +2,7 @@
  * The door of the portal: a link signs a customer of the application in, once. The page has the application's look,
  * also when the link or the visit is over.
  */
-import { findPortalLink, redeemPortalLink, tokenHash } from "../../../../actors/accounts/portal.ts";
+import { findPortalLink, redeemPortalLink, tokenHash } from "../../../../actors/accounts/portal/portal.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
 import { networkOf } from "../../../../lib/listen/client.ts";
 import { PORTAL_REMEMBERED_MS } from "../../../../lib/store/ends.ts";

@@ -1,7 +1,7 @@
 /** The search text, time range and filters of a list of events. */
 import { MAX_OWNER_KEY_BYTES } from "../../../../actors/outbox/custom_owner.ts";
-import { MAX_CHANNEL_CHARS } from "../../../../lib/channels.ts";
-import { MAX_TYPE_NAME_CHARS } from "../../../../lib/type_names.ts";
+import { MAX_CHANNEL_CHARS } from "../../../../lib/events/channels.ts";
+import { MAX_TYPE_NAME_CHARS } from "../../../../lib/events/type_names.ts";
 import { MAX_SEARCH_CHARS } from "../../../api/search/schemas.ts";
 import { TimeRange } from "../../filters.tsx";
 import type { ConsoleContext } from "../../table.ts";

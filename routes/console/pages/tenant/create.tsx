@@ -1,5 +1,5 @@
 /** The form that creates a tenant. Its policy is set afterwards, on its settings page. */
-import { slugOf } from "../../../../actors/accounts/tenancy.ts";
+import { slugOf } from "../../../../actors/accounts/tenants/tenancy.ts";
 import { ApiError, notFound } from "../../../../lib/errors.ts";
 import { MAX_GIVEN_ID_BYTES } from "../../../../lib/ids.ts";
 import { ChoiceField, choicesOf, TextField, typed } from "../../forms/fields.tsx";

@@ -4,7 +4,7 @@ import { MAX_ENDPOINTS_PER_TENANT } from "../../../../lib/limits.ts";
 import { parseRate } from "../../../../lib/rate_words.ts";
 import type { KeyLevel } from "../../../../lib/store/rows/control.ts";
 import type { Policy } from "../../../../lib/store/rows/tenants.ts";
-import { TEXT_BYTES_MAX } from "../../../../lib/text.ts";
+import { TEXT_BYTES_MAX } from "../../../../lib/text/text.ts";
 import { showPolicy } from "../../../api/tenants/policy.ts";
 import { editedText } from "../endpoint/form/edited_fields.tsx";
 

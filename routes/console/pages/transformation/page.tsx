@@ -1,5 +1,5 @@
 /** An endpoint's own code: write it, try it on real events, save it. A link with `ready` or `version` fills the editor, and saves nothing. */
-import { isOfPortal } from "../../../../actors/accounts/portal.ts";
+import { isOfPortal } from "../../../../actors/accounts/portal/portal.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { MAX_CODE_CHARS } from "../../../../lib/runtime/sandbox/limits.ts";
 import { HelpLink } from "../../help/links.tsx";

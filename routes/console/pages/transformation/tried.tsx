@@ -2,7 +2,7 @@
 import type { TriedShown } from "../../../api/transformations.ts";
 import type { ConsoleContext, Html } from "../../table.ts";
 import { Card, Pill } from "../../ui.tsx";
-import { bodyOf } from "../delivery.tsx";
+import { bodyOf } from "../delivery/page.tsx";
 import { Message } from "../endpoint/exchange.tsx";
 
 /** Ten texts are on the page, and each may be a stranger's worst (L1). */

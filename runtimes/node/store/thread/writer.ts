@@ -13,7 +13,7 @@ import { FrameReader } from "../frames.ts";
 import { CHECK, type Committed, DELETE, NO_VERSION, PEEK, SET } from "../protocol.ts";
 import { inTransaction, prepareAll, retryWhileLocked } from "./connection.ts";
 
-/** The caller then retries for 4 s (`lib/store/patience.ts`), so a commit fails about as soon as on Deno KV. */
+/** The caller then retries for 4 s (`lib/store/faults/patience.ts`), so a commit fails about as soon as on Deno KV. */
 const COMMIT_LOCK_WAIT_MS = 1_000;
 /** A writer's first commit deletes all markers but those of the latest writers. */
 const MARKERS_KEPT = 64;

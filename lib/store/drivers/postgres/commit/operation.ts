@@ -6,7 +6,7 @@ import type { Timers } from "../../../../runtime/ports.ts";
 import { backoffMs, pause } from "../../../../runtime/waits.ts";
 import type { KvKey } from "../../../key.ts";
 import { type Atomic, type Check, MAX_CHECKS_PER_COMMIT } from "../../../kv.ts";
-import { StoreError } from "../../../store_fault.ts";
+import { StoreError } from "../../../faults/store_fault.ts";
 import { encodeKey } from "../../key_bytes.ts";
 import { type Mutated, refuse, refuseDelay, refuseExpiry } from "../../refusals.ts";
 import { type Bells, refuseMessage } from "../bells.ts";

@@ -1,5 +1,5 @@
 /** The channels in an endpoint's form. */
-import { MAX_CHANNELS } from "../../../../../lib/channels.ts";
+import { MAX_CHANNELS } from "../../../../../lib/events/channels.ts";
 import { described, Field } from "../../../ui.tsx";
 
 export function ChannelsField({ text, error }: { text: string; error: string | undefined }) {

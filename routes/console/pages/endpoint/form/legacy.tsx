@@ -3,7 +3,7 @@ import {
   LEGACY_ALGORITHMS,
   type LegacyFormat,
   type LegacySignature,
-} from "../../../../../lib/legacy_signing.ts";
+} from "../../../../../lib/signing/legacy_signing.ts";
 import { described, Field } from "../../../ui.tsx";
 
 type Name = keyof LegacySignature;

@@ -1,8 +1,8 @@
 /** Maps what the API refused to the fields of a form. */
-import { MAX_CHANNEL_CHARS } from "../../../../../lib/channels.ts";
+import { MAX_CHANNEL_CHARS } from "../../../../../lib/events/channels.ts";
 import { ApiError } from "../../../../../lib/errors.ts";
-import { MAX_TYPE_NAME_CHARS } from "../../../../../lib/type_names.ts";
-import { unknownType } from "../../../../../actors/outbox/catalogue.ts";
+import { MAX_TYPE_NAME_CHARS } from "../../../../../lib/events/type_names.ts";
+import { unknownType } from "../../../../../actors/event_types/catalogue.ts";
 import { fieldErrorsOf } from "../../../field_errors.ts";
 import { plural } from "../../../format.ts";
 import { AUTH_FIELDS } from "../../authentication/auth_fields.tsx";

@@ -1,0 +1,50 @@
+/**
+ * Branding: how the portal looks to an application's customers. The platform has one, and each partner may have its
+ * own. A partner without one has the platform's.
+ */
+import type { PartnerId } from "../../../lib/ids.ts";
+import { type Kv, setRow } from "../../../lib/store/kv.ts";
+import { type BrandingRow, consoleKeys } from "../../../lib/store/rows/console.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { Committer } from "../../../lib/store/commit/committer.ts";
+import type { Ids } from "../../../lib/ids.ts";
+import { auditWrites } from "../audit.ts";
+
+export interface Branding {
+  row: BrandingRow;
+  whose: "partner" | "platform";
+}
+
+/** What the customers of a partner see; with null, those of the platform itself. Null: nobody has set any. */
+export async function brandingOf(kv: Kv, partner: PartnerId | null): Promise<Branding | null> {
+  const [own, platform] = await Promise.all([
+    partner === null ? null : kv.get(consoleKeys.branding(partner)),
+    kv.get(consoleKeys.branding("platform")),
+  ]);
+  if (own?.value) return { row: own.value, whose: "partner" };
+  return platform.value === null ? null : { row: platform.value, whose: "platform" };
+}
+
+export interface BrandingDeps {
+  committer: Committer;
+  ids: Ids;
+  now(): number;
+}
+
+/** @param given null takes it away */
+export async function setBranding(
+  d: BrandingDeps,
+  partner: PartnerId | null,
+  given: Omit<BrandingRow, "updated_at"> | null,
+  by: KeyRow,
+): Promise<void> {
+  const key = consoleKeys.branding(partner ?? "platform");
+  const action = given === null ? "branding.removed" : "branding.set";
+  await d.committer.commit({
+    checks: [],
+    writes: [
+      given === null ? { op: "delete", key } : setRow(key, { ...given, updated_at: d.now() }),
+      ...auditWrites(d, { action, by, tenant: null, partner, subject: partner ?? "platform" }),
+    ],
+  });
+}

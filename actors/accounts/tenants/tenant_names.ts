@@ -1,0 +1,120 @@
+/**
+ * Tenants by what an application calls its customers: `customer_42` beside `ten_01K6…`.
+ *
+ * Such a name is unique among the tenants of a partner, or among those of no partner, and nobody else can ask for
+ * it. So a platform key names its own customers by it, and those of its partners by `ten_…`. It moves to
+ * another tenant only when its tenant is deleted, so requests that bring events use what was found before.
+ */
+import { ApiError, notFound } from "../../../lib/errors.ts";
+import { parseExternalId, type TenantId } from "../../../lib/ids.ts";
+import { makeLru } from "../../../lib/lru.ts";
+import { type Scope, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { ulidOfSvixId } from "../../../lib/svix_ids.ts";
+import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
+import type { Owners } from "../../outbox/owner.ts";
+import { partnerOf, type Principal } from "../principal.ts";
+import { createTenant, type NewTenant, slugOf, type TenancyDeps, tenantOf } from "./tenancy.ts";
+
+type TenantSettings = Pick<NewTenant, "name" | "policy" | "svix_id" | "metadata">;
+
+const MAX_KEPT = 50_000;
+
+export interface TenantNames {
+  /**
+   * The id of the tenant that a caller names by either of its ids. A text that names none is returned as it is: no
+   * tenant will be found under it.
+   */
+  idOf(by: Principal, named: string): Promise<TenantId>;
+  /**
+   * The same without a read, so it may be a deleted tenant's id. Only for events: their commit checks the tenant, and
+   * after a refusal the caller asks `idOf`.
+   */
+  cachedIdOf(by: Principal, named: string): Promise<TenantId>;
+  /**
+   * The same for a name that nobody had a moment ago: the tenant is made. @throws ApiError 404 when the caller may make
+   * none, 400 for another tenant's slug
+   */
+  idOrMade(by: Principal, named: string): Promise<TenantId>;
+  /** Makes the tenant. Null: it is there already. @throws ApiError 404 when the caller may make none */
+  make(by: Principal, named: string, like?: TenantSettings): Promise<TenantRow | null>;
+}
+
+export function makeTenantNames(
+  d: TenancyDeps & MemoryDeps & { owners: Pick<Owners, "tenantOf"> },
+): TenantNames {
+  const kept = makeLru<string, TenantId>(fitted(MAX_KEPT, d));
+
+  async function idOf(by: Principal, named: string, mayBeCached = false): Promise<TenantId> {
+    const { scope } = by, external = parseExternalId(named);
+    if (external === null) return named as TenantId;
+    const ulid = ulidOfSvixId("app", named), aliased = ulid === null ? null : await reached(scope, ulid);
+    if (aliased !== null) return aliased;
+    if (scope.level === "tenant") {
+      const own = await d.owners.tenantOf(scope.tenant);
+      return own.external_id === external || own.svix_id === external ? own.id : named as TenantId;
+    }
+    const row = tenantKeys.tenantExternal(scope, external), name = row.join(" ");
+    const known = mayBeCached ? kept.get(name) : undefined;
+    if (known !== undefined) return known;
+    const { value } = await d.kv.get(row);
+    if (value === null) kept.delete(name);
+    else kept.set(name, value);
+    return value ?? named as TenantId;
+  }
+
+  /** `/api/v1` shows `ten_01K6…` as `app_001K6…`. A tenant imported from another instance has such a `svix_id`. */
+  async function reached(scope: Scope, ulid: string): Promise<TenantId | null> {
+    const id = `ten_${ulid}` as TenantId;
+    if (scope.level === "tenant") return scope.tenant === id ? id : null;
+    const tenant = await d.owners.tenantOf(id).catch((error) => {
+      if (error instanceof ApiError && error.status === 404) return null;
+      throw error;
+    });
+    return tenant !== null && (scope.level === "platform" || tenant.partner_id === scope.partner) ? id : null;
+  }
+
+  async function make(by: Principal, named: string, like: TenantSettings = {}) {
+    const external = parseExternalId(named);
+    if (external === null) return null; // it is ours
+    if (ulidOfSvixId("app", named) !== null && await idOf(by, named) !== named) return null;
+    if (!by.mayCreateTenants) throw notFound("tenant");
+    try {
+      const tenant = { ...like, external_id: external, idPath: "tenant_id", partner: partnerOf(by) };
+      return await createTenant(d, tenant, by);
+    } catch (error) {
+      if (error instanceof ApiError && error.details?.field === "external_id") return null; // another was faster
+      throw error;
+    }
+  }
+
+  /** Whoever names a tenant by its slug would get a second tenant, whose events reach none of the first one's endpoints. */
+  async function refuseSlug(by: Principal, named: string): Promise<void> {
+    if (!by.mayCreateTenants || parseExternalId(named) === null) return;
+    const { value: id } = await d.kv.get(tenantKeys.tenantSlug(by.scope, named));
+    const other = id && await tenantOf(d.kv, id);
+    if (!other) return;
+    const { external_id } = other;
+    // A slug that we derived proves nothing: `ann.lee` and `ann-lee` may be two customers.
+    if (external_id !== undefined && slugOf(external_id) === named) return;
+    if (await idOf(by, named) !== named) return;
+    const way = external_id === undefined
+      ? `Name that tenant ${id}, or give it your id: PATCH /v1/tenants/${id} with {"external_id":"${named}"}.`
+      : `Name that tenant ${JSON.stringify(external_id)}.`;
+    throw new ApiError(
+      "invalid_request",
+      `Cannot create the tenant "${named}" on first use: that is the slug of the tenant ${id}, and a slug is not an id.`,
+      `${way} If you mean another customer, create them first: PUT /v1/tenants/${named}.`,
+      { errors: [{ path: "tenant", message: `is the slug of ${id}, and not its id` }] },
+    );
+  }
+
+  return {
+    idOf: (by, named) => idOf(by, named),
+    cachedIdOf: (by, named) => idOf(by, named, true),
+    make,
+    async idOrMade(by, named) {
+      await refuseSlug(by, named);
+      return (await make(by, named))?.id ?? await idOf(by, named);
+    },
+  };
+}

@@ -1,0 +1,271 @@
+/** Writes the registered types: register, replace, change, delete. */
+import { type ApiError, type FieldError, invalidRequest, notFound } from "../../lib/errors.ts";
+import { type JsonText, plainOf } from "../../lib/json/json.ts";
+import { readLargeJson } from "../../lib/json/large.ts";
+import { type CompiledSchema, compileSchemaInPieces } from "../../lib/json_schema/compile.ts";
+import { PIECE_MS } from "../../lib/limits.ts";
+import { type Budget, UNBOUNDED, untimed } from "../../lib/runtime/budget.ts";
+import { changeWith, CONFLICT } from "../../lib/store/commit/change.ts";
+import type { Committer, Settled, Unit } from "../../lib/store/commit/committer.ts";
+import {
+  inlineRow,
+  readType,
+  type StoredType,
+  storedType,
+  typeDeletes,
+  type TypeSummary,
+  typeWrites,
+} from "../../lib/store/events/type_row.ts";
+import type { Kv, Write } from "../../lib/store/kv.ts";
+import { eventKeys, type EventTypeRow } from "../../lib/store/rows/events.ts";
+import { type ScopeName, scopeNamed } from "../../lib/store/rows/tenants.ts";
+import { CACHE_BYTES, fitted, isMemoryTight, type MemoryDeps } from "../../lib/memory.ts";
+import type { Catalogue } from "./catalogue.ts";
+import {
+  acceptedSchema,
+  checkExample,
+  exactTextsOf,
+  MAX_CUSTOM_TYPES,
+  textsOf,
+  type TypeDefinition,
+  type TypeTexts,
+} from "./custom_types.ts";
+import { builtInUse } from "./built_in_names.ts";
+import { isPublic, labelsOf } from "./labels.ts";
+import { compiledBytes, tooSlow, type TypeCache } from "./type_cache.ts";
+import { parseId } from "../../lib/ids.ts";
+import { rowBytes, typeBytes, type TypeQuota } from "./type_usage.ts";
+
+export interface RegistryDeps extends MemoryDeps {
+  kv: Kv;
+  committer: Committer;
+  now(): number;
+  catalogue: Catalogue;
+  cache: TypeCache;
+  /** Absent in an application's own process, which registers types only on first use. */
+  storage?: TypeQuota | undefined;
+}
+
+export interface Registered {
+  row: StoredType;
+  created: boolean;
+  /** What the schema has that is ignored. */
+  warnings: FieldError[];
+}
+
+export interface PutOptions {
+  /** Committed with the type: its audit rows. */
+  extra?: Write[] | undefined;
+  budget?: Budget | undefined;
+  /** Is shown the row that would be replaced, and throws to keep it. */
+  mayReplace?: ((before: EventTypeRow) => void) | undefined;
+}
+
+/** A definition that has passed every check that needs no store. */
+interface CheckedType extends TypeTexts {
+  compiled: CompiledSchema;
+}
+
+async function checked(d: RegistryDeps, definition: TypeDefinition, budget: Budget): Promise<CheckedType> {
+  const { run } = untimed(budget), { name, schema = {} } = definition;
+  const exactTexts = await run(PIECE_MS, () => exactTextsOf(definition));
+  const texts = await run(PIECE_MS, () => textsOf(definition, d.catalogue, exactTexts));
+  const compiled = acceptedSchema(await compileSchemaInPieces(plainOf(schema), run));
+  checkMemory(d, compiledBytes({ schema: compiled, chars: texts.schemaText.length }));
+  await budget.run(
+    PIECE_MS,
+    (meter) => checkExample(definition, compiled, meter),
+    () => tooSlow("example", name),
+  );
+  return { ...texts, compiled };
+}
+
+/** @throws ApiError 400 for a schema that would take more than the cache of all schemas has */
+function checkMemory(d: MemoryDeps, bytes: number): void {
+  const most = fitted(CACHE_BYTES.schemas, d),
+    megabytes = (bytes: number): string => (bytes / 1e6).toFixed(1);
+  if (!isMemoryTight(d) || bytes <= most) return;
+  throw invalidRequest(
+    [{
+      path: "schema",
+      message: `needs ${megabytes(bytes)} MB of memory, and this service allows ${megabytes(most)} MB`,
+    }],
+    "Use fewer sub-schemas and patterns: define what repeats once, under $defs.",
+  );
+}
+
+/**
+ * Registers or replaces a type.
+ * @throws ApiError 400 that names every fault; 429 when the tenant has no room for a larger type.
+ */
+export async function putType(
+  d: RegistryDeps,
+  whose: ScopeName,
+  definition: TypeDefinition,
+  options: PutOptions = {},
+): Promise<Registered> {
+  const { name, description = "" } = definition;
+  const type = await checked(d, definition, options.budget ?? UNBOUNDED);
+  return await changeWith(d.committer, lockOf(whose, name), async () => {
+    const before = await d.kv.get(eventKeys.eventType(whose, name)), now = d.now();
+    if (before.value !== null) options.mayReplace?.(before.value);
+    const created_at = before.value?.created_at ?? now;
+    const summary = { name, description, created_at, updated_at: now, ...labelsOf(definition) };
+    const row = await commitType(d, whose, summary, type, before, options);
+    if (row === null) return CONFLICT;
+    return { row, created: before.value === null, warnings: type.compiled.warnings };
+  });
+}
+
+/**
+ * Changes the fields of a type that `change` has. An example must still satisfy the schema.
+ * @throws ApiError 404 unless the type is the scope's own; else as `putType`.
+ */
+export async function patchType(
+  d: RegistryDeps,
+  whose: ScopeName,
+  change: TypeDefinition,
+  options: Omit<PutOptions, "mayReplace"> = {},
+): Promise<Registered> {
+  const { name } = change, { budget = UNBOUNDED } = options;
+  const read = (text: string): Promise<JsonText> => readLargeJson(text, untimed(budget).run);
+  return await changeWith(d.committer, lockOf(whose, name), async () => {
+    const before = await d.kv.get(eventKeys.eventType(whose, name));
+    const old = before.value && await readType(d.kv, whose, before);
+    if (old === null) throw notFound("event_type");
+    const { schemaText, exampleText, schemasText, created_at } = old;
+    // Archiving must work whatever the stored schema is, so that is compiled only for a change of the texts.
+    const type = [change.schema, change.example, change.schemas].every((json) => json === undefined)
+      ? {
+        schemaText,
+        exampleText,
+        schemasText,
+        needsText: before.value!.chunks !== undefined,
+        compiled: null,
+      }
+      : await checked(d, {
+        name,
+        schema: change.schema ?? await read(schemaText),
+        example: change.example === undefined ? await read(exampleText) : change.example,
+        schemas: change.schemas === undefined ? await read(schemasText) : change.schemas,
+      }, budget);
+    const { description = old.description } = change;
+    const summary = { name, description, created_at, updated_at: d.now(), ...labelsOf(change, old) };
+    const row = await commitType(d, whose, summary, type, before, options);
+    if (row === null) return CONFLICT;
+    return { row, created: false, warnings: type.compiled?.warnings ?? [] };
+  });
+}
+
+/** @returns null when another change of the same type came first */
+async function commitType(
+  d: RegistryDeps,
+  whose: ScopeName,
+  summary: TypeSummary,
+  type: TypeTexts & { compiled: CompiledSchema | null },
+  { value: before, versionstamp }: { value: EventTypeRow | null; versionstamp: string | null },
+  { extra = [], budget = UNBOUNDED }: PutOptions,
+): Promise<StoredType | null> {
+  const { name } = summary, { schemaText, needsText, compiled } = type;
+  const row = storedType(summary, schemaText, type.exampleText, type.schemasText);
+  const inline = needsText ? null : await untimed(budget).run(PIECE_MS, () => inlineRow(row));
+  const writes = typeWrites(whose, row, inline, before);
+  if (before === null) await checkNewName(d, whose, name, "name");
+  const checks = [{ key: eventKeys.eventType(whose, name), versionstamp }];
+  const commit = () =>
+    commitCounted(d, whose, { checks, writes: [...writes, ...extra] }, before, inline ?? row);
+  const settled = await (before === null ? withinLimit(d, whose, name, "name", commit) : commit());
+  if (!settled.ok) {
+    // The conflict may be on the usage row, and the next try may be refused.
+    if (before === null && (await d.kv.get(checks[0]!.key)).value === null) {
+      await d.cache.deleted(whose, name);
+    }
+    return null;
+  }
+  if (compiled !== null) {
+    const loaded = { schema: compiled, chars: schemaText.length, versionstamp: settled.versionstamp };
+    d.cache.registered(whose, name, loaded);
+  }
+  if (!isPublic(row) || before !== null && !isPublic(before)) await d.cache.labelled(whose, row);
+  return row;
+}
+
+/** A tenant's types share its usage row, so their changes take turns. */
+const lockOf = (whose: ScopeName, name: string): string =>
+  scopeNamed(whose).level === "tenant" ? `types ${whose}` : `type ${whose} ${name}`;
+
+/** Commits the change of a type. A tenant's type counts towards its quota. */
+async function commitCounted(
+  { kv, committer, storage }: RegistryDeps,
+  whose: ScopeName,
+  unit: Unit,
+  before: EventTypeRow | null,
+  after: EventTypeRow | StoredType | null,
+): Promise<Settled> {
+  const tenant = parseId("tenant", whose);
+  if (tenant === null || storage === undefined) return await committer.commit(unit);
+  const bytes = after && "schemaText" in after ? typeBytes(after, after) : await rowBytes(kv, tenant, after);
+  const growth = bytes - await rowBytes(kv, tenant, before);
+  return await (growth === 0 ? committer.commit(unit) : storage.commitTypes(tenant, growth, unit));
+}
+
+/**
+ * Whether a scope may have a new type of a well-formed name.
+ * @throws ApiError 400 at `path` when the built-in type of the name is in use.
+ */
+export async function checkNewName(
+  d: Pick<RegistryDeps, "kv" | "catalogue">,
+  whose: ScopeName,
+  name: string,
+  path: string,
+): Promise<void> {
+  const inUse = await builtInUse(d, scopeNamed(whose), name);
+  if (inUse !== null) {
+    throw invalidRequest(
+      [{ path, message: inUse }],
+      "Choose another name, or register it for single tenants that do not use the built-in type.",
+    );
+  }
+}
+
+/** Runs the commit of a new type. Its name counts meanwhile, so that concurrent requests keep the limit. */
+export async function withinLimit<T extends { ok: boolean }>(
+  d: Pick<RegistryDeps, "cache">,
+  whose: ScopeName,
+  name: string,
+  path: string,
+  commit: () => Promise<T>,
+): Promise<T> {
+  const names = await d.cache.namesOf(whose), counted = names.has(name);
+  if (!counted && names.size >= MAX_CUSTOM_TYPES) throw tooManyTypes(path);
+  names.add(name);
+  try {
+    return await commit();
+  } catch (error) {
+    if (!counted) names.delete(name);
+    throw error;
+  }
+}
+
+export const tooManyTypes = (path: string): ApiError =>
+  invalidRequest(
+    [{ path, message: `is one more than ${MAX_CUSTOM_TYPES} types a scope` }],
+    "Delete types that you no longer send, with DELETE /v1/event-types/{name}. Keep ids out of type names.",
+  );
+
+/** Events that exist are still delivered. @throws ApiError 404 unless the type is the scope's own. */
+export async function deleteType(
+  d: RegistryDeps,
+  whose: ScopeName,
+  name: string,
+  extra: Write[],
+): Promise<void> {
+  const key = eventKeys.eventType(whose, name);
+  return await changeWith(d.committer, lockOf(whose, name), async () => {
+    const { value, versionstamp } = await d.kv.get(key);
+    if (value === null) throw notFound("event_type");
+    const writes = [...typeDeletes(whose, value), ...extra];
+    const settled = await commitCounted(d, whose, { checks: [{ key, versionstamp }], writes }, value, null);
+    return settled.ok ? await d.cache.deleted(whose, name) : CONFLICT;
+  });
+}

@@ -1,0 +1,135 @@
+/** The types of platform events. These have no owner, and their `sequence` is null. */
+import * as z from "zod";
+import { EVENT_ID_PATTERN } from "../../../lib/ids.ts";
+import { attemptError } from "../../../lib/store/rows/attempts.ts";
+import { disabledReason } from "../../../lib/store/rows/endpoints.ts";
+import type { EventType } from "../../event_types/catalogue.ts";
+
+const ulid = "[0-7][0-9A-HJKMNP-TV-Z]{25}";
+const id = (prefix: string) =>
+  z.string().regex(new RegExp(`^${prefix}_${ulid}$`), `must be ${prefix}_ and a ULID`);
+const eventId = z.string().regex(new RegExp(EVENT_ID_PATTERN), "must be evt_ and a ULID");
+const time = z.iso.datetime({ precision: 3 });
+const name = z.string().min(1).max(128);
+
+const WEBHOOK = "whk_01JD8T4Y0Z3M5Q7R9S1V2W4X6Y";
+/** What every `endpoint.*` event says: the endpoint, and the host of its URL. */
+const endpoint = { webhook_id: id("whk"), host: z.string() };
+const ENDPOINT = { webhook_id: WEBHOOK, host: "hooks.example.com" };
+const SINCE = "2026-10-02T08:15:02.417Z";
+const USER = "usr_01JD8T4Y0Z3M5Q7R9S1V2W4X70";
+
+const type = (
+  name: string,
+  data: Record<string, z.ZodType>,
+  example: unknown,
+  description: string,
+): EventType => ({ name, owner: "platform", data: z.strictObject(data), example, description });
+
+export const platformTypes: readonly EventType[] = [
+  type(
+    "webhook.disabled",
+    { webhook_id: id("whk"), reason: disabledReason.exclude(["manual"]) },
+    { webhook_id: WEBHOOK, reason: "gone" },
+    "The service disabled an endpoint, for the reason given. Never sent to the endpoint itself.",
+  ),
+  type(
+    "endpoint.failing",
+    {
+      ...endpoint,
+      failing_since: time,
+      failures: z.int().positive(),
+      error: attemptError,
+      http_status: z.int().nullable(),
+    },
+    { ...ENDPOINT, failing_since: SINCE, failures: 10, error: "status_5xx", http_status: 503 },
+    "10 attempts in a row failed, or all did for an hour. It is sent to the other endpoints, as the next three are.",
+  ),
+  type(
+    "endpoint.recovered",
+    { ...endpoint, failing_since: time },
+    { ...ENDPOINT, failing_since: SINCE },
+    "An attempt succeeded at an endpoint that was reported as failing.",
+  ),
+  type(
+    "endpoint.disabled",
+    { ...endpoint, reason: disabledReason },
+    { ...ENDPOINT, reason: "failing" },
+    "An endpoint was disabled: by the service, or by somebody (`manual`). It misses what occurs from now on.",
+  ),
+  type(
+    "endpoint.deliveries_dead",
+    { ...endpoint, event_id: eventId, error: attemptError, http_status: z.int().nullable() },
+    {
+      ...ENDPOINT,
+      event_id: "evt_01JD8T4Y0Z3M5Q7R9S1V2W4X73",
+      error: "status_4xx",
+      http_status: 400,
+    },
+    "The last attempt of a delivery failed. Sent once an hour at most for an endpoint: more may have died with it.",
+  ),
+  type(
+    "webhook.test",
+    { message: z.literal("hello") },
+    { message: "hello" },
+    "One attempt on request; never retried, fanned out or replayed.",
+  ),
+  type(
+    "member.invited",
+    { invitation_id: name, email_hint: name, role: name },
+    { invitation_id: "inv_01JD8T4Y0Z3M5Q7R9S1V2W4X71", email_hint: "a***@acme.dev", role: "admin" },
+    "A person was invited.",
+  ),
+  type(
+    "member.joined",
+    { user_id: id("usr"), role: name },
+    { user_id: USER, role: "admin" },
+    "A person accepted an invitation.",
+  ),
+  type(
+    "member.role_changed",
+    { user_id: id("usr"), from: name, to: name },
+    { user_id: USER, from: "member", to: "admin" },
+    "A member's role changed.",
+  ),
+  type("member.removed", { user_id: id("usr") }, { user_id: USER }, "A member was removed."),
+  type(
+    "billing.plan_changed",
+    { from_plan: name, to_plan: name, reason: name },
+    { from_plan: "free", to_plan: "team", reason: "upgrade" },
+    "The tenant's plan changed.",
+  ),
+  type(
+    "billing.payment_failed",
+    { grace_until: time },
+    { grace_until: "2026-10-15T00:00:00.000Z" },
+    "A payment failed; service continues until the grace period ends.",
+  ),
+  type(
+    "billing.limit_reached",
+    { feature: name, granted: z.number(), resets_at: time.nullable() },
+    { feature: "messages_per_month", granted: 10000, resets_at: "2026-11-01T00:00:00.000Z" },
+    "A plan's limit was reached.",
+  ),
+  type(
+    "tenant.policy_updated",
+    {
+      fields: z.array(name).min(1),
+      by: z.enum(["key", "user", "platform"]),
+      actor_key_id: id("key").nullable(),
+      actor_user_id: id("usr").nullable(),
+      policy_version: z.int().positive(),
+    },
+    {
+      fields: ["retention.events_days"],
+      by: "key",
+      actor_key_id: "key_01JD8T4Y0Z3M5Q7R9S1V2W4X72",
+      actor_user_id: null,
+      policy_version: 2,
+    },
+    "A tenant's policy changed.",
+  ),
+];
+
+/** The types that only the application knows to have happened. All others follow from what the service does. */
+export const emittable = platformTypes.filter(({ name }) => /^(member|billing)\./.test(name));

@@ -1,0 +1,150 @@
+/**
+ * What relays tell of the outboxes in applications' databases: how much waits, what was refused, and why one stands
+ * still. People see it in the console. Nothing that delivers reads it.
+ */
+import { createHmac } from "node:crypto";
+import { MINUTE_MS } from "../../../lib/limits.ts";
+import { invariant } from "../../../lib/errors.ts";
+import { invisibleProblem, withoutInvisible } from "../../../lib/json/invisible.ts";
+import { PG_FAULTS, type PgFault } from "../../../lib/postgres/faults.ts";
+import type { Committer } from "../../../lib/store/commit/committer.ts";
+import { type Kv, MAX_VALUE_BYTES, setRow } from "../../../lib/store/kv.ts";
+import { outboxKeys, type OutboxRow } from "../../../lib/store/rows/outboxes.ts";
+import { capUtf8 } from "../../../lib/text/text.ts";
+import { isForUnknownType } from "../../event_types/catalogue.ts";
+
+/** An outbox as its relay sees it. */
+export type OutboxState = Omit<OutboxRow, "told_at" | "unseen">;
+
+type Seen = Pick<OutboxRow, "waiting" | "oldest_at" | "refused" | "unseen">;
+const UNSEEN: Seen = { waiting: 0, oldest_at: null, refused: { count: 0, events: [] }, unseen: true };
+
+export interface Outboxes {
+  /** This service's id, by which an outbox knows whose its events are. All instances have the same. */
+  readonly service: string;
+  /** Replaces what is known of the outbox. A relay that has yet to reach the database changes its fault alone. */
+  tell(state: OutboxState): Promise<void>;
+  /** By name. */
+  list(): Promise<OutboxRow[]>;
+  /** For one that is no more. If its relay still runs, it is back within a minute. */
+  forget(name: string): Promise<void>;
+}
+
+/** So many refused events are shown. The others are counted. */
+export const MAX_REFUSED_SHOWN = 20;
+const MAX_TEXT_BYTES = 500, TEXTS = 5;
+const ID_CHARS = 16;
+invariant(
+  MAX_REFUSED_SHOWN * TEXTS * MAX_TEXT_BYTES < 0.8 * MAX_VALUE_BYTES,
+  "what is known of an outbox fits a row",
+);
+
+/** A relay tells at least once a minute. One that is silent for so long has ended, or cannot reach the service. */
+const SILENT_MS = 3 * MINUTE_MS;
+
+/** Why an outbox stands still: its fault, or `silent`. Null: it does not. */
+export const whyStopped = ({ fault, told_at }: OutboxRow, now: number): string | null =>
+  now - told_at > SILENT_MS ? "silent" : fault;
+
+/** What is wrong with an outbox that stands still, and what to do. @param stopped of `whyStopped` */
+export function wordsOf(stopped: string): { what: string; fix: string } {
+  if (stopped === "silent") {
+    return {
+      what: "its relay has been silent",
+      fix:
+        "Start it: the service with PM_OUTBOX, or pmail relay. Forget the outbox in the console if it no longer exists.",
+    };
+  }
+  if (stopped === "turn_overrun") {
+    return {
+      what: "its relay gets no response from the service in time",
+      fix: "Check the service's /health and its store. The relay keeps trying, with fewer events at once.",
+    };
+  }
+  if (!Object.hasOwn(PG_FAULTS, stopped)) {
+    return { what: `its relay reports ${stopped}`, fix: "Look at the relay's log." };
+  }
+  const { what, fix } = PG_FAULTS[stopped as PgFault];
+  return { what: `the database ${what}`, fix };
+}
+
+/** All that are known, by name. */
+export const outboxesIn = (kv: Kv): Promise<OutboxRow[]> =>
+  Array.fromAsync(kv.list({ prefix: outboxKeys.outboxes() }), ({ value }) => value);
+
+export function makeOutboxes(
+  d: { kv: Kv; committer: Committer; now(): number; hashKey: Uint8Array },
+): Outboxes {
+  /** What waits there, as far as anybody knows. */
+  async function seenOf(state: OutboxState): Promise<Seen> {
+    if (state.fault === "other_service") return UNSEEN; // it is no business of this one
+    if (state.fault === null || state.waiting > 0 || state.refused.count > 0) return state;
+    return (await d.kv.get(outboxKeys.outbox(state.name))).value ?? UNSEEN;
+  }
+
+  return {
+    service: createHmac("sha256", d.hashKey).update("outboxes of this service").digest("hex").slice(
+      0,
+      ID_CHARS,
+    ),
+    async tell(state) {
+      const { waiting, oldest_at, refused: { count, events }, unseen } = await seenOf(state);
+      const shown = events.slice(0, MAX_REFUSED_SHOWN).map((event) => ({
+        ...event,
+        tenant: cut(event.tenant),
+        owner: event.owner === null ? null : cut(event.owner),
+        type: cut(event.type),
+        message: cut(event.message),
+        fix: cut(event.fix),
+      }));
+      const value: OutboxRow = {
+        ...state,
+        waiting,
+        oldest_at,
+        refused: { count, events: shown },
+        ...unseen && { unseen },
+        told_at: d.now(),
+      };
+      await d.committer.commit({
+        checks: [],
+        writes: [setRow(outboxKeys.outbox(state.name), value)],
+      });
+    },
+    list: () => outboxesIn(d.kv),
+    async forget(name) {
+      await d.committer.commit({ checks: [], writes: [{ op: "delete", key: outboxKeys.outbox(name) }] });
+    },
+  };
+}
+
+/** SQL that corrects an event where it waits. It is tried again at once. */
+export function correction(
+  { id, tenant, message }: Record<"id" | "tenant" | "message", string>,
+): string {
+  const problem = invisibleProblem(tenant);
+  const change = problem !== null && message.includes(problem)
+    ? `tenant = ${sqlText(withoutInvisible(tenant))}`
+    : isForUnknownType(message) || /(^|: )type: /.test(message)
+    ? "type = '…'"
+    : "data = '{…}'";
+  return `update pylota.outbox set ${change} where id = ${sqlText(id)};`;
+}
+
+const sqlText = (text: string): string =>
+  `${text.includes("\\") ? "E" : ""}'${text.replace(/['\\]/g, "$&$&")}'`;
+
+const cut = (text: string): string => capUtf8(text, MAX_TEXT_BYTES).text;
+
+const iso = (ms: number): string => new Date(ms).toISOString();
+
+/** An outbox's state as the API takes and shows it. */
+export const showOutbox = ({ waiting, oldest_at, refused, fault, sql_version }: OutboxState) => ({
+  waiting,
+  oldest_at: oldest_at === null ? null : iso(oldest_at),
+  refused: {
+    count: refused.count,
+    events: refused.events.map((event) => ({ ...event, since: iso(event.since) })),
+  },
+  fault,
+  ...sql_version !== undefined && { sql_version },
+});

@@ -1,0 +1,53 @@
+/** `pmail doctor`: checks everything that a delivery needs, and says how to fix what is wrong. */
+import { type Finding, SKIPPABLE, summaryLine } from "../../actors/doctor/finding.ts";
+import { type Command, CommandLineError } from "../command.ts";
+import { deepRequestOf, examineDeep } from "./deep.ts";
+import { examineOffline } from "./offline.ts";
+import { examineOverApi } from "./over_api.ts";
+
+const MARKS = { ok: "✓", warning: "!", failed: "✗" } as const;
+/** If one of these checks fails, `--deep` cannot reach the store. */
+const NEEDED_BY_DEEP = ["configuration", "store", "schema", "service", "API key"];
+
+export const doctorCommand: Command = {
+  name: "doctor",
+  kind: "offline",
+  summary: "check everything a delivery needs; exit 1 when something fails",
+  options: {
+    api: { about: "have the running service check itself (PM_URL, PM_API_KEY), as on Cloudflare Workers" },
+    skip: { value: "A,B", about: "leave out: dns, endpoints, smtp; with --api also concurrency" },
+    deep: { about: "also find deliveries that have neither a result nor a job, and queue them" },
+    since: { value: "TIME", about: "with --deep: events from this time on, or this age (default 30d)" },
+    until: { value: "TIME", about: "with --deep: events before this time (default now)" },
+    "dry-run": { about: "with --deep: only report, and queue nothing" },
+  },
+  examples: [
+    "pmail doctor",
+    "pmail doctor --api",
+    "pmail doctor --deep --since 2h",
+    "pmail doctor --json | jq '.findings[] | select(.status != \"ok\")'",
+  ],
+  async run(line) {
+    const isOverApi = line.has("api"), skip = new Set(line.list("skip"));
+    const known: string[] = SKIPPABLE.filter((name) => isOverApi || name !== "concurrency");
+    if ([...skip].some((name) => !known.includes(name))) {
+      throw new CommandLineError(`--skip must be among ${known.join(", ")}`);
+    }
+    const request = deepRequestOf(line);
+    const findings = isOverApi ? await examineOverApi(line, skip) : await examineOffline(line.host, skip);
+    const isBlocked = findings.some(({ check, status }) =>
+      status === "failed" && NEEDED_BY_DEEP.includes(check)
+    );
+    const deep = request === null || isBlocked ? null : await examineDeep(line, request);
+    findings.push(...deep?.findings ?? []);
+    const count = (status: Finding["status"]) =>
+      findings.filter((finding) => finding.status === status).length;
+    const summary = { ok: count("ok"), warnings: count("warning"), failed: count("failed") };
+    const lines = findings.map(({ check, status, found, mend }) =>
+      `${MARKS[status]} ${check}: ${found}${mend === null ? "" : `\n    ${mend}`}`
+    );
+    lines.push("", summaryLine(summary));
+    line.answer({ ...summary, findings, ...deep && { deep: deep.report } }, lines.join("\n"));
+    return summary.failed === 0 ? 0 : 1;
+  },
+};

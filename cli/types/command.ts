@@ -1,0 +1,174 @@
+/** `pmail types …`: the event types of a file become known to the service, and types of a programming language. */
+import type { FieldError } from "../../lib/errors.ts";
+import { openApi, segment } from "../api.ts";
+import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
+import type { Definitions } from "./definition.ts";
+import { BODY_KINDS, type BodyKind } from "./openapi/webhooks.ts";
+import { pythonModule } from "./python.ts";
+import { readTypes } from "./read_types.ts";
+import { checkRoom, isSame, listTypes, putTypes, withDocumentedSchemas } from "./registry.ts";
+import { typescriptModule } from "./typescript.ts";
+
+const TENANT = { value: "ID", about: "only the types of this tenant, by your id or ten_…" };
+const BODY = {
+  value: "KIND",
+  about: "OpenAPI: a webhook's body is the data, or an envelope around it (default auto)",
+  choices: BODY_KINDS,
+};
+const LANGUAGES = ["ts", "python"] as const;
+
+const collection = (line: Line): string => {
+  const tenant = line.text("tenant");
+  return tenant === undefined ? "/v1/event-types" : `/v1/tenants/${segment(tenant)}/event-types`;
+};
+
+async function typesOfFile(
+  line: Line,
+  path: string,
+): Promise<{ types: Definitions; warnings: FieldError[] }> {
+  const read = await readTypes(path, line.text("body") as BodyKind | undefined);
+  line.warn(read.warnings);
+  return read;
+}
+
+/** A command that changes one type. @param done the word for the result */
+const changeCommand = (
+  verb: string,
+  done: string,
+  summary: string,
+  method: string,
+  body?: object,
+): Command => ({
+  name: `types ${verb}`,
+  kind: "api",
+  summary,
+  args: ["NAME"],
+  options: { tenant: TENANT },
+  examples: [`pmail types ${verb} order.payed`],
+  async run(line) {
+    const name = line.args[0]!;
+    await openApi(line).call(method, `${collection(line)}/${segment(name)}`, body);
+    line.answer({ name, [done]: true }, `${done} ${name}`);
+  },
+});
+
+const deleteCommand = changeCommand(
+  "delete",
+  "deleted",
+  "delete a type; its stored events are still delivered",
+  "DELETE",
+);
+
+export const typeCommands: Command[] = [
+  {
+    name: "types list",
+    kind: "api",
+    summary: "list the event types",
+    options: { tenant: TENANT, archived: { about: "also those that are archived" } },
+    examples: ["pmail types list --archived"],
+    async run(line) {
+      const types = await listTypes(openApi(line), collection(line), line.has("archived"));
+      const data = Array.from(types, ([name, { scope, description, archived, details }]) => (
+        { name, scope, description, archived, deprecated: details.deprecated ?? false }
+      ));
+      const lines = data.map(({ name, archived, deprecated }) =>
+        name + (archived ? " (archived)" : deprecated ? " (deprecated)" : "")
+      );
+      line.answer({ data }, lines.join("\n") || "There is no event type.");
+    },
+  },
+  changeCommand(
+    "archive",
+    "archived",
+    "hide a type from lists; its subscriptions and events continue",
+    "PATCH",
+    { archived: true },
+  ),
+  changeCommand("restore", "restored", "offer an archived type again", "PATCH", { archived: false }),
+  {
+    ...deleteCommand,
+    options: { ...deleteCommand.options, yes: { about: "confirm: this cannot be undone" } },
+    examples: ["pmail types delete order.payed --yes"],
+    async run(line) {
+      if (!line.has("yes")) {
+        const audience = line.has("tenant") ? "this tenant" : "every tenant that your key reaches";
+        throw new CommandLineError(
+          `--yes is needed: the type is deleted for ${audience}, and cannot be restored ("types archive" can be undone)`,
+        );
+      }
+      await deleteCommand.run(line);
+    },
+  },
+  {
+    name: "types push",
+    kind: "api",
+    summary: "register the event types of a JSON, YAML or OpenAPI file, for all your tenants or one",
+    args: ["FILE"],
+    options: {
+      tenant: TENANT,
+      check: { about: "change nothing; exit 1 when something would change" },
+      body: BODY,
+    },
+    examples: [
+      "pmail types push event-types.json",
+      "pmail types push event-types.json --check",
+      "pmail types push openapi.yaml",
+    ],
+    async run(line) {
+      const { types, warnings } = await typesOfFile(line, line.args[0]!), api = openApi(line);
+      const there = await listTypes(api, collection(line), true), isNew = (name: string) => !there.has(name);
+      const differing = new Map(
+        [...types].filter(([name, type]) =>
+          isNew(name) || there.get(name)!.archived || !isSame(there.get(name)!, type)
+        ),
+      );
+      const changes = [...differing.keys()];
+      const answer = {
+        new: changes.filter(isNew),
+        changed: changes.filter((name) => !isNew(name)),
+        unchanged: [...types.keys()].filter((name) => !differing.has(name)),
+      };
+      checkRoom(there, changes);
+      if (!line.has("check")) {
+        await putTypes(api, collection(line), differing, (more) => {
+          line.warn(more);
+          warnings.push(...more);
+        }, there);
+      }
+      const lines = Object.entries(answer).map(([what, names]) => `${what}: ${names.join(", ") || "none"}`);
+      line.answer(warnings.length > 0 ? { ...answer, warnings } : answer, lines.join("\n"));
+      return line.has("check") && changes.length > 0 ? 1 : 0;
+    },
+  },
+  {
+    name: "types generate",
+    kind: "api",
+    summary: "print the event types as types of TypeScript or Python",
+    options: {
+      lang: { value: "LANG", about: "the language (needed)", choices: LANGUAGES },
+      from: { value: "FILE", about: "of this file, without a service (default: what the service knows)" },
+      tenant: TENANT,
+      body: BODY,
+      decimal: { about: "Python: amounts are Decimal, not float" },
+    },
+    examples: [
+      "pmail types generate --lang ts --from event-types.json > events.ts",
+      "pmail types generate --lang python > events.py",
+    ],
+    async run(line) {
+      const lang = line.need("lang"), from = line.text("from");
+      const { types, warnings } = from === undefined
+        ? { types: withDocumentedSchemas(await listTypes(openApi(line), collection(line))), warnings: [] }
+        : await typesOfFile(line, from);
+      if (types.size === 0) {
+        throw new Refused(
+          "no_types",
+          "Cannot write types: there is no event type.",
+          "Register one with pmail types push.",
+        );
+      }
+      const code = lang === "ts" ? typescriptModule(types) : pythonModule(types, line.has("decimal"));
+      line.answer(warnings.length > 0 ? { lang, code, warnings } : { lang, code }, code.trimEnd());
+    },
+  },
+];

@@ -1,0 +1,104 @@
+/**
+ * The event envelope: made once, as the bytes that every attempt signs and sends (O3).
+ *
+ *   {"id":"evt_01K6…","type":"order.paid","api_version":"2026-10-01","occurred_at":"2026-10-02T08:15:02.417Z",
+ *    "tenant_id":"ten_01K6…","identity_id":null,"sequence":7,"data":{"amount":42.50}}
+ */
+import { createHmac } from "node:crypto";
+import { type ApiError, invalidRequest } from "../errors.ts";
+import { type EndpointId, type EventId, PREFIX, ulidFrom } from "../ids.ts";
+import { JsonText } from "../json/json.ts";
+import { MAX_ENVELOPE_BYTES } from "../limits.ts";
+
+/**
+ * Every version of the envelope, the one in use last. Stored rows name the version of their head by its place
+ * here (lib/store/events/event_row.ts). So add a version at the end, and never change what an old one's head
+ * looks like (O3).
+ */
+export const API_VERSIONS = ["2026-10-01"] as const;
+export const API_VERSION = API_VERSIONS[API_VERSIONS.length - 1]!;
+
+/** What stands before an envelope's data. */
+export interface EnvelopeHead {
+  id: string;
+  type: string;
+  /** Unix ms. */
+  occurredAt: number;
+  tenant: string | null;
+  identity: string | null;
+  /** Null for events without an owner. */
+  sequence: number | null;
+}
+
+export interface EnvelopeParts extends EnvelopeHead {
+  /**
+   * A JSON value, with `JSON.rawJSON` numbers if need be, or a `JsonText` that goes out as the producer wrote
+   * it.
+   */
+  data: unknown;
+}
+
+const encoder = new TextEncoder();
+/** Ids, type names and dates hold nothing that JSON escapes: quoting them is enough. */
+const quoted = (safe: string | null) => safe === null ? "null" : `"${safe}"`;
+
+// Making a date text is slow at an event a millisecond. The last one nearly always fits the next event, too.
+let dateMs = NaN;
+let dateText = "";
+
+/** RFC 3339 UTC with milliseconds. */
+export function rfc3339(ms: number): string {
+  if (ms !== dateMs) {
+    dateText = new Date(ms).toISOString();
+    dateMs = ms;
+  }
+  return dateText;
+}
+
+/** An envelope's text up to the value of `data`. Only that value and a closing brace follow. */
+export function envelopeHead(e: EnvelopeHead, version: string): string {
+  return `{"id":"${e.id}","type":"${e.type}","api_version":"${version}","occurred_at":"${
+    rfc3339(e.occurredAt)
+  }","tenant_id":${quoted(e.tenant)},"identity_id":${quoted(e.identity)},"sequence":${e.sequence},"data":`;
+}
+
+/**
+ * The envelope's bytes, with the fields in the order shown above and no white space between them.
+ * @throws ApiError 400 at path `data` when the envelope is over 512 KiB.
+ */
+export function buildEnvelope(e: EnvelopeParts): Uint8Array<ArrayBuffer> {
+  const data = e.data instanceof JsonText ? e.data.text : JSON.stringify(e.data);
+  const bytes = encoder.encode(`${envelopeHead(e, API_VERSION)}${data}}`);
+  if (bytes.length > MAX_ENVELOPE_BYTES) throw tooLarge(bytes.length);
+  return bytes;
+}
+
+function tooLarge(length: number): ApiError {
+  return invalidRequest(
+    [{
+      path: "data",
+      message: `makes an event of ${length} bytes; at most ${MAX_ENVELOPE_BYTES} are allowed`,
+    }],
+    "Send a smaller event: put the content elsewhere and refer to it.",
+  );
+}
+
+/** The attempt that an event about an endpoint follows from. */
+export interface Trigger {
+  webhook: EndpointId;
+  event: EventId;
+  attempt: number;
+  /** Unix ms. */
+  createdAt: number;
+}
+
+/**
+ * The id of a `webhook.disabled`, or another event about an endpoint. It follows from the attempt that caused
+ * it, so a record that runs twice writes the same event. It is a ULID of that attempt's time and of 10 bytes of
+ * HMAC-SHA256(`PM_HASH_KEY`, "{type}:{webhook}:{event}:{attempt}").
+ */
+export function endpointEventId(hashKey: Uint8Array, type: string, cause: Trigger): EventId {
+  const { webhook, event, attempt, createdAt } = cause;
+  const mac = createHmac("sha256", hashKey).update(`${type}:${webhook}:${event}:${attempt}`);
+  return `${PREFIX.event}_${ulidFrom(createdAt, mac.digest())}` as EventId;
+}

@@ -1,0 +1,120 @@
+/**
+ * Which endpoints receive an event. Fan-out, replay and trace all ask here, so no endpoint receives an event
+ * outside its scope (S1). Where these rules say yes, the endpoint's filter is left to judge the event's data
+ * (`actors/delivery/matching/matcher.ts`).
+ */
+import type { EndpointId, EventSource, IdentityId, PartnerId, TenantId } from "../ids.ts";
+import { isFamily } from "./type_names.ts";
+
+export { isFamily };
+
+/** Events about an endpoint. It never receives them itself, and their deliveries never cause another one. */
+export const ENDPOINT_EVENTS: ReadonlySet<string> = new Set([
+  "webhook.disabled",
+  "endpoint.failing",
+  "endpoint.recovered",
+  "endpoint.disabled",
+  "endpoint.deliveries_dead",
+]);
+
+/** The types of the events that the service creates by itself. An application may have a type of such a name, too. */
+export const SERVICE_TYPES: ReadonlySet<string> = new Set([...ENDPOINT_EVENTS, "tenant.policy_updated"]);
+
+export const isServiceEvent = ({ kind, type }: MatchEvent): boolean =>
+  kind === "platform" && SERVICE_TYPES.has(type);
+
+/** What matching needs of an event. `about` is the endpoint that one of `ENDPOINT_EVENTS` is about. */
+export interface MatchEvent {
+  type: string;
+  tenant: TenantId | null;
+  partner: PartnerId | null;
+  identity: IdentityId | null;
+  about: EndpointId | null;
+  kind?: EventSource;
+  /** Absent: it has none. */
+  channels?: readonly string[] | undefined;
+}
+
+/** What matching needs of an endpoint. Both scope ids null: a platform endpoint. */
+export interface MatchEndpoint {
+  id: EndpointId;
+  tenant_id: TenantId | null;
+  partner_id: PartnerId | null;
+  events: readonly string[];
+  identity_ids: readonly IdentityId[] | null;
+  channels?: readonly string[] | undefined;
+  /** False: its tenant's policy has `endpoint_events: false`. */
+  service_events?: false;
+  enabled: boolean;
+  deleted_at: number | null;
+}
+
+/** Why an endpoint does not receive an event. A trace shows these words. */
+export type Mismatch =
+  | "deleted"
+  | "disabled"
+  | "test_events_are_never_fanned_out"
+  | "other_scope"
+  | "about_itself"
+  | "tenant_policy"
+  | "event_type"
+  | "identity_filter"
+  | "channels";
+
+/** The rule that says no, or null when the endpoint receives the event. */
+export function mismatch(event: MatchEvent, endpoint: MatchEndpoint): Mismatch | null {
+  if (endpoint.deleted_at !== null) return "deleted";
+  // Before all rules that could tell one tenant of another.
+  if (!inScope(event, endpoint)) return "other_scope";
+  if (!endpoint.enabled) return "disabled";
+  return filtered(event, endpoint);
+}
+
+/**
+ * The same for an endpoint that may be disabled. Replay asks this: a disabled endpoint's deliveries end with
+ * a reason of their own.
+ */
+export function filtered(event: MatchEvent, endpoint: MatchEndpoint): Mismatch | null {
+  if (event.type === "webhook.test") return "test_events_are_never_fanned_out";
+  if (!inScope(event, endpoint)) return "other_scope";
+  if (event.about === endpoint.id) return "about_itself";
+  if (endpoint.service_events === false && isServiceEvent(event)) return "tenant_policy";
+  if (!takes(endpoint.events, event.type)) return "event_type";
+  if (endpoint.identity_ids !== null) {
+    if (event.identity === null || !endpoint.identity_ids.includes(event.identity)) return "identity_filter";
+  }
+  return takesChannels(endpoint.channels, event.channels) ? null : "channels";
+}
+
+/**
+ * Whether an endpoint, or a list, that asks for `wanted` takes an event with `channels`. One that asks for none
+ * takes every event. Otherwise they need a name in common, so it takes no event without channels.
+ */
+export const takesChannels = (
+  wanted: readonly string[] | undefined,
+  channels: readonly string[] | undefined,
+): boolean =>
+  wanted === undefined || (channels !== undefined && channels.some((name) => wanted.includes(name)));
+
+/** Whether an endpoint with these `events` takes a type: `*`, the type itself, or a family that it is of. */
+export const takes = (events: readonly string[], type: string): boolean =>
+  events[0] === "*" || events.includes(type) || events.some((name) => isFamily(name) && isOf(name, type));
+
+/** Whether a type, or a smaller family, is of a family. */
+export const isOf = (family: string, name: string): boolean =>
+  name !== family && name.startsWith(family.slice(0, -1));
+
+/**
+ * Tenant endpoints see their tenant, partner endpoints their partner's tenants, platform endpoints
+ * everything.
+ */
+export function inScope(
+  event: MatchEvent,
+  endpoint: Pick<MatchEndpoint, "tenant_id" | "partner_id">,
+): boolean {
+  if (endpoint.tenant_id !== null) {
+    return event.tenant === endpoint.tenant_id && event.type !== "webhook.disabled";
+  }
+  if (endpoint.partner_id !== null) return event.partner === endpoint.partner_id;
+  return true;
+}

@@ -1,0 +1,112 @@
+/** A store in PostgreSQL. It has a schema of its own in its database, `pylota_store`. */
+import { SECOND_MS } from "../../../limits.ts";
+import { AddressError, addressOf, isPostgresUrl, shownAddress } from "../../../postgres/address.ts";
+import type { Connection, ConnectionOptions } from "../../../postgres/connection.ts";
+import { openWithBackoff } from "../../../postgres/login/login_backoff.ts";
+import type { Sockets } from "../../../postgres/sockets.ts";
+import { MAX_CHECKS_PER_COMMIT } from "../../kv.ts";
+import type { StoreDriver, StorePorts } from "../driver.ts";
+import { overNetwork } from "../over_network.ts";
+import { Bells } from "./bells.ts";
+import { startExpiry } from "./expiry.ts";
+import { describeFault, explain } from "./explain.ts";
+import { PgKv } from "./kv.ts";
+import { Pool } from "./pool.ts";
+import { Reservations } from "./reservations.ts";
+import { Layout } from "./schema/layout.ts";
+import { migrate } from "./schema/migrate.ts";
+import { startQueueMover } from "./schema/queue_mover.ts";
+import { ServerClock } from "./clock.ts";
+import { Session } from "./session.ts";
+import { prepare } from "./statements.ts";
+import { Versions } from "./commit/versions.ts";
+
+/** Connections of one instance. One more carries the bells. The second writer is there in case the first is cut off. */
+const READERS = 2, WRITERS = 2;
+
+export const postgresDriver = (sockets: Sockets): StoreDriver => ({
+  name: "postgres",
+  form: "a URL such as postgres://user:password@db.example.com:5432/database",
+  can: {
+    commitsInFlight: 1, // so that more work shares each: it is as fast over a network, and faster near the server
+    queue: true,
+    jobShards: 1,
+    heartbeats: { everyMs: 2 * SECOND_MS, deadAfterMs: 8 * SECOND_MS },
+    lasting: true,
+    file: false,
+  },
+  backup: "Use pg_dump and pg_restore, or the backups of whoever runs the server. " +
+    "Or copy it into a file while no service runs: pmail store copy.",
+  takes: isPostgresUrl,
+  fault(url) {
+    try {
+      addressOf(url);
+      return null;
+    } catch (error) {
+      if (error instanceof AddressError) return error.message;
+      throw error;
+    }
+  },
+  show: shownAddress,
+  async open(url, ports) {
+    const database = await connect(url, ports, sockets), { kv, answers } = overNetwork(database, ports, true);
+    const { time, readers, writers } = database.d, pools = { read: readers, write: writers };
+    return {
+      kv,
+      checks: MAX_CHECKS_PER_COMMIT - 1, // each commit has a witness
+      silence: (kind) => ({ ...answers.silence(kind), why: whyAway(pools[kind]) }),
+      time,
+      upgradeObstacle: () => database.d.layout.obstacle,
+    };
+  },
+  explain: (url, _, error) => explain(url, error),
+});
+
+function whyAway({ fault }: Pool) {
+  if (fault === null) return undefined;
+  const { what, fix } = describeFault(fault);
+  return { reason: fault, words: `Its database ${what}. ${fix}` };
+}
+
+async function connect(url: string, storePorts: StorePorts, sockets: Sockets): Promise<PgKv> {
+  const connections = new Set<Connection>();
+  // The URL leads to another server, or soon will. Reads, too, must leave the old one.
+  const demoted = () => connections.forEach((connection) => connection.close());
+  const ports = { ...storePorts, sockets, demoted };
+  const open = async (options?: ConnectionOptions) => {
+    const connection = await openWithBackoff(url, ports, options);
+    connections.add(connection);
+    connection.ended.then(() => connections.delete(connection));
+    return connection;
+  };
+  const layout = new Layout();
+  const migrateSchema = async (): Promise<void> => {
+    const connection = await open();
+    try {
+      layout.obstacle = await migrate(connection, ports.timers);
+    } finally {
+      connection.close();
+    }
+  };
+  await migrateSchema();
+  using opened = new DisposableStack(); // closes what is open when the next one fails
+  const versions = new Versions();
+  const pool = async (size: number) => {
+    const sessions: Session[] = [];
+    while (sessions.length < size) {
+      const session = await Session.open(open, (connection) => prepare(connection, versions, layout), ports);
+      sessions.push(opened.adopt(session, () => session.close()));
+    }
+    return new Pool(sessions);
+  };
+  const readers = await pool(READERS), writers = await pool(WRITERS);
+  const bells = await Bells.open(open, ports);
+  opened.move();
+  const time = new ServerClock(readers, ports);
+  await time.start();
+  const expiry = startExpiry(writers, layout, { ...ports, now: time.now });
+  const reservations = new Reservations(readers.sessions[0]!, ports);
+  const mover = startQueueMover({ layout, writers, migrate: migrateSchema }, ports);
+  const parts = { layout, mover, readers, writers, reservations, bells, expiry, time, versions };
+  return new PgKv({ ...parts, timers: ports.timers, now: time.now, reconnect: demoted });
+}

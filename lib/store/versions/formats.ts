@@ -1,0 +1,21 @@
+/** Guards for rows that an older release would misread (U1). `migrations/versions.ts` lists the versions. */
+import { invalidState } from "../../errors.ts";
+import type { Schema } from "./schema.ts";
+
+/** The store version that allows compressed payloads, compact idempotency keys and a queue for each endpoint. */
+export const COMPACT_VERSION = 8;
+
+/** Undefined where no other release can run on the store. */
+export type StoreFormat = Pick<Schema, "version"> | undefined;
+
+export const allowsVersion = (format: StoreFormat, version: number): boolean =>
+  format === undefined || format.version >= version;
+
+/** For a setting that an older release would ignore. @throws ApiError 409 while such a release may be running */
+export function requireVersion(format: StoreFormat, version: number, setting: string): void {
+  if (allowsVersion(format, version)) return;
+  throw invalidState(
+    `Cannot turn on ${setting} yet: an earlier release may still be running on this store.`,
+    "Try again a few minutes after the last instance has been upgraded.",
+  );
+}
