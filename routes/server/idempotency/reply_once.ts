@@ -1,6 +1,7 @@
 /**
  * Runs a route under an idempotency key, in either API: the same request gets the first response again. A request for
- * one event writes its key in the event's commit (`keyed_event.ts`). Any other takes a lease first (`claims.ts`).
+ * one event writes its key in the event's commit (`KeyedEvent`). Any other takes a lease first (`begin`).
+ * The rows are those of `actors/idempotency/`.
  */
 import { ApiError } from "../../../lib/errors.ts";
 import { type GivenId, idOfKey } from "../../../lib/ids.ts";
@@ -12,13 +13,13 @@ import type { Services } from "../services.ts";
 import type { Call, Received } from "../stages/receive.ts";
 import { bodyText } from "../stages/render.ts";
 import type { BaseContext, Reply } from "../table.ts";
-import { abandon, begin, type Claiming, finish, whileRunning } from "./claims.ts";
-import { KeyedEvent, oneAtATime, Repeated, type RowOf } from "./keyed_event.ts";
-import { lookUp } from "./lookup.ts";
-import { ownersUnder, Parts } from "./parts.ts";
-import { hasGeneratedKey, type RequestKey } from "./request_key.ts";
+import { abandon, begin, type Claiming, finish, whileRunning } from "../../../actors/idempotency/claims.ts";
+import { KeyedEvent, oneAtATime, Repeated, type RowOf } from "../../../actors/idempotency/keyed_event.ts";
+import { lookUp, type RequestKey } from "../../../actors/idempotency/lookup.ts";
+import { ownersUnder, Parts } from "../../../actors/idempotency/parts.ts";
+import { hasGeneratedKey } from "./request_key.ts";
 import { storedBody, storedReply } from "./responses.ts";
-import { rowFor } from "./rows.ts";
+import { rowFor } from "../../../actors/idempotency/rows.ts";
 
 interface KeyedCall {
   call: Call;
@@ -106,17 +107,18 @@ async function refuseDeletedTenant(
 }
 
 function underLease(keyed: KeyedCall, d: Services): Promise<Reply<number>> {
-  const { call: { row: route, request }, key } = keyed;
+  const { call: { row: route, request }, key } = keyed, resumable = route.items !== undefined;
   if (!route.dialect) {
-    return whileRunning(d, key.id, (isAlone) => claimAndRun(keyed, { route, isAlone, isSafe: false }, d));
+    return whileRunning(d, key.id, (isAlone) => claimAndRun(keyed, { resumable, isAlone, isSafe: false }, d));
   }
   // A generated key comes again only with the same body, for which a get-or-create finds the same thing.
   const isSafe = hasGeneratedKey(request) && route.getsOrCreates?.(request) === true;
-  return oneAtATime(d, key, () => claimAndRun(keyed, { route, isAlone: true, isSafe }, d));
+  return oneAtATime(d, key, () => claimAndRun(keyed, { resumable, isAlone: true, isSafe }, d));
 }
 
 async function claimAndRun(keyed: KeyedCall, claiming: Claiming, d: Services): Promise<Reply<number>> {
-  const { call: { row, requestId }, key, context } = keyed, begun = await begin(d, key, claiming);
+  const { call: { row, requestId }, key, context } = keyed;
+  const begun = await begin(d, key, claiming, (stored) => storedReply(d, key, row, stored));
   if (begun.kind === "replay" || begun.claim.ran !== null) await refuseDeletedTenant(keyed, d);
   if (begun.kind === "replay") return replayed(begun.reply);
   const { claim } = begun, { isSafe } = claiming;

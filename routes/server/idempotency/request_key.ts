@@ -8,30 +8,13 @@
  *   secrets            left out of the stored response   the stored response is encrypted
  */
 import { hash } from "node:crypto";
+import { dialectLocationOf, type RequestKey } from "../../../actors/idempotency/lookup.ts";
 import { invalidRequest } from "../../../lib/errors.ts";
 import type { HeaderReader, PlainRequest } from "../../../lib/listen/plain_messages.ts";
 import { type Hmac, makeHmac } from "../../../lib/signing/signing.ts";
 import { FIRST_RESPONSE_TTL_MS } from "../../../lib/store/ends.ts";
-import type { Key } from "../../../lib/store/key.ts";
-import {
-  controlKeys,
-  DIALECT_CALLER,
-  type KeyRow,
-  type RequestRow,
-} from "../../../lib/store/rows/control.ts";
-import { eventKeys } from "../../../lib/store/rows/events.ts";
+import { DIALECT_CALLER, type KeyRow } from "../../../lib/store/rows/control.ts";
 import type { Route } from "../table.ts";
-
-export interface RequestKey {
-  id: readonly [caller: string, scope: string, name: string];
-  /** In hex. Empty where requests are not compared. */
-  fingerprint: string;
-  /** Where its row may be. A new row goes to the first of these. */
-  locations: readonly Key<RequestRow>[];
-  ttlMs: number;
-  /** Only in a dialect: what the name is a digest of. It holds the token, so it is never stored. */
-  secret: string | null;
-}
 
 /** 132 bits. */
 const DIGEST_CHARS = 22;
@@ -80,7 +63,7 @@ export function dialectKeyOf({ headers, url }: PlainRequest, row: Route, caller:
   const secret = `${headers.get("authorization")}\n${given}\n${target}`;
   const digest = hash("sha256", secret, "base64url").slice(0, DIGEST_CHARS);
   const id = [DIALECT_CALLER, caller.tenant_id ?? caller.partner_id ?? "platform", digest] as const;
-  const location = row.replay ? eventKeys.eventOfRequest(digest) : controlKeys.idempotency(...id);
+  const location = dialectLocationOf(id, row.replay !== undefined);
   return { id, fingerprint: "", locations: [location], ttlMs: FIRST_RESPONSE_TTL_MS, secret };
 }
 

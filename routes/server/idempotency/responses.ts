@@ -9,6 +9,7 @@ import {
   openResponse,
   sealResponse,
 } from "../../../actors/accounts/chat/sealed_responses.ts";
+import type { RequestKey } from "../../../actors/idempotency/lookup.ts";
 import { JsonText } from "../../../lib/json/json.ts";
 import { makeSealer, type Sealer } from "../../../lib/runtime/seal.ts";
 import { allowsVersion, COMPACT_VERSION } from "../../../lib/store/versions/formats.ts";
@@ -16,8 +17,7 @@ import { joinResponse } from "../../../lib/store/response_chunks.ts";
 import type { IdempotencyRow } from "../../../lib/store/rows/control.ts";
 import type { Services } from "../services.ts";
 import type { Reply, Route } from "../table.ts";
-import type { RequestKey } from "./request_key.ts";
-import { changeLost } from "./rows.ts";
+import { changeLost } from "../../../actors/idempotency/rows.ts";
 
 const encoder = new TextEncoder(), decoder = new TextDecoder();
 

@@ -7,7 +7,7 @@ import type { JsonText } from "../../../lib/json/json.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import { givenIds } from "../../../lib/store/events/event_ids.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";
-import { changeLost } from "../../server/idempotency/rows.ts";
+import { changeLost } from "../../../actors/idempotency/rows.ts";
 import type { Services } from "../../server/services.ts";
 import type { Reply, Route } from "../../server/table.ts";
 import { applicationOrCreated } from "../applications/create.ts";

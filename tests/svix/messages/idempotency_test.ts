@@ -4,7 +4,7 @@ import { HOUR_MS } from "../../../lib/limits.ts";
 import { realTimers } from "../../../lib/runtime/ports.ts";
 import { FIRST_RESPONSE_TTL_MS } from "../../../lib/store/ends.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
-import { FIRST_RESPONSE_LEASE_MS } from "../../../routes/server/idempotency/claims.ts";
+import { FIRST_RESPONSE_LEASE_MS } from "../../../actors/idempotency/claims.ts";
 import { svixRoute } from "../../../routes/svix/dialect/route.ts";
 import { URL_OK } from "../../api/support.ts";
 import { eventually } from "../../support/within.ts";

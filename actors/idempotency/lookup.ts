@@ -5,21 +5,43 @@
  * either location, the commit that takes a key checks both, and a live row stays where it is. So instances that
  * disagree about the format still agree about each key (U1).
  */
-import { ApiError } from "../../../lib/errors.ts";
-import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
-import { Cache } from "../../../lib/runtime/cache.ts";
-import { endOfRequest } from "../../../lib/store/ends.ts";
-import { withoutDeletedTenants } from "../../../lib/store/events/deleted_tenants.ts";
-import { decodePointer } from "../../../lib/store/events/event_pointer.ts";
-import { readRows } from "../../../lib/store/events/event_store.ts";
-import { allowsVersion, COMPACT_VERSION } from "../../../lib/store/versions/formats.ts";
-import type { Key } from "../../../lib/store/key.ts";
-import { type Check, getAll } from "../../../lib/store/kv.ts";
-import { controlKeys, type IdempotencyRow, type RequestRow } from "../../../lib/store/rows/control.ts";
-import type { Services } from "../services.ts";
-import type { RequestKey } from "./request_key.ts";
+import { ApiError } from "../../lib/errors.ts";
+import { HOUR_MS, MINUTE_MS } from "../../lib/limits.ts";
+import { Cache } from "../../lib/runtime/cache.ts";
+import type { Timers } from "../../lib/runtime/ports.ts";
+import type { Committer } from "../../lib/store/commit/committer.ts";
+import { endOfRequest } from "../../lib/store/ends.ts";
+import { withoutDeletedTenants } from "../../lib/store/events/deleted_tenants.ts";
+import { decodePointer } from "../../lib/store/events/event_pointer.ts";
+import { readRows } from "../../lib/store/events/event_store.ts";
+import { allowsVersion, COMPACT_VERSION } from "../../lib/store/versions/formats.ts";
+import type { Key } from "../../lib/store/key.ts";
+import { type Check, getAll, type Kv } from "../../lib/store/kv.ts";
+import { controlKeys, type IdempotencyRow, type RequestRow } from "../../lib/store/rows/control.ts";
+import { eventKeys } from "../../lib/store/rows/events.ts";
+import type { Schema } from "../../lib/store/versions/schema.ts";
+import type { Owners } from "../outbox/owner.ts";
 
-type Deps = Pick<Services, "kv" | "now">;
+export interface IdempotencyDeps {
+  kv: Kv;
+  committer: Committer;
+  now(): number;
+  timers: Timers;
+  schema: Pick<Schema, "version" | "raisedAt"> | undefined;
+  owners: Owners;
+  jobs: { instance: string };
+}
+
+export interface RequestKey {
+  id: readonly [caller: string, scope: string, name: string];
+  /** In hex. Empty where requests are not compared. */
+  fingerprint: string;
+  /** Where its row may be. A new row goes to the first of these. */
+  locations: readonly Key<RequestRow>[];
+  ttlMs: number;
+  /** Only in a dialect: what the name is a digest of. It holds the token, so it is never stored. */
+  secret: string | null;
+}
 
 export interface KeyState {
   /** What an earlier request left. Null: the key is free. */
@@ -34,10 +56,10 @@ export interface KeyState {
 /** So long after the store's version rose, no request that began under the earlier one is still running. */
 const SWITCH_MS = HOUR_MS;
 const OLD_ROWS_CACHE_MS = 10 * MINUTE_MS;
-const OLD_ROWS = new WeakMap<Services["owners"], Cache<"any", boolean>>();
+const OLD_ROWS = new WeakMap<Owners, Cache<"any", boolean>>();
 
 /** `RequestKey.locations` for a key of `/v1`. */
-export async function locationsOf(d: Services, id: RequestKey["id"]): Promise<Key<RequestRow>[]> {
+export async function locationsOf(d: IdempotencyDeps, id: RequestKey["id"]): Promise<Key<RequestRow>[]> {
   const compact = controlKeys.request(...id), old = controlKeys.idempotency(...id);
   if (!allowsVersion(d.schema, COMPACT_VERSION)) return [old, compact];
   let cache = OLD_ROWS.get(d.owners);
@@ -45,7 +67,11 @@ export async function locationsOf(d: Services, id: RequestKey["id"]): Promise<Ke
   return await cache.get("any", () => mayHaveOldRows(d)) ? [compact, old] : [compact];
 }
 
-async function mayHaveOldRows({ kv, now, schema }: Services): Promise<boolean> {
+/** Where the row of a dialect's key is. @param isEvent the row points to an event, and holds no response */
+export const dialectLocationOf = (id: RequestKey["id"], isEvent: boolean): Key<RequestRow> =>
+  isEvent ? eventKeys.eventOfRequest(id[2]) : controlKeys.idempotency(...id);
+
+async function mayHaveOldRows({ kv, now, schema }: IdempotencyDeps): Promise<boolean> {
   if (now() < (schema?.raisedAt ?? -Infinity) + SWITCH_MS) return true;
   for (const range of controlKeys.idempotencyOutsideDialects()) {
     if ((await Array.fromAsync(kv.list(range, { limit: 1 }))).length > 0) return true;
@@ -62,7 +88,7 @@ export const unusedState = ({ locations }: RequestKey): KeyState => ({
 });
 
 /** @throws ApiError 409 when the key was used for another request */
-export async function lookUp(d: Deps, { locations, fingerprint }: RequestKey): Promise<KeyState> {
+export async function lookUp(d: IdempotencyDeps, { locations, fingerprint }: RequestKey): Promise<KeyState> {
   const entries = await getAll(d.kv, locations);
   const checks = entries.map(({ key, versionstamp }) => ({ key, versionstamp }));
   for (const { key: location, value: row, versionstamp } of entries) {
@@ -77,7 +103,7 @@ export async function lookUp(d: Deps, { locations, fingerprint }: RequestKey): P
 export const isClaimRow = (row: RequestRow | null): row is IdempotencyRow =>
   typeof row === "object" && row !== null && !(row instanceof Uint8Array);
 
-async function isLive({ kv, now }: Deps, row: RequestRow): Promise<boolean> {
+async function isLive({ kv, now }: IdempotencyDeps, row: RequestRow): Promise<boolean> {
   if (endOfRequest(row) <= now()) return false; // a store removes expired rows late
   // A tenant that takes a deleted one's name has the same URLs, and so the same digests, but none of its events.
   return typeof row !== "string" || (await withoutDeletedTenants(kv, await readRows(kv, [row]))).size > 0;

@@ -5,16 +5,21 @@
  * A failed check makes the other changes of a group commit start again. So requests under one key run one at a time,
  * and for a moment after any repeat all keys are read first.
  */
-import type { Appended, Tx } from "../../../actors/outbox/owner.ts";
-import type { TenantId } from "../../../lib/ids.ts";
-import { SECOND_MS } from "../../../lib/limits.ts";
-import { KeyedMutex } from "../../../lib/runtime/keyed_mutex.ts";
-import type { Key } from "../../../lib/store/key.ts";
-import type { RequestRow } from "../../../lib/store/rows/control.ts";
-import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
-import type { Services } from "../services.ts";
-import { isClaimRow, type KeyState, lookUp, unusedState } from "./lookup.ts";
-import type { RequestKey } from "./request_key.ts";
+import type { Appended, Owners, Tx } from "../outbox/owner.ts";
+import type { TenantId } from "../../lib/ids.ts";
+import { SECOND_MS } from "../../lib/limits.ts";
+import { KeyedMutex } from "../../lib/runtime/keyed_mutex.ts";
+import type { Key } from "../../lib/store/key.ts";
+import type { RequestRow } from "../../lib/store/rows/control.ts";
+import type { OwnerRef } from "../../lib/store/rows/owners.ts";
+import {
+  type IdempotencyDeps,
+  isClaimRow,
+  type KeyState,
+  lookUp,
+  type RequestKey,
+  unusedState,
+} from "./lookup.ts";
 
 /** Ends the handler of a request that turns out to be a repeat. */
 export class Repeated {
@@ -32,9 +37,9 @@ interface Shared {
   /** When a key was last found used, Unix ms. */
   repeatedAt: number;
 }
-const SHARED = new WeakMap<Services["owners"], Shared>();
+const SHARED = new WeakMap<Owners, Shared>();
 
-function sharedBy({ owners }: Services): Shared {
+function sharedBy({ owners }: IdempotencyDeps): Shared {
   let shared = SHARED.get(owners);
   if (shared === undefined) SHARED.set(owners, shared = { running: new KeyedMutex(), repeatedAt: -Infinity });
   return shared;
@@ -42,13 +47,13 @@ function sharedBy({ owners }: Services): Shared {
 
 /** Runs `work` after the earlier work of this instance under the same key. */
 export const oneAtATime = <T>(
-  d: Services,
+  d: IdempotencyDeps,
   key: RequestKey,
   work: (waited: boolean) => Promise<T>,
 ): Promise<T> => sharedBy(d).running.run(key.id.join(" "), work);
 
 export class KeyedEvent {
-  constructor(readonly d: Services, readonly key: RequestKey, readonly rowOf: RowOf) {}
+  constructor(readonly d: IdempotencyDeps, readonly key: RequestKey, readonly rowOf: RowOf) {}
 
   /**
    * `Owners.run` for the command that appends the request's event.

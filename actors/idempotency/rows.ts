@@ -3,17 +3,15 @@
  * `idem_part` rows, and a response into `idem_chunk` rows. Where one commit cannot hold them, the order makes a crash
  * harmless: first the chunks, then the key's row that points to them, and last the deletion of the parts.
  */
-import type { Tx } from "../../../actors/outbox/owner.ts";
-import { ApiError } from "../../../lib/errors.ts";
-import type { Committer } from "../../../lib/store/commit/committer.ts";
-import { IDEMPOTENCY_TTL_MS } from "../../../lib/store/ends.ts";
-import type { Key, KvKey } from "../../../lib/store/key.ts";
-import { type Check, getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
-import { storedBytes } from "../../../lib/store/commit/measure.ts";
-import { splitResponse } from "../../../lib/store/response_chunks.ts";
-import { controlKeys, type IdempotencyRow, type RequestRow } from "../../../lib/store/rows/control.ts";
-import { isClaimRow } from "./lookup.ts";
-import type { RequestKey } from "./request_key.ts";
+import { IDEMPOTENCY_TTL_MS } from "../../lib/store/ends.ts";
+import type { Tx } from "../outbox/owner.ts";
+import { ApiError } from "../../lib/errors.ts";
+import type { Key, KvKey } from "../../lib/store/key.ts";
+import { type Check, getAll, type Kv, setRow, type Write } from "../../lib/store/kv.ts";
+import { storedBytes } from "../../lib/store/commit/measure.ts";
+import { splitResponse } from "../../lib/store/response_chunks.ts";
+import { controlKeys, type IdempotencyRow, type RequestRow } from "../../lib/store/rows/control.ts";
+import { type IdempotencyDeps, isClaimRow, type RequestKey } from "./lookup.ts";
 
 /** Of results in one row. */
 export const MAX_RESULT_BYTES = 50_000;
@@ -102,7 +100,7 @@ export async function hasLostCommit(kv: Kv, claim: Claimed): Promise<boolean> {
 
 /** @returns false: another request has taken the key over, or the store lacks what the response reports (O1) */
 export async function writeResponse(
-  { kv, committer }: { kv: Kv; committer: Committer },
+  { kv, committer }: IdempotencyDeps,
   claim: Claimed,
   row: IdempotencyRow,
   status: number,

@@ -7,49 +7,49 @@
  *   may then be made twice
  * - gets 409 `request_in_progress` when the holder shows that it lives. In a dialect it waits for the response.
  */
-import { ApiError } from "../../../lib/errors.ts";
-import { MAX_DEADLINE_MS, SECOND_MS } from "../../../lib/limits.ts";
-import { pause } from "../../../lib/runtime/waits.ts";
-import { setRow } from "../../../lib/store/kv.ts";
-import { IDEMPOTENCY_RUNNING_MS, type IdempotencyRow } from "../../../lib/store/rows/control.ts";
-import { jobKeys } from "../../../lib/store/rows/jobs.ts";
-import type { Services } from "../services.ts";
-import type { Reply, Route } from "../table.ts";
-import { isClaimRow, type KeyState, lookUp } from "./lookup.ts";
-import type { RequestKey } from "./request_key.ts";
-import { storedReply } from "./responses.ts";
+import { ApiError } from "../../lib/errors.ts";
+import { MAX_DEADLINE_MS, SECOND_MS } from "../../lib/limits.ts";
+import { pause } from "../../lib/runtime/waits.ts";
+import { setRow } from "../../lib/store/kv.ts";
+import { IDEMPOTENCY_RUNNING_MS, type IdempotencyRow } from "../../lib/store/rows/control.ts";
+import { jobKeys } from "../../lib/store/rows/jobs.ts";
+import { type IdempotencyDeps, isClaimRow, type KeyState, lookUp, type RequestKey } from "./lookup.ts";
 import { changeLost, type Claimed, hasLostCommit, readParts, rowFor, writeResponse } from "./rows.ts";
 
-export type Begun = { kind: "run"; claim: Claimed } | { kind: "replay"; reply: Reply<number> };
+export type Begun<Reply> = { kind: "run"; claim: Claimed } | { kind: "replay"; reply: Reply };
 
 /** A repeat waits so long there for a first request that may have died. That one may be a test delivery. */
 export const FIRST_RESPONSE_LEASE_MS = MAX_DEADLINE_MS + 5 * SECOND_MS;
 const FIRST_POLL_MS = 25, MAX_POLL_MS = SECOND_MS / 2;
 const MAX_WAIT_MS = FIRST_RESPONSE_LEASE_MS + SECOND_MS;
 
-type Deps = Pick<Services, "kv" | "committer" | "now">;
-
 export interface Claiming {
-  route: Route;
+  /** The request commits in parts, so a repeat can resume it at any time. */
+  resumable: boolean;
   /** No other request under this key was running in this service when it came. */
   isAlone: boolean;
   /** The request is safe to repeat, so it writes no lease. */
   isSafe: boolean;
 }
 
-/** Claims the key for this request, or finds the response it had. @throws ApiError 409, or 503 in a dialect */
-export async function begin(
-  d: Services,
+/**
+ * Claims the key for this request, or finds the response it had.
+ * @param replyOf the stored response of a row. Null: it has none that is of use
+ * @throws ApiError 409, or 503 in a dialect
+ */
+export async function begin<Reply>(
+  d: IdempotencyDeps,
   key: RequestKey,
-  { route, isAlone, isSafe }: Claiming,
-): Promise<Begun> {
-  const resumable = route.items !== undefined, isDialect = key.secret !== null;
+  { resumable, isAlone, isSafe }: Claiming,
+  replyOf: (row: IdempotencyRow) => Promise<Reply | null>,
+): Promise<Begun<Reply>> {
+  const isDialect = key.secret !== null;
   let firstBeat: string | undefined;
   for (let waitedMs = 0; waitedMs <= MAX_WAIT_MS;) {
     const [state, ownBeat] = await Promise.all([lookUp(d, key), isSafe ? null : beatOf(d, d.jobs.instance)]);
     const { row } = state;
     if (row !== null && !isClaimRow(row)) throw inProgress(); // only a request for one event can replay it
-    const reply = row && await storedReply(d, key, route, row);
+    const reply = row && await replyOf(row);
     if (reply !== null) return { kind: "replay", reply };
     const claim = claimOf(key, state, row?.started_at ?? 0);
     if (isSafe || row !== null && await resumeFrom(d, claim, row)) return { kind: "run", claim };
@@ -83,15 +83,15 @@ export async function begin(
 }
 
 /** The version of an instance's heartbeat. Null: it has none, as after the others have found it dead. */
-const beatOf = async ({ kv }: Deps, instance: string): Promise<string | null> =>
+const beatOf = async ({ kv }: IdempotencyDeps, instance: string): Promise<string | null> =>
   (await kv.get(jobKeys.heartbeat(instance))).versionstamp;
 
 /** Of each service: how many requests are running under each key. */
-const RUNNING = new WeakMap<Deps, Map<string, number>>();
+const RUNNING = new WeakMap<IdempotencyDeps, Map<string, number>>();
 
 /** @param request gets whether no other request under this key is running in this service */
 export async function whileRunning<T>(
-  service: Deps,
+  service: IdempotencyDeps,
   id: Claimed["id"],
   request: (isAlone: boolean) => Promise<T>,
 ): Promise<T> {
@@ -112,7 +112,7 @@ function claimOf(key: RequestKey, { location, versionstamp }: KeyState, startedA
 
 /** Gives the claim the result of an earlier try's command. False: there is none, or its parts are being deleted. */
 async function resumeFrom(
-  { kv }: Deps,
+  { kv }: IdempotencyDeps,
   claim: Claimed,
   { ran, ran_items }: IdempotencyRow,
 ): Promise<boolean> {
@@ -132,7 +132,12 @@ async function resumeFrom(
  * @param body as `storedBody` returns it
  * @throws ApiError 503 when the store has lost what the response reports
  */
-export async function finish(deps: Deps, claim: Claimed, status: number, body: string): Promise<void> {
+export async function finish(
+  deps: IdempotencyDeps,
+  claim: Claimed,
+  status: number,
+  body: string,
+): Promise<void> {
   const isStored = await writeResponse(deps, claim, rowFor(claim, deps.now()), status, body)
     .catch(async (error) => {
       await refuseIfLost(deps, claim);
@@ -141,14 +146,14 @@ export async function finish(deps: Deps, claim: Claimed, status: number, body: s
   if (!isStored) await refuseIfLost(deps, claim);
 }
 
-async function refuseIfLost(deps: Deps, claim: Claimed): Promise<void> {
+async function refuseIfLost(deps: IdempotencyDeps, claim: Claimed): Promise<void> {
   if (!deps.kv.onFailover || !await hasLostCommit(deps.kv, claim)) return;
   await abandon(deps, { ...claim, ran: null }).catch(() => {}); // else its lease ends
   throw changeLost();
 }
 
 /** Frees the key after a refusal, unless something was written all the same. */
-export async function abandon(deps: Deps, claim: Claimed): Promise<void> {
+export async function abandon(deps: IdempotencyDeps, claim: Claimed): Promise<void> {
   if (claim.ran !== null) return;
   await deps.committer.commit({
     tenant: claim.id[1],

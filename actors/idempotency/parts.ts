@@ -6,19 +6,18 @@
  *
  * When the process or the store fails in between, a repeat finds these rows and goes on with the other events.
  */
-import { ApiError } from "../../../lib/errors.ts";
-import { IDEMPOTENCY_TTL_MS } from "../../../lib/store/ends.ts";
-import { IDEMPOTENCY_RUNNING_MS } from "../../../lib/store/rows/control.ts";
-import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
-import type { Owners, Tx } from "../../../actors/outbox/owner.ts";
-import { storedBytes } from "../../../lib/store/commit/measure.ts";
+import { ApiError } from "../../lib/errors.ts";
+import { IDEMPOTENCY_TTL_MS } from "../../lib/store/ends.ts";
+import { IDEMPOTENCY_RUNNING_MS } from "../../lib/store/rows/control.ts";
+import type { OwnerRef } from "../../lib/store/rows/owners.ts";
+import type { Owners, Tx } from "../outbox/owner.ts";
+import { storedBytes } from "../../lib/store/commit/measure.ts";
 import { inProgress } from "./claims.ts";
-import { isClaimRow } from "./lookup.ts";
+import { type IdempotencyDeps, isClaimRow } from "./lookup.ts";
 import { type Claimed, MAX_RESULT_BYTES, readParts, rowFor, writeParts } from "./rows.ts";
-import type { Services } from "../services.ts";
 
 export class Parts {
-  constructor(readonly claim: Claimed, readonly d: Pick<Services, "kv" | "owners">) {}
+  constructor(readonly claim: Claimed, readonly d: IdempotencyDeps) {}
 
   /** What an earlier try of the same request wrote. */
   earlier<T>(): Promise<{ places: number[]; result: T }[]> {
@@ -46,7 +45,7 @@ export class Parts {
  * The owners for a request under a key. The commit of its first command also writes what the command came to on
  * the key's row. If that was done before, the command does not run again.
  */
-export function ownersUnder(claim: Claimed, { owners, now }: Pick<Services, "owners" | "now">): Owners {
+export function ownersUnder(claim: Claimed, { owners, now }: IdempotencyDeps): Owners {
   let commands = 0;
   return {
     ...owners,
