@@ -1,8 +1,8 @@
 /** What the host's cron does every minute: it wakes the periodic tasks, and logs those that are stuck. */
+import { measure } from "../actors/gauges.ts";
 import { MINUTE_MS, SECOND_MS } from "../lib/limits.ts";
 import { exporting } from "../lib/runtime/spans.ts";
 import { inTime, untilIdle } from "../lib/runtime/waits.ts";
-import { measure } from "../routes/api/platform.ts";
 import { faultOf } from "../routes/server/errors.ts";
 import type { Services } from "../routes/server/services.ts";
 import type { Foundation, WiredSystem } from "./wire_system.ts";

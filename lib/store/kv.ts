@@ -170,3 +170,7 @@ export async function getAll<T>(
   }
   return found;
 }
+
+/** The values of `getAll`. Null where there is no row. */
+export const getValues = async <T>(kv: Kv, wanted: readonly Key<T>[]): Promise<(T | null)[]> =>
+  (await getAll(kv, wanted)).map(({ value }) => value);

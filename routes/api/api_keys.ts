@@ -1,12 +1,13 @@
 /** API keys: the rows of `/v1/keys`. A key's secret is shown once, when the key is made. */
 import * as z from "zod";
+import { partnerInReach, tenantInReach } from "../../actors/accounts/in_reach.ts";
 import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../actors/accounts/keys/key_rules.ts";
+import { listAllKeys, listKeys } from "../../actors/accounts/lists.ts";
 import { invalidRequest } from "../../lib/errors.ts";
 import type { Id } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
-import { getAll } from "../../lib/store/kv.ts";
-import { controlKeys, keyLevel, type KeyRow, permission } from "../../lib/store/rows/control.ts";
-import { type Scope, scopeName, tenantKeys } from "../../lib/store/rows/tenants.ts";
+import { keyLevel, type KeyRow, permission } from "../../lib/store/rows/control.ts";
+import type { Scope } from "../../lib/store/rows/tenants.ts";
 import { reachesKey, scopeOf } from "../../actors/accounts/reach.ts";
 import {
   createKey,
@@ -15,9 +16,8 @@ import {
   revokeKey,
   rotateKey,
 } from "../../actors/accounts/keys/api_keys.ts";
-import { page, type PageContext } from "../server/cursor.ts";
+import { each, page } from "../server/cursor.ts";
 import { instant, instantShown, iso, isoOrNull, listOf, listQuery, text } from "../server/schemas.ts";
-import { partnerInReach, tenantInReach } from "../server/scope.ts";
 import type { Services } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 
@@ -54,27 +54,6 @@ const depsOf = (services: Services): KeyDeps => ({
   pepper: services.config.keyPepper,
   mode: services.config.keyMode,
 });
-
-/** Without the keys of deleted tenants, whose rows are removed later. */
-function pageOfAllKeys(ctx: PageContext): ReturnType<typeof page> {
-  const { kv } = ctx.services;
-  return page<string>(ctx, {
-    prefix: controlKeys.apiKeysById(),
-    at: (id) => controlKeys.apiKeyById(id as Id<"key">),
-    show: async (rows) => {
-      const keys = (await getAll(kv, rows.map(({ value }) => controlKeys.apiKey(value)))).map(({ value }) =>
-        value
-      );
-      const tenantIds = [...new Set(keys.flatMap((row) => row?.tenant_id ?? []))];
-      const tenants = new Set(
-        (await getAll(kv, tenantIds.map(tenantKeys.tenant))).map(({ value }) => value?.id),
-      );
-      return keys.map((row) =>
-        row !== null && (row.tenant_id === null || tenants.has(row.tenant_id)) ? showKey(row) : null
-      );
-    },
-  });
-}
 
 export const keyRoutes: Route[] = [
   route({
@@ -122,25 +101,16 @@ export const keyRoutes: Route[] = [
       const { services, key } = ctx;
       const { scope, tenant } = await namedScope(services, key, ctx.query);
       if (ctx.query.all_scopes === "true") {
-        if (scope.level === "platform") return { body: await pageOfAllKeys(ctx) };
+        if (scope.level === "platform") {
+          return { body: await page(ctx, { list: listAllKeys(services), show: each(showKey) }) };
+        }
         throw invalidRequest([{
           path: "all_scopes",
           message: "needs a platform key, and no tenant_id or partner_id",
         }]);
       }
-      const name = scopeName(scope);
-      return {
-        body: await page<string>(ctx, {
-          prefix: controlKeys.apiKeysOfScope(name),
-          at: (id) => controlKeys.apiKeyOfScope(name, id as Id<"key">),
-          show: async (rows) => {
-            const found = await getAll(services.kv, rows.map(({ value }) => controlKeys.apiKey(value)));
-            return found.map(({ value }) =>
-              value === null || !reachesKey(key, value, tenant) ? null : showKey(value)
-            );
-          },
-        }),
-      };
+      const show = each((row: KeyRow) => reachesKey(key, row, tenant) ? showKey(row) : null);
+      return { body: await page(ctx, { list: listKeys(services, scope), show }) };
     },
   }),
   route({

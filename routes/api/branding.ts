@@ -3,11 +3,11 @@ import { Buffer } from "node:buffer";
 import * as z from "zod";
 import { type Branding, brandingOf, setBranding } from "../../actors/accounts/portal/branding.ts";
 import { scopeOf } from "../../actors/accounts/reach.ts";
+import { tenantOf } from "../../actors/accounts/tenants/tenancy.ts";
 import { HEX } from "../../lib/colour.ts";
 import type { PartnerId } from "../../lib/ids.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
-import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { instantShown, isoOrNull, text } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
 import { type Route, route } from "../server/table.ts";
@@ -93,7 +93,7 @@ function setterOf(key: KeyRow): PartnerId | null {
 
 async function partnerOf(kv: Kv, key: KeyRow): Promise<PartnerId | null> {
   if (key.tenant_id === null) return key.partner_id;
-  return (await kv.get(tenantKeys.tenant(key.tenant_id))).value?.partner_id ?? null;
+  return (await tenantOf(kv, key.tenant_id))?.partner_id ?? null;
 }
 
 const common = { path: "/v1/branding", scope: { by: "caller" } } as const;

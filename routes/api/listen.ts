@@ -1,5 +1,6 @@
 /** A tenant's events for who cannot be reached from here. `pylota listen` asks for them on a developer's machine. */
 import * as z from "zod";
+import { tenantInReach } from "../../actors/accounts/in_reach.ts";
 import { channelsText } from "../../lib/events/channels.ts";
 import { invalidRequest } from "../../lib/errors.ts";
 import type { TenantId } from "../../lib/ids.ts";
@@ -9,7 +10,6 @@ import { checkInput } from "../../actors/accounts/endpoints/input.ts";
 import { isOfPortal } from "../../actors/accounts/portal/portal.ts";
 import { requestFormat } from "../../actors/accounts/endpoints/settings/request_format.ts";
 import type { Listener } from "../../actors/delivery/listeners/listeners.ts";
-import { tenantInReach } from "../server/scope.ts";
 import { type Route, route } from "../server/table.ts";
 
 /** The longest place names a hundred events. */

@@ -3,10 +3,10 @@
  * reactivating it lets them go on.
  */
 import * as z from "zod";
-import type { PartnerId } from "../../lib/ids.ts";
-import { type PartnerRow, tenantKeys } from "../../lib/store/rows/tenants.ts";
+import { listPartners } from "../../actors/accounts/lists.ts";
+import type { PartnerRow } from "../../lib/store/rows/tenants.ts";
 import { createPartner, updatePartner } from "../../actors/accounts/tenants/tenancy.ts";
-import { page } from "../server/cursor.ts";
+import { each, page } from "../server/cursor.ts";
 import { instantShown, iso, listOf, listQuery, text } from "../server/schemas.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 
@@ -52,11 +52,7 @@ export const partnerRoutes: Route[] = [
     response: listOf(partnerShown),
     status: 200,
     handler: async (ctx) => ({
-      body: await page<PartnerRow>(ctx, {
-        prefix: tenantKeys.partners(),
-        at: (id) => tenantKeys.partner(id as PartnerId),
-        show: (rows) => rows.map(({ value }) => showPartner(value)),
-      }),
+      body: await page(ctx, { list: listPartners(ctx.services), show: each(showPartner) }),
     }),
   }),
   route({

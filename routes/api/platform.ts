@@ -1,24 +1,17 @@
 /** Running the service: health, readiness, metrics, the OpenAPI document, dead letters. */
 import * as z from "zod";
+import { measure } from "../../actors/gauges.ts";
 import { ApiError, notFound } from "../../lib/errors.ts";
 import { describeStuck } from "../../lib/runtime/background/runner.ts";
 import { SHARED_ANSWER_MS } from "../../lib/runtime/shared_pass.ts";
 import { askedOnce, inTime } from "../../lib/runtime/waits.ts";
 import { NETWORK_RECHECK_WAIT_MS, type NetworkFault } from "../../lib/http/own_network.ts";
 import { TLS_FAILS_NOTE } from "../../lib/http/own_tls.ts";
-import type { Id } from "../../lib/ids.ts";
-import type { Metrics } from "../../lib/runtime/metrics.ts";
-import { type DeadLetter, jobKeys } from "../../lib/store/rows/jobs.ts";
-import type { OutboxRow } from "../../lib/store/rows/outboxes.ts";
-import { retentionLagMs } from "../../lib/store/rows/retention.ts";
-import { storeKeys } from "../../lib/store/rows/store.ts";
+import { listDeadLetters } from "../../lib/store/jobs/pending_jobs.ts";
+import type { DeadLetter } from "../../lib/store/rows/jobs.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
-import { dueOf, dueOfWakeup } from "../../lib/store/jobs/jobs.ts";
-import { storeFault } from "../../lib/store/faults/store_fault.ts";
-import type { Backlog } from "../../actors/delivery/operator/backlog.ts";
-import { whyStopped } from "../../actors/outbox/relay/outboxes.ts";
 import { auditWrites } from "../../actors/accounts/audit.ts";
-import { page } from "../server/cursor.ts";
+import { each, page } from "../server/cursor.ts";
 import type { Document } from "./openapi.ts";
 import { JSON_TYPE } from "../server/stages/render.ts";
 import { keep, type Kept, PUBLIC } from "../server/kept.ts";
@@ -43,70 +36,6 @@ const showDeadLetter = ({ id, job, error, created_at }: DeadLetter) => ({
   error,
   created_at: iso(created_at),
 });
-
-/** Counting stops here, so that a scrape stays cheap. The gauge then means "at least". */
-const MAX_COUNTED = 10_000;
-
-/** Sets the gauges. While the store is away, what is counted in it stays as it was. The rest is wanted just then. */
-export async function measure(services: Services): Promise<void> {
-  await services.away.unless("read", () => measureStore(services)).catch((error) => {
-    if (!(error instanceof ApiError) && storeFault(error) === null) throw error;
-  });
-  const { metrics, storage } = services, { bytes, ofQuota } = storage.largest(), { room } = storage.disk;
-  metrics.gauge("storage_largest_tenant_bytes", bytes);
-  metrics.gauge("storage_fullest_quota_ratio", ofQuota);
-  if (room !== null) metrics.gauge("storage_disk_free_ratio", room.free / room.size);
-  for (const { name: task, stuckMs, sinceProgressMs } of services.background.status()) {
-    metrics.gauge("background_task_stuck", stuckMs === null ? 0 : 1, { task });
-    if (sinceProgressMs !== null) metrics.gauge("background_task_progress_age_ms", sinceProgressMs, { task });
-  }
-}
-
-async function measureStore(services: Services): Promise<void> {
-  const { kv, metrics, jobs, now, backlog } = services;
-  let items = 0, oldest = Infinity;
-  for await (const _ of kv.list({ prefix: jobKeys.deadLetters() }, { limit: MAX_COUNTED })) items++;
-  for (let shard = 0; shard < jobs.shards; shard++) {
-    for (const { key } of await jobs.head(kv, shard, 1)) oldest = Math.min(oldest, dueOf(key));
-  }
-  for (const { key } of await jobs.wakeups(kv, 1)) oldest = Math.min(oldest, dueOfWakeup(key));
-  metrics.gauge("dlq_items", items);
-  metrics.gauge("jobs_oldest_due_age_ms", ageOf(oldest, now()));
-  metrics.gauge("retention_lag_ms", retentionLagMs((await kv.get(storeKeys.retention())).value, now()));
-  measureBacklog(metrics, await backlog.sample(), now());
-  measureOutboxes(metrics, await services.outboxes.list(), now());
-}
-
-function measureOutboxes(metrics: Metrics, outboxes: readonly OutboxRow[], now: number): void {
-  let stopped = 0, waiting = 0, refused = 0, oldest = Infinity;
-  for (const outbox of outboxes) {
-    if (whyStopped(outbox, now) !== null) stopped++;
-    waiting += outbox.waiting;
-    refused += outbox.refused.count;
-    oldest = Math.min(oldest, outbox.oldest_at ?? Infinity);
-  }
-  metrics.gauge("app_outboxes_stopped", stopped);
-  metrics.gauge("app_outbox_waiting_events", waiting);
-  metrics.gauge("app_outbox_waiting_oldest_age_ms", ageOf(oldest, now));
-  metrics.gauge("app_outbox_refused_events", refused);
-}
-
-/** What successes cannot tell: how much still waits, and for how long. */
-function measureBacklog(metrics: Metrics, { endpoints, unrouted }: Backlog, now: number): void {
-  let waiting = 0, missed = 0, oldest = Infinity;
-  for (const backlog of endpoints.values()) {
-    waiting += backlog.waiting;
-    missed += backlog.missed;
-    oldest = Math.min(oldest, backlog.oldest_waiting_at ?? Infinity);
-  }
-  metrics.gauge("webhook_waiting_events", waiting);
-  metrics.gauge("webhook_waiting_oldest_age_ms", ageOf(oldest, now));
-  metrics.gauge("webhook_missed_events", missed);
-  metrics.gauge("outbox_undispatched_events", unrouted.events);
-  metrics.gauge("outbox_undispatched_oldest_age_ms", ageOf(unrouted.oldest_at ?? Infinity, now));
-}
-
-const ageOf = (at: number, now: number): number => Math.max(0, now - Math.min(at, now));
 
 /** The messages of the failed checks. */
 const wordsOf = (checks: readonly ReadyCheck[]): string =>
@@ -232,11 +161,7 @@ export function platformRoutes(config: RouteConfig, document: Document): Route[]
       response: listOf(deadLetterShown),
       status: 200,
       handler: async (ctx) => ({
-        body: await page<DeadLetter>(ctx, {
-          prefix: jobKeys.deadLetters(),
-          at: (id) => jobKeys.deadLetter(id as Id<"deadLetter">),
-          show: (found) => found.map(({ value }) => showDeadLetter(value)),
-        }),
+        body: await page(ctx, { list: listDeadLetters(ctx.services.kv), show: each(showDeadLetter) }),
       }),
     }),
     route({

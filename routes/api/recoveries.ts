@@ -2,13 +2,11 @@
 import * as z from "zod";
 import { live } from "../../actors/accounts/endpoints/endpoints.ts";
 import type { RecoveryChange } from "../../actors/delivery/operator/recoveries.ts";
-import { notFound } from "../../lib/errors.ts";
-import type { Id } from "../../lib/ids.ts";
 import { STOP_REASONS } from "../../lib/failures/stop_reasons.ts";
 import { requireStorablePatterns } from "../../lib/store/events/type_patterns.ts";
-import { loss, recoveryKeys, type RecoveryRow, recoveryState } from "../../lib/store/rows/recoveries.ts";
+import { loss, type RecoveryRow, recoveryState } from "../../lib/store/rows/recoveries.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../lib/events/type_names.ts";
-import { page } from "../server/cursor.ts";
+import { each, page } from "../server/cursor.ts";
 import {
   instantShown,
   iso,
@@ -136,14 +134,8 @@ export const recoveryRoutes: Route[] = [
     response: listOf(recoveryShown),
     status: 200,
     handler: async (ctx) => {
-      const { webhook_id } = ctx.params;
-      return {
-        body: await page<RecoveryRow>(ctx, {
-          prefix: recoveryKeys.recoveriesOf(webhook_id),
-          at: (id) => recoveryKeys.recovery(webhook_id, id as Id<"recovery">),
-          show: (rows) => rows.map(({ value }) => show(value)),
-        }),
-      };
+      const list = ctx.services.recoveries.list(ctx.params.webhook_id);
+      return { body: await page(ctx, { list, show: each(show) }) };
     },
   }),
   route({
@@ -155,11 +147,9 @@ export const recoveryRoutes: Route[] = [
     params,
     response: recoveryShown,
     status: 200,
-    handler: async ({ params: { webhook_id, recovery_id }, services }) => {
-      const { value } = await services.kv.get(recoveryKeys.recovery(webhook_id, recovery_id));
-      if (value === null) throw notFound("recovery");
-      return { body: show(value) };
-    },
+    handler: async ({ params: { webhook_id, recovery_id }, services }) => ({
+      body: show(await services.recoveries.read(webhook_id, recovery_id)),
+    }),
   }),
   route({
     method: "PATCH",

@@ -2,7 +2,11 @@
 import * as z from "zod";
 import { isOfPortal } from "../../actors/accounts/portal/portal.ts";
 import { readsAnswers, wider } from "../../actors/accounts/reach.ts";
-import { setTransformation, versionsOf } from "../../actors/accounts/endpoints/transformations.ts";
+import {
+  codeOfVersion,
+  setTransformation,
+  versionsOf,
+} from "../../actors/accounts/endpoints/transformations.ts";
 import { codeWarnings } from "../../actors/delivery/transform/check_code.ts";
 import type { Output } from "../../actors/delivery/transform/output.ts";
 import { outputOfAttempt } from "../../actors/delivery/transform/output_store.ts";
@@ -14,11 +18,7 @@ import type { Kv } from "../../lib/store/kv.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
-import {
-  codeVersionOf,
-  transformationKeys,
-  type TransformationRow,
-} from "../../lib/store/rows/transformations.ts";
+import { codeVersionOf, type TransformationRow } from "../../lib/store/rows/transformations.ts";
 import { demand } from "../server/auth.ts";
 import { instantShown, iso } from "../server/schemas.ts";
 import { idOf, type Route, route } from "../server/table.ts";
@@ -39,8 +39,8 @@ const codeGiven = z.strictObject({
 /** @throws ApiError 400 */
 async function codeOf(kv: Kv, { id }: EndpointRow, given: z.output<typeof codeGiven>): Promise<string> {
   if (given.version === undefined) return given.code ?? READY[given.ready!].code;
-  const { value } = await kv.get(transformationKeys.transformation(id, given.version));
-  if (value?.code) return value.code;
+  const code = await codeOfVersion(kv, id, given.version);
+  if (code) return code;
   throw invalidRequest([{ path: "version", message: "is not kept, or has no code" }]);
 }
 

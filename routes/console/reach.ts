@@ -2,6 +2,7 @@
  * Finds the things that a page names, by the API's own rules of reach (`routes/server/scope.ts`). What the
  * visitor's key does not reach is not found.
  */
+import { partnerInReach, tenantInReach } from "../../actors/accounts/in_reach.ts";
 import { maskedUrl } from "../../lib/destinations/chat/masking.ts";
 import { type UrlProblem, urlProblemOf } from "../../lib/destinations/chat/url_problem.ts";
 import { notFound } from "../../lib/errors.ts";
@@ -23,7 +24,7 @@ import { type EffectiveEndpoint, withPolicy } from "../../actors/delivery/model/
 import { newestAttempts } from "../../actors/delivery/attempts/attempt_store.ts";
 import { eventsWaiting } from "../../actors/delivery/transform/waiting_for_code.ts";
 import { demand } from "../server/auth.ts";
-import { partnerInReach, resolveScope, tenantInReach } from "../server/scope.ts";
+import { resolveScope } from "../server/scope.ts";
 
 /**
  * A scope with the name people know it by. `path` stands for it in the console's addresses:

@@ -3,18 +3,16 @@ import * as z from "zod";
 import { requireBuiltIn } from "../../actors/event_types/built_in_names.ts";
 import { checkResult, type DomainRow } from "../../actors/mail/domains/states.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
-import { getAll } from "../../lib/store/kv.ts";
-import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { domainIssue, domainState, removeReason, suspendReason } from "../../actors/mail/domains/types.ts";
 import {
   addDomain,
   type DomainChange,
-  domainKey,
+  listDomains,
   readDomain,
   recordDomainCheck,
   removeDomain,
 } from "../../actors/mail/domains/domains.ts";
-import { page } from "../server/cursor.ts";
+import { each, page } from "../server/cursor.ts";
 import { eventCaused, showEventOrNull } from "../api/owners.ts";
 import { instantShown, iso, isoOrNull, listOf, listQuery } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
@@ -87,19 +85,8 @@ export const domainRoutes: Route[] = [
     response: listOf(domainShown),
     status: 200,
     handler: async (ctx) => {
-      const tenant = ctx.tenant.id;
-      const owner = (id: string): OwnerRef => ({ kind: "domain", tenant, id });
-      return {
-        body: await page(ctx, {
-          prefix: ownerKeys.ownersOfTenant(tenant, "domain"),
-          at: (id) => ownerKeys.ownerOfTenant(owner(id)),
-          show: async (rows) => {
-            const wanted = rows.map(({ id }) => domainKey(owner(id)));
-            const found = await getAll(ctx.services.kv, wanted);
-            return found.map(({ value }) => value === null ? null : showDomain(tenant, value));
-          },
-        }),
-      };
+      const tenant = ctx.tenant.id, show = each((row: DomainRow) => showDomain(tenant, row));
+      return { body: await page(ctx, { list: listDomains(ctx.services, tenant), show }) };
     },
   }),
   route({

@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { requireBuiltIn } from "../../actors/event_types/built_in_names.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
-import { ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
+import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import {
   abuseMetrics,
   addressShape,
@@ -18,7 +18,7 @@ import {
   resumeIdentity,
   updateIdentity,
 } from "../../actors/mail/mailbox/identity.ts";
-import { viewIdentities, viewIdentity } from "../../actors/mail/mailbox/views.ts";
+import { listIdentities, viewIdentity } from "../../actors/mail/mailbox/views.ts";
 import { addressRoutes } from "./addresses.ts";
 import { page } from "../server/cursor.ts";
 import { shownEvents, takeFirstSteps } from "./requests.ts";
@@ -79,17 +79,9 @@ export const identityRoutes: Route[] = [
     query: listQuery,
     response: listOf(identityShape),
     status: 200,
-    handler: async (ctx) => {
-      const tenant = ctx.tenant.id;
-      const ownerOf = (id: string): OwnerRef => ({ kind: "mailbox", tenant, id });
-      return {
-        body: await page<unknown>(ctx, {
-          prefix: ownerKeys.ownersOfTenant(tenant, "mailbox"),
-          at: (id) => ownerKeys.ownerOfTenant(ownerOf(id)),
-          show: (rows) => viewIdentities(ctx.services.kv, rows.map(({ id }) => ownerOf(id))),
-        }),
-      };
-    },
+    handler: async (ctx) => ({
+      body: await page(ctx, { list: listIdentities(ctx.services.kv, ctx.tenant.id) }),
+    }),
   }),
   route({
     ...identityPath,

@@ -1,7 +1,6 @@
 /** Routes of an identity's messages: take mail in, raw or parsed, and record what becomes of it. */
 import * as z from "zod";
 import { readMail, readText } from "../../actors/mail/message/jobs.ts";
-import type { MessageRow } from "../../actors/mail/mailbox/payloads/rows.ts";
 import { recipientState } from "../../actors/mail/mailbox/payloads/rows.ts";
 import {
   attachment,
@@ -19,13 +18,12 @@ import {
   reprocessMessage,
   triageMessage,
 } from "../../actors/mail/mailbox/receive.ts";
-import { viewMessage, viewSummaries } from "../../actors/mail/mailbox/views.ts";
+import { listMessages, viewMessage } from "../../actors/mail/mailbox/views.ts";
 import { page } from "../server/cursor.ts";
 import { messageInput, parsedOf } from "./message_input.ts";
 import { answer, answerAll, withEvent, withEvents } from "../api/owner_answer.ts";
 import { listOf, listQuery, text } from "../server/schemas.ts";
 import { idOf, type Route, route } from "../server/table.ts";
-import { stateKey } from "../../actors/mail/mailbox/store.ts";
 
 const scope = { by: "owner", param: "identity_id", thing: "identity" } as const;
 const ofIdentity = { scope, params: { identity_id: idOf("identity") }, tag: "messages" } as const;
@@ -85,16 +83,7 @@ export const messageRoutes: Route[] = [
     query: listQuery,
     response: listOf(messageSummary),
     status: 200,
-    handler: async (ctx) => {
-      const { owner, services } = ctx;
-      return {
-        body: await page<MessageRow>(ctx, {
-          prefix: stateKey(owner, "message"),
-          at: (id) => stateKey(owner, "message", id),
-          show: (rows) => viewSummaries(services.kv, owner, rows.map(({ value }) => value)),
-        }),
-      };
-    },
+    handler: async (ctx) => ({ body: await page(ctx, { list: listMessages(ctx.services.kv, ctx.owner) }) }),
   }),
   route({
     ...ofMessage,

@@ -1,23 +1,18 @@
 /** Routes of notifications: what a user wants to be told of, and the notifications as they would be sent. */
 import * as z from "zod";
-import type { Id } from "../../lib/ids.ts";
+import { listNotifications, listPreferences } from "../../actors/mail/notifier/desk.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { NOTIFICATION_SHOWN_MS } from "../../lib/store/ends.ts";
-import {
-  mailKeys,
-  type NotificationPref,
-  notificationPref,
-  type NotificationRow,
-} from "../../lib/store/rows/mail.ts";
+import { type NotificationPref, notificationPref, type NotificationRow } from "../../lib/store/rows/mail.ts";
 import { setPreference } from "../../actors/mail/notifier/notifier.ts";
-import { page } from "../server/cursor.ts";
+import { each, page } from "../server/cursor.ts";
 import { instantShown, iso, listOf, listQuery } from "../server/schemas.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 
 const { kind, mode, filter } = notificationPref.shape;
 
 const preferenceShown = z.object({ user_id: idOf("user"), kind, mode, filter, updated_at: instantShown });
-const showPreference = (user: string, row: NotificationPref) => ({
+const showPreference = (row: NotificationPref, user: string) => ({
   user_id: user,
   kind: row.kind,
   mode: row.mode,
@@ -63,10 +58,7 @@ export const notificationRoutes: Route[] = [
     status: 200,
     events: null,
     handler: async ({ tenant, params, body, key, services }) => ({
-      body: showPreference(
-        params.user_id,
-        await setPreference(services, tenant, params.user_id, body, key),
-      ),
+      body: showPreference(await setPreference(services, tenant, params.user_id, body, key), params.user_id),
     }),
   }),
   route({
@@ -81,10 +73,9 @@ export const notificationRoutes: Route[] = [
     response: listOf(preferenceShown),
     status: 200,
     handler: async (ctx) => ({
-      body: await page<NotificationPref>(ctx, {
-        prefix: mailKeys.notificationPrefs(ctx.tenant.id),
-        at: (user) => mailKeys.notificationPref(ctx.tenant.id, user as Id<"user">),
-        show: (rows) => rows.map(({ id, value }) => showPreference(id, value)),
+      body: await page(ctx, {
+        list: listPreferences(ctx.services, ctx.tenant.id),
+        show: each(showPreference),
       }),
     }),
   }),
@@ -100,13 +91,11 @@ export const notificationRoutes: Route[] = [
     response: listOf(notificationShown),
     status: 200,
     handler: async (ctx) => ({
-      body: await page<NotificationRow>(ctx, {
-        prefix: mailKeys.notificationsOf(ctx.tenant.id),
-        at: (id) => mailKeys.notification(ctx.tenant.id, id as Id<"notification">),
-        show: (rows) =>
-          rows.map(({ value }) =>
-            value.created_at + NOTIFICATION_SHOWN_MS > ctx.services.now() ? showNotification(value) : null
-          ),
+      body: await page(ctx, {
+        list: listNotifications(ctx.services, ctx.tenant.id),
+        show: each((row: NotificationRow) =>
+          row.created_at + NOTIFICATION_SHOWN_MS > ctx.services.now() ? showNotification(row) : null
+        ),
       }),
     }),
   }),

@@ -5,6 +5,7 @@ import { invariant, notFound } from "../../lib/errors.ts";
 import type { EventKey } from "../../lib/ids.ts";
 import { JsonText } from "../../lib/json/json.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
+import { listScanned } from "../../lib/store/listing.ts";
 import type { EventIndexRow } from "../../lib/store/rows/events.ts";
 import type { OwnerRef } from "../../lib/store/rows/owners.ts";
 import { erasureReceipt, erasureScope } from "../../actors/mail/erasure/types.ts";
@@ -174,7 +175,7 @@ export const requestRoutes: Route[] = [
       const limit = payloadsPerRead(ctx.query.limit, services);
       return {
         body: await page<EventIndexRow>({ ...ctx, query: { ...ctx.query, limit } }, {
-          scan: (bounds) => newestOf(services.kv, owner.tenant, bounds),
+          list: listScanned((bounds) => newestOf(services.kv, owner.tenant, bounds)),
           to: row.until,
           ...isMemoryTight(services) && { minBatch: limit },
           show: async (rows) => {

@@ -5,88 +5,15 @@
  * computed and compared in constant time. Failures are limited per client address.
  */
 import { hash } from "node:crypto";
+import type { KeyCache } from "../../actors/accounts/key_cache.ts";
 import { ApiError } from "../../lib/errors.ts";
 import { keyMatches, parseKey } from "../../lib/api_key_text.ts";
-import { SECOND_MS } from "../../lib/limits.ts";
 import { networkOf } from "../../lib/listen/client.ts";
-import { makeLru } from "../../lib/lru.ts";
 import type { Kv } from "../../lib/store/kv.ts";
-import { controlKeys, type KeyRow, type Permission } from "../../lib/store/rows/control.ts";
+import type { KeyRow, Permission } from "../../lib/store/rows/control.ts";
 import { isListenToken, keyOfListenToken } from "../../actors/accounts/portal/listen_tokens.ts";
 import { holds } from "../../actors/accounts/reach.ts";
 import type { HeaderReader } from "../../lib/listen/plain_messages.ts";
-import { fitted, type MemoryDeps } from "../../lib/memory.ts";
-
-/** How long a change by another isolate (a revoked key) may go unnoticed. */
-export const KEY_CACHE_MS = 5 * SECOND_MS;
-const MAX_CACHED_KEYS = 10_000;
-
-/**
- * Key rows by their look-up part, kept for a few seconds. A write in this isolate removes its key at once.
- */
-export interface KeyCache {
-  get(lookup: string): Promise<KeyRow | null>;
-  /** Whether a key was used here lately. */
-  knows(lookup: string): boolean;
-  forget(lookup: string): void;
-  /** Is told of each key that a request has presented correctly. */
-  matched?: ((row: KeyRow) => void) | undefined;
-}
-
-export interface KeyCacheDeps extends MemoryDeps, Pick<KeyCache, "matched"> {
-  kv: Kv;
-  now(): number;
-  /** A key that the store may not have yet. Its row is made when somebody first presents it. */
-  first?: { lookup: string; make(): Promise<KeyRow> } | null;
-}
-
-export function makeKeyCache(deps: KeyCacheDeps): KeyCache {
-  const rows = makeLru<string, { row: KeyRow; until: number }>(fitted(MAX_CACHED_KEYS, deps));
-  /** Reads under way, for all who want the key meanwhile. */
-  const loads = new Map<string, Promise<KeyRow | null>>();
-  // A read under way while its key is written must not put the old row back.
-  let writes = 0;
-
-  async function load(lookup: string): Promise<KeyRow | null> {
-    const seen = writes;
-    let { value } = await deps.kv.get(controlKeys.apiKey(lookup));
-    if (value === null && lookup === deps.first?.lookup) value = await deps.first.make();
-    if (value === null) return null; // not kept: guesses would push real keys out
-    if (seen === writes) {
-      rows.set(lookup, { row: value, until: deps.now() + KEY_CACHE_MS });
-    }
-    return value;
-  }
-
-  return {
-    async get(lookup) {
-      const hit = rows.get(lookup);
-      if (hit !== undefined && isFresh(hit.until - deps.now())) return hit.row;
-      const underWay = loads.get(lookup);
-      if (underWay !== undefined) return await underWay;
-      const loading = load(lookup);
-      loads.set(lookup, loading);
-      try {
-        return await loading;
-      } finally {
-        if (loads.get(lookup) === loading) loads.delete(lookup);
-      }
-    },
-    matched: deps.matched,
-    knows: (lookup) => rows.has(lookup),
-    forget(lookup) {
-      writes++;
-      rows.delete(lookup);
-      loads.delete(lookup);
-    },
-  };
-}
-
-/**
- * If more time is left than a row is ever kept, the clock went back. A key revoked elsewhere would then stay good for as long, so the row is
- * read again.
- */
-const isFresh = (leftMs: number): boolean => leftMs > 0 && leftMs <= KEY_CACHE_MS;
 
 export const bearerOf = (headers: HeaderReader): string =>
   /^bearer +(\S+) *$/i.exec(headers.get("authorization") ?? "")?.[1] ?? "";

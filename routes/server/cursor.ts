@@ -9,9 +9,9 @@ import { Buffer } from "node:buffer";
 import { createCipheriv, createHmac, timingSafeEqual } from "node:crypto";
 import { CURSOR_TTL_MS } from "../../actors/delivery/listeners/place.ts";
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
-import type { Key, Prefix } from "../../lib/store/key.ts";
-import type { Kv, KvListSelector } from "../../lib/store/kv.ts";
 import { allowsVersion, type StoreFormat } from "../../lib/store/versions/formats.ts";
+import type { Bounds, Listed, Listing } from "../../lib/store/listing.ts";
+import type { Uses } from "./services.ts";
 
 /**
  * Rows one request looks at while its filters refuse them. A page may then be short
@@ -92,63 +92,45 @@ function macOf(payload: string, scope: CursorScope, isEncrypted: boolean): Buffe
 const badCursor = () =>
   invalidRequest([{ path: "cursor", message: "is not a cursor of this list, its filters and this key" }]);
 
+export type PageDeps = Uses<"now" | "config" | "schema">;
+
 /** What `page` needs of a handler's context. */
 export interface PageContext {
   query: { limit: number; cursor?: string | undefined };
   operation: string;
   key: { id: string };
-  services: { kv: Kv; now(): number; config: { hashKey: Uint8Array }; schema?: StoreFormat };
+  services: PageDeps;
 }
 
-interface Listed<T> {
-  id: string;
-  value: T;
-}
+type Show<T> = (rows: Listed<T>[]) => Promise<(unknown | null)[]> | (unknown | null)[];
 
-export type PageSource<T> = Bounds & (RowSource<T> | ScanSource<T>) & {
-  /** Turns one batch of rows into what is shown, in the same order. Null leaves a row out. */
-  show: (rows: Listed<T>[]) => Promise<(unknown | null)[]> | (unknown | null)[];
+export interface PageSource<T> extends Bounds {
+  list: Listing<T>;
+  /** Turns one batch of rows into what is shown, in the same order. Null leaves a row out. Default: their values. */
+  show?: Show<T>;
   /** The fewest rows that `show` gets at once, for rows that are large once they are shown. */
   minBatch?: number;
-};
-
-/** A list whose items are the rows under one prefix. */
-interface RowSource<T> {
-  prefix: Prefix<T>;
-  /** The key of the row at a position. A position is the last part of such a key. */
-  at: (position: string) => Key<T>;
 }
 
-/** A list whose items share rows. A generator takes them out. */
-interface ScanSource<T> {
-  /** Yields the items, newest first. It reads no further than it is asked. */
-  scan: (bounds: Bounds) => AsyncGenerator<Listed<T>>;
-}
-
-/** Positions: `from` inclusive, `to` exclusive. */
-interface Bounds {
-  from?: string | undefined;
-  to?: string | undefined;
-}
+/** A `show` for items that are shown one by one. A missing item is left out. */
+export const each = <T>(show: (value: T, id: string) => unknown): Show<T | null> => (rows) =>
+  rows.map(({ id, value }) => value === null ? null : show(value, id));
 
 /** One page, newest first. */
 export async function page<T>(
   ctx: PageContext,
   source: PageSource<T>,
 ): Promise<{ data: unknown[]; next_cursor: string | null }> {
-  const { kv, now } = ctx.services, scope = cursorScopeOf(ctx);
+  const { now } = ctx.services, scope = cursorScopeOf(ctx);
   const limit = ctx.query.limit;
   let before = ctx.query.cursor === undefined ? source.to : openCursor(ctx.query.cursor, now(), scope);
   const data: unknown[] = [];
   let shownLast = before;
-  const read = "scan" in source ? scanReader(source, before) : rowReader<T>(kv, source);
+  const read = source.list({ from: source.from, to: before });
   for (let scanned = 0;;) {
     // Reads one more than is wanted: there is a next cursor only when something follows.
-    const { rows, more } = await read(
-      before,
-      Math.max(limit + 1 - data.length, source.minBatch ?? MIN_BATCH),
-    );
-    const shown = await source.show(rows);
+    const { rows, more } = await read(Math.max(limit + 1 - data.length, source.minBatch ?? MIN_BATCH));
+    const shown = await source.show?.(rows) ?? rows.map(({ value }) => value);
     for (let i = 0; i < rows.length; i++) {
       before = rows[i]!.id;
       if (shown[i] !== null) {
@@ -161,43 +143,4 @@ export async function page<T>(
     }
     if (!more) return { data, next_cursor: null };
   }
-}
-
-/** Up to `wanted` rows older than `before`, and whether more follow. */
-type Read<T> = (before: string | undefined, wanted: number) => Promise<{ rows: Listed<T>[]; more: boolean }>;
-
-function rowReader<T>(kv: Kv, { prefix, at, from }: RowSource<T> & Bounds): Read<T> {
-  return async (before, wanted) => {
-    if (from !== undefined && before !== undefined && from >= before) return { rows: [], more: false };
-    const start = from === undefined ? null : at(from), end = before === undefined ? null : at(before);
-    const selector: KvListSelector<T> = start !== null && end !== null
-      ? { start, end }
-      : start !== null
-      ? { prefix, start }
-      : end !== null
-      ? { prefix, end }
-      : { prefix };
-    const rows: Listed<T>[] = [];
-    const options = { reverse: true, limit: wanted + 1, batchSize: wanted + 1 };
-    for await (const entry of kv.list(selector, options)) {
-      rows.push({ id: String(entry.key.at(-1)), value: entry.value });
-    }
-    return { rows: rows.slice(0, wanted), more: rows.length > wanted };
-  };
-}
-
-/** One scan serves the whole page: each read goes on where the last one ended. */
-function scanReader<T>({ scan, from }: ScanSource<T> & Bounds, to: string | undefined): Read<T> {
-  const rest = scan({ from, to });
-  let ahead: Listed<T>[] = [];
-  return async (_, wanted) => {
-    const rows = ahead;
-    while (rows.length <= wanted) {
-      const { done, value } = await rest.next();
-      if (done) break;
-      rows.push(value);
-    }
-    ahead = rows.splice(wanted);
-    return { rows, more: ahead.length > 0 };
-  };
 }

@@ -3,18 +3,18 @@
  * caches, and their commit checks the tenant; so only after a refusal is it asked what the caches have missed.
  */
 import { principalOf } from "../../actors/accounts/principal.ts";
+import { tenantOf } from "../../actors/accounts/tenants/tenancy.ts";
 import { mayBeOfDeletedTenant } from "../../actors/ingest/resolve_tenants.ts";
 import { ApiError } from "../../lib/errors.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
-import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import type { Services } from "./services.ts";
 import type { PlainRequest } from "../../lib/listen/plain_messages.ts";
 
 /** Whether a key, or a session that acts as one, belongs to a tenant that is deleted. */
 export async function hasLostItsTenant(kv: Kv, { tenant_id }: Pick<KeyRow, "tenant_id">): Promise<boolean> {
-  return tenant_id !== null && (await kv.get(tenantKeys.tenant(tenant_id))).value === null;
+  return tenant_id !== null && await tenantOf(kv, tenant_id) === null;
 }
 
 /** @throws ApiError 401 */

@@ -2,22 +2,17 @@
  * Finds the thing a request names by its row's scope rule, and checks that the key reaches it. A missing
  * thing and one out of reach throw the same error, so that their answers are the same bytes.
  */
-import { ApiError, notFound, type NotFoundThing } from "../../lib/errors.ts";
 import {
-  type EndpointId,
-  EVENT_SOURCES,
-  type OwnedThing,
-  type PartnerId,
-  type TenantId,
-} from "../../lib/ids.ts";
-import { tenantOf } from "../../actors/accounts/tenants/tenancy.ts";
+  endpointInReach,
+  ownerInReach,
+  partnerInReach,
+  tenantInReach,
+} from "../../actors/accounts/in_reach.ts";
+import { ApiError } from "../../lib/errors.ts";
+import type { EndpointId, PartnerId, TenantId } from "../../lib/ids.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
-import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
-import { ownerKeys } from "../../lib/store/rows/owners.ts";
-import { type PartnerRow, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
-import { reachesEndpoint, reachesTenant } from "../../actors/accounts/reach.ts";
-import { tenantNotFound } from "../../lib/json/lookalike_ids.ts";
+import type { TenantRow } from "../../lib/store/rows/tenants.ts";
 import type { ScopeRule } from "./table.ts";
 
 /** What was found, and the tenant the request counts against (its rate and its idempotency keys). */
@@ -59,8 +54,10 @@ export async function resolveScope(
       }
       return { context: { tenant }, tenant: tenant.id };
     }
-    case "owner":
-      return await resolveOwner(kv, rule.thing, String(named[rule.param]), key);
+    case "owner": {
+      const context = await ownerInReach(kv, rule.thing, String(named[rule.param]), key);
+      return { context, tenant: context.tenant.id };
+    }
     case "endpoint": {
       const endpoint = await endpointInReach(kv, named[rule.param] as EndpointId, key);
       if (key.level === "identity" && !rule.identityKeys) {
@@ -77,37 +74,6 @@ export async function resolveScope(
     case "caller":
       return { context: {}, tenant: key.tenant_id };
   }
-}
-
-export async function tenantInReach(kv: Kv, id: TenantId, key: KeyRow): Promise<TenantRow> {
-  const { value } = await kv.get(tenantKeys.tenant(id));
-  if (value === null || !reachesTenant(key, value)) throw tenantNotFound(id);
-  return value;
-}
-
-export async function partnerInReach(kv: Kv, id: PartnerId, key: KeyRow): Promise<PartnerRow> {
-  const { value } = await kv.get(tenantKeys.partner(id));
-  const reached = key.level === "platform" || key.level === "partner" && key.partner_id === id;
-  if (value === null || !reached) throw notFound("partner");
-  return value;
-}
-
-async function endpointInReach(kv: Kv, id: EndpointId, key: KeyRow): Promise<EndpointRow> {
-  const { value } = await kv.get(endpointKeys.endpoint(id));
-  const tenant = await tenantOf(kv, value?.tenant_id);
-  if (value === null || value.tenant_id !== null && tenant === null) throw notFound("webhook");
-  if (!reachesEndpoint(key, value, tenant)) throw notFound("webhook");
-  return value;
-}
-
-async function resolveOwner(kv: Kv, thing: OwnedThing, id: string, key: KeyRow): Promise<Found> {
-  const missing: NotFoundThing = thing;
-  const { value: owner } = await kv.get(ownerKeys.ownerOf(id));
-  const tenant = await tenantOf(kv, owner?.tenant);
-  if (owner === null || EVENT_SOURCES[owner.kind] !== thing) throw notFound(missing);
-  if (tenant === null || !reachesTenant(key, tenant)) throw notFound(missing);
-  if (key.level === "identity" && key.identity_id !== owner.id) throw notFound(missing);
-  return { context: { tenant, owner }, tenant: tenant.id };
 }
 
 export const scopeDenied = (why: string): ApiError =>

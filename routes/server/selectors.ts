@@ -6,10 +6,10 @@ import type { EventKey } from "../../lib/ids.ts";
 import { filtered, inScope, type Mismatch } from "../../lib/events/match.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
 import { keysOfEachId } from "../../lib/store/events/event_ids.ts";
-import { eventRowOf, type StoredRow } from "../../lib/store/events/event_row.ts";
-import { getAll, type Kv } from "../../lib/store/kv.ts";
+import type { StoredRow } from "../../lib/store/events/event_row.ts";
+import { readRows } from "../../lib/store/events/event_store.ts";
+import type { Kv } from "../../lib/store/kv.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
-import { eventKeys } from "../../lib/store/rows/events.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
 import { isFamily } from "../../lib/events/type_names.ts";
 import { listOf } from "./schemas.ts";
@@ -51,8 +51,7 @@ export async function eventIdWarnings(
   const sees = (event: StoredRow): boolean => inScope({ ...event, about: null }, endpoint);
   const found = await keysOfEachId(kv, ids, scopeOfEndpoint(endpoint), sees);
   const message = "names no stored event in the endpoint's scope";
-  const all = [...new Set(found.flat())], entries = await getAll(kv, all.map(eventKeys.event));
-  const events = new Map(all.map((key, i) => [key, eventRowOf(key, entries[i]!.value)]));
+  const events = await readRows(kv, [...new Set(found.flat())]);
   const ruleOf = (key: EventKey): string | undefined => {
     const event = events.get(key), rule = event && filtered({ ...event, about: null }, endpoint);
     return rule ? LEFT_OUT_BY[rule] : undefined;

@@ -4,6 +4,7 @@
  * console take the whole set. A route states what it needs of it (`Route` in `table.ts`).
  */
 import { firstKey } from "../../actors/accounts/keys/api_keys.ts";
+import { type KeyCache, makeKeyCache } from "../../actors/accounts/key_cache.ts";
 import type { Doctor } from "../../actors/doctor/doctor.ts";
 import type { System } from "../../actors/system.ts";
 import type { KeyMode, ParsedKey } from "../../lib/api_key_text.ts";
@@ -16,7 +17,6 @@ import type { SideWork } from "../../lib/runtime/workers/side_work.ts";
 import type { PublicUrl } from "../../lib/settings/public_url.ts";
 import type { Rates } from "../../lib/settings/rates.ts";
 import type { Away } from "../../lib/store/faults/away.ts";
-import { type KeyCache, makeKeyCache } from "./auth.ts";
 
 /** What the routes read of the configuration. */
 export interface RouteConfig {

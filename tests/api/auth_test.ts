@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { controlKeys } from "../../lib/store/rows/control.ts";
 import { HOUR_MS, MINUTE_MS } from "../../lib/limits.ts";
-import { KEY_CACHE_MS } from "../../routes/server/auth.ts";
+import { KEY_CACHE_MS } from "../../actors/accounts/key_cache.ts";
 import { refused, sameBytes, withApi } from "./support.ts";
 
 const PATH = "/v1/webhooks";

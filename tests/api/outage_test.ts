@@ -1,11 +1,11 @@
 /** T1: an endpoint times out, and every place that people or machines look at says how much waits for it and since when. */
 import assert from "node:assert/strict";
+import { measure } from "../../actors/gauges.ts";
 import type { EndpointId } from "../../lib/ids.ts";
 import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { showBacklog } from "../../routes/api/endpoints/backlog.ts";
 import { iso } from "../../routes/server/schemas.ts";
-import { measure } from "../../routes/api/platform.ts";
 import { checkBacklog } from "../../actors/doctor/backlog.ts";
 import { HASH_KEY } from "../support/isolate.ts";
 import { endpointRow, health } from "../support/rows.ts";

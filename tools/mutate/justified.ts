@@ -191,13 +191,13 @@ export const JUSTIFIED: readonly Justified[] = [
     reason: "a look that began in this millisecond took no time, and asks for no pause",
   },
   {
-    file: "routes/server/auth.ts",
+    file: "actors/accounts/key_cache.ts",
     was: "let writes = 0;",
     is: "let writes = 1;",
     reason: COUNTED,
   },
   {
-    file: "routes/server/auth.ts",
+    file: "actors/accounts/key_cache.ts",
     was: "writes++;",
     is: "writes--;",
     reason: COUNTED,

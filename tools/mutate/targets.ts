@@ -48,4 +48,6 @@ export const TARGETS: readonly Target[] = [
   },
   { file: "routes/server/auth.ts", tests: ["tests/api/requests/callers_test.ts"] },
   { file: "routes/server/scope.ts", tests: ["tests/api/requests/scope_test.ts"] },
+  { file: "actors/accounts/key_cache.ts", tests: ["tests/api/requests/callers_test.ts"] },
+  { file: "actors/accounts/in_reach.ts", tests: ["tests/api/requests/scope_test.ts"] },
 ];

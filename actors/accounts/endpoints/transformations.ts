@@ -61,6 +61,10 @@ export async function setTransformation(
   });
 }
 
+/** Null: the version is not kept, or it removed the code. */
+export const codeOfVersion = async (kv: Kv, id: EndpointId, version: number): Promise<string | null> =>
+  (await kv.get(transformationKeys.transformation(id, version))).value?.code ?? null;
+
 /** All that are kept, the newest first. */
 export const versionsOf = (kv: Kv, id: EndpointId): Promise<TransformationRow[]> =>
   Array.fromAsync(

@@ -7,7 +7,7 @@
  * backlog, which a request does not read. A tenant's single events share that scan. A pass over an owner runs in bounded
  * steps. Each is safe to repeat and then commits its progress, so any instance resumes it after a crash.
  */
-import type { EventKey, TenantId } from "../../../lib/ids.ts";
+import { type EventKey, OWNER_KIND_NAMES, type OwnerKind, type TenantId } from "../../../lib/ids.ts";
 import { SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
 import { PAYLOAD_ERASURE_KEPT_MS } from "../../../lib/store/ends.ts";
 import { BUCKET_CHARS, rowsIn } from "../../../lib/store/events/blocks.ts";
@@ -85,6 +85,19 @@ export class Erasures {
       : null;
     if (next === null || next.completed_at === null) d.wake();
     return next ?? erasure;
+  }
+
+  /** Null: there is no such erasure of an owner, or its status has expired. */
+  async status(tenant: TenantId, id: PayloadErasureId): Promise<PayloadErasureRow | null> {
+    return (await this.d.kv.get(erasureKeys.status(tenant, id))).value;
+  }
+
+  /** The kinds of which the tenant has an owner with this id. */
+  async kindsOfOwner(tenant: TenantId, id: string): Promise<OwnerKind[]> {
+    const counters = await this.d.kv.getMany(
+      OWNER_KIND_NAMES.map((kind) => ownerKeys.ownerMeta({ kind, tenant, id })),
+    );
+    return OWNER_KIND_NAMES.filter((_, i) => counters[i]!.value !== null);
   }
 
   /** Does all that is due. Owners take turns, one step each. */

@@ -18,6 +18,7 @@ import type { Run, Task } from "../../../lib/runtime/background/task.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import type { Unit } from "../../../lib/store/commit/committer.ts";
 import type { Write } from "../../../lib/store/kv.ts";
+import { type Listing, listRows } from "../../../lib/store/listing.ts";
 import {
   type Loss,
   recoveryKeys,
@@ -151,6 +152,17 @@ export class Recoveries {
       limit: MAX_SHOWN,
     });
     return await Array.fromAsync(rows, ({ value }) => value);
+  }
+
+  list(endpoint: EndpointId): Listing<RecoveryRow> {
+    return listRows(this.d.kv, recoveryKeys.recoveriesOf(endpoint));
+  }
+
+  /** @throws ApiError 404 */
+  async read(endpoint: EndpointId, id: Id<"recovery">): Promise<RecoveryRow> {
+    const { value } = await this.d.kv.get(recoveryKeys.recovery(endpoint, id));
+    if (value === null) throw notFound("recovery");
+    return value;
   }
 
   /** Goes on with all that are running. */

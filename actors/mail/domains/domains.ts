@@ -6,6 +6,7 @@
  *     ["domain_due", 1790812800000, "dom_…"] → { kind: "domain", tenant: "ten_…", id: "dom_…" }
  */
 import { ApiError, invalidRequest, invalidState, notFound } from "../../../lib/errors.ts";
+import { type Listing, listRows, resolved } from "../../../lib/store/listing.ts";
 import { emit, typeNamed } from "../../outbox/built_in_event.ts";
 import {
   checked,
@@ -18,7 +19,7 @@ import {
   type Step,
 } from "./states.ts";
 import type { Key, KvKey } from "../../../lib/store/key.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
+import { getValues, type Kv } from "../../../lib/store/kv.ts";
 import { mailKeys } from "../../../lib/store/rows/mail.ts";
 import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
 import type { Ids, TenantId } from "../../../lib/ids.ts";
@@ -138,6 +139,13 @@ export async function advanceDueDomains(d: Omit<DomainDeps, "ids">): Promise<num
   if (failed !== undefined) throw failed.reason;
   return due.length;
 }
+
+/** A tenant's domains, removed ones included. */
+export const listDomains = ({ kv }: DomainDeps, tenant: TenantId): Listing<DomainRow | null> =>
+  resolved(
+    listRows(kv, ownerKeys.ownersOfTenant(tenant, "domain")),
+    (entries) => getValues(kv, entries.map(({ id }) => domainKey({ kind: "domain", tenant, id }))),
+  );
 
 export const domainKey = (owner: OwnerRef): Key<DomainRow> => ownerKeys.ownerState(owner, "domain");
 

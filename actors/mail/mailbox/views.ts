@@ -3,8 +3,10 @@
  * There is no transaction, but an identity or a message is read in one snapshot.
  */
 import { invariant, notFound } from "../../../lib/errors.ts";
+import type { TenantId } from "../../../lib/ids.ts";
 import { getAll, type Kv, MAX_GET_MANY_KEYS } from "../../../lib/store/kv.ts";
-import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
+import { type Listing, listRows, resolved } from "../../../lib/store/listing.ts";
+import { ownerKeys, type OwnerRef } from "../../../lib/store/rows/owners.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { addressOf, identityOf } from "./payloads/identity.ts";
 import { summarize } from "./payloads/message.ts";
@@ -34,11 +36,15 @@ export async function viewIdentity(kv: Kv, owner: OwnerRef): Promise<IdentityVie
   return { ...identityOf(row.value), addresses: (addresses.value ?? []).map(addressOf) };
 }
 
-/** Identities of a tenant in the order asked for; null where one is gone. */
-export async function viewIdentities(kv: Kv, owners: OwnerRef[]): Promise<(IdentityShape | null)[]> {
-  const rows = await getAll(kv, owners.map((owner) => stateKey(owner, "identity")));
-  return rows.map(({ value }) => value === null ? null : identityOf(value));
-}
+/** The identities of a tenant; null where one is gone. */
+export const listIdentities = (kv: Kv, tenant: TenantId): Listing<IdentityShape | null> =>
+  resolved(listRows(kv, ownerKeys.ownersOfTenant(tenant, "mailbox")), async (entries) => {
+    const rows = await getAll(
+      kv,
+      entries.map(({ id }) => stateKey({ kind: "mailbox", tenant, id }, "identity")),
+    );
+    return rows.map(({ value }) => value === null ? null : identityOf(value));
+  });
 
 /** A message as its owner sees it. A quarantined one shows no text. */
 export interface MessageView extends MessageSummary {
@@ -99,17 +105,14 @@ function shown(
   };
 }
 
-/** Summaries of message rows; null where one was erased meanwhile. */
-export async function viewSummaries(
-  kv: Kv,
-  owner: OwnerRef,
-  rows: MessageRow[],
-): Promise<(MessageSummary | null)[]> {
-  const wanted = rows.map((row) => headerKeys(owner, row));
-  const chunks = await getAll(kv, wanted.flat());
-  let at = 0;
-  return rows.map((row, i) => {
-    const parts = chunks.slice(at, at += wanted[i]!.length).map(({ value }) => value);
-    return parts.includes(null) ? null : summarize(row, JSON.parse(joinChunks(parts)));
+/** The summaries of an identity's messages; null where one was erased meanwhile. */
+export const listMessages = (kv: Kv, owner: OwnerRef): Listing<MessageSummary | null> =>
+  resolved(listRows(kv, stateKey(owner, "message")), async (rows) => {
+    const wanted = rows.map(({ value }) => headerKeys(owner, value));
+    const chunks = await getAll(kv, wanted.flat());
+    let at = 0;
+    return rows.map(({ value: row }, i) => {
+      const parts = chunks.slice(at, at += wanted[i]!.length).map(({ value }) => value);
+      return parts.includes(null) ? null : summarize(row, JSON.parse(joinChunks(parts)));
+    });
   });
-}

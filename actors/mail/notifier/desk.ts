@@ -6,6 +6,7 @@
 import type { Id, Ids, TenantId } from "../../../lib/ids.ts";
 import { NOTIFICATION_SHOWN_MS } from "../../../lib/store/ends.ts";
 import { getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { type Listing, listRows } from "../../../lib/store/listing.ts";
 import {
   mailKeys,
   type NotificationPref,
@@ -104,3 +105,11 @@ async function compose(
     created_at: d.now(),
   };
 }
+
+/** The positions are the users' ids. */
+export const listPreferences = ({ kv }: DeskDeps, tenant: TenantId): Listing<NotificationPref> =>
+  listRows(kv, mailKeys.notificationPrefs(tenant));
+
+/** It may include expired ones, which the store removes late. */
+export const listNotifications = ({ kv }: DeskDeps, tenant: TenantId): Listing<NotificationRow> =>
+  listRows(kv, mailKeys.notificationsOf(tenant));

@@ -9,6 +9,7 @@ import { invisibleProblem, withoutInvisible } from "../../../lib/json/invisible.
 import { PG_FAULTS, type PgFault } from "../../../lib/postgres/faults.ts";
 import type { Committer } from "../../../lib/store/commit/committer.ts";
 import { type Kv, MAX_VALUE_BYTES, setRow } from "../../../lib/store/kv.ts";
+import { type Listing, listRows } from "../../../lib/store/listing.ts";
 import { outboxKeys, type OutboxRow } from "../../../lib/store/rows/outboxes.ts";
 import { capUtf8 } from "../../../lib/text/text.ts";
 import { isForUnknownType } from "../../event_types/catalogue.ts";
@@ -26,6 +27,8 @@ export interface Outboxes {
   tell(state: OutboxState): Promise<void>;
   /** By name. */
   list(): Promise<OutboxRow[]>;
+  /** The same in pages, from the last name to the first. */
+  listing: Listing<OutboxRow>;
   /** For one that is no more. If its relay still runs, it is back within a minute. */
   forget(name: string): Promise<void>;
 }
@@ -111,6 +114,7 @@ export function makeOutboxes(
       });
     },
     list: () => outboxesIn(d.kv),
+    listing: listRows(d.kv, outboxKeys.outboxes()),
     async forget(name) {
       await d.committer.commit({ checks: [], writes: [{ op: "delete", key: outboxKeys.outbox(name) }] });
     },

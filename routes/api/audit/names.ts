@@ -2,12 +2,12 @@
  * Names for the ids in audit entries. Entries hold only ids, so names are the current ones. Revoked keys and deleted
  * endpoints keep theirs; a deleted tenant's are erased with it. Nothing outside the visitor's reach is named.
  */
+import { readAudited } from "../../../actors/accounts/audit.ts";
 import { holds, reachesEndpoint, reachesKey, reachesTenant } from "../../../actors/accounts/reach.ts";
-import { parseId, type TenantId } from "../../../lib/ids.ts";
-import { getAll, type Kv } from "../../../lib/store/kv.ts";
-import { controlKeys, type KeyRow } from "../../../lib/store/rows/control.ts";
-import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
-import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { type IdKind, parseId, type TenantId } from "../../../lib/ids.ts";
+import type { Kv } from "../../../lib/store/kv.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { nameOf } from "../endpoints/name.ts";
 
 interface Reach {
@@ -36,7 +36,6 @@ export interface AuditNames {
   tenant: Named | null;
 }
 
-const present = <T>(entries: { value: T | null }[]): T[] => entries.flatMap(({ value }) => value ?? []);
 const hasTypeAsSubject = ({ action }: AuditEntry): boolean => action.startsWith("event_type.");
 
 async function namesById({ kv, key }: Reach, entries: readonly AuditEntry[]): Promise<Map<string, Named>> {
@@ -45,15 +44,9 @@ async function namesById({ kv, key }: Reach, entries: readonly AuditEntry[]): Pr
       entries.flatMap((one) => [one.key_id, one.tenant_id, hasTypeAsSubject(one) ? null : one.subject]),
     ),
   ];
-  const idsOf = <K extends Parameters<typeof parseId>[0]>(kind: K) =>
-    ids.flatMap((id) => parseId(kind, id) ?? []);
-  const [lookups, tenantRows, partners, endpoints] = await Promise.all([
-    getAll(kv, idsOf("key").map(controlKeys.apiKeyById)).then(present),
-    getAll(kv, idsOf("tenant").map(tenantKeys.tenant)).then(present),
-    getAll(kv, idsOf("partner").map(tenantKeys.partner)).then(present),
-    getAll(kv, idsOf("endpoint").map(endpointKeys.endpoint)).then(present),
-  ]);
-  const tenantOf = (id: TenantId | null): TenantRow | null => tenantRows.find((row) => row.id === id) ?? null;
+  const idsOf = <K extends IdKind>(kind: K) => ids.flatMap((id) => parseId(kind, id) ?? []);
+  const { keys, tenants, partners, endpoints } = await readAudited(kv, idsOf);
+  const tenantOf = (id: TenantId | null): TenantRow | null => tenants.find((row) => row.id === id) ?? null;
   const names = new Map<string, Named>(), mayRead = holds(key, "webhooks:read");
   for (const id of idsOf("tenant")) names.set(id, { text: "Deleted tenant", note: id });
   for (const id of idsOf("key")) names.set(id, { text: "Deleted key", note: id });
@@ -61,7 +54,7 @@ async function namesById({ kv, key }: Reach, entries: readonly AuditEntry[]): Pr
   for (const id of idsOf("endpoint")) {
     names.set(id, { text: mayRead ? "Deleted endpoint" : "Endpoint", note: id });
   }
-  for (const row of [...tenantRows, ...partners]) {
+  for (const row of [...tenants, ...partners]) {
     const isReached = "slug" in row
       ? reachesTenant(key, row)
       : key.level === "platform" || key.partner_id === row.id;
@@ -76,7 +69,7 @@ async function namesById({ kv, key }: Reach, entries: readonly AuditEntry[]): Pr
     const note = row.deleted_at === null ? undefined : "Deleted";
     names.set(row.id, { text: nameOf(row), href: `/console/endpoints/${row.id}`, note });
   }
-  for (const row of present(await getAll(kv, lookups.map(controlKeys.apiKey)))) {
+  for (const row of keys) {
     const tenant = tenantOf(row.tenant_id);
     if (row.tenant_id !== null && tenant === null) continue;
     const href = holds(key, "keys:manage")

@@ -1,8 +1,7 @@
 /** The audit trail: the row of `/v1/audit-events`. */
 import * as z from "zod";
-import type { Id } from "../../../lib/ids.ts";
+import { aboutHiddenTypes, listAudit } from "../../../actors/accounts/audit.ts";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
-import { type AuditRow, controlKeys } from "../../../lib/store/rows/control.ts";
 import { ulidFloor } from "../../../lib/ids.ts";
 import { misspells, nearest } from "../../../lib/nearest.ts";
 import type { FieldError } from "../../../lib/errors.ts";
@@ -12,9 +11,6 @@ import { instantShown, iso, listQuery, windowEnd, windowStart } from "../../serv
 import { windowedListOf, windowWarning, withWarnings } from "../../server/selectors.ts";
 import { scopeDenied } from "../../server/scope.ts";
 import { idOf, type Route, route } from "../../server/table.ts";
-import { getAll, type Kv } from "../../../lib/store/kv.ts";
-import { eventKeys } from "../../../lib/store/rows/events.ts";
-import { isCustomer, isShownTo, type Viewer } from "../../../actors/event_types/labels.ts";
 
 const auditShown = z.object({
   id: idOf("audit"),
@@ -57,9 +53,8 @@ export const auditRoutes: Route[] = [
       if (key.level === "identity") throw scopeDenied("an identity-level key is too narrow");
       const { scope } = await namedScope(services, key, query);
       const actions = new Set<string>();
-      const body = await page<AuditRow>(ctx, {
-        prefix: controlKeys.auditOf(scope),
-        at: (id) => controlKeys.audit(scope, id as Id<"audit">),
+      const body = await page(ctx, {
+        list: listAudit(services.kv, scope),
         from: query.since === undefined ? undefined : `aud_${ulidFloor(query.since)}`,
         to: query.until === undefined ? undefined : `aud_${ulidFloor(query.until)}`,
         show: async (rows) => {
@@ -77,11 +72,3 @@ export const auditRoutes: Route[] = [
     },
   }),
 ];
-
-/** The ids of the entries that name a type which a feature flag hides from the key. */
-async function aboutHiddenTypes(kv: Kv, key: Viewer, entries: AuditRow[]): Promise<Set<string>> {
-  if (!isCustomer(key)) return new Set();
-  const ofTypes = entries.filter(({ action }) => action.startsWith("event_type."));
-  const types = await getAll(kv, ofTypes.map(({ subject }) => eventKeys.eventType(key.tenant_id!, subject)));
-  return new Set(ofTypes.filter((_, i) => !isShownTo(key, types[i]!.value ?? {})).map(({ id }) => id));
-}

@@ -7,6 +7,7 @@ import { givenId } from "../../../lib/json/id_schemas.ts";
 import { inScope, takes } from "../../../lib/events/match.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
 import type { StoredRow } from "../../../lib/store/events/event_row.ts";
+import { listScanned } from "../../../lib/store/listing.ts";
 import { type AttemptRow, type AttemptStatus, attemptStatus } from "../../../lib/store/rows/attempts.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
@@ -50,11 +51,11 @@ export async function listDeliveries(
     (query.after === undefined || row.created_at >= query.after) &&
     (query.before === undefined || row.created_at < query.before);
   return await page<AttemptRow>(ctx, {
-    async *scan(bounds) {
+    list: listScanned(async function* (bounds) {
       const wanted = query.status === undefined ? statuses : [query.status];
       const rows = candidateAttempts(ctx.services, endpoint.id, wanted, { ...bounds, reverse: true });
       for await (const value of rows) yield { id: value.id, value };
-    },
+    }),
     // An attempt's id has the time of its created_at, or up to 3 s before. `fits` checks the exact bounds.
     from: query.after === undefined ? undefined : `dlv_${ulidFloor(query.after - MAX_FIRST_LAG_MS)}`,
     to: query.before === undefined ? undefined : `dlv_${ulidFloor(query.before)}`,

@@ -5,6 +5,7 @@ import { authChange, authGiven } from "../../../actors/accounts/endpoints/creden
 import { tlsGiven } from "../../../actors/accounts/endpoints/credentials/tls_input.ts";
 import { legacyGiven } from "../../../actors/accounts/endpoints/credentials/legacy_signature.ts";
 import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
+import { listEndpointIds } from "../../../actors/accounts/lists.ts";
 import { endpointChannels } from "../../../lib/events/channels.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
@@ -156,8 +157,7 @@ async function list(ctx: List, scope: Scope) {
   }
   return {
     body: await page<true>(ctx, {
-      prefix: endpointKeys.endpointsOfScope(scope),
-      at: (id) => endpointKeys.endpointOfScope(scope, id as EndpointId),
+      list: listEndpointIds(services, scope),
       show: async (rows) => {
         const ids = rows.map(({ id }) => id as EndpointId);
         const [found, health, backlog, policy] = await Promise.all([

@@ -3,13 +3,11 @@ import * as z from "zod";
 import { auditWrites } from "../../../actors/accounts/audit.ts";
 import { ownerKey } from "../../../actors/ingest/event_schema.ts";
 import { invalidState, notFound } from "../../../lib/errors.ts";
-import { OWNER_KIND_NAMES, type TenantId } from "../../../lib/ids.ts";
+import type { OwnerKind, TenantId } from "../../../lib/ids.ts";
 import { givenId, tenantRef } from "../../../lib/json/id_schemas.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import { erasureKeys, type PayloadErasureRow } from "../../../lib/store/rows/erasures.ts";
-import { ownerKeys } from "../../../lib/store/rows/owners.ts";
+import type { PayloadErasureRow } from "../../../lib/store/rows/erasures.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
 import type { Services } from "../../server/services.ts";
 import { idOf, type Route, route } from "../../server/table.ts";
@@ -63,11 +61,7 @@ export async function eraseEvent(services: Services, key: KeyRow, event: StoredE
 }
 
 /** Otherwise a mailbox's id would be reported as erased, with no events. @throws ApiError 409 */
-async function refuseMailOwner(kv: Kv, tenant: TenantId, id: string): Promise<void> {
-  const counters = await kv.getMany(
-    OWNER_KIND_NAMES.map((kind) => ownerKeys.ownerMeta({ kind, tenant, id })),
-  );
-  const kinds = OWNER_KIND_NAMES.filter((_, i) => counters[i]!.value !== null);
+function refuseMailOwner(kinds: readonly OwnerKind[]): void {
   if (kinds.length === 0 || kinds.includes("custom")) return;
   throw invalidState("Cannot erase these payloads: the owner belongs to the mail product.", MAIL_FIX);
 }
@@ -103,7 +97,7 @@ export const erasureRoutes: Route[] = [
     status: 200,
     otherSuccesses: { 202: { description: "The erasure continues in the background." } },
     handler: async ({ tenant: { id: tenant, partner_id: partner }, body, key, services }) => {
-      await refuseMailOwner(services.kv, tenant, body.owner_id);
+      refuseMailOwner(await services.erasures.kindsOfOwner(tenant, body.owner_id));
       // An owner's id may be personal data, so the audit trail names the erasure instead.
       const auditOf = (subject: string) =>
         auditWrites(services, { action: "owner.payloads_erased", by: key, tenant, partner, subject });
@@ -122,9 +116,9 @@ export const erasureRoutes: Route[] = [
     response: payloadErasureShown,
     status: 200,
     handler: async ({ tenant, params, services }) => {
-      const { value } = await services.kv.get(erasureKeys.status(tenant.id, params.payload_erasure_id));
-      if (value === null) throw notFound("payload_erasure");
-      return { body: showErasure(value) };
+      const erasure = await services.erasures.status(tenant.id, params.payload_erasure_id);
+      if (erasure === null) throw notFound("payload_erasure");
+      return { body: showErasure(erasure) };
     },
   }),
 ];

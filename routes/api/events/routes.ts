@@ -8,6 +8,7 @@ import { reachesEvent } from "../../../actors/accounts/reach.ts";
 import { givenIdsOf, newestNamed } from "../../../lib/store/events/event_ids.ts";
 import { type IndexEntry, newestOf } from "../../../lib/store/events/event_index.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
+import { listScanned } from "../../../lib/store/listing.ts";
 import { page } from "../../server/cursor.ts";
 import { instantShown } from "../../server/schemas.ts";
 import { listedTypeWarning, windowedListOf, windowWarning, withWarnings } from "../../server/selectors.ts";
@@ -86,11 +87,12 @@ export const eventRoutes: Route[] = [
         (query.owner_id === undefined || row.owner === query.owner_id) &&
         takesChannels(channels, row.channels) &&
         (key.level !== "identity" || row.identity === key.identity_id);
-      const body = await page<Listed>(ctx, {
-        scan: (bounds) =>
+      const body = await page(ctx, {
+        list: listScanned<Listed>((bounds) =>
           query.event_id === undefined
             ? newestOf(services.kv, tenant, bounds)
-            : newestNamed(services.kv, query.event_id, tenant, (row) => reachesEvent(key, row), bounds),
+            : newestNamed(services.kv, query.event_id, tenant, (row) => reachesEvent(key, row), bounds)
+        ),
         // An event's key carries its occurred_at, so the bounds are exact.
         from: query.since === undefined ? undefined : ulidFloor(query.since),
         to: query.until === undefined ? undefined : ulidFloor(query.until),

@@ -3,11 +3,11 @@
  * reaches, and what comes next.
  */
 import * as z from "zod";
+import { tenantOf } from "../../../actors/accounts/tenants/tenancy.ts";
 import type { EventKey } from "../../../lib/ids.ts";
 import { givenId } from "../../../lib/json/id_schemas.ts";
 import { attemptError } from "../../../lib/store/rows/attempts.ts";
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
-import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { reachesEndpoint } from "../../../actors/accounts/reach.ts";
 import type { GivenIds } from "../../../lib/store/events/event_ids.ts";
 import type { EndpointTrace } from "../../../actors/delivery/operator/trace.ts";
@@ -153,9 +153,7 @@ export const traceRoutes: Route[] = [
     status: 200,
     handler: async ({ params, key, services }) => {
       const { event, event_id } = await eventNamed(services.kv, params.event_id, key);
-      const tenant = event.tenant === null
-        ? null
-        : (await services.kv.get(tenantKeys.tenant(event.tenant))).value;
+      const tenant = event.tenant && await tenantOf(services.kv, event.tenant);
       const endpoints = await services.deliveries.trace(event, (row) => reachesEndpoint(key, row, tenant));
       const owners = new Map(event.kind === "platform" ? [] : [[event.key, event.owner]]);
       const given: GivenIds = new Map(event_id === null ? [] : [[event.key, event_id]]);

@@ -1,18 +1,16 @@
 /** What the exports read, and their CSV columns. Rows come from the lists' own handlers, so reach and filters are theirs. */
-import { tenantOf } from "../../../actors/accounts/tenants/tenancy.ts";
+import { scanEndpointsWithFailures } from "../../../actors/accounts/lists.ts";
 import { reachesEvent } from "../../../actors/accounts/reach.ts";
-import { endpointsWithFailures } from "../../../actors/delivery/history/failures/failed_attempts.ts";
-import { isIndexComplete } from "../../../actors/delivery/attempts/failure_index.ts";
 import { maskQuery } from "../../../lib/http/auth/token_url.ts";
 import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
-import { type EndpointId, ulidOfEventId } from "../../../lib/ids.ts";
+import { ulidOfEventId } from "../../../lib/ids.ts";
 import { type JsonText, readJson } from "../../../lib/json/json.ts";
 import { readingMs } from "../../../lib/json/large.ts";
 import { type Budget, untimed } from "../../../lib/runtime/budget.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
 import { loadEvents } from "../../../lib/store/events/event_store.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { FAILURE_STATUSES } from "../../../lib/store/rows/failures.ts";
 import type { AttemptStatus } from "../../../lib/store/rows/attempts.ts";
@@ -122,23 +120,10 @@ export async function* deliveriesOf(
 
 /** Endpoint by endpoint, for all that are in the scope or below it. The caller has checked that the key reaches it. */
 export async function* failedAttemptsIn(ctx: DeliveryContext, scope: Scope): AsyncGenerator<Row[], void> {
-  const { kv } = ctx.services;
-  for await (const id of endpointsToExport(ctx.services, scope)) {
-    const { value: endpoint } = await kv.get(endpointKeys.endpoint(id));
-    const tenant = await tenantOf(kv, endpoint?.tenant_id);
-    const isLive = endpoint?.deleted_at === null && (endpoint.tenant_id === null || tenant !== null);
-    const isInScope = scope.level !== "partner" || (tenant ?? endpoint)?.partner_id === scope.partner;
-    if (isLive && isInScope) yield* deliveriesOf(ctx, endpoint, FAILURE_STATUSES);
-    else yield [];
+  for await (const endpoint of scanEndpointsWithFailures(ctx.services, scope)) {
+    if (endpoint === null) yield [];
+    else yield* deliveriesOf(ctx, endpoint, FAILURE_STATUSES);
   }
-}
-
-/** Newest first. For a partner these include endpoints outside its scope. */
-async function* endpointsToExport(services: Services, scope: Scope): AsyncGenerator<EndpointId> {
-  const { kv } = services;
-  if (scope.level !== "tenant" && isIndexComplete(services)) return yield* endpointsWithFailures(kv);
-  const prefix = scope.level === "tenant" ? endpointKeys.endpointsOfScope(scope) : endpointKeys.endpoints();
-  for await (const { key } of kv.list<unknown>({ prefix }, { reverse: true })) yield key.at(-1) as EndpointId;
 }
 
 export const AUDIT_COLUMNS: readonly Column[] = [

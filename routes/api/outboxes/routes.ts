@@ -3,8 +3,8 @@ import * as z from "zod";
 import { deliveriesOff } from "../../../actors/delivery/deliveries_off.ts";
 import { MAX_REFUSED_SHOWN, showOutbox } from "../../../actors/outbox/relay/outboxes.ts";
 import { OUTBOX_VERSION } from "../../../lib/postgres/outbox_version.ts";
-import { outboxKeys, type OutboxRow } from "../../../lib/store/rows/outboxes.ts";
-import { page } from "../../server/cursor.ts";
+import type { OutboxRow } from "../../../lib/store/rows/outboxes.ts";
+import { each, page } from "../../server/cursor.ts";
 import { instant, instantShown, iso, listOf, listQuery, text } from "../../server/schemas.ts";
 import { type Route, route } from "../../server/table.ts";
 
@@ -76,15 +76,9 @@ export const outboxRoutes: Route[] = [
     response: listOf(shown),
     status: 200,
     handler: async (ctx) => ({
-      body: await page<OutboxRow>(ctx, {
-        prefix: outboxKeys.outboxes(),
-        at: outboxKeys.outbox,
-        show: (found) =>
-          found.map(({ value }) => ({
-            name: value.name,
-            ...showOutbox(value),
-            told_at: iso(value.told_at),
-          })),
+      body: await page(ctx, {
+        list: ctx.services.outboxes.listing,
+        show: each((row: OutboxRow) => ({ name: row.name, ...showOutbox(row), told_at: iso(row.told_at) })),
       }),
     }),
   }),

@@ -1,10 +1,11 @@
 /** Tenants: the rows of `/v1/tenants`. */
 import * as z from "zod";
+import { partnerInReach } from "../../../actors/accounts/in_reach.ts";
+import { listTenants } from "../../../actors/accounts/lists.ts";
 import { principalOf } from "../../../actors/accounts/principal.ts";
 import { idText, ruleError, tenantRef } from "../../../lib/json/id_schemas.ts";
-import { getAll } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import { MAX_TENANT_NAME_CHARS, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { MAX_TENANT_NAME_CHARS, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import {
   EXTERNAL_ID_RULE,
   type ExternalId,
@@ -21,7 +22,7 @@ import { showEventOrNull } from "../owners.ts";
 import { checkMaySet, policyPatch, policyShown, showPolicy } from "./policy.ts";
 import { platformEventCaused } from "../platform_events.ts";
 import { instantShown, iso, listOf, listQuery, text } from "../../server/schemas.ts";
-import { partnerInReach, resolveScope, scopeDenied } from "../../server/scope.ts";
+import { resolveScope, scopeDenied } from "../../server/scope.ts";
 import type { Services } from "../../server/services.ts";
 import { idOf, type Route, route } from "../../server/table.ts";
 
@@ -157,30 +158,13 @@ export const tenantRoutes: Route[] = [
     response: listOf(tenantShown),
     status: 200,
     handler: async (ctx) => {
-      const { kv, storage } = ctx.services, scope = scopeOf(ctx.key);
+      const { services } = ctx, scope = scopeOf(ctx.key);
       if (scope.level === "tenant") throw scopeDenied("it needs a platform or partner key");
-      if (scope.level === "platform") {
-        const source = {
-          prefix: tenantKeys.tenants(),
-          at: (id: string) => tenantKeys.tenant(id as TenantRow["id"]),
-        };
-        const show = (rows: { value: TenantRow }[]) => shown(storage, rows.map(({ value }) => value));
-        return { body: await page<TenantRow>(ctx, { ...source, show }) };
-      }
-      const { partner } = scope;
-      return {
-        body: await page<true>(ctx, {
-          prefix: tenantKeys.tenantsOfPartner(partner),
-          at: (id) => tenantKeys.tenantOfPartner(partner, id as TenantRow["id"]),
-          show: async (rows) => {
-            const found = await getAll(
-              kv,
-              rows.map(({ id }) => tenantKeys.tenant(id as TenantRow["id"])),
-            );
-            return await shown(storage, found.map(({ value }) => value));
-          },
-        }),
-      };
+      const body = await page(ctx, {
+        list: listTenants(services, scope.level === "partner" ? scope.partner : null),
+        show: (rows) => shown(services.storage, rows.map(({ value }) => value)),
+      });
+      return { body };
     },
   }),
   route({

@@ -3,12 +3,12 @@
  * one event writes its key in the event's commit (`KeyedEvent`). Any other takes a lease first (`begin`).
  * The rows are those of `actors/idempotency/`.
  */
+import { tenantInReach } from "../../../actors/accounts/in_reach.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import { type GivenId, idOfKey } from "../../../lib/ids.ts";
 import { decodePointer, encodePointer } from "../../../lib/store/events/event_pointer.ts";
 import { isCompactRequest, type RequestRow } from "../../../lib/store/rows/control.ts";
 import { storeFault } from "../../../lib/store/faults/store_fault.ts";
-import { tenantInReach } from "../scope.ts";
 import type { Services } from "../services.ts";
 import type { Call, Received } from "../stages/receive.ts";
 import { bodyText } from "../stages/render.ts";

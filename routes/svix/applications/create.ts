@@ -1,4 +1,5 @@
 /** Creates the tenant of a Svix application. Messages and portal calls may do so, too. */
+import { tenantInReach } from "../../../actors/accounts/in_reach.ts";
 import { principalOf } from "../../../actors/accounts/principal.ts";
 import { createTenant } from "../../../actors/accounts/tenants/tenancy.ts";
 import { SVIX_POLICY } from "../../../actors/accounts/tenants/policy.ts";
@@ -6,7 +7,7 @@ import type { Admission } from "../../../actors/ingest/admission.ts";
 import { ApiError, invalidRequest, notFound } from "../../../lib/errors.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
-import { scopeDenied, tenantInReach } from "../../server/scope.ts";
+import { scopeDenied } from "../../server/scope.ts";
 import type { Services } from "../../server/services.ts";
 import { svixError } from "../dialect/errors.ts";
 import { type ApplicationIn, tenantPatchOf } from "./schemas.ts";

@@ -1,4 +1,5 @@
 /** The list of applications: the tenants that a key reaches. */
+import { liveEndpointsOf } from "../../../actors/accounts/lists.ts";
 import { principalOf } from "../../../actors/accounts/principal.ts";
 import { scopeOf } from "../../../actors/accounts/reach.ts";
 import { scanTenants } from "../../../actors/accounts/tenants/scan.ts";
@@ -6,7 +7,7 @@ import { parseId, type TenantId } from "../../../lib/ids.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { svixIdOf, ulidOfSvixId } from "../../../lib/svix_ids.ts";
 import { type Page, pageOf, type PageQuery, unknownIterator } from "../dialect/pages.ts";
-import { endpointsOf } from "../endpoints/find.ts";
+import { scopeOfApp } from "../endpoints/find.ts";
 import type { Caller } from "./create.ts";
 
 export interface ApplicationQuery extends PageQuery {
@@ -28,7 +29,7 @@ export function listApplications(caller: Caller, query: ApplicationQuery): Promi
     },
     async matches(tenant) {
       if (!needsAny && !needsEnabled) return true;
-      const endpoints = await endpointsOf(kv, tenant);
+      const endpoints = await liveEndpointsOf(caller.services, scopeOfApp(tenant));
       return endpoints.length === 0 ? !needsAny : !needsEnabled || endpoints.some(({ enabled }) => enabled);
     },
   });

@@ -2,8 +2,7 @@
 import * as z from "zod";
 import { endpointExternalId, findEndpoint } from "../../../actors/accounts/endpoints/names.ts";
 import { notFound } from "../../../lib/errors.ts";
-import { getAll, type Kv } from "../../../lib/store/kv.ts";
-import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Scope, TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { svixIdOf, ulidOfSvixId } from "../../../lib/svix_ids.ts";
 import type { Services } from "../../server/services.ts";
@@ -51,15 +50,3 @@ export async function endpointOf(
 /** An imported endpoint keeps the id that products have stored for it. */
 export const endpointIdOf = (row: Pick<EndpointRow, "id" | "svix_id">): string =>
   row.svix_id ?? svixIdOf("ep", row.id);
-
-/** All live endpoints of an application. The limit on their number keeps this small. */
-export async function endpointsOf(kv: Kv, tenant: Pick<TenantRow, "id">): Promise<EndpointRow[]> {
-  const listed = await Array.fromAsync(
-    kv.list({ prefix: endpointKeys.endpointsOfScope(scopeOfApp(tenant)) }),
-  );
-  const rows = await getAll(
-    kv,
-    listed.map(({ key }) => endpointKeys.endpoint(key.at(-1) as EndpointRow["id"])),
-  );
-  return rows.flatMap(({ value }) => value === null || value.deleted_at !== null ? [] : [value]);
-}

@@ -1,5 +1,6 @@
 /** The rows of `/api/v1/app/{tenant_id}/endpoint`. */
 import { deleteEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
+import { liveEndpointsOf } from "../../../actors/accounts/lists.ts";
 import { parseId } from "../../../lib/ids.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { svixIdOf, ulidOfSvixId } from "../../../lib/svix_ids.ts";
@@ -16,7 +17,7 @@ import {
 import { svixRoute } from "../dialect/route.ts";
 import { appRef } from "../dialect/schemas.ts";
 import { exampleRoutes } from "./example.ts";
-import { endpointNamed, endpointOf, endpointsOf, isUid, ONE_ENDPOINT } from "./find.ts";
+import { endpointNamed, endpointOf, isUid, ONE_ENDPOINT, scopeOfApp } from "./find.ts";
 import { headerRoutes } from "./headers.ts";
 import { type EndpointIn, endpointIn, endpointPatch } from "./input.ts";
 import { rotate, secretRoutes } from "./secrets.ts";
@@ -25,7 +26,7 @@ import { create, isUidTaken, update, type WriteContext } from "./write.ts";
 
 /** An iterator is the endpoint's own id, also for an imported one, so it still works when that one is deleted. */
 async function list(ctx: WriteContext, query: PageQuery): Promise<Page<EndpointRow>> {
-  const rows = await endpointsOf(ctx.services.kv, ctx.tenant);
+  const rows = await liveEndpointsOf(ctx.services, scopeOfApp(ctx.tenant));
   const positionOf = (iterator: string): string => {
     const id = rows.find(({ svix_id }) => svix_id === iterator)?.id ??
       parseId("endpoint", iterator) ?? parseId("endpoint", `whk_${ulidOfSvixId("ep", iterator)}`);

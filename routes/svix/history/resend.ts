@@ -1,12 +1,12 @@
 /** Sending again: one message to one endpoint, or all that an endpoint has not received. */
 import * as z from "zod";
 import { reachesTenant } from "../../../actors/accounts/reach.ts";
+import { tenantOf } from "../../../actors/accounts/tenants/tenancy.ts";
 import { MAX_ATTEMPTS_OF_DELIVERY } from "../../../actors/delivery/operator/replay.ts";
 import { invalidRequest, invalidState, notFound } from "../../../lib/errors.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
 import { STOP_REASONS } from "../../../lib/failures/stop_reasons.ts";
 import { loss, type RecoveryState } from "../../../lib/store/rows/recoveries.ts";
-import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { audit } from "../../api/deliveries.ts";
 import { instant, instantShown, iso } from "../../server/schemas.ts";
 import type { Route } from "../../server/table.ts";
@@ -103,7 +103,7 @@ export const resendRoutes: Route[] = [
     handler: async ({ params: { task_id }, key, services }) => {
       const endpoint = endpointOfTask(task_id);
       const owner = endpoint && (await services.directory.endpoint(endpoint))?.row.tenant_id;
-      const tenant = owner && (await services.kv.get(tenantKeys.tenant(owner))).value;
+      const tenant = owner && await tenantOf(services.kv, owner);
       const recoveries = tenant && reachesTenant(key, tenant) ? await services.recoveries.of(endpoint) : [];
       const row = recoveries.find((recovery) => taskIdOf(recovery) === task_id);
       if (row === undefined) throw notFound("recovery");

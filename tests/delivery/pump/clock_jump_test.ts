@@ -3,7 +3,7 @@
  * order, claims of a dead instance are freed, and no endpoint is disabled for it.
  */
 import assert from "node:assert/strict";
-import { KEY_CACHE_MS, makeKeyCache } from "../../../routes/server/auth.ts";
+import { KEY_CACHE_MS, makeKeyCache } from "../../../actors/accounts/key_cache.ts";
 import { Cache } from "../../../lib/runtime/cache.ts";
 import { controlKeys, type KeyRow } from "../../../lib/store/rows/control.ts";
 import { DAY_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";

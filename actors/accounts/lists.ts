@@ -1,0 +1,80 @@
+/** The lists of partners, tenants, API keys and endpoints, newest first. Null stands for an entry whose row is gone. */
+import type { EndpointId, PartnerId, TenantId } from "../../lib/ids.ts";
+import { getValues, type Kv } from "../../lib/store/kv.ts";
+import { type Listed, type Listing, listRows, resolved } from "../../lib/store/listing.ts";
+import { controlKeys, type KeyRow } from "../../lib/store/rows/control.ts";
+import { endpointKeys, type EndpointRow } from "../../lib/store/rows/endpoints.ts";
+import {
+  type PartnerRow,
+  type Scope,
+  scopeName,
+  tenantKeys,
+  type TenantRow,
+} from "../../lib/store/rows/tenants.ts";
+import { isIndexComplete } from "../delivery/attempts/failure_index.ts";
+import { endpointsWithFailures } from "../delivery/history/failures/failed_attempts.ts";
+import { type TenancyDeps, tenantOf } from "./tenants/tenancy.ts";
+
+type ListDeps = Pick<TenancyDeps, "kv">;
+
+export const listPartners = ({ kv }: ListDeps): Listing<PartnerRow> => listRows(kv, tenantKeys.partners());
+
+/** @param partner null: all tenants */
+export function listTenants({ kv }: ListDeps, partner: PartnerId | null): Listing<TenantRow | null> {
+  if (partner === null) return listRows(kv, tenantKeys.tenants());
+  const index = listRows(kv, tenantKeys.tenantsOfPartner(partner));
+  return resolved(
+    index,
+    (entries) => getValues(kv, entries.map(({ id }) => tenantKeys.tenant(id as TenantId))),
+  );
+}
+
+const keyRowsOf = (kv: Kv, entries: Listed<string>[]): Promise<(KeyRow | null)[]> =>
+  getValues(kv, entries.map(({ value }) => controlKeys.apiKey(value)));
+
+export const listKeys = ({ kv }: ListDeps, scope: Scope): Listing<KeyRow | null> =>
+  resolved(listRows(kv, controlKeys.apiKeysOfScope(scopeName(scope))), (entries) => keyRowsOf(kv, entries));
+
+/** The keys of all scopes, without those of deleted tenants, whose rows are removed later. */
+export const listAllKeys = ({ kv }: ListDeps): Listing<KeyRow | null> =>
+  resolved(listRows(kv, controlKeys.apiKeysById()), async (entries) => {
+    const keys = await keyRowsOf(kv, entries), ids = new Set(keys.flatMap((row) => row?.tenant_id ?? []));
+    const tenants = new Set((await getValues(kv, Array.from(ids, tenantKeys.tenant))).map((row) => row?.id));
+    return keys.map((row) => row?.tenant_id && !tenants.has(row.tenant_id) ? null : row);
+  });
+
+/** The positions are the ids of the scope's own endpoints. */
+export const listEndpointIds = ({ kv }: ListDeps, scope: Scope): Listing<true> =>
+  listRows(kv, endpointKeys.endpointsOfScope(scope));
+
+/** All live endpoints of the scope itself, oldest first. The limit on their number keeps this small. */
+export async function liveEndpointsOf({ kv }: ListDeps, scope: Scope): Promise<EndpointRow[]> {
+  const index = kv.list({ prefix: endpointKeys.endpointsOfScope(scope) });
+  const keys = await Array.fromAsync(index, ({ key }) => endpointKeys.endpoint(key.at(-1) as EndpointId));
+  return (await getValues(kv, keys)).flatMap((row) => row?.deleted_at === null ? [row] : []);
+}
+
+type FailureDeps = ListDeps & Parameters<typeof isIndexComplete>[0];
+
+/** The live endpoints in or below the scope that may have failed attempts. Each other one that is read yields null. */
+export async function* scanEndpointsWithFailures(
+  d: FailureDeps,
+  scope: Scope,
+): AsyncGenerator<EndpointRow | null> {
+  for await (const id of candidateIds(d, scope)) {
+    const { value: endpoint } = await d.kv.get(endpointKeys.endpoint(id));
+    const tenant = await tenantOf(d.kv, endpoint?.tenant_id);
+    const isLive = endpoint?.deleted_at === null && (endpoint.tenant_id === null || tenant !== null);
+    const isInScope = scope.level !== "partner" || (tenant ?? endpoint)?.partner_id === scope.partner;
+    yield isLive && isInScope ? endpoint : null;
+  }
+}
+
+/** For a partner these include endpoints outside its scope. */
+async function* candidateIds(d: FailureDeps, scope: Scope): AsyncGenerator<EndpointId> {
+  if (scope.level !== "tenant" && isIndexComplete(d)) return yield* endpointsWithFailures(d.kv);
+  const prefix = scope.level === "tenant" ? endpointKeys.endpointsOfScope(scope) : endpointKeys.endpoints();
+  for await (const { key } of d.kv.list<unknown>({ prefix }, { reverse: true })) {
+    yield key.at(-1) as EndpointId;
+  }
+}

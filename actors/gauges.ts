@@ -1,0 +1,83 @@
+/** Sets the gauges of `/metrics` from the store and the system's parts. */
+import { ApiError } from "../lib/errors.ts";
+import type { Metrics } from "../lib/runtime/metrics.ts";
+import type { Away } from "../lib/store/faults/away.ts";
+import { dueOf, dueOfWakeup } from "../lib/store/jobs/jobs.ts";
+import { jobKeys } from "../lib/store/rows/jobs.ts";
+import type { OutboxRow } from "../lib/store/rows/outboxes.ts";
+import { retentionLagMs } from "../lib/store/rows/retention.ts";
+import { storeKeys } from "../lib/store/rows/store.ts";
+import { storeFault } from "../lib/store/faults/store_fault.ts";
+import type { Backlog } from "./delivery/operator/backlog.ts";
+import { whyStopped } from "./outbox/relay/outboxes.ts";
+import type { System } from "./system.ts";
+
+export interface GaugeDeps
+  extends Pick<System, "kv" | "jobs" | "now" | "backlog" | "outboxes" | "storage" | "background"> {
+  metrics: Metrics;
+  away: Pick<Away, "unless">;
+}
+
+/** Counting stops here, so that a scrape stays cheap. The gauge then means "at least". */
+const MAX_COUNTED = 10_000;
+
+/** Sets the gauges. While the store is away, what is counted in it stays as it was. The rest is wanted just then. */
+export async function measure(d: GaugeDeps): Promise<void> {
+  await d.away.unless("read", () => measureStore(d)).catch((error) => {
+    if (!(error instanceof ApiError) && storeFault(error) === null) throw error;
+  });
+  const { metrics, storage } = d, { bytes, ofQuota } = storage.largest(), { room } = storage.disk;
+  metrics.gauge("storage_largest_tenant_bytes", bytes);
+  metrics.gauge("storage_fullest_quota_ratio", ofQuota);
+  if (room !== null) metrics.gauge("storage_disk_free_ratio", room.free / room.size);
+  for (const { name: task, stuckMs, sinceProgressMs } of d.background.status()) {
+    metrics.gauge("background_task_stuck", stuckMs === null ? 0 : 1, { task });
+    if (sinceProgressMs !== null) metrics.gauge("background_task_progress_age_ms", sinceProgressMs, { task });
+  }
+}
+
+async function measureStore(d: GaugeDeps): Promise<void> {
+  const { kv, metrics, jobs, now, backlog } = d;
+  let items = 0, oldest = Infinity;
+  for await (const _ of kv.list({ prefix: jobKeys.deadLetters() }, { limit: MAX_COUNTED })) items++;
+  for (let shard = 0; shard < jobs.shards; shard++) {
+    for (const { key } of await jobs.head(kv, shard, 1)) oldest = Math.min(oldest, dueOf(key));
+  }
+  for (const { key } of await jobs.wakeups(kv, 1)) oldest = Math.min(oldest, dueOfWakeup(key));
+  metrics.gauge("dlq_items", items);
+  metrics.gauge("jobs_oldest_due_age_ms", ageOf(oldest, now()));
+  metrics.gauge("retention_lag_ms", retentionLagMs((await kv.get(storeKeys.retention())).value, now()));
+  measureBacklog(metrics, await backlog.sample(), now());
+  measureOutboxes(metrics, await d.outboxes.list(), now());
+}
+
+function measureOutboxes(metrics: Metrics, outboxes: readonly OutboxRow[], now: number): void {
+  let stopped = 0, waiting = 0, refused = 0, oldest = Infinity;
+  for (const outbox of outboxes) {
+    if (whyStopped(outbox, now) !== null) stopped++;
+    waiting += outbox.waiting;
+    refused += outbox.refused.count;
+    oldest = Math.min(oldest, outbox.oldest_at ?? Infinity);
+  }
+  metrics.gauge("app_outboxes_stopped", stopped);
+  metrics.gauge("app_outbox_waiting_events", waiting);
+  metrics.gauge("app_outbox_waiting_oldest_age_ms", ageOf(oldest, now));
+  metrics.gauge("app_outbox_refused_events", refused);
+}
+
+/** What successes cannot tell: how much still waits, and for how long. */
+function measureBacklog(metrics: Metrics, { endpoints, unrouted }: Backlog, now: number): void {
+  let waiting = 0, missed = 0, oldest = Infinity;
+  for (const backlog of endpoints.values()) {
+    waiting += backlog.waiting;
+    missed += backlog.missed;
+    oldest = Math.min(oldest, backlog.oldest_waiting_at ?? Infinity);
+  }
+  metrics.gauge("webhook_waiting_events", waiting);
+  metrics.gauge("webhook_waiting_oldest_age_ms", ageOf(oldest, now));
+  metrics.gauge("webhook_missed_events", missed);
+  metrics.gauge("outbox_undispatched_events", unrouted.events);
+  metrics.gauge("outbox_undispatched_oldest_age_ms", ageOf(unrouted.oldest_at ?? Infinity, now));
+}
+
+const ageOf = (at: number, now: number): number => Math.max(0, now - Math.min(at, now));
