@@ -50,7 +50,7 @@ export async function exportPage(d: TransferDeps, request: ExportRequest): Promi
   const { transfer } = (await readState(d)).row;
   if (transfer?.id !== request.transfer_id) throw transferEnded();
   if (transfer.state === "importing" && !request.digests) throw importUnfinished("export");
-  return await readPage(d.kv, request, d.now);
+  return await readPage(d.kv, { ...request, inProcess: d.inProcess }, d.now);
 }
 
 export const importUnfinished = (what: "export" | "freeze" | "thaw") =>

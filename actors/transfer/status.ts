@@ -32,6 +32,8 @@ export interface TransferDeps {
   knownVersion: number;
   /** A command has opened the store itself. */
   direct: boolean;
+  /** The command has opened the other store, too. The copy is then exact, and gets no audit row. */
+  inProcess?: boolean;
 }
 
 export const transferStatus = z.object({
@@ -72,7 +74,7 @@ export async function statusOf(d: TransferDeps): Promise<TransferStatus> {
   };
 }
 
-/** What an interrupted copy between two opened stores left is as good as new. */
+/** An interrupted copy of a release up to 0.11.0 left no import to resume. Such a store is as good as new. */
 export const isAbandoned = (row: SchemaRow): boolean => row.unfinished === true && row.transfer === undefined;
 
 export interface State {
@@ -106,6 +108,7 @@ export async function commitState(operation: Atomic, { check }: State, next: Sch
 /** An operation that writes an audit row. The transfer key has no id, so none is named. */
 export function audited(d: TransferDeps, action: string, subject: string): Atomic {
   const operation = d.kv.atomic();
+  if (d.inProcess) return operation;
   writeAll(operation, auditWrites(d, { action, by: null, tenant: null, partner: null, subject }));
   return operation;
 }

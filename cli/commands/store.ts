@@ -5,16 +5,15 @@
  */
 import { SECOND_MS } from "../../lib/limits.ts";
 import { realClock } from "../../lib/runtime/ports.ts";
-import type { Copied, CopyDeps } from "../../lib/store/copy.ts";
 import { driverIn } from "../../lib/store/open_store.ts";
+import type { Copied } from "../../lib/store/transfer/write_page.ts";
 import { byteSize } from "../../lib/text/text.ts";
 import { compactStore } from "../backup/compact_store.ts";
 import { type Command, CommandLineError, type Line, Refused } from "../command.ts";
 import { storeArgument, storeOption } from "../store_argument.ts";
-import { copyDirectly } from "../transfer/direct_copy.ts";
-import { freezeAndDrain, withEnd, withSource, withTarget } from "../transfer/ends.ts";
-import { mustBeStopped, mustBeStore, mustBeWhole, mustExist, opened } from "../transfer/places.ts";
-import { runTransfer } from "../transfer/run_transfer.ts";
+import { copyOpened, freezeAndDrain, withEnd, withSource, withTarget } from "../transfer/ends.ts";
+import { mustBeStore, mustExist } from "../transfer/places.ts";
+import { runTransfer, type TransferOptions } from "../transfer/run_transfer.ts";
 import { serviceUrlIn } from "../transfer/service_client.ts";
 
 const SAID_EVERY_MS = 5 * SECOND_MS;
@@ -47,10 +46,18 @@ const copyCommand: Command = {
     }
     line.noteIgnoredParameters(...[from, to].filter((side) => typeof side === "string"));
     if (typeof from === "string") await mustExist(line.host.storage, from);
-    const startedAt = realClock();
-    const { secrets, ...copied } = overApi
-      ? await copyOverApi(line, from, to)
-      : await copyStores(line, from, to);
+    if (overApi && String(from) === String(to)) {
+      throw new CommandLineError("--from and --to must not be the same service");
+    }
+    const startedAt = realClock(), notice = (text: string): void => line.notice(text);
+    const options = { replace: line.has("replace"), progress: makeProgress(), notice };
+    const { secrets = false, ...copied }: Copied & { secrets?: boolean } = overApi
+      ? await withSource(
+        line,
+        from,
+        (source) => withTarget(line, to, (end) => runTransfer(source, end, options)),
+      )
+      : await copyOpened(line.host, from, to, options);
     const seconds = Math.round((realClock() - startedAt) / 100) / 10;
     line.answer(
       { from: shown(line, from), to: shown(line, to), ...copied, seconds, secrets },
@@ -150,30 +157,6 @@ function sideOf(line: Line, option: string, given = line.text(option)): URL | st
 const shown = ({ host }: Line, side: URL | string): string =>
   side instanceof URL ? `api+${side.href.replace(/\/$/, "")}` : driverIn(host.storage, side).show(side);
 
-type Result = Copied & { secrets: boolean };
-
-const copyStores = ({ host }: Line, from: string, to: string): Promise<Result> =>
-  opened(host, from, async (source) => {
-    await mustBeStopped(source);
-    await mustBeWhole(source);
-    return await opened(host, to, (target) => copyDirectly(source, target, host.storage, makeProgress()));
-  });
-
-async function copyOverApi(line: Line, from: URL | string, to: URL | string): Promise<Result> {
-  if (String(from) === String(to)) throw new CommandLineError("--from and --to must not be the same service");
-  const options = {
-    replace: line.has("replace"),
-    progress: makeProgress(),
-    notice: (text: string) => line.notice(text),
-  };
-  const copied = await withSource(
-    line,
-    from,
-    (source) => withTarget(line, to, (target) => runTransfer(source, target, options)),
-  );
-  return { ...copied, secrets: false };
-}
-
 function nextSteps(from: URL | string, to: URL | string, secrets: boolean): string {
   const target = to instanceof URL
     ? "The service runs on it now, with the old one's API keys."
@@ -187,7 +170,7 @@ function nextSteps(from: URL | string, to: URL | string, secrets: boolean): stri
 }
 
 /** A line now and then: a large store takes minutes. */
-function makeProgress(): CopyDeps["progress"] {
+function makeProgress(): TransferOptions["progress"] {
   let saidAt = realClock();
   return (what, rows) => {
     if (realClock() - saidAt < SAID_EVERY_MS) return;

@@ -6,13 +6,15 @@ import { transferEnded, type TransferStatus } from "../../actors/transfer/status
 import { realIds, realNow } from "../../lib/runtime/ports.ts";
 import { digestOf } from "../../lib/store/transfer/page.ts";
 import { readPage } from "../../lib/store/transfer/read_page.ts";
+import type { Copied } from "../../lib/store/transfer/write_page.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
 import { TRANSFER_PREFIX, TRANSFER_ROUTES } from "../../routes/transfer/rows.ts";
+import type { ProcessHost } from "../../service/host.ts";
 import type { Line } from "../command.ts";
 import { mustBeNew, mustBeStopped, mustBeWhole, opened, type Place, schemaOf } from "./places.ts";
-import { pollUntil, type Source, stillActive } from "./run_transfer.ts";
+import { importFrom, pollUntil, type Source, stillActive, type TransferOptions } from "./run_transfer.ts";
 import { serviceClient } from "./service_client.ts";
-import { secretChecksFor } from "./store_secrets.ts";
+import { carrySecrets, secretChecksFor } from "./store_secrets.ts";
 import { TransferClient } from "./transfer_client.ts";
 
 const NO_SECRETS: SecretChecks = {
@@ -61,10 +63,44 @@ export function withTarget<T>(
   });
 }
 
+/** A transfer whose ends the command both opens. Development secrets go with it, so no secrets are compared. */
+export const copyOpened = (
+  host: ProcessHost,
+  from: string,
+  to: string,
+  options: TransferOptions,
+): Promise<Copied & { secrets: boolean }> =>
+  opened(host, from, async (source) => {
+    await mustBeStopped(source);
+    await mustBeWhole(source);
+    return await opened(host, to, async (target) => {
+      await mustBeStopped(target);
+      await mustBeNew(target);
+      const secrets = await carrySecrets(source, target, host.storage);
+      const held = await (await stoppedSource(source, NO_SECRETS, true)).hold();
+      // A new name makes an interrupted copy start over: a service may have run on the source meanwhile.
+      const request = {
+        source: realIds(realNow).ulid(),
+        schema: held.schema,
+        secrets: NO_SECRETS,
+        replace: false,
+      };
+      return { ...await importFrom(held, storeClient(target, NO_SECRETS, true), request, options), secrets };
+    });
+  });
+
 /** Runs the routes' handlers in this process. */
-function storeClient({ kv, shown, time }: Place, secrets: SecretChecks): TransferClient {
+function storeClient({ kv, shown, time }: Place, secrets: SecretChecks, inProcess = false): TransferClient {
   const now = time?.now ?? realNow;
-  const deps = { kv, now, ids: realIds(now), secrets, knownVersion: VERSIONS.length, direct: true };
+  const deps = {
+    kv,
+    now,
+    ids: realIds(now),
+    secrets,
+    knownVersion: VERSIONS.length,
+    direct: true,
+    inProcess,
+  };
   return new TransferClient(
     shown,
     (path, body) => TRANSFER_ROUTES.find((row) => row.path === TRANSFER_PREFIX + path)!.handler(deps, body),
@@ -109,7 +145,7 @@ async function runningSource(client: TransferClient): Promise<Source> {
 }
 
 /** Nothing is written to it. */
-async function stoppedSource(place: Place, secrets: SecretChecks): Promise<Source> {
+async function stoppedSource(place: Place, secrets: SecretChecks, inProcess = false): Promise<Source> {
   const status = await storeClient(place, secrets).status();
   const id = status.transfer_id ?? digestOf(place.can.file ? resolve(place.store) : place.shown);
   return {
@@ -118,7 +154,7 @@ async function stoppedSource(place: Place, secrets: SecretChecks): Promise<Sourc
     hold: async () => ({
       id,
       schema: status.schema,
-      read: (query) => readPage(place.kv, query, place.time?.now ?? realNow),
+      read: (query) => readPage(place.kv, { ...query, inProcess }, place.time?.now ?? realNow),
       confirm: () => mustBeStopped(place),
     }),
   };

@@ -2,13 +2,13 @@
 import { SECOND_MS } from "../../lib/limits.ts";
 import { realClock, realNow, realTimers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
-import { isUnused } from "../../lib/store/copy.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import { driverIn, type OpenedStore } from "../../lib/store/open_store.ts";
 import { deadAfterOf } from "../../lib/store/rows/jobs.ts";
 import { schemaOfRows, type SchemaRow, storeKeys } from "../../lib/store/rows/store.ts";
 import { SchemaTooNewError, UnfinishedStoreError } from "../../lib/store/versions/schema.ts";
 import type { Storage } from "../../lib/store/storage.ts";
+import { isUnused } from "../../lib/store/transfer/is_empty.ts";
 import { VERSIONS } from "../../migrations/versions.ts";
 import { exists } from "../../runtimes/shared/files.ts";
 import type { ProcessHost } from "../../service/host.ts";

@@ -8,11 +8,11 @@ import { ApiError } from "../../lib/errors.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { realClock, realTimers } from "../../lib/runtime/ports.ts";
 import { pause } from "../../lib/runtime/waits.ts";
-import { type Copied, type CopyDeps, CopyDiffersError } from "../../lib/store/copy.ts";
 import type { StoreSchema } from "../../lib/store/rows/store.ts";
-import { comparePages } from "../../lib/store/transfer/compare_pages.ts";
+import { comparePages, CopyDiffersError } from "../../lib/store/transfer/compare_pages.ts";
 import type { Page } from "../../lib/store/transfer/page.ts";
 import type { PageQuery } from "../../lib/store/transfer/read_page.ts";
+import type { Copied } from "../../lib/store/transfer/write_page.ts";
 import { Refused } from "../command.ts";
 import type { TransferClient } from "./transfer_client.ts";
 
@@ -40,7 +40,7 @@ export interface HeldSource {
 
 export interface TransferOptions {
   replace: boolean;
-  progress: CopyDeps["progress"];
+  progress(what: "copied" | "compared", rows: number): void;
   notice(text: string): void;
 }
 
@@ -69,7 +69,8 @@ export async function runTransfer(
   }
 }
 
-async function importFrom(
+/** Empties the target, copies the pages, compares both stores and finishes the import. @throws Refused, ApiError */
+export async function importFrom(
   source: HeldSource,
   target: TransferClient,
   request: ImportRequest,

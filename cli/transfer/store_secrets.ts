@@ -1,8 +1,11 @@
 /** The secrets that belong to a store which `pmail` opens itself, found as its service would find them. */
 import { inspectSecrets } from "../../actors/accounts/secrets/store_secrets.ts";
 import { type SecretChecks, secretChecksOf } from "../../actors/accounts/secrets/secret_checks.ts";
+import { realRandom } from "../../lib/runtime/ports.ts";
 import { type Secret, VARIABLES } from "../../lib/settings/config_vars.ts";
-import { keptSecrets } from "../../lib/settings/local_secrets.ts";
+import { keepBeside, keptSecrets } from "../../lib/settings/local_secrets.ts";
+import { storeKeys } from "../../lib/store/rows/store.ts";
+import type { Storage } from "../../lib/store/storage.ts";
 import { type Line, Refused } from "../command.ts";
 import type { Place } from "./places.ts";
 
@@ -44,4 +47,16 @@ export async function secretChecksFor(
     if (refusal !== null) throw refused(refusal.problem);
   }
   return secretChecksOf(secrets);
+}
+
+/** Gives the target the source's development secrets. @returns whether it has any. @throws Refused */
+export async function carrySecrets(from: Place, to: Place, storage: Storage): Promise<boolean> {
+  const secrets = await keptSecrets(from.store, from.kv, storage), key = storeKeys.localSecrets();
+  if (!to.can.file) {
+    await (secrets === null ? to.kv.atomic().delete(key) : to.kv.atomic().set(key, secrets)).commit();
+  } else if (secrets !== null && !await keepBeside(to.store, secrets, realRandom, storage)) {
+    const message = `Cannot copy to ${to.store}: the secrets of another store lie beside it.`;
+    throw new Refused("exists", message, "Name another file.");
+  }
+  return secrets !== null;
 }

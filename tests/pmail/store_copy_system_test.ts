@@ -1,14 +1,12 @@
 /** `pmail store copy`: a service moves to another store and back, and nothing of it is lost or lives for ever. */
 import assert from "node:assert/strict";
 import { DatabaseSync } from "node:sqlite";
+import { copyOpened } from "../../cli/transfer/ends.ts";
 import { decodeKey } from "../../lib/store/drivers/key_bytes.ts";
-import { realRandom } from "../../lib/runtime/ports.ts";
-import { keepBeside, keptSecrets } from "../../lib/settings/local_secrets.ts";
-import { copyRows } from "../../lib/store/copy.ts";
-import { storeKeys } from "../../lib/store/rows/store.ts";
+import { NO_VERSION, storeKeys } from "../../lib/store/rows/store.ts";
 import { tenantKeys } from "../../lib/store/rows/tenants.ts";
 import { DAY_MS, MINUTE_MS } from "../../lib/limits.ts";
-import { openStore, storage } from "../../runtimes/deno/store/storage.ts";
+import { denoHost } from "../../runtimes/deno/host.ts";
 import { expecting, makeApi, makeEndpoint, makeTenant, TYPE } from "../process/support/api.ts";
 import {
   type Env,
@@ -134,34 +132,41 @@ Deno.test("store copy: a store that somebody uses is refused, and so is one that
 
 /** Begins as the command does, and ends once the first rows are written. */
 async function interrupt({ env }: Place, to: string): Promise<void> {
-  const source = await openStore(env.PM_STORE!), target = await openStore(to);
-  await keepBeside(to, (await keptSecrets(env.PM_STORE!, source.kv, storage))!, realRandom, storage);
   const progress = (what: string) => {
     if (what === "copied") throw new Error("interrupted");
   };
-  const copying = copyRows(source.kv, target, { now: Date.now, secrets: null, progress });
+  const copying = copyOpened(denoHost(), env.PM_STORE!, to, { replace: false, progress, notice() {} });
   await assert.rejects(copying, /interrupted/);
-  source.kv.close();
-  target.kv.close();
 }
 
-Deno.test("store copy: no service starts on what an interrupted copy left, and the next copy begins anew", async () => {
-  await using place = await makePlace();
-  const to = `${place.folder}/new.db`, env: Env = { ...place.env, PM_STORE: to };
-  const key = await platformKey(place.env);
-  {
-    using kv = await Deno.openKv(place.env.PM_STORE);
-    await kv.set(tenantKeys.usage("ten_gone" as never), { upto: "", parts: [] });
-    await interrupt(place, to);
-    await kv.delete(tenantKeys.usage("ten_gone" as never));
-  }
-  const { code, stderr } = await run("start", env);
-  assert.equal(code, 1);
-  assert.match(stderr, /^Cannot run on this store: a copy into it has not finished\. Run .* again/);
-
-  await json(place.env, ["store", "copy", "--to", to]);
-  await using _service = await startService(env);
-  await expecting(200, makeApi(env.PM_PORT!, key)("GET", "/v1/tenants"));
+/** Releases up to 0.11.0 marked the target as unfinished, and recorded no import. */
+async function interruptOlderRelease(place: Place, to: string): Promise<void> {
+  await interrupt(place, to);
   using kv = await Deno.openKv(to);
-  assert.equal((await kv.get(tenantKeys.usage("ten_gone" as never))).value, null);
-});
+  await kv.set(storeKeys.schema(), { version: NO_VERSION, unfinished: true });
+}
+
+for (
+  const [whose, leave] of [["copy", interrupt], ["copy of an older release", interruptOlderRelease]] as const
+) {
+  Deno.test(`store copy: no service starts on what an interrupted ${whose} left, and the next copy begins anew`, async () => {
+    await using place = await makePlace();
+    const to = `${place.folder}/new.db`, env: Env = { ...place.env, PM_STORE: to };
+    const key = await platformKey(place.env);
+    {
+      using kv = await Deno.openKv(place.env.PM_STORE);
+      await kv.set(tenantKeys.usage("ten_gone" as never), { upto: "", parts: [] });
+      await leave(place, to);
+      await kv.delete(tenantKeys.usage("ten_gone" as never));
+    }
+    const { code, stderr } = await run("start", env);
+    assert.equal(code, 1);
+    assert.match(stderr, /^Cannot run on this store: a copy into it has not finished\. Run .* again/);
+
+    await json(place.env, ["store", "copy", "--to", to]);
+    await using _service = await startService(env);
+    await expecting(200, makeApi(env.PM_PORT!, key)("GET", "/v1/tenants"));
+    using kv = await Deno.openKv(to);
+    assert.equal((await kv.get(tenantKeys.usage("ten_gone" as never))).value, null);
+  });
+}

@@ -1,5 +1,5 @@
 /** What the tests of transfers share: secrets, and the rows of a store file. */
-import { staysBehind } from "../../lib/store/copy.ts";
+import { staysBehind } from "../../lib/store/transfer/page.ts";
 import { endpointOfKey } from "../../lib/store/jobs/job_queues.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
 import { storeKeys } from "../../lib/store/rows/store.ts";

@@ -57,7 +57,7 @@ export const NO_VERSION = 1_000_000;
 export const schemaRow = storeSchema.extend({
   /** The store is frozen, or is being imported. `version` is `NO_VERSION` meanwhile. */
   transfer: z.discriminatedUnion("state", [freeze, storeImport]).optional(),
-  /** `pmail store copy` has not finished this store (`copy.ts`). No service starts on it. */
+  /** `pmail store copy` has not finished this store. No service starts on it. */
   unfinished: z.literal(true).optional(),
   /** A cached check of the secrets (`service/wire_secrets.ts`). Any release may drop it. */
   secrets_checked: z.object({ digest: z.string(), at: ms }).optional(),

@@ -1,7 +1,13 @@
 /** Verifies a transfer: a merge join of both stores' digests, which come in the same key order from every store. */
-import { CopyDiffersError } from "../copy.ts";
 import { encodeKey } from "../drivers/key_bytes.ts";
 import { type Page, type PageRow, unpackKey } from "./page.ts";
+
+/** The two stores are not the same after the copy. `family`: of the first row that differs. */
+export class CopyDiffersError extends Error {
+  constructor(readonly family: string) {
+    super(`A row of "${family}" is not the same in both stores`);
+  }
+}
 
 /** Reads the page after a cursor. */
 export type ReadPage = (after: string | null) => Promise<Page>;

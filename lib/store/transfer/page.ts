@@ -11,7 +11,22 @@ import * as z from "zod";
 import { encodeKey } from "../drivers/key_bytes.ts";
 import { fromTaggedJson, toTaggedJson } from "../drivers/tagged_json.ts";
 import type { KvKey } from "../key.ts";
+import { jobKeys } from "../rows/jobs.ts";
+import { storeKeys } from "../rows/store.ts";
 import { MAX_CURSOR_CHARS, MAX_PAGE_ROWS } from "./limits.ts";
+
+/** Rows about the store itself, and about the processes on it. */
+const OWN = [
+  storeKeys.schema(),
+  storeKeys.localSecrets(),
+  storeKeys.lastImport(),
+  jobKeys.heartbeats(),
+  storeKeys.probe(),
+  storeKeys.witness("", 0),
+].map(([family]) => family);
+
+/** Whether a row stays behind when its store is copied. */
+export const staysBehind = ([family]: KvKey): boolean => OWN.includes(family as string);
 
 export const cursor = z.string().max(MAX_CURSOR_CHARS);
 
@@ -22,7 +37,8 @@ const pageRow = z.strictObject({
   /** When the store removes the row, Unix ms. */
   ends_at: z.number().optional(),
 });
-export type PageRow = z.infer<typeof pageRow>;
+/** `unpacked` stands in for `value` in a page that stays in its process. The schema refuses it on the wire. */
+export type PageRow = z.infer<typeof pageRow> & { unpacked?: unknown };
 
 export const page = z.strictObject({
   /** The cursor that it was asked for with. Null: it is the first page. */
@@ -34,7 +50,7 @@ export const page = z.strictObject({
   rows: z.array(pageRow).max(MAX_PAGE_ROWS),
   checksum: z.string().max(64),
 });
-export type Page = z.infer<typeof page>;
+export type Page = Omit<z.infer<typeof page>, "rows"> & { rows: PageRow[] };
 
 export const digestOf = (text: string): string => hash("sha256", text, "base64url");
 

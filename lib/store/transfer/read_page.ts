@@ -1,14 +1,14 @@
 /** Reads a store page by page. The work and the memory of one page are bounded, whatever the store holds. */
 import { Buffer } from "node:buffer";
+import { inspect } from "node:util";
 import { invalidRequest, invalidState } from "../../errors.ts";
-import { staysBehind } from "../copy.ts";
 import { endOf, endsByItself } from "../ends.ts";
 import type { KvKey } from "../key.ts";
 import type { Kv, KvEntry } from "../kv.ts";
 import { keyBytes, storedBytes } from "../commit/measure.ts";
 import { storeKeys } from "../rows/store.ts";
 import { MAX_PAGE_BYTES, MAX_PAGE_KEY_BYTES, MAX_PAGE_ROWS, ROWS_PER_READ } from "./limits.ts";
-import { checksumOf, digestOf, pack, type Page, type PageRow, unpackKey } from "./page.ts";
+import { checksumOf, digestOf, pack, type Page, type PageRow, staysBehind, unpackKey } from "./page.ts";
 
 type Row = KvEntry<unknown>;
 
@@ -16,17 +16,21 @@ export interface PageQuery {
   after: string | null;
   /** Digests stand in for the values. */
   digests: boolean;
+  /** The page stays in this process, so its values need no wire form. */
+  inProcess?: boolean | undefined;
 }
+
+const IN_FULL = { depth: null, maxArrayLength: null, maxStringLength: null };
 
 /**
  * Rows about the store itself, its development secrets among them, are in no page.
  * @throws ApiError 400 for a malformed cursor, 409 for a row that has no wire form
  */
-export async function readPage(kv: Kv, { after, digests }: PageQuery, now: () => number): Promise<Page> {
-  const rows: PageRow[] = [];
+export async function readPage(kv: Kv, query: PageQuery, now: () => number): Promise<Page> {
+  const { after, digests, inProcess = false } = query, rows: PageRow[] = [];
   let wire = 0, stored = 0;
   const next = await scan(kv, after, async (row) => {
-    const packed = packValue(row);
+    const isUnpacked = inProcess && !digests, packed = isUnpacked ? "" : packValue(row, inProcess);
     const shown: PageRow = { key: pack(row.key), value: digests ? digestOf(packed) : packed };
     if (endsByItself(row.key)) shown.ends_at = await endOf(row, kv, now());
     wire += Buffer.byteLength(JSON.stringify(shown)) + 1;
@@ -34,7 +38,7 @@ export async function readPage(kv: Kv, { after, digests }: PageQuery, now: () =>
     // Digests are not written, but their values are read and hashed.
     const isFull = wire > MAX_PAGE_BYTES || stored > (digests ? 8 : 1) * MAX_PAGE_BYTES;
     if (isFull && rows.length > 0) return false;
-    rows.push(shown);
+    rows.push(isUnpacked ? { ...shown, unpacked: row.value } : shown);
     return true;
   });
   const content = { after, next, read_at: now(), rows };
@@ -75,10 +79,11 @@ async function scan(
   return null;
 }
 
-function packValue({ key, value }: Row): string {
+function packValue({ key, value }: Row, inProcess: boolean): string {
   try {
     return pack(value);
   } catch (error) {
+    if (inProcess) return inspect(value, IN_FULL); // Only its digest is used.
     if (!(error instanceof TypeError)) throw error;
     throw invalidState(
       `Cannot export a row of "${String(key[0])}": ${error.message}`,

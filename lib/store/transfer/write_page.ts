@@ -1,11 +1,16 @@
 /** Writes the rows of a page, which is untrusted input, in one commit. */
 import { type ApiError, invalidRequest } from "../../errors.ts";
-import { type Copied, staysBehind } from "../copy.ts";
 import type { Key } from "../key.ts";
 import type { Atomic, Kv } from "../kv.ts";
 import { keyBytes, storedBytes } from "../commit/measure.ts";
 import { storeFault } from "../faults/store_fault.ts";
-import { type Page, unpack, unpackKey } from "./page.ts";
+import { type Page, staysBehind, unpack, unpackKey } from "./page.ts";
+
+export interface Copied {
+  rows: number;
+  /** Of keys and values, rounded up. */
+  bytes: number;
+}
 
 /**
  * Rows that have ended are left out.
@@ -24,7 +29,7 @@ export async function commitPage(
     if (key === null || staysBehind(key)) throw refused(`.${i}.key`, "must be the key of an exported row");
     if (row.ends_at !== undefined && row.ends_at <= now) continue;
     try {
-      const value = unpack(row.value);
+      const value = "unpacked" in row ? row.unpacked : unpack(row.value);
       written.bytes += keyBytes(key) + storedBytes(value);
       operation.set(key, value, row.ends_at === undefined ? {} : { expireIn: Math.ceil(row.ends_at - now) });
     } catch {
