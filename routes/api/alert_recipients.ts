@@ -15,7 +15,7 @@ import { alertRecipient } from "../../lib/store/rows/alerts.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
 import { scopeName, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { instantShown, iso, isoOrNull } from "../server/schemas.ts";
-import type { Services } from "../server/services.ts";
+import type { Uses } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 
 const MAX_ADDRESS_LIST_CHARS = 4_000;
@@ -41,7 +41,9 @@ const newRecipients = z.strictObject({
   }),
 });
 
-export const alertDepsOf = (services: Services): RecipientDeps => ({
+type Needs = Omit<RecipientDeps, "hashKey" | "enabled"> & Uses<"config" | "alerts">;
+
+export const alertDepsOf = (services: Needs): RecipientDeps => ({
   ...services,
   hashKey: services.config.hashKey,
   enabled: services.alerts !== null,
@@ -53,7 +55,7 @@ function targetOf(found: { endpoint: EndpointRow } | { tenant: TenantRow }): Ale
   return { scope: scopeName(scopeOfEndpoint(live(found.endpoint))), subject: found.endpoint.id };
 }
 
-async function shown(services: Services, target: AlertTarget): Promise<{ body: RecipientList }> {
+async function shown(services: Needs, target: AlertTarget): Promise<{ body: RecipientList }> {
   const data = (await listRecipients(services, target)).map(({ id, address, status, ...times }) => ({
     id,
     address,
@@ -79,7 +81,7 @@ const OWNERS = [
   },
 ] as const;
 
-export const alertRecipientRoutes: Route[] = OWNERS.flatMap(({ base, scope, params, about }) => {
+export const alertRecipientRoutes: Route<Needs>[] = OWNERS.flatMap(({ base, scope, params, about }) => {
   const list = { path: `${base}/alert-recipients`, scope, params, tag: "email-alerts" };
   const one = {
     ...list,

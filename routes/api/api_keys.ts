@@ -16,9 +16,9 @@ import {
   revokeKey,
   rotateKey,
 } from "../../actors/accounts/keys/api_keys.ts";
-import { each, page } from "../server/cursor.ts";
+import { each, page, type PageDeps } from "../server/cursor.ts";
 import { instant, instantShown, iso, isoOrNull, listOf, listQuery, text } from "../server/schemas.ts";
-import type { Services } from "../server/services.ts";
+import type { Uses } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 
 const keyFields = {
@@ -49,13 +49,7 @@ const showKey = (row: KeyRow) => ({
   created_at: iso(row.created_at),
 });
 
-const depsOf = (services: Services): KeyDeps => ({
-  ...services,
-  pepper: services.config.keyPepper,
-  mode: services.config.keyMode,
-});
-
-export const keyRoutes: Route[] = [
+export const keyRoutes: Route<KeyDeps & PageDeps & Uses<"keyCache">>[] = [
   route({
     method: "POST",
     path: "/v1/keys",
@@ -77,7 +71,7 @@ export const keyRoutes: Route[] = [
     oneTime: ["secret"],
     handler: async ({ body, key, services }) => {
       const spec = { ...body, expires_at: body.expires_at ?? null };
-      const { row, secret } = await createKey(depsOf(services), spec, key);
+      const { row, secret } = await createKey(services, spec, key);
       return { body: { ...showKey(row), secret } };
     },
   }),
@@ -135,7 +129,7 @@ export const keyRoutes: Route[] = [
     params: { key_id: idOf("key") },
     status: 204,
     handler: async ({ params, key, services }) => {
-      const { lookup } = await revokeKey(depsOf(services), params.key_id, key);
+      const { lookup } = await revokeKey(services, params.key_id, key);
       services.keyCache.forget(lookup);
       return {};
     },
@@ -154,7 +148,7 @@ export const keyRoutes: Route[] = [
     status: 201,
     oneTime: ["secret"],
     handler: async ({ params, body, key, services }) => {
-      const minted = await rotateKey(depsOf(services), params.key_id, body.overlap_hours, key);
+      const minted = await rotateKey(services, params.key_id, body.overlap_hours, key);
       services.keyCache.forget(minted.replaced);
       return { body: { ...showKey(minted.row), secret: minted.secret } };
     },
@@ -163,7 +157,7 @@ export const keyRoutes: Route[] = [
 
 /** The scope that a list's query names, if the key reaches it. Without one, the key's own scope. */
 export async function namedScope(
-  services: Pick<Services, "kv">,
+  services: Uses<"kv">,
   key: KeyRow,
   named: { tenant_id?: Id<"tenant"> | undefined; partner_id?: Id<"partner"> | undefined },
 ): Promise<{ scope: Scope; tenant: Awaited<ReturnType<typeof tenantInReach>> | null }> {

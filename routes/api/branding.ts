@@ -1,7 +1,12 @@
 /** Branding: the name, the logo and the colour that an application's customers see in their portal. */
 import { Buffer } from "node:buffer";
 import * as z from "zod";
-import { type Branding, brandingOf, setBranding } from "../../actors/accounts/portal/branding.ts";
+import {
+  type Branding,
+  type BrandingDeps,
+  brandingOf,
+  setBranding,
+} from "../../actors/accounts/portal/branding.ts";
 import { scopeOf } from "../../actors/accounts/reach.ts";
 import { tenantOf } from "../../actors/accounts/tenants/tenancy.ts";
 import { HEX } from "../../lib/colour.ts";
@@ -10,6 +15,7 @@ import type { Kv } from "../../lib/store/kv.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { instantShown, isoOrNull, text } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
+import type { Uses } from "../server/services.ts";
 import { type Route, route } from "../server/table.ts";
 
 /** Characters of the data URL. The logo is part of every page, and of a row that the store has to take. */
@@ -98,7 +104,7 @@ async function partnerOf(kv: Kv, key: KeyRow): Promise<PartnerId | null> {
 
 const common = { path: "/v1/branding", scope: { by: "caller" } } as const;
 
-export const brandingRoutes: Route[] = [
+export const brandingRoutes: Route<BrandingDeps & Uses<"kv">>[] = [
   route({
     ...common,
     method: "PUT",

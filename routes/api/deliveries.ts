@@ -1,4 +1,5 @@
 /** The log of an endpoint's attempts, and what makes new ones: test, replay, redeliver. */
+import type { TypeDeps } from "../../actors/accounts/subscriptions/check_subscriptions.ts";
 import { throttledUntil } from "../../actors/delivery/endpoints/throttle.ts";
 import * as z from "zod";
 import { MAX_REPLAY_IDS } from "../../actors/delivery/operator/replay.ts";
@@ -19,6 +20,7 @@ import { live, partnerOfEndpoint } from "../../actors/accounts/endpoints/endpoin
 import { readJson } from "../../lib/json/json.ts";
 import { nearest } from "../../lib/nearest.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../lib/events/type_names.ts";
+import type { PageDeps } from "../server/cursor.ts";
 import { instantShown, iso, listQuery, windowEnd, windowStart } from "../server/schemas.ts";
 import {
   checkOperationTypes,
@@ -29,7 +31,7 @@ import {
   windowWarning,
   withWarnings,
 } from "../server/selectors.ts";
-import type { Services } from "../server/services.ts";
+import type { Uses } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 import { showTransformed } from "./transformations.ts";
 import { deliveryShown, exchangeShown, showOne, showWithExchange } from "./endpoints/delivery_shown.ts";
@@ -60,7 +62,7 @@ const testBody = z.strictObject({
  * @throws ApiError 400
  */
 export async function exampleOf(
-  { kv, catalogue, eventTypes }: Pick<Services, "kv" | "catalogue" | "eventTypes">,
+  { kv, catalogue, eventTypes }: Uses<"kv" | "catalogue" | "eventTypes">,
   scope: Scope,
   type: string,
   viewer?: Viewer,
@@ -98,13 +100,17 @@ const cancelled = z.object({
   under_way: z.int().meta({ description: "Matching deliveries that are in flight. They are not cancelled." }),
 });
 
+export type AuditDeps = Uses<"kv" | "now" | "ids">;
+
 /** The audit row of what somebody did with an endpoint's deliveries. */
-export async function audit(services: Services, action: string, row: EndpointRow, by: KeyRow) {
+export async function audit(services: AuditDeps, action: string, row: EndpointRow, by: KeyRow) {
   const partner = await partnerOfEndpoint(services.kv, row);
   return auditWrites(services, { action, by, tenant: row.tenant_id, partner, subject: row.id });
 }
 
-export const deliveryRoutes: Route[] = [
+type Needs = AuditDeps & PageDeps & TypeDeps & Uses<"eventTypes" | "deliveries" | "exchanges">;
+
+export const deliveryRoutes: Route<Needs>[] = [
   route({
     method: "GET",
     path: "/v1/webhooks/{webhook_id}/deliveries",

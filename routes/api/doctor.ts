@@ -5,7 +5,7 @@ import { RECEIVER_PATH } from "../../actors/doctor/concurrency/receiver.ts";
 import { verifyToken } from "../../actors/doctor/concurrency/token.ts";
 import { failed, findingSchema, SKIPPABLE } from "../../actors/doctor/finding.ts";
 import { windowEnd, windowStart } from "../server/schemas.ts";
-import type { RouteConfig } from "../server/services.ts";
+import type { RouteConfig, Uses } from "../server/services.ts";
 import { type Route, route } from "../server/table.ts";
 
 const deepRequest = z.strictObject({
@@ -22,7 +22,7 @@ const deepPage = repairReport.extend({
   next_cursor: z.string().nullable().meta({ description: "Null: the whole range has been checked." }),
 });
 
-export function doctorRoutes(config: RouteConfig): Route[] {
+export function doctorRoutes(config: RouteConfig): Route<Uses<"doctor" | "ready">>[] {
   return [
     route({
       method: "POST",

@@ -1,6 +1,7 @@
 /** A tenant's events for who cannot be reached from here. `pylota listen` asks for them on a developer's machine. */
 import * as z from "zod";
 import { tenantInReach } from "../../actors/accounts/in_reach.ts";
+import type { TypeDeps } from "../../actors/accounts/subscriptions/check_subscriptions.ts";
 import { channelsText } from "../../lib/events/channels.ts";
 import { invalidRequest } from "../../lib/errors.ts";
 import type { TenantId } from "../../lib/ids.ts";
@@ -10,12 +11,13 @@ import { checkInput } from "../../actors/accounts/endpoints/input.ts";
 import { isOfPortal } from "../../actors/accounts/portal/portal.ts";
 import { requestFormat } from "../../actors/accounts/endpoints/settings/request_format.ts";
 import type { Listener } from "../../actors/delivery/listeners/listeners.ts";
+import type { Uses } from "../server/services.ts";
 import { type Route, route } from "../server/table.ts";
 
 /** The longest place names a hundred events. */
 const MAX_AFTER = 4_096;
 
-export const listenRoutes: Route[] = [
+export const listenRoutes: Route<TypeDeps & Uses<"guard" | "listeners">>[] = [
   route({
     method: "GET",
     path: "/v1/listen",

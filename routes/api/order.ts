@@ -7,8 +7,9 @@ import { givenId } from "../../lib/json/id_schemas.ts";
 import { readRows } from "../../lib/store/events/event_store.ts";
 import { holds } from "../../actors/accounts/reach.ts";
 import { instantShown, iso } from "../server/schemas.ts";
+import type { Uses } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
-import { audit } from "./deliveries.ts";
+import { audit, type AuditDeps } from "./deliveries.ts";
 import { eventNamed } from "./events/event_named.ts";
 
 const params = { webhook_id: idOf("endpoint") };
@@ -36,7 +37,7 @@ const orderShown = z.object({
 });
 export type OrderShown = z.output<typeof orderShown>;
 
-export const orderRoutes: Route[] = [
+export const orderRoutes: Route<AuditDeps & Uses<"backlog" | "deliveries">>[] = [
   route({
     method: "GET",
     path: "/v1/webhooks/{webhook_id}/order",

@@ -20,7 +20,7 @@ import {
   MAX_BATCH_EVENTS,
 } from "../../actors/outbox/custom_owner.ts";
 import { surelyReaches } from "../server/scope.ts";
-import type { Services } from "../server/services.ts";
+import type { Uses } from "../server/services.ts";
 import { idOf, type Reply, type Route, route } from "../server/table.ts";
 import { bothIds } from "./events/event_named.ts";
 
@@ -33,9 +33,11 @@ export const showEventOrNull = (event: Caused | null) => event === null ? null :
 const ownerShown = z.object({ tenant_id: idOf("tenant"), key: z.string(), sequence: z.int() });
 const appended = { event: eventCaused, duplicate: z.boolean() };
 
+type Needs = Uses<"owners" | "eventTypes" | "now" | "ids">;
+
 const params = { tenant_id: tenantRef, key: ownerKey };
 const scope = { by: "tenant", param: "tenant_id" } as const;
-const depsOf = (services: Services, key: KeyRow, budget: Budget) => ({
+const depsOf = (services: Needs, key: KeyRow, budget: Budget) => ({
   owners: services.owners,
   types: services.eventTypes.sentBy(senderOf(services, principalOf(key))),
   budget,
@@ -44,13 +46,13 @@ const depsOf = (services: Services, key: KeyRow, budget: Budget) => ({
 /** Only for keys that surely reach the tenant. To others the time it takes would tell whether it is there. */
 function expect(
   { tenant_id, key: owner }: { tenant_id: TenantId; key: string },
-  { owners }: Services,
+  { owners }: Needs,
   key: KeyRow,
 ): void {
   if (surelyReaches(key, tenant_id)) owners.expect(customOwner(tenant_id, owner));
 }
 
-export const ownerRoutes: Route[] = [
+export const ownerRoutes: Route<Needs>[] = [
   route({
     method: "POST",
     path: "/v1/tenants/{tenant_id}/owners/{key}/events",

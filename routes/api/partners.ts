@@ -5,9 +5,10 @@
 import * as z from "zod";
 import { listPartners } from "../../actors/accounts/lists.ts";
 import type { PartnerRow } from "../../lib/store/rows/tenants.ts";
-import { createPartner, updatePartner } from "../../actors/accounts/tenants/tenancy.ts";
-import { each, page } from "../server/cursor.ts";
+import { createPartner, type TenancyDeps, updatePartner } from "../../actors/accounts/tenants/tenancy.ts";
+import { each, page, type PageDeps } from "../server/cursor.ts";
 import { instantShown, iso, listOf, listQuery, text } from "../server/schemas.ts";
+import type { Uses } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 
 const status = z.enum(["active", "suspended"]);
@@ -28,7 +29,7 @@ const showPartner = (row: PartnerRow) => ({
   updated_at: iso(row.updated_at),
 });
 
-export const partnerRoutes: Route[] = [
+export const partnerRoutes: Route<TenancyDeps & PageDeps & Uses<"deliveries">>[] = [
   route({
     method: "POST",
     path: "/v1/partners",

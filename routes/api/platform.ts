@@ -1,22 +1,22 @@
 /** Running the service: health, readiness, metrics, the OpenAPI document, dead letters. */
 import * as z from "zod";
-import { measure } from "../../actors/gauges.ts";
+import { listDeadLetters } from "../../actors/delivery/operator/redrive.ts";
+import { type GaugeDeps, measure } from "../../actors/gauges.ts";
 import { ApiError, notFound } from "../../lib/errors.ts";
 import { describeStuck } from "../../lib/runtime/background/runner.ts";
 import { SHARED_ANSWER_MS } from "../../lib/runtime/shared_pass.ts";
 import { askedOnce, inTime } from "../../lib/runtime/waits.ts";
 import { NETWORK_RECHECK_WAIT_MS, type NetworkFault } from "../../lib/http/own_network.ts";
 import { TLS_FAILS_NOTE } from "../../lib/http/own_tls.ts";
-import { listDeadLetters } from "../../lib/store/jobs/pending_jobs.ts";
 import type { DeadLetter } from "../../lib/store/rows/jobs.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import { auditWrites } from "../../actors/accounts/audit.ts";
-import { each, page } from "../server/cursor.ts";
+import { each, page, type PageDeps } from "../server/cursor.ts";
 import type { Document } from "./openapi.ts";
 import { JSON_TYPE } from "../server/stages/render.ts";
 import { keep, type Kept, PUBLIC } from "../server/kept.ts";
 import { instantShown, iso, listOf, listQuery } from "../server/schemas.ts";
-import type { ReadyCheck, RouteConfig, Services } from "../server/services.ts";
+import type { ReadyCheck, RouteConfig, Uses } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 
 const deadLetterShown = z.object({
@@ -41,12 +41,14 @@ const showDeadLetter = ({ id, job, error, created_at }: DeadLetter) => ({
 const wordsOf = (checks: readonly ReadyCheck[]): string =>
   checks.filter(({ ok }) => !ok).map(({ name, message }) => message ?? `${name} failed.`).join(" ");
 
-async function networkFaults({ guard: { network }, timers }: Services): Promise<NetworkFault[]> {
+async function networkFaults(
+  { guard: { network }, timers }: Uses<"guard" | "timers">,
+): Promise<NetworkFault[]> {
   await inTime(network.refresh(), NETWORK_RECHECK_WAIT_MS, undefined, timers);
   return network.faults();
 }
 
-function metricsRoute(open: boolean): Route {
+function metricsRoute(open: boolean): Route<GaugeDeps> {
   const shared = {
     method: "GET",
     path: "/metrics",
@@ -54,7 +56,7 @@ function metricsRoute(open: boolean): Route {
     produces: ["text/plain"],
     status: 200,
   } as const;
-  const measured = async (services: Services) => {
+  const measured = async (services: GaugeDeps) => {
     await measure(services);
     return {
       bytes: new TextEncoder().encode(services.metrics.render()),
@@ -62,7 +64,7 @@ function metricsRoute(open: boolean): Route {
     };
   };
   let forAll: (() => ReturnType<typeof measured>) | null = null;
-  const handler = ({ services }: { services: Services }) =>
+  const handler = ({ services }: { services: GaugeDeps }) =>
     open
       ? (forAll ??= askedOnce(() => measured(services), SHARED_ANSWER_MS, services.now))()
       : measured(services);
@@ -71,7 +73,9 @@ function metricsRoute(open: boolean): Route {
     : route({ ...shared, permission: "platform:ops", scope: "platform", handler });
 }
 
-export function platformRoutes(config: RouteConfig, document: Document): Route[] {
+type Needs = GaugeDeps & PageDeps & Uses<"ids" | "timers" | "guard" | "ready" | "deliveries">;
+
+export function platformRoutes(config: RouteConfig, document: Document): Route<Needs>[] {
   let kept: Promise<Kept> | null = null;
   const openApi = async (timers: Timers) =>
     await keep(JSON_TYPE, JSON.stringify(await document(timers)), PUBLIC);

@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { invariant } from "../../lib/errors.ts";
 import { membersOf } from "../../lib/json/json.ts";
-import { appendPlatformEvent } from "../../actors/outbox/platform/platform_event.ts";
+import { appendPlatformEvent, type PlatformEventDeps } from "../../actors/outbox/platform/platform_event.ts";
 import { emittable } from "../../actors/outbox/platform/platform_types.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { emissionOf } from "../server/schemas.ts";
@@ -15,7 +15,7 @@ export const platformEventCaused = eventCaused.extend({ sequence: z.null() });
 const [first, ...others] = emittable.map(emissionOf);
 invariant(first !== undefined, "O3 (there are platform events to send)");
 
-export const platformEventRoutes: Route[] = [
+export const platformEventRoutes: Route<PlatformEventDeps>[] = [
   route({
     method: "POST",
     path: "/v1/tenants/{tenant_id}/platform-events",

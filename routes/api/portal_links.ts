@@ -3,9 +3,9 @@ import * as z from "zod";
 import { invalidState } from "../../lib/errors.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
-import { createPortalLink } from "../../actors/accounts/portal/portal.ts";
+import { createPortalLink, type PortalDeps } from "../../actors/accounts/portal/portal.ts";
 import { instantShown, iso } from "../server/schemas.ts";
-import type { RouteConfig } from "../server/services.ts";
+import type { RouteConfig, Uses } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 
 export const DEFAULT_LINK_MINUTES = 60;
@@ -27,7 +27,7 @@ export function portalBase({ consoleUrl }: RouteConfig): string {
 
 export const portalUrl = (base: string, token: string): string => `${base}/console/portal?token=${token}`;
 
-export const portalLinkRoutes: Route[] = [
+export const portalLinkRoutes: Route<PortalDeps & Uses<"config">>[] = [
   route({
     method: "POST",
     path: "/v1/tenants/{tenant_id}/portal-links",
@@ -50,9 +50,9 @@ export const portalLinkRoutes: Route[] = [
     status: 201,
     oneTime: ["url"],
     handler: async ({ tenant, body, key, services }) => {
-      const { config } = services, base = portalBase(config);
+      const base = portalBase(services.config);
       const { row, token } = await createPortalLink(
-        { ...services, pepper: config.keyPepper },
+        services,
         { tenant, mode: body.mode, ttlMs: body.expires_in_minutes * MINUTE_MS },
         key,
       );

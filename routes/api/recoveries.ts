@@ -1,12 +1,13 @@
 /** Recoveries: whatever an endpoint has not received is delivered again, in order and however much it is. */
 import * as z from "zod";
 import { live } from "../../actors/accounts/endpoints/endpoints.ts";
+import type { TypeDeps } from "../../actors/accounts/subscriptions/check_subscriptions.ts";
 import type { RecoveryChange } from "../../actors/delivery/operator/recoveries.ts";
 import { STOP_REASONS } from "../../lib/failures/stop_reasons.ts";
 import { requireStorablePatterns } from "../../lib/store/events/type_patterns.ts";
 import { loss, type RecoveryRow, recoveryState } from "../../lib/store/rows/recoveries.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../lib/events/type_names.ts";
-import { each, page } from "../server/cursor.ts";
+import { each, page, type PageDeps } from "../server/cursor.ts";
 import {
   instantShown,
   iso,
@@ -17,8 +18,9 @@ import {
   windowStart,
 } from "../server/schemas.ts";
 import { checkOperationTypes } from "../server/selectors.ts";
+import type { Uses } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
-import { audit } from "./deliveries.ts";
+import { audit, type AuditDeps } from "./deliveries.ts";
 import { retryNowRoute } from "./endpoints/retry_now.ts";
 
 const figure = (description: string) => z.int().meta({ description });
@@ -90,7 +92,7 @@ const ACTIONS = { pause: "paused", resume: "resumed", cancel: "cancelled" } as c
 
 const params = { webhook_id: idOf("endpoint"), recovery_id: idOf("recovery") };
 
-export const recoveryRoutes: Route[] = [
+export const recoveryRoutes: Route<AuditDeps & PageDeps & TypeDeps & Uses<"recoveries">>[] = [
   retryNowRoute,
   route({
     method: "POST",

@@ -1,5 +1,6 @@
 /** An endpoint's own code: set it, try it out, read its versions, take it away. */
 import * as z from "zod";
+import type { EndpointDeps } from "../../actors/accounts/endpoints/endpoints.ts";
 import { isOfPortal } from "../../actors/accounts/portal/portal.ts";
 import { readsAnswers, wider } from "../../actors/accounts/reach.ts";
 import {
@@ -21,6 +22,7 @@ import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { codeVersionOf, type TransformationRow } from "../../lib/store/rows/transformations.ts";
 import { demand } from "../server/auth.ts";
 import { instantShown, iso } from "../server/schemas.ts";
+import type { Uses } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 import { readyWarnings } from "./endpoints/chat.ts";
 
@@ -120,7 +122,7 @@ const path = "/v1/webhooks/{webhook_id}/transformation";
 const params = { webhook_id: idOf("endpoint") };
 const scope = { by: "endpoint", param: "webhook_id" } as const;
 
-export const transformationRoutes: Route[] = [
+export const transformationRoutes: Route<EndpointDeps & Uses<"backlog" | "deliveries" | "sandbox">>[] = [
   route({
     method: "GET",
     path,

@@ -12,7 +12,7 @@ import { ENDPOINT_CACHE_MS } from "../../lib/store/rows/endpoints.ts";
 import type { Document } from "../api/openapi.ts";
 import { keep, type Kept, PUBLIC } from "../server/kept.ts";
 import { rebaseHtml, rebaseMarkdown } from "../server/paths/base_path.ts";
-import type { Services } from "../server/services.ts";
+import type { Uses } from "../server/services.ts";
 import { type Reply, type Route, route } from "../server/table.ts";
 import { raw } from "hono/html";
 import { DOCS_HEADERS, page } from "./layout.tsx";
@@ -22,22 +22,24 @@ import { Results } from "./search/results.tsx";
 import { searchAll, searchReceivers } from "./search/search.ts";
 import { builderSite, type Page, type Site } from "./site.ts";
 
+type Needs = Uses<"kv" | "now" | "timers" | "mail" | "scheduleOf">;
+
 /** @param document the OpenAPI document, which becomes the reference */
-export function docsRoutes(document: Document, basePath: string): Route[] {
+export function docsRoutes(document: Document, basePath: string): Route<Needs>[] {
   const keepMarkdown = (text: string): Promise<Kept> =>
     keep(MARKDOWN, rebaseMarkdown(text, basePath), PUBLIC);
   const site = builderSite(document, FOR_CUSTOMERS);
   /** Pages are there also while the store does not answer. */
-  const builders = async ({ mail, timers }: Services): Promise<Site> =>
+  const builders = async ({ mail, timers }: Needs): Promise<Site> =>
     site(timers, await mail.inUse().catch(() => false));
   let receivers: Cache<"site", Site> | null = null;
-  const receiversNow = ({ kv, now, timers, scheduleOf }: Services): Promise<Site> => {
+  const receiversNow = ({ kv, now, timers, scheduleOf }: Needs): Promise<Site> => {
     receivers ??= new Cache(now, ENDPOINT_CACHE_MS);
     return receivers.get("site", () => readReceiverSite({ kv, timers }, scheduleOf()));
   };
 
   /** A page, or with `.md` behind its path its Markdown. */
-  async function answer(path: string, services: Services): Promise<Reply> {
+  async function answer(path: string, services: Needs): Promise<Reply> {
     const name = path.replace(/\.md$/, "");
     const site = RECEIVER_PATHS.has(name) ? await receiversNow(services) : await builders(services);
     const found = site.pages.get(name);

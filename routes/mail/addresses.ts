@@ -10,6 +10,7 @@ import {
   retireAddress,
 } from "../../actors/mail/mailbox/addresses.ts";
 import { answer, withEvent } from "../api/owner_answer.ts";
+import type { Uses } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 
 const common = {
@@ -20,7 +21,7 @@ const common = {
 } as const;
 const params = { identity_id: idOf("identity"), address_id: idOf("address") };
 
-export const addressRoutes: Route[] = [
+export const addressRoutes: Route<Uses<"owners">>[] = [
   route({
     ...common,
     path: "/v1/identities/{identity_id}/addresses",

@@ -7,15 +7,17 @@ import { domainIssue, domainState, removeReason, suspendReason } from "../../act
 import {
   addDomain,
   type DomainChange,
+  type DomainDeps,
   listDomains,
   readDomain,
   recordDomainCheck,
   removeDomain,
 } from "../../actors/mail/domains/domains.ts";
-import { each, page } from "../server/cursor.ts";
+import { each, page, type PageDeps } from "../server/cursor.ts";
 import { eventCaused, showEventOrNull } from "../api/owners.ts";
 import { instantShown, iso, isoOrNull, listOf, listQuery } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
+import type { Uses } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 
 const MAX_ISSUES = 50;
@@ -56,7 +58,7 @@ const showChange = (tenant: string, { row, event }: DomainChange) => ({
 const params = { domain_id: idOf("domain") };
 const scope = { by: "owner", param: "domain_id", thing: "domain" } as const;
 
-export const domainRoutes: Route[] = [
+export const domainRoutes: Route<DomainDeps & PageDeps & Uses<"catalogue">>[] = [
   route({
     method: "POST",
     path: "/v1/tenants/{tenant_id}/domains",

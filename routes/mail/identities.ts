@@ -19,9 +19,10 @@ import {
   updateIdentity,
 } from "../../actors/mail/mailbox/identity.ts";
 import { listIdentities, viewIdentity } from "../../actors/mail/mailbox/views.ts";
+import type { Uses } from "../server/services.ts";
 import { addressRoutes } from "./addresses.ts";
-import { page } from "../server/cursor.ts";
-import { shownEvents, takeFirstSteps } from "./requests.ts";
+import { page, type PageDeps } from "../server/cursor.ts";
+import { shownEvents, type StepDeps, takeFirstSteps } from "./requests.ts";
 import { answer, withEvent, withEvents } from "../api/owner_answer.ts";
 import { listOf, listQuery, text } from "../server/schemas.ts";
 import { idOf, type Route, route } from "../server/table.ts";
@@ -43,7 +44,7 @@ const pauseInput = z.strictObject({
   path: ["metrics"],
 });
 
-export const identityRoutes: Route[] = [
+export const identityRoutes: Route<StepDeps & PageDeps & Uses<"catalogue" | "ids">>[] = [
   route({
     method: "POST",
     path: "/v1/tenants/{tenant_id}/identities",

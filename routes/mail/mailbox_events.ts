@@ -9,6 +9,7 @@ import { createSuppression } from "../../actors/mail/mailbox/suppressions.ts";
 import { answer, withEvent } from "../api/owner_answer.ts";
 import { eventCaused, showEventOrNull } from "../api/owners.ts";
 import { emissionOf, instantShown, iso } from "../server/schemas.ts";
+import type { Uses } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 
 const common = {
@@ -34,7 +35,7 @@ const emission = z.discriminatedUnion("type", [
   emissionOf(verification),
 ]);
 
-export const mailboxEventRoutes: Route[] = [
+export const mailboxEventRoutes: Route<Uses<"owners" | "config">>[] = [
   route({
     ...common,
     path: "/v1/identities/{identity_id}/suppressions",

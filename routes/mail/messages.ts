@@ -19,7 +19,8 @@ import {
   triageMessage,
 } from "../../actors/mail/mailbox/receive.ts";
 import { listMessages, viewMessage } from "../../actors/mail/mailbox/views.ts";
-import { page } from "../server/cursor.ts";
+import { page, type PageDeps } from "../server/cursor.ts";
+import type { Uses } from "../server/services.ts";
 import { messageInput, parsedOf } from "./message_input.ts";
 import { answer, answerAll, withEvent, withEvents } from "../api/owner_answer.ts";
 import { listOf, listQuery, text } from "../server/schemas.ts";
@@ -43,7 +44,7 @@ const messageShown = messageSummary.extend({
   recipients: z.record(z.string(), recipientState).nullable(),
 });
 
-export const messageRoutes: Route[] = [
+export const messageRoutes: Route<PageDeps & Uses<"kv" | "owners" | "sideWork">>[] = [
   route({
     ...ofIdentity,
     method: "POST",

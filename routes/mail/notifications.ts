@@ -1,11 +1,11 @@
 /** Routes of notifications: what a user wants to be told of, and the notifications as they would be sent. */
 import * as z from "zod";
-import { listNotifications, listPreferences } from "../../actors/mail/notifier/desk.ts";
+import { type DeskDeps, listNotifications, listPreferences } from "../../actors/mail/notifier/desk.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { NOTIFICATION_SHOWN_MS } from "../../lib/store/ends.ts";
 import { type NotificationPref, notificationPref, type NotificationRow } from "../../lib/store/rows/mail.ts";
 import { setPreference } from "../../actors/mail/notifier/notifier.ts";
-import { each, page } from "../server/cursor.ts";
+import { each, page, type PageDeps } from "../server/cursor.ts";
 import { instantShown, iso, listOf, listQuery } from "../server/schemas.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 
@@ -44,7 +44,7 @@ const showNotification = (row: NotificationRow) => ({
 const scope = { by: "tenant", param: "tenant_id" } as const;
 const tenant_id = tenantRef;
 
-export const notificationRoutes: Route[] = [
+export const notificationRoutes: Route<DeskDeps & PageDeps>[] = [
   route({
     method: "PUT",
     path: "/v1/tenants/{tenant_id}/notification-preferences/{user_id}",

@@ -1,6 +1,7 @@
 /** Routes of erasure requests and exports. */
 import * as z from "zod";
 import { requireBuiltIn } from "../../actors/event_types/built_in_names.ts";
+import type { RequestDeps } from "../../actors/mail/erasure/store.ts";
 import { invariant, notFound } from "../../lib/errors.ts";
 import type { EventKey } from "../../lib/ids.ts";
 import { JsonText } from "../../lib/json/json.ts";
@@ -21,10 +22,10 @@ import {
 } from "../../actors/mail/erasure/requests.ts";
 import { erasedRequest } from "../../actors/mail/erasure/erasure.ts";
 import { inExport } from "../../actors/mail/erasure/export.ts";
-import { page } from "../server/cursor.ts";
+import { page, type PageDeps } from "../server/cursor.ts";
 import { withEvent, withEvents } from "../api/owner_answer.ts";
 import { instantShown, iso, isoOrNull, listOf, listQuery, text } from "../server/schemas.ts";
-import type { Services } from "../server/services.ts";
+import type { Uses } from "../server/services.ts";
 import { idOf, type Route, route } from "../server/table.ts";
 
 /** Steps taken while the caller waits. Small requests answer complete, and large ones go on in the background. */
@@ -89,7 +90,9 @@ const showExport = (owner: OwnerRef, row: ExportRow) => ({
 const exportParams = { export_id: idOf("export") };
 const exportScope = { by: "owner", param: "export_id", thing: "job" } as const;
 
-export const requestRoutes: Route[] = [
+export type StepDeps = RequestDeps & Uses<"background" | "directory" | "log">;
+
+export const requestRoutes: Route<StepDeps & PageDeps & Uses<"catalogue" | "ids" | "memoryBytes">>[] = [
   route({
     method: "POST",
     path: "/v1/erasure-requests",
@@ -201,7 +204,7 @@ function asSent(body: Uint8Array | null): JsonText | null {
   return body === null ? null : new JsonText(new TextDecoder().decode(body), undefined);
 }
 
-async function exportOf(services: Services, owner: OwnerRef): Promise<ExportRow> {
+async function exportOf(services: StepDeps, owner: OwnerRef): Promise<ExportRow> {
   const row = await readRequest(services.kv, owner);
   if (row.kind !== "export") throw notFound("job");
   return row;
@@ -211,7 +214,7 @@ async function exportOf(services: Services, owner: OwnerRef): Promise<ExportRow>
  * Takes the first steps of a request. Once it is answered, nothing that it erased is sent from here.
  * The request is stored, so an error here fails nothing: the sweep goes on.
  */
-export async function takeFirstSteps(services: Services, owner: OwnerRef): Promise<RequestRow> {
+export async function takeFirstSteps(services: StepDeps, owner: OwnerRef): Promise<RequestRow> {
   try {
     const row = await advanceRequest(services, owner, (taken) => taken < STEPS_AT_ONCE);
     if (row.due !== null) services.background.wake("jobs");

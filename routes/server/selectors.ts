@@ -1,6 +1,7 @@
 /** Reports selectors of lists and operations that can select nothing: a typo, or a window that ends first. */
 import * as z from "zod";
 import { checkSelection } from "../../actors/accounts/subscriptions/check_selection.ts";
+import type { TypeDeps } from "../../actors/accounts/subscriptions/check_subscriptions.ts";
 import { type FieldError, invalidRequest } from "../../lib/errors.ts";
 import type { EventKey } from "../../lib/ids.ts";
 import { filtered, inScope, type Mismatch } from "../../lib/events/match.ts";
@@ -13,10 +14,9 @@ import { type EndpointRow, scopeOfEndpoint } from "../../lib/store/rows/endpoint
 import type { Scope } from "../../lib/store/rows/tenants.ts";
 import { isFamily } from "../../lib/events/type_names.ts";
 import { listOf } from "./schemas.ts";
-import type { Services } from "./services.ts";
 
 interface Context {
-  services: Services;
+  services: TypeDeps;
   budget: Budget;
 }
 

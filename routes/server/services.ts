@@ -3,7 +3,7 @@
  * only requests need. `createService` builds one set for the process; a test builds its own. The server and the
  * console take the whole set. A route states what it needs of it (`Route` in `table.ts`).
  */
-import { firstKey } from "../../actors/accounts/keys/api_keys.ts";
+import { firstKey, type KeyDeps } from "../../actors/accounts/keys/api_keys.ts";
 import { type KeyCache, makeKeyCache } from "../../actors/accounts/key_cache.ts";
 import type { Doctor } from "../../actors/doctor/doctor.ts";
 import type { System } from "../../actors/system.ts";
@@ -85,7 +85,7 @@ export interface ServiceParts {
 /** No request starts, stops or drives the system. */
 type Lifecycle = "start" | "stop" | "sweep" | "poke" | "idle" | "flow";
 
-export interface Services extends Omit<System, Lifecycle>, ServiceParts {
+export interface Services extends Omit<System, Lifecycle>, ServiceParts, Pick<KeyDeps, "pepper" | "mode"> {
   keyCache: KeyCache;
 }
 
@@ -95,9 +95,6 @@ export type Uses<Name extends keyof Services> = Pick<Services, Name>;
 export function servicesOf(system: System, parts: ServiceParts): Services {
   const { firstKey: key, keyPepper: pepper, keyMode: mode } = parts.config;
   const first = key && { lookup: key.lookup, make: () => firstKey({ ...system, pepper, mode }, key) };
-  return {
-    ...system,
-    ...parts,
-    keyCache: makeKeyCache({ ...system, first, matched: parts.config.keyMatched }),
-  };
+  const keyCache = makeKeyCache({ ...system, first, matched: parts.config.keyMatched });
+  return { ...system, ...parts, pepper, mode, keyCache };
 }

@@ -231,14 +231,12 @@ export interface RouteInput<
 /**
  * A row with its types erased, as the server uses it.
  *
- * `Needs` states which services the row's handlers may use, by name or as an actor's own type of dependencies:
+ * The type argument states which services the row's handlers may use, by name or as an actor's own type of dependencies:
  * `const routes: Route<TenantDeps & Uses<"storage">>[] = [route({ … })]`. `route` takes it from that annotation, and
  * the compiler refuses any other service. Every handler gets the same object, so a request pays nothing for this.
  */
 // deno-lint-ignore no-explicit-any
-export interface Route<Needs = unknown> extends Readonly<DialectOptions<any, any, any>> {
-  /** Never set: it carries the type. */
-  readonly needs?: Needs;
+export interface Route<_Needs = unknown> extends Readonly<DialectOptions<any, any, any>> {
   readonly method: Method;
   readonly path: string;
   readonly permission: Permission | "public";

@@ -1,9 +1,10 @@
 /** The health checks of Svix's API, which deployment templates probe. */
+import type { Uses } from "../server/services.ts";
 import type { Route } from "../server/table.ts";
 import { svixError } from "./dialect/errors.ts";
 import { svixRoute } from "./dialect/route.ts";
 
-export const healthRoutes: Route[] = [
+export const healthRoutes: Route<Uses<"ready">>[] = [
   svixRoute({
     method: "GET",
     path: "/api/v1/health",

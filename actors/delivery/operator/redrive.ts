@@ -1,6 +1,7 @@
 /** Puts a dead letter's job back with a clean count, and removes the dead letter in the same commit. */
 import type { Id } from "../../../lib/ids.ts";
-import type { Write } from "../../../lib/store/kv.ts";
+import type { Kv, Write } from "../../../lib/store/kv.ts";
+import { type Listing, listRows } from "../../../lib/store/listing.ts";
 import { type DeadLetter, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import type { ReplayDeps } from "./replay.ts";
 
@@ -21,3 +22,5 @@ export async function redrive(
   d.poke();
   return settled.ok ? value : null;
 }
+
+export const listDeadLetters = (kv: Kv): Listing<DeadLetter> => listRows(kv, jobKeys.deadLetters());

@@ -13,8 +13,7 @@ import { endpointOfKey } from "./job_queues.ts";
 import { dueOf, type Jobs } from "./jobs.ts";
 import { after, type Bound, type KvKey, type Prefix, within } from "../key.ts";
 import type { Kv, KvEntry, KvListSelector } from "../kv.ts";
-import { type Listing, listRows } from "../listing.ts";
-import { type DeadLetter, type DeliverJob, type Job, jobKeys } from "../rows/jobs.ts";
+import { type DeliverJob, type Job, jobKeys } from "../rows/jobs.ts";
 
 export interface PendingDeps {
   kv: Kv;
@@ -214,5 +213,3 @@ export async function* parkedHolders(kv: Kv): AsyncGenerator<EndpointId | Partne
 
 export const isPartner = (holder: EndpointId | PartnerId): holder is PartnerId =>
   parseId("partner", holder) !== null;
-
-export const listDeadLetters = (kv: Kv): Listing<DeadLetter> => listRows(kv, jobKeys.deadLetters());

@@ -5,7 +5,8 @@ import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import { ulidFloor } from "../../../lib/ids.ts";
 import { misspells, nearest } from "../../../lib/nearest.ts";
 import type { FieldError } from "../../../lib/errors.ts";
-import { page } from "../../server/cursor.ts";
+import { page, type PageDeps } from "../../server/cursor.ts";
+import type { Uses } from "../../server/services.ts";
 import { namedScope } from "../api_keys.ts";
 import { instantShown, iso, listQuery, windowEnd, windowStart } from "../../server/schemas.ts";
 import { windowedListOf, windowWarning, withWarnings } from "../../server/selectors.ts";
@@ -31,7 +32,7 @@ function actionWarning(action: string | undefined, read: ReadonlySet<string>): F
   return { path: "action", message: `matches no entry; the nearest is "${nearest(action, read)}"` };
 }
 
-export const auditRoutes: Route[] = [
+export const auditRoutes: Route<PageDeps & Uses<"kv">>[] = [
   route({
     method: "GET",
     path: "/v1/audit-events",

@@ -18,7 +18,7 @@ import { requestFormat } from "../../../actors/accounts/endpoints/settings/reque
 import { type GivenIds, givenIds } from "../../../lib/store/events/event_ids.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 import { idOf } from "../../server/table.ts";
 import { bothIds } from "../events/event_named.ts";
 import { transformedShown } from "../transformations.ts";
@@ -157,7 +157,7 @@ export const exchangeShown = deliveryShown.extend({
 });
 
 export async function showWithExchange(
-  services: Services,
+  services: Uses<"kv" | "exchanges">,
   endpoint: EndpointId,
   row: AttemptRow,
   key: KeyRow,
@@ -185,7 +185,7 @@ export async function showWithExchange(
 }
 
 export async function showOne(
-  { kv }: Services,
+  { kv }: Uses<"kv">,
   endpoint: EndpointId,
   row: AttemptRow,
   key: KeyRow,

@@ -12,9 +12,9 @@ import { type AttemptRow, type AttemptStatus, attemptStatus } from "../../../lib
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../../lib/events/type_names.ts";
-import { page, type PageContext } from "../../server/cursor.ts";
+import { page, type PageContext, type PageDeps } from "../../server/cursor.ts";
 import { windowEnd, windowStart } from "../../server/schemas.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 import { givenOfAttempts, ownersOfAttempts, showDelivery } from "./delivery_shown.ts";
 
 export const deliveryFilters = {
@@ -30,7 +30,7 @@ export interface DeliveryListContext {
   operation: string;
   key: KeyRow;
   endpoint: EndpointRow;
-  services: Services;
+  services: PageDeps & Uses<"kv">;
 }
 
 /** @param statuses narrows the query's filters further */

@@ -3,10 +3,11 @@ import * as z from "zod";
 import { live } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { NOTHING } from "../../../actors/delivery/operator/backlog.ts";
 import { instantShown, iso } from "../../server/schemas.ts";
+import type { Uses } from "../../server/services.ts";
 import { idOf, type Route, route } from "../../server/table.ts";
-import { audit } from "../deliveries.ts";
+import { audit, type AuditDeps } from "../deliveries.ts";
 
-export const retryNowRoute: Route = route({
+export const retryNowRoute: Route<AuditDeps & Uses<"backlog" | "catchUps">> = route({
   method: "POST",
   path: "/v1/webhooks/{webhook_id}/retry-now",
   permission: "webhooks:manage",

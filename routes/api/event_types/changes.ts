@@ -7,7 +7,7 @@ import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { Write } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { ScopeName } from "../../../lib/store/rows/tenants.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 
 /** A tenant, a partner's tenants, or (both null) all. */
 export interface TypeOwner {
@@ -15,10 +15,15 @@ export interface TypeOwner {
   partner: PartnerId | null;
 }
 
+export type TypeChangeDeps = Uses<"eventTypes" | "now" | "ids">;
+
 export class TypeChanges {
   readonly whose: ScopeName;
 
-  constructor(readonly ctx: { key: KeyRow; services: Services; budget: Budget }, readonly owner: TypeOwner) {
+  constructor(
+    readonly ctx: { key: KeyRow; services: TypeChangeDeps; budget: Budget },
+    readonly owner: TypeOwner,
+  ) {
     this.whose = owner.tenant ?? owner.partner ?? "platform";
   }
 

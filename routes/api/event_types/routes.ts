@@ -16,12 +16,18 @@ import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { ScopeName, TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { fitted } from "../../../lib/memory.ts";
-import { cursorScopeOf, makeCursor, openCursor, type PageContext } from "../../server/cursor.ts";
+import {
+  cursorScopeOf,
+  makeCursor,
+  openCursor,
+  type PageContext,
+  type PageDeps,
+} from "../../server/cursor.ts";
 import { listOf } from "../../server/schemas.ts";
 import { scopeDenied } from "../../server/scope.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 import { type Route, route } from "../../server/table.ts";
-import { TypeChanges, type TypeOwner } from "./changes.ts";
+import { type TypeChangeDeps, TypeChanges, type TypeOwner } from "./changes.ts";
 import {
   name,
   showType,
@@ -34,12 +40,14 @@ import {
 
 const params = { tenant_id: tenantRef, name };
 
+type Needs = TypeChangeDeps & PageDeps & Uses<"kv" | "timers" | "memoryBytes">;
+
 interface Change {
   params: { name: string };
   body: z.output<typeof typePatch>;
   json: JsonText | null;
   key: KeyRow;
-  services: Services;
+  services: Needs;
   budget: Budget;
 }
 
@@ -74,7 +82,7 @@ function shown(seen: SeenType | null, key: KeyRow) {
 /** One page of the types of these scopes. It is shorter than `limit` when they are large (L1). */
 async function pageOf(
   { query, operation, key, services }: PageContext & {
-    services: Services;
+    services: Needs;
     query: { include_archived?: string | undefined };
     key: KeyRow;
   },
@@ -98,7 +106,7 @@ async function pageOf(
   return { data, next_cursor: null };
 }
 
-export const eventTypeRoutes: Route[] = [
+export const eventTypeRoutes: Route<Needs>[] = [
   route({
     method: "PUT",
     path: "/v1/event-types/{name}",

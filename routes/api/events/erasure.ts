@@ -9,7 +9,7 @@ import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { PayloadErasureRow } from "../../../lib/store/rows/erasures.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 import { idOf, type Route, route } from "../../server/table.ts";
 import { eventNamed } from "./event_named.ts";
 
@@ -53,7 +53,11 @@ function requireErasable(event: StoredEvent): asserts event is StoredEvent & { t
 }
 
 /** Safe to repeat. Only the first call is audited. @throws ApiError 409 */
-export async function eraseEvent(services: Services, key: KeyRow, event: StoredEvent): Promise<void> {
+export async function eraseEvent(
+  services: Uses<"now" | "ids" | "erasures">,
+  key: KeyRow,
+  event: StoredEvent,
+): Promise<void> {
   requireErasable(event);
   const { tenant, partner, id: subject } = event;
   const audit = auditWrites(services, { action: "event.payload_erased", by: key, tenant, partner, subject });
@@ -66,7 +70,7 @@ function refuseMailOwner(kinds: readonly OwnerKind[]): void {
   throw invalidState("Cannot erase these payloads: the owner belongs to the mail product.", MAIL_FIX);
 }
 
-export const erasureRoutes: Route[] = [
+export const erasureRoutes: Route<Uses<"kv" | "now" | "ids" | "erasures">>[] = [
   route({
     method: "DELETE",
     path: "/v1/events/{event_id}/payload",

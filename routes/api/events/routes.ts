@@ -15,7 +15,7 @@ import { listedTypeWarning, windowedListOf, windowWarning, withWarnings } from "
 import { idOf, type Reply, type Route, route } from "../../server/table.ts";
 import { eventNamed, eventShown, showEventRow } from "./event_named.ts";
 import { foundFields, searchProgress, searchQuery } from "../search/schemas.ts";
-import { searchPage } from "../search/search_page.ts";
+import { type SearchDeps, searchPage } from "../search/search_page.ts";
 
 const envelope = z.object({
   id: idOf("event"),
@@ -31,7 +31,7 @@ const envelope = z.object({
 /** What the list filters by. */
 type Listed = Omit<IndexEntry, "key">;
 
-export const eventRoutes: Route[] = [
+export const eventRoutes: Route<SearchDeps>[] = [
   route({
     method: "GET",
     path: "/v1/events/{event_id}",

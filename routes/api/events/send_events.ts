@@ -1,6 +1,6 @@
 /** `POST /v1/events` and its batch form: a translation between HTTP and `actors/ingest/accept_events.ts`. */
 import * as z from "zod";
-import { acceptEvents, type IngestRequest } from "../../../actors/ingest/accept_events.ts";
+import { acceptEvents, type IngestDeps, type IngestRequest } from "../../../actors/ingest/accept_events.ts";
 import type { AcceptedEvent, IngestResult } from "../../../actors/ingest/append_events.ts";
 import { eventBudgets } from "../../../actors/ingest/event_budgets.ts";
 import { sentEvent } from "../../../actors/ingest/event_schema.ts";
@@ -12,7 +12,7 @@ import { MAX_SENT_EVENTS } from "../../../lib/limits.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { shownError } from "../../server/errors.ts";
 import { scopeDenied } from "../../server/scope.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 import { type BaseContext, idOf, type Reply, type Route, route } from "../../server/table.ts";
 import { eventCaused } from "../owners.ts";
 
@@ -40,11 +40,11 @@ export const batchResults = z.array(z.union([taken, refused]));
 export const BATCH_ITEMS = { key: "events", maxItems: MAX_SENT_EVENTS, keeps: ["tenant", "owner"] };
 
 type Context = Pick<
-  BaseContext<unknown, unknown, unknown, KeyRow, Services>,
+  BaseContext<unknown, unknown, unknown, KeyRow, IngestDeps & Uses<"budgetOf">>,
   "key" | "services" | "admission" | "refusedItems" | "json" | "budget" | "keyedEvent"
 >;
 
-export const sendingRoutes: Route[] = [
+export const sendingRoutes: Route<IngestDeps & Uses<"budgetOf">>[] = [
   route({
     method: "POST",
     path: "/v1/events",

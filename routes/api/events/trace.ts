@@ -11,6 +11,7 @@ import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { reachesEndpoint } from "../../../actors/accounts/reach.ts";
 import type { GivenIds } from "../../../lib/store/events/event_ids.ts";
 import type { EndpointTrace } from "../../../actors/delivery/operator/trace.ts";
+import type { Uses } from "../../server/services.ts";
 import { deliveryShown, showDelivery } from "../endpoints/delivery_shown.ts";
 import { bothIds, eventNamed } from "./event_named.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
@@ -140,7 +141,7 @@ const showTrace = (
   ...codeError !== undefined && { code_error: codeError },
 });
 
-export const traceRoutes: Route[] = [
+export const traceRoutes: Route<Uses<"kv" | "deliveries">>[] = [
   route({
     method: "GET",
     path: "/v1/events/{event_id}/trace",

@@ -2,9 +2,11 @@
 import * as z from "zod";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import { iso } from "../../server/schemas.ts";
+import type { Uses } from "../../server/services.ts";
 import { idOf, type Route, route } from "../../server/table.ts";
 import { namedScope } from "../api_keys.ts";
 import { deliveryFilters } from "../endpoints/list_deliveries.ts";
+import type { SearchDeps } from "../search/search_page.ts";
 import { EXPORT_FORMATS, type Row } from "./formats.ts";
 import { MAX_EXPORT_ROWS } from "./limits.ts";
 import {
@@ -46,8 +48,10 @@ const olderThan = (field: string, parameter: string) => (last: Row | undefined):
     ? "Choose a shorter time range."
     : `Export the older rows with the range ending at ${iso(Date.parse(last[field]) + 1)} (${parameter}).`;
 
+type Needs = SearchDeps & Uses<"tenantNames" | "timers" | "log">;
+
 /** @param lists the routes whose rows are exported */
-export function exportRoutes(lists: readonly Route[]): Route[] {
+export function exportRoutes(lists: readonly Route[]): Route<Needs>[] {
   function listAt(path: string) {
     const list = lists.find((row) => row.method === "GET" && row.path === path)!;
     const { limit: _limit, cursor: _cursor, ...filters } = list.query;

@@ -15,7 +15,7 @@ import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { FAILURE_STATUSES } from "../../../lib/store/rows/failures.ts";
 import type { AttemptStatus } from "../../../lib/store/rows/attempts.ts";
 import { LIST_LIMIT_MAX } from "../../server/schemas.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 import { type AuditEntry, auditNames } from "../audit/names.ts";
 import { type DeliveryListContext, listDeliveries } from "../endpoints/list_deliveries.ts";
 import type { Column, Row } from "./formats.ts";
@@ -57,7 +57,7 @@ export const PAYLOAD_COLUMN: Column = ["payload", (row) => (row.payload as JsonT
 
 /** Adds each event's envelope as `payload`, with its exact text. Null: it is erased. */
 export async function* withPayloads(
-  { services: { kv }, key, budget }: { services: Services; key: KeyRow; budget: Budget },
+  { services: { kv }, key, budget }: { services: Uses<"kv">; key: KeyRow; budget: Budget },
   pages: AsyncIterable<Row[]>,
 ): AsyncGenerator<Row[], void> {
   async function withPayload(row: Row): Promise<Row> {
@@ -141,7 +141,7 @@ export const AUDIT_COLUMNS: readonly Column[] = [
 
 /** Adds the names that the console's audit log shows. */
 export async function* withAuditNames(
-  { services: { kv }, key }: { services: Services; key: KeyRow },
+  { services: { kv }, key }: { services: Uses<"kv">; key: KeyRow },
   pages: AsyncIterable<Row[]>,
 ): AsyncGenerator<Row[], void> {
   for await (const rows of pages) {

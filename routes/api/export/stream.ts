@@ -8,7 +8,7 @@ import { MINUTE_MS } from "../../../lib/limits.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { asApiError, faultOf } from "../../server/errors.ts";
 import { iso } from "../../server/schemas.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 import type { Reply } from "../../server/table.ts";
 import { type Column, type Encoder, ENCODERS, type ExportFormat, type Row } from "./formats.ts";
 import { MAX_EXPORT_MS } from "./limits.ts";
@@ -21,7 +21,7 @@ export interface ExportContext {
     & { [Bound in "since" | "until" | "after" | "before"]?: number | undefined };
   key: KeyRow;
   requestId: Id<"request">;
-  services: Services;
+  services: Uses<"now" | "timers" | "log">;
 }
 
 export interface ExportSource {
@@ -34,7 +34,7 @@ export interface ExportSource {
   rest(last: Row | undefined): string;
 }
 
-const schedulers = new WeakMap<Services, PageScheduler>();
+const schedulers = new WeakMap<ExportContext["services"], PageScheduler>();
 
 /** @throws ApiError what the list refuses. Its first page is read before the response begins. */
 export async function exportReply(ctx: ExportContext, source: ExportSource): Promise<Reply> {

@@ -1,11 +1,12 @@
 /** What `pmail relay` calls to send an outbox's events with receipts (`actors/ingest/receipts.ts`). */
 import * as z from "zod";
 import { deliveriesOff } from "../../../actors/delivery/deliveries_off.ts";
-import { acceptWithReceipt, checkReceipt } from "../../../actors/ingest/receipts.ts";
+import { acceptWithReceipt, checkReceipt, type ReceiptDeps } from "../../../actors/ingest/receipts.ts";
 import { StaleReceipt } from "../../../actors/outbox/relay/service.ts";
 import type { Receipt } from "../../../actors/outbox/relay/session.ts";
 import { BATCH_DATA } from "../../../lib/json/reader/payloads.ts";
 import { MAX_SENT_EVENTS } from "../../../lib/limits.ts";
+import type { Uses } from "../../server/services.ts";
 import { idOf, type Route, route } from "../../server/table.ts";
 import { BATCH_ITEMS, batchEvents, batchResults, readBatch, showBatch } from "../events/send_events.ts";
 
@@ -19,7 +20,7 @@ const common = {
   status: 200,
 } as const;
 
-export const relayRoutes: Route[] = [
+export const relayRoutes: Route<ReceiptDeps & Uses<"budgetOf" | "isDelivering">>[] = [
   route({
     ...common,
     path: "/v1/relay/events",

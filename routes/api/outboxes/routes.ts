@@ -4,8 +4,9 @@ import { deliveriesOff } from "../../../actors/delivery/deliveries_off.ts";
 import { MAX_REFUSED_SHOWN, showOutbox } from "../../../actors/outbox/relay/outboxes.ts";
 import { OUTBOX_VERSION } from "../../../lib/postgres/outbox_version.ts";
 import type { OutboxRow } from "../../../lib/store/rows/outboxes.ts";
-import { each, page } from "../../server/cursor.ts";
+import { each, page, type PageDeps } from "../../server/cursor.ts";
 import { instant, instantShown, iso, listOf, listQuery, text } from "../../server/schemas.ts";
+import type { Uses } from "../../server/services.ts";
 import { type Route, route } from "../../server/table.ts";
 
 const name = text(300).meta({
@@ -44,7 +45,7 @@ const shown = z.object({ name, ...fieldsOf(instantShown), told_at: instantShown 
 
 const common = { scope: "platform", tag: "outboxes" } as const;
 
-export const outboxRoutes: Route[] = [
+export const outboxRoutes: Route<PageDeps & Uses<"outboxes" | "isDelivering">>[] = [
   route({
     ...common,
     method: "PUT",

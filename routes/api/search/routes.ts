@@ -5,11 +5,12 @@ import { scopeOf } from "../../../actors/accounts/reach.ts";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import { tenantNotFound } from "../../../lib/json/lookalike_ids.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
+import type { Uses } from "../../server/services.ts";
 import { idOf, type Route, route } from "../../server/table.ts";
 import { searchQuery, searchResponse } from "./schemas.ts";
-import { searchPage } from "./search_page.ts";
+import { type SearchDeps, searchPage } from "./search_page.ts";
 
-export const searchRoutes: Route[] = [
+export const searchRoutes: Route<SearchDeps & Uses<"tenantNames">>[] = [
   route({
     method: "GET",
     path: "/v1/events",

@@ -1,14 +1,15 @@
 /** One page of an event search, as the API shows it. */
+import type { TypeDeps } from "../../../actors/accounts/subscriptions/check_subscriptions.ts";
 import { type EndpointDelivery, overallStatus } from "../../../actors/search/delivery_status.ts";
 import type { SearchPosition } from "../../../actors/search/event_search.ts";
 import { parseSearchText } from "../../../lib/search/search_text.ts";
 import { givenIdsOf } from "../../../lib/store/events/event_ids.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
-import { cursorScopeOf, makeCursor, openCursor } from "../../server/cursor.ts";
+import { cursorScopeOf, makeCursor, openCursor, type PageDeps } from "../../server/cursor.ts";
 import { iso, isoOrNull } from "../../server/schemas.ts";
 import { listedTypeWarning, windowWarning, withWarnings } from "../../server/selectors.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 import type { BaseContext } from "../../server/table.ts";
 import { showEventRow } from "../events/event_named.ts";
 import type { FoundEvent, SearchPage, SearchQuery } from "./schemas.ts";
@@ -19,9 +20,11 @@ type Resumed = SearchPosition & { scanned: number };
 
 const METHODS = { list: "list", exact: "id", similar: "id", text: "text" } as const;
 
+export type SearchDeps = PageDeps & TypeDeps & Uses<"search">;
+
 /** @param scope within the key's reach */
 export async function searchPage(
-  ctx: BaseContext<unknown, SearchQuery, unknown, KeyRow, Services>,
+  ctx: BaseContext<unknown, SearchQuery, unknown, KeyRow, SearchDeps>,
   scope: Scope,
 ): Promise<SearchPage> {
   const { query, key, services: { kv, now, search } } = ctx;

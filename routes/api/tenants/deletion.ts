@@ -7,6 +7,7 @@ import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import type { DeletionRow } from "../../../lib/store/rows/tenants.ts";
 import { instantShown, iso } from "../../server/schemas.ts";
 import { scopeDenied } from "../../server/scope.ts";
+import type { Uses } from "../../server/services.ts";
 import { idOf, type Route, route } from "../../server/table.ts";
 
 export const deletionShown = z.object({
@@ -27,7 +28,7 @@ const showDeletion = (row: DeletionRow): z.input<typeof deletionShown> => ({
   completed_at: row.completed_at === null ? null : iso(row.completed_at),
 });
 
-export const tenantDeletionRoutes: Route[] = [
+export const tenantDeletionRoutes: Route<Uses<"kv" | "deleteTenant">>[] = [
   route({
     method: "DELETE",
     path: "/v1/tenants/{tenant_id}",

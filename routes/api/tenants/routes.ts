@@ -16,14 +16,14 @@ import {
 import { metadataInput } from "../../../lib/metadata.ts";
 import { scopeOf } from "../../../actors/accounts/reach.ts";
 import type { Usage } from "../../../actors/outbox/storage/storage.ts";
-import { createTenant, updateTenant } from "../../../actors/accounts/tenants/tenancy.ts";
-import { page } from "../../server/cursor.ts";
+import { createTenant, type TenancyDeps, updateTenant } from "../../../actors/accounts/tenants/tenancy.ts";
+import { page, type PageDeps } from "../../server/cursor.ts";
 import { showEventOrNull } from "../owners.ts";
 import { checkMaySet, policyPatch, policyShown, showPolicy } from "./policy.ts";
 import { platformEventCaused } from "../platform_events.ts";
 import { instantShown, iso, listOf, listQuery, text } from "../../server/schemas.ts";
 import { resolveScope, scopeDenied } from "../../server/scope.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 import { idOf, type Route, route } from "../../server/table.ts";
 
 /**
@@ -81,8 +81,10 @@ export const tenantShown = z.object({
   updated_at: instantShown,
 });
 
+type Needs = TenancyDeps & PageDeps & Uses<"storage" | "tenantNames">;
+
 /** Tenants as answers show them, with what they store. */
-async function shown(storage: Services["storage"], rows: readonly (TenantRow | null)[]) {
+async function shown(storage: Needs["storage"], rows: readonly (TenantRow | null)[]) {
   const usages = await storage.usageOf(rows.filter((row) => row !== null));
   let next = 0;
   return rows.map((row) => row === null ? null : showTenant(row, usages[next++]!));
@@ -106,7 +108,7 @@ const tenantChanged = tenantShown.extend({ event: platformEventCaused.nullable()
 
 /** Changes a tenant that the key reaches, and answers with the event that it caused. */
 async function changed(
-  services: Services,
+  services: Needs,
   id: TenantId,
   patch: Parameters<typeof updateTenant>[2],
   key: KeyRow,
@@ -116,7 +118,7 @@ async function changed(
   return { ...tenant, event: showEventOrNull(event) };
 }
 
-export const tenantRoutes: Route[] = [
+export const tenantRoutes: Route<Needs>[] = [
   route({
     method: "POST",
     path: "/v1/tenants",

@@ -144,8 +144,8 @@ async function create(c: ConsoleContext, place: Place): Promise<Done> {
 
 /** With a token of its own, which reads this tenant's events for some hours. */
 async function commandFor({ services, visitor, url }: ConsoleContext, tenant: TenantId): Promise<string> {
-  const { consoleUrl, keyPepper: pepper, version } = services.config;
-  const { token } = await createListenToken({ ...services, pepper }, tenant, visitor);
+  const { consoleUrl, version } = services.config;
+  const { token } = await createListenToken(services, tenant, visitor);
   return listenCommand({ origin: consoleUrl ?? url.origin, version }, token, "localhost:3000/hook");
 }
 

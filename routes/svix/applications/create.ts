@@ -1,20 +1,22 @@
 /** Creates the tenant of a Svix application. Messages and portal calls may do so, too. */
 import { tenantInReach } from "../../../actors/accounts/in_reach.ts";
 import { principalOf } from "../../../actors/accounts/principal.ts";
-import { createTenant } from "../../../actors/accounts/tenants/tenancy.ts";
+import { createTenant, type TenancyDeps } from "../../../actors/accounts/tenants/tenancy.ts";
 import { SVIX_POLICY } from "../../../actors/accounts/tenants/policy.ts";
 import type { Admission } from "../../../actors/ingest/admission.ts";
 import { ApiError, invalidRequest, notFound } from "../../../lib/errors.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { scopeDenied } from "../../server/scope.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 import { svixError } from "../dialect/errors.ts";
 import { type ApplicationIn, tenantPatchOf } from "./schemas.ts";
 
+export type CallerDeps = TenancyDeps & Uses<"tenantNames">;
+
 export interface Caller {
   key: KeyRow;
-  services: Services;
+  services: CallerDeps;
   /** Present where the request is limited like an event. */
   admission?: Admission | null;
 }

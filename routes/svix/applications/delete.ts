@@ -1,9 +1,10 @@
 /** `DELETE /api/v1/app/{app}`. The uid is free for a new application from the response on. */
+import type { Uses } from "../../server/services.ts";
 import type { Route } from "../../server/table.ts";
 import { svixRoute } from "../dialect/route.ts";
 import { appRef } from "../dialect/schemas.ts";
 
-export const applicationDeletionRoutes: Route[] = [
+export const applicationDeletionRoutes: Route<Uses<"deleteTenant">>[] = [
   svixRoute({
     method: "DELETE",
     path: "/api/v1/app/{tenant_id}",

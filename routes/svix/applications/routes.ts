@@ -10,6 +10,7 @@ import { svixRoute } from "../dialect/route.ts";
 import { appRef, queryFlag, uidShown } from "../dialect/schemas.ts";
 import {
   type Caller,
+  type CallerDeps,
   createApplication,
   findApplication,
   getOrCreateApplication,
@@ -45,7 +46,7 @@ async function update(
   }
 }
 
-export const applicationRoutes: Route[] = [
+export const applicationRoutes: Route<CallerDeps>[] = [
   svixRoute({
     method: "POST",
     path: "/api/v1/app",

@@ -3,14 +3,16 @@ import { isAppToken, keyOfAppToken } from "../../../actors/accounts/portal/app_t
 import type { RateLimiter } from "../../../actors/ingest/rate_limiter.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { authenticate, bearerOf, slowGuesses, unknownCaller } from "../../server/auth.ts";
-import type { Services } from "../../server/services.ts";
-import { isJwt, JwtVerifier } from "./jwt.ts";
+import type { Uses } from "../../server/services.ts";
+import { isJwt, type JwtDeps, JwtVerifier } from "./jwt.ts";
 import { type Refusal, refusedToken } from "./refusals.ts";
 import type { HeaderReader } from "../../../lib/listen/plain_messages.ts";
 
-const verifiers = new WeakMap<Services, JwtVerifier>();
+type Needs = JwtDeps & Uses<"config">;
 
-function verifierOf(services: Services): JwtVerifier | null {
+const verifiers = new WeakMap<Needs, JwtVerifier>();
+
+function verifierOf(services: Needs): JwtVerifier | null {
   const secret = services.config.svixJwtSecret;
   if (!secret) return null;
   if (!verifiers.has(services)) verifiers.set(services, new JwtVerifier(services, secret));
@@ -20,14 +22,14 @@ function verifierOf(services: Services): JwtVerifier | null {
 export async function svixCallerOf(
   headers: HeaderReader,
   client: string,
-  services: Services,
+  services: Needs,
   limiter: RateLimiter,
 ): Promise<KeyRow> {
-  const { kv, now, keyCache, config: { keyPepper } } = services, token = bearerOf(headers);
+  const { now, keyCache, config: { keyPepper } } = services, token = bearerOf(headers);
   let key: KeyRow | Refusal;
   if (isAppToken(token)) {
     slowGuesses(client, limiter);
-    key = await keyOfAppToken({ kv, now, keyCache, pepper: keyPepper }, token) ?? "ended";
+    key = await keyOfAppToken(services, token) ?? "ended";
   } else if (isJwt(token)) {
     key = await verifierOf(services)?.keyOf(token) ?? "unverified";
   } else {

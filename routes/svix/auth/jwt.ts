@@ -10,7 +10,7 @@
 import { createHmac } from "node:crypto";
 import { decode, verify } from "hono/jwt";
 import * as z from "zod";
-import { ensureKey } from "../../../actors/accounts/keys/api_keys.ts";
+import { ensureKey, type KeyDeps } from "../../../actors/accounts/keys/api_keys.ts";
 import { GRANTED, portalKey } from "../../../actors/accounts/portal/portal.ts";
 import { principalOf } from "../../../actors/accounts/principal.ts";
 import { mintKey, type ParsedKey } from "../../../lib/api_key_text.ts";
@@ -19,7 +19,7 @@ import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { makeLru } from "../../../lib/lru.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { checkUsable } from "../../server/auth.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 
 const JWT = /^[\w-]{1,512}\.[\w-]{1,4096}\.[\w-]{43}$/;
 /** How far ahead the signer's clock may be. */
@@ -48,16 +48,17 @@ export function claimsApplication(token: string): boolean {
   }
 }
 
+export type JwtDeps = KeyDeps & Uses<"keyCache" | "tenantNames">;
+
 export class JwtVerifier {
-  readonly #services: Services;
+  readonly #services: JwtDeps;
   readonly #signingKey: Promise<CryptoKey>;
   readonly #apiKey: ParsedKey;
   readonly #verified = makeLru<string, Claims>(MAX_CACHED_TOKENS);
 
-  constructor(services: Services, secret: Uint8Array<ArrayBuffer>) {
-    const { keyPepper, keyMode } = services.config;
+  constructor(services: JwtDeps, secret: Uint8Array<ArrayBuffer>) {
     const bytes = (length: number): Uint8Array =>
-      createHmac("sha256", keyPepper).update(`svix-jwt:${length}:`).update(secret).digest().subarray(
+      createHmac("sha256", services.pepper).update(`svix-jwt:${length}:`).update(secret).digest().subarray(
         0,
         length,
       );
@@ -65,7 +66,7 @@ export class JwtVerifier {
     this.#signingKey = crypto.subtle.importKey("raw", secret, { name: "HMAC", hash: "SHA-256" }, false, [
       "verify",
     ]);
-    this.#apiKey = mintKey(keyMode, { bytes });
+    this.#apiKey = mintKey(services.mode, { bytes });
   }
 
   /** The key that a token acts as. @throws ApiError 401 if the key was revoked */
@@ -92,8 +93,7 @@ export class JwtVerifier {
   }
 
   #createKey(): Promise<KeyRow> {
-    const { keyPepper: pepper, keyMode: mode } = this.#services.config;
-    return ensureKey({ ...this.#services, pepper, mode }, this.#apiKey, {
+    return ensureKey(this.#services, this.#apiKey, {
       name: "PM_SVIX_JWT_SECRET",
       permissions: ["tenants:manage", "webhooks:read", "webhooks:manage", "events:read", "events:write"],
     });

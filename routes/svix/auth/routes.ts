@@ -6,16 +6,21 @@ import {
   keyOfAppToken,
   revokeAppToken,
 } from "../../../actors/accounts/portal/app_tokens.ts";
-import { findPortalLink, isOfPortal, type PortalMode } from "../../../actors/accounts/portal/portal.ts";
+import {
+  findPortalLink,
+  isOfPortal,
+  type PortalDeps,
+  type PortalMode,
+} from "../../../actors/accounts/portal/portal.ts";
 import { endGrants } from "../../../actors/accounts/portal/grants.ts";
 import { invalidRequest } from "../../../lib/errors.ts";
 import { DAY_MS, HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { portalBase, portalUrl } from "../../api/portal_links.ts";
 import { bearerOf } from "../../server/auth.ts";
 import { scopeDenied } from "../../server/scope.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 import type { Route } from "../../server/table.ts";
-import { applicationOrCreated, type Caller } from "../applications/create.ts";
+import { applicationOrCreated, type Caller, type CallerDeps } from "../applications/create.ts";
 import { applicationIn } from "../applications/schemas.ts";
 import { svixRoute } from "../dialect/route.ts";
 import { appRef, uid } from "../dialect/schemas.ts";
@@ -54,8 +59,10 @@ function modeOf({ readOnly, capabilities }: AccessIn): PortalMode {
   }]);
 }
 
+type Needs = CallerDeps & PortalDeps & Uses<"config" | "keyCache">;
+
 async function grantAccess(
-  caller: Caller,
+  caller: Caller & { services: Needs },
   application: string,
   input: AccessIn,
 ): Promise<z.output<typeof accessOut>> {
@@ -65,7 +72,7 @@ async function grantAccess(
   if (key.level === "identity") throw scopeDenied("an identity-level key is too narrow");
   const tenant = await applicationOrCreated(caller, application, input.application);
   const { linkToken, appToken } = await createPortalAccess(
-    { ...services, pepper: services.config.keyPepper },
+    services,
     {
       tenant,
       mode,
@@ -79,15 +86,14 @@ async function grantAccess(
 }
 
 /** A link is good for one browser, so a repeated call gets the first response only while nothing of it has ended. */
-async function isUnused(response: string, services: Services): Promise<boolean> {
+async function isUnused(response: string, d: Needs): Promise<boolean> {
   const { url, token } = accessOut.parse(JSON.parse(response));
-  const d = { ...services, pepper: services.config.keyPepper };
   const found = [findPortalLink(d, new URL(url).searchParams.get("token")!), keyOfAppToken(d, token)];
   return !(await Promise.all(found)).includes(null);
 }
 
-export const authRoutes: Route[] = [
-  ...["app-portal-access", "dashboard-access"].map((name) =>
+export const authRoutes: Route<Needs>[] = [
+  ...["app-portal-access", "dashboard-access"].map((name): Route<Needs> =>
     svixRoute({
       method: "POST",
       path: `/api/v1/auth/${name}/{app_id}`,
@@ -132,7 +138,7 @@ export const authRoutes: Route[] = [
     handler: async ({ headers, services }) => {
       const token = bearerOf(headers);
       if (!isAppToken(token)) throw scopeDenied("only a token of app-portal-access can be logged out");
-      await revokeAppToken({ ...services, pepper: services.config.keyPepper }, token);
+      await revokeAppToken(services, token);
       return {};
     },
   }),

@@ -7,7 +7,8 @@ import { invalidRequest, notFound } from "../../../lib/errors.ts";
 import { elementsOf, JsonText, membersOf, readJson } from "../../../lib/json/json.ts";
 import { PIECE_MS } from "../../../lib/limits.ts";
 import type { StoredType } from "../../../lib/store/events/type_row.ts";
-import { audit } from "../../api/deliveries.ts";
+import { audit, type AuditDeps } from "../../api/deliveries.ts";
+import type { Uses } from "../../server/services.ts";
 import type { Route } from "../../server/table.ts";
 import { svixError } from "../dialect/errors.ts";
 import { svixRoute } from "../dialect/route.ts";
@@ -47,14 +48,18 @@ function exampleAt(type: StoredType, index: number): JsonText {
 }
 
 /** @throws ApiError 400, 404 */
-async function exampleData(ctx: WriteContext, type: string, index: number): Promise<JsonText> {
+async function exampleData(
+  ctx: Omit<WriteContext, "services"> & { services: Uses<"kv"> },
+  type: string,
+  index: number,
+): Promise<JsonText> {
   if (type === PING.type) return readJson(PING.data);
   const seen = await typeSeen(ctx.services.kv, scopeOfApp(ctx.tenant), type);
   if (seen === null || !isShownTo(ctx.key, seen.row)) throw notFound("event_type");
   return await ctx.budget.run(PIECE_MS, () => exampleAt(seen.row, index));
 }
 
-export const exampleRoutes: Route[] = [
+export const exampleRoutes: Route<AuditDeps & Uses<"deliveries">>[] = [
   svixRoute({
     ...ONE_ENDPOINT,
     method: "POST",

@@ -5,7 +5,7 @@ import { notFound } from "../../../lib/errors.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Scope, TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { svixIdOf, ulidOfSvixId } from "../../../lib/svix_ids.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 import { appRef } from "../dialect/schemas.ts";
 
 /** An id, a uid or an imported id. Any other text finds nothing. */
@@ -24,7 +24,7 @@ export const isUid = (text: string): boolean =>
   /^(?!ep_|\.\.?$)[\w.-]{1,256}$/.test(text) && endpointExternalId.safeParse(text).success;
 
 interface AppContext {
-  services: Pick<Services, "kv">;
+  services: Uses<"kv">;
   tenant: TenantRow;
 }
 

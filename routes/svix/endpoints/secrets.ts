@@ -1,7 +1,7 @@
 /** The rows that read and rotate an endpoint's signing secret. */
 import * as z from "zod";
 import { readSecret } from "../../../actors/accounts/endpoints/credentials/read_back.ts";
-import { rotateSecret } from "../../../actors/accounts/endpoints/endpoints.ts";
+import { type EndpointDeps, rotateSecret } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.ts";
 import { HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
@@ -19,7 +19,7 @@ const rotation = z.object({
 });
 
 export async function rotate(
-  ctx: WriteContext,
+  ctx: Pick<WriteContext, "key"> & { services: EndpointDeps },
   { id }: EndpointRow,
   { key, gracePeriodSeconds }: z.output<typeof rotation>,
 ): Promise<EndpointRow> {
@@ -27,7 +27,7 @@ export async function rotate(
   return (await rotateSecret(ctx.services, id, hours, ctx.key, key ?? undefined)).row;
 }
 
-export const secretRoutes: Route[] = [
+export const secretRoutes: Route<EndpointDeps>[] = [
   svixRoute({
     ...ONE_ENDPOINT,
     method: "GET",

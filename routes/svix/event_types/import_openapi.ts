@@ -8,6 +8,7 @@ import { labelsOf } from "../../../actors/event_types/labels.ts";
 import { JsonText } from "../../../lib/json/json.ts";
 import type { TypeSummary } from "../../../lib/store/events/type_row.ts";
 import type { TypeChanges } from "../../api/event_types/changes.ts";
+import type { Uses } from "../../server/services.ts";
 import { svixError } from "../dialect/errors.ts";
 import { uid } from "../dialect/schemas.ts";
 import { asVersion1, eventTypeOut } from "./schemas.ts";
@@ -31,9 +32,16 @@ export const importOut = z.object({
 /** They share commits, and other requests wait behind no more than these (F1). */
 const WRITTEN_AT_ONCE = 10;
 
+export type ImportDeps = Uses<"kv" | "timers" | "catalogue" | "storage" | "sideWork">;
+
 /** @param spec the body's `spec` as written */
-export async function importOpenApi(changes: TypeChanges, input: z.output<typeof importIn>, spec?: JsonText) {
-  const { whose, ctx: { key, services, budget } } = changes, path = input.spec ? "spec" : "specRaw";
+export async function importOpenApi(
+  services: ImportDeps,
+  changes: TypeChanges,
+  input: z.output<typeof importIn>,
+  spec?: JsonText,
+) {
+  const { whose, ctx: { key, budget } } = changes, path = input.spec ? "spec" : "specRaw";
   if (Boolean(input.spec) === (typeof input.specRaw === "string")) {
     throw svixError(
       400,

@@ -5,7 +5,7 @@ import { MAX_TYPE_PAGE_BYTES } from "../../../actors/event_types/documented.ts";
 import { isCustomer, isShownTo } from "../../../actors/event_types/labels.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { fitted } from "../../../lib/memory.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 import { type Page, pageOf, type PageQuery, type PageSource, unknownIterator } from "../dialect/pages.ts";
 import { uidShown } from "../dialect/schemas.ts";
 import { schemasTextOf, showEventType } from "./schemas.ts";
@@ -20,7 +20,7 @@ export const isVisible = (key: KeyRow, { row, whose }: Pick<ListedType, "row" | 
   isShownTo(key, row) && !(row.first_use && whose !== key.tenant_id && isCustomer(key));
 
 export async function listEventTypes(
-  { key, services }: { key: KeyRow; services: Services },
+  { key, services }: { key: KeyRow; services: Uses<"kv" | "timers" | "memoryBytes"> },
   query: PageQuery & { include_archived: boolean; with_content: boolean },
 ): Promise<Page<Shown>> {
   const sources = await sourcesOf(services.kv, scopeOf(key));

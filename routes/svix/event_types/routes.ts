@@ -7,14 +7,15 @@ import { notFound } from "../../../lib/errors.ts";
 import { type JsonText, membersOf } from "../../../lib/json/json.ts";
 import { cuttingMs } from "../../../lib/json/large.ts";
 import type { StoredType } from "../../../lib/store/events/type_row.ts";
-import { TypeChanges } from "../../api/event_types/changes.ts";
+import { type TypeChangeDeps, TypeChanges } from "../../api/event_types/changes.ts";
 import { scopeDenied } from "../../server/scope.ts";
+import type { Uses } from "../../server/services.ts";
 import type { Route } from "../../server/table.ts";
 import { svixError } from "../dialect/errors.ts";
 import { pageQuery, pageSchema } from "../dialect/pages.ts";
 import { svixRoute } from "../dialect/route.ts";
 import { queryFlag, uid } from "../dialect/schemas.ts";
-import { importIn, importOpenApi, importOut } from "./import_openapi.ts";
+import { type ImportDeps, importIn, importOpenApi, importOut } from "./import_openapi.ts";
 import { isVisible, listEventTypes } from "./list.ts";
 import {
   definitionOf,
@@ -26,7 +27,8 @@ import {
   showEventType,
 } from "./schemas.ts";
 
-type Caller = TypeChanges["ctx"];
+type Needs = TypeChangeDeps & ImportDeps & Uses<"owners" | "memoryBytes">;
+type Caller = TypeChanges["ctx"] & { services: Needs };
 type WithBody = Caller & { json: JsonText | null };
 
 async function changesOf(ctx: Caller): Promise<TypeChanges> {
@@ -52,7 +54,7 @@ const shown = (type: StoredType) => showEventType(type, schemasTextOf(type));
 
 const TYPES = "/api/v1/event-type", TYPE = `${TYPES}/{name}`, params = { name: uid };
 
-export const eventTypeRoutes: Route[] = [
+export const eventTypeRoutes: Route<Needs>[] = [
   svixRoute({
     method: "POST",
     path: TYPES,
@@ -93,7 +95,7 @@ export const eventTypeRoutes: Route[] = [
     response: importOut,
     status: 200,
     handler: async (ctx) => ({
-      body: await importOpenApi(await changesOf(ctx), ctx.body, await written(ctx, "spec")),
+      body: await importOpenApi(ctx.services, await changesOf(ctx), ctx.body, await written(ctx, "spec")),
     }),
   }),
   svixRoute({

@@ -15,7 +15,7 @@ import type { AttemptId } from "../../../lib/ids.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { type AttemptStatus, attemptStatus } from "../../../lib/store/rows/attempts.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 import type { Reply, Route } from "../../server/table.ts";
 import { pageSchema } from "../dialect/pages.ts";
 import { svixRoute } from "../dialect/route.ts";
@@ -43,8 +43,10 @@ const attemptQuery = {
 };
 type AttemptQuery = z.output<z.ZodObject<typeof attemptQuery>>;
 
+export type AttemptDeps = Uses<"kv" | "schema" | "sealer" | "history" | "exchanges">;
+
 interface AppContext {
-  services: Services;
+  services: AttemptDeps;
   tenant: TenantRow;
   key: KeyRow;
 }
@@ -101,7 +103,7 @@ async function listByMessage(
   return await replyWith(ctx, request, page);
 }
 
-const byMessage = (path: string, summary: string): Route =>
+const byMessage = (path: string, summary: string): Route<AttemptDeps> =>
   svixRoute({
     method: "GET",
     path,
@@ -115,7 +117,7 @@ const byMessage = (path: string, summary: string): Route =>
     handler: (ctx) => listByMessage(ctx, ctx.query.endpoint_id),
   });
 
-export const attemptRoutes: Route[] = [
+export const attemptRoutes: Route<AttemptDeps>[] = [
   svixRoute({
     method: "GET",
     path: "/api/v1/app/{tenant_id}/attempt/endpoint/{endpoint_id}",

@@ -5,21 +5,21 @@ import type { Write } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { eraseEvent } from "../../api/events/erasure.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 import type { Route } from "../../server/table.ts";
 import { svixRoute } from "../dialect/route.ts";
 import { appRef } from "../dialect/schemas.ts";
 import { messageOf, messageRef } from "../messages/find.ts";
-import { attemptOf, attemptParams } from "./attempts.ts";
+import { type AttemptDeps, attemptOf, attemptParams } from "./attempts.ts";
 
 const auditOf = (
-  { services, tenant, key }: { services: Services; tenant: TenantRow; key: KeyRow },
+  { services, tenant, key }: { services: Uses<"now" | "ids">; tenant: TenantRow; key: KeyRow },
   action: string,
   subject: string,
 ): Write[] =>
   auditWrites(services, { action, by: key, tenant: tenant.id, partner: tenant.partner_id, subject });
 
-export const expungeRoutes: Route[] = [
+export const expungeRoutes: Route<AttemptDeps & Uses<"now" | "ids" | "erasures">>[] = [
   svixRoute({
     method: "DELETE",
     path: "/api/v1/app/{tenant_id}/msg/{msg_id}/content",

@@ -12,6 +12,7 @@ import { givenIdsOf } from "../../../lib/store/events/event_ids.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { MemoryDeps } from "../../../lib/memory.ts";
+import type { Uses } from "../../server/services.ts";
 import type { Route } from "../../server/table.ts";
 import { pageOf, pageQuery, pageSchema, scanSorted } from "../dialect/pages.ts";
 import { svixRoute } from "../dialect/route.ts";
@@ -43,7 +44,9 @@ export async function showMessages(
 
 const keyOf = ({ key }: ListedEvent): string => key;
 
-export const messageReadRoutes: Route[] = [
+type Needs = Uses<"kv" | "memoryBytes" | "history" | "sealer" | "catalogue" | "eventTypes">;
+
+export const messageReadRoutes: Route<Needs>[] = [
   svixRoute({
     method: "GET",
     path: "/api/v1/app/{tenant_id}/msg",

@@ -7,8 +7,9 @@ import { invalidRequest, invalidState, notFound } from "../../../lib/errors.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
 import { STOP_REASONS } from "../../../lib/failures/stop_reasons.ts";
 import { loss, type RecoveryState } from "../../../lib/store/rows/recoveries.ts";
-import { audit } from "../../api/deliveries.ts";
+import { audit, type AuditDeps } from "../../api/deliveries.ts";
 import { instant, instantShown, iso } from "../../server/schemas.ts";
+import type { Uses } from "../../server/services.ts";
 import type { Route } from "../../server/table.ts";
 import { svixError } from "../dialect/errors.ts";
 import { svixRoute } from "../dialect/route.ts";
@@ -40,7 +41,7 @@ const NOT_RESENT = "Cannot resend this message to this endpoint. The endpoint mu
   `channels, and the message must be no test, within the replay window and have fewer than ` +
   `${MAX_ATTEMPTS_OF_DELIVERY} attempts there.`;
 
-export const resendRoutes: Route[] = [
+export const resendRoutes: Route<AuditDeps & Uses<"deliveries" | "recoveries" | "directory">>[] = [
   svixRoute({
     method: "POST",
     path: "/api/v1/app/{tenant_id}/msg/{msg_id}/endpoint/{endpoint_id}/resend",

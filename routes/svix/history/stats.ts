@@ -2,6 +2,7 @@
 import * as z from "zod";
 import { DAY_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { instant } from "../../server/schemas.ts";
+import type { Uses } from "../../server/services.ts";
 import type { Route } from "../../server/table.ts";
 import { svixError } from "../dialect/errors.ts";
 import { svixRoute } from "../dialect/route.ts";
@@ -12,7 +13,7 @@ const MAX_DAYS = 28;
 /** A caller computes "so many days ago" by its own clock, and a moment earlier. */
 export const CLOCK_SLACK_MS = 5 * MINUTE_MS;
 
-export const statsRoutes: Route[] = [
+export const statsRoutes: Route<Uses<"kv" | "now" | "history">>[] = [
   svixRoute({
     method: "GET",
     path: "/api/v1/app/{tenant_id}/endpoint/{endpoint_id}/stats",

@@ -1,6 +1,6 @@
 /** `POST /api/v1/app/{app}/msg`: a translation between Svix's message and `actors/ingest/accept_message.ts`. */
 import { principalOf } from "../../../actors/accounts/principal.ts";
-import { acceptMessage } from "../../../actors/ingest/accept_message.ts";
+import { acceptMessage, type MessageDeps } from "../../../actors/ingest/accept_message.ts";
 import { storedChannels } from "../../../lib/events/channels.ts";
 import type { EventKey } from "../../../lib/ids.ts";
 import type { JsonText } from "../../../lib/json/json.ts";
@@ -8,9 +8,9 @@ import type { Budget } from "../../../lib/runtime/budget.ts";
 import { givenIds } from "../../../lib/store/events/event_ids.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";
 import { changeLost } from "../../../actors/idempotency/rows.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 import type { Reply, Route } from "../../server/table.ts";
-import { applicationOrCreated } from "../applications/create.ts";
+import { applicationOrCreated, type CallerDeps } from "../applications/create.ts";
 import { renamingFields, svixError } from "../dialect/errors.ts";
 import { svixRoute } from "../dialect/route.ts";
 import { appRef, queryFlag } from "../dialect/schemas.ts";
@@ -20,7 +20,7 @@ import { messageShown, payloadOf, showMessage, showPayload } from "./show.ts";
 
 const FIELD_NAMES = { type: "eventType", data: "payload" };
 
-export const messageRoutes: Route[] = [
+export const messageRoutes: Route<MessageDeps & CallerDeps & Uses<"owners" | "budgetOf">>[] = [
   svixRoute({
     method: "POST",
     path: "/api/v1/app/{tenant_id}/msg",
@@ -68,13 +68,13 @@ export const messageRoutes: Route[] = [
 ];
 
 /** What the schema cannot check. @throws ApiError 400, 413 */
-function checked(body: MessageIn, json: JsonText, { now }: Services, budget: Budget): Promise<Content> {
+function checked(body: MessageIn, json: JsonText, { now }: Uses<"now">, budget: Budget): Promise<Content> {
   refuseScheduled(body, now());
   return contentOf(json, body.transformationsParams, budget);
 }
 
 /** The first response, built again from its event. So no copy outlives a payload that was erased. */
-async function repeated({ kv }: Services, key: EventKey, withContent: boolean): Promise<Reply> {
+async function repeated({ kv }: Uses<"kv">, key: EventKey, withContent: boolean): Promise<Reply> {
   const event = await loadEvent(kv, key);
   if (event === null) throw changeLost();
   const given = await givenIds(kv, [{ key, id: event.id, given: true }]);

@@ -4,7 +4,7 @@ import { type GivenId, idOfKey, ulidOfEventId } from "../../../lib/ids.ts";
 import { findTenantEvent } from "../../../lib/store/events/find_event.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
 import { uid } from "../dialect/schemas.ts";
 
 /** The path parameter `msg_id`. */
@@ -18,7 +18,7 @@ export interface FoundMessage {
 /** @throws ApiError 404, the same for a message that is missing and for one of another application */
 export async function messageOf(
   { services, tenant, params }: {
-    services: Pick<Services, "kv">;
+    services: Uses<"kv">;
     tenant: Pick<TenantRow, "id">;
     params: { msg_id: string };
   },

@@ -35,15 +35,13 @@ function Door({ look, children }: { look: Look; children?: Html }) {
   );
 }
 
-const deps = ({ services }: OpenContext) => ({ ...services, pepper: services.config.keyPepper });
-
 /**
  * The link itself only shows a button, because mail programs fetch links by themselves. In a frame nobody does that:
  * there the script goes on at once.
  */
 async function portalPage(c: OpenContext): Promise<View> {
   const query = linkQuery(c.url), token = query.get("token") ?? "";
-  const link = await findPortalLink(deps(c), token, c.csrf);
+  const link = await findPortalLink(c.services, token, c.csrf);
   if (link === null) return await withoutLink(c, token);
   const own = await lookOf(c.services.kv, link.tenant_id), framed = isFramed(c.request, own);
   if (link.ends_session && isRefusedFrame(c.request, own)) return notEmbeddable(c.request, query);
@@ -113,7 +111,10 @@ async function enter(c: OpenContext): Promise<View> {
   const { services, limiter, form } = c;
   slowGuesses(c.client, limiter);
   const token = form.get("token") ?? "";
-  const used = await redeemPortalLink(deps(c), token, { browser: c.csrf, appearance: appearanceOf(c.query) });
+  const used = await redeemPortalLink(c.services, token, {
+    browser: c.csrf,
+    appearance: appearanceOf(c.query),
+  });
   if (used === null) {
     limiter.take("failed_auth", networkOf(c.client));
     return await withoutLink(c, token);
