@@ -5,15 +5,18 @@
  * computed and compared in constant time. Failures are limited per client address.
  */
 import { hash } from "node:crypto";
-import type { KeyCache } from "../../actors/accounts/key_cache.ts";
 import { ApiError } from "../../lib/errors.ts";
 import { keyMatches, parseKey } from "../../lib/api_key_text.ts";
 import { networkOf } from "../../lib/listen/client.ts";
-import type { Kv } from "../../lib/store/kv.ts";
 import type { KeyRow, Permission } from "../../lib/store/rows/control.ts";
-import { isListenToken, keyOfListenToken } from "../../actors/accounts/portal/listen_tokens.ts";
+import {
+  isListenToken,
+  keyOfListenToken,
+  type TokenDeps,
+} from "../../actors/accounts/portal/listen_tokens.ts";
 import { holds } from "../../actors/accounts/reach.ts";
 import type { HeaderReader } from "../../lib/listen/plain_messages.ts";
+import type { Uses } from "./services.ts";
 
 export const bearerOf = (headers: HeaderReader): string =>
   /^bearer +(\S+) *$/i.exec(headers.get("authorization") ?? "")?.[1] ?? "";
@@ -24,12 +27,7 @@ interface Guesses {
   spent(bucket: "failed_auth", client: string): boolean;
 }
 
-export interface AuthDeps {
-  now(): number;
-  keyCache: KeyCache;
-  keyPepper: Uint8Array<ArrayBuffer>;
-  limiter: Guesses;
-}
+type AuthDeps = Uses<"now" | "keyCache" | "pepper">;
 
 /**
  * The calling key's row.
@@ -37,12 +35,17 @@ export interface AuthDeps {
  * @throws ApiError 401 `unauthenticated`, `key_revoked` or `key_expired`; 429 after too many
  *   failures from one address
  */
-export async function authenticate(headers: HeaderReader, client: string, deps: AuthDeps): Promise<KeyRow> {
+export async function authenticate(
+  headers: HeaderReader,
+  client: string,
+  deps: AuthDeps,
+  limiter: Guesses,
+): Promise<KeyRow> {
   const sent = bearerOf(headers);
   const parsed = parseKey(sent);
-  if (parsed !== null && !deps.keyCache.knows(parsed.lookup)) slowGuesses(client, deps.limiter);
+  if (parsed !== null && !deps.keyCache.knows(parsed.lookup)) slowGuesses(client, limiter);
   const row = parsed === null ? null : await deps.keyCache.get(parsed.lookup);
-  if (!isKeyOf(row, sent, deps.keyPepper)) throw unknownCaller(client, deps.limiter);
+  if (!isKeyOf(row, sent, deps.pepper)) throw unknownCaller(client, limiter);
   deps.keyCache.matched?.(row);
   checkUsable(row, deps.now());
   return row;
@@ -67,20 +70,23 @@ export function checkUsable(row: KeyRow, now: number): void {
   }
 }
 
-interface CallerDeps extends AuthDeps {
-  kv: Kv;
-}
-
 /** The same for an API that also takes tokens to listen with. A token acts as a key of its tenant that reads events. */
-export function callerOf(headers: HeaderReader, client: string, deps: CallerDeps): Promise<KeyRow> {
+export function callerOf(
+  headers: HeaderReader,
+  client: string,
+  deps: TokenDeps & AuthDeps,
+  limiter: Guesses,
+): Promise<KeyRow> {
   const token = bearerOf(headers);
-  return isListenToken(token) ? listenerOf(token, client, deps) : authenticate(headers, client, deps);
+  return isListenToken(token)
+    ? listenerOf(token, client, deps, limiter)
+    : authenticate(headers, client, deps, limiter);
 }
 
-async function listenerOf(token: string, client: string, deps: CallerDeps): Promise<KeyRow> {
-  slowGuesses(client, deps.limiter);
-  const key = await keyOfListenToken({ ...deps, pepper: deps.keyPepper }, token);
-  if (key === null) throw unknownCaller(client, deps.limiter);
+async function listenerOf(token: string, client: string, deps: TokenDeps, limiter: Guesses): Promise<KeyRow> {
+  slowGuesses(client, limiter);
+  const key = await keyOfListenToken(deps, token);
+  if (key === null) throw unknownCaller(client, limiter);
   return key;
 }
 

@@ -126,13 +126,7 @@ async function signIn(c: OpenContext) {
   const { services, limiter } = c;
   try {
     const headers = new Headers({ authorization: `Bearer ${text.replace(/[^\x21-\x7e]/g, "?")}` });
-    const { keyCache, now, config } = services;
-    const key = await authenticate(headers, c.client, {
-      now,
-      keyCache,
-      keyPepper: config.keyPepper,
-      limiter,
-    });
+    const key = await authenticate(headers, c.client, services, limiter);
     await refuseIfTenantDeleted(services.kv, key);
   } catch (thrown) {
     if (!(thrown instanceof ApiError)) throw thrown;

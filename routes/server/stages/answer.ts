@@ -64,15 +64,7 @@ export async function answer(
   const work = async (): Promise<AnyResponse> => {
     if (row.permission !== "public") {
       const client = routed.client?.address ?? "";
-      key = row.dialect
-        ? await row.dialect.callerOf(request.headers, client, services, limiter)
-        : await callerOf(request.headers, client, {
-          now: services.now,
-          kv: services.kv,
-          keyCache: services.keyCache,
-          keyPepper: services.config.keyPepper,
-          limiter,
-        });
+      key = await (row.dialect?.callerOf ?? callerOf)(request.headers, client, services, limiter);
       if (!bringsEvents(row, key, request)) Object.assign(headers, limiter.take("key", key.id));
       (row.dialect?.demand ?? demand)(key, row.permission);
     }

@@ -25,7 +25,7 @@ export async function svixCallerOf(
   services: Needs,
   limiter: RateLimiter,
 ): Promise<KeyRow> {
-  const { now, keyCache, config: { keyPepper } } = services, token = bearerOf(headers);
+  const token = bearerOf(headers);
   let key: KeyRow | Refusal;
   if (isAppToken(token)) {
     slowGuesses(client, limiter);
@@ -33,7 +33,7 @@ export async function svixCallerOf(
   } else if (isJwt(token)) {
     key = await verifierOf(services)?.keyOf(token) ?? "unverified";
   } else {
-    key = await authenticate(headers, client, { now, keyCache, keyPepper, limiter });
+    key = await authenticate(headers, client, services, limiter);
   }
   if (typeof key === "string") throw refusedToken(key, unknownCaller(client, limiter));
   return key;

@@ -31,7 +31,7 @@ function bench(store: Deno.Kv) {
     spent: () => limiter.isSpent,
     take: (bucket: string, id: string) => counted.push(`${bucket} ${id}`),
   };
-  const deps = { now, keyCache: cache, keyPepper: PEPPER, limiter };
+  const deps = { now, keyCache: cache, pepper: PEPPER };
   return Promise.resolve({
     store,
     kv,
@@ -41,7 +41,7 @@ function bench(store: Deno.Kv) {
     counted,
     deps,
     ask: (text: string | null, client = "192.0.2.1") =>
-      authenticate(new Headers(text === null ? {} : { authorization: text }), client, deps).then(
+      authenticate(new Headers(text === null ? {} : { authorization: text }), client, deps, limiter).then(
         (row) => row.id as string,
         (error) => error instanceof ApiError ? error.code : Promise.reject(error),
       ),
@@ -232,7 +232,7 @@ Deno.test("a token to listen with: acts as a key of its tenant; a wrong one is a
     const { token } = await createListenToken(made, TENANTS[0]!.id, { session, key });
     const ask = async (text: string) => {
       const headers = new Headers({ authorization: `Bearer ${text}` });
-      const { tenant_id, permissions } = await callerOf(headers, "192.0.2.1", deps);
+      const { tenant_id, permissions } = await callerOf(headers, "192.0.2.1", deps, c.limiter);
       return [tenant_id, ...permissions];
     };
     assert.deepEqual(await ask(token), [TENANTS[0]!.id, "events:read"]);
@@ -273,7 +273,7 @@ Deno.test("keys: a key that has matched needs no HMAC while its row is cached, a
     await c.store.set(controlKeys.apiKey(lookup), row);
     assert.equal(await c.ask(`Bearer ${text}`), row.id);
     assert.equal(await c.ask(`Bearer ${other}`), "unauthenticated");
-    c.deps.keyPepper = new Uint8Array(32); // no HMAC under it matches
+    c.deps.pepper = new Uint8Array(32); // no HMAC under it matches
     assert.equal(await c.ask(`Bearer ${text}`), row.id);
     c.cache.forget(lookup);
     assert.equal(await c.ask(`Bearer ${text}`), "unauthenticated");
