@@ -29,7 +29,7 @@ export const eventChannels: z.ZodType<string[] | null | undefined> = z.preproces
   });
 
 /** An empty list is refused: it reads as "no event", and would mean every event. */
-export const endpointChannels: z.ZodType<string[] | null | undefined> = z.preprocess(
+export const endpointChannels: z.ZodOptional<z.ZodType<string[] | null>> = z.preprocess(
   shortened,
   names.min(1, "must hold a channel, or be null for all events"),
 ).nullish().meta({

@@ -1,12 +1,17 @@
-/** Schemas of the ids that callers choose themselves. */
+/** Schemas of ids: ours, and those that callers choose themselves. */
 import {
+  aKind,
+  EVENT_ID_PATTERN,
   EXTERNAL_ID_RULE,
   GIVEN_ID_RULE,
   type GivenId,
+  type Id,
+  type IdKind,
   MAX_GIVEN_ID_BYTES,
   parseExternalId,
   parseGivenId,
   parseId,
+  PREFIX,
   type TenantId,
 } from "../ids.ts";
 import * as z from "zod";
@@ -46,3 +51,16 @@ export const tenantRef = idText
     minLength: 1,
     maxLength: MAX_GIVEN_ID_BYTES,
   }) as unknown as z.ZodType<TenantId, string>;
+
+/** Schema of an id in a path, a query or a body. An id of another kind is refused with 400. */
+export function idOf<K extends IdKind>(kind: K): z.ZodType<Id<K>, string> {
+  const prefix = PREFIX[kind];
+  const pattern = new RegExp(kind === "event" ? EVENT_ID_PATTERN : `^${prefix}_[0-7][0-9A-HJKMNP-TV-Z]{25}$`);
+  return z.string().regex(
+    pattern,
+    ruleError(`must be ${aKind(kind)} id (${prefix}_ and a ULID)`),
+  ) as unknown as z.ZodType<
+    Id<K>,
+    string
+  >;
+}

@@ -7,7 +7,7 @@ import { invalidRequest } from "../../lib/errors.ts";
 import type { TenantId } from "../../lib/ids.ts";
 import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { MAX_URL_BYTES } from "../../lib/limits.ts";
-import { checkInput } from "../../actors/accounts/endpoints/input.ts";
+import { checkSubscriptions } from "../../actors/accounts/subscriptions/check_subscriptions.ts";
 import { isOfPortal } from "../../actors/accounts/portal/portal.ts";
 import { requestFormat } from "../../actors/accounts/endpoints/settings/request_format.ts";
 import type { Listener } from "../../actors/delivery/listeners/listeners.ts";
@@ -68,7 +68,14 @@ export const listenRoutes: Route<TypeDeps & Uses<"guard" | "listeners">>[] = [
       const events = query.events.split(",");
       // As an endpoint's types are judged when it is made. Later questions are asked by a program.
       if (query.after === undefined) {
-        await checkInput(services, { level: "tenant", tenant: tenant.id }, { events }, budget);
+        const errors = await checkSubscriptions(
+          services,
+          { level: "tenant", tenant: tenant.id },
+          events,
+          [],
+          budget,
+        );
+        if (errors.length > 0) throw invalidRequest(errors);
       }
       const defaults = tenant.policy.endpoint_defaults;
       const listener: Listener = {

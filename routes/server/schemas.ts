@@ -1,4 +1,4 @@
-/** Small schemas that the rows share (times, list parameters), and how times and lists are shown. */
+/** Small schemas that the rows share (times, list parameters), and how lists are shown. */
 import * as z from "zod";
 import { givenId } from "../../lib/json/id_schemas.ts";
 import { parseTime, TIME_RULE } from "../../lib/time_input.ts";
@@ -7,10 +7,7 @@ export const LIST_LIMIT_DEFAULT = 25;
 export const LIST_LIMIT_MAX = 100;
 
 export { text } from "../../lib/text/text_schemas.ts";
-
-/** Unix ms → `2026-10-09T12:00:00.000Z` */
-export const iso = (ms: number): string => new Date(ms).toISOString();
-export const isoOrNull = (ms: number | null): string | null => ms === null ? null : iso(ms);
+export { instantShown, iso, isoOrNull } from "../../lib/instants.ts";
 
 /** A time as `parseTime` reads it → Unix ms. */
 export const instant = z.string({ error: ({ input }) => input === undefined ? undefined : TIME_RULE })
@@ -28,9 +25,6 @@ export const windowEnd = instant.meta({
   description: "Before this time. A date alone means 00:00 UTC, so that day is not included. " +
     "In a query, the same date at both ends selects that day.",
 });
-
-/** A time in an answer. */
-export const instantShown = z.string().meta({ format: "date-time" });
 
 /** The body that emits one type of event. Its `data` follows the type's schema. */
 export const emissionOf = <const N extends string, D extends z.ZodType>(type: { name: N; data: D }) =>

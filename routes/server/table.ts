@@ -17,11 +17,10 @@
  * 8. the `Idempotency-Key` (409)
  * Then the handler runs.
  */
-import * as z from "zod";
+import type * as z from "zod";
 import type { ApiError } from "../../lib/errors.ts";
-import { aKind, EVENT_ID_PATTERN, type Id, type IdKind, type OwnedThing, PREFIX } from "../../lib/ids.ts";
+import type { Id, OwnedThing } from "../../lib/ids.ts";
 import type { JsonText } from "../../lib/json/json.ts";
-import { ruleError } from "../../lib/json/id_schemas.ts";
 import type { ItemList } from "../../lib/json/items.ts";
 import type { PayloadPlace } from "../../lib/json/reader/payloads.ts";
 import type { Budget } from "../../lib/runtime/budget.ts";
@@ -39,6 +38,8 @@ import type { Services } from "./services.ts";
 import { type OtherSuccess, type Success, successesOf, type SuccessStatus } from "./successes.ts";
 import type { DialectOptions } from "./dialects/row_options.ts";
 import type { HeaderReader } from "../../lib/listen/plain_messages.ts";
+
+export { idOf } from "../../lib/json/id_schemas.ts";
 
 export type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
 
@@ -322,17 +323,4 @@ export function route<
     expect: input.expect,
     handler: input.handler,
   };
-}
-
-/** Schema of an id in a path, a query or a body. An id of another kind is refused with 400. */
-export function idOf<K extends IdKind>(kind: K): z.ZodType<Id<K>, string> {
-  const prefix = PREFIX[kind];
-  const pattern = new RegExp(kind === "event" ? EVENT_ID_PATTERN : `^${prefix}_[0-7][0-9A-HJKMNP-TV-Z]{25}$`);
-  return z.string().regex(
-    pattern,
-    ruleError(`must be ${aKind(kind)} id (${prefix}_ and a ULID)`),
-  ) as unknown as z.ZodType<
-    Id<K>,
-    string
-  >;
 }

@@ -4,50 +4,44 @@
  */
 import { notFound } from "../../../lib/errors.ts";
 import type { EndpointId, Ids, PartnerId } from "../../../lib/ids.ts";
-import { type Check, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
-import { endpointKeys, type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
+import { type Check, getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import {
+  endpointKeys,
+  type EndpointRow,
+  type HealthRow,
+  scopeOfEndpoint,
+} from "../../../lib/store/rows/endpoints.ts";
 import { type Scope, scopeName, tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/commit/committer.ts";
 import type { GuardedHttp } from "../../../lib/http/guard/guarded_http.ts";
-import type { Budget } from "../../../lib/runtime/budget.ts";
+import { UNBOUNDED } from "../../../lib/runtime/budget.ts";
 import type { Random, Sandbox } from "../../../lib/runtime/ports.ts";
 import type { Sealer } from "../../../lib/runtime/seal.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { platformEvent, platformEventWrites } from "../../outbox/platform/platform_event.ts";
 import { type AuditEntry, auditWrites } from "../audit.ts";
 import { change } from "../../../lib/store/commit/change.ts";
-import { type Author, withFirstCode } from "../chat/first_code.ts";
-import { type IntegrationInput, withChatUrl, withIntegration } from "../chat/integration.ts";
+import type { Author } from "../chat/first_code.ts";
 import { tokenDeletions } from "../../delivery/endpoints/stored_tokens.ts";
-import { checkAuth, checkOAuth2Client, withAuth } from "./credentials/auth.ts";
 import { withSealedUrl, withWholeUrl } from "../chat/sealed_url.ts";
-import { checkRowSize } from "./credentials/row_size.ts";
-import { checkTls, withTls } from "./credentials/tls.ts";
-import { checkOriginChange, moveUserinfo } from "./credentials/url_credentials.ts";
-import { withDeliverySettings } from "./settings/delivery_settings.ts";
-import { newRequestFormat, withRequestFormat } from "./settings/request_format.ts";
-import { withCatchUp } from "./settings/catch_up.ts";
-import { withChannels } from "./settings/channels.ts";
-import { withLabels } from "./settings/endpoint_labels.ts";
-import { type EndpointLimitDeps, requireRoom } from "./limit.ts";
-import { nameChanges } from "./names.ts";
-import { changedHeaders } from "./settings/header_changes.ts";
-import { matchingBefore } from "./settings/matching_before.ts";
-import { checkInput, filterOf, type TypeDeps } from "./input.ts";
+import type { EndpointLimitDeps } from "./limit.ts";
+import { claimNames } from "./names.ts";
 import { withOrder } from "./order.ts";
-import { settingsOf } from "./settings/plain.ts";
-import { withHeaders, withLegacy, withRotatedKey, withVersions } from "./seals.ts";
+import { withRotatedKey } from "./seals.ts";
 import { alertDeletions, withAlertNotice } from "../../delivery/endpoints/alert_notices.ts";
 import { endpointData } from "../../delivery/endpoints/notices.ts";
-import { withoutStreak } from "../../delivery/endpoints/health.ts";
 import { newSecret, resealed } from "./credentials/signing_secret.ts";
-import { type By, type EndpointPatch, platformUrl, withPatch } from "./settings/endpoint_patch.ts";
-import { withDeliveryControl } from "./settings/delivery_control.ts";
-import { withVerification } from "./verification/setting.ts";
 import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
+import type { TypeDeps } from "../subscriptions/check_subscriptions.ts";
+import { policyOfScope } from "../tenants/scope_policy.ts";
+import type { EndpointPatch, NewEndpoint } from "./settings/all.ts";
+import { applySettings, checkSettings } from "./settings/apply.ts";
+import { changedSettings, matchingBefore } from "./settings/changes.ts";
+import { resolveChangedUrl, resolveNewUrl } from "./settings/url.ts";
 
 export type { EndpointPatch };
+export type By = Author | null;
 
 export interface EndpointDeps extends TypeDeps, EndpointLimitDeps {
   committer: Committer;
@@ -57,6 +51,8 @@ export interface EndpointDeps extends TypeDeps, EndpointLimitDeps {
   schema?: StoreFormat;
   sealer: Pick<Sealer, "seal" | "open">;
   guard: Pick<GuardedHttp, "check" | "whyNoTls">;
+  /** Needed for code. */
+  sandbox?: Sandbox;
 }
 
 /**
@@ -64,136 +60,81 @@ export interface EndpointDeps extends TypeDeps, EndpointLimitDeps {
  * @throws ApiError 400 for its input, 409 for a name that is taken, 422 `webhook_limit_reached`.
  */
 export async function createEndpoint(
-  d: EndpointDeps & { sandbox?: Sandbox },
+  d: EndpointDeps,
   scope: Scope,
-  input: Omit<EndpointPatch, "header_changes"> & IntegrationInput & {
-    events: string[];
-    secret?: string | undefined;
-    svix_id?: string | null | undefined;
-  },
-  by: Author | null,
-  budget?: Budget,
+  given: NewEndpoint,
+  by: By,
+  budget = UNBOUNDED,
 ): Promise<{ row: EndpointRow; secret: string }> {
-  input = withIntegration(moveUserinfo(input));
-  const platform_url = platformUrl(input.url, by);
-  await checkInput(d, scope, { ...input, trusted: platform_url !== null }, budget);
-  const filter = await filterOf(input.filter ?? null, budget);
-  const auth = await checkAuth(d, input, by), tls = checkTls(d, input.tls);
-  const format = await newRequestFormat(d.kv, scope, input);
+  const input = resolveNewUrl(given), edit = { d, scope, by, budget, input };
+  const values = await checkSettings(input, edit);
+  // A chat service has no use for the tenant's defaults.
+  const defaults = input.integration ? undefined : (await policyOfScope(d.kv, scope))?.endpoint_defaults;
+  for (const [name, value] of Object.entries(defaults ?? {})) values[name as keyof typeof values] ??= value;
   const id = d.ids.next("endpoint");
   const { secret, sealed } = await newSecret(d, id, input.secret);
   const row = await change(d.committer, scopeName(scope), async () => {
-    const countKey = endpointKeys.endpointCount(scope);
-    const count = await d.kv.get(countKey);
-    const now = d.now();
+    const now = d.now(), checks: Check[] = [];
     const bare: EndpointRow = {
       id,
       tenant_id: scope.level === "tenant" ? scope.tenant : null,
       partner_id: scope.level === "partner" ? scope.partner : null,
       url: input.url,
-      platform_url,
+      platform_url: null,
       ...input.integration && { integration: input.integration },
-      events: input.events,
-      identity_ids: input.identity_ids ?? null,
-      filter,
-      ...settingsOf(input),
-      enabled: input.enabled ?? true,
-      disabled_reason: input.enabled === false ? "manual" : null,
+      events: [],
+      identity_ids: null,
+      filter: null,
+      description: null,
+      max_per_second: null,
+      ordering: null,
+      on_dead: null,
+      enabled: true,
+      disabled_reason: null,
       secret_enc: sealed,
       prev_secret_enc: null,
       prev_secret_expires_at: null,
       created_at: now,
       updated_at: now,
       deleted_at: null,
-      ...input.svix_id && { svix_id: input.svix_id },
     };
-    // A taken name is reported before the limit, so that a repeated create gets the same 409.
-    const labelled = withLabels(withCatchUp(bare, input.catch_up), input),
-      names = await nameChanges(d.kv, labelled, null);
-    await requireRoom(d, scope, count.value ?? 0);
-    const coded = await withFirstCode(d, withDeliverySettings(labelled, input), input.code, by);
-    const order = await withOrder(
-      d,
-      withChannels(withRequestFormat(coded.row, format), input.channels),
-      null,
-    );
-    const gated = await withVerification(d, withDeliveryControl(d, order.row, input), null, input);
-    const signed = await withVersions(d, gated, input.signature_versions ?? ["v1"]);
-    const headed = await withHeaders(d, signed, input.headers ?? null);
-    const legacy = await withLegacy(d, headed, input.legacy_signature ?? null);
-    const { row, writes: certificates } = await withTls(d, await withAuth(d, legacy, auth), tls);
-    checkOAuth2Client(d.schema, row);
-    checkRowSize(row);
-    const writes: Write[] = [
-      setRow(endpointKeys.endpointOfScope(scope, id), true),
-      setRow(countKey, (count.value ?? 0) + 1),
-      ...names.writes,
-      ...coded.writes,
-      ...order.writes,
-      ...certificates,
-      ...await changed(d, row, "webhook.created", by),
-    ];
-    const checks = [{ key: countKey, versionstamp: count.versionstamp }, ...order.checks, ...names.checks];
+    const writes: Write[] = [setRow(endpointKeys.endpointOfScope(scope, id), true)];
+    const row = await applySettings(bare, values, { ...edit, checks, writes });
+    writes.push(...await changed(d, row, "webhook.created", by));
     return { unit: { checks, writes }, result: row };
   });
   return { row, secret };
 }
 
-/** Enabling resets the streak and the reason; disabling is `manual`, and the other endpoints are told. @throws ApiError 400, 404 */
+/** When it disables the endpoint, the other endpoints are told. @throws ApiError 400, 404, 409 */
 export async function updateEndpoint(
   d: EndpointDeps,
   id: EndpointId,
   patch: EndpointPatch,
   by: By,
-  budget?: Budget,
+  budget = UNBOUNDED,
 ): Promise<EndpointRow> {
-  const before = await d.kv.get(endpointKeys.endpoint(id));
-  const found = await withWholeUrl(d, live(before.value));
-  patch = withChatUrl(moveUserinfo(patch, found), found);
-  const trusted = platformUrl(patch.url ?? found.url, by, found) !== null;
-  await checkInput(d, scopeOfEndpoint(found), { ...patch, trusted, subscribed: found.events }, budget);
-  const filter = await filterOf(patch.filter ?? null, budget);
-  const auth = await checkAuth(d, patch, by, found), tls = checkTls(d, patch.tls);
+  const key = endpointKeys.endpoint(id), found = await withWholeUrl(d, live((await d.kv.get(key)).value));
+  const input = resolveChangedUrl(patch, found),
+    edit = { d, scope: scopeOfEndpoint(found), by, budget, input };
+  const values = await checkSettings(input, { ...edit, old: found });
   return await change(d.committer, id, async () => {
-    const { value, versionstamp } = await d.kv.get(endpointKeys.endpoint(id));
-    const old = await withWholeUrl(d, live(value));
-    checkOriginChange(old, patch);
-    let row = withDeliverySettings(withPatch(d, old, patch, filter, by), patch);
-    row = await withVerification(d, withDeliveryControl(d, row, patch), old, patch);
-    row = withChannels(row, patch.channels);
-    row = withLabels(withCatchUp(row, patch.catch_up), patch);
-    if (patch.headers !== undefined) row = await withHeaders(d, row, patch.headers);
-    if (patch.header_changes !== undefined) {
-      row = await withHeaders(d, row, await changedHeaders(d.sealer, row, patch.header_changes));
-    }
-    row = withRequestFormat(row, patch);
-    if (patch.signature_versions !== undefined) row = await withVersions(d, row, patch.signature_versions);
-    if (patch.legacy_signature !== undefined) row = await withLegacy(d, row, patch.legacy_signature);
-    // A token URL's trust depends on the row, which may have changed since the check.
-    const isAsChecked = old.url === found.url && old.auth_enc === found.auth_enc;
-    row = await withAuth(d, row, isAsChecked ? auth : await checkAuth(d, patch, by, old));
-    const secured = await withTls(d, row, tls, old);
-    checkOAuth2Client(d.schema, secured.row, old);
-    checkRowSize(secured.row);
-    const order = await withOrder(d, secured.row, old), writes = [...order.writes, ...secured.writes];
-    row = order.row;
-    const checks: Check[] = [{ key: endpointKeys.endpoint(id), versionstamp }, ...order.checks];
-    const names = await nameChanges(d.kv, row, old);
-    checks.push(...names.checks);
-    writes.push(...names.writes, ...tokenDeletions(old, row));
-    if (patch.enabled === true) {
-      row.disabled_reason = null;
-      const health = await d.kv.get(endpointKeys.health(id));
-      if (health.value !== null && health.value.consecutive_failures > 0) {
-        checks.push({ key: endpointKeys.health(id), versionstamp: health.versionstamp });
-        writes.push(setRow(endpointKeys.health(id), withoutStreak(health.value)));
-      }
-    }
-    if (!old.enabled && !row.enabled && row.url !== old.url) row.url_replaced_at = d.now();
-    if (patch.enabled === false) row.disabled_reason = "manual";
-    const alert = await withAlertNotice(d, old, row, null);
-    row = alert.row;
-    writes.push(...alert.writes, ...await changed(d, row, "webhook.updated", by, matchingBefore(old, row)));
+    const { value, versionstamp } = await d.kv.get(key), old = await withWholeUrl(d, live(value));
+    const checks: Check[] = [{ key, versionstamp }], writes: Write[] = [];
+    const next = await applySettings({ ...old, updated_at: d.now() }, values, {
+      ...edit,
+      old,
+      checks,
+      writes,
+    });
+    if (!old.enabled && !next.enabled && next.url !== old.url) next.url_replaced_at = d.now();
+    const { row, writes: notices } = await withAlertNotice(d, old, next, null);
+    const before = matchingBefore(old, changedSettings(old, row));
+    writes.push(
+      ...tokenDeletions(old, row),
+      ...notices,
+      ...await changed(d, row, "webhook.updated", by, before),
+    );
     if (row.enabled || !old.enabled) return { unit: { checks, writes }, result: row };
     const told = await disabledByHand(d, row);
     return {
@@ -241,9 +182,7 @@ export async function deleteEndpoint(d: EndpointDeps, id: EndpointId, by: By): P
     const old = live(value), scope = scopeOfEndpoint(old), countKey = endpointKeys.endpointCount(scope);
     const count = await d.kv.get(countKey);
     const now = d.now();
-    const order = await withOrder(d, { ...old, deleted_at: now, updated_at: now }, old);
     const checks: Check[] = [
-      ...order.checks,
       { key: endpointKeys.endpoint(id), versionstamp },
       { key: countKey, versionstamp: count.versionstamp },
     ];
@@ -251,12 +190,14 @@ export async function deleteEndpoint(d: EndpointDeps, id: EndpointId, by: By): P
       { op: "delete", key: endpointKeys.endpointOfScope(scope, id) },
       setRow(endpointKeys.deletedEndpoint(scope, id), now),
       setRow(countKey, Math.max(0, (count.value ?? 1) - 1)),
-      ...(await nameChanges(d.kv, order.row, old)).writes,
-      ...order.writes,
       ...alertDeletions(old),
-      ...tokenDeletions(old, order.row),
-      ...await changed(d, order.row, "webhook.deleted", by),
     ];
+    const commit = { d, old, checks, writes };
+    const row = await claimNames(
+      await withOrder({ ...old, deleted_at: now, updated_at: now }, commit),
+      commit,
+    );
+    writes.push(...tokenDeletions(old, row), ...await changed(d, row, "webhook.deleted", by));
     return { unit: { checks, writes }, result: undefined };
   });
 }
@@ -266,6 +207,16 @@ export function live(row: EndpointRow | null): EndpointRow {
   if (row === null || row.deleted_at !== null) throw notFound("webhook");
   return row;
 }
+
+/** Each row with its whole URL. Null: there is none. */
+export async function readEndpoints(d: EndpointDeps, ids: EndpointId[]): Promise<(EndpointRow | null)[]> {
+  const found = await getAll(d.kv, ids.map(endpointKeys.endpoint));
+  return await Promise.all(found.map(({ value }) => value && withWholeUrl(d, value)));
+}
+
+/** Null: the endpoint was never attempted. */
+export const readHealth = async (kv: Kv, ids: EndpointId[]): Promise<(HealthRow | null)[]> =>
+  (await getAll(kv, ids.map(endpointKeys.health))).map(({ value }) => value);
 
 /** The partner an endpoint counts under: its own, or its tenant's. */
 export async function partnerOfEndpoint(kv: Kv, row: EndpointRow): Promise<PartnerId | null> {

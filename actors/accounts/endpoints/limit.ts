@@ -1,9 +1,11 @@
 /** How many endpoints a scope may have. Only creating one asks, so a lower limit leaves the existing ones alone. */
 import { ApiError } from "../../../lib/errors.ts";
 import { MAX_ENDPOINTS_PER_SCOPE_OWNER } from "../../../lib/limits.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
+import { type Kv, setRow } from "../../../lib/store/kv.ts";
+import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { tenantOf } from "../tenants/tenancy.ts";
+import type { Commit } from "./settings/setting.ts";
 
 export interface EndpointLimitDeps {
   kv: Kv;
@@ -36,4 +38,13 @@ export async function requireRoom(d: EndpointLimitDeps, scope: Scope, count: num
       { limit },
     );
   }
+}
+
+/** Counts a new endpoint in its commit. @throws as `requireRoom` */
+export async function takeRoom(row: EndpointRow, { d, scope, checks, writes }: Commit): Promise<EndpointRow> {
+  const key = endpointKeys.endpointCount(scope), { value, versionstamp } = await d.kv.get(key);
+  await requireRoom(d, scope, value ?? 0);
+  checks.push({ key, versionstamp });
+  writes.push(setRow(key, (value ?? 0) + 1));
+  return row;
 }

@@ -9,9 +9,10 @@ import { ApiError } from "../../../lib/errors.ts";
 import { type EndpointId, parseId } from "../../../lib/ids.ts";
 import { idText } from "../../../lib/json/id_schemas.ts";
 import { invisibleProblem } from "../../../lib/json/invisible.ts";
-import { type Check, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { type Kv, setRow } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { type Scope, scopeName } from "../../../lib/store/rows/tenants.ts";
+import type { Commit } from "./settings/setting.ts";
 
 /** An endpoint's `external_id` or `svix_id`. */
 const MAX_ENDPOINT_NAME_CHARS = 256;
@@ -50,21 +51,19 @@ async function liveEndpoint(kv: Kv, scope: Scope, id: EndpointId | null): Promis
   return isLive && scopeName(scopeOfEndpoint(row)) === scopeName(scope) ? row : null;
 }
 
-const namesOf = (row: EndpointRow | null): string[] =>
-  row === null || row.deleted_at !== null ? [] : NAME_FIELDS.flatMap((field) => row[field] ?? []);
+const namesOf = (row: EndpointRow | undefined): string[] =>
+  row === undefined || row.deleted_at !== null ? [] : NAME_FIELDS.flatMap((field) => row[field] ?? []);
 
 /**
- * What a commit needs so that the index follows a change from `old` (null: a new endpoint) to `row`. It must also check
- * the row of `old`. Nothing is read when no name is new.
+ * Makes the index follow the change from `old` to `row`. The commit must also check the row of `old`. Nothing is read
+ * when no name is new.
  * @throws ApiError 409 `already_exists` with `details.field`
  */
-export async function nameChanges(
-  kv: Kv,
+export async function claimNames(
   row: EndpointRow,
-  old: EndpointRow | null,
-): Promise<{ checks: Check[]; writes: Write[] }> {
+  { d: { kv }, old, checks, writes }: Pick<Commit, "d" | "old" | "checks" | "writes">,
+): Promise<EndpointRow> {
   const scope = scopeOfEndpoint(row), before = namesOf(old), after = namesOf(row);
-  const checks: Check[] = [], writes: Write[] = [];
   for (const name of new Set(before)) {
     if (!after.includes(name)) writes.push({ op: "delete", key: endpointKeys.endpointNamed(scope, name) });
   }
@@ -80,7 +79,7 @@ export async function nameChanges(
     checks.push({ key, versionstamp });
     writes.push(setRow(key, row.id));
   }
-  return { checks, writes };
+  return row;
 }
 
 const nameTaken = (field: NameField, holder: EndpointId): ApiError =>

@@ -1,23 +1,36 @@
-/** The options that `pmail webhooks create` and `update` share. A feature adds its `OptionGroup` to `GROUPS`. */
+/**
+ * The options that `pmail webhooks create` and `update` share. Plain settings come from their declarations, and a
+ * setting with richer input adds its `OptionGroup` to `GROUPS`.
+ */
+import { plainSettings } from "../../../actors/accounts/endpoints/settings/all.ts";
+import { rateWords } from "../../../lib/rate_words.ts";
 import type { Json } from "../../api.ts";
 import { CommandLineError, type Line, type Option } from "../../command.ts";
 import { authOptions } from "./options/auth_options.ts";
 import { basicOptions } from "./options/basic_options.ts";
-import { formatOptions } from "./options/format_options.ts";
 import { labelOptions } from "./options/label_options.ts";
 import type { OptionGroup, ShownLine } from "./option_group.ts";
-import { rateOptions } from "./options/rate_options.ts";
+import { plainOptions } from "./options/plain_options.ts";
 import { retryOptions } from "./options/retry_options.ts";
 import { tlsOptions } from "./options/tls_options.ts";
 import { receiverOptions } from "./options/receiver_options.ts";
 
+const { description: _, max_per_second, ...general } = plainSettings("general");
+
+const rateLines = ({ max_per_second: own, effective_max_per_second: rate = own }: Json): ShownLine[] => [
+  ["rate limit", rate && `${rateWords(rate)}${own ? "" : " (the tenant's)"}`],
+];
+
 /** In the order of the help and of `show`. */
 const GROUPS: readonly OptionGroup[] = [
   basicOptions,
+  plainOptions(general),
   receiverOptions,
-  formatOptions,
-  rateOptions,
+  plainOptions(plainSettings("receiver")),
+  plainOptions(plainSettings("format")),
+  { ...plainOptions({ max_per_second }), show: rateLines },
   retryOptions,
+  plainOptions(plainSettings("retries")),
   authOptions,
   tlsOptions,
   labelOptions,

@@ -7,6 +7,7 @@ import { SECOND_MS } from "../../limits.ts";
 import type { Key, Prefix } from "../key.ts";
 import { id, metadata, ms } from "./columns.ts";
 import { authShown, type CertificatesRow, tlsSummary, type TokenRow } from "./endpoint_auth.ts";
+import { flagColumns } from "./endpoint_flags.ts";
 import { type Scope, scopeName } from "./tenants.ts";
 import type { SignatureVersion } from "../../signing/signing.ts";
 
@@ -105,8 +106,6 @@ export const endpointRow = z.object({
   paused_at: ms.nullish(),
   /** Absent: it needs no verification. */
   verification: verification.optional(),
-  /** Its receiver's `webhook-delivery` header is obeyed. */
-  delivery_control: z.literal(true).optional(),
   throttle: throttle.optional(),
   /** When it last got another URL while it was disabled. Only pages read it. */
   url_replaced_at: ms.optional(),
@@ -129,8 +128,6 @@ export const endpointRow = z.object({
   timeout_seconds: z.int().positive().nullish(),
   /** Statuses that count as delivered, like 2xx. */
   success_statuses: z.array(z.int()).nullish(),
-  /** False: its retries keep their schedule after an outage. Absent: they catch up. */
-  catch_up: z.literal(false).optional(),
   /** `owner`: the events of each owner are sent one after the other. */
   ordering: z.enum(["owner"]).nullish(),
   /** Counts how often it was given an order. Each has lines of its own. */
@@ -162,8 +159,6 @@ export const endpointRow = z.object({
   told: endpointTold.optional(),
   /** `data`: a request's body is the event's data alone. Absent: the envelope. */
   body: z.literal("data").optional(),
-  /** Requests also have `svix-id`, `svix-timestamp` and `svix-signature`. */
-  svix_headers: z.literal(true).optional(),
   /** It gets only events with one of these channels. Absent: events with any or none. */
   channels: z.array(z.string()).optional(),
   metadata: metadata.optional(),
@@ -171,6 +166,7 @@ export const endpointRow = z.object({
   external_id: z.string().optional(),
   /** Its id in the Svix that it was imported from. */
   svix_id: z.string().optional(),
+  ...flagColumns,
 });
 export type EndpointRow = z.infer<typeof endpointRow>;
 /** Whether a platform key set the URL last, so that it may lead into `PM_ALLOWED_NETWORKS`. */

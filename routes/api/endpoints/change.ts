@@ -1,13 +1,19 @@
 /** Changes an endpoint, and tells the delivery side what the change lets go. */
-import { type EndpointPatch, updateEndpoint } from "../../../actors/accounts/endpoints/endpoints.ts";
+import {
+  type EndpointDeps,
+  type EndpointPatch,
+  updateEndpoint,
+} from "../../../actors/accounts/endpoints/endpoints.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/services.ts";
+
+export type ChangeDeps = EndpointDeps & Uses<"deliveries" | "catchUps">;
 
 /** @throws ApiError 400, 404, 409 */
 export async function changeEndpoint(
-  { services, key, budget }: { services: Services; key: KeyRow; budget: Budget },
+  { services, key, budget }: { services: ChangeDeps; key: KeyRow; budget: Budget },
   old: EndpointRow,
   patch: EndpointPatch,
 ): Promise<EndpointRow> {

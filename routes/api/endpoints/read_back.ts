@@ -5,6 +5,7 @@ import {
   readHeaders,
   readSecret,
 } from "../../../actors/accounts/endpoints/credentials/read_back.ts";
+import type { EndpointDeps } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { tenantOf } from "../../../actors/accounts/tenants/tenancy.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { TenantId } from "../../../lib/ids.ts";
@@ -14,7 +15,7 @@ import { idOf, type Route, route } from "../../server/table.ts";
 export const secretReadable = async (kv: Kv, tenant: TenantId | null): Promise<{ secret_readable?: true }> =>
   hasReadableSecrets(await tenantOf(kv, tenant)) ? { secret_readable: true } : {};
 
-export const readBackRoutes: Route[] = [
+export const readBackRoutes: Route<EndpointDeps>[] = [
   route({
     method: "GET",
     path: "/v1/webhooks/{webhook_id}/secret",

@@ -1,6 +1,5 @@
 /** Endpoint verification in the API's responses. */
 import * as z from "zod";
-import { verificationSetting } from "../../../actors/accounts/endpoints/verification/setting.ts";
 import {
   type ChallengeFailure,
   challengeFailure,
@@ -16,21 +15,12 @@ export const failureShown = challengeFailure.extend({ at: instantShown }).nullab
 export const showFailure = (failure: ChallengeFailure | null = null): z.input<typeof failureShown> =>
   failure && { ...failure, at: iso(failure.at) };
 
-export const verificationShown = {
-  ...verificationSetting,
-  verification: z.object({
-    verified_at: instantShown.nullable().meta({
-      description: "Null: the endpoint is paused until it passes.",
-    }),
-    failure: failureShown,
-  }).nullable().meta({ description: "Null without `require_verification`." }),
-};
+export const verificationShown = z.object({
+  verified_at: instantShown.nullable().meta({ description: "Null: the endpoint is paused until it passes." }),
+  failure: failureShown,
+}).nullable().meta({ description: "Null without `require_verification`." });
 
-export const showVerification = (
-  { verification }: EndpointRow,
-): z.input<z.ZodObject<typeof verificationShown>> => ({
-  require_verification: verification !== undefined,
-  verification: verification === undefined
+export const showVerification = ({ verification }: EndpointRow): z.input<typeof verificationShown> =>
+  verification === undefined
     ? null
-    : { verified_at: isoOrNull(verification.verified_at), failure: showFailure(verification.failure) },
-});
+    : { verified_at: isoOrNull(verification.verified_at), failure: showFailure(verification.failure) };

@@ -3,8 +3,9 @@ import * as z from "zod";
 import { recordChallenge } from "../../../actors/accounts/endpoints/verification/record_challenge.ts";
 import { idOf, type Route, route } from "../../server/table.ts";
 import { failureShown, showFailure } from "./verification_shown.ts";
+import type { ChangeDeps } from "./change.ts";
 
-export const verifyRoute: Route = route({
+export const verifyRoute: Route<ChangeDeps> = route({
   method: "POST",
   path: "/v1/webhooks/{webhook_id}/verify",
   permission: "webhooks:manage",

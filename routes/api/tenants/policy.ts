@@ -1,6 +1,6 @@
 /** A tenant's policy in requests and responses, and which keys may set which of its fields. */
 import * as z from "zod";
-import { settings } from "../../../actors/accounts/endpoints/settings/plain.ts";
+import { perSecond } from "../../../actors/accounts/endpoints/settings/pacing.ts";
 import { WHEN_ABSENT } from "../../../actors/accounts/tenants/policy.ts";
 import { MAX_ENDPOINTS_PER_TENANT } from "../../../lib/limits.ts";
 import { MAX_RATE } from "../../../lib/settings/rates.ts";
@@ -47,7 +47,7 @@ export const policyPatch = z.strictObject({
     description:
       "Whether its own endpoints get the service's events, such as `endpoint.failing`. Default: true.",
   }),
-  endpoint_max_per_second: settings.max_per_second.optional().meta({
+  endpoint_max_per_second: perSecond.nullish().meta({
     description: "The `max_per_second` of each of its endpoints that has none.",
   }),
   unknown_types: unknownTypes.optional().meta({

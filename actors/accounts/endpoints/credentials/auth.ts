@@ -9,7 +9,7 @@ import type { KeyRow } from "../../../../lib/store/rows/control.ts";
 import type { AuthShown } from "../../../../lib/store/rows/endpoint_auth.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { secretAad } from "../../../delivery/endpoints/secrets.ts";
-import { checkUrl } from "../input.ts";
+import { checkUrl } from "../settings/url.ts";
 import { completeAuth } from "./auth_change.ts";
 import { type AuthChange, readAuth } from "./auth_input.ts";
 import { isSameOrigin } from "./url_credentials.ts";

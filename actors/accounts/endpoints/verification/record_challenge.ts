@@ -3,8 +3,7 @@ import { change } from "../../../../lib/store/commit/change.ts";
 import { endpointKeys, type EndpointRow, isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import { type Challenged, changedMeanwhile } from "../../../delivery/operator/challenge.ts";
 import { isSameReceiver } from "../../../delivery/pipeline/request.ts";
-import { changed, type EndpointDeps, live } from "../endpoints.ts";
-import type { By } from "../settings/endpoint_patch.ts";
+import { type By, changed, type EndpointDeps, live } from "../endpoints.ts";
 
 /** @throws ApiError 404; 409 if the endpoint no longer has the URL and keys that were challenged */
 export function recordChallenge(

@@ -2,38 +2,42 @@
  * When an endpoint needs verification. An unverified endpoint is a paused one that only a passed challenge resumes, so
  * its deliveries are parked like those of any other pause.
  */
-import * as z from "zod";
 import { invalidRequest, invalidState } from "../../../../lib/errors.ts";
 import { isChatHost } from "../../../../lib/destinations/chat/services.ts";
-import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../../lib/store/versions/formats.ts";
-import type { Kv } from "../../../../lib/store/kv.ts";
-import { type EndpointRow, isUnverified, scopeOfEndpoint } from "../../../../lib/store/rows/endpoints.ts";
+import { COMPACT_VERSION, requireVersion } from "../../../../lib/store/versions/formats.ts";
+import { type EndpointRow, isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import { VERIFY_FIRST } from "../../../delivery/model/target.ts";
-import type { EndpointPatch } from "../settings/endpoint_patch.ts";
 import { policyOfScope } from "../../tenants/scope_policy.ts";
+import { booleanSetting } from "../settings/booleans.ts";
+import type { Commit } from "../settings/setting.ts";
 
-export const verificationSetting = {
-  require_verification: z.boolean("must be true or false").meta({
-    description:
+export const require_verification = {
+  ...booleanSetting("require_verification", {
+    default: false,
+    label: "Endpoint verification",
+    help: "Events wait until the receiver responds to a challenge, and again after each change of the URL.",
+    api:
       "The endpoint is paused until its URL passes `POST /v1/webhooks/{webhook_id}/verify`, and again after each " +
       "change of the URL. The default is false, unless the tenant's policy has `require_verification`.",
+    option: { about: "hold events until the URL passes pmail webhooks verify", line: null },
+    section: "receiver",
   }),
+  apply: withVerification,
+  show: (row: EndpointRow) => row.verification !== undefined,
 };
 
 /**
  * The new or changed row with its `verification` and `paused_at`.
- * @param old null for a new endpoint
  * @throws ApiError 400 against the tenant's policy or for a chat, 409 for resuming an unverified endpoint
  */
-export async function withVerification(
-  d: { kv: Kv; now(): number; schema?: StoreFormat },
+async function withVerification(
   { verification: before, ...row }: EndpointRow,
-  old: EndpointRow | null,
-  { require_verification: given, paused }: Pick<EndpointPatch, "require_verification" | "paused">,
+  given: boolean | undefined,
+  { d, scope, old, input: { paused } }: Commit,
 ): Promise<EndpointRow> {
   const isNewUrl = row.url !== old?.url, wasOn = before !== undefined, isChat = isChatHost(row.url);
   const isByPolicy = (isNewUrl || wasOn) &&
-    (await policyOfScope(d.kv, scopeOfEndpoint(row)))?.require_verification;
+    (await policyOfScope(d.kv, scope))?.require_verification;
   const isOn = given ?? (isByPolicy ? !isChat : wasOn);
   if (isByPolicy && !isChat && !isOn) {
     refuse("cannot be turned off: the tenant's policy requires verification");
@@ -41,7 +45,7 @@ export async function withVerification(
   if (isOn && isChat) refuse("must be off for a chat service, which cannot respond to a challenge");
   if (isOn && !wasOn) requireVersion(d.schema, COMPACT_VERSION, "require_verification");
 
-  const wasUnverified = old !== null && isUnverified(old);
+  const wasUnverified = old !== undefined && isUnverified(old);
   const wasPaused = Boolean(wasUnverified ? before?.stays_paused : old?.paused_at);
   const stays_paused = paused ?? wasPaused;
   if (!isOn) return wasUnverified && !stays_paused ? { ...row, paused_at: null } : row;

@@ -1,10 +1,12 @@
-/** An endpoint's URL, subscriptions, headers and ordering on the command line. */
+/** An endpoint's URL, subscriptions, description and headers on the command line. */
+import { plainSettings } from "../../../../actors/accounts/endpoints/settings/all.ts";
 import { jsonProblem } from "../../../../lib/json/diagnose.ts";
 import { withoutBom } from "../../../../lib/json/encoding.ts";
 import { CommandLineError, type Line } from "../../../command.ts";
 import { shownUrl } from "./chat_options.ts";
 import { headersOf } from "./header_options.ts";
 import type { OptionGroup } from "../option_group.ts";
+import { plainOptions } from "./plain_options.ts";
 
 function filterOf(given: string | undefined): unknown {
   if (given === undefined) return undefined;
@@ -15,6 +17,8 @@ function filterOf(given: string | undefined): unknown {
   );
 }
 
+const description = plainOptions({ description: plainSettings().description });
+
 export const basicOptions: OptionGroup = {
   options: {
     url: { value: "URL", about: "where deliveries go" },
@@ -22,27 +26,19 @@ export const basicOptions: OptionGroup = {
     identities: { value: "IDN,IDN", about: "only events of these identities" },
     channels: { value: "A,B", about: "only events with one of these channels" },
     filter: { value: "JSON", about: "only events whose data passes it" },
-    description: { value: "TEXT", about: "for people" },
+    ...description.options,
     header: {
       value: "'N: V'",
       about: "a header every delivery carries; update replaces all of them",
       many: true,
-    },
-    ordered: { about: "send each owner's events one after the other" },
-    "on-dead": {
-      value: "WHAT",
-      about: "with ordering: whether a dead event blocks its owner",
-      choices: ["continue", "stop"],
     },
   },
   unset: {
     identities: "identity_ids",
     channels: "channels",
     filter: "filter",
-    description: "description",
+    ...description.unset,
     header: "headers",
-    ordered: "ordering",
-    "on-dead": "on_dead",
   },
   fields(line: Line): Record<string, unknown> {
     const headers = headersOf(line, "header");
@@ -52,16 +48,14 @@ export const basicOptions: OptionGroup = {
       identity_ids: line.list("identities"),
       channels: line.list("channels"),
       filter: filterOf(line.text("filter")),
-      description: line.text("description"),
+      ...description.fields(line),
       headers: headers.length > 0 ? Object.fromEntries(headers) : undefined,
-      ordering: line.has("ordered") ? "owner" : undefined,
-      on_dead: line.text("on-dead"),
     };
   },
   show: (webhook) => [
     ["url", shownUrl(webhook)],
     ["integration", webhook.integration],
-    ["description", webhook.description],
+    ...description.show(webhook),
     ["events", webhook.events.join(", ")],
     ["identities", webhook.identity_ids?.join(", ")],
     ["channels", webhook.channels?.join(", ")],

@@ -1,13 +1,9 @@
-/** What an endpoint's receiver has to support, on the command line: signatures, verification and delivery control. */
+/** What an endpoint's receiver has to support, on the command line: signatures and verification. */
 import type { Json } from "../../../api.ts";
 import type { Line } from "../../../command.ts";
 import { type OptionGroup, switchOf } from "../option_group.ts";
 
 const ED25519_VERSIONS = ["v1a", "v2a"];
-const STATE = { value: "STATE", choices: ["on", "off"] };
-
-const isOn = (line: Line, name: string): boolean | undefined =>
-  line.text(name) === undefined ? undefined : line.text(name) === "on";
 
 export const isUnverified = (webhook: Json): boolean => webhook.verification?.verified_at === null;
 
@@ -29,18 +25,12 @@ export const receiverOptions: OptionGroup = {
   options: {
     v2a: { about: "sign with Ed25519 beside HMAC" },
     v1a: { about: "sign with the older Ed25519 scheme, which current libraries refuse" },
-    "require-verification": { ...STATE, about: "hold events until the URL passes pmail webhooks verify" },
-    "delivery-control": { ...STATE, about: "obey the response header webhook-delivery (default off)" },
   },
-  fields: (line) => ({
-    require_verification: isOn(line, "require-verification"),
-    delivery_control: isOn(line, "delivery-control"),
-  }),
-  show: ({ id, signature_versions, public_key, verification, delivery_control }) => [
+  fields: () => ({}),
+  show: ({ id, signature_versions, public_key, verification }) => [
     ["signatures", signature_versions?.join(", ")],
     ["public key", public_key],
     ["verified", verification && (verification.verified_at ?? `no; run pmail webhooks verify ${id}`)],
     ["last challenge", verification?.failure?.explanation],
-    ["delivery control", delivery_control ? "on" : null],
   ],
 };

@@ -36,11 +36,6 @@ export const retryOptions: OptionGroup = {
     },
     timeout: { value: "SECONDS", about: "how long the receiver has to respond, 1 to 30 (default 15)" },
     "success-statuses": { value: "302,409", about: "statuses that count as delivered, in addition to 2xx" },
-    "catch-up": {
-      value: "on|off",
-      about: "send waiting retries early when it recovers from an outage (default on)",
-      choices: ["on", "off"],
-    },
   },
   unset: {
     "retry-schedule": "retry_schedule",
@@ -51,7 +46,6 @@ export const retryOptions: OptionGroup = {
     retry_schedule: scheduleOf(line.text("retry-schedule")),
     timeout_seconds: timeoutOf(line.text("timeout")),
     success_statuses: statusesOf(line.text("success-statuses")),
-    catch_up: line.text("catch-up") === undefined ? undefined : line.text("catch-up") === "on",
   }),
   show(webhook: Json): ShownLine[] {
     const { effective_retry_schedule: schedule, effective_timeout_seconds: timeout } = webhook;
@@ -60,7 +54,6 @@ export const retryOptions: OptionGroup = {
       ["schedule", schedule && describeSchedule(schedule) + origin(webhook.retry_schedule)],
       ["timeout", timeout && `${timeout} s${origin(webhook.timeout_seconds)}`],
       ["success", describeStatuses(webhook.success_statuses)],
-      ["catch-up", webhook.catch_up === false ? "off" : null],
     ];
   },
 };

@@ -1,131 +1,118 @@
-/** The plain settings of an endpoint as people meet them: their words, their inputs in the form, their rows on the endpoint's page. */
+/** The plain settings of an endpoint, from their declarations: their fields in the form, and their rows on its page. */
 import * as z from "zod";
-import {
-  type SettingName,
-  settingNames,
-  settings,
-} from "../../../../actors/accounts/endpoints/settings/plain.ts";
-import { parseRate, rateWords } from "../../../../lib/rate_words.ts";
-import type { EffectiveEndpoint } from "../../../../actors/delivery/model/endpoint_policy.ts";
+import { plainSettings, type SettingName } from "../../../../actors/accounts/endpoints/settings/all.ts";
+import type { Setting } from "../../../../actors/accounts/endpoints/settings/setting.ts";
+import type { Section } from "../../../../lib/store/rows/endpoint_flags.ts";
+import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
+import type { Place } from "../../reach.ts";
+import type { Html } from "../../table.ts";
 import { described, Field } from "../../ui.tsx";
 
-const RATE_HINT = "A rate limit, including retries and replays: 0.5 is 30 a minute.";
+/** The settings as a form holds them. Empty: null, or the empty choice, or else not given. */
+export type SettingTexts = Record<string, string>;
+type BySetting<T> = { [Name in SettingName]?: T };
 
-/** `choices`: the words for each value. The empty one is "not set". */
-export const SETTING_WORDS: Record<
-  SettingName,
-  { label: string; hint: string; choices?: Record<string, string> }
-> = {
-  description: { label: "Description", hint: "What this endpoint is for." },
-  max_per_second: {
-    label: "Requests a second",
-    hint: `${RATE_HINT} Empty: concurrency adapts to its response time.`,
-  },
-  ordering: {
-    label: "Order",
-    hint:
-      "An owner is what events are about, such as one invoice. While one of its events fails, its later ones wait. Other owners are not blocked.",
-    choices: { "": "None", owner: "One by one for each owner" },
-  },
-  on_dead: {
-    label: "After a lost event",
-    hint:
-      "Only with ordering. Lost: its last attempt failed, or the endpoint was disabled. A stopped owner waits until someone resends or skips that event.",
-    choices: { "": "Send the next event", stop: "Stop its owner" },
-  },
-};
+const entriesOf = (section?: Section) =>
+  Object.entries(plainSettings(section)).map(([name, setting]) => [name as SettingName, setting] as const);
 
-/** The settings as a form holds them. Empty: not set. */
-export type SettingTexts = Record<SettingName, string>;
-
-export const settingTexts = (valueOf: (name: SettingName) => unknown): SettingTexts =>
-  Object.fromEntries(settingNames.map((name) => [name, String(valueOf(name) ?? "")])) as SettingTexts;
-
-/** The attributes of a setting's input, from the bounds that the API keeps it to. */
-function inputOf(name: SettingName) {
-  // A number input drops a decimal comma in some browsers.
-  if (name === "max_per_second") return { inputmode: "decimal" as const };
-  const { type, maxLength, minimum, maximum } = z.toJSONSchema(settings[name].unwrap());
-  return type === "string" ? { maxlength: maxLength } : { type: "number", min: minimum, max: maximum };
+function textOf(value: unknown, { plain }: Setting): string {
+  if (typeof value !== "boolean") return String(value ?? "");
+  return Object.keys(plain!.choices!).find((text) => plain!.parse!(text) === value) ?? "";
 }
 
-/** The settings as the API takes them. What is no number goes as it is, for the API to refuse. */
-export const settingsBody = (texts: SettingTexts) =>
-  Object.fromEntries(settingNames.map((name) => {
-    if (name === "max_per_second") return [name, parseRate(texts[name]) ?? (texts[name].trim() || null)];
-    // A browser sends each line break as CRLF.
-    const text = texts[name].replaceAll("\r\n", "\n"),
-      number = inputOf(name).type === "number" ? Number(text) : NaN;
-    return [name, text === "" ? null : Number.isFinite(number) ? number : text];
-  }));
+export const settingTexts = (valueOf: (name: string, setting: Setting) => unknown): SettingTexts =>
+  Object.fromEntries(entriesOf().map(([name, setting]) => [name, textOf(valueOf(name, setting), setting)]));
 
-export function SettingFields(
-  { texts, tenantRate, error }: {
-    texts: SettingTexts;
-    /** The tenant's `endpoint_max_per_second`. */
-    tenantRate?: number | undefined;
-    error: (name: string) => string | undefined;
-  },
-) {
-  const hintOf = (name: SettingName): string =>
-    name === "max_per_second" && tenantRate !== undefined
-      ? `${RATE_HINT} Empty: ${rateWords(tenantRate)}, the default here.`
-      : SETTING_WORDS[name].hint;
+export const settingTextsOf = (row: EndpointRow): SettingTexts =>
+  settingTexts((_, { show }) => show?.(row, false));
+
+/** The settings as the API takes them. A text that cannot be read goes as it is, for the API to refuse. */
+export const settingsBody = (texts: SettingTexts): Record<string, unknown> =>
+  Object.fromEntries(
+    entriesOf().flatMap(([name, setting]): [string, unknown][] => {
+      // A browser sends each line break as CRLF.
+      const text = texts[name]!.replaceAll("\r\n", "\n");
+      const { default: usual, plain: { choices, parse } } = setting;
+      if (text !== "") return [[name, parse?.(text) ?? text]];
+      return usual === undefined || choices?.[""] ? [[name, usual ?? null]] : [];
+    }),
+  );
+
+interface SectionProps {
+  section: Section;
+  texts: SettingTexts;
+  place: Place;
+  error: (name: string) => string | undefined;
+  /** What this form says in place of a declaration's `help` or `choices`. */
+  own?: BySetting<{ help?: string; choices?: Record<string, string> } | false | undefined>;
+}
+
+function defaultText({ tenant }: Place, name: string, setting: Setting): string {
+  const defaults: Record<string, unknown> | undefined = tenant?.policy.endpoint_defaults;
+  return textOf(defaults?.[name] ?? setting.default, setting);
+}
+
+/** Whether a folded section opens: one of its settings has an error, or another value than its default. */
+export const isSectionUsed = ({ section, texts, place, error }: SectionProps): boolean =>
+  entriesOf(section).some(([name, setting]) =>
+    error(name) !== undefined || !["", defaultText(place, name, setting)].includes(texts[name]!)
+  );
+
+/** The attributes of a text's input, from the bounds that the API keeps it to. */
+function inputOf({ shown, update }: Setting): { inputmode?: "decimal"; maxlength?: number } {
+  // A number input drops a decimal comma in some browsers.
+  if (shown?.safeParse(1).success) return { inputmode: "decimal" };
+  const schema = z.toJSONSchema(update!);
+  return { maxlength: (schema.anyOf?.[0] ?? schema).maxLength };
+}
+
+export function SettingFields({ section, texts, place, error, own }: SectionProps): Html {
+  return entriesOf(section).map(([name, setting]) => {
+    const { help, choices } = { ...setting.plain, ...own?.[name] };
+    const text = texts[name] || defaultText(place, name, setting), aria = described(name, error(name));
+    return (
+      <Field id={name} label={setting.label} hint={help} error={error(name)}>
+        {choices
+          ? (
+            <select id={name} name={name} {...aria}>
+              {Object.entries(choices).map(([value, words]) => (
+                <option value={value} selected={value === text}>{words}</option>
+              ))}
+            </select>
+          )
+          // An input would drop the line breaks. HTML drops the first one of a textarea.
+          : /[\n\r]/.test(text)
+          ? <textarea id={name} name={name} rows={3} {...inputOf(setting)} {...aria}>{`\n${text}`}</textarea>
+          : <input id={name} name={name} {...inputOf(setting)} value={text} {...aria} />}
+      </Field>
+    );
+  });
+}
+
+/** A section that is folded until it is used. */
+export function SettingGroup(props: SectionProps & { title: string; help?: Html }): Html {
   return (
-    <>
-      {settingNames.map((name) => (
-        <Field id={name} {...SETTING_WORDS[name]} hint={hintOf(name)} error={error(name)}>
-          {SETTING_WORDS[name].choices
-            ? (
-              <select id={name} name={name} {...described(name, error(name))}>
-                {Object.entries(SETTING_WORDS[name].choices).map(([value, text]) => (
-                  <option value={value} selected={value === texts[name]}>{text}</option>
-                ))}
-              </select>
-            )
-            // An input would drop the line breaks. HTML drops the first one of a textarea.
-            : /[\n\r]/.test(texts[name])
-            ? (
-              <textarea id={name} name={name} rows={3} {...inputOf(name)} {...described(name, error(name))}>
-                {`\n${texts[name]}`}
-              </textarea>
-            )
-            : (
-              <input
-                id={name}
-                name={name}
-                {...inputOf(name)}
-                value={texts[name]}
-                {...described(name, error(name))}
-              />
-            )}
-        </Field>
-      ))}
-    </>
+    <details class="group" open={isSectionUsed(props)}>
+      <summary>{props.title}</summary>
+      <div class="form">
+        <SettingFields {...props} />
+        {props.help}
+      </div>
+    </details>
   );
 }
 
-/** The description has no row: it stands under the page's title. */
-const IN_ROWS: SettingName[] = settingNames.filter((name) => name !== "description");
-
-function wordsFor(name: SettingName, value: string | number): string | number {
-  if (name === "max_per_second" && typeof value === "number") return rateWords(value);
-  const { choices } = SETTING_WORDS[name];
-  return choices === undefined ? value || "Not set" : choices[value] ?? choices[""]!;
-}
-
-export function SettingRows({ row }: { row: EffectiveEndpoint }) {
-  return (
-    <>
-      {IN_ROWS.filter((name) => name !== "on_dead" || row.ordering).map((name) => (
-        <>
-          <dt>{SETTING_WORDS[name].label}</dt>
-          <dd>
-            {wordsFor(name, row[name] ?? "")}
-            {name === "max_per_second" && row.inherits_rate ? " (default)" : ""}
-          </dd>
-        </>
-      ))}
-    </>
+/** @param own what the page shows in place of a setting's value. Null: the setting has no row. */
+export function SettingRows(
+  { section, row, own }: { section: Section; row: EndpointRow; own?: BySetting<Html> },
+): Html {
+  const texts = settingTextsOf(row);
+  return entriesOf(section).map(([name, { label, plain: { choices } }]) =>
+    own?.[name] === null ? null : (
+      <>
+        <dt>{label}</dt>
+        <dd>{own?.[name] ?? (choices ? choices[texts[name]!] ?? choices[""] : texts[name] || "Not set")}</dd>
+      </>
+    )
   );
 }

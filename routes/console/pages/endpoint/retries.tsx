@@ -1,9 +1,5 @@
 /** An endpoint's retry schedule, timeout and success statuses: their fields in the form, and their rows in its settings. */
-import {
-  type DeliverySettingName,
-  deliverySettingNames,
-  type DeliverySettings,
-} from "../../../../actors/accounts/endpoints/settings/delivery_settings.ts";
+import { type EndpointPatch, SETTINGS } from "../../../../actors/accounts/endpoints/settings/all.ts";
 import { timeoutMsOf } from "../../../../actors/delivery/attempts/attempt_rules.ts";
 import { type FieldError, invalidRequest } from "../../../../lib/errors.ts";
 import { DEADLINE_MS, MAX_DEADLINE_MS, SECOND_MS } from "../../../../lib/limits.ts";
@@ -24,35 +20,27 @@ import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import type { Place } from "../../reach.ts";
 import { described, Field } from "../../ui.tsx";
 import type { Html } from "../../table.ts";
+import { isSectionUsed, SettingFields, SettingRows, type SettingTexts } from "./plain_settings.tsx";
 
-export const RETRY_LABELS: Record<keyof RetryTexts, string> = {
-  retry_schedule: "Retry schedule",
-  timeout_seconds: "Timeout in seconds",
-  success_statuses: "Success statuses",
-  catch_up: "After an outage",
-};
-
-const CATCH_UP_WORDS = { on: "Catch up: send waiting retries early", off: "Keep the retry schedule" };
+export const RETRY_NAMES = ["retry_schedule", "timeout_seconds", "success_statuses"] as const;
+type RetryName = (typeof RETRY_NAMES)[number];
 
 /** The settings as a form holds them. Empty: not set. */
-export type RetryTexts = Record<DeliverySettingName | "catch_up", string>;
-
-const NAMES = [...deliverySettingNames, "catch_up"] as const;
+export type RetryTexts = Record<RetryName, string>;
 
 export const retryTexts = (textOf: (name: string) => string): RetryTexts =>
-  Object.fromEntries(NAMES.map((name) => [name, textOf(name)])) as RetryTexts;
+  Object.fromEntries(RETRY_NAMES.map((name) => [name, textOf(name)])) as RetryTexts;
 
 export const retryTextsOf = (row: EndpointRow): RetryTexts => ({
   retry_schedule: row.retry_schedule ? formatSchedule(row.retry_schedule) : "",
   timeout_seconds: String(row.timeout_seconds ?? ""),
   success_statuses: row.success_statuses?.join(", ") ?? "",
-  catch_up: row.catch_up === false ? "off" : "",
 });
 
 /** As the API takes them. @throws ApiError 400 for text that cannot be read */
-export function retryBody(texts: RetryTexts): DeliverySettings & { catch_up: boolean } {
+export function retryBody(texts: RetryTexts): EndpointPatch {
   const errors: FieldError[] = [];
-  const refuse = (path: DeliverySettingName, message: string): null => (errors.push({ path, message }), null);
+  const refuse = (path: RetryName, message: string): null => (errors.push({ path, message }), null);
   const parsed = texts.retry_schedule === "" ? { schedule: null } : parseSchedule(texts.retry_schedule);
   const body = {
     retry_schedule: "problem" in parsed ? refuse("retry_schedule", parsed.problem) : parsed.schedule,
@@ -62,7 +50,6 @@ export function retryBody(texts: RetryTexts): DeliverySettings & { catch_up: boo
     success_statuses: texts.success_statuses === ""
       ? null
       : parseStatuses(texts.success_statuses) ?? refuse("success_statuses", STATUS_LIST_RULE),
-    catch_up: texts.catch_up !== "off",
   };
   if (errors.length > 0) throw invalidRequest(errors);
   return body;
@@ -77,9 +64,10 @@ function shorterRetention(schedule: RetrySchedule, { tenant }: Place): string | 
 }
 
 export function RetryFields(
-  { texts, standard, place, error, help }: {
+  { texts, settings, standard, place, error, help }: {
     help: Html;
     texts: RetryTexts;
+    settings: SettingTexts;
     /** The service's schedule. */
     standard: RetrySchedule;
     place: Place;
@@ -88,13 +76,14 @@ export function RetryFields(
 ): Html {
   const parsed = parseSchedule(texts.retry_schedule);
   const cut = "schedule" in parsed ? shorterRetention(parsed.schedule, place) : null;
-  const field = (name: DeliverySettingName, hint: string, attributes: Record<string, string | number>) => (
-    <Field id={name} label={RETRY_LABELS[name]} hint={hint} error={error(name)}>
+  const field = (name: RetryName, hint: string, attributes: Record<string, string | number>) => (
+    <Field id={name} label={SETTINGS[name].label} hint={hint} error={error(name)}>
       <input id={name} name={name} value={texts[name]} {...attributes} {...described(name, error(name))} />
     </Field>
   );
+  const plain = { section: "retries", texts: settings, place, error } as const;
   return (
-    <details class="group" open={NAMES.some((name) => texts[name] !== "")}>
+    <details class="group" open={RETRY_NAMES.some((name) => texts[name] !== "") || isSectionUsed(plain)}>
       <summary>Retries and timeout</summary>
       <div class="form">
         {field(
@@ -105,17 +94,7 @@ export function RetryFields(
             }.`,
           { autocapitalize: "off", spellcheck: "false" },
         )}
-        <Field
-          id="catch_up"
-          label={RETRY_LABELS.catch_up}
-          hint="A catch-up begins when the endpoint succeeds again. It uses none of the scheduled attempts."
-          error={error("catch_up")}
-        >
-          <select id="catch_up" name="catch_up" {...described("catch_up", error("catch_up"))}>
-            <option value="">{CATCH_UP_WORDS.on}</option>
-            <option value="off" selected={texts.catch_up === "off"}>{CATCH_UP_WORDS.off}</option>
-          </select>
-        </Field>
+        <SettingFields {...plain} />
         {field(
           "timeout_seconds",
           `How long the receiver has to respond, up to ${MAX_DEADLINE_MS / SECOND_MS}. Empty: ${
@@ -141,16 +120,15 @@ export function RetryRows(
 ): Html {
   return (
     <>
-      <dt>{RETRY_LABELS.retry_schedule}</dt>
+      <dt>{SETTINGS.retry_schedule.label}</dt>
       <dd>
         {describeSchedule(schedule)}
         {row.retry_schedule ? "." : " (default)."} {shorterRetention(schedule, place)}
       </dd>
-      <dt>{RETRY_LABELS.catch_up}</dt>
-      <dd>{CATCH_UP_WORDS[row.catch_up === false ? "off" : "on"]}</dd>
+      <SettingRows section="retries" row={row} />
       <dt>Timeout</dt>
       <dd>{timeoutMsOf(row) / SECOND_MS} s{row.timeout_seconds ? "" : " (default)"}</dd>
-      <dt>{RETRY_LABELS.success_statuses}</dt>
+      <dt>{SETTINGS.success_statuses.label}</dt>
       <dd>{describeStatuses(row.success_statuses)}</dd>
     </>
   );

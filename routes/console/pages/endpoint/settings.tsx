@@ -3,21 +3,21 @@ import { hasReadableSecrets } from "../../../../actors/accounts/endpoints/creden
 import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../../actors/accounts/keys/key_rules.ts";
 import { HelpLink } from "../../help/links.tsx";
 import { kindOf } from "../../../../lib/destinations/kinds.ts";
+import { rateWords } from "../../../../lib/rate_words.ts";
+import { type EndpointRow, signatureVersionsOf } from "../../../../lib/store/rows/endpoints.ts";
 import type { RetrySchedule } from "../../../../lib/retries/schedule.ts";
 import { type Endpoint, endpointOf, type Place } from "../../reach.ts";
-import type { ConsoleContext, PageView } from "../../table.ts";
+import type { ConsoleContext, Html, PageView } from "../../table.ts";
 import { Card, PostForm, Time } from "../../ui.tsx";
 import { AUTH_METHODS } from "../authentication/auth_methods.ts";
 import { RevealButton } from "../authentication/reveal.tsx";
 import { mayManage, newOnce, SecretField } from "./acts.tsx";
 import { legacyShown } from "./form/legacy.tsx";
 import { SettingRows } from "./plain_settings.tsx";
-import { FormatRows } from "./form/request_format.tsx";
 import { LabelRows } from "./form/labels.tsx";
 import { baseOf, endpointFrame } from "./frame.tsx";
 import { HeaderTags } from "./headers.tsx";
 import { RetryRows } from "./retries.tsx";
-import { ReceiverRows } from "./form/receiver.tsx";
 
 export async function settingsPage(c: ConsoleContext): Promise<PageView> {
   const found = await endpointOf({ kv: c.services.kv, key: c.visitor.key }, c.params.webhook_id!);
@@ -54,6 +54,9 @@ function Settings(
 ) {
   const all = row.events[0] === "*";
   const overlap = row.prev_secret_expires_at !== null && row.prev_secret_expires_at > now;
+  const rate = row.max_per_second
+    ? rateWords(row.max_per_second) + (row.inherits_rate ? " (default)" : "")
+    : undefined;
   return (
     <Card title="Settings" hint={manage ? <a href={`${baseOf(row)}/edit`}>Edit</a> : undefined}>
       <dl class="facts wide">
@@ -68,7 +71,12 @@ function Settings(
             <dd>{kindOf(row).title}</dd>
           </>
         )}
-        <SettingRows row={row} />
+        {/* The description stands under the page's title. */}
+        <SettingRows
+          section="general"
+          row={row}
+          own={{ description: null, max_per_second: rate, ...!row.ordering && { on_dead: null } }}
+        />
         <RetryRows row={row} schedule={schedule} place={place} />
         <dt>Event types</dt>
         <dd>
@@ -94,7 +102,7 @@ function Settings(
         )}
         <dt>Filter</dt>
         <dd>{row.filter ? <code class="wrap">{row.filter}</code> : "None"}</dd>
-        {row.integration === undefined ? <FormatRows row={row} /> : null}
+        {row.integration === undefined ? <SettingRows section="format" row={row} /> : null}
         <dt>Own headers</dt>
         <dd>
           <HeaderTags row={row} />
@@ -134,6 +142,38 @@ function Settings(
         </dd>
       </dl>
     </Card>
+  );
+}
+
+function ReceiverRows({ row, now }: { row: EndpointRow; now: number }): Html {
+  const versions = signatureVersionsOf(row), verifiedAt = row.verification?.verified_at;
+  const passed = verifiedAt && (
+    <>
+      Passed <Time at={verifiedAt} now={now} />
+    </>
+  );
+  return (
+    <>
+      <dt>Signatures</dt>
+      <dd>
+        {versions.map((version) => `${version} (${version === "v1" ? "HMAC-SHA256" : "Ed25519"})`).join(", ")}
+        {row.v1a_public && (
+          <div>
+            <code class="wrap">{row.v1a_public}</code>
+          </div>
+        )}
+        {versions.includes("v2a") && (
+          <div>
+            v2a also needs the endpoint's id: <code class="wrap">{row.id}</code>
+          </div>
+        )}
+      </dd>
+      <SettingRows
+        section="receiver"
+        row={row}
+        own={{ require_verification: row.verification && (passed || "Not passed yet") }}
+      />
+    </>
   );
 }
 

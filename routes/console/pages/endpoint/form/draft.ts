@@ -5,18 +5,15 @@ import { malformed, readJson } from "../../../../../lib/json/json.ts";
 import { type EndpointRow, signatureVersionsOf } from "../../../../../lib/store/rows/endpoints.ts";
 import { familiesOf } from "../../../../../lib/events/type_names.ts";
 import { pretty } from "../../../json_text.tsx";
-import { formatBody, type FormatTexts, formatTexts, formatTextsOf } from "./request_format.tsx";
 import { retryBody, type RetryTexts, retryTexts, retryTextsOf } from "../retries.tsx";
 import { type LegacyTexts, legacyTexts, NO_LEGACY } from "./legacy.tsx";
-import { settingsBody, type SettingTexts, settingTexts } from "../plain_settings.tsx";
-import { receiverBody, type ReceiverTexts, receiverTexts, receiverTextsOf } from "./receiver.tsx";
+import { settingsBody, type SettingTexts, settingTexts, settingTextsOf } from "../plain_settings.tsx";
 
 /** What the form holds: an endpoint's fields as text. */
 export interface Draft {
   url: string;
   settings: SettingTexts;
   retries: RetryTexts;
-  format: FormatTexts;
   all: boolean;
   events: string[];
   identities: string;
@@ -25,7 +22,6 @@ export interface Draft {
   headers: string;
   v1a: boolean;
   v2a: boolean;
-  receiver: ReceiverTexts;
   /** One that the receiver has already. Only of a new endpoint. */
   secret: string;
   legacy: LegacyTexts;
@@ -35,7 +31,6 @@ export const EMPTY_DRAFT: Draft = {
   url: "",
   settings: settingTexts(() => null),
   retries: retryTexts(() => ""),
-  format: formatTexts(() => ""),
   all: true,
   events: [],
   identities: "",
@@ -44,16 +39,14 @@ export const EMPTY_DRAFT: Draft = {
   headers: "",
   v1a: false,
   v2a: false,
-  receiver: receiverTexts(() => ""),
   secret: "",
   legacy: NO_LEGACY,
 };
 
 export const draftOf = (row: EndpointRow): Draft => ({
   url: row.url,
-  settings: settingTexts((name) => row[name]),
+  settings: settingTextsOf(row),
   retries: retryTextsOf(row),
-  format: formatTextsOf(row),
   all: row.events[0] === "*",
   events: row.events.filter((type) => type !== "*"),
   identities: (row.identity_ids ?? []).join("\n"),
@@ -62,7 +55,6 @@ export const draftOf = (row: EndpointRow): Draft => ({
   headers: "",
   v1a: signatureVersionsOf(row).includes("v1a"),
   v2a: signatureVersionsOf(row).includes("v2a"),
-  receiver: receiverTextsOf(row),
   secret: "",
   legacy: NO_LEGACY,
 });
@@ -73,7 +65,6 @@ export function draftFrom(form: URLSearchParams): Draft {
     url: text("url"),
     settings: settingTexts(text),
     retries: retryTexts(text),
-    format: formatTexts(text),
     all: form.get("all") === "1",
     events: withoutCovered([...new Set(form.getAll("events").flatMap(linesOf))]),
     identities: text("identities"),
@@ -82,7 +73,6 @@ export function draftFrom(form: URLSearchParams): Draft {
     headers: text("headers"),
     v1a: form.get("v1a") === "1",
     v2a: form.get("v2a") === "1",
-    receiver: receiverTexts(text),
     secret: text("secret"),
     legacy: legacyTexts(text),
   };
@@ -141,7 +131,5 @@ export const bodyOf = (draft: Draft) => ({
   filter: JSON.parse(filterOf(draft) ?? "null"),
   ...settingsBody(draft.settings),
   ...retryBody(draft.retries),
-  ...formatBody(draft.format),
-  ...receiverBody(draft.receiver),
   signature_versions: ["v1", ...draft.v1a ? ["v1a"] : [], ...draft.v2a ? ["v2a"] : []],
 });

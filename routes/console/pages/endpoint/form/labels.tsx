@@ -2,12 +2,11 @@
  * An endpoint's `external_id` and `metadata` in its form and its settings. They belong to the application, so the portal
  * changes neither and shows only the id.
  */
+import { SETTINGS } from "../../../../../actors/accounts/endpoints/settings/all.ts";
 import type { EndpointRow } from "../../../../../lib/store/rows/endpoints.ts";
 import { escapeBidi } from "../../../format.ts";
 import type { ConsoleContext, Html } from "../../../table.ts";
 import { EditedField, editedText, METADATA_HINT, metadataBody, metadataText } from "./edited_fields.tsx";
-
-export const LABEL_WORDS = { external_id: "External id", metadata: "Metadata" } as const;
 
 /** What was edited, as the API takes it. @throws ApiError 400 */
 export function labelsBody({ form, visitor }: ConsoleContext): Record<string, unknown> {
@@ -33,7 +32,7 @@ export function LabelFields(
           form={form}
           name="external_id"
           stored={row?.external_id ?? ""}
-          label={LABEL_WORDS.external_id}
+          label={SETTINGS.external_id.label}
           hint="Your own id of this endpoint. The search finds it, and no other endpoint here may have it."
           error={error("external_id")}
         />
@@ -41,7 +40,7 @@ export function LabelFields(
           form={form}
           name="metadata"
           stored={metadataText(row?.metadata)}
-          label={LABEL_WORDS.metadata}
+          label={SETTINGS.metadata.label}
           hint={METADATA_HINT}
           error={error("metadata")}
           multiline
@@ -53,9 +52,9 @@ export function LabelFields(
 
 export function LabelRows({ row, portal }: { row: EndpointRow; portal: boolean }): Html {
   const rows = [
-    [LABEL_WORDS.external_id, row.external_id],
-    ["Id in Svix", row.svix_id],
-    [LABEL_WORDS.metadata, portal ? undefined : metadataText(row.metadata)],
+    [SETTINGS.external_id.label, row.external_id],
+    [SETTINGS.svix_id.label, row.svix_id],
+    [SETTINGS.metadata.label, portal ? undefined : metadataText(row.metadata)],
   ];
   return (
     <>

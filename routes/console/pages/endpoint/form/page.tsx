@@ -1,5 +1,8 @@
 /** The form that creates or edits an endpoint, with each error beside its field. */
 import { hasReadableSecrets } from "../../../../../actors/accounts/endpoints/credentials/read_back.ts";
+import { settingList, SETTINGS } from "../../../../../actors/accounts/endpoints/settings/all.ts";
+import { RATE_HELP } from "../../../../../actors/accounts/endpoints/settings/pacing.ts";
+import { rateWords } from "../../../../../lib/rate_words.ts";
 import { HelpLink } from "../../../help/links.tsx";
 import { hasMask } from "../../../../../lib/destinations/chat/masking.ts";
 import { maskUserinfo } from "../../../../../lib/http/auth/userinfo.ts";
@@ -16,37 +19,25 @@ import { headerList } from "../headers.tsx";
 import { channelsOf, type Draft } from "./draft.ts";
 import { newOnce, SecretField } from "../acts.tsx";
 import { LEGACY_LABELS, LegacyFields } from "./legacy.tsx";
-import { SETTING_WORDS, SettingFields } from "../plain_settings.tsx";
+import { SettingFields, SettingGroup } from "../plain_settings.tsx";
 import { FilterField, type FilterFindings } from "../filter.tsx";
-import { RETRY_LABELS, RetryFields } from "../retries.tsx";
+import { RetryFields } from "../retries.tsx";
 import { TypeWarnings } from "../type_warnings.tsx";
 import { TypesField } from "../types_field.tsx";
 import { typesFor } from "../../types.ts";
 import { ALL_CUSTOMERS, ALL_CUSTOMERS_LABEL, AllCustomersField } from "./all_customers.tsx";
 import { ChannelsField } from "./channels.tsx";
-import { LABEL_WORDS, LabelFields } from "./labels.tsx";
+import { LabelFields } from "./labels.tsx";
 import { refusedBy } from "./refused.ts";
-import { FORMAT_LABELS, FormatFields } from "./request_format.tsx";
 import { AudienceMark } from "../../../parts/audience.tsx";
-import { RECEIVER_LABELS, ReceiverFields } from "./receiver.tsx";
 
 const LABELS: Record<string, string> = {
-  url: "Endpoint URL",
-  events: "Event types",
-  identities: "Identities",
-  channels: "Channels",
-  filter: "Filter",
-  headers: "Own headers",
-  v1a: "Signatures",
-  secret: "Own secret",
+  ...Object.fromEntries(settingList.map(([name, { label }]) => [name, label])),
+  identities: SETTINGS.identity_ids.label,
+  v1a: SETTINGS.signature_versions.label,
   ...ALL_CUSTOMERS_LABEL,
-  ...LABEL_WORDS,
   ...AUTH_LABELS,
   ...LEGACY_LABELS,
-  ...RETRY_LABELS,
-  ...FORMAT_LABELS,
-  ...RECEIVER_LABELS,
-  ...Object.fromEntries(Object.entries(SETTING_WORDS).map(([name, { label }]) => [name, label])),
 };
 
 export async function formPage(
@@ -67,6 +58,13 @@ export async function formPage(
   const action = row === null ? `/console/${place.path}/endpoints/new` : `/console/endpoints/${row.id}/edit`;
   const readable = hasReadableSecrets(place.tenant);
   const title = row === null ? "New endpoint" : "Edit endpoint";
+  const plain = { texts: draft.settings, place, error }, policy = place.tenant?.policy;
+  const tenantRate = policy?.endpoint_max_per_second;
+  const own = {
+    max_per_second: tenantRate !== undefined &&
+      { help: `${RATE_HELP} Empty: ${rateWords(tenantRate)}, the default here.` },
+    require_verification: policy?.require_verification && { choices: { "": "Required for every new URL" } },
+  };
   return page(
     title,
     <>
@@ -125,7 +123,7 @@ export async function formPage(
                 : null}
               <Field
                 id="url"
-                label="Endpoint URL"
+                label={SETTINGS.url.label}
                 error={error("url")}
                 hint={row !== null && hasMask(row.url)
                   ? "*** stands for its secret part. Leave it as it is, or paste a whole new URL."
@@ -143,11 +141,7 @@ export async function formPage(
                 />
               </Field>
               <RemoveCredentials row={row} form={c.form} refused={error("url") !== undefined} />
-              <SettingFields
-                texts={draft.settings}
-                tenantRate={place.tenant?.policy.endpoint_max_per_second}
-                error={error}
-              />
+              <SettingFields section="general" own={own} {...plain} />
               <TypesField
                 draft={draft}
                 types={types}
@@ -192,7 +186,7 @@ export async function formPage(
                 <div class="form">
                   <Field
                     id="headers"
-                    label="Own headers"
+                    label={SETTINGS.headers.label}
                     error={error("headers")}
                     hint={row !== null && (row.header_names ?? []).length > 0
                       ? `Set now: ${headerList(row)}. ${
@@ -244,16 +238,18 @@ export async function formPage(
                   <HelpLink topic="signatures" visitor={c.visitor} />
                 </div>
               </details>
-              <FormatFields texts={draft.format} place={place} error={error} />
-              <ReceiverFields
+              <SettingGroup section="format" title="Request format" {...plain} />
+              <SettingGroup
+                section="receiver"
+                title="Verification and delivery control"
                 help={<HelpLink topic="challenge" visitor={c.visitor} />}
-                texts={draft.receiver}
-                place={place}
-                error={error}
+                own={own}
+                {...plain}
               />
               <RetryFields
                 help={<HelpLink topic="retries" visitor={c.visitor} />}
                 texts={draft.retries}
+                settings={draft.settings}
                 standard={services.scheduleOf()}
                 place={place}
                 error={error}

@@ -7,7 +7,7 @@ import { fieldErrorsOf } from "../../../field_errors.ts";
 import { plural } from "../../../format.ts";
 import { AUTH_FIELDS } from "../../authentication/auth_fields.tsx";
 import { LEGACY_FIELDS } from "./legacy.tsx";
-import { RETRY_LABELS } from "../retries.tsx";
+import { RETRY_NAMES } from "../retries.tsx";
 
 /** The field of the form a path of the API belongs to. */
 const FIELDS: Record<string, string> = {
@@ -37,7 +37,10 @@ export function refusedBy(
     if (channel !== undefined) {
       errors.set(id, `${JSON.stringify(channel.slice(0, MAX_CHANNEL_CHARS))} ${message}`);
     } else if (type === undefined) {
-      errors.set(id, own || path === root || root in RETRY_LABELS ? message : `${path}: ${message}`);
+      errors.set(
+        id,
+        own || path === root || RETRY_NAMES.some((name) => name === root) ? message : `${path}: ${message}`,
+      );
     } else {
       const name = JSON.stringify(type.slice(0, MAX_TYPE_NAME_CHARS));
       errors.set(id, message.startsWith(unknownType(type)) ? message : `${name} ${message}`);

@@ -1,0 +1,77 @@
+/**
+ * The list of an endpoint's settings. The API's bodies and responses, OpenAPI, create and update, the list of changes,
+ * and the plain options and form fields all come from it.
+ */
+import * as z from "zod";
+import type { Section } from "../../../../lib/store/rows/endpoint_flags.ts";
+import { require_verification } from "../verification/setting.ts";
+import { flagSettings } from "./booleans.ts";
+import { credentialSettings, secret } from "./credentials.ts";
+import { description, labelSettings } from "./labels.ts";
+import { events, ruleSettings } from "./matching.ts";
+import { pacingSettings, stateSettings } from "./pacing.ts";
+import { body } from "./request_format.ts";
+import { retrySettings } from "./retries.ts";
+import type { PlainInput, Setting } from "./setting.ts";
+import { integration, transformation, url } from "./url.ts";
+
+const { catch_up, svix_headers, ...otherFlags } = flagSettings;
+
+/** In the order of a request's fields. */
+export const SETTINGS = {
+  url,
+  events,
+  integration,
+  transformation,
+  secret,
+  ...labelSettings,
+  ...ruleSettings,
+  description,
+  ...pacingSettings,
+  ...retrySettings,
+  catch_up,
+  body,
+  svix_headers,
+  require_verification,
+  ...otherFlags,
+  ...stateSettings,
+  ...credentialSettings,
+};
+export type SettingName = keyof typeof SETTINGS;
+
+export const settingList = Object.entries(SETTINGS) as [SettingName, Setting][];
+
+/** The names from the start of the list through this one, or all. */
+export function namesThrough(last?: SettingName): SettingName[] {
+  const names = settingList.map(([name]) => name);
+  return last === undefined ? names : names.slice(0, names.indexOf(last) + 1);
+}
+
+export type PlainSettings = { [Name in SettingName]?: Setting & { plain: PlainInput } };
+
+/** The settings that the command line and the form offer by their declaration alone: of one section, or all. */
+export const plainSettings = (section?: Section): PlainSettings =>
+  Object.fromEntries(
+    settingList.filter(([, { plain }]) => plain && plain.section === (section ?? plain.section)),
+  );
+
+export type Operation = "create" | "update";
+type SchemaOf<Name extends SettingName, On extends Operation> = NonNullable<(typeof SETTINGS)[Name][On]>;
+type Shape<On extends Operation> = {
+  [Name in SettingName as [SchemaOf<Name, On>] extends [never] ? never : Name]: SchemaOf<Name, On>;
+};
+
+const shapeOf = <On extends Operation>(on: On, names: SettingName[]): Shape<On> =>
+  Object.fromEntries(
+    names.flatMap((name) => SETTINGS[name][on] ? [[name, SETTINGS[name][on]]] : []),
+  ) as Shape<On>;
+
+/** The bodies of the API. That of a new endpoint has `enabled` earlier than the list has. */
+export const createBody = z.strictObject(
+  shapeOf("create", [...namesThrough("svix_id"), "enabled", ...namesThrough()]),
+);
+export const updateBody = z.strictObject(shapeOf("update", namesThrough()));
+
+/** `code` is the first version of its transformation, in place of `transformation`. */
+export type NewEndpoint = z.output<typeof createBody> & { code?: string };
+export type EndpointPatch = z.output<typeof updateBody>;

@@ -1,0 +1,133 @@
+/** The settings that hold secrets or keys. `../credentials/` checks and seals their values. */
+import * as z from "zod";
+import { withMaskedQuery } from "../../../../lib/http/auth/token_url.ts";
+import { checkHeaders, maskedHeaders } from "../../../../lib/http/endpoint_headers.ts";
+import { instantShown, iso } from "../../../../lib/instants.ts";
+import { legacyFormat } from "../../../../lib/signing/legacy_signing.ts";
+import { MAX_SECRET_CHARS, parseSecret, SIGNATURE_VERSIONS } from "../../../../lib/signing/signing.ts";
+import { authShown } from "../../../../lib/store/rows/endpoint_auth.ts";
+import { signatureVersionsOf } from "../../../../lib/store/rows/endpoints.ts";
+import type { CertificateFacts } from "../../../../lib/x509/certificates.ts";
+import { checkAuth, withAuth } from "../credentials/auth.ts";
+import { authChange, authGiven } from "../credentials/auth_input.ts";
+import { changedHeaders } from "../credentials/header_changes.ts";
+import { legacyGiven } from "../credentials/legacy_signature.ts";
+import { checkTls, withTls } from "../credentials/tls.ts";
+import { tlsGiven } from "../credentials/tls_input.ts";
+import { withHeaders, withLegacy, withVersions } from "../seals.ts";
+import { setting } from "./setting.ts";
+
+export const ownSecret = z.string().max(MAX_SECRET_CHARS, { abort: true }).refine(
+  (text) => parseSecret(text) !== null,
+  "must be whsec_ and then 24 to 75 bytes in base64",
+).optional().meta({
+  description:
+    "A secret that the receiver has already: `whsec_` and 24 to 75 bytes in base64. Without it one is generated.",
+});
+
+export const secret = setting({ label: "Own secret", create: ownSecret, secret: "secret_enc" });
+
+const versions = z.array(z.enum(SIGNATURE_VERSIONS));
+
+const certificateShown = z.object({
+  subject: z.string(),
+  issuer: z.string(),
+  fingerprint: z.string().meta({ description: "SHA-256, as `openssl x509 -fingerprint -sha256` prints it." }),
+  expires_at: instantShown,
+});
+
+const showCertificate = (
+  { subject, issuer, fingerprint, expires_at }: CertificateFacts,
+): z.infer<typeof certificateShown> => ({ subject, issuer, fingerprint, expires_at: iso(expires_at) });
+
+export const credentialSettings = {
+  headers: setting({
+    label: "Own headers",
+    given: z.record(z.string(), z.string()).nullish(),
+    problems: (headers) => checkHeaders(headers),
+    apply: (row, headers, { d }) => headers === undefined ? row : withHeaders(d, row, headers),
+    shown: z.record(z.string(), z.string()).meta({ description: "Names only: every value is `***`." }),
+    show: (row) => maskedHeaders(row.header_names ?? []),
+    secret: "headers_enc",
+  }),
+  header_changes: setting({
+    label: "Own headers",
+    update: z.record(z.string(), z.string().nullable()).optional().meta({
+      description: "Sets these headers, or removes those that are null. The others stay.",
+    }),
+    apply: async (row, changes, { d }) =>
+      changes === undefined ? row : withHeaders(d, row, await changedHeaders(d.sealer, row, changes)),
+    secret: "headers_enc",
+  }),
+  signature_versions: setting({
+    label: "Signatures",
+    given: versions.min(1).max(SIGNATURE_VERSIONS.length)
+      .refine((versions) => versions.includes("v1"), "must hold v1")
+      .refine((versions) => new Set(versions).size === versions.length, "must not hold a version twice")
+      .optional(),
+    apply: (row, versions, { d }) => versions === undefined ? row : withVersions(d, row, versions),
+    shown: versions,
+    show: signatureVersionsOf,
+  }),
+  legacy_signature: setting({
+    label: "Old signature",
+    given: legacyGiven.nullish().meta({
+      description:
+        "A second signature, in your previous system's format, until all receivers verify `webhook-signature`.",
+    }),
+    apply: (row, signature, { d }) => signature === undefined ? row : withLegacy(d, row, signature),
+    shown: legacyFormat.nullable(),
+    show: (row) => row.legacy_signature ?? null,
+    secret: "legacy_enc",
+  }),
+  auth: setting({
+    label: "Authentication",
+    create: authGiven.nullish().meta({
+      description: "Credentials for the `Authorization` header. `user:password@` in `url` becomes `basic`.",
+    }),
+    update: authChange.nullish().meta({
+      description:
+        "With the same `type`, a field that is left out stays. Null removes the credentials. When `url` or " +
+        "`token_url` moves to another origin, the secret must be given again.",
+    }),
+    async check(auth, { d, input: { url }, by, old }) {
+      return { request: { url, auth }, seen: old, checked: await checkAuth(d, { url, auth }, by, old) };
+    },
+    async apply(row, value, { d, by, old }) {
+      if (value === undefined) return withAuth(d, row, undefined);
+      // A token URL's trust depends on the row, which may have changed since the check.
+      const { request, seen, checked } = value;
+      const isAsChecked = old?.url === seen?.url && old?.auth_enc === seen?.auth_enc;
+      return withAuth(d, row, isAsChecked ? checked : await checkAuth(d, request, by, old));
+    },
+    shown: authShown.nullable().meta({ description: "Without its secrets." }),
+    show: ({ auth }, seesWholeUrls) =>
+      auth === undefined ? null : seesWholeUrls ? auth : withMaskedQuery(auth),
+    secret: "auth_enc",
+  }),
+  tls: setting({
+    label: "TLS",
+    given: tlsGiven.nullish().meta({
+      description:
+        "Mutual TLS and private authorities. A field that is left out stays, and null removes it, or all of them. " +
+        "When `url` moves to another origin, the key must be given again.",
+    }),
+    check: (tls, { d }) => checkTls(d, tls),
+    async apply(row, change, { d, old, writes }) {
+      const secured = await withTls(d, row, change, old);
+      writes.push(...secured.writes);
+      return secured.row;
+    },
+    shown: z.object({
+      client_certificate: certificateShown.nullable(),
+      ca: z.array(certificateShown).nullable(),
+    })
+      .nullable().meta({ description: "The key is never shown." }),
+    show: ({ tls }) =>
+      tls === undefined ? null : {
+        client_certificate: tls.client_certificate && showCertificate(tls.client_certificate),
+        ca: tls.ca?.map(showCertificate) ?? null,
+      },
+    secret: "tls_enc",
+  }),
+};

@@ -1,0 +1,53 @@
+/** What an application notes on an endpoint for itself. No delivery depends on these settings. */
+import * as z from "zod";
+import { MAX_ENDPOINT_DESCRIPTION_CHARS } from "../../../../lib/store/rows/endpoints.ts";
+import { metadataInput, sameMetadata, storedMetadata } from "../../../../lib/metadata.ts";
+import { multilineText } from "../../../../lib/text/text_schemas.ts";
+import { endpointExternalId, endpointName } from "../names.ts";
+import { nullableColumn, setting, withColumn } from "./setting.ts";
+
+export const labelSettings = {
+  external_id: setting({
+    label: "External id",
+    given: endpointExternalId.nullish().meta({
+      description: "Your own id of the endpoint, unique among the endpoints of its scope. Null removes it.",
+    }),
+    apply: (row, id = row.external_id) => withColumn(row, "external_id", id ?? undefined),
+    shown: z.string().nullable().meta({ description: "Your own id of the endpoint." }),
+    show: (row) => row.external_id ?? null,
+  }),
+  metadata: setting({
+    label: "Metadata",
+    given: metadataInput.nullish().meta({
+      description:
+        "Your own notes, never sent to the receiver. It replaces all of them; null and `{}` remove them.",
+    }),
+    apply: (row, notes = row.metadata) => withColumn(row, "metadata", storedMetadata(notes)),
+    shown: z.record(z.string(), z.string()),
+    show: (row) => row.metadata ?? {},
+    isSame: sameMetadata,
+  }),
+  svix_id: setting({
+    label: "Id in Svix",
+    create: endpointName.nullish().meta({
+      description:
+        "Its id in the Svix that it is imported from. It names the endpoint as `external_id` does, and never changes.",
+    }),
+    apply: (row, id) => withColumn(row, "svix_id", id || undefined),
+    shown: z.string().nullable().meta({ description: "Its id in the Svix that it was imported from." }),
+    show: (row) => row.svix_id ?? null,
+  }),
+};
+
+export const description = setting({
+  label: "Description",
+  given: multilineText(MAX_ENDPOINT_DESCRIPTION_CHARS).nullish(),
+  ...nullableColumn("description"),
+  shown: z.string().nullable(),
+  plain: {
+    section: "general",
+    help: "What this endpoint is for.",
+    option: { value: "TEXT", about: "for people" },
+    line: "description",
+  },
+});

@@ -1,0 +1,91 @@
+/** The settings that decide which events an endpoint receives. */
+import * as z from "zod";
+import { endpointChannels, storedChannels } from "../../../../lib/events/channels.ts";
+import type { FieldError } from "../../../../lib/errors.ts";
+import { filterText } from "../../../../lib/filter/compile.ts";
+import type { IdentityId, TenantId } from "../../../../lib/ids.ts";
+import { idOf } from "../../../../lib/json/id_schemas.ts";
+import { PIECE_MS } from "../../../../lib/limits.ts";
+import { getAll, type Kv } from "../../../../lib/store/kv.ts";
+import { MAX_ENDPOINT_TYPES } from "../../../../lib/store/rows/endpoints.ts";
+import { ownerKeys } from "../../../../lib/store/rows/owners.ts";
+import type { Scope } from "../../../../lib/store/rows/tenants.ts";
+import { MAX_TYPE_NAME_CHARS } from "../../../../lib/events/type_names.ts";
+import { checkSubscriptions } from "../../subscriptions/check_subscriptions.ts";
+import { tenantOf } from "../../tenants/tenancy.ts";
+import { nullableColumn, setting, withColumn } from "./setting.ts";
+
+const isSameSet = (a: string[] | null, b: string[] | null): boolean =>
+  a?.toSorted().join() === b?.toSorted().join();
+
+const types = z.array(z.string().min(1).max(MAX_TYPE_NAME_CHARS)).min(1).max(MAX_ENDPOINT_TYPES).meta({
+  description:
+    "`*` alone, or names of event types and of their families: `order.*` takes every type that begins with " +
+    "`order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants " +
+    "register later.",
+});
+
+export const events = setting({
+  label: "Event types",
+  create: types,
+  update: types.optional(),
+  problems: (events, { d, scope, old, budget }) =>
+    checkSubscriptions(d, scope, events, old?.events ?? [], budget),
+  ...nullableColumn("events"),
+  shown: z.array(z.string()),
+  matching: true,
+});
+
+export const ruleSettings = {
+  identity_ids: setting({
+    label: "Identities",
+    given: z.array(idOf("identity")).min(1).max(100).nullish(),
+    problems: (ids, { d, scope }) => checkIdentities(d.kv, scope, ids),
+    ...nullableColumn("identity_ids"),
+    shown: z.array(idOf("identity")).nullable(),
+    isSame: isSameSet,
+    matching: true,
+  }),
+  channels: setting({
+    label: "Channels",
+    given: endpointChannels,
+    apply: (row, names) => names === undefined ? row : withColumn(row, "channels", storedChannels(names)),
+    shown: z.array(z.string()).nullable(),
+    show: (row) => row.channels ?? null,
+    isSame: isSameSet,
+    matching: true,
+  }),
+  filter: setting({
+    label: "Filter",
+    // Judged by `lib/filter/compile.ts`. A record of zod's would drop a field named `__proto__`.
+    given: z.unknown().meta({ type: "object", additionalProperties: {} }).nullish().meta({
+      description:
+        'Only events whose `data` passes it are sent: `{ "amount": { "$gte": 100 } }`. Null and `{}`: all.',
+    }),
+    check: (json, { budget }) => json === null ? null : budget.run(PIECE_MS, () => filterText(json)),
+    apply: (row, filter) => filter === undefined ? row : { ...row, filter },
+    shown: z.record(z.string(), z.unknown()).nullable(),
+    show: (row) => JSON.parse(row.filter ?? "null"),
+    matching: true,
+  }),
+};
+
+/** Each must be an identity of the scope: what is out of it answers as what is not there. */
+async function checkIdentities(kv: Kv, scope: Scope, ids: readonly IdentityId[]): Promise<FieldError[]> {
+  const owners = await getAll(kv, ids.map(ownerKeys.ownerOf));
+  const errors: FieldError[] = [];
+  for (const [i, { value: owner }] of owners.entries()) {
+    const path = `identity_ids.${i}`;
+    if (ids.indexOf(ids[i]!) !== i) errors.push({ path, message: "is listed twice" });
+    else if (!await inScope(kv, scope, owner?.tenant) || owner?.kind !== "mailbox") {
+      errors.push({ path, message: "is not an identity this endpoint can see" });
+    }
+  }
+  return errors;
+}
+
+async function inScope(kv: Kv, scope: Scope, tenant: TenantId | undefined): Promise<boolean> {
+  if (scope.level === "platform") return true;
+  if (scope.level === "tenant") return scope.tenant === tenant;
+  return (await tenantOf(kv, tenant))?.partner_id === scope.partner;
+}

@@ -1,0 +1,107 @@
+/** The settings that decide when an endpoint gets its events: its rate, its order, and whether it is enabled or paused. */
+import * as z from "zod";
+import { parseRate } from "../../../../lib/rate_words.ts";
+import { setRow } from "../../../../lib/store/kv.ts";
+import {
+  endpointKeys,
+  endpointRow,
+  MAX_PER_SECOND,
+  MIN_PER_SECOND,
+} from "../../../../lib/store/rows/endpoints.ts";
+import { withoutStreak } from "../../../delivery/endpoints/health.ts";
+import { withThrottleLifted } from "../../../delivery/endpoints/throttle.ts";
+import { nullableColumn, setting } from "./setting.ts";
+
+export const RATE_HELP = "A rate limit, including retries and replays: 0.5 is 30 a minute.";
+
+export const perSecond = z.number("must be a number such as 1000 or 0.5")
+  .min(MIN_PER_SECOND, `must be at least ${MIN_PER_SECOND}`)
+  .max(MAX_PER_SECOND, `must be at most ${MAX_PER_SECOND}`);
+
+export const pacingSettings = {
+  max_per_second: setting({
+    label: "Requests a second",
+    given: perSecond.nullable().meta({
+      description: "Requests a second, over all instances. It may be a fraction: 0.5 is 30 a minute.",
+    }).optional(),
+    ...nullableColumn("max_per_second"),
+    // The column's schema has no bounds, so that a value from before a change of bounds fits too.
+    shown: z.nonoptional(endpointRow.shape.max_per_second),
+    plain: {
+      section: "general",
+      help: `${RATE_HELP} Empty: concurrency adapts to its response time.`,
+      parse: parseRate,
+      option: { value: "N", about: "requests a second at most; 0.5 is 30 a minute" },
+    },
+  }),
+  ordering: setting({
+    label: "Order",
+    given: z.enum(["owner"]).nullable().meta({
+      description:
+        "`owner`: an owner's next event is sent when the previous one has ended. Other owners are not blocked.",
+    }).optional(),
+    ...nullableColumn("ordering"),
+    shown: z.nonoptional(endpointRow.shape.ordering),
+    plain: {
+      section: "general",
+      help:
+        "An owner is what events are about, such as one invoice. While one of its events fails, its later ones wait. Other owners are not blocked.",
+      choices: { "": "None", owner: "One by one for each owner" },
+      option: { name: "ordered", sets: "owner", about: "send each owner's events one after the other" },
+    },
+  }),
+  on_dead: setting({
+    label: "After a lost event",
+    given: z.enum(["continue", "stop"]).nullable().meta({
+      description:
+        "With `ordering`. `stop`: a dead or missed event stops its owner until it is sent again or skipped. Otherwise the next one is sent.",
+    }).optional(),
+    ...nullableColumn("on_dead"),
+    shown: z.nonoptional(endpointRow.shape.on_dead),
+    plain: {
+      section: "general",
+      help:
+        "Only with ordering. Lost: its last attempt failed, or the endpoint was disabled. A stopped owner waits until someone resends or skips that event.",
+      choices: { "": "Send the next event", stop: "Stop its owner" },
+      option: {
+        value: "WHAT",
+        about: "with ordering: whether a dead event blocks its owner",
+        choices: ["continue", "stop"],
+      },
+    },
+  }),
+};
+
+export const stateSettings = {
+  /** Enabling resets the streak and the reason. Disabling is `manual`. */
+  enabled: setting({
+    label: "Enabled",
+    create: z.boolean().optional().meta({ description: "False creates it disabled. Default: true." }),
+    update: z.boolean().optional(),
+    async apply(row, enabled, { d, old, checks, writes }) {
+      if (enabled === undefined) return row;
+      const health = enabled && old ? await d.kv.get(endpointKeys.health(row.id)) : null;
+      if (health?.value && health.value.consecutive_failures > 0) {
+        checks.push({ key: health.key, versionstamp: health.versionstamp });
+        writes.push(setRow(endpointKeys.health(row.id), withoutStreak(health.value)));
+      }
+      return { ...row, enabled, disabled_reason: enabled ? null : "manual" };
+    },
+    shown: z.boolean(),
+    show: (row) => row.enabled,
+  }),
+  /** A receiver's `Retry-After` ends when the endpoint is resumed, enabled, disabled or given another URL. */
+  paused: setting({
+    label: "Paused",
+    update: z.boolean().optional().meta({
+      description: "A paused endpoint gets nothing, loses nothing and uses up no attempts. " +
+        "`false` also ends the wait that its receiver asked for (`throttled_until`).",
+    }),
+    apply(row, paused, { d, old }) {
+      const paused_at = paused === undefined ? row.paused_at : paused ? row.paused_at ?? d.now() : null;
+      const lifts = paused === false || row.url !== old?.url || row.enabled !== old.enabled;
+      return { ...lifts ? withThrottleLifted(row) : row, paused_at };
+    },
+    show: (row) => Boolean(row.paused_at),
+  }),
+};

@@ -1,0 +1,70 @@
+/** An endpoint's own retry schedule, timeout and success statuses. */
+import * as z from "zod";
+import { MAX_DEADLINE_MS, SECOND_MS } from "../../../../lib/limits.ts";
+import {
+  COUNT_RULE,
+  DELAY_RULE,
+  MAX_DELAY_S,
+  MAX_RETRIES,
+  MAX_SCHEDULE_S,
+  MIN_DELAY_S,
+  SPAN_RULE,
+  spanOf,
+} from "../../../../lib/retries/schedule.ts";
+import { MAX_SUCCESS_STATUSES, STATUS_RULE, whyReserved } from "../../../../lib/retries/success_statuses.ts";
+import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
+import { type Setting, setting } from "./setting.ts";
+
+const MAX_TIMEOUT_S = MAX_DEADLINE_MS / SECOND_MS;
+const TIMEOUT_RULE = `must be a whole number of seconds from 1 to ${MAX_TIMEOUT_S}`;
+
+const delay = z.int(DELAY_RULE).min(MIN_DELAY_S, DELAY_RULE).max(MAX_DELAY_S, DELAY_RULE);
+const status = z.int(STATUS_RULE).min(200, STATUS_RULE).max(499, STATUS_RULE).superRefine(
+  (given, context) => {
+    const message = whyReserved(given);
+    if (message !== null) context.addIssue({ code: "custom", message });
+  },
+);
+
+/** `apply` and `show` of a column that stays absent until it is first set. */
+const column = (name: keyof EndpointRow): Pick<Setting, "apply" | "show"> => ({
+  apply: (row, value) =>
+    value === undefined || value === null && row[name] === undefined ? row : { ...row, [name]: value },
+  show: (row) => row[name] ?? null,
+});
+
+export const retrySettings = {
+  retry_schedule: setting({
+    label: "Retry schedule",
+    given: z.array(delay, "must be an array of seconds, such as [30, 300, 7200]").max(MAX_RETRIES, COUNT_RULE)
+      .refine((schedule) => spanOf(schedule) <= MAX_SCHEDULE_S, SPAN_RULE).nullable().meta({
+        description:
+          "Seconds from each failed attempt to the next, at most 14 days in all. `[]`: one attempt. " +
+          "Null: the service's schedule. A change applies from each delivery's next failure on.",
+      }).optional(),
+    ...column("retry_schedule"),
+    shown: z.array(z.int()).nullable().meta({
+      description: "The endpoint's own retry schedule. Null: the service's.",
+    }),
+  }),
+  timeout_seconds: setting({
+    label: "Timeout in seconds",
+    given: z.int(TIMEOUT_RULE).min(1, TIMEOUT_RULE).max(MAX_TIMEOUT_S, TIMEOUT_RULE).nullable().meta({
+      description: "How long the receiver has to respond. Null: 15.",
+    }).optional(),
+    ...column("timeout_seconds"),
+    shown: z.int().nullable().meta({ description: "The endpoint's own timeout. Null: the default." }),
+  }),
+  success_statuses: setting({
+    label: "Success statuses",
+    given: z.array(status, "must be an array of HTTP statuses, such as [302]").max(MAX_SUCCESS_STATUSES)
+      .nullable()
+      .meta({
+        description:
+          "Statuses that count as delivered in addition to 2xx: any 3xx or 4xx except 401, 407, 408, " +
+          "410 and 429. A redirect is never followed.",
+      }).optional(),
+    ...column("success_statuses"),
+    shown: z.array(z.int()).nullable().meta({ description: "Statuses that count as delivered, like 2xx." }),
+  }),
+};

@@ -1,0 +1,92 @@
+/** Where an endpoint's deliveries go: all handling of `url`, and the chat service and first code that come with it. */
+import * as z from "zod";
+import { maskedUrl } from "../../../../lib/destinations/chat/masking.ts";
+import { INTEGRATIONS } from "../../../../lib/destinations/chat/services.ts";
+import { MAX_URL_BYTES } from "../../../../lib/limits.ts";
+import { MAX_CODE_CHARS } from "../../../../lib/runtime/sandbox/limits.ts";
+import { type EndpointRow, isTrustedUrl } from "../../../../lib/store/rows/endpoints.ts";
+import { READY, READY_NAMES } from "../../../delivery/transform/ready.ts";
+import { withFirstCode } from "../../chat/first_code.ts";
+import { withChatUrl, withIntegration } from "../../chat/integration.ts";
+import { checkOriginChange, moveUserinfo } from "../credentials/url_credentials.ts";
+import type { EndpointPatch, NewEndpoint } from "./all.ts";
+import { type Edit, setting } from "./setting.ts";
+import type { FieldError } from "../../../../lib/errors.ts";
+import type { GuardedHttp } from "../../../../lib/http/guard/guarded_http.ts";
+
+/** A new endpoint's input with the URL that is to be stored. It runs before any setting. @throws ApiError 400 */
+export const resolveNewUrl = (input: NewEndpoint): NewEndpoint =>
+  withIntegration(moveUserinfo({ code: firstCodeOf(input.transformation), ...input }));
+
+/** The same for an update. @throws ApiError 400 */
+export const resolveChangedUrl = (patch: EndpointPatch, old: EndpointRow): EndpointPatch =>
+  withChatUrl(moveUserinfo(patch, old), old);
+
+/** Whether a platform key set the URL. Who sets the URL that is there changes nothing, for forms send all fields. */
+const isTrusted = (url: string, { by, old }: Edit): boolean =>
+  url === old?.url ? isTrustedUrl(old) : by?.level === "platform";
+
+export async function checkUrl(
+  guard: Pick<GuardedHttp, "check">,
+  url: string,
+  trusted: boolean,
+  path = "url",
+): Promise<FieldError[]> {
+  const verdict = await guard.check(url, trusted);
+  if (verdict.ok) return [];
+  const reason = `${verdict.message} (${verdict.rule})`;
+  return [{ path, message: verdict.wayOut === "" ? reason : `${reason}. ${verdict.wayOut}` }];
+}
+
+const urlText = z.string().min(1).max(MAX_URL_BYTES, `must be at most ${MAX_URL_BYTES} bytes`);
+
+export const url = setting({
+  label: "Endpoint URL",
+  create: urlText,
+  update: urlText.optional(),
+  problems: (url, edit) => checkUrl(edit.d.guard, url, isTrusted(url, edit)),
+  apply(row, url = row.url, commit) {
+    if (commit.old) checkOriginChange(commit.old, commit.input);
+    const { url_enc: _, url_traits: __, ...unsealed } = row;
+    return { ...url === row.url ? row : unsealed, url, platform_url: isTrusted(url, commit) ? url : null };
+  },
+  shown: z.string().meta({
+    description:
+      "A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`.",
+  }),
+  show: (row, seesWholeUrls) => seesWholeUrls ? row.url : maskedUrl(row),
+});
+
+export const integration = setting({
+  label: "Posts to",
+  create: z.enum(INTEGRATIONS).nullish().meta({
+    description:
+      "Events become messages in this chat service. Its code and its rate limit are saved with the " +
+      "endpoint, unless `transformation` or `max_per_second` is given.",
+  }),
+  shown: z.enum(INTEGRATIONS).nullable(),
+  show: (row) => row.integration ?? null,
+});
+
+const firstCode = z.strictObject({
+  code: z.string().min(1).max(MAX_CODE_CHARS).optional(),
+  ready: z.enum(READY_NAMES).optional().meta({ description: "In place of `code`: a built-in template." }),
+}).refine((given) => Object.keys(given).length === 1, {
+  path: ["code"],
+  message: "or else `ready` must be given, and only one of them",
+});
+
+export const firstCodeOf = (given: z.output<typeof firstCode> | null | undefined): string | undefined =>
+  given?.ready === undefined ? given?.code : READY[given.ready].code;
+
+export const transformation = setting({
+  label: "Transformation",
+  create: firstCode.nullish().meta({
+    description: "The endpoint's code from its first event on. It is never sent an envelope.",
+  }),
+  async apply(row, _, { d, input, by, writes }) {
+    const coded = await withFirstCode(d, row, input.code, by);
+    writes.push(...coded.writes);
+    return coded.row;
+  },
+});

@@ -1,0 +1,83 @@
+/**
+ * The boolean settings of an endpoint. A declaration here gives the row a typed column, and joins the list of settings
+ * (`actors/accounts/endpoints/settings/all.ts`). The column is stored only while it differs from the default, so code
+ * reads `row.delivery_control` for a flag that is off by default, and `row.catch_up === false` for one that is on.
+ */
+import * as z from "zod";
+import { COMPACT_VERSION } from "../versions/formats.ts";
+
+/** The part of the form, of the endpoint's page and of the command's help in which a setting stands. */
+export type Section = "general" | "format" | "receiver" | "retries";
+
+export interface Flag {
+  default: boolean;
+  label: string;
+  /** The hint in the form. It is also the text of the API and of the option, unless these have their own. */
+  help: string;
+  api?: string;
+  /** `line`: the label in `webhooks show`. Null: it has no line. */
+  option?: { about?: string; value?: string; line?: string | null };
+  /** Default: `general`. */
+  section?: Section;
+  /** The form's two choices, as text → words. The empty text is the default. Default: `{ off: "Off", on: "On" }`. */
+  choices?: { [Text in "on" | "off" | "true" | "false" | ""]?: string };
+  /** The store version that the other value than the default needs, because an older release would ignore it (U1). */
+  since?: number;
+  /** It decides which events the endpoint receives. */
+  matching?: boolean;
+}
+
+type Column<Default> = z.ZodOptional<z.ZodLiteral<Default extends true ? false : true>>;
+
+function flag<Default extends boolean>(
+  declared: Flag & { default: Default },
+): Flag & { column: Column<Default> } {
+  return { ...declared, column: z.literal(!declared.default).optional() as Column<Default> };
+}
+
+export const FLAGS = {
+  catch_up: flag({
+    default: true,
+    label: "After an outage",
+    help: "A catch-up begins when the endpoint succeeds again. It uses none of the scheduled attempts.",
+    api: "Whether waiting retries are sent early when the endpoint succeeds again after an outage. " +
+      "They use up no scheduled attempt. Default: true.",
+    option: {
+      value: "on|off",
+      about: "send waiting retries early when it recovers from an outage (default on)",
+      line: "catch-up",
+    },
+    section: "retries",
+    choices: { "": "Catch up: send waiting retries early", off: "Keep the retry schedule" },
+  }),
+  svix_headers: flag({
+    default: false,
+    label: "Header names",
+    help: "Receivers written for Svix read svix-id, svix-timestamp and svix-signature.",
+    api:
+      "Requests also have `svix-id`, `svix-timestamp` and `svix-signature`, with the values of `webhook-*`. " +
+      "The default is false, unless the tenant's `policy.endpoint_defaults` has another.",
+    option: {
+      about: "also send svix-id, svix-timestamp and svix-signature (default: the tenant's, else off)",
+    },
+    section: "format",
+    choices: { false: "webhook-*", true: "webhook-* and svix-*" },
+  }),
+  delivery_control: flag({
+    default: false,
+    label: "Delivery control",
+    help:
+      "With the response header webhook-delivery, the receiver can end an event's retries or disable the endpoint.",
+    api:
+      "Whether the response header `webhook-delivery` is obeyed: `abort-message` ends a delivery's retries, " +
+      "and `disable` disables the endpoint. Default: false.",
+    option: { about: "obey the response header webhook-delivery (default off)" },
+    section: "receiver",
+    since: COMPACT_VERSION,
+  }),
+};
+export type FlagName = keyof typeof FLAGS;
+
+export const flagColumns = Object.fromEntries(
+  Object.entries(FLAGS).map(([name, { column }]) => [name, column]),
+) as { [Name in FlagName]: (typeof FLAGS)[Name]["column"] };

@@ -1,0 +1,66 @@
+/** Warnings about an endpoint: what is saved as given, but probably does not do what was meant. */
+import * as z from "zod";
+import { tlsWarnings } from "../../../actors/accounts/endpoints/credentials/tls_warnings.ts";
+import type { TypeDeps } from "../../../actors/accounts/subscriptions/check_subscriptions.ts";
+import { filterWarnings } from "../../../actors/accounts/subscriptions/filter_warnings.ts";
+import { typeWarnings } from "../../../actors/accounts/subscriptions/type_warnings.ts";
+import { policyOfScope } from "../../../actors/accounts/tenants/scope_policy.ts";
+import { codeWarnings } from "../../../actors/delivery/transform/check_code.ts";
+import type { FieldError } from "../../../lib/errors.ts";
+import type { FilterWarning } from "../../../lib/filter/review/review.ts";
+import { DAY_S, spanOf } from "../../../lib/retries/schedule.ts";
+import { describeSpan } from "../../../lib/retries/schedule_text.ts";
+import type { Budget } from "../../../lib/runtime/budget.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import { type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
+import type { Uses } from "../../server/services.ts";
+import { readyWarnings, urlWarnings } from "./chat.ts";
+
+export type WarningDeps = TypeDeps & Uses<"now" | "guard" | "sandbox" | "log">;
+
+export const warnings = z.array(z.object({
+  path: z.string(),
+  message: z.string(),
+  suggestion: z.record(z.string(), z.unknown()).optional().meta({
+    description: "The whole filter as it was probably meant.",
+  }),
+})).optional().meta({
+  description:
+    "Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's " +
+    "`url` that probably will not post, and a " +
+    "`retry_schedule` that outlasts the tenant's events. All are saved as given. " +
+    "Also certificates of `tls` that expire. Absent when there is none.",
+});
+
+export async function warningsOf(
+  { key, budget, services }: { key: KeyRow; budget: Budget; services: WarningDeps },
+  row: EndpointRow,
+  firstCode?: string,
+): Promise<{ warnings?: FilterWarning[] }> {
+  const found = [
+    ...urlWarnings(row),
+    ...readyWarnings(row, firstCode, "transformation"),
+    ...await codeWarnings(services.sandbox, row, firstCode, "transformation.code"),
+    ...await typeWarnings(services, row, budget),
+    ...await filterWarnings(services, row, key, budget),
+    ...tlsWarningsOf(services, row),
+    ...await scheduleWarnings(services, row),
+  ];
+  return found.length > 0 ? { warnings: found } : {};
+}
+
+export const tlsWarningsOf = ({ now, guard }: Uses<"now" | "guard">, row: EndpointRow): FieldError[] =>
+  tlsWarnings(row, now(), guard.whyNoTls).map(({ path, message }) => ({ path, message }));
+
+/** Warns of an own schedule that lasts longer than the tenant keeps its events. */
+async function scheduleWarnings({ kv }: WarningDeps, row: EndpointRow): Promise<FieldError[]> {
+  if (!row.retry_schedule) return [];
+  const days = (await policyOfScope(kv, scopeOfEndpoint(row)))?.retention.events_days;
+  const span = spanOf(row.retry_schedule);
+  if (days === undefined || span <= days * DAY_S) return [];
+  return [{
+    path: "retry_schedule",
+    message: `lasts ${describeSpan(span)}, but events are kept for ${describeSpan(days * DAY_S)}: ` +
+      "a delivery ends as event_unavailable once its event is gone",
+  }];
+}
