@@ -1,4 +1,5 @@
 /** Verifies a transfer: a merge join of both stores' digests, which come in the same key order from every store. */
+import { isDeepStrictEqual } from "node:util";
 import { encodeKey } from "../drivers/key_bytes.ts";
 import { type Page, type PageRow, unpackKey } from "./page.ts";
 
@@ -50,7 +51,9 @@ export async function comparePages(
   let [source, target] = await Promise.all([sources.next(), targets.next()]);
   for (let rows = 0; source !== undefined || target !== undefined;) {
     if (source !== undefined && source.key === target?.key) {
-      if (source.value !== target.value) throw differs(source);
+      if (source.value !== target.value || !isDeepStrictEqual(source.unpacked, target.unpacked)) {
+        throw differs(source);
+      }
       [source, target] = await Promise.all([sources.next(), targets.next()]);
       progress(++rows);
     } else if (source !== undefined && (target === undefined || orderOf(source) < orderOf(target))) {

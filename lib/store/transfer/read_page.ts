@@ -1,6 +1,5 @@
 /** Reads a store page by page. The work and the memory of one page are bounded, whatever the store holds. */
 import { Buffer } from "node:buffer";
-import { inspect } from "node:util";
 import { invalidRequest, invalidState } from "../../errors.ts";
 import { endOf, endsByItself } from "../ends.ts";
 import type { KvKey } from "../key.ts";
@@ -16,11 +15,9 @@ export interface PageQuery {
   after: string | null;
   /** Digests stand in for the values. */
   digests: boolean;
-  /** The page stays in this process, so its values need no wire form. */
+  /** The page stays in this process, so its values are neither packed nor digested. */
   inProcess?: boolean | undefined;
 }
-
-const IN_FULL = { depth: null, maxArrayLength: null, maxStringLength: null };
 
 /**
  * Rows about the store itself, its development secrets among them, are in no page.
@@ -30,15 +27,17 @@ export async function readPage(kv: Kv, query: PageQuery, now: () => number): Pro
   const { after, digests, inProcess = false } = query, rows: PageRow[] = [];
   let wire = 0, stored = 0;
   const next = await scan(kv, after, async (row) => {
-    const isUnpacked = inProcess && !digests, packed = isUnpacked ? "" : packValue(row, inProcess);
-    const shown: PageRow = { key: pack(row.key), value: digests ? digestOf(packed) : packed };
+    const key = pack(row.key), packed = inProcess ? "" : packValue(row);
+    const shown: PageRow = inProcess
+      ? { key, value: packed, unpacked: row.value }
+      : { key, value: digests ? digestOf(packed) : packed };
     if (endsByItself(row.key)) shown.ends_at = await endOf(row, kv, now());
-    wire += Buffer.byteLength(JSON.stringify(shown)) + 1;
+    if (!inProcess) wire += Buffer.byteLength(JSON.stringify(shown)) + 1;
     stored += keyBytes(row.key) + storedBytes(row.value);
     // Digests are not written, but their values are read and hashed.
     const isFull = wire > MAX_PAGE_BYTES || stored > (digests ? 8 : 1) * MAX_PAGE_BYTES;
     if (isFull && rows.length > 0) return false;
-    rows.push(isUnpacked ? { ...shown, unpacked: row.value } : shown);
+    rows.push(shown);
     return true;
   });
   const content = { after, next, read_at: now(), rows };
@@ -79,11 +78,10 @@ async function scan(
   return null;
 }
 
-function packValue({ key, value }: Row, inProcess: boolean): string {
+function packValue({ key, value }: Row): string {
   try {
     return pack(value);
   } catch (error) {
-    if (inProcess) return inspect(value, IN_FULL); // Only its digest is used.
     if (!(error instanceof TypeError)) throw error;
     throw invalidState(
       `Cannot export a row of "${String(key[0])}": ${error.message}`,
