@@ -7,7 +7,7 @@ import { BodyMemory } from "../lib/runtime/fair/body_memory.ts";
 import type { Committer } from "../lib/store/commit/committer.ts";
 import type { StoredEvent } from "../lib/store/events/event_store.ts";
 import { wireAccounts } from "./accounts/wire.ts";
-import { type EmailDeps, wireAlerts } from "./alerts/wire.ts";
+import { type EmailDeps, wireAlertSender } from "./alerts/wire.ts";
 import { type Chores, registerChores } from "./chores.ts";
 import { type Core, wireCore } from "./core/wire.ts";
 import { TASKS_WITHOUT_DELIVERIES } from "./delivery/deliveries_off.ts";
@@ -50,7 +50,7 @@ export function makeSystem(deps: SystemDeps) {
       streakEnded: (endpoint) => delivery.catchUps.resume(endpoint),
     },
   });
-  const alerts = deps.email === undefined ? null : wireAlerts(pipeline, deps.email);
+  const alerts = deps.email === undefined ? null : wireAlertSender(pipeline, deps.email);
   const operations = wireOperations(pipeline), delivery = operations.members;
   const { search, indexer } = wireSearch(pipeline);
   const chores = registerChores({ ...pipeline, owners, storage, notifier, indexer }, operations);

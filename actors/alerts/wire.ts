@@ -5,7 +5,7 @@ import { AlertSender, type SenderDeps } from "./sender.ts";
 
 export type EmailDeps = Pick<SenderDeps, "mailer" | "from" | "origin" | "report">;
 
-export function wireAlerts(d: Pipeline, email: EmailDeps): AlertSender {
+export function wireAlertSender(d: Pipeline, email: EmailDeps): AlertSender {
   const alerts = new AlertSender({ ...d, ...email, failed: (error) => d.failed("alerts", error) });
   for (const family of [alertKeys.notices(), alertKeys.queues()]) {
     d.watched.onWrite(family, ({ op }) => op === "set" && alerts.wake());
