@@ -273,3 +273,45 @@ Deno.test("lint layers: keys of the store are built in lib/store/rows/ alone", (
   ];
   for (const source of fine) assert.deepEqual(lint("actors/x.ts", source), [], source);
 });
+
+Deno.test("lint layers: routes reach the store through actors, and the console is exempt", () => {
+  const refused = [
+    "import { tenantKeys } from '../../lib/store/rows/tenants.ts'",
+    "import { type TenantRow, tenantKeys as k } from '../../lib/store/rows/tenants.ts'",
+    "import * as rows from '../../lib/store/rows/tenants.ts'",
+    "import { getAll, type Kv } from '../../lib/store/kv.ts'",
+    "import { within } from '../../lib/store/key.ts'",
+    "import { listRows } from '../../lib/store/listing.ts'",
+    "kv.get(stateKey(owner, 'identity'))",
+    "ctx.services.kv.list({ prefix })",
+    "services['x'].committer.commit(unit)",
+    "owners.run(owner, (tx) => tx.set(key, 1))",
+  ];
+  for (const source of refused) {
+    for (const file of ["routes/api/x.ts", "routes/server/x.ts", "routes/svix/a/x.ts", "routes/x.ts"]) {
+      assert.deepEqual(findings(file, source), ["store"], `${file}: ${source}`);
+    }
+    for (const file of ["routes/console/x.tsx", "actors/x.ts"]) {
+      assert.deepEqual(findings(file, source), [], `${file}: ${source}`);
+    }
+  }
+  const fine = [
+    "import { permission, type KeyRow } from '../../lib/store/rows/control.ts'",
+    "import type { Kv } from '../../lib/store/kv.ts'",
+    "import { listScanned } from '../../lib/store/listing.ts'",
+    "import { listKeys } from '../../actors/accounts/lists.ts'",
+    "tenantOf(services.kv, id)",
+  ];
+  for (const source of fine) assert.deepEqual(findings("routes/api/x.ts", source), [], source);
+});
+
+Deno.test("lint layers: only the server and the console take all services", () => {
+  const source = "import type { Services } from '../server/services.ts'";
+  for (const file of ["routes/api/x.ts", "routes/mail/x.ts", "routes/svix/a/x.ts", "routes/docs/x.tsx"]) {
+    assert.deepEqual(findings(file, source), ["needs"], file);
+    assert.deepEqual(findings(file, source.replace("Services", "RouteConfig")), [], file);
+  }
+  for (const file of ["routes/server/x.ts", "routes/console/x.tsx", "routes/app.ts", "service/x.ts"]) {
+    assert.deepEqual(findings(file, source), [], file);
+  }
+});

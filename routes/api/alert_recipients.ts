@@ -15,8 +15,7 @@ import { alertRecipient } from "../../lib/store/rows/alerts.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
 import { scopeName, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { instantShown, iso, isoOrNull } from "../server/schemas.ts";
-import type { Uses } from "../server/services.ts";
-import { idOf, type Route, route } from "../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../server/table.ts";
 
 const MAX_ADDRESS_LIST_CHARS = 4_000;
 

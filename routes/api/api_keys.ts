@@ -18,8 +18,7 @@ import {
 } from "../../actors/accounts/keys/api_keys.ts";
 import { each, page, type PageDeps } from "../server/cursor.ts";
 import { instant, instantShown, iso, isoOrNull, listOf, listQuery, text } from "../server/schemas.ts";
-import type { Uses } from "../server/services.ts";
-import { idOf, type Route, route } from "../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../server/table.ts";
 
 const keyFields = {
   id: idOf("key"),

@@ -15,8 +15,7 @@ import type { Kv } from "../../lib/store/kv.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { instantShown, isoOrNull, text } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
-import type { Uses } from "../server/services.ts";
-import { type Route, route } from "../server/table.ts";
+import { type Route, route, type Uses } from "../server/table.ts";
 
 /** Characters of the data URL. The logo is part of every page, and of a row that the store has to take. */
 export const MAX_LOGO_CHARS = 40_000;

@@ -31,8 +31,7 @@ import {
   windowWarning,
   withWarnings,
 } from "../server/selectors.ts";
-import type { Uses } from "../server/services.ts";
-import { idOf, type Route, route } from "../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../server/table.ts";
 import { showTransformed } from "./transformations.ts";
 import { deliveryShown, exchangeShown, showOne, showWithExchange } from "./endpoints/delivery_shown.ts";
 import { deliveryFilters, listDeliveries } from "./endpoints/list_deliveries.ts";

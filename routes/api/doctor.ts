@@ -5,8 +5,8 @@ import { RECEIVER_PATH } from "../../actors/doctor/concurrency/receiver.ts";
 import { verifyToken } from "../../actors/doctor/concurrency/token.ts";
 import { failed, findingSchema, SKIPPABLE } from "../../actors/doctor/finding.ts";
 import { windowEnd, windowStart } from "../server/schemas.ts";
-import type { RouteConfig, Uses } from "../server/services.ts";
-import { type Route, route } from "../server/table.ts";
+import type { RouteConfig } from "../server/services.ts";
+import { type Route, route, type Uses } from "../server/table.ts";
 
 const deepRequest = z.strictObject({
   since: windowStart.optional(),

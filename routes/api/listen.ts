@@ -11,8 +11,7 @@ import { checkSubscriptions } from "../../actors/accounts/subscriptions/check_su
 import { isOfPortal } from "../../actors/accounts/portal/portal.ts";
 import { requestFormat } from "../../actors/accounts/endpoints/settings/request_format.ts";
 import type { Listener } from "../../actors/delivery/listeners/listeners.ts";
-import type { Uses } from "../server/services.ts";
-import { type Route, route } from "../server/table.ts";
+import { type Route, route, type Uses } from "../server/table.ts";
 
 /** The longest place names a hundred events. */
 const MAX_AFTER = 4_096;

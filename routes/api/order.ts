@@ -7,8 +7,7 @@ import { givenId } from "../../lib/json/id_schemas.ts";
 import { readRows } from "../../lib/store/events/event_store.ts";
 import { holds } from "../../actors/accounts/reach.ts";
 import { instantShown, iso } from "../server/schemas.ts";
-import type { Uses } from "../server/services.ts";
-import { idOf, type Route, route } from "../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../server/table.ts";
 import { audit, type AuditDeps } from "./deliveries.ts";
 import { eventNamed } from "./events/event_named.ts";
 

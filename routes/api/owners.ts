@@ -20,8 +20,7 @@ import {
   MAX_BATCH_EVENTS,
 } from "../../actors/outbox/custom_owner.ts";
 import { surelyReaches } from "../server/scope.ts";
-import type { Uses } from "../server/services.ts";
-import { idOf, type Reply, type Route, route } from "../server/table.ts";
+import { idOf, type Reply, type Route, route, type Uses } from "../server/table.ts";
 import { bothIds } from "./events/event_named.ts";
 
 /** The event a command caused, as every owner route answers it. */

@@ -8,8 +8,7 @@ import type { PartnerRow } from "../../lib/store/rows/tenants.ts";
 import { createPartner, type TenancyDeps, updatePartner } from "../../actors/accounts/tenants/tenancy.ts";
 import { each, page, type PageDeps } from "../server/cursor.ts";
 import { instantShown, iso, listOf, listQuery, text } from "../server/schemas.ts";
-import type { Uses } from "../server/services.ts";
-import { idOf, type Route, route } from "../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../server/table.ts";
 
 const status = z.enum(["active", "suspended"]);
 

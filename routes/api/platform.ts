@@ -16,8 +16,8 @@ import type { Document } from "./openapi.ts";
 import { JSON_TYPE } from "../server/stages/render.ts";
 import { keep, type Kept, PUBLIC } from "../server/kept.ts";
 import { instantShown, iso, listOf, listQuery } from "../server/schemas.ts";
-import type { ReadyCheck, RouteConfig, Uses } from "../server/services.ts";
-import { idOf, type Route, route } from "../server/table.ts";
+import type { ReadyCheck, RouteConfig } from "../server/services.ts";
+import { idOf, type Route, route, type Uses } from "../server/table.ts";
 
 const deadLetterShown = z.object({
   id: idOf("deadLetter"),

@@ -5,8 +5,8 @@ import { tenantRef } from "../../lib/json/id_schemas.ts";
 import { MINUTE_MS } from "../../lib/limits.ts";
 import { createPortalLink, type PortalDeps } from "../../actors/accounts/portal/portal.ts";
 import { instantShown, iso } from "../server/schemas.ts";
-import type { RouteConfig, Uses } from "../server/services.ts";
-import { idOf, type Route, route } from "../server/table.ts";
+import type { RouteConfig } from "../server/services.ts";
+import { idOf, type Route, route, type Uses } from "../server/table.ts";
 
 export const DEFAULT_LINK_MINUTES = 60;
 /** A week. Who reads the mail later than that asks for a new link. */

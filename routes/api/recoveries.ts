@@ -18,8 +18,7 @@ import {
   windowStart,
 } from "../server/schemas.ts";
 import { checkOperationTypes } from "../server/selectors.ts";
-import type { Uses } from "../server/services.ts";
-import { idOf, type Route, route } from "../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../server/table.ts";
 import { audit, type AuditDeps } from "./deliveries.ts";
 import { retryNowRoute } from "./endpoints/retry_now.ts";
 

@@ -22,8 +22,7 @@ import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { codeVersionOf, type TransformationRow } from "../../lib/store/rows/transformations.ts";
 import { demand } from "../server/auth.ts";
 import { instantShown, iso } from "../server/schemas.ts";
-import type { Uses } from "../server/services.ts";
-import { idOf, type Route, route } from "../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../server/table.ts";
 import { readyWarnings } from "./endpoints/chat.ts";
 
 const codeGiven = z.strictObject({

@@ -10,8 +10,7 @@ import {
   retireAddress,
 } from "../../actors/mail/mailbox/addresses.ts";
 import { answer, withEvent } from "../api/owner_answer.ts";
-import type { Uses } from "../server/services.ts";
-import { idOf, type Route, route } from "../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../server/table.ts";
 
 const common = {
   method: "POST",

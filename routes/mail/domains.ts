@@ -17,8 +17,7 @@ import { each, page, type PageDeps } from "../server/cursor.ts";
 import { eventCaused, showEventOrNull } from "../api/owners.ts";
 import { instantShown, iso, isoOrNull, listOf, listQuery } from "../server/schemas.ts";
 import { scopeDenied } from "../server/scope.ts";
-import type { Uses } from "../server/services.ts";
-import { idOf, type Route, route } from "../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../server/table.ts";
 
 const MAX_ISSUES = 50;
 

@@ -19,13 +19,12 @@ import {
   updateIdentity,
 } from "../../actors/mail/mailbox/identity.ts";
 import { listIdentities, viewIdentity } from "../../actors/mail/mailbox/views.ts";
-import type { Uses } from "../server/services.ts";
 import { addressRoutes } from "./addresses.ts";
 import { page, type PageDeps } from "../server/cursor.ts";
 import { shownEvents, type StepDeps, takeFirstSteps } from "./requests.ts";
 import { answer, withEvent, withEvents } from "../api/owner_answer.ts";
 import { listOf, listQuery, text } from "../server/schemas.ts";
-import { idOf, type Route, route } from "../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../server/table.ts";
 
 const identityPath = {
   scope: { by: "owner", param: "identity_id", thing: "identity" },

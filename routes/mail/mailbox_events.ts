@@ -9,8 +9,7 @@ import { createSuppression } from "../../actors/mail/mailbox/suppressions.ts";
 import { answer, withEvent } from "../api/owner_answer.ts";
 import { eventCaused, showEventOrNull } from "../api/owners.ts";
 import { emissionOf, instantShown, iso } from "../server/schemas.ts";
-import type { Uses } from "../server/services.ts";
-import { idOf, type Route, route } from "../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../server/table.ts";
 
 const common = {
   method: "POST",

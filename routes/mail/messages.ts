@@ -20,11 +20,10 @@ import {
 } from "../../actors/mail/mailbox/receive.ts";
 import { listMessages, viewMessage } from "../../actors/mail/mailbox/views.ts";
 import { page, type PageDeps } from "../server/cursor.ts";
-import type { Uses } from "../server/services.ts";
 import { messageInput, parsedOf } from "./message_input.ts";
 import { answer, answerAll, withEvent, withEvents } from "../api/owner_answer.ts";
 import { listOf, listQuery, text } from "../server/schemas.ts";
-import { idOf, type Route, route } from "../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../server/table.ts";
 
 const scope = { by: "owner", param: "identity_id", thing: "identity" } as const;
 const ofIdentity = { scope, params: { identity_id: idOf("identity") }, tag: "messages" } as const;

@@ -25,8 +25,7 @@ import { inExport } from "../../actors/mail/erasure/export.ts";
 import { page, type PageDeps } from "../server/cursor.ts";
 import { withEvent, withEvents } from "../api/owner_answer.ts";
 import { instantShown, iso, isoOrNull, listOf, listQuery, text } from "../server/schemas.ts";
-import type { Uses } from "../server/services.ts";
-import { idOf, type Route, route } from "../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../server/table.ts";
 
 /** Steps taken while the caller waits. Small requests answer complete, and large ones go on in the background. */
 const STEPS_AT_ONCE = 20;

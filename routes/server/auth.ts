@@ -16,7 +16,7 @@ import {
 } from "../../actors/accounts/portal/listen_tokens.ts";
 import { holds } from "../../actors/accounts/reach.ts";
 import type { HeaderReader } from "../../lib/listen/plain_messages.ts";
-import type { Uses } from "./services.ts";
+import type { Uses } from "./table.ts";
 
 export const bearerOf = (headers: HeaderReader): string =>
   /^bearer +(\S+) *$/i.exec(headers.get("authorization") ?? "")?.[1] ?? "";

@@ -11,7 +11,7 @@ import { CURSOR_TTL_MS } from "../../actors/delivery/listeners/place.ts";
 import { ApiError, invalidRequest } from "../../lib/errors.ts";
 import { allowsVersion, type StoreFormat } from "../../lib/store/versions/formats.ts";
 import type { Bounds, Listed, Listing } from "../../lib/store/listing.ts";
-import type { Uses } from "./services.ts";
+import type { Uses } from "./table.ts";
 
 /**
  * Rows one request looks at while its filters refuse them. A page may then be short

@@ -89,9 +89,6 @@ export interface Services extends Omit<System, Lifecycle>, ServiceParts, Pick<Ke
   keyCache: KeyCache;
 }
 
-/** The services that a route or a helper uses, by name: `Uses<"now" | "recoveries">`. */
-export type Uses<Name extends keyof Services> = Pick<Services, Name>;
-
 export function servicesOf(system: System, parts: ServiceParts): Services {
   const { firstKey: key, keyPepper: pepper, keyMode: mode } = parts.config;
   const first = key && { lookup: key.lookup, make: () => firstKey({ ...system, pepper, mode }, key) };

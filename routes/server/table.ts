@@ -130,8 +130,11 @@ export interface BaseContext<P, Q, B, K, Needs> {
   services: Needs;
 }
 
+/** The services that a route or a helper uses, by name: `Uses<"now" | "recoveries">`. */
+export type Uses<Name extends keyof Services> = Pick<Services, Name>;
+
 /** A row that needs what the server does not have gets `never`, so that its handler does not compile. */
-type Provided<Needs> = unknown extends Needs ? Services : Services extends Needs ? Needs : never;
+type Provided<Needs> = Services extends Needs ? Needs : never;
 
 /**
  * What a handler answers. `body` is sent as JSON, its `JsonText` parts as written.
@@ -233,7 +236,7 @@ export interface RouteInput<
  * A row with its types erased, as the server uses it.
  *
  * The type argument states which services the row's handlers may use, by name or as an actor's own type of dependencies:
- * `const routes: Route<TenantDeps & Uses<"storage">>[] = [route({ … })]`. `route` takes it from that annotation, and
+ * `const routes: Route<TenancyDeps & Uses<"storage">>[] = [route({ … })]`. `route` takes it from that annotation, and
  * the compiler refuses any other service. Every handler gets the same object, so a request pays nothing for this.
  */
 // deno-lint-ignore no-explicit-any

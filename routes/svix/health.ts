@@ -1,6 +1,5 @@
 /** The health checks of Svix's API, which deployment templates probe. */
-import type { Uses } from "../server/services.ts";
-import type { Route } from "../server/table.ts";
+import type { Route, Uses } from "../server/table.ts";
 import { svixError } from "./dialect/errors.ts";
 import { svixRoute } from "./dialect/route.ts";
 

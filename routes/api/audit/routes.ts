@@ -6,12 +6,11 @@ import { ulidFloor } from "../../../lib/ids.ts";
 import { misspells, nearest } from "../../../lib/nearest.ts";
 import type { FieldError } from "../../../lib/errors.ts";
 import { page, type PageDeps } from "../../server/cursor.ts";
-import type { Uses } from "../../server/services.ts";
 import { namedScope } from "../api_keys.ts";
 import { instantShown, iso, listQuery, windowEnd, windowStart } from "../../server/schemas.ts";
 import { windowedListOf, windowWarning, withWarnings } from "../../server/selectors.ts";
 import { scopeDenied } from "../../server/scope.ts";
-import { idOf, type Route, route } from "../../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../../server/table.ts";
 
 const auditShown = z.object({
   id: idOf("audit"),

@@ -6,7 +6,7 @@ import { OWN_FAULTS } from "../../../lib/http/own_faults.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import type { EndpointRow, HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
-import type { Services } from "../../server/services.ts";
+import type { Uses } from "../../server/table.ts";
 
 export const backlogShown = z.object({
   waiting: z.int().meta({ description: "Events that are still to be delivered, retries included." }),
@@ -46,7 +46,7 @@ export const backlogShown = z.object({
   }),
 });
 
-type Pacing = Pick<Services, "lanes" | "now" | "guard">;
+type Pacing = Uses<"lanes" | "now" | "guard">;
 
 /** How long until nothing waits for the endpoint, ms. Null: nobody can know. */
 export function backlogMs(

@@ -7,7 +7,7 @@ import {
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import type { Uses } from "../../server/services.ts";
+import type { Uses } from "../../server/table.ts";
 
 export type ChangeDeps = EndpointDeps & Uses<"deliveries" | "catchUps">;
 

@@ -18,8 +18,7 @@ import { requestFormat } from "../../../actors/accounts/endpoints/settings/reque
 import { type GivenIds, givenIds } from "../../../lib/store/events/event_ids.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
-import type { Uses } from "../../server/services.ts";
-import { idOf } from "../../server/table.ts";
+import { idOf, type Uses } from "../../server/table.ts";
 import { bothIds } from "../events/event_named.ts";
 import { transformedShown } from "../transformations.ts";
 

@@ -14,7 +14,7 @@ import { type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpo
 import { MAX_TYPE_NAME_CHARS } from "../../../lib/events/type_names.ts";
 import { page, type PageContext, type PageDeps } from "../../server/cursor.ts";
 import { windowEnd, windowStart } from "../../server/schemas.ts";
-import type { Uses } from "../../server/services.ts";
+import type { Uses } from "../../server/table.ts";
 import { givenOfAttempts, ownersOfAttempts, showDelivery } from "./delivery_shown.ts";
 
 export const deliveryFilters = {

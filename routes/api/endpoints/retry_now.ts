@@ -3,8 +3,7 @@ import * as z from "zod";
 import { live } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { NOTHING } from "../../../actors/delivery/operator/backlog.ts";
 import { instantShown, iso } from "../../server/schemas.ts";
-import type { Uses } from "../../server/services.ts";
-import { idOf, type Route, route } from "../../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../../server/table.ts";
 import { audit, type AuditDeps } from "../deliveries.ts";
 
 export const retryNowRoute: Route<AuditDeps & Uses<"backlog" | "catchUps">> = route({

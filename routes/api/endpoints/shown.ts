@@ -19,8 +19,7 @@ import {
 } from "../../../lib/store/rows/endpoints.ts";
 import type { Policy } from "../../../lib/store/rows/tenants.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
-import type { Uses } from "../../server/services.ts";
-import { idOf } from "../../server/table.ts";
+import { idOf, type Uses } from "../../server/table.ts";
 import { backlogShown, showBacklog } from "./backlog.ts";
 import { seesWholeUrls } from "./chat.ts";
 import { showVerification, verificationShown } from "./verification_shown.ts";

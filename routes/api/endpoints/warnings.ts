@@ -13,7 +13,7 @@ import { describeSpan } from "../../../lib/retries/schedule_text.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { type EndpointRow, scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
-import type { Uses } from "../../server/services.ts";
+import type { Uses } from "../../server/table.ts";
 import { readyWarnings, urlWarnings } from "./chat.ts";
 
 export type WarningDeps = TypeDeps & Uses<"now" | "guard" | "sandbox" | "log">;

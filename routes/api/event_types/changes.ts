@@ -7,7 +7,7 @@ import type { Budget } from "../../../lib/runtime/budget.ts";
 import type { Write } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { ScopeName } from "../../../lib/store/rows/tenants.ts";
-import type { Uses } from "../../server/services.ts";
+import type { Uses } from "../../server/table.ts";
 
 /** A tenant, a partner's tenants, or (both null) all. */
 export interface TypeOwner {

@@ -25,8 +25,7 @@ import {
 } from "../../server/cursor.ts";
 import { listOf } from "../../server/schemas.ts";
 import { scopeDenied } from "../../server/scope.ts";
-import type { Uses } from "../../server/services.ts";
-import { type Route, route } from "../../server/table.ts";
+import { type Route, route, type Uses } from "../../server/table.ts";
 import { type TypeChangeDeps, TypeChanges, type TypeOwner } from "./changes.ts";
 import {
   name,

@@ -9,8 +9,7 @@ import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { PayloadErasureRow } from "../../../lib/store/rows/erasures.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
-import type { Uses } from "../../server/services.ts";
-import { idOf, type Route, route } from "../../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../../server/table.ts";
 import { eventNamed } from "./event_named.ts";
 
 export const payloadErasureShown = z.object({

@@ -12,8 +12,7 @@ import { MAX_SENT_EVENTS } from "../../../lib/limits.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { shownError } from "../../server/errors.ts";
 import { scopeDenied } from "../../server/scope.ts";
-import type { Uses } from "../../server/services.ts";
-import { type BaseContext, idOf, type Reply, type Route, route } from "../../server/table.ts";
+import { type BaseContext, idOf, type Reply, type Route, route, type Uses } from "../../server/table.ts";
 import { eventCaused } from "../owners.ts";
 
 const taken = z.object({

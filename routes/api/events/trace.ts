@@ -11,11 +11,10 @@ import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { reachesEndpoint } from "../../../actors/accounts/reach.ts";
 import type { GivenIds } from "../../../lib/store/events/event_ids.ts";
 import type { EndpointTrace } from "../../../actors/delivery/operator/trace.ts";
-import type { Uses } from "../../server/services.ts";
 import { deliveryShown, showDelivery } from "../endpoints/delivery_shown.ts";
 import { bothIds, eventNamed } from "./event_named.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
-import { idOf, type Route, route } from "../../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../../server/table.ts";
 
 const STATES = [
   "not_matched",

@@ -2,8 +2,7 @@
 import * as z from "zod";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import { iso } from "../../server/schemas.ts";
-import type { Uses } from "../../server/services.ts";
-import { idOf, type Route, route } from "../../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../../server/table.ts";
 import { namedScope } from "../api_keys.ts";
 import { deliveryFilters } from "../endpoints/list_deliveries.ts";
 import type { SearchDeps } from "../search/search_page.ts";

@@ -15,7 +15,7 @@ import type { Scope } from "../../../lib/store/rows/tenants.ts";
 import { FAILURE_STATUSES } from "../../../lib/store/rows/failures.ts";
 import type { AttemptStatus } from "../../../lib/store/rows/attempts.ts";
 import { LIST_LIMIT_MAX } from "../../server/schemas.ts";
-import type { Uses } from "../../server/services.ts";
+import type { Uses } from "../../server/table.ts";
 import { type AuditEntry, auditNames } from "../audit/names.ts";
 import { type DeliveryListContext, listDeliveries } from "../endpoints/list_deliveries.ts";
 import type { Column, Row } from "./formats.ts";

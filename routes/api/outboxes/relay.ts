@@ -6,8 +6,7 @@ import { StaleReceipt } from "../../../actors/outbox/relay/service.ts";
 import type { Receipt } from "../../../actors/outbox/relay/session.ts";
 import { BATCH_DATA } from "../../../lib/json/reader/payloads.ts";
 import { MAX_SENT_EVENTS } from "../../../lib/limits.ts";
-import type { Uses } from "../../server/services.ts";
-import { idOf, type Route, route } from "../../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../../server/table.ts";
 import { BATCH_ITEMS, batchEvents, batchResults, readBatch, showBatch } from "../events/send_events.ts";
 
 const receiptId = z.string().regex(/^[0-9A-Z]{26}\.[0-9A-Z]{26}$/, "must be a receipt of this service");

@@ -6,8 +6,7 @@ import { OUTBOX_VERSION } from "../../../lib/postgres/outbox_version.ts";
 import type { OutboxRow } from "../../../lib/store/rows/outboxes.ts";
 import { each, page, type PageDeps } from "../../server/cursor.ts";
 import { instant, instantShown, iso, listOf, listQuery, text } from "../../server/schemas.ts";
-import type { Uses } from "../../server/services.ts";
-import { type Route, route } from "../../server/table.ts";
+import { type Route, route, type Uses } from "../../server/table.ts";
 
 const name = text(300).meta({
   description: "The database's address without a password: `db.example.com:5432/shop`.",

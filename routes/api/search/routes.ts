@@ -5,8 +5,7 @@ import { scopeOf } from "../../../actors/accounts/reach.ts";
 import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import { tenantNotFound } from "../../../lib/json/lookalike_ids.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
-import type { Uses } from "../../server/services.ts";
-import { idOf, type Route, route } from "../../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../../server/table.ts";
 import { searchQuery, searchResponse } from "./schemas.ts";
 import { type SearchDeps, searchPage } from "./search_page.ts";
 

@@ -7,8 +7,7 @@ import { tenantRef } from "../../../lib/json/id_schemas.ts";
 import type { DeletionRow } from "../../../lib/store/rows/tenants.ts";
 import { instantShown, iso } from "../../server/schemas.ts";
 import { scopeDenied } from "../../server/scope.ts";
-import type { Uses } from "../../server/services.ts";
-import { idOf, type Route, route } from "../../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../../server/table.ts";
 
 export const deletionShown = z.object({
   tenant_id: idOf("tenant"),

@@ -23,8 +23,7 @@ import { checkMaySet, policyPatch, policyShown, showPolicy } from "./policy.ts";
 import { platformEventCaused } from "../platform_events.ts";
 import { instantShown, iso, listOf, listQuery, text } from "../../server/schemas.ts";
 import { resolveScope, scopeDenied } from "../../server/scope.ts";
-import type { Uses } from "../../server/services.ts";
-import { idOf, type Route, route } from "../../server/table.ts";
+import { idOf, type Route, route, type Uses } from "../../server/table.ts";
 
 /**
  * What is sent to a name goes to the tenant that has it. So no tenant takes one by itself: it could take that of

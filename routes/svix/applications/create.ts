@@ -8,7 +8,7 @@ import { ApiError, invalidRequest, notFound } from "../../../lib/errors.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { scopeDenied } from "../../server/scope.ts";
-import type { Uses } from "../../server/services.ts";
+import type { Uses } from "../../server/table.ts";
 import { svixError } from "../dialect/errors.ts";
 import { type ApplicationIn, tenantPatchOf } from "./schemas.ts";
 

@@ -1,6 +1,5 @@
 /** `DELETE /api/v1/app/{app}`. The uid is free for a new application from the response on. */
-import type { Uses } from "../../server/services.ts";
-import type { Route } from "../../server/table.ts";
+import type { Route, Uses } from "../../server/table.ts";
 import { svixRoute } from "../dialect/route.ts";
 import { appRef } from "../dialect/schemas.ts";
 

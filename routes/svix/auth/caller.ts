@@ -3,7 +3,7 @@ import { isAppToken, keyOfAppToken } from "../../../actors/accounts/portal/app_t
 import type { RateLimiter } from "../../../actors/ingest/rate_limiter.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { authenticate, bearerOf, slowGuesses, unknownCaller } from "../../server/auth.ts";
-import type { Uses } from "../../server/services.ts";
+import type { Uses } from "../../server/table.ts";
 import { isJwt, type JwtDeps, JwtVerifier } from "./jwt.ts";
 import { type Refusal, refusedToken } from "./refusals.ts";
 import type { HeaderReader } from "../../../lib/listen/plain_messages.ts";

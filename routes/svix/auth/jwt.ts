@@ -19,7 +19,7 @@ import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { makeLru } from "../../../lib/lru.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { checkUsable } from "../../server/auth.ts";
-import type { Uses } from "../../server/services.ts";
+import type { Uses } from "../../server/table.ts";
 
 const JWT = /^[\w-]{1,512}\.[\w-]{1,4096}\.[\w-]{43}$/;
 /** How far ahead the signer's clock may be. */

@@ -8,8 +8,7 @@ import { elementsOf, JsonText, membersOf, readJson } from "../../../lib/json/jso
 import { PIECE_MS } from "../../../lib/limits.ts";
 import type { StoredType } from "../../../lib/store/events/type_row.ts";
 import { audit, type AuditDeps } from "../../api/deliveries.ts";
-import type { Uses } from "../../server/services.ts";
-import type { Route } from "../../server/table.ts";
+import type { Route, Uses } from "../../server/table.ts";
 import { svixError } from "../dialect/errors.ts";
 import { svixRoute } from "../dialect/route.ts";
 import { messageShown, showMessage, showPayload } from "../messages/show.ts";

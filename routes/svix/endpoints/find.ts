@@ -5,7 +5,7 @@ import { notFound } from "../../../lib/errors.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Scope, TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { svixIdOf, ulidOfSvixId } from "../../../lib/svix_ids.ts";
-import type { Uses } from "../../server/services.ts";
+import type { Uses } from "../../server/table.ts";
 import { appRef } from "../dialect/schemas.ts";
 
 /** An id, a uid or an imported id. Any other text finds nothing. */

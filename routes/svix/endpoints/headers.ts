@@ -34,7 +34,7 @@ async function shownHeaders({ services, key, tenant }: WriteContext, row: Endpoi
   };
 }
 
-export const headerRoutes: Route[] = [
+export const headerRoutes: Route<WriteContext["services"]>[] = [
   svixRoute({
     ...ONE_ENDPOINT,
     method: "GET",

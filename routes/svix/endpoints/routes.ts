@@ -62,7 +62,7 @@ async function upsert(
   return { row: await update(ctx, old, body, true), isNew: false };
 }
 
-export const endpointRoutes: Route[] = [
+export const endpointRoutes: Route<WriteContext["services"]>[] = [
   svixRoute({
     method: "POST",
     path: "/api/v1/app/{tenant_id}/endpoint",

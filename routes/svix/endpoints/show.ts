@@ -8,7 +8,7 @@ import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { isFamily } from "../../../lib/events/type_names.ts";
 import { seesWholeUrls } from "../../api/endpoints/chat.ts";
 import { instantShown, iso } from "../../server/schemas.ts";
-import type { Uses } from "../../server/services.ts";
+import type { Uses } from "../../server/table.ts";
 import { endpointIdOf, isUid } from "./find.ts";
 import { eventTypesOf, subscriptionsOf } from "./subscriptions.ts";
 

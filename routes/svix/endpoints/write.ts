@@ -15,8 +15,7 @@ import { splitUserinfo } from "../../../lib/http/auth/userinfo.ts";
 import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
 import type { Budget } from "../../../lib/runtime/budget.ts";
 import { type EndpointRow, MAX_ENDPOINT_TYPES } from "../../../lib/store/rows/endpoints.ts";
-import { changeEndpoint } from "../../api/endpoints/change.ts";
-import type { Services } from "../../server/services.ts";
+import { type ChangeDeps, changeEndpoint } from "../../api/endpoints/change.ts";
 import { renamingFields } from "../dialect/errors.ts";
 import { aliased, isSame } from "./aliases.ts";
 import { scopeOfApp } from "./find.ts";
@@ -28,7 +27,7 @@ import { eventsOf, subscriptionsOf, typesOf } from "./subscriptions.ts";
 const MAX_NAMED_TYPES = 20;
 
 export interface WriteContext extends ShowContext {
-  services: Services;
+  services: ChangeDeps & ShowContext["services"];
   budget: Budget;
 }
 

@@ -8,7 +8,7 @@ import { labelsOf } from "../../../actors/event_types/labels.ts";
 import { JsonText } from "../../../lib/json/json.ts";
 import type { TypeSummary } from "../../../lib/store/events/type_row.ts";
 import type { TypeChanges } from "../../api/event_types/changes.ts";
-import type { Uses } from "../../server/services.ts";
+import type { Uses } from "../../server/table.ts";
 import { svixError } from "../dialect/errors.ts";
 import { uid } from "../dialect/schemas.ts";
 import { asVersion1, eventTypeOut } from "./schemas.ts";

@@ -5,7 +5,7 @@ import { MAX_TYPE_PAGE_BYTES } from "../../../actors/event_types/documented.ts";
 import { isCustomer, isShownTo } from "../../../actors/event_types/labels.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { fitted } from "../../../lib/memory.ts";
-import type { Uses } from "../../server/services.ts";
+import type { Uses } from "../../server/table.ts";
 import { type Page, pageOf, type PageQuery, type PageSource, unknownIterator } from "../dialect/pages.ts";
 import { uidShown } from "../dialect/schemas.ts";
 import { schemasTextOf, showEventType } from "./schemas.ts";

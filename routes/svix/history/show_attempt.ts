@@ -15,7 +15,7 @@ import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { svixIdOf } from "../../../lib/svix_ids.ts";
 import { instantShown, iso } from "../../server/schemas.ts";
-import type { Uses } from "../../server/services.ts";
+import type { Uses } from "../../server/table.ts";
 import { endpointIdOf } from "../endpoints/find.ts";
 import { showUrl } from "../endpoints/show.ts";
 import { messageShown, type ShownMessage } from "../messages/show.ts";

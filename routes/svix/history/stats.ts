@@ -2,8 +2,7 @@
 import * as z from "zod";
 import { DAY_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { instant } from "../../server/schemas.ts";
-import type { Uses } from "../../server/services.ts";
-import type { Route } from "../../server/table.ts";
+import type { Route, Uses } from "../../server/table.ts";
 import { svixError } from "../dialect/errors.ts";
 import { svixRoute } from "../dialect/route.ts";
 import { appRef } from "../dialect/schemas.ts";

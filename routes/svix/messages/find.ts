@@ -4,7 +4,7 @@ import { type GivenId, idOfKey, ulidOfEventId } from "../../../lib/ids.ts";
 import { findTenantEvent } from "../../../lib/store/events/find_event.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
-import type { Uses } from "../../server/services.ts";
+import type { Uses } from "../../server/table.ts";
 import { uid } from "../dialect/schemas.ts";
 
 /** The path parameter `msg_id`. */
