@@ -1,5 +1,5 @@
 /** Streams of events that a search may want, newest first. Each reads only as far as its caller asks. */
-import type { EventKey, TenantId } from "../../lib/ids.ts";
+import type { EventKey } from "../../lib/ids.ts";
 import type { Range } from "../../lib/store/events/blocks.ts";
 import { eventsIn } from "../../lib/store/events/event_index.ts";
 import { eventRowOf, type StoredRow } from "../../lib/store/events/event_row.ts";
@@ -58,20 +58,5 @@ export async function* eventRows(
     if (reverse) end = entries.at(-1)!.key;
     else start = after(entries.at(-1)!.key);
     limit = Math.min(maxRead, Math.ceil(limit * READ_BYTES / bytes));
-  }
-}
-
-/**
- * Every event of one owner, oldest first. It reads the tenant's blocks, which commit with their events, so it is complete
- * whatever the search index holds.
- */
-export async function* eventsOfOwner(
-  kv: Kv,
-  tenant: TenantId,
-  owner: string,
-  range: Range = {},
-): AsyncGenerator<EventKey> {
-  for await (const entry of eventsIn(kv, eventKeys.eventsOfTenant(tenant), range)) {
-    if (entry.owner === owner) yield entry.key;
   }
 }

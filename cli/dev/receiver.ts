@@ -3,7 +3,7 @@
  * as a customer would. It shows the last deliveries as a page, or as JSON with `Accept: application/json`.
  */
 import { Webhook } from "standardwebhooks";
-import { parseJson } from "../../lib/json/json.ts";
+import { parseJson, pretty } from "../../lib/json/json.ts";
 import { CHALLENGE_HEADER, CHALLENGE_RESPONSE_HEADER } from "../../lib/signing/challenge.ts";
 
 export const RECEIVER_PATH = "/dev/receiver";
@@ -85,12 +85,4 @@ article{border:1px solid #8888;border-radius:.5rem;padding:0 1rem;margin:1rem 0}
 <h1>Received ${received.length === KEPT ? `(last ${KEPT})` : ""}</h1>${
     rows.join("\n") || "<p>Nothing yet: run the curl command.</p>"
   }</html>`;
-}
-
-function pretty(body: string): string {
-  try {
-    return JSON.stringify(parseJson(body), null, 2);
-  } catch {
-    return body;
-  }
 }

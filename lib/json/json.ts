@@ -178,3 +178,12 @@ const isObject = (value: unknown): value is Record<string, unknown> =>
 
 export const malformed = (message: string, path = "body") =>
   invalidRequest([{ path, message }], "Send well-formed JSON in UTF-8.");
+
+/** Indented, with every number as it was written. What is no JSON stays as it is. */
+export function pretty(text: string): string {
+  try {
+    return JSON.stringify(parseJson(text), null, 2);
+  } catch {
+    return text;
+  }
+}

@@ -2,6 +2,7 @@
  * Resolves `$ref` within one schema document: JSON pointers, `$id` (also as a bare name) and anchors. Nothing is
  * fetched. A malformed schema never throws here: what cannot be resolved is undefined.
  */
+import { percentDecoded } from "../text/text.ts";
 import { type Draft, draftNamed, refHidesSiblings } from "./drafts.ts";
 import { isObject, isText, type Schema } from "./run.ts";
 
@@ -176,12 +177,4 @@ export function splitFragment(reference: string): [address: string, fragment: st
 function absolute(address: string, base: string): string {
   if (base.length > MAX_URI_CHARS || address.length > MAX_URI_CHARS) return address;
   return URL.parse(address, base)?.href ?? address;
-}
-
-function percentDecoded(text: string): string {
-  try {
-    return text.includes("%") ? decodeURIComponent(text) : text;
-  } catch {
-    return text;
-  }
 }

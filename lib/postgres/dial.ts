@@ -1,7 +1,14 @@
 /** Opens the socket to one PostgreSQL server and negotiates TLS, on the host's `Sockets`. */
 import { Buffer } from "node:buffer";
 import { isUnixSocket, type Server, TlsError } from "./address.ts";
-import { HandshakeRetry, type Socket, type Sockets, type TlsOptions, type TlsSocket } from "./sockets.ts";
+import {
+  closeQuietly,
+  HandshakeRetry,
+  type Socket,
+  type Sockets,
+  type TlsOptions,
+  type TlsSocket,
+} from "./sockets.ts";
 import { readTlsFiles } from "./tls_files.ts";
 import type { TlsSettings } from "./url/security.ts";
 
@@ -118,11 +125,3 @@ function wayToTrust(reason: string, { authority }: TlsSettings): string {
 /** It has a socket's `code`, since it is a fault of the network: a proxy whose server is down accepts and closes. */
 export const closedByServer = (): Error =>
   Object.assign(new Error("the server closed the connection"), { code: "ECONNRESET" });
-
-export function closeQuietly(socket: Socket | null): void {
-  try {
-    socket?.close();
-  } catch {
-    // it is closed
-  }
-}

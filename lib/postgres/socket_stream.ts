@@ -1,10 +1,10 @@
 /** A connected `Socket` as the stream that `pg` takes in its `stream` option. */
 import { Buffer } from "node:buffer";
 import { EventEmitter } from "node:events";
-import { closedByServer, closeQuietly } from "./dial.ts";
+import { closedByServer } from "./dial.ts";
 import type { Login } from "./login/login.ts";
 import { MessageGuard } from "./message_guard.ts";
-import type { Socket } from "./sockets.ts";
+import { closeQuietly, type Socket } from "./sockets.ts";
 
 /** Failures go to the stream's owner, not to `pg`, which would replace their causes with its own messages. */
 export interface StreamOwner {

@@ -1,6 +1,7 @@
 /** Parses `PM_SMTP_URL` and `PM_SMTP_FROM`. No message repeats any part of the URL, which holds a password. */
 import * as z from "zod";
 import { parseAddress } from "../email_address.ts";
+import { percentDecoded } from "../text/text.ts";
 
 export interface SmtpServer {
   /** A name, or an IP address without brackets. */
@@ -51,7 +52,7 @@ function parseSmtpUrl(text: string): SmtpServer | string {
   if (options.has("tls") && (mode === undefined || isImplicit)) {
     return `may have the option tls only with smtp://, as one of: ${STARTTLS_MODES.join(", ")}`;
   }
-  const login = user === undefined ? null : { user: decoded(user), pass: decoded(pass!) };
+  const login = user === undefined ? null : { user: percentDecoded(user), pass: percentDecoded(pass!) };
   return {
     host: host.replace(/^\[|\]$/g, "").toLowerCase(),
     port,
@@ -59,15 +60,6 @@ function parseSmtpUrl(text: string): SmtpServer | string {
     caFile: options.get("ca") || null,
     login: () => login,
   };
-}
-
-/** A text that is not valid percent-encoding as a whole was pasted as it is. */
-function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
 }
 
 function parseSender(text: string): Sender | string {

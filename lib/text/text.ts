@@ -50,3 +50,12 @@ export function cleanLine(text: string, maxChars: number): string {
   const line = text.toWellFormed().replace(/[\s\u0000-\u001f\u007f]+/g, " ").trim();
   return line.length <= maxChars ? line : line.slice(0, maxChars).toWellFormed().replace(/\ufffd$/, "");
 }
+
+/** A text that is not valid percent-encoding as a whole is returned as it is. */
+export function percentDecoded(text: string): string {
+  try {
+    return text.includes("%") ? decodeURIComponent(text) : text;
+  } catch {
+    return text;
+  }
+}

@@ -1,14 +1,4 @@
 /** JSON as people read it: indented, with its names and texts marked. A stranger's text may pass for it, and stays text. */
-import { parseJson } from "../../lib/json/json.ts";
-
-/** Indented, with every number as it was written. What is no JSON stays as it is. */
-export function pretty(text: string): string {
-  try {
-    return JSON.stringify(parseJson(text), null, 2);
-  } catch {
-    return text;
-  }
-}
 
 /** Longer texts are not marked: thousands of elements would cost more than they tell. */
 const MAX_MARKED = 20_000;

@@ -72,10 +72,3 @@ export interface PartnerShown {
   status: "active" | "suspended";
   created_at: string;
 }
-
-export interface EventTypeShown {
-  name: string;
-  description: string;
-  schema: unknown;
-  example: unknown;
-}

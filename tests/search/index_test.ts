@@ -1,6 +1,5 @@
 /** The search index: it finds what reading every event finds, with few reads, whatever happens to the store. */
 import assert from "node:assert/strict";
-import { eventsOfOwner } from "../../actors/search/candidates.ts";
 import { BATCH_EVENTS } from "../../actors/search/index/batches.ts";
 import { Indexer } from "../../actors/search/index/indexer.ts";
 import { NameLookup } from "../../actors/search/index/lookup.ts";
@@ -80,12 +79,6 @@ for (const others of [0, 20]) {
         level: "platform",
       });
       assert.ok((await Array.fromAsync(lookup.find(["order-0"], {}))).length <= 8);
-      assert.deepEqual(
-        await Array.fromAsync(eventsOfOwner(api.kv, p.tenant, "order-0")),
-        events.filter(({ tenant, owner }) => tenant === p.tenant && owner === "order-0").map(({ key }) =>
-          key
-        ),
-      );
     }),
   );
 }

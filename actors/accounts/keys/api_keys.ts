@@ -13,7 +13,8 @@ import {
   type Permission,
   permission,
 } from "../../../lib/store/rows/control.ts";
-import { type Scope, scopeName, type TenantRow } from "../../../lib/store/rows/tenants.ts";
+import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
+import { scopeName, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import { exceeded, refuseStronger, refuseWider, subjectOf } from "./key_rules.ts";
 import { reachesKey, wider } from "../reach.ts";
@@ -182,13 +183,6 @@ export async function readKey(kv: Kv, id: Id<"key">, by: KeyRow | null) {
   return { row, lookup, versionstamp, tenant };
 }
 
-/** The scope that lists this key: its tenant's, its partner's or the platform's. */
-export function scopeOfKey(row: Pick<KeyRow, "tenant_id" | "partner_id">): Scope {
-  if (row.tenant_id !== null) return { level: "tenant", tenant: row.tenant_id };
-  if (row.partner_id !== null) return { level: "partner", partner: row.partner_id };
-  return { level: "platform" };
-}
-
 type Draft = Pick<
   KeyRow,
   "name" | "level" | "partner_id" | "tenant_id" | "identity_id" | "permissions" | "expires_at"
@@ -217,7 +211,7 @@ function stored(d: KeyDeps, { text, lookup }: ParsedKey, draft: Draft): { row: K
   const writes: Write[] = [
     setRow(controlKeys.apiKey(lookup), row),
     setRow(controlKeys.apiKeyById(row.id), lookup),
-    setRow(controlKeys.apiKeyOfScope(scopeName(scopeOfKey(row)), row.id), lookup),
+    setRow(controlKeys.apiKeyOfScope(scopeName(scopeOfEndpoint(row)), row.id), lookup),
   ];
   return { row, writes };
 }

@@ -1,5 +1,6 @@
 /** Follows the `$ref`s of an OpenAPI document: pointers, anchors, `$id`s and relative files. No URL is fetched. */
 import { splitFragment } from "../../../lib/json_schema/references.ts";
+import { percentDecoded } from "../../../lib/text/text.ts";
 import type { Place } from "./place.ts";
 import { CHARS_PER_STEP } from "./step_limit.ts";
 
@@ -104,11 +105,3 @@ const baseUri = (place: Place): string =>
     },
     "https://document.invalid/",
   );
-
-function percentDecoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
-}

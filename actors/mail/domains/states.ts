@@ -6,6 +6,7 @@
 import * as z from "zod";
 import { DAY_MS, HOUR_MS } from "../../../lib/limits.ts";
 import { rfc3339 } from "../../../lib/events/envelope.ts";
+import { ms } from "../../../lib/store/rows/columns.ts";
 import {
   type DomainIssue,
   domainIssue,
@@ -17,8 +18,6 @@ import {
   type SuspendReason,
   suspendReason,
 } from "./types.ts";
-
-const ms = z.int().nonnegative();
 
 /** The state row of a domain's owner, part `domain`. */
 export const domainRow = z.object({

@@ -2,9 +2,8 @@
  * The row of a request: what it is to do, how far it is, what came of it. No content of mail is in it (P1).
  */
 import * as z from "zod";
+import { ms } from "../../../lib/store/rows/columns.ts";
 import { erasureScope, erasureStep } from "./types.ts";
-
-const ms = z.int().nonnegative();
 
 const told = z.object({ id: z.string(), type: z.string(), sequence: z.int().positive() });
 

@@ -6,6 +6,7 @@
  *
  * Keeps L1: a response that is too long, or comes in too many pieces, is cut off. A status that was read stands.
  */
+import { concatBytes } from "../../bytes.ts";
 import type { AttemptCause } from "../../failures/attempt_causes.ts";
 import { invariant } from "../../errors.ts";
 import { MAX_ANSWER_LINES, MAX_ANSWER_READS, MAX_RESPONSE_BYTES } from "../dial_result.ts";
@@ -93,7 +94,7 @@ export class ResponseReader {
       const drips = chunk.length < PACKET_BYTES && ++this.#reads >= MAX_RESPONSE_HEAD_READS;
       return drips ? this.#stop("response_too_long") : undefined;
     }
-    const whole = this.#held && concat(this.#held), strict = whole && readStrictHead(whole);
+    const whole = this.#held && concatBytes(this.#held), strict = whole && readStrictHead(whole);
     if (strict !== null) return this.#afterStrictHead(strict, whole!);
     this.sink.takeHead(head.status, () => head.fields);
     this.#beginBody(head.framing, chunk.subarray(bodyAt));
@@ -144,14 +145,4 @@ export class ResponseReader {
     this.#state = "over";
     this.sink.stop(fault);
   }
-}
-
-function concat(parts: readonly Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
-  let at = 0;
-  for (const part of parts) {
-    whole.set(part, at);
-    at += part.length;
-  }
-  return whole;
 }

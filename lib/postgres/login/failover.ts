@@ -2,10 +2,9 @@
 import type { Random, Timers } from "../../runtime/ports.ts";
 import { inTime } from "../../runtime/waits.ts";
 import { type Address, AddressError, type Server, type SessionKind, shownServer } from "../address.ts";
-import { closeQuietly } from "../dial.ts";
 import { ConnectionEnded, PgError, silence } from "../errors.ts";
 import { proxyFaultOf } from "../proxy_faults.ts";
-import type { Socket } from "../sockets.ts";
+import { closeQuietly, type Socket } from "../sockets.ts";
 import { negotiate, type NegotiationDeps } from "./negotiate.ts";
 
 interface Session {

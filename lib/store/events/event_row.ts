@@ -33,6 +33,7 @@
  * the whole envelope is stored. Either way what is read is what was written.
  */
 import { Buffer } from "node:buffer";
+import { concatBytes } from "../../bytes.ts";
 import { API_VERSIONS, envelopeHead } from "../../events/envelope.ts";
 import { invariant } from "../../errors.ts";
 import { type EventId, type EventKey, idOfKey, PREFIX, SOURCE_NAMES, ulidTime } from "../../ids.ts";
@@ -230,14 +231,7 @@ export function eventRowOf(key: EventKey, value: unknown): StoredRow | null {
   const row = value as EventRow;
   const { body } = row, chunks = typeof body === "number" ? body : 0;
   const bodyBytes = typeof body === "number" ? chunks * MAX_CHUNK_BYTES : body?.length ?? 0;
-  return { ...row, erased: body === null, chunks, bodyBytes, join: concatenated };
-}
-
-function concatenated(parts: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
-  const whole = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
-  let at = 0;
-  for (const part of parts) whole.set(part, at), at += part.length;
-  return whole;
+  return { ...row, erased: body === null, chunks, bodyBytes, join: concatBytes };
 }
 
 const KNOWN_FORM = "O3 (the form of an event row is one of this release or an earlier one)";
@@ -305,11 +299,11 @@ class PackedRow implements StoredRow {
   }
 
   join(chunks: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
-    if (this.#form === CHUNKS) return concatenated(chunks);
+    if (this.#form === CHUNKS) return concatBytes(chunks);
     const head = this.#form < DATA ? null : headOf(this.#key, this, API_VERSIONS[this.#form - DATA]!);
     let stored = this.#bytes.subarray(this.#from);
     if (this.#expandsTo !== null) {
-      const frame = chunks.length === 0 ? stored : concatenated([stored, ...chunks]);
+      const frame = chunks.length === 0 ? stored : concatBytes([stored, ...chunks]);
       stored = decompress(frame, this.#expandsTo - (head === null ? 0 : head.length + 1));
     }
     if (head === null) return new Uint8Array(stored);

@@ -233,7 +233,7 @@ export const healthRow = z.object({
 });
 export type HealthRow = z.infer<typeof healthRow>;
 
-/** The scope that an endpoint belongs to. */
+/** The scope that an endpoint belongs to. An API key's row names its scope by the same two fields. */
 export function scopeOfEndpoint(row: Pick<EndpointRow, "tenant_id" | "partner_id">): Scope {
   if (row.tenant_id !== null) return { level: "tenant", tenant: row.tenant_id };
   if (row.partner_id !== null) return { level: "partner", partner: row.partner_id };

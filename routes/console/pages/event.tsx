@@ -4,12 +4,12 @@
  */
 import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
 import { serviceOf } from "../../../lib/destinations/chat/services.ts";
+import { pretty } from "../../../lib/json/json.ts";
 import { rateWords } from "../../../lib/rate_words.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { holds } from "../../../actors/accounts/reach.ts";
 import type { EndpointTrace, TraceRule, TraceState } from "../../../actors/delivery/operator/trace.ts";
 import { plural } from "../format.ts";
-import { pretty } from "../json_text.tsx";
 import { nameOf } from "../incident_words.ts";
 import { endpointRows, homeOf, placeOf } from "../reach.ts";
 import type { Delivery } from "../shapes.ts";

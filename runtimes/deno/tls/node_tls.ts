@@ -3,8 +3,8 @@ import { Buffer } from "node:buffer";
 import { X509Certificate } from "node:crypto";
 import { Duplex } from "node:stream";
 import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
-import { closeQuietly } from "../../../lib/postgres/dial.ts";
 import {
+  closeQuietly,
   HandshakeRetry,
   type Socket,
   type TlsOptions,

@@ -7,6 +7,7 @@
  * A message's header and text may be longer. They are chunks of bytes beside its row, which counts them.
  */
 import * as z from "zod";
+import { ms } from "../../../../lib/store/rows/columns.ts";
 import {
   attachment,
   direction,
@@ -19,8 +20,6 @@ import {
   triage,
   trust,
 } from "./shapes.ts";
-
-const ms = z.int().nonnegative();
 
 /** Part `identity`: one row. */
 export const identityRow = z.object({

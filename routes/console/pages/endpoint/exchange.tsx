@@ -1,9 +1,10 @@
 /** What an attempt sent and what came back, beside each other. The answer is a stranger's text, and is shown as nothing else. */
 import { causeText } from "../../../../lib/failures/attempt_causes.ts";
+import { pretty } from "../../../../lib/json/json.ts";
 import type { AttemptRow, Timing } from "../../../../lib/store/rows/attempts.ts";
 import type { Exchange } from "../../../../actors/delivery/model/exchange.ts";
 import { count, span } from "../../format.ts";
-import { JsonText, pretty } from "../../json_text.tsx";
+import { JsonText } from "../../json_text.tsx";
 import { outcomeText } from "../../status.tsx";
 import type { Html } from "../../table.ts";
 

@@ -1,10 +1,9 @@
 /** An endpoint as the fields of a form, and back to what the API takes. */
 import { ApiError, type FieldError } from "../../../../../lib/errors.ts";
 import { filterText, MAX_FILTER_CHARS } from "../../../../../lib/filter/compile.ts";
-import { malformed, readJson } from "../../../../../lib/json/json.ts";
+import { malformed, pretty, readJson } from "../../../../../lib/json/json.ts";
 import { type EndpointRow, signatureVersionsOf } from "../../../../../lib/store/rows/endpoints.ts";
 import { familiesOf } from "../../../../../lib/events/type_names.ts";
-import { pretty } from "../../../json_text.tsx";
 import { retryBody, type RetryTexts, retryTexts, retryTextsOf } from "../retries.tsx";
 import { type LegacyTexts, legacyTexts, NO_LEGACY } from "./legacy.tsx";
 import { settingsBody, type SettingTexts, settingTexts, settingTextsOf } from "../plain_settings.tsx";
