@@ -1,17 +1,14 @@
 /** Reads and writes of recipient lists. An address's consent holds for a whole scope, so it spans several lists. */
 import type { Ids } from "../../lib/ids.ts";
 import { change, CONFLICT, retryOnConflict } from "../../lib/store/commit/change.ts";
-import type { Committer } from "../../lib/store/commit/committer.ts";
+import type { CommitDeps } from "../../lib/store/commit/committer.ts";
 import type { Key } from "../../lib/store/key.ts";
 import { type Kv, type KvEntry, setRow, type Write } from "../../lib/store/kv.ts";
 import { alertKeys, type AlertRecipient, type AlertSubject } from "../../lib/store/rows/alerts.ts";
 import type { ScopeName } from "../../lib/store/rows/tenants.ts";
 import { addressKey } from "./tokens.ts";
 
-export interface AlertDeps {
-  kv: Kv;
-  committer: Committer;
-  now(): number;
+export interface AlertDeps extends CommitDeps {
   ids: Ids;
   hashKey: Uint8Array;
 }

@@ -6,7 +6,7 @@ import { type CompiledSchema, compileSchemaInPieces } from "../../lib/json_schem
 import { PIECE_MS } from "../../lib/limits.ts";
 import { type Budget, UNBOUNDED, untimed } from "../../lib/runtime/budget.ts";
 import { changeWith, CONFLICT } from "../../lib/store/commit/change.ts";
-import type { Committer, Settled, Unit } from "../../lib/store/commit/committer.ts";
+import type { CommitDeps, Settled, Unit } from "../../lib/store/commit/committer.ts";
 import {
   inlineRow,
   readType,
@@ -16,7 +16,7 @@ import {
   type TypeSummary,
   typeWrites,
 } from "../../lib/store/events/type_row.ts";
-import type { Kv, Write } from "../../lib/store/kv.ts";
+import type { Write } from "../../lib/store/kv.ts";
 import { eventKeys, type EventTypeRow } from "../../lib/store/rows/events.ts";
 import { type ScopeName, scopeNamed } from "../../lib/store/rows/tenants.ts";
 import { CACHE_BYTES, fitted, isMemoryTight, type MemoryDeps } from "../../lib/memory.ts";
@@ -36,10 +36,7 @@ import { compiledBytes, tooSlow, type TypeCache } from "./type_cache.ts";
 import { parseId } from "../../lib/ids.ts";
 import { rowBytes, typeBytes, type TypeQuota } from "./type_usage.ts";
 
-export interface RegistryDeps extends MemoryDeps {
-  kv: Kv;
-  committer: Committer;
-  now(): number;
+export interface RegistryDeps extends CommitDeps, MemoryDeps {
   catalogue: Catalogue;
   cache: TypeCache;
   /** Absent in an application's own process, which registers types only on first use. */

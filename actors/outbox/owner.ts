@@ -16,13 +16,13 @@
 import { ApiError, invariant, notFound } from "../../lib/errors.ts";
 import type { EventId, EventKey, GivenId, IdentityId, Ids, TenantId } from "../../lib/ids.ts";
 import type { Key, KvKey } from "../../lib/store/key.ts";
-import { type Check, type Kv, type KvEntryMaybe, MAX_MUTATIONS_PER_COMMIT } from "../../lib/store/kv.ts";
+import { type Check, type KvEntryMaybe, MAX_MUTATIONS_PER_COMMIT } from "../../lib/store/kv.ts";
 import { orderKeys, type OrdersRow } from "../../lib/store/rows/order.ts";
 import { isNobody, ownerKeys, type OwnerRef } from "../../lib/store/rows/owners.ts";
 import { deletionKeys, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { Cache, MAX_ENTRIES } from "../../lib/runtime/cache.ts";
-import type { Committer } from "../../lib/store/commit/committer.ts";
+import type { CommitDeps } from "../../lib/store/commit/committer.ts";
 import type { PayloadLayout } from "../../lib/store/events/payload/layout.ts";
 import type { StoreFormat } from "../../lib/store/versions/formats.ts";
 import { newLines, ordersOf } from "../../lib/store/orders.ts";
@@ -123,10 +123,7 @@ export interface Owners {
   forgetTenants(): void;
 }
 
-export interface OwnerDeps extends MemoryDeps {
-  kv: Kv;
-  committer: Committer;
-  now(): number;
+export interface OwnerDeps extends CommitDeps, MemoryDeps {
   ids: Ids;
   schema?: StoreFormat;
   /** Default: plain. */

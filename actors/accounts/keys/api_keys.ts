@@ -19,16 +19,13 @@ import { HOUR_MS } from "../../../lib/limits.ts";
 import { exceeded, refuseStronger, refuseWider, subjectOf } from "./key_rules.ts";
 import { reachesKey, wider } from "../reach.ts";
 import { hashKey, type KeyMode, mintKey, type ParsedKey } from "../../../lib/api_key_text.ts";
-import type { Committer } from "../../../lib/store/commit/committer.ts";
+import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
 import { auditWrites } from "../audit.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { tenantOf } from "../tenants/tenancy.ts";
 
-export interface KeyDeps {
-  kv: Kv;
-  committer: Committer;
-  now(): number;
+export interface KeyDeps extends CommitDeps {
   ids: Ids;
   random: Pick<Random, "bytes">;
   /** `PM_KEY_PEPPER`. */

@@ -4,7 +4,7 @@
  */
 import type { Ids } from "../../../lib/ids.ts";
 import { change } from "../../../lib/store/commit/change.ts";
-import type { Committer } from "../../../lib/store/commit/committer.ts";
+import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { type Kv, LEAST_CHECKS_PER_COMMIT, setRow, type Write } from "../../../lib/store/kv.ts";
 import { consoleKeys, type PortalLinkRow, type SessionRow } from "../../../lib/store/rows/console.ts";
 import type { TenantRow } from "../../../lib/store/rows/tenants.ts";
@@ -20,10 +20,7 @@ export async function isGranted(
   return grant !== null && grant.expires_at > now;
 }
 
-interface GrantDeps {
-  kv: Kv;
-  committer: Committer;
-  now(): number;
+interface GrantDeps extends CommitDeps {
   ids: Ids;
 }
 

@@ -9,7 +9,7 @@ import { createHmac } from "node:crypto";
 import { ApiError } from "../../../lib/errors.ts";
 import { type Ids, parseId } from "../../../lib/ids.ts";
 import { PORTAL_REMEMBERED_MS } from "../../../lib/store/ends.ts";
-import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { setRow, type Write } from "../../../lib/store/kv.ts";
 import {
   type Appearance,
   consoleKeys,
@@ -20,7 +20,7 @@ import { controlKeys, type KeyRow, type Permission } from "../../../lib/store/ro
 import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
 import { holds } from "../reach.ts";
-import type { Committer } from "../../../lib/store/commit/committer.ts";
+import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
 import { auditWrites } from "../audit.ts";
 import { isGranted } from "./grants.ts";
@@ -39,10 +39,7 @@ export const GRANTED: Record<PortalMode, readonly Permission[]> = {
   manage: ["webhooks:read", "webhooks:manage", "events:read"],
 };
 
-export interface PortalDeps {
-  kv: Kv;
-  committer: Committer;
-  now(): number;
+export interface PortalDeps extends CommitDeps {
   ids: Ids;
   random: Pick<Random, "bytes">;
   /** `PM_KEY_PEPPER`. */

@@ -11,19 +11,16 @@
 import { ApiError } from "../../../lib/errors.ts";
 import type { EndpointId, Ids } from "../../../lib/ids.ts";
 import { after, within } from "../../../lib/store/key.ts";
-import { getAll, type Kv, LEAST_CHECKS_PER_COMMIT, setRow, type Write } from "../../../lib/store/kv.ts";
+import { getAll, LEAST_CHECKS_PER_COMMIT, setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { type MasterRotationRow, storeKeys } from "../../../lib/store/rows/store.ts";
-import type { Committer } from "../../../lib/store/commit/committer.ts";
+import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { type Sealer, SealError } from "../../../lib/runtime/seal.ts";
 import { auditWrites } from "../audit.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { SEALED_COLUMNS, type SealedColumn, secretAad } from "../../delivery/endpoints/secrets.ts";
 
-export interface RotateDeps {
-  kv: Kv;
-  committer: Committer;
-  now(): number;
+export interface RotateDeps extends CommitDeps {
   ids: Ids;
   /** Opens values of both keys and seals under the next one. */
   sealer: Sealer;

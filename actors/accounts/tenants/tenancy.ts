@@ -13,7 +13,7 @@ import { type Check, type Kv, setRow, type Write } from "../../../lib/store/kv.t
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { type PartnerRow, scopeName, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { type Metadata, sameMetadata, storedMetadata } from "../../../lib/metadata.ts";
-import type { Committer } from "../../../lib/store/commit/committer.ts";
+import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { auditWrites, type By } from "../audit.ts";
 import { change } from "../../../lib/store/commit/change.ts";
@@ -33,10 +33,7 @@ import type { KeyRow } from "../../../lib/store/rows/control.ts";
 
 export { DEFAULT_POLICY, type PolicyPatch };
 
-export interface TenancyDeps {
-  kv: Kv;
-  committer: Committer;
-  now(): number;
+export interface TenancyDeps extends CommitDeps {
   ids: Ids;
   schema?: StoreFormat;
   /** `retention.events_days` of a new tenant. Absent: that of `DEFAULT_POLICY`. */

@@ -23,7 +23,7 @@ import { DAY_MS, MINUTE_MS, REPLAY_WINDOW_MS } from "../../../lib/limits.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import { Cache } from "../../../lib/runtime/cache.ts";
 import { sealAad, type Sealer } from "../../../lib/runtime/seal.ts";
-import type { Committer } from "../../../lib/store/commit/committer.ts";
+import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { type KvKey, within } from "../../../lib/store/key.ts";
@@ -47,11 +47,8 @@ import {
 } from "../model/exchange.ts";
 import { idsAadOf, isStoredWith, sharedAnswer, unseal } from "./shared_response.ts";
 
-export interface ExchangeDeps {
-  kv: Kv;
-  committer: Committer;
+export interface ExchangeDeps extends CommitDeps {
   background: BackgroundRunner;
-  now(): number;
   hashKey: Uint8Array;
   sealer: Pick<Sealer, "seal" | "open">;
   /** Whether the policy of the event's tenant lets answers be kept. */

@@ -12,18 +12,14 @@ import { MAX_RETRY_AFTER_MS } from "../../../lib/http/retry_after.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { change } from "../../../lib/store/commit/change.ts";
-import type { Committer } from "../../../lib/store/commit/committer.ts";
-import { type Check, type Kv, type KvEntryMaybe, setRow, type Write } from "../../../lib/store/kv.ts";
+import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
+import { type Check, type KvEntryMaybe, setRow, type Write } from "../../../lib/store/kv.ts";
 import { catchUpKeys, type CatchUpRow, type OutageRow } from "../../../lib/store/rows/catch_up.ts";
 import { endpointKeys, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { healthy } from "../endpoints/health.ts";
 import { outageSince, outageSinceForTest, streakOf } from "../endpoints/outage.ts";
 
-export interface TransitionDeps {
-  kv: Kv;
-  committer: Committer;
-  now(): number;
-}
+export type TransitionDeps = CommitDeps;
 
 /** What may begin a catch-up. `success`: if the endpoint's health shows one since an outage. */
 export type Trigger = "success" | "test" | "manual";

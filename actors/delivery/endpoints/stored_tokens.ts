@@ -9,18 +9,15 @@ import { TOKEN_STATE_KEPT_MS } from "../../../lib/store/ends.ts";
 import type { LogContext } from "../model/log_context.ts";
 import { sealAad, type Sealer, SealError } from "../../../lib/runtime/seal.ts";
 import { change } from "../../../lib/store/commit/change.ts";
-import type { Committer } from "../../../lib/store/commit/committer.ts";
+import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../../lib/store/versions/formats.ts";
-import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 
-export interface StoredTokenDeps {
-  kv: Kv;
-  committer: Committer;
+export interface StoredTokenDeps extends CommitDeps {
   schema: StoreFormat;
   sealer: Pick<Sealer, "seal" | "open">;
   background: BackgroundRunner;
-  now(): number;
   failed(what: string, error: unknown, about: LogContext): void;
 }
 

@@ -1,7 +1,7 @@
 /** Changes of lines from outside the pipeline: by a replay, a person or the sweep. */
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
 import { change } from "../../../lib/store/commit/change.ts";
-import type { Committer, Unit } from "../../../lib/store/commit/committer.ts";
+import type { CommitDeps, Unit } from "../../../lib/store/commit/committer.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { deliverWrites, type Jobs } from "../../../lib/store/jobs/jobs.ts";
 import type { Prefix } from "../../../lib/store/key.ts";
@@ -14,11 +14,8 @@ import type { LineRead } from "../model/delivery.ts";
 import { inLine, isLive, LineEdit, lineName, lineOf, ownerOf, readLine } from "./line.ts";
 import { LINES_CHANGED } from "./revision.ts";
 
-export interface LineDeps {
-  kv: Kv;
-  committer: Committer;
+export interface LineDeps extends CommitDeps {
   jobs: Jobs;
-  now(): number;
   /** Rows due now were written. */
   poke(): void;
   /** Runs it between two records of this instance. They change a busy line so often that nobody else would get a commit in. */

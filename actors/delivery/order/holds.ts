@@ -7,16 +7,13 @@
 import { type EndpointId, type Ids, ulidTime } from "../../../lib/ids.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { change } from "../../../lib/store/commit/change.ts";
-import type { Committer, Unit } from "../../../lib/store/commit/committer.ts";
-import { type Kv, setRow } from "../../../lib/store/kv.ts";
+import type { CommitDeps, Unit } from "../../../lib/store/commit/committer.ts";
+import { setRow } from "../../../lib/store/kv.ts";
 import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Directory } from "../endpoints/directory.ts";
 
-export interface HoldDeps {
-  kv: Kv;
-  committer: Committer;
+export interface HoldDeps extends CommitDeps {
   ids: Ids;
-  now(): number;
   directory: Directory;
 }
 

@@ -1,16 +1,13 @@
 /** A range is one family of rows of one tenant or endpoint. Retention deletes from its oldest end, a page at a time. */
 import { type EventKey, ulidTime } from "../../../lib/ids.ts";
 import { DAY_MS } from "../../../lib/limits.ts";
-import type { Committer } from "../../../lib/store/commit/committer.ts";
+import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { type KvKey, type Prefix, within } from "../../../lib/store/key.ts";
 import type { Kv, KvEntry, KvListSelector } from "../../../lib/store/kv.ts";
 import type { RetentionCursor } from "../../../lib/store/rows/retention.ts";
 import { EVENTS_DAYS_DEFAULT, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 
-export interface RangeDeps {
-  kv: Kv;
-  committer: Committer;
-  now(): number;
+export interface RangeDeps extends CommitDeps {
   /** Erases the stored responses to an event whose payload has expired. */
   erasures?: { eraseResponses(event: EventKey): Promise<void> };
 }

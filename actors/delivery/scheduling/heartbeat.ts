@@ -9,10 +9,10 @@
 import { CONFLICT, retryOnConflict } from "../../../lib/store/commit/change.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import { within } from "../../../lib/store/key.ts";
-import { type Kv, type KvEntry, setRow } from "../../../lib/store/kv.ts";
+import { type KvEntry, setRow } from "../../../lib/store/kv.ts";
 import { deadAfterOf, type Heartbeat as Beat, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
 import { VISIBILITY_MS } from "../../../lib/limits.ts";
-import type { Committer } from "../../../lib/store/commit/committer.ts";
+import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { dueOf, type Jobs } from "../../../lib/store/jobs/jobs.ts";
 import type { Heartbeats } from "../../../lib/store/drivers/driver.ts";
 import { type StoreFault, storeFault } from "../../../lib/store/faults/store_fault.ts";
@@ -20,15 +20,12 @@ import type { Schema } from "../../../lib/store/versions/schema.ts";
 import type { TimerId, Timers } from "../../../lib/runtime/ports.ts";
 import { TENANT_CACHE_MS } from "../../outbox/owner.ts";
 
-export interface HeartbeatDeps {
+export interface HeartbeatDeps extends CommitDeps {
   background: BackgroundRunner;
-  kv: Kv;
-  committer: Committer;
   jobs: Jobs;
   /** Absent where no other release can run on the store, as in the simulator and the bench. */
   schema?: Schema | undefined;
   heartbeats: Heartbeats;
-  now(): number;
   timers: Timers;
   /** Rows became due. */
   freed(count: number): void;

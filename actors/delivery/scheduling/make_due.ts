@@ -5,11 +5,11 @@
  * - those that were cancelled or belong to a deleted mailbox, whose next attempt may be hours away.
  */
 import type { EndpointId, EventKey, PartnerId, TenantId } from "../../../lib/ids.ts";
-import type { Committer } from "../../../lib/store/commit/committer.ts";
+import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { eventsIn } from "../../../lib/store/events/event_index.ts";
 import { dueOf, type Jobs, KEEP_OFF_MS } from "../../../lib/store/jobs/jobs.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
-import { type Kv, type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
+import { type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
 import {
   isPartner,
   type JobRange,
@@ -25,12 +25,9 @@ import { heldBy } from "../model/target.ts";
 import { waitsForCode } from "../transform/waiting_for_code.ts";
 import { groupMergeable, mergeJobs } from "./merge_jobs.ts";
 
-export interface WaitingDeps {
-  kv: Kv;
-  committer: Committer;
+export interface WaitingDeps extends CommitDeps {
   jobs: Jobs;
   checksPerCommit: number;
-  now(): number;
   /** Rows due now were written. */
   poke(): void;
 }

@@ -12,10 +12,10 @@ import { ApiError } from "../../../lib/errors.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { Cache } from "../../../lib/runtime/cache.ts";
 import type { Sandbox } from "../../../lib/runtime/ports.ts";
-import type { Committer } from "../../../lib/store/commit/committer.ts";
+import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import type { Kv, Write } from "../../../lib/store/kv.ts";
+import type { Write } from "../../../lib/store/kv.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import { codeVersionOf, transformationKeys } from "../../../lib/store/rows/transformations.ts";
@@ -26,10 +26,7 @@ import { type Output, type Run, runCode, runCodeNow, type Skipped } from "./outp
 import { outputWrites, readOutput } from "./output_store.ts";
 import { runsAfterAll } from "./waiting_for_code.ts";
 
-export interface TransformerDeps extends MemoryDeps {
-  kv: Kv;
-  committer: Committer;
-  now(): number;
+export interface TransformerDeps extends CommitDeps, MemoryDeps {
   sandbox: Sandbox;
   directory: Pick<Directory, "current">;
   windowOf(event: StoredEvent): Promise<number>;

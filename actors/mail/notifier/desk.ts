@@ -5,7 +5,7 @@
  */
 import type { Id, Ids, TenantId } from "../../../lib/ids.ts";
 import { NOTIFICATION_SHOWN_MS } from "../../../lib/store/ends.ts";
-import { getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { getAll, setRow, type Write } from "../../../lib/store/kv.ts";
 import { type Listing, listRows } from "../../../lib/store/listing.ts";
 import {
   mailKeys,
@@ -15,14 +15,11 @@ import {
 } from "../../../lib/store/rows/mail.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import { expired, type MailNews, needsReply, noted, NOTHING, ripe, told, visible } from "./notify.ts";
-import type { Committer } from "../../../lib/store/commit/committer.ts";
+import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { stateKey } from "../mailbox/store.ts";
 
-export interface DeskDeps {
-  kv: Kv;
-  committer: Committer;
-  now(): number;
+export interface DeskDeps extends CommitDeps {
   ids: Ids;
 }
 

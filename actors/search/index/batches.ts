@@ -6,16 +6,13 @@ import type { Timers } from "../../../lib/runtime/ports.ts";
 import { pause } from "../../../lib/runtime/waits.ts";
 import { type Range, rowsIn } from "../../../lib/store/events/blocks.ts";
 import { behind } from "../../../lib/store/events/event_index.ts";
-import type { Committer } from "../../../lib/store/commit/committer.ts";
-import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
+import { setRow, type Write } from "../../../lib/store/kv.ts";
 import { type SearchBatch, searchKeys, type SearchState } from "../../../lib/store/rows/search.ts";
 import { allEvents } from "./all_events.ts";
 import { encodeBatch, type Posted, poster } from "./postings.ts";
 
-export interface BatchDeps {
-  kv: Kv;
-  committer: Committer;
-  now(): number;
+export interface BatchDeps extends CommitDeps {
   timers: Timers;
 }
 

@@ -72,6 +72,14 @@ export interface Combined {
   settled?(versionstamp: string | null, peeked?: Peeked): void;
 }
 
+/** What work needs that reads the store and commits to it. */
+export interface CommitDeps {
+  kv: Kv;
+  committer: Committer;
+  /** Unix ms. */
+  now(): number;
+}
+
 export interface CommitterOptions {
   /** Commits under way at once. 1 on a file, where they run one at a time anyway; more where each takes long. */
   maxInFlight: number;

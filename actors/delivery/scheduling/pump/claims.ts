@@ -1,16 +1,13 @@
 /** Claims job rows for the pump. A claim is a lease, stored as a moved due time (J3). */
-import type { Committer, Settled } from "../../../../lib/store/commit/committer.ts";
+import type { CommitDeps, Committer, Settled } from "../../../../lib/store/commit/committer.ts";
 import type { Claim, Jobs } from "../../../../lib/store/jobs/jobs.ts";
-import type { Kv, KvEntry, Write } from "../../../../lib/store/kv.ts";
+import type { KvEntry, Write } from "../../../../lib/store/kv.ts";
 import type { Job } from "../../../../lib/store/rows/jobs.ts";
 import { type LogContext, logContextOf } from "../../model/log_context.ts";
 import { mergeJobs } from "../merge_jobs.ts";
 
-export interface ClaimDeps {
-  kv: Kv;
-  committer: Committer;
+export interface ClaimDeps extends CommitDeps {
   jobs: Jobs;
-  now(): number;
   /** `Heartbeat.life` */
   life(): number;
   checksPerCommit: number;

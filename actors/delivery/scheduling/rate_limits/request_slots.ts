@@ -3,15 +3,9 @@
  * So the rate holds across instances and restarts, and an instance that is alone with the work gets all of it.
  */
 import type { EndpointId } from "../../../../lib/ids.ts";
-import type { Committer } from "../../../../lib/store/commit/committer.ts";
-import { type Kv, setRow } from "../../../../lib/store/kv.ts";
+import type { CommitDeps } from "../../../../lib/store/commit/committer.ts";
+import { setRow } from "../../../../lib/store/kv.ts";
 import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
-
-export interface SlotDeps {
-  kv: Kv;
-  committer: Committer;
-  now(): number;
-}
 
 /** `nextMs`: in how many ms the next slot is free. */
 export interface Slot {
@@ -20,7 +14,7 @@ export interface Slot {
 }
 
 /** Takes the slot for one request, if the last one started at least `gapMs` ago. Rejects for a fault of the store. */
-export async function takeSlot(endpoint: EndpointId, gapMs: number, d: SlotDeps): Promise<Slot> {
+export async function takeSlot(endpoint: EndpointId, gapMs: number, d: CommitDeps): Promise<Slot> {
   const { key, value: last, versionstamp } = await d.kv.get(endpointKeys.lastRequest(endpoint));
   const now = d.now(), sinceMs = now - (last ?? -Infinity);
   // A start far in the future means that the clock went back. The gap then begins now.
