@@ -262,3 +262,17 @@ const Needs = ({ count }: { count: number | null }) => (
 
 const whoText = ({ key }: Visitor): string =>
   `${key.level}-level key, ${holds(key, "webhooks:manage") ? "manages" : "reads"}`;
+
+/** The body of a page that signs somebody in: one card below the brand. */
+export function Door({ brand, children }: { brand: Html; children?: Html }): Html {
+  return (
+    <body class="door">
+      <main id="main">
+        {brand}
+        <div class="card">
+          <div class="body">{children}</div>
+        </div>
+      </main>
+    </body>
+  );
+}

@@ -7,7 +7,7 @@
 import { Buffer } from "node:buffer";
 import { createHmac } from "node:crypto";
 import { ApiError } from "../../../lib/errors.ts";
-import { type Ids, parseId } from "../../../lib/ids.ts";
+import { parseId } from "../../../lib/ids.ts";
 import { PORTAL_REMEMBERED_MS } from "../../../lib/store/ends.ts";
 import { setRow, type Write } from "../../../lib/store/kv.ts";
 import {
@@ -19,8 +19,8 @@ import {
 import { controlKeys, type KeyRow, type Permission } from "../../../lib/store/rows/control.ts";
 import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { HOUR_MS } from "../../../lib/limits.ts";
+import type { KeyDeps } from "../keys/api_keys.ts";
 import { holds } from "../reach.ts";
-import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import type { Random } from "../../../lib/runtime/ports.ts";
 import { auditWrites } from "../audit.ts";
 import { isGranted } from "./grants.ts";
@@ -39,12 +39,7 @@ export const GRANTED: Record<PortalMode, readonly Permission[]> = {
   manage: ["webhooks:read", "webhooks:manage", "events:read"],
 };
 
-export interface PortalDeps extends CommitDeps {
-  ids: Ids;
-  random: Pick<Random, "bytes">;
-  /** `PM_KEY_PEPPER`. */
-  pepper: Uint8Array;
-}
+export type PortalDeps = Omit<KeyDeps, "mode">;
 
 /** A token nobody can guess, base64url. */
 export const newToken = (random: Pick<Random, "bytes">): string =>

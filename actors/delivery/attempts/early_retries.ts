@@ -12,14 +12,12 @@ import type { KvKey } from "../../../lib/store/key.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { CatchUpRow } from "../../../lib/store/rows/catch_up.ts";
 import type { Backoff, DeliverItem, DeliverJob } from "../../../lib/store/rows/jobs.ts";
-import type { Result } from "../model/delivery.ts";
+import type { Failed } from "../model/delivery.ts";
 
 /** A state row lists its attempts and is one value: past so many the delivery is not replayed or tried early. */
 export const MAX_ATTEMPTS_OF_DELIVERY = 500;
 /** After so many failed early attempts a delivery waits for its scheduled one, unless somebody asks to retry now. */
 export const MAX_EARLY_FAILURES = 3;
-
-type Failed = Extract<Result, { kind: "failed" }>;
 
 /** Which attempt of the schedule the item waits for: 1 is the first of its run. */
 export const scheduledAttemptOfItem = ({ attempt, first, early_attempts = 0 }: DeliverItem): number =>

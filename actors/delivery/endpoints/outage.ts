@@ -8,9 +8,8 @@ import type { AttemptCause } from "../../../lib/failures/attempt_causes.ts";
 import type { AttemptError } from "../../../lib/failures/attempt_errors.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import type { HealthRow, Streak } from "../../../lib/store/rows/endpoints.ts";
-import type { Result } from "../model/delivery.ts";
+import type { Failed } from "../model/delivery.ts";
 
-type Failed = Extract<Result, { kind: "failed" }>;
 type Blame = Streak["blame"];
 
 /** Failures in a row from which an endpoint is called failing, not just unsteady. */

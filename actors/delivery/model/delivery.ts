@@ -134,6 +134,7 @@ export type Result =
 
 /** A result that writes an attempt's row. */
 export type Recorded = Result & { kind: "succeeded" | "failed" | "dead" | "skipped" };
+export type Failed = Extract<Result, { kind: "failed" }>;
 
 export const isRecorded = (result: Result): result is Recorded =>
   result.kind === "succeeded" || result.kind === "failed" || result.kind === "dead" ||

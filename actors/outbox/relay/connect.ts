@@ -11,10 +11,13 @@ import type { OpenOutbox } from "./session.ts";
 
 const CHANNEL = "pylota";
 
-interface ConnectDeps {
+export interface ConnectDeps {
+  /** `postgres://…` of the application's database. */
   url: string;
+  /** The id of the service that gets the events (`Outboxes.service`). */
   service: string;
   ports: ConnectionPorts & Pick<Ports, "clock">;
+  /** The role lacks the grants to retain relayed events in the database. Called once. */
   cannotRetain?(): void;
 }
 

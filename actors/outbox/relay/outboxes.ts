@@ -3,6 +3,7 @@
  * still. People see it in the console. Nothing that delivers reads it.
  */
 import { createHmac } from "node:crypto";
+import { rfc3339 } from "../../../lib/events/envelope.ts";
 import { MINUTE_MS } from "../../../lib/limits.ts";
 import { invariant } from "../../../lib/errors.ts";
 import { invisibleProblem, withoutInvisible } from "../../../lib/json/invisible.ts";
@@ -139,15 +140,13 @@ const sqlText = (text: string): string =>
 
 const cut = (text: string): string => capUtf8(text, MAX_TEXT_BYTES).text;
 
-const iso = (ms: number): string => new Date(ms).toISOString();
-
 /** An outbox's state as the API takes and shows it. */
 export const showOutbox = ({ waiting, oldest_at, refused, fault, sql_version }: OutboxState) => ({
   waiting,
-  oldest_at: oldest_at === null ? null : iso(oldest_at),
+  oldest_at: oldest_at === null ? null : rfc3339(oldest_at),
   refused: {
     count: refused.count,
-    events: refused.events.map((event) => ({ ...event, since: iso(event.since) })),
+    events: refused.events.map((event) => ({ ...event, since: rfc3339(event.since) })),
   },
   fault,
   ...sql_version !== undefined && { sql_version },

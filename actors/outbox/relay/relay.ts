@@ -11,14 +11,12 @@
  */
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { shownAddress } from "../../../lib/postgres/address.ts";
-import type { ConnectionPorts } from "../../../lib/postgres/connection.ts";
 import { type PgFault, pgFaultOf } from "../../../lib/postgres/faults.ts";
 import { OUTBOX_VERSION } from "../../../lib/postgres/outbox_version.ts";
 import type { Activity, Operation } from "../../../lib/runtime/background/activity.ts";
-import type { Ports } from "../../../lib/runtime/ports.ts";
 import { backoffMs } from "../../../lib/runtime/waits.ts";
 import type { OutboxState } from "./outboxes.ts";
-import { postgresOutbox } from "./connect.ts";
+import { type ConnectDeps, postgresOutbox } from "./connect.ts";
 import type { RelayService } from "./service.ts";
 import type { OpenOutbox, OutboxSession } from "./session.ts";
 import { type Found, LOOK_SHARE, Turns } from "./turns.ts";
@@ -27,12 +25,7 @@ import { answered, ServiceFailure, TURN_DEADLINE_MS, TurnOverrun } from "./deadl
 export { isPassing, type Refusal, refusalThere, refusalToKeep } from "./events.ts";
 export type { OutboxState } from "./outboxes.ts";
 
-export interface RelayDeps extends RelayService {
-  /** `postgres://…` of the application's database. */
-  url: string;
-  /** The id of the service that gets the events (`Outboxes.service`). */
-  service: string;
-  ports: ConnectionPorts & Pick<Ports, "clock">;
+export interface RelayDeps extends RelayService, ConnectDeps {
   /** By default the relay connects to the PostgreSQL at `url`. */
   open?: OpenOutbox;
   /** Where the relay reports its progress. */
@@ -45,8 +38,6 @@ export interface RelayDeps extends RelayService {
   works(again: boolean): void;
   /** The outbox has the SQL of an earlier release, which still works. Called once for each version found. */
   outdated?(version: number): void;
-  /** The role lacks the grants to retain relayed events in the database. Called once. */
-  cannotRetain?(): void;
   /** The store has lost so many relayed events, which are now sent again. */
   requeued?(count: number): void;
 }

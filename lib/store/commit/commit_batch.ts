@@ -25,11 +25,7 @@ import { measure, type Measured, type Size } from "./measure.ts";
 import type { Settled, Unit } from "./committer.ts";
 
 /** What `combine` may add to a commit for what the units carry, at most. */
-export interface Room {
-  mutations: number;
-  bytes: number;
-  keyBytes: number;
-}
+export type Room = Omit<Size, "checks">;
 
 /** A unit that waits: its sizes, and how to answer its promise. */
 export interface Entry {

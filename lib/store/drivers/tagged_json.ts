@@ -6,6 +6,7 @@
  *   json   {"id":"a","body":{"$":"bytes","v":[0,2]},"next":{"$":"undefined"}}
  *   bytes  01 02
  */
+import { concatBytes } from "../../bytes.ts";
 
 export interface TaggedJson {
   json: string;
@@ -29,7 +30,7 @@ export function toTaggedJson(value: unknown): TaggedJson {
     parts.push(part);
     return (size += part.length) - part.length;
   }));
-  return { json, bytes: size === 0 ? null : parts.length === 1 ? parts[0]! : joined(parts, size) };
+  return { json, bytes: size === 0 ? null : parts.length === 1 ? parts[0]! : concatBytes(parts) };
 }
 
 /** The result shares no memory with `bytes`. @throws SyntaxError or TypeError for what `toTaggedJson` did not write */
@@ -117,10 +118,4 @@ function valueOf({ $, v }: Tag, bytes: Uint8Array): unknown {
     default:
       throw new TypeError("The value has an unknown tag.");
   }
-}
-
-function joined(parts: readonly Uint8Array[], size: number): Uint8Array {
-  const all = new Uint8Array(size);
-  parts.reduce((offset, part) => (all.set(part, offset), offset + part.length), 0);
-  return all;
 }

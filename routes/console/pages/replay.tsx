@@ -1,31 +1,20 @@
 /** The pages of a replay: choose events, see how many they are, run it. */
 import { MAX_REPLAY_EVENTS, MAX_REPLAY_IDS } from "../../../actors/delivery/operator/replay.ts";
-import { notFound } from "../../../lib/errors.ts";
 import { REPLAY_RUN_KEPT_MS } from "../../../lib/store/ends.ts";
 import { setRow } from "../../../lib/store/kv.ts";
 import { consoleKeys, type ReplayRunRow } from "../../../lib/store/rows/console.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { demand } from "../../server/auth.ts";
-import { scopeDenied } from "../../server/scope.ts";
 import { count, plural } from "../format.ts";
-import { endpointOf, type Place } from "../reach.ts";
 import { nameOf } from "../incident_words.ts";
 import { type ConsoleContext, page, type PageView, redirect, type View } from "../table.ts";
 import { Card, described, Field, Head, Note, PostForm, Refused, TimeField, ZoneField } from "../ui.tsx";
 import { refusedFields } from "./deliveries.tsx";
 import { newOnce } from "./endpoint/acts.tsx";
+import { changeable } from "./endpoint/choice.tsx";
 import { type Choice, choiceOf, REPLAY_STATUSES, selectionOf } from "./replay_choice.ts";
 
-async function manageable(c: ConsoleContext): Promise<{ row: EndpointRow; place: Place }> {
-  const { row, place } = await endpointOf({ kv: c.services.kv, key: c.visitor.key }, c.params.webhook_id!);
-  demand(c.visitor.key, "webhooks:manage");
-  if (c.visitor.key.level === "identity") throw scopeDenied("an identity-level key only reads here");
-  if (row.deleted_at !== null) throw notFound("webhook");
-  return { row, place };
-}
-
 export async function replayForm(c: ConsoleContext): Promise<PageView> {
-  const { row, place } = await manageable(c);
+  const { row, place } = await changeable(c);
   const choice = choiceOf(c.query, c.now), asked = c.query.size > 0;
   let events: number | null = null, errors: { id: string; message: string }[] = [];
   try {
@@ -151,7 +140,7 @@ function Confirm(
  * the page with its progress.
  */
 export async function runReplay(c: ConsoleContext): Promise<View> {
-  const { row } = await manageable(c);
+  const { row } = await changeable(c);
   const selection = selectionOf(choiceOf(c.form, c.now));
   const events = await c.services.deliveries.previewReplay(row.id, selection);
   const run = /^[0-9A-Z]{26}$/.test(c.form.get("once") ?? "") ? c.form.get("once")! : c.services.ids.ulid();

@@ -5,7 +5,7 @@ import { parseKey } from "../../../lib/api_key_text.ts";
 import { refuseIfTenantDeleted } from "../../server/deleted_tenants.ts";
 import { authenticate } from "../../server/auth.ts";
 import { CSRF_FIELD } from "../csrf.ts";
-import { Brand, pageText } from "../layout.tsx";
+import { Brand, Door, pageText } from "../layout.tsx";
 import { closeSession, isSecure, openSession, SESSION_MS, sessionCookie, setCookie } from "../session.ts";
 import {
   type BareView,
@@ -16,19 +16,6 @@ import {
   redirect,
 } from "../table.ts";
 import { described, Field } from "../ui.tsx";
-
-function Door({ children }: { children?: Html }) {
-  return (
-    <body class="door">
-      <main id="main">
-        <Brand href="/console/sign-in" />
-        <div class="card">
-          <div class="body">{children}</div>
-        </div>
-      </main>
-    </body>
-  );
-}
 
 /** A page outside the frame. It sets the guest cookie when the browser has none yet. */
 const bare = (c: OpenContext, title: string, body: Html, status = 200): BareView => ({
@@ -84,7 +71,7 @@ function signInPage(c: OpenContext, next: string, error?: string, status = 200):
 function SignIn({ csrf, carried, error, name }: Texts & { name: string }) {
   const shown = name === "failed" ? error : undefined;
   return (
-    <Door>
+    <Door brand={<Brand href="/console/sign-in" />}>
       <h1>Sign in</h1>
       {name === "ended"
         ? <div class="note warn" role="status">Your session has expired. Sign in again to continue.</div>

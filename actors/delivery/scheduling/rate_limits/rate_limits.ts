@@ -18,7 +18,7 @@ import type { TenantRow } from "../../../../lib/store/rows/tenants.ts";
 import type { Directory } from "../../endpoints/directory.ts";
 import { afterThrottle } from "../../endpoints/revision.ts";
 import { type RetryAfter, sharesThrottle, throttleOf, withThrottle } from "../../endpoints/throttle.ts";
-import type { Delivery, Result } from "../../model/delivery.ts";
+import type { Delivery, Failed, Result } from "../../model/delivery.ts";
 import type { FlowObserver } from "../../model/observer.ts";
 import type { Lanes } from "../lanes.ts";
 import { makeDue, type WaitingDeps } from "../make_due.ts";
@@ -32,8 +32,6 @@ export interface RateLimitsDeps extends WaitingDeps {
   lanes: Lanes;
   observer: Pick<FlowObserver, "throttled" | "failed">;
 }
-
-type Failed = Extract<Result, { kind: "failed" }>;
 
 const MAX_IN_TURN = 32;
 const CHECKED_TRIES = 3;

@@ -66,7 +66,7 @@ function bodyOf(fields: URLSearchParams, name: ActName) {
   };
 }
 
-async function changeable(c: ConsoleContext): Promise<{ row: EndpointRow; place: Place }> {
+export async function changeable(c: ConsoleContext): Promise<{ row: EndpointRow; place: Place }> {
   const { row, place } = await endpointOf({ kv: c.services.kv, key: c.visitor.key }, c.params.webhook_id!);
   demand(c.visitor.key, "webhooks:manage");
   if (c.visitor.key.level === "identity") throw scopeDenied("an identity-level key only reads here");

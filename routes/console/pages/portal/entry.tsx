@@ -8,32 +8,12 @@ import { networkOf } from "../../../../lib/listen/client.ts";
 import { PORTAL_REMEMBERED_MS } from "../../../../lib/store/ends.ts";
 import { slowGuesses } from "../../../server/auth.ts";
 import { CSRF_FIELD } from "../../csrf.ts";
-import { BackLink, OwnBrand, Support } from "../../layout.tsx";
+import { BackLink, Door, OwnBrand, Support } from "../../layout.tsx";
 import { isFramed, isInFrame, type Look, lookOf, PLAIN } from "../../look.ts";
 import { cookieOf, portalOf, sessionCookie, setCookie, visitorOf } from "../../session.ts";
-import {
-  type BareView,
-  type Html,
-  type OpenContext,
-  type OpenRow,
-  redirect,
-  type View,
-} from "../../table.ts";
+import { type BareView, type OpenContext, type OpenRow, redirect, type View } from "../../table.ts";
 import { appearanceOf, firstPageOf, linkQuery } from "./link_query.ts";
 import { isRefusedFrame, notEmbeddable, refusedInFrame, visitEnded } from "./notices.tsx";
-
-function Door({ look, children }: { look: Look; children?: Html }) {
-  return (
-    <body class="door">
-      <main id="main">
-        <OwnBrand look={look} href="/console" />
-        <div class="card">
-          <div class="body">{children}</div>
-        </div>
-      </main>
-    </body>
-  );
-}
 
 /**
  * The link itself only shows a button, because mail programs fetch links by themselves. In a frame nobody does that:
@@ -58,7 +38,7 @@ async function portalPage(c: OpenContext): Promise<View> {
     // The guest cookie names the browser that may use the link again.
     cookie: c.cookie(abroad, link.ends_session && PORTAL_REMEMBERED_MS / SECOND_MS),
     body: (
-      <Door look={look}>
+      <Door brand={<OwnBrand look={look} href="/console" />}>
         <h1>Open your webhooks</h1>
         <p>See your endpoints, the events they get, and the result of each delivery.</p>
         <form
@@ -94,7 +74,7 @@ const over = (look: Look): BareView => ({
   status: 403,
   look,
   body: (
-    <Door look={look}>
+    <Door brand={<OwnBrand look={look} href="/console" />}>
       <h1>This session has expired</h1>
       <p>
         A link to your webhooks works once, and only for a while. Open them again from{" "}
