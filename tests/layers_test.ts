@@ -148,6 +148,15 @@ Deno.test("layers: no file needs itself to load", async () => {
   for (const file of modules.keys()) visit(file, []);
 });
 
+Deno.test("layers: no source file stands beside a folder of its own name", async () => {
+  const beside: string[] = [];
+  for (const file of await sourceFiles()) {
+    const namesake = await Deno.stat(new URL(file.replace(/\.tsx?$/, ""), ROOT)).catch(() => null);
+    if (namesake?.isDirectory) beside.push(file);
+  }
+  assert.deepEqual(beside, []);
+});
+
 const findings = (file: string, source: string): string[] =>
   Deno.lint.runPlugin(plugin, file, source).map((d) => d.id.replace("layers/", ""));
 /** What the rules of effects and keys find. */
