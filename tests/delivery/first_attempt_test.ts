@@ -2,9 +2,8 @@
 import assert from "node:assert/strict";
 import { MAX_FIRST_LAG_MS } from "../../actors/delivery/attempts/delivery_state.ts";
 import { type EndpointId, type EventKey, firstAttemptId, type JobId } from "../../lib/ids.ts";
-import { HANDOVER_AFTER_MS } from "../../lib/store/jobs/jobs.ts";
 import { attemptKeys } from "../../lib/store/rows/attempts.ts";
-import { type FanoutJob, jobKeys } from "../../lib/store/rows/jobs.ts";
+import { type FanoutJob, HANDOVER_AFTER_MS, jobKeys } from "../../lib/store/rows/jobs.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import { allAttempts, attempts, jobs, stateOf, stateRows } from "../support/rows.ts";
 import { type Isolate, type World, world } from "../support/world.ts";

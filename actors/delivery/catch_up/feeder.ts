@@ -7,11 +7,11 @@
  */
 import type { EndpointId } from "../../../lib/ids.ts";
 import { VISIBILITY_MS } from "../../../lib/limits.ts";
-import { deliverWrites, MAX_ITEMS_PER_JOB } from "../../../lib/store/jobs/jobs.ts";
+import { deliverWrites } from "../../../lib/store/jobs/jobs.ts";
 import type { Key } from "../../../lib/store/key.ts";
 import { type Check, getAll, setRow, type Write } from "../../../lib/store/kv.ts";
 import type { CatchUpRow } from "../../../lib/store/rows/catch_up.ts";
-import type { DeliverItem, Job } from "../../../lib/store/rows/jobs.ts";
+import { type DeliverItem, type Job, MAX_ITEMS_PER_JOB } from "../../../lib/store/rows/jobs.ts";
 import { readStates } from "../attempts/delivery_state.ts";
 import { withForward } from "../attempts/early_retries.ts";
 import type { WaitingDeps } from "../scheduling/make_due.ts";

@@ -13,9 +13,9 @@ import { filtered, type MatchEndpoint, type Mismatch } from "../../../lib/events
 import { type BudgetDeps, Gate } from "../../../lib/runtime/budget.ts";
 import { headStartMs } from "../../../lib/runtime/fair/pacer.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { HANDOVER_AFTER_MS } from "../../../lib/store/jobs/jobs.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { StepMeter } from "../../../lib/step_meter.ts";
+import { HANDOVER_AFTER_MS } from "../../../lib/store/rows/jobs.ts";
 import { shareKeyOfEvent } from "../model/share_key.ts";
 
 /** What says no. Null: the endpoint receives the event. No filter says no to an event whose payload is gone. */

@@ -5,8 +5,8 @@
 import { invariant } from "../../../lib/errors.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import { HANDOVER_AFTER_MS } from "../../../lib/store/jobs/jobs.ts";
 import { type Check, getAll, type Kv, LEAST_CHECKS_PER_COMMIT } from "../../../lib/store/kv.ts";
+import { HANDOVER_AFTER_MS } from "../../../lib/store/rows/jobs.ts";
 import { fillStates, MAX_STATE_CHECKS, NO_STATE, recordChecks } from "../attempts/delivery_state.ts";
 import { scheduledAttemptOfItem } from "../attempts/early_retries.ts";
 import type { ScheduleOf } from "../attempts/retry_schedule.ts";

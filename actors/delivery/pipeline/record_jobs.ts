@@ -11,9 +11,10 @@ import {
   type Job,
   JOB_RETRY_MS,
   jobKeys,
+  MAX_ITEMS_PER_JOB,
   MAX_JOB_THROWS,
 } from "../../../lib/store/rows/jobs.ts";
-import { type Claim, dueOf, type Jobs, MAX_ITEMS_PER_JOB } from "../../../lib/store/jobs/jobs.ts";
+import { type Claim, dueOf, type Jobs } from "../../../lib/store/jobs/jobs.ts";
 import { type Delivery, type OpenClaim, openClaim } from "../model/delivery.ts";
 import { heldBy } from "../model/target.ts";
 

@@ -3,9 +3,9 @@
  * and that no other check has queued anything since this one began to scan the jobs.
  */
 import { invariant } from "../../../lib/errors.ts";
-import { deliverWrites, MAX_ITEMS_PER_JOB } from "../../../lib/store/jobs/jobs.ts";
+import { deliverWrites } from "../../../lib/store/jobs/jobs.ts";
 import { type Check, LEAST_CHECKS_PER_COMMIT, setRow, type Write } from "../../../lib/store/kv.ts";
-import type { DeliverItem } from "../../../lib/store/rows/jobs.ts";
+import { type DeliverItem, MAX_ITEMS_PER_JOB } from "../../../lib/store/rows/jobs.ts";
 import { repairKeys } from "../../../lib/store/rows/repair.ts";
 import { MAX_STATE_CHECKS, stateChecks } from "../attempts/delivery_state.ts";
 import { type LineDeps, unitOf } from "../order/changes.ts";

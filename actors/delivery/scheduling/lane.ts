@@ -2,8 +2,7 @@
 import { MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../../lib/limits.ts";
 import { Turns } from "../../../lib/runtime/fair/turns.ts";
 import type { TimerId } from "../../../lib/runtime/ports.ts";
-import { MAX_ITEMS_PER_JOB } from "../../../lib/store/jobs/jobs.ts";
-import type { DeliverItem } from "../../../lib/store/rows/jobs.ts";
+import { type DeliverItem, MAX_ITEMS_PER_JOB } from "../../../lib/store/rows/jobs.ts";
 import { isEarly } from "../attempts/early_retries.ts";
 import type { Delivery } from "../model/delivery.ts";
 import { ConcurrencyLimit } from "./concurrency_limit.ts";

@@ -7,7 +7,7 @@
 import type { EndpointId, EventKey, PartnerId, TenantId } from "../../../lib/ids.ts";
 import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { eventsIn } from "../../../lib/store/events/event_index.ts";
-import { dueOf, type Jobs, KEEP_OFF_MS } from "../../../lib/store/jobs/jobs.ts";
+import { dueOf, type Jobs } from "../../../lib/store/jobs/jobs.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
 import { type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
 import {
@@ -18,7 +18,13 @@ import {
   pendingJobs,
 } from "../../../lib/store/jobs/pending_jobs.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
-import { type DeliverItem, type DeliverJob, type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import {
+  type DeliverItem,
+  type DeliverJob,
+  type Job,
+  jobKeys,
+  KEEP_OFF_MS,
+} from "../../../lib/store/rows/jobs.ts";
 import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
 import type { Directory } from "../endpoints/directory.ts";
 import { heldBy } from "../model/target.ts";

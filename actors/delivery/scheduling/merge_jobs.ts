@@ -1,7 +1,11 @@
 /** Merges due job rows that are claimed or postponed together into fewer rows. Pure. */
-import { MAX_ITEMS_PER_JOB } from "../../../lib/store/jobs/jobs.ts";
 import type { KvEntry } from "../../../lib/store/kv.ts";
-import type { DeliverJob, FanoutJob, Job } from "../../../lib/store/rows/jobs.ts";
+import {
+  type DeliverJob,
+  type FanoutJob,
+  type Job,
+  MAX_ITEMS_PER_JOB,
+} from "../../../lib/store/rows/jobs.ts";
 
 /** A due row without room, and when it is to be looked at again. */
 export interface Move {

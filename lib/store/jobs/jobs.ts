@@ -8,12 +8,11 @@
  * and the due time lies a minute ahead: that is the claim (J3). A job holds pointers, never content (P1).
  * A Deliver job that nobody has claimed has a queue of its endpoint in place of the shard (`job_queues.ts`).
  */
-import { invariant } from "../../errors.ts";
 import type { EndpointId, JobId } from "../../ids.ts";
 import { type KvKey, type Prefix, within } from "../key.ts";
 import { type Kv, type KvEntry, setRow, type Write } from "../kv.ts";
-import { type DeliverJob, type Job, jobKeys } from "../rows/jobs.ts";
-import { COMMIT_SLACK_MS, MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../limits.ts";
+import { type DeliverJob, type Job, jobKeys, MAX_ITEMS_PER_JOB } from "../rows/jobs.ts";
+import { MINUTE_MS, SECOND_MS, VISIBILITY_MS } from "../../limits.ts";
 import { type JobLayout, queueOf } from "./job_queues.ts";
 
 /** A job that this instance works on. `versionstamp` proves that the claim is still ours. */
@@ -70,16 +69,6 @@ export interface JobsDeps {
   layout?(): JobLayout;
 }
 
-export const MAX_ITEMS_PER_JOB = 20;
-/** Attempts that last longer than this get Deliver jobs of their own, so that the Fanout job can end. */
-export const HANDOVER_AFTER_MS = 2 * SECOND_MS;
-/**
- * The first attempt of the hot path is recorded without a look at its state for so long after the event
- * (record_batch.ts). A replay of a delivery that has no state yet starts after that, and then finds what the
- * first attempt came to (D1).
- */
-export const KEEP_OFF_MS = HANDOVER_AFTER_MS + SECOND_MS + COMMIT_SLACK_MS;
-invariant(HANDOVER_AFTER_MS < VISIBILITY_MS, "J1");
 /** A new wake-up is due within this time, and is then merged. So wake-ups do not pile up with a backlog. */
 const MERGE_WITHIN_MS = MINUTE_MS;
 /** A row may become visible so much later than it is due. */

@@ -5,13 +5,24 @@
  *   ["job", 3, 1790000060000, "01K6…J"]   { kind: "fanout", events: ["01K6…E"], … }
  */
 import * as z from "zod";
+import { invariant } from "../../errors.ts";
 import type { EndpointId, EventId, EventKey, Id, JobId, PartnerId } from "../../ids.ts";
-import { SECOND_MS } from "../../limits.ts";
+import { COMMIT_SLACK_MS, SECOND_MS, VISIBILITY_MS } from "../../limits.ts";
 import type { Key, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
 
 export const JOB_RETRY_MS = 30 * SECOND_MS;
 export const MAX_JOB_THROWS = 13;
+export const MAX_ITEMS_PER_JOB = 20;
+/** Attempts that last longer than this get Deliver jobs of their own, so that the Fanout job can end. */
+export const HANDOVER_AFTER_MS = 2 * SECOND_MS;
+/**
+ * The first attempt of the hot path is recorded without a look at its state for so long after the event
+ * (record_batch.ts). A replay of a delivery that has no state yet starts after that, and then finds what the
+ * first attempt came to (D1).
+ */
+export const KEEP_OFF_MS = HANDOVER_AFTER_MS + SECOND_MS + COMMIT_SLACK_MS;
+invariant(HANDOVER_AFTER_MS < VISIBILITY_MS, "J1");
 
 export const fanoutJob = z.object({
   v: z.literal(1),

@@ -10,8 +10,8 @@
  */
 import type { EventKey } from "../../../../lib/ids.ts";
 import { MINUTE_MS } from "../../../../lib/limits.ts";
-import { MAX_ITEMS_PER_JOB } from "../../../../lib/store/jobs/jobs.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
+import { MAX_ITEMS_PER_JOB } from "../../../../lib/store/rows/jobs.ts";
 import { sharesThrottle, throttleOf } from "../../endpoints/throttle.ts";
 import type { Target } from "../../model/target.ts";
 
