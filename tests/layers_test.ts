@@ -148,6 +148,15 @@ Deno.test("layers: no file needs itself to load", async () => {
   for (const file of modules.keys()) visit(file, []);
 });
 
+// The kinds import text and a package of their own, which an application's configuration need not allow.
+Deno.test("layers: the library for applications reaches no destination kind", async () => {
+  const args = ["info", "--json", fileURLToPath(new URL("mod.ts", ROOT))];
+  const { stdout } = await runProgram(Deno.execPath(), args, { cwd: fileURLToPath(ROOT) });
+  const reached = (JSON.parse(stdout) as Graph).modules.map(({ specifier }) => inside(specifier));
+  assert.ok(reached.includes("mod/outbox.ts"));
+  assert.deepEqual(reached.filter((file) => file.startsWith("lib/destinations/")), []);
+});
+
 Deno.test("layers: no source file stands beside a folder of its own name", async () => {
   const beside: string[] = [];
   for (const file of await sourceFiles()) {

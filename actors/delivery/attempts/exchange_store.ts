@@ -12,13 +12,7 @@
  * looked up once a minute. So one that is not there, or was erased with its event, is written with a later attempt.
  */
 import { EVENT_TYPE_HEADER } from "../../../lib/events/bare_body.ts";
-import {
-  type EndpointId,
-  type EventKey,
-  type ExchangeId,
-  type IdentityId,
-  ulidTime,
-} from "../../../lib/ids.ts";
+import { type EndpointId, type EventKey, type ExchangeId, ulidTime } from "../../../lib/ids.ts";
 import { DAY_MS, MINUTE_MS, REPLAY_WINDOW_MS } from "../../../lib/limits.ts";
 import type { BackgroundRunner } from "../../../lib/runtime/background/runner.ts";
 import { Cache } from "../../../lib/runtime/cache.ts";
@@ -26,7 +20,7 @@ import { sealAad, type Sealer } from "../../../lib/runtime/seal.ts";
 import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
-import { type KvKey, within } from "../../../lib/store/key.ts";
+import { within } from "../../../lib/store/key.ts";
 import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import { attemptKeys, type AttemptRow, type ExchangeRow } from "../../../lib/store/rows/attempts.ts";
 import { endpointKeys, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
@@ -83,16 +77,6 @@ export interface Exchanges {
 const NEW_IN_A_MINUTE = 5;
 /** Attempts outlive their event by as much. */
 const GRACE_MS = DAY_MS;
-
-/** Rows of exchanges with events of an identity, some hundred at once. Its erasure deletes them, and asks again. */
-export async function exchangeRowsOf(kv: Kv, identity: IdentityId): Promise<KvKey[]> {
-  const found = kv.list({ prefix: attemptKeys.exchangesOfIdentity(identity) }, { limit: 100 });
-  const rows = await Array.fromAsync(found, ({ key }) => {
-    const [endpoint, id] = key.slice(-2) as [EndpointId, ExchangeId];
-    return [attemptKeys.exchange(endpoint, id), key];
-  });
-  return rows.flat();
-}
 
 export const aadOf = (endpoint: EndpointId, id: ExchangeId): string =>
   sealAad("exchanges", "sealed", `${endpoint}/${id}`);

@@ -6,7 +6,10 @@
  */
 import { unreachable } from "../../../lib/errors.ts";
 import { rfc3339 } from "../../../lib/events/envelope.ts";
-import type { EventKey, Id, IdentityId } from "../../../lib/ids.ts";
+import type { EndpointId, EventKey, ExchangeId, Id, IdentityId } from "../../../lib/ids.ts";
+import type { KvKey } from "../../../lib/store/key.ts";
+import type { Kv } from "../../../lib/store/kv.ts";
+import { attemptKeys } from "../../../lib/store/rows/attempts.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";
 import type { OwnerRef } from "../../../lib/store/rows/owners.ts";
 import type { ErasureRow } from "./rows.ts";
@@ -16,7 +19,6 @@ import { scrubPayloads } from "../../../lib/store/events/payload/erase_payload.t
 import { behind, eventsIn } from "../../../lib/store/events/event_index.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";
 import { eventsAreErased, ownerIsErased } from "../../delivery/matching/erased_events.ts";
-import { exchangeRowsOf } from "../../delivery/attempts/exchange_store.ts";
 import { outputRowsOf } from "../../delivery/transform/output_store.ts";
 import type { Tx } from "../../outbox/owner.ts";
 import { ending, eraseEvents, eventsPerCommit, type RequestDeps, step, tell } from "./store.ts";
@@ -179,4 +181,14 @@ async function finish(tx: Tx, row: ErasureRow): Promise<Partial<ErasureRow>> {
   }
   const event = await tell(tx, "erasure.completed", { erasure_request: erasedRequest(completed) });
   return { status: "completed", completed_at: tx.now, due: null, event: ending(event), deleted };
+}
+
+/** Rows of exchanges with events of an identity, some hundred at once. Its erasure deletes them, and asks again. */
+async function exchangeRowsOf(kv: Kv, identity: IdentityId): Promise<KvKey[]> {
+  const found = kv.list({ prefix: attemptKeys.exchangesOfIdentity(identity) }, { limit: 100 });
+  const rows = await Array.fromAsync(found, ({ key }) => {
+    const [endpoint, id] = key.slice(-2) as [EndpointId, ExchangeId];
+    return [attemptKeys.exchange(endpoint, id), key];
+  });
+  return rows.flat();
 }
