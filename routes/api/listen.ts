@@ -67,13 +67,8 @@ export const listenRoutes: Route<TypeDeps & Uses<"guard" | "listeners">>[] = [
       const events = query.events.split(",");
       // As an endpoint's types are judged when it is made. Later questions are asked by a program.
       if (query.after === undefined) {
-        const errors = await checkSubscriptions(
-          services,
-          { level: "tenant", tenant: tenant.id },
-          events,
-          [],
-          budget,
-        );
+        const scope = { level: "tenant", tenant: tenant.id } as const;
+        const errors = await checkSubscriptions(services, scope, events, [], budget);
         if (errors.length > 0) throw invalidRequest(errors);
       }
       const defaults = tenant.policy.endpoint_defaults;

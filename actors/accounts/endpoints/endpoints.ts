@@ -4,7 +4,7 @@
  */
 import { notFound } from "../../../lib/errors.ts";
 import type { EndpointId, Ids, PartnerId } from "../../../lib/ids.ts";
-import { type Check, getAll, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { type Check, getValues, type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
 import {
   endpointKeys,
   type EndpointRow,
@@ -210,13 +210,13 @@ export function live(row: EndpointRow | null): EndpointRow {
 
 /** Each row with its whole URL. Null: there is none. */
 export async function readEndpoints(d: EndpointDeps, ids: EndpointId[]): Promise<(EndpointRow | null)[]> {
-  const found = await getAll(d.kv, ids.map(endpointKeys.endpoint));
-  return await Promise.all(found.map(({ value }) => value && withWholeUrl(d, value)));
+  const found = await getValues(d.kv, ids.map(endpointKeys.endpoint));
+  return await Promise.all(found.map((row) => row && withWholeUrl(d, row)));
 }
 
 /** Null: the endpoint was never attempted. */
-export const readHealth = async (kv: Kv, ids: EndpointId[]): Promise<(HealthRow | null)[]> =>
-  (await getAll(kv, ids.map(endpointKeys.health))).map(({ value }) => value);
+export const readHealth = (kv: Kv, ids: EndpointId[]): Promise<(HealthRow | null)[]> =>
+  getValues(kv, ids.map(endpointKeys.health));
 
 /** The partner an endpoint counts under: its own, or its tenant's. */
 export async function partnerOfEndpoint(kv: Kv, row: EndpointRow): Promise<PartnerId | null> {

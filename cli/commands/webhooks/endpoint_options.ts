@@ -4,6 +4,8 @@
  */
 import { plainSettings } from "../../../actors/accounts/endpoints/settings/all.ts";
 import { rateWords } from "../../../lib/rate_words.ts";
+import { describeSchedule } from "../../../lib/retries/schedule_text.ts";
+import { describeStatuses } from "../../../lib/retries/success_statuses.ts";
 import type { Json } from "../../api.ts";
 import { CommandLineError, type Line, type Option } from "../../command.ts";
 import { authOptions } from "./options/auth_options.ts";
@@ -11,7 +13,6 @@ import { basicOptions } from "./options/basic_options.ts";
 import { labelOptions } from "./options/label_options.ts";
 import type { OptionGroup, ShownLine } from "./option_group.ts";
 import { plainOptions } from "./options/plain_options.ts";
-import { retryOptions } from "./options/retry_options.ts";
 import { tlsOptions } from "./options/tls_options.ts";
 import { receiverOptions } from "./options/receiver_options.ts";
 
@@ -21,6 +22,16 @@ const rateLines = ({ max_per_second: own, effective_max_per_second: rate = own }
   ["rate limit", rate && `${rateWords(rate)}${own ? "" : " (the tenant's)"}`],
 ];
 
+function retryLines(webhook: Json): ShownLine[] {
+  const { effective_retry_schedule: schedule, effective_timeout_seconds: timeout } = webhook;
+  const origin = (own: unknown): string => own === null ? " (default)" : "";
+  return [
+    ["schedule", schedule && describeSchedule(schedule) + origin(webhook.retry_schedule)],
+    ["timeout", timeout && `${timeout} s${origin(webhook.timeout_seconds)}`],
+    ["success", describeStatuses(webhook.success_statuses)],
+  ];
+}
+
 /** In the order of the help and of `show`. */
 const GROUPS: readonly OptionGroup[] = [
   basicOptions,
@@ -28,9 +39,8 @@ const GROUPS: readonly OptionGroup[] = [
   receiverOptions,
   plainOptions(plainSettings("receiver")),
   plainOptions(plainSettings("format")),
-  { ...plainOptions({ max_per_second }), show: rateLines },
-  retryOptions,
-  plainOptions(plainSettings("retries")),
+  plainOptions({ max_per_second }, rateLines),
+  plainOptions(plainSettings("retries"), retryLines),
   authOptions,
   tlsOptions,
   labelOptions,

@@ -7,7 +7,7 @@ import * as z from "zod";
 import { COMPACT_VERSION } from "../versions/formats.ts";
 
 /** The part of the form, of the endpoint's page and of the command's help in which a setting stands. */
-export type Section = "general" | "format" | "receiver" | "retries";
+export type Section = "general" | "channels" | "format" | "receiver" | "retries";
 
 export interface Flag {
   default: boolean;
@@ -18,7 +18,7 @@ export interface Flag {
   /** `line`: the label in `webhooks show`. Null: it has no line. */
   option?: { about?: string; value?: string; line?: string | null };
   /** Default: `general`. */
-  section?: Section;
+  section?: Exclude<Section, "channels">;
   /** The form's two choices, as text → words. The empty text is the default. Default: `{ off: "Off", on: "On" }`. */
   choices?: { [Text in "on" | "off" | "true" | "false" | ""]?: string };
   /** The store version that the other value than the default needs, because an older release would ignore it (U1). */

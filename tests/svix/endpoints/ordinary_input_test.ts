@@ -86,6 +86,6 @@ Deno.test(
       browser = await signedIn(api, api.token);
     const { text } = await browser.get(`/console/endpoints/whk_${made.id.slice(-26)}/edit`);
     assert.match(text, /<textarea id="description"[^>]*>\none\n&lt;\/textarea&gt;<\/textarea>/);
-    assert.equal(settingsBody({ ...settingTexts(() => null), description: "a\r\nb" }).description, "a\nb");
+    assert.equal(settingsBody({ ...settingTexts(() => ""), description: "a\r\nb" }).description, "a\nb");
   }),
 );

@@ -11,7 +11,8 @@ const STATES = new Map([["on", true], ["true", true], ["off", false], ["false", 
 /** All of a boolean setting but how it is stored. */
 export function booleanSetting(name: string, flag: Flag): BooleanSetting {
   const { label, help, section = "general", choices = { off: "Off", on: "On" } } = flag;
-  const { value = "STATE", about = help, line = name.replaceAll("_", " ") } = flag.option ?? {};
+  const usual = `${help.replace(/\.$/, "")} (default ${flag.default ? "on" : "off"})`;
+  const { value = "STATE", about = usual, line = name.replaceAll("_", " ") } = flag.option ?? {};
   const shown = z.boolean("must be true or false").meta({
     description: flag.api ?? `${help} Default: ${flag.default}.`,
   });
@@ -23,7 +24,7 @@ export function booleanSetting(name: string, flag: Flag): BooleanSetting {
     shown,
     default: flag.default,
     matching: flag.matching,
-    plain: { section, help, choices, parse: (text) => STATES.get(text) ?? null, option, line },
+    plain: { section, help, choices, parse: (text) => STATES.get(text), option, line },
   };
 }
 

@@ -47,6 +47,7 @@ export const description = setting({
   plain: {
     section: "general",
     help: "What this endpoint is for.",
+    input: { maxlength: MAX_ENDPOINT_DESCRIPTION_CHARS },
     option: { value: "TEXT", about: "for people" },
     line: "description",
   },

@@ -1,6 +1,6 @@
 /** The settings that decide which events an endpoint receives. */
 import * as z from "zod";
-import { endpointChannels, storedChannels } from "../../../../lib/events/channels.ts";
+import { endpointChannels, MAX_CHANNELS, storedChannels } from "../../../../lib/events/channels.ts";
 import type { FieldError } from "../../../../lib/errors.ts";
 import { filterText } from "../../../../lib/filter/compile.ts";
 import type { IdentityId, TenantId } from "../../../../lib/ids.ts";
@@ -54,6 +54,14 @@ export const ruleSettings = {
     show: (row) => row.channels ?? null,
     isSame: isSameSet,
     matching: true,
+    plain: {
+      section: "channels",
+      help:
+        `Up to ${MAX_CHANNELS} names, separated by commas. Only events with one of them are sent, so none without channels. Empty: all events.`,
+      input: { spellcheck: "false", autocapitalize: "none", placeholder: "project_7, project_8" },
+      parse: (text) => text.match(/[^\s,]+/g),
+      format: (names: string[]) => names.join(", "),
+    },
   }),
   filter: setting({
     label: "Filter",

@@ -30,7 +30,9 @@ export const pacingSettings = {
     plain: {
       section: "general",
       help: `${RATE_HELP} Empty: concurrency adapts to its response time.`,
-      parse: parseRate,
+      // A number input drops a decimal comma in some browsers.
+      input: { inputmode: "decimal" },
+      parse: (text) => parseRate(text) ?? undefined,
       option: { value: "N", about: "requests a second at most; 0.5 is 30 a minute" },
     },
   }),

@@ -1,6 +1,6 @@
 /** An endpoint's own retry schedule, timeout and success statuses. */
 import * as z from "zod";
-import { MAX_DEADLINE_MS, SECOND_MS } from "../../../../lib/limits.ts";
+import { DEADLINE_MS, MAX_DEADLINE_MS, SECOND_MS } from "../../../../lib/limits.ts";
 import {
   COUNT_RULE,
   DELAY_RULE,
@@ -11,7 +11,14 @@ import {
   SPAN_RULE,
   spanOf,
 } from "../../../../lib/retries/schedule.ts";
-import { MAX_SUCCESS_STATUSES, STATUS_RULE, whyReserved } from "../../../../lib/retries/success_statuses.ts";
+import { formatSchedule, parseDuration, parseSchedule } from "../../../../lib/retries/schedule_text.ts";
+import {
+  MAX_SUCCESS_STATUSES,
+  parseStatuses,
+  STATUS_LIST_RULE,
+  STATUS_RULE,
+  whyReserved,
+} from "../../../../lib/retries/success_statuses.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { type Setting, setting } from "./setting.ts";
 
@@ -46,6 +53,17 @@ export const retrySettings = {
     shown: z.array(z.int()).nullable().meta({
       description: "The endpoint's own retry schedule. Null: the service's.",
     }),
+    plain: {
+      section: "retries",
+      help: "Delays between attempts, such as 30s, 5m, 2h, or none for a single attempt.",
+      input: { autocapitalize: "off", spellcheck: "false" },
+      parse(text) {
+        const parsed = parseSchedule(text);
+        return "problem" in parsed ? parsed : parsed.schedule;
+      },
+      format: formatSchedule,
+      option: { value: "30s,5m,2h", about: "delays between attempts, or none (default: the service's)" },
+    },
   }),
   timeout_seconds: setting({
     label: "Timeout in seconds",
@@ -54,6 +72,20 @@ export const retrySettings = {
     }).optional(),
     ...column("timeout_seconds"),
     shown: z.int().nullable().meta({ description: "The endpoint's own timeout. Null: the default." }),
+    plain: {
+      section: "retries",
+      help: `How long the receiver has to respond, up to ${MAX_TIMEOUT_S}. Empty: ${
+        DEADLINE_MS / SECOND_MS
+      }.`,
+      input: { type: "number", min: 1, max: MAX_TIMEOUT_S },
+      parse: (text) => parseDuration(text.trim()) ?? { problem: "must be a number of seconds" },
+      option: {
+        name: "timeout",
+        value: "SECONDS",
+        about: "how long the receiver has to respond, 1 to 30 (default 15)",
+        example: "30",
+      },
+    },
   }),
   success_statuses: setting({
     label: "Success statuses",
@@ -66,5 +98,14 @@ export const retrySettings = {
       }).optional(),
     ...column("success_statuses"),
     shown: z.array(z.int()).nullable().meta({ description: "Statuses that count as delivered, like 2xx." }),
+    plain: {
+      section: "retries",
+      help:
+        "Statuses that count as delivered in addition to 2xx, such as 302 for Google Apps Script or 409 for a " +
+        "duplicate. A redirect is never followed.",
+      parse: (text) => parseStatuses(text) ?? { problem: STATUS_LIST_RULE },
+      format: (statuses: number[]) => statuses.join(", "),
+      option: { value: "302,409", about: "statuses that count as delivered, in addition to 2xx" },
+    },
   }),
 };

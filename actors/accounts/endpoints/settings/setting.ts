@@ -26,6 +26,11 @@ export interface Commit extends Edit {
   writes: Write[];
 }
 
+/** Why a text is no value of its setting. */
+type Unreadable = { problem: string };
+
+export const isUnreadable = (value: unknown): value is Unreadable => Object.hasOwn(Object(value), "problem");
+
 /** How the command line and the form offer a setting that is one line of text or one choice. */
 export interface PlainInput {
   section: Section;
@@ -33,10 +38,24 @@ export interface PlainInput {
   help: string;
   /** The form's choices, as text → words. The empty text is the default, or null. */
   choices?: Record<string, string>;
-  /** The value of a text. Null: the text is none. Default: the text itself. */
+  /** The attributes of its input in the form. */
+  input?: Record<string, string | number>;
+  /** The value of a text, or an `Unreadable`. Undefined leaves the refusal to the schema. Default: the text itself. */
   parse?(text: string): unknown;
-  /** Its name is the setting's, with dashes. An option without `value` is a switch, which gives the text `sets`. */
-  option: { name?: string; value?: string; sets?: string; about: string; choices?: readonly string[] };
+  /** The text of a value that is not null. Default: `String`. */
+  format?(value: never): string;
+  /**
+   * Its name is the setting's, with dashes. Without `value` it is a switch, which gives the text `sets`. An error
+   * about an unreadable text ends with `example`.
+   */
+  option?: {
+    name?: string;
+    value?: string;
+    sets?: string;
+    about: string;
+    choices?: string[];
+    example?: string;
+  };
   /** The label of its line in `webhooks show`, which is left out while a boolean has its default. */
   line?: string | null;
 }

@@ -11,7 +11,7 @@ import type { Place } from "../../reach.ts";
 import type { ConsoleContext, Html } from "../../table.ts";
 import { described, Field, Note } from "../../ui.tsx";
 import { FilterWarnings } from "./filter_warnings.tsx";
-import { bodyOf, type Draft, filterOf } from "./form/draft.ts";
+import { bodyOf, channelsOf, type Draft, filterOf } from "./form/draft.ts";
 
 const CLAUSES_SHOWN = 5;
 
@@ -28,7 +28,7 @@ export async function tryDraft(
   id = "" as EndpointId,
 ): Promise<FilterFindings> {
   demand(c.visitor.key, "events:read");
-  const { events, identity_ids, channels } = bodyOf(draft);
+  const { events, identity_ids } = bodyOf(draft), channels = channelsOf(draft);
   const endpoint: Receiver = {
     id,
     tenant_id: scope.level === "tenant" ? scope.tenant : null,

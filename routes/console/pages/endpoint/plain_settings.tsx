@@ -1,7 +1,7 @@
 /** The plain settings of an endpoint, from their declarations: their fields in the form, and their rows on its page. */
-import * as z from "zod";
 import { plainSettings, type SettingName } from "../../../../actors/accounts/endpoints/settings/all.ts";
-import type { Setting } from "../../../../actors/accounts/endpoints/settings/setting.ts";
+import { isUnreadable, type Setting } from "../../../../actors/accounts/endpoints/settings/setting.ts";
+import { type FieldError, invalidRequest } from "../../../../lib/errors.ts";
 import type { Section } from "../../../../lib/store/rows/endpoint_flags.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import type { Place } from "../../reach.ts";
@@ -12,31 +12,39 @@ import { described, Field } from "../../ui.tsx";
 export type SettingTexts = Record<string, string>;
 type BySetting<T> = { [Name in SettingName]?: T };
 
+/** Forms and pages have the catch-up next to the schedule, and else the order of the list. */
+const isEarly = (name: string): number => Number(name === "retry_schedule" || name === "catch_up");
+
 const entriesOf = (section?: Section) =>
-  Object.entries(plainSettings(section)).map(([name, setting]) => [name as SettingName, setting] as const);
+  Object.entries(plainSettings(section)).map(([name, setting]) => [name as SettingName, setting] as const)
+    .sort(([a], [b]) => isEarly(b) - isEarly(a));
 
 function textOf(value: unknown, { plain }: Setting): string {
-  if (typeof value !== "boolean") return String(value ?? "");
-  return Object.keys(plain!.choices!).find((text) => plain!.parse!(text) === value) ?? "";
+  const { choices = {}, parse, format = String } = plain!;
+  if (typeof value === "boolean") return Object.keys(choices).find((text) => parse?.(text) === value) ?? "";
+  return value === null || value === undefined ? "" : format(value as never);
 }
 
-export const settingTexts = (valueOf: (name: string, setting: Setting) => unknown): SettingTexts =>
-  Object.fromEntries(entriesOf().map(([name, setting]) => [name, textOf(valueOf(name, setting), setting)]));
+export const settingTexts = (textOf: (name: string, setting: Setting) => string): SettingTexts =>
+  Object.fromEntries(entriesOf().map(([name, setting]) => [name, textOf(name, setting)]));
 
 export const settingTextsOf = (row: EndpointRow): SettingTexts =>
-  settingTexts((_, { show }) => show?.(row, false));
+  settingTexts((_, setting) => textOf(setting.show?.(row, false), setting));
 
-/** The settings as the API takes them. A text that cannot be read goes as it is, for the API to refuse. */
-export const settingsBody = (texts: SettingTexts): Record<string, unknown> =>
-  Object.fromEntries(
-    entriesOf().flatMap(([name, setting]): [string, unknown][] => {
-      // A browser sends each line break as CRLF.
-      const text = texts[name]!.replaceAll("\r\n", "\n");
-      const { default: usual, plain: { choices, parse } } = setting;
-      if (text !== "") return [[name, parse?.(text) ?? text]];
-      return usual === undefined || choices?.[""] ? [[name, usual ?? null]] : [];
-    }),
-  );
+/** The settings as the API takes them. @throws ApiError 400 for texts that cannot be read */
+export function settingsBody(texts: SettingTexts): Record<string, unknown> {
+  const body: Record<string, unknown> = {}, errors: FieldError[] = [];
+  for (const [name, { default: usual, plain: { choices, parse } }] of entriesOf()) {
+    // A browser sends each line break as CRLF.
+    const text = texts[name]!.replaceAll("\r\n", "\n"), value = text === "" ? usual ?? null : parse?.(text);
+    if (isUnreadable(value)) errors.push({ path: name, message: value.problem });
+    else if (text !== "" || usual === undefined || choices?.[""]) {
+      body[name] = value === undefined ? text : value;
+    }
+  }
+  if (errors.length > 0) throw invalidRequest(errors);
+  return body;
+}
 
 interface SectionProps {
   section: Section;
@@ -53,22 +61,14 @@ function defaultText({ tenant }: Place, name: string, setting: Setting): string 
 }
 
 /** Whether a folded section opens: one of its settings has an error, or another value than its default. */
-export const isSectionUsed = ({ section, texts, place, error }: SectionProps): boolean =>
+const isSectionUsed = ({ section, texts, place, error }: SectionProps): boolean =>
   entriesOf(section).some(([name, setting]) =>
     error(name) !== undefined || !["", defaultText(place, name, setting)].includes(texts[name]!)
   );
 
-/** The attributes of a text's input, from the bounds that the API keeps it to. */
-function inputOf({ shown, update }: Setting): { inputmode?: "decimal"; maxlength?: number } {
-  // A number input drops a decimal comma in some browsers.
-  if (shown?.safeParse(1).success) return { inputmode: "decimal" };
-  const schema = z.toJSONSchema(update!);
-  return { maxlength: (schema.anyOf?.[0] ?? schema).maxLength };
-}
-
 export function SettingFields({ section, texts, place, error, own }: SectionProps): Html {
   return entriesOf(section).map(([name, setting]) => {
-    const { help, choices } = { ...setting.plain, ...own?.[name] };
+    const { help, choices, input } = { ...setting.plain, ...own?.[name] };
     const text = texts[name] || defaultText(place, name, setting), aria = described(name, error(name));
     return (
       <Field id={name} label={setting.label} hint={help} error={error(name)}>
@@ -82,8 +82,8 @@ export function SettingFields({ section, texts, place, error, own }: SectionProp
           )
           // An input would drop the line breaks. HTML drops the first one of a textarea.
           : /[\n\r]/.test(text)
-          ? <textarea id={name} name={name} rows={3} {...inputOf(setting)} {...aria}>{`\n${text}`}</textarea>
-          : <input id={name} name={name} {...inputOf(setting)} value={text} {...aria} />}
+          ? <textarea id={name} name={name} rows={3} {...input} {...aria}>{`\n${text}`}</textarea>
+          : <input id={name} name={name} {...input} value={text} {...aria} />}
       </Field>
     );
   });
@@ -104,15 +104,27 @@ export function SettingGroup(props: SectionProps & { title: string; help?: Html 
 
 /** @param own what the page shows in place of a setting's value. Null: the setting has no row. */
 export function SettingRows(
-  { section, row, own }: { section: Section; row: EndpointRow; own?: BySetting<Html> },
+  { section, row, own, labels }: {
+    section: Section;
+    row: EndpointRow;
+    own?: BySetting<Html>;
+    labels?: BySetting<string>;
+  },
 ): Html {
   const texts = settingTextsOf(row);
-  return entriesOf(section).map(([name, { label, plain: { choices } }]) =>
-    own?.[name] === null ? null : (
-      <>
-        <dt>{label}</dt>
-        <dd>{own?.[name] ?? (choices ? choices[texts[name]!] ?? choices[""] : texts[name] || "Not set")}</dd>
-      </>
-    )
+  return entriesOf(section).map(([name, { label, plain: { choices } }]) => {
+    const text = texts[name]!, words = choices ? choices[text] ?? choices[""] : text || "Not set";
+    return <Fact label={labels?.[name] ?? label}>{own?.[name] === undefined ? words : own[name]}</Fact>;
+  });
+}
+
+/** A row of an endpoint's settings. It is left out while it has no value. */
+export function Fact({ label, children }: { label: string; children?: Html }): Html {
+  if (!children) return null;
+  return (
+    <>
+      <dt>{label}</dt>
+      <dd>{children}</dd>
+    </>
   );
 }

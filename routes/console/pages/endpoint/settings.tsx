@@ -1,11 +1,11 @@
 /** The settings of an endpoint, its signing secret, and its removal. */
 import { hasReadableSecrets } from "../../../../actors/accounts/endpoints/credentials/read_back.ts";
+import { SETTINGS } from "../../../../actors/accounts/endpoints/settings/all.ts";
 import { DEFAULT_OVERLAP_HOURS, MAX_OVERLAP_HOURS } from "../../../../actors/accounts/keys/key_rules.ts";
 import { HelpLink } from "../../help/links.tsx";
 import { kindOf } from "../../../../lib/destinations/kinds.ts";
 import { rateWords } from "../../../../lib/rate_words.ts";
 import { type EndpointRow, signatureVersionsOf } from "../../../../lib/store/rows/endpoints.ts";
-import type { RetrySchedule } from "../../../../lib/retries/schedule.ts";
 import { type Endpoint, endpointOf, type Place } from "../../reach.ts";
 import type { ConsoleContext, Html, PageView } from "../../table.ts";
 import { Card, PostForm, Time } from "../../ui.tsx";
@@ -13,7 +13,7 @@ import { AUTH_METHODS } from "../authentication/auth_methods.ts";
 import { RevealButton } from "../authentication/reveal.tsx";
 import { mayManage, newOnce, SecretField } from "./acts.tsx";
 import { legacyShown } from "./form/legacy.tsx";
-import { SettingRows } from "./plain_settings.tsx";
+import { Fact, SettingRows } from "./plain_settings.tsx";
 import { LabelRows } from "./form/labels.tsx";
 import { baseOf, endpointFrame } from "./frame.tsx";
 import { HeaderTags } from "./headers.tsx";
@@ -28,30 +28,20 @@ export async function settingsPage(c: ConsoleContext): Promise<PageView> {
     "/settings",
     "Settings",
     <div class="stack">
-      <Settings
-        endpoint={found}
-        place={found.place}
-        now={c.now}
-        manage={manage}
-        portal={c.visitor.portal}
-        schedule={c.services.scheduleOf(found.row)}
-      />
+      <Settings c={c} endpoint={found} manage={manage} />
       {manage ? <Secrets c={c} base={base} endpoint={found} /> : null}
       {manage ? <Removal c={c} base={base} /> : null}
     </div>,
   );
 }
 
+const tags = (names: string[] | null | undefined, style = "tag"): Html =>
+  names && <ul class="tags">{names.map((name) => <li class={style}>{name}</li>)}</ul>;
+
 function Settings(
-  { endpoint: { row, health }, place, now, manage, portal, schedule }: {
-    endpoint: Endpoint;
-    place: Place;
-    now: number;
-    manage: boolean;
-    portal: boolean;
-    schedule: RetrySchedule;
-  },
+  { c, endpoint, manage }: { c: ConsoleContext; endpoint: Endpoint & { place: Place }; manage: boolean },
 ) {
+  const { row, health, place } = endpoint, { now } = c;
   const all = row.events[0] === "*";
   const overlap = row.prev_secret_expires_at !== null && row.prev_secret_expires_at > now;
   const rate = row.max_per_second
@@ -62,76 +52,43 @@ function Settings(
       <dl class="facts wide">
         <dt>Id</dt>
         <dd class="mono">{row.id}</dd>
-        <LabelRows row={row} portal={portal} />
+        <LabelRows row={row} portal={c.visitor.portal} />
         <dt>Belongs to</dt>
         <dd>{place.name}</dd>
-        {row.integration === undefined ? null : (
-          <>
-            <dt>Posts to</dt>
-            <dd>{kindOf(row).title}</dd>
-          </>
-        )}
+        <Fact label={SETTINGS.integration.label}>{row.integration && kindOf(row).title}</Fact>
         {/* The description stands under the page's title. */}
         <SettingRows
           section="general"
           row={row}
           own={{ description: null, max_per_second: rate, ...!row.ordering && { on_dead: null } }}
         />
-        <RetryRows row={row} schedule={schedule} place={place} />
-        <dt>Event types</dt>
-        <dd>
-          {all
-            ? "All, including future types"
-            : <ul class="tags">{row.events.map((type) => <li class="tag">{type}</li>)}</ul>}
-        </dd>
-        {row.identity_ids === null ? null : (
-          <>
-            <dt>Identities</dt>
-            <dd>
-              <ul class="tags">{row.identity_ids.map((id) => <li class="tag">{id}</li>)}</ul>
-            </dd>
-          </>
-        )}
-        {row.channels === undefined ? null : (
-          <>
-            <dt>Channels</dt>
-            <dd>
-              <ul class="tags">{row.channels.map((name) => <li class="tag wrap">{name}</li>)}</ul>
-            </dd>
-          </>
-        )}
-        <dt>Filter</dt>
-        <dd>{row.filter ? <code class="wrap">{row.filter}</code> : "None"}</dd>
+        <RetryRows row={row} schedule={c.services.scheduleOf(row)} place={place} />
+        <Fact label={SETTINGS.events.label}>{all ? "All, including future types" : tags(row.events)}</Fact>
+        <Fact label={SETTINGS.identity_ids.label}>{tags(row.identity_ids)}</Fact>
+        <Fact label={SETTINGS.channels.label}>{tags(row.channels, "tag wrap")}</Fact>
+        <Fact label={SETTINGS.filter.label}>
+          {row.filter ? <code class="wrap">{row.filter}</code> : "None"}
+        </Fact>
         {row.integration === undefined ? <SettingRows section="format" row={row} /> : null}
-        <dt>Own headers</dt>
+        <dt>{SETTINGS.headers.label}</dt>
         <dd>
           <HeaderTags row={row} />
         </dd>
-        <dt>Authentication</dt>
+        <dt>{SETTINGS.auth.label}</dt>
         <dd>
           <a href={`${baseOf(row)}/authentication`}>
             {row.auth === undefined ? "None" : AUTH_METHODS[row.auth.type].label}
           </a>
         </dd>
         <ReceiverRows row={row} now={now} />
-        {row.legacy_signature === undefined ? null : (
-          <>
-            <dt>Old signature</dt>
-            <dd>
-              <code class="wrap">{legacyShown(row.legacy_signature)}</code>
-            </dd>
-          </>
+        <Fact label={SETTINGS.legacy_signature.label}>
+          {row.legacy_signature && <code class="wrap">{legacyShown(row.legacy_signature)}</code>}
+        </Fact>
+        {overlap && (
+          <Fact label="Old secret">
+            signs beside the new one until <Time full at={row.prev_secret_expires_at!} now={now} />
+          </Fact>
         )}
-        {overlap
-          ? (
-            <>
-              <dt>Old secret</dt>
-              <dd>
-                signs beside the new one until <Time full at={row.prev_secret_expires_at!} now={now} />
-              </dd>
-            </>
-          )
-          : null}
         <dt>Last success</dt>
         <dd>{health?.last_success_at ? <Time full at={health.last_success_at} now={now} /> : "Never"}</dd>
         <dt>Last failure</dt>
@@ -154,7 +111,7 @@ function ReceiverRows({ row, now }: { row: EndpointRow; now: number }): Html {
   );
   return (
     <>
-      <dt>Signatures</dt>
+      <dt>{SETTINGS.signature_versions.label}</dt>
       <dd>
         {versions.map((version) => `${version} (${version === "v1" ? "HMAC-SHA256" : "Ed25519"})`).join(", ")}
         {row.v1a_public && (

@@ -4,19 +4,16 @@ import { filterText, MAX_FILTER_CHARS } from "../../../../../lib/filter/compile.
 import { malformed, pretty, readJson } from "../../../../../lib/json/json.ts";
 import { type EndpointRow, signatureVersionsOf } from "../../../../../lib/store/rows/endpoints.ts";
 import { familiesOf } from "../../../../../lib/events/type_names.ts";
-import { retryBody, type RetryTexts, retryTexts, retryTextsOf } from "../retries.tsx";
-import { type LegacyTexts, legacyTexts, NO_LEGACY } from "./legacy.tsx";
+import { type LegacyTexts, legacyTexts } from "./legacy.tsx";
 import { settingsBody, type SettingTexts, settingTexts, settingTextsOf } from "../plain_settings.tsx";
 
 /** What the form holds: an endpoint's fields as text. */
 export interface Draft {
   url: string;
   settings: SettingTexts;
-  retries: RetryTexts;
   all: boolean;
   events: string[];
   identities: string;
-  channels: string;
   filter: string;
   headers: string;
   v1a: boolean;
@@ -26,36 +23,16 @@ export interface Draft {
   legacy: LegacyTexts;
 }
 
-export const EMPTY_DRAFT: Draft = {
-  url: "",
-  settings: settingTexts(() => null),
-  retries: retryTexts(() => ""),
-  all: true,
-  events: [],
-  identities: "",
-  channels: "",
-  filter: "",
-  headers: "",
-  v1a: false,
-  v2a: false,
-  secret: "",
-  legacy: NO_LEGACY,
-};
-
 export const draftOf = (row: EndpointRow): Draft => ({
+  ...EMPTY_DRAFT,
   url: row.url,
   settings: settingTextsOf(row),
-  retries: retryTextsOf(row),
   all: row.events[0] === "*",
   events: row.events.filter((type) => type !== "*"),
   identities: (row.identity_ids ?? []).join("\n"),
-  channels: (row.channels ?? []).join(", "),
   filter: row.filter ? indented(row.filter) : "",
-  headers: "",
   v1a: signatureVersionsOf(row).includes("v1a"),
   v2a: signatureVersionsOf(row).includes("v2a"),
-  secret: "",
-  legacy: NO_LEGACY,
 });
 
 export function draftFrom(form: URLSearchParams): Draft {
@@ -63,11 +40,9 @@ export function draftFrom(form: URLSearchParams): Draft {
   return {
     url: text("url"),
     settings: settingTexts(text),
-    retries: retryTexts(text),
     all: form.get("all") === "1",
     events: withoutCovered([...new Set(form.getAll("events").flatMap(linesOf))]),
     identities: text("identities"),
-    channels: text("channels"),
     filter: text("suggested_filter") || text("filter"),
     headers: text("headers"),
     v1a: form.get("v1a") === "1",
@@ -86,6 +61,8 @@ function withoutCovered(events: readonly string[]): string[] {
 }
 
 const linesOf = (text: string): string[] => text.split(/[\s,]+/).filter((line) => line !== "");
+
+export const EMPTY_DRAFT: Draft = draftFrom(new URLSearchParams({ all: "1" }));
 
 /** `Name: value` lines. @throws ApiError 400 for a line that is not one. */
 export function headersOf(text: string): Record<string, string> {
@@ -117,18 +94,13 @@ function indented(filter: string): string {
   return text.length > MAX_FILTER_CHARS ? filter : text;
 }
 
-export function channelsOf(draft: Draft): string[] | null {
-  const names = linesOf(draft.channels);
-  return names.length === 0 ? null : names;
-}
+export const channelsOf = (draft: Draft): string[] | null => draft.settings.channels!.match(/[^\s,]+/g);
 
 export const bodyOf = (draft: Draft) => ({
   url: draft.url,
   events: draft.all ? ["*"] : draft.events,
   identity_ids: linesOf(draft.identities).length === 0 ? null : linesOf(draft.identities),
-  channels: channelsOf(draft),
   filter: JSON.parse(filterOf(draft) ?? "null"),
   ...settingsBody(draft.settings),
-  ...retryBody(draft.retries),
   signature_versions: ["v1", ...draft.v1a ? ["v1a"] : [], ...draft.v2a ? ["v2a"] : []],
 });

@@ -7,6 +7,7 @@ import type { EndpointRow } from "../../../../../lib/store/rows/endpoints.ts";
 import { escapeBidi } from "../../../format.ts";
 import type { ConsoleContext, Html } from "../../../table.ts";
 import { EditedField, editedText, METADATA_HINT, metadataBody, metadataText } from "./edited_fields.tsx";
+import { Fact } from "../plain_settings.tsx";
 
 /** What was edited, as the API takes it. @throws ApiError 400 */
 export function labelsBody({ form, visitor }: ConsoleContext): Record<string, unknown> {
@@ -51,21 +52,10 @@ export function LabelFields(
 }
 
 export function LabelRows({ row, portal }: { row: EndpointRow; portal: boolean }): Html {
-  const rows = [
-    [SETTINGS.external_id.label, row.external_id],
-    [SETTINGS.svix_id.label, row.svix_id],
-    [SETTINGS.metadata.label, portal ? undefined : metadataText(row.metadata)],
-  ];
-  return (
-    <>
-      {rows.filter(([, text]) => text).map(([label, text]) => (
-        <>
-          <dt>{label}</dt>
-          <dd>
-            <code class="wrap">{escapeBidi(text!)}</code>
-          </dd>
-        </>
-      ))}
-    </>
-  );
+  const texts = { ...row, metadata: portal ? undefined : metadataText(row.metadata) };
+  return (["external_id", "svix_id", "metadata"] as const).map((name) => (
+    <Fact label={SETTINGS[name].label}>
+      {texts[name] && <code class="wrap">{escapeBidi(texts[name])}</code>}
+    </Fact>
+  ));
 }

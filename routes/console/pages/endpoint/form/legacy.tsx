@@ -36,8 +36,6 @@ const WORDS: Record<Name, { label: string; hint: string; placeholder?: string }>
 const NAMES = Object.keys(WORDS) as Name[];
 const idOf = (name: Name) => `legacy_${name}`;
 
-export const NO_LEGACY = Object.fromEntries(NAMES.map((name) => [name, ""])) as LegacyTexts;
-
 export const legacyTexts = (text: (id: string) => string): LegacyTexts =>
   Object.fromEntries(NAMES.map((name) => [name, text(idOf(name))])) as LegacyTexts;
 

@@ -21,12 +21,11 @@ import { newOnce, SecretField } from "../acts.tsx";
 import { LEGACY_LABELS, LegacyFields } from "./legacy.tsx";
 import { SettingFields, SettingGroup } from "../plain_settings.tsx";
 import { FilterField, type FilterFindings } from "../filter.tsx";
-import { RetryFields } from "../retries.tsx";
+import { scheduleHelp } from "../retries.tsx";
 import { TypeWarnings } from "../type_warnings.tsx";
 import { TypesField } from "../types_field.tsx";
 import { typesFor } from "../../types.ts";
 import { ALL_CUSTOMERS, ALL_CUSTOMERS_LABEL, AllCustomersField } from "./all_customers.tsx";
-import { ChannelsField } from "./channels.tsx";
 import { LabelFields } from "./labels.tsx";
 import { refusedBy } from "./refused.ts";
 import { AudienceMark } from "../../../parts/audience.tsx";
@@ -58,13 +57,14 @@ export async function formPage(
   const action = row === null ? `/console/${place.path}/endpoints/new` : `/console/endpoints/${row.id}/edit`;
   const readable = hasReadableSecrets(place.tenant);
   const title = row === null ? "New endpoint" : "Edit endpoint";
-  const plain = { texts: draft.settings, place, error }, policy = place.tenant?.policy;
-  const tenantRate = policy?.endpoint_max_per_second;
+  const policy = place.tenant?.policy, tenantRate = policy?.endpoint_max_per_second;
   const own = {
     max_per_second: tenantRate !== undefined &&
       { help: `${RATE_HELP} Empty: ${rateWords(tenantRate)}, the default here.` },
     require_verification: policy?.require_verification && { choices: { "": "Required for every new URL" } },
+    retry_schedule: { help: scheduleHelp(draft.settings.retry_schedule!, services.scheduleOf(), place) },
   };
+  const plain = { texts: draft.settings, place, error, own };
   return page(
     title,
     <>
@@ -141,7 +141,7 @@ export async function formPage(
                 />
               </Field>
               <RemoveCredentials row={row} form={c.form} refused={error("url") !== undefined} />
-              <SettingFields section="general" own={own} {...plain} />
+              <SettingFields section="general" {...plain} />
               <TypesField
                 draft={draft}
                 types={types}
@@ -168,7 +168,7 @@ export async function formPage(
                   </Field>
                 )
                 : null}
-              <ChannelsField text={draft.channels} error={error("channels")} />
+              <SettingGroup section="channels" title="Filter by channel" {...plain} />
               <FilterField
                 help={<HelpLink topic="filters" visitor={c.visitor} />}
                 text={draft.filter}
@@ -243,16 +243,13 @@ export async function formPage(
                 section="receiver"
                 title="Verification and delivery control"
                 help={<HelpLink topic="challenge" visitor={c.visitor} />}
-                own={own}
                 {...plain}
               />
-              <RetryFields
+              <SettingGroup
+                section="retries"
+                title="Retries and timeout"
                 help={<HelpLink topic="retries" visitor={c.visitor} />}
-                texts={draft.retries}
-                settings={draft.settings}
-                standard={services.scheduleOf()}
-                place={place}
-                error={error}
+                {...plain}
               />
               <LegacyFields
                 texts={draft.legacy}

@@ -2,12 +2,12 @@
 import { MAX_CHANNEL_CHARS } from "../../../../../lib/events/channels.ts";
 import { ApiError } from "../../../../../lib/errors.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../../../../lib/events/type_names.ts";
+import { plainSettings } from "../../../../../actors/accounts/endpoints/settings/all.ts";
 import { unknownType } from "../../../../../actors/event_types/catalogue.ts";
 import { fieldErrorsOf } from "../../../field_errors.ts";
 import { plural } from "../../../format.ts";
 import { AUTH_FIELDS } from "../../authentication/auth_fields.tsx";
 import { LEGACY_FIELDS } from "./legacy.tsx";
-import { RETRY_NAMES } from "../retries.tsx";
 
 /** The field of the form a path of the API belongs to. */
 const FIELDS: Record<string, string> = {
@@ -39,7 +39,7 @@ export function refusedBy(
     } else if (type === undefined) {
       errors.set(
         id,
-        own || path === root || RETRY_NAMES.some((name) => name === root) ? message : `${path}: ${message}`,
+        own || path === root || root in plainSettings("retries") ? message : `${path}: ${message}`,
       );
     } else {
       const name = JSON.stringify(type.slice(0, MAX_TYPE_NAME_CHARS));
