@@ -4,7 +4,7 @@
  */
 import { ApiError } from "../lib/errors.ts";
 import type { Task, TaskOptions, Work } from "../lib/runtime/background/task.ts";
-import { sealOldUrls } from "./accounts/chat/backfill.ts";
+import { sealOldUrls } from "./accounts/endpoints/chat/backfill.ts";
 import { purgeTenants } from "./accounts/deletion/purge.ts";
 import { isTimeForOldRows, registerRetention } from "./delivery/retention/task.ts";
 import { endDeleted } from "./delivery/scheduling/make_due.ts";

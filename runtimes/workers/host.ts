@@ -7,7 +7,7 @@ import { asyncContext } from "../shared/async_context.ts";
 import { smtpMailer } from "../shared/smtp/mailer.ts";
 import type { Invocation } from "./engine/invocation.ts";
 import { type ObjectNamespace, platformFetch } from "./platform.ts";
-import { presetSandbox } from "./presets.ts";
+import { presetSandbox } from "./presets/presets.ts";
 import { pooledDialer } from "./sending/pooled_dialer.ts";
 import { objectDriver } from "./store/driver.ts";
 import type { Table } from "./store/table.ts";

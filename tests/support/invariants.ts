@@ -1,6 +1,6 @@
 /** What must hold at the end of every world, whatever happened in it (ARCHITECTURE.md, "Invariants"). */
 import assert from "node:assert/strict";
-import { withWholeUrl } from "../../actors/accounts/chat/sealed_url.ts";
+import { withWholeUrl } from "../../actors/accounts/endpoints/chat/sealed_url.ts";
 import { EVENT_TYPE_HEADER } from "../../lib/events/bare_body.ts";
 import { entriesOf } from "../../lib/store/events/event_index.ts";
 import { loadEvents } from "../../lib/store/events/event_store.ts";

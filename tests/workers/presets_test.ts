@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { READY } from "../../actors/delivery/transform/ready.ts";
 import { MAX_ENVELOPE_BYTES } from "../../lib/limits.ts";
 import { realTimers } from "../../lib/runtime/ports.ts";
-import { presetSandbox } from "../../runtimes/workers/presets.ts";
+import { presetSandbox } from "../../runtimes/workers/presets/presets.ts";
 import { within } from "../support/within.ts";
 
 Deno.test("workers: an engine that is reset while its templates rest does not hold up the next one", async () => {

@@ -13,7 +13,7 @@ import {
 } from "../../../lib/store/rows/transformations.ts";
 import { checkCode } from "../../delivery/transform/check_code.ts";
 import { isLenientCode } from "../../delivery/transform/lenient_code.ts";
-import { demandCodeRemovable } from "../chat/integration.ts";
+import { demandCodeRemovable } from "./chat/integration.ts";
 import { changed, type EndpointDeps, live } from "./endpoints.ts";
 
 /**

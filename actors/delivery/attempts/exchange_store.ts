@@ -21,7 +21,7 @@ import type { CommitDeps } from "../../../lib/store/commit/committer.ts";
 import { eventRowOf } from "../../../lib/store/events/event_row.ts";
 import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { within } from "../../../lib/store/key.ts";
-import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { setRow, type Write } from "../../../lib/store/kv.ts";
 import { attemptKeys, type AttemptRow, type ExchangeRow } from "../../../lib/store/rows/attempts.ts";
 import { endpointKeys, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { eventKeys } from "../../../lib/store/rows/events.ts";

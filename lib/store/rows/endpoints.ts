@@ -113,7 +113,7 @@ export const endpointRow = z.object({
   transformation: z.object({ version: z.int().positive(), removed_at: ms.nullable() }).optional(),
   /** The chat service that it was made for (`lib/destinations/chat/`). */
   integration: z.string().optional(),
-  /** A chat's URL, sealed. The stored `url` is masked then (`actors/accounts/chat/sealed_url.ts`). */
+  /** A chat's URL, sealed. The stored `url` is masked then (`actors/accounts/endpoints/chat/sealed_url.ts`). */
   url_enc: z.string().optional(),
   url_traits: urlTraits.optional(),
   /** Static headers: JSON of name → value, sealed. `header_names` may be shown. Absent: none. */

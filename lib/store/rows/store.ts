@@ -113,7 +113,7 @@ export const storeKeys = {
   retention: (): Key<RetentionRow> => ["retention"],
   /** In this family because every release copies it with the store, and takes a store that has only it for new (U1). */
   secretsRecord: (): Key<SecretsRecord> => ["retention", "secrets"],
-  /** Where `actors/accounts/chat/backfill.ts` resumes. */
+  /** Where `actors/accounts/endpoints/chat/backfill.ts` resumes. */
   urlBackfill: (): Key<{ family: number; from: KvKey | null }> => ["url_backfill"],
   masterRotation: (): Key<MasterRotationRow> => ["master_rotation"],
   /** Number of the last commit that went through a slot of a process (`drivers/known_commits.ts`). */

@@ -1,6 +1,6 @@
 /** An endpoint as the API's responses show it: its settings, from their list, and its state between them. */
 import * as z from "zod";
-import { withWholeUrl } from "../../../actors/accounts/chat/sealed_url.ts";
+import { withWholeUrl } from "../../../actors/accounts/endpoints/chat/sealed_url.ts";
 import { readHealth } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { namesThrough, type SettingName, SETTINGS } from "../../../actors/accounts/endpoints/settings/all.ts";
 import { policyOfScope } from "../../../actors/accounts/tenants/scope_policy.ts";

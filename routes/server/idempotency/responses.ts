@@ -8,7 +8,7 @@ import {
   isAboutEndpoint,
   openResponse,
   sealResponse,
-} from "../../../actors/accounts/chat/sealed_responses.ts";
+} from "../../../actors/accounts/endpoints/chat/sealed_responses.ts";
 import type { RequestKey } from "../../../actors/idempotency/lookup.ts";
 import { JsonText } from "../../../lib/json/json.ts";
 import { makeSealer, type Sealer } from "../../../lib/runtime/seal.ts";

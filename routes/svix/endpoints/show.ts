@@ -1,6 +1,6 @@
 /** An endpoint as Svix's API shows it, also one that has settings which that API cannot express. */
 import * as z from "zod";
-import { withWholeUrl } from "../../../actors/accounts/chat/sealed_url.ts";
+import { withWholeUrl } from "../../../actors/accounts/endpoints/chat/sealed_url.ts";
 import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";

@@ -4,7 +4,7 @@
  * A field that is sent as it is shown changes nothing. So what that API shows only roughly (a wildcard, a fractional
  * rate, the reason for being disabled) survives a read-modify-write, and so does what it does not show at all.
  */
-import { withWholeUrl } from "../../../actors/accounts/chat/sealed_url.ts";
+import { withWholeUrl } from "../../../actors/accounts/endpoints/chat/sealed_url.ts";
 import {
   isSameOrigin,
   storedCredentials,

@@ -1,6 +1,6 @@
 /** Attempts as Svix's API shows them. */
 import * as z from "zod";
-import { withWholeUrl } from "../../../actors/accounts/chat/sealed_url.ts";
+import { withWholeUrl } from "../../../actors/accounts/endpoints/chat/sealed_url.ts";
 import { readsAnswers } from "../../../actors/accounts/reach.ts";
 import { inBatches, type ListedAttempt } from "../../../actors/delivery/history/list_attempts.ts";
 import { outcomeOf } from "../../../actors/delivery/history/progress.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { compiledSource } from "./generate.ts";
 
-const FILE = new URL("../../../runtimes/workers/presets_compiled.js", import.meta.url);
+const FILE = new URL("../../../runtimes/workers/presets/compiled.js", import.meta.url);
 
 Deno.test("presets: the compiled templates are those of the texts", async () => {
   const source = await compiledSource();

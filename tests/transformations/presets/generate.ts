@@ -1,10 +1,10 @@
 /**
- * Derives `runtimes/workers/presets_compiled.js` from the built-in templates: each as the sandbox would instrument it, as a
+ * Derives `runtimes/workers/presets/compiled.js` from the built-in templates: each as the sandbox would instrument it, as a
  * function. An endpoint keeps the text that it was given, so when a template changes, its old text goes to `earlier/`.
  */
 import { READY } from "../../../actors/delivery/transform/ready.ts";
 import { instrument } from "../../../lib/runtime/sandbox/numbers/instrument.ts";
-import { digestOf } from "../../../runtimes/workers/presets_digest.ts";
+import { digestOf } from "../../../runtimes/workers/presets/digest.ts";
 
 const EARLIER = new URL("earlier/", import.meta.url);
 const HEAD = `// Generated from lib/destinations/ and tests/transformations/presets/earlier/. Do not edit:

@@ -1,12 +1,12 @@
 /** Code that is saved in the commit that creates its endpoint, so that no envelope can go out before it. */
-import { invariant } from "../../../lib/errors.ts";
-import type { Sandbox } from "../../../lib/runtime/ports.ts";
-import { setRow, type Write } from "../../../lib/store/kv.ts";
-import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { transformationKeys } from "../../../lib/store/rows/transformations.ts";
-import { checkCode } from "../../delivery/transform/check_code.ts";
-import { READY } from "../../delivery/transform/ready.ts";
+import { invariant } from "../../../../lib/errors.ts";
+import type { Sandbox } from "../../../../lib/runtime/ports.ts";
+import { setRow, type Write } from "../../../../lib/store/kv.ts";
+import type { KeyRow } from "../../../../lib/store/rows/control.ts";
+import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
+import { transformationKeys } from "../../../../lib/store/rows/transformations.ts";
+import { checkCode } from "../../../delivery/transform/check_code.ts";
+import { READY } from "../../../delivery/transform/ready.ts";
 
 export type Author = Pick<KeyRow, "id" | "level"> & { name?: string };
 

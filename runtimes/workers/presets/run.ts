@@ -2,11 +2,11 @@
  * One run of a built-in template in this isolate. It uses the modules that run inside QuickJS, so that it gives the same
  * bytes. There they replace built-in functions. Here what they would define is handed to the template, and no global changes.
  */
-import type { CodeOrder, CodeResult } from "../../lib/runtime/ports.ts";
-import installCaller from "../../lib/runtime/sandbox/guest/caller.js";
-import installNumbers from "../../lib/runtime/sandbox/guest/numbers.js";
-import { MAX_CODE_ERROR_CHARS } from "../../lib/runtime/sandbox/limits.ts";
-import type { EventNumbers } from "../../lib/runtime/sandbox/numbers/event_numbers.ts";
+import type { CodeOrder, CodeResult } from "../../../lib/runtime/ports.ts";
+import installCaller from "../../../lib/runtime/sandbox/guest/caller.js";
+import installNumbers from "../../../lib/runtime/sandbox/guest/numbers.js";
+import { MAX_CODE_ERROR_CHARS } from "../../../lib/runtime/sandbox/limits.ts";
+import type { EventNumbers } from "../../../lib/runtime/sandbox/numbers/event_numbers.ts";
 
 /** A member of `presets_compiled.js`. `hooks` are those of `numbers/instrument.ts`. */
 export type Template = (json: unknown, hooks: unknown) => (event: unknown) => unknown;

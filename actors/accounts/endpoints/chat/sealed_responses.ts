@@ -4,10 +4,10 @@
  * So a rotation of the master key need not read the idempotency key of every event.
  */
 import { createHmac } from "node:crypto";
-import { PREFIX } from "../../../lib/ids.ts";
-import type { Random } from "../../../lib/runtime/ports.ts";
-import { kidOfSealed, makeSealer, type Sealer } from "../../../lib/runtime/seal.ts";
-import type { RequestId } from "../../../lib/store/response_chunks.ts";
+import { PREFIX } from "../../../../lib/ids.ts";
+import type { Random } from "../../../../lib/runtime/ports.ts";
+import { kidOfSealed, makeSealer, type Sealer } from "../../../../lib/runtime/seal.ts";
+import type { RequestId } from "../../../../lib/store/response_chunks.ts";
 
 export interface ResponseSealDeps {
   hashKey: Uint8Array;

@@ -2,19 +2,19 @@
  * Seals the chat URLs from before store version 8, once: first in endpoints, deleted ones too, then in the responses
  * of idempotent requests. A stored cursor lets any instance resume it.
  */
-import type { Ids } from "../../../lib/ids.ts";
-import { SECOND_MS } from "../../../lib/limits.ts";
-import type { Run } from "../../../lib/runtime/background/task.ts";
-import { change } from "../../../lib/store/commit/change.ts";
-import type { Committer } from "../../../lib/store/commit/committer.ts";
-import { COMPACT_VERSION } from "../../../lib/store/versions/formats.ts";
-import type { KvKey, Prefix } from "../../../lib/store/key.ts";
-import { type Kv, type KvEntry, setRow, type Write } from "../../../lib/store/kv.ts";
-import { joinResponse, splitResponse } from "../../../lib/store/response_chunks.ts";
-import { controlKeys, type IdempotencyRow } from "../../../lib/store/rows/control.ts";
-import { endpointKeys, type EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { storeKeys } from "../../../lib/store/rows/store.ts";
-import type { Schema } from "../../../lib/store/versions/schema.ts";
+import type { Ids } from "../../../../lib/ids.ts";
+import { SECOND_MS } from "../../../../lib/limits.ts";
+import type { Run } from "../../../../lib/runtime/background/task.ts";
+import { change } from "../../../../lib/store/commit/change.ts";
+import type { Committer } from "../../../../lib/store/commit/committer.ts";
+import { COMPACT_VERSION } from "../../../../lib/store/versions/formats.ts";
+import type { KvKey, Prefix } from "../../../../lib/store/key.ts";
+import { type Kv, type KvEntry, setRow, type Write } from "../../../../lib/store/kv.ts";
+import { joinResponse, splitResponse } from "../../../../lib/store/response_chunks.ts";
+import { controlKeys, type IdempotencyRow } from "../../../../lib/store/rows/control.ts";
+import { endpointKeys, type EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
+import { storeKeys } from "../../../../lib/store/rows/store.ts";
+import type { Schema } from "../../../../lib/store/versions/schema.ts";
 import { isAboutEndpoint, type ResponseSealDeps, sealResponse } from "./sealed_responses.ts";
 import { type UrlSealDeps, withSealedUrl } from "./sealed_url.ts";
 

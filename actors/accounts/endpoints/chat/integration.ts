@@ -1,14 +1,14 @@
 /** An endpoint that is made for a chat service: its URL, its rate limit and its code follow from the service. */
-import { ApiError, invalidRequest } from "../../../lib/errors.ts";
-import { hasMask, maskedUrl } from "../../../lib/destinations/chat/masking.ts";
+import { ApiError, invalidRequest } from "../../../../lib/errors.ts";
+import { hasMask, maskedUrl } from "../../../../lib/destinations/chat/masking.ts";
 import {
   CHAT_SERVICES,
   type ChatTarget,
   type Integration,
   serviceOf,
-} from "../../../lib/destinations/chat/services.ts";
-import { kindOf } from "../../../lib/destinations/kinds.ts";
-import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+} from "../../../../lib/destinations/chat/services.ts";
+import { kindOf } from "../../../../lib/destinations/kinds.ts";
+import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 
 export interface IntegrationInput extends ChatTarget {
   integration?: Integration | null | undefined;

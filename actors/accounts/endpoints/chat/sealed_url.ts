@@ -5,12 +5,12 @@
  *
  * Most readers need only the masked URL. A delivery gets the whole one with the endpoint's other secrets.
  */
-import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
-import { serviceOf, serviceOfUrl, traitsOfUrl } from "../../../lib/destinations/chat/services.ts";
-import { type Sealer, SealError } from "../../../lib/runtime/seal.ts";
-import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../../lib/store/versions/formats.ts";
-import { type EndpointRow, withUrlAs } from "../../../lib/store/rows/endpoints.ts";
-import { secretAad } from "../../delivery/endpoints/secrets.ts";
+import { maskedUrl } from "../../../../lib/destinations/chat/masking.ts";
+import { serviceOf, serviceOfUrl, traitsOfUrl } from "../../../../lib/destinations/chat/services.ts";
+import { type Sealer, SealError } from "../../../../lib/runtime/seal.ts";
+import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../../../lib/store/versions/formats.ts";
+import { type EndpointRow, withUrlAs } from "../../../../lib/store/rows/endpoints.ts";
+import { secretAad } from "../../../delivery/endpoints/secrets.ts";
 
 export interface UrlSealDeps {
   sealer: Pick<Sealer, "seal" | "open">;

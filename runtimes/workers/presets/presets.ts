@@ -2,17 +2,17 @@
  * The `Sandbox` of a host that cannot load code. It runs the built-in templates of this and every earlier release, which are
  * part of the bundle, and refuses any other text. Tenants take turns, and a large event is followed by a rest (L1).
  */
-import { readingMs } from "../../lib/json/large.ts";
-import { Gate } from "../../lib/runtime/budget.ts";
-import type { CodeOrder, CodeResult, Sandbox, Timers } from "../../lib/runtime/ports.ts";
-import type { Copies } from "../../lib/runtime/sandbox/numbers/copies.ts";
-import { EventNumbers } from "../../lib/runtime/sandbox/numbers/event_numbers.ts";
-import { instrument } from "../../lib/runtime/sandbox/numbers/instrument.ts";
-import { numbersIn } from "../../lib/runtime/sandbox/numbers/json_numbers.ts";
-import { isLong } from "../../lib/runtime/sandbox/numbers/long_numbers.ts";
-import { COMPILED } from "./presets_compiled.js";
-import { digestOf, plainText } from "./presets_digest.ts";
-import { runTemplate, type Template } from "./presets_run.ts";
+import { readingMs } from "../../../lib/json/large.ts";
+import { Gate } from "../../../lib/runtime/budget.ts";
+import type { CodeOrder, CodeResult, Sandbox, Timers } from "../../../lib/runtime/ports.ts";
+import type { Copies } from "../../../lib/runtime/sandbox/numbers/copies.ts";
+import { EventNumbers } from "../../../lib/runtime/sandbox/numbers/event_numbers.ts";
+import { instrument } from "../../../lib/runtime/sandbox/numbers/instrument.ts";
+import { numbersIn } from "../../../lib/runtime/sandbox/numbers/json_numbers.ts";
+import { isLong } from "../../../lib/runtime/sandbox/numbers/long_numbers.ts";
+import { COMPILED } from "./compiled.js";
+import { digestOf, plainText } from "./digest.ts";
+import { runTemplate, type Template } from "./run.ts";
 
 /** Numbers of an event for a built-in template, if some have digits that a double does not keep. */
 const MAX_METERED_TEMPLATE_NUMBERS = 10_000;
