@@ -37,7 +37,8 @@ export async function checkSettings(input: Values, edit: Edit): Promise<Values> 
 
 function checkWholeRow(row: EndpointRow, { d, old }: Commit): EndpointRow {
   checkOAuth2Client(d.schema, row, old);
-  checkRowSize(row);
+  // The reserve covers the reason, so that a full row can still be disabled.
+  checkRowSize(old ? { ...row, disabled_reason: old.disabled_reason } : row);
   return row;
 }
 
