@@ -8,6 +8,7 @@ import { endpointCommands } from "../../cli/commands/webhooks/endpoints.ts";
 import { FLAGS } from "../../lib/store/rows/endpoint_flags.ts";
 import { endpointKeys, endpointRow } from "../../lib/store/rows/endpoints.ts";
 import { type Api, type Json, refused, URL_OK, withApi } from "../api/support.ts";
+import { URLS } from "../chat/support.ts";
 import { signedIn } from "../console/support.ts";
 import { issue } from "../mutual_tls/certificates.ts";
 
@@ -180,7 +181,7 @@ Deno.test(
 Deno.test(
   "endpoint settings: another order is no change, and a secret behind the same mask is one",
   withApi(async (api) => {
-    const s = await scene(api, "changes"), slack = "https://hooks.slack.com/services/T1/B2/";
+    const s = await scene(api, "changes"), slack = URLS.slack.replace(/\w+$/, "");
     await s.patch({ channels: ["a", "b"], metadata: { a: "1", b: "2" }, headers: { "X-Key": "one" } });
     const old = await s.row();
     await s.patch({ channels: ["b", "a"], metadata: { b: "2", a: "1" }, headers: { "X-Key": "two" } });

@@ -122,7 +122,7 @@ export async function things(api: Api): Promise<Things> {
     requested_at: api.now,
     completed_at: api.now,
   });
-  api.services.alerts = { wake() {} }; // addresses are accepted, and their e-mails stay in the store
+  api.services.alerts = { wake() {} } as typeof api.services.alerts; // addresses are accepted, and their e-mails stay in the store
   const recipient = async (base: string, address: string) =>
     (await made("POST", `${base}/alert-recipients`, { addresses: [address] }, "data"))[0].id;
   const ids: Things["ids"] = {

@@ -10,7 +10,7 @@ import type { DisabledReason } from "../../../lib/failures/disabled_reasons.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { type Committer, CommitTooLargeError } from "../../../lib/store/commit/committer.ts";
-import { type Claim } from "../../../lib/store/jobs/jobs.ts";
+import type { Claim } from "../../../lib/store/jobs/jobs.ts";
 import { nothingWritten } from "../../../lib/store/faults/store_fault.ts";
 import type { MemoryDeps } from "../../../lib/memory.ts";
 import { HANDOVER_AFTER_MS } from "../../../lib/store/rows/jobs.ts";

@@ -19,7 +19,7 @@ import { type CodeOrder, type CodeResult, realClock } from "../ports.ts";
 import { Guest } from "./guest/guest.ts";
 import { adviceFor } from "./host/advice.ts";
 import { inUtc } from "./host/utc.ts";
-import { type CodeTime } from "./limits.ts";
+import type { CodeTime } from "./limits.ts";
 import { type Ran, ranTooLong, usesLocaleMethods } from "./sandbox.ts";
 
 const CODE_MEMORY_BYTES = 32 * 2 ** 20;

@@ -9,7 +9,7 @@ import { SECOND_MS } from "../../limits.ts";
 import { Turns } from "../fair/turns.ts";
 import { pauseProof } from "../pause_proof_timers.ts";
 import type { CodeOrder, CodeResult, Sandbox, TimerId, Timers } from "../ports.ts";
-import { type CodeTime } from "./limits.ts";
+import type { CodeTime } from "./limits.ts";
 
 /** Who waits longer for the sandbox comes again later. */
 export const CODE_WAIT_MS = 4 * SECOND_MS;

@@ -8,7 +8,7 @@
  */
 import type { Worker } from "node:worker_threads";
 import { realTimers, type TimerId } from "../../../lib/runtime/ports.ts";
-import { type CodeTime } from "../../../lib/runtime/sandbox/limits.ts";
+import type { CodeTime } from "../../../lib/runtime/sandbox/limits.ts";
 import type { Thread, ThreadListener } from "../../../lib/runtime/workers/thread.ts";
 import { JobClock } from "./job_clock.ts";
 import { startWorker } from "./start_worker.ts";
