@@ -90,7 +90,7 @@ export function makeFetchDialer(options: FetchDialerOptions): Dialer {
 
 const post = (request: DialRequest, { fetch, inflates = true }: FetchDialerOptions, signal: AbortSignal) =>
   fetch(request.url, {
-    method: "POST",
+    method: request.method ?? "POST",
     // Else the platform unpacks what comes.
     headers: inflates
       ? { ...spelledHeaders(request), "accept-encoding": "identity" }

@@ -6,7 +6,7 @@ import { makeLru } from "../lru.ts";
 import { JOB_RETRY_MS } from "../store/rows/jobs.ts";
 import { CONNECT_TIMEOUT_MS } from "./dial_result.ts";
 import { DNS_FAULTS } from "./dns_failure.ts";
-import { NO_ROUTE, PLATFORM_FAULT } from "./guard/request.ts";
+import { CLOCK_SKEW, NO_ROUTE, PLATFORM_FAULT } from "./guard/request.ts";
 import type { Outcome } from "./outcome.ts";
 import { PROXY_FAULTS } from "./proxy/faults.ts";
 
@@ -33,6 +33,10 @@ export const OWN_FAULTS = {
   [PLATFORM_FAULT]: {
     what: "The platform fails to send requests",
     fix: "Check its status page, and the account's limits on requests and subrequests.",
+  },
+  [CLOCK_SKEW]: {
+    what: "This machine's clock is wrong by minutes, so AWS refuses its signatures",
+    fix: "Set the clock, and keep it synchronised with NTP.",
   },
 } as const;
 

@@ -1,4 +1,4 @@
-/** The head of a POST as HTTP/1.1 text. Pure. */
+/** The head of a request as HTTP/1.1 text. Pure. */
 import type { DialRequest } from "../runtime/ports.ts";
 
 const NAME = /^[\w!#$%&'*+.^`|~-]+$/;
@@ -14,8 +14,9 @@ export function requestHead(
   target: { host: string; path: string },
   headers: Readonly<Record<string, string>>,
   bodyBytes: number,
+  method: DialRequest["method"] = "POST",
 ): string | null {
-  let head = `POST ${target.path} HTTP/1.1\r\nhost: ${target.host}\r\nconnection: keep-alive\r\n`;
+  let head = `${method} ${target.path} HTTP/1.1\r\nhost: ${target.host}\r\nconnection: keep-alive\r\n`;
   for (const name of Object.keys(headers)) {
     const value = headers[name]!;
     if (!NAME.test(name) || RESERVED.test(name) || NOT_IN_VALUE.test(value)) return null;

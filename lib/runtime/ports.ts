@@ -57,6 +57,8 @@ export interface DialRequest {
   /** The judged address, where the socket must go (D3). */
   address: string;
   headers: Record<string, string>;
+  /** Default: POST. */
+  method?: "POST" | "PUT" | undefined;
   /** How lower-case names of `headers` are written, such as `X-Shop-Token`. The last spelling of a name counts. */
   spellings?: readonly string[] | undefined;
   body: Uint8Array;

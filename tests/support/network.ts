@@ -11,6 +11,7 @@ import type {
 /** A request as a receiver saw it. */
 export interface Received {
   url: string;
+  method: string;
   address: string;
   id: string;
   timestamp: number;
@@ -85,6 +86,7 @@ export class Network {
     const url = request.url.href;
     const received: Received = {
       url,
+      method: request.method ?? "POST",
       address: request.address,
       id: request.headers["webhook-id"]!,
       timestamp: Number(request.headers["webhook-timestamp"]),

@@ -42,7 +42,9 @@ export function attempt(
 ): Promise<Done> | Done {
   const verdict = judge(request.url);
   if (!verdict.ok) return undialled(failed(verdict.rule === "invalid_url" ? "invalid_url" : "ssrf_blocked"));
-  const one = new Attempt(request, verdict.url, startedAt, d);
+  const { path } = request,
+    url = path === undefined ? verdict.url : new URL(`${verdict.url.origin}/${path.slice(1)}`);
+  const one = new Attempt(request, url, startedAt, d);
   if (d.dialer.resolvesNames) return one.atLiteral(verdict.url.hostname);
   if (verdict.literal !== null) return one.atLiteral(verdict.literal);
   if (verdict.allowed && verdict.url.hostname === "localhost") return one.atAnyOf(LOCALHOST);
@@ -157,6 +159,7 @@ class Attempt {
     const { headers, body, tls, inspect, maxBodyBytes } = this.request, timeoutMs = this.#leftMs();
     return this.d.dialer.dial({
       url: this.url,
+      method: this.request.method,
       address,
       headers,
       spellings: this.request.spellings,

@@ -1,6 +1,6 @@
 /** What goes into `GuardedHttp.send`, and what comes out. */
 import type { EndpointId } from "../../ids.ts";
-import type { AnswerBody, DialResponse, TlsIdentity } from "../../runtime/ports.ts";
+import type { AnswerBody, DialRequest, DialResponse, TlsIdentity } from "../../runtime/ports.ts";
 import type { FailedAddress, Timing } from "../../store/rows/attempts.ts";
 import type { Outcome } from "../outcome.ts";
 import type { ControlHeader } from "../dial_result.ts";
@@ -10,6 +10,10 @@ export type ReadResponse = (response: DialResponse, url: URL, now: number) => Ou
 
 export interface SendRequest {
   url: string;
+  /** Default: POST. */
+  method?: DialRequest["method"];
+  /** In place of the path and the query of `url`. It begins with a slash. The origin that is checked is the one dialled (D3). */
+  path?: string;
   headers: Record<string, string>;
   /** As in a `DialRequest`. */
   spellings?: readonly string[] | undefined;
@@ -43,6 +47,9 @@ export const STOOD_STILL = "stood_still";
 export const NO_ROUTE = "no_route";
 /** The outcome's reason when the platform that makes the requests has failed. */
 export const PLATFORM_FAULT = "platform_fault";
+
+/** The outcome's reason when a service with a trusted clock has refused the time of a signature. */
+export const CLOCK_SKEW = "clock_skew";
 
 export interface Sent {
   outcome: Outcome;

@@ -43,7 +43,12 @@ export function makeDialer(options: PoolOptions): Dialer {
       const now = options.clock();
       const pool = pools.get(request.url, request.address, now, request.tls);
       if (!pool) return Promise.resolve(failure("ssrf_blocked", "ssrf_blocked"));
-      const head = requestHead(partsOf(request.url), spelledHeaders(request), request.body.length);
+      const head = requestHead(
+        partsOf(request.url),
+        spelledHeaders(request),
+        request.body.length,
+        request.method,
+      );
       if (head === null) return Promise.resolve(failure("connect", "UND_ERR_INVALID_ARG"));
       return new Promise((settle) => {
         const attempt = new Attempt(settle, deadlines, now, request, head, pool, drains);

@@ -10,7 +10,7 @@ import { fromTaggedJson, toTaggedJson } from "../../../lib/store/drivers/tagged_
 
 /** A `DialRequest` that can travel. */
 export interface Order
-  extends Pick<DialRequest, "headers" | "body" | "timeoutMs" | "inspect" | "maxBodyBytes"> {
+  extends Pick<DialRequest, "method" | "headers" | "body" | "timeoutMs" | "inspect" | "maxBodyBytes"> {
   url: string;
 }
 

@@ -25,8 +25,9 @@ export function pooledDialer(d: SendersDeps & HopLimitDeps & { fetch: typeof fet
         ownOpen++;
         return await own.dial(request).finally(() => ownOpen--);
       }
-      const { url, body, timeoutMs, inspect, maxBodyBytes } = request, headers = spelledHeaders(request);
-      return await senders.send({ url: url.href, headers, body, timeoutMs, inspect, maxBodyBytes });
+      const { url, method, body, timeoutMs, inspect, maxBodyBytes } = request,
+        headers = spelledHeaders(request);
+      return await senders.send({ url: url.href, method, headers, body, timeoutMs, inspect, maxBodyBytes });
     }),
     close() {
       isClosed = true;
