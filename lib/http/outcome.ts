@@ -22,6 +22,8 @@ export type Failed = {
   retryAfterMs?: number;
   /** The destination says that it is gone for good, by other means than 410. */
   gone?: true;
+  /** The destination can never take this event, and takes others: no retry follows, and health is not affected. */
+  undeliverable?: true;
 };
 
 /**

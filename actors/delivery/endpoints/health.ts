@@ -32,7 +32,7 @@ export function observe(
   if (result.kind === "succeeded") {
     return { ...withoutStreak(health), last_success_at: at };
   }
-  if (result.alreadyThrottled) return health;
+  if (result.alreadyThrottled || result.undeliverable) return health;
   return {
     ...health,
     consecutive_failures: health.consecutive_failures + 1,
@@ -57,7 +57,7 @@ export const isGone = (result: Result & { kind: "failed" }): boolean =>
 /** 410 disables at once; 100 consecutive failures over at least 24 h disable. Null: the endpoint stays. */
 export function judge(health: HealthRow, result: Result, now: number): DisabledReason | null {
   if (asksToDisable(result)) return "requested";
-  if (result.kind !== "failed") return null;
+  if (result.kind !== "failed" || result.undeliverable) return null;
   if (isGone(result)) return "gone";
   const span = now - (health.failing_since ?? now);
   return health.consecutive_failures >= FAILURES_TO_DISABLE && span >= FAILING_SPAN_MS ? "failing" : null;

@@ -106,6 +106,7 @@ export type Result =
     at: number;
     retryAfterMs?: number;
     gone?: true;
+    undeliverable?: true;
     /** The receiver asked for its endpoint to be disabled. */
     disables?: true;
     /** It was in flight when another response throttled the endpoint. Together they count as one failure. */

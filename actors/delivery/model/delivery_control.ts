@@ -15,7 +15,8 @@ export function applyDeliveryControl(result: Attempted, header: string | undefin
   }
 }
 
+/** Whether the receiver's response rules out a retry. */
 export const isAborted = (result: Result): boolean =>
-  result.kind === "failed" && result.cause === "aborted_by_receiver";
+  result.kind === "failed" && (result.cause === "aborted_by_receiver" || result.undeliverable === true);
 
 export const asksToDisable = (result: Result): boolean => "disables" in result;
