@@ -50,6 +50,8 @@ export type HeadersGiven =
 export interface VerifyOptions {
   /** Your endpoint's id (`whk_…`), from your configuration. With it a public key checks `v2a` instead of `v1a`. */
   endpointId?: string | undefined;
+  /** How far the signature's time may be from now. Default: 300. A message from a queue or a bucket needs more. */
+  toleranceSeconds?: number | undefined;
 }
 
 /**

@@ -16,7 +16,7 @@ export async function verify(secret, headers, rawBody, options) {
   const check = await signatureCheck(secret, options?.endpointId);
   const body = bytesOf(await rawBody);
   const [id, time, signatures] = headersOf(headers);
-  checkTime(time);
+  checkTime(time, options?.toleranceSeconds ?? TOLERANCE_S);
 
   await check(signatures, concat(new TextEncoder().encode(`${id}.${time}.`), body));
   return eventOf(body);
@@ -57,15 +57,16 @@ function headersOf(headers) {
   );
 }
 
-function checkTime(time) {
+function checkTime(time, toleranceS) {
+  if (!(toleranceS >= 0)) throw new TypeError("toleranceSeconds must be a number of seconds.");
   if (!/^\d{1,12}$/.test(time)) {
     throw new VerificationError("malformed_timestamp", "webhook-timestamp is not Unix seconds.");
   }
   const age = Math.floor(Date.now() / 1000) - Number(time);
-  if (age > TOLERANCE_S) {
-    throw new VerificationError("too_old", `it was signed ${age} s ago. ${TOLERANCE_S} s are allowed.`);
+  if (age > toleranceS) {
+    throw new VerificationError("too_old", `it was signed ${age} s ago. ${toleranceS} s are allowed.`);
   }
-  if (-age > TOLERANCE_S) {
+  if (-age > toleranceS) {
     throw new VerificationError(
       "too_new",
       `it was signed ${-age} s ahead of this machine's clock. Is the clock right?`,

@@ -39,6 +39,14 @@ Deno.test("client verify: of several signatures one is enough, as while a secret
   assert.deepEqual(await verify(SECRET, headers, BODY), EVENT);
 });
 
+Deno.test("client verify: a tolerance admits a message that waited in a queue, and no older one", async () => {
+  const within = (toleranceSeconds: number) =>
+    verify(SECRET, signed(SECRET, 3_600), BODY, { toleranceSeconds });
+  assert.deepEqual(await within(7_200), EVENT);
+  await assert.rejects(within(1_800), { code: "too_old" });
+  await assert.rejects(within(NaN), TypeError);
+});
+
 Deno.test("client verify: each mistake has its code, and the message says what to do", async () => {
   const headers = signed();
   const cases: [VerificationCode, RegExp, Parameters<typeof verify>][] = [

@@ -24,6 +24,7 @@ def verify(
     *,
     parse_float: Callable[[str], Any] = float,
     endpoint_id: Optional[str] = None,
+    tolerance_seconds: float = TOLERANCE_S,
 ) -> Any:
     """Returns the event: a dict with `id`, `type`, `data` and more.
 
@@ -32,13 +33,14 @@ def verify(
     `secret` is the endpoint's signing secret (`whsec_…`, checks `v1`) or its public key (`whpk_…`, checks `v1a`).
     With `endpoint_id`, your endpoint's id (`whk_…`), a public key checks `v2a` instead.
     `headers` are those of the request, `body` is its raw body. With `parse_float=Decimal` amounts keep every digit.
+    `tolerance_seconds` is how far the signature's time may be from now. A message from a queue or a bucket needs more.
 
     Raises VerificationError. Raises ImportError for a public key if the package `cryptography` is not installed.
     """
     check = signature_check(secret, endpoint_id)
     raw = _raw(body)
     message_id, timestamp, signatures = _signed_headers(headers)
-    _check_time(timestamp)
+    _check_time(timestamp, tolerance_seconds)
 
     check(signatures, f"{message_id}.{timestamp}.".encode() + raw)
     try:
@@ -82,13 +84,15 @@ def _signed_headers(headers: Mapping[str, str]) -> Tuple[str, ...]:
     return tuple(given[name] for name in _NAMES)
 
 
-def _check_time(timestamp: str) -> None:
+def _check_time(timestamp: str, tolerance: float) -> None:
+    if not tolerance >= 0:
+        raise ValueError("tolerance_seconds must be a number of seconds.")
     if not re.fullmatch("[0-9]{1,12}", timestamp):
         raise VerificationError("malformed_timestamp", "webhook-timestamp is not Unix seconds.")
     age = int(time.time()) - int(timestamp)
-    if age > TOLERANCE_S:
-        raise VerificationError("too_old", f"it was signed {age} s ago. {TOLERANCE_S} s are allowed.")
-    if -age > TOLERANCE_S:
+    if age > tolerance:
+        raise VerificationError("too_old", f"it was signed {age} s ago. {tolerance} s are allowed.")
+    if -age > tolerance:
         raise VerificationError(
             "too_new", f"it was signed {-age} s ahead of this machine's clock. Is the clock right?"
         )

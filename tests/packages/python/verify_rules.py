@@ -28,6 +28,12 @@ class Verify(unittest.TestCase):
         headers = sign('{"test": 2432232314}', base64.b64decode(secret[6:]), None, "msg_p5jXN8AQM9LWM0D4loKWxJek")
         self.assertEqual(verify(secret, headers, '{"test": 2432232314}'), {"test": 2432232314})
 
+    def test_a_tolerance_admits_a_message_that_waited_in_a_queue(self):
+        headers = sign(at=int(time.time()) - 3600)
+        self.assertEqual(verify(SECRET, headers, BODY, tolerance_seconds=7200)["id"], "evt_1")
+        self.assertRaises(VerificationError, verify, SECRET, headers, BODY, tolerance_seconds=1800)
+        self.assertRaises(ValueError, verify, SECRET, headers, BODY, tolerance_seconds=float("nan"))
+
     def test_text_and_bytes_and_headers_of_any_case(self):
         headers = {name.title(): value for name, value in sign().items()}
         for body in (BODY, BODY.encode(), bytearray(BODY.encode())):
