@@ -21,9 +21,13 @@ const GOLDEN = "tests/events/causes/platform.ts";
 /** They recognise the chat services by their hosts. In this tier the resolver and the dialer are fakes. */
 const CHAT =
   /^tests\/(chat\/(support|urls_test|integration_test)|svix\/\w+\/(own_settings|attempts)_test|alerts\/incidents_test)\.ts$/;
+/** They check the URLs that are built for AWS, with the same fakes. */
+const AWS = /^tests\/destinations\/(kinds\/\w+|aws_test)\.ts$/;
 
 Deno.test("hermetic: URLs in tests and benchmarks have reserved names", () => {
-  const found = SOURCES.filter(({ path }) => path !== GOLDEN && !CHAT.test(path)).flatMap(({ path, text }) =>
+  const found = SOURCES.filter(({ path }) => path !== GOLDEN && !CHAT.test(path) && !AWS.test(path)).flatMap((
+    { path, text },
+  ) =>
     [...text.matchAll(HOST)].map(([, host]) => host!)
       .filter((host) => !RESERVED.test(host) && !LABELS.test(host)).map((host) => `${path}: ${host}`)
   );

@@ -1,5 +1,5 @@
 /** What each e-mail says, apart from its layout. Pure. */
-import { explain } from "../../lib/failures/diagnosis.ts";
+import { explain } from "../../lib/destinations/diagnosis.ts";
 import { DISABLED_REASONS } from "../../lib/failures/disabled_reasons.ts";
 import { DAY_MS } from "../../lib/limits.ts";
 import type { AlertNotice } from "../../lib/store/rows/alerts.ts";

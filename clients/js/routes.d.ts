@@ -582,6 +582,13 @@ export type Webhook = {
   /** A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`. */
   url: string;
   integration: "slack" | "teams" | "discord" | null;
+  /** Without its credentials. Null: deliveries go to `url`. */
+  destination: {
+    kind: "sqs";
+    queue_url: string;
+    region: string | null;
+    endpoint_url: string | null;
+  } | null;
   events: Array<string>;
   identity_ids: Array<string> | null;
   channels: Array<string> | null;
@@ -764,7 +771,7 @@ export type Delivery = {
     | "filter_too_costly"
     | "cancelled"
     | null;
-  /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`. */
+  /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`. */
   cause: string | null;
   /** For people: why the attempt failed, and what usually helps. Null: it did not fail. */
   explanation: string | null;
@@ -1178,6 +1185,13 @@ export type WebhookCreateAnswer = {
   /** A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`. */
   url: string;
   integration: "slack" | "teams" | "discord" | null;
+  /** Without its credentials. Null: deliveries go to `url`. */
+  destination: {
+    kind: "sqs";
+    queue_url: string;
+    region: string | null;
+    endpoint_url: string | null;
+  } | null;
   events: Array<string>;
   identity_ids: Array<string> | null;
   channels: Array<string> | null;
@@ -1272,7 +1286,7 @@ export type WebhookCreateAnswer = {
       }>
       | null;
   } | null;
-  /** Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, and a `retry_schedule` that outlasts the tenant's events. All are saved as given. Also certificates of `tls` that expire. Absent when there is none. */
+  /** Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, `headers` and `ordering` beside a `destination`, and a `retry_schedule` that outlasts the tenant's events. All are saved as given. Also certificates of `tls` that expire. Absent when there is none. */
   warnings?: Array<{
     path: string;
     message: string;
@@ -1327,7 +1341,24 @@ export type WebhookCreateAnswer = {
 };
 
 export type WebhookCreate = {
-  url: string;
+  /** Required, unless a `destination` is given. */
+  url?: string;
+  /** In place of `url`: a queue, a topic, an event bus or a bucket. Its credentials are never shown. */
+  destination?: {
+    kind: "sqs";
+    /** The queue's URL. That of a FIFO queue ends in `.fifo`. */
+    queue_url: string;
+    /** Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` with `endpoint_url`. */
+    region?: string | null;
+    /** The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint. */
+    endpoint_url?: string | null;
+    /** The id of the access key. */
+    access_key_id: string;
+    /** The secret of the access key. */
+    secret_access_key: string;
+    /** Only for a temporary access key. Deliveries fail once it has expired. */
+    session_token?: string | null;
+  } | null;
   /** `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. */
   events: Array<string>;
   /** Events become messages in this chat service. Its code and its rate limit are saved with the endpoint, unless `transformation` or `max_per_second` is given. */
@@ -1424,7 +1455,7 @@ export type WebhookCreate = {
     /** PEM: the authorities to trust instead of the public ones, or the receiver's self-signed certificate. */
     ca?: string | null;
   } | null;
-};
+} & ({ url: string | object } | { destination: string | object });
 
 export type RecoveryCreateAnswer = {
   count: number;
@@ -2036,6 +2067,22 @@ export type KeyRotate = {
 
 export type WebhookUpdate = {
   url?: string;
+  /** With the same `kind`: null changes nothing. A field that is left out stays, and null restores its default. The credentials are replaced together, and must be given again when the destination moves to another host. */
+  destination?: {
+    kind: "sqs";
+    /** The queue's URL. That of a FIFO queue ends in `.fifo`. */
+    queue_url?: string;
+    /** Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` with `endpoint_url`. */
+    region?: string | null;
+    /** The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint. */
+    endpoint_url?: string | null;
+    /** The id of the access key. */
+    access_key_id?: string;
+    /** The secret of the access key. */
+    secret_access_key?: string;
+    /** Only for a temporary access key. Deliveries fail once it has expired. */
+    session_token?: string | null;
+  } | null;
   /** `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. */
   events?: Array<string>;
   /** Your own id of the endpoint, unique among the endpoints of its scope. Null removes it. */
@@ -2138,6 +2185,13 @@ export type WebhookUpdateAnswer = {
   /** A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`. */
   url: string;
   integration: "slack" | "teams" | "discord" | null;
+  /** Without its credentials. Null: deliveries go to `url`. */
+  destination: {
+    kind: "sqs";
+    queue_url: string;
+    region: string | null;
+    endpoint_url: string | null;
+  } | null;
   events: Array<string>;
   identity_ids: Array<string> | null;
   channels: Array<string> | null;
@@ -2232,7 +2286,7 @@ export type WebhookUpdateAnswer = {
       }>
       | null;
   } | null;
-  /** Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, and a `retry_schedule` that outlasts the tenant's events. All are saved as given. Also certificates of `tls` that expire. Absent when there is none. */
+  /** Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's `url` that probably will not post, `headers` and `ordering` beside a `destination`, and a `retry_schedule` that outlasts the tenant's events. All are saved as given. Also certificates of `tls` that expire. Absent when there is none. */
   warnings?: Array<{
     path: string;
     message: string;
@@ -2301,6 +2355,13 @@ export type WebhookRotateSecretAnswer = {
   /** A chat service's URL is a credential. For a key that may not change the endpoint it ends in `***`. */
   url: string;
   integration: "slack" | "teams" | "discord" | null;
+  /** Without its credentials. Null: deliveries go to `url`. */
+  destination: {
+    kind: "sqs";
+    queue_url: string;
+    region: string | null;
+    endpoint_url: string | null;
+  } | null;
   events: Array<string>;
   identity_ids: Array<string> | null;
   channels: Array<string> | null;
@@ -2546,7 +2607,7 @@ export type WebhookTestAnswer = {
     | "filter_too_costly"
     | "cancelled"
     | null;
-  /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`. */
+  /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`. */
   cause: string | null;
   /** For people: why the attempt failed, and what usually helps. Null: it did not fail. */
   explanation: string | null;
@@ -2641,7 +2702,7 @@ export type DeliveryListItem = {
     | "filter_too_costly"
     | "cancelled"
     | null;
-  /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`. */
+  /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`. */
   cause: string | null;
   /** For people: why the attempt failed, and what usually helps. Null: it did not fail. */
   explanation: string | null;
@@ -2980,7 +3041,7 @@ export type EventTraceAnswer = {
         | "filter_too_costly"
         | "cancelled"
         | null;
-      /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`. */
+      /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`. */
       cause: string | null;
       /** For people: why the attempt failed, and what usually helps. Null: it did not fail. */
       explanation: string | null;

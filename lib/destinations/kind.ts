@@ -3,11 +3,59 @@
  * turns that webhook into its own request, and says what the response means. The SSRF guard sends the request (D3), and
  * queueing, retries, order and health go by the outcome alone.
  */
+import type * as z from "zod";
+import type { CauseText } from "../failures/attempt_causes.ts";
+import type { FieldError } from "../errors.ts";
 import type { ReadResponse, SendRequest } from "../http/guard/request.ts";
+import type { StoredEvent } from "../store/events/event_store.ts";
 
-export interface DestinationKind {
+export type Credentials = Record<string, string | null | undefined>;
+
+export interface DestinationKind<Config = unknown> {
   /** For people: `Slack`. */
   title: string;
-  buildRequest(webhook: SendRequest): SendRequest;
+  /** Absent: an endpoint's `url` is all that the kind needs. */
+  configuration?: Configuration<Config>;
+  /** It may set the method, the path, the headers and the body. The origin stays that of the endpoint's `url`. */
+  buildRequest(webhook: SendRequest, attempt: Attempt<Config>): SendRequest | Promise<SendRequest>;
   readResponse: ReadResponse;
+  /** The causes of failure that `readResponse` adds to those of any request. */
+  causes?: Readonly<Record<string, CauseText>>;
+}
+
+/** How the API's `destination` is read. The API, its document and the command line follow from these schemas. */
+export interface Configuration<Config = unknown> {
+  /** What is stored and shown. Each field has a description. */
+  fields: z.ZodObject;
+  /** What is sealed, and never shown. They are replaced together. */
+  credentials: z.ZodObject;
+  /** Fills in the defaults, and checks the fields against each other. Paths are relative to `destination`. */
+  resolve(given: Record<string, unknown>): Resolved<Config> | FieldError;
+  /** Whether the URL is on the service's own hosts. Only the holder of an account receives events there. */
+  isServiceUrl(url: URL): boolean;
+  /** How many headers a message can carry. Absent: any number. */
+  maxAttributes?: number;
+  /** Why a message cannot have this body: completes "The body …". Null: it can. An envelope always fits. */
+  bodyFault?(body: Uint8Array): string | null;
+}
+
+export interface Resolved<Config> {
+  config: Config;
+  /** The endpoint's `url`. It names the destination in lists, and the SSRF guard checks it. */
+  url: string;
+  /** The field that decides the URL's host. */
+  urlField: string;
+  /** The destination keeps messages in order, so a new endpoint sends them in order. */
+  isOrdered?: boolean;
+}
+
+export interface Attempt<Config = unknown> {
+  event: Pick<StoredEvent, "id" | "type" | "tenant" | "owner" | "seq" | "at" | "body">;
+  /** The same for all retries of a delivery, and new for each replay. */
+  run: number;
+  /** Unix ms. */
+  signedAt: number;
+  config: Config;
+  /** Null for a kind without a `configuration`. */
+  credentials: Credentials | null;
 }

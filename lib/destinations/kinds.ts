@@ -3,6 +3,7 @@ import type { EndpointRow } from "../store/rows/endpoints.ts";
 import { discord } from "./discord/kind.ts";
 import type { DestinationKind } from "./kind.ts";
 import { slack } from "./slack/kind.ts";
+import { sqs } from "./sqs/kind.ts";
 import { teams } from "./teams/kind.ts";
 import { webhook } from "./webhook/kind.ts";
 
@@ -11,11 +12,12 @@ export const DESTINATION_KINDS = {
   slack,
   teams,
   discord,
+  sqs,
 } satisfies Record<string, DestinationKind>;
 
 type Kinds = typeof DESTINATION_KINDS;
 /** The names of the kinds that are a `T`. */
 export type KindName<T = unknown> = { [N in keyof Kinds]: Kinds[N] extends T ? N : never }[keyof Kinds];
 
-export const kindOf = (row: Pick<EndpointRow, "integration">): DestinationKind =>
-  DESTINATION_KINDS[row.integration as KindName ?? "webhook"];
+export const kindOf = (row: Pick<EndpointRow, "integration" | "destination">): DestinationKind =>
+  DESTINATION_KINDS[(row.destination?.kind ?? row.integration ?? "webhook") as KindName];

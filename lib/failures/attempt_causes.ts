@@ -263,10 +263,6 @@ export const ATTEMPT_CAUSES = {
   ...TOKEN_CAUSES,
 } as const satisfies Record<string, CauseText>;
 
-export type AttemptCause = keyof typeof ATTEMPT_CAUSES;
-
-/** Null without a cause, and for one that a later release stored. */
-export const causeText = (cause: string | null | undefined): CauseText | null =>
-  typeof cause === "string" && Object.hasOwn(ATTEMPT_CAUSES, cause)
-    ? ATTEMPT_CAUSES[cause as AttemptCause]
-    : null;
+/** A cause that a destination kind declares (`lib/destinations/causes.ts`). */
+export type DestinationCause = string & { readonly ofDestination: true };
+export type AttemptCause = keyof typeof ATTEMPT_CAUSES | DestinationCause;

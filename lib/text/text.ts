@@ -59,3 +59,7 @@ export function percentDecoded(text: string): string {
     return text;
   }
 }
+
+/** Without white space and one pair of quotes around it, as it is copied from JSON, a `.env` file or a document. */
+export const unquote = (text: string): string =>
+  text.trim().replace(/^(?:"(.*)"|'(.*)'|`(.*)`|“(.*)”|‘(.*)’)$/s, "$1$2$3$4$5").trim();

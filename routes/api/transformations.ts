@@ -9,7 +9,7 @@ import {
   versionsOf,
 } from "../../actors/accounts/endpoints/transformations.ts";
 import { codeWarnings } from "../../actors/delivery/transform/check_code.ts";
-import type { Output } from "../../actors/delivery/transform/output.ts";
+import type { Output } from "../../actors/delivery/transform/made.ts";
 import { outputOfAttempt } from "../../actors/delivery/transform/output_store.ts";
 import { READY, READY_NAMES } from "../../actors/delivery/transform/ready.ts";
 import { firstCodeError } from "../../actors/delivery/transform/waiting_for_code.ts";

@@ -1,7 +1,7 @@
 /** How an incident reads: its title, what happens, and what it costs. Pure. */
 import { throttledUntil } from "../../actors/delivery/endpoints/throttle.ts";
 import { serviceOf } from "../../lib/destinations/chat/services.ts";
-import { causeText } from "../../lib/failures/attempt_causes.ts";
+import { causeText } from "../../lib/destinations/causes.ts";
 import type { AttemptError } from "../../lib/failures/attempt_errors.ts";
 import { SECOND_MS } from "../../lib/limits.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";

@@ -1,7 +1,7 @@
 /** What states are called, and how bad they are. */
 import { FAILING_FROM } from "../../actors/delivery/endpoints/outage.ts";
 import { throttledUntil } from "../../actors/delivery/endpoints/throttle.ts";
-import { causeText } from "../../lib/failures/attempt_causes.ts";
+import { causeText } from "../../lib/destinations/causes.ts";
 import { type EndpointRow, isUnverified } from "../../lib/store/rows/endpoints.ts";
 import type { RetrySchedule } from "../../lib/retries/schedule.ts";
 import type { Endpoint } from "./reach.ts";

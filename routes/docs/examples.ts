@@ -42,6 +42,8 @@ const VALUES: Readonly<Record<string, unknown>> = {
   event_ids: [`evt_${ULID}`],
 };
 
+const NEW_ENDPOINT = { url: VALUES["url"], events: VALUES["events"] };
+
 /** Bodies that a schema alone does not show well. */
 const BODIES: Readonly<Record<string, unknown>> = {
   post_tenants_by_tenant_id_owners_by_key_events_batch: {
@@ -50,6 +52,8 @@ const BODIES: Readonly<Record<string, unknown>> = {
       { type: "order.paid", data: { order_id: "ord_1001", amount: 7 } },
     ],
   },
+  post_webhooks: NEW_ENDPOINT,
+  post_tenants_by_tenant_id_webhooks: NEW_ENDPOINT,
   put_webhooks_by_webhook_id_transformation: { ready: "slack" },
   post_webhooks_by_webhook_id_transformation_try: {
     code: "export default (event) => ({ body: event.data })",

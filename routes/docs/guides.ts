@@ -4,6 +4,7 @@
 import changelog from "../../CHANGELOG.md" with { type: "text" };
 import home from "../../docs/README.md" with { type: "text" };
 import authentication from "../../docs/authentication.md" with { type: "text" };
+import aws from "../../docs/aws.md" with { type: "text" };
 import chat from "../../docs/chat.md" with { type: "text" };
 import command from "../../docs/command.md" with { type: "text" };
 import concepts from "../../docs/concepts.md" with { type: "text" };
@@ -78,6 +79,7 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
       filters,
       transformations,
       chat,
+      aws,
       "email-alerts": emailAlerts,
       "move-in": moveIn,
       svix,

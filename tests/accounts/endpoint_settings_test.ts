@@ -20,6 +20,12 @@ const SECRET_TEXTS = [CANARY, btoa(CANARY), client.key.split("\n")[2]!];
 /** A value other than the default, and for a plain setting its text. A boolean needs no entry. */
 const SAMPLES: Record<string, [value: unknown, text?: string]> = {
   url: ["https://hooks.example.com/other"],
+  destination: [{
+    kind: "sqs",
+    queue_url: "https://hooks.example.com/1/b",
+    access_key_id: "a",
+    secret_access_key: CANARY,
+  }],
   events: [["message.received"]],
   integration: ["slack"],
   transformation: [{ ready: "slack" }],
@@ -55,11 +61,14 @@ function sampleOf(name: string, setting: Json): [value: unknown, text?: string] 
 
 /** Each setting gets a tenant of its own, so that no limit or name is shared. */
 async function scene(api: Api, name: string) {
+  const target = name === "destination"
+    ? { destination: { ...sampleOf(name, {})[0] as Json, queue_url: "https://hooks.example.com/1/a" } }
+    : { url: URL_OK };
   const key = (await api.key()).secret, tenant = await api.tenant(key, name.replaceAll("_", "-"));
   const create = (more = {}) =>
     api.call("POST", `/v1/tenants/${tenant}/webhooks`, {
       key,
-      body: { url: URL_OK, events: ["*"], ...more },
+      body: { ...target, events: ["*"], ...more },
     });
   const { id } = (await create()).body, path = `/v1/webhooks/${id}`;
   return {

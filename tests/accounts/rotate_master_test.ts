@@ -77,6 +77,13 @@ async function setting(body: (s: Setting) => Promise<void>): Promise<void> {
             },
           };
           const { row } = await createEndpoint(endpoints(sealer), { level: "tenant", tenant }, input, null);
+          // No endpoint has both a chat's URL and a destination, so the last column is written directly.
+          const destination_enc = await sealer.seal(
+            new Uint8Array([i]),
+            secretAad("destination_enc", row.id),
+          );
+          const key = endpointKeys.endpoint(row.id);
+          await kv.set(key, { ...(await kv.get<EndpointRow>(key)).value, destination_enc });
           rows.push((await rotateSecret(endpoints(sealer), row.id, 24, null)).row);
         }
         return rows;

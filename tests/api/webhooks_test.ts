@@ -54,6 +54,7 @@ Deno.test(
       url: URL_OK,
       events: ["message.received", "domain.verified"],
       integration: null,
+      destination: null,
       identity_ids: null,
       channels: null,
       filter: null,

@@ -1,8 +1,9 @@
 /** A world with an endpoint of one destination kind, whose service is played by that kind's file in `kinds/`. */
 import assert from "node:assert/strict";
-import type { DialResult } from "../../lib/runtime/ports.ts";
+import type { DialResponse, DialResult } from "../../lib/runtime/ports.ts";
 import type { Json } from "../api/support.ts";
 import type { Received, Script } from "../support/network.ts";
+import type { World } from "../support/world.ts";
 import { scene } from "../transformations/support.ts";
 
 /** What the conformance suite needs to know of a kind. */
@@ -15,6 +16,12 @@ export interface Fixture {
   accepted: DialResult;
   /** The message that a consumer gets from a request. */
   messageOf(request: Received): { body: string; attributes: Record<string, string> | null };
+  /** With a `destination`: changes of its fields, each with the endpoint's `url` or the error. */
+  places?: [change: Json, expected: string | RegExp][];
+  /** Settings, and a transformation's result that no message can carry beside them. */
+  unfit?: [settings: Json, result: string, error: RegExp][];
+  refusedSettings?: Json[];
+  refusals?: [response: DialResponse, cause: string][];
 }
 
 export const fixtureOf = async (kind: string): Promise<Fixture> =>
@@ -58,5 +65,18 @@ async function siteOf({ w, api, key, call }: Scene, fixture: Fixture, settings: 
 
 export type Site = Awaited<ReturnType<typeof siteOf>>;
 
+/** Web Crypto signs on another thread, where `settle()` does not see it. So its calls count as work while a test runs. */
+function watchWebCrypto(w: World): Disposable {
+  const subtle = crypto.subtle as Json, names = ["digest", "importKey", "sign"];
+  for (const name of names) {
+    const call = subtle[name].bind(subtle);
+    subtle[name] = (...args: unknown[]) => (w.offThread++, call(...args).finally(() => w.offThread--));
+  }
+  return { [Symbol.dispose]: () => names.forEach((name) => delete subtle[name]) };
+}
+
 export const withEndpoint = (fixture: Fixture, settings: Json, test: (site: Site) => Promise<void>) =>
-  scene(async (one) => await test(await siteOf(one, fixture, settings)));
+  scene(async (one) => {
+    using _ = watchWebCrypto(one.w);
+    await test(await siteOf(one, fixture, settings));
+  });

@@ -3,6 +3,7 @@
  * So a new field or form is a new door, and `corpus_test.ts` fails until the corpus has a text for it.
  */
 import { Buffer } from "node:buffer";
+import { CONFIGURATIONS } from "../../lib/destinations/schemas.ts";
 import { consoleRows, openRows } from "../../routes/console/rows.ts";
 import type { Route } from "../../routes/server/table.ts";
 import {
@@ -92,6 +93,15 @@ const PARTICULAR: Record<string, Door["send"]> = {
     await ask(world, "PUT", ownPath(world, `/event-types/${type}`), "{}");
     await ask(world, "POST", ownPath(world, "/owners/o/events"), `{"type":"${type}","data":${data}}`);
     return await ask(world, "GET", ownPath(world, `/events?${new URLSearchParams({ q, type })}`));
+  },
+  /** The text is each field of each kind's `destination`. Without its `kind` no field would be read. */
+  async destination(text, world) {
+    for (const [kind, { fields, credentials }] of CONFIGURATIONS) {
+      for (const name of Object.keys({ ...fields.shape, ...credentials.shape })) {
+        const body = { events: ["*"], destination: { kind, [name]: text } };
+        await ask(world, "POST", ownPath(world, "/webhooks"), JSON.stringify(body));
+      }
+    }
   },
   /** The text is a mail. */
   mail: (text, world) =>

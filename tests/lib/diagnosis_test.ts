@@ -1,7 +1,7 @@
 /** What people are told of a failed attempt fits the code that came. */
 import assert from "node:assert/strict";
 import { ATTEMPT_ERRORS, type AttemptError } from "../../lib/failures/attempt_errors.ts";
-import { diagnose } from "../../lib/failures/diagnosis.ts";
+import { diagnose } from "../../lib/destinations/diagnosis.ts";
 import { classifyResponse } from "../../lib/http/outcome.ts";
 
 const SIGNATURE = /signature|secret/i;

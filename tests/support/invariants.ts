@@ -113,7 +113,8 @@ async function o3SameBytesAndSigned(w: World): Promise<void> {
   );
   const tokenUrls = new Set(oauth2.values());
   for (const request of w.net.received) {
-    if (tokenUrls.has(request.url)) continue;
+    // A message for a queue or a bucket is checked by the conformance suite of destinations.
+    if (tokenUrls.has(request.url) || "x-amz-date" in request.headers) continue;
     // Tests of transformations say themselves what is sent.
     const name = EVENT_TYPE_HEADER in request.headers ? `the data of ${request.id}` : request.id;
     if (!transformed.has(request.url)) {

@@ -33,6 +33,8 @@ export class World {
   /** Failures of ours a test provokes on purpose, by stage; any other one fails the test. */
   readonly expected = new Set<string>();
   readonly unit: () => number;
+  /** Calls that run on another thread, which `settle` waits for. */
+  offThread = 0;
   #slugs = 0;
   readonly #plain = this.time.group();
 
@@ -107,7 +109,7 @@ export class World {
     const running = () => this.isolates.filter(({ crashed, frozen }) => !crashed && !frozen);
     const isWorking = ({ kv, system }: Isolate) =>
       kv.busy > 0 || !system.background.isIdle(WAIT_FOR_THE_TEST);
-    await rest(() => this.time.rounds > 0 || running().some(isWorking));
+    await rest(() => this.time.rounds + this.offThread > 0 || running().some(isWorking));
     for (const { system: { flow }, name } of running()) {
       if (this.net.open + this.net.lookUps === 0 && !flow.d.matcher.busy) {
         assert.equal(

@@ -1,5 +1,6 @@
 /** Transformations as text, and what the sandbox makes of them. It loads on every runtime. */
-import { type Made, type Run, runCode } from "../../actors/delivery/transform/output.ts";
+import type { Made } from "../../actors/delivery/transform/made.ts";
+import { type Run, runCode } from "../../actors/delivery/transform/output.ts";
 import type { Sandbox } from "../../lib/runtime/ports.ts";
 import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { patientSandbox } from "../support/sandbox.ts";

@@ -97,7 +97,9 @@ class Types {
   }
 
   bodyOf({ group, method, body }: ClientCall): string {
-    return this.#name(group, typescriptOf(body!.schema), `${singular(group)}${capital(method)}`);
+    const oneOf = (body!.schema as { "x-requires-one-of"?: string[] })["x-requires-one-of"];
+    const required = oneOf ? ` & (${oneOf.map((name) => `{ ${name}: string | object }`).join(" | ")})` : "";
+    return this.#name(group, typescriptOf(body!.schema) + required, `${singular(group)}${capital(method)}`);
   }
 
   #name(group: string, type: string, ...names: string[]): string {

@@ -93,6 +93,7 @@ export const ON_NEWEST_NODE: readonly string[] = [
 
   // The whole service
   "tests/auth/provider_system_test.ts",
+  "tests/destinations/aws/servers_system_test.ts",
   "tests/postgres/transports_system_test.ts",
   "tests/postgres/urls/commands_system_test.ts",
   "tests/process/black_box_contract_system_test.ts",

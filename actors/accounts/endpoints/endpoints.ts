@@ -68,8 +68,10 @@ export async function createEndpoint(
 ): Promise<{ row: EndpointRow; secret: string }> {
   const input = resolveNewUrl(given), edit = { d, scope, by, budget, input };
   const values = await checkSettings(input, edit);
-  // A chat service has no use for the tenant's defaults.
-  const defaults = input.integration ? undefined : (await policyOfScope(d.kv, scope))?.endpoint_defaults;
+  // The tenant's defaults are for receivers of webhooks.
+  const defaults = input.integration || input.destination
+    ? undefined
+    : (await policyOfScope(d.kv, scope))?.endpoint_defaults;
   for (const [name, value] of Object.entries(defaults ?? {})) values[name as keyof typeof values] ??= value;
   const id = d.ids.next("endpoint");
   const { secret, sealed } = await newSecret(d, id, input.secret);

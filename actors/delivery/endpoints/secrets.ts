@@ -2,6 +2,7 @@
  * A cache of an endpoint's decrypted secrets, valid for at most 60 s: signing secrets, Ed25519 keys, static
  * headers. When a value cannot be decrypted, the attempt fails with `secret_unavailable`.
  */
+import type { Credentials } from "../../../lib/destinations/kind.ts";
 import type { Auth } from "../../../lib/http/auth/credentials.ts";
 import { isDenied } from "../../../lib/http/denied_headers.ts";
 import { headersNotSent } from "../../../lib/http/endpoint_headers.ts";
@@ -36,6 +37,8 @@ export interface OpenSecrets {
   clientKey: Uint8Array | null;
   /** A chat's URL. Null: the row has the whole URL. */
   url: string | null;
+  /** Of its `destination`. */
+  credentials: Credentials | null;
 }
 
 interface Cached {
@@ -60,6 +63,7 @@ export const SEALED_COLUMNS = [
   "auth_enc",
   "tls_enc",
   "url_enc",
+  "destination_enc",
 ] as const;
 export type SealedColumn = (typeof SEALED_COLUMNS)[number];
 
@@ -89,6 +93,7 @@ export function makeSecrets(
     if (row.auth_enc !== undefined) name += ` ${row.auth_enc}`;
     if (row.tls !== undefined) name += ` ${row.tls.revision}`;
     if (row.url_enc !== undefined) name += ` ${row.url_enc}`;
+    if (row.destination_enc !== undefined) name += ` ${row.destination_enc}`;
     const hit = cache.get(name);
     // Not too old. Nor from the future, as it looks when the clock went back.
     const good = hit !== undefined && hit.until > now && hit.until <= now + SECRET_CACHE_MS;
@@ -106,17 +111,19 @@ export function makeSecrets(
       return sealed ? open(sealed, secretAad(column, row.id)) : null;
     };
     try {
-      const [current, previous, headers, legacy, auth, clientKey, url, ...pairs] = await Promise.all([
-        open(row.secret_enc, secretAad("secret_enc", row.id)),
-        overlap ? opened("prev_secret_enc") : null,
-        opened("headers_enc"),
-        opened("legacy_enc"),
-        opened("auth_enc"),
-        opened("tls_enc"),
-        opened("url_enc"),
-        opened("v1a_enc"),
-        overlap && row.v1a_enc !== undefined ? opened("prev_v1a_enc") : null,
-      ]);
+      const [current, previous, headers, legacy, auth, clientKey, url, credentials, ...pairs] = await Promise
+        .all([
+          open(row.secret_enc, secretAad("secret_enc", row.id)),
+          overlap ? opened("prev_secret_enc") : null,
+          opened("headers_enc"),
+          opened("legacy_enc"),
+          opened("auth_enc"),
+          opened("tls_enc"),
+          opened("url_enc"),
+          opened("destination_enc"),
+          opened("v1a_enc"),
+          overlap && row.v1a_enc !== undefined ? opened("prev_v1a_enc") : null,
+        ]);
       const secrets: OpenSecrets = {
         ...signingWith(
           row,
@@ -128,6 +135,7 @@ export function makeSecrets(
         auth: auth === null ? null : parsed(auth),
         clientKey,
         url: url && new TextDecoder().decode(url),
+        credentials: credentials && parsed(credentials),
       };
       cache.set(name, {
         secrets,

@@ -3,8 +3,9 @@
  * credentials and signatures. It is no event and no attempt, and the endpoint's code does not run.
  */
 import { Buffer } from "node:buffer";
+import { kindOf } from "../../../lib/destinations/kinds.ts";
 import { CHALLENGE_BYTES, isChallengeMet } from "../../../lib/signing/challenge.ts";
-import { explain } from "../../../lib/failures/diagnosis.ts";
+import { explain } from "../../../lib/destinations/diagnosis.ts";
 import { buildEnvelope } from "../../../lib/events/envelope.ts";
 import { type ApiError, invalidState, notFound } from "../../../lib/errors.ts";
 import { WITHDRAWN } from "../../../lib/http/guard/guarded_http.ts";
@@ -46,6 +47,12 @@ export async function challengeEndpoint(endpoint: EndpointId, d: ChallengeDeps):
   await d.directory.refresh();
   const target = await d.directory.endpoint(endpoint);
   if (target === null || target.row.deleted_at !== null) throw notFound("webhook");
+  if (target.row.destination !== undefined) {
+    throw invalidState(
+      `Cannot verify the endpoint: ${kindOf(target.row).title} cannot respond to a challenge.`,
+      "Send a test instead.",
+    );
+  }
   return { endpoint: target.row, failure: await sendChallenge(target, d) };
 }
 
@@ -62,7 +69,8 @@ async function sendChallenge(target: Target, d: ChallengeDeps): Promise<Challeng
     data: {},
   });
   const secrets = await d.secrets.of(target.row, at);
-  const sent = await request(target, { id, type: TYPE, body }, at, d, { test: true, challenge });
+  const event = { id, type: TYPE, tenant, owner: "", seq: null, at, body };
+  const sent = await request(target, event, at, d, { test: true, challenge });
   if (secrets === null || sent === "secret_unavailable") return failureOf(failed("secret_unavailable"), at);
   const { outcome, header } = sent;
   if (outcome.kind === "ours") {

@@ -12,7 +12,8 @@ import type { Target } from "../model/target.ts";
 import { receivable, type ReplayDeps } from "./replay.ts";
 import { HELLO } from "./test_delivery.ts";
 import { isLenientCode } from "../transform/lenient_code.ts";
-import { type Made, runCodeNow } from "../transform/output.ts";
+import type { Made } from "../transform/made.ts";
+import { runCodeNow } from "../transform/output.ts";
 import { ownCodeRefused } from "../transform/own_code.ts";
 import { eventsWaiting } from "../transform/waiting_for_code.ts";
 

@@ -136,7 +136,11 @@ export async function attempt(delivery: Delivery, d: DeliverDeps, limits: Reques
     if (isOutdated(delivery, now) && await isErased(delivery, now, d.kv)) return false;
     return !limits.isThrottled(now);
   };
-  const sent = await request(delivery.target, delivery.event!, at, d, { wanted, output });
+  const sent = await request(delivery.target, delivery.event!, at, d, {
+    wanted,
+    output,
+    run: delivery.item.first,
+  });
   if (sent === "secret_unavailable") {
     return { kind: "failed", delivery, error: "secret_unavailable", httpStatus: null, durationMs: 0, at };
   }

@@ -2,6 +2,7 @@
 import type { Authenticator } from "../../../lib/http/auth/authenticator.ts";
 import { MASK } from "../../../lib/http/auth/credentials.ts";
 import { redactSent } from "../../../lib/http/auth/redact.ts";
+import type { Attempt } from "../../../lib/destinations/kind.ts";
 import { kindOf } from "../../../lib/destinations/kinds.ts";
 import type { GuardedHttp, Sent } from "../../../lib/http/guard/guarded_http.ts";
 import { signatureHeader, type Signer } from "../../../lib/signing/signing.ts";
@@ -19,7 +20,7 @@ import { identityOf, withClientCause } from "../endpoints/tls.ts";
 import { addFormatHeaders, bodyFor, type Payload } from "../model/request_format.ts";
 import type { Target } from "../model/target.ts";
 import { JSON_TYPE } from "../transform/body.ts";
-import type { Output } from "../transform/output.ts";
+import type { Output } from "../transform/made.ts";
 import { CHALLENGE_HEADER, CHALLENGE_RESPONSE_HEADER } from "../../../lib/signing/challenge.ts";
 
 export interface RequestDeps {
@@ -43,6 +44,8 @@ interface How {
   challenge?: string;
   /** What is sent in place of the envelope. */
   output?: Output | null;
+  /** The attempt that began the delivery's run: 1, or where its last replay began. */
+  run?: number;
 }
 
 /** `exchange` is there of a failure, and of a test. */
@@ -54,10 +57,10 @@ export type Requested = Sent & { exchange?: Kept };
  */
 export async function request(
   target: Target,
-  event: Pick<StoredEvent, "id"> & Payload,
+  event: Attempt["event"] & Payload,
   at: number,
   d: RequestDeps,
-  { wanted = () => true, test = false, output = null, challenge }: How = {},
+  { wanted = () => true, test = false, output = null, challenge, run = 1 }: How = {},
 ): Promise<Requested | "secret_unavailable"> {
   const secrets = await d.secrets.of(target.row, at);
   if (secrets === null) return "secret_unavailable";
@@ -84,7 +87,8 @@ export async function request(
     return now !== null && isSameReceiver(now.row, target.row) && await wanted(now);
   };
   const trusted = isTrustedUrl(target.row);
-  const outgoing = kind.buildRequest({
+  const { auth, credentials } = secrets;
+  const built = kind.buildRequest({
     url,
     trusted,
     // The code's own are kept with its output, and not with an exchange: attempts of other events share that.
@@ -98,8 +102,8 @@ export async function request(
     readHeader: challenge ? CHALLENGE_RESPONSE_HEADER : target.row.delivery_control && "webhook-delivery",
     readResponse: kind.readResponse,
     wanted: stillWanted,
-  });
-  const { auth } = secrets;
+  }, { event, run, signedAt, config: target.row.destination, credentials });
+  const outgoing = built instanceof Promise ? await built : built;
   const answered = auth === null ? await d.http.send(outgoing) : await d.authenticator.send(outgoing, {
     endpoint,
     auth,
@@ -108,15 +112,22 @@ export async function request(
     successStatuses: target.row.success_statuses,
     trusted: isTrustedTokenUrl(target.row),
   });
-  const sent = challenge ? answered : applySuccessStatuses(answered, target.row, test);
+  let sent = challenge ? answered : applySuccessStatuses(answered, target.row, test);
   if (sent.seen === undefined) return sent;
+  // An error about a signature may quote the request.
+  if (credentials !== null) {
+    sent = await redactSent(
+      sent,
+      Object.values(credentials).flatMap((one) => one ?? []),
+    );
+  }
   sent.outcome = withCredentialCause(withClientCause(sent, target.row, at), target.row);
   const shown = {
     ...headers,
     "user-agent": outgoing.headers["user-agent"]!,
     ...auth && { authorization: MASK },
   };
-  const exchange = withMaskedUrl(await keptOf(url, shown, own, sent, sent.seen), target.row.integration);
+  const exchange = withMaskedUrl(await keptOf(url, shown, own, sent, sent.seen!), target.row.integration);
   // A test also returns the response's body to its caller.
   return { ...test && own ? await redactSent(sent, Object.values(own).flatMap(secretsIn)) : sent, exchange };
 }
@@ -150,4 +161,5 @@ export function headersOf(
 export const isSameReceiver = (now: EndpointRow, then: EndpointRow): boolean =>
   now.deleted_at === null && now.url === then.url && isTrustedUrl(now) === isTrustedUrl(then) &&
   now.body === then.body && now.svix_headers === then.svix_headers &&
+  JSON.stringify(now.destination) === JSON.stringify(then.destination) &&
   now.tls?.revision === then.tls?.revision && SEALED_COLUMNS.every((column) => now[column] === then[column]);

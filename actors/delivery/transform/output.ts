@@ -1,9 +1,9 @@
 /** What an endpoint's code makes of an event. All that comes out of the sandbox is a stranger's, and is judged here. */
 import { bareBody } from "../../../lib/events/bare_body.ts";
+import { outputFault } from "../../../lib/destinations/message_limits.ts";
 import { ApiError } from "../../../lib/errors.ts";
 import {
   checkHeaders,
-  type EndpointHeaders,
   normalHeaders,
   OUTPUT_LIMITS,
   spellingsOf,
@@ -17,28 +17,12 @@ import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { cleanLine, cleanText } from "../../../lib/text/text.ts";
 import { shareKeyOfEndpoint } from "../model/share_key.ts";
 import { encodeBody, JSON_TYPE } from "./body.ts";
+import type { Made } from "./made.ts";
 import { refusedBy } from "./own_code.ts";
 import { fieldWarnings, missingBody, readFields, slipOf } from "./result_fields.ts";
 
 /** A body may have twice the size of its event, and this. */
 const OUTPUT_MORE_BYTES = 16_384;
-
-/** What is sent in place of the envelope. */
-export interface Output {
-  /** With `content-type`, unless that is `application/json`. */
-  headers: EndpointHeaders;
-  /** The names that the code did not write in lower case. */
-  spellings?: string[];
-  body: Uint8Array<ArrayBuffer>;
-}
-
-/** `error` is the code's own fault, in words. It may repeat the event. */
-export type Made = Output | Skipped | { error: string; refused?: true | undefined };
-
-/** The code returned `cancel: true`. */
-export interface Skipped {
-  skipped: true;
-}
 
 export interface Run {
   endpoint: EndpointRow;
@@ -165,6 +149,9 @@ function judged(
   if ("error" in encoded) return encoded;
   const { body, contentType } = encoded;
   if (body.length > maxBytes) return { error: `The body is over ${maxBytes} bytes.` };
+  const unfit = endpoint.destination && envelope !== null &&
+    outputFault(endpoint, normalHeaders(headers), body);
+  if (unfit) return { error: unfit };
   if (contentType !== JSON_TYPE) headers["content-type"] = contentType;
   const spellings = spellingsOf(given.map(([name]) => name));
   return { headers: normalHeaders(headers), body, ...spellings.length > 0 && { spellings } };

@@ -19,7 +19,7 @@ import {
   type OutputSent,
   transformationKeys,
 } from "../../../lib/store/rows/transformations.ts";
-import type { Made, Output } from "./output.ts";
+import type { Made, Output } from "./made.ts";
 
 export function outputWrites(ref: OutputRef, sent: OutputSent, made: Made): Write[] {
   const key = transformationKeys.output(ref, sent.version);

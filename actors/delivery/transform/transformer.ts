@@ -22,7 +22,8 @@ import { codeVersionOf, transformationKeys } from "../../../lib/store/rows/trans
 import { fitted, type MemoryDeps } from "../../../lib/memory.ts";
 import type { Delivery, Result } from "../model/delivery.ts";
 import type { Directory } from "../endpoints/directory.ts";
-import { type Output, type Run, runCode, runCodeNow, type Skipped } from "./output.ts";
+import type { Output, Skipped } from "./made.ts";
+import { type Run, runCode, runCodeNow } from "./output.ts";
 import { outputWrites, readOutput } from "./output_store.ts";
 import { runsAfterAll } from "./waiting_for_code.ts";
 

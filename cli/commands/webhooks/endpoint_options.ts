@@ -10,6 +10,7 @@ import type { Json } from "../../api.ts";
 import { CommandLineError, type Line, type Option } from "../../command.ts";
 import { authOptions } from "./options/auth_options.ts";
 import { basicOptions } from "./options/basic_options.ts";
+import { destinationOptions } from "./options/destination_options.ts";
 import { labelOptions } from "./options/label_options.ts";
 import type { OptionGroup, ShownLine } from "./option_group.ts";
 import { plainOptions } from "./options/plain_options.ts";
@@ -44,6 +45,7 @@ const GROUPS: readonly OptionGroup[] = [
   authOptions,
   tlsOptions,
   labelOptions,
+  destinationOptions,
 ];
 
 export const ENDPOINT_OPTIONS: Readonly<Record<string, Option>> = Object.fromEntries(

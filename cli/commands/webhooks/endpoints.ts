@@ -80,12 +80,14 @@ export const endpointCommands: Command[] = [
       "pmail webhooks create --tenant customer_42 --url https://hooks.example.com/in",
       "pmail webhooks create --url https://hooks.example.com/all --events order.paid,order.shipped --v2a",
       "pmail webhooks create --integration slack --url https://hooks.slack.com/services/…",
+      "pmail webhooks create --destination sqs --queue-url URL --access-key-id ID --secret-access-key-file FILE",
     ],
     async run(line) {
-      const webhook = await openApi(line).call("POST", collectionPath(line), {
-        url: line.need("url"),
+      const api = openApi(line), fields = await endpointFields(line);
+      const webhook = await api.call("POST", collectionPath(line), {
+        url: fields["destination"] ? undefined : line.need("url"),
         events: ["*"],
-        ...await endpointFields(line),
+        ...fields,
         ...await chatFields(line),
         signature_versions: await signatureVersions(line),
         secret: await readSecret(line, "secret"),
@@ -166,6 +168,7 @@ export const endpointCommands: Command[] = [
       "pmail webhooks update whk_01K… --url https://hooks.example.com/v2 --enable",
       "pmail webhooks update whk_01K… --events order.paid --unset filter",
       "pmail webhooks update whk_01K… --set-header 'X-Team: billing' --remove-header X-Old",
+      "pmail webhooks update whk_01K… --access-key-id ID --secret-access-key-file FILE",
     ],
     async run(line) {
       const current = async (): Promise<string[]> =>

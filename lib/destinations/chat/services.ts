@@ -10,6 +10,7 @@ export interface ChatTarget {
   url: string;
   integration?: string | null | undefined;
   url_traits?: UrlTraits | undefined;
+  destination?: unknown;
 }
 
 export const CHAT_SERVICES: Readonly<Record<Integration, ChatService>> = DESTINATION_KINDS;
@@ -44,5 +45,5 @@ export function traitsOfUrl(text: string): UrlTraits {
 }
 
 /** The service that an endpoint was made for, or that its URL belongs to. */
-export const serviceOf = ({ url, integration, url_traits }: ChatTarget): Integration | null =>
-  (integration ?? url_traits?.service) as Integration ?? serviceOfUrl(url);
+export const serviceOf = ({ url, integration, url_traits, destination }: ChatTarget): Integration | null =>
+  destination ? null : (integration ?? url_traits?.service) as Integration ?? serviceOfUrl(url);

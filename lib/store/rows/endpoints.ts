@@ -116,6 +116,9 @@ export const endpointRow = z.object({
   /** A chat's URL, sealed. The stored `url` is masked then (`actors/accounts/endpoints/chat/sealed_url.ts`). */
   url_enc: z.string().optional(),
   url_traits: urlTraits.optional(),
+  /** Its kind and that kind's fields, if it needs more than a URL (`lib/destinations/`), and JSON of its credentials, sealed. */
+  destination: z.looseObject({ kind: z.string() }).optional(),
+  destination_enc: z.string().optional(),
   /** Static headers: JSON of name → value, sealed. `header_names` may be shown. Absent: none. */
   headers_enc: z.string().optional(),
   header_names: z.array(z.string()).optional(),

@@ -1,7 +1,7 @@
 /** An attempt as the API shows it, alone or with what was sent and what came back. */
 import * as z from "zod";
-import { ATTEMPT_CAUSES } from "../../../lib/failures/attempt_causes.ts";
-import { explain } from "../../../lib/failures/diagnosis.ts";
+import { CAUSES } from "../../../lib/destinations/causes.ts";
+import { explain } from "../../../lib/destinations/diagnosis.ts";
 import type { EndpointId, EventKey } from "../../../lib/ids.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import {
@@ -45,7 +45,7 @@ export const deliveryShown = z.object({
   error: attemptError.nullable(),
   cause: z.string().nullable().meta({
     description: "More precise than `error`. Null: nothing more is known. Later releases may add to these: " +
-      Object.keys(ATTEMPT_CAUSES).map((cause) => `\`${cause}\``).join(", ") + ".",
+      [...CAUSES.keys()].map((cause) => `\`${cause}\``).join(", ") + ".",
   }),
   explanation: z.string().nullable().meta({
     description: "For people: why the attempt failed, and what usually helps. Null: it did not fail.",

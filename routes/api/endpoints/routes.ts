@@ -168,7 +168,8 @@ const endpointRoutes: Route<Deps>[] = [
       const row = await changeEndpoint({ key, budget, services }, endpoint, body);
       const reviewed = body.filter !== undefined || body.events !== undefined ||
         Boolean(body.retry_schedule) ||
-        body.url !== undefined;
+        body.url !== undefined ||
+        row.destination && (body.destination || body.headers || body.header_changes);
       const warned = reviewed ? await warningsOf({ key, budget, services }, row) : {};
       return { body: { ...await shown(services, row, key), ...warned } };
     },

@@ -1,5 +1,6 @@
 /** Warnings about an endpoint: what is saved as given, but probably does not do what was meant. */
 import * as z from "zod";
+import { destinationWarnings } from "../../../actors/accounts/endpoints/settings/destination.ts";
 import { tlsWarnings } from "../../../actors/accounts/endpoints/credentials/tls_warnings.ts";
 import type { TypeDeps } from "../../../actors/accounts/subscriptions/check_subscriptions.ts";
 import { filterWarnings } from "../../../actors/accounts/subscriptions/filter_warnings.ts";
@@ -27,7 +28,7 @@ export const warnings = z.array(z.object({
 })).optional().meta({
   description:
     "Entries of `events` that look misspelt, parts of the filter that probably cannot match, a chat's " +
-    "`url` that probably will not post, and a " +
+    "`url` that probably will not post, `headers` and `ordering` beside a `destination`, and a " +
     "`retry_schedule` that outlasts the tenant's events. All are saved as given. " +
     "Also certificates of `tls` that expire. Absent when there is none.",
 });
@@ -39,6 +40,7 @@ export async function warningsOf(
 ): Promise<{ warnings?: FilterWarning[] }> {
   const found = [
     ...urlWarnings(row),
+    ...destinationWarnings(row),
     ...readyWarnings(row, firstCode, "transformation"),
     ...await codeWarnings(services.sandbox, row, firstCode, "transformation.code"),
     ...await typeWarnings(services, row, budget),

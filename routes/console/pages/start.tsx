@@ -7,7 +7,7 @@ import { DEFAULT_OVERLAP_HOURS } from "../../../actors/accounts/keys/key_rules.t
 import { HelpLink } from "../help/links.tsx";
 import { listenCommand } from "../../../clients/command.ts";
 import { plainOf } from "../../../lib/json/json.ts";
-import { diagnose } from "../../../lib/failures/diagnosis.ts";
+import { diagnose } from "../../../lib/destinations/diagnosis.ts";
 import type { AttemptId, TenantId } from "../../../lib/ids.ts";
 import { maskUserinfo } from "../../../lib/http/auth/userinfo.ts";
 import { MAX_URL_BYTES } from "../../../lib/limits.ts";
@@ -98,8 +98,8 @@ export async function startPage(c: ConsoleContext): Promise<View> {
     ? await create(c, place)
     : await renew(c, endpoint);
   const endpoints = (await endpointsOf(reach, place)).filter((one) =>
-    mayManage(c.visitor, one) && one.row.integration === undefined
-  ); // a chat verifies nothing
+    mayManage(c.visitor, one) && (one.row.integration ?? one.row.destination) === undefined
+  ); // a chat or a queue verifies nothing
   const wanted = done.endpoint ?? endpoint,
     shown = endpoints.find(({ row }) => row.id === wanted) ??
       endpoints[0];

@@ -5,7 +5,7 @@ import { readsAnswers } from "../../../actors/accounts/reach.ts";
 import { inBatches, type ListedAttempt } from "../../../actors/delivery/history/list_attempts.ts";
 import { outcomeOf } from "../../../actors/delivery/history/progress.ts";
 import type { Exchange } from "../../../actors/delivery/model/exchange.ts";
-import { explain } from "../../../lib/failures/diagnosis.ts";
+import { explain } from "../../../lib/destinations/diagnosis.ts";
 import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
 import type { EventKey } from "../../../lib/ids.ts";
 import { readRows } from "../../../lib/store/events/event_store.ts";

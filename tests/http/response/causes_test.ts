@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import type { Socket } from "node:net";
 import { test } from "node:test";
-import { ATTEMPT_CAUSES } from "../../../lib/failures/attempt_causes.ts";
-import { diagnose } from "../../../lib/failures/diagnosis.ts";
+import { CAUSES } from "../../../lib/destinations/causes.ts";
+import { diagnose } from "../../../lib/destinations/diagnosis.ts";
 import { makeFetchDialer } from "../../../lib/http/dialer_fetch.ts";
 import { dialOutcome } from "../../../lib/http/guard/dial_outcome.ts";
 import { MAX_RESPONSE_HEAD_BYTES } from "../../../lib/http/response/response_reader.ts";
@@ -177,7 +177,7 @@ test("the fetch transport names what the platform tells it", async () => {
 
 test("every cause says what happened and what helps, and an unknown one falls back to its error code", () => {
   const of = (cause?: string) => diagnose({ error: "tls", http_status: null, cause })!;
-  for (const cause of Object.keys(ATTEMPT_CAUSES)) {
+  for (const cause of CAUSES.keys()) {
     assert(of(cause).what !== "" && of(cause).help !== "" && of(cause).what !== of().what, cause);
   }
   for (const cause of ["of_a_later_release", "constructor"]) assert.deepEqual(of(cause), of());

@@ -24,6 +24,13 @@ export async function send(): Promise<string | null> {
   }
   // @ts-expect-error: an endpoint needs a URL
   await hooks.webhooks.create("customer_42", { events: ["*"] });
+  const key = { access_key_id: "id", secret_access_key: "secret" };
+  await hooks.webhooks.create("customer_42", {
+    events: ["*"],
+    destination: { kind: "sqs", queue_url: "url", ...key },
+  });
+  // @ts-expect-error: a queue needs its URL
+  await hooks.webhooks.create("customer_42", { events: ["*"], destination: { kind: "sqs", ...key } });
   // @ts-expect-error: a tenant has no such field
   await hooks.tenants.put("customer_42", { nmae: "Acme" });
   for (const answer of await hooks.sendBatch([{ type: "order.paid", data: null }])) {

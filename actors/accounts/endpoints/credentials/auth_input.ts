@@ -18,6 +18,7 @@ const MAX_CREDENTIAL_CHARS = 2_048;
 const MAX_SCOPES_CHARS = 2_048;
 /** The extra parameters of a token request: how many values, and how long names and values are together. */
 const MAX_TOKEN_PARAMS = 20, MAX_TOKEN_PARAMS_CHARS = 4_096;
+import { unquote } from "../../../../lib/text/text.ts";
 
 const credential = z.string().max(MAX_CREDENTIAL_CHARS);
 const scopeText = z.string().max(MAX_SCOPES_CHARS);
@@ -106,10 +107,6 @@ function normalise(given: AuthGiven): Auth {
       };
   }
 }
-
-/** Without white space and one pair of quotes around it, as it is copied from JSON, a `.env` file or a document. */
-const unquote = (text: string): string =>
-  text.trim().replace(/^(?:"(.*)"|'(.*)'|`(.*)`|“(.*)”|‘(.*)’)$/s, "$1$2$3$4$5").trim();
 
 /** Spaces may belong to a password. */
 const oneLine = (text: string): string => text.replace(/(?<![\r\n])[\r\n]+$/, "");

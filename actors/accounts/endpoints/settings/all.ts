@@ -7,6 +7,7 @@ import type { Section } from "../../../../lib/store/rows/endpoint_flags.ts";
 import { require_verification } from "../verification/setting.ts";
 import { flagSettings } from "./booleans.ts";
 import { credentialSettings, secret } from "./credentials.ts";
+import { destination } from "./destination.ts";
 import { description, labelSettings } from "./labels.ts";
 import { events, ruleSettings } from "./matching.ts";
 import { pacingSettings, stateSettings } from "./pacing.ts";
@@ -20,6 +21,7 @@ const { catch_up, svix_headers, ...otherFlags } = flagSettings;
 /** In the order of a request's fields. */
 export const SETTINGS = {
   url,
+  destination,
   events,
   integration,
   transformation,
@@ -69,7 +71,13 @@ const shapeOf = <On extends Operation>(on: On, names: SettingName[]): Shape<On> 
 /** The bodies of the API. That of a new endpoint has `enabled` earlier than the list has. */
 export const createBody = z.strictObject(
   shapeOf("create", [...namesThrough("svix_id"), "enabled", ...namesThrough()]),
-);
+).superRefine(({ url, destination }, { issues }) => {
+  if (url === undefined && !destination) {
+    issues.unshift({ code: "custom", path: ["url"], message: "is required", input: url });
+  }
+}, { when: ({ value }) => typeof value === "object" && value !== null && !Array.isArray(value) })
+  // `anyOf` would say the same, but code generators turn it into a union of two bodies.
+  .meta({ "x-requires-one-of": ["url", "destination"] });
 export const updateBody = z.strictObject(shapeOf("update", namesThrough()));
 
 /** `code` is the first version of its transformation, in place of `transformation`. */

@@ -1,4 +1,5 @@
 /** Runs the list of settings for a create or an update: their checks before the commit, then their changes to the row. */
+import { settingFaults } from "../../../../lib/destinations/message_limits.ts";
 import { invalidRequest } from "../../../../lib/errors.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import { checkOAuth2Client } from "../credentials/auth.ts";
@@ -37,6 +38,8 @@ export async function checkSettings(input: Values, edit: Edit): Promise<Values> 
 
 function checkWholeRow(row: EndpointRow, { d, old }: Commit): EndpointRow {
   checkOAuth2Client(d.schema, row, old);
+  const faults = settingFaults(row);
+  if (faults.length > 0) throw invalidRequest(faults);
   // The reserve covers the reason, so that a full row can still be disabled.
   checkRowSize(old ? { ...row, disabled_reason: old.disabled_reason } : row);
   return row;

@@ -10,17 +10,24 @@ import { withFirstCode } from "../chat/first_code.ts";
 import { withChatUrl, withIntegration } from "../chat/integration.ts";
 import { checkOriginChange, moveUserinfo } from "../credentials/url_credentials.ts";
 import type { EndpointPatch, NewEndpoint } from "./all.ts";
+import { resolveDestination } from "./destination.ts";
 import { type Edit, setting } from "./setting.ts";
 import type { FieldError } from "../../../../lib/errors.ts";
 import type { GuardedHttp } from "../../../../lib/http/guard/guarded_http.ts";
 
 /** A new endpoint's input with the URL that is to be stored. It runs before any setting. @throws ApiError 400 */
-export const resolveNewUrl = (input: NewEndpoint): NewEndpoint =>
-  withIntegration(moveUserinfo({ code: firstCodeOf(input.transformation), ...input }));
+export const resolveNewUrl = (given: NewEndpoint): NewEndpoint & { url: string } => {
+  const input = resolveDestination({ code: firstCodeOf(given.transformation), ...given }) as NewEndpoint & {
+    url: string;
+  };
+  return withIntegration(moveUserinfo(input));
+};
 
 /** The same for an update. @throws ApiError 400 */
 export const resolveChangedUrl = (patch: EndpointPatch, old: EndpointRow): EndpointPatch =>
-  withChatUrl(moveUserinfo(patch, old), old);
+  old.destination || patch.destination
+    ? resolveDestination(patch, old)
+    : withChatUrl(moveUserinfo(patch, old), old);
 
 /** Whether a platform key set the URL. Who sets the URL that is there changes nothing, for forms send all fields. */
 const isTrusted = (url: string, { by, old }: Edit): boolean =>
@@ -42,9 +49,9 @@ const urlText = z.string().min(1).max(MAX_URL_BYTES, `must be at most ${MAX_URL_
 
 export const url = setting({
   label: "Endpoint URL",
-  create: urlText,
+  create: urlText.optional().meta({ description: "Required, unless a `destination` is given." }),
   update: urlText.optional(),
-  problems: (url, edit) => checkUrl(edit.d.guard, url, isTrusted(url, edit)),
+  problems: (url, edit) => checkUrl(edit.d.guard, url, isTrusted(url, edit), edit.input.urlPath),
   apply(row, url = row.url, commit) {
     if (commit.old) checkOriginChange(commit.old, commit.input);
     const { url_enc: _, url_traits: __, ...unsealed } = row;

@@ -4,6 +4,7 @@
  */
 import { invalidRequest, invalidState } from "../../../../lib/errors.ts";
 import { isChatHost } from "../../../../lib/destinations/chat/services.ts";
+import { kindOf } from "../../../../lib/destinations/kinds.ts";
 import { COMPACT_VERSION, requireVersion } from "../../../../lib/store/versions/formats.ts";
 import { type EndpointRow, isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import { VERIFY_FIRST } from "../../../delivery/model/target.ts";
@@ -38,6 +39,7 @@ async function withVerification(
   const isNewUrl = row.url !== old?.url, wasOn = before !== undefined, isChat = isChatHost(row.url);
   const isByPolicy = (isNewUrl || wasOn) &&
     (await policyOfScope(d.kv, scope))?.require_verification;
+  if (row.destination !== undefined) return withoutChallenge(row, given, isByPolicy);
   const isOn = given ?? (isByPolicy ? !isChat : wasOn);
   if (isByPolicy && !isChat && !isOn) {
     refuse("cannot be turned off: the tenant's policy requires verification");
@@ -59,6 +61,20 @@ async function withVerification(
     paused_at: old?.paused_at ?? d.now(),
     verification: { ...kept, verified_at: null, stays_paused },
   };
+}
+
+/** A queue or a bucket cannot respond to a challenge. On its service's own hosts the credentials show its owner's consent. */
+function withoutChallenge(
+  row: EndpointRow,
+  given: boolean | undefined,
+  isByPolicy: boolean | undefined,
+): EndpointRow {
+  const { title, configuration } = kindOf(row);
+  if (given) refuse(`must be off for ${title}, which cannot respond to a challenge`);
+  if (!isByPolicy || configuration!.isServiceUrl(new URL(row.url))) return row;
+  const message =
+    `must be on a public host of ${title}: the tenant's policy requires verification of any other server`;
+  throw invalidRequest([{ path: "destination", message }]);
 }
 
 function refuse(message: string): never {

@@ -31,6 +31,16 @@ export const authSection: Section = {
 
 function AuthCard(props: SectionProps): Html {
   const { c, row: { auth }, action, refusal } = props;
+  if (props.row.destination) {
+    return (
+      <Card id="auth" title="The destination's credentials" hint="They are encrypted and never shown again">
+        <p>
+          Requests are signed with the credentials of the endpoint's destination. To replace them, send the
+          new ones in <code>destination</code> to the API, or use <code>pmail webhooks update</code>.
+        </p>
+      </Card>
+    );
+  }
   const errors = [...refusal?.errors ?? []].map(([path, message]) => {
     if (path === "tls.client_key") return { id: KEY, message: `Private key: ${message}` };
     const field = AUTH_METHODS[typeOf(c.form)].fields.find(({ name }) => path === `auth.${name}`);

@@ -1,5 +1,5 @@
 /** What the console and the portal say about each chat service. */
-import type { Diagnosis } from "../../../../lib/failures/diagnosis.ts";
+import type { Diagnosis } from "../../../../lib/destinations/diagnosis.ts";
 import { CHAT_SERVICES, type ChatTarget, serviceOf } from "../../../../lib/destinations/chat/services.ts";
 
 /** What a success at an integration does not prove. */

@@ -1,5 +1,5 @@
 /** Explains a log entry without a request, with advice for the endpoint as it is now. */
-import { diagnose } from "../../../../lib/failures/diagnosis.ts";
+import { diagnose } from "../../../../lib/destinations/diagnosis.ts";
 import type { AttemptRow } from "../../../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import type { Html } from "../../table.ts";

@@ -1,9 +1,11 @@
 /** One delivery: its attempts, what the open one sent and what came back, and why it failed. */
 import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.ts";
 import { UNSENT } from "../../../../lib/failures/attempt_errors.ts";
-import { bareBody } from "../../../../lib/events/bare_body.ts";
+import { bareBody, EVENT_TYPE_HEADER } from "../../../../lib/events/bare_body.ts";
 import { ApiError } from "../../../../lib/errors.ts";
-import { diagnose } from "../../../../lib/failures/diagnosis.ts";
+import { attributesOf } from "../../../../lib/destinations/attributes.ts";
+import { kindOf } from "../../../../lib/destinations/kinds.ts";
+import { diagnose } from "../../../../lib/destinations/diagnosis.ts";
 import type { AttemptId } from "../../../../lib/ids.ts";
 import { readRows } from "../../../../lib/store/events/event_store.ts";
 import type { AttemptRow, DeliveryState } from "../../../../lib/store/rows/attempts.ts";
@@ -63,7 +65,10 @@ export async function openDelivery(
   const unsent = UNSENT.has(attempt.error), hasRequest = attempt.status !== "skipped" && !unsent;
   const deliveredLater = attempts.some((one) => one.status === "succeeded" && one.attempt > attempt.attempt);
   const isResent = state !== null && Math.max(state.attempt, state.first) > attempt.attempt;
-  const curl = !hasRequest || sent === null || url === null ? null : asCurl({ url, headers, body: sent });
+  const service = row.destination && kindOf(row).title;
+  const curl = !hasRequest || sent === null || url === null || service
+    ? null
+    : asCurl({ url, headers, body: sent });
   const again = mayManage(c.visitor, endpoint) && attempt.event_type !== "webhook.test";
   const body = (
     <section class="card delivery" aria-label="Delivery">
@@ -121,9 +126,10 @@ export async function openDelivery(
             error={attempt.error}
             url={url}
             present={row.url}
-            headers={headers}
+            headers={service ? attributesShown(row, attempt, headers) : headers}
             body={sent}
             version={made.version}
+            service={service}
           />
           <Answer base={baseOf(row)} attempt={attempt} exchange={seen} readable={readable} />
         </div>
@@ -142,6 +148,16 @@ export async function openDelivery(
     </section>
   );
   return { attempt, body };
+}
+
+/** What a message to a `destination` carried in place of these headers. */
+function attributesShown(
+  row: EndpointRow,
+  attempt: AttemptRow,
+  headers: Record<string, string>,
+): Record<string, string> {
+  if (kindOf(row).configuration?.maxAttributes === 0) return {};
+  return Object.fromEntries(attributesOf(headers, headers[EVENT_TYPE_HEADER] ?? attempt.event_type));
 }
 
 const DONE: Record<string, Html> = {

@@ -1,6 +1,6 @@
 /** What an attempt sent and what came back, beside each other. The answer is a stranger's text, and is shown as nothing else. */
-import { causeText } from "../../../../lib/failures/attempt_causes.ts";
 import { pretty } from "../../../../lib/json/json.ts";
+import { causeText } from "../../../../lib/destinations/causes.ts";
 import type { AttemptRow, Timing } from "../../../../lib/store/rows/attempts.ts";
 import type { Exchange } from "../../../../actors/delivery/model/exchange.ts";
 import { count, span } from "../../format.ts";
@@ -15,7 +15,7 @@ const BLOCKED: ReadonlySet<AttemptRow["error"]> = new Set(
 
 /** @param url what was dialled; null: not known any more @param present the endpoint's address now */
 export function Request(
-  { error = null, url, present, headers, body, version }: {
+  { error = null, url, present, headers, body, version, service }: {
     error?: AttemptRow["error"];
     url: string | null;
     present: string;
@@ -23,6 +23,8 @@ export function Request(
     body: string | null;
     /** Of the transformation that made the body. */
     version?: number | undefined;
+    /** The title of its `destination`. It got a message, whose attributes are the headers. */
+    service?: string | undefined;
   },
 ) {
   return (
@@ -30,7 +32,7 @@ export function Request(
       <h3>
         Request
         <span>
-          {BLOCKED.has(error) ? "Not sent" : "POST"}
+          {BLOCKED.has(error) ? "Not sent" : service ?? "POST"}
           {body === null ? "" : ` · ${count(new TextEncoder().encode(body).length)} B`}
         </span>
       </h3>

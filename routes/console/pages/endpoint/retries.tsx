@@ -33,7 +33,7 @@ export function RetryRows(
   const own = {
     retry_schedule: `${describeSchedule(schedule)}${origin(row.retry_schedule)}. ${cut ?? ""}`,
     timeout_seconds: `${timeoutMsOf(row) / SECOND_MS} s${origin(row.timeout_seconds)}`,
-    success_statuses: describeStatuses(row.success_statuses),
+    success_statuses: row.destination ? null : describeStatuses(row.success_statuses),
   };
   return <SettingRows section="retries" row={row} own={own} labels={{ timeout_seconds: "Timeout" }} />;
 }

@@ -55,7 +55,17 @@ function Settings(
         <LabelRows row={row} portal={c.visitor.portal} />
         <dt>Belongs to</dt>
         <dd>{place.name}</dd>
-        <Fact label={SETTINGS.integration.label}>{row.integration && kindOf(row).title}</Fact>
+        <Fact label={SETTINGS.integration.label}>
+          {(row.integration ?? row.destination) && kindOf(row).title}
+        </Fact>
+        {Object.entries(row.destination ?? {}).map(([name, value]) => (
+          <Fact
+            label={name[0]!.toUpperCase() +
+              name.slice(1).replaceAll("_", " ").replace(/\b(url|arn)$/, (word) => word.toUpperCase())}
+          >
+            {name !== "kind" && value !== null && <code class="wrap">{String(value)}</code>}
+          </Fact>
+        ))}
         {/* The description stands under the page's title. */}
         <SettingRows
           section="general"
@@ -77,10 +87,14 @@ function Settings(
         <dt>{SETTINGS.auth.label}</dt>
         <dd>
           <a href={`${baseOf(row)}/authentication`}>
-            {row.auth === undefined ? "None" : AUTH_METHODS[row.auth.type].label}
+            {row.destination
+              ? "The destination's credentials"
+              : row.auth === undefined
+              ? "None"
+              : AUTH_METHODS[row.auth.type].label}
           </a>
         </dd>
-        <ReceiverRows row={row} now={now} />
+        {kindOf(row).configuration?.maxAttributes !== 0 && <ReceiverRows row={row} now={now} />}
         <Fact label={SETTINGS.legacy_signature.label}>
           {row.legacy_signature && <code class="wrap">{legacyShown(row.legacy_signature)}</code>}
         </Fact>

@@ -3,7 +3,7 @@
  * healthy endpoint.
  */
 import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.ts";
-import { diagnose } from "../../../../lib/failures/diagnosis.ts";
+import { diagnose } from "../../../../lib/destinations/diagnosis.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
 import { rateWords } from "../../../../lib/rate_words.ts";
 import { type HealthRow, isUnverified } from "../../../../lib/store/rows/endpoints.ts";

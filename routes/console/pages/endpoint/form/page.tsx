@@ -125,7 +125,9 @@ export async function formPage(
                 id="url"
                 label={SETTINGS.url.label}
                 error={error("url")}
-                hint={row !== null && hasMask(row.url)
+                hint={row?.destination
+                  ? "It follows from the endpoint's destination, which the API and the command line can change."
+                  : row !== null && hasMask(row.url)
                   ? "*** stands for its secret part. Leave it as it is, or paste a whole new URL."
                   : "An https URL with a public host name. Redirects are not followed. It is checked now and again before every attempt. A user:password@ in it becomes basic authentication."}
               >
@@ -133,6 +135,7 @@ export async function formPage(
                   id="url"
                   name="url"
                   type="url"
+                  readonly={row?.destination !== undefined}
                   required
                   maxlength={MAX_URL_BYTES}
                   value={maskUserinfo(draft.url)}
@@ -239,12 +242,14 @@ export async function formPage(
                 </div>
               </details>
               <SettingGroup section="format" title="Request format" {...plain} />
-              <SettingGroup
-                section="receiver"
-                title="Verification and delivery control"
-                help={<HelpLink topic="challenge" visitor={c.visitor} />}
-                {...plain}
-              />
+              {!row?.destination && (
+                <SettingGroup
+                  section="receiver"
+                  title="Verification and delivery control"
+                  help={<HelpLink topic="challenge" visitor={c.visitor} />}
+                  {...plain}
+                />
+              )}
               <SettingGroup
                 section="retries"
                 title="Retries and timeout"

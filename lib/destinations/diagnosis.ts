@@ -5,8 +5,8 @@
  * A status does not show who sent it (the application, or a proxy in front of it), nor whether the signature was verified.
  * So the first sentence states only the status, and every cause is worded as a possibility.
  */
-import { causeText } from "./attempt_causes.ts";
-import { ATTEMPT_ERRORS, type AttemptError } from "./attempt_errors.ts";
+import { causeText } from "./causes.ts";
+import { ATTEMPT_ERRORS, type AttemptError } from "../failures/attempt_errors.ts";
 import { SECOND_MS } from "../limits.ts";
 
 /** Statuses that say more than their class: the reason phrase, then likely causes and what to check. */

@@ -1,0 +1,134 @@
+/**
+ * An endpoint's `destination`: the fields and credentials of a kind that needs more than a URL (`lib/destinations/`).
+ * The endpoint's `url` follows from it.
+ *
+ *   { url: "https://sqs.eu-west-1.amazonaws.com/123456789012/orders", destination: { kind: "sqs", … }, destination_enc: "pm1.…" }
+ */
+import type { Credentials } from "../../../../lib/destinations/kind.ts";
+import { kindOf } from "../../../../lib/destinations/kinds.ts";
+import {
+  CONFIGURATIONS,
+  type Destination,
+  destinationChange,
+  destinationGiven,
+  destinationShown,
+} from "../../../../lib/destinations/schemas.ts";
+import { type ApiError, type FieldError, invalidRequest, invalidState } from "../../../../lib/errors.ts";
+import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
+import { COMPACT_VERSION, requireVersion } from "../../../../lib/store/versions/formats.ts";
+import { secretAad } from "../../../delivery/endpoints/secrets.ts";
+import { isSameOrigin } from "../credentials/url_credentials.ts";
+import { setting } from "./setting.ts";
+
+interface Input {
+  url?: string | undefined;
+  destination?: Destination | null | undefined;
+  integration?: string | null | undefined;
+  ordering?: "owner" | null | undefined;
+}
+
+const refusal = (path: string, message: string): ApiError => invalidRequest([{ path, message }]);
+
+/**
+ * The input with its whole destination, and the `url` that follows from it. `urlPath` is where an error about that URL
+ * is reported. A `url` that the endpoint has already changes nothing, because forms and programs send back what they read.
+ * @throws ApiError 400
+ */
+export function resolveDestination<T extends Input>(input: T, old?: EndpointRow): T & { urlPath?: string } {
+  const { destination: given, url } = input, isNewUrl = url !== undefined && url !== old?.url;
+  if (!given) {
+    if (old?.destination && isNewUrl) {
+      throw refusal("url", "follows from the endpoint's destination: change that instead");
+    }
+    return input;
+  }
+  if (old !== undefined && given.kind !== old.destination?.kind) {
+    throw refusal(
+      "destination.kind",
+      `cannot change, and this endpoint's is ${kindOf(old).title}: create another endpoint`,
+    );
+  }
+  if (input.integration) throw refusal("integration", "must be left out beside a destination");
+  const whole = { ...old?.destination, ...given }, resolved = CONFIGURATIONS.get(given.kind)!.resolve(whole);
+  if ("message" in resolved) throw refusal(`destination.${resolved.path}`, resolved.message);
+  if (isNewUrl && url !== resolved.url) throw refusal("url", "must be left out beside a destination");
+  return {
+    ...input,
+    ...old === undefined && resolved.isOrdered && input.ordering === undefined && { ordering: "owner" },
+    destination: { ...whole, ...resolved.config as object },
+    url: resolved.url,
+    urlPath: `destination.${resolved.urlField}`,
+  };
+}
+
+/** A resolved destination in its two parts. Without credentials the stored ones stay. @throws ApiError 400 */
+function split(whole: Destination): { config: Destination; credentials: Credentials | null } {
+  const { fields, credentials } = CONFIGURATIONS.get(whole.kind)!;
+  const pick = (shape: object) =>
+    Object.fromEntries(Object.keys(shape).map((name) => [name, whole[name] ?? null]));
+  const config = { kind: whole.kind, ...pick(fields.shape) }, given = pick(credentials.shape) as Credentials;
+  if (Object.keys(given).every((name) => whole[name] === undefined)) return { config, credentials: null };
+  const missing = missingCredentials(
+    whole,
+    "must be given too, because the credentials are replaced together",
+  );
+  if (missing.length > 0) throw invalidRequest(missing);
+  return { config, credentials: given };
+}
+
+const missingCredentials = (given: Destination, message: string): FieldError[] =>
+  Object.entries(CONFIGURATIONS.get(given.kind)!.credentials.shape)
+    .filter(([name, field]) => given[name] === undefined && !field.safeParse(undefined).success)
+    .map(([name]) => ({ path: `destination.${name}`, message }));
+
+export const destination = setting({
+  label: "Destination",
+  create: destinationGiven.nullish().meta({
+    description:
+      "In place of `url`: a queue, a topic, an event bus or a bucket. Its credentials are never shown.",
+  }),
+  update: destinationChange.nullish().meta({
+    description:
+      "With the same `kind`: null changes nothing. A field that is left out stays, and null restores its default. The credentials are " +
+      "replaced together, and must be given again when the destination moves to another host.",
+  }),
+  check: (whole, { old }) => whole && { ...split(whole), seen: old?.destination },
+  async apply(row, given, { d, old }) {
+    if (!given) return row;
+    const { config, credentials, seen } = given;
+    requireVersion(d.schema, COMPACT_VERSION, "destination");
+    if (JSON.stringify(seen) !== JSON.stringify(old?.destination)) {
+      throw invalidState("Cannot change the destination: another request has just changed it.", "Try again.");
+    }
+    if (credentials === null) {
+      // Whoever may change the destination cannot read the credentials, and must not have them sent to their own server.
+      if (isSameOrigin(row.url, old!.url)) return { ...row, destination: config };
+      throw invalidRequest(
+        missingCredentials(config, "must be given again when the destination moves to another host"),
+      );
+    }
+    const plain = new TextEncoder().encode(JSON.stringify(credentials));
+    return {
+      ...row,
+      destination: config,
+      destination_enc: await d.sealer.seal(plain, secretAad("destination_enc", row.id)),
+    };
+  },
+  shown: destinationShown.nullable().meta({
+    description: "Without its credentials. Null: deliveries go to `url`.",
+  }),
+  show: (row) => row.destination ?? null,
+  secret: "destination_enc",
+});
+
+/** What is saved as given, and may surprise. */
+export function destinationWarnings(row: EndpointRow): FieldError[] {
+  const { title, configuration } = kindOf(row), resolved = configuration?.resolve(row.destination!);
+  if (resolved === undefined || "message" in resolved) return [];
+  return Object.entries({
+    headers: row.header_names &&
+      `become attributes, which everybody who reads the events from ${title} can see`,
+    ordering: resolved.isOrdered && !row.ordering &&
+      'is off, so an owner\'s events may reach this FIFO destination out of order. Set it to "owner"',
+  }).flatMap(([path, message]) => message ? [{ path, message }] : []);
+}

@@ -1,0 +1,60 @@
+/** What the AWS services share as destination kinds: a service describes one call, and this file signs it and reads its response. */
+import * as z from "zod";
+import type { CauseText } from "../../failures/attempt_causes.ts";
+import type { FieldError } from "../../errors.ts";
+import type { Configuration, DestinationKind, Resolved } from "../kind.ts";
+import { AWS_CAUSES, serviceCauses } from "./causes.ts";
+import { credentialFields, credentialsFault } from "./credentials.ts";
+import { type Location, locationFields, serviceHosts } from "./location.ts";
+import { type Message, messageOf } from "./message.ts";
+import { responseReader, type ResponseRules } from "./response.ts";
+import { type Call, signedHeaders } from "./signature.ts";
+
+/** Any response to one message fits. */
+const MAX_RESPONSE_BYTES = 8_192;
+
+export interface AwsService<Fields extends z.ZodRawShape, Config extends Location>
+  extends ResponseRules, Pick<Configuration, "maxAttributes" | "bodyFault"> {
+  title: string;
+  /** Its name in host names and signatures: `events`. */
+  service: string;
+  /** The IAM action of its call, and what that applies to: `sqs:SendMessage` and `queue`. */
+  action: string;
+  resource: string;
+  /** Beside `region`, `endpoint_url` and the credentials. */
+  fields: Fields;
+  resolve(given: z.output<z.ZodObject<Fields & typeof locationFields>>): Resolved<Config> | FieldError;
+  /** Further hosts that only the holder of an account can use. */
+  otherHosts?: RegExp;
+  buildCall(message: Message, config: Config): Call;
+  causes?: Record<string, CauseText>;
+}
+
+export function awsKind<Fields extends z.ZodRawShape, Config extends Location>(
+  aws: AwsService<Fields, Config>,
+): DestinationKind<Config> {
+  const hosts = serviceHosts(aws.service);
+  const isServiceUrl = ({ hostname }: URL): boolean =>
+    hosts.test(hostname) || (aws.otherHosts?.test(hostname) ?? false);
+  return {
+    title: aws.title,
+    configuration: {
+      fields: z.object({ ...aws.fields, ...locationFields }),
+      credentials: credentialFields,
+      resolve: (given) => credentialsFault(given) ?? aws.resolve(given as Parameters<typeof aws.resolve>[0]),
+      isServiceUrl,
+      maxAttributes: aws.maxAttributes,
+      bodyFault: aws.bodyFault,
+    },
+    async buildRequest(webhook, attempt) {
+      const { config, credentials, signedAt } = attempt,
+        call = aws.buildCall(messageOf(webhook, attempt), config);
+      const scope = { service: aws.service, region: config.region, origin: new URL(webhook.url).origin };
+      const headers = await signedHeaders(call, scope, credentials!, signedAt);
+      headers["user-agent"] = webhook.headers["user-agent"]!;
+      return { ...webhook, ...call, headers, spellings: [], maxBodyBytes: MAX_RESPONSE_BYTES };
+    },
+    readResponse: responseReader(aws, isServiceUrl),
+    causes: { ...AWS_CAUSES, ...serviceCauses(aws), ...aws.causes },
+  };
+}
