@@ -3,6 +3,7 @@ import type { EndpointRow } from "../store/rows/endpoints.ts";
 import { discord } from "./discord/kind.ts";
 import type { DestinationKind } from "./kind.ts";
 import { slack } from "./slack/kind.ts";
+import { sns } from "./sns/kind.ts";
 import { sqs } from "./sqs/kind.ts";
 import { teams } from "./teams/kind.ts";
 import { webhook } from "./webhook/kind.ts";
@@ -13,6 +14,7 @@ export const DESTINATION_KINDS = {
   teams,
   discord,
   sqs,
+  sns,
 } satisfies Record<string, DestinationKind>;
 
 type Kinds = typeof DESTINATION_KINDS;
