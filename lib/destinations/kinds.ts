@@ -1,6 +1,7 @@
 /** Every destination kind, by the name that the API and the store use. */
 import type { EndpointRow } from "../store/rows/endpoints.ts";
 import { discord } from "./discord/kind.ts";
+import { eventbridge } from "./eventbridge/kind.ts";
 import type { DestinationKind } from "./kind.ts";
 import { slack } from "./slack/kind.ts";
 import { sns } from "./sns/kind.ts";
@@ -15,6 +16,7 @@ export const DESTINATION_KINDS = {
   discord,
   sqs,
   sns,
+  eventbridge,
 } satisfies Record<string, DestinationKind>;
 
 type Kinds = typeof DESTINATION_KINDS;
