@@ -599,6 +599,13 @@ export type Webhook = {
     source: string | null;
     region: string | null;
     endpoint_url: string | null;
+  } | {
+    kind: "s3";
+    bucket: string;
+    prefix: string | null;
+    path_style: boolean | null;
+    region: string | null;
+    endpoint_url: string | null;
   } | null;
   events: Array<string>;
   identity_ids: Array<string> | null;
@@ -782,7 +789,7 @@ export type Delivery = {
     | "filter_too_costly"
     | "cancelled"
     | null;
-  /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`, `sns_access_denied`, `sns_not_found`, `eventbridge_access_denied`, `eventbridge_not_found`, `eventbridge_detail_rejected`. */
+  /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`, `sns_access_denied`, `sns_not_found`, `eventbridge_access_denied`, `eventbridge_not_found`, `eventbridge_detail_rejected`, `s3_access_denied`, `s3_not_found`. */
   cause: string | null;
   /** For people: why the attempt failed, and what usually helps. Null: it did not fail. */
   explanation: string | null;
@@ -1213,6 +1220,13 @@ export type WebhookCreateAnswer = {
     source: string | null;
     region: string | null;
     endpoint_url: string | null;
+  } | {
+    kind: "s3";
+    bucket: string;
+    prefix: string | null;
+    path_style: boolean | null;
+    region: string | null;
+    endpoint_url: string | null;
   } | null;
   events: Array<string>;
   identity_ids: Array<string> | null;
@@ -1400,6 +1414,24 @@ export type WebhookCreate = {
     event_bus_name?: string | null;
     /** The `source` that rules match. Default: `pylota.webhooks`. */
     source?: string | null;
+    /** Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` with `endpoint_url`. */
+    region?: string | null;
+    /** The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint. */
+    endpoint_url?: string | null;
+    /** The id of the access key. */
+    access_key_id: string;
+    /** The secret of the access key. */
+    secret_access_key: string;
+    /** Only for a temporary access key. Deliveries fail once it has expired. */
+    session_token?: string | null;
+  } | {
+    kind: "s3";
+    /** The bucket's name. */
+    bucket: string;
+    /** The folder of the objects, such as `webhooks/`. Default: none. */
+    prefix?: string | null;
+    /** Whether the bucket is in the path instead of the host name. Default: with `endpoint_url`, or a dot in its name. */
+    path_style?: boolean | null;
     /** Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` with `endpoint_url`. */
     region?: string | null;
     /** The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint. */
@@ -2164,6 +2196,24 @@ export type WebhookUpdate = {
     secret_access_key?: string;
     /** Only for a temporary access key. Deliveries fail once it has expired. */
     session_token?: string | null;
+  } | {
+    kind: "s3";
+    /** The bucket's name. */
+    bucket?: string;
+    /** The folder of the objects, such as `webhooks/`. Default: none. */
+    prefix?: string | null;
+    /** Whether the bucket is in the path instead of the host name. Default: with `endpoint_url`, or a dot in its name. */
+    path_style?: boolean | null;
+    /** Such as `eu-west-1`. Default: the region in the URL or the ARN, or `us-east-1` with `endpoint_url`. */
+    region?: string | null;
+    /** The server, where it is not AWS's public one: R2, MinIO or a VPC endpoint. */
+    endpoint_url?: string | null;
+    /** The id of the access key. */
+    access_key_id?: string;
+    /** The secret of the access key. */
+    secret_access_key?: string;
+    /** Only for a temporary access key. Deliveries fail once it has expired. */
+    session_token?: string | null;
   } | null;
   /** `*` alone, or names of event types and of their families: `order.*` takes every type that begins with `order.`, later ones, too, and so do `orders/*`, `jira:*` and `ORDER_*`. An endpoint of a partner or the platform may also name types that tenants register later. */
   events?: Array<string>;
@@ -2282,6 +2332,13 @@ export type WebhookUpdateAnswer = {
     kind: "eventbridge";
     event_bus_name: string | null;
     source: string | null;
+    region: string | null;
+    endpoint_url: string | null;
+  } | {
+    kind: "s3";
+    bucket: string;
+    prefix: string | null;
+    path_style: boolean | null;
     region: string | null;
     endpoint_url: string | null;
   } | null;
@@ -2463,6 +2520,13 @@ export type WebhookRotateSecretAnswer = {
     kind: "eventbridge";
     event_bus_name: string | null;
     source: string | null;
+    region: string | null;
+    endpoint_url: string | null;
+  } | {
+    kind: "s3";
+    bucket: string;
+    prefix: string | null;
+    path_style: boolean | null;
     region: string | null;
     endpoint_url: string | null;
   } | null;
@@ -2711,7 +2775,7 @@ export type WebhookTestAnswer = {
     | "filter_too_costly"
     | "cancelled"
     | null;
-  /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`, `sns_access_denied`, `sns_not_found`, `eventbridge_access_denied`, `eventbridge_not_found`, `eventbridge_detail_rejected`. */
+  /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`, `sns_access_denied`, `sns_not_found`, `eventbridge_access_denied`, `eventbridge_not_found`, `eventbridge_detail_rejected`, `s3_access_denied`, `s3_not_found`. */
   cause: string | null;
   /** For people: why the attempt failed, and what usually helps. Null: it did not fail. */
   explanation: string | null;
@@ -2806,7 +2870,7 @@ export type DeliveryListItem = {
     | "filter_too_costly"
     | "cancelled"
     | null;
-  /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`, `sns_access_denied`, `sns_not_found`, `eventbridge_access_denied`, `eventbridge_not_found`, `eventbridge_detail_rejected`. */
+  /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`, `sns_access_denied`, `sns_not_found`, `eventbridge_access_denied`, `eventbridge_not_found`, `eventbridge_detail_rejected`, `s3_access_denied`, `s3_not_found`. */
   cause: string | null;
   /** For people: why the attempt failed, and what usually helps. Null: it did not fail. */
   explanation: string | null;
@@ -3145,7 +3209,7 @@ export type EventTraceAnswer = {
         | "filter_too_costly"
         | "cancelled"
         | null;
-      /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`, `sns_access_denied`, `sns_not_found`, `eventbridge_access_denied`, `eventbridge_not_found`, `eventbridge_detail_rejected`. */
+      /** More precise than `error`. Null: nothing more is known. Later releases may add to these: `dns_no_address`, `dns_server_failure`, `dns_timeout`, `connection_refused`, `host_unreachable`, `no_route`, `connect_timeout`, `proxy_cannot_connect`, `closed_before_request`, `closed_without_response`, `malformed_response`, `response_not_strict`, `response_too_long`, `protocol_switched`, `http2_only`, `tls_not_spoken`, `tls_required`, `tls_version`, `tls_ciphers`, `tls_unknown_name`, `tls_handshake_timeout`, `certificate_expired`, `certificate_not_yet_valid`, `certificate_name_mismatch`, `certificate_self_signed`, `certificate_untrusted`, `certificate_chain_incomplete`, `certificate_other_authority`, `certificate_invalid`, `certificate_old_format`, `client_certificate_required`, `client_certificate_rejected`, `closed_after_client_certificate`, `client_certificate_expired`, `aborted_by_receiver`, `credentials_rejected`, `oauth2_token_forbidden`, `oauth2_token_rejected`, `token_invalid_client`, `token_invalid_scope`, `token_grant_refused`, `token_dpop_required`, `token_refused`, `token_url_not_found`, `token_redirect`, `token_rate_limited`, `token_server_error`, `token_missing`, `token_unusable`, `token_timeout`, `token_unreachable`, `token_dns`, `token_certificate`, `token_client_certificate`, `token_tls`, `token_url_blocked`, `aws_key_unknown`, `aws_secret_rejected`, `aws_token_expired`, `aws_wrong_region`, `aws_clock_skew`, `aws_kms_failed`, `aws_throttled`, `aws_unavailable`, `aws_request_rejected`, `aws_unexpected_response`, `event_too_large`, `event_characters_rejected`, `sqs_access_denied`, `sqs_not_found`, `sns_access_denied`, `sns_not_found`, `eventbridge_access_denied`, `eventbridge_not_found`, `eventbridge_detail_rejected`, `s3_access_denied`, `s3_not_found`. */
       cause: string | null;
       /** For people: why the attempt failed, and what usually helps. Null: it did not fail. */
       explanation: string | null;

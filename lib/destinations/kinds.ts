@@ -3,6 +3,7 @@ import type { EndpointRow } from "../store/rows/endpoints.ts";
 import { discord } from "./discord/kind.ts";
 import { eventbridge } from "./eventbridge/kind.ts";
 import type { DestinationKind } from "./kind.ts";
+import { s3 } from "./s3/kind.ts";
 import { slack } from "./slack/kind.ts";
 import { sns } from "./sns/kind.ts";
 import { sqs } from "./sqs/kind.ts";
@@ -17,6 +18,7 @@ export const DESTINATION_KINDS = {
   sqs,
   sns,
   eventbridge,
+  s3,
 } satisfies Record<string, DestinationKind>;
 
 type Kinds = typeof DESTINATION_KINDS;

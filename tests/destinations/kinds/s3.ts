@@ -1,0 +1,44 @@
+import { responding } from "../../chat/support.ts";
+import type { Fixture } from "../support.ts";
+import { KEY, SECRETS, xmlError } from "./aws.ts";
+
+const R2 = "https://0123abcd.r2.cloudflarestorage.com";
+
+export default {
+  given: { destination: { kind: "s3", bucket: "orders", region: "eu-west-1", ...KEY } },
+  secrets: SECRETS,
+  accepted: responding(200),
+  messageOf: ({ body, headers }) => ({
+    body,
+    attributes: Object.fromEntries(
+      Object.entries(headers).flatMap(([name, value]) =>
+        name.startsWith("x-amz-meta-") ? [[name.slice(11), value]] : []
+      ),
+    ),
+  }),
+  places: [
+    [{}, "https://orders.s3.eu-west-1.amazonaws.com/"],
+    [{ prefix: "/web hooks" }, "https://orders.s3.eu-west-1.amazonaws.com/web%20hooks/"],
+    [{ prefix: "" }, "https://orders.s3.eu-west-1.amazonaws.com/"],
+    [{ bucket: "orders.example.com" }, "https://s3.eu-west-1.amazonaws.com/orders.example.com/"],
+    [{ endpoint_url: R2, region: "auto" }, `${R2}/orders/`],
+    [{ endpoint_url: "https://s3.example.com", path_style: false }, "https://orders.s3.example.com/"],
+    [{ endpoint_url: `${R2}/orders` }, /^destination.endpoint_url .*with no path/],
+    [{ region: "auto" }, /^destination.region .*give endpoint_url/],
+    [{ bucket: "s3://orders" }, /^destination.bucket .*without s3:/],
+    [{ bucket: "evil.example.com/" }, /^destination.bucket /],
+    [{ prefix: "a/../../other-bucket" }, /^destination.prefix /],
+  ],
+  refusals: [
+    [responding(404, xmlError("NoSuchBucket")), "s3_not_found"],
+    [responding(403, xmlError("AccessDenied", "Access Denied")), "s3_access_denied"],
+    [
+      responding(403, xmlError("AccessDenied", "is not authorized to perform: kms:GenerateDataKey")),
+      "aws_kms_failed",
+    ],
+    [responding(301, xmlError("PermanentRedirect")), "aws_wrong_region"],
+    [responding(503, xmlError("SlowDown")), "aws_throttled"],
+    [responding(200, xmlError("InternalError")), "aws_unavailable"],
+    [responding(400, xmlError("EntityTooLarge")), "event_too_large"],
+  ],
+} satisfies Fixture;
