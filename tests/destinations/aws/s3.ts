@@ -36,20 +36,6 @@ export default async function (stage: Stage): Promise<void> {
     ]);
   });
 
-  await step("a bucket with Object Lock takes events", async () => {
-    await minio.call("s3", "create_bucket", {
-      ...bucket,
-      Bucket: "locked",
-      ObjectLockEnabledForBucket: true,
-    });
-    const ObjectLockConfiguration = {
-      ObjectLockEnabled: "Enabled",
-      Rule: { DefaultRetention: { Mode: "GOVERNANCE", Days: 1 } },
-    };
-    await minio.call("s3", "put_object_lock_configuration", { Bucket: "locked", ObjectLockConfiguration });
-    assert.equal((await endpoint.testWith({ bucket: "locked" })).status, "succeeded");
-  });
-
   await step("MinIO's refusals name their cause", async () => {
     const table: [change: Json, cause: string][] = [
       [{ bucket: "missing" }, "s3_not_found"],

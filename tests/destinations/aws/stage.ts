@@ -133,10 +133,10 @@ export async function checkFifo(endpoint: Endpoint, drain: () => Promise<Consume
   for (const n of ["2", "3"]) await endpoint.send(n);
   await endpoint.send("other", "order-2");
   await endpoint.attempts(4);
-  const groups = Map.groupBy(await drain(), ({ group }) => group).values();
-  const received = [...groups].map((group) => group.map(({ body }) => JSON.parse(body).data.n).join());
-  assert.deepEqual(received.sort(), ["1,2,3", "other"]);
+  // moto drops a duplicate only while the first message is still in the queue.
   await endpoint.replay(first);
   await endpoint.attempts(5);
-  assert.deepEqual((await drain()).map(({ body }) => JSON.parse(body).id), [first.id]);
+  const groups = Map.groupBy(await drain(), ({ group }) => group).values();
+  const received = [...groups].map((group) => group.map(({ body }) => JSON.parse(body).data.n).join());
+  assert.deepEqual(received.sort(), ["1,2,3,1", "other"]);
 }

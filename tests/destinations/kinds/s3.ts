@@ -1,21 +1,28 @@
+import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { responding } from "../../chat/support.ts";
 import type { Fixture } from "../support.ts";
 import { KEY, SECRETS, xmlError } from "./aws.ts";
 
+const META = "x-amz-meta-";
 const R2 = "https://0123abcd.r2.cloudflarestorage.com";
 
 export default {
   given: { destination: { kind: "s3", bucket: "orders", region: "eu-west-1", ...KEY } },
   secrets: SECRETS,
   accepted: responding(200),
-  messageOf: ({ body, headers }) => ({
-    body,
-    attributes: Object.fromEntries(
-      Object.entries(headers).flatMap(([name, value]) =>
-        name.startsWith("x-amz-meta-") ? [[name.slice(11), value]] : []
-      ),
-    ),
-  }),
+  messageOf({ method, body, headers }) {
+    // AWS demands it for a bucket with Object Lock, which MinIO does not.
+    assert.deepEqual([method, headers["content-md5"]], [
+      "PUT",
+      createHash("md5").update(body).digest("base64"),
+    ]);
+    const metadata = Object.entries(headers).filter(([name]) => name.startsWith(META));
+    return {
+      body,
+      attributes: Object.fromEntries(metadata.map(([name, value]) => [name.slice(META.length), value])),
+    };
+  },
   places: [
     [{}, "https://orders.s3.eu-west-1.amazonaws.com/"],
     [{ prefix: "/web hooks" }, "https://orders.s3.eu-west-1.amazonaws.com/web%20hooks/"],
