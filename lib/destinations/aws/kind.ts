@@ -25,7 +25,7 @@ export interface AwsService<Fields extends z.ZodRawShape, Config extends Locatio
   fields: Fields;
   resolve(given: z.output<z.ZodObject<Fields & typeof locationFields>>): Resolved<Config> | FieldError;
   /** Further hosts that only the holder of an account can use. */
-  otherHosts?: RegExp;
+  otherHosts?: readonly RegExp[];
   buildCall(message: Message, config: Config): Call;
   causes?: Record<string, CauseText>;
 }
@@ -33,9 +33,8 @@ export interface AwsService<Fields extends z.ZodRawShape, Config extends Locatio
 export function awsKind<Fields extends z.ZodRawShape, Config extends Location>(
   aws: AwsService<Fields, Config>,
 ): DestinationKind<Config> {
-  const hosts = serviceHosts(aws.service);
-  const isServiceUrl = ({ hostname }: URL): boolean =>
-    hosts.test(hostname) || (aws.otherHosts?.test(hostname) ?? false);
+  const hosts = [serviceHosts(aws.service), ...aws.otherHosts ?? []];
+  const isServiceUrl = ({ hostname }: URL): boolean => hosts.some((host) => host.test(hostname));
   return {
     title: aws.title,
     configuration: {

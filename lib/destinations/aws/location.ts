@@ -31,7 +31,7 @@ export interface Location {
   endpoint_url: string | null;
 }
 
-/** The public hosts of a service. No customer of AWS can run a server on them. */
+/** The public hosts of a service. No customer of AWS can run a server on them. @param service a pattern */
 export const serviceHosts = (service: string): RegExp =>
   new RegExp(`^${service}\\.${AWS_REGION}\\.amazonaws\\.(com|com\\.cn|eu)$`);
 

@@ -8,7 +8,7 @@ import { createHash } from "node:crypto";
 import * as z from "zod";
 import { rfc3339 } from "../../events/envelope.ts";
 import { awsKind } from "../aws/kind.ts";
-import { locate, type Location, originField, originOf, textField } from "../aws/location.ts";
+import { locate, type Location, originField, originOf, serviceHosts, textField } from "../aws/location.ts";
 import { type Message, sha256 } from "../aws/message.ts";
 import { percentEncode } from "../aws/signature.ts";
 import type { DestinationKind } from "../kind.ts";
@@ -78,7 +78,7 @@ export const s3: DestinationKind = awsKind({
     const origin = originOf("s3", location), host = isPathStyle(config) ? "://" : `://${bucket}.`;
     return { config, url: origin.replace("://", host) + folderOf(config), urlField: originField(location) };
   },
-  otherHosts: /\.s3\.[a-z]{2,4}(-[a-z]+)+-\d+\.amazonaws\.(com|com\.cn|eu)$|\.r2\.cloudflarestorage\.com$/,
+  otherHosts: [serviceHosts(".+\\.s3"), /\.r2\.cloudflarestorage\.com$/],
   buildCall: (message, config) => ({
     method: "PUT",
     path: folderOf(config) + objectOf(message),
