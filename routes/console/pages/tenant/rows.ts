@@ -1,0 +1,16 @@
+/** The routes of tenants and partners. */
+import { type ConsoleRow, get, post } from "../../table.ts";
+import { scopesPage } from "../scopes.tsx";
+import { createTenantPage } from "./create.tsx";
+import { deleteTenantPage, tenantDeletionPage } from "./delete.tsx";
+import { tenantSettingsPage } from "./settings.tsx";
+
+export const tenantRows: readonly ConsoleRow[] = [
+  get("/scopes", "session", scopesPage),
+  get("/tenant-deletions/{deleted_tenant_id}", "tenants:manage", tenantDeletionPage),
+  get("/{scope}/settings", "tenants:manage", tenantSettingsPage),
+  post("/{scope}/settings", "tenants:manage", tenantSettingsPage),
+  get("/{scope}/delete", "tenants:manage", deleteTenantPage),
+  post("/{scope}/delete", "tenants:manage", deleteTenantPage),
+  ...[get, post].map((row) => row("/tenants/new", "tenants:manage", createTenantPage)),
+];
