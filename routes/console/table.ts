@@ -10,7 +10,7 @@ import type { KeyRow, Permission } from "../../lib/store/rows/control.ts";
 import type { Kept } from "../server/kept.ts";
 import type { Services } from "../server/services.ts";
 import type { ApiClient } from "./api.ts";
-import type { NavName } from "./nav.ts";
+import type { NavName } from "./frame/nav.ts";
 import type { Look } from "./look.ts";
 import type { Place } from "./reach.ts";
 
