@@ -19,14 +19,14 @@ type ListDeps = Pick<TenancyDeps, "kv">;
 
 export const listPartners = ({ kv }: ListDeps): Listing<PartnerRow> => listRows(kv, tenantKeys.partners());
 
+export const readTenants = (kv: Kv, ids: readonly TenantId[]): Promise<(TenantRow | null)[]> =>
+  getValues(kv, ids.map(tenantKeys.tenant));
+
 /** @param partner null: all tenants */
 export function listTenants({ kv }: ListDeps, partner: PartnerId | null): Listing<TenantRow | null> {
   if (partner === null) return listRows(kv, tenantKeys.tenants());
   const index = listRows(kv, tenantKeys.tenantsOfPartner(partner));
-  return resolved(
-    index,
-    (entries) => getValues(kv, entries.map(({ id }) => tenantKeys.tenant(id as TenantId))),
-  );
+  return resolved(index, (entries) => readTenants(kv, entries.map(({ id }) => id as TenantId)));
 }
 
 const keyRowsOf = (kv: Kv, entries: Listed<string>[]): Promise<(KeyRow | null)[]> =>

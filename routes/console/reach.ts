@@ -2,27 +2,21 @@
  * Finds the things that a page names, by the API's own rules of reach (`routes/server/scope.ts`). What the
  * visitor's key does not reach is not found.
  */
+import {
+  type EndpointSummary as Endpoint,
+  readEndpointRows,
+  readEndpoints,
+  readEndpointsOf,
+} from "../../actors/accounts/endpoints/summaries.ts";
 import { partnerInReach, tenantInReach } from "../../actors/accounts/in_reach.ts";
-import { maskedUrl } from "../../lib/destinations/chat/masking.ts";
-import { type UrlProblem, urlProblemOf } from "../../lib/destinations/chat/url_problem.ts";
+import { readTenants } from "../../actors/accounts/lists.ts";
+import { holds, scopeOf } from "../../actors/accounts/reach.ts";
 import { notFound } from "../../lib/errors.ts";
 import type { EndpointId, PartnerId, TenantId } from "../../lib/ids.ts";
-import { getAll, type Kv } from "../../lib/store/kv.ts";
+import type { Kv } from "../../lib/store/kv.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
-import {
-  endpointKeys,
-  type EndpointRow,
-  type HealthRow,
-  scopeOfEndpoint,
-  withUrlAs,
-} from "../../lib/store/rows/endpoints.ts";
-import { type PartnerRow, type Scope, tenantKeys, type TenantRow } from "../../lib/store/rows/tenants.ts";
-import { MAX_ENDPOINTS_PER_TENANT } from "../../lib/limits.ts";
-import { holds, scopeOf } from "../../actors/accounts/reach.ts";
-import { withPolicies } from "../../actors/accounts/tenants/scope_policy.ts";
-import { type EffectiveEndpoint, withPolicy } from "../../actors/delivery/model/endpoint_policy.ts";
-import { newestAttempts } from "../../actors/delivery/attempts/attempt_store.ts";
-import { eventsWaiting } from "../../actors/delivery/transform/waiting_for_code.ts";
+import { type EndpointRow, scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
+import type { PartnerRow, Scope, TenantRow } from "../../lib/store/rows/tenants.ts";
 import { demand } from "../server/auth.ts";
 import { resolveScope } from "../server/scope.ts";
 
@@ -99,52 +93,7 @@ export const homeOf = (key: KeyRow): string => {
   return scope.level === "tenant" ? scope.tenant : scope.level === "partner" ? scope.partner : "platform";
 };
 
-export interface Endpoint {
-  /** A chat's URL is masked, for every visitor. */
-  row: EffectiveEndpoint;
-  health: HealthRow | null;
-  /** Events wait because its transformation has failed on them. That costs no attempt, so `health` does not show it. */
-  codeFails: boolean;
-  /** Nothing was ever delivered, and its transformation has skipped the latest event. */
-  onlySkips: boolean;
-  urlProblem?: UrlProblem | null;
-}
-
-/** Pages get this in place of the stored row, so none of them can show a chat's URL. */
-function masked(row: EffectiveEndpoint): EffectiveEndpoint {
-  const url = maskedUrl(row);
-  return url === row.url ? row : withUrlAs(row, url);
-}
-
-const codeFails = async (kv: Kv, row: EndpointRow): Promise<boolean> =>
-  (await eventsWaiting(kv, row)).length > 0;
-
-async function onlySkips(kv: Kv, row: EndpointRow, health: HealthRow | null): Promise<boolean> {
-  if (row.transformation === undefined || health?.last_success_at) return false;
-  for await (const { value } of newestAttempts(kv, row.id)) return value.status === "skipped";
-  return false;
-}
-
-/** Those of `ids` that exist. The caller has checked that they are in reach. */
-export async function readEndpoints(kv: Kv, ids: EndpointId[]): Promise<Endpoint[]> {
-  const [rows, health] = await Promise.all([
-    getAll(kv, ids.map(endpointKeys.endpoint)),
-    getAll(kv, ids.map(endpointKeys.health)),
-  ]);
-  const healthOf = new Map(ids.map((id, i) => [id, health[i]!.value]));
-  const found = (await withPolicies(kv, rows.flatMap(({ value }) => value ?? []))).map((row) => ({
-    row: masked(row),
-    health: healthOf.get(row.id) ?? null,
-    urlProblem: urlProblemOf(row),
-  }));
-  return await Promise.all(
-    found.map(async (one) => ({
-      ...one,
-      codeFails: await codeFails(kv, one.row),
-      onlySkips: await onlySkips(kv, one.row, one.health),
-    })),
-  );
-}
+export { type Endpoint, readEndpoints };
 
 /** The rows of endpoints that a response of the API names by id. All are null for a key that may not read endpoints. */
 export async function endpointRows(
@@ -152,9 +101,7 @@ export async function endpointRows(
   ids: readonly string[],
 ): Promise<(EndpointRow | null)[]> {
   if (!holds(key, "webhooks:read")) return ids.map(() => null);
-  return (await getAll(kv, ids.map((id) => endpointKeys.endpoint(id as EndpointId)))).map(({ value }) =>
-    value
-  );
+  return await readEndpointRows(kv, ids as EndpointId[]);
 }
 
 /** One endpoint, deleted ones included. @throws ApiError 403, 404 */
@@ -163,30 +110,18 @@ export async function endpointOf(r: Reach, id: string): Promise<Endpoint & { pla
   const rule = { by: "endpoint", param: "id", identityKeys: true } as const;
   const { context } = await resolveScope(r.kv, rule, { id }, r.key);
   const row = context.endpoint as EndpointRow;
-  const [health, fails, place] = await Promise.all([
-    r.kv.get(endpointKeys.health(row.id)),
-    codeFails(r.kv, row),
+  const [[endpoint], place] = await Promise.all([
+    readEndpoints(r.kv, [row.id]),
     placeOfScope(r, scopeOfEndpoint(row)),
   ]);
-  return {
-    row: masked(withPolicy(row, place.tenant?.policy)),
-    health: health.value,
-    codeFails: fails,
-    onlySkips: await onlySkips(r.kv, row, health.value),
-    urlProblem: urlProblemOf(row),
-    place,
-  };
+  if (endpoint === undefined) throw notFound("webhook");
+  return { ...endpoint, place };
 }
 
 /** The endpoints of a place, newest first. @throws ApiError 403 */
 export async function endpointsOf(r: Reach, place: Place): Promise<Endpoint[]> {
   demand(r.key, "webhooks:read");
-  const ids: EndpointId[] = [];
-  const options = { reverse: true, limit: MAX_ENDPOINTS_PER_TENANT };
-  for await (const entry of r.kv.list({ prefix: endpointKeys.endpointsOfScope(place.scope) }, options)) {
-    ids.push(entry.key.at(-1) as EndpointId);
-  }
-  return await readEndpoints(r.kv, ids);
+  return await readEndpointsOf(r.kv, place.scope);
 }
 
 /** What the tenants of things in reach are called. */
@@ -195,6 +130,6 @@ export async function tenantNames(
   tenants: Iterable<TenantId | null>,
 ): Promise<ReadonlyMap<TenantId, string>> {
   const ids = [...new Set(tenants)].filter((id) => id !== null);
-  const rows = await getAll(kv, ids.map(tenantKeys.tenant));
-  return new Map(ids.map((id, i) => [id, nameFor(key, rows[i]!.value ?? { id, name: id })]));
+  const rows = await readTenants(kv, ids);
+  return new Map(ids.map((id, i) => [id, nameFor(key, rows[i] ?? { id, name: id })]));
 }

@@ -1,0 +1,76 @@
+/** Endpoints as pages show them: with their tenant's policy, their health, and a masked URL. */
+import { maskedUrl } from "../../../lib/destinations/chat/masking.ts";
+import { type UrlProblem, urlProblemOf } from "../../../lib/destinations/chat/url_problem.ts";
+import type { EndpointId } from "../../../lib/ids.ts";
+import { MAX_ENDPOINTS_PER_TENANT } from "../../../lib/limits.ts";
+import { getAll, getValues, type Kv } from "../../../lib/store/kv.ts";
+import {
+  endpointKeys,
+  type EndpointRow,
+  type HealthRow,
+  withUrlAs,
+} from "../../../lib/store/rows/endpoints.ts";
+import type { Scope } from "../../../lib/store/rows/tenants.ts";
+import { newestAttempts } from "../../delivery/attempts/attempt_store.ts";
+import type { EffectiveEndpoint } from "../../delivery/model/endpoint_policy.ts";
+import { eventsWaiting } from "../../delivery/transform/waiting_for_code.ts";
+import { withPolicies } from "../tenants/scope_policy.ts";
+
+export interface EndpointSummary {
+  /** A chat's URL is masked, for every visitor. */
+  row: EffectiveEndpoint;
+  health: HealthRow | null;
+  /** Events wait because its transformation has failed on them. That costs no attempt, so `health` does not show it. */
+  codeFails: boolean;
+  /** Nothing was ever delivered, and its transformation has skipped the latest event. */
+  onlySkips: boolean;
+  urlProblem?: UrlProblem | null;
+}
+
+/** Pages get this in place of the stored row, so none of them can show a chat's URL. */
+function masked(row: EffectiveEndpoint): EffectiveEndpoint {
+  const url = maskedUrl(row);
+  return url === row.url ? row : withUrlAs(row, url);
+}
+
+const codeFails = async (kv: Kv, row: EndpointRow): Promise<boolean> =>
+  (await eventsWaiting(kv, row)).length > 0;
+
+async function onlySkips(kv: Kv, row: EndpointRow, health: HealthRow | null): Promise<boolean> {
+  if (row.transformation === undefined || health?.last_success_at) return false;
+  for await (const { value } of newestAttempts(kv, row.id)) return value.status === "skipped";
+  return false;
+}
+
+/** Those of `ids` that exist. The caller has checked that they are in reach. */
+export async function readEndpoints(kv: Kv, ids: EndpointId[]): Promise<EndpointSummary[]> {
+  const [rows, health] = await Promise.all([
+    getAll(kv, ids.map(endpointKeys.endpoint)),
+    getAll(kv, ids.map(endpointKeys.health)),
+  ]);
+  const healthOf = new Map(ids.map((id, i) => [id, health[i]!.value]));
+  const found = (await withPolicies(kv, rows.flatMap(({ value }) => value ?? []))).map((row) => ({
+    row: masked(row),
+    health: healthOf.get(row.id) ?? null,
+    urlProblem: urlProblemOf(row),
+  }));
+  return await Promise.all(
+    found.map(async (one) => ({
+      ...one,
+      codeFails: await codeFails(kv, one.row),
+      onlySkips: await onlySkips(kv, one.row, one.health),
+    })),
+  );
+}
+
+/** The scope's own endpoints, newest first. */
+export async function readEndpointsOf(kv: Kv, scope: Scope): Promise<EndpointSummary[]> {
+  const index = kv.list({ prefix: endpointKeys.endpointsOfScope(scope) }, {
+    reverse: true,
+    limit: MAX_ENDPOINTS_PER_TENANT,
+  });
+  return await readEndpoints(kv, await Array.fromAsync(index, ({ key }) => key.at(-1) as EndpointId));
+}
+
+export const readEndpointRows = (kv: Kv, ids: readonly EndpointId[]): Promise<(EndpointRow | null)[]> =>
+  getValues(kv, ids.map(endpointKeys.endpoint));
