@@ -25,9 +25,8 @@ import { makeApiClient, rowMap } from "./api.ts";
 import { csrfToken, demandOwnForm, demandOwnPage } from "./csrf.ts";
 import { readLargeForm } from "./forms/large_form.ts";
 import { CONSOLE_HEADERS, noticeHeaders, portalHeaders } from "./headers.ts";
-import { ConsoleFrame } from "./frame/console_frame.tsx";
-import { pageText } from "./frame/document.tsx";
-import { PortalFrame } from "./frame/portal_frame.tsx";
+import { Frame, pageText } from "./layout.tsx";
+import { DeliveriesOffNote } from "./parts/deliveries_off.tsx";
 import { isInFrame, type Look, lookOf } from "./look.ts";
 import { portalBanner } from "./pages/endpoint/banner.tsx";
 import { ErrorBody } from "./pages/error.tsx";
@@ -275,20 +274,17 @@ class ConsoleRequest {
     const banner = visitor.portal
       ? await portalBanner(this.services, visitor, place, this.url.pathname)
       : null;
-    const Frame = visitor.portal ? PortalFrame : ConsoleFrame;
     const html = String(
       await (
         <Frame
           title={view.title}
-          body={<>{banner}{view.body}</>}
+          body={<>{this.services.isDelivering ? null : <DeliveriesOffNote />}{banner}{view.body}</>}
           visitor={visitor}
           look={this.look}
           place={place}
           nav={view.nav ?? null}
           csrf={this.csrf}
           reloadable={this.c.req.method === "GET"}
-          environment={this.services.config.environment ?? "Local"}
-          isDelivering={this.services.isDelivering}
           version={this.services.config.version}
           needs={needs}
           words={view.nav === undefined ? this.url.searchParams.get("q") ?? "" : ""}

@@ -7,7 +7,6 @@ const policy = (frames: string): string =>
     "default-src 'none'",
     "style-src 'self'",
     "script-src 'self'",
-    "font-src 'self'",
     "img-src 'self' data:",
     "connect-src 'self'",
     "form-action 'self'",
