@@ -3,7 +3,7 @@ import { type ConsoleRow, get, post } from "../../table.ts";
 import { attemptsPage } from "../attempts.tsx";
 import { eraseEventPage, eraseOwnerPage, erasurePage } from "../erasure/pages.tsx";
 import { eventPage } from "../event.tsx";
-import { eventList } from "../events.tsx";
+import { eventList } from "./list.tsx";
 import { exportFailedAttempts } from "../export/download.ts";
 import { find } from "../find.tsx";
 import { livePage } from "../live.tsx";
