@@ -7,10 +7,13 @@ import {
   readEndpointRows,
   readEndpoints,
   readEndpointsOf,
+  readHealth,
+  summarize,
 } from "../../actors/accounts/endpoints/summaries.ts";
 import { partnerInReach, tenantInReach } from "../../actors/accounts/in_reach.ts";
 import { readTenants } from "../../actors/accounts/lists.ts";
 import { holds, scopeOf } from "../../actors/accounts/reach.ts";
+import { withPolicy } from "../../actors/delivery/model/endpoint_policy.ts";
 import { notFound } from "../../lib/errors.ts";
 import type { EndpointId, PartnerId, TenantId } from "../../lib/ids.ts";
 import type { Kv } from "../../lib/store/kv.ts";
@@ -110,12 +113,11 @@ export async function endpointOf(r: Reach, id: string): Promise<Endpoint & { pla
   const rule = { by: "endpoint", param: "id", identityKeys: true } as const;
   const { context } = await resolveScope(r.kv, rule, { id }, r.key);
   const row = context.endpoint as EndpointRow;
-  const [[endpoint], place] = await Promise.all([
-    readEndpoints(r.kv, [row.id]),
+  const [health, place] = await Promise.all([
+    readHealth(r.kv, row.id),
     placeOfScope(r, scopeOfEndpoint(row)),
   ]);
-  if (endpoint === undefined) throw notFound("webhook");
-  return { ...endpoint, place };
+  return { ...await summarize(r.kv, withPolicy(row, place.tenant?.policy), health), place };
 }
 
 /** The endpoints of a place, newest first. @throws ApiError 403 */

@@ -49,18 +49,20 @@ export async function readEndpoints(kv: Kv, ids: EndpointId[]): Promise<Endpoint
     getAll(kv, ids.map(endpointKeys.health)),
   ]);
   const healthOf = new Map(ids.map((id, i) => [id, health[i]!.value]));
-  const found = (await withPolicies(kv, rows.flatMap(({ value }) => value ?? []))).map((row) => ({
-    row: masked(row),
-    health: healthOf.get(row.id) ?? null,
-    urlProblem: urlProblemOf(row),
-  }));
-  return await Promise.all(
-    found.map(async (one) => ({
-      ...one,
-      codeFails: await codeFails(kv, one.row),
-      onlySkips: await onlySkips(kv, one.row, one.health),
-    })),
-  );
+  const found = await withPolicies(kv, rows.flatMap(({ value }) => value ?? []));
+  return await Promise.all(found.map((row) => summarize(kv, row, healthOf.get(row.id) ?? null)));
+}
+
+export const readHealth = async (kv: Kv, id: EndpointId): Promise<HealthRow | null> =>
+  (await kv.get(endpointKeys.health(id))).value;
+
+export async function summarize(
+  kv: Kv,
+  row: EffectiveEndpoint,
+  health: HealthRow | null,
+): Promise<EndpointSummary> {
+  const [fails, skips] = await Promise.all([codeFails(kv, row), onlySkips(kv, row, health)]);
+  return { row: masked(row), health, codeFails: fails, onlySkips: skips, urlProblem: urlProblemOf(row) };
 }
 
 /** The scope's own endpoints, newest first. */

@@ -1,4 +1,4 @@
-/** The routes of the System page. */
+/** The routes of dead letters and outboxes. */
 import { type ConsoleRow, get, post } from "../../table.ts";
 import { deadLetters, redrive, redriveAll } from "../dead_letters.tsx";
 import { forgetOutbox, outboxesPage, registerType } from "../outboxes.tsx";
