@@ -1,12 +1,12 @@
 /**
- * Lint rules for `routes/`, from which the console is exempt:
+ * Lint rules for `routes/`:
  *
  * - `store`: a route builds no key, reads no row and commits nothing itself. It calls the actor that owns the rows.
- * - `needs`: only the server takes all services. A route and its helpers state what they use.
+ * - `needs`: only the server and the console take all services. A route and its helpers state what they use.
  */
 import { pathOf } from "./project_path.ts";
 
-const CALLS_ACTORS = /^routes\/(?!console\/)/;
+const CALLS_ACTORS = /^routes\//;
 const STATES_NEEDS = /^routes\/(?!console\/|server\/)[^/]+\//;
 /** The modules whose functions read, list or write under any key. */
 const STORE_ACCESS = /\/lib\/store\/(kv|key|(\w+\/)?(change|committer))\.ts$/;

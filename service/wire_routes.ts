@@ -73,6 +73,7 @@ export function wireServices(foundation: Foundation, parts: RouteParts): Service
       bodyDeadlineMs: BODY_DEADLINE_MS,
       rates: config.rates,
       version: RELEASE,
+      environment: config.envName ?? config.env[0]!.toUpperCase() + config.env.slice(1),
       publicUrl: config.publicUrl,
       get consoleUrl() {
         return consoleUrlOf(config, state.port);

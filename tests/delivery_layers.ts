@@ -12,6 +12,7 @@ const FOLDERS = [
   "listeners", // long polling
   "operator", // replay, recovery, cancel, trace
   "history", // lists and counts of past events and attempts
+  "resend", // picks a catch-up, a recovery or a replay
   "repair", // of dropped deliveries
   "erasure", // of payloads, on request
   "retention", // deletes old rows

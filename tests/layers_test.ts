@@ -292,7 +292,7 @@ Deno.test("lint layers: keys of the store are built in lib/store/rows/ alone", (
   for (const source of fine) assert.deepEqual(lint("actors/x.ts", source), [], source);
 });
 
-Deno.test("lint layers: routes reach the store through actors, and the console is exempt", () => {
+Deno.test("lint layers: routes reach the store through actors, as the console does", () => {
   const refused = [
     "import { tenantKeys } from '../../lib/store/rows/tenants.ts'",
     "import { type TenantRow, tenantKeys as k } from '../../lib/store/rows/tenants.ts'",
@@ -306,10 +306,18 @@ Deno.test("lint layers: routes reach the store through actors, and the console i
     "owners.run(owner, (tx) => tx.set(key, 1))",
   ];
   for (const source of refused) {
-    for (const file of ["routes/api/x.ts", "routes/server/x.ts", "routes/svix/a/x.ts", "routes/x.ts"]) {
+    for (
+      const file of [
+        "routes/api/x.ts",
+        "routes/server/x.ts",
+        "routes/svix/a/x.ts",
+        "routes/console/x.tsx",
+        "routes/x.ts",
+      ]
+    ) {
       assert.deepEqual(findings(file, source), ["store"], `${file}: ${source}`);
     }
-    for (const file of ["routes/console/x.tsx", "actors/x.ts"]) {
+    for (const file of ["service/x.ts", "actors/x.ts"]) {
       assert.deepEqual(findings(file, source), [], `${file}: ${source}`);
     }
   }

@@ -23,6 +23,7 @@ import { tryOut } from "./operator/try_transformation.ts";
 import { Tender } from "./order/tend.ts";
 import { checkRange, type RangeRequest } from "./repair/check_range.ts";
 import { Repairer } from "./repair/repairer.ts";
+import { Resender } from "./resend/resender.ts";
 import { isTimeForOldRows } from "./retention/task.ts";
 import { unpark } from "./scheduling/make_due.ts";
 import type { Pipeline } from "./wire_pipeline.ts";
@@ -60,6 +61,8 @@ export function wireOperations(d: Pipeline) {
     recoveries,
     /** Early retries of what waits in backoff. */
     catchUps,
+    /** Resends events by a replay, a recovery or a catch-up. */
+    resender: new Resender({ ...d, recoveries, catchUps, wake: (id) => d.flow.rateLimits.wake(id) }),
     /** Finds and repairs the dropped deliveries of a time range. */
     checkRange: (request: RangeRequest) =>
       checkRange(d.deliveries ? request : { ...request, dry_run: true }, d),
@@ -107,7 +110,8 @@ function deliveriesOf(d: Pipeline, catchUps: CatchUps, tender: Tender) {
     cancel: (endpoint: EndpointId, choice: CancelChoice, extra?: Write[]) =>
       cancel(endpoint, choice, d, extra),
     /** What `cancel` would end now. Changes nothing. */
-    previewCancel: (endpoint: EndpointId, choice: CancelChoice) => previewCancel(endpoint, choice, d),
+    previewCancel: (endpoint: EndpointId, choice: CancelChoice, limit?: number) =>
+      previewCancel(endpoint, choice, d, limit),
     /** What became of an event at each endpoint that `shown` lets through, and what comes next. */
     trace: (event: StoredEvent, shown: (endpoint: EndpointRow) => boolean) => trace(event, shown, d),
     /** Lets the owner of an event go on without it. False: it holds up nothing. Throws `invalid_state`. */

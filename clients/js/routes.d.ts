@@ -95,6 +95,8 @@ export interface Routes {
     cancel(webhookId: string, body?: WebhookCancel, options?: CallOptions): Promise<WebhookCancelAnswer>;
     /** Send a test event now, also to a disabled endpoint, and return its attempt. */
     test(webhookId: string, body?: WebhookTest, options?: CallOptions): Promise<WebhookTestAnswer>;
+    /** Resend an endpoint's undelivered events, or those selected by id, status, type and time. */
+    resend(webhookId: string, body?: WebhookResend, options?: CallOptions): Promise<WebhookResendAnswer>;
     /** Retry every delivery that waits in backoff now, without using up its scheduled attempts. */
     retryNow(webhookId: string, options?: CallOptions): Promise<WebhookRetryNowAnswer>;
     /** Read which owners wait at an ordered endpoint, and for which events. */
@@ -2721,6 +2723,8 @@ export type WebhookCancel = {
   until?: string;
   /** Only counts, and changes nothing. */
   dry_run?: boolean;
+  /** How many deliveries a dry run examines. Absent: all. */
+  count_limit?: number;
 };
 
 export type WebhookCancelAnswer = {
@@ -2728,6 +2732,8 @@ export type WebhookCancelAnswer = {
   count: number;
   /** Matching deliveries that are in flight. They are not cancelled. */
   under_way: number;
+  /** False: a dry run stopped at `count_limit`. Otherwise absent. */
+  exact?: boolean;
 };
 
 export type WebhookTest = {
@@ -2786,6 +2792,46 @@ export type WebhookTestAnswer = {
   answer: string | null;
   /** The test was sent, but events wait until then, because the receiver asked with `Retry-After`. */
   throttled_until?: string;
+};
+
+export type WebhookResend = {
+  /** Names and wildcards. An unknown one is refused. Absent: all. */
+  types?: Array<string>;
+  /** From this time on. A date alone means 00:00 UTC. */
+  since?: string;
+  /** Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. */
+  until?: string;
+  /** Only counts, and changes nothing. */
+  dry_run?: boolean;
+  /** Default: `undelivered` (pending, `retrying` and `failed`), or `all` with `event_ids`. `failed` is `dead` (no retry is left) and `missed` (the endpoint was disabled). `all`, `delivered` and `skipped` take at most 1000 events a request. */
+  status?: "undelivered" | "retrying" | "failed" | "dead" | "missed" | "all" | "delivered" | "skipped";
+  event_ids?: Array<string>;
+  /** How many deliveries of each status are examined for the counts. It does not limit what is sent. */
+  count_limit?: number;
+};
+
+export type WebhookResendAnswer = {
+  /** Events that are sent, or would be. Pending ones keep their place in the queue. */
+  count: number;
+  by_status: {
+    pending: number;
+    retrying: number;
+    failed: number;
+    delivered: number;
+    /** Skipped, cancelled, or from before the endpoint subscribed. */
+    other: number;
+  };
+  /** False: counting stopped at a limit, and the counts are lower bounds. */
+  exact: boolean;
+  /** The events wait, because the endpoint is paused or its partner is suspended. */
+  held: boolean;
+  /** The recovery that was started for some or all of the events. It can be paused and cancelled. */
+  recovery_id: string | null;
+  /** Present when a part of the request selects nothing and is probably a mistake. */
+  warnings?: Array<{
+    path: string;
+    message: string;
+  }>;
 };
 
 export type WebhookRetryNowAnswer = {

@@ -43,6 +43,7 @@ export interface Secrets {
 /** All settings but the secrets, which may still have to be made (local and test). */
 export interface Settings {
   readonly env: "local" | "test" | "production";
+  readonly envName?: string;
   readonly host: string;
   readonly port: number;
   /** `PM_STORE`: where the store is. The host's drivers say what it may be. */
@@ -180,6 +181,7 @@ function settingsOf(
   const env = v.PM_ENV ?? "local";
   return Object.freeze({
     env,
+    ...v.PM_ENV_NAME === undefined ? {} : { envName: v.PM_ENV_NAME },
     host: v.PM_HOST ?? (env === "production" ? "0.0.0.0" : defaults.host),
     port: v.PM_PORT ?? 8_000,
     ...checked,

@@ -158,6 +158,7 @@ const scale = z.string().transform(Number)
  */
 export const VARIABLES = z.strictObject({
   PM_ENV: oneOf("local", "test", "production").optional(),
+  PM_ENV_NAME: z.string().max(40, "must have at most 40 characters").optional(),
   PM_HOST: z.string().regex(
     /^[0-9a-f.:]+$|^localhost$/i,
     "must be an address to listen on, such as 127.0.0.1 or ::",

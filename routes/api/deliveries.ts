@@ -83,7 +83,8 @@ const replayBody = z.union([
     .refine(({ since, until }) => since < until, { path: ["until"], message: "must be after since" }),
 ]);
 
-const cancelBody = z.strictObject({
+/** Selects events by type and time. */
+export const selectionBody = z.strictObject({
   types: z.array(z.string().min(1).max(MAX_TYPE_NAME_CHARS)).min(1).max(200).optional().meta({
     description: "Names and wildcards. An unknown one is refused. Absent: all.",
   }),
@@ -94,9 +95,17 @@ const cancelBody = z.strictObject({
   path: ["until"],
   message: "must be after since",
 });
+const cancelBody = selectionBody.safeExtend({
+  count_limit: z.int().min(1).optional().meta({
+    description: "How many deliveries a dry run examines. Absent: all.",
+  }),
+});
 const cancelled = z.object({
   count: z.int().meta({ description: "Deliveries that were cancelled, or would be." }),
   under_way: z.int().meta({ description: "Matching deliveries that are in flight. They are not cancelled." }),
+  exact: z.boolean().optional().meta({
+    description: "False: a dry run stopped at `count_limit`. Otherwise absent.",
+  }),
 });
 
 export type AuditDeps = Uses<"kv" | "now" | "ids">;
@@ -199,14 +208,18 @@ export const deliveryRoutes: Route<Needs>[] = [
     body: cancelBody,
     response: cancelled,
     status: 202,
-    handler: async ({ params: { webhook_id }, body: { dry_run, ...choice }, ...context }) => {
+    handler: async ({ params: { webhook_id }, body: { dry_run, count_limit, ...choice }, ...context }) => {
       const { endpoint, key, services } = context;
       live(endpoint);
       await checkOperationTypes(context, choice.types, async (types) => {
-        const { count, under_way } = await services.deliveries.previewCancel(webhook_id, { types });
+        const { count, under_way } = await services.deliveries.previewCancel(
+          webhook_id,
+          { types },
+          count_limit,
+        );
         return count + under_way;
       });
-      if (dry_run) return { body: await services.deliveries.previewCancel(webhook_id, choice) };
+      if (dry_run) return { body: await services.deliveries.previewCancel(webhook_id, choice, count_limit) };
       const extra = await audit(services, "webhook.deliveries_cancelled", endpoint, key);
       return { body: await services.deliveries.cancel(webhook_id, choice, extra) };
     },

@@ -25,8 +25,9 @@ import { makeApiClient, rowMap } from "./api.ts";
 import { csrfToken, demandOwnForm, demandOwnPage } from "./csrf.ts";
 import { readLargeForm } from "./forms/large_form.ts";
 import { CONSOLE_HEADERS, noticeHeaders, portalHeaders } from "./headers.ts";
-import { Frame, pageText } from "./layout.tsx";
-import { DeliveriesOffNote } from "./parts/deliveries_off.tsx";
+import { ConsoleFrame } from "./frame/console_frame.tsx";
+import { pageText } from "./frame/document.tsx";
+import { PortalFrame } from "./frame/portal_frame.tsx";
 import { isInFrame, type Look, lookOf } from "./look.ts";
 import { portalBanner } from "./pages/endpoint/banner.tsx";
 import { ErrorBody } from "./pages/error.tsx";
@@ -274,17 +275,20 @@ class ConsoleRequest {
     const banner = visitor.portal
       ? await portalBanner(this.services, visitor, place, this.url.pathname)
       : null;
+    const Frame = visitor.portal ? PortalFrame : ConsoleFrame;
     const html = String(
       await (
         <Frame
           title={view.title}
-          body={<>{this.services.isDelivering ? null : <DeliveriesOffNote />}{banner}{view.body}</>}
+          body={<>{banner}{view.body}</>}
           visitor={visitor}
           look={this.look}
           place={place}
           nav={view.nav ?? null}
           csrf={this.csrf}
           reloadable={this.c.req.method === "GET"}
+          environment={this.services.config.environment ?? "Local"}
+          isDelivering={this.services.isDelivering}
           version={this.services.config.version}
           needs={needs}
           words={view.nav === undefined ? this.url.searchParams.get("q") ?? "" : ""}

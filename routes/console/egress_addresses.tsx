@@ -1,6 +1,6 @@
 /** The addresses that deliveries come from (`PM_EGRESS_ADDRESSES`), for a receiver's firewall. */
 import type { Html } from "./table.ts";
-import { Card, Code } from "./ui.tsx";
+import { Card, Code } from "./ui/kit.ts";
 
 export function EgressAddresses({ addresses = [] }: { addresses: readonly string[] | undefined }): Html {
   if (addresses.length === 0) return null;

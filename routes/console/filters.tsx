@@ -1,6 +1,6 @@
 /** What the filters of the list pages share: the span of time, and the message when a filter is refused. */
 import { toInputTime, zoneName } from "./format.ts";
-import { Refused, ZoneField } from "./ui.tsx";
+import { Refused, ZoneField } from "./ui/kit.ts";
 
 /** Two fields for a span of time, in the viewer's zone. */
 export function TimeRange(p: { from: string; to: string; given(name: string): string }) {

@@ -5,7 +5,7 @@ import { count } from "./format.ts";
 import { nameOf } from "./incident_words.ts";
 import { type Endpoint, readEndpoints } from "./reach.ts";
 import type { ConsoleContext, Html } from "./table.ts";
-import { Note } from "./ui.tsx";
+import { Note } from "./ui/kit.ts";
 import { AudienceMark } from "./parts/audience.tsx";
 
 export const OWN_FAULT_TITLE = "Deliveries are delayed by a fault on our side";

@@ -6,7 +6,7 @@ import { type EndpointRow, isUnverified } from "../../lib/store/rows/endpoints.t
 import type { RetrySchedule } from "../../lib/retries/schedule.ts";
 import type { Endpoint } from "./reach.ts";
 import type { Delivery } from "./shapes.ts";
-import { Pill, type Tone } from "./ui.tsx";
+import { Pill, type Tone } from "./ui/kit.ts";
 import type { Html } from "./table.ts";
 
 export { FAILING_FROM };

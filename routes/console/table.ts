@@ -10,7 +10,7 @@ import type { KeyRow, Permission } from "../../lib/store/rows/control.ts";
 import type { Kept } from "../server/kept.ts";
 import type { Services } from "../server/services.ts";
 import type { ApiClient } from "./api.ts";
-import type { NavName } from "./nav.ts";
+import type { NavName } from "./frame/nav.ts";
 import type { Look } from "./look.ts";
 import type { Place } from "./reach.ts";
 
@@ -99,6 +99,8 @@ export interface ConsoleRow {
   readonly needs: Permission | "session";
   /** The size limit of its form, where that is over `MAX_FORM_BYTES`. */
   readonly maxFormBytes?: number;
+  /** The row only redirects there, and reads nothing. */
+  readonly movedTo?: string;
   readonly handler: (c: ConsoleContext) => Promise<View> | View;
 }
 
@@ -191,3 +193,18 @@ const rowFor =
 export const get = rowFor("GET"), post = rowFor("POST");
 
 export const ENDPOINT = "/endpoints/{webhook_id}";
+
+/**
+ * Redirects a URL of an earlier release, which e-mails and bookmarks hold. The request's query is kept, and the target
+ * checks permission and reach.
+ * @param to `/{scope}/events?status=failed`, with the parameters of `path`
+ */
+export const moved = (path: string, to: string): ConsoleRow => ({
+  ...get(path, "session", ({ params, query, url }) => {
+    const target = new URL(`/console${to.replace(/\{(\w+)\}/g, (_, name) => params[name]!)}`, url);
+    for (const name of query.keys()) target.searchParams.delete(name);
+    for (const [name, value] of query) target.searchParams.append(name, value);
+    return redirect(target.pathname + target.search + target.hash);
+  }),
+  movedTo: to,
+});

@@ -12,7 +12,7 @@ import { MAX_ATTEMPTS } from "../../lib/retries/schedule.ts";
 import { plural, relative } from "./format.ts";
 import type { Delivery } from "./shapes.ts";
 import { outcomeText } from "./status.tsx";
-import type { Tone } from "./ui.tsx";
+import type { Tone } from "./ui/kit.ts";
 
 /** One endpoint. `word` and `tone` are those the table shows. Times are RFC 3339 text. */
 export interface Lane {

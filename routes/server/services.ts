@@ -41,6 +41,8 @@ export interface RouteConfig {
   rates: Rates;
   /** The release, shown by `/health` and the OpenAPI document. */
   version: string;
+  /** `PM_ENV_NAME`. The console shows it on every page. */
+  environment?: string;
   publicUrl?: PublicUrl | undefined;
   /** What precedes `/console` in an absolute link: `https://example.com/hooks`. Null: the settings do not say. */
   consoleUrl: string | null;

@@ -227,6 +227,11 @@ const TABLE: Record<string, Case[]> = {
   "POST /v1/webhooks/{webhook_id}/verify": [
     ["a field", { force: true }, { force: "is not a known field" }],
   ],
+  "POST /v1/webhooks/{webhook_id}/resend": [
+    ["no event", { event_ids: [] }, { event_ids: "must not be empty" }],
+    ["no type", { types: [] }, { types: "must not be empty" }],
+    ["an empty window", { since: "2026-10-02", until: "2026-10-01" }, { until: "must be after since" }],
+  ],
   "POST /v1/webhooks/{webhook_id}/retry-now": [
     ["a field", { force: true }, { force: "is not a known field" }],
   ],

@@ -1,7 +1,7 @@
 /** Versions, the try-out and tests, and who may see what of them. */
 import assert from "node:assert/strict";
 import { CODE_VERSIONS_KEPT, MAX_CODE_CHARS } from "../../lib/runtime/sandbox/limits.ts";
-import { JsonText } from "../../routes/console/json_text.tsx";
+import { JsonText } from "../../routes/console/ui/json_text.tsx";
 import { changesOf } from "../../routes/console/pages/transformation/changes.ts";
 import { type Json, refused } from "../api/support.ts";
 import { FAILS_ON_FIRST, RANDOM, returning, scene } from "./support.ts";

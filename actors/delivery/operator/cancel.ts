@@ -4,9 +4,10 @@
  */
 import { type EndpointId, ulidTime } from "../../../lib/ids.ts";
 import type { KvKey } from "../../../lib/store/key.ts";
-import type { Write } from "../../../lib/store/kv.ts";
+import type { Kv, Write } from "../../../lib/store/kv.ts";
 import type { DeliverItem, DeliverJob } from "../../../lib/store/rows/jobs.ts";
 import { orderKeys } from "../../../lib/store/rows/order.ts";
+import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
 import { takes } from "../../../lib/events/match.ts";
 import { type JobRange, type PendingDeps, pendingJobs } from "../../../lib/store/jobs/pending_jobs.ts";
 import type { Directory } from "../endpoints/directory.ts";
@@ -29,7 +30,11 @@ export interface Cancelled {
   count: number;
   /** Deliveries that fit, but are being sent at this moment, or begin within seconds. They go on. */
   under_way: number;
+  /** Present if a preview ended at its limit. */
+  exact?: false;
 }
+
+const MAX_SUPERSEDED = 100_000, PAGE = 500;
 
 /** `extra` rows (audit) are written first. */
 export async function cancel(
@@ -39,7 +44,7 @@ export async function cancel(
   extra: Write[] = [],
 ): Promise<Cancelled> {
   if (extra.length > 0) await d.committer.commit({ checks: [], writes: extra });
-  const fits = chosenBy(choice);
+  const fits = chosenBy(choice, await supersededAt(endpoint, d.kv, MAX_SUPERSEDED));
   // Those in lines first: they would be sent once the ones before them have ended.
   const count = await cancelPlaces(endpoint, fits, d) + await cancelJobs(endpoint, fits, d);
   // Also what began while its row was looked at.
@@ -54,15 +59,19 @@ export async function cancelJobs(endpoint: EndpointId, fits: Fits, d: CancelDeps
   return await makeDue(await rangesOf(endpoint, d), d, waiting, { cancelled: true });
 }
 
-/** What `cancel` would come to now. */
+/** What `cancel` would come to now. @param limit how many deliveries it examines */
 export async function previewCancel(
   endpoint: EndpointId,
   choice: CancelChoice,
   d: Pick<CancelDeps, "kv" | "now" | "jobs" | "directory">,
+  limit: number = Infinity,
 ): Promise<Cancelled> {
   const found: Cancelled = { count: 0, under_way: 0 };
-  const fits = chosenBy(choice);
+  const superseded = await supersededAt(endpoint, d.kv, Math.min(limit + 1, MAX_SUPERSEDED));
+  if (superseded.size > limit) return { ...found, exact: false };
+  const fits = chosenBy(choice, superseded);
   for await (const { place } of placesIn(d.kv, orderKeys.placesOf(endpoint))) {
+    if (limit-- <= 0) return { ...found, exact: false };
     if (place.state === "waits" && fits(place.item)) {
       found[mayLeave(place, d.now()) ? "count" : "under_way"]++;
     }
@@ -70,6 +79,8 @@ export async function previewCancel(
   for (const range of await rangesOf(endpoint, d)) {
     for await (const { key, value: job } of range) {
       if (job.kind !== "deliver") continue;
+      if (limit <= 0) return { ...found, exact: false };
+      limit -= itemsOf(endpoint, job).length;
       found[mayEnd(job, key, d.now()) ? "count" : "under_way"] += itemsOf(endpoint, job).filter(fits).length;
     }
   }
@@ -86,10 +97,19 @@ async function rangesOf(
 
 type Fits = (item: DeliverItem) => boolean;
 
-const chosenBy = ({ types, since = 0, until = Infinity }: CancelChoice): Fits => ({ type, event }) => {
-  const at = ulidTime(event);
-  return at >= since && at < until && (types === undefined || takes(types, type));
-};
+/** The retries that a resend has overtaken. They keep their job rows, but are never sent. */
+async function supersededAt(endpoint: EndpointId, kv: Kv, limit: number): Promise<Set<string>> {
+  const marks = kv.list({ prefix: recoveryKeys.supersededOf(endpoint) }, { limit, batchSize: PAGE });
+  return new Set(await Array.fromAsync(marks, ({ key }) => key.slice(2).join(" ")));
+}
+
+const chosenBy =
+  ({ types, since = 0, until = Infinity }: CancelChoice, superseded: ReadonlySet<string>): Fits =>
+  ({ type, event, first }) => {
+    if (superseded.has(`${event} ${first}`)) return false;
+    const at = ulidTime(event);
+    return at >= since && at < until && (types === undefined || takes(types, type));
+  };
 
 const itemsOf = (endpoint: EndpointId, job: DeliverJob): DeliverItem[] =>
   job.endpoint === endpoint && !job.cancelled ? job.items : [];

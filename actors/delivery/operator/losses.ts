@@ -54,7 +54,11 @@ export async function* losses(
 }
 
 /** @param missed the event has a `missed` row */
-export function lossOf(state: DeliveryState | null, missed: boolean, wanted: Losses): Loss | null {
+export function lossOf(
+  state: DeliveryState | null,
+  missed: boolean,
+  wanted: Pick<Losses, "created_at">,
+): Loss | null {
   if (state === null) return missed ? "missed" : null;
   if (state.attempt < state.first) return null; // on its way
   if (missed) return state.status === "dead" ? "missed" : null; // it ended because the endpoint was disabled

@@ -9,7 +9,7 @@
  * The instance that starts one goes on with it. The sweep looks for those that nobody goes on with: after a crash, and when an endpoint
  * was paused.
  */
-import { invalidState, notFound } from "../../../lib/errors.ts";
+import { ApiError, invalidState, notFound } from "../../../lib/errors.ts";
 import type { EndpointId, EventKey, Id } from "../../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { takes } from "../../../lib/events/match.ts";
@@ -44,6 +44,8 @@ export interface RecoverySelection {
   types?: readonly string[] | null | undefined;
   since?: number | null | undefined;
   until?: number | null | undefined;
+  /** See `RecoveryRow`. */
+  resend?: true;
 }
 
 /** What becomes of a recovery, and of which ones. */
@@ -53,6 +55,14 @@ const CHANGES = {
   cancel: { from: ["running", "paused", "stopped"], to: "cancelled" },
 } as const satisfies Record<string, { from: RecoveryState[]; to: RecoveryState }>;
 export type RecoveryChange = keyof typeof CHANGES;
+
+/** The changes that a recovery allows now. */
+export function changesOf({ state, pages }: RecoveryRow): RecoveryChange[] {
+  if (state === "running" && pages !== undefined) return [];
+  return (Object.keys(CHANGES) as RecoveryChange[]).filter((what) =>
+    CHANGES[what].from.some((from) => from === state)
+  );
+}
 
 /** How soon to look at what was queued: at first, and at the latest. */
 const FIRST_LOOK_MS = 25, LAST_LOOK_MS = 2 * SECOND_MS;
@@ -145,6 +155,19 @@ export class Recoveries {
     return row;
   }
 
+  /** Cancels the recoveries of earlier resends whose events this one also sends. */
+  async cancelReplacedBy(row: RecoveryRow): Promise<void> {
+    for (const old of await this.of(row.endpoint)) {
+      const isCovered = old.what.every((loss) => row.what.includes(loss)) &&
+        (row.types === null || row.types.join() === old.types?.join()) &&
+        (row.since ?? 0) <= (old.since ?? 0) && row.until >= old.until;
+      if (!old.resend || old.id >= row.id || !isCovered || !changesOf(old).includes("cancel")) continue;
+      await this.change(row.endpoint, old.id, "cancel").catch((error) => {
+        if (!(error instanceof ApiError && error.status === 409)) throw error; // 409: it has just finished
+      });
+    }
+  }
+
   /** Newest first. */
   async of(endpoint: EndpointId): Promise<RecoveryRow[]> {
     const rows = this.d.kv.list({ prefix: recoveryKeys.recoveriesOf(endpoint) }, {
@@ -216,7 +239,7 @@ export class Recoveries {
     return target;
   }
 
-  #row(endpoint: EndpointId, { what, types, since, until }: RecoverySelection): RecoveryRow {
+  #row(endpoint: EndpointId, { what, types, since, until, resend }: RecoverySelection): RecoveryRow {
     const now = this.d.now();
     const row: RecoveryRow = {
       id: this.d.ids.next("recovery"),
@@ -225,6 +248,7 @@ export class Recoveries {
       types: types ? [...types] : null,
       since: since ?? null,
       until: until ?? now + 1,
+      ...resend && { resend },
       state: "running",
       stopped_by: null,
       ...{ count: 0, queued: 0, delivered: 0, failed: 0, gone: 0, failures: 0 },

@@ -14,6 +14,7 @@ import { REPLAY_WINDOW_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { takes } from "../../../lib/events/match.ts";
 import { loadEvents, type StoredEvent } from "../../../lib/store/events/event_store.ts";
 import { type Check, setRow, type Write } from "../../../lib/store/kv.ts";
+import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { type Loss, recoveryKeys, type RecoveryRow } from "../../../lib/store/rows/recoveries.ts";
 import { orderOf } from "../../../lib/store/orders.ts";
@@ -23,6 +24,7 @@ import { payloadsPerRead } from "../../../lib/memory.ts";
 import { readStates } from "../attempts/delivery_state.ts";
 import { heldBy, type Target } from "../model/target.ts";
 import { setHold, withHold } from "../order/holds.ts";
+import { dueRetries } from "./due_retries.ts";
 import { behind, end, losses, lossOf, type Lost } from "./losses.ts";
 import { checkName } from "../pipeline/record_batch.ts";
 import {
@@ -118,9 +120,15 @@ export async function step(
     if (allQueued) return await commit(done(now));
   }
   if (heldBy(target!) !== null) return "waits";
-  return await commit(
-    ...await next(now, target!, Math.min(payloadsPerRead(MAX_QUEUED, d), room - now.open.length), d),
-  );
+  // The recovery's first success may begin a catch-up, which sends the same retries.
+  const catchUp = row.resend && row.what.includes("failing")
+    ? await d.kv.get(catchUpKeys.run(endpoint))
+    : null;
+  if (catchUp?.value?.state === "running" && catchUp.value.not_before <= d.now()) return "waits";
+  const guards = catchUp === null ? [] : [{ key: catchUp.key, versionstamp: catchUp.versionstamp }];
+  const most = Math.min(payloadsPerRead(MAX_QUEUED, d), room - now.open.length);
+  const [after, checks, writes] = await next(now, target!, most, d, guards);
+  return await commit(after, [...guards, ...checks], writes);
 
   /** A fault of ours that may never pass does not hold up a whole endpoint. The next step holds the lines again. */
   async function letGo(error: unknown): Promise<never> {
@@ -191,6 +199,7 @@ async function next(
   target: Target,
   room: number,
   d: ReplayDeps,
+  otherChecks: readonly Check[] = [],
 ): Promise<[RecoveryRow, Check[], Write[]]> {
   const page: Lost[] = [];
   for await (const lost of losses(d.kv, row.endpoint, row, row.from, room)) {
@@ -199,7 +208,8 @@ async function next(
   const stored = [...(await loadEvents(d.kv, page.map(({ event }) => event))).values()];
   const fitting = new Set((await fit(target, stored, d)).map((event) => event.key));
   const states = new Map((await statesOf(target, stored, d)).map((one) => [one.event.key, one]));
-  const queued: Queued[] = [], missing: EventKey[] = [], checked = new Set<string>();
+  const queued: Queued[] = [], missing: EventKey[] = [], checked = new Set(otherChecks.map(checkName));
+  const due = row.resend && await dueRetries(row.endpoint, [...states.values()], d);
   let from = page.length < room ? end(row) : behind(page.at(-1)!.event), gone = 0;
   for (const { event, loss } of page) {
     const found = states.get(event), fits = fitting.has(event);
@@ -207,7 +217,7 @@ async function next(
       if (row.types === null) missing.push(event);
       continue;
     }
-    if (!isWanted(found, loss, row)) continue;
+    if (!isWanted(found, loss, row) || due?.has(event)) continue;
     // What the filter cannot judge stays lost, until the filter is simpler.
     const stays = !fits && (await d.matcher.verdict(found.event, target.row))?.rule === "filter_too_costly";
     if (fits || loss === "missed" && !stays) { // what was missed needs an end in any case (J1)

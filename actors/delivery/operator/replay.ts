@@ -53,7 +53,7 @@ export type Selection =
 export const MAX_REPLAY_EVENTS = 1_000;
 export const MAX_REPLAY_IDS = 100;
 /** Events looked at for one request before it is asked to be narrower. */
-const MAX_SCANNED = 50_000;
+export const MAX_SCANNED = 50_000;
 export { MAX_ATTEMPTS_OF_DELIVERY };
 
 /** For so long lines stay held when the process dies during a replay. */
@@ -67,6 +67,19 @@ export async function replay(
   extra: Write[] = [],
 ): Promise<{ queued: number }> {
   const { target, queued } = await select(endpoint, selection, d);
+  await queueRuns(target, queued, d, extra);
+  return { queued: queued.length };
+}
+
+/** Opens a new run of each delivery. `unlessChanged` leaves out one that was attempted or queued since its state was read. */
+export async function queueRuns(
+  target: Target,
+  queued: readonly Queued[],
+  d: ReplayDeps,
+  extra: Write[],
+  { unlessChanged = false }: { unlessChanged?: boolean } = {},
+): Promise<void> {
+  const endpoint = target.row.id;
   const hold = orderOf(target.row) !== null && queued.length > 0 ? d.ids.ulid() : null;
   const perCommit = Math.floor(d.checksPerCommit / (MAX_STATE_CHECKS + (hold === null ? 0 : 1)));
   try {
@@ -74,13 +87,12 @@ export async function replay(
       if (hold !== null && held - d.now() < HOLD_MS / 2) {
         await setHold(endpoint, hold, held = d.now() + HOLD_MS, d);
       }
-      await queue(target, queued.slice(i, i + perCommit), d, i === 0 ? extra : []);
+      await queue(target, queued.slice(i, i + perCommit), d, i === 0 ? extra : [], unlessChanged);
     }
   } finally {
     if (hold !== null) await setHold(endpoint, hold, 0, d);
   }
   d.poke();
-  return { queued: queued.length };
 }
 
 /**
@@ -115,7 +127,8 @@ async function select(
   return { target, queued };
 }
 
-const seenBy = ({ row }: Target) => (event: StoredRow): boolean => inScope({ ...event, about: null }, row);
+export const seenBy = ({ row }: Target) => (event: StoredRow): boolean =>
+  inScope({ ...event, about: null }, row);
 
 async function keysInWindow(
   target: Target,
@@ -197,7 +210,14 @@ function isIn(row: DeliveryState, status: AttemptStatus): boolean {
 }
 
 /** Opens a new run of each delivery, and writes the Deliver jobs, in one commit. It is built again when a state changed meanwhile. */
-async function queue(target: Target, batch: Queued[], d: ReplayDeps, extra: Write[]): Promise<void> {
+async function queue(
+  target: Target,
+  batch: Queued[],
+  d: ReplayDeps,
+  extra: Write[],
+  unlessChanged: boolean,
+): Promise<void> {
+  const read = new Map(batch.map(({ event, state }) => [event.key, state.versionstamp]));
   const ordered = orderOf(target.row) !== null;
   const commit = async () => {
     const { checks, writes } = await newRuns(target, batch, d);
@@ -207,8 +227,11 @@ async function queue(target: Target, batch: Queued[], d: ReplayDeps, extra: Writ
   for (let tries = 0; tries < 12; tries++) {
     if (await (ordered && tries > 0 ? d.betweenRecords(commit) : commit())) return;
     batch = await withState(target, await stillStored(batch.map(({ event }) => event), d), d);
+    if (unlessChanged) batch = batch.filter(({ event, state }) => state.versionstamp === read.get(event.key));
     // Other instances keep changing some of these lines: fewer are likelier to stay as they were read.
-    if (ordered && tries > 0 && batch.length > 1) await queue(target, batch.splice(batch.length >> 1), d, []);
+    if (ordered && tries > 0 && batch.length > 1) {
+      await queue(target, batch.splice(batch.length >> 1), d, [], unlessChanged);
+    }
   }
   throw new ApiError(
     "unavailable",

@@ -230,6 +230,21 @@ class Webhooks(Group):
             idempotency_key=idempotency_key,
         )
 
+    def resend(
+        self,
+        webhook_id: str,
+        body: Optional[Mapping[str, Any]] = None,
+        *,
+        idempotency_key: Optional[str] = None,
+    ) -> Any:
+        """Resend an endpoint's undelivered events, or those selected by id, status, type and time."""
+        return self._call(
+            "POST",
+            ("v1", "webhooks", webhook_id, "resend"),
+            body=body,
+            idempotency_key=idempotency_key,
+        )
+
     def retry_now(self, webhook_id: str, *, idempotency_key: Optional[str] = None) -> Any:
         """Retry every delivery that waits in backoff now, without using up its scheduled attempts."""
         return self._call(

@@ -15,6 +15,12 @@ export const SERVER = {
         "The [deployment recipes](deploy.md) set it.",
       default: "local",
     },
+    PM_ENV_NAME: {
+      about:
+        "The name that the console shows on every page, such as `Staging` for a second service in production mode.",
+      values: "up to 40 characters",
+      unset: "the value of `PM_ENV`",
+    },
     PM_HOST: {
       about: "The address to listen on.",
       values: "an IP address or `localhost`",

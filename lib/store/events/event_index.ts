@@ -131,14 +131,25 @@ export function eventsIn(kv: Kv, family: Prefix<EventIndex>, range: Range = {}):
  * `eventsIn`.
  */
 export async function* keysOfScope(kv: Kv, scope: Scope, range: Range): AsyncGenerator<EventKey> {
+  for await (const { key } of entriesOfScope(kv, scope, range)) yield key;
+}
+
+/** The same, with each event's type where the scope has an index. */
+export async function* entriesOfScope(
+  kv: Kv,
+  scope: Scope,
+  range: Range,
+): AsyncGenerator<{ key: EventKey; type?: string }> {
   if (scope.level === "platform") {
-    for await (const { position } of rowsIn(kv, eventKeys.events(), range)) yield position as EventKey;
+    for await (const { position } of rowsIn(kv, eventKeys.events(), range)) {
+      yield { key: position as EventKey };
+    }
     return;
   }
   const family = scope.level === "tenant"
     ? eventKeys.eventsOfTenant(scope.tenant)
     : eventKeys.eventsOfPartner(scope.partner);
-  for await (const { key } of eventsIn(kv, family, range)) yield key;
+  yield* eventsIn(kv, family, range);
 }
 
 /** The source of a list of a tenant's events, newest first (`routes/server/cursor.ts`). */

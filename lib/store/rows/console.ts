@@ -128,10 +128,11 @@ export const backlogSampleRow = z.object({
 });
 export type BacklogSampleRow = z.infer<typeof backlogSampleRow>;
 
-/** A replay that was started on a page. The page shows what its deliveries came to since attempt `first`. */
+/** The events of a resend. Its progress is what their deliveries came to since attempt `first`. */
 export const replayRunRow = z.object({
   endpoint: id<EndpointId>(),
   events: z.array(z.object({ key: id<EventKey>(), first: z.int().positive() })),
+  recovery: id<Id<"recovery">>().optional(),
   created_at: ms,
 });
 export type ReplayRunRow = z.infer<typeof replayRunRow>;

@@ -21,6 +21,8 @@ export const recoveryRow = z.object({
   /** Events that occurred from `since` (null: the first there is) and before `until`. */
   since: ms.nullable(),
   until: ms,
+  /** A resend started it. It leaves out the retries that are due, or that a catch-up sends. */
+  resend: z.literal(true).optional(),
   state: recoveryState,
   /** Why it stopped by itself. */
   stopped_by: z.enum(Object.keys(STOP_REASONS) as StopReason[]).nullable(),

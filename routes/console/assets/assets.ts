@@ -1,23 +1,26 @@
-/** The console's own files. They are imported as text, so no file is read at run time. */
-import base from "./base.css" with { type: "text" };
-import charts from "./charts.css" with { type: "text" };
-import controls from "./controls.css" with { type: "text" };
-import endpoint from "./endpoint.css" with { type: "text" };
-import script from "./console.js" with { type: "text" };
-import frame from "./frame.css" with { type: "text" };
-import help from "./help.css" with { type: "text" };
+/** The console's own files. They are imported, so no file is read at run time. */
+import inter from "@fontsource-variable/inter/files/inter-latin-wght-normal.woff2" with { type: "bytes" };
+import mono from "@fontsource-variable/jetbrains-mono/files/jetbrains-mono-latin-wght-normal.woff2" with {
+  type: "bytes",
+};
 import icon from "./icon.svg" with { type: "text" };
-import management from "./management.css" with { type: "text" };
-import now from "./now.css" with { type: "text" };
-import portal from "./portal.css" with { type: "text" };
-import parts from "./parts.css" with { type: "text" };
-import tables from "./tables.css" with { type: "text" };
-import zoneScript from "./zone.js" with { type: "text" };
-import searchScript from "./search.js" with { type: "text" };
-import search from "./search.css" with { type: "text" };
-import transformation from "./transformation.css" with { type: "text" };
+import controlsScript from "./scripts/controls.js" with { type: "text" };
+import portalScript from "./scripts/portal.js" with { type: "text" };
+import searchScript from "./scripts/search.js" with { type: "text" };
+import updatesScript from "./scripts/updates.js" with { type: "text" };
+import zoneScript from "./scripts/zone.js" with { type: "text" };
+import base from "./styles/base.css" with { type: "text" };
+import cards from "./styles/cards.css" with { type: "text" };
+import charts from "./styles/charts.css" with { type: "text" };
+import controls from "./styles/controls.css" with { type: "text" };
+import fields from "./styles/fields.css" with { type: "text" };
+import frames from "./styles/frames.css" with { type: "text" };
+import help from "./styles/help.css" with { type: "text" };
+import panes from "./styles/panes.css" with { type: "text" };
+import responsive from "./styles/responsive.css" with { type: "text" };
+import tokens from "./styles/tokens.css" with { type: "text" };
 import { notFound } from "../../../lib/errors.ts";
-import { keep, type Kept } from "../../server/kept.ts";
+import { keep, keepArchive, type Kept } from "../../server/kept.ts";
 import { CONSOLE_HEADERS } from "../headers.ts";
 import type { OpenRow } from "../table.ts";
 import { themeCss } from "../theme.ts";
@@ -30,30 +33,40 @@ const file = (type: string, text: string): () => Promise<Kept> => {
   return () => kept ??= keep(type, text, HEADERS);
 };
 
+const font = (bytes: Uint8Array<ArrayBuffer>): () => Promise<Kept> => {
+  let kept: Kept | null = null;
+  return async () =>
+    kept ??= keepArchive("font/woff2", bytes, { ...HEADERS, "cache-control": "public, max-age=604800" });
+};
+
+/** A later file overrides an earlier one, so the styles of single features come last. */
+const STYLES: readonly string[] = [
+  tokens,
+  base,
+  controls,
+  fields,
+  cards,
+  charts,
+  panes,
+  frames,
+  responsive,
+  help,
+];
+/** The scripts share one scope, and the first defines what the others use. */
+const SCRIPTS: readonly string[] = [
+  updatesScript,
+  controlsScript,
+  zoneScript,
+  portalScript,
+  searchScript,
+];
+
 const FILES: ReadonlyMap<string, () => Promise<Kept>> = new Map([
-  [
-    "console.css",
-    file(
-      "text/css; charset=utf-8",
-      [
-        base,
-        frame,
-        controls,
-        management,
-        now,
-        parts,
-        tables,
-        charts,
-        endpoint,
-        search,
-        transformation,
-        portal,
-        help,
-      ].join("\n"),
-    ),
-  ],
-  ["console.js", file("text/javascript; charset=utf-8", [script, zoneScript, searchScript].join("\n"))],
+  ["console.css", file("text/css; charset=utf-8", STYLES.join("\n"))],
+  ["console.js", file("text/javascript; charset=utf-8", SCRIPTS.join("\n"))],
   ["icon.svg", file("image/svg+xml", icon)],
+  ["inter.woff2", font(inter)],
+  ["mono.woff2", font(mono)],
 ]);
 
 export const assetRows: OpenRow[] = [{

@@ -12,7 +12,7 @@ import { nowOf } from "../incidents.ts";
 import type { Endpoint, Place } from "../reach.ts";
 import type { ConsoleContext, Html } from "../table.ts";
 import { viewerZone } from "../time/viewer_zone.ts";
-import { Card } from "../ui.tsx";
+import { Card } from "../ui/kit.ts";
 import { AttemptsChart, BacklogChart, type Bar, FiguresTable, LatencyChart } from "./figures.tsx";
 import { edgesOf, type RangeName, rangeNamed, RANGES } from "./ranges.ts";
 

@@ -6,7 +6,7 @@ import { quantile } from "../../../lib/histogram.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { count, plural, span } from "../format.ts";
 import type { Html } from "../table.ts";
-import { Table, Th } from "../ui.tsx";
+import { Table, Th } from "../ui/kit.ts";
 import { type Column, Legend, minShare, Plot, type PlotProps, type Segment } from "./plot.tsx";
 import type { ChartRange } from "./ranges.ts";
 import { intervalText } from "./words.ts";

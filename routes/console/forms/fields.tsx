@@ -2,7 +2,7 @@
 import { holds } from "../../../actors/accounts/reach.ts";
 import type { List, TenantShown } from "../shapes.ts";
 import type { ConsoleContext, Html } from "../table.ts";
-import { described, Field } from "../ui.tsx";
+import { described, Field } from "../ui/kit.ts";
 import type { Refusal } from "./refusal.tsx";
 
 export interface FieldProps {

@@ -2,7 +2,7 @@
 import { ApiError } from "../../../lib/errors.ts";
 import { fieldErrorsOf } from "../field_errors.ts";
 import type { Html } from "../table.ts";
-import { Refused } from "../ui.tsx";
+import { Refused } from "../ui/kit.ts";
 
 export interface Refusal {
   title: string;

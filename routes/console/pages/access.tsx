@@ -3,7 +3,7 @@ import { notFound } from "../../../lib/errors.ts";
 import { HelpLink } from "../help/links.tsx";
 import { placeOf } from "../reach.ts";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
-import { Card, Head, Note, PostForm, Secret, Time } from "../ui.tsx";
+import { Card, Head, Note, PostForm, Secret, Time } from "../ui/kit.ts";
 import { newOnce } from "./endpoint/acts.tsx";
 
 interface Link {
@@ -78,7 +78,7 @@ export async function accessPage(c: ConsoleContext): Promise<PageView> {
         </Card>
       </div>
     </>,
-    { place, nav: "access", ...(made === null ? {} : { status: 201 }) },
+    { place, nav: "portal", ...(made === null ? {} : { status: 201 }) },
   );
 }
 

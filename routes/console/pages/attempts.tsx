@@ -4,7 +4,7 @@ import { HelpLink } from "../help/links.tsx";
 import { nowOf } from "../incidents.ts";
 import { count } from "../format.ts";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
-import { Card, Empty, Head, LiveBar } from "../ui.tsx";
+import { Card, Empty, Head, LiveBar } from "../ui/kit.ts";
 import { ExportMenu } from "./export/menu.tsx";
 import { AttemptRows, newestOf } from "./live.tsx";
 
@@ -64,6 +64,6 @@ export async function attemptsPage(c: ConsoleContext): Promise<PageView> {
         </Card>
       </div>
     </>,
-    { place, nav: "attempts" },
+    { place, nav: "events" },
   );
 }

@@ -3,13 +3,13 @@ import { notFound } from "../../../lib/errors.ts";
 import { HelpLink } from "../help/links.tsx";
 import { brandingOf } from "../../../actors/accounts/portal/branding.ts";
 import { MAX_LOGO_CHARS } from "../../api/branding.ts";
-import { OwnBrand } from "../layout.tsx";
+import { OwnBrand } from "../frame/document.tsx";
 import { type Look, PLAIN } from "../look.ts";
-import { ownsPortal } from "../nav.ts";
+import { ownsPortal } from "../frame/nav.ts";
 import { placeOf } from "../reach.ts";
 import { type ConsoleContext, page, redirect, type View } from "../table.ts";
 import { themePath } from "../theme.ts";
-import { Card, described, Field, Head, Note, PostForm, Refused } from "../ui.tsx";
+import { Card, described, Field, Head, Note, PostForm, Refused } from "../ui/kit.ts";
 import { newOnce } from "./endpoint/acts.tsx";
 import { refusedBy } from "./endpoint/form/refused.ts";
 
@@ -152,7 +152,7 @@ export async function brandingPage(c: ConsoleContext): Promise<View> {
         </div>
       </div>
     </>,
-    { place, nav: "branding", ...(refused === null ? {} : { status: 400 }) },
+    { place, nav: "portal", ...(refused === null ? {} : { status: 400 }) },
   );
 }
 

@@ -16,7 +16,7 @@ import { nameOf } from "../incident_words.ts";
 import { type Endpoint, endpointsOf, type Place, placeOf } from "../reach.ts";
 import { HealthPill } from "../status.tsx";
 import { type ConsoleContext, type Html, page, type PageView } from "../table.ts";
-import { Card, Code, Empty, Head, Note, Pill, Prose, Table, Th } from "../ui.tsx";
+import { Card, Code, Empty, Head, Note, Pill, Prose, Table, Th } from "../ui/kit.ts";
 import { holds } from "../../../actors/accounts/reach.ts";
 import { type Family, typePath, typesFor } from "./types.ts";
 import { mayCreateType, newTypePath, typeActionPath, typeRouteOf } from "./event_type/access.ts";
@@ -88,7 +88,7 @@ export async function cataloguePage(c: ConsoleContext): Promise<PageView> {
         )}
       </div>
     </>,
-    { place, nav: "catalogue" },
+    { place, nav: "event-types" },
   );
 }
 
@@ -261,7 +261,7 @@ export async function typePage(c: ConsoleContext): Promise<PageView> {
         {seen === null ? null : <TypeActions c={c} place={place} seen={seen} />}
       </div>
     </>,
-    { place, nav: "catalogue" },
+    { place, nav: "event-types" },
   );
 }
 

@@ -5,7 +5,7 @@ import { count } from "../format.ts";
 import { nameOf } from "../incident_words.ts";
 import type { DeadLetterShown, List } from "../shapes.ts";
 import { type ConsoleContext, page, type PageView, redirect, type View } from "../table.ts";
-import { Card, CopyId, Empty, Head, Note, pager, PostForm, Table, Th, Time } from "../ui.tsx";
+import { Card, CopyId, Empty, Head, Note, pager, PostForm, Table, Th, Time } from "../ui/kit.ts";
 import { newOnce } from "./endpoint/acts.tsx";
 import { AudienceMark } from "../parts/audience.tsx";
 import { endpointRows } from "../reach.ts";
@@ -93,7 +93,7 @@ export async function deadLetters(c: ConsoleContext): Promise<PageView> {
         </Card>
       </div>
     </>,
-    { nav: "dead-letters" },
+    { nav: "system" },
   );
 }
 

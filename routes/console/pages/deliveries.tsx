@@ -13,7 +13,7 @@ import type { Delivery, List } from "../shapes.ts";
 import { attemptText, outcomeText } from "../status.tsx";
 import { attemptStatus, type FollowUp, readFollowUps } from "../parts/attempt_status.tsx";
 import type { ConsoleContext, Html, PageView } from "../table.ts";
-import { Empty, LiveBar, Mark, Moment, pager } from "../ui.tsx";
+import { Empty, LiveBar, Mark, Moment, pager } from "../ui/kit.ts";
 import { mayManage } from "./endpoint/acts.tsx";
 import { baseOf, endpointFrame } from "./endpoint/frame.tsx";
 import { ExportMenu } from "./export/menu.tsx";

@@ -1,8 +1,8 @@
 /** The page of an error: what went wrong, in the API's own words, and where to go on. */
 import type { ApiError } from "../../../lib/errors.ts";
-import { BackLink, Support } from "../layout.tsx";
+import { BackLink, Support } from "../frame/document.tsx";
 import type { Look } from "../look.ts";
-import { Head } from "../ui.tsx";
+import { Head } from "../ui/kit.ts";
 
 export function ErrorBody(
   { title, error, requestId, signedIn, portal, look }: {

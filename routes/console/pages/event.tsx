@@ -16,7 +16,7 @@ import type { Delivery } from "../shapes.ts";
 import { outcomeText } from "../status.tsx";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
 import { attemptsMade, TracePicture } from "../trace_picture.tsx";
-import { Card, Code, Empty, Head, Note, Pill, Table, Th, Time, type Tone } from "../ui.tsx";
+import { Card, Code, Empty, Head, Note, Pill, Table, Th, Time, type Tone } from "../ui/kit.ts";
 import { eraseCard } from "./erasure/links.tsx";
 import { typePath } from "./types.ts";
 import { Act } from "./endpoint/frame.tsx";

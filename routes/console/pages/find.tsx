@@ -11,7 +11,7 @@ import { nameOf } from "../incident_words.ts";
 import { listedIn, named, textsOf } from "../listing.ts";
 import { homeOf, type Place, placeOf, tenantNames } from "../reach.ts";
 import { type ConsoleContext, page, redirect, type View } from "../table.ts";
-import { Card, Empty, Head, Table, Th } from "../ui.tsx";
+import { Card, Empty, Head, Table, Th } from "../ui/kit.ts";
 import { EventsCard } from "./search/events_card.tsx";
 import { readResults, type Results } from "./search/results.ts";
 import { AudienceMark } from "../parts/audience.tsx";

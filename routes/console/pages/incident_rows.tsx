@@ -8,7 +8,7 @@ import type { Incident, Now } from "../incidents.ts";
 import type { Place } from "../reach.ts";
 import type { ConsoleContext } from "../table.ts";
 import { eventsOf, needsPerson } from "../trouble.ts";
-import { Mark, PostForm, type Tone } from "../ui.tsx";
+import { Mark, PostForm, type Tone } from "../ui/kit.ts";
 import { newOnce } from "./endpoint/acts.tsx";
 import { RegisterType } from "./outboxes.tsx";
 import { isUnverified } from "../../../lib/store/rows/endpoints.ts";

@@ -14,7 +14,7 @@ import { type Endpoint, endpointsOf, placeOf, type Reach } from "../reach.ts";
 import { attemptText, outcomeText } from "../status.tsx";
 import { attemptStatus, type FollowUp, readFollowUps } from "../parts/attempt_status.tsx";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
-import { Card, Empty, Head, LiveBar, Pill, Table, Th, Time } from "../ui.tsx";
+import { Card, Empty, Head, LiveBar, Pill, Table, Th, Time } from "../ui/kit.ts";
 import { scopeFilter } from "./export/download.ts";
 import { EventRows } from "./search/event_rows.tsx";
 import { namesOf } from "./search/results.ts";
@@ -77,7 +77,7 @@ export async function livePage(c: ConsoleContext): Promise<PageView> {
         </Card>
       </div>
     </>,
-    { place, nav: "live" },
+    { place, nav: "events" },
   );
 }
 

@@ -7,7 +7,7 @@ import { count, plural, span } from "../format.ts";
 import { unknownTypes } from "../outbox_trouble.ts";
 import { faultWords } from "../outbox_words.ts";
 import { type ConsoleContext, page, type PageView, redirect, type View } from "../table.ts";
-import { Card, Code, Head, Moment, Note, Pill, PostForm, Time } from "../ui.tsx";
+import { Card, Code, Head, Moment, Note, Pill, PostForm, Time } from "../ui/kit.ts";
 import { newOnce } from "./endpoint/acts.tsx";
 
 const INSTALL = `pmail outbox install --postgres postgres://USER:PASSWORD@HOST/DATABASE`;
@@ -44,7 +44,7 @@ export async function outboxesPage(c: ConsoleContext): Promise<PageView> {
           : rows.map((row, i) => <Outbox c={c} row={row} unknown={unknown[i]!} />)}
       </div>
     </>,
-    { nav: "outboxes" },
+    { nav: "system" },
   );
 }
 

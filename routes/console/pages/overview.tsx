@@ -20,7 +20,7 @@ import { faultsMet, OwnFaultNotes } from "../own_faults.tsx";
 import { endpointsOf, placeOf, tenantNames } from "../reach.ts";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
 import { type Cause, needsPerson, type Trouble } from "../trouble.ts";
-import { Card, Empty, LiveBar, Table, Th } from "../ui.tsx";
+import { Card, Empty, LiveBar, Table, Th } from "../ui/kit.ts";
 import { EndpointRows, mayCreate } from "./endpoint/list.tsx";
 import { IncidentRows } from "./incident_rows.tsx";
 import { StorageCard, StorageWarning, storedAt } from "./storage.tsx";
@@ -104,7 +104,7 @@ export async function overview(c: ConsoleContext): Promise<PageView> {
         <StorageCard stored={stored} />
       </div>
     </>,
-    { place, nav: "now", needs: now.incidents.filter(needsPerson).length },
+    { place, nav: "dashboard", needs: now.incidents.filter(needsPerson).length },
   );
 }
 

@@ -7,7 +7,7 @@ import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import { count, plural } from "../format.ts";
 import { nameOf } from "../incident_words.ts";
 import { type ConsoleContext, page, type PageView, redirect, type View } from "../table.ts";
-import { Card, described, Field, Head, Note, PostForm, Refused, TimeField, ZoneField } from "../ui.tsx";
+import { Card, described, Field, Head, Note, PostForm, Refused, TimeField, ZoneField } from "../ui/kit.ts";
 import { refusedFields } from "./deliveries.tsx";
 import { newOnce } from "./endpoint/acts.tsx";
 import { changeable } from "./endpoint/choice.tsx";

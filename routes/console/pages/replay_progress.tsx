@@ -7,7 +7,7 @@ import { count, plural } from "../format.ts";
 import { endpointOf } from "../reach.ts";
 import { nameOf } from "../incident_words.ts";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
-import { Card, Head, LiveBar } from "../ui.tsx";
+import { Card, Head, LiveBar } from "../ui/kit.ts";
 
 export async function replayProgress(c: ConsoleContext): Promise<PageView> {
   const { kv } = c.services;

@@ -5,7 +5,7 @@ import { byteSize } from "../../../lib/text/text.ts";
 import { homeOf } from "../reach.ts";
 import type { List, PartnerShown, TenantShown } from "../shapes.ts";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
-import { Card, CopyId, Empty, Head, pager, Pill, Table, Th, Time } from "../ui.tsx";
+import { Card, CopyId, Empty, Head, pager, Pill, Table, Th, Time } from "../ui/kit.ts";
 
 /** What a tenant's events take, and whether more of them are refused. */
 function Stored({ bytes, quota_bytes, full }: TenantShown["storage"]) {
@@ -154,6 +154,6 @@ export async function scopesPage(c: ConsoleContext): Promise<PageView> {
         )}
       </div>
     </>,
-    { nav: "scopes" },
+    { nav: "tenants" },
   );
 }

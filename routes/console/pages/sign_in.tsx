@@ -5,7 +5,7 @@ import { parseKey } from "../../../lib/api_key_text.ts";
 import { refuseIfTenantDeleted } from "../../server/deleted_tenants.ts";
 import { authenticate } from "../../server/auth.ts";
 import { CSRF_FIELD } from "../csrf.ts";
-import { Brand, Door, pageText } from "../layout.tsx";
+import { Brand, Door, pageText } from "../frame/document.tsx";
 import { closeSession, isSecure, openSession, SESSION_MS, sessionCookie, setCookie } from "../session.ts";
 import {
   type BareView,
@@ -15,7 +15,7 @@ import {
   type OpenRow,
   redirect,
 } from "../table.ts";
-import { described, Field } from "../ui.tsx";
+import { described, Field } from "../ui/kit.ts";
 
 /** A page outside the frame. It sets the guest cookie when the browser has none yet. */
 const bare = (c: OpenContext, title: string, body: Html, status = 200): BareView => ({

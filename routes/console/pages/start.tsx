@@ -21,17 +21,17 @@ import { holds, readsAnswers } from "../../../actors/accounts/reach.ts";
 import { requestFormatOf } from "../../../actors/accounts/endpoints/settings/request_format.ts";
 import { attemptOf, attemptsIn } from "../../../actors/delivery/attempts/attempt_store.ts";
 import { exampleOf } from "../../api/deliveries.ts";
-import { CodeText } from "../code_text.tsx";
+import { CodeText } from "../ui/code_text.tsx";
 import { EgressAddressHint } from "../egress_addresses.tsx";
 import { span } from "../format.ts";
 import { nameOf } from "../incident_words.ts";
-import { BackLink, Support } from "../layout.tsx";
+import { BackLink, Support } from "../frame/document.tsx";
 import { type Look, lookOf, PLAIN } from "../look.ts";
 import { type Endpoint, endpointsOf, type Place, placeOf } from "../reach.ts";
 import type { EndpointCreated } from "../shapes.ts";
 import { type ConsoleContext, type Html, page, redirect, type View } from "../table.ts";
 import { RevealButton } from "./authentication/reveal.tsx";
-import { Code, described, Field, Head, Note, PostForm, Secret } from "../ui.tsx";
+import { Code, described, Field, Head, Note, PostForm, Secret } from "../ui/kit.ts";
 import { AddChatLinks, UrlNotice } from "./chat/parts.tsx";
 import { headersFor, sentBy } from "./delivery/page.tsx";
 import { mayManage, newOnce } from "./endpoint/acts.tsx";
@@ -124,7 +124,7 @@ export async function startPage(c: ConsoleContext): Promise<View> {
         {await furtherSteps(c, place, shown?.row ?? null, look, secretName, done.command)}
       </div>
     </>,
-    { place, nav: "start", ...(done.refused === undefined ? {} : { status: 400 }) },
+    { place, nav: "dashboard", ...(done.refused === undefined ? {} : { status: 400 }) },
   );
 }
 

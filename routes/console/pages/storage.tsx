@@ -10,7 +10,7 @@ import { byteSize } from "../../../lib/text/text.ts";
 import type { Services } from "../../server/services.ts";
 import { plural } from "../format.ts";
 import type { Place } from "../reach.ts";
-import { Card, Note } from "../ui.tsx";
+import { Card, Note } from "../ui/kit.ts";
 import { holds } from "../../../actors/accounts/reach.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 

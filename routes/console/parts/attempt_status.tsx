@@ -5,7 +5,7 @@ import type { AttemptId } from "../../../lib/ids.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { AttemptRow, DeliveryState } from "../../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import type { Tone } from "../ui.tsx";
+import type { Tone } from "../ui/kit.ts";
 
 /** What became of a delivery after an attempt that did not deliver it. Null: neither, or it is not known. */
 export type FollowUp = "retrying" | "delivered later" | null;

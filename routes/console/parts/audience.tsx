@@ -1,7 +1,7 @@
 /** Marks an endpoint that belongs to no tenant, and so receives the events of all of them. */
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
 import type { Html } from "../table.ts";
-import { Pill } from "../ui.tsx";
+import { Pill } from "../ui/kit.ts";
 
 /** Nothing for a tenant's endpoint. */
 export function AudienceMark(

@@ -36,6 +36,7 @@ Deno.test(
     });
     const type = { description: "Paid.", schema: {}, example: {} }, event = { type: "order.paid", data: {} };
     const recoveries = `/v1/webhooks/${endpoint.body.id}/recoveries`;
+    const resend = `/v1/webhooks/${endpoint.body.id}/resend`;
     const cases: [route: string, path: string, body: Json, statuses: number[]][] = [
       ["put /v1/event-types/{name}", "/v1/event-types/order.paid", type, [201, 200]],
       ["put /v1/tenants/{tenant_id}/event-types/{name}", `${tenant}/event-types/order.sent`, type, [
@@ -52,6 +53,8 @@ Deno.test(
       ],
       ["post /v1/webhooks/{webhook_id}/recoveries", recoveries, { dry_run: true }, [200]],
       ["post /v1/webhooks/{webhook_id}/recoveries", recoveries, {}, [202]],
+      ["post /v1/webhooks/{webhook_id}/resend", resend, { dry_run: true }, [200]],
+      ["post /v1/webhooks/{webhook_id}/resend", resend, {}, [202]],
     ];
     for (const [name, path, body, statuses] of cases) {
       const [method, template] = name.split(" ") as [string, string];

@@ -14,7 +14,7 @@ import { linkPath, makeToken, readToken } from "../../../../actors/alerts/tokens
 import { DAY_MS } from "../../../../lib/limits.ts";
 import { alertDepsOf } from "../../../api/alert_recipients.ts";
 import { scopeNamed } from "../../../../lib/store/rows/tenants.ts";
-import { Support } from "../../layout.tsx";
+import { Support } from "../../frame/document.tsx";
 import { type Look, PLAIN } from "../../look.ts";
 import type { BareView, OpenContext, OpenRow } from "../../table.ts";
 import { linkedPage } from "./open.tsx";

@@ -4,7 +4,7 @@
  */
 import { brandingOfScope } from "../../../../actors/alerts/prepare.ts";
 import { linkPath, readToken } from "../../../../actors/alerts/tokens.ts";
-import { BackLink, OwnBrand, Support } from "../../layout.tsx";
+import { BackLink, OwnBrand, Support } from "../../frame/document.tsx";
 import { type Look, PLAIN } from "../../look.ts";
 import { cookieOf, sessionCookie, visitorOf } from "../../session.ts";
 import {

@@ -26,7 +26,7 @@ import {
   Table,
   Th,
   type Tone,
-} from "../../ui.tsx";
+} from "../../ui/kit.ts";
 import { Act, baseOf, endpointFrame } from "../endpoint/frame.tsx";
 import { newOnce } from "../endpoint/acts.tsx";
 
@@ -81,7 +81,7 @@ async function ownerOf(c: ConsoleContext): Promise<Owner> {
     params: { tenant_id: place.tenant.id },
     about: "any endpoint",
     tenant: null,
-    frame: (body) => page(TITLE, <>{head}{body}</>, { place, nav: "alerts" }),
+    frame: (body) => page(TITLE, <>{head}{body}</>, { place, nav: "tenants" }),
   };
 }
 

@@ -5,7 +5,7 @@ import { fromInputTime } from "../../format.ts";
 import { placeOf } from "../../reach.ts";
 import type { AuditEntry, List } from "../../shapes.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
-import { Card, Empty, Head, pager, Table, Th, Time } from "../../ui.tsx";
+import { Card, Empty, Head, pager, Table, Th, Time } from "../../ui/kit.ts";
 import { actionText } from "./actions.ts";
 import { refusedFields, warnedFields } from "../deliveries.tsx";
 import { ExportMenu } from "../export/menu.tsx";
@@ -97,7 +97,7 @@ export async function auditPage(c: ConsoleContext): Promise<PageView> {
         </Card>
       </div>
     </>,
-    { place, nav: "audit" },
+    { place, nav: "settings" },
   );
 }
 

@@ -5,7 +5,7 @@ import { maskQuery, secretParameter } from "../../../../lib/http/auth/token_url.
 import { maskUserinfo } from "../../../../lib/http/auth/userinfo.ts";
 import type { AuthShown } from "../../../../lib/store/rows/endpoint_auth.ts";
 import type { Html } from "../../table.ts";
-import { described, Field, Note } from "../../ui.tsx";
+import { described, Field, Note } from "../../ui/kit.ts";
 import {
   AUTH_METHODS,
   AUTH_TYPES,

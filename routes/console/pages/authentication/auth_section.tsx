@@ -2,7 +2,7 @@
 import { MASK } from "../../../../lib/http/auth/credentials.ts";
 import { withMaskedQuery } from "../../../../lib/http/auth/token_url.ts";
 import type { AuthShown } from "../../../../lib/store/rows/endpoint_auth.ts";
-import { Card, described, Field, PostForm, Refused } from "../../ui.tsx";
+import { Card, described, Field, PostForm, Refused } from "../../ui/kit.ts";
 import { newOnce } from "../endpoint/acts.tsx";
 import { MethodFields, SecretsAgain } from "./auth_fields.tsx";
 import {

@@ -3,7 +3,7 @@ import { live } from "../../../../actors/accounts/endpoints/endpoints.ts";
 import { HelpLink } from "../../help/links.tsx";
 import { endpointOf } from "../../reach.ts";
 import { type ConsoleContext, type PageView, redirect, type View } from "../../table.ts";
-import { Note } from "../../ui.tsx";
+import { Note } from "../../ui/kit.ts";
 import { mayManage } from "../endpoint/acts.tsx";
 import { refusedBy } from "../endpoint/form/refused.ts";
 import { baseOf, endpointFrame } from "../endpoint/frame.tsx";

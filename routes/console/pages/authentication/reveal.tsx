@@ -2,7 +2,7 @@
 import type { HeadersRead } from "../../../../actors/accounts/endpoints/credentials/read_back.ts";
 import { endpointOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
-import { Card, Head, PostForm, Secret } from "../../ui.tsx";
+import { Card, Head, PostForm, Secret } from "../../ui/kit.ts";
 import { newOnce } from "../endpoint/acts.tsx";
 
 export function RevealButton({ c, id }: { c: ConsoleContext; id: string }): Html {

@@ -2,7 +2,7 @@
 import { invalidRequest } from "../../../../lib/errors.ts";
 import { type CertificateFacts, dateText } from "../../../../lib/x509/certificates.ts";
 import { relative } from "../../format.ts";
-import { Card, described, Field, Note, PostForm, Refused } from "../../ui.tsx";
+import { Card, described, Field, Note, PostForm, Refused } from "../../ui/kit.ts";
 import { newOnce } from "../endpoint/acts.tsx";
 import type { Section, SectionProps } from "./section.ts";
 import type { Html } from "../../table.ts";

@@ -17,7 +17,7 @@ import { listedIn } from "../../listing.ts";
 import { endpointOf, endpointsOf, type Place, placeOf, readEndpoints, tenantNames } from "../../reach.ts";
 import { type ConsoleContext, page, type PageView } from "../../table.ts";
 import { parseInputTime } from "../../time/input.ts";
-import { Card, Empty, Head, pager } from "../../ui.tsx";
+import { Card, Empty, Head, pager } from "../../ui/kit.ts";
 import { crumbsOf } from "../endpoint/frame.tsx";
 import { AttemptRows, withDetails } from "../live.tsx";
 
@@ -111,7 +111,7 @@ async function activityPage(
           : <Empty title="None at these endpoints">The next page continues with the other endpoints.</Empty>}
       </Card>
     </>,
-    { place, nav: source.name.startsWith("whk_") ? "endpoints" : "now" },
+    { place, nav: source.name.startsWith("whk_") ? "endpoints" : "dashboard" },
   );
 }
 

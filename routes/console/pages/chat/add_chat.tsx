@@ -6,7 +6,7 @@ import { MAX_URL_BYTES } from "../../../../lib/limits.ts";
 import { type Place, placeOf } from "../../reach.ts";
 import type { EndpointCreated } from "../../shapes.ts";
 import { type ConsoleContext, page, type PageView, redirect, type View } from "../../table.ts";
-import { Card, described, Field, Head, PostForm, Refused } from "../../ui.tsx";
+import { Card, described, Field, Head, PostForm, Refused } from "../../ui/kit.ts";
 import { crumbsOf } from "../endpoint/frame.tsx";
 import { limitPage } from "../endpoint/form/limit_page.tsx";
 import { isTypeWarning } from "../endpoint/type_warnings.tsx";

@@ -3,7 +3,7 @@ import type { AttemptRow } from "../../../../lib/store/rows/attempts.ts";
 import type { Endpoint } from "../../reach.ts";
 import { type Health, healthOf } from "../../status.tsx";
 import type { ConsoleContext, Html } from "../../table.ts";
-import { Note } from "../../ui.tsx";
+import { Note } from "../../ui/kit.ts";
 import { baseOf } from "../endpoint/frame.tsx";
 
 const isPassedTest = ({ event_type, status }: AttemptRow): boolean =>

@@ -9,7 +9,7 @@ import { plural } from "../../format.ts";
 import { type Endpoint, endpointOf, type Place } from "../../reach.ts";
 import type { Delivery, EndpointCreated } from "../../shapes.ts";
 import { type ConsoleContext, page, type PageView, redirect, type View, type Visitor } from "../../table.ts";
-import { described, Field, Head, Note, Secret } from "../../ui.tsx";
+import { described, Field, Head, Note, Secret } from "../../ui/kit.ts";
 import { FilterWarnings } from "./filter_warnings.tsx";
 import { isTypeWarning, TypeWarnings } from "./type_warnings.tsx";
 

@@ -11,7 +11,7 @@ import { nameOf } from "../../incident_words.ts";
 import { type Endpoint, endpointsOf, type Place } from "../../reach.ts";
 import { FAILING_FROM, healthOf } from "../../status.tsx";
 import type { Html, Visitor } from "../../table.ts";
-import { Mark } from "../../ui.tsx";
+import { Mark } from "../../ui/kit.ts";
 import { mayManage } from "./acts.tsx";
 import { baseOf } from "./frame.tsx";
 import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";

@@ -11,7 +11,7 @@ import { fromInputTime, plural } from "../../format.ts";
 import { nameOf } from "../../incident_words.ts";
 import { endpointOf, type Place } from "../../reach.ts";
 import { type ConsoleContext, page, type PageView, redirect, type View } from "../../table.ts";
-import { Card, described, Field, Head, Note, PostForm, Refused, TimeField, ZoneField } from "../../ui.tsx";
+import { Card, described, Field, Head, Note, PostForm, Refused, TimeField, ZoneField } from "../../ui/kit.ts";
 import { refusedFields } from "../deliveries.tsx";
 import { newOnce } from "./acts.tsx";
 import { baseOf, crumbsOf } from "./frame.tsx";

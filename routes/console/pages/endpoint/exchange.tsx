@@ -4,7 +4,7 @@ import { causeText } from "../../../../lib/destinations/causes.ts";
 import type { AttemptRow, Timing } from "../../../../lib/store/rows/attempts.ts";
 import type { Exchange } from "../../../../actors/delivery/model/exchange.ts";
 import { count, span } from "../../format.ts";
-import { JsonText } from "../../json_text.tsx";
+import { JsonText } from "../../ui/json_text.tsx";
 import { outcomeText } from "../../status.tsx";
 import type { Html } from "../../table.ts";
 

@@ -9,7 +9,7 @@ import { demand } from "../../../server/auth.ts";
 import { count, plural } from "../../format.ts";
 import type { Place } from "../../reach.ts";
 import type { ConsoleContext, Html } from "../../table.ts";
-import { described, Field, Note } from "../../ui.tsx";
+import { described, Field, Note } from "../../ui/kit.ts";
 import { FilterWarnings } from "./filter_warnings.tsx";
 import { bodyOf, channelsOf, type Draft, filterOf } from "./form/draft.ts";
 

@@ -1,7 +1,7 @@
 /** The note that says why a filter may not match, and shows the filter that was probably meant. */
 import type { FilterWarning } from "../../../../lib/filter/review/review.ts";
 import type { Html } from "../../table.ts";
-import { Note } from "../../ui.tsx";
+import { Note } from "../../ui/kit.ts";
 
 /** @param children what the visitor can do with the suggested filter, given its JSON */
 export function FilterWarnings({ warnings, title, children }: {

@@ -4,7 +4,7 @@ import { nameOf } from "../../incident_words.ts";
 import type { Endpoint, Place } from "../../reach.ts";
 import { type Health, healthOf } from "../../status.tsx";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
-import { Head, Pill, PostForm } from "../../ui.tsx";
+import { Head, Pill, PostForm } from "../../ui/kit.ts";
 import { UrlNotice } from "../chat/parts.tsx";
 import { TlsNotice } from "../authentication/tls_notice.tsx";
 import { mayManage, newOnce } from "./acts.tsx";

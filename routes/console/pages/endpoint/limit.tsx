@@ -4,7 +4,7 @@ import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
 import { count, plural } from "../../format.ts";
 import type { Place } from "../../reach.ts";
 import type { ConsoleContext, Html } from "../../table.ts";
-import { Note } from "../../ui.tsx";
+import { Note } from "../../ui/kit.ts";
 
 /** Null while there is room for another endpoint. */
 export async function limitNote({ services, visitor }: ConsoleContext, place: Place): Promise<Html | null> {

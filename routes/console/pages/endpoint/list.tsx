@@ -17,7 +17,7 @@ import { listedIn, named, textsOf } from "../../listing.ts";
 import { type Endpoint, endpointsOf, type Place, placeOf, readEndpoints, tenantNames } from "../../reach.ts";
 import { FAILING_FROM, HealthPill } from "../../status.tsx";
 import { type ConsoleContext, page, type PageView, type Visitor } from "../../table.ts";
-import { Card, Empty, Head, Note, pager, Table, Th, Time } from "../../ui.tsx";
+import { Card, Empty, Head, Note, pager, Table, Th, Time } from "../../ui/kit.ts";
 import { AddChatLinks } from "../chat/parts.tsx";
 import { limitNote } from "./limit.tsx";
 import { AudienceMark } from "../../parts/audience.tsx";

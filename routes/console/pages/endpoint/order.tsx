@@ -5,7 +5,7 @@ import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import type { OrderShown } from "../../../api/order.ts";
 import { count, plural } from "../../format.ts";
 import { type ConsoleContext, type Html, redirect, type View } from "../../table.ts";
-import { Card, Mark, Time } from "../../ui.tsx";
+import { Card, Mark, Time } from "../../ui/kit.ts";
 import { Act, baseOf } from "./frame.tsx";
 import { LATE_MS } from "./trouble.tsx";
 

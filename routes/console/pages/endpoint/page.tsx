@@ -17,7 +17,7 @@ import { nameOf } from "../../incident_words.ts";
 import { OwnFaultNotes } from "../../own_faults.tsx";
 import { endpointOf } from "../../reach.ts";
 import type { ConsoleContext, PageView } from "../../table.ts";
-import { Note } from "../../ui.tsx";
+import { Note } from "../../ui/kit.ts";
 import { mayManage } from "./acts.tsx";
 import { endpointFrame } from "./frame.tsx";
 import { waitingOwners } from "./order.tsx";

@@ -6,7 +6,7 @@ import type { Section } from "../../../../lib/store/rows/endpoint_flags.ts";
 import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
 import type { Place } from "../../reach.ts";
 import type { Html } from "../../table.ts";
-import { described, Field } from "../../ui.tsx";
+import { described, Field } from "../../ui/kit.ts";
 
 /** The settings as a form holds them. Empty: null, or the empty choice, or else not given. */
 export type SettingTexts = Record<string, string>;

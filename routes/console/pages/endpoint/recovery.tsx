@@ -3,7 +3,7 @@ import { STOP_REASONS } from "../../../../lib/failures/stop_reasons.ts";
 import type { RecoveryRow, RecoveryState } from "../../../../lib/store/rows/recoveries.ts";
 import { count, plural } from "../../format.ts";
 import type { ConsoleContext } from "../../table.ts";
-import { Time } from "../../ui.tsx";
+import { Time } from "../../ui/kit.ts";
 import { Act } from "./frame.tsx";
 
 const WORDS: Record<RecoveryState, string> = {

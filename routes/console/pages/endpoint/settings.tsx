@@ -8,7 +8,7 @@ import { rateWords } from "../../../../lib/rate_words.ts";
 import { type EndpointRow, signatureVersionsOf } from "../../../../lib/store/rows/endpoints.ts";
 import { type Endpoint, endpointOf, type Place } from "../../reach.ts";
 import type { ConsoleContext, Html, PageView } from "../../table.ts";
-import { Card, PostForm, Time } from "../../ui.tsx";
+import { Card, PostForm, Time } from "../../ui/kit.ts";
 import { AUTH_METHODS } from "../authentication/auth_methods.ts";
 import { RevealButton } from "../authentication/reveal.tsx";
 import { mayManage, newOnce, SecretField } from "./acts.tsx";

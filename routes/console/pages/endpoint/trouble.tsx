@@ -15,7 +15,7 @@ import { count, moment, plural, relative, zonedMoment } from "../../format.ts";
 import { FAILING_FROM } from "../../status.tsx";
 import type { ConsoleContext, Html } from "../../table.ts";
 import { isCatchingUp } from "../../trouble.ts";
-import { Mark, Moment, type Tone } from "../../ui.tsx";
+import { Mark, Moment, type Tone } from "../../ui/kit.ts";
 import { Act, baseOf } from "./frame.tsx";
 import { chatDiagnosis } from "../chat/words.ts";
 import { HelpLink } from "../../help/links.tsx";

@@ -1,7 +1,7 @@
 /** The note that names an endpoint's event types that look misspelt. */
 import type { FieldError } from "../../../../lib/errors.ts";
 import type { Html } from "../../table.ts";
-import { Note } from "../../ui.tsx";
+import { Note } from "../../ui/kit.ts";
 
 /** Of an endpoint's `warnings`. The others are about its filter. */
 export const isTypeWarning = ({ path }: FieldError): boolean => path.startsWith("events.");

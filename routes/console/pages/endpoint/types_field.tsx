@@ -1,6 +1,6 @@
 /** The event types in an endpoint's form. */
 import { familyOf } from "../../../../lib/events/type_names.ts";
-import { described, Field } from "../../ui.tsx";
+import { described, Field } from "../../ui/kit.ts";
 import type { Draft } from "./form/draft.ts";
 import { MailGroup } from "../mail_group.tsx";
 import type { Family, TypesOfPlace } from "../types.ts";

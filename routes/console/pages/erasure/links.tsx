@@ -3,7 +3,7 @@ import { holds } from "../../../../actors/accounts/reach.ts";
 import { isErasable } from "../../../api/events/erasure.ts";
 import { eventNamed } from "../../../api/events/event_named.ts";
 import type { ConsoleContext, Html, Visitor } from "../../table.ts";
-import { Card } from "../../ui.tsx";
+import { Card } from "../../ui/kit.ts";
 import type { Results } from "../search/results.ts";
 
 const mayErase = ({ key, portal }: Visitor): boolean => !portal && holds(key, "erasure:manage");

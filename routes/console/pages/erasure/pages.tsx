@@ -5,7 +5,7 @@ import { eventNamed } from "../../../api/events/event_named.ts";
 import { count, plural } from "../../format.ts";
 import { homeOf, placeOf } from "../../reach.ts";
 import { type ConsoleContext, page, redirect, type View } from "../../table.ts";
-import { Card, described, Field, Head, Note, PostForm, Refused, Time } from "../../ui.tsx";
+import { Card, described, Field, Head, Note, PostForm, Refused, Time } from "../../ui/kit.ts";
 import { refusedFields } from "../deliveries.tsx";
 import { newOnce } from "../endpoint/acts.tsx";
 import { holds } from "../../../../actors/accounts/reach.ts";

@@ -3,7 +3,7 @@ import { type SeenType, typeSeen } from "../../../../actors/event_types/seen_typ
 import { invalidRequest, notFound } from "../../../../lib/errors.ts";
 import { type Place, placeOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, redirect, type View } from "../../table.ts";
-import { Card, Note, PostForm } from "../../ui.tsx";
+import { Card, Note, PostForm } from "../../ui/kit.ts";
 import { newOnce } from "../endpoint/acts.tsx";
 import { typePath } from "../types.ts";
 import { audienceOf, typeActionPath, typeRouteOf } from "./access.ts";

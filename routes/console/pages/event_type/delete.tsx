@@ -12,7 +12,7 @@ import { nameOf } from "../../incident_words.ts";
 import { listedIn } from "../../listing.ts";
 import { placeOf, placeOfScope, tenantNames } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
-import { Card, Empty, Head, PostForm, Table, Th } from "../../ui.tsx";
+import { Card, Empty, Head, PostForm, Table, Th } from "../../ui/kit.ts";
 import { newOnce } from "../endpoint/acts.tsx";
 import { typePath } from "../types.ts";
 import { audienceOf, typeRouteOf } from "./access.ts";
@@ -125,6 +125,6 @@ export async function deleteTypePage(c: ConsoleContext): Promise<PageView> {
         </Card>
       </div>
     </>,
-    { place, nav: "catalogue" },
+    { place, nav: "event-types" },
   );
 }

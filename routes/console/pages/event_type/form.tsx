@@ -6,7 +6,7 @@ import { ChoiceField, choicesOf, TextField } from "../../forms/fields.tsx";
 import { type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 import { type Place, placeOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, redirect, type View } from "../../table.ts";
-import { Card, Head, Note, PostForm } from "../../ui.tsx";
+import { Card, Head, Note, PostForm } from "../../ui/kit.ts";
 import { EditedField } from "../endpoint/form/edited_fields.tsx";
 import { newOnce } from "../endpoint/acts.tsx";
 import { typePath } from "../types.ts";
@@ -87,7 +87,7 @@ function savedView({ place, name, warnings }: SavedType): View {
         <ul class="wrap">{warnings.map(({ path, message }) => <li>{path}: {message}</li>)}</ul>
       </Note>
     </>,
-    { place, nav: "catalogue" },
+    { place, nav: "event-types" },
   );
 }
 
@@ -151,6 +151,6 @@ async function formPage(
         </Card>
       </div>
     </>,
-    { place, nav: "catalogue", ...refusal && { status: 400 } },
+    { place, nav: "event-types", ...refusal && { status: 400 } },
   );
 }

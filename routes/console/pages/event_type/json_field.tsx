@@ -14,7 +14,7 @@ import { type Budget, untimed } from "../../../../lib/runtime/budget.ts";
 import { fieldErrorsOf } from "../../field_errors.ts";
 import type { FieldProps } from "../../forms/fields.tsx";
 import type { ConsoleContext, Html } from "../../table.ts";
-import { described, Field } from "../../ui.tsx";
+import { described, Field } from "../../ui/kit.ts";
 
 /** A text that would be longer with indentation is shown compact. */
 const MAX_INDENTED_CHARS = 320_000;

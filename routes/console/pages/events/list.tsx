@@ -1,6 +1,6 @@
 /** The events of a tenant, or of all tenants of a partner or the platform, newest first. */
 import { type ConsoleContext, page, type PageView } from "../../table.ts";
-import { Head } from "../../ui.tsx";
+import { Head } from "../../ui/kit.ts";
 import { placeOfPath } from "../export/download.ts";
 import { EventsCard } from "../search/events_card.tsx";
 import { readResults } from "../search/results.ts";

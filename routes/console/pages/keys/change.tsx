@@ -6,7 +6,7 @@ import { type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 import { homeOf, type Place, placeOf } from "../../reach.ts";
 import type { List } from "../../shapes.ts";
 import { type ConsoleContext, type Html, page, redirect, type View } from "../../table.ts";
-import { Card, described, Field, Head, Note, PostForm } from "../../ui.tsx";
+import { Card, described, Field, Head, Note, PostForm } from "../../ui/kit.ts";
 import { newOnce } from "../endpoint/acts.tsx";
 import { isActive, KeyFacts, type KeyShown, keysPath, newKeyPage, placePathOf } from "./shared.tsx";
 
@@ -76,7 +76,7 @@ function confirmation(
         )}
       </div>
     </>,
-    { place, nav: "keys", ...refusal && { status: 400 } },
+    { place, nav: "settings", ...refusal && { status: 400 } },
   );
 }
 

@@ -5,7 +5,7 @@ import { ChoiceField, choicesOf, TextField, typed } from "../../forms/fields.tsx
 import { type Refusal, refusalAt, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 import { type Place, placeOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
-import { Card, Head, PostForm, TimeField } from "../../ui.tsx";
+import { Card, Head, PostForm, TimeField } from "../../ui/kit.ts";
 import { newOnce } from "../endpoint/acts.tsx";
 import { expiriesFor, expiryOf, heldBy, PERMISSION_HINTS, presetsFor } from "./choices.ts";
 import { type KeyShown, keysPath, newKeyPage, placePathOf } from "./shared.tsx";
@@ -141,7 +141,7 @@ export async function createKeyPage(c: ConsoleContext): Promise<PageView> {
         </Card>
       </div>
     </>,
-    { place, nav: "keys", ...result && { status: 400 } },
+    { place, nav: "settings", ...result && { status: 400 } },
   );
 }
 

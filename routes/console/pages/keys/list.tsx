@@ -7,7 +7,7 @@ import { tenantKeys } from "../../../../lib/store/rows/tenants.ts";
 import { nameFor, placeOf, tenantNames } from "../../reach.ts";
 import type { List } from "../../shapes.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
-import { Card, Empty, Head, Note, pager, Table, Th, Time } from "../../ui.tsx";
+import { Card, Empty, Head, Note, pager, Table, Th, Time } from "../../ui/kit.ts";
 import { isActive, type KeyShown, keysPath, KeyState, LEVEL_NAMES, placePathOf } from "./shared.tsx";
 
 const LEADS = {
@@ -76,7 +76,7 @@ export async function keyListPage(c: ConsoleContext): Promise<PageView> {
         </Card>
       </div>
     </>,
-    { place, nav: "keys" },
+    { place, nav: "settings" },
   );
 }
 

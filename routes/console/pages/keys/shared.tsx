@@ -2,7 +2,7 @@
 import type { KeyLevel, Permission } from "../../../../lib/store/rows/control.ts";
 import type { Place } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
-import { Card, Head, Note, Pill, Secret, Time } from "../../ui.tsx";
+import { Card, Head, Note, Pill, Secret, Time } from "../../ui/kit.ts";
 
 export interface KeyShown {
   id: string;
@@ -93,6 +93,6 @@ export function newKeyPage(c: ConsoleContext, shown: KeyShown, place: Place, mor
         </Card>
       </div>
     </>,
-    { place, nav: "keys", status: shown.secret === undefined ? 200 : 201 },
+    { place, nav: "settings", status: shown.secret === undefined ? 200 : 201 },
   );
 }

@@ -8,7 +8,7 @@ import { networkOf } from "../../../../lib/listen/client.ts";
 import { PORTAL_REMEMBERED_MS } from "../../../../lib/store/ends.ts";
 import { slowGuesses } from "../../../server/auth.ts";
 import { CSRF_FIELD } from "../../csrf.ts";
-import { BackLink, Door, OwnBrand, Support } from "../../layout.tsx";
+import { BackLink, Door, OwnBrand, Support } from "../../frame/document.tsx";
 import { isFramed, isInFrame, type Look, lookOf, PLAIN } from "../../look.ts";
 import { cookieOf, portalOf, sessionCookie, setCookie, visitorOf } from "../../session.ts";
 import { type BareView, type OpenContext, type OpenRow, redirect, type View } from "../../table.ts";

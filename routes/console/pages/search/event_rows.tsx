@@ -2,7 +2,7 @@
 import type { FoundEvent } from "../../../api/search/schemas.ts";
 import { escapeBidi } from "../../format.ts";
 import { outcomeText } from "../../status.tsx";
-import { Pill, Table, Th, Time, type Tone } from "../../ui.tsx";
+import { Pill, Table, Th, Time, type Tone } from "../../ui/kit.ts";
 import type { Names } from "./results.ts";
 
 type Delivery = FoundEvent["delivery"]["endpoints"][number];

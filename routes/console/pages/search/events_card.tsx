@@ -1,6 +1,6 @@
 /** A list of events with its filters and export, as the list page and the search page show it. */
 import { RefusedFilter } from "../../filters.tsx";
-import { Card, Empty, LiveBar, pager } from "../../ui.tsx";
+import { Card, Empty, LiveBar, pager } from "../../ui/kit.ts";
 import { EraseOwnerLink } from "../erasure/links.tsx";
 import { ExportMenu } from "../export/menu.tsx";
 import { EventRows } from "./event_rows.tsx";

@@ -6,7 +6,7 @@ import { ChoiceField, choicesOf, TextField, typed } from "../../forms/fields.tsx
 import { type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 import type { TenantShown } from "../../shapes.ts";
 import { type ConsoleContext, page, redirect, type View } from "../../table.ts";
-import { Card, Head, PostForm } from "../../ui.tsx";
+import { Card, Head, PostForm } from "../../ui/kit.ts";
 import { EditedField, METADATA_HINT, metadataBody } from "../endpoint/form/edited_fields.tsx";
 import { newOnce } from "../endpoint/acts.tsx";
 
@@ -94,6 +94,6 @@ export async function createTenantPage(c: ConsoleContext): Promise<View> {
         </Card>
       </div>
     </>,
-    { nav: "scopes", ...refusal && { status: 400 } },
+    { nav: "tenants", ...refusal && { status: 400 } },
   );
 }

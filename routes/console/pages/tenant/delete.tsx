@@ -5,7 +5,7 @@ import type { KeyRow } from "../../../../lib/store/rows/control.ts";
 import type { TenantRow } from "../../../../lib/store/rows/tenants.ts";
 import { placeOf } from "../../reach.ts";
 import { type ConsoleContext, page, redirect, type View } from "../../table.ts";
-import { Card, described, Field, Head, Note, PostForm, Refused, Time } from "../../ui.tsx";
+import { Card, described, Field, Head, Note, PostForm, Refused, Time } from "../../ui/kit.ts";
 import { newOnce } from "../endpoint/acts.tsx";
 
 /** Far longer than any name. Normalizing takes quadratic time in the worst case (L1). */
@@ -87,7 +87,7 @@ export async function deleteTenantPage(c: ConsoleContext): Promise<View> {
         </Card>
       </div>
     </>,
-    { place, nav: "settings", ...error && { status: 400 } },
+    { place, nav: "tenants", ...error && { status: 400 } },
   );
 }
 
@@ -134,6 +134,6 @@ export async function tenantDeletionPage(c: ConsoleContext): Promise<View> {
         </Card>
       </div>
     </>,
-    { nav: "scopes" },
+    { nav: "tenants" },
   );
 }

@@ -7,7 +7,7 @@ import { fieldErrorsOf } from "../../field_errors.ts";
 import { refusalAt } from "../../forms/refusal.tsx";
 import { placeOf } from "../../reach.ts";
 import { type ConsoleContext, page, redirect, type View } from "../../table.ts";
-import { Card, Head, Note, PostForm, Refused } from "../../ui.tsx";
+import { Card, Head, Note, PostForm, Refused } from "../../ui/kit.ts";
 import { escapeBidi } from "../../format.ts";
 import {
   EditedField,
@@ -132,7 +132,7 @@ export async function tenantSettingsPage(c: ConsoleContext): Promise<View> {
         <DeleteTenantCard c={c} tenant={tenant} />
       </div>
     </>,
-    { place, nav: "settings", ...refused && { status: 400 } },
+    { place, nav: "tenants", ...refused && { status: 400 } },
   );
 }
 

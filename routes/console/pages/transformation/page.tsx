@@ -11,7 +11,7 @@ import type { TransformationShown } from "../../../api/transformations.ts";
 import { plural } from "../../format.ts";
 import { endpointOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, type PageView, redirect, type View } from "../../table.ts";
-import { Card, Code, described, Empty, Field, Note, PostForm } from "../../ui.tsx";
+import { Card, Code, described, Empty, Field, Note, PostForm } from "../../ui/kit.ts";
 import { baseOf, endpointFrame } from "../endpoint/frame.tsx";
 import { mayManage, newOnce } from "../endpoint/acts.tsx";
 import { tried } from "./tried.tsx";

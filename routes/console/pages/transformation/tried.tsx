@@ -1,7 +1,7 @@
 /** A try-out: each of the last events beside what the code makes of it. The first that fails is open, or else the first. */
 import type { TriedShown } from "../../../api/transformations.ts";
 import type { ConsoleContext, Html } from "../../table.ts";
-import { Card, Pill } from "../../ui.tsx";
+import { Card, Pill } from "../../ui/kit.ts";
 import { bodyOf } from "../delivery/page.tsx";
 import { Message } from "../endpoint/exchange.tsx";
 

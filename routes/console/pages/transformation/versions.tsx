@@ -1,7 +1,7 @@
 /** The versions of an endpoint's code: who made each, and when. Of one, the newest unless another is chosen, what it changed. */
 import type { VersionShown } from "../../../api/transformations.ts";
 import type { ConsoleContext } from "../../table.ts";
-import { Card, Pill, Time } from "../../ui.tsx";
+import { Card, Pill, Time } from "../../ui/kit.ts";
 import { changesOf } from "./changes.ts";
 
 export function Versions(

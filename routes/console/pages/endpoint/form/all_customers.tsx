@@ -2,7 +2,7 @@
 import { ApiError } from "../../../../../lib/errors.ts";
 import type { Place } from "../../../reach.ts";
 import type { ConsoleContext, Html } from "../../../table.ts";
-import { described, Note } from "../../../ui.tsx";
+import { described, Note } from "../../../ui/kit.ts";
 
 /** The query parameter that opens the form, and the name of its checkbox. */
 export const ALL_CUSTOMERS = "all_customers";

@@ -3,11 +3,11 @@ import { parseId } from "../../../../../lib/ids.ts";
 import { tenantKeys } from "../../../../../lib/store/rows/tenants.ts";
 import type { ListedTenant } from "../../../../../actors/accounts/roster.ts";
 import { count, plural } from "../../../format.ts";
-import { MAX_WORDS } from "../../../layout.tsx";
+import { MAX_SEARCH_CHARS } from "../../../ui/navigation.tsx";
 import { listedIn, named } from "../../../listing.ts";
 import type { Place } from "../../../reach.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../../table.ts";
-import { Card, Empty, Head, Table, Th } from "../../../ui.tsx";
+import { Card, Empty, Head, Table, Th } from "../../../ui/kit.ts";
 import { crumbsOf } from "../frame.tsx";
 import { ALL_CUSTOMERS, everyCustomerOf } from "./all_customers.tsx";
 import { holds } from "../../../../../actors/accounts/reach.ts";
@@ -23,7 +23,7 @@ export async function chooseTenantPage(
   offersAll = true,
 ): Promise<PageView | null> {
   if (place.tenant !== null || offersAll && c.query.has(ALL_CUSTOMERS)) return null;
-  const words = (c.query.get("q") ?? "").trim().slice(0, MAX_WORDS);
+  const words = (c.query.get("q") ?? "").trim().slice(0, MAX_SEARCH_CHARS);
   const { tenants } = await listedIn(c.services, { kv: c.services.kv, key: c.visitor.key }, place, words);
   const found = words === "" ? tenants : await matching(c, place, tenants, words);
   const form = c.url.pathname.slice(`/console/${place.path}`.length);
@@ -36,7 +36,7 @@ export async function chooseTenantPage(
           <form class="filters" method="get" role="search" aria-label="Tenants">
             <div class="field">
               <label for="q">Tenant name or id</label>
-              <input id="q" name="q" type="search" value={words} size={30} maxlength={MAX_WORDS} />
+              <input id="q" name="q" type="search" value={words} size={30} maxlength={MAX_SEARCH_CHARS} />
             </div>
             <button type="submit">Search</button>
           </form>

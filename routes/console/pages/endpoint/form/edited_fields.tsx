@@ -6,7 +6,7 @@ import { malformed, readJson } from "../../../../../lib/json/json.ts";
 import { MAX_METADATA_BYTES, type Metadata } from "../../../../../lib/metadata.ts";
 import { escapeBidi } from "../../../format.ts";
 import type { Html } from "../../../table.ts";
-import { described, Field } from "../../../ui.tsx";
+import { described, Field } from "../../../ui/kit.ts";
 
 const shownName = (name: string): string => `shown_${name}`;
 const normal = (text: string | null): string => (text ?? "").replaceAll("\r\n", "\n").trim();

@@ -4,7 +4,7 @@ import {
   type LegacyFormat,
   type LegacySignature,
 } from "../../../../../lib/signing/legacy_signing.ts";
-import { described, Field } from "../../../ui.tsx";
+import { described, Field } from "../../../ui/kit.ts";
 
 type Name = keyof LegacySignature;
 /** The fields as a form holds them. */

@@ -1,7 +1,7 @@
 /** The page in place of a form that adds an endpoint, when the scope has no room for one. */
 import type { Place } from "../../../reach.ts";
 import { type ConsoleContext, page, type PageView } from "../../../table.ts";
-import { Head } from "../../../ui.tsx";
+import { Head } from "../../../ui/kit.ts";
 import { crumbsOf } from "../frame.tsx";
 import { limitNote } from "../limit.tsx";
 

@@ -12,7 +12,7 @@ import { holds } from "../../../../../actors/accounts/reach.ts";
 import { typeWarnings } from "../../../../../actors/accounts/subscriptions/type_warnings.ts";
 import type { Place } from "../../../reach.ts";
 import { type ConsoleContext, page, type PageView } from "../../../table.ts";
-import { described, Field, Head, Note, PostForm, Refused } from "../../../ui.tsx";
+import { described, Field, Head, Note, PostForm, Refused } from "../../../ui/kit.ts";
 import { AUTH_LABELS, NewAuthFields, SecretsAgain } from "../../authentication/auth_fields.tsx";
 import { moveErrorsToUrl, RemoveCredentials } from "../../authentication/url_change.tsx";
 import { headerList } from "../headers.tsx";

@@ -6,11 +6,13 @@ const MAX_MARKED = 20_000;
 export function JsonText({ text }: { text: string }) {
   if (text.length > MAX_MARKED) return <>{text}</>;
   // A text without its last quote counts, too. Else each quote inside it would begin the search again (L1).
-  const parts = text.split(/("(?:[^"\\\n]|\\.)*"?(?:\s*:)?)/); // every second part is a text or a name
+  const parts = text.split(/("(?:[^"\\\n]|\\.)*"?(?:\s*:)?|-?\b(?:\d[\d.eE+-]*|(?:true|false|null)\b))/);
   return (
     <>
       {parts.map((part, i) =>
-        i % 2 === 0 ? part : <span class={part.endsWith(":") ? "name" : "text"}>{part}</span>
+        i % 2 === 0
+          ? part
+          : <span class={part[0] !== '"' ? "number" : part.endsWith(":") ? "key" : "string"}>{part}</span>
       )}
     </>
   );

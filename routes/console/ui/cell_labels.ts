@@ -1,6 +1,6 @@
 /**
  * Gives each cell of a table its column's heading as `data-label`, which a phone shows beside the value
- * (`assets/tables.css`). It reads rendered markup, in which users' text is escaped and so is never a tag.
+ * (`assets/styles/responsive.css`). It reads rendered markup, in which users' text is escaped and so is never a tag.
  */
 
 const HEADING = /<th\b[^>]*>(.*?)<\/th>/gs;

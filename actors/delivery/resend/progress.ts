@@ -1,0 +1,103 @@
+/**
+ * How far an endpoint's resends are. The events of the latest resend are listed in one row, so its figures cover every
+ * mechanism. A resend that is too large for the row has only the figures of its recovery.
+ */
+import type { StopReason } from "../../../lib/failures/stop_reasons.ts";
+import type { EndpointId, Id } from "../../../lib/ids.ts";
+import { HOUR_MS } from "../../../lib/limits.ts";
+import { REPLAY_RUN_KEPT_MS } from "../../../lib/store/ends.ts";
+import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
+import { consoleKeys, type ReplayRunRow } from "../../../lib/store/rows/console.ts";
+import type { RecoveryRow, RecoveryState } from "../../../lib/store/rows/recoveries.ts";
+import { readStates } from "../attempts/delivery_state.ts";
+import { changesOf, type Recoveries, type RecoveryChange } from "../operator/recoveries.ts";
+import { MAX_REPLAY_EVENTS } from "../operator/replay.ts";
+import type { Found } from "./selection.ts";
+
+export interface ResendProgress {
+  state: RecoveryState;
+  stopped_by: StopReason | null;
+  count: number;
+  delivered: number;
+  /** Their latest attempt failed. */
+  failed: number;
+  /** Skipped, cancelled, erased or no longer subscribed to. */
+  gone: number;
+  /** Unix ms. */
+  created_at: number;
+  updated_at: number;
+  /** The recovery that takes the `changes`. */
+  id: Id<"recovery"> | null;
+  changes: RecoveryChange[];
+}
+
+interface ProgressDeps {
+  kv: Kv;
+  now(): number;
+  recoveries: Pick<Recoveries, "of">;
+}
+
+const LATEST = "latest";
+const SHOWN_AFTER_END_MS = HOUR_MS;
+
+export function progressWrites(
+  endpoint: EndpointId,
+  { events, exact }: Found,
+  recovery: Id<"recovery"> | null,
+  created_at: number,
+): Write[] {
+  const key = consoleKeys.replayRun(endpoint, LATEST);
+  if (!exact || events.length > MAX_REPLAY_EVENTS) return [{ op: "delete", key }];
+  if (events.length === 0) return [];
+  const row = { endpoint, events: events.map(({ key, first }) => ({ key, first })), created_at };
+  return [setRow(key, { ...row, ...recovery && { recovery } }, { expireIn: REPLAY_RUN_KEPT_MS })];
+}
+
+/** Newest first. */
+export async function readProgress(endpoint: EndpointId, d: ProgressDeps): Promise<ResendProgress[]> {
+  const [{ value: run }, recoveries] = await Promise.all([
+    d.kv.get(consoleKeys.replayRun(endpoint, LATEST)),
+    d.recoveries.of(endpoint),
+  ]);
+  const own = recoveries.find(({ id }) => id === run?.recovery);
+  const all: ResendProgress[] = recoveries.filter((row) => row !== own).map((row) => ({
+    ...row,
+    changes: changesOf(row),
+  }));
+  if (run !== null) all.unshift(await progressOfRun(run, own, d.kv));
+  return all.sort((a, b) => b.created_at - a.created_at).filter(({ state, changes, updated_at }, i) =>
+    state === "running" || state === "paused" ||
+    i === 0 && (changes.length > 0 || d.now() - updated_at < SHOWN_AFTER_END_MS)
+  );
+}
+
+async function progressOfRun(
+  { endpoint, events, created_at }: ReplayRunRow,
+  recovery: RecoveryRow | undefined,
+  kv: Kv,
+): Promise<ResendProgress> {
+  const [states, { value: catchUp }] = await Promise.all([
+    readStates(kv, endpoint, events.map(({ key }) => key)),
+    kv.get(catchUpKeys.run(endpoint)),
+  ]);
+  const tally = { delivered: 0, failed: 0, gone: 0 };
+  let queued = 0, retrying = 0;
+  for (const [i, { row }] of states.entries()) {
+    if (row !== null && row.attempt >= events[i]!.first) {
+      tally[row.status === "succeeded" ? "delivered" : row.final ? "gone" : "failed"]++;
+    } else if (row === null || row.attempt < row.first) queued++;
+    else if (row.status === "failed") retrying++;
+    else if (recovery?.state === "done") tally.gone++;
+  }
+  const figures = {
+    ...tally,
+    count: events.length,
+    created_at,
+    updated_at: recovery?.updated_at ?? created_at,
+  };
+  if (recovery && recovery.state !== "done") return { ...recovery, ...figures, changes: changesOf(recovery) };
+  const isStopped = retrying > 0 && catchUp?.state === "stopped";
+  const state = isStopped ? "stopped" : queued + retrying > 0 ? "running" : "done";
+  return { ...figures, state, stopped_by: isStopped ? "failing" : null, id: null, changes: [] };
+}

@@ -1,0 +1,200 @@
+/**
+ * Resend: one operation that picks a mechanism for each selected event. No event gets two of them.
+ *
+ *   pending, or its retry is due    none: its job sends it
+ *   retrying                        "retry now". A recovery if there is a filter, or the endpoint is paused
+ *   failed                          a recovery
+ *   named, or delivered ones too    a replay
+ *
+ * It also lifts the endpoint's throttle, for which all of these would wait.
+ */
+import { invalidRequest, invalidState, notFound } from "../../../lib/errors.ts";
+import type { EndpointId, EventKey, Id } from "../../../lib/ids.ts";
+import { change } from "../../../lib/store/commit/change.ts";
+import { setRow, type Write } from "../../../lib/store/kv.ts";
+import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
+import { jobKeys } from "../../../lib/store/rows/jobs.ts";
+import type { Loss } from "../../../lib/store/rows/recoveries.ts";
+import type { CatchUps } from "../catch_up/catch_ups.ts";
+import { throttledUntil, withThrottleLifted } from "../endpoints/throttle.ts";
+import { heldBy, type Target } from "../model/target.ts";
+import { dueRetries } from "../operator/due_retries.ts";
+import type { Recoveries } from "../operator/recoveries.ts";
+import { MAX_REPLAY_EVENTS, MAX_SCANNED, queueRuns, type ReplayDeps } from "../operator/replay.ts";
+import { findStored, type StoredFind } from "./find_stored.ts";
+import { findFailed, findPending, findRetrying, type Search } from "./find_undelivered.ts";
+import { progressWrites, readProgress, type ResendProgress } from "./progress.ts";
+import { type CountedStatus, type Found, isUndelivered, LOSSES, type ResendSelection } from "./selection.ts";
+
+export interface ResenderDeps extends ReplayDeps {
+  recoveries: Recoveries;
+  catchUps: Pick<CatchUps, "retryNow" | "resume">;
+  /** Makes due what waited for a throttle. */
+  wake(endpoint: EndpointId): Promise<unknown>;
+}
+
+export interface Resent {
+  count: number;
+  by_status: Record<CountedStatus, number>;
+  /** False: the counts are lower bounds. */
+  exact: boolean;
+  /** The events wait until the endpoint is resumed, or its partner is reactivated. */
+  held: boolean;
+  recovery_id: Id<"recovery"> | null;
+}
+
+interface Plan extends Found {
+  replay?: StoredFind[];
+  recover?: readonly Loss[];
+  retryNow?: boolean;
+}
+
+/** The deliveries of each status that a count examines at most. */
+export const MAX_COUNTED = 10_000;
+const MAX_DEAD_LETTERS = 1_000;
+const NONE = { events: [], exact: true, hasMissed: false };
+
+export class Resender {
+  constructor(readonly d: ResenderDeps) {}
+
+  /** Counts what `resend` would send, also for a disabled endpoint. Changes nothing. @throws ApiError 404 */
+  async preview(
+    endpoint: EndpointId,
+    selection: ResendSelection,
+    limit: number = MAX_COUNTED,
+  ): Promise<Resent> {
+    const target = await this.#target(endpoint);
+    return resultOf(target, await this.#plan({ target, selection, limit }, limit), null);
+  }
+
+  /**
+   * @param audit joins the first commit
+   * @param limit bounds the count, not what is sent
+   * @throws ApiError 404; 409 for a disabled endpoint; 400 if a replay would be too large
+   */
+  async resend(
+    endpoint: EndpointId,
+    selection: ResendSelection,
+    audit: readonly Write[] = [],
+    limit: number = MAX_COUNTED,
+  ): Promise<Resent> {
+    const { d } = this, target = await this.#target(endpoint), extra = [...audit];
+    if (!target.row.enabled) {
+      throw invalidState("Cannot resend: the endpoint is disabled.", "Enable it first.");
+    }
+    const plan = await this.#plan({ target, selection, limit }, MAX_SCANNED);
+    if (plan.replay) await this.#replay(target, plan.replay, plan.exact, extra.splice(0));
+    // The recovery comes first: at an ordered endpoint it keeps the retries behind older events (Q1).
+    const recovery = plan.recover
+      ? await this.#recover(endpoint, selection, plan.recover, extra.splice(0))
+      : null;
+    if (plan.retryNow) await d.catchUps.retryNow(endpoint, extra.splice(0));
+    // The progress of a single event is its new attempt.
+    if (selection.event_ids?.length !== 1) extra.push(...progressWrites(endpoint, plan, recovery, d.now()));
+    if (extra.length > 0) await d.committer.commit({ checks: [], writes: extra });
+    if (mayHaveEvents(plan) || !plan.replay && !isFiltered(selection)) await this.#liftThrottle(target);
+    return resultOf(target, plan, recovery);
+  }
+
+  /** The endpoint's unfinished resends, and the latest one if it is recent. */
+  progress(endpoint: EndpointId): Promise<ResendProgress[]> {
+    return readProgress(endpoint, this.d);
+  }
+
+  async #plan(search: Search, replayLimit: number): Promise<Plan> {
+    const { d } = this, { target, selection } = search, { status } = selection;
+    if (selection.event_ids !== undefined || !isUndelivered(status)) {
+      const found = await findStored({ ...search, limit: replayLimit }, d);
+      return { ...found, replay: found.events };
+    }
+    const what: readonly Loss[] = LOSSES[status], ended = what.filter((loss) => loss !== "failing");
+    const isEarly = !isFiltered(selection) && heldBy(target) === null;
+    // The searches follow a delivery's way, so that one which moves on meanwhile is found at least once.
+    const pending = status === "undelivered" ? await findPending(search, d) : NONE;
+    const retrying = what.includes("failing") ? await findRetrying(search, isEarly, d) : NONE;
+    const failed = ended.length > 0 ? await findFailed(search, ended, d) : NONE;
+    const parts: Found[] = [pending, retrying, failed];
+    const recovers = mayHaveEvents(failed) || failed.hasMissed || !isEarly && mayHaveEvents(retrying);
+    return {
+      events: [...new Map(parts.flatMap(({ events }) => events).map((one) => [one.key, one])).values()],
+      exact: parts.every(({ exact }) => exact),
+      retryNow: isEarly && mayHaveEvents(retrying),
+      ...recovers && { recover: isEarly ? ended : what },
+    };
+  }
+
+  /** Leaves out what a job is about to send, so that a second request queues nothing twice. */
+  async #replay(target: Target, events: StoredFind[], exact: boolean, extra: Write[]): Promise<void> {
+    if (!exact || events.length > MAX_REPLAY_EVENTS) {
+      const message = events.length > MAX_REPLAY_EVENTS
+        ? `selects more than ${MAX_REPLAY_EVENTS} events`
+        : `covers more than ${MAX_SCANNED} stored events`;
+      throw invalidRequest(
+        [{ path: "since", message }],
+        "Choose a shorter time range, or only undelivered events.",
+      );
+    }
+    const { d } = this, { id } = target.row;
+    const [due, stuck] = await Promise.all([dueRetries(id, events, d), this.#deadLettered(id)]);
+    const isQueued = ({ key, status, state: { row } }: StoredFind): boolean =>
+      status === "pending" || due.has(key) || row !== null && row.attempt < row.first;
+    const idle = events.filter((one) => !isQueued(one) || stuck.has(one.key));
+    await queueRuns(target, idle, d, extra, { unlessChanged: true });
+  }
+
+  async #deadLettered(endpoint: EndpointId): Promise<Set<EventKey>> {
+    const letters = this.d.kv.list({ prefix: jobKeys.deadLetters() }, { limit: MAX_DEAD_LETTERS });
+    const events = await Array.fromAsync(letters, ({ value: { job } }) => {
+      if (job.kind === "fanout") return job.events;
+      return job.endpoint === endpoint ? job.items.map(({ event }) => event) : [];
+    });
+    return new Set(events.flat());
+  }
+
+  /** The new recovery replaces unfinished ones of the same selection, so that repeated requests do not pile up. */
+  async #recover(
+    endpoint: EndpointId,
+    { types, since, until }: ResendSelection,
+    what: readonly Loss[],
+    extra: Write[],
+  ): Promise<Id<"recovery">> {
+    const row = await this.d.recoveries.start(endpoint, { what, types, since, until, resend: true }, extra);
+    await this.d.recoveries.cancelReplacedBy(row);
+    return row.id;
+  }
+
+  async #liftThrottle({ row }: Target): Promise<void> {
+    const { d } = this;
+    if (throttledUntil(row, d.now()) === null) return;
+    await change(d.committer, row.id, async () => {
+      const { key, value, versionstamp } = await d.kv.get(endpointKeys.endpoint(row.id));
+      if (value === null) throw notFound("webhook");
+      const writes = [
+        setRow(key, withThrottleLifted(value)),
+        setRow(endpointKeys.endpointsRevision(), d.ids.ulid()),
+      ];
+      return { unit: { checks: [{ key, versionstamp }], writes }, result: null };
+    });
+    d.directory.invalidate();
+    await d.wake(row.id);
+    d.catchUps.resume(row.id);
+  }
+
+  async #target(endpoint: EndpointId): Promise<Target> {
+    await this.d.directory.refresh();
+    const target = await this.d.directory.endpoint(endpoint);
+    if (target === null || target.row.deleted_at !== null) throw notFound("webhook");
+    return target;
+  }
+}
+
+const isFiltered = ({ types, since, until }: ResendSelection): boolean =>
+  (types ?? since ?? until) !== undefined;
+
+const mayHaveEvents = ({ events, exact }: Found): boolean => events.length > 0 || !exact;
+
+function resultOf(target: Target, { events, exact }: Found, recovery_id: Resent["recovery_id"]): Resent {
+  const by_status = { pending: 0, retrying: 0, failed: 0, delivered: 0, other: 0 };
+  for (const { status } of events) by_status[status]++;
+  return { count: events.length, by_status, exact, held: heldBy(target) !== null, recovery_id };
+}

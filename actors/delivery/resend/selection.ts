@@ -1,0 +1,51 @@
+/** Which events a resend takes, and what a search for them returns. Pure. */
+import { takes } from "../../../lib/events/match.ts";
+import { type EventKey, ulidTime } from "../../../lib/ids.ts";
+import type { Loss } from "../../../lib/store/rows/recoveries.ts";
+
+/** The selectors of undelivered events, each with what a recovery calls them. A resend of these has no size limit. */
+export const LOSSES = {
+  undelivered: ["missed", "dead", "failing"],
+  retrying: ["failing"],
+  failed: ["missed", "dead"],
+  dead: ["dead"],
+  missed: ["missed"],
+} as const satisfies Record<string, readonly Loss[]>;
+
+/** The selectors that need a replay. */
+export const REPLAYED = ["all", "delivered", "skipped"] as const;
+
+export type StatusSelector = keyof typeof LOSSES | typeof REPLAYED[number];
+
+export const isUndelivered = (status: StatusSelector): status is keyof typeof LOSSES => status in LOSSES;
+
+/** An event must meet every condition. The window is of `occurred_at`, half-open, in Unix ms. */
+export interface ResendSelection {
+  status: StatusSelector;
+  event_ids?: string[] | undefined;
+  types?: string[] | undefined;
+  since?: number | undefined;
+  until?: number | undefined;
+}
+
+/** `other`: skipped, cancelled, or from before the endpoint subscribed. */
+export type CountedStatus = "pending" | "retrying" | "failed" | "delivered" | "other";
+
+export interface FoundEvent {
+  key: EventKey;
+  status: CountedStatus;
+  /** The number of its next attempt. */
+  first: number;
+}
+
+export interface Found<T extends FoundEvent = FoundEvent> {
+  events: T[];
+  /** False: the search ended at its limit, and more events may match. */
+  exact: boolean;
+}
+
+export const takesType = ({ types }: ResendSelection, type: string): boolean =>
+  types === undefined || takes(types, type);
+
+export const takesTime = ({ since = 0, until = Infinity }: ResendSelection, event: EventKey): boolean =>
+  ulidTime(event) >= since && ulidTime(event) < until;

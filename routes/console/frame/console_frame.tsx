@@ -1,0 +1,128 @@
+/** The console's frame: the sidebar with the account, and the top bar with the environment, the scope and the search. */
+import { CSRF_FIELD } from "../csrf.ts";
+import type { Html } from "../table.ts";
+import { Icon, Initials, MAX_SEARCH_CHARS } from "../ui/kit.ts";
+import { Brand, Document } from "./document.tsx";
+import { type FrameProps, Main } from "./main.tsx";
+import { navigation, reachesTenants } from "./nav.ts";
+
+export const ConsoleFrame = (p: FrameProps): Html => (
+  <Document title={p.title} look={null}>
+    <body>
+      <a class="skip link" href="#main">Skip to the content</a>
+      <div class="console">
+        <div class="rail">
+          <Sidebar {...p} />
+        </div>
+        <div>
+          <TopBar {...p} />
+          <Main {...p} />
+        </div>
+      </div>
+    </body>
+  </Document>
+);
+
+const Sidebar = ({ place, visitor, nav, needs, csrf, version }: FrameProps): Html => (
+  <aside class="sidebar" id="sidebar" popover="auto" aria-label="Sidebar">
+    <Brand href="/console" />
+    <nav class="nav" aria-label="Console">
+      {navigation(place, visitor).map(([heading, links]) => (
+        <>
+          <h2>{heading}</h2>
+          {links.map(([name, text, icon, href]) => (
+            <a href={href} aria-current={name === nav ? "page" : undefined}>
+              <Icon name={icon} />
+              {text}
+              {name === "dashboard" ? <IncidentCount count={needs} /> : null}
+            </a>
+          ))}
+        </>
+      ))}
+    </nav>
+    <button type="button" class="account row" popovertarget="account">
+      <Initials name={visitor.key.name} />
+      <span class="grow">
+        <b class="clip">{visitor.key.name}</b>
+        <small>API key, {visitor.key.level} level</small>
+      </span>
+      <Icon name="chevronsUpDown" class="muted" />
+    </button>
+    <form class="menu" id="account" popover="auto" method="post" action="/console/sign-out">
+      <input type="hidden" name={CSRF_FIELD} value={csrf} />
+      <small>Version {version}</small>
+      <a href="/docs" target="_blank" rel="noopener">Docs</a>
+      <button type="submit">Sign out</button>
+    </form>
+  </aside>
+);
+
+/** Every update of a part of the page updates this count too. */
+const IncidentCount = ({ count }: { count: number | null }): Html => (
+  <span id="needs" class="push" data-with="*">
+    {count === 0 ? null : (
+      <span class={count === null ? "count" : "count bad"}>
+        {count ?? "?"}
+        <span class="sr">{count === 1 ? " incident" : " incidents"}</span>
+      </span>
+    )}
+  </span>
+);
+
+function TopBar({ place, visitor, environment, words }: FrameProps): Html {
+  const scope = <b class="clip">{place.scope.level === "platform" ? "All tenants" : place.name}</b>;
+  const label = "Search tenants, endpoints and events";
+  return (
+    <header class="topbar">
+      <button
+        type="button"
+        class="button square ghost drawer-button"
+        popovertarget="sidebar"
+        aria-label="Menu"
+      >
+        <Icon name="menu" />
+      </button>
+      <span class={`environment ${/^prod/i.test(environment) ? "info" : "warn"}`}>
+        <span class="dot" />
+        <span class="clip">{environment}</span>
+      </span>
+      {reachesTenants(visitor)
+        ? (
+          <a class="button ghost scope" href="/console/tenants" title="Switch tenant">
+            {scope}
+            <Icon name="chevronsUpDown" />
+          </a>
+        )
+        : scope}
+      <button type="button" class="button ghost push" popovertarget="finder" aria-label="Search everything">
+        <Icon name="search" />
+        <span class="desktop-only">Search</span>
+        <kbd class="desktop-only with-script" aria-hidden="true">/</kbd>
+      </button>
+      <form
+        class="menu finder"
+        id="finder"
+        popover="auto"
+        action="/console/find"
+        role="search"
+        aria-label="Everything"
+      >
+        <input
+          id="find"
+          class="input"
+          type="search"
+          name="q"
+          value={words}
+          aria-label={label}
+          placeholder={label}
+          maxlength={MAX_SEARCH_CHARS}
+          required
+          autofocus
+        />
+      </form>
+      <a class="button ghost desktop-only" href="/docs" target="_blank" rel="noopener">
+        <Icon name="bookOpen" />Docs
+      </a>
+    </header>
+  );
+}
