@@ -19,9 +19,7 @@ export function EventsCard(props: FilterFormProps) {
         <div class="actions">
           {isLive ? <LiveBar id="events" refresh={c.url.pathname + c.url.search} /> : null}
           <EraseOwnerLink c={c} results={results} />
-          {page === null
-            ? null
-            : <ExportMenu list={`/console/${place.path}/events`} query={query} payloads />}
+          {page === null ? null : <ExportMenu list={`/console/${place.path}/events`} query={query} />}
         </div>
       }
       flush
