@@ -164,7 +164,12 @@ class ConsoleRequest {
     const visitor = token === null ? null : await visitorOf(this.services, token);
     if (token === null || visitor === null) return await this.#toSignIn(token);
     const { portal } = visitor.session;
-    if (portal) this.look = { ...await lookOf(this.services.kv, portal.tenant_id), ...portal.appearance };
+    if (portal) {
+      visitor.look = this.look = {
+        ...await lookOf(this.services.kv, portal.tenant_id),
+        ...portal.appearance,
+      };
+    }
     this.visitor = visitor;
     this.csrf = csrfToken(token, this.services.config.hashKey);
     const found = find(ROWS, this.url.pathname, method);

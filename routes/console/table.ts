@@ -3,8 +3,9 @@
  * isolation test both use them. A page finds what it names through `reach.ts`. A form changes things through
  * the API's own rows (`api.ts`). So permissions and reach are those of the API.
  */
+import type { PortalFeature } from "../../actors/accounts/portal/features.ts";
 import type { Id } from "../../lib/ids.ts";
-import type { SessionRow } from "../../lib/store/rows/console.ts";
+import type { PortalOptionsRow, SessionRow } from "../../lib/store/rows/console.ts";
 import { MAX_TYPE_NAME_CHARS } from "../../lib/events/type_names.ts";
 import type { KeyRow, Permission } from "../../lib/store/rows/control.ts";
 import type { Kept } from "../server/kept.ts";
@@ -23,6 +24,9 @@ export interface Visitor {
   session: SessionRow;
   /** Came through a portal link. */
   portal: boolean;
+  /** Only in the portal: what it offers (`offers.ts`), and the application's look. */
+  options?: PortalOptionsRow;
+  look?: Look;
 }
 
 export interface ConsoleContext {
@@ -97,6 +101,7 @@ export interface ConsoleRow {
   readonly path: string;
   /** What the key must hold to see the page; `session`: any signed-in browser. */
   readonly needs: Permission | "session";
+  readonly feature?: PortalFeature;
   /** The size limit of its form, where that is over `MAX_FORM_BYTES`. */
   readonly maxFormBytes?: number;
   /** The row only redirects there, and reads nothing. */

@@ -54,6 +54,13 @@ export const brandingRow = z.object({
 });
 export type BrandingRow = z.infer<typeof brandingRow>;
 
+/** What the portal does not offer. Whatever a later release adds is therefore offered. */
+export const portalOptionsRow = z.object({
+  disabled_features: z.array(z.string()),
+  disabled_kinds: z.array(z.string()),
+});
+export type PortalOptionsRow = z.infer<typeof portalOptionsRow>;
+
 /**
  * A portal link that was not used yet, under a keyed hash of its token. `lookup`: the key that made it. The grant and
  * the used form of a link are copies in the same family, so they expire and are deleted like links.
