@@ -22,8 +22,8 @@ export function EgressAddresses({ addresses = [] }: { addresses: readonly string
 export function EgressAddressHint({ addresses = [] }: { addresses: readonly string[] | undefined }): Html {
   if (addresses.length === 0) return null;
   return (
-    <p class="hint">
+    <small>
       Behind a firewall? Deliveries come from <span class="mono">{addresses.join(", ")}</span>.
-    </p>
+    </small>
   );
 }

@@ -10,7 +10,7 @@ export interface FieldProps {
   refusal: Refusal | null;
   id: string;
   label: string;
-  hint: string;
+  hint?: Html;
 }
 
 /** A field's text without the white space around it. */
@@ -30,7 +30,7 @@ export function TextField(
         autocomplete="off"
         autocapitalize="off"
         spellcheck={false}
-        {...described(id, error)}
+        {...described(id, error, Boolean(hint))}
       />
     </Field>
   );
@@ -54,11 +54,11 @@ export async function choicesOf(c: ConsoleContext, what: "tenants" | "partners")
 export function ChoiceField(
   { choices, none, ...field }: FieldProps & { choices: Choices; none: string },
 ): Html {
-  if (choices === null) return <TextField {...field} hint={`Enter its id. ${field.hint}`} />;
+  if (choices === null) return <TextField {...field} hint={<>Enter its id. {field.hint}</>} />;
   const { form, refusal, id, label, hint } = field, error = refusal?.errors.get(id);
   return (
     <Field id={id} label={label} hint={hint} error={error}>
-      <select id={id} name={id} {...described(id, error)}>
+      <select id={id} name={id} {...described(id, error, Boolean(hint))}>
         <option value="">{none}</option>
         {choices.map(([value, text]) => (
           <option value={value} selected={value === form.get(id)}>{text}</option>

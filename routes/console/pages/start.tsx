@@ -39,7 +39,7 @@ import { refusedBy } from "./endpoint/form/refused.ts";
 import { Answer, Request } from "./endpoint/exchange.tsx";
 import { baseOf } from "./endpoint/frame.tsx";
 import { typesFor } from "./types.ts";
-import { chooseTenantPage } from "./endpoint/form/choose_tenant.tsx";
+import { chooseTenantPage } from "./endpoint/add/choose_tenant.tsx";
 
 /** Where a customer arrives: at his overview once something of his works. */
 export async function firstPage(c: ConsoleContext, home: string): Promise<View> {

@@ -22,8 +22,8 @@ import {
   ALL_CUSTOMERS_LABEL,
   AllCustomersField,
   demandConfirmation,
-} from "../endpoint/form/all_customers.tsx";
-import { chooseTenantPage } from "../endpoint/form/choose_tenant.tsx";
+} from "../endpoint/add/all_customers.tsx";
+import { chooseTenantPage } from "../endpoint/add/choose_tenant.tsx";
 
 const LABELS: Record<string, string> = {
   url: "Webhook URL",

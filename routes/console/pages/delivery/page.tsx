@@ -27,7 +27,7 @@ import { type Endpoint, endpointOf } from "../../reach.ts";
 import { attemptStatus } from "../../parts/attempt_status.tsx";
 import { type ConsoleContext, type Html, page, redirect, type View, type Visitor } from "../../table.ts";
 import { Code, Head, Mark, Note } from "../../ui/kit.ts";
-import { afterSuccess, chatDiagnosis } from "../chat/words.ts";
+import { afterSuccess, chatDiagnosis } from "../../../../lib/destinations/chat/diagnosis.ts";
 import { NotSent } from "./not_sent.tsx";
 import { TestResult } from "./test_result.tsx";
 import { mayManage } from "../endpoint/acts.tsx";

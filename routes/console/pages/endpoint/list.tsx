@@ -19,7 +19,7 @@ import { FAILING_FROM, HealthPill } from "../../status.tsx";
 import { type ConsoleContext, page, type PageView, type Visitor } from "../../table.ts";
 import { Card, Empty, Head, Note, pager, Table, Th, Time } from "../../ui/kit.ts";
 import { AddChatLinks } from "../chat/parts.tsx";
-import { limitNote } from "./limit.tsx";
+import { limitNote } from "./add/limit.tsx";
 import { AudienceMark } from "../../parts/audience.tsx";
 
 const STATES = {

@@ -17,7 +17,7 @@ import type { ConsoleContext, Html } from "../../table.ts";
 import { isCatchingUp } from "../../trouble.ts";
 import { Mark, Moment, type Tone } from "../../ui/kit.ts";
 import { Act, baseOf } from "./frame.tsx";
-import { chatDiagnosis } from "../chat/words.ts";
+import { chatDiagnosis } from "../../../../lib/destinations/chat/diagnosis.ts";
 import { HelpLink } from "../../help/links.tsx";
 
 export interface Standing extends Waiting {

@@ -7,7 +7,7 @@ import { type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 import { type Place, placeOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, redirect, type View } from "../../table.ts";
 import { Card, Head, Note, PostForm } from "../../ui/kit.ts";
-import { EditedField } from "../endpoint/form/edited_fields.tsx";
+import { EditedField } from "../../forms/edited_fields.tsx";
 import { newOnce } from "../endpoint/acts.tsx";
 import { typePath } from "../types.ts";
 import { audienceOf, mayCreateType, newTypePath, typeActionPath, typeRouteOf } from "./access.ts";

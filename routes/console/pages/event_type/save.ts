@@ -12,7 +12,7 @@ import { fieldErrorsOf } from "../../field_errors.ts";
 import { typed } from "../../forms/fields.tsx";
 import { type Place, placeOf } from "../../reach.ts";
 import type { ConsoleContext } from "../../table.ts";
-import { editedText } from "../endpoint/form/edited_fields.tsx";
+import { editedText } from "../../forms/edited_fields.tsx";
 import { type TypeRoute, typeRouteOf } from "./access.ts";
 import { isJsonEdited, jsonOf } from "./json_field.tsx";
 

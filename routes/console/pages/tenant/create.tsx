@@ -7,7 +7,7 @@ import { type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 import type { TenantShown } from "../../shapes.ts";
 import { type ConsoleContext, page, redirect, type View } from "../../table.ts";
 import { Card, Head, PostForm } from "../../ui/kit.ts";
-import { EditedField, METADATA_HINT, metadataBody } from "../endpoint/form/edited_fields.tsx";
+import { EditedField, METADATA_HINT, metadataBody } from "../../forms/edited_fields.tsx";
 import { newOnce } from "../endpoint/acts.tsx";
 
 const LABELS = { name: "Name", external_id: "Your id", partner_id: "Partner", metadata: "Metadata" };

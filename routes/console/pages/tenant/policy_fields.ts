@@ -6,7 +6,7 @@ import type { KeyLevel } from "../../../../lib/store/rows/control.ts";
 import type { Policy } from "../../../../lib/store/rows/tenants.ts";
 import { TEXT_BYTES_MAX } from "../../../../lib/text/text.ts";
 import { showPolicy } from "../../../api/tenants/policy.ts";
-import { editedText } from "../endpoint/form/edited_fields.tsx";
+import { editedText } from "../../forms/edited_fields.tsx";
 
 interface PolicyField {
   label: string;

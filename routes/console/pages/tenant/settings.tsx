@@ -15,7 +15,7 @@ import {
   METADATA_HINT,
   metadataBody,
   metadataText,
-} from "../endpoint/form/edited_fields.tsx";
+} from "../../forms/edited_fields.tsx";
 import { refusedBy } from "../endpoint/form/refused.ts";
 import { newOnce } from "../endpoint/acts.tsx";
 import { EXTERNAL_ID_HINT } from "./create.tsx";

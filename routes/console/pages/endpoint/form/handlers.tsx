@@ -17,8 +17,8 @@ import { reviewFilterOf, tryDraft } from "../filter.tsx";
 import { labelsBody } from "./labels.tsx";
 import { formPage } from "./page.tsx";
 import { limitPage } from "./limit_page.tsx";
-import { demandConfirmation } from "./all_customers.tsx";
-import { chooseTenantPage } from "./choose_tenant.tsx";
+import { demandConfirmation } from "../add/all_customers.tsx";
+import { chooseTenantPage } from "../add/choose_tenant.tsx";
 
 export async function newEndpoint(c: ConsoleContext): Promise<View> {
   const place = await placeOf({ kv: c.services.kv, key: c.visitor.key }, c.params.scope!);

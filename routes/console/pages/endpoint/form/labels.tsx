@@ -6,7 +6,13 @@ import { SETTINGS } from "../../../../../actors/accounts/endpoints/settings/all.
 import type { EndpointRow } from "../../../../../lib/store/rows/endpoints.ts";
 import { escapeBidi } from "../../../format.ts";
 import type { ConsoleContext, Html } from "../../../table.ts";
-import { EditedField, editedText, METADATA_HINT, metadataBody, metadataText } from "./edited_fields.tsx";
+import {
+  EditedField,
+  editedText,
+  METADATA_HINT,
+  metadataBody,
+  metadataText,
+} from "../../../forms/edited_fields.tsx";
 import { Fact } from "../plain_settings.tsx";
 
 /** What was edited, as the API takes it. @throws ApiError 400 */

@@ -3,7 +3,7 @@ import type { Place } from "../../../reach.ts";
 import { type ConsoleContext, page, type PageView } from "../../../table.ts";
 import { Head } from "../../../ui/kit.ts";
 import { crumbsOf } from "../frame.tsx";
-import { limitNote } from "../limit.tsx";
+import { limitNote } from "../add/limit.tsx";
 
 /** Null while there is room. */
 export async function limitPage(c: ConsoleContext, place: Place): Promise<PageView | null> {

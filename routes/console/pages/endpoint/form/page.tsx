@@ -25,7 +25,7 @@ import { scheduleHelp } from "../retries.tsx";
 import { TypeWarnings } from "../type_warnings.tsx";
 import { TypesField } from "../types_field.tsx";
 import { typesFor } from "../../types.ts";
-import { ALL_CUSTOMERS, ALL_CUSTOMERS_LABEL, AllCustomersField } from "./all_customers.tsx";
+import { ALL_CUSTOMERS, ALL_CUSTOMERS_LABEL, AllCustomersField } from "../add/all_customers.tsx";
 import { LabelFields } from "./labels.tsx";
 import { refusedBy } from "./refused.ts";
 import { AudienceMark } from "../../../parts/audience.tsx";

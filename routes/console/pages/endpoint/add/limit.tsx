@@ -1,10 +1,10 @@
 /** Says that a scope has as many endpoints as it may have, before anybody fills in a form. */
-import { endpointLimitOf } from "../../../../actors/accounts/endpoints/limit.ts";
-import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
-import { count, plural } from "../../format.ts";
-import type { Place } from "../../reach.ts";
-import type { ConsoleContext, Html } from "../../table.ts";
-import { Note } from "../../ui/kit.ts";
+import { endpointLimitOf } from "../../../../../actors/accounts/endpoints/limit.ts";
+import { endpointKeys } from "../../../../../lib/store/rows/endpoints.ts";
+import { count, plural } from "../../../format.ts";
+import type { Place } from "../../../reach.ts";
+import type { ConsoleContext, Html } from "../../../table.ts";
+import { Note } from "../../../ui/kit.ts";
 
 /** Null while there is room for another endpoint. */
 export async function limitNote({ services, visitor }: ConsoleContext, place: Place): Promise<Html | null> {

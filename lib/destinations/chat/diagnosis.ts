@@ -1,6 +1,6 @@
 /** What the console and the portal say about each chat service. */
-import type { Diagnosis } from "../../../../lib/destinations/diagnosis.ts";
-import { CHAT_SERVICES, type ChatTarget, serviceOf } from "../../../../lib/destinations/chat/services.ts";
+import type { Diagnosis } from "../diagnosis.ts";
+import { CHAT_SERVICES, type ChatTarget, serviceOf } from "./services.ts";
 
 /** What a success at an integration does not prove. */
 export const afterSuccess = (endpoint: ChatTarget): string | undefined =>

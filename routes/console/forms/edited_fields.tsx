@@ -2,11 +2,11 @@
  * Form fields that are sent to the API only when a person has edited them. Each carries the text that it was shown with,
  * so saving a form does not undo what an application changed while it was open.
  */
-import { malformed, readJson } from "../../../../../lib/json/json.ts";
-import { MAX_METADATA_BYTES, type Metadata } from "../../../../../lib/metadata.ts";
-import { escapeBidi } from "../../../format.ts";
-import type { Html } from "../../../table.ts";
-import { described, Field } from "../../../ui/kit.ts";
+import { malformed, readJson } from "../../../lib/json/json.ts";
+import { MAX_METADATA_BYTES, type Metadata } from "../../../lib/metadata.ts";
+import { escapeBidi } from "../format.ts";
+import type { Html } from "../table.ts";
+import { described, Field } from "../ui/kit.ts";
 
 const shownName = (name: string): string => `shown_${name}`;
 const normal = (text: string | null): string => (text ?? "").replaceAll("\r\n", "\n").trim();
