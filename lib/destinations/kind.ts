@@ -14,6 +14,10 @@ export type Credentials = Record<string, string | null | undefined>;
 export interface DestinationKind<Config = unknown> {
   /** For people: `Slack`. */
   title: string;
+  /** Replaces the title for another maker's server with the same API. Null: this destination is not one. */
+  otherTitle?(config: Config): string | null;
+  /** For a kind that stores objects: the key of an event's object. */
+  objectKey?(config: Config, event: Pick<StoredEvent, "id" | "at">, contentType: string): string;
   /** Absent: an endpoint's `url` is all that the kind needs. */
   configuration?: Configuration<Config>;
   /** It may set the method, the path, the headers and the body. The origin stays that of the endpoint's `url`. */

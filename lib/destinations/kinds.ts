@@ -27,3 +27,7 @@ export type KindName<T = unknown> = { [N in keyof Kinds]: Kinds[N] extends T ? N
 
 export const kindOf = (row: Pick<EndpointRow, "integration" | "destination">): DestinationKind =>
   DESTINATION_KINDS[(row.destination?.kind ?? row.integration ?? "webhook") as KindName];
+
+/** What people call an endpoint's destination: `Slack`, `S3-compatible storage`. */
+export const kindTitle = (row: Pick<EndpointRow, "integration" | "destination">): string =>
+  kindOf(row).otherTitle?.(row.destination) ?? kindOf(row).title;

@@ -1,29 +1,42 @@
 /** What the filters of the list pages share: the span of time, and the message when a filter is refused. */
-import { toInputTime, zoneName } from "./format.ts";
-import { Refused, ZoneField } from "./ui/kit.ts";
+import { isForUnknownType } from "../../actors/event_types/catalogue.ts";
+import { ApiError, type FieldError } from "../../lib/errors.ts";
+import type { List } from "./shapes.ts";
+import type { Html } from "./table.ts";
+import { Refused, TimeField, ZoneField } from "./ui/kit.ts";
 
 /** Two fields for a span of time, in the viewer's zone. */
-export function TimeRange(p: { from: string; to: string; given(name: string): string }) {
-  return (
-    <>
-      <ZoneField />
-      <div class="field">
-        <label for={p.from}>From ({zoneName()})</label>
-        <input id={p.from} name={p.from} type="datetime-local" value={toInputTime(p.given(p.from))} />
-      </div>
-      <div class="field">
-        <label for={p.to}>To ({zoneName()})</label>
-        <input id={p.to} name={p.to} type="datetime-local" value={toInputTime(p.given(p.to))} />
-      </div>
-    </>
-  );
-}
+export const TimeRange = (p: { from: string; to: string; given(name: string): string }): Html => (
+  <>
+    <ZoneField />
+    <TimeField id={p.from} label="From" value={p.given(p.from)} error={undefined} />
+    <TimeField id={p.to} label="To" value={p.given(p.to)} error={undefined} />
+  </>
+);
 
 /** The fields of a filter that cannot be used, with the reasons. Nothing when there are none. */
-export function RefusedFilter({ errors }: { errors: { id: string; message: string }[] }) {
-  return errors.length === 0 ? null : (
-    <div class="inset">
+export const RefusedFilter = ({ errors }: { errors: { id: string; message: string }[] }): Html =>
+  errors.length === 0 ? null : (
+    <div class="card-body">
       <Refused title="This filter cannot be used" errors={errors} />
     </div>
   );
+
+/** The fields of a filter that leave its list empty. */
+export const warnedFields = (
+  { warnings = [] }: Pick<List<unknown>, "warnings">,
+): { id: string; message: string }[] => warnings.map(fieldMessage);
+
+const fieldMessage = ({ path, message }: FieldError): { id: string; message: string } => ({
+  id: path.split(".")[0]!,
+  message: isForUnknownType(message) ? message.replace(/^u/, "U") : `${path} ${message}`,
+});
+
+/** The fields that a 400 refuses, for the form they came from. Anything else is thrown again. */
+export function refusedFields(thrown: unknown): { id: string; message: string }[] {
+  if (
+    !(thrown instanceof ApiError) || thrown.code !== "invalid_request" && thrown.code !== "cursor_expired"
+  ) throw thrown;
+  const errors = (thrown.details?.errors ?? []) as { path: string; message: string }[];
+  return errors.length === 0 ? [{ id: "main", message: thrown.message }] : errors.map(fieldMessage);
 }

@@ -14,8 +14,10 @@ import { type Call, signedHeaders } from "./signature.ts";
 const MAX_RESPONSE_BYTES = 8_192;
 
 export interface AwsService<Fields extends z.ZodRawShape, Config extends Location>
-  extends ResponseRules, Pick<Configuration, "maxAttributes" | "bodyFault"> {
-  title: string;
+  extends
+    ResponseRules,
+    Pick<Configuration, "maxAttributes" | "bodyFault">,
+    Pick<DestinationKind<Config>, "title" | "otherTitle" | "objectKey"> {
   /** Its name in host names and signatures: `events`. */
   service: string;
   /** The IAM action of its call, and what that applies to: `sqs:SendMessage` and `queue`. */
@@ -37,6 +39,8 @@ export function awsKind<Fields extends z.ZodRawShape, Config extends Location>(
   const isServiceUrl = ({ hostname }: URL): boolean => hosts.some((host) => host.test(hostname));
   return {
     title: aws.title,
+    otherTitle: aws.otherTitle,
+    objectKey: aws.objectKey,
     configuration: {
       fields: z.object({ ...aws.fields, ...locationFields }),
       credentials: credentialFields,

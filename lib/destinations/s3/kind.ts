@@ -21,6 +21,8 @@ interface Bucket extends Location {
 
 /** A key has 1,024 bytes at most, and the endpoint's URL holds the prefix percent-encoded. */
 const MAX_PREFIX_BYTES = 512;
+/** An `endpoint_url` may be one of AWS, such as a VPC endpoint. */
+const AWS_ORIGIN = /\.amazonaws\.(com|com\.cn|eu)(:\d+)?$/i;
 
 const prefix = textField()
   .overwrite((text) => text.replace(/^\/+|\/+$/g, "").replace(/.$/s, "$&/"))
@@ -46,7 +48,7 @@ const folderOf = (config: Bucket): string =>
     percentEncode(config.prefix ?? "").replaceAll("%2F", "/")
   }`;
 
-function objectOf({ event, contentType }: Message): string {
+function objectOf(event: Pick<Message["event"], "id" | "at">, contentType: string): string {
   const day = rfc3339(event.at).slice(0, "2026-10-02".length).replaceAll("-", "/");
   return `${day}/${event.id}${/[/+]json\s*(;|$)/i.test(contentType) ? ".json" : ""}`;
 }
@@ -78,10 +80,13 @@ export const s3: DestinationKind = awsKind({
     const origin = originOf("s3", location), host = isPathStyle(config) ? "://" : `://${bucket}.`;
     return { config, url: origin.replace("://", host) + folderOf(config), urlField: originField(location) };
   },
+  otherTitle: ({ endpoint_url }) =>
+    endpoint_url === null || AWS_ORIGIN.test(endpoint_url) ? null : "S3-compatible storage",
+  objectKey: ({ prefix }, event, contentType) => (prefix ?? "") + objectOf(event, contentType),
   otherHosts: [serviceHosts(".+\\.s3"), /\.r2\.cloudflarestorage\.com$/],
   buildCall: (message, config) => ({
     method: "PUT",
-    path: folderOf(config) + objectOf(message),
+    path: folderOf(config) + objectOf(message.event, message.contentType),
     headers: {
       "content-type": message.contentType,
       // A bucket with Object Lock demands it.

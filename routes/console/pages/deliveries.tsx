@@ -1,12 +1,10 @@
 /** An endpoint's deliveries: the list beside the one that is open, with filters, pages, and a part that renews itself. */
-import { isForUnknownType } from "../../../actors/event_types/catalogue.ts";
 import { readAttempts } from "../../../actors/delivery/attempts/attempt_store.ts";
 import { UNSENT } from "../../../lib/failures/attempt_errors.ts";
 import type { AttemptId } from "../../../lib/ids.ts";
-import { ApiError, type FieldError } from "../../../lib/errors.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import { type EndpointRow, isUnverified } from "../../../lib/store/rows/endpoints.ts";
-import { RefusedFilter, TimeRange } from "../filters.tsx";
+import { refusedFields, RefusedFilter, TimeRange, warnedFields } from "../filters.tsx";
 import { fromInputTime, span } from "../format.ts";
 import { type Endpoint, endpointOf, type Place } from "../reach.ts";
 import type { Delivery, List } from "../shapes.ts";
@@ -107,23 +105,7 @@ async function listOf(c: ConsoleContext, row: EndpointRow): Promise<Deliveries> 
   }
 }
 
-/** The fields of a filter that leave its list empty. */
-export const warnedFields = ({ warnings = [] }: List<unknown>): { id: string; message: string }[] =>
-  warnings.map(fieldMessage);
-
-const fieldMessage = ({ path, message }: FieldError): { id: string; message: string } => ({
-  id: path.split(".")[0]!,
-  message: isForUnknownType(message) ? message.replace(/^u/, "U") : `${path} ${message}`,
-});
-
-/** The fields that a 400 refuses, for the form they came from. Anything else is thrown again. */
-export function refusedFields(thrown: unknown): { id: string; message: string }[] {
-  if (
-    !(thrown instanceof ApiError) || thrown.code !== "invalid_request" && thrown.code !== "cursor_expired"
-  ) throw thrown;
-  const errors = (thrown.details?.errors ?? []) as { path: string; message: string }[];
-  return errors.length === 0 ? [{ id: "main", message: thrown.message }] : errors.map(fieldMessage);
-}
+export { refusedFields, warnedFields };
 
 function Filters({ c, path, errors }: { c: ConsoleContext; path: string; errors: Deliveries["errors"] }) {
   const status = given(c, "status"), filtered = FILTERS.some((name) => given(c, name) !== "");

@@ -5,7 +5,16 @@ import type { AttemptId } from "../../../lib/ids.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { AttemptRow, DeliveryState } from "../../../lib/store/rows/attempts.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { outcomeText } from "../status.tsx";
+import type { Html } from "../table.ts";
 import type { Tone } from "../ui/kit.ts";
+
+/** An attempt's response in short: `200`, `422`, `timeout`. */
+export const HttpStatus = ({ attempt }: { attempt: Parameters<typeof outcomeText>[0] }): Html => (
+  <span class={attempt.error === null || UNSENT.has(attempt.error) ? "http" : "http bad"}>
+    {outcomeText(attempt)}
+  </span>
+);
 
 /** What became of a delivery after an attempt that did not deliver it. Null: neither, or it is not known. */
 export type FollowUp = "retrying" | "delivered later" | null;

@@ -1,25 +1,17 @@
-/** What every page of an endpoint has: its name and address, what can be done with it, and the ways to its other pages. */
+/** The head of an endpoint's pages: its name, status and URL, and what can be done with it. */
+import { kindTitle } from "../../../../lib/destinations/kinds.ts";
 import { type EndpointRow, isUnverified } from "../../../../lib/store/rows/endpoints.ts";
-import { nameOf } from "../../incident_words.ts";
+import { nameOf } from "../../../api/endpoints/name.ts";
 import type { Endpoint, Place } from "../../reach.ts";
-import { type Health, healthOf } from "../../status.tsx";
+import { HealthPill } from "../../status.tsx";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
-import { Head, Pill, PostForm } from "../../ui/kit.ts";
+import { Copy, Form, Icon, Menu } from "../../ui/kit.ts";
 import { UrlNotice } from "../chat/parts.tsx";
 import { TlsNotice } from "../authentication/tls_notice.tsx";
-import { mayManage, newOnce } from "./acts.tsx";
+import { mayManage } from "./acts.tsx";
 import { mayCreate } from "./list.tsx";
 import { HeadersNotice } from "./headers.tsx";
 import { AudienceMark } from "../../parts/audience.tsx";
-
-const TABS = {
-  "": "Overview",
-  "/deliveries": "Deliveries",
-  "/transformation": "Transformation",
-  "/authentication": "Authentication",
-  "/email-alerts": "Alerts",
-  "/settings": "Settings",
-} as const;
 
 export const baseOf = ({ id }: Pick<EndpointRow, "id">): string => `/console/endpoints/${id}`;
 
@@ -30,100 +22,109 @@ export const crumbsOf = (place: Place, row?: EndpointRow): [href: string, text: 
   ...(row === undefined ? [] : [[baseOf(row), nameOf(row)] as [string, string]]),
 ];
 
-export function endpointFrame(
+export const endpointFrame = (
   c: ConsoleContext,
-  { place, ...endpoint }: Endpoint & { place: Place },
-  tab: keyof typeof TABS,
+  endpoint: Endpoint & { place: Place },
+  _tab: string,
   title: string,
   body: Html,
-  health: Health = healthOf(endpoint, c.now),
-): PageView {
-  const { row } = endpoint, base = baseOf(row);
-  const tabs = Object.entries(TABS).filter(([path]) =>
-    path !== "/transformation" && path !== "/email-alerts" || c.visitor.key.level !== "identity"
-  );
-  return page(
+  _health?: unknown,
+): PageView =>
+  page(
     title,
     <>
-      <Head
-        title={nameOf(row)}
-        lead={
-          <>
-            <span id="health" data-with="standing">
-              <Pill tone={health.tone}>{health.word}</Pill>
-            </span>{" "}
-            <span class="wrap">{row.url}</span>
-            <AudienceMark row={row} />
-          </>
-        }
-        crumbs={crumbsOf(place)}
-      >
-        {mayManage(c.visitor, endpoint) ? <Actions c={c} row={row} /> : null}
-      </Head>
-      <nav class="tabs" aria-label="Endpoint">
-        {tabs.map(([path, text]) => (
-          <a href={base + path} {...(path === tab ? { "aria-current": "page" } : {})}>{text}</a>
-        ))}
-      </nav>
-      <UrlNotice problem={endpoint.urlProblem} place={mayCreate(place, c.visitor) ? place : null} />
-      <HeadersNotice row={row} edit={mayManage(c.visitor, endpoint) ? `${base}/edit` : null} />
-      <TlsNotice
-        c={c}
-        row={row}
-        change={mayManage(c.visitor, endpoint) ? `${base}/authentication#tls` : null}
-      />
+      <EndpointHead c={c} endpoint={endpoint} />
       {body}
     </>,
-    { place, nav: "endpoints" },
+    { place: endpoint.place, nav: "endpoints" },
   );
+
+export interface EndpointProps {
+  c: ConsoleContext;
+  endpoint: Endpoint & { place: Place };
 }
 
-function Actions({ c, row }: { c: ConsoleContext; row: EndpointRow }) {
-  const base = baseOf(row);
+/** @param p.hasUndelivered makes "Resend…" the primary button */
+export function EndpointHead(p: EndpointProps & { hasUndelivered?: boolean }): Html {
+  const { c, endpoint } = p, { row, place } = endpoint, base = baseOf(row);
+  const manage = mayManage(c.visitor, endpoint), isBelow = c.url.pathname !== base;
   return (
     <>
-      {isUnverified(row)
-        ? <Act c={c} action={`${base}/verify`} busy="Verifying …">Verify</Act>
-        : <Act c={c} action={`${base}/test`} busy="Sending …">Send a test</Act>}
-      {row.enabled && !row.paused_at
-        ? (
-          <Act c={c} action={`${base}/pause`}>
-            Pause<span class="sr">deliveries</span>
-          </Act>
-        )
-        : null}
-      <details class="menu">
-        <summary class="button">More</summary>
+      <a class="back" href={isBelow ? base : `/console/${place.path}/endpoints`}>
+        <Icon name="chevronLeft" />
+        {isBelow ? "Deliveries" : "Endpoints"}
+      </a>
+      <div class="page-head">
         <div>
-          <a href={`${base}/edit`}>Edit</a>
-          <a href={`${base}/replay`}>Replay</a>
-          <a href={`${base}/cancel`}>Cancel waiting events</a>
-          <Act c={c} action={`${base}/${row.enabled ? "disable" : "enable"}`}>
-            {row.enabled ? "Disable" : "Enable"}
-          </Act>
+          <div class="row wrap" id="health">
+            <h1>{nameOf(row)}</h1>
+            <HealthPill endpoint={endpoint} now={c.now} />
+            {(row.integration ?? row.destination) && <span class="tag">{kindTitle(row)}</span>}
+            <AudienceMark row={row} />
+          </div>
+          <div class="row muted">
+            <span class="clip" id="endpoint-url">{row.url}</span>
+            <Copy of="endpoint-url" label="Copy URL" />
+          </div>
         </div>
-      </details>
+        <div class="row actions">
+          {manage && !isUnverified(row) && (
+            <a class="button" href={`${base}/test`} data-dialog>
+              <Icon name="send" />Send test
+            </a>
+          )}
+          {!isBelow && (
+            <a class="button" href={`${base}/settings`}>
+              <Icon name="settings2" />Settings
+            </a>
+          )}
+          {manage && (
+            <a class={p.hasUndelivered ? "button primary" : "button"} href={`${base}/resend`} data-dialog>
+              Resend…
+            </a>
+          )}
+          {manage && <MoreActions {...p} />}
+        </div>
+      </div>
+      <UrlNotice problem={endpoint.urlProblem} place={mayCreate(place, c.visitor) ? place : null} />
+      <HeadersNotice row={row} edit={manage ? `${base}/edit` : null} />
+      <TlsNotice c={c} row={row} change={manage ? `${base}/authentication#tls` : null} />
     </>
   );
 }
 
-/** A button that does one thing at once. `fields` are sent with it. */
-export function Act(
-  { c, action, fields = {}, primary = false, busy, children }: {
-    c: ConsoleContext;
-    action: string;
-    fields?: Record<string, string>;
-    primary?: boolean;
-    busy?: string;
-    children?: Html;
-  },
-) {
+function MoreActions({ c, endpoint: { row } }: EndpointProps): Html {
+  const base = baseOf(row);
+  const act = (verb: string): Html => (
+    <Act c={c} class="" action={`${base}/${verb.toLowerCase()}`}>{verb}</Act>
+  );
   return (
-    <PostForm inline action={action} csrf={c.csrf} once={newOnce(c)}>
-      {Object.entries(fields).map(([name, value]) => <input type="hidden" name={name} value={value} />)}
-      <button type="submit" class={primary ? "primary" : ""} {...(busy ? { "data-busy": busy } : {})}>
-        {children}
-      </button>
-    </PostForm>
+    <Menu id="endpoint-actions">
+      <a href={`${base}/rotate-secret`} data-dialog>Rotate secret…</a>
+      {row.enabled && !isUnverified(row) && act(row.paused_at ? "Resume" : "Pause")}
+      <a href={`${base}/cancel`} data-dialog>Cancel deliveries…</a>
+      {act(row.enabled ? "Disable" : "Enable")}
+      <a class="toned bad" href={`${base}/delete`} data-dialog>Delete…</a>
+    </Menu>
   );
 }
+
+interface ActProps {
+  c: ConsoleContext;
+  action: string;
+  fields?: Record<string, string>;
+  primary?: boolean;
+  class?: string;
+  /** The button's label while the form is sent. */
+  busy?: string;
+  children?: Html;
+}
+
+/** A button that does one thing at once. `fields` are sent with it. */
+export const Act = ({ c, action, fields, ...p }: ActProps): Html => (
+  <Form c={c} inline action={action} values={fields}>
+    <button type="submit" class={p.class ?? (p.primary ? "button primary" : "button")} data-busy={p.busy}>
+      {p.children}
+    </button>
+  </Form>
+);
