@@ -251,7 +251,7 @@ function attemptOf(event: StoredEvent, endpoint: EndpointId, failed: boolean): A
     http_status: failed ? 500 : 204,
     error: failed ? "status_5xx" : null,
     duration_ms: 12,
-    next_attempt_at: null,
+    next_attempt_at: failed ? event.at + 2 * DAY_MS : null,
     created_at: event.at,
   };
 }
