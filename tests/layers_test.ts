@@ -28,6 +28,7 @@ const ROOMS: [name: string, files: RegExp][] = [
   ["actors/alerts", /^actors\/alerts\//],
   ["actors/search", /^actors\/search\//],
   ["actors/ingest", /^actors\/ingest\//],
+  ["actors/incidents", /^actors\/incidents\//],
   ["actors/idempotency", /^actors\/idempotency\//],
   ["actors/doctor", /^actors\/doctor\//],
   ["kinds of owners", /^actors\/[^/]+\//], // every further folder

@@ -31,7 +31,7 @@ import { PortalFrame } from "./frame/portal_frame.tsx";
 import { isInFrame, type Look, lookOf } from "./look.ts";
 import { portalBanner } from "./pages/endpoint/banner.tsx";
 import { ErrorBody } from "./pages/error.tsx";
-import { incidentsFor, nowOf } from "./incidents.ts";
+import { incidentsFor, nowOf } from "../../actors/incidents/incidents.ts";
 import { homeOf, type Place, placeOf } from "./reach.ts";
 import { consoleRows, openRows } from "./rows.ts";
 import { cookieOf, isSecure, sessionCookie, setCookie, visitorOf, wasInPortal } from "./session.ts";
@@ -45,7 +45,7 @@ import {
   type View,
   type Visitor,
 } from "./table.ts";
-import { needsPerson } from "./trouble.ts";
+import { needsPerson } from "../../actors/incidents/trouble.ts";
 import { resolveTimeFields } from "./time/input.ts";
 import { inViewerZone } from "./time/viewer_zone.ts";
 

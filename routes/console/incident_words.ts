@@ -11,7 +11,7 @@ import { nameOf } from "../api/endpoints/name.ts";
 import { asOfCount, lastSuccess, scheduleOf, sentences } from "./backlog/words.ts";
 import { count, moment, plural, relative, span, zonedMoment } from "./format.ts";
 import { hasNewUrl, NEW_URL } from "./disabled_words.ts";
-import type { Failing, Incident } from "./incidents.ts";
+import type { Failing, Incident } from "../../actors/incidents/incidents.ts";
 import { outboxCost, outboxTitle, outboxWhy } from "./outbox_words.ts";
 
 /** What an endpoint does when its attempts end like this, and the same in a word. Responses are known by their status. */
@@ -211,34 +211,4 @@ export function costOf({ cause, waiting, missed, given_up, since, outbox }: Inci
     ? ""
     : `; ${one ? "it" : "the oldest"} is ${span(Math.max(0, now - since))} old`;
   return `${events} waiting${age}`;
-}
-
-/**
- * What a response body says to a person: the message of a JSON error, or the text of a page.
- *
- *   {"error":"Internal Server Error","message":"relation \"events\" does not exist"}   relation "events" does not exist
- *   <html><h1>502 Bad Gateway</h1></html>                                              502 Bad Gateway
- */
-export function wordsOf(body: string): string {
-  const text = messageIn(body) ?? body.replace(/<(style|script|title)\b.*?<\/\1>|<[^<>]*>/gis, " ");
-  return text.replace(/\s+/g, " ").trim().slice(0, MAX_WORDS);
-}
-const MAX_WORDS = 300;
-/** The plainest first. */
-const MESSAGES = ["message", "detail", "error_description", "error", "title"] as const;
-
-function messageIn(body: string): string | null {
-  let found: unknown;
-  try {
-    found = JSON.parse(body);
-  } catch {
-    return null; // no JSON, or cut off
-  }
-  for (let depth = 0; depth < 3 && typeof found === "object" && found !== null; depth++) {
-    const fields = found as Record<string, unknown>;
-    const name = MESSAGES.find((name) => Object.hasOwn(fields, name) && fields[name]);
-    if (name === undefined) return null;
-    found = fields[name];
-  }
-  return typeof found === "string" ? found : null;
 }

@@ -2,7 +2,7 @@
 import { wordsOf } from "../../actors/outbox/relay/outboxes.ts";
 import type { OutboxRow } from "../../lib/store/rows/outboxes.ts";
 import { count, moment, plural, span } from "./format.ts";
-import type { OutboxTrouble } from "./outbox_trouble.ts";
+import type { OutboxTrouble } from "../../actors/incidents/outbox_trouble.ts";
 
 /** `db.example.com:5432/shop` → `shop` */
 export const databaseOf = ({ name }: Pick<OutboxRow, "name">): string =>

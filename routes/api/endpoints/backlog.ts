@@ -1,12 +1,12 @@
 /** What waits for an endpoint and what it missed, as the API shows it. */
 import { throttledUntil } from "../../../actors/delivery/endpoints/throttle.ts";
 import * as z from "zod";
-import { type Backlog, type EndpointBacklog, NOTHING } from "../../../actors/delivery/operator/backlog.ts";
+import { type Backlog, NOTHING } from "../../../actors/delivery/operator/backlog.ts";
+import { backlogMs, type Pacing } from "../../../actors/incidents/waiting.ts";
 import { OWN_FAULTS } from "../../../lib/http/own_faults.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import type { EndpointRow, HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { instantShown, iso, isoOrNull } from "../../server/schemas.ts";
-import type { Uses } from "../../server/table.ts";
 
 export const backlogShown = z.object({
   waiting: z.int().meta({ description: "Events that are still to be delivered, retries included." }),
@@ -45,24 +45,6 @@ export const backlogShown = z.object({
       "newer than the last count, so its figures are not known yet and read 0.",
   }),
 });
-
-type Pacing = Uses<"lanes" | "now" | "guard">;
-
-/** How long until nothing waits for the endpoint, ms. Null: nobody can know. */
-export function backlogMs(
-  { lanes, now, guard }: Pacing,
-  { waiting, due, catching_up, next_attempt_at }: EndpointBacklog,
-  row: EndpointRow,
-  health: Pick<HealthRow, "consecutive_failures"> | null,
-): number | null {
-  if (waiting === 0) return 0;
-  const isHeld = !row.enabled || Boolean(row.paused_at) || (health?.consecutive_failures ?? 0) > 0 ||
-    throttledUntil(row, now()) !== null || guard.ownFaults.of([row.id]).length > 0;
-  // The others wait for a retry that may fail again, for their owner's earlier events, or for a person.
-  if (isHeld || due + catching_up < waiting) return null;
-  const ms = lanes.catchUpMs(row.id, waiting);
-  return ms === null ? null : ms + Math.max(0, (next_attempt_at ?? 0) - now());
-}
 
 export function showBacklog(
   services: Pacing,

@@ -1,29 +1,14 @@
 /** What pages say about an endpoint's early retries: whether they run, have stopped, or will come by themselves. Pure. */
 import { outageSince } from "../../../actors/delivery/endpoints/outage.ts";
-import type { EndpointBacklog } from "../../../actors/delivery/operator/backlog.ts";
+import type { CurrentBacklog } from "../../../actors/incidents/waiting.ts";
 import type { CatchUpRow } from "../../../lib/store/rows/catch_up.ts";
 import type { EndpointRow, HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { count, plural } from "../format.ts";
-
-export interface CurrentBacklog extends EndpointBacklog {
-  /** Whether a catch-up has begun or ended since the count, whose due times then no longer hold. */
-  outdated: boolean;
-}
 
 interface Known extends CurrentBacklog {
   row: EndpointRow;
   health: HealthRow | null;
   countedAt: number;
-}
-
-/** A count with the catch-up as it is now. Counts are shared, so the page after a click may get one from before it. */
-export function withCurrentRun(counted: EndpointBacklog, run: CatchUpRow | null): CurrentBacklog {
-  const { run: seen, ...figures } = counted;
-  const outdated = run === null
-    ? seen?.state === "running"
-    : run.state !== seen?.state || run.until !== seen.until;
-  const catch_up = !outdated ? counted.catch_up : run?.state === "running" ? run.cause : null;
-  return { ...figures, ...run && { run }, catch_up, outdated };
 }
 
 const nameOf = (cause: CatchUpRow["cause"]): string =>

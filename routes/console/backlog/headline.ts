@@ -4,11 +4,11 @@ import { type Hour, totalOf } from "../../../actors/delivery/operator/stats.ts";
 import { quantile } from "../../../lib/histogram.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { plural, relative, span } from "../format.ts";
-import type { Now } from "../incidents.ts";
+import type { Now } from "../../../actors/incidents/incidents.ts";
 import { OWN_FAULT_TITLE } from "../own_faults.tsx";
 import type { Endpoint } from "../reach.ts";
 import { FAILING_FROM } from "../status.tsx";
-import { needsPerson } from "../trouble.ts";
+import { needsPerson } from "../../../actors/incidents/trouble.ts";
 import { eventsWaiting, isAged, isUncounted, sentences } from "./words.ts";
 
 export interface Known {

@@ -3,7 +3,7 @@ import { ApiError } from "../../../lib/errors.ts";
 import { plural } from "../format.ts";
 import { placeOf } from "../reach.ts";
 import { type ConsoleContext, type Html, redirect, type View } from "../table.ts";
-import { MAX_LOOKED_AT } from "../trouble.ts";
+import { MAX_LOOKED_AT } from "../../../actors/incidents/trouble.ts";
 import { isAged, sentences } from "./words.ts";
 
 /** @returns the events that were in backoff. Null: the count is too old to tell. */

@@ -1,21 +1,11 @@
 /** What pages say about an endpoint's backlog: when it is attempted, how long it takes, how old its count is. Pure. */
 import { throttledUntil } from "../../../actors/delivery/endpoints/throttle.ts";
 import type { Backlog } from "../../../actors/delivery/operator/backlog.ts";
+import type { Waiting } from "../../../actors/incidents/waiting.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
-import { type EndpointRow, type HealthRow, isUnverified } from "../../../lib/store/rows/endpoints.ts";
+import { type HealthRow, isUnverified } from "../../../lib/store/rows/endpoints.ts";
 import { count, moment, plural, relative, span } from "../format.ts";
-import { type CurrentBacklog, outlookTexts, runningText } from "./catch_up_words.ts";
-
-export interface Waiting extends CurrentBacklog {
-  row: EndpointRow;
-  health: HealthRow | null;
-  /** Whether its partner is suspended. */
-  suspended: boolean;
-  /** How long until nothing waits. Null: unknown. */
-  etaMs: number | null;
-  /** When its backlog was counted. */
-  countedAt: number;
-}
+import { outlookTexts, runningText } from "./catch_up_words.ts";
 
 /** A count from this age on is shown with its age. */
 const AGED_MS = 2 * SECOND_MS;

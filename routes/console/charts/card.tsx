@@ -8,7 +8,7 @@ import {
 import { ALL_ENDPOINTS, type Hour, STATS_FLUSH_MS } from "../../../actors/delivery/operator/stats.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { nowOf } from "../incidents.ts";
+import { nowOf } from "../../../actors/incidents/incidents.ts";
 import type { Endpoint, Place } from "../reach.ts";
 import type { ConsoleContext, Html } from "../table.ts";
 import { viewerZone } from "../time/viewer_zone.ts";

@@ -1,7 +1,7 @@
 /** The newest attempts that failed, over all endpoints of a place and below it. */
 import { type Endpoint, endpointsOf, placeOf, tenantNames } from "../reach.ts";
 import { HelpLink } from "../help/links.tsx";
-import { nowOf } from "../incidents.ts";
+import { nowOf } from "../../../actors/incidents/incidents.ts";
 import { count } from "../format.ts";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
 import { Card, Empty, Head, LiveBar } from "../ui/kit.ts";

@@ -4,7 +4,7 @@ import { HelpLink } from "../help/links.tsx";
 import type { OutboxRow } from "../../../lib/store/rows/outboxes.ts";
 import { scopeDenied } from "../../server/scope.ts";
 import { count, plural, span } from "../format.ts";
-import { unknownTypes } from "../outbox_trouble.ts";
+import { unknownTypes } from "../../../actors/incidents/outbox_trouble.ts";
 import { faultWords } from "../outbox_words.ts";
 import { type ConsoleContext, page, type PageView, redirect, type View } from "../table.ts";
 import { Card, Code, Head, Moment, Note, Pill, PostForm, Time } from "../ui/kit.ts";

@@ -3,7 +3,7 @@ import { hourOf, readHours } from "../../../actors/delivery/operator/stats.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { consoleKeys } from "../../../lib/store/rows/console.ts";
-import { FINISHED_HOURS_TTL_MS, recentHours } from "../../../routes/console/charts/recent_hours.ts";
+import { FINISHED_HOURS_TTL_MS, recentHours } from "../../../actors/delivery/operator/charts/recent_hours.ts";
 import { withApi } from "../../api/support.ts";
 
 const ENDPOINT = "whk_1" as EndpointId;

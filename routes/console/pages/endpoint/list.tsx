@@ -7,12 +7,12 @@ import { type Hour, totalOf } from "../../../../actors/delivery/operator/stats.t
 import type { Backlog } from "../../../../actors/delivery/operator/backlog.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { Spark } from "../../charts/sparkline.tsx";
-import { recentHours } from "../../charts/recent_hours.ts";
+import { recentHours } from "../../../../actors/delivery/operator/charts/recent_hours.ts";
 import { EgressAddresses } from "../../egress_addresses.tsx";
 import { isAged, isUncounted, totalText } from "../../backlog/words.ts";
 import { count, plural, relative } from "../../format.ts";
 import { nameOf } from "../../incident_words.ts";
-import { nowOf } from "../../incidents.ts";
+import { nowOf } from "../../../../actors/incidents/incidents.ts";
 import { listedIn, named, textsOf } from "../../listing.ts";
 import { type Endpoint, endpointsOf, type Place, placeOf, readEndpoints, tenantNames } from "../../reach.ts";
 import { FAILING_FROM, HealthPill } from "../../status.tsx";

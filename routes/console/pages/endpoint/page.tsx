@@ -1,14 +1,13 @@
 /** One endpoint: first what is wrong and what that costs, then how it does. */
 import { longestAttemptMs } from "../../../../actors/delivery/attempts/attempt_rules.ts";
+import { backlogMs, withCurrentRun } from "../../../../actors/incidents/waiting.ts";
 import { quantile } from "../../../../lib/histogram.ts";
 import { DAY_MS } from "../../../../lib/limits.ts";
 import { readsAnswers } from "../../../../actors/accounts/reach.ts";
 import { NOTHING } from "../../../../actors/delivery/operator/backlog.ts";
 import { readHours, STATS_FLUSH_MS, totalOf } from "../../../../actors/delivery/operator/stats.ts";
-import { backlogMs } from "../../../api/endpoints/backlog.ts";
-import { lastFailure } from "../../backlog/last_failure.ts";
+import { lastFailure } from "../../../../actors/incidents/last_failure.ts";
 import { catchUpKeys } from "../../../../lib/store/rows/catch_up.ts";
-import { withCurrentRun } from "../../backlog/catch_up_words.ts";
 import { RetryNote } from "../../backlog/retry_now.tsx";
 import { isAged, isUncounted, NOT_COUNTED, totalText } from "../../backlog/words.ts";
 import { chartsOfEndpoint } from "../../charts/card.tsx";

@@ -3,18 +3,19 @@
  * healthy endpoint.
  */
 import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.ts";
+import type { Waiting } from "../../../../actors/incidents/waiting.ts";
 import { diagnose } from "../../../../lib/destinations/diagnosis.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
 import { rateWords } from "../../../../lib/rate_words.ts";
 import { type HealthRow, isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import type { AttemptRow } from "../../../../lib/store/rows/attempts.ts";
 import type { Exchange } from "../../../../actors/delivery/model/exchange.ts";
-import { canRetry, countAge, lastSuccess, scheduleOf, sentences, type Waiting } from "../../backlog/words.ts";
+import { canRetry, countAge, lastSuccess, scheduleOf, sentences } from "../../backlog/words.ts";
 import { disabledText, hasNewUrl } from "../../disabled_words.ts";
 import { count, moment, plural, relative, zonedMoment } from "../../format.ts";
 import { FAILING_FROM } from "../../status.tsx";
 import type { ConsoleContext, Html } from "../../table.ts";
-import { isCatchingUp } from "../../trouble.ts";
+import { isCatchingUp } from "../../../../actors/incidents/trouble.ts";
 import { Mark, Moment, type Tone } from "../../ui/kit.ts";
 import { Act, baseOf } from "./frame.tsx";
 import { chatDiagnosis } from "../../../../lib/destinations/chat/diagnosis.ts";

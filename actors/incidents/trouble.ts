@@ -2,14 +2,12 @@
  * The endpoints of a place whose events are in backoff, wait too long, were missed or were given up, each with its cause.
  * All others have no figure in the backlog, so nothing is read of them.
  */
-import { throttleOf } from "../../actors/delivery/endpoints/throttle.ts";
-import type { Target } from "../../actors/delivery/model/target.ts";
-import { type Backlog, NOTHING } from "../../actors/delivery/operator/backlog.ts";
-import { ALL_ENDPOINTS, readHours, totalOf } from "../../actors/delivery/operator/stats.ts";
-import {
-  type AttemptSourceDeps,
-  candidateAttempts,
-} from "../../actors/delivery/history/failures/failed_attempts.ts";
+import { FAILING_FROM } from "../delivery/endpoints/outage.ts";
+import { throttleOf } from "../delivery/endpoints/throttle.ts";
+import type { Target } from "../delivery/model/target.ts";
+import { type Backlog, NOTHING } from "../delivery/operator/backlog.ts";
+import { ALL_ENDPOINTS, readHours, totalOf } from "../delivery/operator/stats.ts";
+import { type AttemptSourceDeps, candidateAttempts } from "../delivery/history/failures/failed_attempts.ts";
 import type { AttemptError } from "../../lib/failures/attempt_errors.ts";
 import type { EndpointId, EventKey } from "../../lib/ids.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
@@ -18,12 +16,8 @@ import { attemptKeys, type AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { catchUpKeys } from "../../lib/store/rows/catch_up.ts";
 import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { jobKeys } from "../../lib/store/rows/jobs.ts";
-import { backlogMs } from "../api/endpoints/backlog.ts";
-import type { Services } from "../server/services.ts";
-import { withCurrentRun } from "./backlog/catch_up_words.ts";
-import type { Waiting } from "./backlog/words.ts";
-import type { Place } from "./reach.ts";
-import { FAILING_FROM } from "./status.tsx";
+import type { IncidentDeps, Scoped } from "./deps.ts";
+import { backlogMs, type Waiting, withCurrentRun } from "./waiting.ts";
 
 /**
  * - `failing`: all attempts fail.
@@ -93,8 +87,8 @@ export const eventsOf = (t: Pick<Trouble, "waiting" | "missed" | "given_up">): n
 
 /** @param stuck events of dead letters, which are an incident of their own. */
 export async function troubleIn(
-  s: Services,
-  place: Place,
+  s: IncidentDeps,
+  place: Scoped,
   backlog: Backlog,
   stuck: ReadonlyMap<EndpointId, number>,
 ): Promise<Troubles> {
@@ -152,7 +146,7 @@ export async function troubleIn(
 }
 
 /** Whether what it lost is being delivered. Then it needs nobody. */
-async function isRecovering({ recoveries }: Services, { cause, row }: Trouble): Promise<boolean> {
+async function isRecovering({ recoveries }: IncidentDeps, { cause, row }: Trouble): Promise<boolean> {
   if (cause !== "missed" && cause !== "given_up") return false;
   return (await recoveries.of(row.id))[0]?.state === "running";
 }
@@ -160,7 +154,7 @@ async function isRecovering({ recoveries }: Services, { cause, row }: Trouble): 
 export const oldest = (times: readonly (number | null)[]): number | null =>
   times.reduce((a, b) => a === null ? b : b === null ? a : Math.min(a, b), null);
 
-function isIn({ scope }: Place, { row, partner }: Target): boolean {
+function isIn({ scope }: Scoped, { row, partner }: Target): boolean {
   if (scope.level === "tenant") return row.tenant_id === scope.tenant;
   return scope.level === "platform" || partner === scope.partner;
 }
@@ -197,15 +191,15 @@ export function isCatchingUp(
     health?.consecutive_failures === 0 && (health.last_failure_at ?? 0) >= oldest_waiting_at!;
 }
 
-export async function idsOf(kv: Kv, { scope }: Place): Promise<ReadonlySet<EndpointId>> {
+export async function idsOf(kv: Kv, { scope }: Scoped): Promise<ReadonlySet<EndpointId>> {
   const rows = kv.list({ prefix: endpointKeys.endpointsOfScope(scope) });
   return new Set(await Array.fromAsync(rows, ({ key }) => key.at(-1) as EndpointId));
 }
 
 /** The endpoints whose events were given up within the last day. @param own a tenant's, which are read one by one. */
 async function givenUp(
-  { kv, now, schema }: Services,
-  { scope }: Place,
+  { kv, now, schema }: IncidentDeps,
+  { scope }: Scoped,
   own: ReadonlySet<EndpointId> | null,
 ): Promise<ReadonlyMap<EndpointId, number>> {
   const subjects = own !== null ? [...own] : [scope.level === "partner" ? scope.partner : ALL_ENDPOINTS];

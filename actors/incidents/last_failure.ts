@@ -1,9 +1,9 @@
 /** An endpoint's newest failed attempt, and whether it shows an event that fails while others succeed. */
-import { newestAttempts } from "../../../actors/delivery/attempts/attempt_store.ts";
-import type { EndpointId, EventKey } from "../../../lib/ids.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
-import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
-import { hasFailed } from "../trouble.ts";
+import { newestAttempts } from "../delivery/attempts/attempt_store.ts";
+import type { EndpointId, EventKey } from "../../lib/ids.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
+import { hasFailed } from "./trouble.ts";
 
 export interface LastFailure {
   /** Null: none among the newest attempts. */

@@ -1,9 +1,10 @@
 /** The outboxes in applications' databases that need a person: nothing goes on there, or events were refused. */
-import { whyStopped } from "../../actors/outbox/relay/outboxes.ts";
-import { isForUnknownType } from "../../actors/event_types/catalogue.ts";
-import { typeSeen } from "../../actors/event_types/seen_types.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import { whyStopped } from "../outbox/relay/outboxes.ts";
+import { isForUnknownType } from "../event_types/catalogue.ts";
+import { typeSeen } from "../event_types/seen_types.ts";
 import type { OutboxRow } from "../../lib/store/rows/outboxes.ts";
-import type { Services } from "../server/services.ts";
+import type { IncidentDeps } from "./deps.ts";
 
 export type OutboxCause = "outbox_stopped" | "outbox_refused";
 
@@ -20,7 +21,7 @@ export interface OutboxTrouble {
 
 /** Those that stand still come first. */
 export async function outboxesInTrouble(
-  { outboxes, kv, now }: Pick<Services, "outboxes" | "kv" | "now">,
+  { outboxes, kv, now }: Pick<IncidentDeps, "outboxes" | "kv" | "now">,
 ): Promise<OutboxTrouble[]> {
   const found: OutboxTrouble[] = [];
   for (const row of await outboxes.list()) {
@@ -37,7 +38,7 @@ export async function outboxesInTrouble(
 }
 
 /** The types that a person may register, so that the events go out. */
-export async function unknownTypes(kv: Services["kv"], { refused }: OutboxRow): Promise<string[]> {
+export async function unknownTypes(kv: Kv, { refused }: OutboxRow): Promise<string[]> {
   const types = new Set(
     refused.events.filter(({ message }) => isForUnknownType(message)).map(({ type }) => type),
   );

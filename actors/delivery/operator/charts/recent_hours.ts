@@ -2,17 +2,11 @@
  * The last 24 hours of a page's endpoints. An open dashboard asks every few seconds, and only the latest hours still
  * change, so the others are cached.
  */
-import {
-  type Hour,
-  hourOf,
-  LATE_RESULT_MS,
-  readHoursOfAll,
-} from "../../../actors/delivery/operator/stats.ts";
-import type { EndpointId } from "../../../lib/ids.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
-import { Cache } from "../../../lib/runtime/cache.ts";
-import type { Kv } from "../../../lib/store/kv.ts";
-import type { Services } from "../../server/services.ts";
+import { type Hour, hourOf, LATE_RESULT_MS, readHoursOfAll } from "../stats.ts";
+import type { EndpointId } from "../../../../lib/ids.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../../lib/limits.ts";
+import { Cache } from "../../../../lib/runtime/cache.ts";
+import type { Kv } from "../../../../lib/store/kv.ts";
 
 /** An instance that could not write, as in a store outage, can still add to a finished hour. */
 export const FINISHED_HOURS_TTL_MS = MINUTE_MS;
@@ -22,7 +16,7 @@ const caches = new WeakMap<Kv, Cache<string, Hour[]>>();
 
 /** Oldest first, the present hour included. The hours are shared: do not change them. */
 export async function recentHours(
-  { kv, now }: Pick<Services, "kv" | "now">,
+  { kv, now }: { kv: Kv; now(): number },
   endpoint: EndpointId,
   at: number,
 ): Promise<Hour[]> {

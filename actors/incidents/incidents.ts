@@ -2,14 +2,13 @@
  * What needs a person in a place, one incident for each cause, worst first: endpoints that fail in the same way at the same
  * host are one, and so are all that are disabled. Faults of the service itself are incidents of the platform.
  */
-import type { Backlog } from "../../actors/delivery/operator/backlog.ts";
-import { firstCodeError } from "../../actors/delivery/transform/waiting_for_code.ts";
+import type { Backlog } from "../delivery/operator/backlog.ts";
+import { firstCodeError } from "../delivery/transform/waiting_for_code.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
-import type { Services } from "../server/services.ts";
-import { type LastFailure, lastFailure, NO_FAILURE } from "./backlog/last_failure.ts";
-import { wordsOf } from "./incident_words.ts";
+import type { IncidentDeps, Scoped } from "./deps.ts";
+import { type LastFailure, lastFailure, NO_FAILURE } from "./last_failure.ts";
 import { type OutboxCause, outboxesInTrouble, type OutboxTrouble } from "./outbox_trouble.ts";
-import type { Place } from "./reach.ts";
+import { wordsOf } from "./response_text.ts";
 import {
   type Cause,
   eventsOf,
@@ -22,7 +21,7 @@ import {
   troubleIn,
   type Troubles,
 } from "./trouble.ts";
-import { holds } from "../../actors/accounts/reach.ts";
+import { holds } from "../accounts/reach.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 
 /** An endpoint with its last attempt that failed, if that was looked up. */
@@ -64,22 +63,22 @@ const known = new WeakMap<Backlog, Map<string, { now: Promise<Now>; until: numbe
 /** A large backlog is counted seldom. The endpoints' health is read again after this time: a tenant's, and a wider place's. */
 const TENANT_KEPT_MS = 2 * SECOND_MS, WIDE_KEPT_MS = 10 * SECOND_MS;
 
-export async function nowOf(s: Services, place: Place): Promise<Now> {
+export async function nowOf(s: IncidentDeps, place: Scoped): Promise<Now> {
   const backlog = await s.backlog.read(
     place.scope.level === "tenant" ? [...await idsOf(s.kv, place)] : undefined,
   );
   let places = known.get(backlog);
   if (places === undefined) known.set(backlog, places = new Map());
-  const kept = places.get(place.path);
+  const name = JSON.stringify(place.scope), kept = places.get(name);
   if (kept !== undefined && s.now() < kept.until) return await kept.now;
   const entry = { now: look(s, place, backlog), until: Infinity };
-  places.set(place.path, entry);
+  places.set(name, entry);
   try {
     const now = await entry.now;
     entry.until = s.now() + (place.scope.level === "tenant" ? TENANT_KEPT_MS : WIDE_KEPT_MS);
     return now;
   } catch (error) {
-    places.delete(place.path); // the next page looks again
+    places.delete(name); // the next page looks again
     throw error;
   }
 }
@@ -88,7 +87,7 @@ export async function nowOf(s: Services, place: Place): Promise<Now> {
 export const incidentsFor = (key: KeyRow, { incidents }: Now): Incident[] =>
   incidents.filter(({ stuck, outbox }) => holds(key, "platform:ops") || !stuck && !outbox);
 
-async function look(s: Services, place: Place, backlog: Backlog): Promise<Now> {
+async function look(s: IncidentDeps, place: Scoped, backlog: Backlog): Promise<Now> {
   const ours = place.scope.level === "platform" ? await stuckJobs(s.kv) : null;
   const troubles = await troubleIn(s, place, backlog, ours?.of ?? new Map());
   const explained = await Promise.all(
@@ -148,7 +147,7 @@ function causeKey({ cause, row, last }: Failing): string {
 }
 
 /** What an endpoint that fails responded last, or how its code failed. */
-async function said(s: Services, { cause, row, health, repeats }: Failing): Promise<string | null> {
+async function said(s: IncidentDeps, { cause, row, health, repeats }: Failing): Promise<string | null> {
   if (cause === "code") return await firstCodeError(s.kv, row);
   const isCurrent = repeats || (health?.consecutive_failures ?? 0) > 0;
   if (cause !== "failing" && !(isCurrent && (cause === "backoff" || cause === "retrying"))) return null;

@@ -1,0 +1,27 @@
+/** The parts of the system that incidents are read from. */
+import { OwnFaults } from "../../lib/http/own_faults.ts";
+import type { EndpointId } from "../../lib/ids.ts";
+import type { Scope } from "../../lib/store/rows/tenants.ts";
+import type { Exchanges } from "../delivery/attempts/exchange_store.ts";
+import type { Directory } from "../delivery/endpoints/directory.ts";
+import type { AttemptSourceDeps } from "../delivery/history/failures/failed_attempts.ts";
+import type { Backlog } from "../delivery/operator/backlog.ts";
+import { Recoveries } from "../delivery/operator/recoveries.ts";
+import { Lanes } from "../delivery/scheduling/lanes.ts";
+import type { Outboxes } from "../outbox/relay/outboxes.ts";
+
+export interface IncidentDeps extends AttemptSourceDeps {
+  now(): number;
+  backlog: { read(endpoints?: readonly EndpointId[]): Promise<Backlog> };
+  directory: Pick<Directory, "refresh" | "endpoint">;
+  exchanges: Pick<Exchanges, "latest" | "of">;
+  guard: { ownFaults: Pick<OwnFaults, "of"> };
+  lanes: Pick<Lanes, "catchUpMs">;
+  outboxes: Pick<Outboxes, "list">;
+  recoveries: Pick<Recoveries, "of">;
+}
+
+/** Whose incidents are read. The caller has checked that the key reaches the scope. */
+export interface Scoped {
+  scope: Scope;
+}
