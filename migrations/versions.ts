@@ -30,6 +30,7 @@ export const VERSIONS: readonly StoreVersion[] = [
   // On PostgreSQL the queue has its own table.
   // An endpoint may have `v2a`, verification, delivery control and a `destination`.
   // Chat URLs and stored responses about endpoints are sealed. A queued e-mail may be a digest.
+  // A recovery may send delivered events.
   { version: 8, release: "0.12.0" },
 ];
 

@@ -23,6 +23,7 @@ import { tryOut } from "./operator/try_transformation.ts";
 import { Tender } from "./order/tend.ts";
 import { checkRange, type RangeRequest } from "./repair/check_range.ts";
 import { Repairer } from "./repair/repairer.ts";
+import { nextStored } from "./resend/next_stored.ts";
 import { Resender } from "./resend/resender.ts";
 import { isTimeForOldRows } from "./retention/task.ts";
 import { unpark } from "./scheduling/make_due.ts";
@@ -31,7 +32,9 @@ import type { Pipeline } from "./wire_pipeline.ts";
 export type Operations = ReturnType<typeof wireOperations>;
 
 export function wireOperations(d: Pipeline) {
-  const backlog = new BacklogReader(d), recoveries = new Recoveries(d), catchUps = new CatchUps(d);
+  const backlog = new BacklogReader(d),
+    recoveries = new Recoveries({ ...d, nextStored }),
+    catchUps = new CatchUps(d);
   const repairer = d.repairs ? new Repairer({ ...d, isBusy: () => d.flow.busy }) : null;
   const tender = new Tender({ ...d, repairer, isTime: () => isTimeForOldRows(d.now()) });
   const members = {

@@ -30,10 +30,10 @@ import type { LogContext } from "../model/log_context.ts";
 import type { Target } from "../model/target.ts";
 import { withHold } from "../order/holds.ts";
 import { begin, losses } from "./losses.ts";
-import { counted, KEPT_MS, recoveryWrites, type Step, step } from "./recovery_step.ts";
-import { receivable, type ReplayDeps } from "./replay.ts";
+import { counted, KEPT_MS, recoveryWrites, type Step, step, type StepDeps } from "./recovery_step.ts";
+import { receivable } from "./replay.ts";
 
-export interface RecoveriesDeps extends ReplayDeps {
+export interface RecoveriesDeps extends StepDeps {
   background: BackgroundRunner;
   failed(what: string, error: unknown, about?: LogContext): void;
 }
@@ -46,6 +46,7 @@ export interface RecoverySelection {
   until?: number | null | undefined;
   /** See `RecoveryRow`. */
   resend?: true;
+  stored?: RecoveryRow["stored"];
 }
 
 /** What becomes of a recovery, and of which ones. */
@@ -159,6 +160,7 @@ export class Recoveries {
   async cancelReplacedBy(row: RecoveryRow): Promise<void> {
     for (const old of await this.of(row.endpoint)) {
       const isCovered = old.what.every((loss) => row.what.includes(loss)) &&
+        (old.stored === undefined || old.stored.status === row.stored?.status) &&
         (row.types === null || row.types.join() === old.types?.join()) &&
         (row.since ?? 0) <= (old.since ?? 0) && row.until >= old.until;
       if (!old.resend || old.id >= row.id || !isCovered || !changesOf(old).includes("cancel")) continue;
@@ -239,7 +241,7 @@ export class Recoveries {
     return target;
   }
 
-  #row(endpoint: EndpointId, { what, types, since, until, resend }: RecoverySelection): RecoveryRow {
+  #row(endpoint: EndpointId, { what, types, since, until, resend, stored }: RecoverySelection): RecoveryRow {
     const now = this.d.now();
     const row: RecoveryRow = {
       id: this.d.ids.next("recovery"),
@@ -249,6 +251,7 @@ export class Recoveries {
       since: since ?? null,
       until: until ?? now + 1,
       ...resend && { resend },
+      ...stored && { stored },
       state: "running",
       stopped_by: null,
       ...{ count: 0, queued: 0, delivered: 0, failed: 0, gone: 0, failures: 0 },
@@ -262,7 +265,8 @@ export class Recoveries {
 
   /** What is lost, row by row, so that others have their turn in between. Events are read only where their type matters. */
   async #count(target: Target, row: RecoveryRow): Promise<number> {
-    const { types } = row;
+    const { types, stored } = row;
+    if (stored) return Math.max(0, stored.count - row.queued - row.gone);
     let count = 0, page: EventKey[] = [];
     const add = async () => {
       const events = await receivable(target, page, this.d);

@@ -52,9 +52,17 @@ export const KEPT_MS = REPLAY_WINDOW_MS;
 /** `moved`: go on. `outrun`: a line has changed, do it again. `waits`: look again later. `over`: there is nothing to do here, or another instance does it. */
 export type Step = "moved" | "outrun" | "waits" | "over";
 
+/** The recovery after it has queued some events, and what the commit needs for them. */
+export type NextEvents = [RecoveryRow, Check[], Write[]];
+
+export interface StepDeps extends ReplayDeps {
+  /** Queues up to `room` events of a recovery that has `stored`. */
+  nextStored(row: RecoveryRow, target: Target, room: number, d: ReplayDeps): Promise<NextEvents>;
+}
+
 export async function step(
   { endpoint, id }: Pick<RecoveryRow, "endpoint" | "id">,
-  d: ReplayDeps,
+  d: StepDeps,
 ): Promise<Step> {
   const key = recoveryKeys.recovery(endpoint, id);
   const { value: row, versionstamp } = await d.kv.get(key);
@@ -198,9 +206,10 @@ async function next(
   row: RecoveryRow,
   target: Target,
   room: number,
-  d: ReplayDeps,
+  d: StepDeps,
   otherChecks: readonly Check[] = [],
-): Promise<[RecoveryRow, Check[], Write[]]> {
+): Promise<NextEvents> {
+  if (row.stored) return await d.nextStored(row, target, room, d);
   const page: Lost[] = [];
   for await (const lost of losses(d.kv, row.endpoint, row, row.from, room)) {
     if (page.push(lost) === room) break;

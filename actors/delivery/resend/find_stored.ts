@@ -1,6 +1,6 @@
 /** Finds the events of a resend that needs a replay: events named by id, or a window that includes delivered ones. */
 import { takes } from "../../../lib/events/match.ts";
-import { type EventKey, ulidFloor } from "../../../lib/ids.ts";
+import { type EndpointId, type EventKey, ulidFloor } from "../../../lib/ids.ts";
 import { REPLAY_WINDOW_MS } from "../../../lib/limits.ts";
 import { payloadsPerRead } from "../../../lib/memory.ts";
 import { keysOfIds } from "../../../lib/store/events/event_ids.ts";
@@ -9,9 +9,9 @@ import { readRows } from "../../../lib/store/events/event_store.ts";
 import type { DeliveryState } from "../../../lib/store/rows/attempts.ts";
 import { scopeOfEndpoint } from "../../../lib/store/rows/endpoints.ts";
 import { type DeliveryStatus, ProgressReader } from "../history/progress.ts";
+import { dueRetries } from "../operator/due_retries.ts";
 import {
   MAX_ATTEMPTS_OF_DELIVERY,
-  MAX_REPLAY_EVENTS,
   MAX_SCANNED,
   type Queued,
   receivable,
@@ -39,7 +39,7 @@ const STATUSES: Record<DeliveryStatus | "unsent", [CountedStatus, StatusSelector
   missed: ["failed", ["undelivered", "failed", "missed"]],
   succeeded: ["delivered", ["delivered"]],
   skipped: ["other", ["skipped"]],
-  cancelled: ["other", []],
+  cancelled: ["other", ["cancelled"]],
   unsent: ["other", []],
 };
 
@@ -47,28 +47,53 @@ const STATUSES: Record<DeliveryStatus | "unsent", [CountedStatus, StatusSelector
 const ENTRIES_PER_EVENT = 10;
 const PAGE = 250;
 
-/** Ends early once it has more events than one replay takes. */
 export async function findStored(search: Search, d: ReplayDeps): Promise<Found<StoredFind>> {
-  const { target, selection } = search, progress = new ProgressReader(d, [target]);
+  const progress = new ProgressReader(d, [search.target]);
   const { keys, exact } = await candidates(search, d), events: StoredFind[] = [];
-  while (keys.length > 0 && events.length <= MAX_REPLAY_EVENTS) {
-    const stored = await receivable(target, keys.splice(0, payloadsPerRead(PAGE, d)), d);
-    const page = await withState(target, stored.filter(({ type }) => takesType(selection, type)), d);
-    const unsettled = page.filter(({ state }) => !isDelivered(state.row)).map(({ event }) => event.key);
-    const listed = Array.from(await readRows(d.kv, unsettled), ([key, row]) => ({ key, row }));
-    const statuses = new Map(
-      (await progress.at(target.row.id, listed)).map((one, i) => [listed[i]!.key, one?.status]),
-    );
-    for (const { event, state } of page) {
-      const { key } = event, first = (state.row?.attempt ?? 0) + 1;
-      const [status, selectors] =
-        STATUSES[isDelivered(state.row) ? "succeeded" : statuses.get(key) ?? "unsent"];
-      const isSelected = selection.status === "all" || selectors.includes(selection.status);
-      if (isSelected && first <= MAX_ATTEMPTS_OF_DELIVERY) events.push({ key, status, first, event, state });
-    }
+  while (keys.length > 0) {
+    events.push(...await selectStored(search, keys.splice(0, payloadsPerRead(PAGE, d)), progress, d));
   }
-  return { events: events.sort((a, b) => a.key < b.key ? -1 : 1), exact: exact && keys.length === 0 };
+  return { events: events.sort((a, b) => a.key < b.key ? -1 : 1), exact };
 }
+
+/** The events of `keys` that have a selected type and status, and can still be sent. Oldest first. */
+export async function selectStored(
+  { target, selection }: Omit<Search, "limit">,
+  keys: EventKey[],
+  progress: ProgressReader,
+  d: ReplayDeps,
+): Promise<StoredFind[]> {
+  const stored = await receivable(target, keys, d);
+  const page = await withState(target, stored.filter(({ type }) => takesType(selection, type)), d);
+  const unsettled = page.filter(({ state }) => !isDelivered(state.row)).map(({ event }) => event.key);
+  const listed = Array.from(await readRows(d.kv, unsettled), ([key, row]) => ({ key, row }));
+  const statuses = new Map(
+    (await progress.at(target.row.id, listed)).map((one, i) => [listed[i]!.key, one?.status]),
+  );
+  return page.flatMap(({ event, state }) => {
+    const { key } = event, first = (state.row?.attempt ?? 0) + 1;
+    const [status, selectors] =
+      STATUSES[isDelivered(state.row) ? "succeeded" : statuses.get(key) ?? "unsent"];
+    const isSelected = selection.status === "all" || selectors.includes(selection.status);
+    return isSelected && first <= MAX_ATTEMPTS_OF_DELIVERY ? { key, status, first, event, state } : [];
+  });
+}
+
+/** The events that no job is about to send. A new run of any other would send it twice. */
+export async function withoutQueued(
+  endpoint: EndpointId,
+  events: readonly StoredFind[],
+  d: ReplayDeps,
+): Promise<StoredFind[]> {
+  const due = await dueRetries(endpoint, events, d);
+  return events.filter(({ key, status, state: { row } }) =>
+    status !== "pending" && !due.has(key) && (row === null || row.attempt >= row.first)
+  );
+}
+
+/** Judges an entry of the event index, which may lack the type. */
+export const mayTake = ({ target, selection }: Omit<Search, "limit">, type: string | undefined): boolean =>
+  type === undefined || takes(target.row.events, type) && takesType(selection, type);
 
 const isDelivered = (state: DeliveryState | null): boolean =>
   state?.status === "succeeded" && state.attempt >= state.first;
@@ -89,7 +114,7 @@ async function candidates(
     const { key, type } of entriesOfScope(d.kv, scope, { from: ulidFloor(from), to, reverse: true })
   ) {
     if (keys.length === limit || entries-- === 0) return { keys, exact: false };
-    if (type === undefined || takes(target.row.events, type) && takesType(selection, type)) keys.push(key);
+    if (mayTake({ target, selection }, type)) keys.push(key);
   }
   return { keys, exact: true };
 }

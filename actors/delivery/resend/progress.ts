@@ -18,7 +18,8 @@ import type { Found } from "./selection.ts";
 export interface ResendProgress {
   state: RecoveryState;
   stopped_by: StopReason | null;
-  count: number;
+  /** Null: the events were too many to count. */
+  count: number | null;
   delivered: number;
   /** Their latest attempt failed. */
   failed: number;
@@ -63,6 +64,7 @@ export async function readProgress(endpoint: EndpointId, d: ProgressDeps): Promi
   const own = recoveries.find(({ id }) => id === run?.recovery);
   const all: ResendProgress[] = recoveries.filter((row) => row !== own).map((row) => ({
     ...row,
+    count: row.stored?.exact === false && row.state !== "done" ? null : row.count,
     changes: changesOf(row),
   }));
   if (run !== null) all.unshift(await progressOfRun(run, own, d.kv));

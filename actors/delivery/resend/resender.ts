@@ -1,27 +1,27 @@
 /**
  * Resend: one operation that picks a mechanism for each selected event. No event gets two of them.
  *
- *   pending, or its retry is due    none: its job sends it
+ *   pending, or its retry is due    none: its job sends it. A job that is a dead letter is put back
  *   retrying                        "retry now". A recovery if there is a filter, or the endpoint is paused
  *   failed                          a recovery
- *   named, or delivered ones too    a replay
+ *   named, or delivered ones too    a replay. A recovery if they are too many for one
  *
  * It also lifts the endpoint's throttle, for which all of these would wait.
  */
 import { invalidRequest, invalidState, notFound } from "../../../lib/errors.ts";
-import type { EndpointId, EventKey, Id } from "../../../lib/ids.ts";
+import type { EndpointId, Id } from "../../../lib/ids.ts";
 import { change } from "../../../lib/store/commit/change.ts";
 import { setRow, type Write } from "../../../lib/store/kv.ts";
 import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
-import { jobKeys } from "../../../lib/store/rows/jobs.ts";
 import type { Loss } from "../../../lib/store/rows/recoveries.ts";
+import { allowsVersion, COMPACT_VERSION } from "../../../lib/store/versions/formats.ts";
 import type { CatchUps } from "../catch_up/catch_ups.ts";
 import { throttledUntil, withThrottleLifted } from "../endpoints/throttle.ts";
 import { heldBy, type Target } from "../model/target.ts";
-import { dueRetries } from "../operator/due_retries.ts";
-import type { Recoveries } from "../operator/recoveries.ts";
-import { MAX_REPLAY_EVENTS, MAX_SCANNED, queueRuns, type ReplayDeps } from "../operator/replay.ts";
-import { findStored, type StoredFind } from "./find_stored.ts";
+import type { Recoveries, RecoverySelection } from "../operator/recoveries.ts";
+import { MAX_REPLAY_EVENTS, queueRuns, type ReplayDeps } from "../operator/replay.ts";
+import { deadLetteredEvents, redriveSelected } from "./dead_letters.ts";
+import { findStored, type StoredFind, withoutQueued } from "./find_stored.ts";
 import { findFailed, findPending, findRetrying, type Search } from "./find_undelivered.ts";
 import { progressWrites, readProgress, type ResendProgress } from "./progress.ts";
 import { type CountedStatus, type Found, isUndelivered, LOSSES, type ResendSelection } from "./selection.ts";
@@ -45,13 +45,12 @@ export interface Resent {
 
 interface Plan extends Found {
   replay?: StoredFind[];
-  recover?: readonly Loss[];
+  recover?: Pick<RecoverySelection, "what" | "stored">;
   retryNow?: boolean;
 }
 
 /** The deliveries of each status that a count examines at most. */
 export const MAX_COUNTED = 10_000;
-const MAX_DEAD_LETTERS = 1_000;
 const NONE = { events: [], exact: true, hasMissed: false };
 
 export class Resender {
@@ -64,7 +63,7 @@ export class Resender {
     limit: number = MAX_COUNTED,
   ): Promise<Resent> {
     const target = await this.#target(endpoint);
-    return resultOf(target, await this.#plan({ target, selection, limit }, limit), null);
+    return resultOf(target, await this.#plan({ target, selection, limit }), null);
   }
 
   /**
@@ -82,12 +81,13 @@ export class Resender {
     if (!target.row.enabled) {
       throw invalidState("Cannot resend: the endpoint is disabled.", "Enable it first.");
     }
-    const plan = await this.#plan({ target, selection, limit }, MAX_SCANNED);
+    const plan = await this.#plan({ target, selection, limit: this.#recoversStored ? limit : MAX_COUNTED });
     if (plan.replay) await this.#replay(target, plan.replay, plan.exact, extra.splice(0));
     // The recovery comes first: at an ordered endpoint it keeps the retries behind older events (Q1).
     const recovery = plan.recover
       ? await this.#recover(endpoint, selection, plan.recover, extra.splice(0))
       : null;
+    if (!plan.replay) await redriveSelected(endpoint, selection, d);
     if (plan.retryNow) await d.catchUps.retryNow(endpoint, extra.splice(0));
     // The progress of a single event is its new attempt.
     if (selection.event_ids?.length !== 1) extra.push(...progressWrites(endpoint, plan, recovery, d.now()));
@@ -101,11 +101,21 @@ export class Resender {
     return readProgress(endpoint, this.d);
   }
 
-  async #plan(search: Search, replayLimit: number): Promise<Plan> {
-    const { d } = this, { target, selection } = search, { status } = selection;
-    if (selection.event_ids !== undefined || !isUndelivered(status)) {
-      const found = await findStored({ ...search, limit: replayLimit }, d);
-      return { ...found, replay: found.events };
+  /** An earlier release would end such a recovery without sending its events (U1). */
+  get #recoversStored(): boolean {
+    return allowsVersion(this.d.schema, COMPACT_VERSION);
+  }
+
+  async #plan(search: Search): Promise<Plan> {
+    const { d } = this, { target, selection } = search, { status, event_ids } = selection;
+    if (event_ids !== undefined || !isUndelivered(status)) {
+      const { events, exact } = await findStored(search, d), count = events.length;
+      const isLarge = event_ids === undefined && (!exact || count > MAX_REPLAY_EVENTS);
+      if (!isLarge || isUndelivered(status) || !this.#recoversStored) {
+        return { events, exact, replay: events };
+      }
+      const what = status === "all" ? LOSSES.undelivered : [];
+      return { events, exact, recover: { what, stored: { status, count, exact } } };
     }
     const what: readonly Loss[] = LOSSES[status], ended = what.filter((loss) => loss !== "failing");
     const isEarly = !isFiltered(selection) && heldBy(target) === null;
@@ -119,46 +129,36 @@ export class Resender {
       events: [...new Map(parts.flatMap(({ events }) => events).map((one) => [one.key, one])).values()],
       exact: parts.every(({ exact }) => exact),
       retryNow: isEarly && mayHaveEvents(retrying),
-      ...recovers && { recover: isEarly ? ended : what },
+      ...recovers && { recover: { what: isEarly ? ended : what } },
     };
   }
 
   /** Leaves out what a job is about to send, so that a second request queues nothing twice. */
   async #replay(target: Target, events: StoredFind[], exact: boolean, extra: Write[]): Promise<void> {
     if (!exact || events.length > MAX_REPLAY_EVENTS) {
-      const message = events.length > MAX_REPLAY_EVENTS
-        ? `selects more than ${MAX_REPLAY_EVENTS} events`
-        : `covers more than ${MAX_SCANNED} stored events`;
       throw invalidRequest(
-        [{ path: "since", message }],
+        [{ path: "since", message: `covers more than ${MAX_REPLAY_EVENTS} events` }],
         "Choose a shorter time range, or only undelivered events.",
       );
     }
-    const { d } = this, { id } = target.row;
-    const [due, stuck] = await Promise.all([dueRetries(id, events, d), this.#deadLettered(id)]);
-    const isQueued = ({ key, status, state: { row } }: StoredFind): boolean =>
-      status === "pending" || due.has(key) || row !== null && row.attempt < row.first;
-    const idle = events.filter((one) => !isQueued(one) || stuck.has(one.key));
-    await queueRuns(target, idle, d, extra, { unlessChanged: true });
-  }
-
-  async #deadLettered(endpoint: EndpointId): Promise<Set<EventKey>> {
-    const letters = this.d.kv.list({ prefix: jobKeys.deadLetters() }, { limit: MAX_DEAD_LETTERS });
-    const events = await Array.fromAsync(letters, ({ value: { job } }) => {
-      if (job.kind === "fanout") return job.events;
-      return job.endpoint === endpoint ? job.items.map(({ event }) => event) : [];
-    });
-    return new Set(events.flat());
+    const { d } = this, { id } = target.row, idle = new Set(await withoutQueued(id, events, d));
+    const stuck = idle.size < events.length ? await deadLetteredEvents(id, d) : null;
+    const wanted = events.filter((one) => idle.has(one) || stuck?.has(one.key));
+    await queueRuns(target, wanted, d, extra, { unlessChanged: true });
   }
 
   /** The new recovery replaces unfinished ones of the same selection, so that repeated requests do not pile up. */
   async #recover(
     endpoint: EndpointId,
     { types, since, until }: ResendSelection,
-    what: readonly Loss[],
+    which: NonNullable<Plan["recover"]>,
     extra: Write[],
   ): Promise<Id<"recovery">> {
-    const row = await this.d.recoveries.start(endpoint, { what, types, since, until, resend: true }, extra);
+    const row = await this.d.recoveries.start(
+      endpoint,
+      { ...which, types, since, until, resend: true },
+      extra,
+    );
     await this.d.recoveries.cancelReplacedBy(row);
     return row.id;
   }

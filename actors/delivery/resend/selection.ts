@@ -1,9 +1,9 @@
 /** Which events a resend takes, and what a search for them returns. Pure. */
 import { takes } from "../../../lib/events/match.ts";
 import { type EventKey, ulidTime } from "../../../lib/ids.ts";
-import type { Loss } from "../../../lib/store/rows/recoveries.ts";
+import { type Loss, storedSelector } from "../../../lib/store/rows/recoveries.ts";
 
-/** The selectors of undelivered events, each with what a recovery calls them. A resend of these has no size limit. */
+/** The selectors of undelivered events, each with what a recovery calls them. */
 export const LOSSES = {
   undelivered: ["missed", "dead", "failing"],
   retrying: ["failing"],
@@ -12,8 +12,8 @@ export const LOSSES = {
   missed: ["missed"],
 } as const satisfies Record<string, readonly Loss[]>;
 
-/** The selectors that need a replay. */
-export const REPLAYED = ["all", "delivered", "skipped"] as const;
+/** The selectors that need a search of the stored events. */
+export const REPLAYED = storedSelector.options;
 
 export type StatusSelector = keyof typeof LOSSES | typeof REPLAYED[number];
 

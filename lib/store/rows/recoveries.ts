@@ -8,6 +8,8 @@ import { id, ms } from "./columns.ts";
 /** Why an event has not reached an endpoint: that was disabled, its last attempt failed, or it fails and is tried again. */
 export const loss = z.enum(["missed", "dead", "failing"]);
 export type Loss = z.infer<typeof loss>;
+/** Selects stored events, which need not be lost, by their delivery's status. */
+export const storedSelector = z.enum(["all", "delivered", "skipped", "cancelled"]);
 export const recoveryState = z.enum(["running", "paused", "done", "cancelled", "stopped"]);
 export type RecoveryState = z.infer<typeof recoveryState>;
 
@@ -23,6 +25,11 @@ export const recoveryRow = z.object({
   until: ms,
   /** A resend started it. It leaves out the retries that are due, or that a catch-up sends. */
   resend: z.literal(true).optional(),
+  /**
+   * It sends the stored events of this status instead of the losses. Their count is not repeated, and is a lower bound
+   * unless it is `exact`. Needs store format 8.
+   */
+  stored: z.object({ status: storedSelector, count: z.int().nonnegative(), exact: z.boolean() }).optional(),
   state: recoveryState,
   /** Why it stopped by itself. */
   stopped_by: z.enum(Object.keys(STOP_REASONS) as StopReason[]).nullable(),

@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { live } from "../../../actors/accounts/endpoints/endpoints.ts";
 import type { TypeDeps } from "../../../actors/accounts/subscriptions/check_subscriptions.ts";
-import { MAX_REPLAY_EVENTS, MAX_REPLAY_IDS } from "../../../actors/delivery/operator/replay.ts";
+import { MAX_REPLAY_IDS } from "../../../actors/delivery/operator/replay.ts";
 import { MAX_COUNTED } from "../../../actors/delivery/resend/resender.ts";
 import { LOSSES, REPLAYED, type StatusSelector } from "../../../actors/delivery/resend/selection.ts";
 import { givenId } from "../../../lib/json/id_schemas.ts";
@@ -19,8 +19,7 @@ import { audit, type AuditDeps, selectionBody } from "../deliveries.ts";
 const resendBody = selectionBody.safeExtend({
   status: z.enum([...Object.keys(LOSSES) as StatusSelector[], ...REPLAYED]).optional().meta({
     description: "Default: `undelivered` (pending, `retrying` and `failed`), or `all` with `event_ids`. " +
-      "`failed` is `dead` (no retry is left) and `missed` (the endpoint was disabled). " +
-      `\`all\`, \`delivered\` and \`skipped\` take at most ${MAX_REPLAY_EVENTS} events a request.`,
+      "`failed` is `dead` (no retry is left) and `missed` (the endpoint was disabled).",
   }),
   event_ids: z.array(givenId).min(1).max(MAX_REPLAY_IDS).optional(),
   count_limit: z.int().min(1).max(MAX_COUNTED).default(MAX_COUNTED).meta({

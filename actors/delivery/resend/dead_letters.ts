@@ -1,0 +1,40 @@
+/** A delivery whose job is a dead letter looks pending or retrying, but nothing sends it. A resend must do that. */
+import type { EndpointId, EventKey } from "../../../lib/ids.ts";
+import { type DeadLetter, type DeliverItem, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { redrive } from "../operator/redrive.ts";
+import type { ReplayDeps } from "../operator/replay.ts";
+import { type ResendSelection, takesTime, takesType } from "./selection.ts";
+
+const PAGE = 500;
+
+/** The endpoint's dead letters, and those of Fanout jobs. One that is written meanwhile is left out. */
+async function* lettersOf(endpoint: EndpointId, d: ReplayDeps): AsyncGenerator<DeadLetter> {
+  const began = d.now();
+  for await (const { value } of d.kv.list({ prefix: jobKeys.deadLetters() }, { batchSize: PAGE })) {
+    if (value.created_at > began) return;
+    if (value.job.kind === "fanout" || value.job.endpoint === endpoint) yield value;
+  }
+}
+
+export async function deadLetteredEvents(endpoint: EndpointId, d: ReplayDeps): Promise<Set<EventKey>> {
+  const events = await Array.fromAsync(
+    lettersOf(endpoint, d),
+    ({ job }) => job.kind === "fanout" ? job.events : job.items.map(({ event }) => event),
+  );
+  return new Set(events.flat());
+}
+
+/** Puts back the selected deliveries. A Fanout job also serves other endpoints, so it is left to the operator. */
+export async function redriveSelected(
+  endpoint: EndpointId,
+  selection: ResendSelection,
+  d: ReplayDeps,
+): Promise<void> {
+  const { status } = selection;
+  if (status !== "all" && status !== "undelivered" && status !== "retrying") return;
+  const selects = ({ attempt, event, type }: DeliverItem): boolean =>
+    (status !== "retrying" || attempt > 1) && takesTime(selection, event) && takesType(selection, type);
+  for await (const { id, job } of lettersOf(endpoint, d)) {
+    if (job.kind === "deliver" && job.items.some(selects)) await redrive(id, d, [], selects);
+  }
+}
