@@ -17,6 +17,7 @@ import fields from "./styles/fields.css" with { type: "text" };
 import frames from "./styles/frames.css" with { type: "text" };
 import help from "./styles/help.css" with { type: "text" };
 import panes from "./styles/panes.css" with { type: "text" };
+import resend from "./styles/resend.css" with { type: "text" };
 import responsive from "./styles/responsive.css" with { type: "text" };
 import tokens from "./styles/tokens.css" with { type: "text" };
 import { notFound } from "../../../lib/errors.ts";
@@ -50,6 +51,7 @@ const STYLES: readonly string[] = [
   panes,
   frames,
   responsive,
+  resend,
   help,
 ];
 /** The scripts share one scope, and the first defines what the others use. */

@@ -18,6 +18,7 @@ const IRREGULAR = new Map([
   ["webhook.verification_failed", "Endpoint verification failed"],
   ["webhook.retried", "Pending deliveries retried"],
   ["webhook.replayed", "Events replayed"],
+  ["webhook.resent", "Events resent"],
   ["webhook.event_skipped", "Event skipped"],
   ["webhook.deliveries_cancelled", "Deliveries cancelled"],
 ]);
