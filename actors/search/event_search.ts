@@ -6,7 +6,7 @@
  * A number goes on because it can be one event's id and another's order number. `exact` and `similar` use indexes. `text` is a scan. Each stage lists newest first, and a request that has spent its
  * budget says where the next one resumes.
  */
-import { type IdentityId, type TenantId, ulidFloor, ulidTime } from "../../lib/ids.ts";
+import { type EventKey, type IdentityId, type TenantId, ulidFloor, ulidTime } from "../../lib/ids.ts";
 import { takes, takesChannels } from "../../lib/events/match.ts";
 import type { Timers } from "../../lib/runtime/ports.ts";
 import type { SearchText } from "../../lib/search/search_text.ts";
@@ -19,7 +19,7 @@ import type { ListedEvent } from "../delivery/history/list_events.ts";
 import type { TimeWindow } from "../delivery/history/page.ts";
 import type { FailureIndexDeps } from "../delivery/attempts/failure_index.ts";
 import { eventsOfScope, type Names } from "./candidates.ts";
-import { deliveriesOf, type StatusDeps } from "./delivery_status.ts";
+import { deliveriesOf, type EndpointDelivery, type StatusDeps } from "./delivery_status.ts";
 import { tenantsWithId } from "./exact_ids.ts";
 import { type LookupDeps, NameLookup } from "./index/lookup.ts";
 import { ScanScheduler } from "./scan_scheduler.ts";
@@ -65,6 +65,8 @@ export interface SearchRequest extends TimeWindow {
 
 export interface SearchResult {
   hits: Hit[];
+  /** The deliveries by which the hits passed the status filter. Null: the request has none. */
+  deliveries: Map<EventKey, EndpointDelivery[]> | null;
   /** The last one that ran. */
   stage: Stage;
   /** Events whose payload this request searched. */
@@ -98,21 +100,24 @@ export class EventSearch {
     });
     let stage = resume?.stage ?? (text === null ? "list" : match === "text" ? "text" : "exact");
     let hasHits = resume?.hasHits ?? false;
+    const deliveries: SearchResult["deliveries"] = status ? new Map() : null;
     try {
       for (let start = resume?.below ?? "";; start = "") {
         const strategy = await strategyOf(stage, source, text, rangeOf(request, start), hasHits);
-        const stopped = await run.walk(status ? withStatus(this.d, key, status, strategy) : strategy);
+        const stopped = await run.walk(
+          status ? withStatus(this.d, key, status, strategy, deliveries!) : strategy,
+        );
         const { hits, scanned } = run;
         hasHits ||= stage !== "text" && hits.length > 0;
         if (stopped !== null) {
           const below = stopped || start;
           const reached = below === "" ? request.until ?? this.d.now() : ulidTime(below);
-          return { hits, stage, scanned, reached, next: { stage, below, hasHits } };
+          return { hits, deliveries, stage, scanned, reached, next: { stage, below, hasHits } };
         }
         if (stage === "similar") stage = "text";
         else if (stage === "exact" && match === "auto" && (text!.isAmbiguous || !hasHits && !text!.isOurId)) {
           stage = "similar";
-        } else return { hits, stage, scanned, reached: null, next: null };
+        } else return { hits, deliveries, stage, scanned, reached: null, next: null };
       }
     } finally {
       run.end();

@@ -169,9 +169,10 @@ export interface Routes {
       owner_id?: string;
       /** Only events that have this channel. */
       channel?: string;
-      /** Only events with this `delivery.status`. `undelivered`: `failed`, `missed`, `retrying` or `waiting`. */
+      /** Only events with this `delivery.status`. `undelivered`: `failed`, `missed`, `retrying` or `waiting`. `failed_or_missed`: those that only a resend delivers. */
       delivery_status?:
         | "undelivered"
+        | "failed_or_missed"
         | "failed"
         | "missed"
         | "retrying"
@@ -204,9 +205,10 @@ export interface Routes {
       owner_id?: string;
       /** Only events that have this channel. */
       channel?: string;
-      /** Only events with this `delivery.status`. `undelivered`: `failed`, `missed`, `retrying` or `waiting`. */
+      /** Only events with this `delivery.status`. `undelivered`: `failed`, `missed`, `retrying` or `waiting`. `failed_or_missed`: those that only a resend delivers. */
       delivery_status?:
         | "undelivered"
+        | "failed_or_missed"
         | "failed"
         | "missed"
         | "retrying"

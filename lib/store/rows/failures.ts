@@ -33,5 +33,6 @@ export const failureKeys = {
     stage: UndeliveredStage,
   ): Prefix<true> => ["undelivered", endpoint, stage],
   undeliveredOf: (endpoint: EndpointId): Prefix<true> => ["undelivered", endpoint],
+  allUndelivered: (): Prefix<true> => ["undelivered"],
   backfill: (): Key<BackfillCursor> => ["failure_backfill"],
 };

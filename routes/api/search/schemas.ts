@@ -32,7 +32,8 @@ export const searchQuery = {
   channel: channelName.optional().meta({ description: "Only events that have this channel." }),
   delivery_status: z.enum(STATUS_FILTERS).optional().meta({
     description:
-      "Only events with this `delivery.status`. `undelivered`: `failed`, `missed`, `retrying` or `waiting`.",
+      "Only events with this `delivery.status`. `undelivered`: `failed`, `missed`, `retrying` or `waiting`. " +
+      "`failed_or_missed`: those that only a resend delivers.",
   }),
   since: windowStart.optional(),
   until: windowEnd.optional(),

@@ -50,7 +50,7 @@ export async function searchPage(
   });
   const [given, deliveries] = await Promise.all([
     givenIdsOf(kv, hits.map(({ key, row }) => [key, row])),
-    search.deliveriesOf(key, hits),
+    progress.deliveries ?? search.deliveriesOf(key, hits),
   ]);
   const scanned = (resume?.scanned ?? 0) + progress.scanned;
   // A scan may stop at an event that an identity's key may not read, so that key gets no exact time.

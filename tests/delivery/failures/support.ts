@@ -91,9 +91,9 @@ export async function checkEventFilters(
 ): Promise<string[]> {
   const all = await allOf(site, `/v1/events?limit=100${scope}`, key);
   for (
-    const filter of ["undelivered", ...UNDELIVERED, "cancelled", "succeeded"]
+    const filter of ["undelivered", "failed_or_missed", ...UNDELIVERED, "cancelled", "succeeded"]
   ) {
-    const statuses = filter === "undelivered" ? UNDELIVERED : [filter];
+    const statuses = filter === "undelivered" ? UNDELIVERED : filter.split("_or_");
     assert.deepEqual(
       await allOf(
         site,

@@ -42,9 +42,7 @@ export async function* candidateEvents(
   all: EventSource,
   range: Range,
 ): AsyncGenerator<EventRef> {
-  if (!isIndexComplete(d) || statuses.includes("succeeded") || statuses.includes("skipped")) {
-    return yield* all(range);
-  }
+  if (!hasIndex(d, statuses)) return yield* all(range);
   const streams: ReturnType<EventSource>[] = targets.flatMap(({ row }) => indexesOf(row, statuses))
     .map((index) => idsIn<EventKey>(d.kv, index, range));
   if (statuses.includes("waiting") && targets.length > 0) {
@@ -62,7 +60,13 @@ export async function* candidateEvents(
   yield* merged(streams, range.reverse ?? false);
 }
 
-function indexesOf({ id, enabled }: EndpointRow, statuses: readonly DeliveryStatus[]): Prefix<unknown>[] {
+export const hasIndex = (d: FailureIndexDeps, statuses: readonly DeliveryStatus[]): boolean =>
+  isIndexComplete(d) && !statuses.includes("succeeded") && !statuses.includes("skipped");
+
+export function indexesOf(
+  { id, enabled }: EndpointRow,
+  statuses: readonly DeliveryStatus[],
+): Prefix<unknown>[] {
   const indexes: Prefix<unknown>[] = [];
   // An open delivery counts as failed while its endpoint is disabled.
   if (statuses.includes(enabled ? "retrying" : "failed")) indexes.push(failureKeys.undeliveredIn(id, "open"));
@@ -73,13 +77,13 @@ function indexesOf({ id, enabled }: EndpointRow, statuses: readonly DeliveryStat
   return indexes;
 }
 
-function inOrder(events: Iterable<EventKey>, range: Range): EventKey[] {
+export function inOrder(events: Iterable<EventKey>, range: Range): EventKey[] {
   const sorted = [...events].filter((key) => isInRange(key, range)).sort();
   return range.reverse ? sorted.reverse() : sorted;
 }
 
 /** A Fanout job may name events of several tenants. The scope's own index tells which are the caller's. */
-async function* withinScope(
+export async function* withinScope(
   events: ReadonlySet<EventKey>,
   all: EventSource,
   range: Range,

@@ -1,0 +1,125 @@
+/**
+ * Finds the undelivered events of a partner or of the platform. `undelivered_events.ts` reads the indexes of each endpoint,
+ * which suits one tenant. Here the indexes name the endpoints, so an endpoint that has received everything costs nothing.
+ */
+import { type EndpointId, type EventKey, parseId } from "../../../../lib/ids.ts";
+import { merged } from "../../../../lib/merged.ts";
+import type { Range } from "../../../../lib/store/events/blocks.ts";
+import { endpointOfKey } from "../../../../lib/store/jobs/job_queues.ts";
+import type { Prefix } from "../../../../lib/store/key.ts";
+import type { Kv } from "../../../../lib/store/kv.ts";
+import { failureKeys } from "../../../../lib/store/rows/failures.ts";
+import { type DeliverItem, type Job, jobKeys } from "../../../../lib/store/rows/jobs.ts";
+import { orderKeys } from "../../../../lib/store/rows/order.ts";
+import { recoveryKeys } from "../../../../lib/store/rows/recoveries.ts";
+import type { Target } from "../../model/target.ts";
+import { inBatches } from "../list_attempts.ts";
+import type { DeliveryStatus } from "../progress.ts";
+import { idsIn } from "./failed_attempts.ts";
+import { type Group, skipScan } from "./skip_scan.ts";
+import {
+  type EventRef,
+  type EventSource,
+  hasIndex,
+  indexesOf,
+  inOrder,
+  type UndeliveredDeps,
+  withinScope,
+} from "./undelivered_events.ts";
+
+export interface WideScope {
+  /** Null: the endpoint's deliveries do not count in this scope. */
+  targetOf(endpoint: EndpointId): Promise<Target | null>;
+  /** The scope's events that an endpoint may have received. Without an endpoint, all of them. */
+  eventsOf(target?: Target): EventSource;
+}
+
+type Stream = ReturnType<EventSource>;
+
+/** Jobs are not sorted by event, so a family of them is read whole, up to so many rows. */
+export const MAX_JOB_ROWS = 5_000;
+
+/** As `candidateEvents`, newest first. */
+export async function* candidatesAcrossTenants(
+  d: UndeliveredDeps,
+  scope: WideScope,
+  statuses: readonly DeliveryStatus[],
+  bounds: Range,
+): AsyncGenerator<EventRef> {
+  const range = { ...bounds, reverse: true }, all = scope.eventsOf();
+  if (!hasIndex(d, statuses)) return yield* all(range);
+  // Jobs are read before the indexes, so that a delivery which fails meanwhile is in at least one of them.
+  const untried = statuses.includes("waiting") ? await untriedGroups(d) : [];
+  const indexed = untried && await indexGroups(d.kv, statuses);
+  if (untried === null || indexed === null) return yield* all(range);
+  const ids = [...new Set([...untried, ...indexed].flatMap((group) => endpointOf(group) ?? []))];
+  const targets = new Map((await inBatches(ids, scope.targetOf)).map((target, i) => [ids[i], target]));
+  const streams: Stream[] = [], shared = untried.filter((group) => endpointOf(group) === null);
+  if (shared.some(({ isCut }) => isCut)) return yield* all(range);
+  streams.push(withinScope(new Set(shared.flatMap(({ events }) => events)), all, range));
+  for (const group of untried) {
+    const target = targets.get(endpointOf(group) ?? undefined);
+    if (target) streams.push(group.isCut ? scope.eventsOf(target)(range) : readPart(group, range));
+  }
+  for (const group of indexed) {
+    const target = targets.get(endpointOf(group)!), name = group.prefix.join();
+    if (target && indexesOf(target.row, statuses).some((index) => index.join() === name)) {
+      streams.push(wholeIndex(d.kv, group, range));
+    }
+  }
+  yield* merged(streams);
+}
+
+/** Null: the group is shared by endpoints, as a shard and the dead letters are. */
+const endpointOf = ({ prefix }: Group): EndpointId | null => parseId("endpoint", endpointOfKey(prefix) ?? "");
+
+const readPart = ({ events }: Group, range: Range): EventRef[] =>
+  inOrder(events, range).map((key) => ({ key }));
+
+/** The rest of a cut index is read only when the merge gets that far. */
+async function* wholeIndex(kv: Kv, group: Group, range: Range): AsyncGenerator<EventRef> {
+  yield* readPart(group, range);
+  if (!group.isCut) return;
+  yield* idsIn<EventKey>(kv, group.prefix, { ...range, to: [range.to, group.events.at(-1)].sort()[0] });
+}
+
+async function indexGroups(kv: Kv, statuses: readonly DeliveryStatus[]): Promise<Group[] | null> {
+  const scan = (prefix: Prefix<true>, depth: number): Promise<Group[] | null> =>
+    skipScan(kv, { prefix, depth, uncutRows: 0, eventsOf: ({ key }) => [key.at(-1) as EventKey] });
+  const isAttempted = statuses.some((status) => status !== "waiting" && status !== "missed");
+  return joined(
+    await Promise.all([
+      isAttempted ? scan(failureKeys.allUndelivered(), 3) : [],
+      statuses.includes("missed") ? scan(recoveryKeys.allMissed(), 2) : [],
+    ]),
+  );
+}
+
+/** The deliveries without an attempt, from all rows that may answer for one (J1). */
+async function untriedGroups(d: UndeliveredDeps): Promise<Group[] | null> {
+  const scan = <T>(
+    prefix: Prefix<T>,
+    depth: number,
+    eventsOf: (value: T) => EventKey[],
+  ): Promise<Group[] | null> =>
+    skipScan(d.kv, { prefix, depth, uncutRows: MAX_JOB_ROWS, eventsOf: ({ value }) => eventsOf(value) });
+  const groups = joined([
+    await scan(orderKeys.places(), 2, ({ item }) => untriedItems([item])),
+    await scan(jobKeys.jobs(), 2, untriedOfJob),
+    // A job that was claimed during that scan has moved to a shard.
+    ...await Promise.all(
+      Array.from({ length: d.jobs.shards }, (_, shard) => scan(jobKeys.jobsOfShard(shard), 2, untriedOfJob)),
+    ),
+    await scan(jobKeys.parkedAll(), 2, untriedOfJob),
+    await scan(jobKeys.deadLetters(), 1, ({ job }) => untriedOfJob(job)),
+  ]);
+  return groups && groups.filter(({ events, isCut }) => isCut || events.length > 0);
+}
+
+const untriedItems = (items: readonly DeliverItem[]): EventKey[] =>
+  items.filter(({ attempt }) => attempt === 1).map(({ event }) => event);
+
+const untriedOfJob = (job: Job): EventKey[] => job.kind === "fanout" ? job.events : untriedItems(job.items);
+
+const joined = (scans: (Group[] | null)[]): Group[] | null =>
+  scans.every((groups) => groups !== null) ? scans.flat() : null;
