@@ -14,6 +14,7 @@ import { TASKS_WITHOUT_DELIVERIES } from "./delivery/deliveries_off.ts";
 import { roomOf } from "./delivery/pipeline/hand_off.ts";
 import { wireOperations } from "./delivery/wire_operations.ts";
 import { type Pipeline, type PipelineDeps, wirePipeline } from "./delivery/wire_pipeline.ts";
+import { RejectionRecorder } from "./ingest/rejections/recorder.ts";
 import { wireMail } from "./mail/wire.ts";
 import type { Storage } from "./outbox/storage/storage.ts";
 import { wireOutbox } from "./outbox/wire.ts";
@@ -54,11 +55,19 @@ export function makeSystem(deps: SystemDeps) {
   const operations = wireOperations(pipeline), delivery = operations.members;
   const { search, indexer } = wireSearch(pipeline);
   const chores = registerChores({ ...pipeline, owners, storage, notifier, indexer }, operations);
+  const accounts = wireAccounts(pipeline, owners, () => rejections.flush());
+  const rejections: RejectionRecorder = new RejectionRecorder({
+    ...core,
+    owners,
+    tenantNames: accounts.tenantNames,
+  });
   return {
     ...membersOf(core),
     ...outbox,
     ...delivery,
-    ...wireAccounts(pipeline, owners),
+    ...accounts,
+    /** Records the events that were not accepted. */
+    rejections,
     /** Whether the platform has an identity or a domain, or ever had one. */
     mail,
     /** Finds events by an id or by text. */

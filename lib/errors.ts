@@ -68,6 +68,8 @@ export type NotFoundThing =
 export class ApiError extends Error {
   readonly status: number;
   readonly retryable: boolean;
+  /** When a schema refused a payload: its property names. Any other part of a field's path may be data. */
+  declare declaredNames?: ReadonlySet<string> | undefined;
   /** @param message "Cannot <do>: <what is in the way>"; `fix` is the way out. */
   constructor(
     readonly code: ApiErrorCode,

@@ -38,6 +38,7 @@ export const PREFIX = {
   recovery: "rec",
   alertRecipient: "alr",
   payloadErasure: "per",
+  rejection: "rej",
 } as const;
 
 export type IdKind = keyof typeof PREFIX;

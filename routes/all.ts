@@ -19,6 +19,7 @@ import { documentOf } from "./api/openapi.ts";
 import { mailRoutes } from "./mail/all.ts";
 import { orderRoutes } from "./api/order.ts";
 import { outboxRoutes } from "./api/outboxes/routes.ts";
+import { rejectedEventRoutes } from "./api/events/rejected.ts";
 import { relayRoutes } from "./api/outboxes/relay.ts";
 import { ownerRoutes } from "./api/owners.ts";
 import { packageRoutes } from "./packages/packages.ts";
@@ -51,6 +52,7 @@ const rows: readonly Route[] = [
   ...sendingRoutes,
   ...searchRoutes,
   ...eventRoutes,
+  ...rejectedEventRoutes,
   ...listenRoutes,
   ...traceRoutes,
   ...erasureRoutes,

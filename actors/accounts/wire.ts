@@ -7,7 +7,7 @@ import { deleteTenant } from "./deletion/delete_tenant.ts";
 import { makeRoster } from "./roster.ts";
 import { makeTenantNames } from "./tenants/tenant_names.ts";
 
-export function wireAccounts(d: Pipeline, owners: Owners) {
+export function wireAccounts(d: Pipeline, owners: Owners, flushRejections: () => Promise<void>) {
   const { kv, now, ids, memoryBytes, eventsDays } = d, tenancy = { kv, committer: d.watched, now, ids };
   const tenantCachesExpired = (): Promise<void> => d.heartbeat.tenantCachesExpired();
   return {
@@ -21,7 +21,7 @@ export function wireAccounts(d: Pipeline, owners: Owners) {
     tenantNames: makeTenantNames({ ...tenancy, owners, memoryBytes, eventsDays }),
     /** Deletes a tenant, and begins to remove its rows. */
     async deleteTenant(tenant: TenantId, by: By) {
-      const deletion = await deleteTenant({ ...tenancy, tenantCachesExpired }, tenant, by);
+      const deletion = await deleteTenant({ ...tenancy, tenantCachesExpired, flushRejections }, tenant, by);
       d.background.wake("tenant_deletions");
       return deletion;
     },

@@ -46,5 +46,7 @@ export async function checkData(
     errors = await budget.run(QUICK_MS, (meter) => schema.quickly(value, path, meter), tooSlow);
   } else if (!budget.isClockStill) errors = await bounded(() => schema.within(steps, value, path));
   errors ??= await budget.run(PIECE_MS, (meter) => schema.validate(value, path, meter), tooSlow);
-  if (errors.length > 0) throw errors[0]!.message === TOO_COSTLY ? tooSlow() : invalidRequest(errors);
+  if (errors.length === 0) return;
+  if (errors[0]!.message === TOO_COSTLY) throw tooSlow();
+  throw Object.assign(invalidRequest(errors), { declaredNames: schema.names });
 }

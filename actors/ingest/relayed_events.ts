@@ -8,6 +8,7 @@ import { readLargeJson } from "../../lib/json/large.ts";
 import { EVENT_DATA } from "../../lib/json/reader/payloads.ts";
 import { MAX_SENT_EVENTS } from "../../lib/limits.ts";
 import { type Budget, untimed } from "../../lib/runtime/budget.ts";
+import type { Log } from "../../lib/runtime/log.ts";
 import type { Away } from "../../lib/store/faults/away.ts";
 import type { Principal } from "../accounts/principal.ts";
 import { refusalToKeep, type RelayDeps } from "../outbox/relay/relay.ts";
@@ -15,14 +16,25 @@ import { Admission } from "./admission.ts";
 import { refusal } from "./append_events.ts";
 import type { RateLimiter } from "./rate_limiter.ts";
 import { acceptWithReceipt, type ReceiptDeps } from "./receipts.ts";
+import { describeRejection, isRejection, logFieldsOf } from "./rejections/describe.ts";
+import type { Arrival, RejectionRecorder } from "./rejections/recorder.ts";
 
 export interface RelayedEventsDeps extends ReceiptDeps {
   budgetOf(callerId: string): Budget;
   away: Pick<Away, "unless">;
+  rejections: Pick<RejectionRecorder, "record">;
+  log: Log;
 }
 
 /** The operator configures a relay, so it reaches every tenant. */
 const RELAY: Principal = { id: "outbox", scope: { level: "platform" }, mayCreateTenants: true };
+const ARRIVAL: Arrival = { principal: RELAY, route: null, request_id: null, isRelayed: true };
+
+function recordRejection(d: RelayedEventsDeps, event: unknown, error: ApiError): void {
+  const description = describeRejection(event, error);
+  if (!d.rejections.record(ARRIVAL, description)) return;
+  d.log.info("outbox_event_rejected", { code: error.code, ...logFieldsOf(description) });
+}
 
 export function makeRelayedEvents(d: RelayedEventsDeps, limiter: RateLimiter): RelayDeps["send"] {
   // No client waits for a response, so each piece of work has a budget of its own.
@@ -39,14 +51,19 @@ export function makeRelayedEvents(d: RelayedEventsDeps, limiter: RateLimiter): R
       } catch (error) {
         refused.set(index, refusal(error));
         // PostgreSQL accepts more as JSON than we do. The owner tells which later events are held back.
-        const { tenant, owner } = JSON.parse(text);
-        return readJson(JSON.stringify({ tenant, owner }));
+        const { tenant, owner, type, event_id } = JSON.parse(text);
+        return readJson(JSON.stringify({ tenant, owner, type, event_id }));
       }
     }));
     const admission = new Admission(limiter, RELAY, { events: MAX_SENT_EVENTS, bytes: () => 0 });
     const request = { admission, newBudget: () => budget, inOrder: true, refused };
     try {
       const results = await d.away.unless("write", () => acceptWithReceipt(d, request, events, receipt));
+      results.forEach((result, index) => {
+        if (result instanceof ApiError && isRejection(result)) {
+          recordRejection(d, events[index]!.value, result);
+        }
+      });
       return results.map((result) => result instanceof ApiError ? refusalToKeep(result) : null);
     } finally {
       admission.end();

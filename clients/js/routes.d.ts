@@ -242,6 +242,23 @@ export interface Routes {
     /** Erase an event's payload, its transformation outputs and its stored responses. This cannot be undone. Its ids, type, owner and attempts stay, and its pending deliveries end. */
     erasePayload(eventId: string): Promise<void>;
   };
+  readonly rejectedEvents: {
+    /** List the events that were rejected in the last 7 days, with the reason and without their payloads. */
+    list(query?: {
+      limit?: number;
+      cursor?: string;
+      /** The tenant's id (`ten_…`), or your own id of it. */
+      tenant_id?: string;
+      partner_id?: string;
+      type?: string;
+      /** Words that must all occur in an entry's ids, type, field or reason. */
+      q?: string;
+      /** From this time on. A date alone means 00:00 UTC. */
+      since?: string;
+      /** Before this time. A date alone means 00:00 UTC, so that day is not included. In a query, the same date at both ends selects that day. */
+      until?: string;
+    }): Pages<RejectedEvent>;
+  };
   readonly owners: {
     /** Erase the payloads of all events that one owner has now. This cannot be undone. */
     erasePayloads(tenant: string, body: OwnerErasePayloads, options?: CallOptions): Promise<Owner>;
@@ -3306,6 +3323,34 @@ export type EventTraceAnswer = {
     /** Of `waiting_for_code`: how the transformation failed. */
     code_error?: string;
   }>;
+};
+
+export type RejectedEvent = {
+  id: string;
+  at: string;
+  first_at: string;
+  /** Above 1, the entry stands for repeats of one error since `first_at`, and has the ids of the latest. */
+  count: number;
+  /** The API key that sent it. Null: the outbox relay inside the service. */
+  key_id: string | null;
+  /** Such as `/v1/events/batch`. Null: the outbox relay inside the service. */
+  route: string | null;
+  request_id: string | null;
+  /** Null: it names no tenant that its key can access. */
+  tenant_id: string | null;
+  /** The tenant as the sender named it. */
+  tenant: string | null;
+  /** Null: the type is missing, or the body could not be read. */
+  type: string | null;
+  owner: string | null;
+  /** The sender's own id of the event. */
+  event_id: string | null;
+  /** The HTTP status of the error. */
+  status: number;
+  code: string;
+  /** The first invalid field, such as `data.currency`. `*` replaces a key that may be data. */
+  field: string | null;
+  reason: string;
 };
 
 export type OwnerErasePayloads = {

@@ -83,6 +83,9 @@ export const routesOf = ({ call, list }) => ({
     trace: (eventId) => call("GET", ["v1", "events", eventId, "trace"]),
     erasePayload: (eventId) => call("DELETE", ["v1", "events", eventId, "payload"]),
   },
+  rejectedEvents: {
+    list: (query) => list(["v1", "rejected-events"], query),
+  },
   owners: {
     erasePayloads: (tenant, body, options) =>
       call("POST", ["v1", "tenants", tenant, "payload-erasures"], { body, ...options }),

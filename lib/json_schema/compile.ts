@@ -39,6 +39,8 @@ export interface CompiledSchema {
   acceptsText(steps: number, text: string, meter?: StepMeter): boolean;
   /** It asks at most for a kind of value, as `{"type":"object"}` does, and looks into no object, array or string. */
   isShallow: boolean;
+  /** The names in all its `properties` and `required`. */
+  names: ReadonlySet<string>;
   /** Keywords that are ignored or can never hold, against what their author may expect, with paths under `schema`. */
   warnings: FieldError[];
   /** What its nodes and patterns take in memory, roughly. */
@@ -116,12 +118,13 @@ function patternOf(source: string): Pattern | string {
 
 /** @param released the same schema with the keywords beside `$ref` counted */
 function resultOf(
-  { root, errors, warnings, bytes }: Compilation,
+  { root, names, errors, warnings, bytes }: Compilation,
   released: Compilation | null,
 ): CompiledSchema | { errors: FieldError[] } {
   if (errors.length > 0) return { errors };
   const releasedRoot = released?.isFormat3 && released.errors.length === 0 ? released.root : null;
   return {
+    names,
     warnings,
     bytes: releasedRoot === null ? bytes : 2 * bytes,
     quickly(value, path, meter) {

@@ -29,6 +29,7 @@ NOTHING.checks.push((_value, run) => fail(run, "is not allowed"));
 
 export interface Compilation {
   root: Node;
+  names: ReadonlySet<string>;
   errors: FieldError[];
   warnings: FieldError[];
   isFormat3: boolean;
@@ -53,6 +54,7 @@ export class Compiler implements Site {
   /** A map's iterator also visits what is added meanwhile. */
   #queue = this.#nodes.entries();
   #root: Node;
+  #names = new Set<string>();
   #patterns = new Map<string, PatternSlot>();
   #patternChars = 0;
   #dynamicAnchors = new Map<Resource, Map<string, Node>>();
@@ -86,6 +88,8 @@ export class Compiler implements Site {
       if (next.done) return false;
       [this.schema, this.node] = next.value;
       this.#compileNode();
+      for (const name of this.node.properties?.keys() ?? []) this.#names.add(name);
+      for (const name of this.node.required ?? []) this.#names.add(name);
       left -= 1 + uriCost(this.schema.$ref) + uriCost(this.schema.$dynamicRef ?? this.schema.$recursiveRef);
     }
     return true;
@@ -124,6 +128,7 @@ export class Compiler implements Site {
     this.#release();
     return {
       root: this.#root,
+      names: this.#names,
       ...found,
       bytes,
       isFormat3: compiledBefore && !this.#ignoredSiblings,

@@ -19,6 +19,7 @@ import type { PayloadErasureRow } from "./rows/erasures.ts";
 import type { NotificationRow } from "./rows/mail.ts";
 import { RECEIPTS_KEPT_MS } from "./rows/outboxes.ts";
 import { recoveryKeys, type RecoveryRow } from "./rows/recoveries.ts";
+import type { RejectionsRow } from "./rows/rejections.ts";
 
 /** How long the status of a completed erasure can be read. */
 export const PAYLOAD_ERASURE_KEPT_MS = 30 * DAY_MS;
@@ -65,6 +66,7 @@ const ENDS: Record<string, (row: Row, now: number) => number> = {
   },
   alert_notice: ({ value }) => (value as AlertNotice).at + ALERT_EXPIRY_MS,
   alert_limit: ({ value }) => (value as AlertLimit).expires_at,
+  rejections: ({ value }) => (value as RejectionsRow).expires_at,
   payload_erasure: ({ value }, now) =>
     ((value as PayloadErasureRow).completed_at ?? now) + PAYLOAD_ERASURE_KEPT_MS,
   outbox_receipts: (_, now) => now + RECEIPTS_KEPT_MS,

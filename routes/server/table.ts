@@ -89,6 +89,17 @@ export type Resolved<S extends ScopeRule> = S extends { by: "tenant" } ? { tenan
   : S extends { by: "partner" } ? { partner: PartnerRow }
   : Record<never, never>;
 
+/** What the stages learn of a request that sends events, for the log of rejections (`stages/rejections.ts`). */
+export interface Intake {
+  /** The JSON body, valid or not. */
+  body?: unknown;
+  /** The tenant of what the path names. */
+  tenant?: string | null | undefined;
+  /** The result for each event of a batch. */
+  results?: readonly unknown[];
+  isRelayed?: boolean;
+}
+
 /** What a handler is given. */
 export interface BaseContext<P, Q, B, K, Needs> {
   params: P;
@@ -122,6 +133,7 @@ export interface BaseContext<P, Q, B, K, Needs> {
   budget: Budget;
   /** Where the request makes events: their tenants' limits. The server asks them itself where the path names the tenant. */
   admission: Admission | null;
+  intake: Intake;
   /** Under an `Idempotency-Key`: how far the request came in an earlier try. */
   parts: Parts | null;
   /** Under an idempotency key, for a row with `eventReply` or `replay`: runs the command that appends the event. */
@@ -263,6 +275,8 @@ export interface Route<_Needs = unknown> extends Readonly<DialectOptions<any, an
   readonly successes: readonly Success[];
   readonly idempotent: boolean;
   readonly oneTime: readonly string[];
+  /** Its body is an event or a batch of them, and not a command that causes one. */
+  readonly sendsEvents: boolean;
   /** Null: requests are limited as such. Else they are limited by their events and bytes. */
   // deno-lint-ignore no-explicit-any
   readonly events: { atMost: number; in: (body: any) => number } | null;
@@ -318,6 +332,7 @@ export function route<
     replay: input.replay,
     getsOrCreates: input.getsOrCreates,
     missingTenant: input.missingTenant,
+    sendsEvents: input.permission === "events:write" && /(events|events\/batch|msg)$/.test(input.path),
     events: input.events !== undefined
       ? input.events
       : input.getsOrCreates || makesEvents(input)

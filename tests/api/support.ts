@@ -168,6 +168,8 @@ function makeApi(store: Deno.Kv, options: ApiOptions): Api {
     settings: { jobShards: 4, hotHandOff: false, unknownTypes: options.unknownTypes ?? "refuse" },
     observer: makeObserver({ metrics, log, now, spans: null, successesLogged: Infinity }),
   });
+  // Its real timer would write in the middle of a test. A read of the rejected events still writes them.
+  system.background.disable("rejections");
   const served = serve(system, { hashKey, keyPepper, log, metrics }, options);
   return Object.assign(api, served, callsOf({ ...served, kv: store }));
 }

@@ -230,6 +230,7 @@ const PARTICULARS: Record<string, Particular> = {
   },
   "GET /v1/keys": { query: ({ tenant_id }) => `tenant_id=${tenant_id}` },
   "GET /v1/listen": { query: ({ tenant_id }) => `tenant_id=${tenant_id}` },
+  "GET /v1/rejected-events": { query: ({ tenant_id }) => `tenant_id=${tenant_id}` },
   "GET /v1/audit-events": { query: ({ tenant_id }) => `tenant_id=${tenant_id}` },
   "GET /v1/export/audit-events": { query: ({ tenant_id }) => `tenant_id=${tenant_id}` },
   "GET /v1/export/failed-attempts": { query: ({ tenant_id }) => `tenant_id=${tenant_id}` },

@@ -22,18 +22,24 @@ import {
 } from "../../../lib/store/rows/tenants.ts";
 import { auditWrites, type By } from "../audit.ts";
 import type { TenancyDeps } from "../tenants/tenancy.ts";
+import { isOfTenant, removeRejections } from "./rejections.ts";
 
 export interface DeleteTenantDeps extends TenancyDeps {
   /** Resolves when no other instance uses a tenant that it cached before now. */
   tenantCachesExpired(): Promise<void>;
+  /** Writes the rejected events that this instance has in memory. */
+  flushRejections(): Promise<void>;
 }
 
 /** @throws ApiError 404 */
 export async function deleteTenant(d: DeleteTenantDeps, id: TenantId, by: By): Promise<DeletionRow> {
   await announceDeletions(d);
+  await d.flushRejections();
   return await change(d.committer, id, async () => {
     const { key, value: tenant, versionstamp } = await d.kv.get(tenantKeys.tenant(id));
     if (tenant === null) throw notFound("tenant");
+    // The purge does not know the tenant's names any more.
+    await removeRejections(d, (entry) => isOfTenant(entry, tenant));
     const now = d.now(), partner = tenant.partner_id;
     const deletion = { tenant_id: id, partner_id: partner, requested_at: now, completed_at: null };
     const writes: Write[] = [

@@ -18,6 +18,7 @@ import { mailKeys } from "../../../lib/store/rows/mail.ts";
 import { ownerKeys } from "../../../lib/store/rows/owners.ts";
 import { deletionKeys } from "../../../lib/store/rows/tenants.ts";
 import { type PurgeDeps, remove } from "./progress.ts";
+import { removeRejections } from "./rejections.ts";
 import { endWaiting, endWakeups } from "./waiting_rows.ts";
 
 export interface Scanned {
@@ -115,6 +116,12 @@ const jobs = (prefix: Prefix<Job>): Family => async (d, scanned, from) => {
   return { writes, next: tenant && !scanned.tenants.has(tenant) ? pastEndpoint(prefix, endpoint) : next };
 };
 
+/** Those that an instance still had in memory when the tenant was deleted. */
+const rejections: Family = async (d, { tenants }) => {
+  await removeRejections(d, ({ tenant_id }) => tenants.has(tenant_id));
+  return { writes: [], next: null };
+};
+
 /** A stored scan names its family by the index here, so new ones go at the end. */
 export const SHARED_FAMILIES: readonly Family[] = [
   // First what would make a chore work for the tenant.
@@ -132,4 +139,5 @@ export const SHARED_FAMILIES: readonly Family[] = [
   named(eventKeys.payloadExpiries(), ({ value }) => value),
   family(jobKeys.wakeups(), endWakeups),
   family(alertKeys.queuesOf("platform"), digests),
+  rejections,
 ];

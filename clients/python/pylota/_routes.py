@@ -501,6 +501,36 @@ class Events(Group):
         self._call("DELETE", ("v1", "events", event_id, "payload"))
 
 
+class RejectedEvents(Group):
+    def list(
+        self,
+        *,
+        limit: Optional[int] = None,
+        cursor: Optional[str] = None,
+        tenant_id: Optional[str] = None,
+        partner_id: Optional[str] = None,
+        type: Optional[str] = None,
+        q: Optional[str] = None,
+        since: Optional[str] = None,
+        until: Optional[str] = None,
+    ) -> Pages:
+        """List the events that were rejected in the last 7 days, with the reason and without their
+        payloads."""
+        return self._list(
+            ("v1", "rejected-events"),
+            query={
+                "limit": limit,
+                "cursor": cursor,
+                "tenant_id": tenant_id,
+                "partner_id": partner_id,
+                "type": type,
+                "q": q,
+                "since": since,
+                "until": until,
+            },
+        )
+
+
 class Owners(Group):
     def erase_payloads(
         self,
@@ -1115,6 +1145,7 @@ class Routes:
         self.recoveries = Recoveries(call)
         self.transformations = Transformations(call)
         self.events = Events(call)
+        self.rejected_events = RejectedEvents(call)
         self.owners = Owners(call)
         self.event_types = EventTypes(call)
         self.outboxes = Outboxes(call)

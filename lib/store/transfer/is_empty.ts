@@ -3,6 +3,7 @@ import type { Id } from "../../ids.ts";
 import type { Kv, KvEntry, KvListSelector } from "../kv.ts";
 import { consoleKeys } from "../rows/console.ts";
 import { controlKeys } from "../rows/control.ts";
+import { rejectionKeys } from "../rows/rejections.ts";
 import { searchKeys } from "../rows/search.ts";
 import { storeKeys } from "../rows/store.ts";
 import { staysBehind } from "./page.ts";
@@ -17,6 +18,7 @@ const DISPOSABLE: readonly unknown[] = [
   ...controlKeys.idempotencyFamilies(),
   consoleKeys.session(""),
   consoleKeys.backlogSample(),
+  rejectionKeys.shard(0),
   searchKeys.state(),
   storeKeys.retention(),
 ].map(([family]) => family);

@@ -35,8 +35,12 @@ export const batchEvents = z.array(z.unknown().meta(z.toJSONSchema(sentEvent, { 
   MAX_SENT_EVENTS,
 );
 export const batchResults = z.array(z.union([taken, refused]));
-/** The owner of an unreadable event tells which later ones `in_order` holds back. */
-export const BATCH_ITEMS = { key: "events", maxItems: MAX_SENT_EVENTS, keeps: ["tenant", "owner"] };
+/** The owner of an unreadable event tells which later ones `in_order` holds back. The rest names it in the log of rejections. */
+export const BATCH_ITEMS = {
+  key: "events",
+  maxItems: MAX_SENT_EVENTS,
+  keeps: ["tenant", "owner", "type", "event_id"],
+};
 
 type Context = Pick<
   BaseContext<unknown, unknown, unknown, KeyRow, IngestDeps & Uses<"budgetOf">>,
@@ -89,6 +93,7 @@ export const sendingRoutes: Route<IngestDeps & Uses<"budgetOf">>[] = [
     handler: async (context) => {
       const { body, parts } = context, { events, newBudget } = await readBatch(context);
       const results = await send(events, context, { newBudget, inOrder: body.in_order, checkpoints: parts });
+      context.intake.results = results;
       return { body: { data: showBatch(results) } };
     },
   }),

@@ -43,6 +43,7 @@ export const relayRoutes: Route<ReceiptDeps & Uses<"budgetOf" | "isDelivering">>
     events: { atMost: MAX_SENT_EVENTS, in: (body) => body.events.length },
     handler: async (context) => {
       const { services, admission, refusedItems: refused, body: { after } } = context;
+      context.intake.isRelayed = true;
       if (!services.isDelivering) throw deliveriesOff("take events from an outbox");
       const { events, newBudget } = await readBatch(context);
       const request = { admission: admission!, newBudget, inOrder: true, refused };
@@ -50,6 +51,7 @@ export const relayRoutes: Route<ReceiptDeps & Uses<"budgetOf" | "isDelivering">>
       const issued = ({ id }: Receipt): void => void (receipt = id);
       try {
         const results = await acceptWithReceipt(services, request, events, { after, issued });
+        context.intake.results = results;
         return { body: { stale: false, receipt, data: showBatch(results) } };
       } catch (error) {
         if (!(error instanceof StaleReceipt)) throw error;

@@ -2,6 +2,7 @@
 import type { Context as HonoContext } from "hono";
 import { ApiError } from "../../../lib/errors.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
+import type { LogFields } from "../../../lib/runtime/log.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { callerOf, demand } from "../auth.ts";
 import { errorAnswer, faultOf } from "../errors.ts";
@@ -9,8 +10,9 @@ import { bringsEvents } from "../event_admission.ts";
 import { serve } from "../pipeline.ts";
 import type { RateLimiter } from "../../../actors/ingest/rate_limiter.ts";
 import type { Services } from "../services.ts";
-import type { Route } from "../table.ts";
+import type { Intake, Route } from "../table.ts";
 import { endsInTypeName, refuseStraySlash, withTypeNamePattern } from "../paths/type_name.ts";
+import { recordRejections } from "./rejections.ts";
 import { JSON_HEADERS } from "./render.ts";
 import { type Env, note } from "./request_log.ts";
 import { type AnyResponse, type PlainRequest, toResponse } from "../../../lib/listen/plain_messages.ts";
@@ -59,7 +61,7 @@ export async function answer(
   limiter: RateLimiter,
 ): Promise<AnyResponse> {
   const { request, requestId } = routed;
-  const headers: Record<string, string> = {};
+  const headers: Record<string, string> = {}, intake: Intake = {};
   let key: KeyRow | null = null;
   const work = async (): Promise<AnyResponse> => {
     if (row.permission !== "public") {
@@ -76,6 +78,7 @@ export async function answer(
       key,
       requestId,
       headers,
+      intake,
       isClientGone: routed.client?.isGone,
     };
     return await serve(call, services, limiter);
@@ -83,13 +86,17 @@ export async function answer(
   try {
     const kind = row.method === "GET" ? "read" : "write";
     const response = row.permission === "public" ? await work() : await services.away.unless(kind, work);
-    note(routed, row.method, row.path, response.status, "ok", services, key);
+    const rejected = intake.results && recordRejections(services, { row, key, routed, intake });
+    note(routed, row.method, row.path, response.status, "ok", services, key, rejected);
     return response;
   } catch (thrown) {
     if (thrown instanceof ApiError && thrown.code === "rate_limited") {
       await new Promise<void>((resume) => services.timers.after(RATE_LIMITED_PAUSE_MS, resume));
     }
-    return refuse(routed, thrown, row.path, services, headers, key, row);
+    const rejected = row.sendsEvents
+      ? recordRejections(services, { row, key, routed, intake }, thrown)
+      : undefined;
+    return refuse(routed, thrown, row.path, services, headers, key, row, rejected);
   }
 }
 
@@ -101,12 +108,13 @@ export function refuse(
   headers: Record<string, string> = {},
   key: KeyRow | null = null,
   row: Route | null = null,
+  rejected?: LogFields,
 ): Response {
   const error = (row?.dialect?.errorAnswer ?? errorAnswer)(thrown, routed.requestId, row);
   if (!(thrown instanceof ApiError)) {
     services.log.error("http_failed", { request_id: routed.requestId, route: path, ...faultOf(thrown) });
   }
-  note(routed, routed.request.method, path, error.status, error.code, services, key);
+  note(routed, routed.request.method, path, error.status, error.code, services, key, rejected);
   return new Response(error.body, {
     status: error.status,
     headers: { ...headers, ...JSON_HEADERS, ...error.headers },

@@ -11,7 +11,7 @@ import type { RateLimiter } from "../../../actors/ingest/rate_limiter.ts";
 import { NO_BODY, operationOf, parseBody, parseFields, queryOf } from "../request.ts";
 import { type Found, resolveScope } from "../scope.ts";
 import type { Services } from "../services.ts";
-import type { Route } from "../table.ts";
+import type { Intake, Route } from "../table.ts";
 import type { PlainRequest } from "../../../lib/listen/plain_messages.ts";
 import type { BodyRoom } from "../../../lib/runtime/fair/body_memory.ts";
 
@@ -29,6 +29,7 @@ export interface Call {
   headers: Record<string, string>;
   /** Noted while a request with events is received. */
   named?: NamedTenant | undefined;
+  intake?: Intake;
   /** For a large body. It is released with the response. */
   room?: BodyRoom | undefined;
   isClientGone?: (() => boolean) | undefined;
@@ -66,6 +67,7 @@ export async function receive(
     const isNew = makesTenant(row) && parseId("tenant", params.tenant_id) === null;
     const named = bodyNamesTenant(row) || isNew ? null : params;
     let found = named === null ? null : await scopeOf(call, named, services, limiter, admission);
+    if (call.intake) call.intake.tenant = found?.tenant;
     const held = limiter.wait?.();
     if (held) await held;
     const reading = {
@@ -82,6 +84,7 @@ export async function receive(
     };
     const body = BODY_METHODS.has(row.method) ? await readBody(request, reading) : NO_BODY;
     if (call.named) call.named.body = body.bytes;
+    if (call.intake) call.intake.body = body.json?.value;
     const parsed = await parseBody(row, body, budget);
     await findTenant(parsed, key, services);
     const idempotencyKey = row.idempotent && !row.dialect && key !== null
@@ -150,7 +153,7 @@ async function scopeOf(
 }
 
 export function contextOf(
-  { row, request, key, requestId, isClientGone }: Call,
+  { row, request, key, requestId, isClientGone, intake = {} }: Call,
   { url, params, query, budget, found, body, parsed }: Received,
   services: Services,
   admission: Admission | null,
@@ -170,6 +173,7 @@ export function contextOf(
     operation: admission === null ? operationOf(row, params, url) : "", // events have no pages
     budget,
     admission,
+    intake,
     parts: null,
     keyedEvent: null,
     services,

@@ -1,6 +1,7 @@
 /** The log line and the metrics of each request. */
 import type { Id } from "../../../lib/ids.ts";
 import type { Client } from "../../../lib/listen/client.ts";
+import type { LogFields } from "../../../lib/runtime/log.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import type { Services } from "../services.ts";
 
@@ -16,9 +17,10 @@ export function note(
   code: string,
   services: Services,
   key: KeyRow | null,
+  rejected?: LogFields,
 ): void {
   const ms = Math.max(0, services.now() - started);
-  tell({ id: requestId, method, route, status, code, ms, key_id: key?.id }, services);
+  tell({ id: requestId, method, route, status, code, ms, key_id: key?.id, rejected }, services);
 }
 
 interface Answered {
@@ -29,16 +31,18 @@ interface Answered {
   code: string;
   ms: number;
   key_id?: string | undefined;
+  /** What is logged of the request's rejected events. */
+  rejected?: LogFields | undefined;
 }
 
 /** Writes one log line and two metrics for a request. They name the route's pattern, never the path itself. */
 export function tell(
-  { id, method, route, status, code, ms, key_id }: Answered,
+  { id, method, route, status, code, ms, key_id, rejected }: Answered,
   { metrics, log }: Services,
 ): void {
   const known = KNOWN_METHODS.has(method) ? method : "other";
   const labels = { route, method: known, status: `${Math.floor(status / 100)}xx`, code };
   metrics.count("http_requests_total", labels);
   metrics.observe("http_ms", ms, labels);
-  log.info("http_request", { request_id: id, route, method: known, status, code, ms, key_id });
+  log.info("http_request", { request_id: id, route, method: known, status, code, ms, key_id, ...rejected });
 }

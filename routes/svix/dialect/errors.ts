@@ -96,9 +96,10 @@ export async function renamingFields<T>(names: Record<string, string>, work: () 
     const errors = error instanceof ApiError && error.code === "invalid_request" && fieldErrorsOf(error);
     if (!errors) throw error;
     const rename = (name: string): string => Object.hasOwn(names, name) ? names[name]! : name;
-    throw invalidRequest(
+    const renamed = invalidRequest(
       errors.map(({ path, message }) => ({ path: path.replace(/^[^.]+/, rename), message })),
       error.fix,
     );
+    throw Object.assign(renamed, { declaredNames: error.declaredNames });
   }
 }

@@ -1,0 +1,72 @@
+/** Describes a rejected event by its ids and the rule that it broke, and never by its payload (P1). Pure. */
+import type { ApiError, FieldError } from "../../../lib/errors.ts";
+import type { LogFields } from "../../../lib/runtime/log.ts";
+import type { Rejection } from "../../../lib/store/rows/rejections.ts";
+import { cleanLine } from "../../../lib/text/text.ts";
+
+export type Description = Pick<
+  Rejection,
+  "tenant" | "type" | "owner" | "event_id" | "status" | "code" | "field" | "reason"
+>;
+
+const MAX_TEXT_CHARS = 256;
+const INDEX = /^\d{1,3}$/, PLAIN_NAME = /^[A-Za-z_][A-Za-z_-]{0,39}\d?$/;
+/** The only message that quotes a payload ends with a key that occurs twice. Those of schemas quote the schema. */
+const QUOTED_KEY = /(the same key twice: line \d+, column \d+).*/s;
+
+/**
+ * Whether a result needs a person. A client sends an event again by itself after a rate limit or an outage, and
+ * nothing may be kept of a deleted tenant.
+ */
+export const isRejection = ({ code, status, retryable, details }: ApiError): boolean =>
+  code === "storage_full" || !retryable && status !== 401 && !details?.deleted;
+
+export const firstFieldError = (error: ApiError): FieldError | undefined =>
+  (error.details?.errors as FieldError[] | undefined)?.[0];
+
+/** @param event any JSON value that was sent as an event */
+export function describeRejection(event: unknown, error: ApiError): Description {
+  const { tenant, type, owner, event_id } = (event ?? {}) as Record<string, unknown>;
+  const first = firstFieldError(error), { status, code } = error;
+  return {
+    tenant: textOf(tenant),
+    type: textOf(type),
+    owner: textOf(owner),
+    event_id: textOf(event_id),
+    status,
+    code,
+    field: first
+      ? textOf(maskedPath(first, error.declaredNames))
+      : code === "tenant_not_found"
+      ? "tenant"
+      : null,
+    reason: textOf((first ?? error).message.replace(QUOTED_KEY, "$1")) ?? code,
+  };
+}
+
+/** The log drops a value that does not look like an id or a path. */
+export const logFieldsOf = ({ tenant, type, field }: Description): LogFields => ({
+  tenant,
+  event_type: type,
+  field,
+});
+
+const textOf = (value: unknown): string | null =>
+  typeof value === "string" && cleanLine(value.slice(0, MAX_TEXT_CHARS), MAX_TEXT_CHARS) || null;
+
+/**
+ * The keys of a map are data: `data.balances.ann@example.com.total` becomes `data.balances.*.total`.
+ * @param declared the property names of the schema that refused the payload. Absent: the path is in the envelope.
+ */
+function maskedPath({ path, message }: FieldError, declared: ReadonlySet<string> | undefined): string {
+  const parts = path.slice(0, MAX_TEXT_CHARS).replace(/^events\.\d+\./, "").split(".");
+  if (declared === undefined) {
+    if (parts.every((part) => PLAIN_NAME.test(part) || INDEX.test(part))) return parts.join(".");
+    return path === "" ? "body" : "*";
+  }
+  const masked = parts.map((part, i) => i === 0 || declared.has(part) || INDEX.test(part) ? part : "*");
+  // An object that allows no further properties is not a map, and the name of the extra one is the finding.
+  const isExtraField = message === "is not allowed" && masked.indexOf("*") === parts.length - 1 &&
+    PLAIN_NAME.test(parts.at(-1)!);
+  return (isExtraField ? parts : masked.filter((part, i) => part !== "*" || masked[i - 1] !== "*")).join(".");
+}
