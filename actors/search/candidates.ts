@@ -1,7 +1,7 @@
 /** Streams of events that a search may want, newest first. Each reads only as far as its caller asks. */
-import type { EventKey } from "../../lib/ids.ts";
+import { type EventKey, ulidTime } from "../../lib/ids.ts";
 import type { Range } from "../../lib/store/events/blocks.ts";
-import { eventsIn } from "../../lib/store/events/event_index.ts";
+import { eventsIn, keysOfScope } from "../../lib/store/events/event_index.ts";
 import { eventRowOf, type StoredRow } from "../../lib/store/events/event_row.ts";
 import { after, within } from "../../lib/store/key.ts";
 import type { Kv } from "../../lib/store/kv.ts";
@@ -34,6 +34,12 @@ export async function* eventsOfScope(kv: Kv, scope: Scope, range: Range): AsyncG
     ? eventKeys.eventsOfTenant(scope.tenant)
     : eventKeys.eventsOfPartner(scope.partner);
   for await (const names of eventsIn(kv, family, newestFirst)) yield { key: names.key, names };
+}
+
+/** Unix ms. Null: the scope has no event. */
+export async function oldestEventAt(kv: Kv, scope: Scope): Promise<number | null> {
+  for await (const key of keysOfScope(kv, scope, {})) return ulidTime(key);
+  return null;
 }
 
 /** A read grows to so many rows while they are small. Others wait for the store meanwhile (F1). */

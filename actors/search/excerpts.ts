@@ -1,10 +1,15 @@
 /** Reads the payload excerpts of a page of events. */
-import type { EventKey } from "../../lib/ids.ts";
+import { type EventKey, idOfKey, ulidOfEventId } from "../../lib/ids.ts";
 import { type Excerpt, excerptOf } from "../../lib/search/excerpt.ts";
+import type { StoredRow } from "../../lib/store/events/event_row.ts";
+import { readRows } from "../../lib/store/events/event_store.ts";
 import { prefetchBodies } from "../../lib/store/events/payload/read_bodies.ts";
 import { type Kv, MAX_CHUNK_BYTES } from "../../lib/store/kv.ts";
+import type { KeyRow } from "../../lib/store/rows/control.ts";
 import { byteSize } from "../../lib/text/text.ts";
+import { reachesEvent, scopeOf } from "../accounts/reach.ts";
 import type { ListedEvent } from "../delivery/history/list_events.ts";
+import { eventsWithId } from "./exact_ids.ts";
 
 /**
  * A large payload would have to be decompressed whole, so its size stands for it.
@@ -25,4 +30,25 @@ export async function readExcerpts(kv: Kv, events: readonly ListedEvent[]): Prom
     );
   }
   return excerpts;
+}
+
+/** The same for events as the API has listed them to this key, by their ids. */
+export async function readExcerptsById(
+  kv: Kv,
+  reader: KeyRow,
+  listed: readonly { id: string }[],
+): Promise<Map<string, Excerpt>> {
+  const sees = (row: StoredRow): boolean => reachesEvent(reader, row),
+    events = new Map<string, ListedEvent>();
+  const read = async (keys: EventKey[]): Promise<void> => {
+    for (const [key, row] of await readRows(kv, keys)) {
+      if (sees(row)) events.set(row.id ?? idOfKey(key), { key, row });
+    }
+  };
+  await read(listed.flatMap(({ id }) => ulidOfEventId(id) ?? []));
+  // Most ids hold their event's key. The others need the index of ids.
+  const others = listed.flatMap(({ id }) => events.has(id) ? [] : id);
+  if (others.length > 0) await read(await eventsWithId(kv, others, scopeOf(reader), sees) ?? []);
+  const excerpts = await readExcerpts(kv, [...events.values()]);
+  return new Map(Array.from(events, ([id, { key }]) => [id, excerpts.get(key)!]));
 }

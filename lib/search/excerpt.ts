@@ -13,7 +13,8 @@ const DATA_FIELD = '"data":';
 /** A key with its colon, a string that may be cut off, or another scalar. */
 const TOKEN = /"((?:[^"\\]|\\u[\da-fA-F]{4}|\\[^u])*)"?(\s*:)?|[-+.\w]+/g;
 /** These ids mean nothing to a customer, and fill a row. */
-const INTERNAL_ID = /^(?:ten|ptn|whk|dlv|plk|key)_[0-9A-Z]{26}$/;
+export const isInternalId = (text: string): boolean =>
+  /^(?:ten|ptn|whk|dlv|plk|key)_[0-9A-Z]{26}$/.test(text);
 const decoder = new TextDecoder();
 
 export function excerptOf(envelope: Uint8Array, owner: string): Excerpt {
@@ -28,7 +29,7 @@ export function excerptOf(envelope: Uint8Array, owner: string): Excerpt {
       name = `${shortened(text)}:`;
       continue;
     }
-    if (token !== "null" && text !== "" && text !== owner && !INTERNAL_ID.test(text)) {
+    if (token !== "null" && text !== "" && text !== owner && !isInternalId(text)) {
       if (lead + rest === "" && /(^id|_id|Id|ID):$/.test(name)) lead = shortened(text);
       else rest += ` ${name}${shortened(text)}`;
     }

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import type { TraceState } from "../../actors/delivery/operator/trace.ts";
 import type { Delivery } from "../../routes/console/shapes.ts";
-import { type Lane, MAX_LANES, TracePicture } from "../../routes/console/trace_picture.tsx";
+import { type Lane, MAX_LANES, TracePicture } from "../../routes/console/pages/event/trace_picture.tsx";
 import { withApi } from "../api/support.ts";
 import { seed } from "./seed.ts";
 import { signedIn } from "./support.ts";

@@ -91,6 +91,8 @@ const endpointTraced = z.object({
   }),
 });
 
+export type Traced = z.output<typeof traced>;
+
 const traced = z.object({
   event: z.object({
     ...bothIds,

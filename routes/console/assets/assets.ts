@@ -13,6 +13,7 @@ import base from "./styles/base.css" with { type: "text" };
 import cards from "./styles/cards.css" with { type: "text" };
 import charts from "./styles/charts.css" with { type: "text" };
 import controls from "./styles/controls.css" with { type: "text" };
+import events from "./styles/events.css" with { type: "text" };
 import fields from "./styles/fields.css" with { type: "text" };
 import frames from "./styles/frames.css" with { type: "text" };
 import help from "./styles/help.css" with { type: "text" };
@@ -51,6 +52,7 @@ const STYLES: readonly string[] = [
   panes,
   frames,
   responsive,
+  events,
   resend,
   help,
 ];

@@ -5,7 +5,7 @@ function continueSearch(scan) {
   /** The search pauses when it has added so many rows. */
   const PAGE_ROWS = 25;
   const events = document.getElementById("events"), status = scan.querySelector("[role=status]");
-  const actions = scan.querySelector(".actions"), button = document.createElement("button");
+  const actions = scan.querySelector(".row"), button = document.createElement("button");
   const restarts = scan.querySelector("[data-restart]") !== null;
   const next = () => scan.querySelector("[data-next]");
   const rowCount = () => events.querySelectorAll("tbody tr").length;
@@ -20,13 +20,13 @@ function continueSearch(scan) {
 
   function show(page) {
     const fresh = page.getElementById("scan"), body = events.querySelector("tbody");
-    if (body === null) events.replaceChildren(...page.getElementById("events").childNodes);
+    if (body === null) scan.before(...page.querySelectorAll("#events .scroll"));
     else body.append(...page.querySelectorAll("#events tbody tr"));
     if (!restarts) fresh.querySelector("[data-restart]")?.remove();
     status.replaceChildren(...fresh.querySelector("[role=status]").childNodes);
-    scan.querySelectorAll("progress, .actions > a").forEach((old) => old.remove());
+    scan.querySelectorAll("progress, .row > a").forEach((old) => old.remove());
     status.after(...fresh.querySelectorAll("progress"));
-    actions.append(...fresh.querySelectorAll(".actions > a"));
+    actions.append(...fresh.querySelectorAll(".row > a"));
   }
 
   async function run(wanted) {
@@ -53,7 +53,7 @@ function continueSearch(scan) {
     }
   }
 
-  Object.assign(button, { type: "button", className: "small-button" });
+  Object.assign(button, { type: "button", className: "button small" });
   button.addEventListener("click", () => running === null ? run(rowCount() + PAGE_ROWS) : running.abort());
   actions.prepend(button);
   showButton();

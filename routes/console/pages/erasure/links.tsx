@@ -3,34 +3,28 @@ import { holds } from "../../../../actors/accounts/reach.ts";
 import { isErasable } from "../../../api/events/erasure.ts";
 import { eventNamed } from "../../../api/events/event_named.ts";
 import type { ConsoleContext, Html, Visitor } from "../../table.ts";
-import { Card } from "../../ui/kit.ts";
-import type { Results } from "../search/results.ts";
+import { Menu } from "../../ui/kit.ts";
+import type { Results } from "../events/results.ts";
 
 const mayErase = ({ key, portal }: Visitor): boolean => !portal && holds(key, "erasure:manage");
 
 const ownerPath = (tenant: string, owner_id: string): string =>
   `/console/${tenant}/erase?${new URLSearchParams({ owner_id })}`;
 
-export async function eraseCard(c: ConsoleContext, id: string): Promise<Html> {
+export async function eraseMenu(c: ConsoleContext, id: string): Promise<Html> {
   if (!mayErase(c.visitor)) return null;
   const { event } = await eventNamed(c.services.kv, id, c.visitor.key);
   const hasOwner = event.kind === "custom" && event.owner !== "";
   if (!isErasable(event) || event.body === null && !hasOwner) return null;
   return (
-    <Card title="Erase">
-      <div class="actions">
-        {event.body === null
-          ? null
-          : <a class="button" href={`/console/events/${event.id}/erase`}>Erase this payload …</a>}
-        {hasOwner
-          ? (
-            <a class="button" href={ownerPath(event.tenant!, event.owner)}>
-              Erase all payloads of its owner …
-            </a>
-          )
-          : null}
-      </div>
-    </Card>
+    <Menu id="erase">
+      {event.body !== null && (
+        <a href={`/console/events/${event.id}/erase`} data-dialog>Erase this payload…</a>
+      )}
+      {hasOwner && (
+        <a href={ownerPath(event.tenant!, event.owner)} data-dialog>Erase all payloads of its owner…</a>
+      )}
+    </Menu>
   );
 }
 
@@ -43,6 +37,6 @@ export function EraseOwnerLink({ c, results: { page, query } }: { c: ConsoleCont
       tenant_id === first.tenant_id && owner_id === first.owner_id
     );
   return isOneOwner
-    ? <a class="button" href={ownerPath(first.tenant_id!, first.owner_id)}>Erase payloads …</a>
+    ? <a class="button" href={ownerPath(first.tenant_id!, first.owner_id)} data-dialog>Erase payloads…</a>
     : null;
 }

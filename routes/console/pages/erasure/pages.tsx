@@ -4,34 +4,22 @@ import { isErasable, type PayloadErasureShown } from "../../../api/events/erasur
 import { eventNamed } from "../../../api/events/event_named.ts";
 import { count, plural } from "../../format.ts";
 import { homeOf, placeOf } from "../../reach.ts";
-import { type ConsoleContext, page, redirect, type View } from "../../table.ts";
-import { Card, described, Field, Head, Note, PostForm, Refused, Time } from "../../ui/kit.ts";
+import { type ConsoleContext, type Html, page, redirect, type View } from "../../table.ts";
+import { Card, described, Dialog, Facts, Field, Head, Note, Refused, Time } from "../../ui/kit.ts";
 import { refusedFields } from "../deliveries.tsx";
-import { newOnce } from "../endpoint/acts.tsx";
 import { holds } from "../../../../actors/accounts/reach.ts";
 
-function Consequences() {
-  return (
-    <Note tone="warn" title="This cannot be undone.">
-      <p>
-        Payloads, transformation outputs and stored responses are erased. Pending deliveries end, and an
-        erased event cannot be replayed.
-      </p>
-      <p>
-        Each event's ids, type, owner, channels and time stay, and so do its attempts. Receivers keep what
-        they already got.
-      </p>
-    </Note>
-  );
-}
+const Consequences = (): Html => (
+  <Note tone="warn" title="This cannot be undone.">
+    Payloads, transformation outputs and stored responses are erased, so the events can no longer be delivered
+    or resent. Their IDs, type, owner, channels, time and attempts stay. Receivers keep what they already got.
+  </Note>
+);
 
-const Confirm = ({ cancel }: { cancel: string }) => (
-  <div class="actions">
-    <button type="submit" name="confirm" value="yes" class="danger" data-busy="Erasing …">
-      Erase permanently
-    </button>
-    <a class="button" href={cancel}>Cancel</a>
-  </div>
+const Confirm = (): Html => (
+  <button type="submit" name="confirm" value="yes" class="button danger" data-busy="Erasing…">
+    Erase permanently
+  </button>
 );
 
 export async function eraseEventPage(c: ConsoleContext): Promise<View> {
@@ -42,37 +30,25 @@ export async function eraseEventPage(c: ConsoleContext): Promise<View> {
     return redirect(back);
   }
   const place = await placeOf({ kv, key }, event.tenant ?? homeOf(key));
+  const title = "Erase payload", lead = `${holds(key, "events:read") ? event.type : "Event"} ${event.id}`;
   return page(
-    "Erase payload",
-    <>
-      <Head
-        title="Erase payload"
-        lead={
-          <span class="wrap">
-            {holds(key, "events:read") ? event.type : "Event"} <span class="mono">{event.id}</span>
-          </span>
-        }
-      />
+    title,
+    <Dialog
+      c={c}
+      title={title}
+      lead={lead}
+      action={`${back}/erase`}
+      back={back}
+      buttons={isErasable(event) && <Confirm />}
+    >
       {isErasable(event)
-        ? (
-          <div class="stack">
-            <Consequences />
-            <Card title="Confirm">
-              <PostForm action={`${back}/erase`} csrf={c.csrf} once={newOnce(c)} label="Erase payload">
-                <Confirm cancel={back} />
-              </PostForm>
-            </Card>
-          </div>
-        )
+        ? <Consequences />
         : (
           <Note tone="warn" title="Only an application's events can be erased here.">
-            <p>
-              Mail has its own erasure requests, and the service's events are deleted by retention.{" "}
-              <a href={back}>Back to the event</a>
-            </p>
+            Mail has its own erasure requests, and the service's events are deleted by retention.
           </Note>
         )}
-    </>,
+    </Dialog>,
     { place, nav: "events" },
   );
 }
@@ -95,42 +71,30 @@ export async function eraseOwnerPage(c: ConsoleContext): Promise<View> {
     }
   }
   const error = errors[0]?.message;
+  const title = "Erase an owner's payloads", back = `${base}/events?${new URLSearchParams({ owner_id })}`;
   return page(
-    "Erase an owner's payloads",
-    <>
-      <Head title="Erase an owner's payloads" lead={place.name} />
-      <div class="stack">
-        {error ? <Refused title="Nothing was erased." errors={errors} /> : null}
-        <Consequences />
-        <Card title="Confirm">
-          <PostForm
-            action={`${base}/erase`}
-            csrf={c.csrf}
-            once={newOnce(c)}
-            label="Erase an owner's payloads"
-          >
-            <Field
-              id="owner_id"
-              label="Owner"
-              hint="All events that this owner has now are erased, whatever a list's filters were. Later ones are not."
-              error={error}
-            >
-              <input
-                id="owner_id"
-                name="owner_id"
-                value={owner_id}
-                required
-                autocomplete="off"
-                autocapitalize="off"
-                spellcheck={false}
-                {...described("owner_id", error)}
-              />
-            </Field>
-            <Confirm cancel={`${base}/events?${new URLSearchParams({ owner_id })}`} />
-          </PostForm>
-        </Card>
-      </div>
-    </>,
+    title,
+    <Dialog c={c} title={title} lead={place.name} action={`${base}/erase`} back={back} buttons={<Confirm />}>
+      {error ? <Refused title="Nothing was erased." errors={errors} /> : null}
+      <Field
+        id="owner_id"
+        label="Owner"
+        hint="All events that this owner has now are erased, whatever a list's filters were. Later ones are not."
+        error={error}
+      >
+        <input
+          id="owner_id"
+          name="owner_id"
+          value={owner_id}
+          required
+          autocomplete="off"
+          autocapitalize="off"
+          spellcheck={false}
+          {...described("owner_id", error)}
+        />
+      </Field>
+      <Consequences />
+    </Dialog>,
     { place, nav: "events", ...error && { status: 400 } },
   );
 }
@@ -145,13 +109,11 @@ export async function erasurePage(c: ConsoleContext): Promise<View> {
   return page(
     "Erasure",
     <>
-      <Head title="Erasure" lead={place.name}>
-        <a class="button" href={`/console/${tenant.id}/events`}>Events</a>
-      </Head>
+      <Head title="Erasure" lead={place.name} back={[`/console/${tenant.id}/events`, "Events"]} />
       <div class="stack" id="erasure" {...completed_at === null && { "data-live": "2000" }}>
         {completed_at === null
           ? (
-            <Note tone="ok" title="The owner's payloads are being erased.">
+            <Note tone="info" title="The owner's payloads are being erased.">
               <p>
                 It continues if you leave this page. <a href={c.url.pathname}>Refresh</a>
               </p>
@@ -164,19 +126,17 @@ export async function erasurePage(c: ConsoleContext): Promise<View> {
             </Note>
           )
           : <Note tone="ok" title={`Erased the payloads of ${plural(events_erased, "event")}.`} />}
-        <Card title="Details">
-          <dl class="facts wide">
-            <dt>Erasure</dt>
-            <dd class="mono wrap">{id}</dd>
-            <dt>Events erased</dt>
-            <dd>{count(events_erased)}</dd>
-            <dt>Requested</dt>
-            <dd>
-              <Time at={Date.parse(requested_at)} now={c.now} />
-            </dd>
-            <dt>Completed</dt>
-            <dd>{completed_at === null ? "Not yet" : <Time at={Date.parse(completed_at)} now={c.now} />}</dd>
-          </dl>
+        <Card>
+          <Facts
+            of={{
+              "Events erased": count(events_erased),
+              Requested: <Time at={Date.parse(requested_at)} now={c.now} />,
+              Completed: completed_at === null
+                ? "Not yet"
+                : <Time at={Date.parse(completed_at)} now={c.now} />,
+              ID: <code>{id}</code>,
+            }}
+          />
         </Card>
       </div>
     </>,

@@ -20,3 +20,7 @@ export const STATUS_OF: Readonly<Record<DeliveryStatus | "none", Status>> = {
 export const ExcerptText = ({ lead, rest }: Excerpt): Html => (
   <code>{lead && <b>{escapeBidi(lead)}</b>} {escapeBidi(rest)}</code>
 );
+
+/** The endpoint's page, with the event's delivery open. */
+export const deliveryPath = (endpoint: string, event: string): string =>
+  `/console/endpoints/${endpoint}?event=${event}#detail`;

@@ -1,13 +1,16 @@
 /** The routes of events: lists, search, details and erasure. */
-import { type ConsoleRow, get, post } from "../../table.ts";
-import { attemptsPage } from "../attempts.tsx";
+import { holds } from "../../../../actors/accounts/reach.ts";
+import { type ConsoleRow, get, moved, post } from "../../table.ts";
 import { eraseEventPage, eraseOwnerPage, erasurePage } from "../erasure/pages.tsx";
-import { eventPage } from "../event.tsx";
+import { eventPage } from "../event/page.tsx";
 import { eventList } from "./list.tsx";
 import { exportFailedAttempts } from "../export/download.ts";
-import { find } from "../find.tsx";
-import { livePage } from "../live.tsx";
-import { exportEvents } from "../search/results.ts";
+import { find } from "../search/find.tsx";
+import { exportEvents } from "./results.ts";
+
+const toUndelivered = moved("/{scope}/attempts", "/{scope}/events?status=undelivered");
+/** A key that cannot read events finds its failed attempts at the endpoints. */
+const toEndpoints = moved("/{scope}/attempts", "/{scope}/endpoints");
 
 export const eventRows: readonly ConsoleRow[] = [
   get("/find", "session", find),
@@ -17,9 +20,12 @@ export const eventRows: readonly ConsoleRow[] = [
     row("/{scope}/erase", "erasure:manage", eraseOwnerPage),
   ]),
   get("/{scope}/erasures/{payload_erasure_id}", "erasure:manage", erasurePage),
-  get("/{scope}/attempts", "webhooks:read", attemptsPage),
+  {
+    ...toUndelivered,
+    handler: (c) => (holds(c.visitor.key, "events:read") ? toUndelivered : toEndpoints).handler(c),
+  },
   get("/{scope}/attempts/export", "webhooks:read", exportFailedAttempts),
   get("/{scope}/events", "events:read", eventList),
   get("/{scope}/events/export", "events:read", exportEvents),
-  get("/{scope}/live", "events:read", livePage),
+  moved("/{scope}/live", "/{scope}/events"),
 ];

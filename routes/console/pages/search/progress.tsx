@@ -1,37 +1,33 @@
 /** What a search has found and how far it has looked, with the link that continues it (`search.js` follows that). */
 import { adviceFor } from "../../../../lib/search/search_advice.ts";
 import type { SearchPage } from "../../../api/search/schemas.ts";
-import { LIST_LIMIT_DEFAULT } from "../../../server/schemas.ts";
 import { plural, stamp, zoneLabel } from "../../format.ts";
 import type { ConsoleContext } from "../../table.ts";
-import type { Results } from "./results.ts";
+import { withQuery } from "../../ui/kit.ts";
+import { isScanning, type Results } from "../events/results.ts";
 
 const timeText = (iso: string): string => `${stamp(Date.parse(iso))} ${zoneLabel(Date.parse(iso))}`;
 
 export function Progress({ c, results, page }: { c: ConsoleContext; results: Results; page: SearchPage }) {
   const { query } = results, { method, complete, since, until } = page.search;
   // The API does not count the hits of earlier pages, so the link carries their number.
-  const earlier = query.has("cursor") ? Number(/^\d{1,9}$/.exec(query.get("found") ?? "") ?? NaN) : 0;
+  const earlier = c.query.has("cursor") ? Number(/^\d{1,9}$/.exec(c.query.get("found") ?? "") ?? NaN) : 0;
   const found = (earlier || 0) + page.data.length;
-  const link = (changes: Record<string, string>): string => {
-    const kept = [...query].filter(([name]) => name !== "cursor" && name !== "found");
-    return `${c.url.pathname}?${new URLSearchParams({ ...Object.fromEntries(kept), ...changes })}`;
-  };
-  const isScanning = !complete && page.data.length < LIST_LIMIT_DEFAULT;
+  const link = (changes: Record<string, string>): string => withQuery(new URL(`?${query}`, c.url), changes);
   const hasRange = since !== null || until !== null;
   const advice = method === "text" && earlier === 0 && found === 0
     ? adviceFor(query.get("q") ?? "", query.get("match"))
     : null;
   const retry = advice?.retry;
   return (
-    <div class="scan" id="scan">
-      <p role="status">
+    <div class="card-foot wrap" id="scan">
+      <p class="grow" role="status">
         <b>{Number.isNaN(earlier) ? `${plural(found, "event")} on this page.` : headline(found, page)}</b>
         {" "}
         {extent(page.search)}
         {advice === null ? null : ` ${advice.reason}`}
       </p>
-      {isScanning && method === "text"
+      {isScanning(page)
         ? (
           <progress
             max={100}
@@ -40,26 +36,26 @@ export function Progress({ c, results, page }: { c: ConsoleContext; results: Res
           />
         )
         : null}
-      <div class="actions">
+      <div class="row wrap">
         {page.next_cursor === null ? null : (
           <a
-            class="button small-button"
+            class="button small"
             href={link({ cursor: page.next_cursor, found: String(found) })}
-            data-next={isScanning ? "scan" : "page"}
+            data-next={isScanning(page) ? "scan" : "page"}
           >
-            {isScanning ? "Continue searching" : "Show more"}
+            {isScanning(page) ? "Continue searching" : "Show more"}
           </a>
         )}
         {method === "id"
-          ? <a class="button small-button" href={link({ match: "text" })}>Search payloads too</a>
+          ? <a class="button small" href={link({ match: "text" })}>Search payloads too</a>
           : null}
         {retry
-          ? <a class="button small-button" href={link({ q: retry.q, match: retry.match })}>{retry.label}</a>
+          ? <a class="button small" href={link({ q: retry.q, match: retry.match })}>{retry.label}</a>
           : null}
         {complete && hasRange
-          ? <a class="button small-button" href={link({ range: "all" })}>Search all stored events</a>
+          ? <a class="button small" href={link({ range: "all" })}>Search all stored events</a>
           : null}
-        {query.has("cursor") ? <a href={link({})} data-restart>Back to the newest</a> : null}
+        {c.query.has("cursor") ? <a class="button small" href={link({})} data-restart>Newest</a> : null}
       </div>
     </div>
   );
@@ -76,7 +72,8 @@ function extent(
   { method, complete, scanned, searched_back_to: reached, since, until }: SearchPage["search"],
 ): string {
   if (method === "id") return "Ids, owners and types were looked up. Payloads were not searched.";
-  const events = plural(scanned, "event"), from = until === null ? "" : ` from ${timeText(until)}`;
+  const events = method === "list" ? "the events" : plural(scanned, "event"),
+    from = until === null ? "" : ` from ${timeText(until)}`;
   if (!complete) {
     return `Searched ${events}${from}, back to ${timeText(reached!)}. Older events are not searched yet.`;
   }

@@ -2,19 +2,20 @@
  * The search box of every page. It finds tenants and endpoints by name, URL or id, and events as `GET /v1/events?q=`
  * does. A sole hit is opened at once, if the search is complete or the words are its whole name.
  */
-import { withoutInvisible } from "../../../lib/json/invisible.ts";
-import { svixIdOf, type SvixPrefix } from "../../../lib/svix_ids.ts";
-import { holds } from "../../../actors/accounts/reach.ts";
-import type { Roster } from "../../../actors/accounts/roster.ts";
-import { count } from "../format.ts";
-import { nameOf } from "../incident_words.ts";
-import { listedIn, named, textsOf } from "../listing.ts";
-import { homeOf, type Place, placeOf, tenantNames } from "../reach.ts";
-import { type ConsoleContext, page, redirect, type View } from "../table.ts";
-import { Card, Empty, Head, Table, Th } from "../ui/kit.ts";
-import { EventsCard } from "./search/events_card.tsx";
-import { readResults, type Results } from "./search/results.ts";
-import { AudienceMark } from "../parts/audience.tsx";
+import { withoutInvisible } from "../../../../lib/json/invisible.ts";
+import { svixIdOf, type SvixPrefix } from "../../../../lib/svix_ids.ts";
+import { holds } from "../../../../actors/accounts/reach.ts";
+import type { Roster } from "../../../../actors/accounts/roster.ts";
+import { count } from "../../format.ts";
+import { nameOf } from "../../incident_words.ts";
+import { listedIn, named, textsOf } from "../../listing.ts";
+import { homeOf, type Place, placeOf, tenantNames } from "../../reach.ts";
+import { type ConsoleContext, type Html, page, redirect, type View } from "../../table.ts";
+import { Card, Head, SearchBox } from "../../ui/kit.ts";
+import { EventActions, EventsCard } from "../events/events_card.tsx";
+import { readResults, type Results } from "../events/results.ts";
+import { AudienceMark } from "../../parts/audience.tsx";
+import { Toolbar } from "../events/toolbar.tsx";
 
 /** So many of a kind are shown. */
 const SHOWN = 20;
@@ -24,10 +25,9 @@ export async function find(c: ConsoleContext): Promise<View> {
   if (/^whk_[0-9A-Z]{26}$/.test(words)) return redirect(`/console/endpoints/${words}`);
   if (/^(ten|ptn)_[0-9A-Z]{26}$/.test(words)) return redirect(`/console/${words}`);
   const { key } = c.visitor, place = await placeOf({ kv: c.services.kv, key }, homeOf(key));
-  const [results, roster, usesMail] = await Promise.all([
+  const [results, roster] = await Promise.all([
     words.trim() !== "" && holds(key, "events:read") ? readResults(c, place) : null,
     listed(c, place, c.query.has("cursor") ? "" : words),
-    c.services.mail.inUse(),
   ]);
   const sole = c.query.size === 1 ? soleHit(words, roster, results) : null;
   if (sole !== null) return redirect(sole);
@@ -39,84 +39,61 @@ export async function find(c: ConsoleContext): Promise<View> {
   const kinds = place.tenant === null ? "tenant or endpoint" : "endpoint";
   const hasNoNames = words !== "" && tenants.length + endpoints.length === 0 && !results?.page?.data.length &&
     !c.query.has("cursor");
+  const tenantHits = tenants.slice(0, SHOWN).map(({ id, name, slug, external }) => (
+    <Hit href={`/console/${id}`} name={name} detail={external ?? slug} />
+  ));
+  const endpointHits = endpoints.slice(0, SHOWN).map((one) => (
+    <Hit href={`/console/endpoints/${one.id}`} name={nameOf(one)} detail={one.url}>
+      <AudienceMark row={{ tenant_id: one.tenant, partner_id: one.partner }} />
+      {one.tenant !== null && place.tenant === null && (
+        <span class="grow clip num muted">{owners.get(one.tenant)}</span>
+      )}
+    </Hit>
+  ));
   return page(
     words === "" ? "Search" : `Search: ${words}`,
     <>
-      <Head
-        title={words === "" ? "Search" : <span class="wrap">“{words}”</span>}
-        lead={`Search events by owner, id, type or payload text, and any ${kinds} by name, URL or id.`}
-      />
-      <div class="stack">
-        {words !== "" ? null : (
-          <Card title="Results">
-            <Empty title="What are you looking for?">
-              Type it into the search box, such as an order number.
-            </Empty>
-          </Card>
-        )}
-        {tenants.length === 0 ? null : (
-          <Card title="Tenants" hint={shown(tenants.length)} flush>
-            <Table
-              label="Tenants"
-              head={
-                <>
-                  <Th>Tenant</Th>
-                  <Th>Your id</Th>
-                </>
-              }
-            >
-              {tenants.slice(0, SHOWN).map(({ id, name, slug, external }) => (
-                <tr>
-                  <th scope="row">
-                    <a href={`/console/${id}`}>{name}</a>
-                  </th>
-                  <td class="mono">{external ?? slug}</td>
-                </tr>
-              ))}
-            </Table>
-          </Card>
-        )}
-        {endpoints.length === 0 ? null : (
-          <Card title="Endpoints" hint={shown(endpoints.length)} flush>
-            <Table
-              label="Endpoints"
-              head={
-                <>
-                  <Th>Endpoint</Th>
-                  <Th>URL</Th>
-                </>
-              }
-            >
-              {endpoints.slice(0, SHOWN).map((one) => (
-                <tr>
-                  <th scope="row" class="wrap">
-                    <a href={`/console/endpoints/${one.id}`}>{nameOf(one)}</a>
-                    <AudienceMark row={{ tenant_id: one.tenant, partner_id: one.partner }} />
-                    {one.tenant === null ? null : <span class="sub">{owners.get(one.tenant)}</span>}
-                  </th>
-                  <td class="wrap">{one.url}</td>
-                </tr>
-              ))}
-            </Table>
-          </Card>
-        )}
-        {results === null
-          ? null
-          : <EventsCard c={c} results={results} usesMail={usesMail} hasTextField={false} />}
-        {!complete
-          ? <p class="muted">{CUT}</p>
-          : hasNoNames && holds(key, "webhooks:read")
-          ? <p class="muted">No {kinds} has this name, URL or id.</p>
-          : null}
-      </div>
+      <Head title="Search" lead={`Events by ID, type or payload, and any ${kinds} by name, URL or ID.`}>
+        {results && <EventActions c={c} results={results} />}
+      </Head>
+      {results ? <Toolbar c={c} results={results} /> : (
+        <form role="search">
+          <SearchBox label="Search" value={words} />
+        </form>
+      )}
+      <Hits title="Tenants" found={tenants.length}>{tenantHits}</Hits>
+      <Hits title="Endpoints" found={endpoints.length}>{endpointHits}</Hits>
+      {results && <EventsCard c={c} results={results} />}
+      {!complete && <small>{CUT}</small>}
+      {complete && hasNoNames && holds(key, "webhooks:read") && (
+        <small>No {kinds} has this name, URL or ID.</small>
+      )}
     </>,
   );
 }
 
 const CUT = "The newest 20,000 tenants and endpoints were searched. Find older ones by their id.";
 
-const shown = (found: number): string =>
-  found > SHOWN ? `The first ${SHOWN} of ${count(found)}` : count(found);
+const Hits = ({ title, found, children }: { title: string; found: number; children?: Html }): Html =>
+  found === 0
+    ? null
+    : (
+      <Card title={title} hint={found > SHOWN ? `The first ${SHOWN} of ${count(found)}` : count(found)} flush>
+        <ul class="items scroll">{children}</ul>
+      </Card>
+    );
+
+const Hit = (p: { href: string; name: string; detail: string; children?: Html }): Html => (
+  <li>
+    <a href={p.href}>
+      <span class="grow">
+        <b class="clip">{p.name}</b>
+        <small class="clip">{p.detail}</small>
+      </span>
+      {p.children}
+    </a>
+  </li>
+);
 
 /** What the visitor's key reaches, and of that what has the words. */
 async function listed(c: ConsoleContext, place: Place, words: string): Promise<Roster> {

@@ -4,15 +4,20 @@
  *
  * There are two shapes, and the style sheet shows the one that fits the screen. On a phone the words
  * of the wide one would be too small to read. The picture's description says the same in words. The
- * table below it says more.
+ * table of deliveries says more.
  */
-import type { TraceRule, TraceState } from "../../actors/delivery/operator/trace.ts";
-import { UNSENT } from "../../lib/failures/attempt_errors.ts";
-import { MAX_ATTEMPTS } from "../../lib/retries/schedule.ts";
-import { plural, relative } from "./format.ts";
-import type { Delivery } from "./shapes.ts";
-import { outcomeText } from "./status.tsx";
-import type { Tone } from "./ui/kit.ts";
+import type { TraceRule, TraceState } from "../../../../actors/delivery/operator/trace.ts";
+import { UNSENT } from "../../../../lib/failures/attempt_errors.ts";
+import { MAX_ATTEMPTS } from "../../../../lib/retries/schedule.ts";
+import { plural, relative } from "../../format.ts";
+import { outcomeText } from "../../status.tsx";
+import type { Tone } from "../../ui/kit.ts";
+import type { TracedDelivery } from "./states.ts";
+
+type Attempt = Pick<
+  TracedDelivery["attempts"][number],
+  "attempt" | "status" | "http_status" | "error" | "cause"
+>;
 
 /** One endpoint. `word` and `tone` are those the table shows. Times are RFC 3339 text. */
 export interface Lane {
@@ -21,13 +26,13 @@ export interface Lane {
   tone: Tone;
   word: string;
   rule: TraceRule | null;
-  attempts: Delivery[];
+  attempts: Attempt[];
   next: { attempt: number; at: string | null; error: string | null } | null;
   rate_limit?: number;
 }
 
 /** Without the rows that only record the end of a delivery. */
-export const attemptsMade = (rows: readonly Delivery[]): Delivery[] =>
+export const attemptsMade = (rows: readonly Attempt[]): Attempt[] =>
   rows.filter(({ error }) => !UNSENT.has(error));
 
 /** More lines than this could not be read. The table has them all. */
@@ -41,7 +46,7 @@ const WHY: Record<TraceRule, string> = {
   other_scope: "outside what it sees",
   about_itself: "it is about itself",
   event_type: "other event types",
-  tenant_policy: "tenant's policy",
+  tenant_policy: "account's policy",
   identity_filter: "other identities",
   channels: "no channel in common",
   filter: "its filter",
@@ -50,16 +55,12 @@ const WHY: Record<TraceRule, string> = {
 };
 
 export function TracePicture({ type, lanes, now }: { type: string; lanes: readonly Lane[]; now: number }) {
-  // When some must be left out, those that do not receive the event go first.
-  const ranked = lanes.length <= MAX_LANES
-    ? lanes
-    : lanes.toSorted((a, b) => Number(a.rule !== null) - Number(b.rule !== null));
-  const shown = ranked.slice(0, MAX_LANES), more = lanes.length - shown.length;
+  const shown = lanes.slice(0, MAX_LANES), more = lanes.length - shown.length;
   return (
-    <div class="inset trace">
+    <div class="trace">
       <Drawing shape="wide" type={type} lanes={shown} more={more} now={now} />
       <Drawing shape="narrow" type={type} lanes={shown} more={more} now={now} />
-      {more === 0 ? null : <p class="small muted">{moreText(more)}</p>}
+      {more === 0 ? null : <small>{moreText(more)}</small>}
     </div>
   );
 }
@@ -88,7 +89,7 @@ function Drawing({ shape, type, lanes, more, now }: Drawn) {
   const middle = wide ? first + step * (lanes.length - 1) / 2 : 18;
   return (
     <svg
-      class={shape}
+      class={wide ? "desktop-only" : "phone-only"}
       viewBox={`0 0 ${width} ${height}`}
       role="img"
       aria-labelledby={`${id}-title ${id}-desc`}
@@ -97,7 +98,7 @@ function Drawing({ shape, type, lanes, more, now }: Drawn) {
       <desc id={`${id}-desc`}>
         {[...lanes.map((lane) => describe(lane, now)), more === 0 ? "" : moreText(more)].join(" ").trim()}
       </desc>
-      {wide ? null : <path class="trunk" d={`M12 ${middle}V${first + step * (lanes.length - 1) - 10}`} />}
+      {wide ? null : <path d={`M12 ${middle}V${first + step * (lanes.length - 1) - 10}`} />}
       {lanes.map((lane, i) => {
         const y = first + i * step;
         const way = wide
@@ -120,11 +121,11 @@ function LaneOf(
   const x = wide ? to + 18 : from + 2;
   const off = lane.state === "not_matched";
   return (
-    <g class={`lane ${lane.tone} ${lane.state}`}>
+    <g class={`lane ${lane.tone}`}>
       <title>{describe(lane, now)}</title>
       {/* The line to an endpoint that does not receive the event stops at a bar. */}
       <path class="way" d={off ? `${way}h26` : `${way}H${to - 6}`} />
-      {off ? <path class="stop" d={`M${from + 26} ${y - 7}v14`} /> : null}
+      {off ? <path d={`M${from + 26} ${y - 7}v14`} /> : null}
       <End lane={lane} x={to} y={y} />
       {dots.map((one, i) => (
         <Dot ok={one.status === "succeeded"} said={attemptText(one)} x={from + 8 + i * DOT_STEP} y={y} />
@@ -132,7 +133,7 @@ function LaneOf(
       <text class="name" x={x} y={wide ? y - 3 : y - 13}>
         {cut(lane.name.replace(/^https:\/\//, ""), chars.url)}
       </text>
-      <text class="said" x={x} y={wide ? y + 14 : y + 21}>
+      <text x={x} y={wide ? y + 14 : y + 21}>
         {stateText(lane, now)}
         {earlier === 0 ? "" : `, the last ${dots.length} shown`}
       </text>
@@ -145,7 +146,7 @@ function LaneOf(
  * up, else an open circle.
  */
 function End({ lane, x, y }: { lane: Lane; x: number; y: number }) {
-  if (lane.tone === "bad") return <path class="cross" d={`M${x - 5} ${y - 5}l10 10m0-10l-10 10`} />;
+  if (lane.tone === "bad") return <path d={`M${x - 5} ${y - 5}l10 10m0-10l-10 10`} />;
   return <circle class={lane.tone === "ok" ? "end full" : "end"} cx={x} cy={y} r="5" />;
 }
 
@@ -174,29 +175,29 @@ export function stateText({ state, word, rule, attempts, next, rate_limit }: Lan
     case "dead":
       return made === 0 ? `${word} before any attempt` : `${word} after ${tried}`;
     case "held":
-      return `${word}: its endpoint is paused, or its partner suspended`;
+      return `${word}: its endpoint is paused or suspended`;
     case "waiting_in_order":
       return `${word}: waits for an earlier event`;
     case "missed":
       return `${word}: the endpoint was disabled`;
     case "dead_lettered":
-      return `${word}: an operator redrives it`;
+      return `${word}: the service failed to process it`;
     case "forgotten":
       return `${word}: past retention`;
     case "unknown":
-      return `${word}: too many jobs wait`;
+      return `${word}: its turn is not known`;
     default: {
       if (next === null) return word;
       if (next.error === "endpoint_disabled") return `${word}: waits to be enabled`;
       if (rate_limit) return `${word}: waits for the rate limit`;
       const at = next.at === null ? null : Date.parse(next.at);
       const due = at === null || at <= now ? "at any moment" : relative(at, now);
-      return `${word}: attempt ${next.attempt} ${due}${next.error === null ? "" : ", ends dead"}`;
+      return `${word}: attempt ${next.attempt} ${due}${next.error === null ? "" : ", payload gone"}`;
     }
   }
 }
 
-const attemptText = (one: Delivery): string =>
+const attemptText = (one: Attempt): string =>
   `${UNSENT.has(one.error) ? "Not sent" : `Attempt ${one.attempt}`}: ${outcomeText(one)}`;
 
 function describe(lane: Lane, now: number): string {
@@ -204,7 +205,7 @@ function describe(lane: Lane, now: number): string {
   return `${lane.name}: ${stateText(lane, now)}.${tried === "" ? "" : ` ${tried}.`}`;
 }
 
-const moreText = (more: number): string => `${plural(more, "more endpoint")} in the table below.`;
+const moreText = (more: number): string => `${plural(more, "more endpoint")} in the table.`;
 
 const cut = (text: string, chars: number): string =>
   text.length <= chars ? text : `${text.slice(0, chars - 1)}…`;

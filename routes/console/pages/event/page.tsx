@@ -1,0 +1,145 @@
+/** The page of one event: what became of it at every endpoint in reach, and its envelope. */
+import { pretty } from "../../../../lib/json/json.ts";
+import { isInternalId } from "../../../../lib/search/excerpt.ts";
+import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
+import { nameOf } from "../../../api/endpoints/name.ts";
+import type { Traced } from "../../../api/events/trace.ts";
+import { escapeBidi, plural } from "../../format.ts";
+import { endpointRows, homeOf, type Place, placeOf } from "../../reach.ts";
+import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
+import {
+  Card,
+  Code,
+  Copy,
+  CopyId,
+  Empty,
+  Facts,
+  Fold,
+  Head,
+  Note,
+  StatusBadge,
+  statusWord,
+  Time,
+  toneOf,
+} from "../../ui/kit.ts";
+import { eraseMenu } from "../erasure/links.tsx";
+import { typePath } from "../types.ts";
+import { DeliveryTable, type NamedDelivery } from "./deliveries.tsx";
+import { isOpen, statusOf, worstFirst } from "./states.ts";
+import { TracePicture } from "./trace_picture.tsx";
+
+const LIVE_MS = 2_000;
+
+export async function eventPage(c: ConsoleContext): Promise<PageView> {
+  const reach = { kv: c.services.kv, key: c.visitor.key }, params = { event_id: c.params.event_id! };
+  const { event, endpoints } = await c.api.call<Traced>("GET /v1/events/{event_id}/trace", { params });
+  const [envelope, place, rows, erase] = await Promise.all([
+    event.erased ? null : c.api.text("GET /v1/events/{event_id}", { params }),
+    placeOf(reach, event.tenant_id ?? homeOf(reach.key)),
+    endpointRows(reach, endpoints.map((one) => one.webhook_id)),
+    eraseMenu(c, event.id),
+  ]);
+  const deliveries = endpoints.map((one, i): NamedDelivery => {
+    const row = rows[i] ?? null;
+    return { ...one, row, name: row ? nameOf(row) : one.webhook_id };
+  }).sort(worstFirst);
+  const matched = deliveries.filter(({ rule }) => rule === null),
+    status = matched[0] ? statusOf(matched[0]) : "skipped";
+  const lanes = deliveries.map((one) => {
+    const status = statusOf(one);
+    return { ...one, tone: toneOf(status ?? "skipped"), word: status ? statusWord(status) : "Expired" };
+  });
+  return page(
+    event.type,
+    <>
+      <Head
+        title={<code>{event.type}</code>}
+        badge={
+          <span id="event-status" data-with="deliveries">{status && <StatusBadge status={status} />}</span>
+        }
+        lead={<code>{event.id}</code>}
+        back={[`/console/${place.path}/events`, "Events"]}
+      >
+        <CopyId id={event.id} />
+        {erase}
+      </Head>
+      <EventFacts c={c} event={event} place={place} />
+      <div class="stack" id="deliveries" data-live={deliveries.some(isOpen) ? LIVE_MS : undefined}>
+        {matched.length === 0 && (
+          <Note tone="info" title="No endpoint matched this event.">
+            An endpoint that was deleted since may have received it.
+          </Note>
+        )}
+        {deliveries.length > 0 && (
+          <Card title="Deliveries" flush>
+            <DeliveryTable c={c} event={event.id} deliveries={deliveries} />
+          </Card>
+        )}
+      </div>
+      {envelope === null
+        ? (
+          <Card flush>
+            <Empty title="The payload was erased">
+              The event cannot be resent. Its ID, type and attempts are kept.
+            </Empty>
+          </Card>
+        )
+        : <Payload envelope={envelope} at={Date.parse(event.occurred_at)} matched={matched} />}
+      <div id="trace" data-with="deliveries">
+        {lanes.length > 0 && (
+          <Card title="Trace">
+            <TracePicture type={event.type} lanes={lanes} now={c.now} />
+          </Card>
+        )}
+      </div>
+    </>,
+    { place, nav: "events" },
+  );
+}
+
+function EventFacts({ c, event, place }: { c: ConsoleContext; event: Traced["event"]; place: Place }): Html {
+  const { owner_id, identity_id, event_id, tenant_id } = event, base = `/console/${place.path}`;
+  const listed = (filter: string, value: string): Html => (
+    <a href={`${base}/events?${new URLSearchParams({ [filter]: value })}`}>{value}</a>
+  );
+  const facts = {
+    Time: <Time full at={Date.parse(event.occurred_at)} now={c.now} />,
+    Tenant: !c.visitor.portal && (tenant_id === null ? "None" : <a href={base}>{place.name}</a>),
+    Type: <a href={typePath(place, event.type)}>{event.type}</a>,
+    Owner: owner_id && !(c.visitor.portal && isInternalId(owner_id)) && listed("owner_id", owner_id),
+    Sequence: event.sequence,
+    "Sender's ID": event_id,
+    Identity: identity_id && listed("identity_id", identity_id),
+    Channels: event.channels?.map((name, i) => [i > 0 && ", ", listed("channel", name)]),
+  };
+  return <Facts of={facts} />;
+}
+
+/** @param p.at when the event occurred, Unix ms */
+function Payload(
+  { envelope, at, matched }: { envelope: string; at: number; matched: NamedDelivery[] },
+): Html {
+  const namesOf = (fits: (row: EndpointRow) => boolean): string =>
+    [...new Set(matched.filter(({ row }) => row && fits(row)).map(({ name }) => name))].join(", ");
+  const transformed = namesOf(({ transformation: code }) =>
+    code !== undefined && (code.removed_at ?? Infinity) > at
+  );
+  const bare = namesOf(({ body }) => body === "data");
+  const size = <small>{plural(new TextEncoder().encode(envelope).length, "byte")}</small>;
+  return (
+    <div class="stack tight">
+      <Code id="pretty" label="Payload" text={escapeBidi(pretty(envelope))} note={size} json>
+        <Fold summary={transformed || bare ? "Exact bytes, as stored" : "Exact bytes, as signed and sent"}>
+          <pre class="break"><code id="exact">{envelope}</code></pre>
+          <Copy of="exact">Copy exact bytes</Copy>
+        </Fold>
+      </Code>
+      {transformed && <small>A transformation decides what is sent to {transformed}.</small>}
+      {bare && (
+        <small>
+          Only its <code>data</code> is sent to {bare}.
+        </small>
+      )}
+    </div>
+  );
+}
