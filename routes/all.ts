@@ -27,6 +27,7 @@ import { partnerRoutes } from "./api/partners.ts";
 import { platformRoutes } from "./api/platform.ts";
 import { platformEventRoutes } from "./api/platform_events.ts";
 import { portalLinkRoutes } from "./api/portal_links.ts";
+import { portalOptionRoutes } from "./api/portal_options.ts";
 import { recoveryRoutes } from "./api/recoveries.ts";
 import type { RouteConfig } from "./server/services.ts";
 import type { Route } from "./server/table.ts";
@@ -66,6 +67,7 @@ const rows: readonly Route[] = [
   ...portalLinkRoutes,
   ...alertRecipientRoutes,
   ...brandingRoutes,
+  ...portalOptionRoutes,
 ];
 
 /** The configuration decides whether `/metrics` needs a key, and whether `/api/v1` exists. */

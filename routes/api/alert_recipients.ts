@@ -101,6 +101,7 @@ export const alertRecipientRoutes: Route<Needs>[] = OWNERS.flatMap(({ base, scop
       ...list,
       method: "POST",
       permission: "webhooks:manage",
+      feature: "email_alerts",
       summary: `Add addresses for e-mail alerts about ${about}. Each must confirm by e-mail first.`,
       body: newRecipients,
       response: recipientList,
@@ -115,6 +116,7 @@ export const alertRecipientRoutes: Route<Needs>[] = OWNERS.flatMap(({ base, scop
       path: `${one.path}/resend`,
       method: "POST",
       permission: "webhooks:manage",
+      feature: "email_alerts",
       summary: `Send another confirmation e-mail to a recipient of alerts about ${about}.`,
       response: recipientList,
       status: 200,
@@ -127,6 +129,7 @@ export const alertRecipientRoutes: Route<Needs>[] = OWNERS.flatMap(({ base, scop
       ...one,
       method: "DELETE",
       permission: "webhooks:manage",
+      feature: "email_alerts",
       summary: `Remove a recipient of e-mail alerts about ${about}.`,
       status: 204,
       handler: async (c) => {

@@ -38,13 +38,15 @@ function isImage(logo: string): boolean {
 const isHttps = (url: string): boolean => URL.canParse(url) && new URL(url).protocol === "https:";
 const MAIL = /^[^\s@<>()[\]:;,"'?&%]{1,64}@[a-z0-9.-]{1,253}$/i;
 
-/** `https://app.example.com`. Over plain http only pages of this very machine, for whoever is developing. */
-function isOrigin(text: string): boolean {
-  if (!URL.canParse(text)) return false;
-  const { origin, protocol, hostname } = new URL(text);
-  const local = protocol === "http:" && (hostname === "localhost" || hostname === "127.0.0.1");
-  return origin === text && /^[a-z0-9.:/[\]-]+$/.test(text) && (protocol === "https:" || local);
+/** Plain HTTP is only for pages of the developer's own machine. */
+function isPageUrl(text: string): boolean {
+  const url = URL.parse(text);
+  return isHttps(text) || url?.protocol === "http:" && ["localhost", "127.0.0.1"].includes(url.hostname);
 }
+
+/** `https://app.example.com` */
+const isOrigin = (text: string): boolean =>
+  isPageUrl(text) && new URL(text).origin === text && /^[a-z0-9.:/[\]-]+$/.test(text);
 
 const fields = {
   name: text(80).meta({ description: "Your application's name, as your customers know it." }),
@@ -57,7 +59,8 @@ const fields = {
     .meta({
       description: "The colour of buttons and links. It is darkened or lightened where contrast requires it.",
     }),
-  back_url: z.string().max(2_000).refine(isHttps, "must be an https URL").nullable().default(null)
+  back_url: z.string().max(2_000).refine(isPageUrl, "must be an https URL, or http on localhost").nullable()
+    .default(null)
     .meta({ description: "Where “Back to …” leads." }),
   support: z.string().max(2_000)
     .refine((text) => MAIL.test(text) || isHttps(text), "must be a mail address or an https URL")
@@ -81,22 +84,29 @@ const brandingShown = z.object({
   updated_at: instantShown.nullable(),
 });
 
-const NONE = { name: null, logo: null, color: null, back_url: null, support: null, embed_origins: [] };
+export const NO_BRANDING = {
+  name: null,
+  logo: null,
+  color: null,
+  back_url: null,
+  support: null,
+  embed_origins: [],
+};
 
 const shown = (found: Branding | null) => ({
-  ...(found?.row ?? NONE),
+  ...(found?.row ?? NO_BRANDING),
   set_by: found?.whose ?? null,
   updated_at: isoOrNull(found?.row.updated_at ?? null),
 });
 
 /** Whose branding a key sets. @throws ApiError 403 */
-function setterOf(key: KeyRow): PartnerId | null {
+export function setterOf(key: KeyRow): PartnerId | null {
   const scope = scopeOf(key);
   if (scope.level === "tenant") throw scopeDenied("the platform and partners set what their customers see");
   return scope.level === "partner" ? scope.partner : null;
 }
 
-async function partnerOf(kv: Kv, key: KeyRow): Promise<PartnerId | null> {
+export async function partnerOf(kv: Kv, key: KeyRow): Promise<PartnerId | null> {
   if (key.tenant_id === null) return key.partner_id;
   return (await tenantOf(kv, key.tenant_id))?.partner_id ?? null;
 }

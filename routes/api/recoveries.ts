@@ -99,6 +99,7 @@ export const recoveryRoutes: Route<AuditDeps & PageDeps & TypeDeps & Uses<"recov
     method: "POST",
     path: "/v1/webhooks/{webhook_id}/recoveries",
     permission: "webhooks:manage",
+    feature: "resend",
     scope: { by: "endpoint", param: "webhook_id" },
     summary: "Start a recovery: resend every event that an endpoint has not received, oldest first.",
     params: { webhook_id: params.webhook_id },

@@ -12,7 +12,11 @@ import type { Id } from "../../lib/ids.ts";
 import type { Client } from "../../lib/listen/client.ts";
 import { inTime } from "../../lib/runtime/waits.ts";
 import { storeFault } from "../../lib/store/faults/store_fault.ts";
-import { newToken } from "../../actors/accounts/portal/portal.ts";
+import { HOUR_MS } from "../../lib/limits.ts";
+import { demandOffered } from "../../actors/accounts/portal/enforce.ts";
+import { newToken, PORTAL_SESSION_PREFIX } from "../../actors/accounts/portal/portal.ts";
+import { previewSession } from "../../actors/accounts/portal/preview.ts";
+import { readSession } from "../../actors/accounts/sessions.ts";
 import { holds } from "../../actors/accounts/reach.ts";
 import { demand } from "../server/auth.ts";
 import { MAX_OPEN_FORM_BYTES, readBody } from "../server/body.ts";
@@ -24,27 +28,20 @@ import type { Route } from "../server/table.ts";
 import { makeApiClient, rowMap } from "./api.ts";
 import { csrfToken, demandOwnForm, demandOwnPage } from "./csrf.ts";
 import { readLargeForm } from "./forms/large_form.ts";
-import { CONSOLE_HEADERS, noticeHeaders, portalHeaders } from "./headers.ts";
+import { CONSOLE_HEADERS, portalHeaders } from "./headers.ts";
 import { ConsoleFrame } from "./frame/console_frame.tsx";
-import { pageText } from "./frame/document.tsx";
+import { doorText } from "./frame/document.tsx";
 import { PortalFrame } from "./frame/portal_frame.tsx";
-import { isInFrame, type Look, lookOf } from "./look.ts";
-import { portalBanner } from "./pages/endpoint/banner.tsx";
+import { isInFrame } from "./look.ts";
 import { ErrorBody } from "./pages/error.tsx";
 import { incidentsFor, nowOf } from "../../actors/incidents/incidents.ts";
 import { homeOf, type Place, placeOf } from "./reach.ts";
 import { consoleRows, openRows } from "./rows.ts";
-import { cookieOf, isSecure, sessionCookie, setCookie, visitorOf, wasInPortal } from "./session.ts";
-import {
-  type ConsoleContext,
-  type ConsoleRow,
-  type OpenRow,
-  type PageView,
-  patternOf,
-  redirect,
-  type View,
-  type Visitor,
-} from "./table.ts";
+import { Cookies } from "./session/cookies.ts";
+import { type Mount, mounted, mountedHtml, mountOfPath } from "./session/mounts.ts";
+import { visitorOf, visitorsOf } from "./session/visitor.ts";
+import type { ConsoleRow, Html, OpenRow, PageView, View, Visitor } from "./table.ts";
+import { door, page, patternOf, redirect } from "./table.ts";
 import { needsPerson } from "../../actors/incidents/trouble.ts";
 import { resolveTimeFields } from "./time/input.ts";
 import { inViewerZone } from "./time/viewer_zone.ts";
@@ -55,11 +52,7 @@ type AnyContext = HonoContext<any>;
 /** A form of the console. The longest names a thousand event types. */
 const MAX_FORM_BYTES = 262_144;
 const FORM_TYPE = "application/x-www-form-urlencoded";
-/**
- * How long the guest cookie lives. It names a browser before it signs in, so that its
- * forms can be bound to it.
- */
-const GUEST_COOKIE_S = 3_600;
+const GUEST_COOKIE_MS = HOUR_MS;
 /** So long a page waits for the number beside "Dashboard". A long backlog's first count takes longer. */
 const BADGE_MS = 250;
 
@@ -90,14 +83,13 @@ const TITLES: Record<number, string> = { 403: "Not allowed", 404: "Not found", 4
 
 class ConsoleRequest {
   readonly url: URL;
-  readonly secure: boolean;
+  readonly mount: Mount;
+  readonly cookies: Cookies;
   /** Pattern and code for the log: never the path itself. */
   route = "/console/none";
   code = "ok";
   visitor: Visitor | null = null;
   csrf = "";
-  /** How the page looks to whoever is in an application's portal. */
-  look: Look | null = null;
 
   constructor(
     readonly c: AnyContext,
@@ -106,7 +98,9 @@ class ConsoleRequest {
     readonly limiter: RateLimiter,
   ) {
     this.url = new URL(c.req.url);
-    this.secure = isSecure(services, this.url);
+    this.mount = mountOfPath(this.url.pathname);
+    this.url.pathname = this.url.pathname.replace(this.mount.path, "/console");
+    this.cookies = new Cookies(c.req.raw, services);
   }
 
   get requestId(): Id<"request"> {
@@ -128,8 +122,7 @@ class ConsoleRequest {
 
   async #open(row: OpenRow): Promise<View> {
     this.route = row.path;
-    const name = guestCookie(this.secure);
-    const known = cookieOf(this.c.req.raw.headers, name);
+    const { url, mount, cookies, services, limiter } = this, known = cookies.tokens.get("guest") ?? null;
     const guest = known ?? newToken(this.services.random);
     const csrf = csrfToken(guest, this.services.config.hashKey);
     let form: URLSearchParams;
@@ -142,36 +135,31 @@ class ConsoleRequest {
       if (!forged || !row.refusedInFrame || !isInFrame(this.c.req.raw)) throw thrown;
       return row.refusedInFrame(this.url, known !== null);
     }
-    return await row.handler({
-      request: this.c.req.raw,
-      url: this.url,
-      query: this.url.searchParams,
-      form,
-      services: this.services,
-      client: (this.c.env as Partial<Client> | undefined)?.address ?? "",
-      csrf,
-      cookie: (framed, maxAgeS) =>
-        known === null || maxAgeS
-          ? setCookie(name, guest, maxAgeS ?? GUEST_COOKIE_S, this.secure, framed)
-          : null,
-      secure: this.secure,
-      limiter: this.limiter,
-    });
+    const keepGuest = (isCrossSite?: boolean, maxAgeMs?: number): void => {
+      if (known === null || maxAgeMs) cookies.set("guest", guest, maxAgeMs ?? GUEST_COOKIE_MS, isCrossSite);
+    };
+    const client = (this.c.env as Partial<Client> | undefined)?.address ?? "";
+    const context = { url, mount, cookies, query: url.searchParams, form, services, csrf };
+    return await row.handler({ ...context, request: this.c.req.raw, client, keepGuest, limiter });
   }
 
   async #signedIn(method: string): Promise<View> {
-    const token = cookieOf(this.c.req.raw.headers, sessionCookie(this.secure));
-    const visitor = token === null ? null : await visitorOf(this.services, token);
-    if (token === null || visitor === null) return await this.#toSignIn(token);
-    const { portal } = visitor.session;
-    if (portal) {
-      visitor.look = this.look = {
-        ...await lookOf(this.services.kv, portal.tenant_id),
-        ...portal.appearance,
-      };
+    const { url, mount, cookies, services, requestId, rows, limiter } = this;
+    const token = cookies.tokens.get(mount.cookie),
+      session = token ? await readSession(services, token) : null;
+    let visitor = await visitorOf(services, session);
+    if (visitor && mount.preview) {
+      visitor = await visitorOf(services, await previewSession(services.kv, visitor, mount.preview));
+    }
+    // A token's prefix also tells after the tenant's deletion. Tokens from before release 0.8.0 have none.
+    if (!visitor) {
+      return await this.#toSignIn(!!(session?.portal || token?.startsWith(PORTAL_SESSION_PREFIX)));
     }
     this.visitor = visitor;
-    this.csrf = csrfToken(token, this.services.config.hashKey);
+    this.csrf = csrfToken(token!, services.config.hashKey);
+    if (mount.preview && method !== "GET") {
+      throw new ApiError("scope_denied", "Cannot do this in the preview.", "Open a portal link instead.");
+    }
     const found = find(ROWS, this.url.pathname, method);
     if (found === null) throw notFound("route");
     const { row, params } = found;
@@ -180,42 +168,30 @@ class ConsoleRequest {
     const mayBeLarge = row.needs === "session" || holds(visitor.key, row.needs);
     const form = await this.#form(row.method, this.csrf, mayBeLarge && row.maxFormBytes || MAX_FORM_BYTES);
     if (row.needs !== "session") demand(visitor.key, row.needs);
-    const { services, requestId, url } = this;
+    demandOffered(visitor.options, row.feature);
     resolveTimeFields(method === "POST" ? form : url.searchParams);
-    const context: ConsoleContext = {
-      url,
-      params,
-      query: url.searchParams,
-      form,
-      visitor,
-      token,
-      services,
-      requestId,
-      now: services.now(),
-      csrf: this.csrf,
-      api: makeApiClient({
-        rows: this.rows,
-        services,
-        limiter: this.limiter,
-        key: visitor.key,
-        requestId,
-        isClientGone: this.c.env?.isGone,
-      }),
-    };
-    return await row.handler(context);
+    const isClientGone = this.c.env?.isGone;
+    const api = makeApiClient({ rows, services, limiter, key: visitor.key, requestId, isClientGone });
+    const context = { url, mount, cookies, query: url.searchParams, form, services, csrf: this.csrf };
+    return await row.handler({ ...context, params, visitor, requestId, now: services.now(), api });
   }
 
   /**
-   * Leads to the sign-in, and from there back to the page that was asked for. After a session has
-   * ended, the sign-in says so. Who was in a portal has no key to sign in with, and is told the way back.
+   * Leads to the sign-in, and from there back to the page. Customers have no key: a plain URL leads them into their
+   * open portal, and after their session they are shown the return link.
    */
-  async #toSignIn(token: string | null): Promise<View> {
-    if (token !== null && await wasInPortal(this.services, token)) return redirect("/console/portal");
-    const to = new URLSearchParams();
-    if (this.c.req.method === "GET" && this.url.pathname !== "/console") {
-      to.set("next", this.url.pathname + this.url.search);
+  async #toSignIn(wasPortal: boolean): Promise<View> {
+    if (this.mount.path !== "/console") return redirect("/console/portal");
+    const { pathname, search } = this.url, isGet = this.c.req.method === "GET";
+    const wasOperator = !wasPortal && this.cookies.tokens.has("session");
+    const scope = /^\/console\/(platform|tenants|system|ptn_|ten_\w+)/.exec(pathname)?.[1];
+    for await (const { key, mount } of isGet && !wasOperator ? visitorsOf(this) : []) {
+      if (scope === undefined || scope === key.tenant_id) return redirect(mounted(mount, pathname + search));
     }
-    if (token !== null) to.set("ended", "1");
+    if (wasPortal) return redirect("/console/portal");
+    const to = new URLSearchParams();
+    if (isGet && pathname !== "/console") to.set("next", pathname + search);
+    if (wasOperator) to.set("ended", "1");
     this.route = "/console/sign-in";
     this.code = "unauthenticated";
     return redirect(`/console/sign-in${to.size > 0 ? `?${to}` : ""}`);
@@ -242,71 +218,56 @@ class ConsoleRequest {
 
   async #render(view: View): Promise<Response> {
     if (view.kind === "file") return keptAnswer(view.kept, this.c.req.raw);
+    const look = view.kind === "door" ? view.look : this.visitor?.look;
+    const headers = new Headers(portalHeaders(this.mount.preview ? ["'self'"] : look?.embed_origins ?? []));
+    for (const cookie of this.cookies.changes) headers.append("set-cookie", cookie);
     if (view.kind === "download") {
-      const { body, headers } = view.response;
-      return new Response(body, {
-        headers: { ...portalHeaders(this.look?.embed_origins ?? []), ...Object.fromEntries(headers) },
-      });
+      for (const [name, value] of view.response.headers) headers.set(name, value);
+      return new Response(view.response.body, { headers });
     }
-    if (view.kind !== "page") this.look ??= view.look ?? null;
-    const headers = new Headers(
-      view.kind === "bare" && view.notice ? noticeHeaders() : portalHeaders(this.look?.embed_origins ?? []),
-    );
     if (view.kind === "redirect") {
-      headers.set("location", view.to);
-      if (view.cookie !== undefined) headers.append("set-cookie", view.cookie);
+      headers.set("location", mounted(this.mount, view.to));
       return new Response(null, { status: 303, headers });
     }
     headers.set("content-type", "text/html; charset=utf-8");
-    if (view.kind === "bare") {
-      if (view.cookie) headers.append("set-cookie", view.cookie);
-      const html = view.html ?? await pageText(view.title, view.body, this.look);
-      return new Response(html, { status: view.status ?? 200, headers });
-    }
-    return new Response(await this.#framed(view, this.visitor!), { status: view.status ?? 200, headers });
+    const html = view.kind === "door"
+      ? view.html ?? await doorText(view, isInFrame(this.c.req.raw))
+      : `<!doctype html>${await (await this.#framed(view, this.visitor!)).toString()}`;
+    return new Response(mountedHtml(this.mount, html), { status: view.status ?? 200, headers });
   }
 
   /** The badge's number. Null: not counted in time. A 404 has no badge, so that its bytes never vary. */
-  async #needs(place: Place, { key }: Visitor, status = 200): Promise<number | null> {
-    if (status === 404 || !holds(key, "webhooks:read")) return 0;
+  async #needs(place: Place, { key, portal }: Visitor, status = 200): Promise<number | null> {
+    if (portal || status === 404 || !holds(key, "webhooks:read")) return 0;
     const now = await inTime(nowOf(this.services, place), BADGE_MS, null, this.services.timers);
     return now && incidentsFor(key, now).filter(needsPerson).length;
   }
 
-  async #framed(view: PageView, visitor: Visitor): Promise<string> {
+  async #framed(view: PageView, visitor: Visitor): Promise<Html> {
     const place: Place = view.place ??
       await placeOf({ kv: this.services.kv, key: visitor.key }, homeOf(visitor.key));
     const needs = view.needs ?? await this.#needs(place, visitor, view.status);
-    const banner = visitor.portal
-      ? await portalBanner(this.services, visitor, place, this.url.pathname)
-      : null;
     const Frame = visitor.portal ? PortalFrame : ConsoleFrame;
-    const html = String(
-      await (
-        <Frame
-          title={view.title}
-          body={<>{banner}{view.body}</>}
-          visitor={visitor}
-          look={this.look}
-          place={place}
-          nav={view.nav ?? null}
-          csrf={this.csrf}
-          reloadable={this.c.req.method === "GET"}
-          environment={this.services.config.environment ?? "Local"}
-          isDelivering={this.services.isDelivering}
-          version={this.services.config.version}
-          needs={needs}
-          words={view.nav === undefined ? this.url.searchParams.get("q") ?? "" : ""}
-        />
-      ),
+    return (
+      <Frame
+        title={view.title}
+        body={view.body}
+        visitor={visitor}
+        look={visitor.look ?? null}
+        place={place}
+        nav={view.nav ?? null}
+        csrf={this.csrf}
+        reloadable={this.c.req.method === "GET"}
+        environment={this.services.config.environment ?? "Local"}
+        isDelivering={this.services.isDelivering}
+        version={this.services.config.version}
+        needs={needs}
+        words={view.nav === undefined ? this.url.searchParams.get("q") ?? "" : ""}
+        isEmbedded={isInFrame(this.c.req.raw) && !this.mount.preview}
+      />
     );
-    return `<!doctype html>${html}`;
   }
 
-  /**
-   * The page of an error. It repeats nothing of what was asked for, so that missing and out of
-   * reach are the same bytes.
-   */
   async #refuse(thrown: unknown): Promise<Response> {
     const error = thrown instanceof ApiError ? thrown : storeFault(thrown) === null ? null : unavailable();
     this.code = error?.code ?? "internal_error";
@@ -318,28 +279,11 @@ class ConsoleRequest {
     // The frame of a page reads from the store.
     const framed = this.visitor !== null && this.code !== "unavailable" && this.code !== "rate_limited";
     const title = TITLES[status] ?? "Request failed";
-    const body = (
-      <ErrorBody
-        title={title}
-        error={error}
-        requestId={this.requestId}
-        signedIn={this.visitor !== null}
-        portal={this.visitor?.portal ?? false}
-        look={this.look}
-      />
-    );
+    const body = <ErrorBody error={error} requestId={this.requestId} visitor={this.visitor} />;
+    const heading = <h1>{title}</h1>, look = this.visitor?.look;
     try {
       const response = await this.#render(
-        framed ? { kind: "page", title, status, body } : {
-          kind: "bare",
-          title,
-          status,
-          body: (
-            <body class="door">
-              <main id="main">{body}</main>
-            </body>
-          ),
-        },
+        framed ? page(title, <>{heading}{body}</>, { status }) : door(title, body, { status, look }),
       );
       for (const [name, value] of Object.entries(error?.headers ?? {})) response.headers.set(name, value);
       return response;
@@ -353,8 +297,6 @@ class ConsoleRequest {
     }
   }
 }
-
-const guestCookie = (secure: boolean): string => secure ? "__Host-pm_guest" : "pm_guest";
 
 /**
  * The row of a path, with its parameters.
@@ -373,15 +315,8 @@ function find<R extends ConsoleRow | OpenRow>(
     allowed.push(row.method);
   }
   if (allowed.length === 0) return null;
-  throw new ApiError(
-    "method_not_allowed",
-    "Cannot use this method here.",
-    "Open the page from the console.",
-    {},
-    {
-      allow: allowed.join(", "),
-    },
-  );
+  const fix = "Open the page from the console.", allow = allowed.join(", ");
+  throw new ApiError("method_not_allowed", "Cannot use this method here.", fix, {}, { allow });
 }
 
 /** Writes the same log line and metrics as a request to the API (`app.ts`). */

@@ -10,6 +10,7 @@ const policy = (frames: string): string =>
     "font-src 'self'",
     "img-src 'self' data:",
     "connect-src 'self'",
+    "frame-src 'self'",
     "form-action 'self'",
     `frame-ancestors ${frames}`,
     "base-uri 'none'",
@@ -27,9 +28,6 @@ export const CONSOLE_HEADERS: Readonly<Record<string, string>> = {
   "x-frame-options": "DENY",
   "cache-control": "no-store",
 };
-
-/** For a notice without data or a form, which any page may show in a frame. */
-export const noticeHeaders = (): Readonly<Record<string, string>> => portalHeaders(["*"]);
 
 /** The same for the portal, which pages of these origins may show in a frame. */
 export function portalHeaders(origins: readonly string[]): Readonly<Record<string, string>> {

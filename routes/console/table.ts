@@ -14,6 +14,8 @@ import type { ApiClient } from "./api.ts";
 import type { NavName } from "./frame/nav.ts";
 import type { Look } from "./look.ts";
 import type { Place } from "./reach.ts";
+import type { Cookies } from "./session/cookies.ts";
+import type { Mount } from "./session/mounts.ts";
 
 // deno-lint-ignore no-explicit-any
 export type Html = any;
@@ -29,21 +31,25 @@ export interface Visitor {
   look?: Look;
 }
 
-export interface ConsoleContext {
+interface RequestContext {
+  /** Without the session's mount. */
   url: URL;
-  /** Parameters of the path, well-formed. */
-  params: Record<string, string>;
+  mount: Mount;
+  cookies: Cookies;
   query: URLSearchParams;
   /** Fields of the form that was sent; empty for a GET. */
   form: URLSearchParams;
-  visitor: Visitor;
-  /** The session's own token: signing out ends it. */
-  token: string;
   services: Services;
-  requestId: Id<"request">;
-  now: number;
   /** What every form carries (`csrf.ts`). */
   csrf: string;
+}
+
+export interface ConsoleContext extends RequestContext {
+  /** Parameters of the path, well-formed. */
+  params: Record<string, string>;
+  visitor: Visitor;
+  requestId: Id<"request">;
+  now: number;
   api: ApiClient;
 }
 
@@ -64,8 +70,6 @@ export interface PageView {
 export interface RedirectView {
   kind: "redirect";
   to: string;
-  cookie?: string;
-  look?: Look;
 }
 
 export interface FileView {
@@ -79,22 +83,19 @@ export interface DownloadView {
   response: Response;
 }
 
-/** A page outside the frame: signing in. */
-export interface BareView {
-  kind: "bare";
+/** A page outside a session, such as the sign-in. `body` is the content of its card. */
+export interface DoorView {
+  kind: "door";
   title: string;
   status?: number;
-  cookie?: string | null;
   body: Html;
   /** The whole page, when it is there already. */
   html?: string;
   /** Of the application, for a page of its portal. */
-  look?: Look;
-  /** Any page may show it in a frame. So it must have no data and no form. */
-  notice?: true;
+  look?: Look | undefined;
 }
 
-export type View = PageView | RedirectView | FileView | DownloadView | BareView;
+export type View = PageView | RedirectView | FileView | DownloadView | DoorView;
 
 export interface ConsoleRow {
   readonly method: "GET" | "POST";
@@ -110,23 +111,12 @@ export interface ConsoleRow {
 }
 
 /** What the handler of a page without a session is given. */
-export interface OpenContext {
+export interface OpenContext extends RequestContext {
   request: Request;
-  url: URL;
-  query: URLSearchParams;
-  form: URLSearchParams;
-  services: Services;
   /** The client's address. It is only a key in the limiter's map. */
   client: string;
-  /** The token of this browser's forms. It is bound to the browser's guest cookie. */
-  csrf: string;
-  /**
-   * Makes the `Set-Cookie` of a new guest cookie, which the answer must carry. Null when the browser has one, unless
-   * `maxAgeS` renews it.
-   */
-  cookie(framed?: boolean, maxAgeS?: number): string | null;
-  /** Whether cookies are `Secure` and named `__Host-…`. */
-  secure: boolean;
+  /** Sets the guest cookie, to which `csrf` is bound, unless the browser has it. `maxAgeMs` renews it. */
+  keepGuest(isCrossSite?: boolean, maxAgeMs?: number): void;
   /** Counts failed sign-ins of an address; throws 429. */
   limiter: import("../../actors/ingest/rate_limiter.ts").RateLimiter;
 }
@@ -170,22 +160,15 @@ export function patternOf(path: string): RegExp {
   return new RegExp(`^${source}$`);
 }
 
-export const page = (
-  title: string,
-  body: Html,
-  more: Partial<Omit<PageView, "kind" | "title" | "body">> = {},
-): PageView => ({
-  kind: "page",
-  title,
-  body,
-  ...more,
-});
+export function page(title: string, body: Html, more: Partial<PageView> = {}): PageView {
+  return { kind: "page", title, body, ...more };
+}
 
-export const redirect = (to: string, cookie?: string): RedirectView => ({
-  kind: "redirect",
-  to,
-  ...(cookie === undefined ? {} : { cookie }),
-});
+export function door(title: string, body: Html, more: Partial<DoorView> = {}): DoorView {
+  return { kind: "door", title, body, ...more };
+}
+
+export const redirect = (to: string): RedirectView => ({ kind: "redirect", to });
 
 const rowFor =
   (method: ConsoleRow["method"]) =>

@@ -4,10 +4,10 @@
  */
 import { contrast, type Hex, READABLE, standingOut, textOn } from "../../lib/colour.ts";
 
-/** The backgrounds of links (`base.css`): the page, a card, what is raised, and the four tones of a notice. */
+/** The backgrounds of links (`tokens.css`): the page, a card, what is raised, and the four tones of a notice. */
 const GROUNDS = {
-  light: ["#f6f7f9", "#ffffff", "#f0f2f5", "#e3f5ea", "#fdf2da", "#fdeceb", "#eceff3"],
-  dark: ["#0f1216", "#171b21", "#1f252d", "#12301f", "#33270d", "#3a1916", "#262d36"],
+  light: ["#f9fafb", "#ffffff", "#e8eaee", "#e6f6ed", "#fef1d6", "#fdebeb", "#e8f1fd"],
+  dark: ["#101114", "#16181c", "#272a31", "#14291f", "#30250f", "#351a1b", "#17253b"],
 } as const;
 /** A button has to be seen as one. Its text is what has to be read. */
 const SEEN = 1.4;
@@ -44,7 +44,7 @@ export function themeCss(file: string): string | null {
   if (digits === undefined) return null;
   const { light, dark } = themeOf(`#${digits}`);
   const pair = (shade: "text" | "fill" | "onFill" | "hover") => `light-dark(${light[shade]}, ${dark[shade]})`;
-  return `.themed {
+  return `:root {
   --accent: ${pair("text")};
   --accent-strong: ${pair("fill")};
   --accent-hover: ${pair("hover")};

@@ -20,7 +20,7 @@ const PARTS: readonly { name: string; title: string; tags: readonly string[] }[]
   { name: "event-types", title: "Event types", tags: ["event-types"] },
   { name: "tenants", title: "Tenants", tags: ["tenants"] },
   { name: "webhooks", title: "Endpoints", tags: ["webhooks"] },
-  { name: "portal", title: "Customer portal", tags: ["portal-links", "branding"] },
+  { name: "portal", title: "Customer portal", tags: ["portal-links", "branding", "portal-options"] },
   { name: "email-alerts", title: "E-mail alerts", tags: ["email-alerts"] },
   { name: "listen", title: "Listen", tags: ["listen"] },
   { name: "keys", title: "API keys", tags: ["keys"] },

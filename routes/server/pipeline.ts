@@ -2,6 +2,7 @@
  * Answers a request whose key and permission are checked: parameters, scope, body, idempotency, handler,
  * answer. The whole order is in `table.ts`.
  */
+import { demandFeature } from "../../actors/accounts/portal/enforce.ts";
 import type { Admission } from "../../actors/ingest/admission.ts";
 import { ApiError, type ApiErrorCode } from "../../lib/errors.ts";
 import { untimed } from "../../lib/runtime/budget.ts";
@@ -29,6 +30,7 @@ const BODY_REFUSALS = new Set<ApiErrorCode>([
 /** Answers one call. What it throws becomes an error answer in `errors.ts`. */
 export async function serve(call: Call, services: Services, limiter: RateLimiter): Promise<AnyResponse> {
   const { row, request, key, headers } = call;
+  if (row.feature && key !== null) await demandFeature(services.kv, key, row.feature);
   const admission = key !== null && bringsEvents(row, key, request)
     ? admissionOf(limiter, row, request, key, headers)
     : null;

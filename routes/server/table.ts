@@ -18,6 +18,7 @@
  * Then the handler runs.
  */
 import type * as z from "zod";
+import type { PortalFeature } from "../../actors/accounts/portal/features.ts";
 import type { ApiError } from "../../lib/errors.ts";
 import type { Id, OwnedThing } from "../../lib/ids.ts";
 import type { JsonText } from "../../lib/json/json.ts";
@@ -184,6 +185,8 @@ export interface RouteInput<
   /** `/v1/tenants/{tenant_id}/webhooks` */
   path: string;
   permission: N;
+  /** A portal without this feature gets 403. */
+  feature?: PortalFeature;
   scope: S;
   /** One line for the OpenAPI document. */
   summary: string;
@@ -256,6 +259,7 @@ export interface Route<_Needs = unknown> extends Readonly<DialectOptions<any, an
   readonly method: Method;
   readonly path: string;
   readonly permission: Permission | "public";
+  readonly feature?: PortalFeature | undefined;
   readonly scope: ScopeRule;
   readonly summary: string;
   readonly tag: string;
@@ -312,6 +316,7 @@ export function route<
     method: input.method,
     path: input.path,
     permission: input.permission,
+    feature: input.feature,
     scope: input.scope,
     summary: input.summary,
     tag: input.tag ?? input.path.replace(/^\/v1\//, "/").split("/")[1] ?? "platform",

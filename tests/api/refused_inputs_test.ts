@@ -76,6 +76,9 @@ const TABLE: Record<string, Case[]> = {
   "POST /v1/partners": [
     ["no name", { name: undefined }, { name: "is required" }],
   ],
+  "PUT /v1/portal-options": [
+    ["an unknown kind", { disabled_kinds: ["fax"] }, { "disabled_kinds.0": "x" }],
+  ],
   "PUT /v1/branding": [
     ["no name", { name: undefined }, { name: "is required" }],
     ["a name of two lines", { name: "a\nb" }, { name: "must not contain control characters" }],
@@ -86,7 +89,12 @@ const TABLE: Record<string, Case[]> = {
       logo: "must be a PNG, WebP or SVG image as a data URL: data:image/png;base64,…",
     }],
     ["a colour that is more", { color: "red;}*{" }, { color: "must be like #0f766e" }],
-    ["a way back that runs", { back_url: "javascript:alert(1)" }, { back_url: "must be an https URL" }],
+    ["a way back that runs", { back_url: "javascript:alert(1)" }, {
+      back_url: "must be an https URL, or http on localhost",
+    }],
+    ["a return link without TLS", { back_url: "http://a.example" }, {
+      back_url: "must be an https URL, or http on localhost",
+    }],
     ["support that runs", { support: "javascript:alert(1)@a.example" }, {
       support: "must be a mail address or an https URL",
     }],

@@ -307,6 +307,7 @@ const PARTICULARS: Record<string, Particular> = {
   "DELETE /v1/tenants/{tenant_id}/alert-recipients/{recipient_id}": {
     with: { recipient_id: "tenant_recipient_id" },
   },
+  "PUT /v1/portal-options": { body: () => ({ disabled_kinds: ["s3"] }) },
   "PUT /v1/branding": { body: () => ({ name: "New" }) },
   "POST /v1/relay/events": {
     body: ({ tenant_id }) => ({ after: null, events: [{ ...event, tenant: tenant_id }] }),

@@ -12,10 +12,16 @@ export interface Got {
 
 export const ORIGIN = "http://api.pylota.dev";
 
+const SESSION_PAGE = /^(\/\w+)??\/console(?!\/(p\/|preview\/|assets\/|email-alerts\/|sign-in|portal\?))/;
+
 export class Visitor {
   readonly cookies = new Map<string, string>();
   /** The token of the forms of the page seen last. */
   csrf = "";
+  /** The start of the URLs of the portal that it entered last. It is added to paths and removed from responses. */
+  mount = "/console";
+  /** False: paths and responses are left as they are. */
+  hidesMount = true;
 
   constructor(readonly api: Pick<Api, "fetch">, readonly origin = ORIGIN) {}
 
@@ -43,24 +49,29 @@ export class Visitor {
     const cookie = [...this.cookies].map(([name, value]) => `${name}=${value}`).join("; ");
     const init: RequestInit = { method, headers: { ...(cookie === "" ? {} : { cookie }), ...headers } };
     if (body !== undefined) init.body = body;
+    if (this.hidesMount) path = path.replace(SESSION_PAGE, `$1${this.mount}`);
     const response = await this.api.fetch(new Request(this.origin + path, init));
+    const location = response.headers.get("location");
+    this.mount = /\/console\/p\/\w+/.exec(location ?? "")?.[0] ?? this.mount;
+    const plain = (text: string): string => this.hidesMount ? text.replaceAll(this.mount, "/console") : text;
     for (const line of response.headers.getSetCookie()) {
       const [pair = ""] = line.split(";"), at = pair.indexOf("=");
       const name = pair.slice(0, at), value = pair.slice(at + 1);
       if (value === "" || /Max-Age=0/.test(line)) this.cookies.delete(name);
       else this.cookies.set(name, value);
     }
-    const text = await response.text();
+    const text = plain(await response.text());
     this.csrf = /name="csrf" value="([\w-]+)"/.exec(text)?.[1] ?? this.csrf;
     return {
       status: response.status,
       headers: response.headers,
       text,
-      location: response.headers.get("location"),
+      location: location && plain(location),
     };
   }
 
   async signIn(key: string): Promise<Got> {
+    this.mount = "/console";
     await this.get("/console/sign-in");
     const got = await this.post("/console/sign-in", { key, next: "/console" });
     assert.equal(got.status, 303, got.text);
@@ -71,6 +82,7 @@ export class Visitor {
   /** Opens a portal link as a person would. */
   async enter(url: string): Promise<Got> {
     const { pathname, search, searchParams } = new URL(url);
+    this.mount = "/console";
     await this.get(pathname + search);
     const got = await this.post("/console/portal", { token: searchParams.get("token")! });
     if (got.status === 303) await this.get("/console/find?id=none");

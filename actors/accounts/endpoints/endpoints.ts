@@ -34,6 +34,7 @@ import { endpointData } from "../../delivery/endpoints/notices.ts";
 import { newSecret, resealed } from "./credentials/signing_secret.ts";
 import type { StoreFormat } from "../../../lib/store/versions/formats.ts";
 import type { TypeDeps } from "../subscriptions/check_subscriptions.ts";
+import { demandOfferedChanges, demandOfferedEndpoint } from "../portal/enforce.ts";
 import { policyOfScope } from "../tenants/scope_policy.ts";
 import type { EndpointPatch, NewEndpoint } from "./settings/all.ts";
 import { applySettings, checkSettings } from "./settings/apply.ts";
@@ -70,9 +71,9 @@ export async function createEndpoint(
   const values = await checkSettings(input, edit);
   // The tenant's defaults are for receivers of webhooks.
   const defaults = input.integration || input.destination
-    ? undefined
-    : (await policyOfScope(d.kv, scope))?.endpoint_defaults;
-  for (const [name, value] of Object.entries(defaults ?? {})) values[name as keyof typeof values] ??= value;
+    ? {}
+    : { ...(await policyOfScope(d.kv, scope))?.endpoint_defaults, ...given.defaults };
+  for (const [name, value] of Object.entries(defaults)) values[name as keyof typeof values] ??= value;
   const id = d.ids.next("endpoint");
   const { secret, sealed } = await newSecret(d, id, input.secret);
   const row = await change(d.committer, scopeName(scope), async () => {
@@ -102,6 +103,7 @@ export async function createEndpoint(
     };
     const writes: Write[] = [setRow(endpointKeys.endpointOfScope(scope, id), true)];
     const row = await applySettings(bare, values, { ...edit, checks, writes });
+    await demandOfferedEndpoint(edit, { given, defaults, bare }, row);
     writes.push(...await changed(d, row, "webhook.created", by));
     return { unit: { checks, writes }, result: row };
   });
@@ -129,6 +131,7 @@ export async function updateEndpoint(
       checks,
       writes,
     });
+    await demandOfferedChanges(edit, old, next);
     if (!old.enabled && !next.enabled && next.url !== old.url) next.url_replaced_at = d.now();
     const { row, writes: notices } = await withAlertNotice(d, old, next, null);
     const before = matchingBefore(old, changedSettings(old, row));

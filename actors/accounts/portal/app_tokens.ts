@@ -13,7 +13,8 @@ import {
   portalOfLink,
   tokenHash,
 } from "./portal.ts";
-import { keyOfToken, type TokenDeps } from "./listen_tokens.ts";
+import { keyOfToken } from "./listen_tokens.ts";
+import type { TokenDeps } from "../sessions.ts";
 
 const PREFIX = "pma_";
 const TOKEN = /^pma_[\w-]{43}$/;

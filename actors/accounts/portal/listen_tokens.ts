@@ -6,11 +6,11 @@
  */
 import { ApiError } from "../../../lib/errors.ts";
 import type { TenantId } from "../../../lib/ids.ts";
-import { type Kv, setRow } from "../../../lib/store/kv.ts";
+import { setRow } from "../../../lib/store/kv.ts";
 import { consoleKeys, type SessionRow } from "../../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
-import { isGood, newToken, PORTAL_SESSION_MS, type PortalDeps, portalKey, tokenHash } from "./portal.ts";
-import { isGranted } from "./grants.ts";
+import { newToken, PORTAL_SESSION_MS, type PortalDeps, tokenHash } from "./portal.ts";
+import { keyOfSession, type TokenDeps } from "../sessions.ts";
 import { holds } from "../reach.ts";
 
 const PREFIX = "pml_";
@@ -49,14 +49,6 @@ export async function createListenToken(
   return { token, expires_at: row.expires_at };
 }
 
-export interface TokenDeps {
-  kv: Kv;
-  now(): number;
-  keyCache: { get(lookup: string): Promise<KeyRow | null> };
-  /** `PM_KEY_PEPPER`. */
-  pepper: Uint8Array;
-}
-
 /** The key that a token acts as. Null when it has expired, never was, or when the key behind it has ended. */
 export async function keyOfToken(
   d: TokenDeps,
@@ -64,11 +56,7 @@ export async function keyOfToken(
   token: string,
 ): Promise<KeyRow | null> {
   const { value: session } = await d.kv.get(consoleKeys.session(tokenHash(kind, token, d.pepper)));
-  const now = d.now();
-  if (!session?.portal || session.expires_at <= now) return null;
-  if (!await isGranted(d.kv, session.portal, now)) return null;
-  const maker = await d.keyCache.get(session.lookup);
-  return maker !== null && isGood(maker, now) ? portalKey({ ...session, portal: session.portal }) : null;
+  return session?.portal ? await keyOfSession(d, session) : null;
 }
 
 export const keyOfListenToken = (d: TokenDeps, token: string): Promise<KeyRow | null> =>

@@ -155,6 +155,7 @@ export const consoleKeys = {
     link: Id<"portalLink">,
   ): Key<PortalLinkRow> => ["portal_link", tenant, link],
   branding: (whose: PartnerId | "platform"): Key<BrandingRow> => ["branding", whose],
+  portalOptions: (whose: PartnerId | "platform"): Key<PortalOptionsRow> => ["portal_options", whose],
   /**
    * `subject`: an endpoint, a partner (its own and its tenants' endpoints) or `all`. `hour`: its start, Unix
    * ms. Each instance writes its own rows, so none waits for another.

@@ -56,6 +56,7 @@ export const resendRoute: Route<AuditDeps & TypeDeps & Uses<"resender">> = route
   method: "POST",
   path: "/v1/webhooks/{webhook_id}/resend",
   permission: "webhooks:manage",
+  feature: "resend",
   scope: { by: "endpoint", param: "webhook_id" },
   summary: "Resend an endpoint's undelivered events, or those selected by id, status, type and time.",
   params: { webhook_id: idOf("endpoint") },

@@ -10,6 +10,7 @@ export const retryNowRoute: Route<AuditDeps & Uses<"backlog" | "catchUps">> = ro
   method: "POST",
   path: "/v1/webhooks/{webhook_id}/retry-now",
   permission: "webhooks:manage",
+  feature: "resend",
   scope: { by: "endpoint", param: "webhook_id" },
   summary: "Retry every delivery that waits in backoff now, without using up its scheduled attempts.",
   params: { webhook_id: idOf("endpoint") },

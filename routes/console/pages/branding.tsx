@@ -168,7 +168,7 @@ function Preview({ look }: { look: Look }) {
       <div class="previews">
         {["light", "dark"].map((scheme) => (
           <div class={`preview themed ${scheme}`}>
-            <OwnBrand look={look} href="#name" />
+            <OwnBrand look={look} />
             <div class="nav">
               <ul>
                 <li>

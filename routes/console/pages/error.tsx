@@ -1,54 +1,35 @@
-/** The page of an error: what went wrong, in the API's own words, and where to go on. */
+/** The body of an error's page. It repeats nothing of the request, so that missing and out of reach are the same bytes. */
 import type { ApiError } from "../../../lib/errors.ts";
-import { BackLink, Support } from "../frame/document.tsx";
-import type { Look } from "../look.ts";
-import { Head } from "../ui/kit.ts";
+import { Support } from "../frame/document.tsx";
+import type { Html, Visitor } from "../table.ts";
+import { Note } from "../ui/kit.ts";
 
-export function ErrorBody(
-  { title, error, requestId, signedIn, portal, look }: {
-    title: string;
-    error: ApiError | null;
-    requestId: string;
-    signedIn: boolean;
-    /** The visitor came by a portal link, and knows nothing of keys. */
-    portal: boolean;
-    look: Look | null;
-  },
-) {
-  const notFound = error?.status === 404;
-  const beyondLink = portal && error?.code === "permission_denied";
+function explain(error: ApiError | null, visitor: Visitor | null): [problem: string, fix: string] {
+  if (error === null) {
+    return ["An internal error occurred.", "Reload the page. If it persists, report the request id."];
+  }
+  if (error.status === 404) {
+    return ["This page does not exist, or you have no access to it.", "Check the URL and your account."];
+  }
+  if (visitor?.portal && error.details?.required) {
+    return ["Your link does not allow this.", "Ask whoever gave you the link for one that does."];
+  }
+  const retry = "Reload the page in a moment. If you changed something, first check whether it was saved.";
+  return [error.message, error.code === "unavailable" ? retry : error.fix];
+}
+
+export function ErrorBody(p: { error: ApiError | null; requestId: string; visitor: Visitor | null }): Html {
+  const [problem, fix] = explain(p.error, p.visitor);
   return (
-    <>
-      <Head title={title} />
-      <div class="stack">
-        <div class="note bad" role="alert">
-          <b>
-            {notFound
-              ? "This page does not exist, or you have no access to it."
-              : beyondLink
-              ? "Your link does not allow this."
-              : error?.message ?? "Cannot complete the request: an internal error occurred."}
-          </b>
-          <p>
-            {notFound
-              ? "Check the URL, and that you are signed in to the right account."
-              : beyondLink
-              ? "Ask whoever gave you the link for one that does."
-              : error?.code === "unavailable"
-              ? "Reload the page in a moment. If you changed something, first check whether it was saved."
-              : error?.fix ?? "Reload the page in a moment. If it persists, report the request id."}
-          </p>
-        </div>
-        <p class="small muted">
-          Request id <code>{requestId}</code>
-        </p>
-        <Support look={look} />
-        <p>
-          {signedIn || look === null
-            ? <a href="/console">{signedIn ? "Go to the dashboard" : "Sign in"}</a>
-            : <BackLink look={look} />}
-        </p>
+    <div class="stack narrow">
+      <Note tone="bad" title={problem}>{fix}</Note>
+      <div class="row wrap loose">
+        <a class="button" href="/console">
+          {p.visitor === null ? "Sign in" : p.visitor.portal ? "Go to endpoints" : "Go to the dashboard"}
+        </a>
+        <Support look={p.visitor?.look ?? null} />
+        <small class="push">Request id {p.requestId}</small>
       </div>
-    </>
+    </div>
   );
 }

@@ -10,18 +10,20 @@ import { copyRequest } from "../../../lib/listen/base_path.ts";
  * and inside a tag it has no quote.
  */
 const START_TAG = /(<(textarea|script|style)\b[^<>]*>)([^]*?<\/\2)|<[a-z](?=[^<>]*="\/)[^<>]*>/gi;
-const BEFORE_ROOT_LINK = /\s(?:href|src|action|formaction)="(?=\/(?!\/))/gi;
+const ROOT_LINK = /(?<=\s(?:href|src|action|formaction)=")\/(?!\/)[^"]*/gi;
 /** Users' text is code or escaped in our Markdown. Those parts match first, and stay as they are. */
 const LITERAL_OR_ROOT_LINK = /^```[^]*?\n```$|\\.|`[^`\n]*`|\]\((?=\/(?!\/))/gm;
 
-export function rebaseHtml(html: string, basePath: string): string {
-  if (basePath === "") return html;
-  return html.replace(
+/** Replaces each link of a page that starts at the root. */
+export const rewriteLinks = (html: string, rewrite: (link: string) => string): string =>
+  html.replace(
     START_TAG,
     (match: string, tag: string = match, _name: string, rawText: string = "") =>
-      tag.replace(BEFORE_ROOT_LINK, `$&${basePath}`) + rawText,
+      tag.replace(ROOT_LINK, rewrite) + rawText,
   );
-}
+
+export const rebaseHtml = (html: string, basePath: string): string =>
+  basePath === "" ? html : rewriteLinks(html, (link) => basePath + link);
 
 export const rebaseMarkdown = (markdown: string, basePath: string): string =>
   basePath === ""

@@ -47,8 +47,7 @@ export function create(ctx: WriteContext, body: EndpointIn): Promise<EndpointRow
       metadata: body.metadata,
       secret: body.secret ?? undefined,
       headers: body.headers,
-      body: "data",
-      svix_headers: true,
+      defaults: { body: "data", svix_headers: true },
     } as const;
     return (await createEndpoint(ctx.services, scopeOfApp(ctx.tenant), input, ctx.key, ctx.budget)).row;
   });

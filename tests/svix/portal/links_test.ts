@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { createListenToken, keyOfListenToken } from "../../../actors/accounts/portal/listen_tokens.ts";
 import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
-import { visitorOf } from "../../../routes/console/session.ts";
+import { readSession } from "../../../actors/accounts/sessions.ts";
+import { visitorOf } from "../../../routes/console/session/visitor.ts";
 import type { Json } from "../../api/support.ts";
 import { type Got, Visitor } from "../../console/support.ts";
 import { failed, succeeded, type SvixApi, withSvixApi } from "../support/api.ts";
@@ -21,6 +22,8 @@ async function access(api: SvixApi, uid: string, body: Json = {}) {
 const allowFrames = (api: SvixApi, embed_origins: string[]) =>
   api.call("PUT", "/v1/branding", { key: api.token, body: { name: "Northwind", embed_origins } });
 
+const cookieOf = ({ mount }: Visitor): string => mount.replace("/console/p/", "pm_portal_");
+
 const ancestors = ({ headers }: Got) =>
   /frame-ancestors ([^;]*)/.exec(headers.get("content-security-policy")!)![1];
 
@@ -35,7 +38,7 @@ Deno.test(
   withSvixApi(async (api) => {
     const { url } = await access(api, "a"), visitor = new Visitor(api);
     assert.equal((await visitor.enter(url)).status, 303);
-    visitor.cookies.delete("pm_session"); // the frame was removed before the response arrived
+    assert.ok(visitor.cookies.delete(cookieOf(visitor))); // the frame was removed before the response arrived
     assert.equal((await visitor.get((await visitor.enter(url)).location!)).status, 200);
     const stranger = new Visitor(api);
     await stranger.get("/console/sign-in");
@@ -112,7 +115,7 @@ Deno.test(
     const table: [added: string, page: string, scheme: string, color?: string][] = [
       ["", "endpoints", "light"],
       ["&darkMode=true&primaryColor=%230F766E&next=/messages", "events", "dark", "0f766e"],
-      ["?darkMode=auto&next=%2Fevent-types", "catalogue", "light dark"],
+      ["?darkMode=auto&next=%2Fevent-types", "event-types", "light dark"],
       ["&darkMode=true&primaryColorLight=111111&primaryColorDark=eeeeee", "endpoints", "dark", "eeeeee"],
       ["&primaryColor=red%22%3E&next=//evil.example&icon=x&noGutters=true", "endpoints", "light"],
     ];
@@ -136,7 +139,8 @@ Deno.test(
     const user = async (app: string, sessionId?: string) => {
       const [used, unused] = [await access(api, app, { sessionId }), await access(api, app, { sessionId })];
       const browser = new Visitor(api), { location } = await browser.enter(used.url);
-      const visitor = (await visitorOf(api.services, browser.cookies.get("pm_session")!))!;
+      const visitor =
+        (await visitorOf(api.services, await readSession(d, browser.cookies.get(cookieOf(browser))!)))!;
       const listen = await createListenToken(d, visitor.key.tenant_id!, visitor);
       return async () =>
         new Set([

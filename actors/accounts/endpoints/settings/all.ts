@@ -80,6 +80,10 @@ export const createBody = z.strictObject(
   .meta({ "x-requires-one-of": ["url", "destination"] });
 export const updateBody = z.strictObject(shapeOf("update", namesThrough()));
 
-/** `code` is the first version of its transformation, in place of `transformation`. */
-export type NewEndpoint = z.output<typeof createBody> & { code?: string };
+export type NewEndpoint = z.output<typeof createBody> & {
+  /** The first version of its transformation, in place of `transformation`. */
+  code?: string;
+  /** The defaults of another API, which override the tenant's. */
+  defaults?: Pick<EndpointPatch, "body" | "svix_headers">;
+};
 export type EndpointPatch = z.output<typeof updateBody>;

@@ -16,7 +16,7 @@ import { alertDepsOf } from "../../../api/alert_recipients.ts";
 import { scopeNamed } from "../../../../lib/store/rows/tenants.ts";
 import { Support } from "../../frame/document.tsx";
 import { type Look, PLAIN } from "../../look.ts";
-import type { BareView, OpenContext, OpenRow } from "../../table.ts";
+import type { OpenContext, OpenRow, View } from "../../table.ts";
 import { linkedPage } from "./open.tsx";
 
 interface Words {
@@ -64,7 +64,7 @@ function unsubscribeWords(consent: Consent, isPosted: boolean): Words {
   return { title: "Unsubscribe from alerts", text, button: "Unsubscribe" };
 }
 
-async function consentPage(c: OpenContext, purpose: "confirm" | "unsubscribe"): Promise<BareView> {
+async function consentPage(c: OpenContext, purpose: "confirm" | "unsubscribe"): Promise<View> {
   const d = alertDepsOf(c.services), claims = readToken(d.hashKey, purpose, c.query.get("token") ?? "");
   if (claims === null) return view(INVALID, PLAIN, null);
   const isPosted = c.request.method === "POST";
@@ -80,7 +80,7 @@ async function consentPage(c: OpenContext, purpose: "confirm" | "unsubscribe"): 
 }
 
 /** @param onward where a page without a form leads */
-const view = ({ title, text, button, status }: Words, look: Look, onward: string | null): BareView =>
+const view = ({ title, text, button, status }: Words, look: Look, onward: string | null): View =>
   linkedPage(
     title,
     look,

@@ -4,51 +4,26 @@
  */
 import { brandingOfScope } from "../../../../actors/alerts/prepare.ts";
 import { linkPath, readToken } from "../../../../actors/alerts/tokens.ts";
-import { BackLink, OwnBrand, Support } from "../../frame/document.tsx";
+import { BackLink, Support } from "../../frame/document.tsx";
 import { type Look, PLAIN } from "../../look.ts";
-import { cookieOf, sessionCookie, visitorOf } from "../../session.ts";
-import {
-  type BareView,
-  type Html,
-  type OpenContext,
-  type OpenRow,
-  redirect,
-  type View,
-} from "../../table.ts";
+import { mounted } from "../../session/mounts.ts";
+import { visitorsOf } from "../../session/visitor.ts";
+import { door, type Html, type OpenContext, type OpenRow, redirect, type View } from "../../table.ts";
 
 const ENDPOINT_ID = /^whk_[0-9A-Z]{26}$/;
 
 /** A page that an e-mail links to. */
-export const linkedPage = (title: string, look: Look, content: Html, status = 200): BareView => ({
-  kind: "bare",
-  title,
-  status,
-  look: { ...look, embed_origins: [] },
-  body: (
-    <body class="door">
-      <main id="main">
-        <OwnBrand look={look} href={look.back_url ?? "#main"} />
-        <div class="card">
-          <div class="body">
-            <h1>{title}</h1>
-            {content}
-          </div>
-        </div>
-      </main>
-    </body>
-  ),
-});
+export const linkedPage = (title: string, look: Look, content: Html, status = 200): View =>
+  door(title, content, { status, look: { ...look, embed_origins: [] } });
 
-async function openPage({ services, request, query, secure }: OpenContext): Promise<View> {
+async function openPage(c: OpenContext): Promise<View> {
+  const { services, query } = c, endpoint = query.get("endpoint") ?? "";
   const claims = readToken(services.config.hashKey, "open", query.get("token") ?? "");
-  const cookie = cookieOf(request.headers, sessionCookie(secure));
-  const visitor = cookie === null ? null : await visitorOf(services, cookie);
-  const tenant = visitor?.key.tenant_id ?? null;
-  const isOtherAccount = tenant !== null && claims !== null && tenant !== claims.scope;
-  if (visitor !== null && !isOtherAccount) {
-    const endpoint = query.get("endpoint") ?? "";
-    if (ENDPOINT_ID.test(endpoint)) return redirect(`/console/endpoints/${endpoint}`);
-    return redirect(claims === null ? "/console" : `/console/${claims.scope}`);
+  const target = ENDPOINT_ID.test(endpoint) ? `/endpoints/${endpoint}` : claims ? `/${claims.scope}` : "";
+  let isOtherAccount = false;
+  for await (const { key, mount } of visitorsOf(c)) {
+    isOtherAccount = key.tenant_id !== null && claims !== null && key.tenant_id !== claims.scope;
+    if (!isOtherAccount) return redirect(mounted(mount, `/console${target}`));
   }
   const branding = claims && await brandingOfScope(services.kv, claims.scope), look = branding ?? PLAIN;
   return linkedPage(

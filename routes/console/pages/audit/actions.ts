@@ -9,6 +9,8 @@ const IRREGULAR = new Map([
   ["alert_recipient.confirmation_sent", "E-mail alert confirmation sent again"],
   ["alert_recipient.removed", "E-mail alert recipient removed"],
   ["owner.payloads_erased", "An owner's payloads erased"],
+  ["portal_options.set", "Portal options saved"],
+  ["portal_options.removed", "Portal options removed"],
   ["branding.set", "Portal branding saved"],
   ["branding.removed", "Portal branding removed"],
   ["portal_link.expired", "Portal access revoked"],

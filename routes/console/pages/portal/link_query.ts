@@ -39,12 +39,9 @@ export function appearanceOf(query: URLSearchParams): Appearance | undefined {
 }
 
 /** Our pages by the paths of Svix's portal. */
-const PAGES = new Map([["messages", "events"], ["event-types", "catalogue"], ["activity", "live"]]);
+const PAGES = new Map([["messages", "events"], ["event-types", "event-types"], ["activity", "events"]]);
 
-/**
- * Where a visit begins. The path always names the tenant or something of it: if another frame replaces the session
- * meanwhile, this one does not show the other's tenant.
- */
+/** Where a session begins. */
 export function firstPageOf(
   { tenant_id, permissions }: NonNullable<SessionRow["portal"]>,
   next: string | null,

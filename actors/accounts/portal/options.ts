@@ -1,0 +1,62 @@
+/**
+ * Portal options: the features and destination kinds that customers do not get. The platform sets them, and a partner
+ * may set its own. They have their own row, so replacing or removing the branding leaves them as they are.
+ */
+import { ApiError } from "../../../lib/errors.ts";
+import type { PartnerId, TenantId } from "../../../lib/ids.ts";
+import { getValues, type Kv, setRow } from "../../../lib/store/kv.ts";
+import { consoleKeys, type PortalOptionsRow } from "../../../lib/store/rows/console.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import { tenantKeys } from "../../../lib/store/rows/tenants.ts";
+import { COMPACT_VERSION, requireVersion, type StoreFormat } from "../../../lib/store/versions/formats.ts";
+import { auditWrites } from "../audit.ts";
+import type { BrandingDeps } from "./branding.ts";
+
+export interface PortalOptions extends PortalOptionsRow {
+  set_by: "partner" | "platform" | null;
+}
+
+/** The options for a partner's customers, or with null for the platform's. By default everything is offered. */
+export async function portalOptionsOf(kv: Kv, partner: PartnerId | null): Promise<PortalOptions> {
+  const owners = ["platform" as const, ...partner === null ? [] : [partner]];
+  const [platform, own] = await getValues(kv, owners.map(consoleKeys.portalOptions));
+  if (own) return { ...own, set_by: "partner" };
+  if (platform) return { ...platform, set_by: "platform" };
+  return { disabled_features: [], disabled_kinds: [], set_by: null };
+}
+
+export async function portalOptionsOfTenant(kv: Kv, tenant: TenantId): Promise<PortalOptions> {
+  const { value } = await kv.get(tenantKeys.tenant(tenant));
+  return await portalOptionsOf(kv, value?.partner_id ?? null);
+}
+
+export interface PortalOptionsDeps extends BrandingDeps {
+  schema?: StoreFormat;
+}
+
+/** @param given null removes the options @throws ApiError 409 while a release that ignores them may be running (U1) */
+export async function setPortalOptions(
+  d: PortalOptionsDeps,
+  partner: PartnerId | null,
+  given: PortalOptionsRow | null,
+  by: KeyRow,
+): Promise<void> {
+  if (given !== null) requireVersion(d.schema, COMPACT_VERSION, "portal options");
+  const subject = partner ?? "platform", key = consoleKeys.portalOptions(subject);
+  const action = given === null ? "portal_options.removed" : "portal_options.set";
+  await d.committer.commit({
+    checks: [],
+    writes: [
+      given === null ? { op: "delete", key } : setRow(key, given),
+      ...auditWrites(d, { action, by, tenant: null, partner, subject }),
+    ],
+  });
+}
+
+/** @param label of a feature or a destination kind */
+export const notOffered = (label: string): ApiError =>
+  new ApiError(
+    "scope_denied",
+    `Cannot use “${label}”: this portal does not offer it.`,
+    "Ask the application's support if you need it.",
+  );

@@ -1,0 +1,22 @@
+/** The session behind the console's preview of a portal. It is derived from the operator's, and never stored. */
+import { type Id, PREFIX, type TenantId } from "../../../lib/ids.ts";
+import type { Kv } from "../../../lib/store/kv.ts";
+import type { SessionRow } from "../../../lib/store/rows/console.ts";
+import type { KeyRow } from "../../../lib/store/rows/control.ts";
+import { notFound } from "../../../lib/errors.ts";
+import { tenantInReach } from "../in_reach.ts";
+import { holds } from "../reach.ts";
+import { GRANTED } from "./portal.ts";
+
+/** What a link to manage would open. @throws ApiError 404 unless the operator could create that link */
+export async function previewSession(
+  kv: Kv,
+  { key, session }: { key: KeyRow; session: SessionRow },
+  tenant: TenantId,
+): Promise<SessionRow> {
+  if (session.portal || key.level === "identity" || !holds(key, "webhooks:manage")) throw notFound("route");
+  await tenantInReach(kv, tenant, key);
+  const link = key.id.replace(PREFIX.key, PREFIX.portalLink) as Id<"portalLink">;
+  const permissions = GRANTED.manage.filter((permission) => holds(key, permission));
+  return { ...session, portal: { link, tenant_id: tenant, permissions } };
+}
