@@ -4,7 +4,7 @@ import { placeOfPath } from "../export/download.ts";
 import { EventActions, EventsCard } from "./events_card.tsx";
 import { EventsHead } from "./head.tsx";
 import { readResults } from "./results.ts";
-import { Toolbar } from "./toolbar.tsx";
+import { toolbar } from "./toolbar.tsx";
 
 export async function eventList(c: ConsoleContext): Promise<PageView> {
   const place = await placeOfPath(c);
@@ -15,7 +15,7 @@ export async function eventList(c: ConsoleContext): Promise<PageView> {
       <EventsHead place={place} tab="accepted" rejected={rejected}>
         <EventActions c={c} results={results} />
       </EventsHead>
-      <Toolbar c={c} results={results} />
+      {await toolbar(c, results)}
       <EventsCard c={c} results={results} />
     </>,
     { place, nav: "events" },

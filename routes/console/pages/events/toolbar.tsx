@@ -19,7 +19,7 @@ const LABELS = {
   match: "Match",
 };
 
-export async function Toolbar({ c, results }: { c: ConsoleContext; results: Results }): Promise<Html> {
+export async function toolbar(c: ConsoleContext, results: Results): Promise<Html> {
   const chosen = chosenFilters(c.query), isOfTenant = results.place.tenant !== null;
   if (isOfTenant) chosen.delete("tenant_id");
   const url = new URL(`?${chosen}`, c.url), given = (name: string): string => chosen.get(name) ?? "";

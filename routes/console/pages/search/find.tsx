@@ -15,7 +15,7 @@ import { Card, Head, SearchBox } from "../../ui/kit.ts";
 import { EventActions, EventsCard } from "../events/events_card.tsx";
 import { readResults, type Results } from "../events/results.ts";
 import { AudienceMark } from "../../parts/audience.tsx";
-import { Toolbar } from "../events/toolbar.tsx";
+import { toolbar } from "../events/toolbar.tsx";
 
 /** So many of a kind are shown. */
 const SHOWN = 20;
@@ -56,7 +56,7 @@ export async function find(c: ConsoleContext): Promise<View> {
       <Head title="Search" lead={`Events by ID, type or payload, and any ${kinds} by name, URL or ID.`}>
         {results && <EventActions c={c} results={results} />}
       </Head>
-      {results ? <Toolbar c={c} results={results} /> : (
+      {results ? await toolbar(c, results) : (
         <form role="search">
           <SearchBox label="Search" value={words} />
         </form>
