@@ -3,6 +3,7 @@ const FOLDERS = [
   "model", // the types that all others share
   "endpoints", // directory, secrets, health
   "attempts", // what is stored of an attempt, and when the next one is due
+  "incidents", // of degraded endpoints
   "matching", // which endpoints receive an event
   "transform", // an endpoint's own code
   "scheduling", // when work runs

@@ -6,8 +6,9 @@ import { type EndpointRow, isUnverified } from "../../lib/store/rows/endpoints.t
 import type { RetrySchedule } from "../../lib/retries/schedule.ts";
 import type { Endpoint } from "./reach.ts";
 import type { Delivery } from "./shapes.ts";
-import { Pill, type Tone } from "./ui/kit.ts";
+import { Pill, StatusBadge, type Tone } from "./ui/kit.ts";
 import type { Html } from "./table.ts";
+import { endpointStatus, type StatusFacts } from "../../actors/accounts/endpoints/status.ts";
 
 export { FAILING_FROM };
 
@@ -39,6 +40,10 @@ export function HealthPill({ endpoint, now }: { endpoint: Endpoint; now: number 
   const { tone, word } = healthOf(endpoint, now);
   return <Pill tone={tone}>{word}</Pill>;
 }
+
+export const EndpointBadge = (
+  { endpoint, now, quiet = false }: { endpoint: StatusFacts; now: number; quiet?: boolean },
+): Html => <StatusBadge status={endpointStatus(endpoint, now)} quiet={quiet} />;
 
 /** `204`, `503`, or why there was no answer: `timeout`, `no connection` */
 export const outcomeText = (

@@ -15,11 +15,18 @@ import { newestAttempts } from "../../delivery/attempts/attempt_store.ts";
 import type { EffectiveEndpoint } from "../../delivery/model/endpoint_policy.ts";
 import { eventsWaiting } from "../../delivery/transform/waiting_for_code.ts";
 import { withPolicies } from "../tenants/scope_policy.ts";
+import { catchUpKeys, type CatchUpRow } from "../../../lib/store/rows/catch_up.ts";
+import { type IncidentRow, SILENCE_MS } from "../../../lib/store/rows/incidents.ts";
+import { readIncidents } from "../../delivery/incidents/read.ts";
 
 export interface EndpointSummary {
   /** A chat's URL is masked, for every visitor. */
   row: EffectiveEndpoint;
   health: HealthRow | null;
+  /** Its incident, while some types or a share of its requests fail. */
+  degraded: IncidentRow | null;
+  /** Read only for an endpoint that has succeeded after a recent failure. */
+  catchUp: CatchUpRow | null;
   /** Events wait because its transformation has failed on them. That costs no attempt, so `health` does not show it. */
   codeFails: boolean;
   /** Nothing was ever delivered, and its transformation has skipped the latest event. */
@@ -50,7 +57,7 @@ export async function readEndpoints(kv: Kv, ids: EndpointId[]): Promise<Endpoint
   ]);
   const healthOf = new Map(ids.map((id, i) => [id, health[i]!.value]));
   const found = await withPolicies(kv, rows.flatMap(({ value }) => value ?? []));
-  return await Promise.all(found.map((row) => summarize(kv, row, healthOf.get(row.id) ?? null)));
+  return await summarizeAll(kv, found, found.map(({ id }) => healthOf.get(id) ?? null));
 }
 
 export const readHealth = async (kv: Kv, id: EndpointId): Promise<HealthRow | null> =>
@@ -61,8 +68,38 @@ export async function summarize(
   row: EffectiveEndpoint,
   health: HealthRow | null,
 ): Promise<EndpointSummary> {
-  const [fails, skips] = await Promise.all([codeFails(kv, row), onlySkips(kv, row, health)]);
-  return { row: masked(row), health, codeFails: fails, onlySkips: skips, urlProblem: urlProblemOf(row) };
+  return (await summarizeAll(kv, [row], [health]))[0]!;
+}
+
+function mayCatchUp(health: HealthRow | null): boolean {
+  const sinceFailure = (health?.last_success_at ?? 0) - (health?.last_failure_at ?? Infinity);
+  return sinceFailure >= 0 && sinceFailure < SILENCE_MS;
+}
+
+async function summarizeAll(
+  kv: Kv,
+  rows: EffectiveEndpoint[],
+  healths: (HealthRow | null)[],
+): Promise<EndpointSummary[]> {
+  const recovered = rows.filter((_, i) => mayCatchUp(healths[i]!));
+  const [incidents, runs] = await Promise.all([
+    readIncidents(kv, rows),
+    getValues(kv, recovered.map(({ id }) => catchUpKeys.run(id))),
+  ]);
+  const catchUps = new Map(recovered.map(({ id }, i) => [id, runs[i]]));
+  return await Promise.all(rows.map(async (row, i) => {
+    const health = healths[i] ?? null;
+    const [fails, skips] = await Promise.all([codeFails(kv, row), onlySkips(kv, row, health)]);
+    return {
+      row: masked(row),
+      health,
+      degraded: incidents.get(row.id) ?? null,
+      catchUp: catchUps.get(row.id) ?? null,
+      codeFails: fails,
+      onlySkips: skips,
+      urlProblem: urlProblemOf(row),
+    };
+  }));
 }
 
 /** The scope's own endpoints, newest first. */

@@ -6,8 +6,8 @@
  */
 import type { AttemptCause } from "../../../lib/failures/attempt_causes.ts";
 import type { AttemptError } from "../../../lib/failures/attempt_errors.ts";
-import { MINUTE_MS } from "../../../lib/limits.ts";
-import type { HealthRow, Streak } from "../../../lib/store/rows/endpoints.ts";
+import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
+import type { EndpointRow, HealthRow, Streak } from "../../../lib/store/rows/endpoints.ts";
 import type { Failed } from "../model/delivery.ts";
 
 type Blame = Streak["blame"];
@@ -38,7 +38,7 @@ const BEFORE_REQUEST = new Set<AttemptError | AttemptCause | undefined>([
   "closed_before_request",
 ]);
 
-function blameOf({ error, cause, httpStatus }: Failed): Blame {
+export function blameOf({ error, cause, httpStatus }: Failed): Blame {
   if (httpStatus !== null) {
     const isGateway = httpStatus >= 520 && httpStatus <= 530; // of Cloudflare, about the server behind it
     return RECEIVER_STATUSES.has(httpStatus) || isGateway || error === "redirect" ? "receiver" : "unknown";
@@ -85,3 +85,17 @@ export function outageSince(health: HealthRow): number | null {
 
 /** `outageSince` for a test that succeeded. Somebody has just fixed the receiver, so any failure is enough, and all are covered. */
 export const outageSinceForTest = (health: HealthRow): number | null => streakOf(health) === null ? null : 0;
+
+/** Whether the streak is explained by less than an outage: by one bad event, or by an incident in which a share fails. */
+export function isPartial({ degraded }: Pick<EndpointRow, "degraded">, health: HealthRow): boolean {
+  const streak = streakOf(health);
+  if (streak === null || health.last_success_at === null) return false;
+  if (streak.only_event && streak.blame === "unknown") return true;
+  const span = (health.last_failure_at ?? 0) - streak.began_at;
+  return degraded?.types.length === 0 &&
+    span < (streak.events >= EVENTS_OF_LARGE_OUTAGE ? LASTING_MS : HOUR_MS);
+}
+
+/** Whether the endpoint is shown as failing for its attempts. */
+export const allFail = (row: Pick<EndpointRow, "degraded">, health: HealthRow | null): boolean =>
+  health !== null && health.consecutive_failures >= FAILING_FROM && !isPartial(row, health);

@@ -21,6 +21,7 @@ import { backoffOf, covers, MAX_EARLY_FAILURES } from "../attempts/early_retries
 import { listPlaces } from "../order/changes.ts";
 import { failedVersionOf } from "../transform/waiting_for_code.ts";
 import { type BacklogRows, rowsOfAll } from "./backlog_rows.ts";
+import { listIncidents } from "../incidents/read.ts";
 
 /** Times are Unix ms. `oldest_waiting_at` and `missed_since`: when the oldest event occurred, or null. */
 export interface EndpointBacklog {
@@ -65,9 +66,11 @@ export interface Lines {
 export interface Backlog {
   /** When it was counted, Unix ms. */
   at: number;
-  /** Endpoints with something. */
+  /** Endpoints with something, and all that are degraded. */
   endpoints: ReadonlyMap<EndpointId, EndpointBacklog>;
   lines: ReadonlyMap<EndpointId, Lines>;
+  /** `waiting` by event type. Null stands for all types beyond the first `MAX_TYPES`. */
+  types?: ReadonlyMap<EndpointId, ReadonlyMap<string | null, number>>;
   /** Events that are not fanned out yet, though they are due. Dead letters are left out: those wait for an operator. */
   unrouted: { events: number; oldest_at: number | null };
 }
@@ -85,7 +88,7 @@ export const NOTHING: EndpointBacklog = {
   missed_since: null,
 };
 
-const PAGE = 500;
+const PAGE = 500, MAX_TYPES = 100;
 export const MAX_HEADS = 100;
 /**
  * A claimed row keeps all its deliveries until the last one is done, and those that go on have another row by then. So many are compared, to
@@ -113,7 +116,7 @@ export async function countBacklog(
   for await (const { key: [, ...name] } of rows(recoveryKeys.allSuperseded())) {
     if (superseded.add(name.join(" ")).size === MAX_COMPARED) break;
   }
-  const seen = new Set<string>();
+  const seen = new Set<string>(), types = new Map<EndpointId, Map<string | null, number>>();
   const catchUps = new Map<EndpointId, CatchUpRow>();
   for await (const { key, value } of rows(catchUpKeys.all())) {
     if (isCatchUpRow(value)) catchUps.set(key[1] as EndpointId, value);
@@ -130,6 +133,7 @@ export async function countBacklog(
         if (seen.has(name) || superseded.has(`${job.endpoint} ${event} ${first}`)) continue;
         if (seen.size < MAX_COMPARED) seen.add(name);
         backlog.waiting++;
+        addType(types, job.endpoint, item.type);
         if (key !== undefined) addTimes(backlog, item, job, key, at);
         if (forCode) backlog.for_code = (backlog.for_code ?? 0) + 1;
         backlog.oldest_waiting_at = earlier(backlog.oldest_waiting_at, event);
@@ -177,12 +181,26 @@ export async function countBacklog(
     backlog.missed++;
     backlog.missed_since ??= ulidTime(key[2] as EventKey); // the first row of an endpoint has its oldest event
   }
+  const counted = new Set(endpoints.keys());
+  for (const endpoint of only === null ? (await listIncidents(kv)).keys() : [only]) of(endpoint);
   const stored = await getAll(kv, [...endpoints.keys()].map(endpointKeys.endpoint));
   for (const { key, value } of stored) {
     // What is left of a deleted endpoint waits for nothing. Nobody will send it.
     if (value === null || value.deleted_at !== null) endpoints.delete(key[1] as EndpointId);
+    else if (!counted.has(value.id) && value.degraded === undefined) endpoints.delete(value.id);
   }
-  return { at, endpoints, lines, unrouted };
+  return { at, endpoints, lines, types, unrouted };
+}
+
+function addType(
+  types: Map<EndpointId, Map<string | null, number>>,
+  endpoint: EndpointId,
+  type: string,
+): void {
+  let counts = types.get(endpoint);
+  if (counts === undefined) types.set(endpoint, counts = new Map());
+  const name = counts.size < MAX_TYPES || counts.has(type) ? type : null;
+  counts.set(name, (counts.get(name) ?? 0) + 1);
 }
 
 /** Counts a delivery of a job row as due or in backoff. */

@@ -131,10 +131,11 @@ export class BacklogReader {
 
 /** `base`, with the figures of some endpoints taken from other counts. */
 function withParts(base: Backlog, parts: ReadonlyMap<EndpointId, Backlog>): Backlog {
-  const endpoints = new Map(base.endpoints), lines = new Map(base.lines);
+  const endpoints = new Map(base.endpoints), lines = new Map(base.lines), types = new Map(base.types);
   for (const [endpoint, part] of parts) {
     if (part.endpoints.has(endpoint)) endpoints.set(endpoint, part.endpoints.get(endpoint)!);
+    if (part.types?.has(endpoint)) types.set(endpoint, part.types.get(endpoint)!);
     if (part.lines.has(endpoint)) lines.set(endpoint, part.lines.get(endpoint)!);
   }
-  return { ...base, endpoints, lines };
+  return { ...base, endpoints, lines, types };
 }

@@ -13,6 +13,7 @@ import type { EndpointId } from "../../../lib/ids.ts";
 import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { Committer } from "../../../lib/store/commit/committer.ts";
 import type { FlowObserver } from "../model/observer.ts";
+import { countType } from "./type_results.ts";
 
 /** How late the figures are at the most. */
 export const STATS_FLUSH_MS = 5 * SECOND_MS;
@@ -76,6 +77,7 @@ export class Stats {
       }
       if (kind !== "succeeded" && kind !== "failed") continue;
       counted[kind]++;
+      countType(counted, result, gaveUp);
       countMinute(counted, 2 * minute + (kind === "succeeded" ? 0 : 1));
       countDuration(counted.took, result.durationMs);
       if (kind === "succeeded" && !delivery.item.replay && delivery.event !== null) {
@@ -222,6 +224,7 @@ function addTotals(into: HourRow, from: HourRow): void {
 
 function addHour(into: HourRow, from: HourRow): void {
   addTotals(into, from);
+  if (from.types) (into.types ??= []).push(...from.types);
   if (from.minutes) addHistogram(into.minutes ??= [], from.minutes);
   from.latencies?.forEach((histogram, slot) => addHistogram(latencySlot(into, slot), histogram));
   from.backlog?.forEach((waiting, minute) => {

@@ -5,6 +5,7 @@ import { DAY_MS, MINUTE_MS } from "../../limits.ts";
 import type { Key, Prefix } from "../key.ts";
 import { id, ms } from "./columns.ts";
 import { permission } from "./control.ts";
+import { attemptError } from "./attempts.ts";
 
 /** An hour's figures: the 30 days of the longest chart, in any time zone. */
 export const HOUR_KEPT_MS = 32 * DAY_MS;
@@ -82,6 +83,15 @@ export const portalLinkRow = z.object({
 });
 export type PortalLinkRow = z.infer<typeof portalLinkRow>;
 
+/** Events of one type, or with null of all further types. `failed`: those that ran out of attempts, less those resent. */
+const typeCounts = z.object({
+  type: z.string().nullable(),
+  delivered: z.int().nonnegative(),
+  failed: z.int(),
+  last: z.object({ at: ms, http_status: z.int().nullable(), error: attemptError.nullable() }),
+});
+export type TypeCounts = z.infer<typeof typeCounts>;
+
 /**
  * What one instance recorded in one hour for an endpoint, a partner or all. `took` and `latency` are
  * histograms (`lib/histogram.ts`).
@@ -105,6 +115,8 @@ export const hourRow = z.object({
   latencies: z.array(z.array(z.int().nonnegative())).optional(),
   /** Waiting deliveries by minute. Null: no sample. Only in the rows of the backlog sampler, which count no attempts. */
   backlog: z.array(z.int().nonnegative().nullable()).optional(),
+  /** A sum of rows may name a type several times. Absent up to release 0.11.0. */
+  types: z.array(typeCounts).optional(),
   /** Whose deliveries ran out of attempts, with their number. Of more than 100 endpoints some are left out. */
   given_up: z.record(id<EndpointId>(), z.int().positive()).optional(),
 });

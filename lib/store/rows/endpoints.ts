@@ -28,6 +28,8 @@ export const endpointTold = z.object({
   failing_since: ms.optional(),
   /** When they were last told that it fails. */
   failing_at: ms.optional(),
+  /** When they were last told that it is degraded. */
+  degraded_at: ms.optional(),
   /** When they were last told of dead deliveries. */
   dead_at: ms.optional(),
   /** As `failing_since`, of a streak that only e-mail alerts have reported. */
@@ -160,6 +162,8 @@ export const endpointRow = z.object({
   tls: tlsSummary.optional(),
   tls_enc: z.string().optional(),
   told: endpointTold.optional(),
+  /** It has an incident (`incidents.ts`). Every instance learns here which types fail; none for a share of requests. */
+  degraded: z.object({ since: ms, types: z.array(z.string()) }).optional(),
   /** `data`: a request's body is the event's data alone. Absent: the envelope. */
   body: z.literal("data").optional(),
   /** It gets only events with one of these channels. Absent: events with any or none. */
