@@ -370,6 +370,14 @@ export interface Routes {
     /** Remove the branding. A partner's customers then see the platform's. */
     delete(): Promise<void>;
   };
+  readonly portalOptions: {
+    /** Set what the portal does not offer, for the platform or for the calling key's partner. */
+    put(body?: PortalOptionPut): Promise<PortalOption>;
+    /** Read what the portal does not offer to the calling key's customers. */
+    list(): Promise<PortalOption>;
+    /** Remove the portal options. A partner's customers then get the platform's. */
+    delete(): Promise<void>;
+  };
   readonly doctor: {
     /** Check everything that a delivery needs. It takes a few seconds. Only `deep` changes anything. */
     run(body?: DoctorRun, options?: CallOptions): Promise<Doctor>;
@@ -2822,8 +2830,17 @@ export type WebhookResend = {
   until?: string;
   /** Only counts, and changes nothing. */
   dry_run?: boolean;
-  /** Default: `undelivered` (pending, `retrying` and `failed`), or `all` with `event_ids`. `failed` is `dead` (no retry is left) and `missed` (the endpoint was disabled). `all`, `delivered` and `skipped` take at most 1000 events a request. */
-  status?: "undelivered" | "retrying" | "failed" | "dead" | "missed" | "all" | "delivered" | "skipped";
+  /** Default: `undelivered` (pending, `retrying` and `failed`), or `all` with `event_ids`. `failed` is `dead` (no retry is left) and `missed` (the endpoint was disabled). */
+  status?:
+    | "undelivered"
+    | "retrying"
+    | "failed"
+    | "dead"
+    | "missed"
+    | "all"
+    | "delivered"
+    | "skipped"
+    | "cancelled";
   event_ids?: Array<string>;
   /** How many deliveries of each status are examined for the counts. It does not limit what is sent. */
   count_limit?: number;
@@ -3552,6 +3569,30 @@ export type BrandingPut = {
   support?: string | null;
   /** The origins that may embed the portal in an iframe: `https://app.example.com`. */
   embed_origins?: Array<string>;
+};
+
+export type PortalOptionPut = {
+  /** What customers cannot use or change. Endpoints keep their settings. */
+  disabled_features?: Array<
+    | "resend"
+    | "export"
+    | "email_alerts"
+    | "filters"
+    | "transformations"
+    | "authentication"
+    | "headers"
+    | "delivery_settings"
+    | "request_format"
+  >;
+  /** The destination kinds that customers cannot add. Existing endpoints keep working. */
+  disabled_kinds?: Array<"webhook" | "slack" | "teams" | "discord" | "sqs" | "sns" | "eventbridge" | "s3">;
+};
+
+export type PortalOption = {
+  disabled_features: Array<string>;
+  disabled_kinds: Array<string>;
+  /** A partner without options of its own has the platform's. Null: everything is offered. */
+  set_by: "platform" | "partner" | null;
 };
 
 export type DoctorRun = {

@@ -147,6 +147,11 @@ export const routesOf = ({ call, list }) => ({
     get: () => call("GET", ["v1", "branding"]),
     delete: () => call("DELETE", ["v1", "branding"]),
   },
+  portalOptions: {
+    put: (body) => call("PUT", ["v1", "portal-options"], { body }),
+    list: () => call("GET", ["v1", "portal-options"]),
+    delete: () => call("DELETE", ["v1", "portal-options"]),
+  },
   doctor: {
     run: (body, options) => call("POST", ["v1", "platform", "doctor"], { body, ...options }),
   },

@@ -11,7 +11,7 @@ import { eventTypeRows } from "./pages/event_type/rows.ts";
 import { eventRows } from "./pages/events/rows.ts";
 import { keyRows } from "./pages/keys/rows.ts";
 import { portalRows } from "./pages/portal/entry.tsx";
-import { portalSetupRows } from "./pages/portal/rows.ts";
+import { portalSetupRows } from "./pages/portal/page.tsx";
 import { resendRows } from "./pages/resend/rows.ts";
 import { signInRows, signOutRows } from "./pages/sign_in.tsx";
 import { systemRows } from "./pages/system/rows.ts";

@@ -1,10 +1,13 @@
 /** The session behind the console's preview of a portal. It is derived from the operator's, and never stored. */
-import { type Id, PREFIX, type TenantId } from "../../../lib/ids.ts";
+import { type Id, type PartnerId, PREFIX, type TenantId } from "../../../lib/ids.ts";
+import type { Prefix } from "../../../lib/store/key.ts";
 import type { Kv } from "../../../lib/store/kv.ts";
 import type { SessionRow } from "../../../lib/store/rows/console.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { notFound } from "../../../lib/errors.ts";
+import { tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { tenantInReach } from "../in_reach.ts";
+import { readTenants } from "../lists.ts";
 import { holds } from "../reach.ts";
 import { GRANTED } from "./portal.ts";
 
@@ -19,4 +22,14 @@ export async function previewSession(
   const link = key.id.replace(PREFIX.key, PREFIX.portalLink) as Id<"portalLink">;
   const permissions = GRANTED.manage.filter((permission) => holds(key, permission));
   return { ...session, portal: { link, tenant_id: tenant, permissions } };
+}
+
+/** The oldest tenant of the partner, or of the platform itself. Only the first few are read. */
+export async function previewTenant(kv: Kv, partner: PartnerId | null): Promise<TenantRow | null> {
+  const prefix: Prefix<unknown> = partner === null
+    ? tenantKeys.tenants()
+    : tenantKeys.tenantsOfPartner(partner);
+  const ids = await Array.fromAsync(kv.list({ prefix }, { limit: 10 }), ({ key }) => key.at(-1) as TenantId);
+  const tenants = await readTenants(kv, ids);
+  return tenants.find((tenant) => tenant?.partner_id === partner) ?? tenants[0] ?? null;
 }

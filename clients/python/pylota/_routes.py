@@ -794,6 +794,20 @@ class Branding(Group):
         self._call("DELETE", ("v1", "branding"))
 
 
+class PortalOptions(Group):
+    def put(self, body: Optional[Mapping[str, Any]] = None) -> Any:
+        """Set what the portal does not offer, for the platform or for the calling key's partner."""
+        return self._call("PUT", ("v1", "portal-options"), body=body)
+
+    def list(self) -> Any:
+        """Read what the portal does not offer to the calling key's customers."""
+        return self._call("GET", ("v1", "portal-options"))
+
+    def delete(self) -> None:
+        """Remove the portal options. A partner's customers then get the platform's."""
+        self._call("DELETE", ("v1", "portal-options"))
+
+
 class Doctor(Group):
     def run(self, body: Optional[Mapping[str, Any]] = None, *, idempotency_key: Optional[str] = None) -> Any:
         """Check everything that a delivery needs. It takes a few seconds. Only `deep` changes anything."""
@@ -1154,6 +1168,7 @@ class Routes:
         self.portal_links = PortalLinks(call)
         self.alert_recipients = AlertRecipients(call)
         self.branding = Branding(call)
+        self.portal_options = PortalOptions(call)
         self.doctor = Doctor(call)
         self.dead_letters = DeadLetters(call)
         self.mail = Mail(call)

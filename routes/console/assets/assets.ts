@@ -3,6 +3,7 @@ import inter from "@fontsource-variable/inter/files/inter-latin-wght-normal.woff
 import mono from "@fontsource-variable/jetbrains-mono/files/jetbrains-mono-latin-wght-normal.woff2" with {
   type: "bytes",
 };
+import embedScript from "../../../clients/embed.js" with { type: "text" };
 import icon from "./icon.svg" with { type: "text" };
 import controlsScript from "./scripts/controls.js" with { type: "text" };
 import portalScript from "./scripts/portal.js" with { type: "text" };
@@ -19,6 +20,7 @@ import frames from "./styles/frames.css" with { type: "text" };
 import help from "./styles/help.css" with { type: "text" };
 import panes from "./styles/panes.css" with { type: "text" };
 import resend from "./styles/resend.css" with { type: "text" };
+import portal from "./styles/portal.css" with { type: "text" };
 import responsive from "./styles/responsive.css" with { type: "text" };
 import tokens from "./styles/tokens.css" with { type: "text" };
 import { notFound } from "../../../lib/errors.ts";
@@ -28,11 +30,12 @@ import type { OpenRow } from "../table.ts";
 import { themeCss } from "../theme.ts";
 
 const HEADERS = { ...CONSOLE_HEADERS, "cache-control": "no-cache" };
+const FOR_OTHER_SITES = { ...HEADERS, "cross-origin-resource-policy": "cross-origin" };
 
 /** Each file is made when it is first asked for. */
-const file = (type: string, text: string): () => Promise<Kept> => {
+const file = (type: string, text: string, headers: Record<string, string> = HEADERS): () => Promise<Kept> => {
   let kept: Promise<Kept> | null = null;
-  return () => kept ??= keep(type, text, HEADERS);
+  return () => kept ??= keep(type, text, headers);
 };
 
 const font = (bytes: Uint8Array<ArrayBuffer>): () => Promise<Kept> => {
@@ -52,6 +55,7 @@ const STYLES: readonly string[] = [
   panes,
   frames,
   responsive,
+  portal,
   events,
   resend,
   help,
@@ -68,6 +72,7 @@ const SCRIPTS: readonly string[] = [
 const FILES: ReadonlyMap<string, () => Promise<Kept>> = new Map([
   ["console.css", file("text/css; charset=utf-8", STYLES.join("\n"))],
   ["console.js", file("text/javascript; charset=utf-8", SCRIPTS.join("\n"))],
+  ["embed.js", file("text/javascript; charset=utf-8", embedScript, FOR_OTHER_SITES)],
   ["icon.svg", file("image/svg+xml", icon)],
   ["inter.woff2", font(inter)],
   ["mono.woff2", font(mono)],

@@ -1,51 +1,64 @@
-/** The preview of the portal shows what is typed. */
-function keepPreview(theme) {
-  const scriptUrl = document.currentScript.src;
-  const show = {
-    name: (text) =>
-      document.querySelectorAll(".preview .brand span:last-child").forEach((
-        span,
-      ) => (span.textContent = text)),
-    color: (text) =>
-      /^#[0-9a-f]{6}$/i.test(text) &&
-      (theme.href = new URL(`theme-${text.slice(1).toLowerCase()}.css`, scriptUrl)),
-    logo: (text) => {
-      if (!text.startsWith("data:image/")) return;
-      document.querySelectorAll(".preview .brand").forEach((brand) => {
-        const image = document.createElement("img");
-        image.src = text;
-        image.alt = "";
-        brand.firstElementChild.replaceWith(image);
-      });
-    },
-  };
-  for (const [id, apply] of Object.entries(show)) {
-    const field = document.getElementById(id);
-    field.addEventListener("input", () => apply(field.value.trim()));
-  }
-}
+// The portal's side of a frame, and the console's preview. `frame-ancestors` has already refused any other parent.
 
-/**
- * `data-embed-origins`: in a frame, tells the embedding page how high the content is, as svix-react's `fullSize`
- * expects. The browser has already refused any parent that is not one of these origins.
- */
-function reportHeight(root) {
-  const main = document.getElementById("main"), minHeight = 650;
-  if (parent === self || main === null) return;
+function embed(root) {
+  const hasOwnScheme = "scheme" in root.dataset;
   root.classList.add("embedded");
-  const listed = root.dataset.embedOrigins.split(" "), actual = location.ancestorOrigins?.[0];
-  const origins = listed.includes(actual) ? [actual] : listed;
-  const observer = new ResizeObserver(() => {
-    const top = document.querySelector(".app") === null ? 0 : main.getBoundingClientRect().top + scrollY;
-    const height = Math.max(minHeight, Math.ceil(top + main.getBoundingClientRect().height));
-    for (const origin of origins) {
-      parent.postMessage({ type: "svix.iframe-resizer-height", payload: { height } }, origin);
-    }
+  /** `height` is for svix-react, `contentHeight` for embed.js. An open dialog or menu makes room for itself. */
+  function reportHeight(isNewPage = false) {
+    const bottoms = [...document.querySelectorAll("dialog[open], :popover-open")]
+      .map((box) => Math.max(0, box.offsetTop) + box.scrollHeight + 24);
+    const contentHeight = Math.max(root.offsetHeight + 1, ...bottoms);
+    const payload = { height: Math.max(650, contentHeight), contentHeight, isNewPage };
+    parent.postMessage({ type: "svix.iframe-resizer-height", payload }, "*");
+  }
+  const sizes = new ResizeObserver(() => reportHeight());
+  sizes.observe(root);
+  reportHeight(true);
+  document.addEventListener("toggle", ({ target }) => {
+    if (target.matches("dialog, [popover]")) sizes.observe(target.firstElementChild);
+    if (target.matches(":popover-open")) target.scrollIntoView({ block: "nearest" });
+  }, true);
+
+  // The frame may be taller than the window. A dialog opens in the part that is on the screen.
+  const view = new IntersectionObserver(([{ intersectionRect }]) => {
+    root.style.setProperty("--visible-top", `${intersectionRect.top}px`);
+    view.disconnect();
   });
-  document.querySelectorAll("#main, .side").forEach((part) => observer.observe(part));
+  for (const type of ["pointerdown", "keydown", "click"]) {
+    on(type, "a[data-dialog]", () => view.observe(root));
+  }
+
+  addEventListener("message", ({ source, data }) => {
+    if (source !== parent || data?.type !== "portal.scheme") return;
+    if (!hasOwnScheme) Object.assign(root.dataset, { scheme: data.scheme, followsHost: "" });
+    reportHeight();
+  });
 }
 
-document.querySelectorAll("#preview-theme").forEach(keepPreview);
-document.querySelectorAll("[data-embed-origins]").forEach(reportHeight);
+/** The preview shows the branding as it is typed, and loads again when something was saved. */
+function keepPreview(frame) {
+  const scriptUrl = document.currentScript.src, field = (name) => document.querySelector(`[name=${name}]`);
+  const theme = Object.assign(document.createElement("link"), { rel: "stylesheet" });
+  function show(event) {
+    const page = frame.contentDocument, brand = page?.querySelector(".brand.own");
+    if (!brand) return;
+    field("standalone").checked ||= ["name", "logo"].includes(event?.target.name);
+    page.documentElement.classList.toggle("embedded", !field("standalone").checked);
+    page.documentElement.dataset.scheme = field("dark").checked ? "dark" : "light";
+    const [name, logo, color] = ["name", "logo", "color"].map((id) => field(id)?.value.trim());
+    if (name) brand.lastElementChild.textContent = name;
+    if (logo?.startsWith("data:image/")) Object.assign(brand.firstElementChild, { src: logo, hidden: false });
+    if (!/^#[0-9a-f]{6}$/i.test(color)) return;
+    theme.href = new URL(`theme-${color.slice(1).toLowerCase()}.css`, scriptUrl);
+    if (!page.contains(theme)) page.head.append(theme);
+  }
+  field("dark").checked = matchMedia("(prefers-color-scheme: dark)").matches;
+  frame.addEventListener("load", show);
+  document.addEventListener("input", show);
+  document.addEventListener("updated", () => frame.contentWindow.location.reload());
+}
+
+if (parent !== self) embed(document.documentElement);
+document.querySelectorAll("#preview iframe").forEach(keepPreview);
 // `data-at-once`: a form that needs nobody. `navigator.cookieEnabled` does not tell whether a partitioned cookie is kept.
 document.querySelectorAll("[data-at-once]").forEach((form) => form.requestSubmit());
