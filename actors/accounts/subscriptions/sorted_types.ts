@@ -13,21 +13,6 @@ export function typesTaken(events: readonly string[], types: readonly string[]):
   return events.flatMap((pattern) => sorted.slice(...rangeOf(sorted, pattern)));
 }
 
-/** For each type, how many of the endpoints' `events` take it. The patterns of one endpoint never overlap. */
-export function countTakers(
-  lists: readonly (readonly string[])[],
-  types: readonly string[],
-): Map<string, number> {
-  const sorted = types.toSorted(), changes = new Array<number>(sorted.length + 1).fill(0);
-  for (const [pattern, { length }] of Map.groupBy(lists.flat(), (pattern) => pattern)) {
-    const [from, to] = rangeOf(sorted, pattern);
-    changes[from]! += length;
-    changes[to]! -= length;
-  }
-  let count = 0;
-  return new Map(sorted.map((type, i) => [type, count += changes[i]!]));
-}
-
 /** The index of the first text that does not sort before `start`. */
 function indexFrom(sorted: readonly string[], start: string): number {
   let low = 0, high = sorted.length;

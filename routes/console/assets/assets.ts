@@ -15,6 +15,7 @@ import cards from "./styles/cards.css" with { type: "text" };
 import charts from "./styles/charts.css" with { type: "text" };
 import controls from "./styles/controls.css" with { type: "text" };
 import events from "./styles/events.css" with { type: "text" };
+import eventTypes from "./styles/event_types.css" with { type: "text" };
 import fields from "./styles/fields.css" with { type: "text" };
 import frames from "./styles/frames.css" with { type: "text" };
 import help from "./styles/help.css" with { type: "text" };
@@ -58,6 +59,7 @@ const STYLES: readonly string[] = [
   portal,
   events,
   resend,
+  eventTypes,
   help,
 ];
 /** The scripts share one scope, and the first defines what the others use. */

@@ -67,7 +67,7 @@ export async function typesFor({ services, visitor }: ConsoleContext, place: Pla
 
 /** The page of a type. Encoded, so that a name such as `a/../b` leads nowhere else. */
 export const typePath = (place: Place, name: string): string =>
-  `/console/${place.path}/catalogue/${encodeURIComponent(name)}`;
+  `/console/${place.path}/event-types/view/${encodeURIComponent(name)}`;
 
 /** Types without a family come first, so that they stand under no family's heading. */
 function byFamily(types: readonly TypeShort[]): Family[] {

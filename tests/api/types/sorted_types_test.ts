@@ -1,7 +1,7 @@
 /** The binary search finds the same types as matching each one does. */
 import assert from "node:assert/strict";
 import { takes } from "../../../lib/events/match.ts";
-import { countTakers, typesTaken } from "../../../actors/accounts/subscriptions/sorted_types.ts";
+import { typesTaken } from "../../../actors/accounts/subscriptions/sorted_types.ts";
 
 const TYPES = ["push", "order.sent", "orders/create", "order", "pushed", "order.item.added", "Order.paid"];
 const LISTS = [["*"], ["push", "order.*"], ["order.item.*", "orders/*"], ["order", "none", "none.*"], [
@@ -12,6 +12,4 @@ Deno.test("sorted types: names, wildcards and * take what they match", () => {
   for (const events of LISTS) {
     assert.deepEqual(typesTaken(events, TYPES).sort(), TYPES.filter((type) => takes(events, type)).sort());
   }
-  const counts = TYPES.map((type) => [type, LISTS.filter((events) => takes(events, type)).length] as const);
-  assert.deepEqual(countTakers(LISTS, TYPES), new Map(counts));
 });

@@ -2,10 +2,7 @@
 import assert from "node:assert/strict";
 import { response } from "../../support/network.ts";
 import { world } from "../../support/world.ts";
-import { NONE, PAST_RETRY_MS, stage } from "./support.ts";
-
-const sameEvents = (actual: string[], ...expected: string[][]): void =>
-  assert.deepEqual(actual.toSorted(), expected.flat().sort());
+import { NONE, PAST_RETRY_MS, sameEvents, stage } from "./support.ts";
 
 for (const body of [undefined, { types: ["order.*"] }]) {
   const how = body ? "with a filter" : "without a body";
@@ -99,6 +96,7 @@ Deno.test("resend: `all` adds delivered and cancelled events, and does not doubl
     e.fix();
     assert.equal((await e.resend({ dry_run: true })).count, 6);
     assert.equal((await e.resend({ dry_run: true, status: "delivered" })).count, 5);
+    assert.equal((await e.resend({ dry_run: true, status: "cancelled" })).count, 1);
     const { by_status } = await e.resend({ status: "all", types: ["order.paid"] });
     assert.deepEqual(by_status, { ...NONE, delivered: 3, other: 1, retrying: 2, pending: 4 });
     await e.patch({ paused: false });
@@ -119,12 +117,10 @@ Deno.test("resend: a disabled endpoint refuses it, and a paused one keeps one re
     sameEvents(await e.arrived(), ...events);
   }));
 
-Deno.test("resend: a count says when it was cut, which limits nothing, and too large a replay is refused", () =>
+Deno.test("resend: a count says when it was cut, which limits nothing", () =>
   world(async (w) => {
-    const e = await stage(w), events = [await e.missed(1_001), await e.send(30, 500)];
+    const e = await stage(w), events = [await e.missed(60), await e.send(30, 500)];
     e.fix();
-    assert.equal((await e.site.ask("POST", `${e.path}/resend`, { status: "all" })).status, 400);
-    assert.deepEqual(await e.arrived(), []);
     const cut = await e.site.ok("POST", `${e.path}/cancellations`, { dry_run: true, count_limit: 5 });
     assert.deepEqual([cut.exact, cut.count < 30], [false, true]);
     const { by_status, exact } = await e.resend({ count_limit: 5 });

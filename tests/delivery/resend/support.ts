@@ -1,4 +1,5 @@
 /** An endpoint with failed and retrying events, for the tests of resend. */
+import assert from "node:assert/strict";
 import type { EndpointPatch } from "../../../actors/accounts/endpoints/endpoints.ts";
 import { SECOND_MS } from "../../../lib/limits.ts";
 import { siteOf } from "../../accounts/deletion/support.ts";
@@ -7,6 +8,9 @@ import type { World } from "../../support/world.ts";
 import { URL } from "../catch_up/support.ts";
 
 export const NONE = { pending: 0, retrying: 0, failed: 0, delivered: 0, other: 0 };
+
+export const sameEvents = (actual: string[], ...expected: string[][]): void =>
+  assert.deepEqual(actual.toSorted(), expected.flat().sort());
 
 const RETRY_S = 180;
 /** After so long, the only scheduled retry of a delivery has been due. */

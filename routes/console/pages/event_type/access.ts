@@ -25,10 +25,10 @@ export function typeRouteOf(
 export const mayCreateType = (c: ConsoleContext, place: Place): boolean =>
   typeRouteOf(c, scopeName(place.scope), "") !== null;
 
-/** These pages are not under `/catalogue/`, where every path is the name of a type. */
-export const newTypePath = (place: Place): string => `/console/${place.path}/event-types/new`;
+export const typesPath = (place: Place): string => `/console/${place.path}/event-types`;
+export const newTypePath = (place: Place): string => `${typesPath(place)}/new`;
 export const typeActionPath = (place: Place, action: "edit" | "delete", name: string): string =>
-  `/console/${place.path}/event-types/${action}/${encodeURIComponent(name)}`;
+  `${typesPath(place)}/${action}/${encodeURIComponent(name)}`;
 
 export const audienceOf = (whose: ScopeName): string =>
   ({ platform: "for all tenants", partner: "for all tenants of the partner", tenant: "for this tenant" })[

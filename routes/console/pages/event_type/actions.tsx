@@ -3,10 +3,9 @@ import { type SeenType, typeSeen } from "../../../../actors/event_types/seen_typ
 import { invalidRequest, notFound } from "../../../../lib/errors.ts";
 import { type Place, placeOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, redirect, type View } from "../../table.ts";
-import { Card, Note, PostForm } from "../../ui/kit.ts";
-import { newOnce } from "../endpoint/acts.tsx";
+import { Facts, Form, Menu, Note } from "../../ui/kit.ts";
 import { typePath } from "../types.ts";
-import { audienceOf, typeActionPath, typeRouteOf } from "./access.ts";
+import { audienceOf, typeActionPath, typeRouteOf, typesPath } from "./access.ts";
 
 export async function changeType(c: ConsoleContext): Promise<View> {
   const place = await placeOf({ kv: c.services.kv, key: c.visitor.key }, c.params.scope!);
@@ -18,7 +17,7 @@ export async function changeType(c: ConsoleContext): Promise<View> {
   const { path, params } = route;
   if (action === "delete") {
     await c.api.call(`DELETE ${path}`, { params });
-    return redirect(`/console/${place.path}/catalogue?done=deleted`);
+    return redirect(`${typesPath(place)}?done=deleted`);
   }
   if (action !== "archive" && action !== "restore") {
     throw invalidRequest([{ path: "action", message: "must be archive, restore or delete" }]);
@@ -29,60 +28,37 @@ export async function changeType(c: ConsoleContext): Promise<View> {
 
 export function TypeActions({ c, place, seen }: { c: ConsoleContext; place: Place; seen: SeenType }): Html {
   if (typeRouteOf(c, seen.whose, seen.row.name) === null) return null;
-  const audience = audienceOf(seen.whose);
-  const form = (action: string, text: string, button: Html) => (
-    <PostForm action={typePath(place, seen.row.name)} csrf={c.csrf} once={newOnce(c)}>
-      <input type="hidden" name="whose" value={seen.whose} />
-      <input type="hidden" name="action" value={action} />
-      <p>{text}</p>
-      <div>{button}</div>
-    </PostForm>
-  );
+  const { name, archived } = seen.row,
+    values = { whose: seen.whose, action: archived ? "restore" : "archive" };
   return (
-    <Card title={seen.row.archived ? "Restore or delete" : "Archive or delete"}>
-      <div class="stack">
-        {seen.row.archived
-          ? form(
-            "restore",
-            `Show this type in lists and forms again, ${audience}.`,
-            <button type="submit">Restore</button>,
-          )
-          : form(
-            "archive",
-            `Hide this type from lists and forms, ${audience}. Subscriptions and deliveries continue, and you can restore it.`,
-            <button type="submit">Archive</button>,
-          )}
-        <div>
-          <a class="button" href={typeActionPath(place, "delete", seen.row.name)}>Delete this type …</a>
-        </div>
-      </div>
-    </Card>
+    <>
+      <a class="button" href={typeActionPath(place, "edit", name)}>Edit</a>
+      <Menu id="type-menu">
+        <Form c={c} inline action={typePath(place, name)} values={values}>
+          <button type="submit">{archived ? "Restore" : "Archive"} {audienceOf(seen.whose)}</button>
+        </Form>
+        <a href={typeActionPath(place, "delete", name)} data-dialog>Delete…</a>
+      </Menu>
+    </>
   );
 }
 
 /** What a reader should know of a type before its schema. */
 export function TypeNotes({ c, seen: { row } }: { c: ConsoleContext; seen: SeenType }): Html {
+  const done = c.query.get("done"), flags = c.visitor.portal ? undefined : row.feature_flags?.join(", ");
   return (
     <>
-      {c.query.get("done") === "saved" ? <Note tone="ok" title="The type is saved." /> : null}
-      {c.query.get("done") === "restored" && !row.archived
-        ? <Note tone="ok" title="The type is restored." />
-        : null}
-      {row.archived
-        ? (
-          <Note tone="warn" title="This type is archived.">
-            <p>It accepts no new subscriptions. Subscribed endpoints still receive its events.</p>
-          </Note>
-        )
-        : null}
-      {row.deprecated ? <Note tone="warn" title="This type is deprecated." /> : null}
-      {row.feature_flags === undefined || c.visitor.portal
-        ? null
-        : (
-          <Note tone="idle" title="Customers see this type only with a feature flag.">
-            <p class="wrap">{row.feature_flags.join(", ")}</p>
-          </Note>
-        )}
+      {(done === "saved" || done === "restored" && !row.archived) && (
+        <Note tone="ok" title={`The type is ${done}.`} />
+      )}
+      {row.archived && (
+        <Note tone="warn" title="This type is archived.">
+          It accepts no new subscriptions. Subscribed endpoints still receive its events.
+        </Note>
+      )}
+      {(row.group ?? flags) && (
+        <Facts of={{ Group: row.group, "Only for customers with a feature flag": flags }} />
+      )}
     </>
   );
 }

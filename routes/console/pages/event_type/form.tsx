@@ -6,11 +6,10 @@ import { ChoiceField, choicesOf, TextField } from "../../forms/fields.tsx";
 import { type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 import { type Place, placeOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, redirect, type View } from "../../table.ts";
-import { Card, Head, Note, PostForm } from "../../ui/kit.ts";
+import { Card, Form, Head, Note } from "../../ui/kit.ts";
 import { EditedField } from "../../forms/edited_fields.tsx";
-import { newOnce } from "../endpoint/acts.tsx";
 import { typePath } from "../types.ts";
-import { audienceOf, mayCreateType, newTypePath, typeActionPath, typeRouteOf } from "./access.ts";
+import { audienceOf, mayCreateType, newTypePath, typeActionPath, typeRouteOf, typesPath } from "./access.ts";
 import { jsonField } from "./json_field.tsx";
 import { createType, cutLongTexts, editType, type SavedType } from "./save.ts";
 
@@ -84,7 +83,7 @@ function savedView({ place, name, warnings }: SavedType): View {
         <a class="button" href={typeActionPath(place, "edit", name)}>Edit</a>
       </Head>
       <Note tone="warn" title="Parts of the schema are ignored.">
-        <ul class="wrap">{warnings.map(({ path, message }) => <li>{path}: {message}</li>)}</ul>
+        <ul class="break">{warnings.map(({ path, message }) => <li>{path}: {message}</li>)}</ul>
       </Note>
     </>,
     { place, nav: "event-types" },
@@ -98,8 +97,8 @@ async function formPage(
   seen: SeenType | null,
   refusal: Refusal | null,
 ): Promise<View> {
-  const { form } = c, row = seen?.row, list = `/console/${place.path}/catalogue`;
-  const title = row ? "Edit event type" : "New event type";
+  const { form } = c, row = seen?.row, list = typesPath(place);
+  const title = row ? "Edit event type" : "Add event type";
   const field = (id: keyof typeof LABELS) => ({ form, refusal, id, label: LABELS[id], hint: HINTS[id] });
   const edited = (id: keyof typeof LABELS, stored: string | undefined, more = {}): Html => (
     <EditedField {...field(id)} name={id} stored={stored ?? ""} error={refusal?.errors.get(id)} {...more} />
@@ -116,41 +115,34 @@ async function formPage(
     : `It is created for ${place.name} only, where it overrides a shared type of the same name.`;
   return page(
     title,
-    <>
-      <Head title={title} lead={<span class="wrap">{lead}</span>} crumbs={[[list, "Event types"]]} />
-      <div class="stack">
-        <RefusalNote refusal={refusal} labels={LABELS} />
-        <Card title="Definition">
-          <PostForm
-            action={row ? typeActionPath(place, "edit", row.name) : newTypePath(place)}
-            csrf={c.csrf}
-            once={newOnce(c)}
-            label={title}
-          >
-            {seen
-              ? <input type="hidden" name="whose" value={seen.whose} />
-              : <TextField {...field("name")} required />}
-            {tenants?.length === 0
-              ? null
-              : <ChoiceField {...field("tenant_id")} choices={tenants} none="All tenants" />}
-            {edited("description", row?.description, { multiline: true })}
-            {schema}
-            {example}
-            {edited("group", row?.group)}
-            {edited("feature_flags", row?.feature_flags?.join(", "))}
-            {edited("deprecated", String(row?.deprecated ?? false), {
-              choices: { false: "Current", true: "Deprecated" },
-            })}
-            <div class="actions">
-              <button type="submit" class="primary" data-busy="Saving …">
-                {row ? "Save" : "Create event type"}
-              </button>
-              <a class="button" href={row ? typePath(place, row.name) : list}>Cancel</a>
-            </div>
-          </PostForm>
-        </Card>
-      </div>
-    </>,
+    <div class="stack narrow">
+      <Head title={title} lead={<span class="break">{lead}</span>} back={[list, "Event types"]} />
+      <RefusalNote refusal={refusal} labels={LABELS} />
+      <Card>
+        <Form c={c} action={row ? typeActionPath(place, "edit", row.name) : newTypePath(place)} label={title}>
+          {seen
+            ? <input type="hidden" name="whose" value={seen.whose} />
+            : <TextField {...field("name")} required />}
+          {tenants?.length === 0
+            ? null
+            : <ChoiceField {...field("tenant_id")} choices={tenants} none="All tenants" />}
+          {edited("description", row?.description, { multiline: true })}
+          {schema}
+          {example}
+          {edited("group", row?.group)}
+          {edited("feature_flags", row?.feature_flags?.join(", "))}
+          {edited("deprecated", String(row?.deprecated ?? false), {
+            choices: { false: "Current", true: "Deprecated" },
+          })}
+          <div class="row">
+            <button type="submit" class="button primary">
+              {row ? "Save" : "Add event type"}
+            </button>
+            <a class="button" href={row ? typePath(place, row.name) : list}>Cancel</a>
+          </div>
+        </Form>
+      </Card>
+    </div>,
     { place, nav: "event-types", ...refusal && { status: 400 } },
   );
 }

@@ -22,7 +22,7 @@ const MAX_INDENTED_CHARS = 320_000;
 const MAX_TYPED_CHARS = 4 * MAX_SCHEMA_BYTES;
 const PIECE_CHARS = 131_072;
 
-const budgetOf = ({ services, visitor: { key } }: ConsoleContext): Budget =>
+export const budgetOf = ({ services, visitor: { key } }: ConsoleContext): Budget =>
   untimed(services.budgetOf(key.tenant_id ?? key.id));
 
 async function mapPieces(c: ConsoleContext, text: string, map: (piece: string) => string): Promise<string> {
@@ -80,14 +80,16 @@ export async function jsonField(
   return (
     <Field id={id} label={label} hint={hint} error={error}>
       <input type="hidden" name={`shown_${id}`} value={form.get(`shown_${id}`) ?? await digestOf(c, text)} />
-      <textarea id={id} name={id} rows={12} spellcheck={false} {...described(id, error)}>{content}</textarea>
+      <textarea id={id} name={id} rows={10} spellcheck={false} {...described(id, error)} class="input mono">
+        {content}
+      </textarea>
       <input
         type="file"
         accept=".json,application/json"
         aria-label={`Load the ${id} from a file`}
         data-file-for={id}
         data-as-text
-        hidden
+        class="with-script"
       />
     </Field>
   );

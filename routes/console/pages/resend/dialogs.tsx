@@ -12,6 +12,7 @@ import { type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 import { type Endpoint, endpointOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, redirect, type View } from "../../table.ts";
 import { Dialog, Note } from "../../ui/kit.ts";
+import { namesOf } from "../event_type/list.tsx";
 import { typesFor } from "../types.ts";
 import { type Choice, choiceOf, digestOf, filterOf, listed } from "./choice.ts";
 import { type Counted, DuplicatesHint, eventsText, Filters, StatusChoices } from "./fields.tsx";
@@ -120,10 +121,8 @@ async function actOrCount(c: ConsoleContext, { name, verb, route, body, preview 
     preview(endpoint, choice, dryRun),
     typesFor(c, place),
   ]);
-  const names = [...types.own, ...types.mailInUse ? types.mail : []].flatMap(({ types }) =>
-    types.map(({ name }) => name)
-  );
-  const since = endpoint.health?.failing_since ?? null;
+  const names = namesOf([...types.own, ...types.mailInUse ? types.mail : []]);
+  const since = endpoint.degraded?.since ?? endpoint.health?.failing_since ?? null;
   const buttons = (
     <>
       <button type="submit" class="button without-script" name="count" value="1" data-auto>
@@ -157,7 +156,7 @@ async function actOrCount(c: ConsoleContext, { name, verb, route, body, preview 
       <Filters
         {...{ choice, isResend, now: c.now }}
         errors={refusal?.errors ?? new Map()}
-        types={names.filter((type) => takes(row.events, type))}
+        types={typesTaken(row.events, names).sort()}
         troubleSince={since && since - since % MINUTE_MS - MINUTE_MS} // the first event occurred before it failed
       />
       {isResend && <DuplicatesHint />}

@@ -9,11 +9,11 @@ export const resendRows: readonly ConsoleRow[] = [
   ...ofFeature("resend", [
     ...[get, post].flatMap((row) => [
       row(`${ENDPOINT}/resend`, "webhooks:manage", resendDialog),
-      row(`${ENDPOINT}/cancel`, "webhooks:manage", cancelDialog),
       row("/{scope}/resend", "webhooks:manage", incidentDialog),
     ]),
     post(`${ENDPOINT}/recoveries/{recovery_id}`, "webhooks:manage", changeResend),
   ]),
+  ...[get, post].map((row) => row(`${ENDPOINT}/cancel`, "webhooks:manage", cancelDialog)),
   moved(`${ENDPOINT}/recover`, `${ENDPOINT}/resend`),
   moved(`${ENDPOINT}/replay`, `${ENDPOINT}/resend?from=replay`),
   moved(`${ENDPOINT}/replays/{run}`, ENDPOINT),
