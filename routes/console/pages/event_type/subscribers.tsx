@@ -3,6 +3,7 @@ import { takes } from "../../../../lib/events/match.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { AudienceMark } from "../../parts/audience.tsx";
 import type { Endpoint } from "../../reach.ts";
+import { EndpointBadge } from "../../status.tsx";
 import type { Html } from "../../table.ts";
 import { Card } from "../../ui/kit.ts";
 

@@ -2,10 +2,10 @@
  * The dialogs that resend and cancel an endpoint's events. Each counts with the API's dry run whenever a field changes,
  * and acts only on the selection whose count it has shown.
  */
+import { typesTaken } from "../../../../actors/accounts/subscriptions/sorted_types.ts";
 import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.ts";
 import type { Resent } from "../../../../actors/delivery/resend/resender.ts";
 import { ApiError, type FieldError } from "../../../../lib/errors.ts";
-import { takes } from "../../../../lib/events/match.ts";
 import { MINUTE_MS } from "../../../../lib/limits.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
