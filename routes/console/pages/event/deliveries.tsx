@@ -58,7 +58,7 @@ function DeliveryRow({ c, event, one }: { c: ConsoleContext; event: string; one:
         {row && <small>{maskedUrl(row)}</small>}
       </th>
       <td>{status ? <StatusBadge status={status} quiet /> : <Pill tone="idle">Expired</Pill>}</td>
-      <td>
+      <td data-label="">
         {attempts && row ? <a class="link" href={deliveryPath(webhook_id, event)}>{attempts}</a> : attempts}
       </td>
       <td class="muted break" data-label="">

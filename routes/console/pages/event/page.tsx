@@ -25,7 +25,7 @@ import {
 import { eraseMenu } from "../erasure/links.tsx";
 import { typePath } from "../types.ts";
 import { DeliveryTable, type NamedDelivery } from "./deliveries.tsx";
-import { isOpen, statusOf, worstFirst } from "./states.ts";
+import { isOpen, statusOf, worstStatus } from "./states.ts";
 import { TracePicture } from "./trace_picture.tsx";
 
 const LIVE_MS = 2_000;
@@ -42,9 +42,9 @@ export async function eventPage(c: ConsoleContext): Promise<PageView> {
   const deliveries = endpoints.map((one, i): NamedDelivery => {
     const row = rows[i] ?? null;
     return { ...one, row, name: row ? nameOf(row) : one.webhook_id };
-  }).sort(worstFirst);
+  }).sort((a, b) => Number(a.rule !== null) - Number(b.rule !== null));
   const matched = deliveries.filter(({ rule }) => rule === null),
-    status = matched[0] ? statusOf(matched[0]) : "skipped";
+    status = worstStatus(matched);
   const lanes = deliveries.map((one) => {
     const status = statusOf(one);
     return { ...one, tone: toneOf(status ?? "skipped"), word: status ? statusWord(status) : "Expired" };

@@ -27,14 +27,12 @@ export function statusOf({ state, attempts, next }: TracedDelivery): Status | nu
   return next?.error === "endpoint_disabled" ? "failed" : "retrying";
 }
 
-const WORST_FIRST: readonly (Status | null)[] = [
-  ...DELIVERY_STATUSES.map((status) => STATUS_OF[status]),
-  null,
-];
-
-export const worstFirst = (a: TracedDelivery, b: TracedDelivery): number =>
-  Number(a.rule !== null) - Number(b.rule !== null) ||
-  WORST_FIRST.indexOf(statusOf(a)) - WORST_FIRST.indexOf(statusOf(b));
+/** The worst status of the deliveries that matched. */
+export function worstStatus(matched: readonly TracedDelivery[]): Status | null {
+  if (matched.length === 0) return "skipped";
+  const statuses = new Set(matched.map(statusOf));
+  return DELIVERY_STATUSES.map((name) => STATUS_OF[name]).find((status) => statuses.has(status)) ?? null;
+}
 
 const STATES: Partial<Record<TraceState, string>> = {
   held: "The endpoint is paused, unverified or suspended.",

@@ -38,7 +38,7 @@ export function EventRows(
           </td>
           {tenants && (
             <td data-at="detail">
-              <span class="clip">{tenants.get(event.tenant_id ?? "") ?? "–"}</span>
+              <span class="clip tenant-name">{tenants.get(event.tenant_id ?? "") ?? "–"}</span>
             </td>
           )}
           <td class="fill" data-at={tenants ? "note" : "detail"}>
@@ -62,13 +62,17 @@ export function EventRows(
   );
 }
 
+/** More would push the match out of a narrow cell. */
+const CHARS_BEFORE_MATCH = 14;
+
 /** What a search has found, unless the row shows it anyway. */
 function Match({ event: { matched, event_id } }: { event: FoundEvent }): Html {
   if (matched?.field !== "payload" && matched?.field !== "event_id") return null;
   const { before, match, after } = matched.snippet ?? { before: "", match: event_id ?? "", after: "" };
   return (
-    <code class="snippet muted break">
-      {escapeBidi(before)}
+    <code class="snippet muted clip" title={escapeBidi(before + match + after)}>
+      {before.length > CHARS_BEFORE_MATCH && "…"}
+      {escapeBidi([...before].slice(-CHARS_BEFORE_MATCH).join(""))}
       <mark>{escapeBidi(match)}</mark>
       {escapeBidi(after)}
     </code>

@@ -16,7 +16,8 @@ interface ListProps {
   results: Results;
 }
 
-const LIVE_MS = 2_000;
+/** A filtered list takes more reads. */
+const LIVE_MS = 2_000, FILTERED_LIVE_MS = 5_000;
 
 /** A search, and a filter that has to scan, say how far they have looked. They are too costly to repeat every few seconds. */
 const isPlainList = ({ page, errors }: Results): boolean =>
@@ -45,7 +46,9 @@ export function EventActions({ c, results }: ListProps): Html {
 export function EventsCard({ c, results }: ListProps): Html {
   const { page, query, errors } = results;
   if (page === null || errors.length > 0) {
-    return <Refused title="This filter cannot be used" errors={errors} />;
+    return (
+      <Refused title="This filter cannot be used" errors={errors.map((error) => ({ ...error, id: "q" }))} />
+    );
   }
   const url = new URL(`?${query}`, c.url),
     rows = page.data.length > 0 && <EventRows c={c} results={results} />;
@@ -58,9 +61,9 @@ export function EventsCard({ c, results }: ListProps): Html {
     );
   }
   if (c.query.has("cursor")) url.searchParams.set("cursor", "");
-  const pages = pager(url, page.next_cursor);
+  const pages = pager(url, page.next_cursor), liveMs = query.size > 0 ? FILTERED_LIVE_MS : LIVE_MS;
   return (
-    <div class="card" id="events" data-live={isLive({ c, results }) ? LIVE_MS : undefined}>
+    <div class="card" id="events" data-live={isLive({ c, results }) ? liveMs : undefined}>
       {rows || <NoEvents c={c} results={results} />}
       {pages && <div class="card-foot">{plural(page.data.length, "event")} on this page{pages}</div>}
     </div>
