@@ -228,7 +228,7 @@ export const hasFailed = ({ status, error }: AttemptRow): boolean =>
 const MAX_ATTEMPTS_READ = 100;
 
 /** Of the events that were given up, those that nobody has sent again since. Where none is found, nobody knows better. */
-async function notSince(
+export async function notSince(
   d: AttemptSourceDeps,
   endpoint: EndpointId,
   events: number,

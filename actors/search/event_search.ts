@@ -18,7 +18,7 @@ import { reachesEvent, scopeOf } from "../accounts/reach.ts";
 import type { ListedEvent } from "../delivery/history/list_events.ts";
 import type { TimeWindow } from "../delivery/history/page.ts";
 import type { FailureIndexDeps } from "../delivery/attempts/failure_index.ts";
-import { eventsOfScope, type Names } from "./candidates.ts";
+import { type Candidates, eventsOfScope, type Names } from "./candidates.ts";
 import { deliveriesOf, type EndpointDelivery, type StatusDeps } from "./delivery_status.ts";
 import { tenantsWithId } from "./exact_ids.ts";
 import { type LookupDeps, NameLookup } from "./index/lookup.ts";
@@ -45,6 +45,15 @@ export interface SearchPosition {
   hasHits: boolean;
 }
 
+/** A part of the scope's events that has an index of its own, such as an endpoint's deliveries. */
+export interface Subset {
+  candidates(range: Range): Candidates;
+  /** Its index is a shorter way than that of names. */
+  isSmall: boolean;
+  /** Leaves out the hits that are not in it. */
+  narrow(strategy: Strategy): Strategy;
+}
+
 export interface SearchRequest extends TimeWindow {
   key: KeyRow;
   /** Within the key's reach. */
@@ -57,6 +66,7 @@ export interface SearchRequest extends TimeWindow {
   identity?: IdentityId | undefined;
   channel?: string | undefined;
   status?: StatusFilter | undefined;
+  subset?: Subset;
   limit: number;
   resume?: SearchPosition | undefined;
   /** Whether the client has gone away. */
@@ -103,7 +113,8 @@ export class EventSearch {
     const deliveries: SearchResult["deliveries"] = status ? new Map() : null;
     try {
       for (let start = resume?.below ?? "";; start = "") {
-        const strategy = await strategyOf(stage, source, text, rangeOf(request, start), hasHits);
+        const whole = await strategyOf(stage, source, text, rangeOf(request, start), hasHits);
+        const strategy = request.subset?.narrow(whole) ?? whole;
         const stopped = await run.walk(
           status ? withStatus(this.d, key, status, strategy, deliveries!) : strategy,
         );
@@ -128,7 +139,7 @@ export class EventSearch {
     return deliveriesOf(this.d, key, events);
   }
 
-  #sourceOf({ key, scope, owner, type, status }: SearchRequest): Source {
+  #sourceOf({ key, scope, owner, type, status, subset }: SearchRequest): Source {
     const { kv } = this.d, lookup = new NameLookup(this.d, scope);
     const name = owner ?? (type === undefined || type === "*" || isFamily(type) ? undefined : type);
     const named: Source["named"] = (names, range) => lookup.find(names, range);
@@ -143,6 +154,7 @@ export class EventSearch {
           (scope.level === "tenant" ? row.tenant === scope.tenant : row.partner === scope.partner)),
       named,
       filtered: (range) => {
+        if (subset && (subset.isSmall || name === undefined)) return subset.candidates(range);
         // An owner has few events, and most events succeed: in both cases the index of names is the shorter way.
         if (status !== undefined && status !== "succeeded" && owner === undefined) {
           return eventsWithStatus(this.d, { key, scope }, status, range);

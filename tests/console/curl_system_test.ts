@@ -1,6 +1,6 @@
 /** "Copy as curl": a real shell and a real curl send what was sent. */
 import assert from "node:assert/strict";
-import { asCurl, type Sent } from "../../routes/console/curl.ts";
+import { asCurl, type Sent } from "../../routes/console/pages/delivery/curl.ts";
 import { runProgram, within } from "../support/within.ts";
 
 Deno.test("curl: the command sends the same address, headers and body, whatever stands in them", async () => {

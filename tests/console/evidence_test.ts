@@ -1,6 +1,6 @@
 /** What a delivery's page says around a failure is no more than what is known. */
 import assert from "node:assert/strict";
-import { evidenceOf, type Known } from "../../routes/console/evidence.ts";
+import { evidenceOf, type Known } from "../../routes/console/pages/delivery/evidence.ts";
 import { moment } from "../../routes/console/format.ts";
 
 const at = (time: string) => Date.parse(`2026-12-${time}Z`);

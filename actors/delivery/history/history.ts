@@ -11,6 +11,7 @@ import { isInWindow } from "./page.ts";
 import { type DeliveryStatus, ProgressReader } from "./progress.ts";
 import { candidateEvents, type UndeliveredDeps } from "./failures/undelivered_events.ts";
 import { eventsOfTenant, type TenantEvents } from "./list_events.ts";
+import { type DeliveryHistory, readDelivery } from "./read_delivery.ts";
 
 export interface HistoryDeps extends UndeliveredDeps {
   directory: Directory;
@@ -38,6 +39,13 @@ export class History {
   async progressAt(tenant: TenantRef, endpoints: readonly EndpointRow[]): Promise<ProgressReader> {
     const ids = new Set(endpoints.map(({ id }) => id));
     return new ProgressReader(this.d, (await this.#targetsOf(tenant)).filter(({ row }) => ids.has(row.id)));
+  }
+
+  /** One event at an endpoint, also at a deleted one. Null: there is no such delivery. */
+  async delivery(endpoint: EndpointId, eventId: string): Promise<DeliveryHistory | null> {
+    await this.d.directory.refresh();
+    const target = await this.d.directory.endpoint(endpoint);
+    return target && await readDelivery(this.d, target, eventId);
   }
 
   /** The tenant's events that may have one of the statuses at its endpoint. */

@@ -16,6 +16,7 @@ import charts from "./styles/charts.css" with { type: "text" };
 import controls from "./styles/controls.css" with { type: "text" };
 import events from "./styles/events.css" with { type: "text" };
 import eventTypes from "./styles/event_types.css" with { type: "text" };
+import deliveries from "./styles/deliveries.css" with { type: "text" };
 import fields from "./styles/fields.css" with { type: "text" };
 import frames from "./styles/frames.css" with { type: "text" };
 import help from "./styles/help.css" with { type: "text" };
@@ -57,6 +58,7 @@ const STYLES: readonly string[] = [
   frames,
   responsive,
   portal,
+  deliveries,
   events,
   resend,
   eventTypes,

@@ -17,7 +17,7 @@ import type { Kv } from "../../../lib/store/kv.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import { type EndpointRow, isUnverified } from "../../../lib/store/rows/endpoints.ts";
 import { createListenToken } from "../../../actors/accounts/portal/listen_tokens.ts";
-import { holds, readsAnswers } from "../../../actors/accounts/reach.ts";
+import { holds } from "../../../actors/accounts/reach.ts";
 import { requestFormatOf } from "../../../actors/accounts/endpoints/settings/request_format.ts";
 import { attemptOf, attemptsIn } from "../../../actors/delivery/attempts/attempt_store.ts";
 import { exampleOf } from "../../api/deliveries.ts";
@@ -33,10 +33,8 @@ import { type ConsoleContext, type Html, page, redirect, type View } from "../ta
 import { RevealButton } from "./authentication/reveal.tsx";
 import { Code, described, Field, Head, Note, PostForm, Secret } from "../ui/kit.ts";
 import { AddChatLinks, UrlNotice } from "./chat/parts.tsx";
-import { headersFor, sentBy } from "./delivery/page.tsx";
 import { mayManage, newOnce } from "./endpoint/acts.tsx";
 import { refusedBy } from "./endpoint/form/refused.ts";
-import { Answer, Request } from "./endpoint/exchange.tsx";
 import { baseOf } from "./endpoint/frame.tsx";
 import { typesFor } from "./types.ts";
 import { chooseTenantPage } from "./endpoint/add/choose_tenant.tsx";
@@ -413,7 +411,12 @@ function ReceiverCode({ fill }: { fill: ReceiverFill }) {
   );
 }
 
-async function resultOf(c: ConsoleContext, row: EndpointRow, attempt: AttemptRow, look: Look): Promise<Html> {
+async function resultOf(
+  _c: ConsoleContext,
+  row: EndpointRow,
+  attempt: AttemptRow,
+  look: Look,
+): Promise<Html> {
   if (attempt.status === "skipped") {
     return (
       <Note tone="warn" title="Skipped by the code: nothing was sent.">
@@ -423,11 +426,7 @@ async function resultOf(c: ConsoleContext, row: EndpointRow, attempt: AttemptRow
       </Note>
     );
   }
-  const readable = readsAnswers(c.visitor.key), found = diagnose(attempt);
-  const [exchange, { body, headers }] = await Promise.all([
-    readable ? c.services.exchanges.of(row.id, attempt) : null,
-    sentBy(c, row, attempt),
-  ]);
+  const found = diagnose(attempt);
   return (
     <div class="stack result">
       {found === null
@@ -449,15 +448,6 @@ async function resultOf(c: ConsoleContext, row: EndpointRow, attempt: AttemptRow
             <Support look={look} />
           </Note>
         )}
-      <div class="exchange">
-        <Request
-          url={exchange?.url ?? row.url}
-          present={row.url}
-          headers={headersFor(c.visitor, { ...headers, ...exchange?.request.headers })}
-          body={body}
-        />
-        <Answer base={baseOf(row)} attempt={attempt} exchange={exchange} readable={readable} />
-      </div>
     </div>
   );
 }

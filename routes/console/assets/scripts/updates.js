@@ -15,21 +15,34 @@ async function load(url, init) {
   return { response, page: new DOMParser().parseFromString(await response.text(), "text/html") };
 }
 
+const idOf = (node) => node?.getAttribute?.("id");
+
 /** Makes `old` like `fresh`. Nodes that stay keep their focus, scroll position, typed text and open state. */
 function patch(old, fresh, keeps) {
   if (old.isEqualNode(fresh)) return;
-  const identity = (node) => [node.nodeName, node.getAttribute?.("id"), node.getAttribute?.("name")].join();
+  const identity = (node) => [node.nodeName, idOf(node), node.getAttribute?.("name")].join();
   if (!(old instanceof Element) || identity(old) !== identity(fresh)) return old.replaceWith(fresh);
-  if (keeps(old)) return;
+  if (keeps(old) || old.matches("[data-live-for]")) return;
   for (const name of old.getAttributeNames()) {
     if (name !== "open" && !fresh.hasAttribute(name)) old.removeAttribute(name);
   }
   for (const { name, value } of fresh.attributes) {
+    if (name === "open" && keeps === isInUse) continue; // a live update opens nothing that the visitor has closed
     if (old.getAttribute(name) !== value) old.setAttribute(name, value);
   }
-  const olds = [...old.childNodes], news = [...fresh.childNodes];
-  news.forEach((node, i) => i < olds.length ? patch(olds[i], node, keeps) : old.append(node));
-  olds.slice(news.length).forEach((node) => node.remove());
+  // A child with an id is matched by it, so a note or a row that appears above it replaces nothing.
+  const news = [...fresh.childNodes], ids = new Set(news.map(idOf));
+  for (const node of [...old.children]) if (idOf(node) && !ids.has(idOf(node))) node.remove();
+  news.forEach((node, i) => {
+    const here = old.childNodes[i] ?? null;
+    const match = idOf(node)
+      ? [...old.children].find((child) => idOf(child) === idOf(node))
+      : !idOf(here) && here;
+    if (!match) return old.insertBefore(node, here);
+    while (old.childNodes[i] && old.childNodes[i] !== match) old.childNodes[i].remove();
+    patch(match, node, keeps);
+  });
+  [...old.childNodes].slice(news.length).forEach((node) => node.remove());
 }
 
 /** Updates the element with this id, and those whose `data-with` names it. False: the page has no such element. */
@@ -52,14 +65,16 @@ const updatedAt = new WeakMap();
 /** A live update leaves open menus and selected text alone, and moves no row from under the keyboard. */
 function isInUse(element) {
   const selection = getSelection();
-  return element.matches(
-    "[data-live-for], :popover-open, :is(tbody, ul, ol):has(:focus-visible, :popover-open)",
-  ) ||
+  return element.matches("[aria-busy], [data-copied], form:has([data-failure]), :popover-open") ||
+    element.matches(":is(tbody, ul, ol):has(:focus-visible, :popover-open)") ||
     !selection.isCollapsed && element.matches("tbody, ul, ol, pre, p, dd") &&
       element.contains(selection.anchorNode);
 }
 
-/** `data-live="3000"`: updates the element every 3 s, until it loses the attribute or its toggle is off. */
+/**
+ * `data-live="3000"`: updates the element every 3 s, until it loses the attribute or its toggle is off. `data-live-query`
+ * is added to the URL, so that a row which is open by default stays open.
+ */
 async function refresh(part) {
   const toggle = document.querySelector(`[data-live-for="${part.id}"]`), before = actions;
   const isPaused = () => document.hidden || toggle?.ariaPressed === "false" || actions !== before;
@@ -67,7 +82,9 @@ async function refresh(part) {
   if (isPaused() || performance.now() - updatedAt.get(part) < Number(part.dataset.live)) return;
   updatedAt.set(part, Infinity);
   const init = { redirect: "error", signal: AbortSignal.timeout(30_000) };
-  const { response, page } = await load(location.href, init).catch(() => ({}));
+  const url = new URL(location.href);
+  for (const entry of new URLSearchParams(part.dataset.liveQuery)) url.searchParams.set(...entry);
+  const { response, page } = await load(url, init).catch(() => ({}));
   updatedAt.set(part, performance.now());
   if (isPaused()) return;
   const isUpdated = response?.ok && update(part.id, page, isInUse);
@@ -89,7 +106,7 @@ on("submit", "form", async (form, event) => {
   const { submitter } = event, { into, follow, auto, busy } = { ...form.dataset, ...submitter?.dataset };
   const attribute = (name) => submitter?.getAttribute(`form${name}`) ?? form.getAttribute(name);
   const isPost = attribute("method") === "post", label = [...submitter?.childNodes ?? []];
-  if (isPost && auto === undefined && !attribute("target")) form.ariaBusy = "true";
+  if (isPost && auto === undefined && (into || !attribute("target"))) form.ariaBusy = "true";
   if (busy) submitter?.replaceChildren(busy);
   if (!into) return;
   event.preventDefault();
@@ -105,6 +122,8 @@ on("submit", "form", async (form, event) => {
   if (page && update(into, page)) {
     if (follow !== undefined && (response.redirected || !isPost)) {
       history.replaceState(null, "", response.url + location.hash);
+      shownUrl &&= location.pathname + location.search;
+      if (isPost) document.querySelector(`[data-live-for="${into}"]`)?.setAttribute("aria-pressed", "true");
     }
   } else if (response?.redirected) location.assign(response.url);
   else showFailure(form, page?.querySelector("main [role=alert]") ?? page?.querySelector("main p"));
@@ -137,9 +156,12 @@ function onLink(selector, show) {
 onLink("a[data-into]", (page, link, href) => {
   if (!update(link.dataset.into, page)) return false;
   history.pushState(null, "", href);
+  shownUrl = location.pathname + location.search;
   // A phone shows the target instead of the list, and only a navigation sets `:target`.
   if (location.hash && matchMedia("(width <= 720px)").matches) location.replace(href);
-  shownUrl = location.pathname + location.search;
+  const target = document.getElementById(location.hash.slice(1));
+  target?.focus({ preventScroll: true });
+  target?.querySelector("h2")?.scrollIntoView({ block: "nearest" });
   return true;
 });
 let shownUrl = null;

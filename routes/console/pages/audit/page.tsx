@@ -1,13 +1,12 @@
 /** The audit trail: who changed what. */
 import { auditNames, type Named } from "../../../api/audit/names.ts";
-import { RefusedFilter, TimeRange } from "../../filters.tsx";
+import { refusedFields, RefusedFilter, TimeRange, warnedFields } from "../../filters.tsx";
 import { fromInputTime } from "../../format.ts";
 import { placeOf } from "../../reach.ts";
 import type { AuditEntry, List } from "../../shapes.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
 import { Card, Empty, Head, pager, Table, Th, Time } from "../../ui/kit.ts";
 import { actionText } from "./actions.ts";
-import { refusedFields, warnedFields } from "../deliveries.tsx";
 import { ExportMenu } from "../export/menu.tsx";
 
 export async function auditPage(c: ConsoleContext): Promise<PageView> {

@@ -1,13 +1,11 @@
 /** What the buttons on an endpoint's page do: each runs the API's own row and leads to the next page. */
 import { hasReadableSecrets } from "../../../../actors/accounts/endpoints/credentials/read_back.ts";
 import { ApiError } from "../../../../lib/errors.ts";
-import type { EndpointId } from "../../../../lib/ids.ts";
-import { catchUpKeys } from "../../../../lib/store/rows/catch_up.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { EgressAddressHint } from "../../egress_addresses.tsx";
 import { plural } from "../../format.ts";
 import { type Endpoint, endpointOf, type Place } from "../../reach.ts";
-import type { Delivery, EndpointCreated } from "../../shapes.ts";
+import type { EndpointCreated } from "../../shapes.ts";
 import { type ConsoleContext, page, type PageView, redirect, type View, type Visitor } from "../../table.ts";
 import { described, Field, Head, Note, Secret } from "../../ui/kit.ts";
 import { FilterWarnings } from "./filter_warnings.tsx";
@@ -25,16 +23,12 @@ const target = (c: ConsoleContext) => ({
   once: c.form.get("once"),
 });
 
-export async function setEnabled(c: ConsoleContext, enabled: boolean): Promise<View> {
-  const { params } = target(c);
-  await c.api.call("PATCH /v1/webhooks/{webhook_id}", { params, body: { enabled } });
-  return redirect(`/console/endpoints/${params.webhook_id}?done=${enabled ? "enabled" : "disabled"}`);
-}
-
-export async function setPaused(c: ConsoleContext, paused: boolean): Promise<View> {
-  const { params } = target(c);
-  await c.api.call("PATCH /v1/webhooks/{webhook_id}", { params, body: { paused } });
-  return redirect(`/console/endpoints/${params.webhook_id}?done=${paused ? "paused" : "resumed"}`);
+export async function setState(
+  c: ConsoleContext,
+  body: { enabled: boolean } | { paused: boolean },
+): Promise<View> {
+  await c.api.call("PATCH /v1/webhooks/{webhook_id}", { params: c.params, body });
+  return redirect(`/console/endpoints/${c.params.webhook_id}`);
 }
 
 /** The endpoint's page says why a challenge failed. */
@@ -44,46 +38,6 @@ export async function verifyEndpoint(c: ConsoleContext): Promise<View> {
     target(c),
   );
   return redirect(`/console/endpoints/${c.params.webhook_id}${passed ? "?done=verified" : ""}`);
-}
-
-export async function changeRecovery(c: ConsoleContext): Promise<View> {
-  const { webhook_id, recovery_id } = c.params as { webhook_id: string; recovery_id: string };
-  await c.api.call("PATCH /v1/webhooks/{webhook_id}/recoveries/{recovery_id}", {
-    params: { webhook_id, recovery_id },
-    body: { state: c.form.get("state") },
-  });
-  return redirect(`/console/endpoints/${webhook_id}`);
-}
-
-/** Sends one test and leads to the page of its attempt, which shows the answer. */
-export async function sendTest(c: ConsoleContext): Promise<View> {
-  const path = `/console/endpoints/${c.params.webhook_id}`;
-  try {
-    const test = await c.api.call<Delivery>("POST /v1/webhooks/{webhook_id}/test", target(c));
-    // Read now: a short catch-up is over before the next page loads.
-    const { value: run } = await c.services.kv.get(catchUpKeys.run(test.webhook_id as EndpointId));
-    const started = test.status === "succeeded" && run !== null && run.until >= Date.parse(test.created_at);
-    return redirect(`${path}/deliveries/${test.id}${started ? "?done=catch-up" : ""}`);
-  } catch (error) {
-    // A fault on our side leaves no attempt to show.
-    if (!(error instanceof ApiError) || error.code !== "unavailable" || !error.details?.reason) throw error;
-    const title = "Cannot send the test";
-    return page(
-      title,
-      <>
-        <Head title={title} />
-        <div class="stack">
-          <Note tone="bad" title={error.message}>
-            <p>{error.fix}</p>
-          </Note>
-          <p>
-            <a href={path}>Back to the endpoint</a>
-          </p>
-        </div>
-      </>,
-      { status: error.status },
-    );
-  }
 }
 
 export async function removeEndpoint(c: ConsoleContext): Promise<View> {

@@ -2,8 +2,9 @@
 import { kindTitle } from "../../../../lib/destinations/kinds.ts";
 import { type EndpointRow, isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
+import { offers } from "../../offers.ts";
 import type { Endpoint, Place } from "../../reach.ts";
-import { HealthPill } from "../../status.tsx";
+import { EndpointBadge } from "../../status.tsx";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
 import { Copy, Form, Icon, Menu } from "../../ui/kit.ts";
 import { UrlNotice } from "../chat/parts.tsx";
@@ -54,11 +55,11 @@ export function EndpointHead(p: EndpointProps & { hasUndelivered?: boolean }): H
         <Icon name="chevronLeft" />
         {isBelow ? "Deliveries" : "Endpoints"}
       </a>
-      <div class="page-head">
+      <div class="page-head endpoint-head">
         <div>
           <div class="row wrap" id="health">
             <h1>{nameOf(row)}</h1>
-            <HealthPill endpoint={endpoint} now={c.now} />
+            <EndpointBadge endpoint={endpoint} now={c.now} />
             {(row.integration ?? row.destination) && <span class="tag">{kindTitle(row)}</span>}
             <AudienceMark row={row} />
           </div>
@@ -78,7 +79,7 @@ export function EndpointHead(p: EndpointProps & { hasUndelivered?: boolean }): H
               <Icon name="settings2" />Settings
             </a>
           )}
-          {manage && (
+          {manage && offers(c, "resend") && (
             <a class={p.hasUndelivered ? "button primary" : "button"} href={`${base}/resend`} data-dialog>
               Resend…
             </a>

@@ -1,135 +1,88 @@
-/** One endpoint: first what is wrong and what that costs, then how it does. */
-import { longestAttemptMs } from "../../../../actors/delivery/attempts/attempt_rules.ts";
-import { backlogMs, withCurrentRun } from "../../../../actors/incidents/waiting.ts";
-import { quantile } from "../../../../lib/histogram.ts";
-import { DAY_MS } from "../../../../lib/limits.ts";
+/** An endpoint's page: its incident, its figures and its deliveries. It updates as a whole, so its badges agree. */
+import { heldBy } from "../../../../actors/delivery/model/target.ts";
+import { ResendProgress } from "../resend/progress.tsx";
+import { readHealth } from "../../../../actors/accounts/endpoints/summaries.ts";
 import { readsAnswers } from "../../../../actors/accounts/reach.ts";
-import { NOTHING } from "../../../../actors/delivery/operator/backlog.ts";
-import { readHours, STATS_FLUSH_MS, totalOf } from "../../../../actors/delivery/operator/stats.ts";
-import { lastFailure } from "../../../../actors/incidents/last_failure.ts";
-import { catchUpKeys } from "../../../../lib/store/rows/catch_up.ts";
-import { RetryNote } from "../../backlog/retry_now.tsx";
-import { isAged, isUncounted, NOT_COUNTED, totalText } from "../../backlog/words.ts";
+import type { DeliveryHistory } from "../../../../actors/delivery/history/read_delivery.ts";
+import { readEndpointState } from "../../../../actors/incidents/endpoint_state.ts";
+import { idOfKey } from "../../../../lib/ids.ts";
+import { nameOf } from "../../../api/endpoints/name.ts";
 import { chartsOfEndpoint } from "../../charts/card.tsx";
-import { count, plural, share, span } from "../../format.ts";
-import { nameOf } from "../../incident_words.ts";
 import { OwnFaultNotes } from "../../own_faults.tsx";
-import { endpointOf } from "../../reach.ts";
-import type { ConsoleContext, PageView } from "../../table.ts";
+import { type ConsoleContext, page, type PageView } from "../../table.ts";
 import { Note } from "../../ui/kit.ts";
-import { mayManage } from "./acts.tsx";
-import { endpointFrame } from "./frame.tsx";
+import { Deliveries } from "../delivery/list.tsx";
+import { type DeliveryList, filterValue, readDeliveryList } from "../delivery/query.ts";
+import { Totals, TypeResults } from "./figures.tsx";
+import { EndpointHead } from "./frame.tsx";
+import { IncidentBanner, type StateProps } from "./incident.tsx";
+import { deliveryAt, endpointOfPath } from "./lookup.ts";
 import { waitingOwners } from "./order.tsx";
-import { isUnderWay, Recovery } from "./recovery.tsx";
-import { type Standing, Trouble } from "./trouble.tsx";
-import { Figure } from "../overview.tsx";
 
-/** In the past tense, because they stay while the page refreshes. */
-const DONE: Record<string, string> = {
-  enabled: "Enabled. New events are delivered again.",
-  disabled: "Disabled. Nothing is delivered until it is enabled.",
-  paused: "Paused. Events are kept until it is resumed.",
-  resumed: "Resumed. Waiting events are sent as they become due.",
+/** Only for actions whose result the page does not show. */
+const DONE: ReadonlyMap<string | null, string> = new Map(Object.entries({
   verified: "Verified. The receiver passed the challenge.",
-  unthrottled: "Sending resumed. Another Retry-After throttles the endpoint again.",
   chat: "Added. Send a test to see a message in the channel.",
   saved: "Saved. The next attempt already uses the new settings.",
-  skip: "Skipped. It no longer blocks its owner, and a replay can still send it.",
+  skip: "Skipped. The event no longer blocks its owner, and can still be resent.",
   ended: "Nothing to skip: that event was no longer waiting.",
-  replay: "Queued to be sent again. Its owner's later events follow once it is delivered.",
-  recover: "Recovery started. It does not need this page to stay open.",
-};
+}));
+
+/** How often the page updates: while the open delivery is about to be sent, while any are, and otherwise. */
+const SENDING_MS = 750, BUSY_MS = 2_000, IDLE_MS = 5_000;
 
 export async function endpointPage(c: ConsoleContext): Promise<PageView> {
-  const { kv, backlog, directory, exchanges, recoveries } = c.services;
-  const found = await endpointOf({ kv, key: c.visitor.key }, c.params.webhook_id!);
-  const { row, health } = found, manage = mayManage(c.visitor, found);
-  const [hours, counted, { last }, exchange, [recovery], owners, target, run] = await Promise.all([
-    readHours(kv, row.id, c.now),
-    backlog.read(row.id),
-    lastFailure(kv, row.id),
-    readsAnswers(c.visitor.key) ? exchanges.latest(row.id) : null,
-    c.visitor.key.level === "identity" ? [] : recoveries.of(row.id),
-    waitingOwners(c, row, manage),
-    directory.endpoint(row.id),
-    kv.get(catchUpKeys.run(row.id)),
+  const found = await endpointOfPath(c), { row, place } = found, named = c.query.get("event");
+  // The open delivery is read first, so that the rest of the page is at least as new as its result.
+  const chosen = named ? await deliveryAt(c, row, named) : null;
+  const health = chosen === null ? found.health : await readHealth(c.services.kv, row.id),
+    endpoint = { ...found, health };
+  const state = await readEndpointState(c.services, endpoint, readsAnswers(c.visitor.key));
+  const hasFigures = health !== null || state.results.length > 0;
+  const [list, owners, chart] = await Promise.all([
+    readDeliveryList(c, state.target, state),
+    waitingOwners({ c, endpoint }),
+    hasFigures && chartsOfEndpoint(c, row, { hours: state.hours, usual: "day" }),
   ]);
-  const total = totalOf(hours), attempts = total.succeeded + total.failed;
-  const own = counted.endpoints.get(row.id) ?? NOTHING;
-  const standing: Standing = {
-    ...withCurrentRun(own, run.value),
-    row,
-    health,
-    suspended: target?.suspended ?? false,
-    etaMs: backlogMs(c.services, own, row, health),
-    countedAt: counted.at,
-    uncounted: isUncounted(counted, found),
-    dead: total.dead,
-    last,
-    exchange,
-    recovering: recovery !== undefined && isUnderWay(recovery),
-  };
-  const delivered = totalText(total.succeeded, health?.last_success_at, hours[0]!.hour);
-  const failed = totalText(total.failed, health?.last_failure_at, hours[0]!.hour);
-  // The statistics are written a few seconds after the attempts.
-  const lastAttemptAt = Math.max(health?.last_success_at ?? 0, health?.last_failure_at ?? 0);
-  const done = doneText(c);
-  const renewed = standing.recovering || own.waiting > 0 || owners !== null || standing.uncounted ||
-    isAged(counted.at, c.now) || c.now - lastAttemptAt < 2 * STATS_FLUSH_MS;
-  return endpointFrame(
-    c,
-    found,
-    "",
+  const [newest] = list.deliveries;
+  const open = named || !newest ? chosen : await deliveryAt(c, row, newest.row.id ?? idOfKey(newest.key));
+  const p = { c, endpoint, state },
+    done = DONE.get(c.query.get("done")),
+    intervalMs = updateInterval(p, list, open);
+  return page(
     nameOf(row),
-    <>
-      <RetryNote query={c.query} />
-      <div class="stack">
-        {done === undefined ? null : <Note tone="ok" title={done} />}
-        <div class="stack" id="standing" {...(renewed ? { "data-live": "2000" } : {})}>
-          <OwnFaultNotes c={c} faults={c.services.guard.ownFaults.of([row.id]).map((fault) => ({ fault }))} />
-          <Trouble c={c} s={standing} manage={manage} />
-          {owners}
-          {recovery !== undefined && c.now - recovery.updated_at < DAY_MS
-            ? <Recovery c={c} row={recovery} manage={manage} />
-            : null}
+    <div class="stack" id="endpoint" data-live={intervalMs} data-live-query={open && `event=${open.id}`}>
+      <EndpointHead
+        {...p}
+        hasUndelivered={heldBy(state.target) === null && row.enabled && state.in_backoff + state.failed > 0}
+      />
+      {done && <Note tone="ok" title={done} />}
+      <OwnFaultNotes c={c} faults={c.services.guard.ownFaults.of([row.id]).map((fault) => ({ fault }))} />
+      <IncidentBanner {...p} />
+      <ResendProgress c={c} endpoint={endpoint} />
+      {owners}
+      {hasFigures && !c.visitor.portal && <Totals {...p} />}
+      {hasFigures && (
+        <div class="columns" id="last-day">
+          <TypeResults {...p} />
+          {chart}
         </div>
-        <dl class="figures" id="figures" data-with="standing">
-          <Figure
-            name="Delivered in 24 h"
-            value={delivered}
-            sub={(delivered === NOT_COUNTED || failed === NOT_COUNTED
-              ? "not fully counted yet"
-              : attempts === 0
-              ? "no attempts in 24 hours"
-              : `${share(total.succeeded, attempts)} of attempts`) +
-              (total.skipped ? `, ${count(total.skipped)} skipped by the code` : "")}
-          />
-          <Figure
-            name="Failed attempts"
-            value={failed}
-            sub={failed === NOT_COUNTED ? "not counted yet" : `${count(total.dead)} dead`}
-          />
-          <Figure
-            name="Latency p95"
-            value={shown(quantile(total.latency, 0.95))}
-            sub={`p50 ${shown(quantile(total.latency, 0.5))}, retries included`}
-          />
-          <Figure
-            name="Response time p95"
-            value={shown(quantile(total.took, 0.95, longestAttemptMs(row)))}
-            sub={`p50 ${shown(quantile(total.took, 0.5, longestAttemptMs(row)))}`}
-          />
-        </dl>
-        {await chartsOfEndpoint(c, row, { hours, usual: "day" })}
-      </div>
-    </>,
+      )}
+      <Deliveries {...p} list={list} open={open} isLive={intervalMs !== null} />
+    </div>,
+    { place, nav: "endpoints" },
   );
 }
 
-const shown = (ms: number | null): string => ms === null ? "–" : span(ms);
-
-function doneText({ query }: ConsoleContext): string | undefined {
-  const done = query.get("done") ?? "", events = Number(query.get("events"));
-  if (done === "cancel" && Number.isInteger(events)) return `${plural(events, "event")} cancelled.`;
-  return Object.hasOwn(DONE, done) ? DONE[done] : undefined;
+/** Null: the page stays as it is. A search may scan payloads, so it is repeated only for an attempt that is about to come. */
+function updateInterval(
+  { c, state }: StateProps,
+  list: DeliveryList,
+  open: DeliveryHistory | null,
+): number | null {
+  if (state.row.deleted_at !== null) return null;
+  const isDue = open !== null && (open.isQueued || (open.nextAttemptAt ?? Infinity) <= c.now);
+  if (isDue && state.row.enabled && heldBy(state.target) === null) return SENDING_MS;
+  if (filterValue(c, "q") !== "" || list.errors.length > 0) return null;
+  return state.waiting + state.failed > 0 ? BUSY_MS : IDLE_MS;
 }

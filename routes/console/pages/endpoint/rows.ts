@@ -1,24 +1,26 @@
 /** The routes of an endpoint's page. */
+import { ofFeature } from "../../offers.ts";
 import { type ConsoleRow, ENDPOINT, get, post } from "../../table.ts";
-import { deliveriesPage, deliveryPage } from "../deliveries.tsx";
-import { redeliver } from "../delivery/page.tsx";
+import { toDeliveries } from "../delivery/query.ts";
+import { resendEvent } from "../delivery/resend.ts";
 import { exportDeliveries } from "../export/download.ts";
-import { sendTest, setEnabled, setPaused, verifyEndpoint } from "./acts.tsx";
-import { decide } from "./order.tsx";
+import { setState, verifyEndpoint } from "./acts.tsx";
+import { skipEvent } from "./order.tsx";
 import { endpointPage } from "./page.tsx";
+import { sendTest, testDialog } from "./send_test.tsx";
 
 export const endpointRows: readonly ConsoleRow[] = [
   get(ENDPOINT, "webhooks:read", endpointPage),
-  post(`${ENDPOINT}/enable`, "webhooks:manage", (c) => setEnabled(c, true)),
-  post(`${ENDPOINT}/disable`, "webhooks:manage", (c) => setEnabled(c, false)),
-  post(`${ENDPOINT}/pause`, "webhooks:manage", (c) => setPaused(c, true)),
-  post(`${ENDPOINT}/resume`, "webhooks:manage", (c) => setPaused(c, false)),
+  post(`${ENDPOINT}/enable`, "webhooks:manage", (c) => setState(c, { enabled: true })),
+  post(`${ENDPOINT}/disable`, "webhooks:manage", (c) => setState(c, { enabled: false })),
+  post(`${ENDPOINT}/pause`, "webhooks:manage", (c) => setState(c, { paused: true })),
+  post(`${ENDPOINT}/resume`, "webhooks:manage", (c) => setState(c, { paused: false })),
   post(`${ENDPOINT}/verify`, "webhooks:manage", verifyEndpoint),
-  post(`${ENDPOINT}/skip`, "webhooks:manage", (c) => decide(c, "skip")),
-  post(`${ENDPOINT}/send-again`, "webhooks:manage", (c) => decide(c, "replay")),
+  post(`${ENDPOINT}/skip`, "webhooks:manage", skipEvent),
+  get(`${ENDPOINT}/test`, "webhooks:manage", testDialog),
   post(`${ENDPOINT}/test`, "webhooks:manage", sendTest),
-  get(`${ENDPOINT}/deliveries`, "webhooks:read", deliveriesPage),
-  get(`${ENDPOINT}/deliveries/export`, "webhooks:read", exportDeliveries),
-  get(`${ENDPOINT}/deliveries/{delivery_id}`, "webhooks:read", deliveryPage),
-  post(`${ENDPOINT}/deliveries/{delivery_id}/redeliver`, "webhooks:manage", redeliver),
+  ...ofFeature("resend", [post(`${ENDPOINT}/events/{event_id}/resend`, "webhooks:manage", resendEvent)]),
+  ...ofFeature("export", [get(`${ENDPOINT}/deliveries/export`, "webhooks:read", exportDeliveries)]),
+  get(`${ENDPOINT}/deliveries`, "webhooks:read", toDeliveries),
+  get(`${ENDPOINT}/deliveries/{delivery_id}`, "webhooks:read", toDeliveries),
 ];

@@ -2,11 +2,11 @@
 import { notFound } from "../../../../lib/errors.ts";
 import { isErasable, type PayloadErasureShown } from "../../../api/events/erasure.ts";
 import { eventNamed } from "../../../api/events/event_named.ts";
+import { refusedFields } from "../../filters.tsx";
 import { count, plural } from "../../format.ts";
 import { homeOf, placeOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, redirect, type View } from "../../table.ts";
 import { Card, described, Dialog, Facts, Field, Head, Note, Refused, Time } from "../../ui/kit.ts";
-import { refusedFields } from "../deliveries.tsx";
 import { holds } from "../../../../actors/accounts/reach.ts";
 
 const Consequences = (): Html => (

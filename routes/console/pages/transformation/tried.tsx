@@ -1,9 +1,8 @@
 /** A try-out: each of the last events beside what the code makes of it. The first that fails is open, or else the first. */
 import type { TriedShown } from "../../../api/transformations.ts";
 import type { ConsoleContext, Html } from "../../table.ts";
-import { Card, Pill } from "../../ui/kit.ts";
-import { bodyOf } from "../delivery/page.tsx";
-import { Message } from "../endpoint/exchange.tsx";
+import { Card, Code, Pill } from "../../ui/kit.ts";
+import { envelopeOf } from "../delivery/sent.ts";
 
 /** Ten texts are on the page, and each may be a stranger's worst (L1). */
 const MAX_SHOWN_CHARS = 6_000;
@@ -19,7 +18,7 @@ export async function tried(c: ConsoleContext, code: string): Promise<Html> {
       body: { code },
     },
   );
-  const events = await Promise.all(results.map(({ event_id }) => event_id && bodyOf(c, { event_id })));
+  const events = await Promise.all(results.map(({ event_id }) => event_id && envelopeOf(c, event_id)));
   const open = Math.max(0, results.findIndex(({ error }) => error !== null));
   return (
     <Card
@@ -40,13 +39,13 @@ export async function tried(c: ConsoleContext, code: string): Promise<Html> {
             <div>
               <h3>Event</h3>
               {events[i]
-                ? <Message label={`Event ${i + 1}`} headers={{}} body={cut(events[i])} />
+                ? <Code id={`Event-${i}`} label="Event" json text={cut(events[i])} />
                 : <p class="muted">No recent event is for this endpoint. So this is the one of a test.</p>}
             </div>
             <div>
               <h3>{error === null ? "The code's output" : "Error"}</h3>
               {output
-                ? <Message label={`Output ${i + 1}`} headers={output.headers} body={cut(output.body)} />
+                ? <Code id={`Output-${i}`} label="Output" json text={cut(output.body)} />
                 : skipped
                 ? <p class="muted">Skipped by the code: nothing would be sent.</p>
                 : <p class="message mono error">{error}</p>}

@@ -2,7 +2,7 @@
  * The history around a failed attempt, in one sentence beside its diagnosis. Pure. It says nothing of what works: a response
  * may come from a proxy, and does not show that the application was reached or that it verified the signature.
  */
-import { count, moment } from "./format.ts";
+import { count, moment } from "../../format.ts";
 
 export interface Known {
   /** Of the response. Null: there was none. */

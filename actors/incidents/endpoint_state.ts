@@ -1,0 +1,90 @@
+/** What one endpoint has delivered, what it has not, and its latest failure. */
+import { notFound } from "../../lib/errors.ts";
+import type { EndpointId } from "../../lib/ids.ts";
+import type { Kv } from "../../lib/store/kv.ts";
+import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
+import { catchUpKeys } from "../../lib/store/rows/catch_up.ts";
+import { type EndpointStatus, endpointStatus } from "../accounts/endpoints/status.ts";
+import type { EndpointSummary } from "../accounts/endpoints/summaries.ts";
+import { readAttempts } from "../delivery/attempts/attempt_store.ts";
+import { readState } from "../delivery/attempts/delivery_state.ts";
+import { allFail } from "../delivery/endpoints/outage.ts";
+import type { Target } from "../delivery/model/target.ts";
+import { type Backlog, NOTHING } from "../delivery/operator/backlog.ts";
+import { type Hour, readHours, totalOf } from "../delivery/operator/stats.ts";
+import { resultsByType, type TypeResult } from "../delivery/operator/type_results.ts";
+import type { IncidentDeps } from "./deps.ts";
+import { lastFailure } from "./last_failure.ts";
+import { wordsOf } from "./response_text.ts";
+import { hasFailed, notSince } from "./trouble.ts";
+import { backlogMs, type Waiting, withCurrentRun } from "./waiting.ts";
+
+export interface EndpointState extends Waiting {
+  target: Target;
+  status: EndpointStatus;
+  /** The last 24. */
+  hours: readonly Hour[];
+  results: TypeResult[];
+  counted: Backlog;
+  /** Missed events, and those that ran out of attempts within the hours and were not resent. */
+  failed: number;
+  /** Null also when nothing is wrong. */
+  last: AttemptRow | null;
+  /** The message in that attempt's response. May be empty. */
+  message: string;
+}
+
+type StateDeps = Omit<IncidentDeps, "backlog"> & {
+  backlog: { read(endpoint: EndpointId): Promise<Backlog> };
+};
+
+/** @param readsResponses whether the caller may see what receivers respond @throws ApiError 404 */
+export async function readEndpointState(
+  d: StateDeps,
+  endpoint: EndpointSummary,
+  readsResponses: boolean,
+): Promise<EndpointState> {
+  const { kv } = d, { row, health } = endpoint;
+  const [hours, counted, target, run] = await Promise.all([
+    readHours(kv, row.id, d.now()),
+    d.backlog.read(row.id),
+    d.directory.refresh().then(() => d.directory.endpoint(row.id)),
+    kv.get(catchUpKeys.run(row.id)),
+  ]);
+  if (target === null) throw notFound("webhook");
+  const backlog = counted.endpoints.get(row.id) ?? NOTHING, status = endpointStatus(endpoint, d.now());
+  const givenUp = totalOf(hours).given_up?.[row.id] ?? 0;
+  const isWell = status === "healthy" && !health?.consecutive_failures && backlog.in_backoff + givenUp === 0;
+  const [dead, last] = await Promise.all([
+    givenUp && notSince(d, row.id, givenUp),
+    isWell ? null : latestFailure(kv, endpoint),
+  ]);
+  const exchange = last !== null && readsResponses ? await d.exchanges.of(row.id, last) : null;
+  return {
+    ...withCurrentRun(backlog, run.value),
+    row,
+    health,
+    target,
+    status,
+    hours,
+    counted,
+    last,
+    suspended: target.suspended,
+    etaMs: backlogMs(d, backlog, row, health),
+    countedAt: counted.at,
+    results: resultsByType(row.id, hours, counted),
+    failed: backlog.missed + dead,
+    message: wordsOf(exchange?.answer?.body ?? ""),
+  };
+}
+
+/** A degraded endpoint's incident names the event, which may lie behind many successes. */
+async function latestFailure(kv: Kv, { row, health, degraded }: EndpointSummary): Promise<AttemptRow | null> {
+  const event = row.enabled && !allFail(row, health)
+    ? (degraded?.types[0] ?? degraded?.share)?.event
+    : undefined;
+  if (event === undefined) return (await lastFailure(kv, row.id)).last;
+  const { row: state } = await readState(kv, row.id, event);
+  const attempts = await readAttempts(kv, row.id, state?.ids.slice(-2) ?? []);
+  return attempts.findLast((one) => one !== null && hasFailed(one)) ?? null;
+}

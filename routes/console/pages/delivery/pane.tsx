@@ -1,0 +1,130 @@
+/** One delivery: its status, its attempts, and the request and response of the chosen attempt. */
+import type { Progress } from "../../../../actors/delivery/history/progress.ts";
+import { holds } from "../../../../actors/accounts/reach.ts";
+import { scheduledAttemptOf } from "../../../../actors/delivery/attempts/early_retries.ts";
+import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.ts";
+import type { DeliveryHistory } from "../../../../actors/delivery/history/read_delivery.ts";
+import { pretty } from "../../../../lib/json/json.ts";
+import type { EndpointRow } from "../../../../lib/store/rows/endpoints.ts";
+import { escapeBidi, relative, span } from "../../format.ts";
+import { offers } from "../../offers.ts";
+import { HttpStatus } from "../../parts/attempt_status.tsx";
+import type { Html } from "../../table.ts";
+import { Code, Form, Icon, Moment, type Status, StatusBadge } from "../../ui/kit.ts";
+import { mayManage } from "../endpoint/acts.tsx";
+import { baseOf, type EndpointProps } from "../endpoint/frame.tsx";
+import { STATUS_OF } from "../events/cells.tsx";
+import { AttemptDetails, type AttemptProps, unsentAdvice } from "./exchange.tsx";
+import { paneHref } from "./links.ts";
+import { envelopeOf, hasRequest } from "./sent.ts";
+
+export interface DeliveryProps extends EndpointProps {
+  delivery: DeliveryHistory;
+}
+
+/** What was still to be sent when its endpoint was deleted is never sent. */
+export const deliveryStatus = (endpoint: EndpointRow, { status }: Progress): Status =>
+  endpoint.deleted_at !== null && (status === "waiting" || status === "retrying")
+    ? "cancelled"
+    : STATUS_OF[status];
+
+export function DeliveryPane(p: DeliveryProps): Html {
+  const { c, endpoint, delivery } = p, { id, givenId, row: event, attempts } = delivery;
+  const status = deliveryStatus(endpoint.row, delivery);
+  const chosen = attempts.find(({ attempt }) => String(attempt) === c.query.get("attempt")) ??
+    attempts.at(-1);
+  const mayResend = mayManage(c.visitor, endpoint) && offers(c, "resend") && endpoint.row.enabled &&
+    event.type !== "webhook.test" && !event.erased && status !== "pending";
+  const ids = <code class="muted clip">{givenId === null || givenId === id ? id : `${givenId} · ${id}`}
+  </code>;
+  return (
+    <>
+      <div class="row wrap">
+        <div class="grow">
+          <div class="row wrap">
+            <h2>
+              <code>{event.type}</code>
+            </h2>
+            <span role="status">
+              <StatusBadge status={status} />
+            </span>
+          </div>
+          {holds(c.visitor.key, "events:read") ? <a href={`/console/events/${id}`}>{ids}</a> : ids}
+        </div>
+        {mayResend && (
+          <Form
+            c={c}
+            inline
+            into="endpoint"
+            action={`${baseOf(endpoint.row)}/events/${id}/resend${c.url.search}`}
+          >
+            <button type="submit" class="button" data-follow>Resend</button>
+          </Form>
+        )}
+      </div>
+      <ol class="timeline" aria-label="Attempts">
+        {(status === "pending" || status === "retrying") && <NextAttempt {...p} />}
+        {attempts.toReversed().map((one) => <PastAttempt {...p} attempt={one} isChosen={one === chosen} />)}
+      </ol>
+      {delivery.status === "missed" && !chosen && (
+        <small>The endpoint was disabled when this event occurred. {unsentAdvice(p)}</small>
+      )}
+      {chosen ? <AttemptDetails {...p} attempt={chosen} /> : <Payload {...p} />}
+    </>
+  );
+}
+
+function PastAttempt({ c, delivery, attempt, isChosen }: AttemptProps & { isChosen: boolean }): Html {
+  const isSent = hasRequest(attempt), isOk = attempt.status === "succeeded", number = attempt.attempt;
+  const reason = attempt.early ? "early" : number > 1 && number === attempt.first_attempt ? "resent" : null;
+  return (
+    <li id={`attempt-${number}`}>
+      <a
+        href={paneHref(c, delivery.id, number)}
+        data-into="endpoint"
+        aria-current={isChosen ? "true" : undefined}
+      >
+        {isSent
+          ? <Icon name={isOk ? "circleCheck" : "circleX"} class={isOk ? "toned ok" : "toned bad"} />
+          : <Icon name="circleMinus" />}
+        <span>
+          {isSent ? `Attempt ${number}` : "Not sent"} {reason && <span class="muted">· {reason}</span>}
+        </span>
+        <HttpStatus attempt={attempt} />
+        <small class="num">{isSent && span(attempt.duration_ms)}</small>
+        <small class="num">
+          <Moment at={attempt.created_at} now={c.now} seconds />
+        </small>
+      </a>
+    </li>
+  );
+}
+
+function NextAttempt({ c, endpoint: { row }, delivery }: DeliveryProps): Html {
+  const last = delivery.attempts.at(-1), number = (last?.attempt ?? 0) + 1;
+  const at = delivery.nextAttemptAt ?? throttledUntil(row, c.now), isLater = at !== null && at > c.now;
+  // Early attempts and those of earlier runs use none of the schedule, which may have been shortened since.
+  const further = Math.max(0, c.services.scheduleOf(row).length - (last ? scheduledAttemptOf(last) : 0));
+  return (
+    <li id="next-attempt">
+      <div class="muted">
+        <Icon name="clock" />
+        <span>Attempt {number} {delivery.isQueued ? "· resent" : `of ${number + further}`}</span>
+        <span>
+          <a class="link without-script" href={paneHref(c, delivery.id).replace("#", `&at=${c.now}#`)}>
+            Refresh
+          </a>
+        </span>
+        <small class="num">{row.paused_at ? "Paused" : isLater ? relative(at, c.now) : "Queued"}</small>
+        <small class="num">{isLater && !row.paused_at && <Moment at={at} now={c.now} seconds />}</small>
+      </div>
+    </li>
+  );
+}
+
+async function Payload({ c, delivery }: DeliveryProps): Promise<Html> {
+  const envelope = await envelopeOf(c, delivery.id);
+  return (
+    <>{envelope !== null && <Code id="payload" label="Event" json text={escapeBidi(pretty(envelope))} />}</>
+  );
+}

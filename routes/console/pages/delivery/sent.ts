@@ -1,0 +1,76 @@
+/** What an attempt sent and got back, as far as the visitor may see it. */
+import { readsAnswers } from "../../../../actors/accounts/reach.ts";
+import { headersOfAttempt } from "../../../../actors/delivery/attempts/exchange_store.ts";
+import type { Exchange } from "../../../../actors/delivery/model/exchange.ts";
+import { JSON_TYPE } from "../../../../actors/delivery/transform/body.ts";
+import { ApiError } from "../../../../lib/errors.ts";
+import { bareBody } from "../../../../lib/events/bare_body.ts";
+import { UNSENT } from "../../../../lib/failures/attempt_errors.ts";
+import type { AttemptRow } from "../../../../lib/store/rows/attempts.ts";
+import { showTransformed } from "../../../api/transformations.ts";
+import type { ConsoleContext } from "../../table.ts";
+import type { AttemptProps } from "./exchange.tsx";
+
+export interface SentRequest {
+  /** Null: the endpoint has changed since, and the attempt did not keep its URL. */
+  url: string | null;
+  headers: Record<string, string>;
+  /** Null: it is erased, or out of the visitor's reach. */
+  body: string | null;
+  /** Of the transformation that created the body. */
+  version?: number;
+  exchange: Exchange | null;
+}
+
+export const hasRequest = ({ status, error }: AttemptRow): boolean =>
+  status !== "skipped" && !UNSENT.has(error);
+
+/** Every request has these. Of an attempt that succeeded no more is known. */
+const STANDARD_HEADERS = {
+  "content-type": JSON_TYPE,
+  "webhook-id": "",
+  "webhook-timestamp": "",
+  "webhook-signature": "***",
+};
+
+export async function readSent(p: AttemptProps): Promise<SentRequest> {
+  const { c, endpoint: { row }, attempt } = p;
+  const [content, kept] = await Promise.all([contentOf(p), c.services.exchanges.of(row.id, attempt)]);
+  // A response may repeat the event, so it is hidden whenever the event is.
+  const exchange = content.body !== null && readsAnswers(c.visitor.key) ? kept : null;
+  const headers: Record<string, string> = {
+    ...content.headers,
+    ...exchange?.request.headers ?? headersOfAttempt(STANDARD_HEADERS, attempt),
+    ...content.headers?.["content-type"] && { "content-type": content.headers["content-type"] },
+  };
+  // A customer knows the application, and not the service that sends for it.
+  if (c.visitor.portal) delete headers["user-agent"];
+  const url = exchange?.url ?? (row.updated_at <= attempt.created_at ? row.url : null);
+  return { ...content, url, headers, exchange };
+}
+
+/** The envelope, the data alone, or the transformation's output. */
+async function contentOf(
+  { c, endpoint: { row }, delivery, attempt }: AttemptProps,
+): Promise<Pick<SentRequest, "body" | "version"> & { headers?: Record<string, string> }> {
+  if (row.transformation !== undefined && !readsAnswers(c.visitor.key)) return { body: null };
+  const output = await showTransformed(c.services.kv, row, attempt, c.visitor.key);
+  if (output !== null) return { ...output, headers: { "content-type": JSON_TYPE, ...output.headers } };
+  const envelope = await envelopeOf(c, delivery.id), rawType = delivery.row.raw_type;
+  if (envelope === null || attempt.body === undefined) return { body: envelope };
+  const body = bareBody(new TextEncoder().encode(envelope), rawType);
+  return {
+    body: new TextDecoder("utf-8", { ignoreBOM: true }).decode(body),
+    headers: { "content-type": rawType ?? JSON_TYPE },
+  };
+}
+
+/** Null when it is erased, or out of the visitor's reach. */
+export async function envelopeOf(c: ConsoleContext, event_id: string): Promise<string | null> {
+  try {
+    return await c.api.text("GET /v1/events/{event_id}", { params: { event_id } });
+  } catch (error) {
+    if (error instanceof ApiError && error.status < 429) return null;
+    throw error;
+  }
+}

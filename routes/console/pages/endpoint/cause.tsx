@@ -1,0 +1,210 @@
+/** Names what keeps an endpoint's events from arriving. Of several causes, the first one here is shown. */
+import { allFail } from "../../../../actors/delivery/endpoints/outage.ts";
+import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.ts";
+import type { EndpointState } from "../../../../actors/incidents/endpoint_state.ts";
+import { chatDiagnosis } from "../../../../lib/destinations/chat/diagnosis.ts";
+import { CHAT_SERVICES, serviceOf } from "../../../../lib/destinations/chat/services.ts";
+import { diagnose } from "../../../../lib/destinations/diagnosis.ts";
+import { DISABLED_REASONS } from "../../../../lib/failures/disabled_reasons.ts";
+import { SECOND_MS } from "../../../../lib/limits.ts";
+import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
+import { plural, relative, share, zonedMoment } from "../../format.ts";
+import { HelpLink } from "../../help/links.tsx";
+import { offers } from "../../offers.ts";
+import { outcomeText } from "../../status.tsx";
+import type { Html } from "../../table.ts";
+import { type Tone, toneOf } from "../../ui/kit.ts";
+import { baseOf } from "./frame.tsx";
+import type { StateProps } from "./incident.tsx";
+
+export interface IncidentCause {
+  name: string;
+  tone: Tone;
+  title: Html;
+  hint?: Html;
+  since?: number | null | undefined;
+  /** The button that ends it. Its path is the same word. */
+  action?: "Enable" | "Resume" | "Verify";
+  /** The latest failed attempt shows why. */
+  hasResponse?: boolean;
+}
+
+/** An event that has waited for less is on its way. */
+export const LATE_MS = 10 * SECOND_MS;
+
+export const incidentCause = (p: StateProps): IncidentCause | null => holdOf(p) ?? failureOf(p) ?? delayOf(p);
+
+/** No requests are sent. */
+function holdOf({ c, endpoint: { row }, state }: StateProps): IncidentCause | null {
+  if (row.deleted_at !== null) {
+    return {
+      name: "deleted",
+      tone: "idle",
+      title: "This endpoint is deleted",
+      hint: "Its deliveries stay until they expire.",
+    };
+  }
+  if (!row.enabled) return disabledCause(state);
+  if (isUnverified(row)) {
+    const failure = row.verification?.failure;
+    return {
+      name: "unverified",
+      tone: failure ? "bad" : "warn",
+      title: failure ? `Verification failed ${relative(failure.at, c.now)}` : "This URL is not verified yet",
+      hint: (
+        <>
+          {failure?.explanation} Events wait until the receiver passes the challenge.{" "}
+          <HelpLink topic="challenge" visitor={c.visitor} />
+        </>
+      ),
+      action: "Verify",
+    };
+  }
+  if (row.paused_at) {
+    const hint = "Events wait until you resume.";
+    return {
+      name: "paused",
+      tone: "idle",
+      title: "Deliveries are paused",
+      hint,
+      since: row.paused_at,
+      action: "Resume",
+    };
+  }
+  if (state.suspended) {
+    const hint = c.visitor.portal
+      ? "Events wait. Contact support."
+      : "Events wait until the partner is reactivated.";
+    return { name: "suspended", tone: "warn", title: "Deliveries are suspended", hint };
+  }
+  const until = throttledUntil(row, c.now);
+  return until === null ? null : {
+    name: "throttled",
+    tone: toneOf(state.status),
+    title: `The receiver asked to wait until ${zonedMoment(until, c.now)}`,
+    hint: "It sent Retry-After. A resend ends the wait.",
+    hasResponse: true,
+  };
+}
+
+function disabledCause({ row, health }: EndpointState): IncidentCause {
+  const reason = row.disabled_reason ?? "manual", cause = { name: "disabled", action: "Enable" } as const;
+  if (reason === "manual") {
+    return {
+      ...cause,
+      tone: "idle",
+      title: "This endpoint is disabled",
+      hint: "New events are not queued, but can be resent later.",
+    };
+  }
+  const hasNewUrl = (row.url_replaced_at ?? -1) >= (health?.last_failure_at ?? 0), chat = serviceOf(row);
+  const hint = hasNewUrl
+    ? "Its URL has changed since. Enable it, then resend."
+    : reason === "gone" && chat !== null
+    ? `${
+      CHAT_SERVICES[chat].title
+    } says that this webhook or its channel is gone. Save a new URL, then enable it.`
+    : DISABLED_REASONS[reason];
+  // A request to disable may have come with a success.
+  return {
+    ...cause,
+    tone: "bad",
+    title: "Disabled automatically",
+    hint,
+    hasResponse: !hasNewUrl && reason !== "requested",
+  };
+}
+
+function failureOf({ c, endpoint, state }: StateProps): IncidentCause | null {
+  const { row, health, degraded } = endpoint, { last, results } = state;
+  if (allFail(row, health)) {
+    const title = `All requests fail${withOutcome(last)}`;
+    return {
+      name: "failing",
+      tone: "bad",
+      title,
+      hint: helpFor(state),
+      since: health?.failing_since,
+      hasResponse: true,
+    };
+  }
+  if (endpoint.codeFails || state.for_code !== undefined) {
+    const link = offers(c, "transformations") && (
+      <a href={`${baseOf(row)}/settings/transformation`}>See the error</a>
+    );
+    return {
+      name: "code",
+      tone: "bad",
+      title: "The transformation fails",
+      hint: <>Events wait for the next version of the code. {link}</>,
+    };
+  }
+  if (degraded === null) return null;
+  const { types, share: part, since } = degraded, [first] = types;
+  const cause = { name: "degraded", tone: "warn", since, hasResponse: true } as const;
+  if (first === undefined) {
+    const title = `${part ? share(part.failed, part.total) + " of" : "Many"} requests fail${
+      withOutcome(part)
+    }`;
+    return { ...cause, title, hint: helpFor(state) };
+  }
+  const others =
+    results.filter(({ type, last }) => last?.error === null && !types.some((one) => one.type === type))
+      .length;
+  const rest = types.length === 1
+    ? `fails${withOutcome(first)}`
+    : `and ${plural(types.length - 1, "more type")} fail`;
+  const hint = others > 0 && `${plural(others, "other type is", "other types are")} delivered.`;
+  return {
+    ...cause,
+    title: (
+      <>
+        <code>{first.type}</code> {rest}
+      </>
+    ),
+    hint,
+  };
+}
+
+/** Events are undelivered, although the endpoint has no incident. */
+function delayOf({ c, endpoint: { health, onlySkips }, state }: StateProps): IncidentCause | null {
+  const { in_backoff, failed, oldest_waiting_at: since } = state;
+  if (state.status === "recovering") {
+    return {
+      name: "recovering",
+      tone: "info",
+      title: "Undelivered events are being sent",
+      hint: "The endpoint succeeds again.",
+    };
+  }
+  if ((health?.consecutive_failures ?? 0) > 0 && state.last !== null || in_backoff > 0) {
+    const title = in_backoff > 0 ? "Retries are scheduled" : "The latest attempt failed";
+    return { name: "retrying", tone: "idle", title, since, hasResponse: true };
+  }
+  if (failed > 0) {
+    return {
+      name: "failed",
+      tone: "warn",
+      title: `${plural(failed, "event")} failed`,
+      hint: "Failed events are sent only by a resend.",
+    };
+  }
+  if (since !== null && since < c.now - LATE_MS) {
+    return { name: "pending", tone: "info", title: "Events are pending", since };
+  }
+  return onlySkips
+    ? {
+      name: "skipped",
+      tone: "idle",
+      title: "The transformation skips events",
+      hint: "Nothing was sent yet.",
+    }
+    : null;
+}
+
+const withOutcome = (failure: Parameters<typeof outcomeText>[0] | null): string =>
+  failure === null ? "" : `${failure.http_status === null ? ":" : " with"} ${outcomeText(failure)}`;
+
+/** The receiver's own message says more than a guess. */
+const helpFor = ({ row, last, message }: EndpointState): string | undefined =>
+  last === null || message !== "" ? undefined : (chatDiagnosis(row, last) ?? diagnose(last))?.help;

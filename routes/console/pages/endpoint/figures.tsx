@@ -1,0 +1,89 @@
+/** An endpoint's last 24 hours: its totals, and its results by event type. */
+import { longestAttemptMs } from "../../../../actors/delivery/attempts/attempt_rules.ts";
+import { totalOf } from "../../../../actors/delivery/operator/stats.ts";
+import { quantile } from "../../../../lib/histogram.ts";
+import { totalText } from "../../backlog/words.ts";
+import { count, share, span } from "../../format.ts";
+import { HttpStatus } from "../../parts/attempt_status.tsx";
+import type { Html } from "../../table.ts";
+import { Card, Empty, Table, Th } from "../../ui/kit.ts";
+import { listHref } from "../delivery/links.ts";
+import type { StateProps } from "./incident.tsx";
+
+/** For operators. The portal has no percentiles. */
+export function Totals({ state: { row, health, hours } }: StateProps): Html {
+  const { succeeded, failed, skipped, dead, latency, took } = totalOf(hours), from = hours[0]!.hour;
+  const percentiles = (counts: typeof took, maxMs?: number): [string, string] => {
+    const [p95, p50] = [0.95, 0.5].map((part) => quantile(counts, part, maxMs)).map((ms) =>
+      ms === null ? "–" : span(ms)
+    );
+    return [p95!, `p50 ${p50}`];
+  };
+  const rate = succeeded + failed === 0
+    ? "None counted"
+    : `${share(succeeded, succeeded + failed)} of attempts`;
+  const figures = {
+    "Delivered in 24 h": [
+      totalText(succeeded, health?.last_success_at, from),
+      skipped ? `${rate}, ${count(skipped)} skipped` : rate,
+    ],
+    "Failed attempts": [
+      totalText(failed, health?.last_failure_at, from),
+      `${count(dead)} with no retry left`,
+    ],
+    "Latency p95": percentiles(latency),
+    "Response time p95": percentiles(took, longestAttemptMs(row)),
+  };
+  return (
+    <dl class="card figures" id="figures">
+      {Object.entries(figures).map(([name, [value, detail]]) => (
+        <div>
+          <dt>{name}</dt>
+          <dd>
+            <strong>{value}</strong>
+            <small>{detail}</small>
+          </dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+export function TypeResults({ c, state: { results } }: StateProps): Html {
+  const head = (
+    <>
+      <Th>Event type</Th>
+      <Th num>Delivered</Th>
+      <Th num>Undelivered</Th>
+      <Th num optional>Last response</Th>
+    </>
+  );
+  return (
+    <Card id="results" title="Results by type" hint={<small>Last 24 hours</small>} flush>
+      {results.length === 0
+        ? <Empty title="No results yet" />
+        : (
+          <Table label="Results by type" layout="compact" head={head}>
+            {results.map(({ type, delivered, undelivered, last }) => (
+              <tr>
+                <td class="fill">
+                  {type === null
+                    ? "Other types"
+                    : (
+                      <a class="row-link clip" href={listHref(c, { type })} title={type}>
+                        <code>{type}</code>
+                      </a>
+                    )}
+                </td>
+                <td class="num">{count(delivered)}</td>
+                <td class="num">
+                  <span class={undelivered > 0 ? "toned warn" : "muted"}>{count(undelivered)}</span>
+                </td>
+                <td class="num optional">{last ? <HttpStatus attempt={last} /> : "–"}</td>
+              </tr>
+            ))}
+          </Table>
+        )}
+    </Card>
+  );
+}
