@@ -374,7 +374,7 @@ export interface Routes {
     /** Set what the portal does not offer, for the platform or for the calling key's partner. */
     put(body?: PortalOptionPut): Promise<PortalOption>;
     /** Read what the portal does not offer to the calling key's customers. */
-    list(): Promise<PortalOption>;
+    get(): Promise<PortalOption>;
     /** Remove the portal options. A partner's customers then get the platform's. */
     delete(): Promise<void>;
   };
@@ -1122,6 +1122,13 @@ export type Branding = {
   /** A partner without branding of its own has the platform's. Null: there is none. */
   set_by: "platform" | "partner" | null;
   updated_at: string | null;
+};
+
+export type PortalOption = {
+  disabled_features: Array<string>;
+  disabled_kinds: Array<string>;
+  /** A partner without options of its own has the platform's. Null: everything is offered. */
+  set_by: "platform" | "partner" | null;
 };
 
 export type TenantCreate = {
@@ -3586,13 +3593,6 @@ export type PortalOptionPut = {
   >;
   /** The destination kinds that customers cannot add. Existing endpoints keep working. */
   disabled_kinds?: Array<"webhook" | "slack" | "teams" | "discord" | "sqs" | "sns" | "eventbridge" | "s3">;
-};
-
-export type PortalOption = {
-  disabled_features: Array<string>;
-  disabled_kinds: Array<string>;
-  /** A partner without options of its own has the platform's. Null: everything is offered. */
-  set_by: "platform" | "partner" | null;
 };
 
 export type DoctorRun = {

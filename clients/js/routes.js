@@ -149,7 +149,7 @@ export const routesOf = ({ call, list }) => ({
   },
   portalOptions: {
     put: (body) => call("PUT", ["v1", "portal-options"], { body }),
-    list: () => call("GET", ["v1", "portal-options"]),
+    get: () => call("GET", ["v1", "portal-options"]),
     delete: () => call("DELETE", ["v1", "portal-options"]),
   },
   doctor: {

@@ -1,7 +1,7 @@
 /** Branding over HTTP: whose it is, and that any colour leaves text that can be read. */
 import assert from "node:assert/strict";
 import { contrast, READABLE } from "../../lib/colour.ts";
-import css from "../../routes/console/assets/base.css" with { type: "text" };
+import css from "../../routes/console/assets/styles/tokens.css" with { type: "text" };
 import { themeOf } from "../../routes/console/theme.ts";
 import { refused, withApi, world } from "./support.ts";
 import { fc } from "../support/runs.ts";
@@ -48,13 +48,15 @@ Deno.test(
 );
 
 Deno.test("branding: whatever colour is chosen, text in it and on it can be read, in light and dark", () => {
-  const backgrounds = [...css.matchAll(/--(?:[\w-]*bg|surface|raised): light-dark\((#\w+), (#\w+)\)/g)];
+  const backgrounds = [
+    ...css.matchAll(/--(?:[\w-]*bg|surface|sunken|raised): light-dark\((#\w+), (#\w+)\)/g),
+  ];
   assert.ok(backgrounds.length >= 8);
   const part = fc.integer({ min: 0, max: 255 }).map((n) => n.toString(16).padStart(2, "0"));
   fc.assert(fc.property(fc.tuple(part, part, part), (parts) => {
     const { light, dark } = themeOf(`#${parts.join("")}`);
     for (const [i, { text, fill, onFill, hover }] of [light, dark].entries()) {
-      const grounds = backgrounds.map((pair) => pair[i + 1]!);
+      const grounds = backgrounds.map((pair) => pair[i + 1]!.replace(/^#fff$/, "#ffffff"));
       for (const ground of grounds) assert.ok(contrast(text, ground) >= READABLE, `${text} on ${ground}`);
       for (const below of [fill, hover]) {
         assert.ok(contrast(onFill, below) >= READABLE, `${onFill} on ${below}`);

@@ -77,7 +77,9 @@ const TABLE: Record<string, Case[]> = {
     ["no name", { name: undefined }, { name: "is required" }],
   ],
   "PUT /v1/portal-options": [
-    ["an unknown kind", { disabled_kinds: ["fax"] }, { "disabled_kinds.0": "x" }],
+    ["an unknown kind", { disabled_kinds: ["fax"] }, {
+      "disabled_kinds.0": "must be one of: webhook, slack, teams, discord, sqs, sns, eventbridge, s3",
+    }],
   ],
   "PUT /v1/branding": [
     ["no name", { name: undefined }, { name: "is required" }],

@@ -799,7 +799,7 @@ class PortalOptions(Group):
         """Set what the portal does not offer, for the platform or for the calling key's partner."""
         return self._call("PUT", ("v1", "portal-options"), body=body)
 
-    def list(self) -> Any:
+    def get(self) -> Any:
         """Read what the portal does not offer to the calling key's customers."""
         return self._call("GET", ("v1", "portal-options"))
 
