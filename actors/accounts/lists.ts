@@ -78,3 +78,12 @@ async function* candidateIds(d: FailureDeps, scope: Scope): AsyncGenerator<Endpo
     yield key.at(-1) as EndpointId;
   }
 }
+
+/** The ids of all endpoints, ascending, deleted ones included. With a `partner`, only its own and those of `tenants`. */
+export async function scanEndpointIds(kv: Kv, partner: PartnerId | null, tenants: ReadonlySet<TenantId | null>): Promise<EndpointId[]> {
+  const ids: EndpointId[] = [];
+  for await (const { value } of kv.list({ prefix: endpointKeys.endpoints() }, { batchSize: 100 })) {
+    if (partner === null || value.partner_id === partner || tenants.has(value.tenant_id)) ids.push(value.id);
+  }
+  return ids;
+}

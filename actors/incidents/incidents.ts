@@ -2,17 +2,21 @@
  * What needs a person in a place, one incident for each cause, worst first: endpoints that fail in the same way at the same
  * host are one, and so are all that are disabled. Faults of the service itself are incidents of the platform.
  */
+import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
+import type { IncidentRow } from "../../lib/store/rows/incidents.ts";
+import { readIncidents } from "../delivery/incidents/read.ts";
 import type { Backlog } from "../delivery/operator/backlog.ts";
 import { firstCodeError } from "../delivery/transform/waiting_for_code.ts";
 import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
 import type { IncidentDeps, Scoped } from "./deps.ts";
-import { type LastFailure, lastFailure, NO_FAILURE } from "./last_failure.ts";
+import { lastFailure } from "./last_failure.ts";
 import { type OutboxCause, outboxesInTrouble, type OutboxTrouble } from "./outbox_trouble.ts";
 import { wordsOf } from "./response_text.ts";
 import {
   type Cause,
   eventsOf,
   idsOf,
+  isIncident,
   MAX_STUCK,
   needsPerson,
   oldest,
@@ -25,7 +29,10 @@ import { holds } from "../accounts/reach.ts";
 import type { KeyRow } from "../../lib/store/rows/control.ts";
 
 /** An endpoint with its last attempt that failed, if that was looked up. */
-export interface Failing extends Trouble, LastFailure {}
+export interface Failing extends Trouble {
+  last: AttemptRow | null;
+  degraded: IncidentRow | null;
+}
 
 export interface Incident {
   /**
@@ -90,10 +97,16 @@ export const incidentsFor = (key: KeyRow, { incidents }: Now): Incident[] =>
 async function look(s: IncidentDeps, place: Scoped, backlog: Backlog): Promise<Now> {
   const ours = place.scope.level === "platform" ? await stuckJobs(s.kv) : null;
   const troubles = await troubleIn(s, place, backlog, ours?.of ?? new Map());
-  const explained = await Promise.all(
-    troubles.found.slice(0, MAX_EXPLAINED).map(({ row }) => lastFailure(s.kv, row.id)),
-  );
-  const failing = troubles.found.map((one, i): Failing => ({ ...one, ...explained[i] ?? NO_FAILURE }));
+  const found = troubles.found.filter(isIncident),
+    degraded = await readIncidents(s.kv, found.map(({ row }) => row));
+  const failing = await Promise.all(found.map(async (one, i): Promise<Failing> => {
+    const incident = one.cause === "degraded" ? degraded.get(one.row.id) ?? null : null;
+    return {
+      ...one,
+      degraded: incident,
+      last: i < MAX_EXPLAINED ? await lastFailure(s.kv, one.row.id, incident) : null,
+    };
+  }));
   const incidents: Incident[] = await Promise.all(
     Array.from(Map.groupBy(failing, causeKey).values(), async (endpoints) => ({
       cause: endpoints[0]!.cause,
@@ -101,7 +114,15 @@ async function look(s: IncidentDeps, place: Scoped, backlog: Backlog): Promise<N
       waiting: sum(endpoints, "waiting"),
       missed: sum(endpoints, "missed"),
       given_up: sum(endpoints, "given_up"),
-      since: oldest(endpoints.flatMap((one) => [one.oldest_waiting_at, one.missed_since])),
+      since: oldest(
+        endpoints.flatMap((one) =>
+          one.degraded ? [one.degraded.since] : [
+            one.oldest_waiting_at,
+            one.missed_since,
+            one.cause === "failing" ? one.health!.failing_since : null,
+          ]
+        ),
+      ),
       said: await said(s, endpoints[0]!),
     })),
   );
@@ -147,10 +168,9 @@ function causeKey({ cause, row, last }: Failing): string {
 }
 
 /** What an endpoint that fails responded last, or how its code failed. */
-async function said(s: IncidentDeps, { cause, row, health, repeats }: Failing): Promise<string | null> {
+async function said(s: IncidentDeps, { cause, row, last }: Failing): Promise<string | null> {
   if (cause === "code") return await firstCodeError(s.kv, row);
-  const isCurrent = repeats || (health?.consecutive_failures ?? 0) > 0;
-  if (cause !== "failing" && !(isCurrent && (cause === "backoff" || cause === "retrying"))) return null;
-  const words = wordsOf((await s.exchanges.latest(row.id))?.answer?.body ?? "");
+  if (last === null || cause !== "failing" && cause !== "degraded" && cause !== "backoff") return null;
+  const words = wordsOf((await s.exchanges.of(row.id, last))?.answer?.body ?? "");
   return words === "" ? null : words;
 }

@@ -1,34 +1,30 @@
-/** An endpoint's newest failed attempt, and whether it shows an event that fails while others succeed. */
-import { newestAttempts } from "../delivery/attempts/attempt_store.ts";
-import type { EndpointId, EventKey } from "../../lib/ids.ts";
+/** The failed attempt that explains an endpoint's trouble. */
+import type { EndpointId } from "../../lib/ids.ts";
 import type { Kv } from "../../lib/store/kv.ts";
-import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
+import { attemptKeys, type AttemptRow } from "../../lib/store/rows/attempts.ts";
+import type { IncidentRow } from "../../lib/store/rows/incidents.ts";
+import { attemptOf, newestAttempts } from "../delivery/attempts/attempt_store.ts";
 import { hasFailed } from "./trouble.ts";
 
-export interface LastFailure {
-  /** Null: none among the newest attempts. */
-  last: AttemptRow | null;
-  /** Its event still waits, and has failed both before and after a success of another event. */
-  repeats: boolean;
-}
-
-/** How far back a last failure may lie behind successes. */
+/** How far back a last failure may lie behind other attempts. */
 const MAX_ATTEMPTS_READ = 50;
 
-export const NO_FAILURE: LastFailure = { last: null, repeats: false };
-
-export async function lastFailure(kv: Kv, endpoint: EndpointId): Promise<LastFailure> {
-  const ended = new Set<EventKey>();
-  let last: AttemptRow | null = null, read = 0;
+/** @param incident of a degraded endpoint, whose failures may lie behind any number of successes */
+export async function lastFailure(
+  kv: Kv,
+  endpoint: EndpointId,
+  incident: IncidentRow | null = null,
+): Promise<AttemptRow | null> {
+  const event = (incident?.types[0] ?? incident?.share)?.event;
+  if (event !== undefined) {
+    const id = (await kv.get(attemptKeys.deliveryState(endpoint, event))).value?.ids.at(-1);
+    const attempt = id === undefined ? null : await attemptOf(kv, endpoint, id);
+    return attempt !== null && hasFailed(attempt) ? attempt : null;
+  }
+  let read = 0;
   for await (const { value } of newestAttempts(kv, endpoint)) {
-    if (last !== null) {
-      if (value.event === last.event) break;
-      if (value.status === "succeeded") return { last, repeats: true };
-    } else if (hasFailed(value)) {
-      last = value;
-      if (value.status !== "failed" || value.attempt === value.first_attempt || ended.has(value.event)) break;
-    } else ended.add(value.event);
+    if (hasFailed(value)) return value;
     if (++read === MAX_ATTEMPTS_READ) break;
   }
-  return { last, repeats: false };
+  return null;
 }

@@ -2,11 +2,13 @@
  * The endpoints of a place whose events are in backoff, wait too long, were missed or were given up, each with its cause.
  * All others have no figure in the backlog, so nothing is read of them.
  */
-import { FAILING_FROM } from "../delivery/endpoints/outage.ts";
+import { endpointStatus } from "../accounts/endpoints/status.ts";
+import { allFail } from "../delivery/endpoints/outage.ts";
 import { throttleOf } from "../delivery/endpoints/throttle.ts";
 import type { Target } from "../delivery/model/target.ts";
 import { type Backlog, NOTHING } from "../delivery/operator/backlog.ts";
-import { ALL_ENDPOINTS, readHours, totalOf } from "../delivery/operator/stats.ts";
+import { recentHours } from "../delivery/operator/charts/recent_hours.ts";
+import { ALL_ENDPOINTS, totalOf } from "../delivery/operator/stats.ts";
 import { type AttemptSourceDeps, candidateAttempts } from "../delivery/history/failures/failed_attempts.ts";
 import type { AttemptError } from "../../lib/failures/attempt_errors.ts";
 import type { EndpointId, EventKey } from "../../lib/ids.ts";
@@ -21,6 +23,7 @@ import { backlogMs, type Waiting, withCurrentRun } from "./waiting.ts";
 
 /**
  * - `failing`: all attempts fail.
+ * - `degraded`: some types or a share of requests fail, while others succeed.
  * - `code`: its transformation has failed on events.
  * - `backoff`: old events wait for scheduled retries, though the endpoint is not failing.
  * - `retrying`: the same, for events that are not old yet.
@@ -37,6 +40,7 @@ import { backlogMs, type Waiting, withCurrentRun } from "./waiting.ts";
  */
 export type Cause =
   | "failing"
+  | "degraded"
   | "code"
   | "backoff"
   | "retrying"
@@ -57,6 +61,12 @@ const UNATTENDED: ReadonlySet<string> = new Set<Cause>(["retrying", "catching_up
 
 export const needsPerson = ({ cause }: { cause: string }): boolean => !UNATTENDED.has(cause);
 
+/** Young retries are no incident, and neither is one bad event. */
+export const isIncident = (t: Trouble): boolean =>
+  t.cause === "backoff" || t.cause === "given_up"
+    ? t.in_backoff + t.given_up > 1 || t.waiting > t.due + 1
+    : t.cause !== "retrying";
+
 export interface Trouble extends Waiting {
   cause: Cause;
   /** Events that were given up within the last day. */
@@ -70,8 +80,8 @@ export interface Troubles {
   found: Trouble[];
   /** Events on their way to any endpoint of the place, also to those that need nobody. */
   waiting: number;
-  /** When the oldest of them occurred. */
-  oldest_waiting_at: number | null;
+  /** Of those, the ones that wait for a scheduled retry. */
+  retrying: number;
   /** False: more endpoints than were looked at have something. */
   complete: boolean;
 }
@@ -94,7 +104,7 @@ export async function troubleIn(
 ): Promise<Troubles> {
   const own = place.scope.level === "tenant" ? await idsOf(s.kv, place) : null;
   const given = await givenUp(s, place, own);
-  const figures = [...new Set([...backlog.endpoints.keys(), ...given.keys()])].map((id) => {
+  const figures = [...new Set([...backlog.endpoints.keys(), ...given.keys(), ...own ?? []])].map((id) => {
     const has = backlog.endpoints.get(id) ?? NOTHING;
     return {
       ...has,
@@ -128,7 +138,7 @@ export async function troubleIn(
       etaMs: backlogMs(s, has, row, value),
       countedAt: backlog.at,
     };
-    const cause = causeOf(one, s.guard.ownFaults.of([row.id]).length > 0, backlog.at);
+    const cause = causeOf(one, s.guard.ownFaults.of([row.id]).length > 0, s.now());
     return cause === null ? [] : [{ ...one, cause }];
   }).sort((a, b) => Number(needsPerson(b)) - Number(needsPerson(a)));
   const recovering = await Promise.all(caused.map((one) => isRecovering(s, one)));
@@ -137,10 +147,7 @@ export async function troubleIn(
     found,
     waiting: here.reduce((sum, { waiting }) => sum + waiting, 0) +
       recovered.reduce((sum, { missed }) => sum + missed, 0),
-    oldest_waiting_at: oldest([
-      ...here.map((has) => has.oldest_waiting_at),
-      ...recovered.map((has) => has.missed_since),
-    ]),
+    retrying: here.reduce((sum, { in_backoff }) => sum + in_backoff, 0),
     complete: candidates.length <= MAX_LOOKED_AT,
   };
 }
@@ -159,20 +166,27 @@ function isIn({ scope }: Scoped, { row, partner }: Target): boolean {
   return scope.level === "platform" || partner === scope.partner;
 }
 
-function causeOf(t: Omit<Trouble, "cause">, hasOwnFault: boolean, now: number): Cause | null {
-  if (eventsOf(t) === 0) return null;
+function causeOf(t: Omit<Trouble, "cause">, hasOwnFault: boolean, present: number): Cause | null {
+  const now = t.countedAt;
+  const isFailing = allFail(t.row, t.health), isDegraded = t.row.degraded !== undefined;
+  // An outage may have begun after the count.
+  const isUncounted = isFailing && (t.health?.last_failure_at ?? 0) > now;
+  if (eventsOf(t) === 0 && !(t.row.enabled && (isDegraded || isUncounted))) return null;
   if (!t.row.enabled) return "off";
   if (t.suspended && t.waiting > 0) return "held";
   if (t.row.paused_at) return "paused";
-  if ((t.health?.consecutive_failures ?? 0) >= FAILING_FROM) return "failing";
-  if (t.stopped > 0) return "stopped";
+  if (isFailing) return "failing";
   if (t.for_code !== undefined) return "code";
+  if (isDegraded) return "degraded";
+  if (t.stopped > 0) return "stopped";
   if (t.missed > 0) return "missed";
   const late = t.waiting > 0 && t.oldest_waiting_at! < now - BEHIND_MS, until = throttleOf(t.row)?.until ?? 0;
   // A backlog between two short throttles has the same cause.
   if (t.waiting > 0 && until > now || late && until > now - MINUTE_MS) return "throttled";
   if (hasOwnFault && t.waiting > 0) return "own_fault";
-  if (isCatchingUp(t)) return "catching_up";
+  if (endpointStatus({ ...t, codeFails: false, catchUp: t.run ?? null }, present) === "recovering") {
+    return "catching_up";
+  }
   if (late) {
     const queued = t.waiting - t.in_backoff;
     if (queued / (t.row.max_per_second ?? Infinity) * SECOND_MS > MINUTE_MS) return "rate_limited";
@@ -180,15 +194,6 @@ function causeOf(t: Omit<Trouble, "cause">, hasOwnFault: boolean, now: number): 
   }
   if (t.given_up > 0) return "given_up";
   return t.in_backoff > 0 ? "retrying" : null;
-}
-
-/** At an ordered endpoint a catch-up ends with each owner's first event, and the events behind those follow. */
-export function isCatchingUp(
-  { row, health, catch_up, in_backoff, due, waiting, oldest_waiting_at }: Waiting,
-): boolean {
-  if (catch_up !== null) return true;
-  return Boolean(row.ordering) && in_backoff === 0 && due > 0 && waiting > due &&
-    health?.consecutive_failures === 0 && (health.last_failure_at ?? 0) >= oldest_waiting_at!;
 }
 
 export async function idsOf(kv: Kv, { scope }: Scoped): Promise<ReadonlySet<EndpointId>> {
@@ -203,7 +208,7 @@ async function givenUp(
   own: ReadonlySet<EndpointId> | null,
 ): Promise<ReadonlyMap<EndpointId, number>> {
   const subjects = own !== null ? [...own] : [scope.level === "partner" ? scope.partner : ALL_ENDPOINTS];
-  const lists = await Promise.all(subjects.map((subject) => readHours(kv, subject, now())));
+  const lists = await Promise.all(subjects.map((subject) => recentHours({ kv, now }, subject, now())));
   const named = lists.flatMap((hours) =>
     Object.entries(totalOf(hours).given_up ?? {}) as [EndpointId, number][]
   );

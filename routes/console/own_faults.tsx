@@ -1,8 +1,8 @@
 /** Says that deliveries wait for a fault on our side. No delivery log shows it, since no attempt is used (D4). */
 import { OWN_FAULTS, type OwnFault } from "../../lib/http/own_faults.ts";
 import type { EndpointId } from "../../lib/ids.ts";
+import { nameOf } from "../api/endpoints/name.ts";
 import { count } from "./format.ts";
-import { nameOf } from "./incident_words.ts";
 import { type Endpoint, readEndpoints } from "./reach.ts";
 import type { ConsoleContext, Html } from "./table.ts";
 import { Note } from "./ui/kit.ts";

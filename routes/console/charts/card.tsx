@@ -5,16 +5,22 @@ import {
   readSeries,
   withKnownZeros,
 } from "../../../actors/delivery/operator/charts/series.ts";
-import { ALL_ENDPOINTS, type Hour, STATS_FLUSH_MS } from "../../../actors/delivery/operator/stats.ts";
-import { SECOND_MS } from "../../../lib/limits.ts";
+import { ALL_ENDPOINTS, type Hour } from "../../../actors/delivery/operator/stats.ts";
 import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
-import { nowOf } from "../../../actors/incidents/incidents.ts";
 import type { Endpoint, Place } from "../reach.ts";
 import type { ConsoleContext, Html } from "../table.ts";
 import { viewerZone } from "../time/viewer_zone.ts";
-import { Card } from "../ui/kit.ts";
-import { AttemptsChart, BacklogChart, type Bar, FiguresTable, LatencyChart } from "./figures.tsx";
-import { edgesOf, type RangeName, rangeNamed, RANGES } from "./ranges.ts";
+import { Card, Fold, Menu, withQuery } from "../ui/kit.ts";
+import {
+  AttemptsChart,
+  BacklogChart,
+  type Bar,
+  type ChartProps,
+  FiguresTable,
+  LatencyChart,
+} from "./figures.tsx";
+import { Legend } from "./plot.tsx";
+import { type ChartRange, edgesOf, type RangeName, rangeNamed, RANGES } from "./ranges.ts";
 
 export interface ChartOptions {
   /** The last 24 hours, which the page has read. */
@@ -31,17 +37,7 @@ export function sourceOfPlace({ scope, path }: Place, endpoints: readonly Pick<E
 
 export const sourceOfEndpoint = ({ id }: Pick<EndpointRow, "id">): Source => ({ name: id, subjects: [id] });
 
-export async function chartsOfPlace(
-  c: ConsoleContext,
-  place: Place,
-  endpoints: readonly Endpoint[],
-  options: ChartOptions,
-): Promise<Html> {
-  const { counted: { at }, waiting } = await nowOf(c.services, place);
-  const createdAt = (place.tenant ?? place.partner)?.created_at ?? 0;
-  return await charts(c, sourceOfPlace(place, endpoints), { ...options, createdAt, latest: { at, waiting } });
-}
-
+/** One card. Latency and the waiting deliveries are folded below the attempts. */
 export async function chartsOfEndpoint(
   c: ConsoleContext,
   row: EndpointRow,
@@ -49,8 +45,53 @@ export async function chartsOfEndpoint(
 ): Promise<Html> {
   const { at, endpoints } = await c.services.backlog.read(row.id);
   const latest = { at, waiting: endpoints.get(row.id)?.waiting ?? 0 };
-  return await charts(c, sourceOfEndpoint(row), { ...options, createdAt: row.created_at, latest });
+  const chart = await readChart(c, sourceOfEndpoint(row), { ...options, createdAt: row.created_at, latest });
+  return (
+    <AttemptsCard chart={chart} menu={<RangeMenu url={c.url} range={chart.range} />}>
+      <Fold class="more" summary="More charts">
+        <div class="card-head">
+          <h3>Latency</h3>
+          {chart.plain ? null : <LatencyLegend />}
+        </div>
+        <LatencyChart {...chart} />
+        <h3 class="card-head">Pending or retrying</h3>
+        <BacklogChart {...chart} />
+      </Fold>
+    </AttemptsCard>
+  );
 }
+
+export const LatencyLegend = (): Html => <Legend entries={[["info", "p95"], ["idle", "Median"]]} />;
+
+export const AttemptsCard = (
+  { chart, menu, children }: { chart: ChartProps; menu?: Html; children?: Html },
+): Html => (
+  <Card
+    id="charts"
+    title={`Attempts per ${chart.range.unit}`}
+    flush
+    hint={[<Legend entries={[["ok", "Delivered"], ["warn", "Errors"]]} />, menu]}
+  >
+    <AttemptsChart {...chart} />
+    <div class="folds">
+      <FiguresTable {...chart} />
+      {children}
+    </div>
+  </Card>
+);
+
+export const RangeMenu = ({ url, range }: { url: URL; range: ChartRange }): Html => (
+  <Menu id="ranges" text={range.label}>
+    {Object.entries(RANGES).map(([name, other]) => (
+      <a
+        href={withQuery(url, { range: name, done: null })}
+        aria-current={other === range ? "true" : undefined}
+      >
+        {other.label}
+      </a>
+    ))}
+  </Menu>
+);
 
 interface Known extends ChartOptions {
   createdAt: number;
@@ -58,41 +99,10 @@ interface Known extends ChartOptions {
   latest: { at: number; waiting: number };
 }
 
-async function charts(c: ConsoleContext, source: Source, options: Known): Promise<Html> {
-  const name = rangeNamed(c.query.get("range"), options.usual), range = RANGES[name];
+export async function readChart(c: ConsoleContext, source: Source, options: Known): Promise<ChartProps> {
+  const range = RANGES[rangeNamed(c.query.get("range"), options.usual)];
   const bars = await readBars(c, source, edgesOf(range, c.now, viewerZone()), options);
-  const props = { range, bars, list: `${c.url.pathname}/activity` };
-  return (
-    <Card
-      id="charts"
-      title={`Attempts by ${range.unit}`}
-      hint={
-        <nav class="ranges" aria-label="Range of the charts">
-          {Object.entries(RANGES).map(([other, { label }]) => (
-            <a
-              href={`${c.url.pathname}?range=${other}#charts`}
-              {...(other === name ? { "aria-current": "true" } : {})}
-            >
-              {label}
-            </a>
-          ))}
-        </nav>
-      }
-    >
-      <div class="charts">
-        <AttemptsChart {...props} />
-        <LatencyChart {...props} />
-        <BacklogChart {...props} />
-        <p class="muted">
-          Select a bar to list its attempts. Charts and totals leave out test deliveries. They are saved every
-          {" "}
-          {STATS_FLUSH_MS / SECOND_MS}&nbsp;s, so they can miss the last seconds before a crash of the
-          service. The delivery log is exact.
-        </p>
-      </div>
-      <FiguresTable {...props} />
-    </Card>
-  );
+  return { range, bars, list: `${c.url.pathname}/activity`, plain: c.visitor.portal };
 }
 
 async function readBars(

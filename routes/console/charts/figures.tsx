@@ -6,8 +6,8 @@ import { quantile } from "../../../lib/histogram.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from "../../../lib/limits.ts";
 import { count, plural, span } from "../format.ts";
 import type { Html } from "../table.ts";
-import { Table, Th } from "../ui/kit.ts";
-import { type Column, Legend, minShare, Plot, type PlotProps, type Segment } from "./plot.tsx";
+import { Fold, Table, Th } from "../ui/kit.ts";
+import { type Column, MIN_SHARE, Plot, type PlotProps, type Segment } from "./plot.tsx";
 import type { ChartRange } from "./ranges.ts";
 import { intervalText } from "./words.ts";
 
@@ -21,9 +21,10 @@ export interface ChartProps {
   bars: readonly Bar[];
   /** The path of the page that lists an interval's attempts. */
   list: string;
+  /** For customers, who see the typical latency and no percentiles. */
+  plain?: boolean;
 }
 
-const NO_DATA: [string, string] = ["gap", "No data"];
 const attemptsOf = ({ succeeded, failed }: Interval): number => succeeded + failed;
 
 function columnOf(bar: Interval, list: string, text: string, segments: Column["segments"]): Column {
@@ -39,18 +40,19 @@ const linkOf = (bar: Interval, list: string): string | null =>
   attemptsOf(bar) === 0 ? null : `${list}?since=${isoMinute(bar.at)}&until=${isoMinute(bar.until)}`;
 const isoMinute = (ms: number): string => `${new Date(ms).toISOString().slice(0, 16)}Z`;
 
-const ATTEMPTS_HEIGHT = 180;
-
 /** Failures begin above the drawn height of the successes, so that they cover none in a low bar. */
 function stackOf({ succeeded, failed }: Interval, top: number): Segment[] {
-  const middle = succeeded === 0 ? 0 : Math.max(minShare(ATTEMPTS_HEIGHT), succeeded / top);
-  return [{ kind: "ok", low: 0, high: middle }, { kind: "bad", low: middle, high: middle + failed / top }]
-    .filter(({ low, high }) => high > low);
+  const middle = succeeded === 0 ? 0 : Math.max(MIN_SHARE, succeeded / top);
+  const segments: Segment[] = [{ kind: "ok", low: 0, high: middle }, {
+    kind: "warn",
+    low: middle,
+    high: middle + failed / top,
+  }];
+  return segments.filter(({ low, high }) => high > low);
 }
 
 export function AttemptsChart({ range, bars, list }: ChartProps): Html {
-  const top = niceTop(Math.max(...bars.map(attemptsOf))), total = emptySlot(0);
-  for (const bar of bars) addSlot(total, bar);
+  const top = niceTop(Math.max(...bars.map(attemptsOf)));
   const columns = bars.map((bar) =>
     !bar.known ? columnOf(bar, list, "no data", null) : columnOf(
       bar,
@@ -60,25 +62,15 @@ export function AttemptsChart({ range, bars, list }: ChartProps): Html {
     )
   );
   return (
-    <div>
-      <Plot
-        id="attempts-chart"
-        title={`Attempts by ${range.unit}`}
-        range={range}
-        height={ATTEMPTS_HEIGHT}
-        lines={linearLines(top)}
-        columns={columns}
-        empty={bars.some(({ known }) => known) ? "No attempts counted" : "No data yet"}
-        tabbable
-      />
-      <Legend
-        entries={[
-          ["ok", `Delivered (${count(total.succeeded)})`],
-          ["bad", `Failed attempts (${count(total.failed)})`],
-          ...bars.every(({ known }) => known) ? [] : [NO_DATA],
-        ]}
-      />
-    </div>
+    <Plot
+      id="attempts-chart"
+      title={`Attempts per ${range.unit}`}
+      range={range}
+      lines={linearLines(top)}
+      columns={columns}
+      empty={bars.some(({ known }) => known) ? "No attempts counted" : "No data yet"}
+      tabbable
+    />
   );
 }
 
@@ -97,9 +89,11 @@ const LATENCY_LINES = [
   30 * DAY_MS,
 ];
 
-export function LatencyChart({ range, bars, list }: ChartProps): Html {
+export function LatencyChart({ range, bars, list, plain }: ChartProps): Html {
   const intervals = range.stepMs === MINUTE_MS ? byFiveMinutes(bars) : bars;
-  const values = intervals.map(({ latency }) => [quantile(latency, 0.5), quantile(latency, 0.95)] as const);
+  const values = intervals.map(({ latency }) =>
+    [quantile(latency, 0.5), quantile(latency, plain ? 0.5 : 0.95)] as const
+  );
   const all = values.flat().filter((ms) => ms !== null).map((ms) => Math.max(1, ms));
   if (all.length === 0) all.push(100, SECOND_MS);
   const first = Math.max(0, LATENCY_LINES.findLastIndex((ms) => ms < Math.min(...all)));
@@ -111,28 +105,20 @@ export function LatencyChart({ range, bars, list }: ChartProps): Html {
     const [p50, p95] = values[i]!;
     return p50 === null || p95 === null
       ? columnOf(bar, list, "no data", null)
-      : columnOf(bar, list, `p50 ${span(p50)}, p95 ${span(p95)}`, [
-        { kind: "spread", low: share(p50), high: share(p95) },
-        { kind: "value", low: share(p50), high: share(p50) },
-      ]);
+      : columnOf(bar, list, plain ? span(p50) : `median ${span(p50)}, p95 ${span(p95)}`, []);
   });
+  const curve = (i: 0 | 1): (number | null)[] => values.map(({ [i]: ms }) => ms === null ? null : share(ms));
   const shown = lines.filter((_, i) => lines.length <= 6 || i % 2 === 0);
   return (
-    <div>
-      <h3>
-        Latency <span class="muted">from event to 2xx, retries included</span>
-      </h3>
-      <Plot
-        id="latency-chart"
-        title="Latency"
-        range={range}
-        height={140}
-        columns={columns}
-        empty="No deliveries measured"
-        lines={shown.map((ms) => [share(ms), span(ms).replace(".0", "")])}
-      />
-      <Legend entries={[["value", "p50"], ["spread", "Up to p95"], NO_DATA]} />
-    </div>
+    <Plot
+      id="latency-chart"
+      title="Latency"
+      range={range}
+      columns={columns}
+      curves={plain ? [["info", curve(0)]] : [["idle", curve(0)], ["info", curve(1)]]}
+      empty="No deliveries measured"
+      lines={shown.map((ms) => [share(ms), span(ms).replace(".0", "")])}
+    />
   );
 }
 
@@ -152,43 +138,41 @@ export function BacklogChart({ range, bars, list }: ChartProps): Html {
     bar.backlog === null ? columnOf(bar, list, "no data", null) : columnOf(
       bar,
       list,
-      `${count(bar.backlog)} waiting`,
-      bar.backlog === 0 ? [] : [{ kind: "value", low: 0, high: bar.backlog / top }],
+      `${count(bar.backlog)} pending or retrying`,
+      bar.backlog === 0 ? [] : [{ kind: "idle", low: 0, high: bar.backlog / top }],
     )
   );
   return (
-    <div>
-      <h3>
-        Backlog <span class="muted">highest sample</span>
-      </h3>
-      <Plot
-        id="backlog-chart"
-        title="Backlog"
-        range={range}
-        height={140}
-        lines={linearLines(top)}
-        columns={columns}
-        empty={bars.some(({ backlog }) => backlog !== null) ? "No backlog in any sample" : "No samples"}
-      />
-      <Legend entries={[["value", "Waiting deliveries"], NO_DATA]} />
-    </div>
+    <Plot
+      id="backlog-chart"
+      title="Pending or retrying"
+      range={range}
+      lines={linearLines(top)}
+      columns={columns}
+      empty={bars.some(({ backlog }) => backlog !== null) ? "None in any sample" : "No samples"}
+    />
   );
 }
 
-export function FiguresTable({ range, bars, list }: ChartProps): Html {
+export function FiguresTable({ range, bars, list, plain }: ChartProps): Html {
   const cell = (value: number | null, text: (value: number) => string = count): Html => (
     <td class="num">{value === null ? "no data" : text(value)}</td>
   );
   const isByMinute = range.stepMs === MINUTE_MS;
   return (
-    <details class="more">
-      <summary>Show as a table</summary>
+    <Fold class="more" summary="Show as a table">
       <Table
+        layout="compact"
         label={`Figures by ${range.unit}`}
         head={
           <>
             <Th>Time</Th>
-            {["Delivered", "Failed attempts", `Latency p95${isByMinute ? " of 5 min" : ""}`, "Backlog"].map((
+            {[
+              "Delivered",
+              "Failed attempts",
+              `${plain ? "Typical latency" : "Latency, p95"}${isByMinute ? " of 5 min" : ""}`,
+              "Pending or retrying",
+            ].map((
               name,
             ) => <Th num>{name}</Th>)}
           </>
@@ -200,16 +184,16 @@ export function FiguresTable({ range, bars, list }: ChartProps): Html {
             {};
           return (
             <tr>
-              <th scope="row">{href === null ? time : <a href={href}>{time}</a>}</th>
+              <th scope="row">{href === null ? time : <a class="link" href={href}>{time}</a>}</th>
               {cell(bar.known ? bar.succeeded : null)}
               {cell(bar.known ? bar.failed : null)}
-              {cell(quantile(latency, 0.95), span)}
+              {cell(quantile(latency, plain ? 0.5 : 0.95), span)}
               {cell(bar.backlog)}
             </tr>
           );
         })}
       </Table>
-    </details>
+    </Fold>
   );
 }
 

@@ -13,10 +13,10 @@ export interface ChartRange {
 }
 
 export const RANGES = {
-  hour: { label: "Hour", unit: "minute", stepMs: MINUTE_MS, bars: 60, tickMs: 10 * MINUTE_MS },
-  day: { label: "Day", unit: "hour", stepMs: HOUR_MS, bars: 24, tickMs: 4 * HOUR_MS },
-  week: { label: "Week", unit: "6 hours", stepMs: 6 * HOUR_MS, bars: 28, tickMs: DAY_MS },
-  month: { label: "30 days", unit: "day", stepMs: DAY_MS, bars: 30, tickMs: 5 * DAY_MS },
+  hour: { label: "Last hour", unit: "minute", stepMs: MINUTE_MS, bars: 60, tickMs: 10 * MINUTE_MS },
+  day: { label: "Last 24 hours", unit: "hour", stepMs: HOUR_MS, bars: 24, tickMs: 4 * HOUR_MS },
+  week: { label: "Last 7 days", unit: "6 hours", stepMs: 6 * HOUR_MS, bars: 28, tickMs: DAY_MS },
+  month: { label: "Last 30 days", unit: "day", stepMs: DAY_MS, bars: 30, tickMs: 5 * DAY_MS },
 } as const satisfies Record<string, ChartRange>;
 export type RangeName = keyof typeof RANGES;
 

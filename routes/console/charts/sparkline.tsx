@@ -1,31 +1,32 @@
-/** The sparkline of an endpoint in a list. Full charts are in `charts/`. */
+/** The small charts in a table's row. */
 import { type Hour, totalOf } from "../../../actors/delivery/operator/stats.ts";
-import { barHeight } from "./plot.tsx";
 import { count, plural } from "../format.ts";
+import type { Html } from "../table.ts";
+import type { Tone } from "../ui/kit.ts";
 
-/** The last 24 hours as small bars, for a row of a table. */
-export function Spark({ hours }: { hours: readonly Hour[] }) {
-  const top = Math.max(1, ...hours.map((hour) => hour.succeeded + hour.failed));
-  const total = totalOf(hours);
-  const said = total.succeeded + total.failed === 0
-    ? "No attempts in the last 24 hours"
-    : `Last 24 hours: ${count(total.succeeded)} delivered, ${plural(total.failed, "failed attempt")}`;
-  /**
-   * All bars as one path. For each hour `bar` says how far above the ground its bar begins, and its height.
-   */
-  const shape = (bar: (hour: Hour) => [from: number, height: number]) =>
-    hours.map((hour, i) => {
-      const [from, height] = bar(hour);
-      return height === 0
-        ? ""
-        : `M${5 * i} ${(26 - from).toFixed(1)}v-${height.toFixed(1)}h4v${height.toFixed(1)}z`;
-    }).join("");
+export function Spark({ hours }: { hours: readonly Hour[] }): Html {
+  const top = Math.max(...hours.map(({ succeeded, failed }) => succeeded + failed)), total = totalOf(hours);
+  if (top === 0) return <span class="muted">–</span>;
+  const height = (attempts: number): number => attempts && Math.max(2, Math.round(22 * attempts / top));
+  const bar = (i: number, below: number, attempts: number): string =>
+    attempts === 0 ? "" : `M${4 * i} ${24 - height(below)}h2v-${height(attempts)}h-2z`;
   return (
-    <svg class="spark" width="120" height="26" viewBox="0 0 120 26" role="img" aria-label={said}>
-      <title>{said}</title>
-      <path class="zero" d={shape((hour) => [0, hour.succeeded + hour.failed === 0 ? 1 : 0])} />
-      <path class="ok" d={shape((hour) => [0, barHeight(24 * hour.succeeded / top)])} />
-      <path class="bad" d={shape((hour) => [24 * hour.succeeded / top, barHeight(24 * hour.failed / top)])} />
+    <svg
+      class="spark"
+      viewBox="0 0 96 24"
+      role="img"
+      aria-label={`${count(total.succeeded)} delivered, ${plural(total.failed, "failed attempt")}`}
+    >
+      <path class="rules" d="M0 23.5h96" />
+      <path class="bars ok" d={hours.map((hour, i) => bar(i, 0, hour.succeeded)).join("")} />
+      <path class="bars warn" d={hours.map((hour, i) => bar(i, hour.succeeded, hour.failed)).join("")} />
     </svg>
   );
 }
+
+/** @param p.share from 0 to 1. The figure itself stands beside the meter. */
+export const Meter = (p: { share: number; tone: Tone }): Html => (
+  <svg class="meter" aria-hidden="true">
+    <rect class={`bars ${p.tone}`} width={`${Math.round(100 * p.share)}%`} height="4" rx="2" />
+  </svg>
+);

@@ -3,7 +3,7 @@
  * neither its branding nor a place in a frame, and a new tab would not have the frame's session.
  */
 import type { Html, Visitor } from "../table.ts";
-import { HELP_PATH, hrefOf, type TopicName, TOPICS } from "./topics.ts";
+import { hrefOf, type TopicName, TOPICS } from "./topics.ts";
 
 function Link({ href, visitor, children }: { href: string; visitor: Visitor; children?: Html }): Html {
   return visitor.portal ? <a href={href}>{children}</a> : (
@@ -13,13 +13,6 @@ function Link({ href, visitor, children }: { href: string; visitor: Visitor; chi
     </a>
   );
 }
-
-/** For the frame of every page. */
-export const HelpHome = ({ visitor }: { visitor: Visitor }): Html => (
-  <Link href={visitor.portal ? HELP_PATH : "/docs"} visitor={visitor}>
-    {visitor.portal ? "Help" : "Documentation"}
-  </Link>
-);
 
 export function HelpLink({ topic, visitor }: { topic: TopicName; visitor: Visitor }): Html {
   const href = hrefOf(TOPICS[topic], visitor.portal);

@@ -8,7 +8,9 @@ import { pause } from "../../../lib/runtime/waits.ts";
 import { guideSections } from "../../docs/guides.ts";
 import { renderMarkdown } from "../../docs/markdown.ts";
 import { detailsPage, RECEIVE_PATH } from "../../docs/receivers.ts";
+import { homeOf } from "../reach.ts";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
+import { Head } from "../ui/kit.ts";
 
 const LINK_TO_OTHER_PAGE = /<a href="([^"#][^"]*)">([^]*?)<\/a>/g;
 
@@ -35,17 +37,24 @@ export async function helpPage({ services, visitor: { key } }: ConsoleContext): 
     rendered = {
       markdown,
       html: renderMarkdown(
-        `# Help\n\n${portalGuide()}#${markdown}\n${syntaxGuide()}`,
+        `${portalGuide()}#${markdown}\n${syntaxGuide()}`,
         () => pause(0, services.timers),
       ),
     };
   }
-  // "Get started" has the same code as the receivers' quick start. Other links would leave the portal.
-  const hasStart = key.level === "tenant" && holds(key, "webhooks:manage");
+  // "Verify signatures" has the same code as the receivers' quick start. Other links would leave the portal.
+  const verify = holds(key, "webhooks:read") && `/console/${homeOf(key)}/verify`;
   const html = (await rendered.html).replace(
     LINK_TO_OTHER_PAGE,
     (_, href: string, text: string) =>
-      hasStart && href === RECEIVE_PATH ? `<a href="/console/${key.tenant_id}/start">Get started</a>` : text,
+      verify && href === RECEIVE_PATH ? `<a href="${verify}">Verify signatures</a>` : text,
   );
-  return page("Help", <article class="help">{raw(html)}</article>);
+  return page(
+    "Docs",
+    <>
+      <Head title="Docs">{verify && <a class="button primary" href={verify}>Code samples</a>}</Head>
+      <article class="help">{raw(html)}</article>
+    </>,
+    { nav: "docs" },
+  );
 }

@@ -1,8 +1,8 @@
 /** Dead letters: jobs that kept failing on our side, each with a button that puts it back in line. */
 import { ApiError } from "../../../lib/errors.ts";
 import type { EndpointId } from "../../../lib/ids.ts";
+import { nameOf } from "../../api/endpoints/name.ts";
 import { count } from "../format.ts";
-import { nameOf } from "../incident_words.ts";
 import type { DeadLetterShown, List } from "../shapes.ts";
 import { type ConsoleContext, page, type PageView, redirect, type View } from "../table.ts";
 import { Card, CopyId, Empty, Head, Note, pager, PostForm, Table, Th, Time } from "../ui/kit.ts";

@@ -122,3 +122,12 @@ export const Th = (p: { num?: boolean; optional?: boolean; children?: Html }): H
     {p.children ?? <span class="sr">Actions</span>}
   </th>
 );
+
+/** A card that is one link. Several stand in a `div.shortcuts`. */
+export const Shortcut = (p: { href: string; icon: IconName; title: string; children?: Html }): Html => (
+  <a class="card" href={p.href}>
+    <Icon name={p.icon} class="muted" />
+    <span class="grow"><b>{p.title}</b><small class="clip">{p.children}</small></span>
+    <Icon name="chevronRight" class="muted" />
+  </a>
+);

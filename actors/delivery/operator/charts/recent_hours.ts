@@ -3,7 +3,6 @@
  * change, so the others are cached.
  */
 import { type Hour, hourOf, LATE_RESULT_MS, readHoursOfAll } from "../stats.ts";
-import type { EndpointId } from "../../../../lib/ids.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS } from "../../../../lib/limits.ts";
 import { Cache } from "../../../../lib/runtime/cache.ts";
 import type { Kv } from "../../../../lib/store/kv.ts";
@@ -17,7 +16,7 @@ const caches = new WeakMap<Kv, Cache<string, Hour[]>>();
 /** Oldest first, the present hour included. The hours are shared: do not change them. */
 export async function recentHours(
   { kv, now }: { kv: Kv; now(): number },
-  endpoint: EndpointId,
+  subject: string,
   at: number,
 ): Promise<Hour[]> {
   let cache = caches.get(kv);
@@ -28,8 +27,8 @@ export async function recentHours(
     from = until - DAY_MS,
     firstOpen = hourOf(at - LATE_RESULT_MS - MINUTE_MS);
   const [finished, open] = await Promise.all([
-    cache.get(`${endpoint} ${from} ${firstOpen}`, () => readHoursOfAll(kv, [endpoint], from, firstOpen)),
-    readHoursOfAll(kv, [endpoint], firstOpen, until),
+    cache.get(`${subject} ${from} ${firstOpen}`, () => readHoursOfAll(kv, [subject], from, firstOpen)),
+    readHoursOfAll(kv, [subject], firstOpen, until),
   ]);
   return [...finished, ...open];
 }

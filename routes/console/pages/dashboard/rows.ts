@@ -1,17 +1,22 @@
-/** The routes of the dashboard and the list of endpoints. */
+/** The routes of the dashboard, the list of endpoints and the code samples. */
+import { endpointActivity, placeActivity } from "../../charts/activity.tsx";
+import { verifyPage } from "../../help/verify.tsx";
 import { homeOf } from "../../reach.ts";
-import { type ConsoleRow, ENDPOINT, get, post } from "../../table.ts";
-import { endpointActivity, placeActivity } from "../charts/activity.tsx";
+import { post, type ConsoleRow, ENDPOINT, get, moved, redirect } from "../../table.ts";
 import { endpointList } from "../endpoint/list.tsx";
-import { overview } from "../overview.tsx";
-import { firstPage, startPage } from "../start.tsx";
+import { dashboard } from "./page.tsx";
 
 export const dashboardRows: readonly ConsoleRow[] = [
-  get("", "session", (c) => firstPage(c, homeOf(c.visitor.key))),
+  get(
+    "",
+    "session",
+    ({ visitor }) => redirect(`/console/${homeOf(visitor.key)}${visitor.portal ? "/endpoints" : ""}`),
+  ),
   get(`${ENDPOINT}/activity`, "webhooks:read", endpointActivity),
-  get("/{scope}", "webhooks:read", overview),
+  get("/{scope}", "webhooks:read", dashboard),
   get("/{scope}/activity", "webhooks:read", placeActivity),
-  get("/{scope}/start", "webhooks:manage", startPage),
-  post("/{scope}/start", "webhooks:manage", startPage),
   get("/{scope}/endpoints", "webhooks:read", endpointList),
+  get("/{scope}/verify", "webhooks:read", verifyPage),
+  post("/{scope}/verify", "webhooks:manage", verifyPage),
+  moved("/{scope}/start", "/{scope}/verify"),
 ];

@@ -26,4 +26,4 @@ export function asCurl({ url, headers, body }: Sent): string {
 }
 
 /** In single quotes a shell takes everything as it stands but a single quote. */
-const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
+export const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;

@@ -1,25 +1,26 @@
 /** The attempts behind one bar of a chart. */
+import { scanEndpointIds } from "../../../actors/accounts/lists.ts";
 import {
   GROUP_SIZE,
   listIntervalAttempts,
   type Position,
-} from "../../../../actors/delivery/history/interval_attempts.ts";
-import type { Source } from "../../../../actors/delivery/operator/charts/day_summaries.ts";
-import { readSeries } from "../../../../actors/delivery/operator/charts/series.ts";
-import { ApiError } from "../../../../lib/errors.ts";
-import { type EndpointId, parseId } from "../../../../lib/ids.ts";
-import { HOUR_MS, MINUTE_MS } from "../../../../lib/limits.ts";
-import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
-import { sourceOfEndpoint, sourceOfPlace } from "../../charts/card.tsx";
-import { intervalText } from "../../charts/words.ts";
-import { count, plural } from "../../format.ts";
-import { listedIn } from "../../listing.ts";
-import { endpointOf, endpointsOf, type Place, placeOf, readEndpoints, tenantNames } from "../../reach.ts";
-import { type ConsoleContext, page, type PageView } from "../../table.ts";
-import { parseInputTime } from "../../time/input.ts";
-import { Card, Empty, Head, pager } from "../../ui/kit.ts";
-import { crumbsOf } from "../endpoint/frame.tsx";
-import { AttemptRows, withDetails } from "../live.tsx";
+} from "../../../actors/delivery/history/interval_attempts.ts";
+import type { Source } from "../../../actors/delivery/operator/charts/day_summaries.ts";
+import { readSeries } from "../../../actors/delivery/operator/charts/series.ts";
+import { ApiError } from "../../../lib/errors.ts";
+import { type EndpointId, parseId } from "../../../lib/ids.ts";
+import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
+import { ownersOfAttempts } from "../../api/endpoints/delivery_shown.ts";
+import { nameOf } from "../../api/endpoints/name.ts";
+import { HttpStatus } from "../parts/attempt_status.tsx";
+import { sourceOfEndpoint, sourceOfPlace } from "./card.tsx";
+import { intervalText } from "./words.ts";
+import { count, plural, span } from "../format.ts";
+import { listedIn } from "../listing.ts";
+import { endpointOf, endpointsOf, type Place, placeOf, readEndpoints, tenantNames } from "../reach.ts";
+import { type ConsoleContext, page, type PageView } from "../table.ts";
+import { parseInputTime } from "../time/input.ts";
+import { Card, Empty, Head, Moment, pager, Table, Th } from "../ui/kit.ts";
 
 const PAGE = 100;
 /** The longest bar is a day on which the clocks go back. */
@@ -27,28 +28,27 @@ const MAX_INTERVAL_HOURS = 26;
 
 export async function endpointActivity(c: ConsoleContext): Promise<PageView> {
   const { row, place } = await endpointOf({ kv: c.services.kv, key: c.visitor.key }, c.params.webhook_id!);
-  return await activityPage(c, place, sourceOfEndpoint(row), [row.id], crumbsOf(place, row));
+  return await activityPage(c, place, sourceOfEndpoint(row), [row.id], [
+    `/console/endpoints/${row.id}`,
+    nameOf(row),
+  ]);
 }
 
 export async function placeActivity(c: ConsoleContext): Promise<PageView> {
   const reach = { kv: c.services.kv, key: c.visitor.key }, place = await placeOf(reach, c.params.scope!);
   const own = place.tenant === null ? [] : await endpointsOf(reach, place);
   const ids = place.tenant === null ? await endpointsBelow(c, place) : own.map(({ row }) => row.id).sort();
-  return await activityPage(c, place, sourceOfPlace(place, own), ids, [[
+  return await activityPage(c, place, sourceOfPlace(place, own), ids, [
     `/console/${place.path}`,
-    place.name,
-  ]]);
+    c.visitor.portal ? "Endpoints" : "Dashboard",
+  ]);
 }
 
 /** Of a partner or the platform, ascending. Deleted ones are among them, because its chart has counted them. */
 async function endpointsBelow({ services, visitor }: ConsoleContext, place: Place): Promise<EndpointId[]> {
-  const { kv } = services, partner = place.partner?.id, ids: EndpointId[] = [];
+  const { kv } = services, partner = place.partner?.id ?? null;
   const tenants = partner ? (await listedIn(services, { kv, key: visitor.key }, place)).tenants : [];
-  const own = new Set<string | null>(tenants.map(({ id }) => id));
-  for await (const { value } of kv.list({ prefix: endpointKeys.endpoints() }, { batchSize: 100 })) {
-    if (partner === undefined || value.partner_id === partner || own.has(value.tenant_id)) ids.push(value.id);
-  }
-  return ids;
+  return await scanEndpointIds(kv, partner, new Set(tenants.map(({ id }) => id)));
 }
 
 async function activityPage(
@@ -56,9 +56,9 @@ async function activityPage(
   place: Place,
   source: Source,
   endpoints: readonly EndpointId[],
-  crumbs: [href: string, text: string][],
+  back: [href: string, text: string],
 ): Promise<PageView> {
-  const { kv, scheduleOf } = c.services, [since, until] = intervalOf(c);
+  const { kv } = c.services, [since, until] = intervalOf(c);
   const position = positionOf(c.query.get("cursor") ?? "");
   const [[bar], { attempts, next }] = await Promise.all([
     readSeries(c.services, source, [since, until], c.now),
@@ -69,7 +69,8 @@ async function activityPage(
   const rows = attempts.flatMap(({ endpoint, row }) =>
     byId.has(endpoint) ? { attempt: row, endpoint: byId.get(endpoint)! } : []
   );
-  const owners = place.tenant === null
+  const owners = await ownersOfAttempts(kv, rows.map(({ attempt }) => attempt), c.visitor.key);
+  const tenants = place.tenant === null
     ? await tenantNames({ kv, key: c.visitor.key }, found.map(({ row }) => row.tenant_id))
     : null;
   const isWhole = position === null && next === null, counted = bar!.succeeded + bar!.failed;
@@ -82,7 +83,7 @@ async function activityPage(
           plural(bar!.failed, "failed attempt")
         }.` +
           (isWhole ? difference(rows.length, counted, until > c.now - MINUTE_MS) : "")}
-        crumbs={crumbs}
+        back={back}
       />
       <Card
         title={isWhole ? plural(rows.length, "attempt") : `${plural(rows.length, "attempt")} on this page`}
@@ -94,13 +95,35 @@ async function activityPage(
       >
         {rows.length > 0
           ? (
-            <AttemptRows
-              attempts={await withDetails({ kv: c.services.kv, key: c.visitor.key }, rows)}
-              now={c.now}
-              scheduleOf={scheduleOf}
-              owners={owners}
-              fullTimes
-            />
+            <Table
+              label="Attempts"
+              layout="list"
+              head={["Event", "Endpoint", "Response", "Duration", "Time"].map((name) => <Th>{name}</Th>)}
+            >
+              {rows.map(({ attempt, endpoint: { row } }) => (
+                <tr>
+                  <td class="fill" data-at="title">
+                    <a class="row-link clip" href={`/console/endpoints/${row.id}/deliveries/${attempt.id}`}>
+                      <code>{attempt.event_type}</code>
+                    </a>
+                    <small class="clip">{owners.get(attempt.event)}</small>
+                  </td>
+                  <td class="fill" data-at="detail">
+                    <span class="clip">{nameOf(row)}</span>
+                    <small class="clip">
+                      {row.tenant_id === null ? "All customers" : tenants?.get(row.tenant_id)}
+                    </small>
+                  </td>
+                  <td data-at="status">
+                    <HttpStatus attempt={attempt} />
+                  </td>
+                  <td>{span(attempt.duration_ms)}</td>
+                  <td data-at="aside">
+                    <Moment at={attempt.created_at} now={c.now} seconds />
+                  </td>
+                </tr>
+              ))}
+            </Table>
           )
           : next === null
           ? (

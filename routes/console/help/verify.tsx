@@ -1,0 +1,137 @@
+/** "Verify signatures": a receiver's code for a real event type, and the command that forwards events to localhost. */
+import { requestFormatOf } from "../../../actors/accounts/endpoints/settings/request_format.ts";
+import { createListenToken } from "../../../actors/accounts/portal/listen_tokens.ts";
+import { holds } from "../../../actors/accounts/reach.ts";
+import { listenCommand } from "../../../clients/command.ts";
+import { fieldOf, FRAMEWORKS, type ReceiverFill, secretNameOf } from "../../../clients/receiver_code.ts";
+import { takes } from "../../../lib/events/match.ts";
+import type { TenantId } from "../../../lib/ids.ts";
+import { plainOf } from "../../../lib/json/json.ts";
+import type { EndpointRow } from "../../../lib/store/rows/endpoints.ts";
+import { exampleOf } from "../../api/deliveries.ts";
+import { nameOf } from "../../api/endpoints/name.ts";
+import { EgressAddresses } from "../egress_addresses.tsx";
+import { lookOf, PLAIN } from "../look.ts";
+import { typesFor } from "../pages/types.ts";
+import { endpointsOf, type Place, placeOf } from "../reach.ts";
+import { type ConsoleContext, page, type View } from "../table.ts";
+import { CodeText } from "../ui/code_text.tsx";
+import { Card, Code, Form, Head, Menu, Tabs, withQuery } from "../ui/kit.ts";
+import { HelpLink } from "./links.tsx";
+
+export async function verifyPage(c: ConsoleContext): Promise<View> {
+  const { key } = c.visitor, reach = { kv: c.services.kv, key };
+  const place = await placeOf(reach, c.params.scope!), { tenant } = place;
+  // A chat or a queue verifies nothing.
+  const rows = (await endpointsOf(reach, place)).map(({ row }) => row).filter((row) =>
+    (row.integration ?? row.destination) === undefined
+  );
+  const row = rows.find(({ id }) => id === c.query.get("endpoint")) ?? rows[0] ?? null;
+  const fill = await fillFor(c, place, row);
+  const shown = FRAMEWORKS.find(({ id }) => id === c.query.get("framework")) ?? FRAMEWORKS[0]!;
+  const canForward = tenant !== null && holds(key, "webhooks:manage") && holds(key, "events:read");
+  const command = tenant && c.form.has("listen") &&
+    await commandFor(c, tenant.id) + listenOptions(row, place);
+  return page(
+    "Verify signatures",
+    <>
+      <Head
+        title="Verify signatures"
+        back={[`/console/${place.path}/endpoints`, "Endpoints"]}
+        lead={
+          <>
+            Requests are signed with Standard Webhooks. Keep the endpoint’s signing secret as{" "}
+            <code>{fill.secretName}</code>.
+          </>
+        }
+      >
+        {rows.length > 1 && (
+          <Menu id="others" text="Endpoint">
+            {rows.map((one) => (
+              <a
+                class="break"
+                href={withQuery(c.url, { endpoint: one.id })}
+                aria-current={one === row ? "true" : undefined}
+              >
+                {nameOf(one)}
+              </a>
+            ))}
+          </Menu>
+        )}
+        {row && holds(key, "webhooks:manage") && (
+          <a class="button primary" href={`/console/endpoints/${row.id}/test`} data-dialog>Send test</a>
+        )}
+      </Head>
+      <Tabs
+        label="Framework"
+        as="segments"
+        tabs={FRAMEWORKS.map(({ id, title }) => ({
+          href: withQuery(c.url, { framework: id }),
+          text: title,
+          current: id === shown.id,
+        }))}
+      />
+      {shown.install && <Code id="install" label="Install" text={shown.install} wrap />}
+      <Code
+        id="receiver"
+        label={shown.title}
+        note={row && <small class="clip">{nameOf(row)}</small>}
+        text={<CodeText text={shown.code(fill)} />}
+      />
+      <HelpLink topic="signatures" visitor={c.visitor} />
+      {canForward && (
+        <Card
+          id="local"
+          title="No public URL yet?"
+          flush={!command}
+          hint={!command && (
+            <Form c={c} action={c.url.pathname + c.url.search} inline into="local" values={{ listen: "1" }}>
+              <button type="submit" class="button">Forward events to localhost</button>
+            </Form>
+          )}
+        >
+          {command && (
+            <>
+              <Code id="command" label="Command for your machine" text={command} wrap />
+              <p>
+                The command signs with a secret of its own and prints it. On your machine, set that one as
+                {" "}
+                <code>{fill.secretName}</code>.
+              </p>
+            </>
+          )}
+        </Card>
+      )}
+      <EgressAddresses addresses={c.services.config.egressAddresses} />
+    </>,
+    { place, nav: c.visitor.portal ? "docs" : "endpoints" },
+  );
+}
+
+async function fillFor(c: ConsoleContext, place: Place, row: EndpointRow | null): Promise<ReceiverFill> {
+  const { own, service, mail, mailInUse } = await typesFor(c, place), { key } = c.visitor;
+  const maySeeTypes = holds(key, "events:read") || holds(key, "webhooks:manage");
+  const types = [...maySeeTypes ? own : [], ...mailInUse ? mail : [], ...service]
+    .flatMap((family) => family.types.map(({ name }) => name))
+    .filter((name) => row === null || takes(row.events, name));
+  const type = types.find((name) => name === c.query.get("type")) ?? types[0] ?? "webhook.test";
+  const { data } = await exampleOf(c.services, place.scope, type, key);
+  const { name } = place.tenant === null ? PLAIN : await lookOf(c.services.kv, place.tenant.id);
+  const { body } = row ?? place.tenant?.policy.endpoint_defaults ?? {};
+  return { secretName: secretNameOf(name), type, field: fieldOf(plainOf(data)), bare: body === "data" };
+}
+
+/** With a token of its own, which reads this tenant's events for some hours. */
+async function commandFor({ services, visitor, url }: ConsoleContext, tenant: TenantId): Promise<string> {
+  const { consoleUrl, version } = services.config;
+  const { token } = await createListenToken(services, tenant, visitor);
+  return listenCommand({ origin: consoleUrl ?? url.origin, version }, token, "localhost:3000/hook");
+}
+
+/** The options that give `pylota listen` the endpoint's format, where that is not the tenant's default. */
+function listenOptions(row: EndpointRow | null, { tenant }: Place): string {
+  if (row === null) return "";
+  const own = requestFormatOf(row), defaults = tenant?.policy.endpoint_defaults ?? requestFormatOf({});
+  return (own.body === defaults.body ? "" : ` --body ${own.body}`) +
+    (own.svix_headers === defaults.svix_headers ? "" : ` --svix-headers ${own.svix_headers ? "on" : "off"}`);
+}

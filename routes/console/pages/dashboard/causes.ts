@@ -1,0 +1,132 @@
+/** An incident in a few words: its status, what happens, and one detail. Pure. */
+import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.ts";
+import type { Failing, Incident } from "../../../../actors/incidents/incidents.ts";
+import { oldest } from "../../../../actors/incidents/trouble.ts";
+import { diagnose } from "../../../../lib/destinations/diagnosis.ts";
+import type { DisabledReason } from "../../../../lib/failures/disabled_reasons.ts";
+import { SECOND_MS } from "../../../../lib/limits.ts";
+import { rateWords } from "../../../../lib/rate_words.ts";
+import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
+import { nameOf } from "../../../api/endpoints/name.ts";
+import { count, plural, share, span, zonedMoment } from "../../format.ts";
+import { faultWords } from "../../outbox_words.ts";
+import { outcomeText } from "../../status.tsx";
+import type { Status } from "../../ui/kit.ts";
+
+/** Names of event types stand between backticks in `detail`. */
+export type Explanation = [status: Status, what: string, detail: string];
+
+/** `a, b and 3 more` */
+export const firstOf = (names: readonly string[]): string =>
+  names.slice(0, 2).join(", ") + (names.length > 2 ? ` and ${count(names.length - 2)} more` : "");
+
+export const typesText = (types: readonly string[]): string => firstOf(types.map((type) => `\`${type}\``));
+
+/** The failure that stands for the whole incident. Null: it has none, or several. */
+export function failureOf({ cause, endpoints }: Incident): Parameters<typeof outcomeText>[0] | null {
+  const [first] = endpoints;
+  if (first === undefined || endpoints.length > 1 && cause !== "failing") return null;
+  if (cause === "degraded") return first.last ?? first.degraded?.types[0] ?? first.degraded?.share ?? null;
+  const isShown = ["failing", "backoff", "given_up", "stopped"].includes(cause) ||
+    cause === "off" && first.row.disabled_reason !== "manual";
+  return isShown ? first.last : null;
+}
+
+export function explain({ endpoints, stuck, outbox }: Incident, now: number): Explanation {
+  if (outbox?.cause === "outbox_stopped") return ["failing", ...faultWords(outbox.stopped!, outbox.row, now)];
+  if (outbox !== undefined) {
+    const [first] = outbox.row.refused.events;
+    return outbox.unknown.length > 0
+      ? ["rejected", "Unknown event type", typesText(outbox.unknown)]
+      : ["rejected", first?.message ?? "Events are not accepted", first?.fix ?? ""];
+  }
+  if (stuck !== undefined) {
+    return [
+      "failed",
+      `${stuck.more ? "At least " : ""}${plural(stuck.jobs, "dead letter")}`,
+      `Internal processing failed${stuck.error ? `: ${stuck.error}` : ""}`,
+    ];
+  }
+  if (endpoints.length === 0) {
+    return ["pending", "Events are not being routed", "Check that an instance runs and the store responds"];
+  }
+  const [status, what, detail] = explainEndpoint(endpoints[0]!, now);
+  return [
+    status,
+    what,
+    endpoints.length === 1 ? detail : firstOf(endpoints.map(({ row }) => nameOf(row).replaceAll("`", "'"))),
+  ];
+}
+
+const DISABLED_BY: Readonly<Record<DisabledReason | "manual", string>> = {
+  manual: "Disabled by a person",
+  gone: "The receiver is gone",
+  failing: "Disabled after 24 hours of failures",
+  requested: "Disabled at the receiver’s request",
+};
+
+function explainEndpoint(one: Failing, now: number): Explanation {
+  const { row, last, degraded } = one,
+    failure = (last && diagnose(last)?.what.replace(/\.$/, "")) ?? "Attempts fail";
+  switch (one.cause) {
+    case "failing":
+      return ["failing", failure, "All types"];
+    case "degraded":
+      return [
+        "degraded",
+        failure,
+        degraded?.types.length
+          ? `Only ${typesText(degraded.types.map(({ type }) => type))}`
+          : `${degraded?.share ? share(degraded.share.failed, degraded.share.total) : "A share"} of requests`,
+      ];
+    case "code":
+      return ["failing", "The transformation fails", "Events wait for the next version of the code"];
+    case "catching_up":
+      return [
+        "recovering",
+        "The receiver accepts events again",
+        one.etaMs === null ? "" : `About ${span(Math.max(SECOND_MS, one.etaMs))} left`,
+      ];
+    case "backoff":
+    case "retrying":
+      return ["retrying", failure, "Earlier events wait for their scheduled retries"];
+    case "behind":
+      return ["pending", "Deliveries are delayed", "Events arrive faster than they are delivered"];
+    case "own_fault":
+      return ["pending", "Delayed by a fault on our side", "No attempts are used up"];
+    case "throttled":
+      return [
+        "degraded",
+        "The receiver has asked to wait",
+        `Retry-After, until ${zonedMoment(throttledUntil(row, now) ?? now, now)}`,
+      ];
+    case "rate_limited":
+      return ["pending", `Limited to ${rateWords(row.max_per_second!)}`, "No attempts are used up"];
+    case "stopped":
+      return [
+        "failed",
+        `A failed event holds up ${plural(one.stopped, "owner")}`,
+        "Resend that event, or skip it",
+      ];
+    case "held":
+      return ["paused", "The partner is suspended", "Events wait until it is reactivated"];
+    case "paused":
+      return ["paused", "Events wait", `Until the endpoint is ${isUnverified(row) ? "verified" : "resumed"}`];
+    case "missed":
+      return ["failed", "Events were not sent while it was disabled", "Only a resend sends them"];
+    case "given_up":
+      return ["failed", "Events have run out of retries", "Only a resend sends them"];
+    case "off":
+      return ["disabled", "Events are not queued", DISABLED_BY[row.disabled_reason ?? "manual"]];
+  }
+}
+
+/** When the next attempt at any of its endpoints is due. Null: none is scheduled. */
+export const nextRetryOf = ({ endpoints }: Incident, now: number): number | null =>
+  oldest(
+    endpoints.map(({ row, suspended, next_attempt_at: at }) =>
+      at === null || suspended || !row.enabled || row.paused_at
+        ? null
+        : Math.max(at, throttledUntil(row, now) ?? 0)
+    ),
+  );

@@ -1,0 +1,118 @@
+/** The dashboard's figures. Each comes from the hourly statistics or the backlog's count, so none needs a scan. */
+import { addSlot, emptySlot } from "../../../../actors/delivery/operator/charts/slots.ts";
+import { type Hour, totalOf } from "../../../../actors/delivery/operator/stats.ts";
+import type { Now } from "../../../../actors/incidents/incidents.ts";
+import { bucketOf, quantile } from "../../../../lib/histogram.ts";
+import { DEADLINE_MS, MAX_DEADLINE_MS } from "../../../../lib/limits.ts";
+import { isUncounted } from "../../backlog/words.ts";
+import type { ChartProps } from "../../charts/figures.tsx";
+import { Meter } from "../../charts/sparkline.tsx";
+import { count, plural, share, span } from "../../format.ts";
+import type { Html } from "../../table.ts";
+import { Card, Empty, Table, Th } from "../../ui/kit.ts";
+
+const MAX_TOP_TYPES = 5;
+
+const Figure = (
+  { id, name, value, children }: { id: string; name: string; value: string; children?: Html },
+): Html => (
+  <div>
+    <dt>{name}</dt>
+    <dd>
+      <strong id={id}>{value}</strong>
+      <small>{children}</small>
+    </dd>
+  </div>
+);
+
+const shown = (ms: number | null): string => ms === null ? "–" : span(ms);
+
+/** @param p.events the path of the list of events. Null: the visitor may not open it. */
+export function Figures(p: { chart: ChartProps; now: Now; events: string | null }): Html {
+  const total = emptySlot(0), { waiting, retrying, found, complete, counted } = p.now;
+  for (const bar of p.chart.bars) addSlot(total, bar);
+  const attempts = total.succeeded + total.failed,
+    failed = found.reduce((sum, one) => sum + one.missed + one.given_up, 0);
+  const parts = Object.entries({ retrying, pending: waiting - retrying, failed }).filter(([, events]) =>
+    events > 0
+  );
+  const isUnknown = parts.length === 0 && found.some((one) => isUncounted(counted, one));
+  return (
+    <dl class="card figures">
+      <Figure id="delivered" name="Delivered" value={count(total.succeeded)}>{p.chart.range.label}</Figure>
+      <Figure
+        id="success-rate"
+        name="Success rate"
+        value={attempts === 0 ? "–" : share(total.succeeded, attempts)}
+      >
+        of {plural(attempts, "attempt")}
+      </Figure>
+      <Figure
+        id="undelivered"
+        name="Undelivered"
+        value={isUnknown ? "–" : count(waiting + failed) + (complete ? "" : "+")}
+      >
+        {parts.length === 0
+          ? isUnknown ? "Not counted yet" : "Nothing waits"
+          : parts.map(([status, events], i) => [
+            i > 0 && " · ",
+            p.events === null
+              ? `${count(events)} ${status}`
+              : <a class="link" href={`${p.events}?status=${status}`}>{count(events)} {status}</a>,
+          ])}
+      </Figure>
+      <Figure id="latency" name="Latency, p95" value={shown(quantile(total.latency, 0.95))}>
+        Median {shown(quantile(total.latency, 0.5))}
+      </Figure>
+    </dl>
+  );
+}
+
+/** No attempt outlasts its timeout. That is the default one, unless the histogram shows a longer attempt. */
+export function responseTimeText(hours: readonly Hour[]): string {
+  const { took } = totalOf(hours),
+    most = took.length > bucketOf(DEADLINE_MS) + 1 ? MAX_DEADLINE_MS : DEADLINE_MS;
+  return `Response time in 24 hours: median ${shown(quantile(took, 0.5, most))}, p95 ${
+    shown(quantile(took, 0.95, most))
+  }`;
+}
+
+export function TopTypes({ hours, events }: { hours: readonly Hour[]; events: string | null }): Html {
+  const top = Array.from(
+    Map.groupBy(hours.flatMap(({ types = [] }) => types), ({ type }) => type),
+    ([type, counts]) => ({ type, delivered: counts.reduce((sum, one) => sum + one.delivered, 0) }),
+  )
+    .filter(({ delivered }) => delivered > 0).sort((a, b) => b.delivered - a.delivered).slice(
+      0,
+      MAX_TOP_TYPES,
+    );
+  return (
+    <Card id="top-types" title="Top event types" hint="Last 24 hours" flush>
+      {top.length === 0 ? <Empty title="No deliveries counted" /> : (
+        <Table
+          label="Top event types"
+          layout="compact"
+          head={[<Th>Event type</Th>, <Th optional>Volume</Th>, <Th num>Delivered</Th>]}
+        >
+          {top.map(({ type, delivered }) => (
+            <tr>
+              <td>
+                {type === null || events === null
+                  ? <span class="clip">{type ?? "Other types"}</span>
+                  : (
+                    <a class="row-link clip mono" href={`${events}?type=${encodeURIComponent(type)}`}>
+                      {type}
+                    </a>
+                  )}
+              </td>
+              <td class="optional">
+                <Meter share={delivered / top[0]!.delivered} tone="idle" />
+              </td>
+              <td class="num">{count(delivered)}</td>
+            </tr>
+          ))}
+        </Table>
+      )}
+    </Card>
+  );
+}

@@ -1,0 +1,258 @@
+/** The table of incidents: who, status, cause, since, undelivered, next retry, and the action that fixes it. */
+import { holds, readsAnswers } from "../../../../actors/accounts/reach.ts";
+import { type Incident, incidentsFor, type Now } from "../../../../actors/incidents/incidents.ts";
+import { eventsOf, needsPerson } from "../../../../actors/incidents/trouble.ts";
+import { summaryOf, readRejections } from "../../../../actors/ingest/rejections/read.ts";
+import type { TenantId } from "../../../../lib/ids.ts";
+import { HOUR_MS, SECOND_MS } from "../../../../lib/limits.ts";
+import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
+import { nameOf } from "../../../api/endpoints/name.ts";
+import { isAged, isUncounted } from "../../backlog/words.ts";
+import { count, moment, plural, relative, span } from "../../format.ts";
+import { HttpStatus } from "../../parts/attempt_status.tsx";
+import { type Place, tenantNames } from "../../reach.ts";
+import type { ConsoleContext, Html } from "../../table.ts";
+import { Card, Form, Icon, Initials, Moment, Prose, StatusBadge, Table, Th } from "../../ui/kit.ts";
+import { explain, type Explanation, failureOf, firstOf, nextRetryOf } from "./causes.ts";
+
+const MAX_ROWS = 20;
+/** The ids of more endpoints than this go into a form. */
+const MAX_IDS_IN_URL = 50;
+
+interface RowProps {
+  href: string;
+  who: string;
+  part: string;
+  explanation: Explanation;
+  /** The response in short. */
+  chip?: Html;
+  since: number | null;
+  /** Null: not counted yet. */
+  events: number | null;
+  nextRetry?: number | null;
+  now: number;
+  /** The action. */
+  children?: Html;
+}
+
+function IncidentLine({ explanation: [status, what, detail], since, nextRetry, now, ...p }: RowProps): Html {
+  return (
+    <tr data-events={p.events ?? undefined}>
+      <td class="fill who" data-at="title">
+        <div class="row loose">
+          <Initials name={p.who} />
+          <div class="grow">
+            <a class="row-link clip" href={p.href} title={`${p.who}: ${what}`}>
+              <b>{p.who}</b>
+            </a>
+            <small class="clip">
+              {p.part}
+              {since && <span class="phone-only">{` · since ${moment(since, now)}`}</span>}
+            </small>
+          </div>
+        </div>
+      </td>
+      <td data-at="status">
+        <StatusBadge status={status} />
+      </td>
+      <td class="fill" data-at="detail">
+        <div class="row loose">
+          {p.chip}
+          <div class="grow">
+            <span class="clip">{what}</span>
+            <small class="clip">
+              <Prose text={detail} />
+            </small>
+          </div>
+        </div>
+      </td>
+      <td>
+        {since === null ? "–" : (
+          <>
+            <Moment at={since} now={now} />
+            <small>{span(Math.max(SECOND_MS, now - since))}</small>
+          </>
+        )}
+      </td>
+      <td class="num" data-at="aside" data-unit={status === "rejected" ? status : "undelivered"}>
+        <b>{p.events === null ? "–" : count(p.events)}</b>
+      </td>
+      <td class="num muted optional">
+        {!nextRetry ? "–" : nextRetry - now < SECOND_MS ? "now" : relative(nextRetry, now)}
+      </td>
+      <td class="num optional">{p.children}</td>
+    </tr>
+  );
+}
+
+/** The row of the events that the API has rejected within the last hour. Null: at most one was. */
+export async function rejectedLine(c: ConsoleContext, place: Place): Promise<Html> {
+  const { count: events, entries } = await readRejections(
+      c.services,
+      c.visitor.key,
+      place.scope,
+      c.now - HOUR_MS,
+    ),
+    [newest] = entries;
+  return events < 2 || newest === undefined ? null : (
+    <IncidentLine
+      href={`/console/${place.path}/events/rejected`}
+      who="Your application"
+      part="Last hour"
+      now={c.now}
+      explanation={["rejected", summaryOf(newest), newest.type ?? ""]}
+      chip={<span class="http bad">{newest.status}</span>}
+      since={entries.at(-1)!.at}
+      events={events}
+    />
+  );
+}
+
+/** @param rejected the row of rejected events, if there is one */
+export async function incidentTable(
+  c: ConsoleContext,
+  place: Place,
+  now: Now,
+  rejected: Html,
+): Promise<Html> {
+  const { key } = c.visitor, incidents = incidentsFor(key, now), shown = incidents.slice(0, MAX_ROWS);
+  const names = await tenantNames(
+    { kv: c.services.kv, key },
+    shown.map(({ endpoints }) => endpoints[0]?.row.tenant_id ?? null),
+  );
+  const needed = incidents.filter(needsPerson).length, rest = incidents.length - shown.length;
+  const age = isAged(now.counted.at, c.now) && `Counted ${relative(now.counted.at, c.now)}`;
+  if (incidents.length === 0 && !rejected) {
+    return (
+      <Card
+        id="incidents"
+        flush
+        title={
+          <span class="row">
+            <Icon name="circleCheck" class="toned ok" />No delivery incidents
+          </span>
+        }
+        hint={age}
+      />
+    );
+  }
+  return (
+    <Card
+      id="incidents"
+      flush
+      hint={age}
+      title={
+        <span class="row">Incidents {needed > 0 && <span class="count bad">{count(needed)}</span>}</span>
+      }
+      footer={(rest > 0 || !now.complete) && (
+        <>
+          {rest > 0
+            ? `${count(rest)} more are not shown.`
+            : "Only the endpoints with the most events were checked."}
+          <a class="link push" href={`/console/${place.path}/endpoints?state=waiting`}>View endpoints</a>
+        </>
+      )}
+    >
+      <Table
+        label="Incidents"
+        layout="list"
+        head={[
+          [place.tenant ? "Endpoint" : "Tenant", "Status", "Cause", "Since"].map((name) => <Th>{name}</Th>),
+          <Th num>Undelivered</Th>,
+          <Th num optional>Next retry</Th>,
+          <Th optional />,
+        ]}
+      >
+        {shown.map((incident) => {
+          const [status, what, detail] = explain(incident, c.now), failure = failureOf(incident);
+          const isCounted = !incident.outbox?.row.unseen &&
+            !incident.endpoints.some((one) => isUncounted(now.counted, one));
+          return (
+            <IncidentLine
+              {...whose(incident, place, names)}
+              href={linkOf(incident, place)}
+              now={c.now}
+              explanation={[status, readsAnswers(key) && incident.said || what, detail]}
+              chip={failure && <HttpStatus attempt={failure} />}
+              since={incident.since}
+              events={isCounted ? eventsOf(incident) : null}
+              nextRetry={nextRetryOf(incident, c.now)}
+            >
+              {actionOf(c, incident, place)}
+            </IncidentLine>
+          );
+        })}
+        {rejected}
+      </Table>
+    </Card>
+  );
+}
+
+export function linkOf({ cause, endpoints }: Incident, place: Place): string {
+  if (endpoints.length === 0) return "/console/system";
+  if (endpoints.length === 1) return `/console/endpoints/${endpoints[0]!.row.id}`;
+  return `/console/${place.path}/endpoints?state=${
+    cause === "failing" || cause === "off" ? cause : "waiting"
+  }`;
+}
+
+export const endpointsText = ({ endpoints }: Incident): string =>
+  endpoints.length === 1 ? nameOf(endpoints[0]!.row) : plural(endpoints.length, "endpoint");
+
+function whose(
+  incident: Incident,
+  place: Place,
+  names: ReadonlyMap<TenantId, string>,
+): Pick<RowProps, "who" | "part"> {
+  const rows = incident.endpoints.map(({ row }) => row), tenant = rows[0]?.tenant_id;
+  if (incident.outbox !== undefined) return { who: "Outbox", part: incident.outbox.row.name };
+  if (tenant === undefined) return { who: "System", part: "This service" };
+  if (place.tenant !== null) {
+    return {
+      who: endpointsText(incident),
+      part: firstOf([...new Set(rows.map(({ url }) => new URL(url).host))]),
+    };
+  }
+  const tenants = new Set(rows.map(({ tenant_id }) => tenant_id)).size;
+  return {
+    who: tenants > 1 ? plural(tenants, "tenant") : tenant === null ? "All customers" : names.get(tenant)!,
+    part: endpointsText(incident),
+  };
+}
+
+const RESENT: readonly Incident["cause"][] = [
+  "failing",
+  "degraded",
+  "backoff",
+  "missed",
+  "given_up",
+  "throttled",
+];
+
+function actionOf(c: ConsoleContext, incident: Incident, place: Place): Html {
+  const { cause, endpoints } = incident, { key } = c.visitor, ids = endpoints.map(({ row }) => row.id);
+  if (ids.length === 0 || !holds(key, "webhooks:manage") || key.level === "identity") return null;
+  const base = `/console/endpoints/${ids[0]}`,
+    which = <span class="sr">{`: ${endpointsText(incident)}`}</span>;
+  const button = (action: string, text: string, values?: Record<string, string>): Html => (
+    <Form c={c} action={action} values={values} inline>
+      <button type="submit" class="button small">{text}{which}</button>
+    </Form>
+  );
+  if (RESENT.includes(cause)) {
+    const several = `/console/${place.path}/resend`,
+      href = ids.length === 1 ? `${base}/resend` : `${several}?webhook_id=${ids}`;
+    return ids.length > MAX_IDS_IN_URL
+      ? button(several, "Resend…", { webhook_id: ids.join(), count: "1" })
+      : <a class="button small" href={href} data-dialog>Resend…{which}</a>;
+  }
+  if (ids.length > 1) return null;
+  if (cause === "off") return button(`${base}/enable`, "Enable");
+  if (cause === "code") {
+    return <a class="button small" href={`${base}/settings/transformation`}>Fix the code{which}</a>;
+  }
+  if (cause !== "paused") return null;
+  return isUnverified(endpoints[0]!.row)
+    ? button(`${base}/verify`, "Verify")
+    : button(`${base}/resume`, "Resume");
+}
