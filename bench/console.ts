@@ -36,6 +36,7 @@ import { type Server, startServer } from "../main.ts";
 import { parseConfig } from "../runtimes/deno/config.ts";
 import { Visitor } from "../tests/console/support.ts";
 import { invoice } from "./payload.ts";
+import { PORTAL_PAGES, CONSOLE_PAGES } from "./roles/console_pages.ts";
 import { buildIndex, givenIdOf, measureSearch, ownerOf, typeOf } from "./search.ts";
 import { noNames } from "../tests/support/no_names.ts";
 import { fillMonth } from "./roles/console_month.ts";
@@ -58,48 +59,31 @@ const ENDPOINT = {
   deleted_at: null,
 };
 
+/** Each event matches one endpoint. */
+const channelOf = (i: number): string => `region-${i % ENDPOINTS}`;
+
 const n = Number(Deno.args[0] ?? 1_000_000);
 const folder = await Deno.makeTempDir();
 const parsed = parseConfig({ PM_PORT: "0", PM_STORE: `${folder}/pm.db`, PM_LOG: "off" });
 const server = await startServer(parsed, { host: { resolver: noNames } });
 let slow = 0;
 try {
-  const { key, tenant, endpoints } = await prepare(server, server.services.config.keyPepper);
+  const { key, tenant, endpoints, call } = await prepare(server, server.services.config.keyPepper);
   const { first, last } = await fill(server, tenant, endpoints);
   await crowd(server.services);
   await fillMonth(server.services.kv, endpoints, realNow());
   await buildIndex(server);
   const visitor = new Visitor({ fetch: server.fetch } as Visitor["api"], `http://127.0.0.1:${server.port}`);
   await visitor.signIn(key);
-  const base = `/console/${tenant}`, endpoint = `/console/endpoints/${endpoints[0]}`;
-  const pages = {
-    overview: base,
-    endpoints: `${base}/endpoints`,
-    endpoint,
-    "endpoint, failed only": `${endpoint}?status=failed`,
-    events: `${base}/events`,
-    event: `/console/events/${last}`,
-    "live tail": `${base}/live`,
-    now: "/console/platform",
-    "now, 30 days": "/console/platform?range=month",
-    "overview, 30 days": `${base}?range=month`,
-    "endpoint, 30 days": `${endpoint}?range=month`,
-    "attempts of a bar": `${base}/activity`,
-    "choose a tenant": "/console/platform/endpoints/new",
-    "all endpoints": "/console/platform/endpoints",
-    "all endpoints that fail": "/console/platform/endpoints?state=failing",
-    "all failed attempts": "/console/platform/attempts",
-    "find an endpoint": "/console/find?q=hooks77&match=id",
-    "find nothing": "/console/find?q=nobody&match=id",
-    tenants: "/console/scopes",
-    audit: `${base}/audit`,
-  };
-  for (const [name, path] of Object.entries(pages)) {
-    const ms = await median(visitor, path);
-    if (ms > TARGET_MS) slow++;
-    console.log(
-      `${name.padEnd(24)} ${ms.toFixed(1).padStart(8)} ms${ms > TARGET_MS ? `  over ${TARGET_MS} ms` : ""}`,
-    );
+  const customer = new Visitor(visitor.api, visitor.origin);
+  await customer.enter((await call("POST", `/v1/tenants/${tenant}/portal-links`, { mode: "manage" })).url);
+  const ids: Record<string, string> = { tenant, endpoint: endpoints[0]!, event: last, type: typeOf(0) };
+  for (const [who, by, paths] of [["console", visitor, CONSOLE_PAGES], ["portal", customer, PORTAL_PAGES]] as const) {
+    for (const path of paths) {
+      const ms = await median(by, `/console${path.replace(/\{(\w+)\}/g, (_, name) => ids[name]!)}`);
+      if (ms > TARGET_MS) slow++;
+      console.log(`${`${who} ${path}`.padEnd(56)} ${ms.toFixed(1).padStart(8)} ms${ms > TARGET_MS ? `  over ${TARGET_MS} ms` : ""}`);
+    }
   }
   slow += await measureSearch(server, { tenant, events: n, firstId: first, lastId: last });
 } finally {
@@ -124,9 +108,10 @@ async function prepare(server: Server, pepper: Uint8Array) {
   const endpoints: EndpointId[] = [];
   for (let i = 0; i < ENDPOINTS; i++) {
     const url = `https://hooks${i}.example.com/in`;
-    endpoints.push((await call("POST", `/v1/tenants/${tenant}/webhooks`, { url, events: ["*"] })).id);
+    endpoints.push((await call("POST", `/v1/tenants/${tenant}/webhooks`, { url, events: ["*"], channels: [channelOf(i)] })).id);
   }
-  return { key, tenant, endpoints };
+  await call("PUT", `/v1/event-types/${typeOf(0)}`, { example: invoice(0) });
+  return { key, tenant, endpoints, call };
 }
 
 async function crowd({ kv, ids }: Server["services"]): Promise<void> {
@@ -166,6 +151,7 @@ function trouble(
   off: boolean,
 ) {
   const events = Array.from({ length: WAITING }, (_, i) => eventOf(tenant, realNow() - HOUR_MS + i, i));
+  writeAll(commit, [...events.flatMap((event) => eventWrites(event)), ...indexWrites(events)]);
   writeAll(commit, recorded(id, events.slice(0, 10).map((event) => attemptOf(event, id, true))));
   if (off) { for (const { key } of events) commit.set(recoveryKeys.missed(id, key), true); }
   else {
@@ -179,7 +165,7 @@ function trouble(
     }));
     const job = { v: 1, kind: "deliver", endpoint: id, items } as const;
     commit.set(
-      jobKeys.queued(id, realNow() + HOUR_MS, ulidFrom(realNow(), realRandom.bytes(10)) as JobId),
+      jobKeys.queued(id, realNow() + DAY_MS, ulidFrom(realNow(), realRandom.bytes(10)) as JobId),
       job,
     );
   }
@@ -200,7 +186,7 @@ async function fill(
     const attempts = new Map(endpoints.map((endpoint) => [endpoint, [] as AttemptRow[]]));
     for (let i = 0; i < PER_COMMIT && done < n; i++, done++) {
       const at = Math.floor(from + (DAY_MS - 1_000) * done / n);
-      const event = eventOf(tenant, at, done);
+      const event = { ...eventOf(tenant, at, done), channels: [channelOf(done)] };
       const endpoint = endpoints[done % ENDPOINTS]!;
       first ||= event.id;
       last = event.id;
@@ -239,6 +225,7 @@ function eventOf(tenant: TenantId, at: number, i: number): StoredEvent {
 }
 
 function attemptOf(event: StoredEvent, endpoint: EndpointId, failed: boolean): AttemptRow {
+  const isLast = failed && event.seq % 1_000 === 501;
   return {
     id: firstAttemptId(endpoint, event.key),
     event: event.key,
@@ -247,18 +234,18 @@ function attemptOf(event: StoredEvent, endpoint: EndpointId, failed: boolean): A
     tenant_id: event.tenant,
     attempt: 1,
     first_attempt: 1,
-    status: failed ? "failed" : "succeeded",
+    status: isLast ? "dead" : failed ? "failed" : "succeeded",
     http_status: failed ? 500 : 204,
     error: failed ? "status_5xx" : null,
     duration_ms: 12,
-    next_attempt_at: failed ? event.at + 2 * DAY_MS : null,
+    next_attempt_at: failed && !isLast ? event.at + 2 * DAY_MS : null,
     created_at: event.at,
   };
 }
 
 /** Those that succeeded are their deliveries' states themselves. */
 function recorded(endpoint: EndpointId, rows: AttemptRow[]): Write[] {
-  const failed = rows.filter(({ status }) => status === "failed");
+  const failed = rows.filter(({ status }) => status !== "succeeded");
   return [
     ...firstWrites(endpoint, rows.filter((row) => !failed.includes(row))),
     ...failed.flatMap((row) => indexedAttemptWrites(undefined, endpoint, null, row)),

@@ -83,6 +83,8 @@ export async function nowOf(s: IncidentDeps, place: Scoped): Promise<Now> {
   try {
     const now = await entry.now;
     entry.until = s.now() + (place.scope.level === "tenant" ? TENANT_KEPT_MS : WIDE_KEPT_MS);
+    if (!latest.has(s.kv)) latest.set(s.kv, makeLru(MAX_RECENT_PLACES));
+    latest.get(s.kv)!.set(name, { incidents: now.incidents, at: s.now() });
     return now;
   } catch (error) {
     places.delete(name); // the next page looks again
@@ -90,8 +92,17 @@ export async function nowOf(s: IncidentDeps, place: Scoped): Promise<Now> {
   }
 }
 
+const latest = new WeakMap<Kv, Lru<string, { incidents: Incident[]; at: number }>>();
+const RECENT_MS = 15 * SECOND_MS, MAX_RECENT_PLACES = 50;
+
+/** The incidents for the count in the navigation, which is not worth the reads on every page. */
+export async function recentNowOf(s: IncidentDeps, place: Scoped): Promise<Pick<Now, "incidents">> {
+  const kept = latest.get(s.kv)?.get(JSON.stringify(place.scope));
+  return kept !== undefined && s.now() < kept.at + RECENT_MS ? kept : await nowOf(s, place);
+}
+
 /** The incidents that a key may see. Dead letters and outboxes need `platform:ops`, as in the API. */
-export const incidentsFor = (key: KeyRow, { incidents }: Now): Incident[] =>
+export const incidentsFor = (key: KeyRow, { incidents }: Pick<Now, "incidents">): Incident[] =>
   incidents.filter(({ stuck, outbox }) => holds(key, "platform:ops") || !stuck && !outbox);
 
 async function look(s: IncidentDeps, place: Scoped, backlog: Backlog): Promise<Now> {

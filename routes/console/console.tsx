@@ -238,8 +238,8 @@ class ConsoleRequest {
 
   /** The badge's number. Null: not counted in time. A 404 has no badge, so that its bytes never vary. */
   async #needs(place: Place, { key, portal }: Visitor, status = 200): Promise<number | null> {
-    if (portal || status === 404 || portal || !holds(key, "webhooks:read")) return 0;
-    const now = await inTime(nowOf(this.services, place), BADGE_MS, null, this.services.timers);
+    if (portal || status === 404 || !holds(key, "webhooks:read")) return 0;
+    const now = await inTime(recentNowOf(this.services, place), BADGE_MS, null, this.services.timers);
     return now && incidentsFor(key, now).filter(needsPerson).length;
   }
 
