@@ -2,6 +2,8 @@
  * What needs a person in a place, one incident for each cause, worst first: endpoints that fail in the same way at the same
  * host are one, and so are all that are disabled. Faults of the service itself are incidents of the platform.
  */
+import { type Lru, makeLru } from "../../lib/lru.ts";
+import type { Kv } from "../../lib/store/kv.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import type { IncidentRow } from "../../lib/store/rows/incidents.ts";
 import { readIncidents } from "../delivery/incidents/read.ts";

@@ -34,7 +34,7 @@ import { doorText } from "./frame/document.tsx";
 import { PortalFrame } from "./frame/portal_frame.tsx";
 import { isInFrame } from "./look.ts";
 import { ErrorBody } from "./pages/error.tsx";
-import { incidentsFor, nowOf } from "../../actors/incidents/incidents.ts";
+import { incidentsFor, recentNowOf } from "../../actors/incidents/incidents.ts";
 import { homeOf, type Place, placeOf } from "./reach.ts";
 import { consoleRows, openRows } from "./rows.ts";
 import { Cookies } from "./session/cookies.ts";

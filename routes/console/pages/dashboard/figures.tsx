@@ -4,7 +4,7 @@ import { type Hour, totalOf } from "../../../../actors/delivery/operator/stats.t
 import type { Now } from "../../../../actors/incidents/incidents.ts";
 import { bucketOf, quantile } from "../../../../lib/histogram.ts";
 import { DEADLINE_MS, MAX_DEADLINE_MS } from "../../../../lib/limits.ts";
-import { isUncounted } from "../../backlog/words.ts";
+import { isUncounted } from "../../parts/count_age.ts";
 import type { ChartProps } from "../../charts/figures.tsx";
 import { Meter } from "../../charts/sparkline.tsx";
 import { count, plural, share, span } from "../../format.ts";

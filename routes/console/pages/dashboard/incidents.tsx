@@ -2,12 +2,12 @@
 import { holds, readsAnswers } from "../../../../actors/accounts/reach.ts";
 import { type Incident, incidentsFor, type Now } from "../../../../actors/incidents/incidents.ts";
 import { eventsOf, needsPerson } from "../../../../actors/incidents/trouble.ts";
-import { summaryOf, readRejections } from "../../../../actors/ingest/rejections/read.ts";
+import { readRejections, summaryOf } from "../../../../actors/ingest/rejections/read.ts";
 import type { TenantId } from "../../../../lib/ids.ts";
 import { HOUR_MS, SECOND_MS } from "../../../../lib/limits.ts";
 import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
-import { isAged, isUncounted } from "../../backlog/words.ts";
+import { isAged, isUncounted } from "../../parts/count_age.ts";
 import { count, moment, plural, relative, span } from "../../format.ts";
 import { HttpStatus } from "../../parts/attempt_status.tsx";
 import { type Place, tenantNames } from "../../reach.ts";

@@ -1,5 +1,5 @@
 /** The code that sends a first event, in each language of the checklist. Pure. */
-import { quoted } from "../../curl.ts";
+import { quoted } from "../delivery/curl.ts";
 
 export interface FirstEvent {
   /** The service's. */

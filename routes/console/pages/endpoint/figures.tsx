@@ -2,7 +2,7 @@
 import { longestAttemptMs } from "../../../../actors/delivery/attempts/attempt_rules.ts";
 import { totalOf } from "../../../../actors/delivery/operator/stats.ts";
 import { quantile } from "../../../../lib/histogram.ts";
-import { totalText } from "../../backlog/words.ts";
+import { totalText } from "../../parts/count_age.ts";
 import { count, share, span } from "../../format.ts";
 import { HttpStatus } from "../../parts/attempt_status.tsx";
 import type { Html } from "../../table.ts";

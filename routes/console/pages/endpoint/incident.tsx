@@ -4,7 +4,7 @@ import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.t
 import type { EndpointState } from "../../../../actors/incidents/endpoint_state.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
 import { rateWords } from "../../../../lib/rate_words.ts";
-import { isAged, isUncounted } from "../../backlog/words.ts";
+import { isAged, isUncounted } from "../../parts/count_age.ts";
 import { count, escapeBidi, relative, span, zonedMoment } from "../../format.ts";
 import { HttpStatus } from "../../parts/attempt_status.tsx";
 import type { Html } from "../../table.ts";

@@ -7,7 +7,7 @@ import type { Now } from "../../../../actors/incidents/incidents.ts";
 import { eventsOf } from "../../../../actors/incidents/trouble.ts";
 import { kindTitle } from "../../../../lib/destinations/kinds.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
-import { isUncounted, NOT_COUNTED, totalText } from "../../backlog/words.ts";
+import { isUncounted, NOT_COUNTED, totalText } from "../../parts/count_age.ts";
 import { Spark } from "../../charts/sparkline.tsx";
 import { count } from "../../format.ts";
 import { type Endpoint, type Place, tenantNames } from "../../reach.ts";
