@@ -72,6 +72,7 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
     deleted: (run) => endDeleted(d, run.checkpoint),
     catch_up: () => catchUps.resumeAll(),
   });
+  const incidents = register({ open_incidents: () => d.incidents.sweep() }, { detached: true });
   let failovers = 0;
   const wakeups = register({
     async wakeups(run) {
@@ -110,7 +111,7 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
   return {
     resume() {
       isWarm = true;
-      wakeAll([...resumable, ...ofWaiting]);
+      wakeAll([...resumable, ...ofWaiting, ...incidents]);
     },
     async sweep() {
       wakeAll(resumable);
@@ -118,6 +119,7 @@ export function registerChores(d: ChoresDeps, { members, tender, repairer }: Ope
       if (isWarm || isTimeForOldRows(d.now())) wakeAll(repair);
       const checksWakeups = (isWarm || d.kv.onFailover !== undefined) && isTimeForOldRows(d.now());
       if (failovers > 0 || checksWakeups) wakeAll(wakeups);
+      if (d.incidents.hasOpen || isTimeForOldRows(d.now())) wakeAll(incidents);
       const isNew = !isWarm;
       pump.whenJobsExist(() => {
         wakeAll(ofWaiting);

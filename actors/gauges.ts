@@ -11,6 +11,7 @@ import { storeFault } from "../lib/store/faults/store_fault.ts";
 import type { Backlog } from "./delivery/operator/backlog.ts";
 import { whyStopped } from "./outbox/relay/outboxes.ts";
 import type { System } from "./system.ts";
+import { listIncidents } from "./delivery/incidents/read.ts";
 
 export interface GaugeDeps
   extends Pick<System, "kv" | "jobs" | "now" | "backlog" | "outboxes" | "storage" | "background"> {
@@ -47,6 +48,7 @@ async function measureStore(d: GaugeDeps): Promise<void> {
   metrics.gauge("dlq_items", items);
   metrics.gauge("jobs_oldest_due_age_ms", ageOf(oldest, now()));
   metrics.gauge("retention_lag_ms", retentionLagMs((await kv.get(storeKeys.retention())).value, now()));
+  metrics.gauge("webhook_degraded_endpoints", (await listIncidents(kv)).size);
   measureBacklog(metrics, await backlog.sample(), now());
   measureOutboxes(metrics, await d.outboxes.list(), now());
 }

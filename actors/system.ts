@@ -126,6 +126,7 @@ function lifeCycleOf(pipeline: Pipeline, storage: Storage, chores: Chores) {
     /** No new claims, attempts in flight finish within `graceMs`, the rest is left due. */
     async stop(graceMs: number): Promise<void> {
       await background.stop(graceMs);
+      await pipeline.incidents.flush();
       await committer.idle();
       await heartbeat.stop();
     },

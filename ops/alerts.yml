@@ -43,6 +43,14 @@ groups:
           summary: "Over 100 events wait for endpoints, the oldest for over ten minutes."
           fix: "pylota-webhooks doctor names the endpoints. They are failing, slow, throttled by Retry-After, rate-limited or paused."
 
+      - alert: WebhooksDegraded
+        expr: max(webhook_degraded_endpoints) > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "At some endpoints an event type, or a large share of requests, keeps failing."
+          fix: "pylota-webhooks doctor names the endpoints, their failing types and the responses."
+
       - alert: WebhooksMissed
         expr: max(webhook_missed_events) > 0
         for: 5m

@@ -148,6 +148,8 @@ tests:
         values: "600000x20 601000x20"
       - series: 'webhook_waiting_events{job="pylota-webhooks",instance="a"}'
         values: "100x20 101x20"
+      - series: 'webhook_degraded_endpoints{job="pylota-webhooks",instance="a"}'
+        values: "0x20 1x20"
       - series: 'webhook_missed_events{job="pylota-webhooks",instance="a"}'
         values: "0x20 1x20"
       - series: 'outbox_undispatched_oldest_age_ms{job="pylota-webhooks",instance="a"}'
@@ -174,6 +176,7 @@ tests:
           - { labels: '{alertname="WebhooksDown"}', value: 1 }
           - { labels: '{alertname="WebhooksBacklog"}', value: 1 }
           - { labels: '{alertname="WebhooksWaiting"}', value: 1 }
+          - { labels: '{alertname="WebhooksDegraded"}', value: 1 }
           - { labels: '{alertname="WebhooksMissed"}', value: 1 }
           - { labels: '{alertname="WebhooksOutboxSlow"}', value: 1 }
           - { labels: '{alertname="WebhooksAppOutboxStopped"}', value: 1 }

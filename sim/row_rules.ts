@@ -154,7 +154,14 @@ export class RowRules {
     );
     const caused = attempts.some((row) => !/^(endpoint\.|webhook\.)/.test(row?.event_type));
     const manual = JSON.parse(new TextDecoder().decode(body)).data.reason === "manual";
-    if (!by.some(({ key }) => key[0] === FAMILY.endpoint) || !caused && !manual) {
+    const ofIncident = by.some(({ key, before, after }) => {
+      if (key[0] !== FAMILY.endpoint) return false;
+      const was = (before as EndpointRow).degraded, is = (after as EndpointRow).degraded;
+      return type === "endpoint.degraded"
+        ? is && !was?.announced
+        : type === "endpoint.recovered" && was && !is;
+    });
+    if (!by.some(({ key }) => key[0] === FAMILY.endpoint) || !caused && !manual && !ofIncident) {
       this.facts.violated("O1", `${id} (${type}) follows from nothing`);
     }
     const name = `${about} ${type}`, last = this.#toldAt.get(name) ?? -Infinity, now = this.facts.d.now();
@@ -218,6 +225,7 @@ export class RowRules {
 
 /** How often an endpoint may be told of, ms. */
 const PAUSES: Record<string, number> = {
+  "endpoint.degraded": 600_000,
   "endpoint.failing": 600_000,
   "endpoint.deliveries_dead": 3_600_000,
 };

@@ -1,6 +1,5 @@
 /** What each e-mail says, apart from its layout. Pure. */
 import { explain } from "../../lib/destinations/diagnosis.ts";
-import { DISABLED_REASONS } from "../../lib/failures/disabled_reasons.ts";
 import { DAY_MS } from "../../lib/limits.ts";
 import type { AlertNotice } from "../../lib/store/rows/alerts.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
@@ -8,6 +7,7 @@ import type { EndpointRow } from "../../lib/store/rows/endpoints.ts";
 import { cleanLine } from "../../lib/text/text.ts";
 import type { DigestLine } from "./digest/lines.ts";
 import type { Brand, Content } from "./render.tsx";
+import { wordsOf } from "./words.ts";
 
 export interface AlertFacts {
   notice: AlertNotice;
@@ -29,8 +29,8 @@ export const confirmationContent = ({ name }: Brand, url: string): Content => ({
   badge: null,
   title: "Confirm your e-mail address",
   lead:
-    `Someone asked ${name} to alert this address when a webhook endpoint of their account fails, recovers or ` +
-    "is disabled.",
+    `Someone asked ${name} to alert this address when a webhook endpoint of their account is degraded, fails, ` +
+    "recovers or is disabled.",
   facts: [],
   excerpt: "",
   action: { text: "Confirm address", url },
@@ -41,7 +41,7 @@ export const confirmationContent = ({ name }: Brand, url: string): Content => ({
 /** Of the URL it shows only the host: a path or a query may be a secret. */
 export function alertContent(facts: AlertFacts, brand: Brand, endpointUrl: string): Content {
   const { notice, endpoint, account, attempt, excerpt } = facts, { host } = new URL(endpoint.url);
-  const { state, badge, lead } = wordsOf(facts);
+  const { state, badge, lead } = wordsOf(notice, attempt);
   const rows: [string, string | null | undefined][] = [
     ["Endpoint", host],
     ["Description", endpoint.description],
@@ -81,8 +81,8 @@ export function digestContent(
   const { lines, main, unlisted } = digest, total = lines.reduce((sum, { alerts }) => sum + alerts, unlisted);
   const count = (alerts: number): string => `${alerts} more webhook alert${alerts === 1 ? "" : "s"}`;
   const clean = (text: string): string => cleanLine(text, MAX_FACT_CHARS);
-  const facts = lines.map(({ kind, at, row, account }): Content["facts"][number] => [
-    kind[0]!.toUpperCase() + kind.slice(1),
+  const facts = lines.map(({ kind, status = kind, at, row, account }): Content["facts"][number] => [
+    status[0]!.toUpperCase() + status.slice(1),
     [
       new URL(row.url).host,
       row.description,
@@ -108,45 +108,6 @@ export function digestContent(
     footer: footerOf(brand) +
       (isMixed ? ` Its links apply only to ${clean(main.account ?? brand.name)}.` : ""),
   };
-}
-
-function wordsOf(
-  { notice: { kind, reason }, attempt }: AlertFacts,
-): { state: string; badge: NonNullable<Content["badge"]>; lead: string } {
-  switch (kind) {
-    case "failing":
-      return {
-        state: "is failing",
-        badge: { text: "Failing", tone: "bad" },
-        lead:
-          (attempt?.status === "dead"
-            ? "A delivery to this endpoint has failed and has no retries left. It can be replayed from the endpoint's page."
-            : "Deliveries to this endpoint keep failing. They are retried according to its retry schedule.") +
-          " You will get another e-mail when the endpoint recovers or is disabled.",
-      };
-    case "recovered":
-      return {
-        state: "has recovered",
-        badge: { text: "Recovered", tone: "ok" },
-        lead: "A delivery to this endpoint has succeeded again. Events that still wait will be retried. " +
-          "Those that ran out of retries can be replayed from the endpoint's page.",
-      };
-    case "disabled":
-      return {
-        state: "was disabled",
-        badge: { text: "Disabled", tone: "bad" },
-        lead: `No events are sent to this endpoint until it is enabled again. ${
-          causeOfDisabling(reason, attempt)
-        }`,
-      };
-  }
-}
-
-function causeOfDisabling(reason: AlertNotice["reason"], attempt: AttemptRow | null): string {
-  if (reason === null || reason === "manual") return "It was disabled manually.";
-  if (reason !== "gone" || attempt?.http_status === 410) return DISABLED_REASONS[reason];
-  // Chat services say so with other statuses.
-  return "The receiver reported that this webhook no longer exists. Check the URL, then enable the endpoint and deliver what it missed.";
 }
 
 /** No link signs anybody in. A customer has no key, and reaches the portal through the application. */

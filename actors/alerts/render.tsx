@@ -25,7 +25,11 @@ export interface Content {
 
 const DEFAULT_COLOR = "#2a4bbd";
 const PAGE_COLOR = "#f3f4f6";
-const TONES = { bad: "color:#991b1b;background:#fee2e2", ok: "color:#166534;background:#dcfce7" } as const;
+const TONES = {
+  bad: "color:#991b1b;background:#fee2e2",
+  warn: "color:#92400e;background:#fef3c7",
+  ok: "color:#166534;background:#dcfce7",
+} as const;
 const FONT = "font:15px/1.5 -apple-system,Segoe UI,Roboto,Helvetica,Arial,sans-serif;color:#111827";
 const SMALL = "font-size:13px;color:#4b5563";
 const WRAP = "overflow-wrap:anywhere;word-break:break-word";

@@ -41,10 +41,12 @@ import { Pump } from "./scheduling/pump/pump.ts";
 import { Recorder, type RecorderDeps } from "./pipeline/record.ts";
 import { AdmissionControl } from "./scheduling/admission_control.ts";
 import { AttemptRunner } from "./pipeline/attempt_runner.ts";
+import type { IncidentMonitor } from "./incidents/monitor.ts";
 
 export interface FlowDeps extends Omit<DeliverDeps, "directory"> {
   exchanges: RecorderDeps["exchanges"] & DeliverDeps["exchanges"];
   outages: RecorderDeps["outages"];
+  incidents: Pick<IncidentMonitor, "observe">;
   background: BackgroundRunner;
   kv: Kv;
   committer: Committer;
@@ -309,6 +311,7 @@ export class Flow {
     delivery.started = true;
     if (!delivery.claim.open.has(delivery)) return null;
     const result = await this.#attempts.run(delivery);
+    this.d.incidents.observe(result);
     this.recorder.add(result);
     return result;
   }

@@ -62,6 +62,8 @@ export function wireOperations(d: Pipeline) {
     erasures: new Erasures({ ...d, wake: () => d.background.wake("payload_erasures") }),
     /** Deliver again what endpoints have not received. */
     recoveries,
+    /** Finds degraded endpoints. */
+    incidents: d.incidents,
     /** Early retries of what waits in backoff. */
     catchUps,
     /** Resends events by a replay, a recovery or a catch-up. */
@@ -84,7 +86,9 @@ function deliveriesOf(d: Pipeline, catchUps: CatchUps, tender: Tender) {
     async test(endpoint: EndpointId, extra?: Write[], example?: Example) {
       if (!d.deliveries) throw deliveriesOff("send a test");
       const tested = await testDelivery(endpoint, d, extra, example);
-      if (tested.row.status === "succeeded") await catchUps.tested(endpoint);
+      if (tested.row.status !== "succeeded") return tested;
+      if (example !== undefined) await d.incidents.tested(endpoint, example.type);
+      await catchUps.tested(endpoint);
       return tested;
     },
     /** Sends a challenge of endpoint verification. Stores nothing. */

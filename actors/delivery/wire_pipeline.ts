@@ -18,6 +18,7 @@ import { Matcher } from "./matching/matcher.ts";
 import type { FlowObserver } from "./model/observer.ts";
 import { Heartbeat } from "./scheduling/heartbeat.ts";
 import { makeTransformer } from "./transform/transformer.ts";
+import { IncidentMonitor } from "./incidents/monitor.ts";
 
 export interface PipelineDeps extends CoreDeps {
   /** Which URLs may be dialled. */
@@ -61,8 +62,18 @@ export function wirePipeline(core: Core, deps: PipelineDeps, hooks: PipelineHook
   });
   const instances = (): number => heartbeat.living, poke = (): void => flow.pump.poke();
   const heartbeat: Heartbeat = new Heartbeat({ ...core, freed: () => (poke(), hooks.freed()) });
+  const incidents = new IncidentMonitor({
+    ...shared,
+    endpointsChanged: () => (shared.directory.invalidate(), hooks.noticesWritten?.()),
+    fixed: (endpoint) => hooks.outages.streakEnded(endpoint),
+  });
+  core.watched.onWrite(endpointKeys.endpoints(), (write) => {
+    const row = write.op === "set" ? write.value as EndpointRow : null;
+    if (row?.degraded) incidents.recheck(row.id);
+  });
   const flow: Flow = new Flow({
     ...shared,
+    incidents,
     hotHandOff: core.hotHandOff && core.deliveries,
     instances,
     life: () => heartbeat.life(),
@@ -70,7 +81,7 @@ export function wirePipeline(core: Core, deps: PipelineDeps, hooks: PipelineHook
   });
   const listeners: Listeners = new Listeners({ ...shared, instances });
   const betweenRecords = <T>(work: () => Promise<T>): Promise<T> => flow.recorder.between(work);
-  return { ...shared, flow, heartbeat, listeners, instances, poke, betweenRecords };
+  return { ...shared, flow, incidents, heartbeat, listeners, instances, poke, betweenRecords };
 }
 
 function sharedByStages(core: Core, deps: PipelineDeps, observer: FlowObserver) {

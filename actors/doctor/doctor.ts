@@ -23,6 +23,7 @@ import { checkNetwork, type NetworkDeps } from "./network.ts";
 import { checkOutboxes, checkReportedVersions } from "./outboxes.ts";
 import { checkQuotas, checkRetention, checkRoom } from "./storage.ts";
 import { checkClock, checkDeadLetters, checkJobs, checkSchema, checkTables, storeOpens } from "./store.ts";
+import { checkDegraded } from "./degraded.ts";
 
 export type DoctorDeps = EndpointScanDeps & NetworkDeps & ProbeDeps & MailPorts & {
   store: Pick<OpenedStore, "name" | "time"> & {
@@ -100,6 +101,7 @@ async function checkStore(d: DoctorDeps): Promise<Finding[]> {
     ...await checkJobs(kv, instances, now),
     ...checkBackground(heartbeats, { instance: d.instance, stuck: d.background.stuck() }),
     await checkDeadLetters(kv),
+    ...await checkDegraded(kv),
     ...await checkBacklog(kv, await d.backlog.read()),
     ...await checkFirstOutboxes(d),
     ...room === null ? [] : [checkRoom(room, store.isFile)],

@@ -42,6 +42,7 @@ import { checkOutboxVersions } from "./outbox_versions.ts";
 import { checkReceivers } from "./receivers.ts";
 import { checkSecrets } from "./secrets.ts";
 import { checkWrites } from "./writes.ts";
+import { checkDegraded } from "../../actors/doctor/degraded.ts";
 
 const OVER_API = " To check the service at PM_URL, run: pmail doctor --api";
 
@@ -70,6 +71,7 @@ export async function examineOffline(host: ProcessHost, skip: ReadonlySet<string
       await checkDeadLetters(kv),
     );
     const rows = await liveEndpoints(kv);
+    findings.push(...await checkDegraded(kv));
     findings.push(...await checkBacklog(kv, await countBacklog(kv, host.now())));
     findings.push(...checkOutboxes(await outboxesIn(kv), host.now()));
     findings.push(...await checkOutboxVersions(kv, parsed.outboxes, host));

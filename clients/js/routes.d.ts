@@ -744,6 +744,53 @@ export type Webhook = {
   consecutive_failures: number;
   last_success_at: string | null;
   last_failure_at: string | null;
+  /** When its incident began. Null: it is not degraded. */
+  degraded_since: string | null;
+  /** Event types that keep failing while others succeed, each with its last response. */
+  failing_types: Array<{
+    type: string;
+    since: string;
+    failed_events: number;
+    error:
+      | "timeout"
+      | "dns"
+      | "tls"
+      | "connect"
+      | "redirect"
+      | "status_4xx"
+      | "status_410"
+      | "status_5xx"
+      | "ssrf_blocked"
+      | "invalid_url"
+      | "secret_unavailable"
+      | "event_unavailable"
+      | "endpoint_disabled"
+      | "filter_too_costly"
+      | "cancelled";
+    http_status: number | null;
+  }>;
+  /** Set while a large share of its latest events fail their first attempt, whatever their type. */
+  failing_share: {
+    failed_events: number;
+    events: number;
+    error:
+      | "timeout"
+      | "dns"
+      | "tls"
+      | "connect"
+      | "redirect"
+      | "status_4xx"
+      | "status_410"
+      | "status_5xx"
+      | "ssrf_blocked"
+      | "invalid_url"
+      | "secret_unavailable"
+      | "event_unavailable"
+      | "endpoint_disabled"
+      | "filter_too_costly"
+      | "cancelled";
+    http_status: number | null;
+  } | null;
   previous_secret_expires_at: string | null;
   backlog: {
     /** Events that are still to be delivered, retries included. */
@@ -1374,6 +1421,53 @@ export type WebhookCreateAnswer = {
   consecutive_failures: number;
   last_success_at: string | null;
   last_failure_at: string | null;
+  /** When its incident began. Null: it is not degraded. */
+  degraded_since: string | null;
+  /** Event types that keep failing while others succeed, each with its last response. */
+  failing_types: Array<{
+    type: string;
+    since: string;
+    failed_events: number;
+    error:
+      | "timeout"
+      | "dns"
+      | "tls"
+      | "connect"
+      | "redirect"
+      | "status_4xx"
+      | "status_410"
+      | "status_5xx"
+      | "ssrf_blocked"
+      | "invalid_url"
+      | "secret_unavailable"
+      | "event_unavailable"
+      | "endpoint_disabled"
+      | "filter_too_costly"
+      | "cancelled";
+    http_status: number | null;
+  }>;
+  /** Set while a large share of its latest events fail their first attempt, whatever their type. */
+  failing_share: {
+    failed_events: number;
+    events: number;
+    error:
+      | "timeout"
+      | "dns"
+      | "tls"
+      | "connect"
+      | "redirect"
+      | "status_4xx"
+      | "status_410"
+      | "status_5xx"
+      | "ssrf_blocked"
+      | "invalid_url"
+      | "secret_unavailable"
+      | "event_unavailable"
+      | "endpoint_disabled"
+      | "filter_too_costly"
+      | "cancelled";
+    http_status: number | null;
+  } | null;
   previous_secret_expires_at: string | null;
   backlog: {
     /** Events that are still to be delivered, retries included. */
@@ -2488,6 +2582,53 @@ export type WebhookUpdateAnswer = {
   consecutive_failures: number;
   last_success_at: string | null;
   last_failure_at: string | null;
+  /** When its incident began. Null: it is not degraded. */
+  degraded_since: string | null;
+  /** Event types that keep failing while others succeed, each with its last response. */
+  failing_types: Array<{
+    type: string;
+    since: string;
+    failed_events: number;
+    error:
+      | "timeout"
+      | "dns"
+      | "tls"
+      | "connect"
+      | "redirect"
+      | "status_4xx"
+      | "status_410"
+      | "status_5xx"
+      | "ssrf_blocked"
+      | "invalid_url"
+      | "secret_unavailable"
+      | "event_unavailable"
+      | "endpoint_disabled"
+      | "filter_too_costly"
+      | "cancelled";
+    http_status: number | null;
+  }>;
+  /** Set while a large share of its latest events fail their first attempt, whatever their type. */
+  failing_share: {
+    failed_events: number;
+    events: number;
+    error:
+      | "timeout"
+      | "dns"
+      | "tls"
+      | "connect"
+      | "redirect"
+      | "status_4xx"
+      | "status_410"
+      | "status_5xx"
+      | "ssrf_blocked"
+      | "invalid_url"
+      | "secret_unavailable"
+      | "event_unavailable"
+      | "endpoint_disabled"
+      | "filter_too_costly"
+      | "cancelled";
+    http_status: number | null;
+  } | null;
   previous_secret_expires_at: string | null;
   backlog: {
     /** Events that are still to be delivered, retries included. */
@@ -2674,6 +2815,53 @@ export type WebhookRotateSecretAnswer = {
   consecutive_failures: number;
   last_success_at: string | null;
   last_failure_at: string | null;
+  /** When its incident began. Null: it is not degraded. */
+  degraded_since: string | null;
+  /** Event types that keep failing while others succeed, each with its last response. */
+  failing_types: Array<{
+    type: string;
+    since: string;
+    failed_events: number;
+    error:
+      | "timeout"
+      | "dns"
+      | "tls"
+      | "connect"
+      | "redirect"
+      | "status_4xx"
+      | "status_410"
+      | "status_5xx"
+      | "ssrf_blocked"
+      | "invalid_url"
+      | "secret_unavailable"
+      | "event_unavailable"
+      | "endpoint_disabled"
+      | "filter_too_costly"
+      | "cancelled";
+    http_status: number | null;
+  }>;
+  /** Set while a large share of its latest events fail their first attempt, whatever their type. */
+  failing_share: {
+    failed_events: number;
+    events: number;
+    error:
+      | "timeout"
+      | "dns"
+      | "tls"
+      | "connect"
+      | "redirect"
+      | "status_4xx"
+      | "status_410"
+      | "status_5xx"
+      | "ssrf_blocked"
+      | "invalid_url"
+      | "secret_unavailable"
+      | "event_unavailable"
+      | "endpoint_disabled"
+      | "filter_too_costly"
+      | "cancelled";
+    http_status: number | null;
+  } | null;
   previous_secret_expires_at: string | null;
   backlog: {
     /** Events that are still to be delivered, retries included. */

@@ -12,6 +12,7 @@ export { isFamily };
 export const ENDPOINT_EVENTS: ReadonlySet<string> = new Set([
   "webhook.disabled",
   "endpoint.failing",
+  "endpoint.degraded",
   "endpoint.recovered",
   "endpoint.disabled",
   "endpoint.deliveries_dead",

@@ -5,11 +5,11 @@
  */
 export const DISABLED_REASONS = {
   gone:
-    "The receiver responded with 410 Gone. Check the URL, then enable the endpoint and deliver what it missed.",
+    "The receiver responded with 410 Gone. Check the URL, then enable the endpoint and resend its undelivered events.",
   failing:
-    "At least 100 consecutive attempts failed over 24 hours or more. Fix the receiver, then enable the endpoint and deliver what it missed.",
+    "At least 100 consecutive attempts failed over 24 hours or more. Fix the receiver, then enable the endpoint and resend its undelivered events.",
   requested:
-    "The receiver asked for it with the response header webhook-delivery: disable. When it wants events again, enable the endpoint and deliver what it missed.",
+    "The receiver asked for it with the response header webhook-delivery: disable. When it wants events again, enable the endpoint and resend its undelivered events.",
 } as const;
 
 export type DisabledReason = keyof typeof DISABLED_REASONS;

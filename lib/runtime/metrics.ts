@@ -160,6 +160,12 @@ export const METRICS = {
     help: "Milliseconds since the oldest of them occurred; 0 when none waits.",
     labels: [],
   },
+  webhook_degraded_endpoints: {
+    kind: "gauge",
+    help:
+      "Endpoints at which an event type, or a large share of requests, keeps failing while others succeed.",
+    labels: [],
+  },
   webhook_missed_events: {
     kind: "gauge",
     help: "Events that were not delivered because their endpoint was disabled, over all endpoints.",

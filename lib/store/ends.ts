@@ -20,6 +20,7 @@ import type { NotificationRow } from "./rows/mail.ts";
 import { RECEIPTS_KEPT_MS } from "./rows/outboxes.ts";
 import { recoveryKeys, type RecoveryRow } from "./rows/recoveries.ts";
 import type { RejectionsRow } from "./rows/rejections.ts";
+import { type EvidenceRow, SILENCE_MS } from "./rows/incidents.ts";
 
 /** How long the status of a completed erasure can be read. */
 export const PAYLOAD_ERASURE_KEPT_MS = 30 * DAY_MS;
@@ -65,6 +66,7 @@ const ENDS: Record<string, (row: Row, now: number) => number> = {
     return portal === null ? expires_at : expires_at + PORTAL_REMEMBERED_MS;
   },
   alert_notice: ({ value }) => (value as AlertNotice).at + ALERT_EXPIRY_MS,
+  evidence: ({ value }) => (value as EvidenceRow).saved_at + SILENCE_MS,
   alert_limit: ({ value }) => (value as AlertLimit).expires_at,
   rejections: ({ value }) => (value as RejectionsRow).expires_at,
   payload_erasure: ({ value }, now) =>

@@ -37,7 +37,7 @@ export class Mailbox {
   /** The alerts that an address got, in order: `failing`, `recovered`, `disabled`. */
   alerts(to = OPS): string[] {
     return this.accepted.filter((email) => email.to === to)
-      .flatMap(({ subject }) => /failing|recovered|disabled/.exec(subject) ?? []);
+      .flatMap(({ subject }) => /no longer degraded|degraded|failing|recovered|disabled/.exec(subject) ?? []);
   }
 
   get last(): Email {

@@ -75,7 +75,7 @@ Deno.test("endpoint events: an endpoint that fails and recovers all the time is 
     w.net.at(URL, (_, nth) => nth % 11 === 10 ? 200 : 500);
     for (let i = 0; i < 20; i++) await append(w, tenant, 11);
     assert.ok(w.net.to(URL).length > 100);
-    assert.deepEqual(types(w), ["endpoint.failing", "endpoint.recovered"]);
+    assert.deepEqual(types(w), ["endpoint.failing", "endpoint.recovered", "endpoint.degraded"]);
   }, { maxPerEndpoint: 1 }));
 
 Deno.test("endpoint events: two instances that count one streak tell of it once, and of its end once", () =>

@@ -35,6 +35,7 @@ Deno.test("catalogue: the types of domains, jobs and the platform are exactly th
   assert.deepEqual(names("platform"), [
     "webhook.disabled",
     "endpoint.failing",
+    "endpoint.degraded",
     "endpoint.recovered",
     "endpoint.disabled",
     "endpoint.deliveries_dead",

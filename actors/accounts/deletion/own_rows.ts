@@ -32,6 +32,7 @@ import { failureKeys } from "../../../lib/store/rows/failures.ts";
 import { type Indexed, rowsOfEvents } from "../../delivery/retention/event_rows.ts";
 import type { PurgeDeps } from "./progress.ts";
 import { WiderEndpoints } from "./wider_endpoints.ts";
+import { incidentKeys } from "../../../lib/store/rows/incidents.ts";
 
 type Pages = AsyncGenerator<KvKey[]>;
 
@@ -109,6 +110,8 @@ async function* endpointRows(kv: Kv, endpoint: EndpointId): Pages {
     endpointKeys.certificates(endpoint),
     endpointKeys.token(endpoint),
     endpointKeys.health(endpoint),
+    incidentKeys.incident(endpoint),
+    incidentKeys.evidence(endpoint),
     endpointKeys.lastRequest(endpoint),
     recoveryKeys.replays(endpoint),
   ];

@@ -40,6 +40,7 @@ import type { EndpointPatch, NewEndpoint } from "./settings/all.ts";
 import { applySettings, checkSettings } from "./settings/apply.ts";
 import { changedSettings, matchingBefore } from "./settings/changes.ts";
 import { resolveChangedUrl, resolveNewUrl } from "./settings/url.ts";
+import { incidentKeys } from "../../../lib/store/rows/incidents.ts";
 
 export type { EndpointPatch };
 export type By = Author | null;
@@ -196,6 +197,8 @@ export async function deleteEndpoint(d: EndpointDeps, id: EndpointId, by: By): P
       setRow(endpointKeys.deletedEndpoint(scope, id), now),
       setRow(countKey, Math.max(0, (count.value ?? 1) - 1)),
       ...alertDeletions(old),
+      { op: "delete", key: incidentKeys.incident(id) },
+      { op: "delete", key: incidentKeys.evidence(id) },
     ];
     const commit = { d, old, checks, writes };
     const row = await claimNames(

@@ -38,5 +38,6 @@ export function endpointStatus(facts: StatusFacts, now: number): EndpointStatus 
 
 function isShrinking(health: HealthRow, catchUp: CatchUpRow | null, now: number): boolean {
   if (catchUp?.state !== "running" || catchUp.not_before > now) return false;
-  return health.last_success_at! >= Math.max(catchUp.until, health.last_failure_at ?? 0, now - STALLED_MS);
+  const askedAt = catchUp.cause === "manual" ? catchUp.until : 0;
+  return health.last_success_at! >= Math.max(askedAt, health.last_failure_at ?? 0, now - STALLED_MS);
 }

@@ -27,9 +27,18 @@ export async function followsDigest(d: AlertDeps, { target, email }: Lease): Pro
 
 /** For the commit in which the alert leaves its own queue. @param due of a new digest */
 export async function digestUnit(d: AlertDeps, { target, email }: Lease, due: number): Promise<Unit> {
-  const key = alertKeys.digests(email.to), found = await d.kv.get(key), { kind, at } = email.notice!;
+  const key = alertKeys.digests(email.to),
+    found = await d.kv.get(key),
+    { kind, at, degraded, unresolved } = email.notice!;
   const open = openDigest(found.value) ?? newEmail(d, email.to, null, due);
-  const entry = { scope: target.scope, endpoint: target.subject as EndpointId, kind, at, alerts: 1 };
+  const entry: DigestEntry = {
+    scope: target.scope,
+    endpoint: target.subject as EndpointId,
+    kind,
+    at,
+    alerts: 1,
+  };
+  if (degraded || unresolved) entry.status = degraded ? "degraded" : "closed";
   const digest = withEntry(open.digest ?? { entries: [], unlisted: 0 }, entry);
   const others = (found.value ?? []).filter((one) => one !== open);
   return { checks: [found], writes: [setRow(key, [...others, { ...open, digest, created_at: d.now() }])] };

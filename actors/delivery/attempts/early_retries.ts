@@ -51,12 +51,13 @@ export function backoffOf(item: DeliverItem, job: DeliverJob, key: KvKey, now: n
 
 /** Whether the catch-up brings forward an item that waits with this backoff. */
 export function covers(
-  { cause, since, until }: Pick<CatchUpRow, "cause" | "since" | "until">,
+  { cause, since, until, except }: Pick<CatchUpRow, "cause" | "since" | "until" | "except">,
   item: DeliverItem,
   { failed_at, not_before = 0, early_failures = 0 }: Backoff,
   now: number,
 ): boolean {
   if (failed_at < since || failed_at > until || item.attempt >= MAX_ATTEMPTS_OF_DELIVERY) return false;
+  if (except?.includes(item.type)) return false;
   return cause === "manual" || not_before <= now && early_failures < MAX_EARLY_FAILURES;
 }
 

@@ -18,8 +18,11 @@ import { catchUpKeys, type CatchUpRow, type OutageRow } from "../../../lib/store
 import { endpointKeys, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
 import { healthy } from "../endpoints/health.ts";
 import { outageSince, outageSinceForTest, streakOf } from "../endpoints/outage.ts";
+import type { IncidentMonitor } from "../incidents/monitor.ts";
 
-export type TransitionDeps = CommitDeps;
+export interface TransitionDeps extends CommitDeps {
+  incidents: Pick<IncidentMonitor, "failingTypes">;
+}
 
 /** What may begin a catch-up. `success`: if the endpoint's health shows one since an outage. */
 export type Trigger = "success" | "test" | "manual";
@@ -66,7 +69,9 @@ export function begin(
     if (since === Infinity) return nothing;
     const writes: Write[] = [...extra, ...ended.map(({ key }): Write => ({ op: "delete", key }))];
     if (trigger === "manual" || row !== null && row.catch_up !== false) {
-      writes.push(setRow(catchUpKeys.run(endpoint), running(run.value, trigger, since, health, now)));
+      const next = running(run.value, trigger, since, health, now);
+      const except = next.cause === "manual" ? [] : d.incidents.failingTypes(row!);
+      writes.push(setRow(catchUpKeys.run(endpoint), except.length > 0 ? { ...next, except } : next));
     } else if (run.value?.state === "stopped") writes.push({ op: "delete", key: run.key });
     // An endpoint has few outages at once, and a commit takes few checks. The run's row keeps two instances apart.
     return { unit: { checks: [run, ...ended.slice(0, 4)].map(checkOf), writes }, result: true };
@@ -115,7 +120,7 @@ export function endedInFailure(row: CatchUpRow, health: HealthRow): boolean {
 /** A catch-up's row as it was read. */
 export type Run = KvEntryMaybe<CatchUpRow> & { value: CatchUpRow };
 
-/** Stops it until the next success. Like the two below, it does nothing if the row has changed. */
+/** Stops it until the next success. Like those below, it does nothing if the row has changed. */
 export async function stop(run: Run, health: HealthRow, d: TransitionDeps): Promise<void> {
   const { stops, since } = run.value, endpoint = run.key[1] as EndpointId;
   const delay = stops === 0 ? 0 : Math.min(LAST_DELAY_MS, FIRST_DELAY_MS * 2 ** (stops - 1));
@@ -126,6 +131,11 @@ export async function stop(run: Run, health: HealthRow, d: TransitionDeps): Prom
 
 export async function setState(run: Run, state: "running" | "settling", d: TransitionDeps): Promise<void> {
   await d.committer.commit({ checks: [checkOf(run)], writes: [setRow(run.key, { ...run.value, state })] });
+}
+
+export async function leaveOut(run: Run, types: readonly string[], d: TransitionDeps): Promise<void> {
+  const except = [...run.value.except ?? [], ...types];
+  await d.committer.commit({ checks: [checkOf(run)], writes: [setRow(run.key, { ...run.value, except })] });
 }
 
 export async function remove(row: Check, d: TransitionDeps): Promise<void> {

@@ -25,18 +25,26 @@ const incidentOf = ({ told }: Pick<EndpointRow, "told">): number | undefined =>
  * With few events and a short schedule, deliveries die before their endpoint counts as failing. That opens an
  * incident too, unless the endpoint has taken another event since the delivery began.
  */
-function opensIncident(row: Pick<EndpointRow, "told">, { attempt, health }: Attempted, now: number): boolean {
+function opensIncident(
+  row: Pick<EndpointRow, "told" | "degraded">,
+  { attempt, health }: Attempted,
+  now: number,
+): boolean {
   if (health.failing_since === null || health.failing_since === incidentOf(row)) return false;
   if (attempt.status === "succeeded" || ENDPOINT_EVENTS.has(attempt.event_type)) return false;
-  return isFailing(health, now) ||
-    attempt.status === "dead" && health.consecutive_failures >= attempt.attempt;
+  return isFailing(row, health, now) ||
+    !row.degraded && attempt.status === "dead" && health.consecutive_failures >= attempt.attempt;
 }
 
 /**
  * Whether to look for recipients although the attempt causes no event. Without recipients no incident is stored, so
  * an endpoint that never had an alert is looked up only early in a streak, and not at each of its failures.
  */
-export const mayAlert = (row: Pick<EndpointRow, "told">, cause: Attempted, now: number): boolean =>
+export const mayAlert = (
+  row: Pick<EndpointRow, "told" | "degraded">,
+  cause: Attempted,
+  now: number,
+): boolean =>
   opensIncident(row, cause, now) &&
   (row.told?.alerts !== undefined || cause.health.consecutive_failures <= FAILURES_TO_TELL);
 
@@ -55,13 +63,7 @@ export async function withAlertNotice(
     : after;
   const was = incidentOf(before), is = incidentOf(row);
   const isDisabled = before.enabled && !after.enabled, unchanged = { row: after, writes: [] };
-  if (!isDisabled && was === is) return unchanged;
-  const scope = scopeName(scopeOfEndpoint(after));
-  const lists = await d.kv.getMany([
-    alertKeys.recipients(scope, after.id),
-    alertKeys.recipients(scope, scope),
-  ]);
-  if (lists.every(({ value }) => value === null)) return unchanged;
+  if (!isDisabled && (was === is || is === undefined && after.degraded)) return unchanged;
   const notice: AlertNotice = {
     kind: isDisabled ? "disabled" : is === undefined ? "recovered" : "failing",
     at: d.now(),
@@ -70,10 +72,26 @@ export async function withAlertNotice(
     reason: after.disabled_reason,
     continues: was !== undefined,
   };
-  const alerts = (after.told?.alerts ?? 0) + 1;
+  const noticed = await withNotice(d, row, notice);
+  return noticed.row === row ? unchanged : noticed;
+}
+
+/** The row with a notice counted, and the notice's write. Without recipients nothing changes. */
+export async function withNotice(
+  d: { kv: Kv },
+  row: EndpointRow,
+  notice: AlertNotice,
+): Promise<{ row: EndpointRow; writes: Write[] }> {
+  const scope = scopeName(scopeOfEndpoint(row));
+  const lists = await d.kv.getMany([
+    alertKeys.recipients(scope, row.id),
+    alertKeys.recipients(scope, scope),
+  ]);
+  if (lists.every(({ value }) => value === null)) return { row, writes: [] };
+  const alerts = (row.told?.alerts ?? 0) + 1;
   return {
     row: { ...row, told: { ...row.told, alerts } },
-    writes: [setRow(alertKeys.notice(scope, after.id, alerts), notice, { expireIn: ALERT_EXPIRY_MS })],
+    writes: [setRow(alertKeys.notice(scope, row.id, alerts), notice, { expireIn: ALERT_EXPIRY_MS })],
   };
 }
 

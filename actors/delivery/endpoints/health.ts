@@ -5,6 +5,7 @@ import { HOUR_MS, SECOND_MS } from "../../../lib/limits.ts";
 import type { Result } from "../model/delivery.ts";
 import { streakAfter } from "./outage.ts";
 import { asksToDisable } from "../model/delivery_control.ts";
+import { ENDPOINT_EVENTS } from "../../../lib/events/match.ts";
 
 const FAILURES_TO_DISABLE = 100;
 const FAILING_SPAN_MS = 24 * HOUR_MS;
@@ -30,9 +31,12 @@ export function observe(
 ): HealthRow {
   const { at } = result;
   if (result.kind === "succeeded") {
-    return { ...withoutStreak(health), last_success_at: at };
+    const after = { ...withoutStreak(health), last_success_at: at }, { type } = result.delivery.item;
+    if (!ENDPOINT_EVENTS.has(type)) after.last_success = { type, at };
+    return after;
   }
   if (result.alreadyThrottled || result.undeliverable) return health;
+  if (result.partial) return { ...health, last_failure_at: Math.max(at, health.last_failure_at ?? at) };
   return {
     ...health,
     consecutive_failures: health.consecutive_failures + 1,
@@ -43,10 +47,11 @@ export function observe(
   };
 }
 
-/** Whether a change has to be written: a streak always, a sign of health at most once a second. */
+/** Whether a change has to be written: a failure always, a sign of health at most once a second. */
 export function worthWriting(before: HealthRow, after: HealthRow): boolean {
   if (after.consecutive_failures !== before.consecutive_failures) return true;
   if (after.failing_since !== before.failing_since) return true;
+  if (after.last_failure_at !== before.last_failure_at) return true;
   return (after.last_success_at ?? 0) - (before.last_success_at ?? -SECOND_MS) >= SECOND_MS;
 }
 

@@ -37,7 +37,7 @@ export class HealthCache {
   }
 
   /**
-   * The rows to write for the new states. A streak is counted under a check; a success ends it whatever it was, so it needs none
+   * The rows to write for the new states. A failure is counted under a check; a success ends a streak whatever it was, so it needs none
    * (a commit may record more endpoints than it has checks). `keep` or `forget` ends the try.
    */
   write(states: ReadonlyMap<EndpointId, HealthRow>): { checks: Check[]; writes: Write[] } {
@@ -46,7 +46,10 @@ export class HealthCache {
     for (const [endpoint, row] of states) {
       const entry = this.#entries.get(endpoint);
       if (entry === undefined || !worthWriting(entry.row, row)) continue;
-      if (row.consecutive_failures > 0) {
+      if (
+        row.consecutive_failures > 0 ||
+        (row.last_failure_at ?? 0) > Math.max(entry.row.last_failure_at ?? 0, row.last_success_at ?? 0)
+      ) {
         checks.push({ key: endpointKeys.health(endpoint), versionstamp: entry.versionstamp });
       }
       writes.push(setRow(endpointKeys.health(endpoint), row));

@@ -9,6 +9,7 @@ import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { ENDPOINT_EVENTS } from "../../../lib/events/match.ts";
 import type { AttemptRow } from "../../../lib/store/rows/attempts.ts";
 import type { EndpointRow, EndpointTold, HealthRow } from "../../../lib/store/rows/endpoints.ts";
+import { isPartial } from "./outage.ts";
 
 /** An event about an endpoint, without what all of them say. */
 export interface Notice {
@@ -23,29 +24,30 @@ export interface Notice {
 export const FAILURES_TO_TELL = 10;
 const FAILING_TO_TELL_MS = HOUR_MS;
 /** How often at most others are told that an endpoint fails, or that deliveries to it died. */
-const TELL_FAILING_EVERY_MS = 10 * MINUTE_MS;
+export const TELL_FAILING_EVERY_MS = 10 * MINUTE_MS;
 const TELL_DEAD_EVERY_MS = HOUR_MS;
 const NOTHING: readonly Notice[] = [];
 
 /** What an attempt makes worth telling. @param health the endpoint's after the attempt. */
 export function noticesOf(
-  { told }: Pick<EndpointRow, "told">,
+  row: Pick<EndpointRow, "told" | "degraded">,
   health: HealthRow,
   attempt: AttemptRow,
   now: number,
 ): readonly Notice[] {
-  const known = told?.failing_since, succeeded = attempt.status === "succeeded";
+  const { told } = row, known = told?.failing_since, succeeded = attempt.status === "succeeded";
   if (succeeded && known === undefined && told?.alerted_since === undefined) return NOTHING;
   if (ENDPOINT_EVENTS.has(attempt.event_type)) return NOTHING;
   if (succeeded) {
     const { failing_since: _, alerted_since: __, ...rest } = told!;
-    if (known === undefined) return [{ type: null, data: {}, told: rest }];
+    // A degraded endpoint recovers when its incident ends.
+    if (known === undefined || row.degraded) return [{ type: null, data: {}, told: rest }];
     return [{ type: "endpoint.recovered", data: { failing_since: rfc3339(known) }, told: rest }];
   }
   const notices: Notice[] = [], { error, http_status, event_id } = attempt;
   const { failing_since: since, consecutive_failures: failures } = health;
   if (
-    since !== null && since !== known && isFailing(health, now) &&
+    since !== null && since !== known && isFailing(row, health, now) &&
     isOver(told?.failing_at, TELL_FAILING_EVERY_MS, now)
   ) {
     const { alerted_since: _, ...rest } = told ?? {};
@@ -65,8 +67,11 @@ export function noticesOf(
 }
 
 /** Whether its failures in a row are enough to report. */
-export const isFailing = ({ failing_since: since, consecutive_failures }: HealthRow, now: number): boolean =>
-  since !== null && (consecutive_failures >= FAILURES_TO_TELL || now - since >= FAILING_TO_TELL_MS);
+export function isFailing(row: Pick<EndpointRow, "degraded">, health: HealthRow, now: number): boolean {
+  const { failing_since: since, consecutive_failures } = health;
+  if (since === null || isPartial(row, health)) return false;
+  return consecutive_failures >= FAILURES_TO_TELL || now - since >= FAILING_TO_TELL_MS;
+}
 
 const isOver = (last = -Infinity, pause: number, now: number): boolean => now - last >= pause;
 

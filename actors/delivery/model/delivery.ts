@@ -95,6 +95,8 @@ export type Result =
     durationMs: number;
     at: number;
     disables?: true;
+    /** Another type keeps failing, so this is no recovery (`incidents/`). */
+    partial?: true;
   }
   | {
     kind: "failed";
@@ -111,6 +113,8 @@ export type Result =
     disables?: true;
     /** It was in flight when another response throttled the endpoint. Together they count as one failure. */
     alreadyThrottled?: true;
+    /** Its type keeps failing while others succeed, so it does not count against the endpoint (`incidents/`). */
+    partial?: true;
     /** What was sent and what came back. Absent: nothing was sent. */
     exchange?: Kept | undefined;
     /** Of the response, sealed. */

@@ -14,6 +14,7 @@ import type { Directory } from "../endpoints/directory.ts";
 import { cancelPlaces, mayLeave } from "../order/cancel_places.ts";
 import { type LineDeps, placesIn } from "../order/changes.ts";
 import { makeDue, mayEnd, type WaitingDeps } from "../scheduling/make_due.ts";
+import type { IncidentMonitor } from "../incidents/monitor.ts";
 
 /** Events of these types that occurred from `since` until before `until`, Unix ms. Absent: all. */
 export interface CancelChoice {
@@ -40,7 +41,7 @@ const MAX_SUPERSEDED = 100_000, PAGE = 500;
 export async function cancel(
   endpoint: EndpointId,
   choice: CancelChoice,
-  d: CancelDeps,
+  d: CancelDeps & { incidents: Pick<IncidentMonitor, "cancelled"> },
   extra: Write[] = [],
 ): Promise<Cancelled> {
   if (extra.length > 0) await d.committer.commit({ checks: [], writes: extra });
@@ -49,7 +50,22 @@ export async function cancel(
   const count = await cancelPlaces(endpoint, fits, d) + await cancelJobs(endpoint, fits, d);
   // Also what began while its row was looked at.
   const left = await previewCancel(endpoint, choice, d);
+  const ended = await failingTypesEnded(endpoint, choice, d);
+  if (ended.length > 0) await d.incidents.cancelled(endpoint, ended);
   return { count, under_way: left.count + left.under_way };
+}
+
+/** The types of the endpoint's incident, or `*` for a share, of which the cancellation has left nothing waiting. */
+async function failingTypesEnded(
+  endpoint: EndpointId,
+  choice: CancelChoice,
+  d: CancelDeps,
+): Promise<string[]> {
+  const named = (await d.directory.endpoint(endpoint))?.row.degraded?.types;
+  if (named === undefined) return [];
+  const types = (named.length > 0 ? named : ["*"]).filter((type) => takes(choice.types ?? ["*"], type));
+  if (types.length === 0 || (choice.since ?? choice.until) === undefined) return types;
+  return (await previewCancel(endpoint, { types }, d)).count === 0 ? types : [];
 }
 
 /** Those that job rows hold. @returns how many. */

@@ -32,7 +32,7 @@ import { type Cause, EndpointChanges } from "../endpoints/endpoint_changes.ts";
 import { mayAlert } from "../endpoints/alert_notices.ts";
 import { noticesOf } from "../endpoints/notices.ts";
 import type { Exchanges } from "../attempts/exchange_store.ts";
-import { judge, observe } from "../endpoints/health.ts";
+import { judge, observe, withoutStreak } from "../endpoints/health.ts";
 import type { HealthCache } from "../endpoints/health_cache.ts";
 import { RecordLines } from "./record_lines.ts";
 import type { LinesRevision } from "../order/revision.ts";
@@ -234,6 +234,8 @@ export class RecordCommit {
       if (before.failing_since !== null || result.kind === "failed") {
         this.outages.add(endpoint, before, health);
       }
+      if (result.partial && result.kind === "succeeded" && !result.disables) return null;
+      if (result.partial) health = withoutStreak(health); // it neither reports nor disables the endpoint
     } else if (!gaveUp) return null;
     const now = this.d.now(), reason = result.kind === "dead" ? null : judge(health, result, now);
     const changes = reason !== null || noticesOf(target.row, health, row, now).length > 0 ||

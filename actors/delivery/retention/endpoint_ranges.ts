@@ -18,6 +18,7 @@ import { eventsOfRow } from "../attempts/attempt_store.ts";
 import { indexKeysOf } from "../attempts/failure_index.ts";
 import { exchangeId } from "../model/exchange.ts";
 import { EMPTY_PAGE, type Page, pageOfAll, type PageReader, type RangeDeps, readPage } from "./range.ts";
+import { incidentKeys } from "../../../lib/store/rows/incidents.ts";
 
 export interface RetainedEndpoint {
   endpoint: EndpointRow;
@@ -141,6 +142,8 @@ async function deleted(d: RangeDeps, { endpoint, windowMs }: RetainedEndpoint): 
   if (page.next !== null) return page;
   page.rows.push(
     endpointKeys.health(id),
+    incidentKeys.incident(id),
+    incidentKeys.evidence(id),
     endpointKeys.certificates(id),
     endpointKeys.lastRequest(id),
     recoveryKeys.replays(id),

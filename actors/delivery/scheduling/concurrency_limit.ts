@@ -31,6 +31,8 @@ const STRICT_GAP_MS = 200;
 /** What an attempt tells of its endpoint. */
 export interface Answer {
   failed: boolean;
+  /** Only its event type fails, so it neither widens nor narrows the window. */
+  neutral?: boolean;
   ms: number;
 }
 
@@ -119,8 +121,9 @@ export class ConcurrencyLimit {
   }
 
   /** @param pressed it had as many attempts as it may have. Only then does an answer tell that it can take more. */
-  ended(at: number, { failed, ms }: Answer, started: number, pressed: boolean): void {
+  ended(at: number, { failed, neutral, ms }: Answer, started: number, pressed: boolean): void {
     this.#durationMs += (ms - this.#durationMs) / 8;
+    if (neutral) return;
     if (failed) return this.#failed(at);
     if (this.#failures >= DOWN_AFTER) { // it is back, and begins as at first
       this.#window = Math.min(FIRST_WINDOW, this.max);

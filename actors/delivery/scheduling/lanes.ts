@@ -287,7 +287,8 @@ export class Lanes {
     const result = await this.d.run(delivery);
     lane.heardAt = this.d.clock();
     if (result?.kind === "succeeded" || result?.kind === "failed") {
-      const answer = { failed: result.kind === "failed" && !result.undeliverable, ms: result.durationMs };
+      const failed = result.kind === "failed" && !result.undeliverable;
+      const answer = { failed, neutral: failed && result.partial === true, ms: result.durationMs };
       // Only its response shows that a request on a new connection has arrived.
       concurrency.arrived(rested ? lane.heardAt : lane.heardAt - result.durationMs);
       // A lane in the row has fewer under way because it waits for its turn, not for want of work.

@@ -4,6 +4,7 @@ import { EVENT_ID_PATTERN } from "../../../lib/ids.ts";
 import { attemptError } from "../../../lib/store/rows/attempts.ts";
 import { disabledReason } from "../../../lib/store/rows/endpoints.ts";
 import type { EventType } from "../../event_types/catalogue.ts";
+import { incidentShown } from "./incident_shown.ts";
 
 const ulid = "[0-7][0-9A-HJKMNP-TV-Z]{25}";
 const id = (prefix: string) =>
@@ -43,13 +44,30 @@ export const platformTypes: readonly EventType[] = [
       http_status: z.int().nullable(),
     },
     { ...ENDPOINT, failing_since: SINCE, failures: 10, error: "status_5xx", http_status: 503 },
-    "10 attempts in a row failed, or all did for an hour. It is sent to the other endpoints, as the next three are.",
+    "10 attempts in a row failed, or all did for an hour. It is sent to the other endpoints, as the next four are.",
+  ),
+  type(
+    "endpoint.degraded",
+    { ...endpoint, ...incidentShown.shape, degraded_since: time },
+    {
+      ...ENDPOINT,
+      degraded_since: SINCE,
+      failing_types: [{
+        type: "invoice.paid",
+        since: SINCE,
+        failed_events: 10,
+        error: "status_4xx",
+        http_status: 422,
+      }],
+      failing_share: null,
+    },
+    "An event type keeps failing, or a large share of requests does, while others succeed.",
   ),
   type(
     "endpoint.recovered",
     { ...endpoint, failing_since: time },
     { ...ENDPOINT, failing_since: SINCE },
-    "An attempt succeeded at an endpoint that was reported as failing.",
+    "An endpoint that was reported as failing or degraded is neither any more.",
   ),
   type(
     "endpoint.disabled",

@@ -39,6 +39,8 @@ function describe(webhook: Json): string {
     ["waits for", fault && `a fault of the service (${fault.code}): ${fault.explanation}`],
     ...settingLines(webhook),
     ["failures", webhook.consecutive_failures],
+    ["degraded since", webhook.degraded_since],
+    ["failing types", webhook.failing_types?.map(({ type }: { type: string }) => type).join(", ") || null],
     ["last success", webhook.last_success_at],
     ["last failure", webhook.last_failure_at],
     ...backlogLines(webhook.backlog),

@@ -33,6 +33,15 @@ export const alertNotice = z.object({
   reason: disabledReason.nullable(),
   /** The endpoint has not recovered since the last `failing`. */
   continues: z.boolean(),
+  /** Of a `failing`: only these types fail, or `failed` of `total` events. An earlier release mails it as failing. */
+  degraded: z.object({
+    types: z.array(z.string()),
+    more_types: z.int(),
+    failed: z.int(),
+    total: z.int().nullable(),
+  }).optional(),
+  /** Of a `recovered`: what failed is no longer sent, and has not succeeded. */
+  unresolved: z.boolean().optional(),
 });
 export type AlertNotice = z.infer<typeof alertNotice>;
 
@@ -41,6 +50,8 @@ const digestEntry = alertNotice.pick({ kind: true, at: true }).extend({
   scope: id<ScopeName>(),
   endpoint: id<EndpointId>(),
   alerts: z.int().positive(),
+  /** Its status, where `kind` does not tell it. */
+  status: z.enum(["degraded", "closed"]).optional(),
 });
 export type DigestEntry = z.infer<typeof digestEntry>;
 

@@ -21,6 +21,8 @@ export const catchUpRow = z.object({
   /** It covers the deliveries whose last attempt began in this time, both ends included. */
   since: ms,
   until: ms,
+  /** Event types that it leaves out, because they keep failing while others succeed. */
+  except: z.array(z.string()).optional(),
   /** The endpoint's streak of failures when it began. Those do not stop it. */
   streak: z.object({ since: ms.nullable(), failures: z.int().nonnegative() }),
   /** How often it has stopped. From the second time on it resumes with a delay, at `not_before`. */

@@ -163,7 +163,12 @@ export const endpointRow = z.object({
   tls_enc: z.string().optional(),
   told: endpointTold.optional(),
   /** It has an incident (`incidents.ts`). Every instance learns here which types fail; none for a share of requests. */
-  degraded: z.object({ since: ms, types: z.array(z.string()) }).optional(),
+  degraded: z.object({
+    since: ms,
+    types: z.array(z.string()),
+    /** `endpoint.degraded` was sent. */
+    announced: z.boolean(),
+  }).optional(),
   /** `data`: a request's body is the event's data alone. Absent: the envelope. */
   body: z.literal("data").optional(),
   /** It gets only events with one of these channels. Absent: events with any or none. */
@@ -235,6 +240,8 @@ export const healthRow = z.object({
   last_success_at: ms.nullable(),
   last_failure_at: ms.nullable(),
   streak: streak.optional(),
+  /** It has its own time, because releases before 0.12.0 pass it on unchanged. */
+  last_success: z.object({ type: z.string(), at: ms }).optional(),
   /** The last different answers of failed attempts, the latest first. */
   answers: z.array(answerSeen).optional(),
 });

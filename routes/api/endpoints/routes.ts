@@ -30,6 +30,7 @@ import { listOf, listQuery } from "../../server/schemas.ts";
 import { scopeDenied } from "../../server/scope.ts";
 import { idOf, type Route, route } from "../../server/table.ts";
 import { verifyRoute } from "./verify.ts";
+import { readIncidents } from "../../../actors/delivery/incidents/read.ts";
 
 type Deps = ChangeDeps & ShowDeps & WarningDeps & PageContext["services"];
 
@@ -78,7 +79,8 @@ async function list(ctx: List, scope: Scope) {
           services.backlog.read(ids),
           policyOfScope(kv, scope),
         ]);
-        const view = { services, key: ctx.key, backlog, policy };
+        const incidents = await readIncidents(kv, found.filter((row) => row !== null));
+        const view = { services, key: ctx.key, backlog, policy, incidents };
         return found.map((row, i) => row && showEndpoint(row, { ...view, health: health[i] ?? null }));
       },
     }),

@@ -24,6 +24,9 @@ import { backlogShown, showBacklog } from "./backlog.ts";
 import { seesWholeUrls } from "./chat.ts";
 import { showVerification, verificationShown } from "./verification_shown.ts";
 import { tlsWarningsOf } from "./warnings.ts";
+import { readIncidents } from "../../../actors/delivery/incidents/read.ts";
+import { incidentShown, showIncident } from "../../../actors/outbox/platform/incident_shown.ts";
+import type { IncidentRow } from "../../../lib/store/rows/incidents.ts";
 
 export type ShowDeps = Uses<"kv" | "now" | "sealer" | "guard" | "lanes" | "backlog" | "scheduleOf">;
 
@@ -33,6 +36,7 @@ interface View {
   key: KeyRow;
   health: HealthRow | null;
   backlog: Pick<Backlog, "endpoints" | "at">;
+  incidents?: ReadonlyMap<string, IncidentRow>;
   policy: Policy | undefined;
 }
 
@@ -44,6 +48,10 @@ type Field<S extends z.ZodType = z.ZodType> = [
 
 const field = <S extends z.ZodType>(...parts: Field<S>): Field => parts;
 const unlessEmpty = <T>(list: T[]): T[] | undefined => list.length > 0 ? list : undefined;
+
+const ofIncident = (
+  name: keyof typeof incidentShown.shape,
+): Field => [incidentShown.shape[name], (row, { incidents }) => showIncident(incidents?.get(row.id))[name]];
 
 /** These settings as fields. A field that `FIELDS` has already keeps its place there. */
 const settings = (...names: SettingName[]): Record<string, Field> =>
@@ -129,6 +137,9 @@ const FIELDS: [name: string, Field][] = Object.entries({
     instantShown.nullable(),
     (_, { health }) => isoOrNull(health?.last_failure_at ?? null),
   ),
+  degraded_since: ofIncident("degraded_since"),
+  failing_types: ofIncident("failing_types"),
+  failing_share: ofIncident("failing_share"),
   previous_secret_expires_at: field(
     instantShown.nullable(),
     ({ prev_secret_expires_at: at }, { services }) => (at ?? 0) > services.now() ? isoOrNull(at) : null,
@@ -163,10 +174,18 @@ export async function shown(
   row: EndpointRow,
   key: KeyRow,
 ): Promise<Record<string, unknown>> {
-  const [[health = null], backlog, policy] = await Promise.all([
+  const [[health = null], backlog, policy, incidents] = await Promise.all([
     readHealth(services.kv, [row.id]),
     services.backlog.read(row.id),
     policyOfScope(services.kv, scopeOfEndpoint(row)),
+    readIncidents(services.kv, [row]),
   ]);
-  return showEndpoint(await withWholeUrl(services, row), { services, key, health, backlog, policy });
+  return showEndpoint(await withWholeUrl(services, row), {
+    services,
+    key,
+    health,
+    backlog,
+    policy,
+    incidents,
+  });
 }

@@ -70,6 +70,15 @@ export const platform: Causes = {
       await goOn(s, 2);
     },
   },
+  "endpoint.degraded": {
+    "one type fails": async (s) => {
+      s.w.net.at(URL, ({ body }) => body.includes("invoice.paid") ? 422 : 200);
+      await ofTenant(s);
+      await append(s);
+      await s.w.append({ id: s.tenant } as TenantRow, Array(10).fill({ type: "invoice.paid" }));
+      await s.w.advance(DEADLINE_MS);
+    },
+  },
   "endpoint.recovered": {
     "at its first success": async (s) => {
       s.w.net.at(URL, 503);

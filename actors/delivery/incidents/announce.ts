@@ -1,0 +1,107 @@
+/**
+ * What a change of an incident writes besides its own row: the endpoint's `degraded`, the event about it, and the
+ * notice for e-mail alerts. They share one commit under a check of the endpoint's row, so each is written once.
+ */
+import { rfc3339 } from "../../../lib/events/envelope.ts";
+import type { Ids, PartnerId } from "../../../lib/ids.ts";
+import type { StoredEvent } from "../../../lib/store/events/event_store.ts";
+import { type Kv, setRow, type Write } from "../../../lib/store/kv.ts";
+import { attemptKeys } from "../../../lib/store/rows/attempts.ts";
+import { endpointKeys, type EndpointRow, type HealthRow } from "../../../lib/store/rows/endpoints.ts";
+import type { IncidentRow } from "../../../lib/store/rows/incidents.ts";
+import { allowsVersion, COMPACT_VERSION, type StoreFormat } from "../../../lib/store/versions/formats.ts";
+import { platformEvent, platformEventWrites } from "../../outbox/platform/platform_event.ts";
+import { showIncident } from "../../outbox/platform/incident_shown.ts";
+import { withNotice } from "../endpoints/alert_notices.ts";
+import { endpointData, TELL_FAILING_EVERY_MS } from "../endpoints/notices.ts";
+
+export interface AnnounceDeps {
+  kv: Kv;
+  ids: Ids;
+  schema?: StoreFormat;
+  now(): number;
+}
+
+export interface IncidentChange {
+  row: EndpointRow;
+  partner: PartnerId | null;
+  health: HealthRow;
+  incident: IncidentRow | null;
+  /** The incident ends although what failed has not succeeded. */
+  isUnresolved: boolean;
+}
+
+/** Types that an e-mail names. Its queue row holds a copy for each address. */
+const MAX_MAILED_TYPES = 3;
+
+export async function announce(
+  d: AnnounceDeps,
+  change: IncidentChange,
+): Promise<{ writes: Write[]; carry: StoredEvent[] }> {
+  const { row: { degraded: was, ...rest }, partner, incident, health } = change, now = d.now();
+  const told = { ...rest.told }, carry: StoredEvent[] = [], isLive = rest.enabled && rest.deleted_at === null;
+  const emit = (type: string, data: object): void => {
+    const event = {
+      type,
+      tenant: rest.tenant_id,
+      partner,
+      about: rest.id,
+      data: { ...endpointData(rest), ...data },
+    };
+    carry.push(platformEvent(d.ids.next("event"), event));
+  };
+  const wasFailing = (told.failing_since ?? told.alerted_since) !== undefined;
+  let row: EndpointRow = { ...rest, told };
+  if (incident !== null) {
+    let announced = was?.announced ?? false;
+    // An earlier release would send the event to the endpoint that it is about (U1).
+    if (
+      !announced && now - (told.degraded_at ?? 0) >= TELL_FAILING_EVERY_MS &&
+      allowsVersion(d.schema, COMPACT_VERSION)
+    ) {
+      emit("endpoint.degraded", showIncident(incident));
+      told.degraded_at = now;
+      announced = true;
+    }
+    if (announced && health.failing_since === null) { // the incident takes over from a streak that has ended
+      delete told.failing_since;
+      delete told.alerted_since;
+    }
+    row.degraded = { since: incident.since, types: incident.types.map(({ type }) => type), announced };
+  } else if (was !== undefined && isLive && told.failing_since === undefined) {
+    if (was.announced || (told.failing_at ?? 0) >= was.since) {
+      emit("endpoint.recovered", { failing_since: rfc3339(was.since) });
+    }
+  }
+  if (carry.length === 0 && was?.types.join() === row.degraded?.types.join()) return { writes: [], carry };
+
+  let writes: Write[] = [];
+  const notice = { at: now, reason: null, continues: false };
+  if (incident !== null && was === undefined) {
+    const { since, types, share } = incident;
+    const { value: state } = await d.kv.get(attemptKeys.deliveryState(row.id, (share ?? types[0]!).event));
+    const degraded = {
+      types: types.slice(0, MAX_MAILED_TYPES).map(({ type }) => type),
+      more_types: Math.max(0, types.length - MAX_MAILED_TYPES),
+      failed: share?.failed ?? types.reduce((sum, { events }) => sum + events, 0),
+      total: share?.total ?? null,
+    };
+    const attempt = state?.succeeded ? state.ids[0] : state?.ids.at(-1);
+    ({ row, writes } = await withNotice(d, row, {
+      ...notice,
+      kind: "failing",
+      since,
+      attempt: attempt ?? null,
+      degraded,
+    }));
+  } else if (incident === null && isLive && !wasFailing) {
+    const ended = { ...notice, since: was!.since, attempt: null, unresolved: change.isUnresolved };
+    ({ row, writes } = await withNotice(d, row, { ...ended, kind: "recovered" }));
+  }
+  writes.push(
+    setRow(endpointKeys.endpoint(row.id), row),
+    setRow(endpointKeys.endpointsRevision(), d.ids.ulid()),
+    ...carry.flatMap((event) => platformEventWrites(event)),
+  );
+  return { writes, carry };
+}

@@ -1,0 +1,97 @@
+/** One look at an endpoint: merges this instance's results into its evidence, and commits that with the verdict. */
+import { takes } from "../../../lib/events/match.ts";
+import type { EndpointId } from "../../../lib/ids.ts";
+import type { Change } from "../../../lib/store/commit/change.ts";
+import { setRow, type Write } from "../../../lib/store/kv.ts";
+import { catchUpKeys } from "../../../lib/store/rows/catch_up.ts";
+import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
+import { incidentKeys, SILENCE_MS, type TypeEvidence } from "../../../lib/store/rows/incidents.ts";
+import type { Directory } from "../endpoints/directory.ts";
+import { healthy } from "../endpoints/health.ts";
+import { allFail } from "../endpoints/outage.ts";
+import { announce, type AnnounceDeps } from "./announce.ts";
+import { type Delta, hasFailures, mergeEvidence } from "./evidence.ts";
+import { entryOf } from "./type_streaks.ts";
+import { judgeIncident, type Situation, type Verdict } from "./verdict.ts";
+
+export interface ReviewDeps extends AnnounceDeps {
+  directory: Pick<Directory, "endpoint">;
+}
+
+export interface Look extends Pick<Situation, "mayGrow" | "isFinal"> {
+  known: TypeEvidence[];
+  delta: Delta;
+  /** Types, or `*`, of which somebody has cancelled all deliveries. */
+  cancelled: readonly string[];
+}
+
+export interface Reviewed extends Verdict {
+  types: TypeEvidence[];
+  /** A failing type has succeeded, and its catch-up is due. */
+  isFixed: boolean;
+  isAnnounced: boolean;
+}
+
+/** For `change`. Its result is null if the endpoint is gone. */
+export async function review(d: ReviewDeps, id: EndpointId, look: Look): Promise<Change<Reviewed | null>> {
+  const [[endpoint, stored, current, { value: storedHealth }], target] = await Promise.all([
+    d.kv.getMany([
+      endpointKeys.endpoint(id),
+      incidentKeys.evidence(id),
+      incidentKeys.incident(id),
+      endpointKeys.health(id),
+    ]),
+    d.directory.endpoint(id),
+  ]);
+  const row = endpoint.value, health = storedHealth ?? healthy, now = d.now(), checks = [endpoint, stored];
+  if (row === null || target === null || (row.deleted_at ?? target.row.deleted_at) !== null) {
+    const writes = [stored, current].flatMap(({ key, value }): Write[] =>
+      value ? [{ op: "delete", key }] : []
+    );
+    return { unit: writes.length > 0 ? { checks, writes } : null, result: null };
+  }
+  if (health.last_success !== undefined) { // it may be from before there was evidence, and of another instance
+    const entry = entryOf(look.known, health.last_success.type);
+    entry.succeeded_at = Math.max(entry.succeeded_at, health.last_success.at);
+  }
+  const { evidence, fixedSince } = mergeEvidence(stored.value, look.known, look.delta, now);
+  const counts = ({ type }: { type: string }): boolean =>
+    row.enabled && takes(row.events, type) && !takes(look.cancelled, type);
+  for (const entry of evidence.types) if (!counts(entry)) entry.streak = null;
+  // The failures of named types are no share, also once these types have left the incident.
+  if (!row.enabled || look.cancelled.includes("*") || current.value?.types.length) evidence.minutes = [];
+  const open = current.value && { ...current.value, types: current.value.types.filter(counts) };
+  const verdict = judgeIncident({ ...look, open, evidence, allFail: allFail(row, health), now });
+  const { incident } = verdict;
+  const fixed = (open?.types ?? []).filter(({ type, since }) =>
+    !incident?.types.some((named) => named.type === type) &&
+    evidence.types.some((entry) => entry.type === type && entry.succeeded_at > since)
+  );
+  const isUnresolved = open?.share ? evidence.minutes.length === 0 : fixed.length === 0;
+  if (open !== null && incident === null) evidence.minutes = [];
+
+  const { writes, carry } = await announce(d, {
+    row,
+    partner: target.partner,
+    health,
+    incident,
+    isUnresolved,
+  });
+  const isAnnounced = writes.length > 0, since = fixed.length > 0 ? 0 : fixedSince;
+  // An outage that is over from the start, so the catch-up follows also after a crash (C2).
+  if (since < Infinity) writes.push(setRow(catchUpKeys.outage(id, since), { last_success_at: null }));
+  if (JSON.stringify(incident) !== JSON.stringify(current.value)) {
+    writes.push(
+      incident === null ? { op: "delete", key: current.key } : setRow(incidentKeys.incident(id), incident),
+    );
+  }
+  if (incident === null && !hasFailures(evidence)) {
+    if (stored.value !== null) writes.push({ op: "delete", key: stored.key });
+  } else if (JSON.stringify(evidence) !== JSON.stringify({ ...stored.value, saved_at: now })) {
+    writes.push(setRow(incidentKeys.evidence(id), evidence, { expireIn: SILENCE_MS }));
+  }
+  return {
+    unit: writes.length > 0 ? { checks, writes, carry } : null,
+    result: { ...verdict, types: evidence.types, isFixed: since < Infinity, isAnnounced },
+  };
+}
