@@ -39,12 +39,13 @@ inBrowser(
       const [, inEu, inUs] = [await send([]), await send(["eu", long]), await send(["us", "shop_7"])];
       await page.goto(`${origin}/console/events/${inUs}`);
       await shows("The event has none of this endpoint's channels.", "trace");
+      await page.getByText("us, shop_7").waitFor();
       await page.goto(`${origin}/console/${tenant}/events`);
-      await shows("Channels: us, shop_7", "events");
-      await page.getByLabel("Channel", { exact: true }).fill("eu");
       await page.getByRole("button", { name: "Filter" }).click();
+      await page.getByLabel("Channel", { exact: true }).fill("eu");
+      await page.getByRole("button", { name: "Apply" }).click();
       await page.waitForURL(/channel=eu/);
-      assert.deepEqual(await page.getByText(/^evt_/).allTextContents(), [inEu]);
+      assert.equal(await page.locator(".row-link").getAttribute("href"), `/console/events/${inEu}`);
 
       await page.goto(`${origin}/console/endpoints/${id}/edit`);
       assert.equal(await field.inputValue(), `eu, ${long}`);

@@ -20,7 +20,14 @@ Deno.test(
     const [event] = await w.done(w.append(tenant));
     await w.advance(2_000);
     const routes = [list, `/v1/events/${event!.id}/trace`, "/v1/audit-events"];
-    const pages = ["", "/endpoints", "/attempts", "/live", "/start", "/catalogue/endpoint.disabled"].map((
+    const pages = [
+      "",
+      "/endpoints",
+      "/events",
+      "/events?status=undelivered",
+      "/start",
+      "/catalogue/endpoint.disabled",
+    ].map((
       to,
     ) => home + to);
     pages.push(`/console/events/${event!.id}`, "/console/find?q=https", "/console/platform/endpoints");

@@ -43,11 +43,11 @@ Deno.test(
     assert.deepEqual(await limits(events[0]!.id), [undefined, undefined, undefined]);
     assert.deepEqual(await limits(events.at(-1)!.id), [undefined, 0.08, 1]);
     const page = await read(`events/${events.at(-1)!.id}`);
-    assert.match(page, /Teams: Queued: waits for the rate limit/);
+    assert.match(page, /Teams: Pending: waits for the rate limit/);
     assert.match(page, /#orders https:\/\/hooks\.slack\.com.*rate limit is 1 a second/);
     assert.match(page, /A transformation decides what is sent to (Teams, #orders|#orders, Teams)\./);
-    assert.doesNotMatch(page, /exact bytes that are signed/);
-    assert.match(await read(`events/${plain!.id}`), /exact bytes that are signed/);
+    assert.doesNotMatch(page, /as signed and sent/);
+    assert.match(await read(`events/${plain!.id}`), /as signed and sent/);
     assert.match(await read(`${tenant.id}/endpoints`), / Teams https:/);
   }),
 );
@@ -85,8 +85,8 @@ Deno.test(
       /404 Slack says that this webhook or its channel is gone.*1 event is waiting.*1 other event missed/,
     );
     const traced = await read(`events/${event!.id}`);
-    assert.match(traced, /Endpoint disabled.*counts as missed/);
-    assert.doesNotMatch(traced, /Retrying|ends dead/);
+    assert.match(traced, /Failed.*The endpoint is disabled\. If it is enabled/);
+    assert.doesNotMatch(traced, /Retrying|payload gone/);
     await call("PATCH", `/v1/webhooks/${id}`, { url: `${URLS.slack}2` });
     assert.match(
       await read(`endpoints/${id}`),

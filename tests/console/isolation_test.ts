@@ -98,7 +98,15 @@ Deno.test(
     const own = await visitor.get(`/console/${birch.id}/endpoints`);
     assert.ok(own.text.includes(new URL(foreign.url).host));
     for (
-      const part of ["", "/endpoints", "/attempts", "/events", "/live", "/catalogue", "/audit", "/access"]
+      const part of [
+        "",
+        "/endpoints",
+        "/events",
+        "/events?status=undelivered",
+        "/catalogue",
+        "/audit",
+        "/access",
+      ]
     ) {
       const { status, text } = await visitor.get(`/console/${birch.id}${part}`);
       assert.equal(status, 200, part);

@@ -243,7 +243,7 @@ Deno.test(
 );
 
 Deno.test(
-  "console lists: endpoints and failed attempts over all tenants, each with its tenant's name",
+  "console lists: endpoints over all tenants, each with its tenant's name",
   withApi(async (api) => {
     await seedOutage(api.services);
     const visitor = await signedIn(api, (await api.key()).secret);
@@ -255,8 +255,6 @@ Deno.test(
     assert.deepEqual(await shown("/endpoints?state=failing"), ["Ledger", "Fulfilment"]);
     assert.deepEqual(await shown("/endpoints?state=off"), ["CRM"]);
     assert.deepEqual(await shown("/endpoints?q=globex"), ["CRM"]);
-    assert.deepEqual(await shown("/attempts"), ["Ledger", "Fulfilment", "CRM"]);
-    assert.match((await visitor.get("/console/platform/attempts")).text, /Globex Corporation/);
   }),
 );
 

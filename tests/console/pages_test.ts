@@ -309,7 +309,7 @@ Deno.test(
     const seeded = await seed(api.services), { events, endpoints } = seeded;
     const visitor = await signedIn(api, (await api.key()).secret);
     const event = await visitor.get(`/console/events/${events[20]!.id}`);
-    assert.match(event.text, /&quot;amount&quot;: 42.5,/);
+    assert.match(event.text, /&quot;amount&quot;:<\/span> <span class="number">42.5</);
     assert.match(event.text, /not subscribed to this event type/);
     assert.match(event.text, /The endpoint is disabled/);
     const retried = seeded.attempts.find(({ status }) => status === "failed")!;

@@ -81,13 +81,18 @@ Deno.test(
     portal.cookies.clear();
     await portal.enter(link.body.url);
     /** Follows the page's own link. */
-    const download = async (visitor: typeof portal, page: string): Promise<string> => {
-      const [, href] = /href="([^"]*format=jsonl)"/.exec((await visitor.get(page)).text)!;
+    const download = async (visitor: typeof portal, page: string, list = ""): Promise<string> => {
+      const [, href] = new RegExp(`href="([^"]*${list}/export[^"]*format=jsonl)"`).exec(
+        (await visitor.get(page)).text,
+      )!;
       return (await visitor.get(href!.replaceAll("&amp;", "&"))).text;
     };
     for (const visitor of [operator, portal]) {
       const deliveries = `/console/endpoints/${endpoint}/deliveries?status=succeeded`;
-      assert.deepEqual(owners(await download(visitor, `/console/${p.tenant}/attempts`)), ["p-2", "p-0"]);
+      assert.deepEqual(owners(await download(visitor, `/console/${p.tenant}/events`, "attempts")), [
+        "p-2",
+        "p-0",
+      ]);
       assert.deepEqual(owners(await download(visitor, deliveries)), ["p-1"]);
       assert.match((await visitor.get(deliveries)).text, /p-1 · /);
     }

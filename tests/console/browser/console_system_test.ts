@@ -114,7 +114,7 @@ inBrowser(
 );
 
 inBrowser(
-  "console in Chromium: the live tail shows an event within seconds, and Pause stops it",
+  "console in Chromium: the platform's events show a new one within seconds, unless Live is off",
   async (browser, served) => {
     const { origin, key, seeded: { acme } } = served;
     const append = async (order: string) => {
@@ -128,19 +128,18 @@ inBrowser(
     await withPage(browser, {}, async (page) => {
       await signIn(page, origin, key);
       await page.clock.install(); // before the page sets its interval
-      await page.goto(`${origin}/console/${acme.id}/live`);
+      await page.goto(`${origin}/console/platform/events`);
       await append("seen-live");
       await page.clock.runFor(2_000);
       await page.getByText("seen-live").first().waitFor();
-      await page.getByRole("button", { name: "Pause" }).click();
-      await page.getByRole("status").getByText("Paused").waitFor();
+      await page.getByRole("button", { name: "Live", pressed: true }).click();
       await append("while-paused");
       const asked: string[] = [];
       page.on("request", (request) => void asked.push(request.url()));
       await page.clock.runFor(20_000);
       await page.evaluate("0"); // what the page has asked for is reported before this returns
       assert.deepEqual(asked, []);
-      await page.getByRole("button", { name: "Resume" }).click();
+      await page.getByRole("button", { name: "Live", pressed: false }).click();
       await page.getByText("while-paused").first().waitFor();
     });
   },
@@ -162,7 +161,8 @@ inBrowser(
       await page.keyboard.press("Enter");
       assert.equal(await page.evaluate("document.activeElement.id"), "main");
       await page.goto(`${origin}/console/${acme.id}/events`);
-      await page.getByLabel("Type", { exact: true }).focus();
+      await page.getByLabel("Search events").focus();
+      for (const key of ["Tab", "Enter", "Tab"]) await page.keyboard.press(key); // to the first filter
       await page.keyboard.type("order.paid");
       await page.keyboard.press("Enter");
       await page.waitForURL(/type=order.paid/);

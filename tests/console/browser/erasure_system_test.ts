@@ -27,6 +27,7 @@ inBrowser("console in Chromium: payloads are erased after a confirmation", async
     await signIn(page, origin, key);
     await page.goto(list);
     await page.locator('#events a[href^="/console/events/"]').first().click();
+    await page.getByRole("button", { name: "More actions" }).click();
     await shows("Erase this payload", "event");
     await page.getByRole("link", { name: "Erase this payload" }).click();
     await shows("This cannot be undone", "confirm-event");

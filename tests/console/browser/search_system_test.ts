@@ -32,7 +32,13 @@ async function newShop(served: Served): Promise<string> {
 }
 
 async function search(page: Page, words: string): Promise<void> {
-  await page.locator("#find").fill(words);
+  if (page.url().includes("/console/p/")) {
+    await page.getByRole("navigation").getByRole("link", { name: "Events", exact: true }).click();
+    await page.waitForURL(/events$/);
+  }
+  await page.waitForLoadState();
+  await page.keyboard.press("/");
+  await page.locator("[type=search]:focus").fill(words);
   await page.keyboard.press("Enter");
   await page.waitForURL((url) => url.searchParams.get("q") === words);
 }
@@ -68,27 +74,32 @@ inBrowser(
         else {
           await page.goto(served.origin + link.pathname + link.search);
           await page.getByRole("button").click();
+          await page.waitForURL(/endpoints$/);
         }
         for (const number of [71001, 71002]) {
           for (const words of [`${number}`, `order-${number}`, `order ${number}`]) {
             await search(page, words);
             await page.getByText("1 event found.").waitFor();
-            await page.getByRole("link", { name: "502 · Till" }).click();
-            await page.locator(".exchange").getByText("the warehouse is closed").waitFor();
+            // A phone's row has no response, so it leads through the event's page.
+            if (name === "portal") await page.locator(".row-link").click();
+            await page.getByRole("link", { name: /^502/ }).click();
+            await page.locator("#detail").getByText("the warehouse is closed").first().waitFor();
           }
         }
         await search(page, "71002");
-        assert.match(await page.locator(".snippet").innerText(), /<b>gift<\/b>.*71002/);
+        assert.match(await page.locator("td.fill").innerText(), /<b>gift<\/b>/);
+        assert.equal(await page.locator(".snippet mark").innerText(), "71002");
         await page.getByText("Export", { exact: true }).click();
         const downloading = page.waitForEvent("download");
-        await page.getByRole("link", { name: "CSV with payloads" }).click();
+        await page.getByRole("link", { name: "With payloads as CSV" }).click();
         const lines = (await Deno.readTextFile(await (await downloading).path())).trimEnd().split("\r\n");
         assert.equal(lines.length, 2);
         assert.match(lines[1]!, /"retrying".*""order_id"":71002/);
+        await page.keyboard.press("Escape");
         wrong.push(...await faults(page, `search-${name}`, LOOKS));
 
         await search(page, "order 71003");
-        await page.getByRole("link", { name: "See why" }).click();
+        await page.locator("tr:has([data-status=skipped]) .row-link").click();
         await page.getByText("No endpoint matched this event.").waitFor();
         await page.getByText("The endpoint is not subscribed to this event type.").first().waitFor();
         await shoot(page, `search-${name}-not-matched`);
@@ -131,6 +142,32 @@ inBrowser(
         served.origin + await page.getByRole("link", { name: "Continue searching" }).getAttribute("href"),
       ); while (await page.getByText("No match so far.").count() > 0);
       await page.getByText("1 event found.").waitFor();
+    });
+  },
+);
+
+inBrowser(
+  "events in Chromium: a retrying event is found by its status, and a resend updates its page",
+  async (browser, served) => {
+    const tenant = await newShop(served);
+    served.answer.status = 502;
+    await call(served, "POST", `/v1/tenants/${tenant}/webhooks`, {
+      url: served.receiver,
+      events: ["sale.closed"],
+      retry_schedule: [3_600],
+    });
+    await call(served, "POST", "/v1/events", { tenant, type: "sale.closed", data: {} });
+    await withPage(browser, {}, async (page) => {
+      await signIn(page, served.origin, served.key);
+      await page.goto(`${served.origin}/console/${tenant}/events`);
+      await page.getByRole("link", { name: "Retrying" }).click();
+      await page.waitForURL(/status=retrying/);
+      await page.locator(".row-link").click();
+      await page.locator("#event-status [data-status=retrying]").waitFor();
+      served.answer.status = 200;
+      await page.getByRole("button", { name: "Resend" }).click();
+      await page.locator("#event-status [data-status=delivered]").waitFor();
+      await page.getByRole("link", { name: "200 2 attempts" }).waitFor();
     });
   },
 );

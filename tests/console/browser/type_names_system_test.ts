@@ -56,7 +56,6 @@ inBrowser(
         endpoints: `/console/${tenant}/endpoints`,
         events: `/console/${tenant}/events`,
         event: `/console/events/${event.id}`,
-        live: `/console/${tenant}/live`,
         start: `/console/${tenant}/start?endpoint=${id}`,
         audit: "/console/platform/audit",
         endpoint,

@@ -94,7 +94,7 @@ Deno.test(
 );
 
 Deno.test(
-  "event page: an erased event is not offered for a replay",
+  "event page: an erased event is not offered for a resend",
   withApi(async (api) => {
     const { lone: tenant, loneKey: key } = await world(api), visitor = await signedIn(api, key);
     await api.call("PUT", `/v1/tenants/${tenant}/event-types/order.paid`, { key, body: { schema: true } });
@@ -103,11 +103,14 @@ Deno.test(
         .event;
     api.now += 1_000;
     await withAttempts(api, key, tenant, []);
-    assert.match(await read(visitor, `/console/events/${id}`), /after the event\. A replay delivers it/);
+    assert.match(
+      await read(visitor, `/console/events/${id}`),
+      /data-rule="created_after_event".*action="[^"]*\/resend"/s,
+    );
     await api.call("DELETE", `/v1/events/${id}/payload`, { key });
     const erased = await read(visitor, `/console/events/${id}`);
-    assert.match(erased, /after the event\. The payload was erased, so the event cannot be replayed/);
-    assert.doesNotMatch(erased, /A replay delivers/);
+    assert.match(erased, /data-rule="created_after_event".*The payload was erased/s);
+    assert.doesNotMatch(erased, /\/resend"/);
   }),
 );
 

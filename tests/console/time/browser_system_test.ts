@@ -4,7 +4,7 @@ import { endpointKeys } from "../../../lib/store/rows/endpoints.ts";
 import { faults, withPage } from "../browser/page.ts";
 import { inBrowser, shoot, signIn } from "../browser/support.ts";
 
-const CELLS_OUT_OF_VIEW = `[...document.querySelectorAll("tbody :is(th, td, .pill)")]
+const CELLS_OUT_OF_VIEW = `[...document.querySelectorAll("tbody :is(th, td, .badge), .items li")]
   .filter((cell) => cell.getBoundingClientRect().right > innerWidth).map((cell) => cell.textContent)`;
 
 inBrowser("on a phone every cell of every table is in view, also with long URLs", async (browser, served) => {
@@ -23,8 +23,7 @@ inBrowser("on a phone every cell of every table is in view, also with long URLs"
     for (
       const [name, path] of Object.entries({
         endpoints: "platform/endpoints",
-        attempts: `${acme.id}/attempts`,
-        live: `${acme.id}/live`,
+        events: "platform/events",
         type: `${acme.id}/catalogue/message.received`,
         event: `events/${events[20]!.id}`,
         find: "find?q=segment",
@@ -33,7 +32,7 @@ inBrowser("on a phone every cell of every table is in view, also with long URLs"
     ) {
       await page.goto(`${served.origin}/console/${path}`);
       await shoot(page, `phone-${name}`);
-      assert.ok(await page.locator("tbody tr").count() > 0, name);
+      assert.ok(await page.locator("tbody tr, .items li").count() > 0, name);
       assert.deepEqual(await page.evaluate(CELLS_OUT_OF_VIEW), [], name);
     }
     await page.goto(`${served.origin}/console/${acme.id}/endpoints`);

@@ -60,7 +60,7 @@ Deno.test(
     visitor.cookies.set("pm_zone", "Asia/Kolkata");
     for (
       const path of [
-        ...["", "/endpoints", "/events", "/live", "/attempts", "/audit"].map((rest) =>
+        ...["", "/endpoints", "/events", "/events?status=undelivered", "/audit"].map((rest) =>
           `/console/${acme.id}${rest}`
         ),
         ...["", "/deliveries", "/replay", "/recover", "/settings"].map((rest) => base + rest),

@@ -13,15 +13,15 @@ export const URL = "https://picky.example.com/in";
 export const refusedEvents = (...times: number[]) => times.map((refusals) => ({ data: { refusals } }));
 
 /** An endpoint that makes three attempts, a minute apart. Its receiver refuses an event as often as its data says. */
-export async function pickyEndpoint(w: World) {
+export async function pickyEndpoint(w: World, url: string = URL) {
   const partner = await w.partner(),
     tenant = await w.tenant(partner),
     seen = new Map<string, number>();
-  w.net.at(URL, ({ id, body }) => {
+  w.net.at(url, ({ id, body }) => {
     seen.set(id, (seen.get(id) ?? 0) + 1);
     return seen.get(id)! <= (JSON.parse(body).data.refusals ?? 0) ? 500 : 200;
   });
-  const { id } = await w.endpoint(tenant, URL, {
+  const { id } = await w.endpoint(tenant, url, {
     retry_schedule: [60, 60],
     catch_up: false,
   });

@@ -25,7 +25,7 @@ export function EventRows(
   return (
     <Table label="Events" layout="list" head={head}>
       {page!.data.map((event) => (
-        <tr>
+        <tr id={event.id}>
           <td data-at="status">
             <StatusBadge status={STATUS_OF[event.delivery.status]} quiet />
           </td>

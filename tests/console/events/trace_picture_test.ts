@@ -3,12 +3,12 @@
  * picture and those who do not.
  */
 import assert from "node:assert/strict";
-import type { TraceState } from "../../actors/delivery/operator/trace.ts";
-import type { Delivery } from "../../routes/console/shapes.ts";
-import { type Lane, MAX_LANES, TracePicture } from "../../routes/console/pages/event/trace_picture.tsx";
-import { withApi } from "../api/support.ts";
-import { seed } from "./seed.ts";
-import { signedIn } from "./support.ts";
+import type { TraceState } from "../../../actors/delivery/operator/trace.ts";
+import type { Delivery } from "../../../routes/console/shapes.ts";
+import { type Lane, MAX_LANES, TracePicture } from "../../../routes/console/pages/event/trace_picture.tsx";
+import { withApi } from "../../api/support.ts";
+import { seed } from "../seed.ts";
+import { signedIn } from "../support.ts";
 
 const NOW = Date.parse("2026-10-09T12:00:00Z");
 
@@ -49,7 +49,7 @@ const draw = (lanes: Lane[], type = "order.paid"): string => String(TracePicture
 
 /** The two drawings of a picture: the description of each, and the text it shows. */
 function drawings(html: string): { desc: string; shown: string }[] {
-  return [...html.matchAll(/<svg class="(?:wide|narrow)".*?<\/svg>/gs)].map(([svg]) => ({
+  return [...html.matchAll(/<svg class="(?:desktop|phone)-only".*?<\/svg>/gs)].map(([svg]) => ({
     desc: /<desc[^>]*>(.*?)<\/desc>/s.exec(svg)![1]!,
     shown: [...svg.matchAll(/<text[^>]*>(.*?)<\/text>/gs)].map((found) => found[1]).join("\n"),
   }));
@@ -71,14 +71,14 @@ const SAID: [lane: Lane, words: string][] = [
   ],
   [
     lane("retrying", "Retrying", { next: soon("event_unavailable") }),
-    "Retrying: attempt 3 in 4 min, ends dead",
+    "Retrying: attempt 3 in 4 min, payload gone",
   ],
   [lane("dead", "Failed", { attempts: [attempt(1, 500), erased] }), "Failed after 1 attempt"],
   [lane("dead", "Failed", { attempts: [erased] }), "Failed before any attempt"],
   [lane("dead", "Dead", { attempts: attempts(...Array(13).fill(500)) }), "Dead after 13 attempts"],
   [
     lane("held", "Held", { next: { ...soon(), at: null } }),
-    "Held: its endpoint is paused, or its partner suspended",
+    "Held: its endpoint is paused or suspended",
   ],
   [
     lane("waiting_for_fan_out", "Waiting", { next: { ...soon(), attempt: 1 } }),
@@ -89,11 +89,11 @@ const SAID: [lane: Lane, words: string][] = [
     "Queued: attempt 3 at any moment",
   ],
   [lane("in_flight", "In flight", { next: { ...soon(), at: null } }), "In flight: attempt 3 at any moment"],
-  [lane("not_matched", "Not matched", { rule: "event_type" }), "Not matched: other event types"],
-  [lane("not_matched", "Not matched", { rule: "disabled" }), "Not matched: disabled"],
-  [lane("dead_lettered", "Dead letter"), "Dead letter: an operator redrives it"],
+  [lane("not_matched", "Skipped", { rule: "event_type" }), "Skipped: other event types"],
+  [lane("not_matched", "Skipped", { rule: "disabled" }), "Skipped: disabled"],
+  [lane("dead_lettered", "Dead letter"), "Dead letter: the service failed to process it"],
   [lane("forgotten", "Expired"), "Expired: past retention"],
-  [lane("unknown", "Unknown"), "Unknown: too many jobs wait"],
+  [lane("unknown", "Unknown"), "Unknown: its turn is not known"],
 ];
 
 Deno.test("trace picture: each state is said beside its line and in the description, in both shapes", () => {
@@ -132,24 +132,23 @@ Deno.test("trace picture: of more endpoints than it has room for, it says how ma
   );
   const html = draw(lanes);
   assert.equal(html.match(/class="lane /g)!.length, 2 * MAX_LANES);
-  assert.ok(html.includes("3 more endpoints in the table below.</p>"), html);
+  assert.ok(html.includes("3 more endpoints in the table.</small>"), html);
   for (const { desc } of drawings(html)) {
-    assert.ok(desc.endsWith("3 more endpoints in the table below."), desc);
+    assert.ok(desc.endsWith("3 more endpoints in the table."), desc);
   }
   assert.ok(!draw(lanes.slice(3)).includes("more endpoint"));
 });
 
 Deno.test(
-  "trace picture: the event's page has it above the table",
+  "trace picture: the event's page has it",
   withApi(async (api) => {
     const { events } = await seed(api.services);
     const visitor = await signedIn(api, (await api.key()).secret);
     const { text } = await visitor.get(`/console/events/${events[20]!.id}`);
     const drawn = drawings(text);
     assert.equal(drawn.length, 2);
-    assert.ok(text.indexOf('class="inset trace"') < text.indexOf("Endpoints and this event"));
     for (
-      const words of ["Delivered with 1 attempt", "Not matched: disabled", "Not matched: other event types"]
+      const words of ["Delivered with 1 attempt", "Skipped: disabled", "Skipped: other event types"]
     ) {
       for (const { desc } of drawn) assert.ok(desc.includes(words), words);
     }
