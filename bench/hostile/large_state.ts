@@ -83,7 +83,7 @@ export const LARGE_STATES: LargeState[] = [
         const events = times(100, (i) => ({ type: longName(`n${i}`), data: 1 }));
         return ask(world, "POST", "/v1/events/batch", JSON.stringify({ events }));
       },
-      "the console's list": (world) => page(world, "/catalogue"),
+      "the console's list": (world) => page(world, "/event-types"),
       "the endpoint's form": (world) => page(world, "/endpoints/new"),
     },
   },
@@ -104,13 +104,13 @@ export const LARGE_STATES: LargeState[] = [
       ...Object.fromEntries(LARGE_NAMES.flatMap((name) => [
         [`register ${name}`, (world: World) => register(world, "own", { schema: LARGE_SCHEMAS[name] })],
         [`read ${name}`, (world: World) => ask(world, "GET", `/v1/event-types/large.${name}`)],
-        [`the console's page of ${name}`, (world: World) => page(world, `/catalogue/large.${name}`)],
+        [`the console's page of ${name}`, (world: World) => page(world, `/event-types/view/large.${name}`)],
         [`a filter for ${name}`, (world: World) => subscribe(world, [`large.${name}`], UNKNOWN_FIELDS)],
       ])),
       "a filter for large events": (world) => subscribe(world, ["large.any"], UNKNOWN_FIELDS),
       "a filter for all": (world) => subscribe(world, ["*"], UNKNOWN_FIELDS),
       "the API's list": (world) => ask(world, "GET", "/v1/event-types?limit=100"),
-      "the console's list": (world) => page(world, "/catalogue"),
+      "the console's list": (world) => page(world, "/event-types"),
       "the endpoint's form": (world) => page(world, "/endpoints/new"),
       "the customers' docs": (world) => ask(world, "GET", "/docs/event-types"),
       "a search of the docs": (world) => ask(world, "GET", "/docs/search?q=large+field"),

@@ -26,7 +26,7 @@ Deno.test(
       "/events",
       "/events?status=undelivered",
       "/start",
-      "/catalogue/endpoint.disabled",
+      "/event-types/view/endpoint.disabled",
     ].map((
       to,
     ) => home + to);
@@ -43,8 +43,8 @@ Deno.test(
         "/edit",
         "/settings",
         "/transformation",
-        "/replay",
-        "/recover",
+        "/resend",
+        "/cancel",
         "/authentication",
         delivery,
       ];

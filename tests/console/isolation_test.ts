@@ -103,7 +103,7 @@ Deno.test(
         "/endpoints",
         "/events",
         "/events?status=undelivered",
-        "/catalogue",
+        "/event-types",
         "/audit",
         "/access",
       ]

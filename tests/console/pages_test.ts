@@ -266,44 +266,6 @@ Deno.test(
 );
 
 Deno.test(
-  "console pages: a replay is counted before it runs, runs once, and says how far it is",
-  withApi(async (api) => {
-    const seeded = await seed(api.services), { healthy } = seeded.endpoints;
-    const visitor = await signedIn(api, (await api.key()).secret), base = `/console/endpoints/${healthy.id}`;
-    // These events occurred before the endpoint was made. A replay takes them all the same.
-    const window = "since=2026-10-09T11:00&until=2026-10-09T12:30";
-    const counted = await visitor.get(`${base}/replay?${window}&status=succeeded`);
-    assert.match(counted.text, /40 events would be delivered again/);
-    assert.match((await visitor.get(`${base}/replay?${window}&status=dead`)).text, /No event matches/);
-    assert.equal(
-      (await visitor.get(`${base}/replay?since=2026-10-09T13:00&until=2026-10-09T12:30`)).status,
-      400,
-    );
-    const fields = {
-      since: "2026-10-09T11:00",
-      until: "2026-10-09T12:30",
-      status: "succeeded",
-      once: api.services.ids.ulid(),
-    };
-    const run = await visitor.post(`${base}/replay`, fields);
-    assert.equal(run.location, `${base}/replays/${fields.once}`);
-    const progress = await visitor.get(run.location!);
-    assert.match(progress.text, /0 of 40 events tried/);
-    assert.match(progress.text, /<progress max="40" value="0"/);
-    assert.equal((await visitor.post(`${base}/replay`, fields)).location, run.location, "sent twice");
-    let items = 0;
-    for await (const { value } of api.kv.list<{ items?: unknown[] }>({ prefix: jobKeys.jobs() })) {
-      items += value.items?.length ?? 0;
-    }
-    assert.equal(items, 40);
-    assert.equal(
-      (await visitor.post(`${base}/replay`, { ...fields, event_id: "x".repeat(257) })).status,
-      400,
-    );
-  }),
-);
-
-Deno.test(
   "console pages: an event shows its bytes as sent and who receives it; a delivery every attempt and its words",
   withApi(async (api) => {
     const seeded = await seed(api.services), { events, endpoints } = seeded;

@@ -284,7 +284,16 @@ Deno.test(
     const pages = [await visitor.get(pathname + search)];
     await visitor.enter(url);
     for (
-      const path of ["", "/start", "/endpoints", "/endpoints/new", "/events", "/live", "/catalogue", "/none"]
+      const path of [
+        "",
+        "/start",
+        "/endpoints",
+        "/endpoints/new",
+        "/events",
+        "/live",
+        "/event-types",
+        "/none",
+      ]
     ) {
       pages.push(await visitor.get(`/console/${lone}${path}`));
     }

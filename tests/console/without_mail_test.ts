@@ -99,7 +99,7 @@ Deno.test(
   withApi(async (api) => {
     const { tenant, platform: visitor } = await shop(api);
     const shown = async () => {
-      const pages = ["catalogue", "endpoints/new"].map((name) => visitor.get(`/console/${tenant}/${name}`));
+      const pages = ["event-types", "endpoints/new"].map((name) => visitor.get(`/console/${tenant}/${name}`));
       return (await Promise.all(pages)).map(({ text }) =>
         mailWordsOutsideGroup(text).includes("message.received")
       );
@@ -119,12 +119,12 @@ Deno.test(
   "without mail: a customer in the portal is shown the shop's types and what his endpoints tell, and no others",
   withApi(async (api) => {
     const { tenant, platform, customer } = await shop(api);
-    for (const name of ["catalogue", "endpoints/new", "start"]) {
+    for (const name of ["event-types", "endpoints/new", "start"]) {
       const path = `/console/${tenant}/${name}`, { text } = await customer.get(path);
       assert.match(text, /order\.paid/, path);
       assert.doesNotMatch(text, /message\.received|member\.joined|billing\.|data-mail/, path);
     }
-    const { text } = await platform.get(`/console/${tenant}/catalogue`);
+    const { text } = await platform.get(`/console/${tenant}/event-types`);
     assert.match(text, /message\.received/, "operators see them all");
   }),
 );

@@ -175,7 +175,8 @@ Deno.test(
     );
     await t.created({ events: ["order.shipped"] });
     const admin = await signedIn(t.api, t.w.platform);
-    const { text } = await admin.get("/console/platform/catalogue/order.shipped");
-    assert.match(text, /No endpoint of the platform itself is subscribed.*endpoints may subscribe/s);
+    const { text } = await admin.get("/console/platform/event-types/view/order.shipped");
+    assert.match(text, /Choose a tenant/);
+    assert.doesNotMatch(text, /id="subscribers".*class="count"/s);
   }),
 );

@@ -18,7 +18,10 @@ function linksIn(html: string, base: URL): URL[] {
 async function crawl(visitor: Visitor, starts: string[]): Promise<Map<string, string>> {
   const pages = new Map<string, string>(), queue = starts.map((path) => new URL(path, visitor.origin));
   for (const url of queue) {
-    const kind = url.pathname.replace(/_[0-9A-Z]{26}/g, "_ID").replace(/(?<=\/catalogue\/).+/, "TYPE");
+    const kind = url.pathname.replace(/_[0-9A-Z]{26}/g, "_ID").replace(
+      /(?<=\/event-types\/view\/).+/,
+      "TYPE",
+    );
     if (pages.has(kind)) continue;
     const { status, headers, text, location } = await visitor.get(url.pathname + url.search);
     assert.ok(location !== null || (status === 200 && text !== ""), `${url}: ${status} ${text}`);

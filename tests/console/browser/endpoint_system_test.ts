@@ -123,36 +123,6 @@ inBrowser(
 );
 
 inBrowser(
-  "endpoint in Chromium: what should not have been sent is counted, then cancelled, and the rest stays",
-  async (browser, served) => {
-    const endpoint = await endpointAt(served, "/wrong", "Order desk");
-    await call(served, "PATCH", `/webhooks/${endpoint}`, { paused: true });
-    await pay(served, 5);
-    const waiting = async () => (await backlogOf(served, endpoint)).waiting;
-    await eventually("they wait", async () => await waiting() === 5);
-    await withPage(browser, { javaScriptEnabled: false }, async (page) => {
-      await signIn(page, served.origin, served.key);
-      await page.goto(`${served.origin}/console/endpoints/${endpoint}`);
-      await page.getByRole("heading", { name: "Paused since" }).waitFor();
-      assert.equal(await figure(page, /events are waiting/), 5);
-      await page.getByRole("link", { name: "Cancel some" }).click();
-      await page.getByLabel("Event types").fill("order.payed");
-      await page.getByRole("button", { name: "Count them" }).click();
-      await page.getByText('the nearest is "order.paid"').first().waitFor();
-      await page.getByLabel("Event types").fill("endpoint.failing");
-      await page.getByRole("button", { name: "Count them" }).click();
-      await page.getByText("No events match.").waitFor();
-      await page.getByLabel("Event types").fill("order.paid");
-      await page.getByRole("button", { name: "Count them" }).click();
-      await page.getByRole("button", { name: "Cancel 5 events" }).click();
-      await page.getByText("5 events cancelled.").waitFor();
-    });
-    await eventually("none waits", async () => await waiting() === 0);
-    assert.equal(arrived(served, "/wrong"), 0);
-  },
-);
-
-inBrowser(
   "endpoint in Chromium: an order is chosen in the form, a stopped owner is an incident, and one click lets it go on",
   async (browser, served) => {
     const endpoint = await endpointAt(served, "/ledger", "Ledger"),

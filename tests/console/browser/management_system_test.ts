@@ -26,7 +26,7 @@ inBrowser(
       await page.goto(`${origin}/console/platform/event-types/new`);
       await field("Name").fill("invoice.paid");
       await field("Schema").fill('\n{"type": object}');
-      await press("Create event type");
+      await press("Add event type");
       await shows(/line 2, column 10/, "new-type");
       assert.equal(await field("Schema").inputValue(), '\n{"type": object}');
 

@@ -7,7 +7,7 @@ import { withPage } from "./page.ts";
 import { inBrowser, shoot, signIn } from "./support.ts";
 
 /** The state badges that the edge of their table's box cuts through. */
-const CUT_STATES = `[...document.querySelectorAll(".scroll .pill")].filter((pill) => {
+const CUT_STATES = `[...document.querySelectorAll(".scroll .badge")].filter((pill) => {
   const { left, right } = pill.getBoundingClientRect(), edge = pill.closest(".scroll").getBoundingClientRect().right;
   return left < edge && right > edge;
 }).map((pill) => pill.textContent)`;
@@ -50,9 +50,9 @@ inBrowser(
         async () => (await call("GET", `/v1/webhooks/${id}/deliveries`)).data[0],
       );
       const pages = {
-        catalogue: `/console/${tenant}/catalogue`,
-        type: `/console/${tenant}/catalogue/${LONGEST_NAME}`,
-        archived: `/console/${tenant}/catalogue/order.payed`,
+        catalogue: `/console/${tenant}/event-types`,
+        type: `/console/${tenant}/event-types/view/${LONGEST_NAME}`,
+        archived: `/console/${tenant}/event-types/view/order.payed`,
         endpoints: `/console/${tenant}/endpoints`,
         events: `/console/${tenant}/events`,
         event: `/console/events/${event.id}`,

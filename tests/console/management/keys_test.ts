@@ -116,7 +116,10 @@ Deno.test(
 
     const portal = new Visitor(api), link = { key: platform, body: { mode: "manage" } };
     await portal.enter((await api.call("POST", `/v1/tenants/${p.tenant}/portal-links`, link)).body.url);
-    assert.doesNotMatch((await portal.get(`/console/${p.tenant}/catalogue`)).text, /API keys|New event type/);
+    assert.doesNotMatch(
+      (await portal.get(`/console/${p.tenant}/event-types`)).text,
+      /API keys|Add event type/,
+    );
     for (const page of ["keys", "keys/new", "event-types/new"]) {
       assert.equal((await portal.get(`/console/${p.tenant}/${page}`)).status, 403, page);
     }

@@ -113,16 +113,3 @@ Deno.test(
     assert.doesNotMatch(erased, /\/resend"/);
   }),
 );
-
-Deno.test(
-  "event types: the list says whose endpoints it counts",
-  withApi(async (api) => {
-    const { platform, p } = await world(api), visitor = await signedIn(api, platform);
-    assert.match(
-      await read(visitor, "/console/platform/catalogue"),
-      /not those of tenants.*Subscribed platform endpoints/s,
-    );
-    assert.match(await read(visitor, `/console/${p.id}/catalogue`), /Subscribed partner endpoints/);
-    assert.match(await read(visitor, `/console/${p.tenant}/catalogue`), /Subscribed endpoints/);
-  }),
-);

@@ -24,7 +24,7 @@ inBrowser("on a phone every cell of every table is in view, also with long URLs"
       const [name, path] of Object.entries({
         endpoints: "platform/endpoints",
         events: "platform/events",
-        type: `${acme.id}/catalogue/message.received`,
+        type: `${acme.id}/event-types/view/message.received`,
         event: `events/${events[20]!.id}`,
         find: "find?q=segment",
         scopes: "scopes",

@@ -45,7 +45,7 @@ Deno.test(
     await Promise.all(viewers.map(async ([cookie, wall]) => {
       const visitor = await signedIn(api, platform), zone = zoneNamed(cookie)?.name ?? "UTC";
       visitor.cookies.set("pm_zone", cookie);
-      const { text } = await visitor.get(`${base}/replay?since=2026-10-09T14:00&tz=Europe/Berlin`);
+      const { text } = await visitor.get(`${base}/resend?since=2026-10-09T14:00&tz=Europe/Berlin`);
       assert.ok(text.includes(`Times are in ${zone}.`) && text.includes(`(${zone})</label>`), zone);
       assert.ok(text.includes(`value="2026-10-09T${wall}"`), "a colleague's link means the same instant");
     }));
@@ -63,7 +63,7 @@ Deno.test(
         ...["", "/endpoints", "/events", "/events?status=undelivered", "/audit"].map((rest) =>
           `/console/${acme.id}${rest}`
         ),
-        ...["", "/deliveries", "/replay", "/recover", "/settings"].map((rest) => base + rest),
+        ...["", "/deliveries", "/resend", "/cancel", "/settings"].map((rest) => base + rest),
         `/console/events/${events[0]!.id}`,
       ]
     ) {

@@ -9,14 +9,14 @@ Deno.test(
     const { platform: key, lone, p } = await world(api), visitor = await signedIn(api, key);
     const own = `/v1/tenants/${lone}/event-types/orders%2Fpayed`, wider = "/v1/event-types/orders%2Fpayed";
     for (const path of [own, wider]) await api.call("PUT", path, { key });
-    const page = `/console/${lone}/catalogue/orders%2Fpayed`;
+    const page = `/console/${lone}/event-types/view/orders%2Fpayed`;
     const act = (action: string) => visitor.post(page, { action, whose: lone });
     const offered = async () =>
       (await visitor.get(`/console/${lone}/endpoints/new`)).text.includes("orders/payed");
     await visitor.get(page);
     await act("archive");
     assert.match((await visitor.get(page)).text, /This type is archived/);
-    assert.match((await visitor.get(`/console/${lone}/catalogue`)).text, /Archived[^]*orders\/payed/);
+    assert.match((await visitor.get(`/console/${lone}/event-types`)).text, /Archived[^]*orders\/payed/);
     assert.equal(await offered(), false);
     await act("restore");
     assert.equal(await offered(), true);
@@ -27,8 +27,8 @@ Deno.test(
     );
     assert.deepEqual(statuses, [404, 200]);
 
-    const partner = await signedIn(api, p.key), theirs = `/console/${p.id}/catalogue/orders%2Fpayed`;
-    assert.doesNotMatch((await partner.get(theirs)).text, /Delete this type/);
+    const partner = await signedIn(api, p.key), theirs = `/console/${p.id}/event-types/view/orders%2Fpayed`;
+    assert.doesNotMatch((await partner.get(theirs)).text, /event-types\/delete/);
     assert.equal((await partner.post(theirs, { action: "delete", whose: "platform" })).status, 404);
   }),
 );
@@ -55,17 +55,17 @@ Deno.test(
     });
     await visitor.enter(link.body.url);
     for (
-      const path of [`/console/${lone}/catalogue`, `/console/${lone}/endpoints/new`, "/docs/event-types"]
+      const path of [`/console/${lone}/event-types`, `/console/${lone}/endpoints/new`, "/docs/event-types"]
     ) {
       const { text } = await visitor.get(path);
       assert.deepEqual(Object.keys(types).filter((name) => text.includes(name)), ["order.old"], path);
     }
     for (const name of ["order.gone", "order.secret"]) {
-      assert.equal((await visitor.get(`/console/${lone}/catalogue/${name}`)).status, 404);
+      assert.equal((await visitor.get(`/console/${lone}/event-types/view/${name}`)).status, 404);
     }
-    const { text } = await visitor.get(`/console/${lone}/catalogue/order.old`);
-    assert.match(text, /deprecated[^]*version 2[^]*later_field[^]*version 1[^]*first_field/);
-    assert.doesNotMatch(text, /Delete this type/);
+    const { text } = await visitor.get(`/console/${lone}/event-types/view/order.old`);
+    assert.match(text, /Deprecated[^]*version 2[^]*later_field[^]*version 1[^]*first_field/);
+    assert.doesNotMatch(text, /event-types\/delete/);
     assert.match((await visitor.get("/docs/event-types")).text, /later_field/);
   }),
 );

@@ -12,7 +12,7 @@ Deno.test(
     await api.call("PUT", "/v1/event-types/message.sent", { key, body });
     await api.call("PUT", "/v1/branding", { key, body: { name: "Chat" } });
     const pages = [
-      await visitor.get(`/console/${lone}/catalogue/message.sent`),
+      await visitor.get(`/console/${lone}/event-types/view/message.sent`),
       await api.call("GET", "/docs/event-types"),
     ];
     for (const { text } of pages) assert.match(text, /A chat message\.[^]*12345678901234567890/);
@@ -32,7 +32,7 @@ Deno.test(
     assert.ok(docs.text.length < 500_000);
     for (const i of types.keys()) {
       assert.ok(docs.text.includes(`large.t${i}`));
-      const page = await visitor.get(`/console/${lone}/catalogue/large.t${i}`);
+      const page = await visitor.get(`/console/${lone}/event-types/view/large.t${i}`);
       assert.equal(page.status, 200);
       leftOut.push(page.text.includes("too long for this page"));
     }

@@ -22,17 +22,16 @@ Deno.test(
   "console: the catalogue and an event link to the page of their type, also across a sign-in",
   withApi(async (api) => {
     const { key, tenant, visitor } = await withTypes(api);
-    const { text } = await visitor.get(`/console/${tenant}/catalogue`);
+    const { text } = await visitor.get(`/console/${tenant}/event-types`);
     const linkTo = (name: string, html: string): string => {
-      const link = [...html.matchAll(/<a class="mono[^"]*" href="([^"]+)">([^<]+)/g)].find((a) =>
-        a[2] === name
-      )!;
+      const links = html.matchAll(/href="([^"]+\/event-types\/view\/([^"]+))"/g);
+      const link = links.find((a) => decodeURIComponent(a[2]!) === name)!;
       return new URL(link[1]!, ORIGIN).pathname;
     };
     for (const name of NAMES) {
       const page = await visitor.get(linkTo(name, text));
-      assert.deepEqual(found(page.text, /<h1[^>]*>([^<]+)/g), [name]);
-      assert.match(page.text, /This type has no example[^]*This type has no schema/);
+      assert.deepEqual(found(page.text, /<h1><code>([^<]+)/g), [name]);
+      assert.match(page.text, /No schema[^]*No example/);
     }
     const sent = await api.call("POST", "/v1/events", { key, body: { tenant, type: "a/../b", data: {} } });
     const path = linkTo("a/../b", (await visitor.get(`/console/events/${sent.body.event.id}`)).text);
@@ -40,7 +39,7 @@ Deno.test(
     const guest = new Visitor(api);
     await guest.get("/console/sign-in");
     assert.equal((await guest.post("/console/sign-in", { key, next: path })).location, path);
-    assert.equal((await visitor.get(`/console/${tenant}/catalogue/%E0`)).status, 404);
+    assert.equal((await visitor.get(`/console/${tenant}/event-types/view/%E0`)).status, 404);
   }),
 );
 

@@ -48,8 +48,8 @@ Deno.test(
   withApi(async (api) => {
     const { key, tenant, register } = await shop(api), visitor = await signedIn(api, key);
     for (const name of ["a.b", "a%2Fb", "a_b"]) await register(name);
-    const { text } = await visitor.get(`/console/${tenant}/catalogue`);
-    const headings = [...text.matchAll(/scope="rowgroup"[^>]*>(a[^<]*)/g)].map(([, heading]) => heading);
+    const { text } = await visitor.get(`/console/${tenant}/event-types`);
+    const headings = [...text.matchAll(/data-group="(a[^"]*)/g)].map(([, heading]) => heading);
     assert.deepEqual(headings.sort(), ["a.*", "a/*", "a_*"]);
   }),
 );

@@ -1,0 +1,51 @@
+/** The list of event types and a type's page. */
+import assert from "node:assert/strict";
+import { typesSeen } from "../../../actors/event_types/seen_types.ts";
+import type { Timers } from "../../../lib/runtime/ports.ts";
+import { URL_OK, withApi, world } from "../../api/support.ts";
+import { signedIn } from "../support.ts";
+
+Deno.test(
+  "event types: search, fields as text, the raw schema, old links, and a count only where it is complete",
+  withApi(async (api) => {
+    const { platform: key, p } = await world(api), visitor = await signedIn(api, key);
+    const schema = '{"properties":{"<i>":{"description":"<i>","maximum":12345678901234567890}}}';
+    await api.call("PUT", "/v1/event-types/lot%2Fsold", {
+      key,
+      body: `{"description":"Hammer fell.","schema":${schema}}`,
+    });
+    await api.call("POST", `/v1/tenants/${p.tenant}/webhooks`, {
+      key,
+      body: { url: URL_OK, events: ["lot/*"] },
+    });
+    const byOldLink = async (scope: string, rest: string): Promise<string> =>
+      (await visitor.get((await visitor.get(`/console/${scope}/catalogue${rest}`)).location!)).text;
+    const list = await byOldLink(p.tenant, "?q=HAMMER");
+    assert.deepEqual(list.match(/(?<=title=")[^"]+(?=" data-item)/g), ["lot/sold"]);
+    assert.deepEqual([list.includes('data-field="&lt;i&gt;"'), list.includes("<i>")], [true, false]);
+    assert.equal(await byOldLink(p.tenant, "/lot%2Fsold?download=schema"), schema);
+    for (const [scope, count] of [[p.tenant, "1"], [p.id], ["platform"]]) {
+      assert.equal(
+        /id="subscribers".*class="count">(\d+)/s.exec(await byOldLink(scope!, "/lot%2Fsold"))?.[1],
+        count,
+      );
+    }
+  }),
+);
+
+Deno.test(
+  "L1: a list of types yields to the event loop after large rows, and not after small ones",
+  withApi(async ({ services }) => {
+    for (const [chars, expected] of [[10, 0], [20_000, 2]] as const) {
+      for (let i = 0; i < 50; i++) {
+        await services.eventTypes.put("platform", { name: `t${i}`, example: "x".repeat(chars) });
+      }
+      let pauses = 0;
+      const after: Timers["after"] = (ms, run) => (pauses++, services.timers.after(ms, run));
+      await Array.fromAsync(
+        typesSeen({ kv: services.kv, timers: { ...services.timers, after } }, { level: "platform" }),
+      );
+      assert.equal(pauses, expected);
+    }
+  }),
+);
