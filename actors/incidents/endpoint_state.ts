@@ -83,7 +83,7 @@ async function latestFailure(kv: Kv, { row, health, degraded }: EndpointSummary)
   const event = row.enabled && !allFail(row, health)
     ? (degraded?.types[0] ?? degraded?.share)?.event
     : undefined;
-  if (event === undefined) return (await lastFailure(kv, row.id)).last;
+  if (event === undefined) return await lastFailure(kv, row.id);
   const { row: state } = await readState(kv, row.id, event);
   const attempts = await readAttempts(kv, row.id, state?.ids.slice(-2) ?? []);
   return attempts.findLast((one) => one !== null && hasFailed(one)) ?? null;
