@@ -5,7 +5,7 @@ import { consentRows } from "./pages/alerts/consent.tsx";
 import { alertLinkRow } from "./pages/alerts/open.tsx";
 import { alertRecipientRows } from "./pages/alerts/recipients.tsx";
 import { dashboardRows } from "./pages/dashboard/rows.ts";
-import { endpointFormRows } from "./pages/endpoint/form/rows.ts";
+import { endpointFormRows } from "./pages/endpoint/settings/rows.ts";
 import { endpointRows } from "./pages/endpoint/rows.ts";
 import { eventTypeRows } from "./pages/event_type/rows.ts";
 import { eventRows } from "./pages/events/rows.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { CODE_VERSIONS_KEPT, MAX_CODE_CHARS } from "../../lib/runtime/sandbox/limits.ts";
 import { JsonText } from "../../routes/console/ui/json_text.tsx";
-import { changesOf } from "../../routes/console/pages/transformation/changes.ts";
+import { changesOf } from "../../routes/console/pages/endpoint/settings/transformation/changes.ts";
 import { type Json, refused } from "../api/support.ts";
 import { FAILS_ON_FIRST, RANDOM, returning, scene } from "./support.ts";
 

@@ -48,3 +48,15 @@ export async function takeRoom(row: EndpointRow, { d, scope, checks, writes }: C
   writes.push(setRow(key, (value ?? 0) + 1));
   return row;
 }
+
+/** How many endpoints the scope has, and how many it may have. */
+export async function endpointUsage(
+  d: EndpointLimitDeps,
+  scope: Scope,
+): Promise<{ used: number; limit: number }> {
+  const [limit, { value }] = await Promise.all([
+    endpointLimitOf(d, scope),
+    d.kv.get(endpointKeys.endpointCount(scope)),
+  ]);
+  return { used: value ?? 0, limit };
+}

@@ -39,7 +39,7 @@ export const FLAGS = {
   catch_up: flag({
     default: true,
     label: "After an outage",
-    help: "A catch-up begins when the endpoint succeeds again. It uses none of the scheduled attempts.",
+    help: "An extra attempt when the endpoint succeeds again. It uses none of the scheduled ones.",
     api: "Whether waiting retries are sent early when the endpoint succeeds again after an outage. " +
       "They use up no scheduled attempt. Default: true.",
     option: {
@@ -48,7 +48,7 @@ export const FLAGS = {
       line: "catch-up",
     },
     section: "retries",
-    choices: { "": "Catch up: send waiting retries early", off: "Keep the retry schedule" },
+    choices: { "": "Retry as soon as it recovers", off: "Keep the retry schedule" },
   }),
   svix_headers: flag({
     default: false,

@@ -17,6 +17,7 @@ import controls from "./styles/controls.css" with { type: "text" };
 import events from "./styles/events.css" with { type: "text" };
 import eventTypes from "./styles/event_types.css" with { type: "text" };
 import deliveries from "./styles/deliveries.css" with { type: "text" };
+import endpointForm from "./styles/endpoint_form.css" with { type: "text" };
 import fields from "./styles/fields.css" with { type: "text" };
 import frames from "./styles/frames.css" with { type: "text" };
 import help from "./styles/help.css" with { type: "text" };
@@ -28,6 +29,7 @@ import tokens from "./styles/tokens.css" with { type: "text" };
 import { notFound } from "../../../lib/errors.ts";
 import { keep, keepArchive, type Kept } from "../../server/kept.ts";
 import { CONSOLE_HEADERS } from "../headers.ts";
+import { choiceStyles } from "../pages/endpoint/form/styles.ts";
 import type { OpenRow } from "../table.ts";
 import { themeCss } from "../theme.ts";
 
@@ -57,6 +59,8 @@ const STYLES: readonly string[] = [
   panes,
   frames,
   responsive,
+  endpointForm,
+  choiceStyles,
   portal,
   deliveries,
   events,

@@ -1,5 +1,5 @@
 /** What the API refused, arranged by the fields of a form. */
-import { ApiError } from "../../../lib/errors.ts";
+import { ApiError, type FieldError } from "../../../lib/errors.ts";
 import { fieldErrorsOf } from "../field_errors.ts";
 import type { Html } from "../table.ts";
 import { Refused } from "../ui/kit.ts";
@@ -22,8 +22,16 @@ export const refusalAt = (id: string, message: string): Refusal => ({
   errors: new Map([[id, message]]),
 });
 
-/** An error that belongs to no field goes into the title. @throws what no change to the form can fix */
-export function refusalOf(thrown: unknown, labels: Labels): Refusal {
+/**
+ * An error that belongs to no field goes into the title.
+ * @param locate gives an error the id of its field, where that is not its path
+ * @throws what no change to the form can fix
+ */
+export function refusalOf(
+  thrown: unknown,
+  labels: Labels,
+  locate = (error: FieldError): FieldError => error,
+): Refusal {
   if (!(thrown instanceof ApiError) || thrown.status >= 500) throw thrown;
   const { code, details } = thrown, missing = `${code.replace(/_not_found$/, "")}_id`;
   if (thrown.status === 404) {
@@ -42,13 +50,13 @@ export function refusalOf(thrown: unknown, labels: Labels): Refusal {
       "This form was submitted twice, and the first request is still running. Check the list before you retry.";
     return { title, errors: new Map() };
   }
-  const byField = Map.groupBy(fieldErrorsOf(thrown), ({ path }) => /^\w*/.exec(path)![0]);
+  const byField = Map.groupBy(fieldErrorsOf(thrown).map(locate), ({ path }) => /^\w*/.exec(path)![0]);
   const errors = new Map<string, string>();
   for (const [id, found] of byField) {
     if (!Object.hasOwn(labels, id)) continue;
     const messages = found.slice(0, MAX_MESSAGES_PER_FIELD)
       .map(({ path, message }) => path === id ? message : `${path}: ${message}`);
-    errors.set(id, messages.join("; "));
+    errors.set(id, [...new Set(messages)].join("; "));
   }
   const isExplained = errors.size > 0 && errors.size === byField.size;
   return { title: isExplained ? CHECK_FIELDS : `${thrown.message} ${thrown.fix}`, errors };

@@ -56,9 +56,8 @@ export const ruleSettings = {
     matching: true,
     plain: {
       section: "channels",
-      help:
-        `Up to ${MAX_CHANNELS} names, separated by commas. Only events with one of them are sent, so none without channels. Empty: all events.`,
-      input: { spellcheck: "false", autocapitalize: "none", placeholder: "project_7, project_8" },
+      help: `Up to ${MAX_CHANNELS} names, separated by commas. Only events with one of them are sent.`,
+      input: { placeholder: "All events" },
       parse: (text) => text.match(/[^\s,]+/g),
       format: (names: string[]) => names.join(", "),
     },

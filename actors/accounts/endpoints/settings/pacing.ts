@@ -12,15 +12,13 @@ import { withoutStreak } from "../../../delivery/endpoints/health.ts";
 import { withThrottleLifted } from "../../../delivery/endpoints/throttle.ts";
 import { nullableColumn, setting } from "./setting.ts";
 
-export const RATE_HELP = "A rate limit, including retries and replays: 0.5 is 30 a minute.";
-
 export const perSecond = z.number("must be a number such as 1000 or 0.5")
   .min(MIN_PER_SECOND, `must be at least ${MIN_PER_SECOND}`)
   .max(MAX_PER_SECOND, `must be at most ${MAX_PER_SECOND}`);
 
 export const pacingSettings = {
   max_per_second: setting({
-    label: "Requests a second",
+    label: "Rate limit",
     given: perSecond.nullable().meta({
       description: "Requests a second, over all instances. It may be a fraction: 0.5 is 30 a minute.",
     }).optional(),
@@ -29,7 +27,7 @@ export const pacingSettings = {
     shown: z.nonoptional(endpointRow.shape.max_per_second),
     plain: {
       section: "general",
-      help: `${RATE_HELP} Empty: concurrency adapts to its response time.`,
+      help: "Requests per second: 0.5 is 30 a minute.",
       // A number input drops a decimal comma in some browsers.
       input: { inputmode: "decimal" },
       parse: (text) => parseRate(text) ?? undefined,
@@ -37,7 +35,7 @@ export const pacingSettings = {
     },
   }),
   ordering: setting({
-    label: "Order",
+    label: "Ordering",
     given: z.enum(["owner"]).nullable().meta({
       description:
         "`owner`: an owner's next event is sent when the previous one has ended. Other owners are not blocked.",
@@ -46,14 +44,13 @@ export const pacingSettings = {
     shown: z.nonoptional(endpointRow.shape.ordering),
     plain: {
       section: "general",
-      help:
-        "An owner is what events are about, such as one invoice. While one of its events fails, its later ones wait. Other owners are not blocked.",
-      choices: { "": "None", owner: "One by one for each owner" },
+      help: "An owner is what events are about, such as one invoice. A failing event delays only that owner.",
+      choices: { "": "Any order (fastest)", owner: "In sequence for each owner" },
       option: { name: "ordered", sets: "owner", about: "send each owner's events one after the other" },
     },
   }),
   on_dead: setting({
-    label: "After a lost event",
+    label: "After a failed event",
     given: z.enum(["continue", "stop"]).nullable().meta({
       description:
         "With `ordering`. `stop`: a dead or missed event stops its owner until it is sent again or skipped. Otherwise the next one is sent.",
@@ -62,8 +59,7 @@ export const pacingSettings = {
     shown: z.nonoptional(endpointRow.shape.on_dead),
     plain: {
       section: "general",
-      help:
-        "Only with ordering. Lost: its last attempt failed, or the endpoint was disabled. A stopped owner waits until someone resends or skips that event.",
+      help: "Only with ordering. A stopped owner waits until you resend or skip the failed event.",
       choices: { "": "Send the next event", stop: "Stop its owner" },
       option: {
         value: "WHAT",

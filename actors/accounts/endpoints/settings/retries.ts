@@ -56,7 +56,6 @@ export const retrySettings = {
     plain: {
       section: "retries",
       help: "Delays between attempts, such as 30s, 5m, 2h, or none for a single attempt.",
-      input: { autocapitalize: "off", spellcheck: "false" },
       parse(text) {
         const parsed = parseSchedule(text);
         return "problem" in parsed ? parsed : parsed.schedule;
@@ -74,10 +73,8 @@ export const retrySettings = {
     shown: z.int().nullable().meta({ description: "The endpoint's own timeout. Null: the default." }),
     plain: {
       section: "retries",
-      help: `How long the receiver has to respond, up to ${MAX_TIMEOUT_S}. Empty: ${
-        DEADLINE_MS / SECOND_MS
-      }.`,
-      input: { type: "number", min: 1, max: MAX_TIMEOUT_S },
+      help: `How long the receiver has to respond, up to ${MAX_TIMEOUT_S}.`,
+      input: { type: "number", min: 1, max: MAX_TIMEOUT_S, placeholder: DEADLINE_MS / SECOND_MS },
       parse: (text) => parseDuration(text.trim()) ?? { problem: "must be a number of seconds" },
       option: {
         name: "timeout",
@@ -103,6 +100,7 @@ export const retrySettings = {
       help:
         "Statuses that count as delivered in addition to 2xx, such as 302 for Google Apps Script or 409 for a " +
         "duplicate. A redirect is never followed.",
+      input: { placeholder: "Only 2xx" },
       parse: (text) => parseStatuses(text) ?? { problem: STATUS_LIST_RULE },
       format: (statuses: number[]) => statuses.join(", "),
       option: { value: "302,409", about: "statuses that count as delivered, in addition to 2xx" },

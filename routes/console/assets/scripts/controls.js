@@ -75,3 +75,23 @@ on("keydown", "body", (_, event) => {
   search.focus();
   search.select();
 });
+
+// The picker of event types: "All" and single types exclude each other, and each group counts its ticks.
+on("input", ".picker :is([name=all], [name=events])", async (input) => {
+  const picker = input.closest(".picker");
+  if (input.name === "events") picker.querySelector("[name=all]").checked = false;
+  else {
+    for (const box of picker.querySelectorAll("input[name=events]")) box.checked = false;
+    for (const area of picker.querySelectorAll("textarea")) area.value = "";
+  }
+  for (const group of picker.querySelectorAll("[data-group]")) {
+    const { length } = group.querySelectorAll(":checked");
+    group.querySelector("[data-selected]").textContent = length > 0 ? `${length} selected` : "";
+  }
+  // The example beside the form follows the type that was ticked last.
+  if (input.name === "all" || !input.checked || !document.getElementById("example")?.offsetWidth) return;
+  const url = new URL(location.href), action = ++actions;
+  url.searchParams.set("events", input.value);
+  const { page } = await load(url).catch(() => ({}));
+  if (page && action === actions) update("example", page);
+});

@@ -7,11 +7,8 @@ import type { Endpoint, Place } from "../../reach.ts";
 import { EndpointBadge } from "../../status.tsx";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
 import { Copy, Form, Icon, Menu } from "../../ui/kit.ts";
-import { UrlNotice } from "../chat/parts.tsx";
-import { TlsNotice } from "../authentication/tls_notice.tsx";
 import { mayManage } from "./acts.tsx";
-import { mayCreate } from "./list.tsx";
-import { HeadersNotice } from "./headers.tsx";
+import { SettingNotices } from "./settings/notices.tsx";
 import { AudienceMark } from "../../parts/audience.tsx";
 
 export const baseOf = ({ id }: Pick<EndpointRow, "id">): string => `/console/endpoints/${id}`;
@@ -87,9 +84,7 @@ export function EndpointHead(p: EndpointProps & { hasUndelivered?: boolean }): H
           {manage && <MoreActions {...p} />}
         </div>
       </div>
-      <UrlNotice problem={endpoint.urlProblem} place={mayCreate(place, c.visitor) ? place : null} />
-      <HeadersNotice row={row} edit={manage ? `${base}/edit` : null} />
-      <TlsNotice c={c} row={row} change={manage ? `${base}/authentication#tls` : null} />
+      <SettingNotices c={c} endpoint={endpoint} />
     </>
   );
 }

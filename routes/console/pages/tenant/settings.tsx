@@ -16,13 +16,13 @@ import {
   metadataBody,
   metadataText,
 } from "../../forms/edited_fields.tsx";
-import { refusedBy } from "../endpoint/form/refused.ts";
+import { refusalOf } from "../../forms/refusal.tsx";
 import { newOnce } from "../endpoint/acts.tsx";
 import { EXTERNAL_ID_HINT } from "./create.tsx";
 import { DeleteTenantCard } from "./delete.tsx";
 import { POLICY_FIELDS, policyBody, policyText } from "./policy_fields.ts";
 
-type Refusal = ReturnType<typeof refusedBy>;
+type Refusal = ReturnType<typeof refusalOf>;
 
 /** The ids can be set once, by a platform or partner key. */
 const NAME_FIELDS = {
@@ -147,7 +147,13 @@ async function save(c: ConsoleContext, tenant_id: string): Promise<Refusal | nul
     if (thrown instanceof ApiError && thrown.code === "already_exists") {
       return refusalAt(String(thrown.details?.field), "is already in use");
     }
-    const refusal = refusedBy(thrown);
+    const refusal = refusalOf(thrown, {
+      name: "Name",
+      slug: "Slug",
+      external_id: "External id",
+      metadata: "Metadata",
+      policy: "Policy",
+    });
     refusal.errors.delete("policy");
     for (const { path, message } of thrown instanceof ApiError ? fieldErrorsOf(thrown) : []) {
       if (path.startsWith("policy.")) refusal.errors.set(path.slice("policy.".length), message);

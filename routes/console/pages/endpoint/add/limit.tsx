@@ -1,6 +1,5 @@
 /** Says that a scope has as many endpoints as it may have, before anybody fills in a form. */
-import { endpointLimitOf } from "../../../../../actors/accounts/endpoints/limit.ts";
-import { endpointKeys } from "../../../../../lib/store/rows/endpoints.ts";
+import { endpointUsage } from "../../../../../actors/accounts/endpoints/limit.ts";
 import { count, plural } from "../../../format.ts";
 import type { Place } from "../../../reach.ts";
 import type { ConsoleContext, Html } from "../../../table.ts";
@@ -8,11 +7,7 @@ import { Note } from "../../../ui/kit.ts";
 
 /** Null while there is room for another endpoint. */
 export async function limitNote({ services, visitor }: ConsoleContext, place: Place): Promise<Html | null> {
-  const [limit, { value }] = await Promise.all([
-    endpointLimitOf(services, place.scope),
-    services.kv.get(endpointKeys.endpointCount(place.scope)),
-  ]);
-  const excess = (value ?? 0) - limit;
+  const { used, limit } = await endpointUsage(services, place.scope), excess = used - limit;
   if (excess < 0) return null;
   return (
     <Note tone="warn" title={`The limit of ${plural(limit, "endpoint")} is reached.`}>

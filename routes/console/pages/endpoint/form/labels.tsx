@@ -1,11 +1,5 @@
-/**
- * An endpoint's `external_id` and `metadata` in its form and its settings. They belong to the application, so the portal
- * changes neither and shows only the id.
- */
+/** The parts for `external_id` and `metadata`. The application may change them while the form is open. */
 import { SETTINGS } from "../../../../../actors/accounts/endpoints/settings/all.ts";
-import type { EndpointRow } from "../../../../../lib/store/rows/endpoints.ts";
-import { escapeBidi } from "../../../format.ts";
-import type { ConsoleContext, Html } from "../../../table.ts";
 import {
   EditedField,
   editedText,
@@ -13,55 +7,31 @@ import {
   metadataBody,
   metadataText,
 } from "../../../forms/edited_fields.tsx";
-import { Fact } from "../plain_settings.tsx";
+import type { Part } from "./part.ts";
 
-/** What was edited, as the API takes it. @throws ApiError 400 */
-export function labelsBody({ form, visitor }: ConsoleContext): Record<string, unknown> {
-  if (visitor.portal) return {};
-  const id = editedText(form, "external_id");
-  return { ...id !== undefined && { external_id: id || null }, ...metadataBody(form) };
-}
+const labelPart = (name: "external_id" | "metadata", hint: string, read: Part["read"]): Part => ({
+  setting: name,
+  labels: { [name]: SETTINGS[name].label },
+  isInternal: true,
+  read,
+  render: ({ c, row, refusal, isReadOnly }) => (
+    <EditedField
+      form={c.form}
+      name={name}
+      label={SETTINGS[name].label}
+      hint={hint}
+      stored={name === "metadata" ? metadataText(row?.metadata) : row?.external_id ?? ""}
+      error={refusal?.errors.get(name)}
+      multiline={name === "metadata"}
+      disabled={isReadOnly}
+    />
+  ),
+});
 
-export function LabelFields(
-  { c: { form, visitor }, row, error }: {
-    c: ConsoleContext;
-    row: EndpointRow | null;
-    error: (name: string) => string | undefined;
-  },
-): Html {
-  if (visitor.portal) return null;
-  const isUsed = (["external_id", "metadata"] as const).some((name) => form.get(name) || row?.[name]);
-  return (
-    <details class="group" open={isUsed}>
-      <summary>External id and metadata</summary>
-      <div class="form">
-        <EditedField
-          form={form}
-          name="external_id"
-          stored={row?.external_id ?? ""}
-          label={SETTINGS.external_id.label}
-          hint="Your own id of this endpoint. The search finds it, and no other endpoint here may have it."
-          error={error("external_id")}
-        />
-        <EditedField
-          form={form}
-          name="metadata"
-          stored={metadataText(row?.metadata)}
-          label={SETTINGS.metadata.label}
-          hint={METADATA_HINT}
-          error={error("metadata")}
-          multiline
-        />
-      </div>
-    </details>
-  );
-}
-
-export function LabelRows({ row, portal }: { row: EndpointRow; portal: boolean }): Html {
-  const texts = { ...row, metadata: portal ? undefined : metadataText(row.metadata) };
-  return (["external_id", "svix_id", "metadata"] as const).map((name) => (
-    <Fact label={SETTINGS[name].label}>
-      {texts[name] && <code class="wrap">{escapeBidi(texts[name])}</code>}
-    </Fact>
-  ));
-}
+export const labelParts: readonly Part[] = [
+  labelPart("external_id", "Your own id of this endpoint. The search finds it.", ({ c }) => {
+    const id = editedText(c.form, "external_id");
+    return { external_id: id === "" ? null : id };
+  }),
+  labelPart("metadata", METADATA_HINT, ({ c }) => metadataBody(c.form)),
+];

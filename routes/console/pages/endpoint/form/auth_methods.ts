@@ -1,22 +1,13 @@
-/** The methods of `auth` and their fields, as data for the form and for the list of what is set. */
-import { invalidRequest } from "../../../../lib/errors.ts";
-import { MASK } from "../../../../lib/http/auth/credentials.ts";
-import { paramLines, parseParamLines } from "../../../../lib/http/auth/extra_params.ts";
-import type { AuthShown } from "../../../../lib/store/rows/endpoint_auth.ts";
+/** The methods of `auth` and their fields, as data for the form. */
+import { invalidRequest } from "../../../../../lib/errors.ts";
+import { MASK } from "../../../../../lib/http/auth/credentials.ts";
+import { paramLines, parseParamLines } from "../../../../../lib/http/auth/extra_params.ts";
+import type { AuthShown } from "../../../../../lib/store/rows/endpoint_auth.ts";
+import type { InputSpec } from "./input.tsx";
 
 export type AuthType = AuthShown["type"];
 
-export interface AuthField {
-  /** As in the API. */
-  name: string;
-  label: string;
-  hint?: string;
-  placeholder?: string;
-  secret?: true;
-  required?: true;
-}
-
-export const AUTH_METHODS: Record<AuthType, { label: string; fields: readonly AuthField[] }> = {
+export const AUTH_METHODS: Record<AuthType, { label: string; fields: readonly InputSpec[] }> = {
   basic: {
     label: "Basic authentication",
     fields: [
@@ -27,7 +18,7 @@ export const AUTH_METHODS: Record<AuthType, { label: string; fields: readonly Au
   bearer: {
     label: "Bearer token",
     fields: [
-      { name: "token", label: "Token", hint: "Sent after the word Bearer.", secret: true, required: true },
+      { name: "token", label: "Token", hint: "Sent after the word Bearer.", secret: true },
     ],
   },
   oauth2: {
@@ -38,17 +29,22 @@ export const AUTH_METHODS: Record<AuthType, { label: string; fields: readonly Au
         label: "Token URL",
         hint: "Tokens are fetched here, and renewed before they expire.",
         placeholder: "https://login.example.com/oauth/token",
-        required: true,
       },
-      { name: "client_id", label: "Client id", required: true },
-      { name: "client_secret", label: "Client secret", secret: true, required: true },
-      { name: "scopes", label: "Scopes", hint: "Optional. Separate them with spaces." },
-      { name: "audience", label: "Audience", hint: "Optional. Auth0 asks for the API's identifier here." },
+      { name: "client_id", label: "Client ID" },
+      { name: "client_secret", label: "Client secret", secret: true },
+      { name: "scopes", label: "Scopes", optional: true, hint: "Separate them with spaces." },
+      {
+        name: "audience",
+        label: "Audience",
+        optional: true,
+        hint: "Auth0 asks for the API's identifier here.",
+      },
       {
         name: "extra_params",
         label: "Extra parameters",
-        hint:
-          "Optional. One name=value per line, for the token request. Values are hidden once saved, except that of resource: *** keeps one.",
+        rows: 2,
+        optional: true,
+        hint: "One name=value per line. *** keeps a stored value.",
         placeholder: "resource=https://api.example.com",
       },
     ],
@@ -56,9 +52,6 @@ export const AUTH_METHODS: Record<AuthType, { label: string; fields: readonly Au
 };
 
 export const AUTH_TYPES = Object.keys(AUTH_METHODS) as AuthType[];
-
-export const authTypeOf = (text: string | null): AuthType | undefined =>
-  AUTH_TYPES.find((type) => type === text);
 
 /** The checkbox for an API key as the user name. */
 export const NO_PASSWORD = "no_password";
@@ -70,7 +63,7 @@ export const usesCertificate = (auth: AuthShown | undefined): boolean =>
   auth?.type === "oauth2" && auth.client_secret === null;
 
 /** Whether the field has a stored value that is not shown. Left empty, it keeps that value. */
-export const isHidden = (type: AuthType, field: AuthField, stored: AuthShown | undefined): boolean =>
+export const isHidden = (type: AuthType, field: InputSpec, stored: AuthShown | undefined): boolean =>
   stored?.type === type && !usesCertificate(stored) &&
   (field.secret === true || shownValue(stored, field.name) === MASK);
 
@@ -109,11 +102,6 @@ function oauth2From(form: URLSearchParams): Record<string, unknown> {
   }
   return { extra_params, client_secret: null };
 }
-
-/** Whether the form was sent with a secret of this method, which a page that shows the form again leaves out. */
-export const hasTypedSecret = (type: AuthType, form: URLSearchParams): boolean =>
-  AUTH_METHODS[type].fields.some(({ name, secret }) => secret && form.get(name)) ||
-  type === "basic" && form.has(NO_PASSWORD) && Boolean(form.get("username"));
 
 /** A field that is not secret, as text. Empty: it is not set. */
 export const shownValue = (auth: AuthShown, name: string): string =>

@@ -1,0 +1,151 @@
+/** The form that adds an endpoint. It holds the fields of every offered kind, and shows those of the chosen one. */
+import { appliesTo } from "../../../../../actors/accounts/endpoints/settings/applicable.ts";
+import { CHAT_SERVICES, INTEGRATIONS } from "../../../../../lib/destinations/chat/services.ts";
+import { DESTINATION_KINDS, type KindName } from "../../../../../lib/destinations/kinds.ts";
+import { pretty, stringify } from "../../../../../lib/json/json.ts";
+import { DEADLINE_MS, SECOND_MS } from "../../../../../lib/limits.ts";
+import { summarizeSchedule } from "../../../../../lib/retries/schedule_text.ts";
+import { exampleOf } from "../../../../api/deliveries.ts";
+import { RefusalNote } from "../../../forms/refusal.tsx";
+import { offersKind } from "../../../offers.ts";
+import { type ConsoleContext, type Html, page, type PageView } from "../../../table.ts";
+import { Code, Fold, Form, Head, Icon, type IconName, Note } from "../../../ui/kit.ts";
+import { authPart } from "../form/auth.tsx";
+import { filterPart } from "../form/filter.tsx";
+import { When } from "../form/input.tsx";
+import { type EndpointForm, isInUse, isOffered, labelsOf, type Part } from "../form/part.ts";
+import { plainPart } from "../form/plain.tsx";
+import { secretPart } from "../form/signatures.tsx";
+import { destinationPart, urlPart } from "../form/target.tsx";
+import { chosenTypes, identitiesPart, typesPart } from "../form/types.tsx";
+import { allCustomersPart } from "./all_customers.tsx";
+
+export const TITLE = "Add endpoint";
+
+const TARGET = [urlPart, destinationPart, plainPart("description")];
+const ADVANCED = [
+  authPart,
+  ...(["channels", "max_per_second", "ordering"] as const).map(plainPart),
+  filterPart,
+  identitiesPart,
+  secretPart,
+];
+export const PARTS: readonly Part[] = [allCustomersPart, ...TARGET, typesPart, ...ADVANCED];
+
+const ICONS: { [Kind in KindName]?: IconName } = {
+  webhook: "globe",
+  slack: "hash",
+  teams: "users",
+  discord: "messageSquare",
+  sns: "radio",
+  eventbridge: "route",
+  s3: "archive",
+};
+/** A longer example is cut (L1). */
+const MAX_EXAMPLE_CHARS = 2_000;
+
+export const offeredKinds = (c: ConsoleContext): KindName[] =>
+  (Object.keys(DESTINATION_KINDS) as KindName[]).filter((kind) => offersKind(c, kind));
+
+export async function addPage(f: EndpointForm): Promise<PageView> {
+  const { c, place } = f, list = `/console/${place.path}/endpoints`, offered = offeredKinds(c);
+  const fields = (parts: readonly Part[]): Html =>
+    parts.filter((part) => isOffered(f, part)).map((part) => {
+      const kinds = offered.filter((kind) => appliesTo(part.setting, kind));
+      return kinds.length > 0 && <When kinds={kinds}>{part.render(f)}</When>;
+    });
+  const topics = ADVANCED.filter((part) => isOffered(f, part) && part !== identitiesPart)
+    .map(({ setting, labels }) => labels[setting]);
+  const summary = (
+    <>
+      <b>Advanced</b>
+      <small class="push clip">{topics.join(" · ")}</small>
+    </>
+  );
+  const body = (
+    <>
+      <Head title={TITLE} back={[list, "Endpoints"]} />
+      <div class="form-page">
+        <Form c={c} action={c.url.pathname + c.url.search} label={TITLE}>
+          {/* Enter presses the first button of a form, which must not be "Test filter". */}
+          <input type="submit" hidden />
+          <RefusalNote refusal={f.refusal} labels={labelsOf(PARTS)} />
+          {allCustomersPart.render(f)}
+          <Kinds kinds={offered} chosen={f.kind} />
+          <div class="columns fields">{fields(TARGET)}</div>
+          {INTEGRATIONS.filter((kind) => offered.includes(kind)).map((kind) => (
+            <When kinds={[kind]}>
+              <Note tone="idle" title="Where to get the URL">
+                {CHAT_SERVICES[kind].words.steps.map((step, i) => <p>{i + 1}. {step}</p>)}
+                <p>
+                  It looks like <code>{CHAT_SERVICES[kind].words.placeholder}</code>
+                </p>
+                <p>{CHAT_SERVICES[kind].words.limit}</p>
+              </Note>
+            </When>
+          ))}
+          {typesPart.render(f)}
+          <Fold class="card advanced" summary={summary} open={Boolean(f.tried) || isInUse(f, ADVANCED)}>
+            <div class="card-body columns fields">{fields(ADVANCED)}</div>
+          </Fold>
+          <div class="row wrap">
+            <button type="submit" class="button primary" data-busy="Adding…">{TITLE}</button>
+            <a class="button" href={list}>Cancel</a>
+            <When kinds={["webhook"]}>
+              <small class="push">Next: copy the signing secret and send a test.</small>
+            </When>
+          </div>
+        </Form>
+        {await example(f)}
+      </div>
+    </>
+  );
+  return page(TITLE, body, { place, nav: "endpoints" });
+}
+
+const Kinds = ({ kinds, chosen }: { kinds: readonly KindName[]; chosen: KindName }): Html => (
+  <fieldset id="kind" hidden={kinds.join() === "webhook"}>
+    <legend class="label">Send to</legend>
+    <div class="kinds">
+      {kinds.map((kind) => (
+        <label class="choice">
+          <input type="radio" name="kind" value={kind} checked={kind === chosen} />
+          <Icon name={ICONS[kind] ?? "layers"} />
+          {DESTINATION_KINDS[kind].title}
+        </label>
+      ))}
+    </div>
+  </fieldset>
+);
+
+/** The example of the first chosen type, or else of the application's first. The script asks for others by `?events=`. */
+async function example(f: EndpointForm): Promise<Html> {
+  const { services, visitor } = f.c, { own, service, mail } = f.types!, [chosen] = chosenTypes(f);
+  const type = [...own, ...service, ...mail]
+    .flatMap((family) => family.types.filter(({ name }) => chosen === name || chosen === family.name))[0] ??
+    own[0]?.types[0];
+  const json = type
+    ? stringify((await exampleOf(services, f.place.scope, type.name, visitor.key)).data)
+    : "{}";
+  const text = json.length > MAX_EXAMPLE_CHARS ? `${json.slice(0, MAX_EXAMPLE_CHARS)} …` : pretty(json);
+  return (
+    <aside class="optional" id="example" aria-label="Example payload">
+      <div class="field">
+        <span class="label">Example payload</span>
+        {type && json !== "{}"
+          ? <Code id="example-payload" label={type.name} text={text} json />
+          : (
+            <p class="code empty">
+              {type ? `${type.name} has no example.` : "Choose a type to see its example."}
+            </p>
+          )}
+        <When kinds={["webhook"]}>
+          <small>
+            Sent in a signed POST. Respond with 2xx within {DEADLINE_MS / SECOND_MS}{" "}
+            seconds. An event gets up to {summarizeSchedule(services.scheduleOf())}.
+          </small>
+        </When>
+      </div>
+    </aside>
+  );
+}

@@ -1,0 +1,50 @@
+/** The part for custom headers. Their values are sealed, so it lists only the names. */
+import { headersNotSent } from "../../../../../lib/http/endpoint_headers.ts";
+import { malformed } from "../../../../../lib/json/json.ts";
+import { typed } from "../../../forms/fields.tsx";
+import { Facts } from "../../../ui/kit.ts";
+import { Checkbox, Input } from "./input.tsx";
+import type { Part } from "./part.ts";
+
+/** @throws ApiError 400 */
+function headerOf(line: string): [name: string, value: string] {
+  const [, name, value = ""] = /^([^:\s]+)\s*:(.*)$/.exec(line) ?? [];
+  if (name === undefined) throw malformed("must be lines of Name: value", "headers");
+  return [name, value.trim()];
+}
+
+export const headersPart: Part = {
+  setting: "headers",
+  labels: { headers: "Custom headers" },
+  render(f) {
+    const names = f.row?.header_names ?? [], notSent = headersNotSent(names), isSet = names.length > 0;
+    const list = names.map((name) => notSent.includes(name) ? `${name} (not sent)` : `${name}: ***`).join(
+      ", ",
+    );
+    const effect = f.row?.destination
+      ? "They become attributes that every reader can see."
+      : "Values are encrypted.";
+    return (
+      <div class="stack tight">
+        {isSet && <Facts of={{ "Headers in use": <code>{list}</code> }} />}
+        <Input
+          f={f}
+          name="headers"
+          label="Custom headers"
+          rows={3}
+          placeholder={isSet ? "Unchanged" : "X-Route: eu"}
+          hint={`One Name: value per line. ${effect}${
+            isSet ? " New headers replace all that are in use." : ""
+          }`}
+          unset={isSet ? undefined : "None"}
+        />
+        {isSet && <Checkbox f={f} name="no_headers" label="Remove all custom headers" />}
+      </div>
+    );
+  },
+  read({ c: { form } }) {
+    const lines = typed(form, "headers").split("\n").map((line) => line.trim()).filter(Boolean);
+    if (lines.length > 0) return { headers: Object.fromEntries(lines.map(headerOf)) };
+    return form.has("no_headers") ? { headers: null } : {};
+  },
+};

@@ -1,0 +1,33 @@
+/** The routes of adding an endpoint, and of its settings. */
+import { INTEGRATIONS } from "../../../../../lib/destinations/chat/services.ts";
+import { ofFeature } from "../../../offers.ts";
+import { type ConsoleRow, ENDPOINT, get, moved, post } from "../../../table.ts";
+import { addEndpoint } from "../add/handler.tsx";
+import { deleteEndpoint, rotateSecret } from "./dialogs.tsx";
+import { saveSection, showSection } from "./page.tsx";
+import { reveal } from "./secret.tsx";
+import { sectionPath, SECTIONS } from "./sections.ts";
+import { changeTransformation, transformationPage } from "./transformation/page.tsx";
+
+const ADD = "/{scope}/endpoints/new";
+
+export const endpointFormRows: readonly ConsoleRow[] = [
+  ...Object.keys(SECTIONS).flatMap((name) => [
+    get(ENDPOINT + sectionPath(name), "webhooks:read", (c) => showSection(c, name)),
+    post(ENDPOINT + sectionPath(name), "webhooks:manage", (c) => saveSection(c, name)),
+  ]),
+  ...ofFeature("transformations", [
+    get(`${ENDPOINT}/settings/transformation`, "webhooks:read", transformationPage),
+    post(`${ENDPOINT}/settings/transformation`, "webhooks:manage", changeTransformation),
+  ]),
+  post(`${ENDPOINT}/reveal`, "webhooks:manage", reveal),
+  ...[get, post].flatMap((row) => [
+    row(ADD, "webhooks:manage", addEndpoint),
+    row(`${ENDPOINT}/rotate-secret`, "webhooks:manage", rotateSecret),
+    row(`${ENDPOINT}/delete`, "webhooks:manage", deleteEndpoint),
+  ]),
+  moved(`${ENDPOINT}/edit`, `${ENDPOINT}/settings`),
+  moved(`${ENDPOINT}/authentication`, `${ENDPOINT}/settings/authentication`),
+  moved(`${ENDPOINT}/transformation`, `${ENDPOINT}/settings/transformation`),
+  ...INTEGRATIONS.map((kind) => moved(`${ADD}/${kind}`, `${ADD}?kind=${kind}`)),
+];
