@@ -42,7 +42,10 @@ async function crawl(visitor: Visitor, area: RegExp, starts: string[]): Promise<
       const url = new URL(link, page);
       if (url.origin !== ORIGIN) continue;
       assert.match(url.pathname, /^\/hooks\/(?!hooks)/, `${page} leads to ${link}`);
-      if (area.test(url.pathname) && !pages.has(kindOf(url))) pages.set(kindOf(url), url);
+      // The customer's crawl covers the pages behind the preview's first one.
+      if (area.test(url.pathname) && !/preview.*endpoints/.test(page.pathname) && !pages.has(kindOf(url))) {
+        pages.set(kindOf(url), url);
+      }
     }
   }
   return pages.size;

@@ -14,11 +14,12 @@ import { ROOT } from "../support/runtime.ts";
 import { eventually, within } from "../support/within.ts";
 import { behindNginx, type Proxied } from "./behind_nginx.ts";
 
-async function useConsole(page: Page, { base }: Proxied): Promise<void> {
+async function useConsole(page: Page, { base, call }: Proxied): Promise<void> {
+  await makeTenant(call, "previewed");
   await page.goto(`${base}/console/platform/branding`);
   await page.getByLabel("API key").fill(FIRST_KEY);
   await page.getByRole("button", { name: "Sign in" }).click();
-  await page.waitForURL(`${base}/console/platform/branding`);
+  await page.waitForURL(`${base}/console/platform/portal`);
   await Promise.all([
     page.waitForResponse(`${base}/console/assets/theme-0f766e.css`),
     page.getByLabel("Colour").fill("#0f766e"),
@@ -30,6 +31,7 @@ async function useConsole(page: Page, { base }: Proxied): Promise<void> {
     "__Secure-pm_session /hooks",
     "pm_zone /hooks/console",
   ]);
+  await page.locator(".account").click();
   await page.getByRole("button", { name: "Sign out" }).click();
   await page.waitForURL(`${base}/console/sign-in`);
 }
@@ -38,10 +40,13 @@ async function usePortal(page: Page, { call, receiver, smtp }: Proxied): Promise
   const tenant = `/v1/tenants/${await makeTenant(call, "acme")}`;
   await page.goto((await expecting(201, call("POST", `${tenant}/portal-links`, { mode: "manage" }))).url);
   await page.getByRole("button", { name: "Open" }).click();
-  await page.locator("input[name=url]").fill(receiver.url("/in"));
-  await page.getByRole("button", { name: "Create the endpoint" }).click();
-  await page.getByRole("button", { name: "Send it", exact: true }).click();
-  await page.getByRole("button", { name: "Send it again" }).waitFor();
+  await page.getByRole("link", { name: "Add endpoint" }).first().click();
+  await page.getByLabel("Endpoint URL").fill(receiver.url("/in"));
+  await page.getByRole("button", { name: "Add endpoint" }).click();
+  await page.locator("#secret").waitFor();
+  await page.waitForLoadState();
+  await page.getByRole("button", { name: "Send test" }).click();
+  await page.locator("#test-result [data-status=delivered]").waitFor();
   await shoot(page, "nginx-portal");
   assert.equal(receiver.arrivals.length, 1);
 
@@ -65,7 +70,7 @@ async function embedPortal(page: Page, { base, call }: Proxied): Promise<void> {
     const { url } = await expecting(201, call("POST", links, { mode: "manage" }));
     await page.goto(`${parent}/app`);
     await page.evaluate(`document.querySelector("iframe").src = "${url}"`);
-    await page.frameLocator("iframe").getByLabel("Where events go").waitFor();
+    await page.frameLocator("iframe").getByRole("link", { name: "Add endpoint" }).first().waitFor();
   }
 }
 

@@ -61,6 +61,8 @@ export interface Served {
   seeded: Seeded;
   /** Paths of the requests that the test's own receiver got. */
   received: string[];
+  /** The same requests in full. */
+  requests: { headers: Record<string, string>; body: string }[];
   /** The `webhook-id` of each request that it responded to with 2xx. */
   accepted: string[];
   receiver: string;
@@ -72,10 +74,10 @@ export interface Served {
 }
 
 async function serve(): Promise<Served> {
-  const received: string[] = [], accepted: string[] = [];
+  const received: string[] = [], accepted: string[] = [], requests: Served["requests"] = [];
   const answer: Served["answer"] = { status: 204, body: null };
   const receiver = Deno.serve({ port: 0, hostname: "127.0.0.1", onListen: () => {} }, async (request) => {
-    await request.body?.cancel();
+    requests.push({ headers: Object.fromEntries(request.headers), body: await request.text() });
     received.push(new URL(request.url).pathname);
     if (answer.status < 300) accepted.push(request.headers.get("webhook-id")!);
     return new Response(answer.body, { status: answer.status });
@@ -118,6 +120,7 @@ async function serve(): Promise<Served> {
     key,
     seeded,
     received,
+    requests,
     accepted,
     receiver: `http://${target}`,
     answer,

@@ -5,6 +5,7 @@ import { HOUR_MS, MINUTE_MS } from "../../../lib/limits.ts";
 import { readSession } from "../../../actors/accounts/sessions.ts";
 import { visitorOf } from "../../../routes/console/session/visitor.ts";
 import type { Json } from "../../api/support.ts";
+import { ancestors } from "../../console/portal/support.ts";
 import { type Got, Visitor } from "../../console/support.ts";
 import { failed, succeeded, type SvixApi, withSvixApi } from "../support/api.ts";
 
@@ -23,9 +24,6 @@ const allowFrames = (api: SvixApi, embed_origins: string[]) =>
   api.call("PUT", "/v1/branding", { key: api.token, body: { name: "Northwind", embed_origins } });
 
 const cookieOf = ({ mount }: Visitor): string => mount.replace("/console/p/", "pm_portal_");
-
-const ancestors = ({ headers }: Got) =>
-  /frame-ancestors ([^;]*)/.exec(headers.get("content-security-policy")!)![1];
 
 function submit(visitor: Visitor, entry: Got): Promise<Got> {
   const action = /action="([^"]*)"/.exec(entry.text)![1]!.replaceAll("&amp;", "&");

@@ -27,10 +27,16 @@ inBrowser(
   async (browser, served) => {
     await using product = await openProduct(browser, served);
     const { page, call } = product, frame = page.frameLocator("iframe");
-    const shows = (name: string) => frame.locator(".place").getByText(name).waitFor();
+    const shows = (name: string) => frame.getByText(`Orders of ${name}`).waitFor();
     const scheme = () => page.frames()[1]!.evaluate("getComputedStyle(document.documentElement).colorScheme");
     const height = async () => (await page.locator("iframe").boundingBox())!.height;
     const [first, second] = [await product.access("first"), await product.access("second")];
+    for (const name of ["first", "second"]) {
+      await call("POST", `/api/v1/app/${name}/endpoint`, {
+        url: served.receiver,
+        description: `Orders of ${name}`,
+      });
+    }
 
     await product.show("portal", { url: first.url });
     await frame.getByText(product.origin).waitFor();
@@ -46,7 +52,7 @@ inBrowser(
 
     await page.emulateMedia({ colorScheme: "dark" });
     await product.show("portal", { url: `${first.url}&next=/endpoints/new`, fullSize: true });
-    await shows("first");
+    await frame.getByText("Advanced", { exact: true }).click();
     await eventually("the frame grows to the long form", async () =>
       await height() > 800 &&
       await page.frames()[1]!.evaluate("document.documentElement.scrollHeight <= innerHeight"));

@@ -1,23 +1,10 @@
 /** Portal links: they work once, grant no more than their maker has, and end with their maker's key. */
 import assert from "node:assert/strict";
-import { revokeKey } from "../../actors/accounts/keys/api_keys.ts";
-import { PORTAL_SESSION_MS } from "../../actors/accounts/portal/portal.ts";
-import type { EventKey } from "../../lib/ids.ts";
-import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
-import { type Api, refused, URL_OK, withApi, world } from "../api/support.ts";
-import { eventually } from "../support/within.ts";
-import { ORIGIN, signedIn, Visitor } from "./support.ts";
-
-async function link(
-  api: Api,
-  key: string,
-  tenant: string,
-  body: Record<string, unknown> = { mode: "manage" },
-) {
-  const answer = await api.call("POST", `/v1/tenants/${tenant}/portal-links`, { key, body });
-  assert.equal(answer.status, 201, answer.text);
-  return answer.body as { id: string; url: string; expires_at: string };
-}
+import { revokeKey } from "../../../actors/accounts/keys/api_keys.ts";
+import { PORTAL_SESSION_MS } from "../../../actors/accounts/portal/portal.ts";
+import { refused, URL_OK, withApi, world } from "../../api/support.ts";
+import { ORIGIN, signedIn, Visitor } from "../support.ts";
+import { link } from "./support.ts";
 
 Deno.test(
   "portal link: signs one browser in to its tenant, once; looking at it does not use it up",
@@ -30,13 +17,13 @@ Deno.test(
     const preview = new Visitor(api);
     for (let i = 0; i < 3; i++) assert.equal((await preview.get(pathname + search)).status, 200);
     const visitor = new Visitor(api);
-    assert.equal((await visitor.enter(made.url)).location, "/console");
-    assert.equal((await visitor.get("/console")).location, `/console/${lone}/start`);
-    assert.equal((await visitor.get(`/console/${lone}`)).status, 200);
+    assert.equal((await visitor.enter(made.url)).location, `/console/${lone}/endpoints`);
+    assert.equal((await visitor.get("/console")).location, `/console/${lone}/endpoints`);
+    assert.equal((await visitor.get(`/console/${lone}/endpoints`)).status, 200);
     const second = await new Visitor(api).get(pathname + search);
     assert.equal(second.status, 403);
     assert.match(second.text, /This session has expired/);
-    assert.equal(second.headers.getSetCookie().some((line) => line.includes("session")), false);
+    assert.equal(second.headers.getSetCookie().some((line) => /session|portal/.test(line)), false);
   }),
 );
 
@@ -61,9 +48,9 @@ Deno.test(
     const visitor = new Visitor(api);
     assert.equal((await visitor.enter(long.url)).status, 303);
     api.now += PORTAL_SESSION_MS - 1;
-    assert.equal((await visitor.get(`/console/${lone}`)).status, 200);
+    assert.equal((await visitor.get(`/console/${lone}/endpoints`)).status, 200);
     api.now += 1;
-    assert.equal((await visitor.get(`/console/${lone}`)).status, 303);
+    assert.equal((await visitor.get(`/console/${lone}/endpoints`)).status, 303);
   }),
 );
 
@@ -79,7 +66,7 @@ Deno.test(
     for (const mode of ["read", "manage"]) {
       const visitor = new Visitor(api);
       await visitor.enter((await link(api, loneKey, lone, { mode })).url);
-      for (const path of [`/console/${lone}`, base, `/console/${lone}/events`, `/console/${lone}/live`]) {
+      for (const path of [`/console/${lone}/endpoints`, base, `/console/${lone}/events`]) {
         assert.equal((await visitor.get(path)).status, 200, `${mode} ${path}`);
       }
       for (const action of ["disable", "enable", "test"]) {
@@ -100,7 +87,7 @@ Deno.test(
         mode,
       );
       assert.equal((await visitor.get(`/console/${lone}/audit`)).status, 403);
-      assert.ok(!(await visitor.get(`/console/${lone}`)).text.includes("Portal links"));
+      assert.equal((await visitor.get(`/console/${lone}/portal`)).status, 403);
     }
   }),
 );
@@ -108,7 +95,7 @@ Deno.test(
 Deno.test(
   "portal: its pages of events leave out what only the application and operators know",
   withApi(async (api) => {
-    const { loneKey: key, lone } = await world(api);
+    const { platform, loneKey: key, lone } = await world(api);
     const type = { schema: true, example: {} };
     await api.call("PUT", `/v1/tenants/${lone}/event-types/order.paid`, { key, body: type });
     const customer = new Visitor(api), operator = await signedIn(api, key);
@@ -130,41 +117,31 @@ Deno.test(
     for (const text of [list, event]) {
       assert.doesNotMatch(text, />(Owner|Sequence|Tenant|Event id)<\/(th|dt)/);
     }
-    assert.doesNotMatch(await read(customer, home), />Storage</);
+    assert.doesNotMatch(await read(customer, `${home}/endpoints`), />Storage</);
 
     assert.match(await read(operator, `${home}/events`), />Owner</);
     assert.match(await read(operator, path), />Tenant</);
-    assert.match(await read(operator, home), />Storage</);
+    assert.match(await read(await signedIn(api, platform), `${home}/settings`), />Storage</);
   }),
 );
 
 Deno.test(
-  "portal: every page says which endpoint is off or paused, what that costs, and leads to it; its own page says it itself",
+  "portal: its first page shows which endpoint is paused or disabled, and leads to it",
   withApi(async (api) => {
     const { loneKey, lone } = await world(api);
     const made = await api.call("POST", `/v1/tenants/${lone}/webhooks`, {
       key: loneKey,
       body: { url: URL_OK, events: ["*"], description: "Order desk" },
     });
-    const base = `/console/endpoints/${made.body.id}`, BANNER = /<section class="banner".*?<\/section>/s;
-    const change = (body: unknown) =>
-      api.call("PATCH", `/v1/webhooks/${made.body.id}`, { key: loneKey, body });
-    const visitor = new Visitor(api), operator = await signedIn(api, loneKey);
-    await visitor.enter((await link(api, loneKey, lone)).url);
-    const said = async (path: string) =>
-      BANNER.exec((await visitor.get(path)).text)?.[0].replace(/<[^>]*>/g, "") ?? null;
-    assert.equal(await said(`/console/${lone}`), null, "all is well");
-    await change({ paused: true });
-    assert.match((await said(`/console/${lone}`))!, /^Order desk is paused\./);
-    await change({ paused: false, enabled: false });
-    await api.kv.set(recoveryKeys.missed(made.body.id, api.services.ids.ulid() as EventKey), true);
-    for (const path of [`/console/${lone}`, `/console/${lone}/events`]) {
-      const off = "Order desk is disabled and receives nothing. It has missed 1 event.";
-      await eventually(`${path} says it`, async () => (await said(path))?.startsWith(off));
-      assert.ok((await visitor.get(path)).text.includes(`<a href="${base}">Enable it`), path);
+    const visitor = new Visitor(api),
+      { location } = await visitor.enter((await link(api, loneKey, lone)).url);
+    const states = { new: {}, paused: { paused: true }, disabled: { paused: false, enabled: false } };
+    for (const [status, body] of Object.entries(states)) {
+      await api.call("PATCH", `/v1/webhooks/${made.body.id}`, { key: loneKey, body });
+      const { text } = await visitor.get(location!);
+      assert.ok(text.includes(`data-status="${status}"`), status);
+      assert.ok(text.includes(`href="/console/endpoints/${made.body.id}"`));
     }
-    assert.equal(await said(base), null);
-    assert.ok(!BANNER.test((await operator.get(`/console/${lone}`)).text), "operators have their first page");
   }),
 );
 
@@ -175,7 +152,7 @@ Deno.test(
     const narrow = await api.key({ level: "tenant", tenant_id: lone, permissions: ["webhooks:manage"] });
     const visitor = new Visitor(api);
     await visitor.enter((await link(api, narrow.secret, lone)).url);
-    assert.equal((await visitor.get(`/console/${lone}`)).status, 200);
+    assert.equal((await visitor.get(`/console/${lone}/endpoints`)).status, 200);
     assert.equal((await visitor.get(`/console/${lone}/events`)).status, 403, "no events:read to give");
 
     const ask = (key: string, tenant: string, body: unknown = { mode: "read" }) =>
@@ -206,11 +183,11 @@ Deno.test(
     const used = await link(api, maker.secret, lone), unused = await link(api, maker.secret, lone);
     const visitor = new Visitor(api);
     await visitor.enter(used.url);
-    assert.equal((await visitor.get(`/console/${lone}`)).status, 200);
+    assert.equal((await visitor.get(`/console/${lone}/endpoints`)).status, 200);
     const { services } = api;
     const deps = { ...services, pepper: services.config.keyPepper, mode: "test" as const };
     services.keyCache.forget((await revokeKey(deps, maker.row.id, null)).lookup);
-    assert.equal((await visitor.get(`/console/${lone}`)).status, 303);
+    assert.equal((await visitor.get(`/console/${lone}/endpoints`)).status, 303);
     assert.equal((await new Visitor(api).enter(unused.url)).status, 403);
   }),
 );
@@ -284,21 +261,12 @@ Deno.test(
     const pages = [await visitor.get(pathname + search)];
     await visitor.enter(url);
     for (
-      const path of [
-        "",
-        "/start",
-        "/endpoints",
-        "/endpoints/new",
-        "/events",
-        "/live",
-        "/event-types",
-        "/none",
-      ]
+      const path of ["/verify", "/endpoints", "/endpoints/new", "/events", "/event-types", "/none"]
     ) {
       pages.push(await visitor.get(`/console/${lone}${path}`));
     }
     await visitor.post("/console/sign-out");
-    assert.equal((await visitor.get(`/console/${lone}`)).location, "/console/portal");
+    assert.equal((await visitor.get(`/console/${lone}/endpoints`)).location, "/console/portal");
     pages.push(await visitor.get("/console/portal"));
     for (const { text } of pages) {
       assert.match(text, /<title>[^<]* · North&lt;wind&gt;<\/title>/);
@@ -324,7 +292,7 @@ Deno.test(
       const entered = await visitor.post("/console/portal", form, headers);
       const cookies = [door, entered].flatMap((got) => got.headers.getSetCookie());
       assert.equal(cookies.length, 2);
-      const page = await visitor.get(`/console/${lone}/start`);
+      const page = await visitor.get(`/console/${lone}/endpoints`);
       assert.equal(page.status, 200);
       return {
         frames: /frame-ancestors ([^;]*)/.exec(page.headers.get("content-security-policy")!)![1],
@@ -334,7 +302,7 @@ Deno.test(
     };
     const inFrame = { "sec-fetch-dest": "iframe" }, onTop = { "sec-fetch-dest": "document" };
     const plain = ["SameSite=Lax", "SameSite=Lax"];
-    assert.deepEqual(await enter(inFrame), { frames: "'none'", old: "DENY", cookies: plain });
+    assert.deepEqual(await enter(onTop), { frames: "'none'", old: "DENY", cookies: plain });
     const body = { ...NORTHWIND, embed_origins: [origin] };
     await api.call("PUT", "/v1/branding", { key: platform, body });
     assert.deepEqual(await enter(onTop), { frames: origin, old: null, cookies: plain });
