@@ -14,9 +14,7 @@ import { inTime } from "../../lib/runtime/waits.ts";
 import { storeFault } from "../../lib/store/faults/store_fault.ts";
 import { HOUR_MS } from "../../lib/limits.ts";
 import { demandOffered } from "../../actors/accounts/portal/enforce.ts";
-import { newToken, PORTAL_SESSION_PREFIX } from "../../actors/accounts/portal/portal.ts";
-import { previewSession } from "../../actors/accounts/portal/preview.ts";
-import { readSession } from "../../actors/accounts/sessions.ts";
+import { newToken } from "../../actors/accounts/portal/portal.ts";
 import { holds } from "../../actors/accounts/reach.ts";
 import { demand } from "../server/auth.ts";
 import { MAX_OPEN_FORM_BYTES, readBody } from "../server/body.ts";
@@ -35,13 +33,14 @@ import { PortalFrame } from "./frame/portal_frame.tsx";
 import { isInFrame } from "./look.ts";
 import { ErrorBody } from "./pages/error.tsx";
 import { incidentsFor, recentNowOf } from "../../actors/incidents/incidents.ts";
+import { noticeLook } from "./pages/portal/notices.tsx";
 import { homeOf, type Place, placeOf } from "./reach.ts";
 import { consoleRows, openRows } from "./rows.ts";
 import { Cookies } from "./session/cookies.ts";
 import { type Mount, mounted, mountedHtml, mountOfPath } from "./session/mounts.ts";
-import { visitorOf, visitorsOf } from "./session/visitor.ts";
+import { identify } from "./session/identify.ts";
 import type { ConsoleRow, Html, OpenRow, PageView, View, Visitor } from "./table.ts";
-import { door, page, patternOf, redirect } from "./table.ts";
+import { door, page, patternOf } from "./table.ts";
 import { needsPerson } from "../../actors/incidents/trouble.ts";
 import { resolveTimeFields } from "./time/input.ts";
 import { inViewerZone } from "./time/viewer_zone.ts";
@@ -145,18 +144,14 @@ class ConsoleRequest {
 
   async #signedIn(method: string): Promise<View> {
     const { url, mount, cookies, services, requestId, rows, limiter } = this;
-    const token = cookies.tokens.get(mount.cookie),
-      session = token ? await readSession(services, token) : null;
-    let visitor = await visitorOf(services, session);
-    if (visitor && mount.preview) {
-      visitor = await visitorOf(services, await previewSession(services.kv, visitor, mount.preview));
-    }
-    // A token's prefix also tells after the tenant's deletion. Tokens from before release 0.8.0 have none.
-    if (!visitor) {
-      return await this.#toSignIn(!!(session?.portal || token?.startsWith(PORTAL_SESSION_PREFIX)));
+    const visitor = await identify(this, method);
+    if ("to" in visitor) {
+      this.route = "/console/sign-in";
+      this.code = "unauthenticated";
+      return visitor;
     }
     this.visitor = visitor;
-    this.csrf = csrfToken(token!, services.config.hashKey);
+    this.csrf = csrfToken(cookies.tokens.get(mount.cookie)!, services.config.hashKey);
     if (mount.preview && method !== "GET") {
       throw new ApiError("scope_denied", "Cannot do this in the preview.", "Open a portal link instead.");
     }
@@ -174,27 +169,6 @@ class ConsoleRequest {
     const api = makeApiClient({ rows, services, limiter, key: visitor.key, requestId, isClientGone });
     const context = { url, mount, cookies, query: url.searchParams, form, services, csrf: this.csrf };
     return await row.handler({ ...context, params, visitor, requestId, now: services.now(), api });
-  }
-
-  /**
-   * Leads to the sign-in, and from there back to the page. Customers have no key: a plain URL leads them into their
-   * open portal, and after their session they are shown the return link.
-   */
-  async #toSignIn(wasPortal: boolean): Promise<View> {
-    if (this.mount.path !== "/console") return redirect("/console/portal");
-    const { pathname, search } = this.url, isGet = this.c.req.method === "GET";
-    const wasOperator = !wasPortal && this.cookies.tokens.has("session");
-    const scope = /^\/console\/(platform|tenants|system|ptn_|ten_\w+)/.exec(pathname)?.[1];
-    for await (const { key, mount } of isGet && !wasOperator ? visitorsOf(this) : []) {
-      if (scope === undefined || scope === key.tenant_id) return redirect(mounted(mount, pathname + search));
-    }
-    if (wasPortal) return redirect("/console/portal");
-    const to = new URLSearchParams();
-    if (isGet && pathname !== "/console") to.set("next", pathname + search);
-    if (wasOperator) to.set("ended", "1");
-    this.route = "/console/sign-in";
-    this.code = "unauthenticated";
-    return redirect(`/console/sign-in${to.size > 0 ? `?${to}` : ""}`);
   }
 
   async #form(method: string, expected: string | null, most: number): Promise<URLSearchParams> {
@@ -279,8 +253,11 @@ class ConsoleRequest {
     // The frame of a page reads from the store.
     const framed = this.visitor !== null && this.code !== "unavailable" && this.code !== "rate_limited";
     const title = TITLES[status] ?? "Request failed";
-    const body = <ErrorBody error={error} requestId={this.requestId} visitor={this.visitor} />;
-    const heading = <h1>{title}</h1>, look = this.visitor?.look;
+    // While the store is away, only the URL tells that this is a customer, whose frame must not stay blank.
+    const isPortal = this.mount.cookie !== "session" || this.url.pathname === "/console/portal";
+    const look = this.visitor?.look ?? (isPortal ? noticeLook(this.url) : undefined);
+    const body = <ErrorBody error={error} requestId={this.requestId} visitor={this.visitor} look={look} />;
+    const heading = <h1>{title}</h1>;
     try {
       const response = await this.#render(
         framed ? page(title, <>{heading}{body}</>, { status }) : door(title, body, { status, look }),

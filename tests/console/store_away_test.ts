@@ -6,6 +6,7 @@ import { StoreError } from "../../lib/store/faults/store_fault.ts";
 import { type Api, withApi, world } from "../api/support.ts";
 import { ManualTime } from "../support/manual_time.ts";
 import { eventually, PATIENCE_MS, turn } from "../support/within.ts";
+import { ancestors, customerOf } from "./portal/support.ts";
 import { type Got, signedIn } from "./support.ts";
 
 let fault: "silent" | "refuses" | null = null;
@@ -55,6 +56,7 @@ for (const how of ["silent", "refuses"] as const) {
     }: every request gets a page that says so`,
     withApi(async (api) => {
       const { loneKey: key, lone } = await world(api), visitor = await signedIn(api, key);
+      const customer = await customerOf(api, key, lone);
       try {
         fault = how;
         reads = 1;
@@ -74,6 +76,9 @@ for (const how of ["silent", "refuses"] as const) {
           assert.match(text, /the store/);
           assert.doesNotMatch(text, /Idempotency-Key/);
         }
+        const portal = await answered(api, () => customer.get("/console"));
+        assert.deepEqual([portal.status, ancestors(portal)], [503, "*"]);
+        assert.doesNotMatch(portal.text, /Pylota|Sign in|<form/);
       } finally {
         fault = null;
         reads = 0;

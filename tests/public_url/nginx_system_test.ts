@@ -41,7 +41,7 @@ async function usePortal(page: Page, { call, receiver, smtp }: Proxied): Promise
   await page.goto((await expecting(201, call("POST", `${tenant}/portal-links`, { mode: "manage" }))).url);
   await page.getByRole("button", { name: "Open" }).click();
   await page.getByRole("link", { name: "Add endpoint" }).first().click();
-  await page.getByLabel("Endpoint URL").fill(receiver.url("/in"));
+  await page.getByLabel("URL", { exact: true }).fill(receiver.url("/in"));
   await page.getByRole("button", { name: "Add endpoint" }).click();
   await page.locator("#secret").waitFor();
   await page.waitForLoadState();

@@ -1,6 +1,7 @@
 /** The body of an error's page. It repeats nothing of the request, so that missing and out of reach are the same bytes. */
 import type { ApiError } from "../../../lib/errors.ts";
 import { Support } from "../frame/document.tsx";
+import type { Look } from "../look.ts";
 import type { Html, Visitor } from "../table.ts";
 import { Note } from "../ui/kit.ts";
 
@@ -18,16 +19,18 @@ function explain(error: ApiError | null, visitor: Visitor | null): [problem: str
   return [error.message, error.code === "unavailable" ? retry : error.fix];
 }
 
-export function ErrorBody(p: { error: ApiError | null; requestId: string; visitor: Visitor | null }): Html {
+export function ErrorBody(
+  p: { error: ApiError | null; requestId: string; visitor: Visitor | null; look: Look | undefined },
+): Html {
   const [problem, fix] = explain(p.error, p.visitor);
   return (
     <div class="stack narrow">
       <Note tone="bad" title={problem}>{fix}</Note>
       <div class="row wrap loose">
-        <a class="button" href="/console">
-          {p.visitor === null ? "Sign in" : p.visitor.portal ? "Go to endpoints" : "Go to the dashboard"}
-        </a>
-        <Support look={p.visitor?.look ?? null} />
+        {p.visitor
+          ? <a class="button" href="/console">{p.look ? "Go to endpoints" : "Go to the dashboard"}</a>
+          : !p.look && <a class="button" href="/console">Sign in</a>}
+        <Support look={p.look ?? null} />
         <small class="push">Request id {p.requestId}</small>
       </div>
     </div>

@@ -35,7 +35,7 @@ inBrowser(
         await target.click();
       };
       await click(link(frame, "Add endpoint"));
-      await click(frame.getByLabel("Endpoint URL"));
+      await click(frame.getByLabel("URL", { exact: true }));
       await page.keyboard.insertText(`${served.receiver}/first`);
       await click(button(frame, "Add endpoint"));
       await click(frame.locator("[data-copy=secret]"));
@@ -109,7 +109,7 @@ inBrowser(
     for (const frame of frames) await frame.waitForURL(/endpoints$/);
     for (const [i, frame] of frames.entries()) {
       await link(frame, "Add endpoint").press("Enter");
-      await frame.getByLabel("Endpoint URL").fill(`${served.receiver}/${i}`);
+      await frame.getByLabel("URL", { exact: true }).fill(`${served.receiver}/${i}`);
       await button(frame, "Add endpoint").press("Enter");
       await frame.locator("#secret").waitFor();
       const { data } = await app.call("GET", `/v1/tenants/${tenants[i]}/webhooks`, undefined);
@@ -151,7 +151,7 @@ inBrowser(
       assert.equal(await link(page, "Back to Northwind").getAttribute("href"), BRANDING.back_url);
       assert.equal(await link(page, "Contact support").getAttribute("href"), `mailto:${BRANDING.support}`);
       await link(page, "Add endpoint").click();
-      await page.getByLabel("Endpoint URL").fill(`${served.receiver}/hook`);
+      await page.getByLabel("URL", { exact: true }).fill(`${served.receiver}/hook`);
       await look("form");
       await button(page, "Add endpoint").click();
       await page.locator("#secret").waitFor();

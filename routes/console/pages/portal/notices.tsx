@@ -7,7 +7,7 @@ import { isInFrame, type Look, PLAIN } from "../../look.ts";
 import { door, type Html, type OpenContext, redirect, type View } from "../../table.ts";
 import { appearanceOf, linkQuery } from "./link_query.ts";
 
-const noticeLook = (url: URL): Look => ({
+export const noticeLook = (url: URL): Look => ({
   ...PLAIN,
   embed_origins: ["*"],
   scheme: appearanceOf(linkQuery(url))?.scheme,
