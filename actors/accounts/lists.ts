@@ -22,6 +22,12 @@ export const listPartners = ({ kv }: ListDeps): Listing<PartnerRow> => listRows(
 export const readTenants = (kv: Kv, ids: readonly TenantId[]): Promise<(TenantRow | null)[]> =>
   getValues(kv, ids.map(tenantKeys.tenant));
 
+/** Each of the named partners once. */
+export async function readPartners(kv: Kv, ids: readonly (PartnerId | null)[]): Promise<PartnerRow[]> {
+  const keys = [...new Set(ids)].filter((id) => id !== null).map(tenantKeys.partner);
+  return (await getValues(kv, keys)).filter((row) => row !== null);
+}
+
 /** @param partner null: all tenants */
 export function listTenants({ kv }: ListDeps, partner: PartnerId | null): Listing<TenantRow | null> {
   if (partner === null) return listRows(kv, tenantKeys.tenants());
@@ -80,7 +86,11 @@ async function* candidateIds(d: FailureDeps, scope: Scope): AsyncGenerator<Endpo
 }
 
 /** The ids of all endpoints, ascending, deleted ones included. With a `partner`, only its own and those of `tenants`. */
-export async function scanEndpointIds(kv: Kv, partner: PartnerId | null, tenants: ReadonlySet<TenantId | null>): Promise<EndpointId[]> {
+export async function scanEndpointIds(
+  kv: Kv,
+  partner: PartnerId | null,
+  tenants: ReadonlySet<TenantId | null>,
+): Promise<EndpointId[]> {
   const ids: EndpointId[] = [];
   for await (const { value } of kv.list({ prefix: endpointKeys.endpoints() }, { batchSize: 100 })) {
     if (partner === null || value.partner_id === partner || tenants.has(value.tenant_id)) ids.push(value.id);

@@ -1,11 +1,12 @@
-/** Reads the log of rejected events. Each function makes one read of the store, whatever its size. */
+/** Reads the log of rejected events. That takes one read of the store, whatever its size. */
 import { invariant } from "../../../lib/errors.ts";
 import { parseId } from "../../../lib/ids.ts";
 import { getValues, type Kv, MAX_GET_MANY_KEYS } from "../../../lib/store/kv.ts";
 import type { KeyRow } from "../../../lib/store/rows/control.ts";
 import { type Rejection, REJECTION_KEYS, REJECTIONS_KEPT_MS } from "../../../lib/store/rows/rejections.ts";
 import type { Scope } from "../../../lib/store/rows/tenants.ts";
-import { holds } from "../../accounts/reach.ts";
+import { readAudited } from "../../accounts/audit.ts";
+import { holds, reachesKey } from "../../accounts/reach.ts";
 import { errorOf } from "./eviction.ts";
 import type { RejectionRecorder } from "./recorder.ts";
 
@@ -57,6 +58,23 @@ export async function readRejections(
     .sort((a, b) => a.id < b.id ? 1 : -1);
   const isPartial = entries.length > 0 && rows.some(({ dropped_at }) => dropped_at >= from);
   return { entries, count: countOf(entries), isPartial };
+}
+
+/** What the entries' keys are called, by id, where the API would tell the reader those names. */
+export async function senderNames(
+  kv: Kv,
+  reader: KeyRow,
+  entries: readonly Rejection[],
+): Promise<Map<string, string>> {
+  const names = new Map<string, string>([["outbox", "Outbox relay"]]);
+  if (!holds(reader, "keys:manage") && !holds(reader, "audit:read")) return names;
+  const ids = [...new Set(entries.flatMap(({ key_id, sender }) => [key_id, sender]))];
+  const { keys, tenants } = await readAudited(kv, (kind) => ids.flatMap((id) => parseId(kind, id) ?? []));
+  for (const key of keys) {
+    const tenant = tenants.find(({ id }) => id === key.tenant_id) ?? null;
+    if (reachesKey(reader, key, tenant)) names.set(key.id, key.name);
+  }
+  return names;
 }
 
 /** How often an entry's error occurs among the entries, for any tenant, and since when (Unix ms). */

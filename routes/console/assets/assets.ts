@@ -10,6 +10,7 @@ import portalScript from "./scripts/portal.js" with { type: "text" };
 import searchScript from "./scripts/search.js" with { type: "text" };
 import updatesScript from "./scripts/updates.js" with { type: "text" };
 import zoneScript from "./scripts/zone.js" with { type: "text" };
+import admin from "./styles/admin.css" with { type: "text" };
 import base from "./styles/base.css" with { type: "text" };
 import cards from "./styles/cards.css" with { type: "text" };
 import charts from "./styles/charts.css" with { type: "text" };
@@ -63,6 +64,7 @@ const STYLES: readonly string[] = [
   choiceStyles,
   portal,
   deliveries,
+  admin,
   events,
   resend,
   eventTypes,

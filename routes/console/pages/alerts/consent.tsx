@@ -85,11 +85,11 @@ const view = ({ title, text, button, status }: Words, look: Look, onward: string
     title,
     look,
     <>
-      <p class="wrap">{text}</p>
+      <p class="break">{text}</p>
       {button
         ? (
-          <form method="post" class="form">
-            <button type="submit" class="primary">{button}</button>
+          <form method="post" class="stack">
+            <button type="submit" class="button primary">{button}</button>
           </form>
         )
         : onward && <a class="button primary" href={onward}>Open your webhooks</a>}

@@ -1,34 +1,39 @@
-/** Who gets e-mail alerts: a tab of each endpoint, and a page of each tenant. */
+/** Who gets e-mail alerts: a settings page of each endpoint, and a page of each tenant. */
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { MAX_ALERT_RECIPIENTS } from "../../../../actors/alerts/recipients.ts";
 import { ApiError, notFound } from "../../../../lib/errors.ts";
 import type { RecipientList } from "../../../api/alert_recipients.ts";
 import { fieldErrorsOf } from "../../field_errors.ts";
+import { ofFeature } from "../../offers.ts";
 import { endpointOf, placeOf } from "../../reach.ts";
 import {
   type ConsoleContext,
   type ConsoleRow,
+  ENDPOINT,
+  get,
   type Html,
   page,
   type PageView,
+  post,
   redirect,
   type View,
 } from "../../table.ts";
 import {
   Card,
   described,
+  Empty,
   Field,
+  Form,
   Head,
   Note,
   Pill,
-  PostForm,
   Refused,
   Table,
   Th,
   type Tone,
 } from "../../ui/kit.ts";
 import { Act, baseOf, endpointFrame } from "../endpoint/frame.tsx";
-import { newOnce } from "../endpoint/acts.tsx";
+import { TenantHead } from "../tenant/head.tsx";
 
 /** The list that a page manages. */
 interface Owner {
@@ -72,16 +77,15 @@ async function ownerOf(c: ConsoleContext): Promise<Owner> {
   }
   const place = await placeOf(reach, c.params.scope!);
   if (place.tenant === null) throw notFound("route");
-  const head = (
-    <Head title={TITLE} lead="For all endpoints. Each endpoint can also have addresses of its own." />
-  );
+  const { portal } = c.visitor, back = [`/console/${place.path}/endpoints`, "Endpoints"] as const;
+  const head = portal ? <Head title={TITLE} back={back} /> : <TenantHead c={c} place={place} />;
   return {
     here: `/console/${place.path}/email-alerts`,
     api: TENANT_LIST,
     params: { tenant_id: place.tenant.id },
     about: "any endpoint",
     tenant: null,
-    frame: (body) => page(TITLE, <>{head}{body}</>, { place, nav: "tenants" }),
+    frame: (body) => page(TITLE, <>{head}{body}</>, { place, nav: portal ? "endpoints" : "tenants" }),
   };
 }
 
@@ -109,7 +113,7 @@ async function show(c: ConsoleContext, owner: Owner, refused: ApiError | null = 
   const text = (refused?.details?.not_added as string[] | undefined)?.join(", ") ?? c.form.get("addresses") ??
     "";
   return owner.frame(
-    <div class="stack">
+    <div class="stack narrow">
       {Object.hasOwn(DONE, done) && <Note tone="ok" title={DONE[done as Action]} />}
       {refused &&
         (error
@@ -131,117 +135,78 @@ async function show(c: ConsoleContext, owner: Owner, refused: ApiError | null = 
         <Card
           title="Recipients for all endpoints"
           flush
-          hint={<a href={`/console/${owner.tenant}/email-alerts`}>Open</a>}
+          hint={<a class="link" href={`/console/${owner.tenant}/email-alerts`}>Manage</a>}
         >
           <Recipients c={c} list={shared} base={null} label="Recipients for all endpoints" />
         </Card>
       )}
-      <Card title={shared ? "Recipients for this endpoint only" : "Recipients"} flush={list.data.length > 0}>
+      <Card title={shared ? "Recipients for this endpoint only" : "Recipients"} flush>
         {list.data.length > 0
-          ? <Recipients c={c} list={list} base={manage ? owner.here : null} />
-          : shared
-          ? <p>None. The confirmed recipients above get this endpoint's alerts.</p>
+          ? <Recipients c={c} list={list} base={manage ? owner.here : null} label="Recipients" />
           : (
-            <p>
-              No addresses yet. A recipient gets an e-mail when {owner.about} fails, recovers or is disabled.
-            </p>
+            <Empty icon="bell" title={shared ? "No further addresses" : "No addresses yet"}>
+              A recipient gets an e-mail when {owner.about} fails, recovers or is disabled.
+            </Empty>
           )}
       </Card>
-      {manage && list.email_enabled && <AddForm c={c} owner={owner} error={error} text={text} />}
+      {manage && list.email_enabled && addForm(c, owner, text, error)}
     </div>,
   );
 }
 
-/** @param base where its buttons post to. Null: it has none. */
+/** @param p.base where its buttons post to. Null: it has none. */
 function Recipients(
-  { c, list, base, label = "Recipients" }: {
-    c: ConsoleContext;
-    list: RecipientList;
-    base: string | null;
-    label?: string;
-  },
-) {
+  { c, list, ...p }: { c: ConsoleContext; list: RecipientList; base: string | null; label: string },
+): Html {
+  const button = (path: string, text: string, address: string): Html =>
+    p.base && (
+      <Act c={c} class="button small" action={`${p.base}/${path}`}>
+        {text} <span class="sr">{address}</span>
+      </Act>
+    );
   return (
-    <Table
-      label={label}
-      head={
-        <>
-          <Th>Address</Th>
-          <Th>Status</Th>
-          {base && (
-            <Th>
-              <span class="sr">Actions</span>
-            </Th>
-          )}
-        </>
-      }
-    >
+    <Table label={p.label} head={["Address", "Status", null].map((text) => <Th>{text}</Th>)}>
       {list.data.map(({ id, address, status, failed_at }) => (
         <tr>
-          <td class="wrap no-label">{address}</td>
-          <td class="no-label">
+          <td class="break">{address}</td>
+          <td>
             <Pill tone={STATUSES[status][0]}>{STATUSES[status][1]}</Pill>{" "}
             {failed_at && <Pill tone="bad">Last e-mail failed</Pill>}
           </td>
-          {base && (
-            <td class="num no-label">
-              {status !== "confirmed" && list.email_enabled && (
-                <Act c={c} action={`${base}/${id}/resend`}>
-                  Resend confirmation<span class="sr">to {address}</span>
-                </Act>
-              )}{" "}
-              <Act c={c} action={`${base}/${id}/remove`}>
-                Remove<span class="sr">{address}</span>
-              </Act>
-            </td>
-          )}
+          <td class="num" data-label="">
+            {status !== "confirmed" && list.email_enabled &&
+              button(`${id}/resend`, "Resend confirmation", `to ${address}`)}{" "}
+            {button(`${id}/remove`, "Remove", address)}
+          </td>
         </tr>
       ))}
     </Table>
   );
 }
 
-function AddForm(
-  { c, owner, error, text }: { c: ConsoleContext; owner: Owner; error: string | undefined; text: string },
-) {
-  const hint =
-    `One or several, up to ${MAX_ALERT_RECIPIENTS} in all. Once an address has confirmed, it gets an ` +
-    `e-mail when ${owner.about} fails, recovers or is disabled.`;
+function addForm(c: ConsoleContext, owner: Owner, text: string, error: string | undefined): Html {
+  const hint = `Up to ${MAX_ALERT_RECIPIENTS} in all. Each gets a link to confirm first.`;
+  const input = { id: "addresses", name: "addresses", ...described("addresses", error) };
   return (
-    <Card title="Add recipients">
-      <PostForm action={owner.here} csrf={c.csrf} once={newOnce(c)} label="Add recipients">
-        <Field id="addresses" label="E-mail addresses" hint={hint} error={error}>
-          <textarea
-            id="addresses"
-            name="addresses"
-            rows={2}
-            required
-            inputmode="email"
-            autocapitalize="off"
-            spellcheck={false}
-            placeholder="ops@example.com"
-            {...described("addresses", error)}
-          >
-            {text}
-          </textarea>
-        </Field>
-        <div>
-          <button type="submit" class="primary" data-busy="Adding …">Add</button>
-        </div>
-      </PostForm>
-    </Card>
+    <Form c={c} action={owner.here} label="Add recipients">
+      <Field id="addresses" label="E-mail addresses" hint={hint} error={error}>
+        <textarea {...input} rows={2} required inputmode="email" autocapitalize="off" spellcheck={false}>
+          {text}
+        </textarea>
+      </Field>
+      <div>
+        <button type="submit" class="button primary" data-busy="Adding…">Add</button>
+      </div>
+    </Form>
   );
 }
 
-export const alertRecipientRows: readonly ConsoleRow[] = ["endpoints/{webhook_id}", "{scope}"].flatMap(
-  (owner): ConsoleRow[] => {
-    const path = `/console/${owner}/email-alerts`,
-      post = { method: "POST", needs: "webhooks:manage" } as const;
-    return [
-      { method: "GET", path, needs: "webhooks:read", handler: async (c) => await show(c, await ownerOf(c)) },
-      { ...post, path, handler: (c) => act(c, "add") },
-      { ...post, path: `${path}/{recipient_id}/resend`, handler: (c) => act(c, "resend") },
-      { ...post, path: `${path}/{recipient_id}/remove`, handler: (c) => act(c, "remove") },
-    ];
-  },
+export const alertRecipientRows: readonly ConsoleRow[] = ofFeature(
+  "email_alerts",
+  [`${ENDPOINT}/email-alerts`, "/{scope}/email-alerts"].flatMap((path) => [
+    get(path, "webhooks:read", async (c) => await show(c, await ownerOf(c))),
+    post(path, "webhooks:manage", (c) => act(c, "add")),
+    post(`${path}/{recipient_id}/resend`, "webhooks:manage", (c) => act(c, "resend")),
+    post(`${path}/{recipient_id}/remove`, "webhooks:manage", (c) => act(c, "remove")),
+  ]),
 );

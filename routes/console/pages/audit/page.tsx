@@ -5,7 +5,8 @@ import { fromInputTime } from "../../format.ts";
 import { placeOf } from "../../reach.ts";
 import type { AuditEntry, List } from "../../shapes.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
-import { Card, Empty, Head, pager, Table, Th, Time } from "../../ui/kit.ts";
+import { Card, Empty, Field, Moment, pager, Table, Th } from "../../ui/kit.ts";
+import { SettingsHead } from "../keys/shared.tsx";
 import { actionText } from "./actions.ts";
 import { ExportMenu } from "../export/menu.tsx";
 
@@ -30,79 +31,52 @@ export async function auditPage(c: ConsoleContext): Promise<PageView> {
     errors = refusedFields(thrown);
   }
   const names = await auditNames({ kv: c.services.kv, key: c.visitor.key }, list.data);
+  const head = ["Action", "Subject", ...place.tenant ? [] : ["Tenant"], "Actor", "Time"].map((text) => (
+    <Th>{text}</Th>
+  ));
+  const rows = list.data.map(({ action, at }, i) => (
+    <tr>
+      <td>
+        <b>{actionText(action)}</b>
+        <small class="mono">{action}</small>
+      </td>
+      <NameCell named={names[i]!.subject} />
+      {place.tenant === null && <NameCell named={names[i]!.tenant} />}
+      <NameCell named={names[i]!.actor} />
+      <td class="muted">
+        <Moment at={Date.parse(at)} now={c.now} seconds />
+      </td>
+    </tr>
+  ));
   return page(
     "Audit log",
     <>
-      <Head
-        title="Audit log"
-        lead={`Who changed what in ${place.name}.`}
-      >
+      <SettingsHead c={c} place={place}>
         <ExportMenu list={c.url.pathname} query={c.query} />
-      </Head>
-      <div class="stack">
-        <Card title="Changes" flush footer={pager(c.url, list.next_cursor)}>
-          <div class="inset">
-            <form class="filters" method="get" role="search" aria-label="Changes">
-              <div class="field">
-                <label for="action">Action</label>
-                <input
-                  id="action"
-                  name="action"
-                  value={given("action")}
-                  size={24}
-                  placeholder="webhook.created"
-                />
-              </div>
-              <TimeRange from="since" to="until" given={given} />
-              <button type="submit">Filter</button>
-            </form>
-          </div>
-          <RefusedFilter errors={errors} />
-          {list.data.length === 0
-            ? (
-              <Empty title="No changes here">
-                Changes to endpoints, API keys, tenants and event types are recorded here.
-              </Empty>
-            )
-            : (
-              <Table
-                label="Changes"
-                head={
-                  <>
-                    <Th>Time</Th>
-                    <Th>Action</Th>
-                    <Th>Subject</Th>
-                    {place.tenant === null ? <Th>Tenant</Th> : null}
-                    <Th>Actor</Th>
-                  </>
-                }
-              >
-                {list.data.map((entry, i) => (
-                  <tr>
-                    <td class="nowrap">
-                      <Time at={Date.parse(entry.at)} now={c.now} />
-                    </td>
-                    <td class="audit-name">
-                      {actionText(entry.action)}
-                      <span class="sub mono">{entry.action}</span>
-                    </td>
-                    <NameCell named={names[i]!.subject} />
-                    {place.tenant === null ? <NameCell named={names[i]!.tenant} /> : null}
-                    <NameCell named={names[i]!.actor} />
-                  </tr>
-                ))}
-              </Table>
-            )}
-        </Card>
-      </div>
+      </SettingsHead>
+      <form class="toolbar audit-filter" role="search" aria-label="Changes">
+        <Field id="action" label="Action">
+          <input class="input" id="action" name="action" value={given("action")} placeholder="key.created" />
+        </Field>
+        <TimeRange from="since" to="until" given={given} />
+        <button type="submit" class="button">Filter</button>
+      </form>
+      <Card flush footer={pager(c.url, list.next_cursor)}>
+        <RefusedFilter errors={errors} />
+        {rows.length > 0
+          ? <Table label="Changes" head={head}>{rows}</Table>
+          : <Empty title="No changes here">Changes to endpoints, keys, tenants and types appear here.</Empty>}
+      </Card>
     </>,
     { place, nav: "settings" },
   );
 }
 
 const NameCell = ({ named }: { named: Named | null }): Html => (
-  <td class="wrap audit-name">
-    {named?.href === undefined ? named?.text : <a href={named.href}>{named.text}</a>}
-    {named?.note === undefined ? null : <span class="sub">{named.note}</span>}
+  <td>
+    {named && (
+      <a class={named.href ? "clip link" : "clip"} href={named.href} title={named.text}>{named.text}</a>
+    )}
+    {named?.note && <small>{named.note}</small>}
   </td>
 );

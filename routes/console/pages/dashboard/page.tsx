@@ -13,7 +13,7 @@ import { type ConsoleContext, type Html, page, type View } from "../../table.ts"
 import { Card, Head, Live } from "../../ui/kit.ts";
 import { endpointList, NoEndpoints } from "../endpoint/list.tsx";
 import { ResendNote } from "../resend/progress.tsx";
-import { StorageWarning, storedAt } from "../storage.tsx";
+import { StorageWarning, storedAt } from "../system/storage.tsx";
 import { checklist, isFirstRun } from "./checklist.tsx";
 import { Figures, responseTimeText, TopTypes } from "./figures.tsx";
 import { incidentTable, rejectedLine } from "./incidents.tsx";

@@ -32,7 +32,7 @@ import {
 import { explain, failureOf, typesText } from "../dashboard/causes.ts";
 import { endpointsText, linkOf } from "../dashboard/incidents.tsx";
 import { ResendNote } from "../resend/progress.tsx";
-import { StorageWarning, storedAt } from "../storage.tsx";
+import { StorageWarning, storedAt } from "../system/storage.tsx";
 import { limitNote } from "./add/limit.tsx";
 import { endpointTable } from "./list_table.tsx";
 

@@ -1,6 +1,7 @@
 /** The events of a tenant, or of all tenants of a partner or the platform, newest first. */
 import { type ConsoleContext, page, type PageView } from "../../table.ts";
 import { placeOfPath } from "../export/download.ts";
+import { rejectedCount } from "../rejected/page.tsx";
 import { EventActions, EventsCard } from "./events_card.tsx";
 import { EventsHead } from "./head.tsx";
 import { readResults } from "./results.ts";
@@ -8,7 +9,7 @@ import { toolbar } from "./toolbar.tsx";
 
 export async function eventList(c: ConsoleContext): Promise<PageView> {
   const place = await placeOfPath(c);
-  const [results, rejected] = await Promise.all([readResults(c, place), null]);
+  const [results, rejected] = await Promise.all([readResults(c, place), rejectedCount(c, place)]);
   return page(
     "Events",
     <>

@@ -3,6 +3,7 @@ import { holds } from "../../../../actors/accounts/reach.ts";
 import { type ConsoleRow, get, moved, post } from "../../table.ts";
 import { eraseEventPage, eraseOwnerPage, erasurePage } from "../erasure/pages.tsx";
 import { eventPage } from "../event/page.tsx";
+import { rejectedPage } from "../rejected/page.tsx";
 import { eventList } from "./list.tsx";
 import { exportFailedAttempts } from "../export/download.ts";
 import { find } from "../search/find.tsx";
@@ -13,6 +14,7 @@ const toUndelivered = moved("/{scope}/attempts", "/{scope}/events?status=undeliv
 const toEndpoints = moved("/{scope}/attempts", "/{scope}/endpoints");
 
 export const eventRows: readonly ConsoleRow[] = [
+  get("/{scope}/events/rejected", "events:read", rejectedPage),
   get("/find", "session", find),
   get("/events/{event_id}", "events:read", eventPage),
   ...[get, post].flatMap((row) => [

@@ -6,8 +6,7 @@ import { type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 import { homeOf, type Place, placeOf } from "../../reach.ts";
 import type { List } from "../../shapes.ts";
 import { type ConsoleContext, type Html, page, redirect, type View } from "../../table.ts";
-import { Card, described, Field, Head, Note, PostForm } from "../../ui/kit.ts";
-import { newOnce } from "../endpoint/acts.tsx";
+import { described, Dialog, Field, Note } from "../../ui/kit.ts";
 import { isActive, KeyFacts, type KeyShown, keysPath, newKeyPage, placePathOf } from "./shared.tsx";
 
 const LABELS = { overlap_hours: "The old key stops working" };
@@ -53,29 +52,17 @@ function confirmation(
   },
 ): View {
   const title = `${verb} API key`, active = isActive(shown, c.now);
+  const button = (
+    <button type="submit" class={verb === "Revoke" ? "button danger" : "button primary"}>{verb} key</button>
+  );
   return page(
     title,
-    <>
-      <Head title={title} crumbs={[[keysPath(place), "API keys"]]} />
-      <div class="stack">
-        <RefusalNote refusal={refusal} labels={LABELS} />
-        {active ? notes : <Note tone="idle" title="This key no longer works." />}
-        <Card title="Key">
-          <KeyFacts shown={shown} place={place} now={c.now} />
-        </Card>
-        {!active ? null : (
-          <Card title="Confirm">
-            <PostForm action={c.url.pathname} csrf={c.csrf} once={newOnce(c)} label={title}>
-              {fields}
-              <div class="actions">
-                <button type="submit" class={verb === "Revoke" ? "danger" : "primary"}>{verb} key</button>
-                <a class="button" href={keysPath(place)}>Cancel</a>
-              </div>
-            </PostForm>
-          </Card>
-        )}
-      </div>
-    </>,
+    <Dialog c={c} title={title} action={c.url.pathname} back={keysPath(place)} buttons={active && button}>
+      <RefusalNote refusal={refusal} labels={LABELS} />
+      {active ? notes : <Note tone="idle" title="This key no longer works." />}
+      <KeyFacts shown={shown} place={place} now={c.now} />
+      {active && fields}
+    </Dialog>,
     { place, nav: "settings", ...refusal && { status: 400 } },
   );
 }
@@ -94,19 +81,13 @@ export async function revokeKeyPage(c: ConsoleContext): Promise<View> {
   }
   const notes = (
     <>
-      {await isLastPlatformKey(c, shown)
-        ? (
-          <Note tone="bad" title="This is the last platform key that can create keys.">
-            <p>
-              <a href="/console/platform/keys/new">Create another one</a> first. Otherwise you need{" "}
-              <code>pmail keys create --level platform</code> on the server to get back in.
-            </p>
-          </Note>
-        )
-        : null}
-      {isOwn
-        ? <Note tone="warn" title="You are signed in with this key. Revoking it signs you out." />
-        : null}
+      {await isLastPlatformKey(c, shown) && (
+        <Note tone="bad" title="This is the last platform key that can create keys.">
+          <a href="/console/platform/keys/new">Add another one</a> first. Otherwise you need{" "}
+          <code>pmail keys create --level platform</code> on the server to get back in.
+        </Note>
+      )}
+      {isOwn && <Note tone="warn" title="You are signed in with this key. Revoking it signs you out." />}
     </>
   );
   const fields = (
@@ -124,13 +105,7 @@ export async function revokeKeyPage(c: ConsoleContext): Promise<View> {
 export async function rotateKeyPage(c: ConsoleContext): Promise<View> {
   const target = await targetOf(c), { place, params, isOwn } = target, chosen = c.form.get("overlap_hours");
   const ownNote = (text: string): Html =>
-    isOwn
-      ? (
-        <Note tone="warn" title="You are signed in with the old key.">
-          <p>{text}</p>
-        </Note>
-      )
-      : null;
+    isOwn && <Note tone="warn" title="You are signed in with the old key.">{text}</Note>;
   let refusal: Refusal | null = null;
   if (chosen !== null) {
     try {

@@ -6,7 +6,7 @@ import { fromInputTime } from "../../time/input.ts";
 
 export const PERMISSION_HINTS: Record<Permission, string> = {
   "webhooks:read": "Read endpoints and deliveries",
-  "webhooks:manage": "Change endpoints, replay, create portal links",
+  "webhooks:manage": "Change endpoints, resend, create portal links",
   "events:read": "Read events and event types",
   "events:write": "Send events and change event types",
   "tenants:manage": "Create, change and delete tenants",

@@ -1,12 +1,12 @@
 /** The form that creates an API key. It offers only what the visitor's own key may grant. */
+import { Check, Dialog } from "../../ui/kit.ts";
 import { ApiError } from "../../../../lib/errors.ts";
 import type { KeyLevel } from "../../../../lib/store/rows/control.ts";
-import { ChoiceField, choicesOf, TextField, typed } from "../../forms/fields.tsx";
+import { ChoiceField, type Choices, choicesOf, TextField, typed } from "../../forms/fields.tsx";
 import { type Refusal, refusalAt, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 import { type Place, placeOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
-import { Card, Head, PostForm, TimeField } from "../../ui/kit.ts";
-import { newOnce } from "../endpoint/acts.tsx";
+import { TimeField } from "../../ui/kit.ts";
 import { expiriesFor, expiryOf, heldBy, PERMISSION_HINTS, presetsFor } from "./choices.ts";
 import { type KeyShown, keysPath, newKeyPage, placePathOf } from "./shared.tsx";
 
@@ -65,82 +65,50 @@ export async function createKeyPage(c: ConsoleContext): Promise<PageView> {
     place.tenant === null ? choicesOf(c, "tenants") : null,
     place.scope.level === "platform" ? choicesOf(c, "partners") : null,
   ]);
+  const add = <button type="submit" class="button primary" data-busy="Adding…">Add key</button>;
+  const choice = (of: "partner" | "tenant", choices: Choices): Html => (
+    <div data-for={of}>
+      <ChoiceField
+        {...state}
+        id={`${of}_id`}
+        label={LABELS[`${of}_id`]}
+        choices={choices}
+        none={`Choose a ${of}`}
+      />
+    </div>
+  );
   return page(
-    "New API key",
-    <>
-      <Head title="New API key" crumbs={[[keysPath(place), "API keys"]]} />
-      <div class="stack">
-        <RefusalNote refusal={result} labels={LABELS} />
-        <Card title="Key">
-          <PostForm action={`${keysPath(place)}/new`} csrf={c.csrf} once={newOnce(c)} label="New API key">
-            <input type="hidden" name="opened_at" value={c.now} />
-            <TextField
-              {...state}
-              id="name"
-              label="Name"
-              hint="Who uses it. The audit log shows this name."
-              required
-            />
-            <fieldset id="level" class="reveals">
-              <legend>Scope</legend>
-              {levels.filter(([value]) => value !== "partner" || partners?.length !== 0).map((
-                [value, text],
-              ) => (
-                <label class="check">
-                  <input type="radio" name="level" value={value} checked={value === level} />
-                  <span class="wrap">{text}</span>
-                </label>
-              ))}
-              {place.scope.level !== "platform" ? null : (
-                <div data-for="partner">
-                  <ChoiceField
-                    {...state}
-                    id="partner_id"
-                    label="Partner"
-                    hint="The key can access this partner and its tenants."
-                    choices={partners}
-                    none="Choose a partner"
-                  />
-                </div>
-              )}
-              {place.tenant !== null ? null : (
-                <div data-for="tenant">
-                  <ChoiceField
-                    {...state}
-                    id="tenant_id"
-                    label="Tenant"
-                    hint="The key can access no other tenant."
-                    choices={tenants}
-                    none="Choose a tenant"
-                  />
-                </div>
-              )}
-            </fieldset>
-            <Permissions c={c} error={result?.errors.get("permissions")} />
-            <div class="field reveals">
-              <label for="expiry">Expires</label>
-              <select id="expiry" name="expiry">
-                {expiriesFor(key, c.now).map(([value, text]) => (
-                  <option value={value} selected={value === form.get("expiry")}>{text}</option>
-                ))}
-              </select>
-              <div data-for="date">
-                <TimeField
-                  id="expires_at"
-                  label="Expiry date"
-                  value={form.get("expires_at") ?? ""}
-                  error={dateError}
-                />
-              </div>
-            </div>
-            <div class="actions">
-              <button type="submit" class="primary" data-busy="Creating …">Create key</button>
-              <a class="button" href={keysPath(place)}>Cancel</a>
-            </div>
-          </PostForm>
-        </Card>
+    "Add API key",
+    <Dialog c={c} title="Add API key" action={`${keysPath(place)}/new`} back={keysPath(place)} buttons={add}>
+      <RefusalNote refusal={result} labels={LABELS} />
+      <input type="hidden" name="opened_at" value={c.now} />
+      <TextField {...state} id="name" label="Name" hint="The audit log shows this name." required />
+      <fieldset id="level" class="reveals">
+        <legend class="label">Scope</legend>
+        {levels.filter(([value]) => value !== "partner" || partners?.length !== 0).map(([value, text]) => (
+          <Check type="radio" name="level" value={value} checked={value === level}>{text}</Check>
+        ))}
+        {place.scope.level === "platform" && choice("partner", partners)}
+        {place.tenant === null && choice("tenant", tenants)}
+      </fieldset>
+      <Permissions c={c} error={result?.errors.get("permissions")} />
+      <div class="field reveals">
+        <label class="label" for="expiry">Expires</label>
+        <select class="input" id="expiry" name="expiry">
+          {expiriesFor(key, c.now).map(([value, text]) => (
+            <option value={value} selected={value === form.get("expiry")}>{text}</option>
+          ))}
+        </select>
+        <div data-for="date">
+          <TimeField
+            id="expires_at"
+            label="Expiry date"
+            value={typed(form, "expires_at")}
+            error={dateError}
+          />
+        </div>
       </div>
-    </>,
+    </Dialog>,
     { place, nav: "settings", ...result && { status: 400 } },
   );
 }
@@ -151,28 +119,19 @@ function Permissions(
   const presets = [...presetsFor(key)], chosen = form.get("preset") ?? presets[0]![0];
   const ticked = form.getAll("permissions");
   return (
-    <fieldset id="permissions" class="reveals">
-      <legend>Permissions</legend>
+    <fieldset id="permissions" class="reveals field">
+      <legend class="label">Permissions</legend>
       {presets.map(([value, { label, permissions }]) => (
-        <label class="check">
-          <input type="radio" name="preset" value={value} checked={value === chosen} />
-          <span>
-            {label} <span class="hint block">{permissions.join(", ")}</span>
-          </span>
-        </label>
+        <Check type="radio" name="preset" value={value} checked={value === chosen}>
+          {label} <small>{permissions.join(", ")}</small>
+        </Check>
       ))}
-      <label class="check">
-        <input type="radio" name="preset" value="custom" checked={chosen === "custom"} />
-        <span>Custom</span>
-      </label>
+      <Check type="radio" name="preset" value="custom" checked={chosen === "custom"}>Custom</Check>
       <div data-for="custom">
         {heldBy(key).map((one) => (
-          <label class="check">
-            <input type="checkbox" name="permissions" value={one} checked={ticked.includes(one)} />
-            <span>
-              <code>{one}</code> <span class="hint">{PERMISSION_HINTS[one]}</span>
-            </span>
-          </label>
+          <Check name="permissions" value={one} checked={ticked.includes(one)} hint={PERMISSION_HINTS[one]}>
+            <code>{one}</code>
+          </Check>
         ))}
       </div>
       {error ? <div class="error">{error}</div> : null}

@@ -1,8 +1,10 @@
 /** What the pages of API keys share: a key as the API returns it, its scope and state, and the page of a new secret. */
-import type { KeyLevel, Permission } from "../../../../lib/store/rows/control.ts";
+import { holds } from "../../../../actors/accounts/reach.ts";
+import { type KeyLevel, type Permission, permission } from "../../../../lib/store/rows/control.ts";
 import type { Place } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
-import { Card, Head, Note, Pill, Secret, Time } from "../../ui/kit.ts";
+import { Card, Facts, Head, Moment, Note, Pill, Secret, Tabs } from "../../ui/kit.ts";
+import { permittedTabs } from "../tenant/head.tsx";
 
 export interface KeyShown {
   id: string;
@@ -39,60 +41,57 @@ export const KeyState = ({ shown, now }: { shown: KeyShown; now: number }): Html
     ? <Pill tone="ok">Active</Pill>
     : <Pill tone="idle">{shown.revoked_at === null ? "Expired" : "Revoked"}</Pill>;
 
-export function KeyFacts({ shown, place, now }: { shown: KeyShown; place: Place; now: number }): Html {
-  return (
-    <dl class="facts wide">
-      <dt>Name</dt>
-      <dd class="wrap">{shown.name}</dd>
-      <dt>Id</dt>
-      <dd class="mono wrap">{shown.id}</dd>
-      <dt>Scope</dt>
-      <dd class="wrap">
-        {LEVEL_NAMES[shown.level]}
-        {shown.level === "platform" ? ": all tenants" : `: ${shown.identity_id ?? place.name}`}
-      </dd>
-      <dt>Permissions</dt>
-      <dd class="mono">{shown.permissions.join(", ")}</dd>
-      <dt>Expires</dt>
-      <dd>
-        {shown.expires_at === null ? "Never" : <Time full at={Date.parse(shown.expires_at)} now={now} />}
-      </dd>
-      <dt>State</dt>
-      <dd>
-        <KeyState shown={shown} now={now} />
-      </dd>
-    </dl>
-  );
-}
+export const permissionsText = (key: KeyShown): string =>
+  permission.options.every((one) => holds(key, one)) ? "All" : key.permissions.join(", ");
+
+export const KeyFacts = ({ shown, place, now }: { shown: KeyShown; place: Place; now: number }): Html => (
+  <Facts
+    of={{
+      Name: shown.name,
+      Scope: `${LEVEL_NAMES[shown.level]}: ${
+        shown.level === "platform" ? "all tenants" : shown.identity_id ?? place.name
+      }`,
+      Expires: shown.expires_at === null ? "Never" : <Moment at={Date.parse(shown.expires_at)} now={now} />,
+      Permissions: permissionsText(shown),
+      ID: <code>{shown.id}</code>,
+    }}
+  />
+);
+
+/** The heading and the tabs of Settings. */
+export const SettingsHead = (p: { c: ConsoleContext; place: Place; children?: Html }): Html => (
+  <div>
+    <Head title="Settings">{p.children}</Head>
+    <Tabs
+      label="Settings"
+      tabs={permittedTabs(p.c, p.place, [["keys", "API keys", "keys:manage"], [
+        "audit",
+        "Audit log",
+        "audit:read",
+      ]])}
+    />
+  </div>
+);
 
 /** The response to the form that created a key. A repeat of that form gets the key without its secret. */
 export function newKeyPage(c: ConsoleContext, shown: KeyShown, place: Place, more: Html = null): PageView {
   return page(
-    "API key created",
-    <>
-      <Head title="API key created" crumbs={[[keysPath(place), "API keys"]]} />
-      <div class="stack">
-        {shown.secret === undefined
-          ? (
-            <Note tone="warn" title="This form was already submitted. No second key was created.">
-              <p>
-                The key was shown then. If you did not copy it,{" "}
-                <a href={`/console/keys/${shown.id}/rotate`}>rotate it</a>.
-              </p>
-            </Note>
-          )
-          : (
-            <>
-              <Note tone="ok" title="Copy the key now. It is not shown again." />
-              <Secret id="secret" text={shown.secret} />
-            </>
-          )}
-        {more}
-        <Card title="Key" footer={<a href={keysPath(place)}>Back to the API keys</a>}>
-          <KeyFacts shown={shown} place={place} now={c.now} />
-        </Card>
-      </div>
-    </>,
+    "API key added",
+    <div class="stack narrow">
+      <Head title="API key added" back={[keysPath(place), "API keys"]} />
+      {shown.secret
+        ? <Note tone="ok" title="Copy the key now. It is not shown again." />
+        : (
+          <Note tone="warn" title="This form was already submitted. No second key was created.">
+            If you did not copy the key, <a href={`/console/keys/${shown.id}/rotate`}>rotate it</a>.
+          </Note>
+        )}
+      {more}
+      <Card>
+        {shown.secret && <Secret id="secret" text={shown.secret} />}
+        <KeyFacts shown={shown} place={place} now={c.now} />
+      </Card>
+    </div>,
     { place, nav: "settings", status: shown.secret === undefined ? 200 : 201 },
   );
 }

@@ -1,13 +1,15 @@
 /** The routes of dead letters and outboxes. */
-import { type ConsoleRow, get, post } from "../../table.ts";
-import { deadLetters, redrive, redriveAll } from "../dead_letters.tsx";
-import { forgetOutbox, outboxesPage, registerType } from "../outboxes.tsx";
+import { type ConsoleRow, get, moved, post } from "../../table.ts";
+import { redrive, redriveAll } from "./dead_letters.tsx";
+import { forgetOutbox, registerType } from "./outboxes.tsx";
+import { systemPage } from "./page.tsx";
 
 export const systemRows: readonly ConsoleRow[] = [
-  get("/dead-letters", "platform:ops", deadLetters),
+  get("/system", "platform:ops", systemPage),
+  moved("/dead-letters", "/system#dead-letters"),
   post("/dead-letters/redrive", "platform:ops", redriveAll),
   post("/dead-letters/{dead_letter_id}/redrive", "platform:ops", redrive),
-  get("/outboxes", "platform:ops", outboxesPage),
+  moved("/outboxes", "/system#outboxes"),
   post("/outboxes/register", "platform:ops", registerType),
   post("/outboxes/forget", "platform:ops", forgetOutbox),
 ];

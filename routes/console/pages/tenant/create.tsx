@@ -6,18 +6,16 @@ import { ChoiceField, choicesOf, TextField, typed } from "../../forms/fields.tsx
 import { type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 import type { TenantShown } from "../../shapes.ts";
 import { type ConsoleContext, page, redirect, type View } from "../../table.ts";
-import { Card, Head, PostForm } from "../../ui/kit.ts";
 import { EditedField, METADATA_HINT, metadataBody } from "../../forms/edited_fields.tsx";
-import { newOnce } from "../endpoint/acts.tsx";
+import { Dialog, Fold } from "../../ui/kit.ts";
 
-const LABELS = { name: "Name", external_id: "Your id", partner_id: "Partner", metadata: "Metadata" };
+const LABELS = { name: "Name", external_id: "Your ID", partner_id: "Partner", metadata: "Metadata" };
 
-export const EXTERNAL_ID_HINT =
-  "Optional. The customer's id in your application, such as customer_42. It works wherever the tenant's id does, " +
-  "and cannot be changed later.";
+export const EXTERNAL_ID_HINT = "Optional. The customer's ID in your application. It cannot be changed.";
+export const METADATA_FIELD = { name: "metadata", label: "Metadata", hint: METADATA_HINT, multiline: true };
 
 async function create(c: ConsoleContext): Promise<TenantShown> {
-  const { form } = c, once = form.get("once") || newOnce(c);
+  const { form } = c, once = form.get("once") || c.services.ids.ulid();
   const body = {
     name: typed(form, "name"),
     external_id: typed(form, "external_id") || undefined,
@@ -47,53 +45,27 @@ export async function createTenantPage(c: ConsoleContext): Promise<View> {
     }
   }
   const state = { form, refusal }, partners = key.level === "platform" ? await choicesOf(c, "partners") : [];
+  const add = <button type="submit" class="button primary" data-busy="Adding…">Add tenant</button>;
   return page(
-    "New tenant",
-    <>
-      <Head
-        title="New tenant"
-        lead="A tenant is one of your customers, with their own endpoints and events."
-        crumbs={[["/console/scopes", "Tenants and partners"]]}
-      />
-      <div class="stack">
-        <RefusalNote refusal={refusal} labels={LABELS} />
-        <Card title="Tenant">
-          <PostForm action="/console/tenants/new" csrf={c.csrf} once={newOnce(c)} label="New tenant">
-            <TextField
-              {...state}
-              id="name"
-              label="Name"
-              hint="Shown in the console and the portal."
-              required
-            />
-            <TextField {...state} id="external_id" label="Your id" hint={EXTERNAL_ID_HINT} />
-            {partners?.length === 0 ? null : (
-              <ChoiceField
-                {...state}
-                id="partner_id"
-                label="Partner"
-                hint="Optional. The partner's keys and endpoints can access the tenant, and only its keys can name it by your id. It cannot be changed later."
-                choices={partners}
-                none="No partner"
-              />
-            )}
-            <EditedField
-              form={form}
-              name="metadata"
-              stored=""
-              label="Metadata"
-              hint={`Optional. ${METADATA_HINT}`}
-              error={refusal?.errors.get("metadata")}
-              multiline
-            />
-            <div class="actions">
-              <button type="submit" class="primary" data-busy="Creating …">Create tenant</button>
-              <a class="button" href="/console/scopes">Cancel</a>
-            </div>
-          </PostForm>
-        </Card>
-      </div>
-    </>,
+    "Add tenant",
+    <Dialog c={c} title="Add tenant" action="/console/tenants/new" back="/console/tenants" buttons={add}>
+      <RefusalNote refusal={refusal} labels={LABELS} />
+      <TextField {...state} id="name" label="Name" required />
+      <TextField {...state} id="external_id" label="Your ID" hint={EXTERNAL_ID_HINT} />
+      {partners?.length !== 0 && (
+        <ChoiceField
+          {...state}
+          id="partner_id"
+          label="Partner"
+          hint="The partner can access the tenant, and only their keys can name it by your ID. It cannot be changed."
+          choices={partners}
+          none="No partner"
+        />
+      )}
+      <Fold summary="Advanced" open={typed(form, "metadata") !== ""}>
+        <EditedField {...METADATA_FIELD} form={form} stored="" error={refusal?.errors.get("metadata")} />
+      </Fold>
+    </Dialog>,
     { nav: "tenants", ...refusal && { status: 400 } },
   );
 }

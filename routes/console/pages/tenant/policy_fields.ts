@@ -16,27 +16,25 @@ interface PolicyField {
   levels?: readonly KeyLevel[];
 }
 
-const LIMIT_HINT = "0: no limit. Empty: the service's setting. Needs a platform key.";
+const LIMIT_HINT = "0: no limit. Empty: the service's setting.";
 
 /** By their path in the policy. */
-export const POLICY_FIELDS: Record<string, PolicyField> = {
+export const ENDPOINT_FIELDS: Record<string, PolicyField> = {
   max_endpoints: {
     label: "Endpoint limit",
     hint:
-      `1 to ${MAX_ENDPOINTS_PER_TENANT}. Empty: the service's setting. A lower limit deletes no endpoint. ` +
-      "Needs a platform key.",
+      `1 to ${MAX_ENDPOINTS_PER_TENANT}. Empty: the service's setting. A lower limit deletes no endpoint.`,
     levels: ["platform"],
   },
   readable_secrets: {
     label: "Signing secrets and header values",
-    hint: "Anyone who can edit an endpoint can then read them, in the portal too. Each read is audited. " +
-      "Needs a platform or partner key.",
+    hint: "Anyone who can edit an endpoint can then read them, in the portal too. Each read is audited.",
     choices: { false: "Shown once", true: "Can be revealed again" },
     levels: ["platform", "partner"],
   },
   require_verification: {
     label: "Endpoint verification",
-    hint: "Events wait until the receiver responds to a challenge. Needs a platform or partner key.",
+    hint: "Events wait until the receiver responds to a challenge.",
     choices: { false: "Optional", true: "Required for every new URL" },
     levels: ["platform", "partner"],
   },
@@ -60,6 +58,9 @@ export const POLICY_FIELDS: Record<string, PolicyField> = {
     hint: "Such as endpoint.failing. Endpoints of the partner and the platform get them either way.",
     choices: { true: "Sent to the tenant's endpoints", false: "Not sent to them" },
   },
+};
+
+export const EVENT_FIELDS: Record<string, PolicyField> = {
   unknown_types: {
     label: "Events of an unknown type",
     hint: "Rejecting them catches typos.",
@@ -86,6 +87,8 @@ export const POLICY_FIELDS: Record<string, PolicyField> = {
     hint: `How much of a message's text a mail event includes: 0 to ${TEXT_BYTES_MAX}.`,
   },
 };
+
+export const POLICY_FIELDS: Record<string, PolicyField> = { ...ENDPOINT_FIELDS, ...EVENT_FIELDS };
 
 export function policyText(policy: Policy, path: string): string {
   const child = (value: unknown, name: string): unknown => (value as Record<string, unknown>)[name];

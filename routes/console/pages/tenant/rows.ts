@@ -1,12 +1,13 @@
 /** The routes of tenants and partners. */
-import { type ConsoleRow, get, post } from "../../table.ts";
-import { scopesPage } from "../scopes.tsx";
+import { type ConsoleRow, get, moved, post } from "../../table.ts";
+import { tenantsPage } from "./list.tsx";
 import { createTenantPage } from "./create.tsx";
 import { deleteTenantPage, tenantDeletionPage } from "./delete.tsx";
 import { tenantSettingsPage } from "./settings.tsx";
 
 export const tenantRows: readonly ConsoleRow[] = [
-  get("/scopes", "session", scopesPage),
+  get("/tenants", "session", tenantsPage),
+  moved("/scopes", "/tenants"),
   get("/tenant-deletions/{deleted_tenant_id}", "tenants:manage", tenantDeletionPage),
   get("/{scope}/settings", "tenants:manage", tenantSettingsPage),
   post("/{scope}/settings", "tenants:manage", tenantSettingsPage),

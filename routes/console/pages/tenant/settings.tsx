@@ -1,40 +1,44 @@
 /** A tenant's settings: its name, ids, metadata and policy. */
 import { holds } from "../../../../actors/accounts/reach.ts";
 import { endpointLimitOf } from "../../../../actors/accounts/endpoints/limit.ts";
+import { countEndpoints } from "../../../../actors/accounts/tenants/browse.ts";
 import { ApiError, notFound } from "../../../../lib/errors.ts";
-import { endpointKeys } from "../../../../lib/store/rows/endpoints.ts";
 import { fieldErrorsOf } from "../../field_errors.ts";
-import { refusalAt } from "../../forms/refusal.tsx";
+import { reachesTenants } from "../../frame/nav.ts";
 import { placeOf } from "../../reach.ts";
-import { type ConsoleContext, page, redirect, type View } from "../../table.ts";
-import { Card, Head, Note, PostForm, Refused } from "../../ui/kit.ts";
+import { type ConsoleContext, type Html, page, redirect, type View } from "../../table.ts";
+import { Card, Facts, Form, Note } from "../../ui/kit.ts";
 import { escapeBidi } from "../../format.ts";
 import {
   EditedField,
+  type EditedFieldProps,
   editedText,
-  METADATA_HINT,
   metadataBody,
   metadataText,
 } from "../../forms/edited_fields.tsx";
-import { refusalOf } from "../../forms/refusal.tsx";
-import { newOnce } from "../endpoint/acts.tsx";
-import { EXTERNAL_ID_HINT } from "./create.tsx";
-import { DeleteTenantCard } from "./delete.tsx";
-import { POLICY_FIELDS, policyBody, policyText } from "./policy_fields.ts";
+import { StorageCard, StorageWarning, storedAt } from "../system/storage.tsx";
+import { EXTERNAL_ID_HINT, METADATA_FIELD } from "./create.tsx";
+import { TenantHead } from "./head.tsx";
+import { ENDPOINT_FIELDS, EVENT_FIELDS, POLICY_FIELDS, policyBody, policyText } from "./policy_fields.ts";
 
-type Refusal = ReturnType<typeof refusalOf>;
+import { type Labels, type Refusal, RefusalNote, refusalOf } from "../../forms/refusal.tsx";
 
 /** The ids can be set once, by a platform or partner key. */
 const NAME_FIELDS = {
   name: { label: "Name", hint: "Shown in the console and the portal." },
-  external_id: { label: "Your id", hint: EXTERNAL_ID_HINT },
+  external_id: { label: "Your ID", hint: EXTERNAL_ID_HINT },
   svix_id: {
-    label: "Id in Svix",
+    label: "ID in Svix",
     hint: "Optional. Only for a tenant migrated from Svix. It cannot be changed later.",
   },
 };
 type NameField = keyof typeof NAME_FIELDS;
 const NAMES = Object.keys(NAME_FIELDS) as NameField[];
+const LABELS: Labels = Object.fromEntries(
+  Object.entries({ ...NAME_FIELDS, ...POLICY_FIELDS, metadata: METADATA_FIELD }).map((
+    [name, { label }],
+  ) => [name, label]),
+);
 
 export async function tenantSettingsPage(c: ConsoleContext): Promise<View> {
   const { services, form, visitor: { key } } = c;
@@ -43,94 +47,74 @@ export async function tenantSettingsPage(c: ConsoleContext): Promise<View> {
   const here = `/console/${place.path}/settings`;
   const refused = form.size === 0 ? undefined : await save(c, tenant.id);
   if (refused === null) return redirect(`${here}?done=saved`);
-  const [limit, { value: endpoints }] = await Promise.all([
+  const [limit, [endpoints], stored] = await Promise.all([
     endpointLimitOf(services, place.scope),
-    services.kv.get(endpointKeys.endpointCount(place.scope)),
+    countEndpoints(services.kv, [tenant]),
+    storedAt(services, place, key),
   ]);
-  const ids = [["Id", tenant.id], ["Your id", tenant.external_id], ["Id in Svix", tenant.svix_id]];
-  const editable = NAMES.filter((name) =>
-    name === "name" || tenant[name] === undefined && key.level !== "tenant"
+  const id = (text?: string): Html => text && <code>{escapeBidi(text)}</code>;
+  const field = (props: Omit<EditedFieldProps, "form" | "error">): Html => (
+    <EditedField {...props} form={form} error={refused?.errors.get(props.name)} />
   );
+  const names = NAMES.filter((name) =>
+    name === "name" || tenant[name] === undefined && key.level !== "tenant"
+  )
+    .map((name) => field({ ...NAME_FIELDS[name], name, stored: tenant[name] ?? "" }));
+  const policy = (fields: typeof POLICY_FIELDS): Html =>
+    Object.entries(fields).map(([name, { levels, ...words }]) => {
+      const disabled = levels?.includes(key.level) === false;
+      const hint = disabled ? `Needs a ${levels.join(" or ")} key.` : words.hint;
+      return field({ ...words, name, hint, disabled, stored: policyText(tenant.policy, name) });
+    });
+  const sections = {
+    General: [names, field({ ...METADATA_FIELD, stored: metadataText(tenant.metadata) })],
+    Endpoints: policy(ENDPOINT_FIELDS),
+    Events: policy(EVENT_FIELDS),
+  };
   return page(
-    "Manage tenant",
+    "Tenant settings",
     <>
-      <Head title="Manage tenant" lead={tenant.name} />
-      <div class="stack">
-        {c.query.get("done") === "saved" ? <Note tone="ok" title="Saved." /> : null}
-        {c.query.get("done") === "created"
-          ? (
-            <Note tone="ok" title="The tenant is created.">
-              {holds(key, "webhooks:manage")
-                ? (
-                  <p>
-                    Next, <a href={`/console/${tenant.id}/endpoints/new`}>add an endpoint</a>{" "}
-                    or send the customer a <a href={`/console/${tenant.id}/access`}>portal link</a>.
-                  </p>
-                )
-                : null}
-            </Note>
-          )
-          : null}
-        {refused === undefined ? null : (
-          <Refused
-            title={refused.title}
-            errors={[...refused.errors].map(([id, message]) => ({
-              id,
-              message: `${
-                (POLICY_FIELDS[id] ?? NAME_FIELDS[id as NameField])?.label ?? "Metadata"
-              }: ${message}`,
-            }))}
+      <TenantHead c={c} place={place} />
+      {c.query.get("done") === "saved" && <Note tone="ok" title="Saved." />}
+      {c.query.get("done") === "created" && (
+        <Note tone="ok" title="The tenant is added.">
+          {holds(key, "webhooks:manage") && (
+            <p>
+              Next, <a href={`/console/${tenant.id}/endpoints/new`}>add an endpoint</a> or send the customer a
+              {" "}
+              <a href={`/console/${tenant.id}/portal`}>portal link</a>.
+            </p>
+          )}
+        </Note>
+      )}
+      <RefusalNote refusal={refused ?? null} labels={LABELS} />
+      <StorageWarning stored={stored} />
+      <div class="columns">
+        <Card title="Details">
+          <Facts
+            of={{
+              ID: id(tenant.id),
+              "Your ID": id(tenant.external_id),
+              "ID in Svix": id(tenant.svix_id),
+              Endpoints: `${endpoints} of ${limit}`,
+            }}
           />
-        )}
-        <Card title="Tenant">
-          <dl class="facts wide">
-            {ids.filter(([, id]) => id).map(([label, id]) => (
-              <>
-                <dt>{label}</dt>
-                <dd class="mono wrap">{escapeBidi(id!)}</dd>
-              </>
-            ))}
-            <dt>Endpoints</dt>
-            <dd>{endpoints ?? 0} of {limit}</dd>
-          </dl>
         </Card>
-        <Card title="Settings">
-          <PostForm action={here} csrf={c.csrf} once={newOnce(c)} label="Settings">
-            {editable.map((name) => (
-              <EditedField
-                {...NAME_FIELDS[name]}
-                form={form}
-                name={name}
-                stored={tenant[name] ?? ""}
-                error={refused?.errors.get(name)}
-              />
-            ))}
-            <EditedField
-              form={form}
-              name="metadata"
-              stored={metadataText(tenant.metadata)}
-              label="Metadata"
-              hint={METADATA_HINT}
-              error={refused?.errors.get("metadata")}
-              multiline
-            />
-            {Object.entries(POLICY_FIELDS).map(([name, { levels, ...words }]) => (
-              <EditedField
-                {...words}
-                form={form}
-                name={name}
-                stored={policyText(tenant.policy, name)}
-                error={refused?.errors.get(name)}
-                disabled={levels?.includes(key.level) === false}
-              />
-            ))}
-            <div>
-              <button type="submit" class="primary" data-busy="Saving …">Save</button>
-            </div>
-          </PostForm>
-        </Card>
-        <DeleteTenantCard c={c} tenant={tenant} />
+        <StorageCard stored={stored} />
       </div>
+      <Form c={c} action={here} label="Settings">
+        {Object.entries(sections).map(([title, fields]) => (
+          <Card title={title}>
+            <div class="columns">{fields}</div>
+          </Card>
+        ))}
+        <div class="row">
+          <button type="submit" class="button primary" data-busy="Saving…">Save</button>
+          {reachesTenants(c.visitor) && (
+            <a class="button push" href={`/console/${tenant.id}/delete`} data-dialog>Delete tenant…</a>
+          )}
+        </div>
+      </Form>
     </>,
     { place, nav: "tenants", ...refused && { status: 400 } },
   );
@@ -144,16 +128,7 @@ async function save(c: ConsoleContext, tenant_id: string): Promise<Refusal | nul
     await c.api.call("PATCH /v1/tenants/{tenant_id}", { params: { tenant_id }, body });
     return null;
   } catch (thrown) {
-    if (thrown instanceof ApiError && thrown.code === "already_exists") {
-      return refusalAt(String(thrown.details?.field), "is already in use");
-    }
-    const refusal = refusalOf(thrown, {
-      name: "Name",
-      slug: "Slug",
-      external_id: "External id",
-      metadata: "Metadata",
-      policy: "Policy",
-    });
+    const refusal = refusalOf(thrown, { ...LABELS, policy: "Policy" });
     refusal.errors.delete("policy");
     for (const { path, message } of thrown instanceof ApiError ? fieldErrorsOf(thrown) : []) {
       if (path.startsWith("policy.")) refusal.errors.set(path.slice("policy.".length), message);
