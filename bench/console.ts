@@ -36,7 +36,7 @@ import { type Server, startServer } from "../main.ts";
 import { parseConfig } from "../runtimes/deno/config.ts";
 import { Visitor } from "../tests/console/support.ts";
 import { invoice } from "./payload.ts";
-import { PORTAL_PAGES, CONSOLE_PAGES } from "./roles/console_pages.ts";
+import { CONSOLE_PAGES, PORTAL_PAGES } from "./roles/console_pages.ts";
 import { buildIndex, givenIdOf, measureSearch, ownerOf, typeOf } from "./search.ts";
 import { noNames } from "../tests/support/no_names.ts";
 import { fillMonth } from "./roles/console_month.ts";
@@ -78,11 +78,21 @@ try {
   const customer = new Visitor(visitor.api, visitor.origin);
   await customer.enter((await call("POST", `/v1/tenants/${tenant}/portal-links`, { mode: "manage" })).url);
   const ids: Record<string, string> = { tenant, endpoint: endpoints[0]!, event: last, type: typeOf(0) };
-  for (const [who, by, paths] of [["console", visitor, CONSOLE_PAGES], ["portal", customer, PORTAL_PAGES]] as const) {
+  for (
+    const [who, by, paths] of [["console", visitor, CONSOLE_PAGES], [
+      "portal",
+      customer,
+      PORTAL_PAGES,
+    ]] as const
+  ) {
     for (const path of paths) {
       const ms = await median(by, `/console${path.replace(/\{(\w+)\}/g, (_, name) => ids[name]!)}`);
       if (ms > TARGET_MS) slow++;
-      console.log(`${`${who} ${path}`.padEnd(56)} ${ms.toFixed(1).padStart(8)} ms${ms > TARGET_MS ? `  over ${TARGET_MS} ms` : ""}`);
+      console.log(
+        `${`${who} ${path}`.padEnd(56)} ${ms.toFixed(1).padStart(8)} ms${
+          ms > TARGET_MS ? `  over ${TARGET_MS} ms` : ""
+        }`,
+      );
     }
   }
   slow += await measureSearch(server, { tenant, events: n, firstId: first, lastId: last });
@@ -108,7 +118,10 @@ async function prepare(server: Server, pepper: Uint8Array) {
   const endpoints: EndpointId[] = [];
   for (let i = 0; i < ENDPOINTS; i++) {
     const url = `https://hooks${i}.example.com/in`;
-    endpoints.push((await call("POST", `/v1/tenants/${tenant}/webhooks`, { url, events: ["*"], channels: [channelOf(i)] })).id);
+    endpoints.push(
+      (await call("POST", `/v1/tenants/${tenant}/webhooks`, { url, events: ["*"], channels: [channelOf(i)] }))
+        .id,
+    );
   }
   await call("PUT", `/v1/event-types/${typeOf(0)}`, { example: invoice(0) });
   return { key, tenant, endpoints, call };
@@ -225,7 +238,7 @@ function eventOf(tenant: TenantId, at: number, i: number): StoredEvent {
 }
 
 function attemptOf(event: StoredEvent, endpoint: EndpointId, failed: boolean): AttemptRow {
-  const isLast = failed && event.seq % 1_000 === 501;
+  const isLast = failed && event.seq! % 1_000 === 501;
   return {
     id: firstAttemptId(endpoint, event.key),
     event: event.key,

@@ -1,13 +1,10 @@
 /** What one endpoint has delivered, what it has not, and its latest failure. */
 import { notFound } from "../../lib/errors.ts";
 import type { EndpointId } from "../../lib/ids.ts";
-import type { Kv } from "../../lib/store/kv.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { catchUpKeys } from "../../lib/store/rows/catch_up.ts";
 import { type EndpointStatus, endpointStatus } from "../accounts/endpoints/status.ts";
 import type { EndpointSummary } from "../accounts/endpoints/summaries.ts";
-import { readAttempts } from "../delivery/attempts/attempt_store.ts";
-import { readState } from "../delivery/attempts/delivery_state.ts";
 import { allFail } from "../delivery/endpoints/outage.ts";
 import type { Target } from "../delivery/model/target.ts";
 import { type Backlog, NOTHING } from "../delivery/operator/backlog.ts";
@@ -16,7 +13,7 @@ import { resultsByType, type TypeResult } from "../delivery/operator/type_result
 import type { IncidentDeps } from "./deps.ts";
 import { lastFailure } from "./last_failure.ts";
 import { wordsOf } from "./response_text.ts";
-import { hasFailed, notSince } from "./trouble.ts";
+import { notSince } from "./trouble.ts";
 import { backlogMs, type Waiting, withCurrentRun } from "./waiting.ts";
 
 export interface EndpointState extends Waiting {
@@ -57,7 +54,7 @@ export async function readEndpointState(
   const isWell = status === "healthy" && !health?.consecutive_failures && backlog.in_backoff + givenUp === 0;
   const [dead, last] = await Promise.all([
     givenUp && notSince(d, row.id, givenUp),
-    isWell ? null : latestFailure(kv, endpoint),
+    isWell ? null : lastFailure(kv, row.id, row.enabled && !allFail(row, health) ? endpoint.degraded : null),
   ]);
   const exchange = last !== null && readsResponses ? await d.exchanges.of(row.id, last) : null;
   return {
@@ -76,15 +73,4 @@ export async function readEndpointState(
     failed: backlog.missed + dead,
     message: wordsOf(exchange?.answer?.body ?? ""),
   };
-}
-
-/** A degraded endpoint's incident names the event, which may lie behind many successes. */
-async function latestFailure(kv: Kv, { row, health, degraded }: EndpointSummary): Promise<AttemptRow | null> {
-  const event = row.enabled && !allFail(row, health)
-    ? (degraded?.types[0] ?? degraded?.share)?.event
-    : undefined;
-  if (event === undefined) return await lastFailure(kv, row.id);
-  const { row: state } = await readState(kv, row.id, event);
-  const attempts = await readAttempts(kv, row.id, state?.ids.slice(-2) ?? []);
-  return attempts.findLast((one) => one !== null && hasFailed(one)) ?? null;
 }

@@ -1,9 +1,10 @@
 /** The failed attempt that explains an endpoint's trouble. */
 import type { EndpointId } from "../../lib/ids.ts";
 import type { Kv } from "../../lib/store/kv.ts";
-import { attemptKeys, type AttemptRow } from "../../lib/store/rows/attempts.ts";
+import { type AttemptRow } from "../../lib/store/rows/attempts.ts";
 import type { IncidentRow } from "../../lib/store/rows/incidents.ts";
-import { attemptOf, newestAttempts } from "../delivery/attempts/attempt_store.ts";
+import { newestAttempts, readAttempts } from "../delivery/attempts/attempt_store.ts";
+import { readState } from "../delivery/attempts/delivery_state.ts";
 import { hasFailed } from "./trouble.ts";
 
 /** How far back a last failure may lie behind other attempts. */
@@ -17,9 +18,9 @@ export async function lastFailure(
 ): Promise<AttemptRow | null> {
   const event = (incident?.types[0] ?? incident?.share)?.event;
   if (event !== undefined) {
-    const id = (await kv.get(attemptKeys.deliveryState(endpoint, event))).value?.ids.at(-1);
-    const attempt = id === undefined ? null : await attemptOf(kv, endpoint, id);
-    return attempt !== null && hasFailed(attempt) ? attempt : null;
+    const { row: state } = await readState(kv, endpoint, event);
+    const attempts = await readAttempts(kv, endpoint, state?.ids.slice(-2) ?? []);
+    return attempts.findLast((one) => one !== null && hasFailed(one)) ?? null;
   }
   let read = 0;
   for await (const { value } of newestAttempts(kv, endpoint)) {
