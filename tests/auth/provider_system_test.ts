@@ -12,6 +12,7 @@ import { startReceiver } from "../process/support/receiver.ts";
 import { eventually } from "../support/within.ts";
 import { CLIENT_SECRET, startProvider } from "./provider.ts";
 import { checkStrictReceiver } from "./receiver_scenario.ts";
+import { followed } from "../console/endpoint/support.ts";
 
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 
@@ -228,7 +229,7 @@ Deno.test("auth: no secret is in the store, the log, a response or a page, thoug
     const { response, token_request } = await ask("GET", `${path}/deliveries/${tested.id}`);
     assert.match((i < 4 ? response : token_request).body, i < 5 ? /ECHO.*\*\*\*/ : /^$/);
     for (const page of pages) {
-      const { status, text } = await browser.get(`/console/endpoints/${id}${page}`);
+      const { status, text } = await followed(browser, `/console/endpoints/${id}${page}`);
       assert.equal(status, 200, page);
       seen.push(text);
     }

@@ -5,6 +5,7 @@ import type { Json } from "../api/support.ts";
 import { Visitor } from "../console/support.ts";
 import { scene, URL as OTHER } from "../transformations/support.ts";
 import { responding, TOKEN, URLS } from "./support.ts";
+import { followed } from "../console/endpoint/support.ts";
 
 const PROXY = `https://proxy.example.com/${TOKEN}`;
 
@@ -58,13 +59,13 @@ Deno.test(
     const visitor = new Visitor(api);
     await visitor.signIn(key);
     for (const path of pages) {
-      const { status, text } = await visitor.get(path);
+      const { status, text } = await followed(visitor, path);
       assert.deepEqual([status, text.includes(TOKEN)], [200, false], path);
     }
     const customer = new Visitor(api);
     await customer.enter((await call("POST", `/v1/tenants/${tenant.id}/portal-links`, { mode: "read" })).url);
     assert.equal((await customer.get(`/console/endpoints/${made[0].id}`)).status, 200);
-    for (const path of pages) assert.ok(!(await customer.get(path)).text.includes(TOKEN), path);
+    for (const path of pages) assert.ok(!(await followed(customer, path)).text.includes(TOKEN), path);
     for (const scope of [tenant.id, "platform"]) {
       assert.match((await visitor.get(`/console/${scope}/endpoints?q=${TOKEN}`)).text, /No endpoint matches/);
     }
@@ -83,7 +84,7 @@ Deno.test(
     await w.advance(2_000);
     const visitor = new Visitor(api);
     await visitor.signIn(key);
-    assert.match((await visitor.get(`/console/endpoints/${id}`)).text, /Throttled/);
+    assert.match((await visitor.get(`/console/endpoints/${id}`)).text, /data-cause="throttled"/);
   }),
 );
 

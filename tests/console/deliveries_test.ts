@@ -4,8 +4,9 @@ import type { EventKey } from "../../lib/ids.ts";
 import { attemptKeys, type AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { eventKeys, type EventRow } from "../../lib/store/rows/events.ts";
 import { type ApiOptions, URL_OK, withApi, world } from "../api/support.ts";
-import { storeAttempt } from "../support/store_attempt.ts";
+import { indexedAttemptWrites } from "../../actors/delivery/attempts/failure_index.ts";
 import { signedIn } from "./support.ts";
+import { followed } from "./endpoint/support.ts";
 
 const EVIL = `</pre><script>alert(1)</script> "quoted" ${"x".repeat(500)}`;
 
@@ -40,22 +41,23 @@ Deno.test(
     );
     const visitor = await signedIn(api, loneKey),
       base = `/console/endpoints/${made.id}`;
-    const { location } = await visitor.post(`${base}/test`, {
+    const tested = await visitor.post(`${base}/test`, {
       once: api.services.ids.ulid(),
     });
+    const location = tested.location!.replace(/\/test\?type=[\w.]+&/, "?");
     api.now += 60_000;
     const moved = "https://new.example.com/in";
     await api.call("PATCH", `/v1/webhooks/${made.id}`, {
       key: loneKey,
       body: { url: moved },
     });
-    const { text } = await visitor.get(location!);
+    const { text } = await visitor.get(location);
     assert.match(text, /application probably threw an error/);
     assert.ok(
-      text.includes(`<p class="dialled">${URL_OK}</p>`),
+      text.includes(`Sent to <code>${URL_OK}</code>`),
       "dialled then",
     );
-    assert.match(text, /It has changed since/);
+    assert.match(text, /URL has changed since/);
     assert.ok(
       text.includes("&lt;script&gt;alert(1)") &&
         !text.includes("<script>alert"),
@@ -71,7 +73,7 @@ Deno.test(
       tenant_id: lone,
       permissions: ["webhooks:read"],
     });
-    const seen = await (await signedIn(api, reader.secret)).get(location!);
+    const seen = await (await signedIn(api, reader.secret)).get(location);
     assert.equal(seen.status, 200);
     assert.ok(
       !seen.text.includes("alert(1)"),
@@ -126,14 +128,15 @@ Deno.test(
       event_id: `evt_${event}`,
       event_type: own.type,
     };
-    await storeAttempt(api.kv, made.id, row);
+    await api.services.committer.commit({
+      checks: [],
+      writes: indexedAttemptWrites(undefined, made.id, null, row),
+    });
     const see = async (key: string) =>
-      (await (await signedIn(api, key)).get(
-        `/console/endpoints/${made.id}/deliveries/${id}`,
-      )).text;
+      (await followed(await signedIn(api, key), `/console/endpoints/${made.id}/deliveries/${id}`)).text;
     assert.match(await see(p.tenantKey), /alert\(1\)/);
     const text = await see(identityKey);
-    assert.match(text, /own/, "its own event");
+    assert.match(text, /&quot;own&quot;/, "its own event");
     assert.doesNotMatch(text, /alert\(1\)/);
   }, FAILING),
 );

@@ -48,7 +48,7 @@ Deno.test(
     assert.match(page, /A transformation decides what is sent to (Teams, #orders|#orders, Teams)\./);
     assert.doesNotMatch(page, /as signed and sent/);
     assert.match(await read(`events/${plain!.id}`), /as signed and sent/);
-    assert.match(await read(`${tenant.id}/endpoints`), / Teams https:/);
+    assert.match(await read(`${tenant.id}/endpoints`), / Teams /);
   }),
 );
 
@@ -59,12 +59,10 @@ Deno.test(
     await set(returning("{ body: event.data.none.name }"));
     await w.done(w.append(tenant));
     await w.advance(2_000);
-    assert.match(await read(`endpoints/${id}/deliveries`), /Events wait because the transformation fails/);
+    assert.match(await read(`endpoints/${id}`), /Failing .*The transformation fails .*Undelivered 1 /);
     await set(returning("{ cancel: true }"));
     await w.advance(10_000);
-    for (const path of [`endpoints/${id}`, `${tenant.id}/endpoints`]) {
-      assert.match(await read(path), /Code skips events/, path);
-    }
+    assert.match(await read(`endpoints/${id}`), /The transformation skips events/);
   }),
 );
 
@@ -82,7 +80,7 @@ Deno.test(
     const gone = await read(`endpoints/${id}`);
     assert.match(
       gone,
-      /404 Slack says that this webhook or its channel is gone.*1 event is waiting.*1 other event missed/,
+      /Slack says that this webhook or its channel is gone.*Undelivered 2 Need a resend 1 Last response 404/,
     );
     const traced = await read(`events/${event!.id}`);
     assert.match(traced, /Failed.*The endpoint is disabled\. If it is enabled/);
@@ -90,7 +88,7 @@ Deno.test(
     await call("PATCH", `/v1/webhooks/${id}`, { url: `${URLS.slack}2` });
     assert.match(
       await read(`endpoints/${id}`),
-      /disabled automatically\. Its URL has changed since\. Enable it/,
+      /Disabled automatically Its URL has changed since\. Enable it/,
     );
   }),
 );
@@ -107,7 +105,9 @@ Deno.test(
     assert.match(wordsOf(refused.text), /must use https(?! \()/i);
     assert.doesNotMatch(refused.text, /\(scheme\)/);
     await s.call("PATCH", s.base, { enabled: false });
-    assert.match(await reader.read(`${tenant.id}/events`), /is disabled and receives nothing\. See why/);
+    const disabled = await reader.read(`endpoints/${id}`);
+    assert.match(disabled, /This endpoint is disabled/);
+    assert.doesNotMatch(disabled, /Enable|Resend|Send test/);
     const denied = await reader.read(`endpoints/${id}/edit`);
     assert.match(denied, /Your link does not allow this/);
     assert.doesNotMatch(denied, /a key|webhooks:manage/);

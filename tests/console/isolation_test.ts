@@ -142,7 +142,7 @@ Deno.test(
     const visitor = await signedIn(api, w.identityKey), base = `/console/endpoints/${made.body.id}`;
     const page = await visitor.get(base);
     assert.equal(page.status, 200);
-    assert.ok(!/Send a test|Rotate|Delete permanently/.test(page.text));
+    assert.ok(!/Send test|Rotate|Delete permanently/.test(page.text));
     for (const action of ["disable", "test", "delete", "rotate-secret", "edit", "replay"]) {
       assert.equal(
         (await visitor.post(`${base}/${action}`, { overlap_hours: "0", url: "https://a.example.com" }))

@@ -10,9 +10,11 @@ import { consoleRows, openRows } from "../../routes/console/rows.ts";
 import { type Api, URL_OK, withApi, world } from "../api/support.ts";
 import { seed, type Seeded } from "./seed.ts";
 import { signedIn, Visitor } from "./support.ts";
+import { followed, statesOf } from "./endpoint/support.ts";
 
 const CSP =
-  "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self' data:; connect-src 'self'; " +
+  "default-src 'none'; style-src 'self'; script-src 'self'; font-src 'self'; img-src 'self' data:; " +
+  "connect-src 'self'; frame-src 'self'; " +
   "form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
 
 const ERASURE = "per_7ZZZZZZZZZZZZZZZZZZZZZZZZZ" as PayloadErasureId;
@@ -190,14 +192,13 @@ Deno.test(
     await visitor.post(`${base}/edit`, { ...edit, no_legacy: "1" });
     assert.ok(!(await visitor.get(`${base}/settings`)).text.includes("x-old"));
     const tested = await visitor.post(`${base}/test`, { once: once() });
-    assert.match(tested.location!, /deliveries\/dlv_[0-9A-Z]{26}$/);
-    assert.match((await visitor.get(tested.location!)).text, /The receiver responded 204 in/);
+    assert.equal(statesOf((await visitor.get(tested.location!)).text).test, "delivered");
     const rotated = await visitor.post(`${base}/rotate-secret`, { overlap_hours: "24", once: once() });
     const next = /whsec_[A-Za-z0-9+/=]+/.exec(rotated.text)?.[0];
     assert.ok(next && next !== secret);
     const own = { secret: next, overlap_hours: "0", once: once() };
     assert.ok((await visitor.post(`${base}/rotate-secret`, own)).text.includes(next), "one of his own");
-    assert.equal((await visitor.post(`${base}/disable`)).location, `${base}?done=disabled`);
+    assert.equal((await visitor.post(`${base}/disable`)).location, base);
     const shown = (await api.call("GET", `/v1/webhooks/${row.id}`, { key: loneKey })).body;
     assert.deepEqual(
       [shown.events, shown.description, shown.enabled, shown.signature_versions, shown.headers["x-route"]],
@@ -205,7 +206,8 @@ Deno.test(
     );
     assert.equal((await visitor.post(`${base}/delete`)).location, `/console/${lone}/endpoints?done=deleted`);
     assert.equal((await api.call("GET", `/v1/webhooks/${row.id}`, { key: loneKey })).status, 404);
-    assert.match((await visitor.get(base)).text, /Deleted/, "its log stays readable");
+    const { status, rows } = statesOf((await visitor.get(base)).text);
+    assert.deepEqual([status, rows.length], ["deleted", 1], "its log stays readable");
   }),
 );
 
@@ -275,29 +277,29 @@ Deno.test(
     assert.match(event.text, /not subscribed to this event type/);
     assert.match(event.text, /The endpoint is disabled/);
     const retried = seeded.attempts.find(({ status }) => status === "failed")!;
-    const delivery = await visitor.get(`/console/endpoints/${endpoints.healthy.id}/deliveries/${retried.id}`);
+    const delivery = await followed(
+      visitor,
+      `/console/endpoints/${endpoints.healthy.id}/deliveries/${retried.id}`,
+    );
     assert.match(delivery.text, /The receiver responded with 500 Internal Server Error/);
-    const tries = /<nav[^>]*id="tries".*?<\/nav>/s.exec(delivery.text)![0].replace(/<[^>]*>/g, "");
-    assert.match(tries, /^Attempt 1 · [\d:]{5}, Failed2 · [\d:]{5}, Failed3 · [\d:]{5}, Delivered$/);
+    assert.match(
+      statesOf(delivery.text).text("detail"),
+      /Delivered.*Attempt 3 204.*Attempt 2 503.*Attempt 1 500/,
+    );
   }),
 );
 
 Deno.test(
-  "console pages: a delivery that succeeded at once is over until it is redelivered, and then waits for attempt 2",
+  "console pages: a delivery that succeeded at once is over until it is resent, and then waits for attempt 2",
   withApi(async (api) => {
     const { endpoints: { healthy }, attempts } = await seed(api.services);
     const visitor = await signedIn(api, (await api.key()).secret);
-    const { id } = attempts.find((row) => row.attempt === 1 && row.status === "succeeded")!;
-    const path = `/console/endpoints/${healthy.id}/deliveries/${id}`;
-    const before = await visitor.get(path);
-    assert.ok(
-      !/id="tries"[^>]*data-live/.test(before.text) && !before.text.includes("as soon as there is capacity"),
-    );
-    const done = await visitor.post(`${path}/redeliver`, { once: api.services.ids.ulid() });
-    assert.equal(done.location, `${path}?done=queued`);
-    const after = await visitor.get(path);
-    assert.match(after.text, /id="tries"[^>]*data-live/);
-    assert.match(after.text, /next as soon as there is capacity/);
+    const { event_id } = attempts.find((row) => row.attempt === 1 && row.status === "succeeded")!;
+    const base = `/console/endpoints/${healthy.id}`;
+    const timeline = async () => statesOf((await visitor.get(`${base}?event=${event_id}`)).text).attempts;
+    assert.deepEqual(await timeline(), ["attempt-1"]);
+    await visitor.post(`${base}/events/${event_id}/resend`, { once: api.services.ids.ulid() });
+    assert.deepEqual(await timeline(), ["next-attempt", "attempt-1"]);
   }),
 );
 

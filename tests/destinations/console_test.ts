@@ -5,6 +5,7 @@ import { Visitor } from "../console/support.ts";
 import { jsonError, SECRETS } from "./kinds/aws.ts";
 import sqs from "./kinds/sqs.ts";
 import { withEndpoint } from "./support.ts";
+import { followed } from "../console/endpoint/support.ts";
 
 Deno.test(
   "console: a queue's pages name the missing IAM action and no credential, and an edit keeps the destination",
@@ -13,13 +14,13 @@ Deno.test(
     await send();
     const visitor = new Visitor(api), page = `/console/endpoints/${made.id}`, [{ id }] = await attempts();
     await visitor.signIn(key);
-    const attempt = await visitor.get(`${page}/deliveries/${id}`);
+    const attempt = await followed(visitor, `${page}/deliveries/${id}`);
     assert.deepEqual([attempt.text.includes("sqs:SendMessage"), attempt.text.includes('data-copy="curl"')], [
       true,
       false,
     ]);
     for (const tab of ["", `/deliveries/${id}`, "/settings", "/authentication", "/transformation", "/edit"]) {
-      const { status, text } = await visitor.get(page + tab);
+      const { status, text } = await followed(visitor, page + tab);
       assert.deepEqual([status, SECRETS.filter((secret) => text.includes(secret))], [200, []], tab);
     }
     const saved = await visitor.post(`${page}/edit`, { url: made.url, all: "1", description: "Orders" });

@@ -7,6 +7,7 @@ import { type Api, refused, URL_OK, withApi, world } from "../api/support.ts";
 import { signedIn } from "../console/support.ts";
 import { withWatchedApi } from "../api/isolation/watched_api.ts";
 import { jsonLines, orders, withAttempts } from "./support.ts";
+import { followed } from "../console/endpoint/support.ts";
 
 const open = async (api: Api, key: string, path: string) =>
   (await api.fetch(
@@ -83,7 +84,7 @@ Deno.test(
     /** Follows the page's own link. */
     const download = async (visitor: typeof portal, page: string, list = ""): Promise<string> => {
       const [, href] = new RegExp(`href="([^"]*${list}/export[^"]*format=jsonl)"`).exec(
-        (await visitor.get(page)).text,
+        (await followed(visitor, page)).text,
       )!;
       return (await visitor.get(href!.replaceAll("&amp;", "&"))).text;
     };
@@ -94,7 +95,7 @@ Deno.test(
         "p-0",
       ]);
       assert.deepEqual(owners(await download(visitor, deliveries)), ["p-1"]);
-      assert.match((await visitor.get(deliveries)).text, /p-1 · /);
+      assert.match((await followed(visitor, deliveries)).text, /class="clip">p-1\b/);
     }
     const audit = jsonLines(await download(operator, `/console/${p.tenant}/audit?action=webhook.created`));
     assert.deepEqual(audit.map(({ subject }) => subject), [endpoint]);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { ulidOfEventId } from "../../lib/ids.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { type Api, type Json, URL_OK } from "../api/support.ts";
-import { storeAttempt } from "../support/store_attempt.ts";
+import { indexedAttemptWrites } from "../../actors/delivery/attempts/failure_index.ts";
 
 /** Every second attempt has failed, the newest one among them. */
 export async function withAttempts(api: Api, key: string, tenant: string, owners: readonly string[]) {
@@ -39,7 +39,10 @@ export async function withAttempts(api: Api, key: string, tenant: string, owners
         ? { status: "failed", http_status: 502, error: "status_5xx" }
         : { status: "succeeded", http_status: 204, error: null },
     } as AttemptRow;
-    await storeAttempt(api.kv, endpoint.id, row);
+    await api.services.committer.commit({
+      checks: [],
+      writes: indexedAttemptWrites(undefined, endpoint.id, null, row),
+    });
   }
   return endpoint.id as string;
 }

@@ -6,6 +6,7 @@ import { verifySigned } from "../../lib/signing/verify.ts";
 import { type Json, refused } from "../api/support.ts";
 import { endpointRow } from "../support/rows.ts";
 import { DATA, OTHER, scene, URL } from "./support.ts";
+import { followed } from "../console/endpoint/support.ts";
 
 const TYPE = "webhook-event-type";
 
@@ -122,9 +123,7 @@ Deno.test(
     );
     await call("PATCH", base, { body: "envelope" });
     for (const [i, { id: attempt }] of attempts.entries()) {
-      const { text } = await visitor.get(
-        `/console/endpoints/${id}/deliveries/${attempt}`,
-      );
+      const { text } = await followed(visitor, `/console/endpoints/${id}/deliveries/${attempt}`);
       assert.deepEqual([
         text.includes("api_version"),
         text.includes("svix-id:"),
@@ -186,9 +185,7 @@ Deno.test(
     await call("POST", `/v1/webhooks/${id}/replay`, { event_ids: [event!.id] });
     const attempt = (await call("GET", `/v1/webhooks/${id}/deliveries`)).data
       .at(-1);
-    const { text } = await (await portal()).get(
-      `/console/endpoints/${id}/deliveries/${attempt.id}`,
-    );
+    const { text } = await followed(await portal(), `/console/endpoints/${id}/deliveries/${attempt.id}`);
     assert.match(
       text,
       /content-type: application\/xml.*--data-raw &#39;&lt;a b=/s,

@@ -232,10 +232,10 @@ Deno.test(
   scene(async (s) => {
     const { made, events } = await endpointOf(s), event = await s.send();
     const visitor = await s.portal(), path = `/console/endpoints/${made.id}`;
-    assert.match((await visitor.get(path)).text, /Unverified.*not verified yet/s);
+    assert.match((await visitor.get(path)).text, /data-cause="unverified"/);
     s.w.net.at(URL, 200);
     await visitor.post(`${path}/verify`, {});
-    assert.match((await visitor.get(path)).text, /has no webhook-challenge-response.*Verify again/s);
+    assert.match((await visitor.get(path)).text, /has no webhook-challenge-response.*\/verify"/s);
     s.w.net.at(URL, holding(made.secret));
     await visitor.post(`${path}/verify`, {});
     await s.w.advance(100);

@@ -74,8 +74,8 @@ inBrowser(
       await page.goto(`${base}/deliveries/${attempt.id}`);
       await shows("Created by version 2", "delivery");
       assert.match(
-        await page.getByRole("region", { name: "Request" }).innerText(),
-        /x-shop: north[^]*"a guest"/,
+        (await page.locator(".code:has(#request)").textContent())!,
+        /"a guest"[^]*x-shop: north/,
       );
 
       await page.goto(`${base}/transformation`);
@@ -93,7 +93,7 @@ inBrowser(
           (await expecting(200, call("GET", `/v1/webhooks/${id}/deliveries?status=skipped`))).data[0],
       );
       await page.goto(`${base}/deliveries/${skip.id}`);
-      await shows("change the code and replay it", "skipped");
+      await shows("change the code first", "skipped");
       await page.goto(`${origin}/console/events/${skipped.id}`);
       await shows("Deliveries", "skipped_event");
       assert.equal(await page.getByRole("cell", { name: "skipped by the code" }).count(), 1);

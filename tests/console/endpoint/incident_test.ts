@@ -1,6 +1,7 @@
 /** The badge, the cause and the figures of an endpoint's page in each state of an outage. */
 import assert from "node:assert/strict";
 import { MINUTE_MS } from "../../../lib/limits.ts";
+import { responding } from "../../chat/support.ts";
 import { response } from "../../support/network.ts";
 import { inPortal, type Portal, URL } from "../backlog/support.ts";
 import { signedIn } from "../support.ts";
@@ -155,5 +156,31 @@ Deno.test(
       await p.w.jump(MINUTE_MS);
     }
     assert.equal(await earlyRetries(p), "Used up");
+  }),
+);
+
+Deno.test(
+  "endpoint incident: a failing type is named, with its response, also behind many successes",
+  inPortal(async (p) => {
+    await p.call("PUT", "/v1/event-types/invoice.paid", { description: "An invoice was paid." });
+    p.w.net.at(
+      URL,
+      ({ body }) => body.includes("invoice.paid") ? responding(422, '{"error":"po_number is null"}') : 200,
+    );
+    for (let i = 0; i < 10; i++) {
+      await p.call("POST", `/v1/tenants/${p.tenant.id}/owners/inv_${i}/events`, {
+        type: "invoice.paid",
+        data: {},
+      });
+      await p.w.done(p.w.append(p.tenant, i === 9 ? 60 : 1));
+      await p.w.advance(1_000);
+    }
+    await p.w.done(p.w.first.system.incidents.flush());
+    const page = await look(p), facts = { "Undelivered": "10", "Last response": "422 po_number is null" };
+    assert.partialDeepStrictEqual(page, { status: "degraded", cause: "degraded", facts });
+    assert.match(page.text("incident"), /^invoice\.paid/);
+    assert.match(page.text("results"), /invoice\.paid010/);
+    const { secret } = await p.api.key({ permissions: ["webhooks:read"] });
+    assert.doesNotMatch((await look({ ...p, visitor: await signedIn(p.api, secret) })).html, /po_number/);
   }),
 );

@@ -7,6 +7,7 @@ import type { Json } from "../../api/support.ts";
 import { Visitor } from "../../console/support.ts";
 import { attempts } from "../../support/rows.ts";
 import { type World, world } from "../../support/world.ts";
+import { followed } from "../../console/endpoint/support.ts";
 
 const URL = "https://hooks.example.com/in";
 
@@ -44,8 +45,8 @@ Deno.test("a repeated failure shows its own request id, and links to the attempt
 
     const visitor = new Visitor(site);
     await visitor.signIn(site.token);
-    const { text } = await visitor.get(`/console/endpoints/${id}/deliveries/${second.id}`);
-    assert.match(text, new RegExp(`request-2.*only request ids.*/deliveries/${first.id}"`, "s"));
+    const { text } = await followed(visitor, `/console/endpoints/${id}/deliveries/${second.id}`);
+    assert.match(text, new RegExp(`request-2.*only the request IDs.*/deliveries/${first.id}"`, "s"));
     assert.doesNotMatch(text, /request-1|day-1/);
   }));
 

@@ -36,9 +36,12 @@ Deno.test(
     const visitor = await signedIn(api, key), base = `/console/endpoints/${id}`;
     assert.match(
       (await visitor.get(base)).text,
-      /Throttled until 12:05 UTC by the receiver/s,
+      /data-cause="throttled".*until 12:05 UTC/s,
     );
-    assert.match((await visitor.get(`${base}/deliveries/${test.id}`)).text, /Only tests are sent until then/);
+    assert.match(
+      (await visitor.get(`${base}/test?event=${test.event_id}`)).text,
+      /Events wait until 12:05 UTC/,
+    );
     const sent = await visitor.post(`${base}/send-now`, { once: api.services.ids.ulid() });
     assert.equal(sent.location, `${base}?done=unthrottled`);
     assert.equal((await read()).throttled_until, null);

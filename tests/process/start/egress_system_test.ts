@@ -78,7 +78,7 @@ Deno.test("D4: deliveries go through tinyproxy, and use no attempt while it is a
   assert.equal(backlog.own_fault.code, "proxy_unreachable");
   assert.match(refused.error.message, /The egress proxy does not respond/);
   const tested = await visitor.post(`/console/endpoints/${endpoint.id}/test`, {});
-  assert.match(tested.text, /Cannot send the test.*egress proxy does not respond.*proxy_unreachable/s);
+  assert.match(tested.text, /id="test-result".*egress proxy does not respond.*proxy_unreachable/s);
   const metrics = (await call("GET", "/metrics")).text;
   assert.match(metrics, /^webhook_delivery_faults_total\{reason="proxy_unreachable"\} [1-9]/m);
   assert.equal((await attempts()).length, 1);

@@ -66,7 +66,7 @@ export function ResponseBlock(p: SentProps & { id: string }): Html {
       label="Response"
       wrap
       note={<HttpStatus attempt={attempt} />}
-      json={Boolean(response?.body)}
+      json={/^\s*[{[]/.test(response?.body ?? "")}
       text={response ? escapeBidi(pretty(response.body)) || "No body" : whyNoResponse(p)}
       action={response?.body ? undefined : ""}
     >
