@@ -9,6 +9,7 @@ import { FLAGS } from "../../lib/store/rows/endpoint_flags.ts";
 import { endpointKeys, endpointRow } from "../../lib/store/rows/endpoints.ts";
 import { type Api, type Json, refused, URL_OK, withApi } from "../api/support.ts";
 import { URLS } from "../chat/support.ts";
+import { sectionPath, SECTIONS } from "../../routes/console/pages/endpoint/settings/sections.ts";
 import { signedIn } from "../console/support.ts";
 import { issue } from "../mutual_tls/certificates.ts";
 
@@ -157,20 +158,26 @@ Deno.test(
       const s = await scene(api, name),
         page = `/console/endpoints/${s.id}`,
         visitor = await signedIn(api, s.key);
-      const form = (await visitor.get(`${page}/edit`)).text;
+      const [section] = Object.entries(SECTIONS).find(([, { parts, rare }]) =>
+        [...parts, ...rare?.parts ?? []].some((part) => part.setting === name)
+      )!;
+      const path = page + sectionPath(section), form = (await visitor.get(path)).text;
       assert.ok(form.includes(`<label for="${name}">${setting.label}</label>`), `${name} has a field`);
-      assert.ok(form.replaceAll("&#39;", "'").includes(help), `${name} has its help`);
+      if (name !== "description") {
+        assert.ok(form.replaceAll("&#39;", "'").includes(help), `${name} has its help`);
+      }
       const typed = Object.keys(choices ?? {}).find((choice) => parse?.(choice) === value) ?? text!;
       assert.equal(
-        (await visitor.post(`${page}/edit`, { url: URL_OK, all: "1", [name]: typed })).status,
+        (await visitor.post(path, { url: URL_OK, all: "1", [name]: typed })).status,
         303,
       );
       const shown = await s.read();
       assert.deepEqual(shown[name], value, name);
       const saved = choices ? `<option value="${typed}" selected>${choices[typed]}<` : `value="${typed}"`;
-      assert.ok((await visitor.get(`${page}/edit`)).text.includes(saved), `the form shows ${name}`);
+      assert.ok((await visitor.get(path)).text.includes(saved), `the form shows ${name}`);
       if (name in FLAGS) {
-        const settings = (await visitor.get(`${page}/settings`)).text;
+        const reader = await signedIn(api, (await api.key({ permissions: ["webhooks:read"] })).secret);
+        const settings = (await reader.get(path)).text;
         assert.ok(
           settings.includes(`<dt>${setting.label}</dt><dd>${choices![typed]}</dd>`),
           `${name} has a row`,

@@ -19,15 +19,14 @@ Deno.test(
     const doctor = async () => JSON.stringify(checkHeaders(await liveEndpoints(api.kv)));
     const visitor = await signedIn(api, key), base = `/console/endpoints/${id}`;
 
-    const saved = await visitor.post(`${base}/edit`, { url: URL_OK, all: "1", description: "From the form" });
-    assert.equal(saved.location, `${base}?done=saved`);
+    const saved = await visitor.post(`${base}/settings/request`, { headers: "" });
+    assert.equal(saved.location, `${base}/settings/request?done=saved`);
     const shown = await patch({ description: "From the API" });
     assert.deepEqual([shown.headers, shown.headers_not_sent], [{ "x-remote-token": "***" }, ["x-real-ip"]]);
     assert.match(await doctor(), new RegExp(`${id} has headers that are not sent: x-real-ip"`));
     const pages = {
-      "": /Not sent with deliveries:.*>x-real-ip</,
-      "/settings": /x-real-ip \(not sent\).*x-remote-token: \*\*\*/,
-      "/edit": /x-real-ip \(not sent\), x-remote-token\./,
+      "": /Not sent with deliveries: x-real-ip</,
+      "/settings/request": /x-real-ip \(not sent\).*x-remote-token: \*\*\*/,
     };
     for (const [path, words] of Object.entries(pages)) {
       const { text } = await visitor.get(base + path);

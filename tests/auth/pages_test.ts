@@ -1,8 +1,15 @@
 /** Credentials in the forms of the console and the portal. */
 import assert from "node:assert/strict";
 import { type Api, type Json, URL_OK, withApi } from "../api/support.ts";
-import { signedIn, Visitor } from "../console/support.ts";
+import { type Got, signedIn, Visitor } from "../console/support.ts";
 import { issue } from "../mutual_tls/certificates.ts";
+
+/** A typed secret comes back in its field, in no message, and in no cache. */
+function assertOnlyInFields({ text, headers }: Got, secret: string): void {
+  assert.ok(text.includes(secret));
+  assert.ok(!text.replace(/<input [^>]*>|<textarea [^<]*/g, "").includes(secret));
+  assert.match(headers.get("cache-control")!, /no-store/);
+}
 
 async function setUp(api: Api) {
   const key = (await api.key()).secret, tenant = await api.tenant(key, "acme");
@@ -15,15 +22,14 @@ async function setUp(api: Api) {
 Deno.test(
   "portal: credentials are saved, shown without their secret, and removed",
   withApi(async (api) => {
-    const { key, tenant, base, stored } = await setUp(api), page = `${base}/authentication`;
+    const { key, tenant, base, stored } = await setUp(api), page = `${base}/settings/authentication`;
     const customer = new Visitor(api);
     await customer.enter(
       (await api.call("POST", `/v1/tenants/${tenant}/portal-links`, { key, body: { mode: "manage" } })).body
         .url,
     );
     const form = {
-      section: "auth",
-      type: "oauth2",
+      auth: "oauth2",
       client_id: "<orders>",
       client_secret: "s3cret",
       scopes: "a b",
@@ -32,22 +38,23 @@ Deno.test(
     const refused = await customer.post(page, { ...form, token_url: "https://id:s3cret@login.example.com/" });
     assert.equal(refused.status, 400);
     assert.match(refused.text, /Token URL: must not hold a user name or password/);
-    assert.match(refused.text, /value="&lt;orders&gt;"/, "what is not secret need not be typed again");
-    assert.doesNotMatch(refused.text, /s3cret/);
+    assert.match(refused.text, /value="&lt;orders&gt;"/);
+    assertOnlyInFields(refused, "s3cret");
 
     const saved = await customer.post(page, { ...form, token_url: "https://login.example.com/" });
     const { text } = await customer.get(saved.location!);
-    assert.match(text, /<code class="wrap">a b<\/code>/);
+    assert.match(text, /value="a b"/);
     assert.doesNotMatch(text, /s3cret/);
 
-    const apiKey = await customer.post(page, { section: "auth", type: "basic", username: "s3cret:1" });
-    assert.deepEqual([apiKey.status, apiKey.text.includes("s3cret")], [400, false]);
+    const apiKey = await customer.post(page, { auth: "basic", username: "s3cret:1" });
+    assert.equal(apiKey.status, 400);
+    assertOnlyInFields(apiKey, "s3cret");
 
     const reader = await signedIn(api, (await api.key({ permissions: ["webhooks:read"] })).secret);
-    assert.doesNotMatch((await reader.get(page)).text, /name="section"/);
-    assert.equal((await reader.post(page, { section: "auth", remove: "1" })).status, 403);
+    assert.doesNotMatch((await reader.get(page)).text, /name="auth"/);
+    assert.equal((await reader.post(page, { auth: "" })).status, 403);
     assert.equal((await stored()).auth.client_id, "<orders>");
-    await customer.post(page, { section: "auth", remove: "1" });
+    await customer.post(page, { auth: "" });
     assert.equal((await stored()).auth, null);
   }),
 );
@@ -57,29 +64,32 @@ Deno.test(
   withApi(async (api) => {
     const { key, tenant, base, stored } = await setUp(api), visitor = await signedIn(api, key);
     const url = "https://ann:s3cret@hooks.example.com/in", form = { url, all: "1" };
+    const add = `/console/${tenant}/endpoints/new`;
+    assert.doesNotMatch((await visitor.post(add, form)).text, /s3cret/);
+    await visitor.post(`${base}/settings/request`, { headers: "Authorization: Token 1" });
     const pages = [
-      await visitor.post(`/console/${tenant}/endpoints/new`, form),
-      await visitor.post(`/console/${tenant}/endpoints/new`, { ...form, filter: "{" }),
-      await visitor.post(`/console/${await api.tenant(key, "new")}/start`, {
-        url: "http://ann:s3cret@hooks.example.com/",
-      }),
-      await visitor.post(`${base}/edit`, { ...form, try: "1" }),
-      await visitor.post(`${base}/edit`, { ...form, headers: "Authorization: Token 1" }),
-      await visitor.post(`/console/${tenant}/endpoints/new/slack`, { url }),
+      await visitor.post(add, { ...form, filter: "{" }),
+      await visitor.post(add, { ...form, try: "1" }),
+      await visitor.post(add, { url, kind: "slack" }),
+      await visitor.post(`${base}/settings`, form),
     ];
-    for (const [i, { text }] of pages.entries()) {
-      assert.doesNotMatch(text, /s3cret/);
-      assert.equal(text.includes("//***@hooks.example.com/"), i > 0, `page ${i}`);
-    }
-    assert.match(pages[4]!.text, /has a user name or password, which sets the Authorization header/);
-    const again = await visitor.post(`${base}/edit`, { ...form, url: "https://***@hooks.example.com/in" });
+    for (const page of pages) assertOnlyInFields(page, "s3cret");
+    assert.match(pages[3]!.text, /has a user name or password, which sets the Authorization header/);
+    await visitor.post(`${base}/settings/request`, { no_headers: "1" });
+    const again = await visitor.post(`${base}/settings`, {
+      ...form,
+      url: "https://***@hooks.example.com/in",
+    });
     assert.match(again.text, /enter them again/);
-    await visitor.post(`${base}/edit`, form);
+    await visitor.post(`${base}/settings`, form);
     assert.deepEqual((await stored()).auth, { type: "basic", username: "ann" });
 
     const moved = { ...form, url: "https://other.example.com/in" };
-    assert.match((await visitor.post(`${base}/edit`, moved)).text, /do not follow[^]*name="no_credentials"/);
-    await visitor.post(`${base}/edit`, { ...moved, no_credentials: "1" });
+    assert.match(
+      (await visitor.post(`${base}/settings`, moved)).text,
+      /do not follow[^]*name="no_credentials"/,
+    );
+    await visitor.post(`${base}/settings`, { ...moved, no_credentials: "1" });
     const { url: now, auth } = await stored();
     assert.deepEqual([now, auth], [moved.url, null]);
   }),
@@ -101,17 +111,18 @@ Deno.test(
         ...more,
       });
     const refusals: [Record<string, string>, RegExp][] = [
-      [{ client_id: "" }, /href="#client_id">Client id: must not be empty/],
-      [{ headers: "Authorization: Token 1" }, /Authentication: sets the Authorization header/],
-      [{ auth: "basic", username: "ann", filter: "{" }, /Enter the secret again\.[^]*value="ann"/],
+      [{ client_id: "" }, /href="#client_id">Client ID: must not be empty/],
+      [{ auth: "digest" }, /href="#auth"/],
+      [{ auth: "basic", username: "ann", filter: "{" }, /value="ann"/],
       [{ auth: "basic", username: "s3cret", password: "" }, /Password: is empty/],
       [{ token_url: "https://login.example.com/?client_secret=s3cret" }, /Token URL: has the parameter/],
       [{ filter: "{" }, /value="oauth2" selected[^]*value="orders"/],
     ];
     for (const [more, shown] of refusals) {
-      const { status, text } = await create(more);
-      assert.match(text, shown);
-      assert.deepEqual([status, text.includes("s3cret")], [400, false]);
+      const refused = await create(more);
+      assert.match(refused.text, shown);
+      assert.equal(refused.status, 400);
+      assertOnlyInFields(refused, "s3cret");
     }
     await create({});
     await create({ auth: "" });
@@ -136,8 +147,8 @@ Deno.test(
       [{}, "key:"],
     ];
     for (const [fields, sent] of steps) {
-      const form = { section: "auth", type: "basic", username: "", password: "", ...fields };
-      await visitor.post(`${base}/authentication`, form);
+      const form = { auth: "basic", username: "", password: "", ...fields };
+      await visitor.post(`${base}/settings/authentication`, form);
       await api.call("POST", `/v1/webhooks/${(await stored()).id}/test`, { key });
       assert.equal(api.dialled.at(-1)!.headers.authorization, `Basic ${btoa(sent)}`);
     }
@@ -147,26 +158,26 @@ Deno.test(
 Deno.test(
   "console: extra parameters and a client without a secret survive a save of the form",
   withApi(async (api) => {
-    const { key, base, stored } = await setUp(api), page = `${base}/authentication`;
+    const { key, base, stored } = await setUp(api), page = `${base}/settings/authentication`;
     const visitor = await signedIn(api, key),
       { cert, key: client_key } = issue("client"),
       path = `/v1/webhooks/${(await stored()).id}`;
     await api.call("PATCH", path, { key, body: { tls: { client_certificate: cert, client_key } } });
     const form = {
-      section: "auth",
-      type: "oauth2",
+      auth: "oauth2",
       token_url: `${URL_OK}/token`,
       client_id: "c",
       no_client_secret: "1",
     };
     const typed = { ...form, extra_params: "resource=urn:a\r\n\r\nresource = urn:b\r\npin=s3cret==" };
     for (const slip of [{ client_secret: "s3cret" }, { extra_params: "pin s3cret" }] as object[]) {
-      const { status, text } = await visitor.post(page, { ...typed, ...slip });
-      assert.deepEqual([status, text.includes("s3cret")], [400, false]);
+      const refused = await visitor.post(page, { ...typed, ...slip });
+      assert.equal(refused.status, 400);
+      assertOnlyInFields(refused, "s3cret");
     }
     await visitor.post(page, typed);
     const { text } = await visitor.get(page),
-      extra_params = /name="extra_params"[^>]*>([^<]*)/.exec(text)![1]!;
+      extra_params = /name="extra_params"[^>]*>\n([^<]*)/.exec(text)![1]!;
     assert.equal(extra_params, "resource=urn:a\nresource=urn:b\npin=***");
     assert.match(text, /name="no_client_secret"[^>]* checked/);
     await visitor.post(page, { ...form, extra_params, scopes: "new" });
@@ -175,7 +186,7 @@ Deno.test(
       new TextDecoder().decode(api.dialled.at(-1)!.body),
       "grant_type=client_credentials&scope=new&client_id=c&resource=urn%3Aa&resource=urn%3Ab&pin=s3cret%3D%3D",
     );
-    const removed = await visitor.post(page, { section: "tls", remove: "1" });
+    const removed = await visitor.post(`${base}/settings/certificates`, { no_client_certificate: "1" });
     assert.match(removed.text, /ertificate: cannot be removed/);
   }),
 );

@@ -216,7 +216,8 @@ Deno.test("auth: no secret is in the store, the log, a response or a page, thoug
   const browser = new Visitor({ fetch: (request) => fetch(request, { redirect: "manual" }) }, s.origin);
   await browser.signIn(FIRST_KEY);
   for (const [i, id] of ids.entries()) {
-    const path = `/v1/webhooks/${id}`, pages = ["", "/authentication", "/settings", "/edit"];
+    const path = `/v1/webhooks/${id}`,
+      pages = ["", "/settings/authentication", "/settings", "/settings/request"];
     await eventually(
       "the attempt is recorded",
       async () => (await ask("GET", `${path}/deliveries`)).data.length > 0,

@@ -177,7 +177,9 @@ Deno.test(
     const key = (await api.key({ permissions: ["webhooks:read", "events:read"] })).secret;
     const path = `/v1/webhooks/${made.body.id}`, read = (more = "") => api.call("GET", path + more, { key });
     const attempt = await read(`/deliveries/${(await read("/deliveries")).body.data[0].id}`);
-    const page = await (await signedIn(api, key)).get(`/console/endpoints/${made.body.id}/authentication`);
+    const page = await (await signedIn(api, key)).get(
+      `/console/endpoints/${made.body.id}/settings/authentication`,
+    );
     for (const { text } of [await read(), attempt, page]) {
       assert.ok(text.includes(`${TOKEN_URL}?code=***&`), text);
       assert.doesNotMatch(text, /s3cret/);

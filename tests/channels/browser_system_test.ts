@@ -28,8 +28,7 @@ inBrowser(
       await page.getByRole("button").click();
       await page.waitForURL((at) => at.pathname !== pathname);
 
-      await page.goto(`${origin}/console/endpoints/${id}/edit`);
-      await page.getByText("Filter by channel").click();
+      await page.goto(`${origin}/console/endpoints/${id}/settings/events`);
       await save("eu, münchen");
       await shows('"münchen" may only contain', "refused");
       await save(` eu,${long} , `);
@@ -47,10 +46,9 @@ inBrowser(
       await page.waitForURL(/channel=eu/);
       assert.equal(await page.locator(".row-link").getAttribute("href"), `/console/events/${inEu}`);
 
-      await page.goto(`${origin}/console/endpoints/${id}/edit`);
+      await page.goto(`${origin}/console/endpoints/${id}/settings/events`);
       assert.equal(await field.inputValue(), `eu, ${long}`);
-      await page.getByText("Filter by content").click();
-      await page.getByRole("button", { name: "Try on the last" }).click();
+      await page.getByRole("button", { name: "Test filter" }).click();
       await page.getByText(/^1 of the last \d+ events would have passed/).waitFor();
       await save("");
       await page.waitForURL(/done=saved/);

@@ -6,7 +6,7 @@ import { expecting, makeApi, makeTenant } from "../process/support/api.ts";
 import { TOKEN } from "./support.ts";
 
 inBrowser(
-  "chat: Add Discord is one form in the portal",
+  "chat: adding Discord is one form in the portal",
   (browser, served) =>
     withPage(browser, {}, async (page) => {
       const { origin, key, server, receiver, received } = served, call = makeApi(server.port, key);
@@ -18,21 +18,21 @@ inBrowser(
       const press = (name: string) => page.getByRole("button", { name }).click();
       await page.goto(`${origin}/console/portal${new URL(link.url).search}`);
       await press("Open");
-      await page.waitForURL(/\/console\/ten_/);
-      await page.goto(`${origin}/console/${tenant}/endpoints`);
-      await shows("No endpoints yet", "list");
-      await page.getByRole("link", { name: "Add Discord" }).click();
-      await page.getByLabel("Webhook URL").fill(`${receiver}/api/webhooks/1/***`);
-      await press("Add Discord");
+      await page.getByRole("link", { name: "Add endpoint" }).first().click();
+      await page.getByRole("radio", { name: "Discord" }).check();
+      await page.getByLabel("URL", { exact: true }).fill(`${receiver}/api/webhooks/1/***`);
+      await press("Add endpoint");
       await shows("is masked", "form");
-      await page.getByLabel("Webhook URL").fill(`${receiver}/api/webhooks/1/${TOKEN}`);
-      await press("Add Discord");
-      await shows("Added. Send a test", "added");
-      await page.goto(page.url().replace(/\?.*/, "/edit"));
+      await page.getByLabel("URL", { exact: true }).fill(`${receiver}/api/webhooks/1/${TOKEN}`);
+      await press("Add endpoint");
+      await shows("Endpoint added", "added");
+      assert.doesNotMatch(await page.content(), new RegExp(`whsec_|${TOKEN}`));
+      await page.getByRole("link", { name: "Settings" }).click();
       await press("Save");
       await page.getByText("Saved.").waitFor();
       served.answer.status = 404;
-      await press("Send a test");
+      await page.getByRole("link", { name: "Send test" }).click();
+      await press("Send test");
       await shows("webhook or channel not found", "test");
       assert.deepEqual(received, [`/api/v10/webhooks/1/${TOKEN}`]);
       assert.ok(!(await page.content()).includes(TOKEN));

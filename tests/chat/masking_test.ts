@@ -41,12 +41,13 @@ Deno.test(
       routes.push(`/v1/webhooks/${id}`, `/v1/webhooks/${id}${delivery}`);
       const tabs = [
         "",
-        "/edit",
+        "/rotate-secret",
+        "/delete",
         "/settings",
-        "/transformation",
+        "/settings/transformation",
         "/resend",
         "/cancel",
-        "/authentication",
+        "/settings/events",
         delivery,
       ];
       pages.push(...tabs.map((tab) => `/console/endpoints/${id}${tab}`));

@@ -97,8 +97,8 @@ Deno.test(
   "portal: speaks of links instead of keys, without codes, and offers a reader no action",
   scene(async (s) => {
     const { tenant, id } = s, { visitor } = await portal(s), reader = await portal(s, "read");
-    await visitor.get(`/console/endpoints/${id}/edit`);
-    const refused = await visitor.post(`/console/endpoints/${id}/edit`, {
+    await visitor.get(`/console/endpoints/${id}/settings`);
+    const refused = await visitor.post(`/console/endpoints/${id}/settings`, {
       all: "1",
       url: "http://hooks.example.com/",
     });
@@ -108,7 +108,7 @@ Deno.test(
     const disabled = await reader.read(`endpoints/${id}`);
     assert.match(disabled, /This endpoint is disabled/);
     assert.doesNotMatch(disabled, /Enable|Resend|Send test/);
-    const denied = await reader.read(`endpoints/${id}/edit`);
+    const denied = await reader.read(`endpoints/${id}/delete`);
     assert.match(denied, /Your link does not allow this/);
     assert.doesNotMatch(denied, /a key|webhooks:manage/);
   }),

@@ -157,7 +157,7 @@ Deno.test(
       url: URL_OK,
       events: "message.received",
       description: "Tickets",
-      headers: "X-Route: eu\nAuthorization: Bearer abc",
+
       once: once(),
     };
     const made = await visitor.post(`/console/${lone}/endpoints/new`, form);
@@ -168,15 +168,15 @@ Deno.test(
     const { body: list } = await api.call("GET", `/v1/tenants/${lone}/webhooks`, { key: loneKey });
     assert.equal(list.data.length, 1);
     const [row] = list.data, base = `/console/endpoints/${row.id}`;
-    assert.deepEqual([row.events, row.headers], [["message.received"], {
-      authorization: "***",
-      "x-route": "***",
-    }]);
+    assert.deepEqual(row.events, ["message.received"]);
+    await visitor.post(`${base}/settings/request`, { headers: "X-Route: eu\nAuthorization: Bearer abc" });
 
-    const page = await visitor.get(`${base}/settings`);
+    const page = await visitor.get(`${base}/settings/request`);
     assert.ok(page.text.includes("authorization: ***") && !page.text.includes("abc"));
     const edit = { url: URL_OK, all: "1", description: "", v1a: "1", once: once() };
-    assert.equal((await visitor.post(`${base}/edit`, edit)).location, `${base}?done=saved`);
+    for (const path of [`${base}/settings`, `${base}/settings/events`]) {
+      assert.equal((await visitor.post(path, edit)).location, `${path}?done=saved`);
+    }
     const old = {
       ...edit,
       legacy_header: "X-Old",
@@ -184,13 +184,16 @@ Deno.test(
       legacy_algorithm: "sha1",
       legacy_secret: "x",
     };
-    const refused = await visitor.post(`${base}/edit`, old);
-    assert.match(refused.text, /<a href="#legacy_value">Its value: must have \{hex\}/);
-    await visitor.post(`${base}/edit`, { ...old, legacy_value: "sha1={hex}" });
-    await visitor.post(`${base}/edit`, edit);
-    assert.match((await visitor.get(`${base}/settings`)).text, /x-old: sha1=\{hex\}, sha1 of \{body\}/);
-    await visitor.post(`${base}/edit`, { ...edit, no_legacy: "1" });
-    assert.ok(!(await visitor.get(`${base}/settings`)).text.includes("x-old"));
+    const refused = await visitor.post(`${base}/settings/signing`, old);
+    assert.match(refused.text, /<a href="#legacy_value">Header value: must have \{hex\}/);
+    await visitor.post(`${base}/settings/signing`, { ...old, legacy_value: "sha1={hex}" });
+    await visitor.post(`${base}/settings/signing`, edit);
+    assert.match(
+      (await visitor.get(`${base}/settings/signing`)).text,
+      /x-old: sha1=\{hex\}, sha1 of \{body\}/,
+    );
+    await visitor.post(`${base}/settings/signing`, { ...edit, no_legacy: "1" });
+    assert.ok(!(await visitor.get(`${base}/settings/signing`)).text.includes("x-old"));
     const tested = await visitor.post(`${base}/test`, { once: once() });
     assert.equal(statesOf((await visitor.get(tested.location!)).text).test, "delivered");
     const rotated = await visitor.post(`${base}/rotate-secret`, { overlap_hours: "24", once: once() });
@@ -228,10 +231,10 @@ Deno.test(
     assert.equal(made.status, 200, made.text);
     const [row] = (await api.call("GET", "/v1/webhooks", { key: platform })).body.data;
     assert.deepEqual(row.events, ["order.paid", "message.sent"]);
-    const edit = await visitor.get(`/console/endpoints/${row.id}/edit`);
+    const edit = await visitor.get(`/console/endpoints/${row.id}/settings/events`);
     assert.match(edit.text, /<textarea id="custom_events" name="events"[^>]*>order\.paid<\/textarea>/);
     assert.match(edit.text, /<input type="checkbox" name="events" value="message\.sent" checked/);
-    const refused = await visitor.post(`/console/endpoints/${row.id}/edit`, {
+    const refused = await visitor.post(`/console/endpoints/${row.id}/settings/events`, {
       ...form,
       events: "message.snet",
     });
@@ -251,19 +254,19 @@ Deno.test(
       url: "http://10.0.0.1/x",
       description: "kept text",
       identities: "idn_no",
-      headers: "not a header",
+      filter: "not JSON",
       once: api.services.ids.ulid(),
     });
     assert.equal(got.status, 400);
-    assert.match(got.text, /id="headers-error"/);
+    assert.match(got.text, /id="filter-error"/);
     assert.ok(got.text.includes("kept text") && got.text.includes("http://10.0.0.1/x"));
     const more = await visitor.post(`/console/${lone}/endpoints/new`, {
       url: "http://10.0.0.1/x",
       all: "1",
       once: api.services.ids.ulid(),
     });
-    assert.match(more.text, /aria-describedby="url-hint url-error" aria-invalid="true"/);
-    assert.match(more.text, /<a href="#url">Endpoint URL: /);
+    assert.match(more.text, /aria-describedby="url-error" aria-invalid="true"/);
+    assert.match(more.text, /<a href="#url">URL: /);
   }),
 );
 

@@ -1,4 +1,4 @@
-/** The console has no form that creates a `destination`. It shows such an endpoint, and edits its other settings. */
+/** The console shows and changes an endpoint with a `destination`, and never shows its credentials. */
 import assert from "node:assert/strict";
 import { responding } from "../chat/support.ts";
 import { Visitor } from "../console/support.ts";
@@ -19,11 +19,17 @@ Deno.test(
       true,
       false,
     ]);
-    for (const tab of ["", `/deliveries/${id}`, "/settings", "/authentication", "/transformation", "/edit"]) {
+    for (
+      const tab of ["", `/deliveries/${id}`, "/settings", "/settings/request", "/settings/transformation"]
+    ) {
       const { status, text } = await followed(visitor, page + tab);
       assert.deepEqual([status, SECRETS.filter((secret) => text.includes(secret))], [200, []], tab);
     }
-    const saved = await visitor.post(`${page}/edit`, { url: made.url, all: "1", description: "Orders" });
+    const saved = await visitor.post(`${page}/settings`, {
+      queue_url: made.url,
+      secret_access_key: "",
+      description: "Orders",
+    });
     assert.equal(saved.status, 303, saved.text);
     assert.partialDeepStrictEqual(await call("GET", path), {
       description: "Orders",

@@ -26,7 +26,7 @@ inBrowser(
       await page.getByText("Saved.").waitFor();
       assert.deepEqual(await faults(page, "tenant settings", LOOKS), []);
 
-      await page.goto(`${served.origin}/console/endpoints/${row.id}/edit`);
+      await page.goto(`${served.origin}/console/endpoints/${row.id}/settings`);
       const metadata = { plan: "newer" };
       await expecting(200, call("PATCH", `/v1/webhooks/${row.id}`, { metadata }));
       assert.deepEqual(await faults(page, "labels form", LOOKS), []);
@@ -34,9 +34,9 @@ inBrowser(
       await page.waitForURL(/done=saved/);
       assert.deepEqual((await expecting(200, call("GET", `/v1/webhooks/${row.id}`))).metadata, metadata);
 
-      await page.goto(`${served.origin}/console/endpoints/${row.id}/settings`);
+      await page.goto(`${served.origin}/console/endpoints/${row.id}/settings/signing`);
       assert.deepEqual(await faults(page, "labels settings", LOOKS), []);
-      await page.getByRole("button", { name: "Reveal the secret" }).click();
+      await page.getByRole("button", { name: "Reveal secret" }).click();
       await page.getByText(secret).waitFor();
       assert.deepEqual(await faults(page, "secret revealed", LOOKS), []);
     });

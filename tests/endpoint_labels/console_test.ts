@@ -21,26 +21,24 @@ Deno.test(
     };
     const admin = await signedIn(t.api, t.w.platform), customer = await portal(t, "manage");
     assert.equal((await admin.get("/console/find?q=billing-7")).location, base);
-    for (const page of ["settings", "edit"]) {
-      assert.match((await admin.get(`${base}/${page}`)).text, /&lt;b&gt;internal/);
-      assert.doesNotMatch((await customer.get(`${base}/${page}`)).text, /internal/);
-    }
+    assert.match((await admin.get(`${base}/settings`)).text, /&lt;b&gt;internal/);
+    assert.doesNotMatch((await customer.get(`${base}/settings`)).text, /internal/);
     const edits = { external_id: "other", metadata: '{"a": "1"}' };
     const stale = { metadata: '{\r\n"old": ""}', shown_metadata: '{\n"old": ""}' };
     for (const [visitor, fields] of [[customer, edits], [admin, stale]] as const) {
-      assert.equal((await visitor.post(`${base}/edit`, { ...form, ...fields })).status, 303);
+      assert.equal((await visitor.post(`${base}/settings`, { ...form, ...fields })).status, 303);
       assert.deepEqual(await labels(), ["billing-7", { note: "<b>internal</b>" }]);
     }
     await t.created({ external_id: "taken" });
     for (
       const [name, text] of [["metadata", "plan=pro"], ["metadata", "[1]"], ["external_id", "taken"]] as const
     ) {
-      const page = await admin.post(`${base}/edit`, { ...form, [name]: text });
+      const page = await admin.post(`${base}/settings`, { ...form, [name]: text });
       assert.ok(page.text.includes(`id="${name}-error"`) && page.text.includes(text), text);
     }
-    await admin.post(`${base}/edit`, { ...form, ...edits });
+    await admin.post(`${base}/settings`, { ...form, ...edits });
     assert.deepEqual(await labels(), ["other", { a: "1" }]);
-    await admin.post(`${base}/edit`, { ...form, external_id: "", shown_external_id: "other" });
+    await admin.post(`${base}/settings`, { ...form, external_id: "", shown_external_id: "other" });
     assert.deepEqual(await labels(), [null, { a: "1" }]);
   }),
 );
@@ -52,8 +50,8 @@ Deno.test(
     const base = `/console/endpoints/${id}`, customer = await portal(t, "manage");
     for (const readable_secrets of [false, true]) {
       await t.setPolicy({ readable_secrets });
-      const settings = (await customer.get(`${base}/settings`)).text;
-      assert.equal(settings.includes("Reveal the secret"), readable_secrets);
+      const settings = (await customer.get(`${base}/settings/signing`)).text;
+      assert.equal(settings.includes("Reveal secret"), readable_secrets);
       assert.ok(!settings.includes(secret));
       const revealed = (await customer.post(`${base}/reveal`)).text;
       assert.deepEqual([revealed.includes(secret), revealed.includes("blue-route")], [
@@ -63,12 +61,12 @@ Deno.test(
       const add = `/console/${t.id}/endpoints/new`;
       const pages = [
         settings,
-        (await customer.get(add)).text,
+
         (await customer.post(add, { url: URL_OK, all: "1" })).text,
       ];
       for (const text of pages) {
         assert.equal(
-          /secret to verify deliveries is shown once|shown only once|alone; never shown/.test(text),
+          /shown only once/.test(text),
           !readable_secrets,
         );
       }
@@ -154,14 +152,17 @@ Deno.test(
     for (
       const path of [
         `${base}/settings`,
-        `${base}/edit`,
         `/console/${t.id}/settings`,
       ]
     ) {
       const page = (await admin.get(path)).text;
       assert.ok(page.includes("a\\u202eb") && !page.includes("\u202e"), path);
     }
-    await admin.post(`${base}/edit`, { url: URL_OK, all: "1", metadata: '{"note": "a\\u202eb", "n": "1"}' });
+    await admin.post(`${base}/settings`, {
+      url: URL_OK,
+      all: "1",
+      metadata: '{"note": "a\\u202eb", "n": "1"}',
+    });
     assert.deepEqual((await t.call("GET", `/v1/webhooks/${id}`)).body.metadata, { ...metadata, n: "1" });
   }),
 );

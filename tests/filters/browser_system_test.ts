@@ -25,36 +25,39 @@ inBrowser(
       const saved = async () => (await expecting(200, call("GET", `/v1/webhooks/${id}`))).filter;
       const filter = { amount: { $gte: 300 }, country: { $in: ["de", "fr"] } };
       async function tryOut(text: string): Promise<void> {
-        await page.getByLabel("Filter", { exact: true }).fill(text);
-        await page.getByRole("button", { name: "Try on the last" }).click();
+        await page.getByLabel("Payload filter", { exact: true }).fill(text);
+        await page.getByRole("button", { name: "Test filter" }).click();
       }
       await signIn(page, origin, key);
-      for (const form of [`${tenant}/endpoints/new`, `endpoints/${id}/edit`]) {
+      for (const form of [`${tenant}/endpoints/new`, `endpoints/${id}/settings/events`]) {
         await page.goto(`${origin}/console/${form}`);
-        await page.getByText("Filter by content").click();
+        if (form.endsWith("new")) await page.getByText("Advanced").click();
         await tryOut('{ "amount": { "$gtee": 1 } }');
         await shows("Did you mean $gte?", "refused");
         // A try-out ends after some seconds with what it has. On a busy machine that would be fewer events.
         await untimed(async () => {
-          await Promise.all([page.waitForEvent("load"), tryOut(JSON.stringify(filter))]);
+          await tryOut(JSON.stringify(filter));
+          await page.getByText("would have passed").waitFor();
         });
         await shows("400 of the last 1,000 events would have passed", "tried");
         await page.getByText('200 left out by {"amount":{"$gte":300}}').waitFor();
       }
       assert.equal(await saved(), null);
-      await page.getByLabel("Endpoint URL", { exact: true }).press("Enter");
+      await page.getByLabel("Channels", { exact: true }).press("Enter");
       await page.waitForURL(/done=saved/);
       assert.deepEqual(await saved(), filter);
       const { event } = await expecting(201, call("POST", path, order(500)));
       await page.goto(`${origin}/console/events/${event.id}`);
       await shows('{"country":{"$in":["de","fr"]}}', "trace");
 
-      await page.goto(`${origin}/console/endpoints/${id}/edit`);
-      await page.getByLabel("Filter", { exact: true }).fill('{ "data.country": "DE", "amount": "7" }');
+      await page.goto(`${origin}/console/endpoints/${id}/settings/events`);
+      await page.getByLabel("Payload filter", { exact: true }).fill(
+        '{ "data.country": "DE", "amount": "7" }',
+      );
       await page.getByRole("button", { name: "Save", exact: true }).click();
-      await shows("Saved, but the filter may not match.", "warned");
+      await shows("The filter may not match.", "warned");
       await page.getByRole("button", { name: "Save with this filter" }).click();
-      await page.waitForURL(`**/${id}?done=saved`);
+      await page.getByText("The filter may not match.").waitFor({ state: "detached" });
       assert.deepEqual(await saved(), { country: "de", amount: 7 });
     }),
 );

@@ -190,28 +190,24 @@ Deno.test("tls: a closed connection points to the client certificate only if it 
 });
 
 Deno.test(
-  "tls: the forms save, renew and remove each part, and never show a key again",
+  "tls: the forms save, renew and remove each part, and never show a stored key",
   withApi(async (api) => {
     const { key, page, dialled } = await endpointOf(api, undefined), visitor = await signedIn(api, key);
     const save = async (fields: Record<string, string>) => {
       const once = /name="once" value="([^"]+)"/.exec(
-        (await visitor.get(`${page}/authentication`)).text,
+        (await visitor.get(`${page}/settings/certificates`)).text,
       )![1]!;
-      return await visitor.post(`${page}/authentication`, {
-        section: "tls",
-        part: "client_certificate",
+      return await visitor.post(`${page}/settings/certificates`, {
         once,
         ...fields,
       });
     };
     const swapped = await save({ client_certificate: anna.key, client_key: anna.cert });
     assert.match(swapped.text, /href="#client_certificate">Certificate: .*swapped/);
-    assert.ok(!swapped.text.includes(KEY_LINE));
     const { text } = await save({ client_certificate: ben.cert, client_key: anna.key });
-    assert.ok(text.includes(ben.cert.trim()) && !text.includes(KEY_LINE), "only the certificate is kept");
-    assert.match(text, /Enter the private key again/);
+    assert.ok(text.includes(ben.cert.trim()) && text.includes(KEY_LINE), "what was typed is kept");
     await save({ client_certificate: anna.cert, client_key: anna.key });
-    await save({ part: "ca", ca: root.cert });
+    await save({ ca: root.cert });
     await save({ client_certificate: renewed.cert, client_key: "" });
     assert.deepEqual({ ...await dialled(), id: "" }, {
       id: "",
@@ -219,8 +215,9 @@ Deno.test(
       key: anna.key,
       ca: root.cert,
     });
-    assert.match((await visitor.get(`${page}/authentication`)).text, /CN=renewed/);
-    await save({ clear: "1" });
+    assert.match((await visitor.get(`${page}/settings/certificates`)).text, /CN=renewed/);
+    assert.ok(!(await visitor.get(`${page}/settings/certificates`)).text.includes(KEY_LINE));
+    await save({ no_client_certificate: "1" });
     assert.deepEqual({ ...await dialled(), id: "" }, { id: "", ca: root.cert });
   }),
 );
@@ -230,14 +227,14 @@ Deno.test(
   withApi(async (api) => {
     const { key, page, change, read } = await endpointOf(api, ALL), visitor = await signedIn(api, key);
     const at = (token_url: string) => ({ type: "oauth2", token_url, client_id: "a", client_secret: "b" });
-    const auth = at("https://login.example.com/token"), form = { section: "auth", ...auth };
+    const auth = at("https://login.example.com/token"), form = { auth: "oauth2", ...auth };
     assert.equal((await change({ auth: at(`${URL_OK}/token`) })).status, 200);
     assert.equal((await change({ auth, tls: { client_certificate: anna.cert } })).status, 400);
     assert.match(
-      (await visitor.post(`${page}/authentication`, form)).text,
+      (await visitor.post(`${page}/settings/authentication`, form)).text,
       /Private key: must be given again/,
     );
-    await visitor.post(`${page}/authentication`, { ...form, token_client_key: anna.key });
+    await visitor.post(`${page}/settings/authentication`, { ...form, token_client_key: anna.key });
     assert.equal((await read()).body.auth.token_url, auth.token_url);
     assert.equal((await change({ auth: at(`${auth.token_url}/v2`) })).status, 200);
   }),

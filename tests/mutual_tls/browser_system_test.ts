@@ -23,7 +23,8 @@ inBrowser(
     );
     await withPage(browser, {}, async (page) => {
       const save = async (buffer: Buffer): Promise<void> => {
-        const form = page.getByRole("form", { name: "Add a client certificate" });
+        const form = page.getByRole("form", { name: "Certificates settings" });
+        await form.getByLabel("Certificate", { exact: true }).clear();
         await form.getByLabel("Certificate from a file").setInputFiles({
           name: "client",
           mimeType: "text/plain",
@@ -39,9 +40,8 @@ inBrowser(
       );
       await page.goto(`${served.origin}/console/portal${new URL(link.url).search}`);
       await page.getByRole("button", { name: "Open" }).click();
-      await page.waitForURL(/\/console\/ten_/);
-      await page.goto(`${served.origin}/console/endpoints/${row.id}/authentication`);
-      await page.getByText("Add a client certificate").click();
+      await page.waitForURL(/\/ten_/);
+      await page.goto(`${served.origin}/console/endpoints/${row.id}/settings/certificates`);
       await save(new X509Certificate(cert).raw);
       await page.getByRole("link", { name: /is binary/ }).waitFor();
       assert.deepEqual(await faults(page, "tls refused", [["light", 390]]), []);

@@ -20,7 +20,7 @@ Deno.test(
 
     const visitor = await portal(), home = `/console/${tenant.id}`, base = `/console/endpoints/${id}`;
     assert.match(
-      (await visitor.get(`${home}/endpoints/new`)).text,
+      (await visitor.get(`${base}/settings/request`)).text,
       /value="data" selected.*value="true" selected/s,
     );
     await visitor.post(`${home}/endpoints/new`, { url: OTHER, all: "1" });
@@ -28,9 +28,7 @@ Deno.test(
     assert.deepEqual([newest.url, ...formatOf(newest)], [OTHER, "data", true]);
     const start = `${home}/start?endpoint=${id}`;
     assert.match((await visitor.get(start)).text, /webhook-event-type/);
-    assert.match((await visitor.get(`${base}/settings`)).text, /The data alone.*webhook-\* and svix-\*/s);
-
-    await visitor.post(`${base}/edit`, { url: URL, all: "1", body: "envelope", svix_headers: "false" });
+    await visitor.post(`${base}/settings/request`, { body: "envelope", svix_headers: "false" });
     assert.deepEqual(await read(), ["envelope", false]);
     assert.doesNotMatch((await visitor.get(start)).text, /webhook-event-type/);
     const { text } = await visitor.post(`${home}/start`, { listen: "1", endpoint: id });
@@ -125,9 +123,8 @@ Deno.test(
     ) {
       assert.deepEqual([shown.max_per_second, shown.effective_max_per_second], [null, 0.5]);
     }
-    assert.match((await visitor.get(`${base}/settings`)).text, /30 a minute \(default\)/);
-    const { text } = await visitor.get(`${base}/edit`);
-    assert.match(text, /Empty: 30 a minute, the default here/);
+    const { text } = await visitor.get(`${base}/settings/delivery`);
+    assert.match(text, /placeholder="30 a minute \(default\)"/);
     assert.match(text, /name="max_per_second"[^>]* value=""/);
     assert.equal((await endpointRow(w, made.id)).max_per_second, null);
   }, { endpoint_max_per_second: 0.5 }),

@@ -50,11 +50,8 @@ Deno.test(
   "portal: the form stores v2a, verification and delivery control, and shows them again",
   scene(async ({ call, create, portal }) => {
     const { id } = await create(), visitor = await portal(), path = `/console/endpoints/${id}`;
-    await visitor.get(`${path}/edit`);
-    await visitor.post(`${path}/edit`, {
-      url: URL,
-      all: "1",
-      v2a: "1",
+    await visitor.post(`${path}/settings/signing`, { v2a: "1" });
+    await visitor.post(`${path}/settings/delivery`, {
       require_verification: "on",
       delivery_control: "on",
     });
@@ -64,10 +61,13 @@ Deno.test(
       true,
       true,
     ]);
-    const { text } = await visitor.get(`${path}/edit`);
+    const { text } = await visitor.get(`${path}/settings/signing`);
     assert.deepEqual(text.match(/v\da(?=" value="1" checked)/g), ["v2a"]);
-    assert.equal(text.match(/<option value="on" selected/g)?.length, 2);
-    assert.ok((await visitor.get(`${path}/settings`)).text.includes(shown.public_key));
+    assert.equal(
+      (await visitor.get(`${path}/settings/delivery`)).text.match(/<option value="on" selected/g)?.length,
+      2,
+    );
+    assert.ok(text.includes(shown.public_key));
   }),
 );
 

@@ -25,8 +25,8 @@ inBrowser(
       const shows = showing(page, "transformation");
       await signIn(page, origin, key);
       await page.goto(`${base}/transformation?ready=slack`);
-      await press("Try on the last events");
-      await shows("The code's output", "ready");
+      await press("Test on the latest events");
+      await shows("Output", "ready");
       await editor.fill("export default (</textarea>");
       await press("Save");
       await shows("does not load: SyntaxError", "refused");
@@ -54,7 +54,7 @@ inBrowser(
       await page.goto(`${origin}/console/${tenant}`);
       await shows("TypeError", "incident");
       await page.getByRole("link", { name: "Fix the code" }).click();
-      await press("Try on the last events");
+      await press("Test on the latest events");
       await shows("waits for the code", "fails");
       await page.getByText("Works", { exact: true }).click();
       await shows('ignores "status"', "tried-warned");
@@ -62,7 +62,7 @@ inBrowser(
       await press("Save");
       await shows("Version 2 is in use", "saved");
       assert.match(await page.locator("ins").innerText(), /a guest/);
-      await page.getByRole("link", { name: "Go back to it" }).click();
+      await page.getByRole("link", { name: "Restore…" }).click();
       await page.getByText("Not saved").waitFor();
       assert.equal(await editor.inputValue(), CODE);
 
@@ -82,7 +82,7 @@ inBrowser(
       await editor.fill(
         'export default ({ data }) => { console.log("<b>seen</b>", data); return { cancel: true }; };',
       );
-      await press("Try on the last events");
+      await press("Test on the latest events");
       await shows("<b>seen</b>", "console");
       await press("Save");
       await page.getByText("Version 3 is in use").waitFor();

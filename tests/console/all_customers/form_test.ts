@@ -11,19 +11,19 @@ Deno.test(
     for (const [key, place] of [[platform, "platform"], [p.key, p.id]] as const) {
       const visitor = await signedIn(api, key);
       const listed = async () => (await api.call("GET", "/v1/webhooks", { key })).body.data;
-      for (const [form, url] of [["new", URL_OK], ["new/slack", URLS.slack]] as const) {
-        const path = `/console/${place}/endpoints/${form}`, before = (await listed()).length;
+      for (const [kind, url] of [["webhook", URL_OK], ["slack", URLS.slack]] as const) {
+        const path = `/console/${place}/endpoints/new?kind=${kind}`, before = (await listed()).length;
         const first = await visitor.get(path);
         assert.ok(
           !first.text.includes('name="url"') &&
-            first.text.includes(`/console/${p.tenant}/endpoints/${form}"`),
+            first.text.includes(`/console/${p.tenant}/endpoints/new?kind=${kind}"`),
         );
         assert.match(
-          (await visitor.get(`${path}?all_customers`)).text,
+          (await visitor.get(`${path}&all_customers`)).text,
           /will receive the events of every customer/,
         );
         for (const unconfirmed of [{}, { all_customers: "" }] as Record<string, string>[]) {
-          const refused = await visitor.post(`${path}?all_customers=confirmed`, {
+          const refused = await visitor.post(`${path}&all_customers=confirmed`, {
             url,
             all: "1",
             ...unconfirmed,
@@ -37,11 +37,6 @@ Deno.test(
         await visitor.post(path, { url, all: "1", all_customers: "confirmed" });
         assert.equal((await listed()).length, before + 1);
       }
-      const start = await visitor.post(`/console/${place}/start`, { url: URL_OK });
-      assert.ok(
-        start.text.includes(`/console/${p.tenant}/start"`) && (await listed()).length === 2,
-        "it only asks",
-      );
     }
   }),
 );

@@ -9,13 +9,14 @@ Deno.test(
   withApi(async (api) => {
     const { call, key, register, endpoint } = await shop(api), visitor = await signedIn(api, key);
     await register("kw");
-    const path = await endpoint(), edit = `${path.replace("/v1/webhooks", "/console/endpoints")}/edit`;
+    const path = await endpoint(),
+      edit = `${path.replace("/v1/webhooks", "/console/endpoints")}/settings/events`;
     await call("PATCH", path, { events: ["kw"] });
     await call("DELETE", "/v1/event-types/kw");
     assert.match((await visitor.get(edit)).text, /<textarea[^>]*name="events"[^>]*>kw</);
-    await visitor.post(edit, { url: URL_OK, events: "kw", description: "new" });
-    const { events, description } = (await call("GET", path)).body;
-    assert.deepEqual([events, description], [["kw"], "new"]);
+    await visitor.post(edit, { url: URL_OK, events: "kw", channels: "new" });
+    const { events, channels } = (await call("GET", path)).body;
+    assert.deepEqual([events, channels], [["kw"], ["new"]]);
     for (
       const [entry, error] of [
         ["nope", /Event types: unknown event type &quot;nope&quot;/],
@@ -35,7 +36,7 @@ Deno.test(
       all_customers: "confirmed",
     });
     const [{ id }] = (await call("GET", "/v1/webhooks")).body.data;
-    const saved = await visitor.post(`/console/endpoints/${id}/edit`, form);
+    const saved = await visitor.post(`/console/endpoints/${id}/settings/events`, form);
     for (const { text } of [created, await visitor.get(saved.location!)]) {
       assert.match(text, /may be misspelt[^]*order\.payed&quot; matches no[^]*may not match[^]*>a\.b</);
       assert.equal(text.split("matches no known").length, 2);

@@ -61,15 +61,15 @@ Deno.test(
     const visitor = new Visitor(api), base = `/console/endpoints/${id}`;
     await visitor.enter((await call("POST", `/v1/tenants/${tenant}/portal-links`, { mode: "manage" })).url);
     for (
-      const [text, value, shown] of [["off", false, /Keep the retry schedule/], [
+      const [text, value, shown] of [["off", false, /selected>Keep the retry schedule/], [
         "",
         true,
-        /Catch up: send/,
+        /selected>Retry as soon/,
       ]] as const
     ) {
-      await visitor.post(`${base}/edit`, { url: URL_OK, all: "1", catch_up: text });
+      await visitor.post(`${base}/settings/delivery`, { catch_up: text });
       assert.equal((await call("GET", `/v1/webhooks/${id}`)).catch_up, value);
-      assert.match((await visitor.get(`${base}/settings`)).text, shown);
+      assert.match((await visitor.get(`${base}/settings/delivery`)).text, shown);
     }
     assert.match(
       (await call("PATCH", `/v1/webhooks/${id}`, { catch_up: "no" })).error.message,

@@ -47,11 +47,16 @@ Deno.test(
     assert.equal((await read()).throttled_until, null);
 
     const edit = (max_per_second: string) =>
-      visitor.post(`${base}/edit`, { url: URL_OK, all: "1", max_per_second, once: api.services.ids.ulid() });
+      visitor.post(`${base}/settings/delivery`, {
+        url: URL_OK,
+        all: "1",
+        max_per_second,
+        once: api.services.ids.ulid(),
+      });
     await edit("0,5");
     assert.match((await edit("1,000")).text, /must be a number such as 1000 or 0\.5/);
     assert.equal((await read()).max_per_second, 0.5);
-    assert.match((await visitor.get(`${base}/settings`)).text, /30 a minute/);
+    assert.match((await visitor.get(`${base}/settings/delivery`)).text, /value="0\.5"/);
   }),
 );
 

@@ -83,8 +83,7 @@ Deno.test(
     );
     for (
       const path of [
-        `${base}/settings`,
-        `${base}/edit`,
+        `${base}/settings/delivery`,
         "/console/help",
         "/docs/receive",
         "/docs/guides/receive-and-verify",
@@ -99,19 +98,19 @@ Deno.test(
       timeout_seconds: "25",
       success_statuses: "302, 409",
     };
-    assert.equal((await visitor.post(`${base}/edit`, form)).status, 303);
+    assert.equal((await visitor.post(`${base}/settings/delivery`, form)).status, 303);
     const { retry_schedule, timeout_seconds, success_statuses } = await stored();
     assert.deepEqual([retry_schedule, timeout_seconds, success_statuses], [[30, 5_400], 25, [302, 409]]);
     assert.match(
-      (await visitor.get(`${base}/settings`)).text,
-      /retries after 30s, 1h30m.*25 s.*2xx, 302, 409/s,
+      (await visitor.get(`${base}/settings/delivery`)).text,
+      /In use: 3 attempts.*value="25".*value="302, 409"/s,
     );
-    assert.match((await visitor.get(`${base}/edit`)).text, /value="30s, 1h30m"/);
+    assert.match((await visitor.get(`${base}/settings/delivery`)).text, /value="30s, 1h30m"/);
 
-    const unread = await visitor.post(`${base}/edit`, { ...form, retry_schedule: "<b>soon" });
+    const unread = await visitor.post(`${base}/settings/delivery`, { ...form, retry_schedule: "<b>soon" });
     assert.match(unread.text, /Retry schedule: must be delays.*value="&lt;b&gt;soon"/s);
     assert.ok(!unread.text.includes("<b>soon"));
-    const reserved = await visitor.post(`${base}/edit`, { ...form, success_statuses: "410" });
+    const reserved = await visitor.post(`${base}/settings/delivery`, { ...form, success_statuses: "410" });
     assert.match(reserved.text, /Success statuses: cannot be 410/);
   }),
 );

@@ -1,6 +1,5 @@
 /** Input that Svix accepts, and that our own API would refuse. */
 import assert from "node:assert/strict";
-import { settingsBody, settingTexts } from "../../../routes/console/pages/endpoint/plain_settings.tsx";
 import { URL_OK } from "../../api/support.ts";
 import { signedIn } from "../../console/support.ts";
 import { invalidFields, succeeded } from "../support/api.ts";
@@ -84,8 +83,10 @@ Deno.test(
   withApp(async (api) => {
     const made = await api.create({ description: "one\n</textarea>" }),
       browser = await signedIn(api, api.token);
-    const { text } = await browser.get(`/console/endpoints/whk_${made.id.slice(-26)}/edit`);
+    const id = `whk_${made.id.slice(-26)}`, path = `/console/endpoints/${id}/settings`;
+    const { text } = await browser.get(path);
     assert.match(text, /<textarea id="description"[^>]*>\none\n&lt;\/textarea&gt;<\/textarea>/);
-    assert.equal(settingsBody({ ...settingTexts(() => ""), description: "a\r\nb" }).description, "a\nb");
+    await browser.post(path, { url: made.url, description: "a\r\nb" });
+    assert.match((await browser.get(path)).text, />\na\nb<\/textarea>/);
   }),
 );

@@ -99,7 +99,7 @@ Deno.test(
 Deno.test(
   "presets: the console says so before anybody writes code, and has no editor until a template is chosen",
   scene(async ({ api, key, id }) => {
-    const visitor = new Visitor(api as Api), path = `/console/endpoints/${id}/transformation`;
+    const visitor = new Visitor(api as Api), path = `/console/endpoints/${id}/settings/transformation`;
     await visitor.signIn(key);
     const { text } = await visitor.get(path);
     assert.match(text, /Code of your own cannot be saved, because Cloudflare Workers/);

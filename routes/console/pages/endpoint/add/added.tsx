@@ -14,7 +14,7 @@ export async function addedPage(f: EndpointForm, made: EndpointCreated): Promise
   const { c, place } = f, base = `/console/endpoints/${made.id}`;
   const endpoint = await endpointOf({ kv: c.services.kv, key: c.visitor.key }, made.id);
   const guide = f.kind === "webhook" && place.tenant !== null && (
-    <a class="link" href={`/console/${place.path}/verify?endpoint=${made.id}`}>Verify signatures</a>
+    <a class="button ghost" href={`/console/${place.path}/verify?endpoint=${made.id}`}>Verify signatures</a>
   );
   const body = (
     <div class="stack narrow">
@@ -25,7 +25,7 @@ export async function addedPage(f: EndpointForm, made: EndpointCreated): Promise
       />
       <Warnings warnings={made.warnings ?? []} />
       {appliesTo("secret", f.kind) && (
-        <Card title="Signing secret" hint={guide}>
+        <Card title="Signing secret">
           <NewSecret secret={made.secret} place={place} />
           <EgressAddressHint addresses={c.services.config.egressAddresses} />
         </Card>
@@ -42,8 +42,9 @@ export async function addedPage(f: EndpointForm, made: EndpointCreated): Promise
             <TestForm c={c} endpoint={endpoint} />
           </Card>
         )}
-      <div class="row">
+      <div class="row wrap">
         <a class="button" href={base}>View endpoint</a>
+        {guide}
         <a class="button ghost" href={`${base}/settings`}>Settings</a>
       </div>
     </div>

@@ -75,7 +75,7 @@ export async function addPage(f: EndpointForm): Promise<PageView> {
           <div class="columns fields">{fields(TARGET)}</div>
           {INTEGRATIONS.filter((kind) => offered.includes(kind)).map((kind) => (
             <When kinds={[kind]}>
-              <Note tone="idle" title="Where to get the URL">
+              <Note tone="info" title="Where to get the URL">
                 {CHAT_SERVICES[kind].words.steps.map((step, i) => <p>{i + 1}. {step}</p>)}
                 <p>
                   It looks like <code>{CHAT_SERVICES[kind].words.placeholder}</code>

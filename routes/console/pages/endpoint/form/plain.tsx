@@ -9,7 +9,7 @@ import { MAX_CHANNEL_CHARS } from "../../../../../lib/events/channels.ts";
 import { malformed } from "../../../../../lib/json/json.ts";
 import { rateWords } from "../../../../../lib/rate_words.ts";
 import { DAY_S, spanOf } from "../../../../../lib/retries/schedule.ts";
-import { describeSchedule, describeSpan, formatSchedule } from "../../../../../lib/retries/schedule_text.ts";
+import { describeSpan, formatSchedule, summarizeSchedule } from "../../../../../lib/retries/schedule_text.ts";
 import type { Section } from "../../../../../lib/store/rows/endpoint_flags.ts";
 import { typed } from "../../../forms/fields.tsx";
 import { Input, type InputSpec } from "./input.tsx";
@@ -32,7 +32,7 @@ const OVERRIDES: { [Name in SettingName]?: (f: EndpointForm, help: string) => Pa
       : "";
     return {
       placeholder: formatSchedule(c.services.scheduleOf()),
-      hint: `${help} In use: ${describeSchedule(schedule)}.${cut}`,
+      hint: `${help} In use: ${summarizeSchedule(schedule)}.${cut}`,
     };
   },
 };

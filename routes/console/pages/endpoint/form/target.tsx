@@ -2,10 +2,12 @@
 import type * as z from "zod";
 import { storedCredentials } from "../../../../../actors/accounts/endpoints/credentials/url_credentials.ts";
 import { hasMask } from "../../../../../lib/destinations/chat/masking.ts";
+import type { KindName } from "../../../../../lib/destinations/kinds.ts";
 import { CONFIGURATIONS, isBoolean } from "../../../../../lib/destinations/schemas.ts";
 import { malformed } from "../../../../../lib/json/json.ts";
 import { MAX_URL_BYTES } from "../../../../../lib/limits.ts";
 import { typed } from "../../../forms/fields.tsx";
+import { offersKind } from "../../../offers.ts";
 import { Prose } from "../../../ui/kit.ts";
 import { Checkbox, Input, type InputSpec, labelsFor, When } from "./input.tsx";
 import type { Part } from "./part.ts";
@@ -78,12 +80,16 @@ export const destinationPart: Part = {
   setting: "destination",
   labels: labelsFor(INPUTS),
   render: (f) =>
-    SHARED_INPUTS.filter(({ kinds }) => f.row === null || kinds.includes(f.kind)).map((input) => (
+    SHARED_INPUTS.filter(({ kinds }) =>
+      kinds.some((kind) => f.row ? kind === f.kind : offersKind(f.c, kind as KindName))
+    ).map((input) => (
       <When kinds={input.kinds}>
         <Input
           f={f}
           {...input}
-          hint={<Prose text={input.hint} />}
+          hint={input.optional && <Prose text={input.hint} />}
+          // A default may depend on other fields, which its hint explains.
+          optional={input.optional && !input.hint.includes("Default:")}
           stored={String(f.row?.destination?.[input.name] ?? "")}
           placeholder={f.row && input.secret ? "Unchanged" : undefined}
         />

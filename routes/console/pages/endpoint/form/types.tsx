@@ -86,7 +86,7 @@ function Picker({ f }: { f: EndpointForm }): Html {
   };
   const groups = [
     ...own.map((family, i) => group(family.name?.slice(0, -2) ?? "General", [family], i === 0)),
-    group("Service events", service, false),
+    group("Built-in", service, false),
     group("Mail", mail, mailInUse),
   ];
   const others = [...chosen].filter((name) => !shown.has(name));

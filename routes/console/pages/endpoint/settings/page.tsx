@@ -5,6 +5,7 @@ import { scopeDenied } from "../../../../server/scope.ts";
 import { escapeBidi } from "../../../format.ts";
 import { RefusalNote } from "../../../forms/refusal.tsx";
 import { HelpLink } from "../../../help/links.tsx";
+import type { TopicName } from "../../../help/topics.ts";
 import { type ConsoleContext, type Html, type PageView, redirect, type View } from "../../../table.ts";
 import { Card, Facts, Fold, Form, Note, Time } from "../../../ui/kit.ts";
 import { typesFor } from "../../types.ts";
@@ -46,10 +47,11 @@ async function sectionPage(f: SettingsForm, name: string): Promise<PageView> {
   const warnings = name === "events" && c.form.size === 0 && !f.isReadOnly
     ? await matchWarnings(c, f.endpoint.row)
     : destinationWarnings(row).filter(({ path }) => path in labels);
+  const help = (topic?: TopicName): Html => topic && <HelpLink topic={topic} visitor={c.visitor} />;
   const card = (
     <Card
       title={section.title}
-      hint={section.help?.map((topic) => <HelpLink topic={topic} visitor={c.visitor} />)}
+      hint={help(section.help)}
       footer={!f.isReadOnly && (
         <button type="submit" class="button primary push" data-busy="Saving…">Save</button>
       )}

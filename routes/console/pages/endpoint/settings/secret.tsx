@@ -64,7 +64,7 @@ export async function reveal(c: ConsoleContext): Promise<PageView> {
   ];
   const body = (
     <Card title="Signing secret" hint={<a class="link" href={`${baseOf(row)}/settings/signing`}>Hide</a>}>
-      <Secret id="secret" text={secret} />
+      <Secret id="stored-secret" text={secret} />
       {lines.length > 0 && <Code id="header-values" label="Custom headers" text={lines.join("\n")} wrap />}
     </Card>
   );

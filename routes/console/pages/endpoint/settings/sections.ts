@@ -15,8 +15,8 @@ export interface Section {
   title: string;
   parts: readonly Part[];
   /** What few endpoints need. It is folded until it is used. */
-  rare?: { title: string; parts: readonly Part[] };
-  help?: readonly TopicName[];
+  rare?: { title: string; parts: readonly Part[]; help?: TopicName };
+  help?: TopicName;
 }
 
 export const SECTIONS: Readonly<Record<string, Section>> = {
@@ -32,21 +32,21 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
   delivery: {
     title: "Delivery",
     parts: [...plainParts("general", "description"), ...plainParts("retries")],
-    rare: { title: "Verification and delivery control", parts: plainParts("receiver") },
-    help: ["retries", "challenge"],
+    rare: { title: "Verification and delivery control", parts: plainParts("receiver"), help: "challenge" },
+    help: "retries",
   },
   request: {
     title: "Headers and body",
     parts: [headersPart, ...plainParts("format", "svix_headers")],
     rare: { title: "Compatibility", parts: [plainPart("svix_headers")] },
   },
-  authentication: { title: "Authentication", parts: [authPart], help: ["authentication"] },
-  certificates: { title: "Certificates", parts: [tlsPart], help: ["authentication"] },
+  authentication: { title: "Authentication", parts: [authPart], help: "authentication" },
+  certificates: { title: "Certificates", parts: [tlsPart], help: "authentication" },
   signing: {
-    title: "Signing",
+    title: "Signatures",
     parts: [versionsPart],
     rare: { title: "Signature of a previous system", parts: [legacyPart] },
-    help: ["signatures"],
+    help: "signatures",
   },
 };
 
