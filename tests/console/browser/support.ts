@@ -61,8 +61,6 @@ export interface Served {
   seeded: Seeded;
   /** Paths of the requests that the test's own receiver got. */
   received: string[];
-  /** The same requests, for verifying their signatures. */
-  requests: { body: string; headers: Record<string, string> }[];
   /** The same requests in full. */
   requests: { headers: Record<string, string>; body: string }[];
   /** The `webhook-id` of each request that it responded to with 2xx. */

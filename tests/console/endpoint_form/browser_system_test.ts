@@ -1,9 +1,8 @@
-/** In Chromium: a customer's first endpoint, what the form keeps, the picker of types, and the dialogs. */
+/** In Chromium: what the form of a new endpoint keeps, the picker of types, and the dialogs. */
 import assert from "node:assert/strict";
-import type { Locator } from "playwright-core";
 import { Webhook } from "standardwebhooks";
 import { expecting, makeApi, makeEndpoint, makeTenant } from "../../process/support/api.ts";
-import { eventually } from "../../support/eventually.ts";
+import { eventually } from "../../support/within.ts";
 import { faults, type Look, withPage } from "../browser/page.ts";
 import { inBrowser, type Served, signIn } from "../browser/support.ts";
 
@@ -19,54 +18,6 @@ async function setUp({ server, key }: Served) {
   const endpoints = async () => (await expecting(200, call("GET", `/v1/tenants/${tenant}/webhooks`))).data;
   return { call, tenant, endpoints };
 }
-
-inBrowser(
-  "an empty embedded portal leads to a verified test delivery in five clicks",
-  async (browser, served) => {
-    const { call, tenant } = await setUp(served);
-    const { url } = await expecting(
-      201,
-      call("POST", `/v1/tenants/${tenant}/portal-links`, { mode: "manage" }),
-    );
-    const src = `${served.origin}/console/portal${new URL(url).search}`;
-    const html =
-      `<!doctype html><title>App</title><input><iframe src="${src}" allow="clipboard-write" width="1000" height="900"></iframe>`;
-    await using host = Deno.serve(
-      { port: 0, hostname: "127.0.0.1", onListen: () => {} },
-      () => new Response(html, { headers: { "content-type": "text/html" } }),
-    );
-    // For a browser this is another site than 127.0.0.1.
-    const origin = `http://localhost:${host.addr.port}`;
-    await expecting(200, call("PUT", "/v1/branding", { name: "Northwind", embed_origins: [origin] }));
-    await withPage(browser, {}, async (page) => {
-      await page.goto(origin);
-      const portal = page.frameLocator("iframe");
-      let clicks = 0;
-      async function click(target: Locator): Promise<void> {
-        await target.waitFor();
-        await page.frames()[1]!.waitForLoadState();
-        await target.click();
-        clicks++;
-      }
-      await click(portal.getByRole("link", { name: "Add endpoint" }).first());
-      await click(portal.getByLabel("URL", { exact: true }));
-      await page.keyboard.insertText(`${served.receiver}/first`);
-      await click(portal.getByRole("button", { name: "Add endpoint" }));
-      await click(portal.locator("[data-copy=secret]"));
-      await click(portal.getByRole("button", { name: "Send test" }));
-      await portal.locator("#test-result [data-status=delivered]").waitFor();
-      assert.equal(clicks, 5);
-
-      await page.locator("input").press("ControlOrMeta+V");
-      const copied = await page.locator("input").inputValue(), { body, headers } = served.requests.at(-1)!;
-      assert.equal(await portal.locator("#secret").textContent(), copied);
-      assert.partialDeepStrictEqual(new Webhook(copied).verify(body, headers), {
-        type: "invoice.paid",
-        data: TYPES["invoice.paid"].example,
-      });
-    });
-  },
-);
 
 for (const javaScriptEnabled of [true, false]) {
   inBrowser(

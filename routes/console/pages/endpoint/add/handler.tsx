@@ -1,5 +1,5 @@
 /** "Add endpoint": chooses the page to show, and creates the endpoint. */
-import { CHAT_SERVICES } from "../../../../../lib/destinations/chat/services.ts";
+import { INTEGRATIONS } from "../../../../../lib/destinations/chat/services.ts";
 import { DESTINATION_KINDS } from "../../../../../lib/destinations/kinds.ts";
 import { ApiError } from "../../../../../lib/errors.ts";
 import { malformed } from "../../../../../lib/json/json.ts";
@@ -54,7 +54,8 @@ export async function addEndpoint(c: ConsoleContext): Promise<PageView> {
 /** The form also holds the fields of the kinds that are not chosen. They are not read. */
 function create(f: EndpointForm): Promise<EndpointCreated> {
   const { c, kind, place: { tenant } } = f;
-  const chat = kind in CHAT_SERVICES && { integration: kind, description: DESTINATION_KINDS[kind].title };
+  const chat = INTEGRATIONS.some((name) => name === kind) &&
+    { integration: kind, description: DESTINATION_KINDS[kind].title };
   return c.api.call(tenant === null ? "POST /v1/webhooks" : "POST /v1/tenants/{tenant_id}/webhooks", {
     params: tenant === null ? {} : { tenant_id: tenant.id },
     body: { ...chat, ...readParts(f, partsFor(f, PARTS)) },

@@ -53,7 +53,8 @@ export const isOffered = ({ c }: EndpointForm, part: Part): boolean =>
 /** A setting that the kind does not need stays while it has a value, so that it can be removed. */
 export const partsFor = (f: EndpointForm, parts: readonly Part[] = []): Part[] =>
   parts.filter((part) =>
-    isOffered(f, part) && (appliesTo(part.setting, f.kind, f.row?.url) || isSet(f, part))
+    isOffered(f, part) &&
+    (appliesTo(part.setting, f.kind, f.row?.url) || part.setting !== "url" && isSet(f, part))
   );
 
 export const labelsOf = (parts: readonly Part[]): Labels =>

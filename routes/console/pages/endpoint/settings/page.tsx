@@ -63,6 +63,7 @@ async function sectionPage(f: SettingsForm, name: string): Promise<PageView> {
             {rare.map((part) =>
               part.render(f)
             )}
+            {help(section.rare!.help)}
           </div>
         </Fold>
       )}
