@@ -8,6 +8,7 @@ import type { AttemptSourceDeps } from "../delivery/history/failures/failed_atte
 import type { Backlog } from "../delivery/operator/backlog.ts";
 import { Recoveries } from "../delivery/operator/recoveries.ts";
 import { Lanes } from "../delivery/scheduling/lanes.ts";
+import type { RejectionReadDeps } from "../ingest/rejections/read.ts";
 import type { Outboxes } from "../outbox/relay/outboxes.ts";
 
 export interface IncidentDeps extends AttemptSourceDeps {
@@ -16,6 +17,7 @@ export interface IncidentDeps extends AttemptSourceDeps {
   directory: Pick<Directory, "refresh" | "endpoint">;
   exchanges: Pick<Exchanges, "latest" | "of">;
   guard: { ownFaults: Pick<OwnFaults, "of"> };
+  rejections: RejectionReadDeps["rejections"];
   lanes: Pick<Lanes, "catchUpMs">;
   outboxes: Pick<Outboxes, "list">;
   recoveries: Pick<Recoveries, "of">;

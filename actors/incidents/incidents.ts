@@ -6,10 +6,12 @@ import { type Lru, makeLru } from "../../lib/lru.ts";
 import type { Kv } from "../../lib/store/kv.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import type { IncidentRow } from "../../lib/store/rows/incidents.ts";
+import type { Rejection } from "../../lib/store/rows/rejections.ts";
 import { readIncidents } from "../delivery/incidents/read.ts";
 import type { Backlog } from "../delivery/operator/backlog.ts";
 import { firstCodeError } from "../delivery/transform/waiting_for_code.ts";
-import { MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
+import { HOUR_MS, MINUTE_MS, SECOND_MS } from "../../lib/limits.ts";
+import { rejectionsIn, seesRejections } from "../ingest/rejections/read.ts";
 import type { IncidentDeps, Scoped } from "./deps.ts";
 import { lastFailure } from "./last_failure.ts";
 import { type OutboxCause, outboxesInTrouble, type OutboxTrouble } from "./outbox_trouble.ts";
@@ -39,9 +41,9 @@ export interface Failing extends Trouble {
 export interface Incident {
   /**
    * Of the platform: `stuck` are dead letters, `unrouted` events that are not fanned out, and the others are of the
-   * outbox in an application's database.
+   * outbox in an application's database. `rejected` are the events that the API did not accept within the last hour.
    */
-  cause: Cause | "stuck" | "unrouted" | OutboxCause;
+  cause: Cause | "stuck" | "unrouted" | "rejected" | OutboxCause;
   /** Worst first. None for incidents of the platform. */
   endpoints: Failing[];
   waiting: number;
@@ -54,6 +56,8 @@ export interface Incident {
   /** Of `stuck`: the jobs, and the code of their fault. */
   stuck?: { jobs: number; more: boolean; error: string | null };
   outbox?: OutboxTrouble;
+  /** The newest one. */
+  rejection?: Rejection;
 }
 
 export interface Now extends Troubles {
@@ -105,7 +109,9 @@ export async function recentNowOf(s: IncidentDeps, place: Scoped): Promise<Pick<
 
 /** The incidents that a key may see. Dead letters and outboxes need `platform:ops`, as in the API. */
 export const incidentsFor = (key: KeyRow, { incidents }: Pick<Now, "incidents">): Incident[] =>
-  incidents.filter(({ stuck, outbox }) => holds(key, "platform:ops") || !stuck && !outbox);
+  incidents.filter(({ stuck, outbox, rejection }) =>
+    rejection ? seesRejections(key) : holds(key, "platform:ops") || !stuck && !outbox
+  );
 
 async function look(s: IncidentDeps, place: Scoped, backlog: Backlog): Promise<Now> {
   const ours = place.scope.level === "platform" ? await stuckJobs(s.kv) : null;
@@ -148,6 +154,16 @@ async function look(s: IncidentDeps, place: Scoped, backlog: Backlog): Promise<N
   if (ours !== null && oldest_at !== null && oldest_at < backlog.at - UNROUTED_MS) {
     incidents.push({ ...nothing, cause: "unrouted", waiting: events, since: oldest_at });
   }
+  const { count, entries } = await rejectionsIn(s, place.scope, s.now() - HOUR_MS);
+  if (count > 1) {
+    incidents.push({
+      ...nothing,
+      cause: "rejected",
+      given_up: count,
+      since: entries.at(-1)!.first_at,
+      rejection: entries[0]!,
+    });
+  }
   incidents.sort((a, b) => Number(needsPerson(b)) - Number(needsPerson(a)) || eventsOf(b) - eventsOf(a));
   if (ours !== null) {
     // First, for what waits there waits for all endpoints.
@@ -184,6 +200,7 @@ function causeKey({ cause, row, last }: Failing): string {
 async function said(s: IncidentDeps, { cause, row, last }: Failing): Promise<string | null> {
   if (cause === "code") return await firstCodeError(s.kv, row);
   if (last === null || cause !== "failing" && cause !== "degraded" && cause !== "backoff") return null;
-  const words = wordsOf((await s.exchanges.of(row.id, last))?.answer?.body ?? "");
+  const exchange = await (cause === "failing" ? s.exchanges.latest(row.id) : s.exchanges.of(row.id, last));
+  const words = wordsOf(exchange?.answer?.body ?? "");
   return words === "" ? null : words;
 }

@@ -28,7 +28,7 @@ import { backlogMs, type Waiting, withCurrentRun } from "./waiting.ts";
  * - `backoff`: old events wait for scheduled retries, though the endpoint is not failing.
  * - `retrying`: the same, for events that are not old yet.
  * - `catching_up`: it works through what an outage has left.
- * - `behind`: old events are queued, and none is in backoff.
+ * - `behind`: old events are queued for their first attempt.
  * - `own_fault`: a fault on our side keeps its events from being sent.
  * - `throttled`: its receiver has asked to wait, with `Retry-After`.
  * - `rate_limited`: events have waited for long for its `max_per_second`.
@@ -61,11 +61,11 @@ const UNATTENDED: ReadonlySet<string> = new Set<Cause>(["retrying", "catching_up
 
 export const needsPerson = ({ cause }: { cause: string }): boolean => !UNATTENDED.has(cause);
 
-/** Young retries are no incident, and neither is one bad event. */
-export const isIncident = (t: Trouble): boolean =>
-  t.cause === "backoff" || t.cause === "given_up"
-    ? t.in_backoff + t.given_up > 1 || t.waiting > t.due + 1
-    : t.cause !== "retrying";
+/** Young retries are no incident. Neither is one bad event, unless others of its owner wait behind it. */
+export function isIncident({ cause, retrying = 0, given_up, waiting, due, in_backoff }: Trouble): boolean {
+  if (cause !== "backoff" && cause !== "given_up") return cause !== "retrying";
+  return retrying + given_up > 1 || waiting > due + in_backoff;
+}
 
 export interface Trouble extends Waiting {
   cause: Cause;
@@ -80,7 +80,7 @@ export interface Troubles {
   found: Trouble[];
   /** Events on their way to any endpoint of the place, also to those that need nobody. */
   waiting: number;
-  /** Of those, the ones that wait for a scheduled retry. */
+  /** Of those, the ones that have had an attempt. */
   retrying: number;
   /** False: more endpoints than were looked at have something. */
   complete: boolean;
@@ -88,6 +88,8 @@ export interface Troubles {
 
 /** A retry may take so long without anybody being told. */
 const BEHIND_MS = 5 * MINUTE_MS;
+/** Beside so many due first attempts, retries are not what delays the endpoint. */
+const LONG_QUEUE = 1_000;
 /** No incident has more endpoints than this. */
 export const MAX_LOOKED_AT = 1_000;
 
@@ -147,7 +149,7 @@ export async function troubleIn(
     found,
     waiting: here.reduce((sum, { waiting }) => sum + waiting, 0) +
       recovered.reduce((sum, { missed }) => sum + missed, 0),
-    retrying: here.reduce((sum, { in_backoff }) => sum + in_backoff, 0),
+    retrying: here.reduce((sum, { retrying = 0 }) => sum + retrying, 0),
     complete: candidates.length <= MAX_LOOKED_AT,
   };
 }
@@ -190,7 +192,7 @@ function causeOf(t: Omit<Trouble, "cause">, hasOwnFault: boolean, present: numbe
   if (late) {
     const queued = t.waiting - t.in_backoff;
     if (queued / (t.row.max_per_second ?? Infinity) * SECOND_MS > MINUTE_MS) return "rate_limited";
-    return t.in_backoff > 0 ? "backoff" : "behind";
+    return t.retrying && t.due - t.retrying < LONG_QUEUE ? "backoff" : "behind";
   }
   if (t.given_up > 0) return "given_up";
   return t.in_backoff > 0 ? "retrying" : null;

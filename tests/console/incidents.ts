@@ -1,25 +1,30 @@
-/** The incidents of a page as a person reads them. */
+/** The dashboard's incidents and figures. */
 import assert from "node:assert/strict";
 import type { Visitor } from "./support.ts";
 
-interface Row {
-  title: string;
-  events: number;
-  text: string;
-}
+const plain = (html: string) => html.replace(/<[^>]*>/g, " ").replace(/\s+/g, " ").trim();
 
-/** The title of the page, and its incidents in their order. */
-export async function incidentsOn(
-  visitor: Visitor,
-  path: string,
-): Promise<{ title: string; rows: Row[]; text: string }> {
+/** The count in the navigation. NaN: not counted yet. */
+export const needsOn = (html: string) => Number(/id="needs"[^>]*>(?:<span[^>]*>)?([^<]*)/.exec(html)![1]);
+
+export async function incidentsOn(visitor: Visitor, path: string) {
   const { status, text } = await visitor.get(path);
   assert.equal(status, 200, text);
-  const plain = (html: string) => html.replace(/<[^>]*>/g, " ").replace(/\s+/g, " ").trim();
-  const rows = [...text.matchAll(/<li class="incident">(.*?)<\/li>/gs)].map(([, html]) => ({
-    title: plain(/<a [^>]*>(.*?)<\/a>/s.exec(html!)![1]!),
-    events: Number(/<p class="cost"><b>([\d,]+)/.exec(html!)?.[1]?.replace(",", "") ?? 0),
-    text: plain(html!),
-  }));
-  return { title: plain(/<h1>(.*?)<\/h1>/s.exec(text)![1]!), rows, text };
+  const table = /id="incidents".*?<\/section>/s.exec(text)?.[0] ?? "";
+  const rows = table.split("<tr").slice(2).map((html) => {
+    const cells = Array.from(html.matchAll(/<td.*?<\/td>/gs), ([cell]) => plain(cell));
+    return {
+      who: plain(/<a [^>]*>(.*?)<\/a>/s.exec(html)![1]!),
+      status: /data-status="(\w+)"/.exec(html)![1],
+      events: cells[4] === "–" ? null : Number(cells[4]!.replaceAll(",", "")),
+      cause: cells[2]!,
+      next: cells[5]!,
+      text: cells.join(" "),
+      html,
+    };
+  });
+  const figures = Object.fromEntries(
+    Array.from(text.matchAll(/<strong id="([\w-]+)">(.*?)<\/dd>/gs), ([, id, html]) => [id, plain(html!)]),
+  );
+  return { needs: needsOn(text), rows, figures, text };
 }

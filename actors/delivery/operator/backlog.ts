@@ -28,6 +28,8 @@ export interface EndpointBacklog {
   waiting: number;
   /** Of those, the ones on which the endpoint's code has failed. Absent: none. */
   for_code?: number;
+  /** Of those, the ones that have had an attempt, whether or not the next one is due. Absent: none. */
+  retrying?: number;
   /** Of those, the ones that wait for a scheduled retry, and the ones that are due or being sent. */
   in_backoff: number;
   due: number;
@@ -133,6 +135,7 @@ export async function countBacklog(
         if (seen.has(name) || superseded.has(`${job.endpoint} ${event} ${first}`)) continue;
         if (seen.size < MAX_COMPARED) seen.add(name);
         backlog.waiting++;
+        if (item.attempt > first) backlog.retrying = (backlog.retrying ?? 0) + 1;
         addType(types, job.endpoint, item.type);
         if (key !== undefined) addTimes(backlog, item, job, key, at);
         if (forCode) backlog.for_code = (backlog.for_code ?? 0) + 1;

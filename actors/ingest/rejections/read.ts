@@ -50,6 +50,11 @@ export async function readRejections(
   since: number = 0,
 ): Promise<Rejections> {
   if (!seesRejections(key)) return { entries: [], count: 0, isPartial: false };
+  return await rejectionsIn(d, scope, since);
+}
+
+/** The caller checks with `seesRejections` who gets the result. */
+export async function rejectionsIn(d: RejectionReadDeps, scope: Scope, since: number): Promise<Rejections> {
   await d.rejections.flush();
   const from = Math.max(since, d.now() - REJECTIONS_KEPT_MS);
   const rows = (await getValues(d.kv, REJECTION_KEYS)).filter((row) => row !== null);

@@ -18,9 +18,10 @@ inBrowser(
     await withPage(browser, { javaScriptEnabled: false }, async (page) => {
       await signIn(page, served.origin, served.key);
       await page.goto(`${served.origin}/console/endpoints/${endpoint.id}`);
+      await page.getByRole("button", { name: /^Last/ }).click();
       await page.getByRole("link", { name: "30 days" }).click();
-      await page.getByRole("heading", { name: "Attempts by day" }).waitFor();
-      await page.getByRole("link", { name: "30 days" }).focus();
+      await page.getByRole("heading", { name: "Attempts per day" }).waitFor();
+      await page.getByRole("button", { name: "30 days" }).focus();
       await page.keyboard.press("Tab");
       await page.keyboard.press("Enter");
       await page.getByRole("heading", { name: "2 attempts" }).waitFor();

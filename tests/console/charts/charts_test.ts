@@ -131,7 +131,7 @@ Deno.test(
     assert.deepEqual([await days(p.tenant), await days("platform")], [expected, expected]);
     assert.match(
       (await days(p.tenant, "latency")).join("|"),
-      /^no data\|p50 (5\d s|1 min), p95 1 min\|no data$/,
+      /^no data\|median (5\d s|1 min), p95 1 min\|no data$/,
     );
     for await (const { key } of api.kv.list({ prefix: consoleKeys.hoursOf("all") })) await api.kv.delete(key);
     assert.deepEqual(await days("platform"), expected.with(2, "no data"), "only summed figures are left");
@@ -161,9 +161,11 @@ Deno.test("charts: in a low bar the failed attempts do not cover the delivered o
   ));
   const html = String(AttemptsChart({ range: RANGES.month, bars, list: "/" }));
   const box = (kind: string): number[] =>
-    new RegExp(`class="${kind}" x="[^"]+" y="([^"]+)" width="[^"]+" height="([^"]+)"`).exec(html)!.slice(1)
+    new RegExp(`class="bars ${kind}" x="[^"]+" y="([^"]+)" width="[^"]+" height="([^"]+)"`).exec(html)!.slice(
+      1,
+    )
       .map(Number);
-  const [top, height] = box("bad");
+  const [top, height] = box("warn");
   assert.equal(top! + height!, box("ok")[0]);
 });
 
@@ -207,11 +209,20 @@ Deno.test(
     ) {
       assert.deepEqual(
         (await textsOf(visitor, `/console/${place}?range=hour`, "backlog")).slice(-6, -1),
-        ["no data", `${first} waiting`, `${second} waiting`, "0 waiting", "no data"],
+        [
+          "no data",
+          `${first} pending or retrying`,
+          `${second} pending or retrying`,
+          "0 pending or retrying",
+          "no data",
+        ],
       );
     }
-    assert.equal((await textsOf(visitor, "/console/platform?range=week", "backlog")).at(-1), "107 waiting");
-    assert.match((await visitor.get(`/console/${q.tenant}`)).text, /No backlog in any sample/);
+    assert.equal(
+      (await textsOf(visitor, "/console/platform?range=week", "backlog")).at(-1),
+      "107 pending or retrying",
+    );
+    assert.match((await visitor.get(`/console/${q.id}`)).text, /None in any sample/);
   }),
 );
 

@@ -28,7 +28,11 @@ Deno.test(
         [await signedIn(api, p.key), p.id, [own, partners]],
       ] as const
     ) {
-      const { text, href } = barsOf((await visitor.get(`/console/${place}?range=month`)).text, "attempts")
+      const { text, href } = barsOf(
+        (await visitor.get(`/console/${visitor === portal ? `endpoints/${own.id}` : place}?range=month`))
+          .text,
+        "attempts",
+      )
         .at(-1)!;
       assert.match(text, new RegExp(`: ${listed.length} delivered`));
       // A cursor names an endpoint, but only as a position.

@@ -45,7 +45,7 @@ export async function record(services: Services, attempts: readonly Made[]): Pro
 }
 
 export function barsOf(html: string, chart: string): { text: string; href: string | undefined }[] {
-  const svg = html.slice(html.indexOf(`id="${chart}-chart"`)).split("</svg>")[0]!;
+  const svg = html.slice(html.indexOf(`id="${chart}-chart"`)).split("</div>")[0]!;
   return Array.from(
     svg.matchAll(/<[ag] class="column"(?: href="([^"]*)")?[^>]*><title>([^<]*)/g),
     ([, href, text]) => ({ text: text!, href: href?.replaceAll("&amp;", "&") }),

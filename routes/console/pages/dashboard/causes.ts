@@ -2,6 +2,7 @@
 import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.ts";
 import type { Failing, Incident } from "../../../../actors/incidents/incidents.ts";
 import { oldest } from "../../../../actors/incidents/trouble.ts";
+import { summaryOf } from "../../../../actors/ingest/rejections/read.ts";
 import { diagnose } from "../../../../lib/destinations/diagnosis.ts";
 import type { DisabledReason } from "../../../../lib/failures/disabled_reasons.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
@@ -32,7 +33,10 @@ export function failureOf({ cause, endpoints }: Incident): Parameters<typeof out
   return isShown ? first.last : null;
 }
 
-export function explain({ endpoints, stuck, outbox }: Incident, now: number): Explanation {
+export function explain({ endpoints, stuck, outbox, rejection }: Incident, now: number): Explanation {
+  if (rejection !== undefined) {
+    return ["rejected", summaryOf(rejection), typesText(rejection.type ? [rejection.type] : [])];
+  }
   if (outbox?.cause === "outbox_stopped") return ["failing", ...faultWords(outbox.stopped!, outbox.row, now)];
   if (outbox !== undefined) {
     const [first] = outbox.row.refused.events;
@@ -121,11 +125,11 @@ function explainEndpoint(one: Failing, now: number): Explanation {
   }
 }
 
-/** When the next attempt at any of its endpoints is due. Null: none is scheduled. */
+/** When the next attempt at any of its endpoints is due. Null: none is scheduled, or a resend has moved it since the count. */
 export const nextRetryOf = ({ endpoints }: Incident, now: number): number | null =>
   oldest(
-    endpoints.map(({ row, suspended, next_attempt_at: at }) =>
-      at === null || suspended || !row.enabled || row.paused_at
+    endpoints.map(({ row, suspended, outdated, next_attempt_at: at }) =>
+      at === null || outdated || suspended || !row.enabled || row.paused_at
         ? null
         : Math.max(at, throttledUntil(row, now) ?? 0)
     ),

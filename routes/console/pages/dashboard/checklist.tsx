@@ -81,7 +81,7 @@ export async function checklist(c: ConsoleContext, place: Place): Promise<Html> 
   ];
   const open = steps.filter(({ done }) => done === undefined), finished = steps.length - open.length;
   const event: FirstEvent = {
-    url: config.publicUrl?.href ?? c.url.origin,
+    url: config.publicUrl?.href ?? config.consoleUrl ?? c.url.origin,
     tenant: tenant?.external ?? tenant?.id ?? "customer_42",
     type: type ?? "order.paid",
     data: type === undefined ? "{}" : stringify((await exampleOf(c.services, place.scope, type)).data),

@@ -2,9 +2,8 @@
 import { holds, readsAnswers } from "../../../../actors/accounts/reach.ts";
 import { type Incident, incidentsFor, type Now } from "../../../../actors/incidents/incidents.ts";
 import { eventsOf, needsPerson } from "../../../../actors/incidents/trouble.ts";
-import { readRejections, summaryOf } from "../../../../actors/ingest/rejections/read.ts";
 import type { TenantId } from "../../../../lib/ids.ts";
-import { HOUR_MS, SECOND_MS } from "../../../../lib/limits.ts";
+import { SECOND_MS } from "../../../../lib/limits.ts";
 import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { isAged, isUncounted } from "../../parts/count_age.ts";
@@ -37,7 +36,7 @@ interface RowProps {
 
 function IncidentLine({ explanation: [status, what, detail], since, nextRetry, now, ...p }: RowProps): Html {
   return (
-    <tr data-events={p.events ?? undefined}>
+    <tr>
       <td class="fill who" data-at="title">
         <div class="row loose">
           <Initials name={p.who} />
@@ -85,36 +84,7 @@ function IncidentLine({ explanation: [status, what, detail], since, nextRetry, n
   );
 }
 
-/** The row of the events that the API has rejected within the last hour. Null: at most one was. */
-export async function rejectedLine(c: ConsoleContext, place: Place): Promise<Html> {
-  const { count: events, entries } = await readRejections(
-      c.services,
-      c.visitor.key,
-      place.scope,
-      c.now - HOUR_MS,
-    ),
-    [newest] = entries;
-  return events < 2 || newest === undefined ? null : (
-    <IncidentLine
-      href={`/console/${place.path}/events/rejected`}
-      who="Your application"
-      part="Last hour"
-      now={c.now}
-      explanation={["rejected", summaryOf(newest), newest.type ?? ""]}
-      chip={<span class="http bad">{newest.status}</span>}
-      since={entries.at(-1)!.at}
-      events={events}
-    />
-  );
-}
-
-/** @param rejected the row of rejected events, if there is one */
-export async function incidentTable(
-  c: ConsoleContext,
-  place: Place,
-  now: Now,
-  rejected: Html,
-): Promise<Html> {
+export async function incidentTable(c: ConsoleContext, place: Place, now: Now): Promise<Html> {
   const { key } = c.visitor, incidents = incidentsFor(key, now), shown = incidents.slice(0, MAX_ROWS);
   const names = await tenantNames(
     { kv: c.services.kv, key },
@@ -122,7 +92,7 @@ export async function incidentTable(
   );
   const needed = incidents.filter(needsPerson).length, rest = incidents.length - shown.length;
   const age = isAged(now.counted.at, c.now) && `Counted ${relative(now.counted.at, c.now)}`;
-  if (incidents.length === 0 && !rejected) {
+  if (incidents.length === 0) {
     return (
       <Card
         id="incidents"
@@ -182,13 +152,13 @@ export async function incidentTable(
             </IncidentLine>
           );
         })}
-        {rejected}
       </Table>
     </Card>
   );
 }
 
 export function linkOf({ cause, endpoints }: Incident, place: Place): string {
+  if (cause === "rejected") return `/console/${place.path}/events/rejected`;
   if (endpoints.length === 0) return "/console/system";
   if (endpoints.length === 1) return `/console/endpoints/${endpoints[0]!.row.id}`;
   return `/console/${place.path}/endpoints?state=${
@@ -206,6 +176,7 @@ function whose(
 ): Pick<RowProps, "who" | "part"> {
   const rows = incident.endpoints.map(({ row }) => row), tenant = rows[0]?.tenant_id;
   if (incident.outbox !== undefined) return { who: "Outbox", part: incident.outbox.row.name };
+  if (incident.cause === "rejected") return { who: "Your application", part: "Last hour" };
   if (tenant === undefined) return { who: "System", part: "This service" };
   if (place.tenant !== null) {
     return {

@@ -16,7 +16,7 @@ import { ResendNote } from "../resend/progress.tsx";
 import { StorageWarning, storedAt } from "../system/storage.tsx";
 import { checklist, isFirstRun } from "./checklist.tsx";
 import { Figures, responseTimeText, TopTypes } from "./figures.tsx";
-import { incidentTable, rejectedLine } from "./incidents.tsx";
+import { incidentTable } from "./incidents.tsx";
 
 export async function dashboard(c: ConsoleContext): Promise<View> {
   const { key } = c.visitor,
@@ -34,11 +34,12 @@ export async function dashboard(c: ConsoleContext): Promise<View> {
     place.scope.level === "platform" ? null : endpoints.map(({ row }) => row.id),
   );
   const incidents = incidentsFor(key, now), needs = incidents.filter(needsPerson).length;
-  const rejected = await rejectedLine(c, place), table = await incidentTable(c, place, now, rejected);
+  const table = await incidentTable(c, place, now);
   const warnings = [<OwnFaultNotes c={c} faults={faults} />, <StorageWarning stored={stored} />];
-  const isChecklist = isFirst && incidents.length === 0 && !c.query.has("range");
+  const isChecklist = isFirst && incidents.every(({ cause }) => cause === "rejected") &&
+    !c.query.has("range");
   const body = isChecklist
-    ? [warnings, await checklist(c, place), rejected && table]
+    ? [warnings, await checklist(c, place), needs > 0 && table]
     : await overview(c, place, endpoints, now, [warnings, table]);
   return page(
     needs === 0 ? "Dashboard" : `Dashboard (${count(needs)})`,

@@ -3,7 +3,7 @@ import { endpointStatus, type StatusFacts } from "../../../../actors/accounts/en
 import { readEndpoints } from "../../../../actors/accounts/endpoints/summaries.ts";
 import { holds } from "../../../../actors/accounts/reach.ts";
 import type { ListedEndpoint } from "../../../../actors/accounts/roster.ts";
-import { type Incident, type Now, nowOf } from "../../../../actors/incidents/incidents.ts";
+import { type Incident, incidentsFor, type Now, nowOf } from "../../../../actors/incidents/incidents.ts";
 import { eventsOf, needsPerson } from "../../../../actors/incidents/trouble.ts";
 import { count, moment, plural } from "../../format.ts";
 import { listedIn, named, textsOf } from "../../listing.ts";
@@ -96,7 +96,7 @@ export async function endpointList(c: ConsoleContext): Promise<PageView> {
         {portal && [
           <OwnFaultNotes c={c} faults={await faultsMet(c, all.map(({ id }) => id))} />,
           <StorageWarning stored={await storedAt(c.services, place, key)} />,
-          now.incidents.filter(needsPerson).slice(0, MAX_BANNERS).map((one) => (
+          incidentsFor(key, now).filter(needsPerson).slice(0, MAX_BANNERS).map((one) => (
             <Banner incident={one} place={place} now={c.now} />
           )),
         ]}

@@ -47,7 +47,7 @@ export async function endpointTable(
             { ...counted.endpoints.get(row.id) ?? NOTHING, given_up: 0 },
         );
         const owner = row.tenant_id === null ? "All customers" : tenants.get(row.tenant_id);
-        const tone = toneOf(endpointStatus(endpoint, c.now));
+        const url = row.url.replace(/^https?:\/\//, ""), tone = toneOf(endpointStatus(endpoint, c.now));
         return (
           <tr>
             <td class="fill" data-at="title">
@@ -60,7 +60,7 @@ export async function endpointTable(
                     <b>{nameOf(row)}</b>
                   </a>
                   <small class="clip">
-                    {[owner, kind && kindTitle(row), row.url.replace(/^https?:\/\//, "")].filter(Boolean)
+                    {[owner, kind && kindTitle(row), url !== nameOf(row) && url].filter(Boolean)
                       .join(" · ")}
                   </small>
                 </div>

@@ -1,92 +1,81 @@
 /** The first page says what needs a person, and its figures are those of the rows in the store. */
 import assert from "node:assert/strict";
-import { hourOf } from "../../actors/delivery/operator/stats.ts";
-import { type EventKey, idAt } from "../../lib/ids.ts";
-import { attemptKeys } from "../../lib/store/rows/attempts.ts";
-import { consoleKeys } from "../../lib/store/rows/console.ts";
-import { jobKeys } from "../../lib/store/rows/jobs.ts";
-import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
-import { wordsOf } from "../../actors/incidents/response_text.ts";
-import { nowOf } from "../../actors/incidents/incidents.ts";
-import { type Place, placeOf } from "../../routes/console/reach.ts";
-import { troubleIn } from "../../actors/incidents/trouble.ts";
-import { type Api, withApi, world } from "../api/support.ts";
-import { eventually } from "../support/within.ts";
-import { storeAttempt } from "../support/store_attempt.ts";
-import { SAID, seedOutage } from "./outage.ts";
-import { seed } from "./seed.ts";
-import { incidentsOn as incidents } from "./incidents.ts";
-import { signedIn } from "./support.ts";
+import { hourOf } from "../../../actors/delivery/operator/stats.ts";
+import { type EventKey, idAt } from "../../../lib/ids.ts";
+import { attemptKeys } from "../../../lib/store/rows/attempts.ts";
+import { consoleKeys } from "../../../lib/store/rows/console.ts";
+import { jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { recoveryKeys } from "../../../lib/store/rows/recoveries.ts";
+import { wordsOf } from "../../../actors/incidents/response_text.ts";
+import { nowOf } from "../../../actors/incidents/incidents.ts";
+import { type Place, placeOf } from "../../../routes/console/reach.ts";
+import { troubleIn } from "../../../actors/incidents/trouble.ts";
+import { type Api, withApi, world } from "../../api/support.ts";
+import { eventually } from "../../support/within.ts";
+import { storeAttempt } from "../../support/store_attempt.ts";
+import { SAID, seedOutage } from "../outage.ts";
+import { seed } from "../seed.ts";
+import { incidentsOn as incidents, needsOn } from "../incidents.ts";
+import { signedIn } from "../support.ts";
 
 async function count(api: Api, prefix: Deno.KvKey): Promise<number> {
   return (await Array.fromAsync(api.kv.list({ prefix }))).length;
 }
 
 Deno.test(
-  "console now: the title counts the incidents, the worst comes first, and each says whose, why and how many events",
+  "dashboard: the title counts the incidents, the worst comes first, and each says whose, why and how many events",
   withApi(async (api) => {
     const o = await seedOutage(api.services);
     const visitor = await signedIn(api, (await api.key()).secret);
-    const { title, rows, text } = await incidents(visitor, "/console/platform");
-    assert.equal(title, "5 things need you");
-    assert.match(text, /<title>5 things need you · /);
-    assert.deepEqual(rows.map((row) => [row.title, row.events]), [
-      ["Ledger", o.waiting.ledger],
-      ["3 endpoints are disabled", o.missed],
-      ["Fulfilment", o.waiting.fulfilment],
-      ["Analytics", o.missedBefore],
-      ["1 job is stuck", o.stuck],
+    const { needs, rows, text } = await incidents(visitor, "/console/platform");
+    assert.equal(needs, 5);
+    assert.match(text, /<title>Dashboard \(5\) · /);
+    assert.deepEqual(rows.map((row) => [row.who, row.status, row.events]), [
+      ["Hooli", "failing", o.waiting.ledger],
+      ["2 tenants", "disabled", o.missed],
+      ["Acme Retail", "failing", o.waiting.fulfilment],
+      ["Hooli", "failed", o.missedBefore],
+      ["System", "failed", o.stuck],
     ]);
     assert.equal(await count(api, recoveryKeys.allMissed()), o.missed + o.missedBefore);
     const [ledger, off, fulfilment, analytics] = rows;
-    assert.match(
-      ledger!.text,
-      /Hooli · ledger\.hooli\.example Times out after 15 s ?\. Failing since .* No attempt has succeeded yet/,
-    );
-    assert.match(off!.text, /CRM \(401\), Portal hooks \(404\), Edge gateway \(no connection\)/);
-    assert.match(fulfilment!.text, /Acme Retail .* Responds with 500 ?\. Failing since/);
-    assert.ok(fulfilment!.text.includes(SAID.replaceAll('"', "&quot;")), fulfilment!.text);
-    assert.match(
-      analytics!.text,
-      /Enabled again ?\. The events that it missed since .* have not been sent\..*Deliver them/,
-    );
+    assert.match(ledger!.text, /Ledger.* timeout /);
+    assert.match(off!.text, /3 endpoints.*CRM, Portal hooks and 1 more/);
+    assert.ok(fulfilment!.cause.startsWith(`500 ${SAID.replaceAll('"', "&quot;")}`), fulfilment!.cause);
+    assert.ok(analytics!.html.includes(`/endpoints/${o.analytics.id}/resend`));
   }),
 );
 
 Deno.test(
-  "console now: a tenant and a partner see their own incidents alone, on every page's badge, too",
+  "dashboard: a tenant and a partner see their own incidents alone, on every page's badge, too",
   withApi(async (api) => {
     const w = await world(api), { hooli, waiting } = await seedOutage(api.services);
     const own = await signedIn(api, (await api.key({ level: "tenant", tenant_id: hooli })).secret);
-    const { title, rows, text } = await incidents(own, `/console/${hooli}`);
-    assert.equal(title, "3 things need you");
-    assert.deepEqual(rows.map((row) => row.title), ["Ledger", "Analytics", "Edge gateway"]);
+    const { needs, rows, text } = await incidents(own, `/console/${hooli}`);
+    assert.equal(needs, 3);
+    assert.deepEqual(rows.map((row) => row.who), ["Ledger", "Analytics", "Edge gateway"]);
     assert.equal(rows[0]!.events, waiting.ledger);
     assert.ok(!/Acme|Globex|Fulfilment|stuck/i.test(text));
-    const badge = await eventually( // a page leaves it out when counting takes long
-      "another page has the badge",
-      async () => /class="badge">(\d+)</.exec((await own.get(`/console/${hooli}/events`)).text),
-    );
-    assert.equal(badge[1], "3");
+    assert.equal(needsOn((await own.get(`/console/${hooli}/events`)).text), 3);
     for (const [key, path] of [[w.p.key, w.p.id], [w.p.tenantKey, w.p.tenant]] as const) {
       const other = await incidents(await signedIn(api, key), `/console/${path}`);
-      assert.deepEqual([other.title, other.rows], ["Nothing needs you", []]);
+      assert.deepEqual([other.needs, other.rows], [0, []]);
     }
   }),
 );
 
 Deno.test(
-  "console now: whoever only reads is led to the endpoint and given no act",
+  "dashboard: whoever only reads is led to the endpoint and given no act",
   withApi(async (api) => {
     const { hooli } = await seedOutage(api.services);
     const key = await api.key({ level: "tenant", tenant_id: hooli, permissions: ["webhooks:read"] });
     const { text } = await incidents(await signedIn(api, key.secret), `/console/${hooli}`);
-    assert.ok(!/\/enable|\/pause|Deliver them|redrive/.test(text));
+    assert.ok(!/\/enable|\/pause|\/resend|redrive/.test(text));
   }),
 );
 
 Deno.test(
-  "console now: what a receiver said is for those who may read events, for it may repeat them",
+  "dashboard: what a receiver said is for those who may read events, for it may repeat them",
   withApi(async (api) => {
     const { retail } = await seedOutage(api.services);
     for (
@@ -103,7 +92,7 @@ Deno.test(
 );
 
 Deno.test(
-  "console now: events that were given up are an incident until they are sent again",
+  "dashboard: events that were given up are an incident until they are sent again",
   withApi(async (api) => {
     const { endpoints: { healthy }, attempts } = await seed(api.services);
     const dead = { ...attempts.at(-1)!, status: "dead", attempt: 13 } as const;
@@ -134,13 +123,13 @@ Deno.test(
       dead: 1,
       took: [],
       latency: [],
-      given_up: { [healthy.id]: 1 },
+      given_up: { [healthy.id]: 2 },
     };
     await api.kv.set(consoleKeys.hour("all", hourOf(api.now), "dead"), hour);
     const visitor = await signedIn(api, (await api.key()).secret);
-    const { title, rows } = await incidents(visitor, "/console/platform");
-    assert.equal(title, "1 thing needs you");
-    assert.match(rows[0]!.text, /Event lake.*Some deliveries are dead.*1 event dead/);
+    const { needs, rows } = await incidents(visitor, "/console/platform");
+    assert.equal(needs, 1);
+    assert.match(rows[0]!.text, /Event lake.* Failed /);
     await api.kv.set(attemptKeys.deliveryState(healthy.id, dead.event), { ...state, status: "succeeded" });
     await eventually("the page knows", async () => {
       return (await incidents(visitor, "/console/platform")).rows.length === 0;
@@ -149,7 +138,7 @@ Deno.test(
 );
 
 Deno.test(
-  "console now: what is being delivered again needs nobody, and is on its way",
+  "dashboard: what is being delivered again needs nobody, and is on its way",
   withApi(async (api) => {
     const { analytics, globex, missedBefore } = await seedOutage(api.services);
     const row = { id: api.services.ids.next("recovery"), endpoint: analytics.id, state: "running" };
@@ -165,27 +154,27 @@ Deno.test(
 );
 
 Deno.test(
-  "console now: once nothing waits or was missed, everything is delivered",
+  "dashboard: once nothing waits or was missed, there is no incident",
   withApi(async (api) => {
     await seed(api.services);
     const visitor = await signedIn(api, (await api.key()).secret);
-    const { title, rows } = await incidents(visitor, "/console/platform");
-    assert.deepEqual([title, rows], ["Everything is delivered", []]);
+    const { needs, rows } = await incidents(visitor, "/console/platform");
+    assert.deepEqual([needs, rows], [0, []]);
   }),
 );
 
 Deno.test(
-  "console now: stuck jobs are put back in line by one click",
+  "dashboard: stuck jobs are put back in line by one click",
   withApi(async (api) => {
     await seedOutage(api.services);
     const visitor = await signedIn(api, (await api.key()).secret);
     const { location } = await visitor.post("/console/dead-letters/redrive");
-    assert.equal(location, "/console/dead-letters?done=redriven");
+    assert.equal(location, "/console/system?done=redriven");
     assert.equal(await count(api, jobKeys.deadLetters()), 0);
   }),
 );
 
-Deno.test("console now: of an answer's body, the message for people is shown", () => {
+Deno.test("dashboard: of an answer's body, the message for people is shown", () => {
   for (
     const [body, words] of [
       ['{"message":"no such table","error":"Internal"}', "no such table"],
@@ -249,7 +238,9 @@ Deno.test(
     const visitor = await signedIn(api, (await api.key()).secret);
     const shown = async (path: string) => {
       const { text } = await visitor.get(`/console/platform${path}`);
-      return ["Ledger", "Fulfilment", "CRM", "Analytics"].filter((name) => text.includes(`>${name}</a>`));
+      return ["Ledger", "Fulfilment", "CRM", "Analytics"].filter((name) =>
+        text.includes(`<b>${name}</b></a>`)
+      );
     };
     assert.deepEqual(await shown("/endpoints"), ["Ledger", "Fulfilment", "CRM", "Analytics"]);
     assert.deepEqual(await shown("/endpoints?state=failing"), ["Ledger", "Fulfilment"]);
@@ -259,7 +250,7 @@ Deno.test(
 );
 
 Deno.test(
-  "console now: a look that failed is made again by the next page",
+  "dashboard: a look that failed is made again by the next page",
   withApi(async (api) => {
     const backlog = await api.services.backlog.read(); // the same one for both
     const services = { ...api.services, backlog: { read: () => Promise.resolve(backlog) } };
@@ -271,15 +262,16 @@ Deno.test(
 );
 
 Deno.test(
-  "console now: until the first count is done, the badge says so",
+  "dashboard: until the first count is done, the badge says so",
   withApi(async (api) => {
     const { lone, loneKey } = await world(api), visitor = await signedIn(api, loneKey);
     const { backlog } = api.services,
       counted = await backlog.read(),
       pass = Promise.withResolvers<typeof counted>();
+    api.now += 60_000;
     backlog.read = () => pass.promise;
-    assert.match((await visitor.get(`/console/${lone}/events`)).text, /Incidents are not counted yet/);
+    assert.equal(needsOn((await visitor.get(`/console/${lone}/events`)).text), NaN);
     pass.resolve(counted);
-    assert.doesNotMatch((await visitor.get(`/console/${lone}`)).text, /class="badge/);
+    assert.equal(needsOn((await visitor.get(`/console/${lone}`)).text), 0);
   }),
 );
