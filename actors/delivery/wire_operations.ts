@@ -86,9 +86,7 @@ function deliveriesOf(d: Pipeline, catchUps: CatchUps, tender: Tender) {
     async test(endpoint: EndpointId, extra?: Write[], example?: Example) {
       if (!d.deliveries) throw deliveriesOff("send a test");
       const tested = await testDelivery(endpoint, d, extra, example);
-      if (tested.row.status !== "succeeded") return tested;
-      if (example !== undefined) await d.incidents.tested(endpoint, example.type);
-      await catchUps.tested(endpoint);
+      if (tested.row.status === "succeeded") await catchUps.tested(endpoint, example?.type);
       return tested;
     },
     /** Sends a challenge of endpoint verification. Stores nothing. */

@@ -19,6 +19,7 @@ import erase from "../../docs/erase.md" with { type: "text" };
 import eventTypes from "../../docs/event-types.md" with { type: "text" };
 import eventSchemas from "../../docs/event-schemas.md" with { type: "text" };
 import guarantees from "../../docs/guarantees.md" with { type: "text" };
+import health from "../../docs/health.md" with { type: "text" };
 import mail from "../../docs/mail.md" with { type: "text" };
 import monitoring from "../../docs/monitoring.md" with { type: "text" };
 import moveIn from "../../docs/move-in.md" with { type: "text" };
@@ -96,6 +97,7 @@ const GROUPS: readonly { heading: string; mail?: true; guides: Readonly<Record<s
       "move-store": moveStore,
       "postgres-hosting": postgresHosting,
       "postgres-views": postgresViews,
+      health,
       outages,
       search,
       monitoring: withMetrics(monitoring, METRICS),

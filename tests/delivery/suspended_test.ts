@@ -44,6 +44,7 @@ Deno.test("j13_held_while_partner_suspended: no request, no attempt, no count; t
     assert.equal(w.net.to(PLATFORM).length, 3, "platform endpoints are not held");
     assert.equal((await parked(w)).length, 6);
     assert.deepEqual(await jobs(w), []);
+    await w.done(w.first.system.incidents.flush());
     const reads = w.first.kv.reads;
     await w.jump(3 * DAY_MS);
     await w.first.system.sweep();

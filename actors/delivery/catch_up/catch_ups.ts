@@ -82,10 +82,10 @@ export class CatchUps {
     this.resume(endpoint);
   }
 
-  /** A test delivery has succeeded. Never rejects: the test stands without its catch-up. */
-  async tested(endpoint_id: EndpointId): Promise<void> {
+  /** A test delivery has succeeded, with the example of `type`. Never rejects: the test stands without its catch-up. */
+  async tested(endpoint_id: EndpointId, type?: string): Promise<void> {
     try {
-      if (await begin(endpoint_id, "test", this.d)) this.resume(endpoint_id);
+      if (await begin(endpoint_id, "test", this.d, [], type)) this.resume(endpoint_id);
     } catch (error) {
       this.d.failed("catch_up", error, { endpoint_id });
     }

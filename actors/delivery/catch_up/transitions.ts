@@ -51,6 +51,7 @@ export function begin(
   trigger: Trigger,
   d: TransitionDeps,
   extra: Write[] = [],
+  testedType?: string,
 ): Promise<boolean> {
   return change(d.committer, `catch_up ${endpoint}`, async () => {
     // The outages first: a health row from before one of them would look like its end.
@@ -64,13 +65,20 @@ export function begin(
     ]);
     const health = stored.value ?? healthy, now = d.now();
     const ended = outages.filter(({ value }) => trigger !== "success" || isOver(value, health));
-    const own = trigger === "manual" ? 0 : trigger === "test" ? outageSinceForTest(health) : null;
+    const failing = row === null ? [] : d.incidents.failingTypes(row),
+      tested = failing.find((type) => type === testedType);
+    const own = trigger === "manual" || tested !== undefined
+      ? 0
+      : trigger === "test"
+      ? outageSinceForTest(health)
+      : null;
     const since = Math.min(own ?? Infinity, ...ended.map(({ key }) => key[3] as number));
     if (since === Infinity) return nothing;
     const writes: Write[] = [...extra, ...ended.map(({ key }): Write => ({ op: "delete", key }))];
     if (trigger === "manual" || row !== null && row.catch_up !== false) {
       const next = running(run.value, trigger, since, health, now);
-      const except = next.cause === "manual" ? [] : d.incidents.failingTypes(row!);
+      const except = next.cause === "manual" ? [] : failing.filter((type) => type !== tested);
+      if (tested !== undefined) next.tested = tested;
       writes.push(setRow(catchUpKeys.run(endpoint), except.length > 0 ? { ...next, except } : next));
     } else if (run.value?.state === "stopped") writes.push({ op: "delete", key: run.key });
     // An endpoint has few outages at once, and a commit takes few checks. The run's row keeps two instances apart.

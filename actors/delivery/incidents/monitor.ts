@@ -97,15 +97,6 @@ export class IncidentMonitor {
     return [...new Set([...degraded?.types ?? [], ...alone])];
   }
 
-  /** A test with the example of a type has succeeded. That counts only for a failing type. Never rejects. */
-  async tested(id: EndpointId, type: string): Promise<void> {
-    const target = await this.d.directory.endpoint(id).catch(() => null);
-    if (target === null || !this.failingTypes(target.row).includes(type)) return;
-    const evidence = this.#schedule(id);
-    evidence.succeeded(type, this.d.now(), false);
-    await this.#review(id, evidence, true);
-  }
-
   /** Nothing of these types, or of `*`, waits any more. Never rejects. */
   async cancelled(id: EndpointId, types: readonly string[]): Promise<void> {
     await this.#review(id, this.#schedule(id), false, types);

@@ -23,6 +23,8 @@ export const catchUpRow = z.object({
   until: ms,
   /** Event types that it leaves out, because they keep failing while others succeed. */
   except: z.array(z.string()).optional(),
+  /** Such a type that it covers, because a test of that type has succeeded. */
+  tested: z.string().optional(),
   /** The endpoint's streak of failures when it began. Those do not stop it. */
   streak: z.object({ since: ms.nullable(), failures: z.int().nonnegative() }),
   /** How often it has stopped. From the second time on it resumes with a delay, at `not_before`. */

@@ -9,7 +9,7 @@ const DECIDED = {
     last_request line mail_address missed notification notify notify_due notify_pref orders output own owner_of owners pair
     parked payload_erasure place portal_link recovering recovery recovery_page rejections replay_run replays req retire_due seq session superseded tenant
     tenant_external tenant_of tenant_purge tenant_purge_endpoint tenant_purge_scan tenant_slug transformation usage
-    failure undelivered oauth_token`,
+    failure undelivered oauth_token incident evidence`,
   "stays, or expires by itself": "alert_limit ev_erased ev_request repair_recheck tenant_deletion",
   "holds only hashes and keys, until its batch is rebuilt": "search search_batch search_state",
   "belongs to no tenant":

@@ -20,6 +20,7 @@ import {
   siteOf,
   twoSites,
 } from "./support.ts";
+import { incidentKeys } from "../../../lib/store/rows/incidents.ts";
 
 async function partnerKey(site: Site): Promise<string> {
   await site.ok("PUT", "/v1/event-types/order.paid", { schema: true, example: 1 });
@@ -33,7 +34,8 @@ const FILLED =
   endpoint_of ev ev_alias ev_chunk ev_deleted ev_expiry ev_given ev_message ev_partner ev_tenant event_type event_type_chunk exchange
   exchange_of health req job key key_id key_of last_request line mail_address missed notify notify_due notify_pref orders
   output own owner_of owners pair parked place portal_link recovery replays retire_due seq session superseded tenant
-  tenant_external tenant_of tenant_slug transformation usage dlq failure undelivered oauth_token`.split(
+  tenant_external tenant_of tenant_slug transformation usage dlq failure undelivered oauth_token
+  incident evidence`.split(
     /\s+/,
   );
 
@@ -58,6 +60,7 @@ Deno.test("deletion: no row of a full tenant is left, and its neighbour's rows a
     await w.jump(4 * MINUTE_MS);
     await site.services.storage.usageOf([(await site.services.kv.get(tenantKeys.tenant(doomed.id))).value!]);
     await w.settle();
+    await w.store.set(incidentKeys.incident(endpoint), { since: 0, types: [], share: null });
     const full = await dump(w), isOwn = (id: string) => !neighbour.ids.includes(id);
     const marks = ["doomed", ...doomed.ids.filter(isOwn)];
     const families = new Set([...full.keys()].filter((key) => !before.has(key)).map(familyOf));

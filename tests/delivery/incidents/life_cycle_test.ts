@@ -90,6 +90,19 @@ Deno.test(
   }, [60, 3_600]),
 );
 
+Deno.test(
+  "an example that passes while the real events still fail is no all-clear",
+  shop(async (e, s) => {
+    await e.degrade();
+    s.w.net.at(s.endpoint.url, ({ body }) => body.includes('"n":') ? 422 : 200);
+    await test(s, BAD);
+    await s.w.advance(12 * SECOND_MS);
+    assert.deepEqual([await e.status(), (await e.early()).length, s.mail.alerts()], ["degraded", 10, [
+      "degraded",
+    ]]);
+  }),
+);
+
 const ENDS: [name: string, act: Act, status: string, alerts: string[]][] = [
   [
     "its type is unsubscribed",

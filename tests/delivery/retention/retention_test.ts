@@ -23,7 +23,7 @@ async function families(w: World): Promise<Record<string, number>> {
   const counts: Record<string, number> = {};
   for await (const { key } of w.store.list({ prefix: [] })) {
     const family = String(key[0]);
-    if (/^(ev|pair|attempt)/.test(family)) counts[family] = (counts[family] ?? 0) + 1;
+    if (/^(ev$|ev_|pair|attempt)/.test(family)) counts[family] = (counts[family] ?? 0) + 1;
   }
   return counts;
 }
