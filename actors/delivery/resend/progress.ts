@@ -57,10 +57,12 @@ export function progressWrites(
 
 /** Newest first. */
 export async function readProgress(endpoint: EndpointId, d: ProgressDeps): Promise<ResendProgress[]> {
-  const [{ value: run }, recoveries] = await Promise.all([
+  const [{ value: latest }, recoveries] = await Promise.all([
     d.kv.get(consoleKeys.replayRun(endpoint, LATEST)),
     d.recoveries.of(endpoint),
   ]);
+  // Each look reads the state of every listed event, so an older resend also has only the figures of its recovery.
+  const run = latest !== null && d.now() - latest.created_at < SHOWN_AFTER_END_MS ? latest : null;
   const own = recoveries.find(({ id }) => id === run?.recovery);
   const all: ResendProgress[] = recoveries.filter((row) => row !== own).map((row) => ({
     ...row,

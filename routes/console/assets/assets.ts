@@ -7,6 +7,7 @@ import embedScript from "../../../clients/embed.js" with { type: "text" };
 import icon from "./icon.svg" with { type: "text" };
 import controlsScript from "./scripts/controls.js" with { type: "text" };
 import portalScript from "./scripts/portal.js" with { type: "text" };
+import resendScript from "./scripts/resend.js" with { type: "text" };
 import searchScript from "./scripts/search.js" with { type: "text" };
 import updatesScript from "./scripts/updates.js" with { type: "text" };
 import zoneScript from "./scripts/zone.js" with { type: "text" };
@@ -77,6 +78,7 @@ const SCRIPTS: readonly string[] = [
   zoneScript,
   portalScript,
   searchScript,
+  resendScript,
 ];
 
 const FILES: ReadonlyMap<string, () => Promise<Kept>> = new Map([

@@ -33,7 +33,7 @@ async function afterOutage({ origin, key, receiver, answer }: Served) {
   );
   await reaches("retrying", 5);
   answer.status = 204;
-  return { url: `${origin}/console/endpoints/${id}`, retrying, reaches };
+  return { url: `${origin}/console/endpoints/${id}`, retrying, reaches, send };
 }
 
 const buttonFor = (page: Page, events: number): Locator => page.locator(`#dialog [data-count="${events}"]`);
@@ -41,7 +41,7 @@ const buttonFor = (page: Page, events: number): Locator => page.locator(`#dialog
 inBrowser(
   "resend in Chromium: the count follows the fields, and exactly those events arrive",
   async (browser, served) => {
-    const { url, retrying } = await afterOutage(served);
+    const { url, retrying, reaches, send } = await afterOutage(served);
     await withPage(browser, {}, async (page) => {
       const dialog = page.getByRole("dialog"),
         open = () => page.getByRole("link", { name: "Resend…" }).first().click();
@@ -67,6 +67,12 @@ inBrowser(
       assert.deepEqual(await resend(3), retrying.slice(0, 3).sort());
       await open();
       assert.deepEqual(await resend(2), retrying.slice(3).sort());
+
+      // These are more than the dialog counts before it opens.
+      await Promise.all(Array.from({ length: 154 }, () => send("lot.sold")));
+      await reaches("delivered", 160);
+      await open();
+      await dialog.locator("#count-all", { hasText: /^160$/ }).waitFor();
     });
   },
 );

@@ -100,8 +100,9 @@ Deno.test(
 Deno.test(
   "incident dialog: covers any number of endpoints, skips disabled and deleted ones, and reaches no other tenant's",
   inPortal(async ({ w, visitor, tenant, id, send, call }) => {
-    await call("PATCH", `/v1/tenants/${tenant.id}`, { policy: { max_endpoints: 61 } });
-    await w.advance(5_000); // the change is an event, which the new endpoints must not get
+    await call("PATCH", `/v1/tenants/${tenant.id}`, {
+      policy: { max_endpoints: 61, endpoint_events: false },
+    });
     const foreign = await w.endpoint(await w.tenant(), `${URL}-foreign`), ids: string[] = [];
     for (let i = 0; i < 60; i++) {
       ids.push((await w.endpoint(tenant, `${URL}${i}`, { retry_schedule: [3_600] })).id);

@@ -17,9 +17,21 @@ import { typesFor } from "../types.ts";
 import { type Choice, choiceOf, digestOf, filterOf, listed } from "./choice.ts";
 import { type Counted, DuplicatesHint, eventsText, Filters, StatusChoices } from "./fields.tsx";
 
-/** How many deliveries a dialog examines. A delivered one costs more, since its event is read. */
-export const COUNT_LIMIT = 1_000;
-const STORED_COUNT_LIMIT = 500;
+/** How many deliveries of each status a dialog examines: few to open quickly, and more for each later count. */
+export const countLimit = ({ form }: ConsoleContext): number => form.size === 0 ? 150 : 2_500;
+
+/** A script presses it when a field changes, and at once if the first count was partial. */
+export const CountButton = ({ c, isPartial }: { c: ConsoleContext; isPartial: boolean }): Html => (
+  <button
+    type="submit"
+    class="button without-script"
+    name="count"
+    data-auto
+    data-recount={isPartial && c.form.size === 0 || undefined}
+  >
+    Update count
+  </button>
+);
 
 const LABELS = { status: "Status", types: "Event type", since: "From", until: "To", event_ids: "Event IDs" };
 
@@ -58,8 +70,9 @@ export const resendDialog = (c: ConsoleContext): Promise<View> =>
     }),
     async preview({ row }, choice, dryRun) {
       const statuses = [...new Set(["undelivered", "all", choice.status])];
-      const counts = await Promise.all(statuses.map(dryRun)),
-        counted = counts[statuses.indexOf(choice.status)]!;
+      const counts = await Promise.all(statuses.map(dryRun)), [undelivered = null, all = null] = counts;
+      if (undelivered && all?.exact === false) all.count = Math.max(all.count, undelivered.count);
+      const counted = counts[statuses.indexOf(choice.status)]!;
       const isThrottled = throttledUntil(row, c.now) !== null, ids = listed(choice.event_ids) ?? [];
       const warnings = [
         !row.enabled && "The endpoint is disabled. Enable it first.",
@@ -74,7 +87,7 @@ export const resendDialog = (c: ConsoleContext): Promise<View> =>
           <div hidden={warnings.length === 0}>
             {warnings.length > 0 && <Note tone="warn" title={warnings.join(" ")} />}
           </div>
-          <StatusChoices choice={choice} undelivered={counts[0]!} all={counts[1]!} />
+          <StatusChoices choice={choice} undelivered={undelivered} all={all} />
         </>
       );
       return { counted, above, isPossible: row.enabled && (isThrottled || mayHaveEvents(counted)) };
@@ -99,7 +112,7 @@ async function actOrCount(c: ConsoleContext, { name, verb, route, body, preview 
   const { form } = c, { row, place } = endpoint, params = { webhook_id: row.id };
   const choice = choiceOf(form.size > 0 ? form : c.query), digest = digestOf(choice);
   const back = `/console/endpoints/${row.id}`, isResend = name === "resend", title = `${verb} events`;
-  let refusal = null as Refusal | null, status = 200;
+  let refusal = null as Refusal | null, status = 200, isPartial = false;
   const refuse = (thrown: unknown): null => {
     if (!(thrown instanceof ApiError) || thrown.status !== 400 && thrown.status !== 409) throw thrown;
     refusal = refusalOf(thrown, LABELS), status = thrown.status;
@@ -112,10 +125,11 @@ async function actOrCount(c: ConsoleContext, { name, verb, route, body, preview 
     const done = await c.api.call<Counted>(route, call).catch(refuse);
     if (done) return redirect(`${back}?${doneQuery(name, done)}`);
   }
-  const dryRun = (status: string): Promise<Result | null> => {
-    const count_limit = status === "all" ? STORED_COUNT_LIMIT : COUNT_LIMIT;
-    const counting = { ...body({ ...choice, status }, c.now), dry_run: true, count_limit };
-    return c.api.call<Result>(route, { params, body: counting }).catch(refuse);
+  const dryRun = async (status: string): Promise<Result | null> => {
+    const counting = { ...body({ ...choice, status }, c.now), dry_run: true, count_limit: countLimit(c) };
+    const result = await c.api.call<Result>(route, { params, body: counting }).catch(refuse);
+    isPartial ||= result?.exact === false;
+    return result;
   };
   const [{ counted, above, isPossible }, types] = await Promise.all([
     preview(endpoint, choice, dryRun),
@@ -125,9 +139,7 @@ async function actOrCount(c: ConsoleContext, { name, verb, route, body, preview 
   const since = endpoint.degraded?.since ?? endpoint.health?.failing_since ?? null;
   const buttons = (
     <>
-      <button type="submit" class="button without-script" name="count" value="1" data-auto>
-        Update count
-      </button>
+      <CountButton c={c} isPartial={isPartial} />
       <button
         type="submit"
         class={isResend ? "button primary" : "button danger"}

@@ -7,7 +7,7 @@ import { endpointRows, placeOf, tenantNames } from "../../reach.ts";
 import { type ConsoleContext, page, redirect, type View } from "../../table.ts";
 import { Dialog, Table, Th } from "../../ui/kit.ts";
 import { listed } from "./choice.ts";
-import { COUNT_LIMIT, doneQuery } from "./dialogs.tsx";
+import { CountButton, countLimit, doneQuery } from "./dialogs.tsx";
 import { type Counted, DuplicatesHint, eventsText, figure } from "./fields.tsx";
 
 const MAX_SHOWN = 8;
@@ -15,7 +15,7 @@ const MAX_SHOWN = 8;
 /** An endpoint that was disabled or deleted meanwhile is left out. @throws ApiError if that leaves none */
 async function resendEach(c: ConsoleContext, ids: string[], dry_run: boolean): Promise<Map<string, Counted>> {
   const results = new Map<string, Counted>(), once = dry_run ? null : c.form.get("once");
-  const body = { dry_run, count_limit: Math.ceil(COUNT_LIMIT / Math.min(ids.length, MAX_SHOWN)) };
+  const body = { dry_run, count_limit: Math.ceil(countLimit(c) / Math.min(ids.length, MAX_SHOWN)) };
   for (const webhook_id of ids) {
     try {
       const call = { params: { webhook_id }, body, once: once && `${once}-${webhook_id}` };
@@ -55,11 +55,13 @@ export async function incidentDialog(c: ConsoleContext): Promise<View> {
     <Dialog
       {...{ c, back, title: "Resend events", action: `${back}/resend`, values: { webhook_id: ids.join() } }}
       lead={`All undelivered events of ${plural(ids.length, "endpoint")}`}
-      buttons={
+      into="dialog"
+      buttons={[
+        <CountButton c={c} isPartial={!total.exact} />,
         <button type="submit" class="button primary" data-count={total.count}>
           Resend {eventsText(total)}
-        </button>
-      }
+        </button>,
+      ]}
     >
       <div class="card">
         <Table label="Endpoints" layout="compact" head={[<Th>Endpoint</Th>, <Th num>Undelivered</Th>]}>
