@@ -75,22 +75,24 @@ export async function eraseOwnerPage(c: ConsoleContext): Promise<View> {
   return page(
     title,
     <Dialog c={c} title={title} lead={place.name} action={`${base}/erase`} back={back} buttons={<Confirm />}>
-      {error ? <Refused title="Nothing was erased." errors={errors} /> : null}
+      {error
+        ? <Refused title="Nothing was erased." errors={[{ id: "erased-owner", message: error }]} />
+        : null}
       <Field
-        id="owner_id"
+        id="erased-owner"
         label="Owner"
         hint="All events that this owner has now are erased, whatever a list's filters were. Later ones are not."
         error={error}
       >
         <input
-          id="owner_id"
+          id="erased-owner"
           name="owner_id"
           value={owner_id}
           required
           autocomplete="off"
           autocapitalize="off"
           spellcheck={false}
-          {...described("owner_id", error)}
+          {...described("erased-owner", error)}
         />
       </Field>
       <Consequences />

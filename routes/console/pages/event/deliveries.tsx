@@ -59,7 +59,7 @@ function DeliveryRow({ c, event, one }: { c: ConsoleContext; event: string; one:
       </th>
       <td>{status ? <StatusBadge status={status} quiet /> : <Pill tone="idle">Expired</Pill>}</td>
       <td data-label="">
-        {attempts && row ? <a class="link" href={deliveryPath(webhook_id, event)}>{attempts}</a> : attempts}
+        {last && row ? <a class="link" href={deliveryPath(webhook_id, event, last)}>{attempts}</a> : attempts}
       </td>
       <td class="muted break" data-label="">
         <Details one={one} now={c.now} />

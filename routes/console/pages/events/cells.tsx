@@ -21,6 +21,6 @@ export const ExcerptText = ({ lead, rest }: Excerpt): Html => (
   <code>{lead && <b>{escapeBidi(lead)}</b>} {escapeBidi(rest)}</code>
 );
 
-/** The endpoint's page, with the event's delivery open. */
-export const deliveryPath = (endpoint: string, event: string): string =>
-  `/console/endpoints/${endpoint}?event=${event}#detail`;
+/** The endpoint's page, with this attempt of the event open. */
+export const deliveryPath = (endpoint: string, event: string, { attempt }: { attempt: number }): string =>
+  `/console/endpoints/${endpoint}?event=${event}&attempt=${attempt}#detail`;

@@ -91,7 +91,7 @@ function Endpoints({ event: { id, delivery }, isLinked }: { event: FoundEvent; i
     <span class="row num">
       {endpoints.filter(({ status }) => status === "succeeded").length} of {endpoints.length}
       {worst && isLinked
-        ? <a class="link" href={deliveryPath(worst.webhook_id, id)}>{response}</a>
+        ? <a class="link" href={deliveryPath(worst.webhook_id, id, worst.last_attempt!)}>{response}</a>
         : response}
     </span>
   );
