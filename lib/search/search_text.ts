@@ -121,6 +121,15 @@ function wordOf(piece: string, text: string, inLongerNumbers: boolean): Word {
   const isWholeNumber = !inLongerNumbers && /(?:^\p{L}*|[-_#/])\d+$/u.test(piece) ||
     number !== undefined && number !== fold(text);
   const grouped = parseGroupedNumber(piece, inLongerNumbers && !isWholeNumber);
+  const [, field, value] = /^(\p{L}[\p{L}\d_-]{0,47}):(.+)$/u.exec(piece) ?? [];
+  if (value !== undefined) {
+    // A list's excerpt shows `"amount":100` as `amount:100`.
+    const parts = [{ text: `"${field}"`, isWholeNumber: false }, {
+      text: value,
+      isWholeNumber: /^\d+$/.test(value),
+    }];
+    return { text: piece, isWholeNumber, grouped, parts };
+  }
   if (name === undefined) return { text: number ?? piece, isWholeNumber, grouped };
   const parts = [{ text: name, isWholeNumber: false }, { text: digits!, isWholeNumber: true }];
   return { text: piece, isWholeNumber, grouped, parts };

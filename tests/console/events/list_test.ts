@@ -86,6 +86,11 @@ Deno.test("events page: a row has the worst status, its response, the tenant, th
       assert.ok(html.includes(part), part);
     }
     assert.match(html, />\d\d:\d\d:\d\d<\/time>/);
+    assert.deepEqual(
+      eventsOn(await read("/console/platform/events?q=refusals:1")),
+      [event!.id],
+      "as the row shows it",
+    );
     await w.done(site.ok("DELETE", `/v1/events/${event!.id}/payload`));
     assert.match(await row(), /<b>inv_7<\/b> \(payload erased\)/);
     await w.done(w.append(tenant, [{ data: { text: "x".repeat(100_000) } }], "large"));
@@ -131,4 +136,18 @@ Deno.test("events page: the URLs of the live tail and of the failed attempts lea
       assert.equal((await visitor.get(`${base}/attempts`)).location, `${base}/events?status=undelivered`);
       assert.equal((await limited.get(`${base}/attempts`)).location, `${base}/endpoints`);
     }
+  }));
+
+Deno.test("event page: Resend reaches an endpoint that was added later, and is not offered for a disabled one", () =>
+  world(async (w) => {
+    const { site, tenant, id, visitor, read } = await scene(w);
+    const page = `/console/events/${(await w.done(w.append(tenant)))[0]!.id}`;
+    await w.advance(SECOND_MS);
+    await w.done(site.ok("PATCH", `/v1/webhooks/${id}`, { enabled: false }));
+    w.net.at((await w.endpoint(tenant, "https://later.example.com/in")).url, 200);
+    const html = await read(page), actions = found(html, /action="([^"]*\/resend)"/g);
+    assert.deepEqual([statusesOn(html), actions.length], [["delivered", "delivered", "skipped"], 1]);
+    assert.equal((await w.done(visitor.post(actions[0]!, { back: "event" }))).location, page);
+    await w.advance(MINUTE_MS);
+    assert.deepEqual(statusesOn(await read(page)), ["delivered", "delivered", "delivered"]);
   }));

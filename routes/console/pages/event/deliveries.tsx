@@ -42,7 +42,8 @@ export function DeliveryTable(
 function DeliveryRow({ c, event, one }: { c: ConsoleContext; event: string; one: NamedDelivery }): Html {
   const { name, row, webhook_id } = one, base = `/console/endpoints/${webhook_id}`, status = statusOf(one);
   const mayAct = holds(c.visitor.key, "webhooks:manage") && c.visitor.key.level !== "identity";
-  const mayResend = mayAct && offers(c, "resend") && one.replayable_until !== null && status !== "pending";
+  const mayResend = mayAct && offers(c, "resend") && row?.enabled !== false &&
+    one.replayable_until !== null && status !== "pending";
   const made = attemptsMade(one.attempts), last = made.at(-1) ?? one.attempts.at(-1);
   const attempts = last && (
     <>
