@@ -25,8 +25,11 @@ type Kinds = typeof DESTINATION_KINDS;
 /** The names of the kinds that are a `T`. */
 export type KindName<T = unknown> = { [N in keyof Kinds]: Kinds[N] extends T ? N : never }[keyof Kinds];
 
+export const kindNameOf = (row: Pick<EndpointRow, "integration" | "destination">): KindName =>
+  (row.destination?.kind ?? row.integration ?? "webhook") as KindName;
+
 export const kindOf = (row: Pick<EndpointRow, "integration" | "destination">): DestinationKind =>
-  DESTINATION_KINDS[(row.destination?.kind ?? row.integration ?? "webhook") as KindName];
+  DESTINATION_KINDS[kindNameOf(row)];
 
 /** What people call an endpoint's destination: `Slack`, `S3-compatible storage`. */
 export const kindTitle = (row: Pick<EndpointRow, "integration" | "destination">): string =>

@@ -128,7 +128,7 @@ Deno.test(
     await t.setPolicy({ max_endpoints: 2 });
     await t.created({ channels: ["eu", "us", "asia"] });
     const list = `/console/${t.id}/endpoints`, customer = await portal(t, "manage");
-    const pages = [list, `${list}/new`, `${list}/new/slack`];
+    const pages = [list, `${list}/new`, `${list}/new?kind=slack`];
     for (const path of pages) assert.doesNotMatch((await customer.get(path)).text, /is reached/);
     assert.match((await customer.get(list)).text, /Channels: eu, us and 1 more/);
     await t.created();

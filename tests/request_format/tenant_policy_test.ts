@@ -26,12 +26,12 @@ Deno.test(
     await visitor.post(`${home}/endpoints/new`, { url: OTHER, all: "1" });
     const [newest] = (await call("GET", `/v1/tenants/${tenant.id}/webhooks`)).data;
     assert.deepEqual([newest.url, ...formatOf(newest)], [OTHER, "data", true]);
-    const start = `${home}/start?endpoint=${id}`;
+    const start = `${home}/verify?endpoint=${id}`;
     assert.match((await visitor.get(start)).text, /webhook-event-type/);
     await visitor.post(`${base}/settings/request`, { body: "envelope", svix_headers: "false" });
     assert.deepEqual(await read(), ["envelope", false]);
     assert.doesNotMatch((await visitor.get(start)).text, /webhook-event-type/);
-    const { text } = await visitor.post(`${home}/start`, { listen: "1", endpoint: id });
+    const { text } = await visitor.post(`${home}/verify`, { listen: "1", endpoint: id });
     assert.match(text, /pylota listen .* --body envelope --svix-headers off/);
   }, { endpoint_defaults: { body: "data", svix_headers: true } }),
 );
@@ -43,7 +43,7 @@ Deno.test(
     await w.endpoint(partner, PARTNER);
     await w.endpoint(null, PLATFORM);
     const listen = `/v1/listen?tenant_id=${tenant.id}`, { after } = await call("GET", listen);
-    const visitor = await portal(), pages = ["endpoints/new", "catalogue", "start"];
+    const visitor = await portal(), pages = ["endpoints/new", "event-types", `../endpoints/${id}/test`];
     const offered = () =>
       Promise.all(pages.map(async (page) => {
         const { text } = await visitor.get(`/console/${tenant.id}/${page}`);

@@ -5,15 +5,16 @@ import { recentHours } from "../../../../actors/delivery/operator/charts/recent_
 import { totalOf } from "../../../../actors/delivery/operator/stats.ts";
 import type { Now } from "../../../../actors/incidents/incidents.ts";
 import { eventsOf } from "../../../../actors/incidents/trouble.ts";
-import { kindTitle } from "../../../../lib/destinations/kinds.ts";
+import { kindNameOf, kindTitle } from "../../../../lib/destinations/kinds.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { isUncounted, NOT_COUNTED, totalText } from "../../parts/count_age.ts";
 import { Spark } from "../../charts/sparkline.tsx";
 import { count } from "../../format.ts";
+import { KindIcon } from "../../parts/kind_icon.tsx";
 import { type Endpoint, type Place, tenantNames } from "../../reach.ts";
 import { EndpointBadge } from "../../status.tsx";
 import type { ConsoleContext, Html } from "../../table.ts";
-import { Icon, Table, Th, toneOf } from "../../ui/kit.ts";
+import { Table, Th, toneOf } from "../../ui/kit.ts";
 import { firstOf } from "../dashboard/causes.ts";
 
 export async function endpointTable(
@@ -53,7 +54,7 @@ export async function endpointTable(
             <td class="fill" data-at="title">
               <div class="row loose">
                 <span class="tile">
-                  <Icon name={row.destination ? "layers" : row.integration ? "messageSquare" : "globe"} />
+                  <KindIcon kind={kindNameOf(row)} />
                 </span>
                 <div class="grow">
                   <a class="row-link clip" href={`/console/endpoints/${row.id}`}>

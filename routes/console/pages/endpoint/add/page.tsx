@@ -8,8 +8,9 @@ import { summarizeSchedule } from "../../../../../lib/retries/schedule_text.ts";
 import { exampleOf } from "../../../../api/deliveries.ts";
 import { RefusalNote } from "../../../forms/refusal.tsx";
 import { offersKind } from "../../../offers.ts";
+import { KindIcon } from "../../../parts/kind_icon.tsx";
 import { type ConsoleContext, type Html, page, type PageView } from "../../../table.ts";
-import { Code, Fold, Form, Head, Icon, type IconName, Note } from "../../../ui/kit.ts";
+import { Code, Fold, Form, Head, Note } from "../../../ui/kit.ts";
 import { authPart } from "../form/auth.tsx";
 import { filterPart } from "../form/filter.tsx";
 import { When } from "../form/input.tsx";
@@ -32,15 +33,6 @@ const ADVANCED = [
 ];
 export const PARTS: readonly Part[] = [allCustomersPart, ...TARGET, typesPart, ...ADVANCED];
 
-const ICONS: { [Kind in KindName]?: IconName } = {
-  webhook: "globe",
-  slack: "hash",
-  teams: "users",
-  discord: "messageSquare",
-  sns: "radio",
-  eventbridge: "route",
-  s3: "archive",
-};
 /** A longer example is cut (L1). */
 const MAX_EXAMPLE_CHARS = 2_000;
 
@@ -110,7 +102,7 @@ const Kinds = ({ kinds, chosen }: { kinds: readonly KindName[]; chosen: KindName
       {kinds.map((kind) => (
         <label class="choice">
           <input type="radio" name="kind" value={kind} checked={kind === chosen} />
-          <Icon name={ICONS[kind] ?? "layers"} />
+          <KindIcon kind={kind} />
           {DESTINATION_KINDS[kind].title}
         </label>
       ))}

@@ -1,7 +1,7 @@
 /** What the pages of an endpoint's settings share: the endpoint's header, and the list of sections. */
 import { appliesTo } from "../../../../../actors/accounts/endpoints/settings/applicable.ts";
 import { withoutPolicy } from "../../../../../actors/delivery/model/endpoint_policy.ts";
-import type { KindName } from "../../../../../lib/destinations/kinds.ts";
+import { kindNameOf } from "../../../../../lib/destinations/kinds.ts";
 import type { EndpointRow } from "../../../../../lib/store/rows/endpoints.ts";
 import { offers } from "../../../offers.ts";
 import { type Endpoint, type Place } from "../../../reach.ts";
@@ -18,7 +18,7 @@ export type SettingsForm = EndpointForm & { row: EndpointRow; endpoint: Found };
 
 function formOf(c: ConsoleContext, endpoint: Found): SettingsForm {
   const row = withoutPolicy(endpoint.row),
-    kind = (row.destination?.kind ?? row.integration ?? "webhook") as KindName;
+    kind = kindNameOf(row);
   return {
     c,
     endpoint,
