@@ -172,7 +172,9 @@ async function look(s: IncidentDeps, place: Scoped, backlog: Backlog): Promise<N
         ...nothing,
         cause: outbox.cause,
         waiting: outbox.events,
-        since: outbox.row.oldest_at,
+        since: outbox.cause === "outbox_stopped"
+          ? outbox.row.oldest_at
+          : oldest(outbox.row.refused.events.map(({ since }) => since)),
         outbox,
       })),
     );

@@ -26,7 +26,7 @@ Deno.test(
       "/endpoints",
       "/events",
       "/events?status=undelivered",
-      "/start",
+      "/verify",
       "/event-types/view/endpoint.disabled",
     ].map((
       to,

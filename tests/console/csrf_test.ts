@@ -3,6 +3,7 @@
  * those of the console's rows.
  */
 import assert from "node:assert/strict";
+import { endpointKeys } from "../../lib/store/rows/endpoints.ts";
 import { consoleRows, openRows } from "../../routes/console/rows.ts";
 import { type Api, URL_OK, withApi, world } from "../api/support.ts";
 import { signedIn, Visitor } from "./support.ts";
@@ -50,7 +51,7 @@ Deno.test(
         assert.match(got.text, /the form is not from this session/, why);
       }
     }
-    assert.equal((await visitor.get("/console/scopes")).status, 404, "still signed in");
+    assert.equal((await visitor.get("/console/tenants")).status, 404, "still signed in");
   }),
 );
 
@@ -115,10 +116,19 @@ Deno.test(
   withApi(async (api) => {
     const { loneKey, lone } = await world(api);
     const id = await endpointOf(api, loneKey, lone), visitor = await signedIn(api, loneKey);
-    for (const action of ["disable", "delete", "rotate-secret", "test"]) {
+    for (const action of ["disable", "pause"]) {
       const got = await visitor.get(`/console/endpoints/${id}/${action}`);
       assert.deepEqual([got.status, got.headers.get("allow")], [405, "POST"], action);
     }
+    const read = async () => [
+      (await api.call("GET", `/v1/webhooks/${id}/deliveries`, { key: loneKey })).body,
+      await api.kv.get(endpointKeys.endpoint(id)),
+    ];
+    const before = await read();
+    for (const dialog of ["delete", "rotate-secret", "test"]) {
+      assert.equal((await visitor.get(`/console/endpoints/${id}/${dialog}`)).status, 200, dialog);
+    }
+    assert.deepEqual(await read(), before);
     for (const method of ["PUT", "DELETE", "PATCH"]) {
       assert.equal((await visitor.send(method, `/console/endpoints/${id}`, {})).status, 405, method);
     }

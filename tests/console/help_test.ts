@@ -27,9 +27,9 @@ async function pagesOf(api: Api, key: string, tenant: string): Promise<string[]>
   const body = { url: URL_OK, events: ["*"] };
   const { id } = (await api.call("POST", `/v1/tenants/${tenant}/webhooks`, { key, body })).body;
   return [
-    ...["start", "attempts", "catalogue"].map((page) => `/console/${tenant}/${page}`),
-    ...["edit", "settings", "authentication", "transformation"].map((page) =>
-      `/console/endpoints/${id}/${page}`
+    ...["verify", "event-types"].map((page) => `/console/${tenant}/${page}`),
+    ...["events", "delivery", "signing", "authentication", "transformation"].map((page) =>
+      `/console/endpoints/${id}/settings/${page}`
     ),
   ];
 }
@@ -43,9 +43,9 @@ Deno.test(
     const { platform: key, lone } = await world(api);
     const paths = [
       ...await pagesOf(api, key, lone),
-      `/console/${lone}/access`,
-      "/console/platform/branding",
-      "/console/outboxes",
+      `/console/${lone}/portal`,
+      "/console/platform/portal",
+      "/console/system",
     ];
     assert.deepEqual(
       await helpLinks(await signedIn(api, key), paths),
@@ -72,11 +72,11 @@ Deno.test(
     );
     for (const visitor of [manager, reader]) {
       const { headers, text } = await visitor.get("/console/help");
-      assert.match(text, /<title>Help · Reseller<\/title>/);
+      assert.match(text, /<title>Docs · Reseller<\/title>/);
       assert.doesNotMatch(text, /Pylota|Outpost|Deno\b|release \d|\bPM_|pmail/);
       assert.match(
         text,
-        /<h1[^]*Using this portal[^]*Search for an event[^]*Catch up[^]*Retry now[^]*missed[^]*e-mail alerts[^]*Requests, responses/,
+        /<h1[^]*Using this portal[^]*Resend[^]*mail alerts[^]*Requests, responses/,
       );
       assert.equal(text.match(/<h1/g)!.length, 1);
       for (const fact of ["$startsWith", "contentType", "structuredClone", "Europe/Berlin"]) {
@@ -88,8 +88,8 @@ Deno.test(
       assert.ok(headers.get("content-security-policy")!.includes(`frame-ancestors ${origin}`));
       assert.deepEqual(hrefsIn(text).filter((href) => !/^(#|\/console\/)/.test(href)), []);
       assert.equal(
-        hrefsIn(/<article[^]*/.exec(text)![0]).includes(`/console/${tenant}/start`),
-        visitor === manager,
+        hrefsIn(/<article[^]*/.exec(text)![0]).includes(`/console/${tenant}/verify`),
+        true,
       );
     }
   }),

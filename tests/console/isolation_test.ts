@@ -68,7 +68,8 @@ Deno.test(
     });
     let compared = 0;
     for (const visitor of await Promise.all([...visitors, portal])) {
-      for (const { method, path, needs } of consoleRows) {
+      for (const { method, path, needs, movedTo } of consoleRows) {
+        if (movedTo !== undefined) continue; // reads nothing, and its target is a row too
         if (!/\{(scope|webhook_id|event_id)\}/.test(path)) continue;
         const ask = (values: Record<string, string>) =>
           method === "GET"
@@ -105,7 +106,7 @@ Deno.test(
         "/events?status=undelivered",
         "/event-types",
         "/audit",
-        "/access",
+        "/portal",
       ]
     ) {
       const { status, text } = await visitor.get(`/console/${birch.id}${part}`);
@@ -123,7 +124,7 @@ Deno.test(
     const w = await world(api);
     for (const [key, status] of [[w.platform, 200], [w.p.key, 403], [w.p.tenantKey, 403]] as const) {
       const visitor = await signedIn(api, key);
-      for (const path of ["/console/dead-letters", "/console/outboxes"]) {
+      for (const path of ["/console/system"]) {
         assert.equal((await visitor.get(path)).status, status);
       }
       assert.equal((await visitor.get("/console/platform")).status, status === 200 ? 200 : 404);
@@ -143,7 +144,7 @@ Deno.test(
     const page = await visitor.get(base);
     assert.equal(page.status, 200);
     assert.ok(!/Send test|Rotate|Delete permanently/.test(page.text));
-    for (const action of ["disable", "test", "delete", "rotate-secret", "edit", "replay"]) {
+    for (const action of ["disable", "test", "delete", "rotate-secret", "settings", "replay"]) {
       assert.equal(
         (await visitor.post(`${base}/${action}`, { overlap_hours: "0", url: "https://a.example.com" }))
           .status,

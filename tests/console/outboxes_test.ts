@@ -14,17 +14,16 @@ Deno.test(
     const w = await world(api);
     await seedOutboxes(api.services);
     const visitor = await signedIn(api, w.platform);
-    const { title, rows } = await incidentsOn(visitor, HOME);
-    assert.equal(title, "2 things need you");
-    const [stopped, refused] = rows;
-    assert.equal(stopped!.title, "The outbox of billing has stopped");
+    const { rows } = await incidentsOn(visitor, HOME), [stopped, refused] = rows;
+    assert.deepEqual(rows.map(({ status, events }) => [status, events]), [["failing", 1_204], [
+      "rejected",
+      4,
+    ]]);
     assert.ok(stopped!.text.includes(BILLING));
-    assert.match(stopped!.text, /accepts no connection \. Start the server/);
-    assert.match(stopped!.text, /1,204 events waiting; the oldest for 14 min/);
-    assert.equal(refused!.title, "4 events of shop are refused");
-    assert.match(refused!.text, /Nobody has registered order\.refunded.*others.*events refused since 11:48/);
+    assert.match(stopped!.text, /accepts no connection Start the server.* 14 min/);
+    assert.match(refused!.text, /order\.refunded.* 11:48/);
 
-    const { text } = await visitor.get("/console/outboxes");
+    const { text } = await visitor.get("/console/system");
     assert.ok(text.includes(`9b14 --postgres postgres://USER:PASSWORD@${SHOP}`), text);
     for (const key of [w.p.key, w.p.tenantKey]) {
       const other = await signedIn(api, key);
@@ -39,10 +38,10 @@ Deno.test(
     const { platform: key } = await world(api);
     await seedOutboxes(api.services);
     const visitor = await signedIn(api, key);
-    assert.match((await visitor.get(HOME)).text, /Register it/);
+    assert.match((await visitor.get("/console/system")).text, /Register it/);
     const register = () => visitor.post("/console/outboxes/register", { name: "order.refunded" });
     const { location } = await register();
-    assert.equal(location, "/console/outboxes?done=registered");
+    assert.equal(location, "/console/system?done=registered");
     assert.ok(!(await visitor.get(location!)).text.includes("Register it"));
 
     const path = "/v1/event-types/order.refunded", schema = { type: "object", required: ["order_id"] };
@@ -60,7 +59,7 @@ Deno.test(
     await seedOutboxes(api.services);
     const unseen = { waiting: 0, oldest_at: null, refused: { count: 0, events: [] }, fault: "not_ready" };
     for (const name of [SHOP, BILLING, "db-3.example.com:5432/new"]) await outboxes.tell({ name, ...unseen });
-    const { text } = await (await signedIn(api, platform)).get("/console/outboxes");
+    const { text } = await (await signedIn(api, platform)).get("/console/system");
     for (
       const known of [
         /1,204 events are waiting/,
@@ -72,10 +71,7 @@ Deno.test(
       assert.match(text, known);
     }
     const { rows } = await incidentsOn(await signedIn(api, platform), HOME);
-    assert.match(
-      rows.find(({ title }) => /of new/.test(title))!.text,
-      /[a-z. ] Its events were never reached/,
-    );
+    assert.equal(rows.find(({ text }) => text.includes("5432/new"))!.events, null);
   }),
 );
 
@@ -83,7 +79,7 @@ Deno.test(
   "console outboxes: one whose relay is silent says since when, and can be forgotten",
   withApi(async (api) => {
     const visitor = await signedIn(api, (await world(api)).platform);
-    assert.match((await visitor.get("/console/outboxes")).text, /pmail outbox install/);
+    assert.match((await visitor.get("/console/system")).text, /pmail outbox install/);
     await api.services.outboxes.tell({
       name: SHOP,
       waiting: 0,
@@ -93,7 +89,7 @@ Deno.test(
     });
     assert.equal((await incidentsOn(visitor, HOME)).rows.length, 0);
     api.now += 5 * MINUTE_MS;
-    assert.match((await visitor.get("/console/outboxes")).text, /Its relay has been silent since 12:00/);
+    assert.match((await visitor.get("/console/system")).text, /Its relay has been silent since 12:00/);
     await visitor.post("/console/outboxes/forget", { name: SHOP });
     assert.deepEqual(await api.services.outboxes.list(), []);
   }),
@@ -105,6 +101,6 @@ Deno.test(
     const visitor = await signedIn(api, (await world(api)).platform);
     const refused = { count: 0, events: [] }, fault = "host_unknown";
     await api.services.outboxes.tell({ name: SHOP, waiting: 0, oldest_at: null, refused, fault });
-    assert.match((await visitor.get("/console/outboxes")).text, />Remove</);
+    assert.match((await visitor.get("/console/system")).text, />Remove</);
   }),
 );

@@ -35,7 +35,6 @@ export const TOPICS = {
   transformations: { text: "Transformations", guide: "transformations", portal: "transformations" },
   authentication: { text: "Authentication", guide: "authentication" },
   eventTypes: { text: "Event types", guide: "event-types" },
-  portalLinks: { text: "Portal links", guide: "portal#create-a-portal-link" },
   branding: { text: "Branding and embedding", guide: "portal#branding" },
   outbox: { text: "Transactional outbox", guide: "postgres" },
 } as const satisfies Record<string, Topic>;

@@ -78,7 +78,11 @@ export async function verifyPage(c: ConsoleContext): Promise<View> {
         note={row && <small class="clip">{nameOf(row)}</small>}
         text={<CodeText text={shown.code(fill)} />}
       />
-      <HelpLink topic="signatures" visitor={c.visitor} />
+      <div class="row loose wrap">
+        {(["signatures", "challenge", "failures"] as const).map((topic) => (
+          <HelpLink topic={topic} visitor={c.visitor} />
+        ))}
+      </div>
       {canForward && (
         <Card
           id="local"

@@ -199,7 +199,7 @@ export async function fill(w: World, site: Site, mark: string, creator: string):
   const portal = new Visitor(site), console = new Visitor(site);
   assert.equal((await portal.enter(await link())).status, 303);
   await console.signIn(key);
-  const start = `/console/${id}/start`;
+  const start = `/console/${id}/verify`;
   const { text } = await portal.post(start, { listen: "1", once: site.isolate.ids.ulid() });
   w.net.received.length = 0; // the world's checks need the rows of the endpoints that got them
   return {

@@ -56,7 +56,7 @@ inBrowser(
         endpoints: `/console/${tenant}/endpoints`,
         events: `/console/${tenant}/events`,
         event: `/console/events/${event.id}`,
-        start: `/console/${tenant}/start?endpoint=${id}`,
+        start: `/console/${tenant}/verify?endpoint=${id}`,
         audit: "/console/platform/audit",
         endpoint,
         edit: `${endpoint}/edit`,

@@ -83,8 +83,9 @@ Deno.test(
     await p.call("PATCH", p.base, { retry_schedule: [30, 3_600] });
     p.w.net.at(URL, response(429, "600"));
     await p.w.done(p.w.append(p.tenant, 3));
+    await p.w.advance(3_000);
     for (
-      const [change, ...expected] of [[{ paused: false }, "degraded", "in 10 min", "resend"], [
+      const [change, ...expected] of [[{ description: "Shop" }, "degraded", "in 10 min", "resend"], [
         { paused: true },
         "paused",
         "–",

@@ -84,18 +84,15 @@ Deno.test(
     }
     api.now += 10 * MINUTE_MS;
     const { rows } = await incidentsOn(await signedIn(api, key), `/console/${lone}`);
-    const said = (title: string) => rows.find((row) => row.title === title)!.text;
-    assert.match(said("Busy"), /Throttled until 12:30 UTC by the receiver \(Retry-After\)/);
-    assert.match(said("Slow"), /Limited to 36 an hour.*does not use up attempts/);
+    const said = (title: string) => rows.find((row) => row.who === title)!.text;
+    assert.match(said("Busy"), /Degraded.*Retry-After, until 12:30 UTC/);
+    assert.match(said("Slow"), /Limited to 36 an hour No attempts are used up/);
 
     const link = await api.call("POST", `/v1/tenants/${lone}/portal-links`, { key, body: { mode: "read" } });
     const customer = new Visitor(api);
     await customer.enter(link.body.url);
-    const [banner] = /<section class="banner".*?<\/section>/s.exec(
-      (await customer.get(`/console/${lone}/start`)).text,
-    )!;
-    assert.match(banner, /Busy.*is throttled until 12:30 UTC \(Retry-After\)\. 2 events are waiting/);
-    assert.doesNotMatch(banner, /Slow/);
+    const { text } = await customer.get(`/console/${lone}/endpoints`);
+    assert.match(/data-incident="degraded".*?<\/section>/s.exec(text)![0], /Busy.*2 undelivered/);
   }),
 );
 

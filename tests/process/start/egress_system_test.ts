@@ -59,8 +59,8 @@ Deno.test("D4: deliveries go through tinyproxy, and use no attempt while it is a
   }, origin);
   await visitor.signIn(FIRST_KEY);
   const page = (await visitor.get(`/console/${tenant}/endpoints`)).text;
-  assert.match(page, /Source IP addresses.*203\.0\.113\.7\n198\.51\.100\.0\/28/s);
-  assert.match((await visitor.get(`/console/${tenant}/start`)).text, /come from.*203\.0\.113\.7, 198/s);
+  assert.match(page, /IP addresses.*203\.0\.113\.7, 198\.51\.100\.0\/28/s);
+  assert.match((await visitor.get(`/console/${tenant}/verify`)).text, /come from.*203\.0\.113\.7\n198/s);
 
   await proxy.end("SIGKILL");
   await send();

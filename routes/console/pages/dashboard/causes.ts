@@ -3,6 +3,7 @@ import { throttledUntil } from "../../../../actors/delivery/endpoints/throttle.t
 import type { Failing, Incident } from "../../../../actors/incidents/incidents.ts";
 import { oldest } from "../../../../actors/incidents/trouble.ts";
 import { summaryOf } from "../../../../actors/ingest/rejections/read.ts";
+import { wordsOf } from "../../../../actors/outbox/relay/outboxes.ts";
 import { diagnose } from "../../../../lib/destinations/diagnosis.ts";
 import type { DisabledReason } from "../../../../lib/failures/disabled_reasons.ts";
 import { SECOND_MS } from "../../../../lib/limits.ts";
@@ -10,7 +11,6 @@ import { rateWords } from "../../../../lib/rate_words.ts";
 import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { count, plural, share, span, zonedMoment } from "../../format.ts";
-import { faultWords } from "../../outbox_words.ts";
 import { outcomeText } from "../../status.tsx";
 import type { Status } from "../../ui/kit.ts";
 
@@ -37,7 +37,10 @@ export function explain({ endpoints, stuck, outbox, rejection }: Incident, now: 
   if (rejection !== undefined) {
     return ["rejected", summaryOf(rejection), typesText(rejection.type ? [rejection.type] : [])];
   }
-  if (outbox?.cause === "outbox_stopped") return ["failing", ...faultWords(outbox.stopped!, outbox.row, now)];
+  if (outbox?.cause === "outbox_stopped") {
+    const { what, fix } = wordsOf(outbox.stopped!);
+    return ["failing", what[0]!.toUpperCase() + what.slice(1), fix];
+  }
   if (outbox !== undefined) {
     const [first] = outbox.row.refused.events;
     return outbox.unknown.length > 0

@@ -38,7 +38,8 @@ export async function endpointPage(c: ConsoleContext): Promise<PageView> {
   const health = chosen === null ? found.health : await readHealth(c.services.kv, row.id),
     endpoint = { ...found, health };
   const state = await readEndpointState(c.services, endpoint, readsAnswers(c.visitor.key));
-  const hasFigures = health !== null || state.results.length > 0;
+  const hasFigures = health !== null || state.results.length > 0 || c.query.has("range") ||
+    state.hours.some(({ succeeded, failed }) => succeeded + failed > 0);
   const [list, owners, chart] = await Promise.all([
     readDeliveryList(c, state.target, state),
     waitingOwners({ c, endpoint }),
