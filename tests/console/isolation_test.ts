@@ -144,7 +144,7 @@ Deno.test(
     const page = await visitor.get(base);
     assert.equal(page.status, 200);
     assert.ok(!/Send test|Rotate|Delete permanently/.test(page.text));
-    for (const action of ["disable", "test", "delete", "rotate-secret", "settings", "replay"]) {
+    for (const action of ["disable", "test", "delete", "rotate-secret", "settings", "resend"]) {
       assert.equal(
         (await visitor.post(`${base}/${action}`, { overlap_hours: "0", url: "https://a.example.com" }))
           .status,

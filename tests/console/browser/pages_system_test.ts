@@ -1,52 +1,46 @@
-/** Every page of the console in Chromium: no axe violation, no console error, and no sideways scrolling. */
+/** Every page in Chromium: no axe violation, console error, outside request or sideways scrolling, and every control takes the focus. */
 import assert from "node:assert/strict";
 import type { EventKey } from "../../../lib/ids.ts";
 import { type Job, jobKeys } from "../../../lib/store/rows/jobs.ts";
+import { consoleRows } from "../../../routes/console/rows.ts";
 import { faults, withPage } from "./page.ts";
 import { inBrowser, type Served, signIn } from "./support.ts";
 
-function addresses(
-  { seeded: { acme, partner, endpoints, attempts, events } }: Served,
-): Record<string, string> {
-  const retried = attempts.find(({ status }) => status === "failed")!;
-  const healthy = `/console/endpoints/${endpoints.healthy.id}`;
-  return {
-    "sign-in": "/console/sign-in",
-    "portal": "/console/portal?token=x",
-    "overview-platform": "/console/platform",
-    "overview-partner": `/console/${partner}`,
-    "overview-tenant": `/console/${acme.id}`,
-    "endpoints": `/console/${acme.id}/endpoints`,
-    "endpoints-none-fit": `/console/${acme.id}/endpoints?q=nothing`,
-    "endpoint-new": `/console/${acme.id}/endpoints/new`,
-    "endpoint-healthy": healthy,
-    "endpoint-failing": `/console/endpoints/${endpoints.failing.id}`,
-    "endpoint-gone": `/console/endpoints/${endpoints.gone.id}?done=saved`,
-    "endpoint-settings": `${healthy}/settings`,
-    "endpoint-recover": `${healthy}/recover?what=missed&what=dead`,
-    "endpoint-cancel": `${healthy}/cancel`,
-    "deliveries": `/console/endpoints/${endpoints.failing.id}/deliveries`,
-    "deliveries-filtered": `${healthy}/deliveries?status=failed`,
-    "deliveries-bad-filter": `${healthy}/deliveries?event_id=%01`,
-    "deliveries-none": `/console/endpoints/${endpoints.fresh.id}/deliveries`,
-    "endpoint-edit": `${healthy}/edit`,
-    "replay": `${healthy}/replay`,
-    "replay-counted": `${healthy}/replay?since=2020-01-01T00:00&until=2040-01-01T00:00&status=succeeded`,
-    "delivery": `${healthy}/deliveries/${retried.id}`,
-    "events": `/console/${acme.id}/events`,
-    "event": `/console/events/${events[20]!.id}`,
-    "live": `/console/${acme.id}/live`,
-    "live-platform": "/console/platform/live",
-    "catalogue": `/console/${acme.id}/event-types`,
-    "type": `/console/${acme.id}/event-types/view/message.received`,
-    "access": `/console/${acme.id}/access`,
-    "audit": `/console/${acme.id}/audit`,
-    "scopes": "/console/scopes",
-    "tenant-new": "/console/tenants/new",
-    "dead-letters": "/console/dead-letters",
-    "not-found": "/console/nothing",
+/** The pages of the route table, and their states that have other markup. Redirects and downloads are no pages. */
+function paths({ seeded: { acme, partner, endpoints, events } }: Served): string[] {
+  const ids = {
+    scope: acme.id,
+    webhook_id: endpoints.healthy.id,
+    event_id: events[20].id,
+    name: "order.paid",
   };
+  const healthy = `/endpoints/${endpoints.healthy.id}`;
+  return [
+    ...consoleRows.filter(({ method, movedTo }) => method === "GET" && movedTo === undefined)
+      .map(({ path }) => path.replace(/\{(\w+)\}/g, (whole, name) => ids[name] ?? whole))
+      .filter((path) => !/\{|\/(export|replay|recover|deliveries)$/.test(path)),
+    ...[
+      "/sign-in",
+      "/portal?token=x",
+      "/nothing",
+      `/${partner}`,
+      "/platform/events",
+      "/platform/portal",
+      `/${acme.id}/endpoints?q=nothing`,
+      `${healthy}?status=failed`,
+      `${healthy}?event_id=%01`,
+      `${healthy}?event=${events[21].id}#detail`,
+      ...["failing", "gone", "fresh"].map((name) => `/endpoints/${endpoints[name].id}`),
+    ].map((path) => `/console${path}`),
+  ];
 }
+
+/** The visible controls that take no focus or are out of the tab order. Further charts repeat the first one's links. */
+const UNREACHABLE =
+  `[...document.querySelectorAll("a, button, input, select, textarea, summary, [data-copy]")]
+  .filter((one) => one.checkVisibility({ visibilityProperty: true }) && !one.matches(":disabled, [aria-hidden], #latency-chart a, #backlog-chart a"))
+  .filter((one) => (one.focus({ preventScroll: true }), one.tabIndex < 0 || document.activeElement !== one))
+  .map((one) => one.outerHTML.slice(0, 120))`;
 
 inBrowser(
   "console in Chromium: every page is without an axe violation and fits the screen, light and wide, dark on a phone",
@@ -63,10 +57,12 @@ inBrowser(
       .commit();
     const wrong: string[] = [];
     await withPage(browser, {}, async (page) => {
+      page.on("request", (request) => request.url().startsWith(served.origin) || wrong.push(request.url()));
       await signIn(page, served.origin, served.key);
-      for (const [name, path] of Object.entries(addresses(served))) {
+      for (const path of paths(served)) {
         await page.goto(served.origin + path);
-        wrong.push(...await faults(page, name, [["light", 1280], ["dark", 360]]));
+        wrong.push(...await faults(page, path, [["light", 1366], ["dark", 360]]));
+        wrong.push(...(await page.evaluate(UNREACHABLE)).map((control) => `${path}: no focus on ${control}`));
       }
     });
     assert.deepEqual(wrong, []);
