@@ -37,7 +37,7 @@ function paths({ seeded: { acme, partner, endpoints, events } }: Served): string
 
 /** The visible controls that take no focus or are out of the tab order. Further charts repeat the first one's links. */
 const UNREACHABLE =
-  `[...document.querySelectorAll("a, button, input, select, textarea, summary, [data-copy]")]
+  `[...document.querySelectorAll("a[href], button, input, select, textarea, summary, [data-copy]")]
   .filter((one) => one.checkVisibility({ visibilityProperty: true }) && !one.matches(":disabled, [aria-hidden], #latency-chart a, #backlog-chart a"))
   .filter((one) => (one.focus({ preventScroll: true }), one.tabIndex < 0 || document.activeElement !== one))
   .map((one) => one.outerHTML.slice(0, 120))`;
