@@ -38,6 +38,8 @@ type Stream = ReturnType<EventSource>;
 
 /** Jobs are not sorted by event, so a family of them is read whole, up to so many rows. */
 export const MAX_JOB_ROWS = 5_000;
+/** A disabled endpoint misses every event, so a longer read would seldom reach the next endpoint. */
+const MISSED_GROUP_ROWS = 4;
 
 /** As `candidateEvents`, newest first. */
 export async function* candidatesAcrossTenants(
@@ -84,13 +86,13 @@ async function* wholeIndex(kv: Kv, group: Group, range: Range): AsyncGenerator<E
 }
 
 async function indexGroups(kv: Kv, statuses: readonly DeliveryStatus[]): Promise<Group[] | null> {
-  const scan = (prefix: Prefix<true>, depth: number): Promise<Group[] | null> =>
-    skipScan(kv, { prefix, depth, uncutRows: 0, eventsOf: ({ key }) => [key.at(-1) as EventKey] });
+  const scan = (prefix: Prefix<true>, depth: number, groupRows?: number): Promise<Group[] | null> =>
+    skipScan(kv, { prefix, depth, groupRows, uncutRows: 0, eventsOf: ({ key }) => [key.at(-1) as EventKey] });
   const isAttempted = statuses.some((status) => status !== "waiting" && status !== "missed");
   return joined(
     await Promise.all([
       isAttempted ? scan(failureKeys.allUndelivered(), 3) : [],
-      statuses.includes("missed") ? scan(recoveryKeys.allMissed(), 2) : [],
+      statuses.includes("missed") ? scan(recoveryKeys.allMissed(), 2, MISSED_GROUP_ROWS) : [],
     ]),
   );
 }

@@ -12,6 +12,8 @@ export interface Family<T> {
   depth: number;
   /** No group is cut until the scan has read so many rows. */
   uncutRows: number;
+  /** Replaces `GROUP_ROWS`. */
+  groupRows?: number | undefined;
   eventsOf(row: KvEntry<T>): EventKey[];
 }
 
@@ -29,10 +31,10 @@ const UNCUT_READ_ROWS = 250, MAX_READS = 2_000;
 
 /** Null: there are too many groups for one request. */
 export async function skipScan<T>(kv: Kv, family: Family<T>): Promise<Group[] | null> {
-  const { prefix, depth, uncutRows } = family, groups: Group[] = [];
+  const { prefix, depth, uncutRows, groupRows = GROUP_ROWS } = family, groups: Group[] = [];
   let selector: KvListSelector<T> = { prefix }, rowsInAll = 0, rowsInGroup = 0;
   for (let reads = 0; reads < MAX_READS; reads++) {
-    const limit = rowsInAll < uncutRows ? UNCUT_READ_ROWS : GROUP_ROWS;
+    const limit = rowsInAll < uncutRows ? UNCUT_READ_ROWS : groupRows;
     const rows: KvEntry<T>[] = await Array.fromAsync(
       kv.list(selector, { reverse: true, limit, batchSize: limit }),
     );
@@ -47,7 +49,7 @@ export async function skipScan<T>(kv: Kv, family: Family<T>): Promise<Group[] | 
     if (rows.length < limit) return groups;
     rowsInAll += rows.length;
     const group = groups.at(-1)!, { key } = rows.at(-1)!;
-    group.isCut = rowsInAll >= uncutRows && rowsInGroup >= GROUP_ROWS;
+    group.isCut = rowsInAll >= uncutRows && rowsInGroup >= groupRows;
     if (group.isCut && depth === prefix.length) return groups;
     selector = { prefix, end: group.isCut ? key.slice(0, depth) : key };
   }
