@@ -1,20 +1,50 @@
 /** The health of tenants: the worst status among each one's troubled endpoints. It shares the reads of the incidents. */
 import type { TenantId } from "../../lib/ids.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
-import { type EndpointStatus, endpointStatus } from "../accounts/endpoints/status.ts";
 import type { IncidentDeps } from "./deps.ts";
 import { nowOf } from "./incidents.ts";
-import { eventsOf, type Trouble } from "./trouble.ts";
+import { type Cause, eventsOf } from "./trouble.ts";
 
-const WORST_FIRST = ["failing", "disabled", "degraded", "paused", "recovering", "healthy"] as const;
+const WORST_FIRST = [
+  "failing",
+  "degraded",
+  "disabled",
+  "failed",
+  "paused",
+  "retrying",
+  "pending",
+  "recovering",
+  "healthy",
+] as const;
+
+/** As the dashboard shows these incidents. A young retry is none. */
+const STATUS_BY_CAUSE: Readonly<Record<Cause, TenantHealth["status"]>> = {
+  failing: "failing",
+  code: "failing",
+  degraded: "degraded",
+  throttled: "degraded",
+  off: "disabled",
+  stopped: "failed",
+  missed: "failed",
+  given_up: "failed",
+  held: "paused",
+  paused: "paused",
+  backoff: "retrying",
+  behind: "pending",
+  own_fault: "pending",
+  rate_limited: "pending",
+  catching_up: "recovering",
+  retrying: "healthy",
+};
 
 export interface TenantHealth {
   status: typeof WORST_FIRST[number];
+  /** At its troubled endpoints. */
   undelivered: number;
 }
 
 export interface TenantsHealth {
-  /** Those that are not healthy. */
+  /** Those that are not healthy, worst first. */
   troubled: TenantId[];
   /** Null: too many endpoints are in trouble to tell. */
   of(tenant: TenantId): TenantHealth | null;
@@ -25,19 +55,16 @@ export async function healthOfTenants(d: IncidentDeps, scope: Scope): Promise<Te
   const health = new Map<TenantId, TenantHealth>();
   for (const [tenant, troubles] of Map.groupBy(found, ({ row }) => row.tenant_id)) {
     if (tenant === null) continue;
-    const statuses = new Set(troubles.map(statusOf));
+    const statuses = new Set(troubles.map(({ cause }) => STATUS_BY_CAUSE[cause]));
     health.set(tenant, {
       status: WORST_FIRST.find((status) => statuses.has(status)) ?? "healthy",
       undelivered: troubles.reduce((sum, trouble) => sum + eventsOf(trouble), 0),
     });
   }
   return {
-    troubled: [...health].filter(([, { status }]) => status !== "healthy").map(([tenant]) => tenant),
+    troubled: WORST_FIRST.slice(0, -1).flatMap((status) =>
+      [...health.keys()].filter((id) => health.get(id)!.status === status)
+    ),
     of: (tenant) => health.get(tenant) ?? (complete ? { status: "healthy", undelivered: 0 } : null),
   };
 }
-
-const statusOf = ({ row, health, cause, countedAt }: Trouble): EndpointStatus =>
-  cause === "catching_up"
-    ? "recovering"
-    : endpointStatus({ row, health, codeFails: cause === "code", catchUp: null }, countedAt);

@@ -340,9 +340,9 @@ Deno.test(
       error: "TypeError",
       created_at: api.now,
     });
-    assert.ok((await visitor.get("/console/dead-letters")).text.includes(id));
+    assert.ok((await visitor.get("/console/system")).text.includes(id));
     const done = await visitor.post(`/console/dead-letters/${id}/redrive`, { once: api.services.ids.ulid() });
-    assert.equal(done.location, "/console/dead-letters?done=redriven");
+    assert.equal(done.location, "/console/system?done=redriven");
     assert.ok(!(await visitor.get(done.location!)).text.includes(id));
   }),
 );

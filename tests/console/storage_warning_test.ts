@@ -16,7 +16,7 @@ Deno.test(
     const support = await signedIn(api, (await api.key({ permissions: ["webhooks:read"] })).secret);
     await customer.enter(link.body.url);
     const cases = [
-      [1_000_000, "New events are refused"],
+      [1_000_000, "New events are rejected"],
       [1_250_000, "The storage is nearly full"],
       [9_000_000, undefined],
     ] as const;
@@ -25,9 +25,10 @@ Deno.test(
       for (const visitor of [customer, support, operator]) {
         const { status, text } = await visitor.get(`/console/${tenant}`);
         assert.equal(status, 200);
-        assert.equal(/New events are refused|The storage is nearly full/.exec(text)?.[0], warning);
-        assert.equal(/\d\s[kM]B|<meter/.test(text), visitor === operator);
+        assert.equal(/New events are rejected|The storage is nearly full/.exec(text)?.[0], warning);
+        assert.equal(/\d\s[kM]B|<meter/.test(text), visitor === operator && warning !== undefined);
       }
+      assert.match((await operator.get(`/console/${tenant}/settings`)).text, /1\.2\sMB[^]*<meter/);
     }
   }),
 );

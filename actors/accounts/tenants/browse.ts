@@ -9,12 +9,12 @@ import { readTenants } from "../lists.ts";
 import { principalOf } from "../principal.ts";
 import { reachesTenant, scopeOf } from "../reach.ts";
 import { scanTenants } from "./scan.ts";
-import { tenantOf } from "./tenancy.ts";
 import type { TenantNames } from "./tenant_names.ts";
 
 export const TENANTS_PER_PAGE = 50;
 /** A search that has read so many tenants returns what it has, and can be continued. */
 const MAX_SCANNED = 5_000;
+const MAX_LEADING = 10;
 
 export interface TenantQuery {
   /** Words that must all occur in the name, the slug or the application's own id. Or our id. */
@@ -23,24 +23,28 @@ export interface TenantQuery {
   after: TenantId | null;
   /** Only these, which the key reaches. */
   among?: readonly TenantId[] | undefined;
+  /** Without a search, the first few of these lead the first page. */
+  urgent?: readonly TenantId[] | undefined;
 }
 
 export async function browseTenants(
   { kv, tenantNames }: { kv: Kv; tenantNames: TenantNames },
   key: KeyRow,
-  { search, after, among }: TenantQuery,
+  { search, after, among, urgent = [] }: TenantQuery,
 ): Promise<{ tenants: TenantRow[]; next: TenantId | null }> {
   const words = fold(search).split(/\s+/), tenants: TenantRow[] = [];
   // An exact id comes first, however old its tenant is.
   const id = search && !among ? parseId("tenant", await tenantNames.idOf(principalOf(key), search)) : null;
-  const exact = after === null ? await tenantOf(kv, id) : null;
-  if (exact !== null && reachesTenant(key, exact)) tenants.push(exact);
+  const leading = id !== null ? [id] : search || among ? [] : urgent.slice(0, MAX_LEADING);
+  for (const tenant of after === null ? await readTenants(kv, leading) : []) {
+    if (tenant !== null && reachesTenant(key, tenant)) tenants.push(tenant);
+  }
   const candidates = among
     ? await readTenants(kv, among.filter((one) => after === null || one < after).sort().reverse())
     : scanTenants(kv, scopeOf(key), after, true);
   let scanned = 0;
   for await (const tenant of candidates) {
-    if (tenant === null || tenant.id === id) continue;
+    if (tenant === null || leading.includes(tenant.id)) continue;
     const text = fold([tenant.name, tenant.slug, tenant.external_id, tenant.svix_id].join(" "));
     if (tenant.id === search || words.every((word) => text.includes(word))) {
       if (tenants.length === TENANTS_PER_PAGE) return { tenants, next: tenants.at(-1)!.id };

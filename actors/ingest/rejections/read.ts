@@ -92,7 +92,7 @@ export function repeatsOf(entry: Rejection, entries: readonly Rejection[]): { co
 export const summaryOf = ({ field, reason }: Rejection): string =>
   field === null || /^(Cannot|unknown) /.test(reason)
     ? reason[0]!.toUpperCase() + reason.slice(1)
-    : `${field} ${reason}`;
+    : `${field} ${reason.replace("the values the schema lists: ", "")}`;
 
 /** Whether each word of a search occurs in an entry or in the names that go with it, in any case. */
 export function matchesSearch(entry: Rejection, search: string, names: readonly string[] = []): boolean {

@@ -194,7 +194,11 @@ Deno.test("F1: a large tenant goes in small commits, beside a small one, while t
     }
     await w.done(w.append(little));
     // Both are deleted before the purge begins, so they share its scan.
-    const deps = { ...one.isolate.system, tenantCachesExpired: () => Promise.resolve() };
+    const deps = {
+      ...one.isolate.system,
+      flushRejections: () => Promise.resolve(),
+      tenantCachesExpired: () => Promise.resolve(),
+    };
     for (const { id } of [large, little]) await w.done(deleteTenant(deps, id, null));
     let largest = 0, leftOfLarge = -1;
     for (const { isolate } of [one, other]) {

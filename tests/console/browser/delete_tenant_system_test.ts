@@ -8,11 +8,11 @@ inBrowser("console in Chromium: a tenant is deleted after its name is typed", as
     const shows = showing(page, "delete-tenant");
     await signIn(page, served.origin, served.key);
     await page.goto(`${served.origin}/console/${id}/settings`);
-    await shows("Delete this tenant", "settings");
-    await page.getByRole("link", { name: "Delete this tenant" }).click();
+    await shows("Delete tenant", "settings");
+    await page.getByRole("link", { name: "Delete tenant" }).click();
     await shows("This cannot be undone", "confirm");
     await page.getByLabel("The tenant's name").fill(name);
-    await page.getByRole("button", { name: "Delete permanently" }).click();
+    await page.getByRole("button", { name: "Delete tenant" }).click();
     await shows("The tenant is deleted", "running");
   });
 });

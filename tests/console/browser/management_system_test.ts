@@ -38,7 +38,7 @@ inBrowser(
       await page.getByRole("checkbox", { name: "events:write" }).check();
       await page.getByRole("checkbox", { name: "events:read" }).check();
       await shows("Custom", "new-key");
-      await press("Create key");
+      await press("Add key");
       await shows("events:read, events:write", "key");
       await press("Copy");
       await page.getByText("Copied").waitFor();

@@ -30,7 +30,7 @@ Deno.test(
       [],
     ]);
     const list = await visitor.get("/console/platform/keys");
-    assert.match(list.text, new RegExp(`&lt;b&gt;CI&lt;/b&gt;<span[^>]*>${row.id}<`));
+    assert.match(list.text, new RegExp(`&lt;b&gt;CI&lt;/b&gt;</b>\\s*<small[^>]*>${row.id}<`));
     for (const { text } of [repeated, list]) assert.ok(!text.includes(secret));
 
     const rotation = await visitor.get(`/console/keys/${row.id}/rotate`);

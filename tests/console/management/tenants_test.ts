@@ -12,7 +12,7 @@ Deno.test(
   "console tenants: an empty install creates a tenant once per form, and edits all that the API can",
   withApi(async (api) => {
     const key = (await api.key()).secret, visitor = await signedIn(api, key);
-    assert.ok((await visitor.get("/console/scopes")).text.includes(NEW));
+    assert.ok((await visitor.get("/console/tenants")).text.includes(NEW));
     const ids: string[] = [];
     for (const name of ["株式会社", "株式会社"]) {
       const form = await visitor.get(NEW), id = idOf(await submit(visitor, form, { name }));

@@ -32,7 +32,8 @@ import {
   Th,
   type Tone,
 } from "../../ui/kit.ts";
-import { Act, baseOf, endpointFrame } from "../endpoint/frame.tsx";
+import { Act, baseOf } from "../endpoint/frame.tsx";
+import { settingsFrame } from "../endpoint/settings/frame.tsx";
 import { TenantHead } from "../tenant/head.tsx";
 
 /** The list that a page manages. */
@@ -72,7 +73,7 @@ async function ownerOf(c: ConsoleContext): Promise<Owner> {
       params: { webhook_id },
       about: "this endpoint",
       tenant: found.row.tenant_id,
-      frame: (body) => endpointFrame(c, found, "/email-alerts", TITLE, body),
+      frame: (body) => settingsFrame(c, found, "email-alerts", body),
     };
   }
   const place = await placeOf(reach, c.params.scope!);

@@ -13,6 +13,7 @@ const IRREGULAR = new Map([
   ["portal_options.removed", "Portal options removed"],
   ["branding.set", "Portal branding saved"],
   ["branding.removed", "Portal branding removed"],
+  ["portal_options.set", "Portal options saved"],
   ["portal_link.expired", "Portal access revoked"],
   ["webhook.tested", "Test event sent"],
   ["webhook.redelivered", "Event resent"],

@@ -48,7 +48,7 @@ export async function keyListPage(c: ConsoleContext): Promise<PageView> {
     "API keys",
     <>
       <SettingsHead c={c} place={place}>
-        <a class="button primary" href={`${keysPath(place)}/new`} data-dialog>
+        <a class="button primary" href={`${keysPath(place)}/new`}>
           <Icon name="plus" />Add API key
         </a>
       </SettingsHead>

@@ -64,11 +64,10 @@ export const SettingsHead = (p: { c: ConsoleContext; place: Place; children?: Ht
     <Head title="Settings">{p.children}</Head>
     <Tabs
       label="Settings"
-      tabs={permittedTabs(p.c, p.place, [["keys", "API keys", "keys:manage"], [
-        "audit",
-        "Audit log",
-        "audit:read",
-      ]])}
+      tabs={permittedTabs(p.c, p.place, [
+        ["keys", "API keys", "keys:manage"],
+        ["audit", "Audit log", "audit:read"],
+      ])}
     />
   </div>
 );

@@ -30,7 +30,7 @@ import {
 } from "../../ui/kit.ts";
 import { EventsHead } from "../events/head.tsx";
 
-const PAGE_ROWS = 25;
+const PAGE_ROWS = 12;
 const KEPT = `the last ${REJECTIONS_KEPT_MS / DAY_MS} days`;
 
 /** An entry with the names that the visitor may see. */
@@ -65,10 +65,11 @@ export async function rejectedPage(c: ConsoleContext): Promise<PageView> {
   if (!seesRejections(key)) throw notFound("route");
   const all = await readRejections(c.services, key, place.scope), cursor = c.query.get("cursor");
   const search = (c.query.get("q") ?? "").slice(0, MAX_SEARCH_CHARS).trim();
-  const found = (await withNames(reach, all.entries))
-    .filter((one) => matchesSearch(one, search, [one.tenantName ?? "", one.keyName]));
-  const rest = found.filter(({ id }) => !cursor || id < cursor), rows = rest.slice(0, PAGE_ROWS);
-  const open = found.find(({ id }) => id === c.query.get("id")) ?? rows[0];
+  const matches = (one: Named): boolean => matchesSearch(one, search, [one.tenantName ?? "", one.keyName]);
+  const found = search ? (await withNames(reach, all.entries)).filter(matches) : all.entries;
+  const rest = found.filter(({ id }) => !cursor || id < cursor);
+  const chosen = found.find(({ id }) => id === c.query.get("id")) ?? rest[0];
+  const [open, ...rows] = await withNames(reach, chosen ? [chosen, ...rest.slice(0, PAGE_ROWS)] : []);
   return page(
     "Rejected events",
     <div class="stack" id="rejected" data-live="5000">
@@ -93,7 +94,7 @@ export async function rejectedPage(c: ConsoleContext): Promise<PageView> {
           <div class="card split">
             <div class="split-list">
               <ul class="items">
-                {rows.map((entry) => <Row c={c} entry={entry} isOpen={entry === open} />)}
+                {rows.map((entry) => <Row c={c} entry={entry} isOpen={entry.id === open.id} />)}
               </ul>
               <div class="card-foot wrap">
                 {all.isPartial && "At least "}
@@ -110,7 +111,7 @@ export async function rejectedPage(c: ConsoleContext): Promise<PageView> {
 }
 
 const Row = ({ c, entry, isOpen }: { c: ConsoleContext; entry: Named; isOpen: boolean }): Html => (
-  <li data-rejection={entry.id}>
+  <li id={entry.id}>
     <a
       href={`${withQuery(c.url, { id: entry.id, cursor: c.query.get("cursor") })}#detail`}
       aria-current={isOpen ? "true" : undefined}
@@ -121,7 +122,7 @@ const Row = ({ c, entry, isOpen }: { c: ConsoleContext; entry: Named; isOpen: bo
         <b class="clip">{summaryOf(entry)}</b>
         <small class="clip">
           <code>{entry.type ?? entry.route}</code>
-          {[entry.tenantName, entry.owner ?? entry.event_id].map((text) =>
+          {[entry.owner ?? entry.event_id, entry.tenantName].map((text) =>
             text && ` · ${escapeBidi(text)}`
           )}
         </small>

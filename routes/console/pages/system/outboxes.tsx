@@ -1,5 +1,5 @@
 /** The outboxes in applications' databases: what waits, what was rejected, and what to do about it. */
-import { correction, whyStopped, wordsOf } from "../../../../actors/outbox/relay/outboxes.ts";
+import { correction, whyStopped } from "../../../../actors/outbox/relay/outboxes.ts";
 import { HelpLink } from "../../help/links.tsx";
 import type { OutboxRow } from "../../../../lib/store/rows/outboxes.ts";
 import { scopeDenied } from "../../../server/scope.ts";
@@ -8,6 +8,7 @@ import { unknownTypes } from "../../../../actors/incidents/outbox_trouble.ts";
 import { type ConsoleContext, type Html, redirect, type View } from "../../table.ts";
 import { Card, Code, Facts, Fold, Moment, Note, Pill } from "../../ui/kit.ts";
 import { Act } from "../endpoint/frame.tsx";
+import { faultWords } from "./outbox_words.ts";
 
 const INSTALL = `pmail outbox install --postgres postgres://USER:PASSWORD@HOST/DATABASE`;
 
@@ -49,7 +50,8 @@ interface OutboxProps {
 
 function Outbox(p: OutboxProps): Html {
   const { c, row } = p, stopped = whyStopped(row, c.now), { name, waiting, oldest_at, refused } = row;
-  const fault = stopped === null ? null : wordsOf(stopped), more = refused.count - refused.events.length;
+  const fault = stopped === null ? null : faultWords(stopped, row, c.now),
+    more = refused.count - refused.events.length;
   const byReason = Map.groupBy(refused.events, ({ type, message }) => `${type} ${message}`);
   return (
     <div class="card-body stack outbox">
@@ -69,8 +71,8 @@ function Outbox(p: OutboxProps): Html {
         }}
       />
       {fault && (
-        <Note tone="bad" title={fault.what[0]!.toUpperCase() + fault.what.slice(1)}>
-          {fault.fix} {stopped !== "silent" && "If it is no longer in PM_OUTBOX, remove it from this list."}
+        <Note tone="bad" title={fault[0]}>
+          {fault[1]} {stopped !== "silent" && "If it is no longer in PM_OUTBOX, remove it from this list."}
         </Note>
       )}
       {Array.from(byReason.values(), (events) => <Rejected {...p} events={events} />)}
@@ -112,7 +114,7 @@ function Rejected(
 }
 
 /** The button after which events of a type go out. */
-export const RegisterType = ({ c, type }: { c: ConsoleContext; type: string }): Html => (
+const RegisterType = ({ c, type }: { c: ConsoleContext; type: string }): Html => (
   <Act c={c} class="button small" action="/console/outboxes/register" fields={{ name: type }}>
     Register it<span class="sr">{`: ${type}`}</span>
   </Act>

@@ -7,11 +7,10 @@ import type { ConsoleContext, Html } from "../../table.ts";
 import { CopyId, Head, type Tab, Tabs } from "../../ui/kit.ts";
 
 export function TenantHead({ c, place }: { c: ConsoleContext; place: Place }): Html {
-  const tabs = permittedTabs(c, place, [["settings", "Settings", "tenants:manage"], [
-    "email-alerts",
-    "E-mail alerts",
-    "webhooks:read",
-  ]]);
+  const tabs = permittedTabs(c, place, [
+    ["settings", "Settings", "tenants:manage"],
+    ["email-alerts", "E-mail alerts", "webhooks:read"],
+  ]);
   return (
     <>
       <Head title={place.name} back={reachesTenants(c.visitor) ? ["/console/tenants", "Tenants"] : undefined}>

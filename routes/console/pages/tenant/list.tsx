@@ -102,8 +102,8 @@ const NameCell = ({ id, name, note }: { id: string; name: string; note: string }
 
 async function tenantList(c: ConsoleContext, search: string, health: TenantsHealth | null): Promise<Html> {
   const { services, visitor: { key } } = c, after = parseId("tenant", c.query.get("cursor"));
-  const among = c.query.get("view") === "incidents" ? health?.troubled : undefined;
-  const { tenants, next } = await browseTenants(services, key, { search, after, among });
+  const urgent = health?.troubled, among = c.query.get("view") === "incidents" ? urgent : undefined;
+  const { tenants, next } = await browseTenants(services, key, { search, after, among, urgent });
   const [endpoints, usage, partners] = await Promise.all([
     countEndpoints(services.kv, tenants),
     services.storage.usageOf(tenants),
@@ -123,7 +123,7 @@ async function tenantList(c: ConsoleContext, search: string, health: TenantsHeal
           {state ? <StatusBadge status={state.status} quiet /> : <span class="muted">–</span>}{" "}
           {refusal && <Pill tone="bad">Storage full</Pill>}
         </td>
-        <td class="num">{state ? count(state.undelivered) : "–"}</td>
+        <td class="num">{state?.undelivered ? count(state.undelivered) : "–"}</td>
         <td class="num">{health ? count(endpoints[i]!) : "–"}</td>
         <td class="num">{byteSize(bytes)}{quota !== null && <small>of {byteSize(quota)}</small>}</td>
         <td class="num muted">

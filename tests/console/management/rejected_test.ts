@@ -1,0 +1,46 @@
+/** The tab of rejected events. */
+import assert from "node:assert/strict";
+import { withApi } from "../../api/support.ts";
+import { BAD, scene } from "../../ingest/rejections/support.ts";
+import { type Got, signedIn, Visitor } from "../support.ts";
+
+const TAB = "/console/platform/events/rejected";
+const idsOn = ({ text }: Got): string[] => text.match(/(?<=<li id=")rej_\w+/g) ?? [];
+
+Deno.test(
+  "console rejected: the tab pages, searches by names, and opens an entry with its schema",
+  withApi(async (api) => {
+    const { send, list, platform, p, loneKey } = await scene(api), visitor = await signedIn(api, platform);
+    await send(
+      { ...BAD, tenant: p.tenant, owner: "<i>ord_7" },
+      (await api.key({ name: "Billing worker" })).secret,
+    );
+    await send({ events: Array(15).fill(BAD) }, loneKey, "/v1/events/batch");
+    const ids = (await list()).map(({ id }) => id), first = await visitor.get(TAB);
+    const second = await visitor.get(/rel="next" href="([^"]+)/.exec(first.text)![1]!);
+    assert.deepEqual([...idsOn(first), ...idsOn(second)], ids.toReversed());
+    assert.match((await visitor.get("/console/platform/events")).text, /events\/rejected"[^/]*>16</);
+    for (const search of ["ord_7", "billing+WORKER", "pp-one"]) {
+      assert.deepEqual(idsOn(await visitor.get(`${TAB}?q=${search}`)), [ids[0]], search);
+    }
+    const pane = (await visitor.get(`${TAB}?id=${ids[0]}`)).text.split('id="detail"')[1]!;
+    assert.match(pane, /data-status="rejected"[^]*pp-one[^]*Billing worker[^]*&lt;i&gt;ord_7/);
+    assert.equal((await visitor.get(/href="([^"]*event-types[^"]*)/.exec(pane)![1]!)).status, 200);
+  }),
+);
+
+Deno.test(
+  "console rejected: a tenant's key sees its own without a wider key's name, and the portal sees none",
+  withApi(async (api) => {
+    const { send, platform: key, p, loneKey } = await scene(api), base = `/console/${p.tenant}/events`;
+    await send({ ...BAD, tenant: p.tenant }, (await api.key({ name: "Billing worker" })).secret);
+    await send(BAD, loneKey);
+    const own = await (await signedIn(api, p.tenantKey)).get(`${base}/rejected`);
+    assert.deepEqual([idsOn(own).length, own.text.includes("Billing worker")], [1, false]);
+    const portal = new Visitor(api), link = { key, body: { mode: "manage" } };
+    await portal.enter((await api.call("POST", `/v1/tenants/${p.tenant}/portal-links`, link)).body.url);
+    assert.equal((await portal.get(`${base}/rejected`)).status, 404);
+    const events = await portal.get(base);
+    assert.deepEqual([events.status, /rejected/i.test(events.text)], [200, false]);
+  }),
+);
