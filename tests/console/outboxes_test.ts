@@ -60,16 +60,12 @@ Deno.test(
     const unseen = { waiting: 0, oldest_at: null, refused: { count: 0, events: [] }, fault: "not_ready" };
     for (const name of [SHOP, BILLING, "db-3.example.com:5432/new"]) await outboxes.tell({ name, ...unseen });
     const { text } = await (await signedIn(api, platform)).get("/console/system");
-    for (
-      const known of [
-        /1,204 events are waiting/,
-        /2 events are waiting/,
-        /order\.refunded/,
-        /events were never reached/,
-      ]
-    ) {
-      assert.match(text, known);
-    }
+    assert.deepEqual(text.match(/(?<=<dt>Pending<\/dt><dd>)[^<]+/g)!.filter((one) => one !== "0").sort(), [
+      "1,204",
+      "2",
+      "Unknown",
+    ]);
+    assert.match(text, /order\.refunded/);
     const { rows } = await incidentsOn(await signedIn(api, platform), HOME);
     assert.equal(rows.find(({ text }) => text.includes("5432/new"))!.events, null);
   }),

@@ -2,8 +2,8 @@
  * Fair eviction from a full row of rejections. The victim is an old entry of the most frequent error of the
  * noisiest key of the noisiest account, so a flood displaces only itself. Pure.
  */
-import { Buffer } from "node:buffer";
 import { HOUR_MS } from "../../../lib/limits.ts";
+import { storedBytes } from "../../../lib/store/commit/measure.ts";
 import { MAX_BLOCK_BYTES } from "../../../lib/store/kv.ts";
 import type { Rejection } from "../../../lib/store/rows/rejections.ts";
 
@@ -24,11 +24,8 @@ export const merged = (older: Rejection, newer: Rejection): Rejection => ({
   count: older.count + newer.count,
 });
 
-/** An upper bound for every store's encoding, in which one wide character may double a string. */
-function bytesOf(entry: Rejection): number {
-  const json = JSON.stringify(entry), bytes = Buffer.byteLength(json);
-  return bytes === json.length ? bytes : Math.max(bytes, 2 * json.length);
-}
+/** The committer's estimate, or more: V8 may store any string that was cut from a wide one in two bytes a character. */
+const bytesOf = (entry: Rejection): number => Math.max(storedBytes(entry), 2 * JSON.stringify(entry).length);
 
 const largestGroup = <T>(items: readonly T[], nameOf: (item: T) => string): T[] =>
   Map.groupBy(items, nameOf).values().reduce((most, group) => group.length > most.length ? group : most);

@@ -3,6 +3,7 @@
  * `tests/console/management/`.
  */
 import assert from "node:assert/strict";
+import { seedOutboxes } from "../outboxes.ts";
 import { faults, type Look, withPage } from "./page.ts";
 import { inBrowser, signIn } from "./support.ts";
 
@@ -50,6 +51,30 @@ inBrowser(
       await page.getByText("No second key was created").waitFor();
       await page.goto(`${origin}/console/platform/keys`);
       await shows("Billing service", "keys");
+    });
+  },
+);
+
+inBrowser(
+  "console in Chromium: a rejected event opens beside its list, and System shows an outbox's",
+  async (browser, { origin, key, server, seeded: { acme } }) => {
+    await seedOutboxes(server.services);
+    const events = ["ord_1", "ord_2"].map((owner) => ({ tenant: acme.id, owner, type: "no.such", data: 1 }));
+    const headers = { authorization: `Bearer ${key}`, "content-type": "application/json" };
+    await (await fetch(`${origin}/v1/events/batch`, {
+      method: "POST",
+      headers,
+      body: JSON.stringify({ events }),
+    })).text();
+    await withPage(browser, {}, async (page) => {
+      await signIn(page, origin, key);
+      await page.goto(`${origin}/console/platform/events/rejected`);
+      await page.getByRole("link", { name: "ord_1" }).click();
+      await page.locator("#detail").getByText("ord_1").waitFor();
+      assert.deepEqual(await faults(page, "management-rejected", LOOKS), []);
+      await page.goto(`${origin}/console/system`);
+      await page.getByText("Correct or drop").first().click();
+      assert.deepEqual(await faults(page, "management-system", LOOKS), []);
     });
   },
 );

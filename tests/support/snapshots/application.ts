@@ -92,7 +92,15 @@ async function deletions(w: World, site: Site): Promise<ApplicationFacts["delete
     assert.equal(w.net.to(url).length, 1);
     // Unlike the route, the actor starts no purge.
     if (name === "half-purged") await site.ok("DELETE", `/v1/tenants/${id}`);
-    else await deleteTenant({ ...site.services, tenantCachesExpired: () => Promise.resolve() }, id, null);
+    else {await deleteTenant(
+        {
+          ...site.services,
+          flushRejections: () => Promise.resolve(),
+          tenantCachesExpired: () => Promise.resolve(),
+        },
+        id,
+        null,
+      );}
     await w.settle();
     deleted.push({ id, name });
   }
