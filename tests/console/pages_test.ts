@@ -251,7 +251,7 @@ Deno.test(
     const { loneKey, lone } = await world(api);
     const visitor = await signedIn(api, loneKey);
     const got = await visitor.post(`/console/${lone}/endpoints/new`, {
-      url: "http://10.0.0.1/x",
+      url: "http://hooks.example.com/x",
       description: "kept text",
       identities: "idn_no",
       filter: "not JSON",
@@ -259,9 +259,9 @@ Deno.test(
     });
     assert.equal(got.status, 400);
     assert.match(got.text, /id="filter-error"/);
-    assert.ok(got.text.includes("kept text") && got.text.includes("http://10.0.0.1/x"));
+    assert.ok(got.text.includes("kept text") && got.text.includes("http://hooks.example.com/x"));
     const more = await visitor.post(`/console/${lone}/endpoints/new`, {
-      url: "http://10.0.0.1/x",
+      url: "http://hooks.example.com/x",
       all: "1",
       once: api.services.ids.ulid(),
     });

@@ -48,14 +48,14 @@ inBrowser(
     await withPage(browser, {}, async (first) => {
       await signIn(first, origin, key);
       await first.goto(`${origin}/console/${tenant.id}`);
-      const incident = first.locator(".incident", { hasText: "Order desk" });
+      const incident = first.locator("#incidents tr", { hasText: "Order desk" });
       assert.match(
         await incident.innerText(),
-        /Responds with 502.*due in \d h.*300\s+events waiting.*Retry now/s,
+        /Failing.*502.*300\s+in \d h.*Resend/s,
       );
       const own = await newPage(first.context());
       await own.goto(`${origin}/console/endpoints/${id}`);
-      await own.getByText("300 events are waiting").waitFor();
+      await own.locator("#incident dd").getByText("300", { exact: true }).waitFor();
       assert.deepEqual([
         ...await faults(first, "outage-first", LOOKS),
         ...await faults(own, "outage-own", LOOKS),
@@ -65,8 +65,6 @@ inBrowser(
       events.push(await pay(EVENTS));
 
       await incident.waitFor({ state: "detached" });
-      await first.getByRole("heading", { level: 1, name: /Everything is delivered|Nothing needs you/ })
-        .waitFor();
       assert.equal(await first.locator("#needs").textContent(), "");
       await own.getByRole("region", { name: "Delivery status" }).waitFor({ state: "detached" });
       await own.locator("#health").getByText("Healthy").waitFor();

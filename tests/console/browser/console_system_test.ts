@@ -7,68 +7,74 @@ import { withPage } from "./page.ts";
 import { inBrowser, newPage, type Served, shoot, signIn } from "./support.ts";
 
 /** From creating an endpoint to deleting it. Used with the script and without. */
-async function lifeOfAnEndpoint(page: Page, served: Served): Promise<void> {
+async function lifeOfAnEndpoint(page: Page, served: Served, hasScript: boolean): Promise<void> {
   const { origin, seeded: { acme }, receiver } = served;
   await signIn(page, origin, served.key);
   await page.goto(`${origin}/console/${acme.id}/endpoints`);
-  await page.getByRole("link", { name: "New endpoint" }).click();
-  await page.getByLabel("Endpoint URL", { exact: true }).fill("https://10.0.0.1/hook");
-  await page.getByRole("button", { name: "Create the endpoint" }).click();
-  await page.getByRole("alert").getByText("Endpoint URL:").waitFor();
-  await page.getByLabel("Endpoint URL", { exact: true }).fill(`${receiver}/life`);
-  await page.getByLabel("Description", { exact: true }).fill("Made in a browser");
-  await page.getByRole("button", { name: "Create the endpoint" }).click();
-  await page.getByText(/^whsec_/).waitFor();
-  await page.getByRole("link", { name: "To the endpoint" }).click();
-  await page.getByRole("heading", { level: 1, name: "Made in a browser" }).waitFor();
-
-  await page.getByRole("button", { name: "Send a test" }).click();
-  await page.getByText("The receiver responded 204").waitFor();
-  assert.equal(served.received.filter((path) => path === "/life").length, 1);
-  await page.goBack();
-
-  await page.getByText("More", { exact: true }).click();
-  await page.getByRole("button", { name: "Disable" }).click();
-  await page.getByText("Disabled. Nothing is delivered").waitFor();
-  await page.getByRole("button", { name: "Enable" }).click();
-  await page.getByText("Enabled. New events are delivered").waitFor();
-
-  await page.getByRole("button", { name: "Pause deliveries" }).click();
-  await page.getByText("Paused. Events are kept").waitFor();
-  await page.getByRole("button", { name: "Resume" }).click();
-  await page.getByText("Resumed.").waitFor();
-
-  await page.getByText("More", { exact: true }).click();
-  await page.getByRole("link", { name: "Replay" }).click();
-  await page.getByLabel("Delivery status").selectOption("");
-  await page.getByRole("button", { name: "Count them" }).click();
-  await page.getByRole("button", { name: "Replay 40 events" }).click();
-  await page.waitForURL(/\/replays\//);
-  await eventually("the replay ends", async () => {
-    await page.waitForLoadState();
-    if (await page.getByText("All were tried").isVisible()) return true;
-    // With the script, the link may vanish at any moment: a click would wait for it in vain.
-    const [refresh] = await page.getByRole("link", { name: "Refresh" }).evaluateAll((links) =>
-      links.map((link) => link.getAttribute("href"))
+  const press = (name: string) => page.getByRole("button", { name, exact: true }).click();
+  const open = (name: string) => page.getByRole("link", { name, exact: true }).click();
+  const sent = (requests: number) =>
+    eventually(
+      `${requests} requests arrive`,
+      () => served.received.filter((path) => path === "/life").length === requests,
     );
-    if (typeof refresh === "string") await page.goto(new URL(refresh, page.url()).href);
-    return false;
-  });
-  assert.equal(served.received.filter((path) => path === "/life").length, 41);
-  await page.getByRole("link", { name: "To the endpoint" }).click();
-
-  await page.getByRole("link", { name: "Deliveries" }).click();
-  await page.getByRole("button", { name: "Deliver again" }).click();
-  await page.getByText("Queued to be resent").waitFor();
-
-  await page.getByRole("link", { name: "Settings" }).click();
-  await page.getByRole("button", { name: "Rotate the secret" }).click();
+  await open("Add endpoint");
+  await page.getByLabel("URL", { exact: true }).fill("ftp://hooks.example.com/in");
+  await press("Add endpoint");
+  await page.locator("#url[aria-invalid]").waitFor();
+  await page.getByLabel("URL", { exact: true }).fill(`${receiver}/life`);
+  await page.getByLabel("Description", { exact: true }).fill("Made in a browser");
+  await press("Add endpoint");
   await page.getByText(/^whsec_/).waitFor();
-  await page.getByRole("link", { name: "To the endpoint" }).click();
-  await page.getByRole("link", { name: "Settings" }).click();
-  await page.getByText("Delete this endpoint").click();
-  await page.getByRole("button", { name: "Delete permanently" }).click();
+  await open("View endpoint");
+  await page.getByRole("heading", { level: 1, name: "Made in a browser" }).waitFor();
+  const own = page.url();
+
+  await open("Send test");
+  await press("Send test");
+  await page.locator("#test-result [data-status=delivered]").waitFor();
+  await sent(1);
+  await open("Done");
+
+  for (
+    const [action, status, undo] of [["Disable", "disabled", "Enable"], [
+      "Pause",
+      "paused",
+      "Resume",
+    ]] as const
+  ) {
+    await press("More actions");
+    await press(action);
+    await page.locator(`#health [data-status=${status}]`).waitFor();
+    await press(undo);
+    await page.locator("#health [data-status=new]").waitFor();
+  }
+
+  await open("Resend…");
+  await page.getByRole("radio", { name: "All events" }).check();
+  if (!hasScript) await press("Update count");
+  await press("Resend 40 events");
+  await page.locator("[data-resend]").waitFor();
+  await eventually("the resend ends", async () => {
+    if (!hasScript) await page.reload();
+    return await page.locator("[data-resend=done]").isVisible();
+  });
+  await sent(41);
+
+  await page.getByRole("link", { name: "order-1040" }).click();
+  await press("Resend");
+  await sent(42);
+
+  await press("More actions");
+  await open("Rotate secret…");
+  await press("Rotate secret");
+  await page.getByText(/^whsec_/).waitFor();
+  await page.goto(own);
+  await press("More actions");
+  await open("Delete…");
+  await press("Delete endpoint");
   await page.waitForURL(/\/endpoints\?done=deleted/);
+  await page.locator("[popovertarget=account]").click();
   await page.getByRole("button", { name: "Sign out" }).click();
   await page.getByRole("heading", { name: "Sign in" }).waitFor();
 }
@@ -76,12 +82,12 @@ async function lifeOfAnEndpoint(page: Page, served: Served): Promise<void> {
 inBrowser(
   "console in Chromium: an endpoint's life, from creating it to deleting it",
   async (browser, served) => {
-    await withPage(browser, {}, (page) => lifeOfAnEndpoint(page, served));
+    await withPage(browser, {}, (page) => lifeOfAnEndpoint(page, served, true));
   },
 );
 
 inBrowser("console in Chromium: all of it without JavaScript", async (browser, served) => {
-  await withPage(browser, { javaScriptEnabled: false }, (page) => lifeOfAnEndpoint(page, served));
+  await withPage(browser, { javaScriptEnabled: false }, (page) => lifeOfAnEndpoint(page, served, false));
 });
 
 inBrowser(
@@ -92,17 +98,17 @@ inBrowser(
     await withPage(browser, {}, async (page) => {
       await signIn(page, origin, served.key);
       await page.goto(`${origin}/console/${acme.id}/access`);
-      await page.getByRole("button", { name: "Create link" }).click();
+      await page.getByRole("button", { name: "Get link" }).click();
       url = (await page.locator("#link").textContent())!;
       await shoot(page, "access-made-light");
     });
     await withPage(browser, {}, async (page) => {
       await page.goto(url);
       await page.getByRole("button", { name: "Open" }).click();
-      await page.getByRole("heading", { name: "2 endpoints are disabled or failing" }).waitFor();
-      assert.equal(await page.getByRole("link", { name: "Portal links" }).count(), 0);
+      await page.locator("[data-status=failing]").first().waitFor();
+      assert.equal(await page.getByRole("link", { name: "Portal", exact: true }).count(), 0);
       await page.goto(`${origin}/console/${acme.id}/endpoints`);
-      assert.equal(await page.getByRole("link", { name: "New endpoint" }).count(), 0);
+      assert.equal(await page.getByRole("link", { name: "Add endpoint" }).count(), 0);
       await shoot(page, "portal-endpoints-light");
     });
     const again = await browser.newContext();

@@ -48,14 +48,11 @@ const linkTo = (page: Page, endpoint: EndpointId) =>
 
 const arrived = ({ received }: Served, path: string) => received.filter((one) => one === path).length;
 
-/** The number that a page's line begins with. */
-async function figure(page: Page, line: RegExp): Promise<number> {
-  const text = await page.getByText(line).first().textContent();
-  return Number(/[\d,]+/.exec(text!)![0].replace(",", ""));
-}
+const undelivered = async (page: Page): Promise<number> =>
+  Number(await page.locator('#incident dt:text-is("Undelivered") + dd').textContent());
 
 inBrowser(
-  "endpoint in Chromium: one click from the sign-in a failing one says why, and one more delivers all once it is repaired",
+  "endpoint in Chromium: one click from the sign-in a failing one says why, and a resend delivers all once it is repaired",
   async (browser, served) => {
     const endpoint = await endpointAt(served, "/broken", "Order desk");
     Object.assign(served.answer, {
@@ -71,17 +68,17 @@ inBrowser(
     await withPage(browser, {}, async (page) => {
       await signIn(page, served.origin, served.key);
       await linkTo(page, endpoint).click();
-      await page.getByRole("heading", { name: "The receiver responded with 500 Internal Server Error." })
-        .waitFor();
-      await page.getByText('relation \\"webhook_events\\" does not exist').waitFor();
-      assert.equal(await figure(page, /events are waiting/), 12);
+      await page.locator("#incident[data-cause=failing]").getByText(
+        '500 relation "webhook_events" does not exist',
+      ).waitFor();
+      assert.equal(await undelivered(page), 12);
       await shoot(page, "story-failing-light");
 
       const refused = arrived(served, "/broken"); // more than 12 if their first retry was due by now
       Object.assign(served.answer, { status: 204, body: null });
-      await page.getByRole("button", { name: "Retry now" }).click();
-      await page.getByText("Started to retry").waitFor();
-      await page.locator("#health").getByText("Healthy").waitFor();
+      await page.getByRole("link", { name: "Resend…" }).click();
+      await page.getByRole("button", { name: "Resend 12 events" }).click();
+      await page.locator("#health [data-status=healthy]").waitFor();
       await eventually("none waits", async () => (await backlogOf(served, endpoint)).waiting === 0);
       assert.equal(arrived(served, "/broken"), refused + 12);
       await shoot(page, "story-recovered-light");
@@ -90,7 +87,7 @@ inBrowser(
 );
 
 inBrowser(
-  "endpoint in Chromium: two clicks from the sign-in one that is off says why, and two more deliver all it missed",
+  "endpoint in Chromium: two clicks from the sign-in one that is off says why, and once enabled gets all it missed",
   async (browser, served) => {
     const endpoint = await endpointAt(served, "/off", "Order desk"), { kv } = served.server.services;
     Object.assign(served.answer, { status: 410 });
@@ -105,15 +102,15 @@ inBrowser(
     await withPage(browser, { javaScriptEnabled: false }, async (page) => {
       await signIn(page, served.origin, served.key);
       // The seeded endpoint that is off misses the events, too: both are one incident.
-      await page.getByRole("link", { name: "2 endpoints are disabled" }).first().click();
+      await page.locator('#incidents a[href$="state=off"]').click();
       await linkTo(page, endpoint).click();
-      await page.getByText("The receiver responded with 410 Gone.").waitFor();
-      assert.equal(await figure(page, /events missed/), 12);
+      await page.locator("#incident[data-cause=disabled] .http").getByText("410").waitFor();
+      assert.equal(await undelivered(page), 13);
       assert.equal(arrived(served, "/off"), 1);
       await page.getByRole("button", { name: "Enable" }).click();
-      await page.getByRole("button", { name: "Deliver them" }).click();
-      await page.getByText("Recovery started").waitFor();
-      await eventually("all arrive", () => arrived(served, "/off") === 13);
+      await page.getByRole("link", { name: "Resend…" }).click();
+      await page.getByRole("button", { name: /^Resend 1[23] events/ }).click(); // the first one's retry may have come
+      await eventually("all arrive", () => arrived(served, "/off") === 14);
       await eventually(
         "none is missed",
         async () => await counted(served, recoveryKeys.missedOf(endpoint)) === 0,
@@ -136,9 +133,9 @@ inBrowser(
         }
       };
       await signIn(page, served.origin, served.key);
-      await page.goto(`${own}/edit`);
-      await page.getByLabel("Order", { exact: true }).selectOption("owner");
-      await page.getByLabel("After a lost event").selectOption("stop");
+      await page.goto(`${own}/settings/delivery`);
+      await page.getByLabel("Ordering", { exact: true }).selectOption("owner");
+      await page.getByLabel("After a failed event").selectOption("stop");
       await look("form");
       await page.getByRole("button", { name: "Save" }).click();
       await page.getByText("Saved.").waitFor();
@@ -158,15 +155,15 @@ inBrowser(
       await look("trace");
       await eventually("it is an incident", async () => {
         await page.goto(`${served.origin}/console`);
-        return await page.getByText("2 owners are stopped").isVisible();
+        return await page.locator("#incidents").getByText(/2 owners/).isVisible();
       });
       await linkTo(page, endpoint).click();
       await look("owners");
       const act = (owner: string, name: string) =>
-        page.locator(".incident", { hasText: owner }).getByRole("button", { name }).click();
+        page.locator("#owners tr", { hasText: owner }).getByRole("button", { name }).click();
       await act("order-0", "Skip");
       await eventually("the later ones arrive", () => arrived(served, "/ledger") === 2);
-      await act("order-1", "Send again");
+      await act("order-1", "Resend");
       await eventually("all of the other owner arrive", () => arrived(served, "/ledger") === 5);
     });
   },

@@ -54,7 +54,7 @@ export function Deliveries(p: ListProps): Html {
             {offers(c, "export") && (list.deliveries.length > 0 || isFiltered(c)) && (
               <ExportMenu
                 list={`${baseOf(endpoint.row)}/deliveries`}
-                query={exportQuery(c)}
+                query={exportQuery(c, list)}
                 what="Attempts"
               />
             )}

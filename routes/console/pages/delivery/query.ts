@@ -9,7 +9,7 @@ import { findDeliveries, type ListedDelivery } from "../../../../actors/search/e
 import { readExcerpts } from "../../../../actors/search/excerpts.ts";
 import { invalidRequest } from "../../../../lib/errors.ts";
 import { isFamily, MAX_TYPE_NAME_CHARS } from "../../../../lib/events/type_names.ts";
-import { type AttemptId, type EventKey, ulidOfEventId } from "../../../../lib/ids.ts";
+import { type AttemptId, type EventKey, idOfKey } from "../../../../lib/ids.ts";
 import type { Excerpt } from "../../../../lib/search/excerpt.ts";
 import { parseSearchText } from "../../../../lib/search/search_text.ts";
 import { scopeOfEndpoint } from "../../../../lib/store/rows/endpoints.ts";
@@ -25,7 +25,7 @@ import { STATUS_OF } from "../events/cells.tsx";
 
 export const STATUS_FILTERS = ["delivered", "pending", "retrying", "failed", "skipped", "cancelled"] as const;
 export const FILTERS = ["status", "q", "type", "after", "before"] as const;
-const PAGE_ROWS = 13;
+export const PAGE_ROWS = 13;
 
 export interface DeliveryList {
   deliveries: ListedDelivery[];
@@ -111,11 +111,14 @@ const ATTEMPT_STATUSES = [["delivered", "succeeded"], ["retrying", "failed"], ["
 ]];
 
 /** The page's filters, as far as the export has them. */
-export const exportQuery = (c: ConsoleContext): [string, string][] =>
+export const exportQuery = (
+  c: ConsoleContext,
+  { deliveries: [first, second] }: DeliveryList,
+): [string, string][] =>
   Object.entries({
     status: ATTEMPT_STATUSES.find(([ours]) => ours === filterValue(c, "status"))?.[1] ?? "",
     event_type: filterValue(c, "type"),
-    event_id: ulidOfEventId(filterValue(c, "q")) === null ? "" : filterValue(c, "q"),
+    event_id: filterValue(c, "q") && first && !second ? first.row.id ?? idOfKey(first.key) : "",
     after: filterValue(c, "after"),
     before: filterValue(c, "before"),
   });

@@ -1,19 +1,11 @@
 /** What the buttons on an endpoint's page do: each runs the API's own row and leads to the next page. */
 import { holds } from "../../../../actors/accounts/reach.ts";
-import { type Endpoint } from "../../reach.ts";
+import type { Endpoint } from "../../reach.ts";
 import { type ConsoleContext, redirect, type View, type Visitor } from "../../table.ts";
 
 /** Whether the forms of an endpoint are shown. The API's rows check again what the key may do. */
 export const mayManage = ({ key }: Visitor, { row }: Pick<Endpoint, "row">): boolean =>
   holds(key, "webhooks:manage") && key.level !== "identity" && row.deleted_at === null;
-
-/** An id that a form carries, so that sending it twice runs it once. */
-export const newOnce = (c: ConsoleContext): string => c.services.ids.ulid();
-
-const target = (c: ConsoleContext) => ({
-  params: { webhook_id: c.params.webhook_id! },
-  once: c.form.get("once"),
-});
 
 export async function setState(
   c: ConsoleContext,
@@ -27,7 +19,7 @@ export async function setState(
 export async function verifyEndpoint(c: ConsoleContext): Promise<View> {
   const { passed } = await c.api.call<{ passed: boolean }>(
     "POST /v1/webhooks/{webhook_id}/verify",
-    target(c),
+    { params: c.params, once: c.form.get("once") },
   );
   return redirect(`/console/endpoints/${c.params.webhook_id}${passed ? "?done=verified" : ""}`);
 }

@@ -5,37 +5,13 @@ import { nameOf } from "../../../api/endpoints/name.ts";
 import { offers } from "../../offers.ts";
 import type { Endpoint, Place } from "../../reach.ts";
 import { EndpointBadge } from "../../status.tsx";
-import { type ConsoleContext, type Html, page, type PageView } from "../../table.ts";
+import { type ConsoleContext, type Html } from "../../table.ts";
 import { Copy, Form, Icon, Menu } from "../../ui/kit.ts";
 import { mayManage } from "./acts.tsx";
 import { SettingNotices } from "./settings/notices.tsx";
 import { AudienceMark } from "../../parts/audience.tsx";
 
 export const baseOf = ({ id }: Pick<EndpointRow, "id">): string => `/console/endpoints/${id}`;
-
-/** Ways back for pages below an endpoint's own. */
-export const crumbsOf = (place: Place, row?: EndpointRow): [href: string, text: string][] => [
-  [`/console/${place.path}`, place.name],
-  [`/console/${place.path}/endpoints`, "Endpoints"],
-  ...(row === undefined ? [] : [[baseOf(row), nameOf(row)] as [string, string]]),
-];
-
-export const endpointFrame = (
-  c: ConsoleContext,
-  endpoint: Endpoint & { place: Place },
-  _tab: string,
-  title: string,
-  body: Html,
-  _health?: unknown,
-): PageView =>
-  page(
-    title,
-    <>
-      <EndpointHead c={c} endpoint={endpoint} />
-      {body}
-    </>,
-    { place: endpoint.place, nav: "endpoints" },
-  );
 
 export interface EndpointProps {
   c: ConsoleContext;
@@ -57,7 +33,9 @@ export function EndpointHead(p: EndpointProps & { hasUndelivered?: boolean }): H
           <div class="row wrap" id="health">
             <h1>{nameOf(row)}</h1>
             <EndpointBadge endpoint={endpoint} now={c.now} />
-            {(row.integration ?? row.destination) && <span class="tag">{kindTitle(row)}</span>}
+            {(row.integration ?? row.destination) && kindTitle(row) !== nameOf(row) && (
+              <span class="tag">{kindTitle(row)}</span>
+            )}
             <AudienceMark row={row} />
           </div>
           <div class="row muted">
@@ -109,7 +87,6 @@ interface ActProps {
   c: ConsoleContext;
   action: string;
   fields?: Record<string, string>;
-  primary?: boolean;
   class?: string;
   /** The button's label while the form is sent. */
   busy?: string;
@@ -119,7 +96,7 @@ interface ActProps {
 /** A button that does one thing at once. `fields` are sent with it. */
 export const Act = ({ c, action, fields, ...p }: ActProps): Html => (
   <Form c={c} inline action={action} values={fields}>
-    <button type="submit" class={p.class ?? (p.primary ? "button primary" : "button")} data-busy={p.busy}>
+    <button type="submit" class={p.class ?? "button"} data-busy={p.busy}>
       {p.children}
     </button>
   </Form>

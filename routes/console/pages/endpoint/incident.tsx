@@ -80,7 +80,8 @@ function backlogFacts({ c: { now }, state }: StateProps): Record<string, Html> {
       (next - now < SECOND_MS ? "Now" : relative(next, now)),
     "Early retries": isSent && earlyRetries(state),
     "Rate limit": isSent && row.max_per_second ? rateWords(row.max_per_second) : null,
-    "Time left": isSent && etaMs !== null && `About ${span(Math.max(SECOND_MS, etaMs))}`,
+    "Time left": isSent && etaMs !== null && state.status !== "degraded" &&
+      (etaMs < LATE_MS ? "A few seconds" : `About ${span(etaMs)}`),
     "Counted": isAged(state.countedAt, now) && relative(state.countedAt, now),
   };
 }

@@ -12,7 +12,7 @@ import { OwnFaultNotes } from "../../own_faults.tsx";
 import { type ConsoleContext, page, type PageView } from "../../table.ts";
 import { Note } from "../../ui/kit.ts";
 import { Deliveries } from "../delivery/list.tsx";
-import { type DeliveryList, filterValue, readDeliveryList } from "../delivery/query.ts";
+import { type DeliveryList, filterValue, PAGE_ROWS, readDeliveryList } from "../delivery/query.ts";
 import { Totals, TypeResults } from "./figures.tsx";
 import { EndpointHead } from "./frame.tsx";
 import { IncidentBanner, type StateProps } from "./incident.tsx";
@@ -22,8 +22,6 @@ import { waitingOwners } from "./order.tsx";
 /** Only for actions whose result the page does not show. */
 const DONE: ReadonlyMap<string | null, string> = new Map(Object.entries({
   verified: "Verified. The receiver passed the challenge.",
-  chat: "Added. Send a test to see a message in the channel.",
-  saved: "Saved. The next attempt already uses the new settings.",
   skip: "Skipped. The event no longer blocks its owner, and can still be resent.",
   ended: "Nothing to skip: that event was no longer waiting.",
 }));
@@ -55,7 +53,7 @@ export async function endpointPage(c: ConsoleContext): Promise<PageView> {
     <div class="stack" id="endpoint" data-live={intervalMs} data-live-query={open && `event=${open.id}`}>
       <EndpointHead
         {...p}
-        hasUndelivered={heldBy(state.target) === null && row.enabled && state.in_backoff + state.failed > 0}
+        hasUndelivered={needsResend(state)}
       />
       {done && <Note tone="ok" title={done} />}
       <OwnFaultNotes c={c} faults={c.services.guard.ownFaults.of([row.id]).map((fault) => ({ fault }))} />
@@ -75,6 +73,11 @@ export async function endpointPage(c: ConsoleContext): Promise<PageView> {
   );
 }
 
+const needsResend = ({ status, waiting, in_backoff, failed }: StateProps["state"]): boolean =>
+  status === "degraded" || status === "failing"
+    ? waiting + failed > 0
+    : (status === "healthy" || status === "new") && in_backoff + failed > 0;
+
 /** Null: the page stays as it is. A search may scan payloads, so it is repeated only for an attempt that is about to come. */
 function updateInterval(
   { c, state }: StateProps,
@@ -84,6 +87,7 @@ function updateInterval(
   if (state.row.deleted_at !== null) return null;
   const isDue = open !== null && (open.isQueued || (open.nextAttemptAt ?? Infinity) <= c.now);
   if (isDue && state.row.enabled && heldBy(state.target) === null) return SENDING_MS;
-  if (filterValue(c, "q") !== "" || list.errors.length > 0) return null;
+  const isScan = filterValue(c, "q") !== "" || list.cursor !== null && list.deliveries.length < PAGE_ROWS;
+  if (isScan || list.errors.length > 0) return null;
   return state.waiting + state.failed > 0 ? BUSY_MS : IDLE_MS;
 }

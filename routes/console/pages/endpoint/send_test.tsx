@@ -108,9 +108,9 @@ const ResultSlot = ({ c, children }: { c: ConsoleContext; children?: Html }): Ht
   </div>
 );
 
-async function TypeSelect({ c, endpoint: { row, place } }: EndpointProps): Promise<Html> {
+async function TypeSelect({ c, endpoint: { row, place, degraded } }: EndpointProps): Promise<Html> {
   const { own, service, mail, mailInUse } = await typesFor(c, place);
-  const asked = c.form.get("type") ?? c.query.get("type");
+  const asked = c.form.get("type") ?? c.query.get("type") ?? degraded?.types[0]?.type;
   const namesOf = (families: typeof own): string[] =>
     families.flatMap(({ types }) => types.map(({ name }) => name)).filter((name) =>
       name === asked || takes(row.events, name)
