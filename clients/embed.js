@@ -1,4 +1,3 @@
-// deno-lint-ignore-file layers/effects -- it runs in the browser
 // Runs in the application's page. Each <iframe data-portal>, also one that is added later, is sized to its content and
 // takes the page's light or dark mode.
 (() => {

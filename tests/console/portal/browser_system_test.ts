@@ -7,6 +7,7 @@ import { eventually } from "../../support/within.ts";
 import { faults, withPage } from "../browser/page.ts";
 import { inBrowser, newPage, shoot, signIn } from "../browser/support.ts";
 import { BRANDING, startApplication, TYPE } from "./application.ts";
+import { SERVICE_NAME } from "./support.ts";
 
 const ONE_PIXEL_PNG =
   "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNkYPhfDwAChwGA60e6kgAAAABJRU5ErkJggg==";
@@ -140,7 +141,7 @@ inBrowser(
       const look = async (name: string): Promise<void> => {
         await page.waitForLoadState();
         wrong.push(...await faults(page, `portal-${name}`, LOOKS));
-        assert.doesNotMatch(await page.locator("body").innerText(), /pylota/i, name);
+        assert.doesNotMatch(await page.content(), SERVICE_NAME, name);
       };
       await signIn(page, served.origin, served.key);
       await page.goto(await app.link(tenant));

@@ -4,7 +4,7 @@ import { revokeKey } from "../../../actors/accounts/keys/api_keys.ts";
 import { PORTAL_SESSION_MS } from "../../../actors/accounts/portal/portal.ts";
 import { refused, URL_OK, withApi, world } from "../../api/support.ts";
 import { ORIGIN, signedIn, Visitor } from "../support.ts";
-import { link } from "./support.ts";
+import { link, SERVICE_NAME } from "./support.ts";
 
 Deno.test(
   "portal link: signs one browser in to its tenant, once; looking at it does not use it up",
@@ -271,7 +271,8 @@ Deno.test(
     for (const { text } of pages) {
       assert.match(text, /<title>[^<]* · North&lt;wind&gt;<\/title>/);
       assert.match(text, /theme-0f766e\.css/);
-      assert.doesNotMatch(text, /pylota|North<wind/i);
+      assert.doesNotMatch(text, SERVICE_NAME);
+      assert.doesNotMatch(text, /North<wind/);
     }
     assert.match(pages.at(-1)!.text, /help@northwind\.example/);
     const operator = await signedIn(api, loneKey);

@@ -3,6 +3,9 @@ import assert from "node:assert/strict";
 import type { Api, Json } from "../../api/support.ts";
 import { type Got, Visitor } from "../support.ts";
 
+/** The service's name, except in the default `source` that a customer's EventBridge rule must match. */
+export const SERVICE_NAME = /pylota(?!\.webhooks)/i;
+
 export async function link(
   api: Api,
   key: string,
