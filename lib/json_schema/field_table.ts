@@ -30,10 +30,10 @@ export interface FieldTable {
 
 export const MAX_FIELD_ROWS = 300;
 const MAX_DEPTH = 8, MAX_VALUES = 20, MAX_RULES = 8, MAX_NAME_CHARS = 120, MAX_DESCRIPTION_CHARS = 500;
-/** Sub-schemas, names and values that are examined. References can make a small schema endless. */
+/** Bounds the work and the text of a table. References can make a small schema endless. */
 const MAX_STEPS = 30_000;
-/** So many characters of a reference cost one step. */
-const CHARS_PER_STEP = 16;
+/** A name costs one step, and so do this many characters of a reference or a row. */
+const CHARS_PER_STEP = 8, STEPS_PER_SCHEMA = 20;
 
 const ITEM = "Each item";
 const STRUCTURE = [
@@ -63,8 +63,9 @@ const isNull = (schema: unknown): boolean =>
   isObject(schema) && (schema.type === "null" || schema.const === null);
 const optionsOf = (schema: Schema): unknown[] => listOf(schema.oneOf ?? schema.anyOf);
 
-export function fieldTable(schema: unknown): FieldTable {
-  const reader = new FieldReader(new References(schema)), root = reader.add(null, "Payload", [schema])!;
+/** @param references of this schema, if the caller has indexed them in pieces */
+export function fieldTable(schema: unknown, references: References = new References(schema)): FieldTable {
+  const reader = new FieldReader(references), root = reader.add(null, "Payload", [schema])!;
   for (const value of reader.queue) reader.read(value);
   for (const value of reader.queue.toReversed()) simplify(value);
   const isPlainObject = root.row.type === "object" && root.inner.length > 0 && root.row.rules.length === 0;
@@ -99,6 +100,7 @@ class FieldReader {
   }
 
   read(value: Value): void {
+    if (!this.#spend(0)) return void value.types.push("not shown");
     const { row } = value, { parts, isNullable } = this.#expand(value.schemas);
     const text = (keyword: string): string | undefined => parts.map((part) => part[keyword]).find(isText);
     const listing = parts.find((part) => "const" in part || Array.isArray(part.enum));
@@ -107,6 +109,7 @@ class FieldReader {
     row.values = values.slice(0, MAX_VALUES).map(valueText);
     row.moreValues = values.length - row.values.length;
     row.rules = [...new Set(parts.flatMap(rulesOf))].slice(0, MAX_RULES);
+    this.#spend([row.description, ...row.values, ...row.rules].join().length / CHARS_PER_STEP);
     value.types = values.length > 0 ? ["enum"] : typesOf(parts, text("format"));
     if (isNullable) value.types.push("null");
     const structure = value.structure = parts.filter((part) =>
@@ -146,9 +149,11 @@ class FieldReader {
       const { $ref, description } = schema, all = listOf(schema.allOf), only = this.#onlyOption(schema);
       parts.push(this.references.ignoresSiblings(schema) ? { description } : schema);
       isNullable ||= schema.nullable === true || only !== undefined && optionsOf(schema).length === 2;
-      if (!this.#spend(1 + all.length + (isText($ref) ? $ref.length / CHARS_PER_STEP : 0))) break;
+      if (!this.#spend(STEPS_PER_SCHEMA + all.length + (isText($ref) ? $ref.length / CHARS_PER_STEP : 0))) {
+        break;
+      }
       if (isText($ref)) found.add(this.references.resolve(schema, $ref));
-      for (const included of [...all, only]) found.add(included);
+      for (const included of [...all.slice(0, MAX_STEPS / STEPS_PER_SCHEMA), only]) found.add(included);
     }
     return { parts, isNullable };
   }

@@ -65,3 +65,9 @@ Deno.test("L1, field table: a schema that multiplies through references is cut, 
   assert.ok(!complete && rows.length <= MAX_FIELD_ROWS);
   assert.deepEqual(rows.filter(({ parents }) => parents.length === 0).map(({ name }) => name), [..."abc"]);
 });
+
+Deno.test("L1, field table: references do not multiply a long text", () => {
+  const base = { enum: Array(20).fill("<".repeat(200)) }, properties = { ...Array(290).fill(BASE) };
+  const { rows, complete } = fieldTable({ properties, $defs: { base } });
+  assert.ok(!complete && JSON.stringify(rows).length < 320_000);
+});

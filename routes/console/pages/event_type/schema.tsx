@@ -1,6 +1,7 @@
 /** A type's schema as a table of fields, and as JSON. */
 import { indentJson } from "../../../../lib/json/layout.ts";
 import { type FieldRow, fieldTable } from "../../../../lib/json_schema/field_table.ts";
+import { References } from "../../../../lib/json_schema/references.ts";
 import { PIECE_MS } from "../../../../lib/limits.ts";
 import { count } from "../../format.ts";
 import type { ConsoleContext, Html } from "../../table.ts";
@@ -9,6 +10,7 @@ import { budgetOf } from "./json_field.tsx";
 
 /** A longer text takes too long to lay out and to escape (L1). */
 export const MAX_SHOWN_CHARS = 320_000;
+const SCHEMAS_PER_PIECE = 2_000;
 
 export async function fieldsCard(c: ConsoleContext, schemaText: string): Promise<Html> {
   if (schemaText === "{}") {
@@ -20,7 +22,11 @@ export async function fieldsCard(c: ConsoleContext, schemaText: string): Promise
   }
   const { run } = budgetOf(c);
   const schema: unknown = await run(PIECE_MS, () => JSON.parse(schemaText));
-  const { rows, complete } = await run(PIECE_MS, () => fieldTable(schema));
+  const references = new References(schema);
+  const indexPiece = (): boolean =>
+    Array.from({ length: SCHEMAS_PER_PIECE }).every(() => references.indexNext());
+  while (await run(PIECE_MS, indexPiece));
+  const { rows, complete } = await run(PIECE_MS, () => fieldTable(schema, references));
   const head = [<Th>Field</Th>, <Th>Description</Th>];
   const table = await run(
     PIECE_MS,
