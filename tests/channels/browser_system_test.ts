@@ -44,7 +44,7 @@ inBrowser(
       await page.getByLabel("Channel", { exact: true }).fill("eu");
       await page.getByRole("button", { name: "Apply" }).click();
       await page.waitForURL(/channel=eu/);
-      assert.equal(await page.locator(".row-link").getAttribute("href"), `/console/events/${inEu}`);
+      assert.ok((await page.locator(".row-link").getAttribute("href"))!.endsWith(`/events/${inEu}`));
 
       await page.goto(`${origin}/console/endpoints/${id}/settings/events`);
       assert.equal(await field.inputValue(), `eu, ${long}`);

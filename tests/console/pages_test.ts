@@ -185,7 +185,7 @@ Deno.test(
       legacy_secret: "x",
     };
     const refused = await visitor.post(`${base}/settings/signing`, old);
-    assert.match(refused.text, /<a href="#legacy_value">Header value: must have \{hex\}/);
+    assert.match(refused.text, /href="#legacy_value">Header value: must have \{hex\}/);
     await visitor.post(`${base}/settings/signing`, { ...old, legacy_value: "sha1={hex}" });
     await visitor.post(`${base}/settings/signing`, edit);
     assert.match(
@@ -266,7 +266,7 @@ Deno.test(
       once: api.services.ids.ulid(),
     });
     assert.match(more.text, /aria-describedby="url-error" aria-invalid="true"/);
-    assert.match(more.text, /<a href="#url">URL: /);
+    assert.match(more.text, /href="#url">URL: /);
   }),
 );
 

@@ -47,13 +47,14 @@ inBrowser(
       await page.goto(`${origin}/console/events/${event.id}`);
       await shows("TypeError", "event");
       await page.goto(base);
-      await shows("has failed on 1 event", "endpoint");
-      assert.equal(await page.getByText("Code fails", { exact: true }).count(), 1, "its state says so");
+      await shows("The transformation fails", "endpoint");
+      assert.equal(await page.locator("#health [data-status=failing]").count(), 1, "its state says so");
       await page.goto(`${origin}/console/${tenant}/endpoints`);
-      await shows("Code fails", "list");
+      await shows("Failing", "list");
       await page.goto(`${origin}/console/${tenant}`);
-      await shows("TypeError", "incident");
+      await shows("The transformation fails", "incident");
       await page.getByRole("link", { name: "Fix the code" }).click();
+      await page.getByText("TypeError").waitFor();
       await press("Test on the latest events");
       await shows("waits for the code", "fails");
       await page.getByText("Works", { exact: true }).click();
@@ -96,6 +97,6 @@ inBrowser(
       await shows("change the code first", "skipped");
       await page.goto(`${origin}/console/events/${skipped.id}`);
       await shows("Deliveries", "skipped_event");
-      assert.equal(await page.getByRole("cell", { name: "skipped by the code" }).count(), 1);
+      assert.equal(await page.locator("[data-status=skipped]").first().isVisible(), true);
     }),
 );

@@ -57,7 +57,10 @@ for (const javaScriptEnabled of [true, false]) {
         assert.deepEqual([headers.authorization, (await endpoints())[0].events], ["Bearer typed-token", [
           "invoice.paid",
         ]]);
-        if (javaScriptEnabled) assert.deepEqual(await faults(page, "add done", LOOKS), []);
+        if (javaScriptEnabled) {
+          await page.locator("#test-result [data-status=delivered]").waitFor();
+          assert.deepEqual(await faults(page, "add done", LOOKS), []);
+        }
       }),
   );
 }

@@ -74,7 +74,12 @@ Deno.test(
       await create(given);
       const expected = await newest();
       const others = { url: "left over", bucket: "left over", ...kind !== "webhook" && { auth: "bearer" } };
-      const typed = { ...others, kind, ...given.destination ?? { url: given.url } };
+      const typed = {
+        ...others,
+        kind,
+        ...given.destination ?? { url: given.url },
+        ...given.auth && { auth: given.auth.type, token: given.auth.token },
+      };
       const refused = await submit(customer, add, { ...typed, max_per_second: "fast" });
       assert.equal(refused.status, 400);
       assert.partialDeepStrictEqual(fieldsOf(refused.text), typed);

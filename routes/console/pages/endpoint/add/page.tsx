@@ -1,5 +1,6 @@
 /** The form that adds an endpoint. It holds the fields of every offered kind, and shows those of the chosen one. */
 import { appliesTo } from "../../../../../actors/accounts/endpoints/settings/applicable.ts";
+import { holds } from "../../../../../actors/accounts/reach.ts";
 import { CHAT_SERVICES, INTEGRATIONS } from "../../../../../lib/destinations/chat/services.ts";
 import { DESTINATION_KINDS, type KindName } from "../../../../../lib/destinations/kinds.ts";
 import { pretty, stringify } from "../../../../../lib/json/json.ts";
@@ -88,7 +89,7 @@ export async function addPage(f: EndpointForm): Promise<PageView> {
             </When>
           </div>
         </Form>
-        {await example(f)}
+        {holds(c.visitor.key, "events:read") && await example(f)}
       </div>
     </>
   );
@@ -133,8 +134,8 @@ async function example(f: EndpointForm): Promise<Html> {
           )}
         <When kinds={["webhook"]}>
           <small>
-            Sent in a signed POST. Respond with 2xx within {DEADLINE_MS / SECOND_MS}{" "}
-            seconds. An event gets up to {summarizeSchedule(services.scheduleOf())}.
+            This is the event's <code>data</code>, sent in a signed POST. Respond with 2xx within{" "}
+            {DEADLINE_MS / SECOND_MS} seconds. An event gets up to {summarizeSchedule(services.scheduleOf())}.
           </small>
         </When>
       </div>

@@ -5,7 +5,7 @@ import {
   SETTINGS,
 } from "../../../../../actors/accounts/endpoints/settings/all.ts";
 import { isUnreadable, type PlainInput } from "../../../../../actors/accounts/endpoints/settings/setting.ts";
-import { MAX_CHANNEL_CHARS } from "../../../../../lib/events/channels.ts";
+import { MAX_CHANNEL_CHARS, MAX_CHANNELS } from "../../../../../lib/events/channels.ts";
 import { malformed } from "../../../../../lib/json/json.ts";
 import { rateWords } from "../../../../../lib/rate_words.ts";
 import { DAY_S, spanOf } from "../../../../../lib/retries/schedule.ts";
@@ -68,7 +68,8 @@ export function plainPart(name: SettingName): Part {
     // The form shows no indexes, so an error about one name of a list quotes that name.
     locate({ path, message }, { c }) {
       if (!path.startsWith(`${name}.`)) return false;
-      const entry = Object(parse?.(typed(c.form, name)))[Number(path.split(".")[1])];
+      const index = Number(path.split(".")[1]),
+        entry = index < MAX_CHANNELS && Object(parse?.(typed(c.form, name)))[index];
       const quoted = typeof entry === "string" ? `${JSON.stringify(entry.slice(0, MAX_CHANNEL_CHARS))} ` : "";
       return { path: name, message: quoted + message };
     },

@@ -1,10 +1,11 @@
 /** The picker of event types: searchable, by family, each type with its description. */
+import { holds } from "../../../../../actors/accounts/reach.ts";
 import { unknownType } from "../../../../../actors/event_types/catalogue.ts";
 import { familiesOf, MAX_TYPE_NAME_CHARS } from "../../../../../lib/events/type_names.ts";
 import { malformed } from "../../../../../lib/json/json.ts";
 import { plural } from "../../../format.ts";
 import type { Html } from "../../../table.ts";
-import { described, Facts, Field, Fold, Icon, Prose, SearchBox } from "../../../ui/kit.ts";
+import { described, Facts, Field, Fold, Icon, SearchBox } from "../../../ui/kit.ts";
 import type { Family } from "../../types.ts";
 import { Input } from "./input.tsx";
 import type { EndpointForm, Part } from "./part.ts";
@@ -14,16 +15,22 @@ const ALL_LABEL = "All, including future types";
 
 export const wordsIn = (text: string | null): string[] => text?.match(/[^\s,]+/g) ?? [];
 
+/** Each error about a type looks it up, so a form's list is worked out once (L1). */
+const chosenIn = new WeakMap<URLSearchParams, string[]>();
+
 /** As the API takes them. `order.*` replaces the types that it covers. */
 export function chosenTypes({ c: { form, query }, row }: EndpointForm): string[] {
   const before = row?.events ?? (query.has("events") ? wordsIn(query.get("events")) : [ALL]);
   if (form.size === 0) return before;
+  if (chosenIn.has(form)) return chosenIn.get(form)!;
   const names = new Set(form.getAll("events").flatMap(wordsIn));
   // Without a script, both "All" and some types can be ticked. Then the one that was changed counts.
   if (form.has("all") && (names.size === 0 || before[0] !== ALL)) return [ALL];
-  return [...names].filter((name) =>
+  const chosen = [...names].filter((name) =>
     [...familiesOf([name])].every((family) => name === family || !names.has(family))
   );
+  chosenIn.set(form, chosen);
+  return chosen;
 }
 
 export const typesPart: Part = {
@@ -52,6 +59,7 @@ export const typesPart: Part = {
 function Picker({ f }: { f: EndpointForm }): Html {
   const { own, service, mail, mailInUse, registersUnknown } = f.types!;
   const chosen = new Set(chosenTypes(f)), shown = new Set([ALL]), error = f.refusal?.errors.get("events");
+  const seesDescriptions = holds(f.c.visitor.key, "events:read");
   const group = (title: string, families: readonly Family[], isOpen: boolean): Html => {
     // The application may share a family with built-in types. Its box is shown once.
     const choices = families.flatMap(choicesOf).filter(({ name }) => !shown.has(name) && shown.add(name));
@@ -77,7 +85,7 @@ function Picker({ f }: { f: EndpointForm }): Html {
             <code>{name}</code>
             <span class="muted">
               {deprecated && "Deprecated. "}
-              <Prose text={description} />
+              {seesDescriptions && description.replaceAll("`", "")}
             </span>
           </label>
         ))}

@@ -4,7 +4,7 @@ import { withoutPolicy } from "../../../../../actors/delivery/model/endpoint_pol
 import { kindNameOf } from "../../../../../lib/destinations/kinds.ts";
 import type { EndpointRow } from "../../../../../lib/store/rows/endpoints.ts";
 import { offers } from "../../../offers.ts";
-import { type Endpoint, type Place } from "../../../reach.ts";
+import type { Endpoint, Place } from "../../../reach.ts";
 import { type ConsoleContext, type Html, page, type PageView } from "../../../table.ts";
 import { Tabs } from "../../../ui/kit.ts";
 import { mayManage } from "../acts.tsx";

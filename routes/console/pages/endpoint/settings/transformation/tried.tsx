@@ -49,7 +49,12 @@ function Result(
           : <p class="muted">This endpoint has no recent event, so the code ran on a test event.</p>}
         <div class="stack tight">
           {output && (
-            <Code id={`output-${n}`} label="Output" text={`${headers}\n${pretty(cut(output.body))}`} json />
+            <Code
+              id={`output-${n}`}
+              label="Output"
+              text={headers + pretty(cut(output.body))}
+              json
+            />
           )}
           {skipped && <p class="muted">Skipped by the code: nothing would be sent.</p>}
           {p.error !== null && <p class="mono error">{p.error}</p>}
