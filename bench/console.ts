@@ -73,6 +73,7 @@ try {
   await crowd(server.services);
   await fillMonth(server.services.kv, endpoints, realNow());
   await buildIndex(server);
+  await countStorage(server.services, tenant);
   const visitor = new Visitor({ fetch: server.fetch } as Visitor["api"], `http://127.0.0.1:${server.port}`);
   await visitor.signIn(key);
   const customer = new Visitor(visitor.api, visitor.origin);
@@ -125,6 +126,16 @@ async function prepare(server: Server, pepper: Uint8Array) {
   }
   await call("PUT", `/v1/event-types/${typeOf(0)}`, { example: invoice(0) });
   return { key, tenant, endpoints, call };
+}
+
+/** Adds up the size of the events that were loaded in bulk, as a running service would have done meanwhile. */
+async function countStorage({ kv, storage }: Server["services"], tenant: TenantId): Promise<void> {
+  const row = (await kv.get(tenantKeys.tenant(tenant))).value!;
+  for (let bytes = 0, before = -1; bytes !== before;) {
+    before = bytes;
+    await storage.renew(row);
+    bytes = (await storage.usageOf([row]))[0]!.bytes;
+  }
 }
 
 async function crowd({ kv, ids }: Server["services"]): Promise<void> {

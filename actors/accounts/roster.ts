@@ -14,6 +14,7 @@ export interface Roster {
   tenants: readonly ListedTenant[];
   /** Without those that are deleted. */
   endpoints: readonly ListedEndpoint[];
+  deleted?: readonly Pick<ListedEndpoint, "id" | "partner">[];
   /** False: there are more, and the oldest are left out. */
   complete: boolean;
 }
@@ -61,13 +62,17 @@ async function readRoster(kv: Kv, limit: number): Promise<Roster> {
     partners.set(id, partner);
     tenants.push({ id, partner, name, slug, external, ...svix_id && { svix_id } });
   }
+  const deleted: Pick<ListedEndpoint, "id" | "partner">[] = [];
   let read = 0;
   for await (const { value } of kv.list({ prefix: endpointKeys.endpoints() }, newest)) {
     read++;
-    if (value.deleted_at !== null) continue;
     const { id, tenant_id: tenant, partner_id, description, enabled, external_id, svix_id } = value;
     if (tenant !== null && !partners.has(tenant) && tenants.length < limit) continue; // being deleted
     const partner = partner_id ?? (tenant === null ? null : partners.get(tenant) ?? null);
+    if (value.deleted_at !== null) {
+      deleted.push({ id, partner });
+      continue;
+    }
     endpoints.push({
       id,
       tenant,
@@ -79,5 +84,5 @@ async function readRoster(kv: Kv, limit: number): Promise<Roster> {
       ...svix_id && { svix_id },
     });
   }
-  return { tenants, endpoints, complete: tenants.length < limit && read < limit };
+  return { tenants, endpoints, deleted, complete: tenants.length < limit && read < limit };
 }

@@ -16,7 +16,6 @@ import { HttpStatus } from "../parts/attempt_status.tsx";
 import { sourceOfEndpoint, sourceOfPlace } from "./card.tsx";
 import { intervalText } from "./words.ts";
 import { count, plural, span } from "../format.ts";
-import { listedIn } from "../listing.ts";
 import { endpointOf, endpointsOf, type Place, placeOf, readEndpoints, tenantNames } from "../reach.ts";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
 import { parseInputTime } from "../time/input.ts";
@@ -45,10 +44,14 @@ export async function placeActivity(c: ConsoleContext): Promise<PageView> {
 }
 
 /** Of a partner or the platform, ascending. Deleted ones are among them, because its chart has counted them. */
-async function endpointsBelow({ services, visitor }: ConsoleContext, place: Place): Promise<EndpointId[]> {
-  const { kv } = services, partner = place.partner?.id ?? null;
-  const tenants = partner ? (await listedIn(services, { kv, key: visitor.key }, place)).tenants : [];
-  return await scanEndpointIds(kv, partner, new Set(tenants.map(({ id }) => id)));
+async function endpointsBelow({ services }: ConsoleContext, place: Place): Promise<EndpointId[]> {
+  const partner = place.partner?.id ?? null,
+    { tenants, endpoints, deleted = [], complete } = await services.roster.read();
+  const idsOf = <T,>(all: readonly { id: T; partner: string | null }[]): T[] =>
+    all.filter((one) => partner === null || one.partner === partner).map(({ id }) => id);
+  return complete
+    ? idsOf([...endpoints, ...deleted]).sort()
+    : await scanEndpointIds(services.kv, partner, new Set(idsOf(tenants)));
 }
 
 async function activityPage(

@@ -54,10 +54,6 @@ export const Pill = ({ tone, children }: { tone: Tone; children?: Html }): Html 
   </span>
 );
 
-export const Mark = ({ tone }: { tone: Tone; size?: number }): Html => (
-  <Icon name={TONE_ICONS[tone]} class={`toned ${tone}`} />
-);
-
 /** `CR` for Copperleaf Retail. */
 export const Initials = ({ name }: { name: string }): Html => (
   <span class="tile" aria-hidden="true">

@@ -9,12 +9,11 @@ interface HeadProps {
   badge?: Html;
   lead?: Html;
   back?: readonly [href: string, text: string] | undefined;
-  crumbs?: [href: string, text: string][];
   /** The page's actions. */
   children?: Html;
 }
 
-export const Head = ({ title, badge, lead, crumbs, back = crumbs?.at(-1), children }: HeadProps): Html => (
+export const Head = ({ title, badge, lead, back, children }: HeadProps): Html => (
   <>
     {back && (
       <a class="back" href={back[0]}>
@@ -98,13 +97,12 @@ interface TableProps {
   head: Html;
   /** On a phone a `list` shows the cells with `data-at`, `compact` stays a table, and the default labels every cell. */
   layout?: "list" | "list roomy" | "compact" | "schema";
-  compact?: boolean;
   children?: Html;
 }
 
 /** A table that scrolls sideways if it must. `head` and the rows must not have async components. */
 export function Table(
-  { label, head, compact, layout = compact ? "compact" : undefined, children }: TableProps,
+  { label, head, layout, children }: TableProps,
 ): Html {
   const headings = String(<tr>{head}</tr>), rows = String(<tbody>{children}</tbody>);
   const __html = `<thead>${headings}</thead>${layout ? rows : labelCells(headings, rows)}`;
@@ -127,7 +125,10 @@ export const Th = (p: { num?: boolean; optional?: boolean; children?: Html }): H
 export const Shortcut = (p: { href: string; icon: IconName; title: string; children?: Html }): Html => (
   <a class="card" href={p.href}>
     <Icon name={p.icon} class="muted" />
-    <span class="grow"><b>{p.title}</b><small class="clip">{p.children}</small></span>
+    <span class="grow">
+      <b>{p.title}</b>
+      <small class="clip">{p.children}</small>
+    </span>
     <Icon name="chevronRight" class="muted" />
   </a>
 );

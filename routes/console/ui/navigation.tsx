@@ -75,8 +75,6 @@ export const Live = ({ id }: { id: string }): Html => (
   </button>
 );
 
-export const LiveBar = ({ id }: { id: string; refresh: string }): Html => <Live id={id} />;
-
 /** Links to the next page and back to the first. Null when everything is on this page. */
 export function pager(url: URL, next: string | null, [first, further] = ["Newest", "Older"]): Html {
   const isPaged = url.searchParams.has("cursor");
