@@ -51,7 +51,7 @@ export async function readEndpointState(
   if (target === null) throw notFound("webhook");
   const backlog = counted.endpoints.get(row.id) ?? NOTHING, status = endpointStatus(endpoint, d.now());
   const givenUp = totalOf(hours).given_up?.[row.id] ?? 0;
-  const isWell = status === "healthy" && !health?.consecutive_failures && backlog.in_backoff + givenUp === 0;
+  const isWell = status === "healthy" && !health?.consecutive_failures && !backlog.retrying && givenUp === 0;
   const [dead, last] = await Promise.all([
     givenUp && notSince(d, row.id, givenUp),
     isWell ? null : lastFailure(kv, row.id, row.enabled && !allFail(row, health) ? endpoint.degraded : null),

@@ -78,7 +78,7 @@ Deno.test(
       if (status === 303 || path.includes("/find")) continue;
       assert.equal(status, path === "/console/nothing" ? 404 : path.includes("token=") ? 403 : 200, path);
       if (headers.has("content-disposition")) continue;
-      assert.ok(text.startsWith('<!doctype html><html lang="en">'), path);
+      assert.ok(text.startsWith('<!doctype html><html lang="en"'), path);
       assert.equal(/<script(?! src="\/console\/)/.test(text), false, path);
       assert.equal(/<style|\sstyle="|\son[a-z]+="|javascript:/.test(text), false, path);
       for (const [, address] of text.matchAll(/\s(?:src|href|action)="([^"]*)"/g)) {

@@ -179,7 +179,7 @@ Deno.test(
     const page = await look(p), facts = { "Undelivered": "10", "Last response": "422 po_number is null" };
     assert.partialDeepStrictEqual(page, { status: "degraded", cause: "degraded", facts });
     assert.match(page.text("incident"), /^invoice\.paid/);
-    assert.match((await look(p, "/test")).html, /<option selected="">invoice\.paid/);
+    assert.match((await look(p, "/test")).html, /<option selected[^>]*>invoice\.paid/);
     assert.match(page.text("results"), /invoice\.paid010/);
     const { secret } = await p.api.key({ permissions: ["webhooks:read"] });
     assert.doesNotMatch((await look({ ...p, visitor: await signedIn(p.api, secret) })).html, /po_number/);

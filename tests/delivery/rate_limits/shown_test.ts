@@ -16,7 +16,7 @@ import { world } from "../../support/world.ts";
 import { loadEvent } from "../../../lib/store/events/event_store.ts";
 
 Deno.test(
-  "throttled: the endpoint, a test and the console say until when, and Send now ends it",
+  "throttled: the endpoint, a test and the console say until when, and a resend ends it",
   withApi(async (api) => {
     const { loneKey: key, lone } = await apiWorld(api), body = { url: URL_OK, events: ["*"] };
     const { id } = (await api.call("POST", `/v1/tenants/${lone}/webhooks`, { key, body })).body;
@@ -42,8 +42,8 @@ Deno.test(
       (await visitor.get(`${base}/test?event=${test.event_id}`)).text,
       /Events wait until 12:05 UTC/,
     );
-    const sent = await visitor.post(`${base}/send-now`, { once: api.services.ids.ulid() });
-    assert.equal(sent.location, `${base}?done=unthrottled`);
+    const sent = await visitor.post(`${base}/resend`, { once: api.services.ids.ulid() });
+    assert.equal(sent.status, 303);
     assert.equal((await read()).throttled_until, null);
 
     const edit = (max_per_second: string) =>

@@ -5,7 +5,7 @@ import type { ListedDelivery } from "../../../../actors/search/endpoint_deliveri
 import { idOfKey } from "../../../../lib/ids.ts";
 import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import { RefusedFilter, TimeRange } from "../../filters.tsx";
-import { escapeBidi } from "../../format.ts";
+import { count, escapeBidi } from "../../format.ts";
 import { offers } from "../../offers.ts";
 import { HttpStatus } from "../../parts/attempt_status.tsx";
 import type { ConsoleContext, Html } from "../../table.ts";
@@ -18,8 +18,9 @@ import { listHref, paneHref } from "./links.ts";
 import { DeliveryPane, deliveryStatus } from "./pane.tsx";
 import { type DeliveryList, exportQuery, FILTERS, filterValue, STATUS_FILTERS } from "./query.ts";
 import { hasRequest } from "./sent.ts";
+import type { StateProps } from "../endpoint/incident.tsx";
 
-interface ListProps extends EndpointProps {
+interface ListProps extends StateProps {
   list: DeliveryList;
   open: DeliveryHistory | null;
   isLive: boolean;
@@ -30,9 +31,12 @@ const SEGMENTS = ["", "delivered", "pending", "retrying", "failed"] as const;
 
 export function Deliveries(p: ListProps): Html {
   const { c, endpoint, list, open } = p;
+  const retrying = endpoint.row.enabled && p.state.retrying
+    ? <span class="desktop-only">{count(p.state.retrying)}</span>
+    : null;
   const tabs = SEGMENTS.map((status) => ({
     href: listHref(c, { status }),
-    text: status === "" ? "All" : statusWord(status),
+    text: status === "" ? "All" : <>{statusWord(status)} {status === "retrying" && retrying}</>,
     current: status === filterValue(c, "status"),
   }));
   return (

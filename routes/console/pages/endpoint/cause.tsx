@@ -168,7 +168,7 @@ function failureOf({ c, endpoint, state }: StateProps): IncidentCause | null {
 
 /** Events are undelivered, although the endpoint has no incident. */
 function delayOf({ c, endpoint: { health, onlySkips }, state }: StateProps): IncidentCause | null {
-  const { in_backoff, failed, oldest_waiting_at: since } = state;
+  const { retrying = 0, failed, oldest_waiting_at: since } = state;
   if (state.status === "recovering") {
     return {
       name: "recovering",
@@ -177,8 +177,10 @@ function delayOf({ c, endpoint: { health, onlySkips }, state }: StateProps): Inc
       hint: "The endpoint succeeds again.",
     };
   }
-  if ((health?.consecutive_failures ?? 0) > 0 && state.last !== null || in_backoff > 0) {
-    const title = in_backoff > 0 ? "Retries are scheduled" : "The latest attempt failed";
+  if ((health?.consecutive_failures ?? 0) > 0 && state.last !== null || retrying > 0) {
+    const title = retrying > 0
+      ? `${plural(retrying, "event is", "events are")} retrying`
+      : "The latest attempt failed";
     return { name: "retrying", tone: "idle", title, since, hasResponse: true };
   }
   if (failed > 0) {

@@ -17,7 +17,7 @@ export function Totals({ state: { row, health, hours } }: StateProps): Html {
     const [p95, p50] = [0.95, 0.5].map((part) => quantile(counts, part, maxMs)).map((ms) =>
       ms === null ? "–" : span(ms)
     );
-    return [p95!, `p50 ${p50}`];
+    return [p95!, `Median ${p50}`];
   };
   const rate = succeeded + failed === 0
     ? "None counted"

@@ -31,7 +31,7 @@ export function EndpointHead(p: EndpointProps & { hasUndelivered?: boolean }): H
       <div class="page-head endpoint-head">
         <div>
           <div class="row wrap" id="health">
-            <h1>{nameOf(row)}</h1>
+            <h1>{row.url.endsWith(`//${nameOf(row)}`) ? new URL(row.url).host : nameOf(row)}</h1>
             <EndpointBadge endpoint={endpoint} now={c.now} />
             {(row.integration ?? row.destination) && kindTitle(row) !== nameOf(row) && (
               <span class="tag">{kindTitle(row)}</span>

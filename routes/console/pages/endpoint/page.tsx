@@ -73,10 +73,8 @@ export async function endpointPage(c: ConsoleContext): Promise<PageView> {
   );
 }
 
-const needsResend = ({ status, waiting, in_backoff, failed }: StateProps["state"]): boolean =>
-  status === "degraded" || status === "failing"
-    ? waiting + failed > 0
-    : (status === "healthy" || status === "new") && in_backoff + failed > 0;
+const needsResend = ({ row, status, retrying = 0, failed }: StateProps["state"]): boolean =>
+  row.enabled && !row.paused_at && status !== "recovering" && retrying + failed > 0;
 
 /** Null: the page stays as it is. A search may scan payloads, so it is repeated only for an attempt that is about to come. */
 function updateInterval(
