@@ -56,7 +56,7 @@ function DeliveryRow({ c, event, one }: { c: ConsoleContext; event: string; one:
       <th scope="row" class="break">
         <b>{row ? <a href={base}>{name}</a> : name}</b>
         <AudienceMark row={row} />
-        {row && <small>{maskedUrl(row)}</small>}
+        {row && !maskedUrl(row).includes(`//${name}`) && <small>{maskedUrl(row)}</small>}
       </th>
       <td>{status ? <StatusBadge status={status} quiet /> : <Pill tone="idle">Expired</Pill>}</td>
       <td data-label="">
