@@ -2,12 +2,10 @@
 import { notFound } from "../../../../lib/errors.ts";
 import { withoutInvisible } from "../../../../lib/json/invisible.ts";
 import type { TenantRow } from "../../../../lib/store/rows/tenants.ts";
-import { TextField } from "../../forms/fields.tsx";
-import { refusalAt } from "../../forms/refusal.tsx";
 import { reachesTenants } from "../../frame/nav.ts";
 import { placeOf } from "../../reach.ts";
 import { type ConsoleContext, type Html, page, redirect, type View } from "../../table.ts";
-import { Card, Dialog, Facts, Head, Note, Time } from "../../ui/kit.ts";
+import { Card, described, Dialog, Facts, Field, Head, Note, Time } from "../../ui/kit.ts";
 
 /** Far longer than any name. Normalizing takes quadratic time in the worst case (L1). */
 const MAX_TYPED_CHARS = 2_000;
@@ -27,7 +25,9 @@ export async function deleteTenantPage(c: ConsoleContext): Promise<View> {
     await c.api.call("DELETE /v1/tenants/{tenant_id}", { params: { tenant_id: tenant.id } });
     return redirect(`/console/tenant-deletions/${tenant.id}`);
   }
-  const refusal = form.size === 0 ? null : refusalAt("name", "This is not the tenant's name.");
+  const error = form.size === 0 ? undefined : "This is not the tenant's name.";
+  // The dialog opens over the settings, which have a field with the id "name".
+  const input = { id: "confirm", name: "name", value: typed, ...described("confirm", error, false) };
   const button = <button type="submit" class="button danger" data-busy="Deleting…">Delete tenant</button>;
   return page(
     "Delete tenant",
@@ -45,9 +45,11 @@ export async function deleteTenantPage(c: ConsoleContext): Promise<View> {
       <p class="break">
         Type <b>{name}</b> to confirm.
       </p>
-      <TextField form={form} refusal={refusal} id="name" label="The tenant's name" required />
+      <Field id="confirm" label="The tenant's name" error={error}>
+        <input {...input} required autocomplete="off" autocapitalize="off" spellcheck={false} />
+      </Field>
     </Dialog>,
-    { place, nav: "tenants", ...refusal && { status: 400 } },
+    { place, nav: "tenants", ...error && { status: 400 } },
   );
 }
 
