@@ -1,6 +1,6 @@
 /**
- * `deno run -A tests/docs/support/picture.ts` takes the README's picture of the console anew: a delivery that failed, and was
- * made again.
+ * `deno run -A tests/docs/support/picture.ts` takes the README's picture of the console anew: an endpoint that rejects one
+ * event type.
  */
 import { createKey } from "../../../actors/accounts/keys/api_keys.ts";
 import { Pylota } from "../../../clients/js/index.js";
@@ -13,7 +13,7 @@ import { eventually } from "../../support/within.ts";
 import { noNames } from "../../support/no_names.ts";
 
 const FILE = new URL("../../../docs/console.webp", import.meta.url).pathname;
-const SIZE = { width: 1200, height: 720 };
+const SIZE = { width: 1280, height: 900 };
 
 const secret = () => crypto.getRandomValues(new Uint8Array(32)).toBase64();
 const config = parseConfig({
@@ -22,20 +22,20 @@ const config = parseConfig({
   PM_PORT: "0",
   PM_STORE: ":memory:",
   PM_LOG: "off",
-  PM_RETRY_SCALE: "0.01",
+  PM_ENV_NAME: "Production",
   PM_MASTER_KEY: secret(),
   PM_KEY_PEPPER: secret(),
   PM_HASH_KEY: secret(),
 }) as Config;
 
-/** A shop whose stock is away when the third order is paid. */
+/** A shop whose handler of payments is broken. */
 let requests = 0;
 const shop = Deno.serve(
   { port: 3000, hostname: "127.0.0.1", onListen() {} },
-  () =>
-    ++requests === 3
-      ? Response.json({ error: "stock_unavailable", message: "The stock service did not answer." }, {
-        status: 503,
+  async (request) =>
+    (requests++, (await request.json()).type === "order.paid")
+      ? Response.json({ error: "invalid_order", message: "po_number must be a string" }, {
+        status: 422,
       })
       : new Response(null, { status: 204 }),
 );
@@ -65,21 +65,21 @@ const webhook = await hooks.webhooks.create("customer_42", {
   events: ["*"],
   description: "Shop backend",
 });
-const sent: string[] = [];
-for (const [i, [type, data]] of events.entries()) {
-  sent.push((await hooks.send("customer_42", type, data)).event.id);
-  await eventually("it was tried", () => requests > i);
+for (let sent = 0; sent < 6 * events.length; sent++) {
+  const [type, data] = events[sent % events.length]!;
+  await hooks.send("customer_42", type, data);
+  await eventually("it was tried", () => requests > sent);
 }
-const attempts = await eventually("all are delivered", async () => {
-  const { data } = await hooks.deliveries.list(webhook.id, { event_id: sent[2]! });
-  return data.length === 2 && data;
-});
+await eventually(
+  "it is degraded",
+  async () => (await hooks.webhooks.get(webhook.id)).failing_types.length > 0,
+);
 
 const browser = await launch();
 const page = await browser.newPage({ viewport: SIZE, colorScheme: "light" });
 await signIn(page, url, key);
 await page.goto(
-  `${url}/console/endpoints/${webhook.id}/deliveries/${attempts.at(-1)!.id}`,
+  `${url}/console/endpoints/${webhook.id}?range=hour`,
 );
 const png = new Uint8Array(await page.screenshot()).toBase64();
 // The browser itself makes a small file of it.
