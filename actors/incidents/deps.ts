@@ -1,13 +1,13 @@
 /** The parts of the system that incidents are read from. */
-import { OwnFaults } from "../../lib/http/own_faults.ts";
+import type { OwnFaults } from "../../lib/http/own_faults.ts";
 import type { EndpointId } from "../../lib/ids.ts";
 import type { Scope } from "../../lib/store/rows/tenants.ts";
 import type { Exchanges } from "../delivery/attempts/exchange_store.ts";
 import type { Directory } from "../delivery/endpoints/directory.ts";
 import type { AttemptSourceDeps } from "../delivery/history/failures/failed_attempts.ts";
 import type { Backlog } from "../delivery/operator/backlog.ts";
-import { Recoveries } from "../delivery/operator/recoveries.ts";
-import { Lanes } from "../delivery/scheduling/lanes.ts";
+import type { Recoveries } from "../delivery/operator/recoveries.ts";
+import type { Lanes } from "../delivery/scheduling/lanes.ts";
 import type { RejectionReadDeps } from "../ingest/rejections/read.ts";
 import type { Outboxes } from "../outbox/relay/outboxes.ts";
 

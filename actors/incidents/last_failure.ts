@@ -1,7 +1,7 @@
 /** The failed attempt that explains an endpoint's trouble. */
 import type { EndpointId } from "../../lib/ids.ts";
 import type { Kv } from "../../lib/store/kv.ts";
-import { type AttemptRow } from "../../lib/store/rows/attempts.ts";
+import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import type { IncidentRow } from "../../lib/store/rows/incidents.ts";
 import { newestAttempts, readAttempts } from "../delivery/attempts/attempt_store.ts";
 import { readState } from "../delivery/attempts/delivery_state.ts";

@@ -8,8 +8,6 @@ import type { ConsoleContext, Html } from "./table.ts";
 import { Note } from "./ui/kit.ts";
 import { AudienceMark } from "./parts/audience.tsx";
 
-export const OWN_FAULT_TITLE = "Deliveries are delayed by a fault on our side";
-
 /** So many endpoints are named for each fault. */
 const MAX_NAMED = 5;
 

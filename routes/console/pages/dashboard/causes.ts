@@ -11,7 +11,7 @@ import { rateWords } from "../../../../lib/rate_words.ts";
 import { isUnverified } from "../../../../lib/store/rows/endpoints.ts";
 import { nameOf } from "../../../api/endpoints/name.ts";
 import { count, plural, share, span, zonedMoment } from "../../format.ts";
-import { outcomeText } from "../../status.tsx";
+import type { outcomeText } from "../../status.tsx";
 import type { Status } from "../../ui/kit.ts";
 
 /** Names of event types stand between backticks in `detail`. */

@@ -5,7 +5,7 @@ import { nameOf } from "../../../api/endpoints/name.ts";
 import { offers } from "../../offers.ts";
 import type { Endpoint, Place } from "../../reach.ts";
 import { EndpointBadge } from "../../status.tsx";
-import { type ConsoleContext, type Html } from "../../table.ts";
+import type { ConsoleContext, Html } from "../../table.ts";
 import { Copy, Form, Icon, Menu } from "../../ui/kit.ts";
 import { mayManage } from "./acts.tsx";
 import { SettingNotices } from "./settings/notices.tsx";
