@@ -124,6 +124,11 @@ async function prepare(server: Server, pepper: Uint8Array) {
         .id,
     );
   }
+  // The endpoints are older than their events.
+  for (const key of endpoints.map(endpointKeys.endpoint)) {
+    const at = realNow() - 31 * DAY_MS;
+    await kv.atomic().set(key, { ...(await kv.get(key)).value!, created_at: at, updated_at: at }).commit();
+  }
   await call("PUT", `/v1/event-types/${typeOf(0)}`, { example: invoice(0) });
   return { key, tenant, endpoints, call };
 }
