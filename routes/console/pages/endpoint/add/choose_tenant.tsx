@@ -17,18 +17,14 @@ import {
   withQuery,
 } from "../../../ui/kit.ts";
 import { ALL_CUSTOMERS, everyCustomerOf } from "./all_customers.tsx";
+import { TITLE } from "./page.tsx";
 import { holds } from "../../../../../actors/accounts/reach.ts";
 
 const MAX_SHOWN = 20;
 
-/** Null: the place is a tenant, or all customers were chosen. @param offersAll the form can be for all customers */
-export async function chooseTenantPage(
-  c: ConsoleContext,
-  place: Place,
-  title: string,
-  offersAll = true,
-): Promise<PageView | null> {
-  if (place.tenant !== null || offersAll && c.query.has(ALL_CUSTOMERS)) return null;
+/** Null: the place is a tenant, or all customers were chosen. */
+export async function chooseTenantPage(c: ConsoleContext, place: Place): Promise<PageView | null> {
+  if (place.tenant !== null || c.query.has(ALL_CUSTOMERS)) return null;
   const words = (c.query.get("q") ?? "").trim().slice(0, MAX_SEARCH_CHARS);
   const { tenants } = await listedIn(c.services, { kv: c.services.kv, key: c.visitor.key }, place, words);
   const found = words === "" ? tenants : await matching(c, place, tenants, words);
@@ -41,9 +37,9 @@ export async function chooseTenantPage(
   );
   const total = plural(found.length, "tenant");
   return page(
-    title,
+    TITLE,
     <div class="stack narrow">
-      <Head title={title} lead="Choose a tenant." back={[`/console/${place.path}/endpoints`, "Endpoints"]} />
+      <Head title={TITLE} lead="Choose a tenant." back={[`/console/${place.path}/endpoints`, "Endpoints"]} />
       <Card
         title="One customer"
         hint={search}
@@ -68,18 +64,17 @@ export async function chooseTenantPage(
           ))}
         </ul>
       </Card>
-      {offersAll && (
-        <Card
-          title="All customers"
-          hint={
-            <a class="button" href={withQuery(c.url, { q: null, [ALL_CUSTOMERS]: "1" })}>
-              Continue for all customers
-            </a>
-          }
-        >
-          <p>For a system of your own that needs the events of {everyCustomerOf(place)}.</p>
-        </Card>
-      )}
+
+      <Card
+        title="All customers"
+        hint={
+          <a class="button" href={withQuery(c.url, { q: null, [ALL_CUSTOMERS]: "1" })}>
+            Continue for all customers
+          </a>
+        }
+      >
+        <p>For a system of your own that needs the events of {everyCustomerOf(place)}.</p>
+      </Card>
     </div>,
     { place, nav: "endpoints" },
   );

@@ -2,7 +2,6 @@
 import { INTEGRATIONS } from "../../../../../lib/destinations/chat/services.ts";
 import { DESTINATION_KINDS } from "../../../../../lib/destinations/kinds.ts";
 import { ApiError } from "../../../../../lib/errors.ts";
-import { malformed } from "../../../../../lib/json/json.ts";
 import { placeOf } from "../../../reach.ts";
 import type { EndpointCreated } from "../../../shapes.ts";
 import { type ConsoleContext, page, type PageView } from "../../../table.ts";
@@ -38,11 +37,13 @@ export async function addEndpoint(c: ConsoleContext): Promise<PageView> {
     types: await typesFor(c, place),
   };
   if (c.form.size === 0) {
-    return await chooseTenantPage(c, place, TITLE) ?? await limitPage(f) ?? await addPage(f);
+    return await chooseTenantPage(c, place) ?? await limitPage(f) ?? await addPage(f);
   }
   let made: EndpointCreated;
   try {
-    if (kind !== asked) throw malformed("is not offered here", "kind");
+    if (kind !== asked) {
+      throw new ApiError("invalid_request", "This kind of endpoint is not offered here.", "Choose another.");
+    }
     if (c.form.has("try")) return await addPage(await withFilterTried(f));
     made = await create(f);
   } catch (thrown) {

@@ -26,7 +26,7 @@ export const NewSecret = ({ secret, place }: { secret: string | undefined; place
   </div>
 );
 
-export const RevealButton = ({ c, id }: { c: ConsoleContext; id: string }): Html => (
+const RevealButton = ({ c, id }: { c: ConsoleContext; id: string }): Html => (
   <Form c={c} action={`/console/endpoints/${id}/reveal`} inline>
     <button type="submit" class="button">Reveal secret</button>
   </Form>
