@@ -52,7 +52,7 @@ inBrowser(
       await page.goto(`${origin}/console/${tenant}/endpoints`);
       await shows("Failing", "list");
       await page.goto(`${origin}/console/${tenant}`);
-      await shows("The transformation fails", "incident");
+      await shows("TypeError", "incident");
       await page.getByRole("link", { name: "Fix the code" }).click();
       await page.getByText("TypeError").waitFor();
       await press("Test on the latest events");
