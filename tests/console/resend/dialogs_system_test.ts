@@ -69,10 +69,10 @@ inBrowser(
       assert.deepEqual(await resend(2), retrying.slice(3).sort());
 
       // These are more than the dialog counts before it opens.
-      await Promise.all(Array.from({ length: 154 }, () => send("lot.sold")));
-      await reaches("delivered", 160);
+      await Promise.all(Array.from({ length: 74 }, () => send("lot.sold")));
+      await reaches("delivered", 80);
       await open();
-      await dialog.locator("#count-all", { hasText: /^160$/ }).waitFor();
+      await dialog.locator("#count-all", { hasText: /^80$/ }).waitFor();
     });
   },
 );

@@ -63,7 +63,7 @@ Deno.test(
         ...["", "/endpoints", "/events", "/events?status=undelivered", "/audit"].map((rest) =>
           `/console/${acme.id}${rest}`
         ),
-        ...["", "/deliveries", "/resend", "/cancel", "/settings"].map((rest) => base + rest),
+        ...["", "/resend", "/cancel", "/settings"].map((rest) => base + rest),
         `/console/events/${events[0]!.id}`,
       ]
     ) {

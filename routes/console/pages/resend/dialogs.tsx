@@ -18,7 +18,7 @@ import { type Choice, choiceOf, digestOf, filterOf, listed } from "./choice.ts";
 import { type Counted, DuplicatesHint, eventsText, Filters, StatusChoices } from "./fields.tsx";
 
 /** How many deliveries of each status a dialog examines: few to open quickly, and more for each later count. */
-export const countLimit = ({ form }: ConsoleContext): number => form.size === 0 ? 150 : 2_500;
+export const countLimit = ({ form }: ConsoleContext): number => form.size === 0 ? 75 : 2_500;
 
 /** A script presses it when a field changes, and at once if the first count was partial. */
 export const CountButton = ({ c, isPartial }: { c: ConsoleContext; isPartial: boolean }): Html => (
