@@ -14,6 +14,7 @@ import { platformEvent, platformEventWrites } from "../../outbox/platform/platfo
 import { showIncident } from "../../outbox/platform/incident_shown.ts";
 import { withNotice } from "../endpoints/alert_notices.ts";
 import { endpointData, TELL_FAILING_EVERY_MS } from "../endpoints/notices.ts";
+import { eventKeys } from "../../../lib/store/rows/events.ts";
 
 export interface AnnounceDeps {
   kv: Kv;
@@ -33,6 +34,17 @@ export interface IncidentChange {
 
 /** Types that an e-mail names. Its queue row holds a copy for each address. */
 const MAX_MAILED_TYPES = 3;
+
+/**
+ * An earlier release would send `endpoint.degraded` to the endpoint that it is about (U1). An application that has
+ * its own type of that name keeps it, and its receivers get no events of another shape.
+ */
+async function mayEmit(d: AnnounceDeps, { row, partner }: IncidentChange): Promise<boolean> {
+  if (!allowsVersion(d.schema, COMPACT_VERSION)) return false;
+  const scopes = ([row.tenant_id, partner, "platform"] as const).filter((scope) => scope !== null);
+  const own = await d.kv.getMany(scopes.map((scope) => eventKeys.eventType(scope, "endpoint.degraded")));
+  return own.every(({ value }) => value === null);
+}
 
 export async function announce(
   d: AnnounceDeps,
@@ -54,10 +66,9 @@ export async function announce(
   let row: EndpointRow = { ...rest, told };
   if (incident !== null) {
     let announced = was?.announced ?? false;
-    // An earlier release would send the event to the endpoint that it is about (U1).
     if (
       !announced && now - (told.degraded_at ?? 0) >= TELL_FAILING_EVERY_MS &&
-      allowsVersion(d.schema, COMPACT_VERSION)
+      await mayEmit(d, change)
     ) {
       emit("endpoint.degraded", showIncident(incident));
       told.degraded_at = now;

@@ -160,7 +160,7 @@ function eventOf(key: EventKey, row: StoredRow, body: Body): StoredEvent {
     owner: row.owner,
     seq: row.seq,
     at: row.at,
-    about: ENDPOINT_EVENTS.has(row.type) && body !== null ? aboutOf(body) : null,
+    about: row.kind === "platform" && ENDPOINT_EVENTS.has(row.type) && body !== null ? aboutOf(body) : null,
     body,
   };
   if (row.channels !== undefined) event.channels = row.channels;
@@ -168,7 +168,6 @@ function eventOf(key: EventKey, row: StoredRow, body: Body): StoredEvent {
   return event;
 }
 
-/** Null for a type that an application had registered under such a name. */
 function aboutOf(body: Uint8Array): EndpointId | null {
   return JSON.parse(new TextDecoder().decode(body)).data?.webhook_id ?? null;
 }

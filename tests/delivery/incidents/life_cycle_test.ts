@@ -158,3 +158,16 @@ for (const [name, act, status, alerts] of ENDS) {
     }, [3_600]),
   );
 }
+
+Deno.test(
+  "an application's own type endpoint.degraded is delivered, and the service sends none",
+  shop(async (e, { w, site, mail, tenant }) => {
+    const type = "endpoint.degraded";
+    await site.ok("PUT", `/v1/event-types/${type}`, { schema: true, example: 1 });
+    await e.degrade();
+    assert.deepEqual([mail.alerts(), e.told], [["degraded"], []]);
+    await site.ok("POST", "/v1/events", { tenant: tenant.id, type, data: { own: true } });
+    await w.advance(SECOND_MS);
+    assert.deepEqual(e.told, [type]);
+  }),
+);
