@@ -7,6 +7,7 @@ import { behind } from "../../lib/store/events/event_index.ts";
 import type { AttemptRow } from "../../lib/store/rows/attempts.ts";
 import { scopeOfEndpoint } from "../../lib/store/rows/endpoints.ts";
 import { recoveryKeys } from "../../lib/store/rows/recoveries.ts";
+import { attemptsIn } from "../delivery/attempts/attempt_store.ts";
 import { isIndexComplete } from "../delivery/attempts/failure_index.ts";
 import { idsIn } from "../delivery/history/failures/failed_attempts.ts";
 import { candidateEvents } from "../delivery/history/failures/undelivered_events.ts";
@@ -34,6 +35,7 @@ export interface ListedDelivery extends ListedEvent, Progress {
 
 /** In a larger backlog, pending events are found sooner among the scope's events than in the endpoint's jobs. */
 const MAX_BACKLOG_READ = 1_000;
+const SAMPLED_ATTEMPTS = 20, COMMON_SHARE = 0.25;
 
 /** @throws ApiError 429 when too many scans run */
 export async function findDeliveries(
@@ -47,7 +49,8 @@ export async function findDeliveries(
     scope: scopeOfEndpoint(target.row),
     subset: {
       candidates: (range) => merged(streamsOf(search.d, request, { ...range, reverse: true })),
-      isSmall: statuses !== undefined && !statuses.includes("succeeded"),
+      isSmall: statuses !== undefined && !statuses.includes("succeeded") ||
+        await isCommonType(search.d, request),
       narrow: (strategy) => ({
         ...strategy,
         async prepare(rows) {
@@ -67,6 +70,17 @@ export async function findDeliveries(
     deliveries: hits.map(({ key, row }) => ({ key, row, ...found.get(key)!, attempt: attemptOf(key) })),
     next,
   };
+}
+
+/** A type that is common in the endpoint's latest attempts is found sooner in its own rows than in the scope's index of types. */
+async function isCommonType({ kv }: SearchDeps, { target, type }: DeliveryRequest): Promise<boolean> {
+  if (type === undefined) return false;
+  let read = 0, matches = 0;
+  for await (const { event_type, attempt } of attemptsIn(kv, target.row.id, { reverse: true })) {
+    if (event_type === type && attempt === 1) matches++;
+    if (++read === SAMPLED_ATTEMPTS) break;
+  }
+  return matches >= read * COMMON_SHARE;
 }
 
 function streamsOf(d: SearchDeps, request: DeliveryRequest, range: Range): Candidates[] {
