@@ -33,7 +33,8 @@ const ARRIVAL: Arrival = { principal: RELAY, route: null, request_id: null, isRe
 function recordRejection(d: RelayedEventsDeps, event: unknown, error: ApiError): void {
   const description = describeRejection(event, error);
   if (!d.rejections.record(ARRIVAL, description)) return;
-  d.log.info("outbox_event_rejected", { code: error.code, ...logFieldsOf(description) });
+  const tenant = d.tenantNames.knownIdOf(RELAY, description.tenant);
+  d.log.info("outbox_event_rejected", { code: error.code, ...logFieldsOf(description, error, tenant) });
 }
 
 export function makeRelayedEvents(d: RelayedEventsDeps, limiter: RateLimiter): RelayDeps["send"] {

@@ -37,8 +37,6 @@ const FIELDS = {
   endpoint_id: ID,
   delivery_id: ID,
   tenant_id: ID,
-  /** As a rejected event names it. */
-  tenant: CODE,
   partner_id: ID,
   job_id: ID,
   dlq_id: ID,

@@ -6,7 +6,7 @@
  * another tenant only when its tenant is deleted, so requests that bring events use what was found before.
  */
 import { ApiError, notFound } from "../../../lib/errors.ts";
-import { parseExternalId, type TenantId } from "../../../lib/ids.ts";
+import { parseExternalId, parseId, type TenantId } from "../../../lib/ids.ts";
 import { makeLru } from "../../../lib/lru.ts";
 import { type Scope, tenantKeys, type TenantRow } from "../../../lib/store/rows/tenants.ts";
 import { ulidOfSvixId } from "../../../lib/svix_ids.ts";
@@ -20,6 +20,8 @@ type TenantSettings = Pick<NewTenant, "name" | "policy" | "svix_id" | "metadata"
 const MAX_KEPT = 50_000;
 
 export interface TenantNames {
+  /** For a log line, which may not hold the application's id (P1): ours, if it is known without a read. */
+  knownIdOf(by: Principal, named: string | null): TenantId | null;
   /**
    * The id of the tenant that a caller names by either of its ids. A text that names none is returned as it is: no
    * tenant will be found under it.
@@ -109,6 +111,12 @@ export function makeTenantNames(
   }
 
   return {
+    knownIdOf({ scope }, named) {
+      if (scope.level === "tenant") return scope.tenant;
+      const external = named === null ? null : parseExternalId(named);
+      if (external === null) return parseId("tenant", named);
+      return kept.get(tenantKeys.tenantExternal(scope, external).join(" ")) ?? null;
+    },
     idOf: (by, named) => idOf(by, named),
     cachedIdOf: (by, named) => idOf(by, named, true),
     make,

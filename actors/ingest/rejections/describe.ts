@@ -44,11 +44,15 @@ export function describeRejection(event: unknown, error: ApiError): Description 
   };
 }
 
-/** The log drops a value that does not look like an id or a path. */
-export const logFieldsOf = ({ tenant, type, field }: Description): LogFields => ({
-  tenant,
-  event_type: type,
-  field,
+/** A log holds no text that a sender made up (P1), so it names neither an unknown type nor an unknown field. */
+export const logFieldsOf = (
+  { type, field, reason }: Description,
+  error: ApiError,
+  tenant_id: string | null,
+): LogFields => ({
+  tenant_id,
+  event_type: error.declaredNames === undefined ? null : type,
+  field: /^is (not allowed|not a known|given twice)/.test(reason) ? field?.replace(/[^.]*$/, "*") : field,
 });
 
 const textOf = (value: unknown): string | null =>

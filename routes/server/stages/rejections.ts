@@ -26,7 +26,7 @@ const fieldsOf = (value: unknown): Record<string, unknown> => (value ?? {}) as R
  * @returns what the request's log line says of them: their number, and the first one's tenant, type and field
  */
 export function recordRejections(
-  { rejections }: Uses<"rejections">,
+  { rejections, tenantNames }: Uses<"rejections" | "tenantNames">,
   { row, key, routed, intake }: Sent,
   thrown?: unknown,
 ): LogFields | undefined {
@@ -52,7 +52,14 @@ export function recordRejections(
     // That is how Svix's API reports a duplicate, whose event was accepted before.
     if (row.dialect && description.status === 409) continue;
     rejections.record(arrival, description);
-    logged ??= { ...logFieldsOf(description), rejected: errors.length };
+    logged ??= {
+      ...logFieldsOf(
+        description,
+        error,
+        intake.tenant ?? tenantNames.knownIdOf(arrival.principal, description.tenant),
+      ),
+      rejected: errors.length,
+    };
   }
   return logged;
 }

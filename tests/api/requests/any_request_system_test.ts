@@ -98,6 +98,7 @@ async function ask(api: Api, world: Fixture, asked: Asked): Promise<void> {
       name === "catch_up_endpoint" && state !== "idle"
     ) ||
     !(await api.kv.list({ prefix: recoveryKeys.allRunning() }).next()).done;
+  await api.services.rejections.flush(); // of earlier requests
   const before = await dump(api.kv), logged = api.lines.length;
   const response = await send(api, world, asked);
   const text = await response.text();

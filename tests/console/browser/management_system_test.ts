@@ -56,7 +56,7 @@ inBrowser(
 );
 
 inBrowser(
-  "console in Chromium: a rejected event opens beside its list, and System shows an outbox's",
+  "console in Chromium: a rejected event opens on a phone, and System shows an outbox's",
   async (browser, { origin, key, server, seeded: { acme } }) => {
     await seedOutboxes(server.services);
     const events = ["ord_1", "ord_2"].map((owner) => ({ tenant: acme.id, owner, type: "no.such", data: 1 }));
@@ -66,7 +66,7 @@ inBrowser(
       headers,
       body: JSON.stringify({ events }),
     })).text();
-    await withPage(browser, {}, async (page) => {
+    await withPage(browser, { viewport: { width: 390, height: 800 } }, async (page) => {
       await signIn(page, origin, key);
       await page.goto(`${origin}/console/platform/events/rejected`);
       await page.getByRole("link", { name: "ord_1" }).click();

@@ -19,8 +19,8 @@ Deno.test(
       secret,
     );
     const line = JSON.parse(api.lines.at(-1)!), at = new Date(api.now).toISOString();
-    assert.deepEqual([line.tenant, line.event_type, line.field, line.rejected], [
-      "acme",
+    assert.deepEqual([line.tenant_id, line.event_type, line.field, line.rejected], [
+      tenant,
       TYPE,
       "data.currency",
       1,

@@ -17,7 +17,7 @@ const mail = (field: string) => `${plant(field)}@canary.example`;
  * Rows that hold content by their purpose: payloads, state, names people gave, and answers kept for a repeat.
  */
 const CONTENT = new Set(
-  ("ev ev_chunk ev_alias ev_given ev_tenant ev_partner own seq owners owner_of endpoint partner tenant tenant_slug tenant_external key event_type mail_address domain " +
+  ("rejections ev ev_chunk ev_alias ev_given ev_tenant ev_partner own seq owners owner_of endpoint partner tenant tenant_slug tenant_external key event_type mail_address domain " +
     "domain_name retire_due req idem idem_chunk idem_part message").split(" "),
 );
 

@@ -114,7 +114,7 @@ async function show(c: ConsoleContext, owner: Owner, refused: ApiError | null = 
   const text = (refused?.details?.not_added as string[] | undefined)?.join(", ") ?? c.form.get("addresses") ??
     "";
   return owner.frame(
-    <div class="stack narrow">
+    <div class="stack">
       {Object.hasOwn(DONE, done) && <Note tone="ok" title={DONE[done as Action]} />}
       {refused &&
         (error

@@ -120,7 +120,9 @@ async function tenantList(c: ConsoleContext, search: string, health: TenantsHeal
           note={(external_id ?? slug) + (partner ? ` · ${nameFor(key, partner)}` : "")}
         />
         <td data-at="status">
-          {state ? <StatusBadge status={state.status} quiet /> : <span class="muted">–</span>}{" "}
+          {state && state.status !== "healthy"
+            ? <StatusBadge status={state.status} />
+            : <span class="muted">{state ? "No incidents" : "–"}</span>}{" "}
           {refusal && <Pill tone="bad">Storage full</Pill>}
         </td>
         <td class="num">{state?.undelivered ? count(state.undelivered) : "–"}</td>
