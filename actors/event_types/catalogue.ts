@@ -26,6 +26,7 @@ export const catalogueOf = (types: readonly EventType[]): Catalogue =>
 
 /** Whether a name is one that no application may register. Delivery knows these events by their names. */
 export const isReserved = (name: string, catalogue: Catalogue): boolean =>
+  name !== "endpoint.degraded" && // applications could register it up to release 0.11.0
   catalogue.has(name) && (name.startsWith("webhook.") || name.startsWith("endpoint."));
 
 /**

@@ -50,7 +50,10 @@ Deno.test(
       assert.equal(sent.status, put.status, type);
       if (put.status !== 201) reserved.push(type);
     }
-    assert.deepEqual(reserved, [...catalogue.keys()].filter((name) => /^(webhook|endpoint)\./.test(name)));
+    assert.deepEqual(
+      reserved,
+      [...catalogue.keys()].filter((name) => /^(webhook|endpoint)\.(?!degraded$)/.test(name)),
+    );
     await api.call("POST", `/v1/webhooks/${endpoint.body.id}/test`, { key, body: { type: "message.sent" } });
     assert.match(
       new TextDecoder().decode(api.dialled[0]!.body),

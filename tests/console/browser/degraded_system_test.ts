@@ -59,7 +59,7 @@ Deno.test({
     assert.match(alert.text!, /invoice\.paid[^]*422/);
     await incident.waitFor();
     assert.match(await incident.innerText(), /422[^]*invoice\.paid/);
-    assert.equal(await incident.getAttribute("data-events"), "10");
+    await incident.locator("[data-at=aside]", { hasText: /^10$/ }).waitFor();
     await page.goto(/http\S+\/open\S+/.exec(alert.text!)![0]);
     await shows("degraded");
     await shoot(page, "degraded-endpoint");
