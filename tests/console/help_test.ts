@@ -1,5 +1,6 @@
 /** Console and portal link to the documentation, every link arrives, and a customer's stay in their portal. */
 import assert from "node:assert/strict";
+import { customerOf } from "./portal/support.ts";
 import { hrefOf, TOPICS } from "../../routes/console/help/topics.ts";
 import { type Api, URL_OK, withApi, world } from "../api/support.ts";
 import { signedIn, Visitor } from "./support.ts";
@@ -18,6 +19,7 @@ async function helpLinks(visitor: Visitor, paths: readonly string[]): Promise<st
   for (const href of found) {
     const [path, anchor] = href.split("#"), { status, text } = await visitor.get(path!);
     assert.equal(status, 200, href);
+    assert.equal(text.includes('id="dialog"'), href.includes("?section="), `${href}: no such section`);
     assert.ok(anchor === undefined || text.includes(` id="${anchor}"`), `${href}: no such heading`);
   }
   return [...found].sort();
@@ -91,6 +93,28 @@ Deno.test(
         hrefsIn(/<article[^]*/.exec(text)![0]).includes(`/console/${tenant}/verify`),
         true,
       );
+    }
+  }),
+);
+
+Deno.test(
+  "portal help: it describes only the features that are offered",
+  withApi(async (api) => {
+    const { platform: key, lone } = await world(api), customer = await customerOf(api, key, lone);
+    const texts = {
+      resend: ["Resend…"],
+      email_alerts: ["E-mail alerts", "or get e-mail"],
+      filters: ["Filter events", "$startsWith"],
+      transformations: ["Transform requests", "structuredClone"],
+      authentication: ["Authenticate requests"],
+      headers: ["Add custom headers"],
+      delivery_settings: ["Tune delivery", "delivery-control", "turn on ordering", "max_per_second"],
+      request_format: ["svix_headers", "asymmetric-signatures"],
+    };
+    for (const [feature, gone] of Object.entries(texts)) {
+      await api.call("PUT", "/v1/portal-options", { key, body: { disabled_features: [feature] } });
+      const { text } = await customer.get("/console/help");
+      assert.deepEqual(Object.values(texts).flat().filter((one) => !text.includes(one)), gone);
     }
   }),
 );

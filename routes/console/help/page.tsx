@@ -10,9 +10,11 @@ import { renderMarkdown } from "../../docs/markdown.ts";
 import { detailsPage, RECEIVE_PATH } from "../../docs/receivers.ts";
 import { homeOf } from "../reach.ts";
 import { type ConsoleContext, page, type PageView } from "../table.ts";
-import { Head } from "../ui/kit.ts";
+import { Dialog, Head } from "../ui/kit.ts";
+import { sectionOf, withoutWithheld } from "./sections.ts";
+import { HELP_PATH, type Topic, TOPICS } from "./topics.ts";
 
-const LINK_TO_OTHER_PAGE = /<a href="([^"#][^"]*)">([^]*?)<\/a>/g;
+const LINK = /<a href="([^"]*)">([^]*?)<\/a>/g;
 
 const portalGuide = (): string =>
   guideSections("portal", ["What customers can do"]).replace(/^.*/, "## Using this portal");
@@ -31,7 +33,8 @@ const syntaxGuide = (): string =>
 /** The guide depends only on the service's retry schedule. */
 let rendered: { markdown: string; html: Promise<string> } | null = null;
 
-export async function helpPage({ services, visitor: { key } }: ConsoleContext): Promise<PageView> {
+export async function helpPage(c: ConsoleContext): Promise<PageView> {
+  const { services, visitor: { key } } = c;
   const { markdown } = detailsPage(services.scheduleOf());
   if (rendered?.markdown !== markdown) {
     rendered = {
@@ -42,13 +45,16 @@ export async function helpPage({ services, visitor: { key } }: ConsoleContext): 
       ),
     };
   }
+  const guide = withoutWithheld(c, await rendered.html);
+  const topic = Object.values<Topic>(TOPICS).find(({ portal }) => portal === c.query.get("section"));
+  const section = topic && sectionOf(guide, topic.portal!);
+  if (section) return sectionDialog(c, topic, section.body);
   // "Verify signatures" has the same code as the receivers' quick start. Other links would leave the portal.
   const verify = holds(key, "webhooks:read") && `/console/${homeOf(key)}/verify`;
-  const html = (await rendered.html).replace(
-    LINK_TO_OTHER_PAGE,
-    (_, href: string, text: string) =>
-      verify && href === RECEIVE_PATH ? `<a href="${verify}">Verify signatures</a>` : text,
-  );
+  const html = guide.replace(LINK, (link, href: string, text: string) => {
+    if (href.startsWith("#")) return guide.includes(` id="${href.slice(1)}"`) ? link : text;
+    return verify && href === RECEIVE_PATH ? `<a href="${verify}">Verify signatures</a>` : text;
+  });
   return page(
     "Docs",
     <>
@@ -58,3 +64,15 @@ export async function helpPage({ services, visitor: { key } }: ConsoleContext): 
     { nav: "docs" },
   );
 }
+
+/** It opens over a form, so it has no link that would leave the page. */
+const sectionDialog = (c: ConsoleContext, { text, portal }: Topic, html: string): PageView =>
+  page(
+    text,
+    <Dialog c={c} title={text} action={HELP_PATH} back={`${HELP_PATH}#${portal}`} dismiss="Done">
+      <article class="help" tabindex={0} aria-label={text}>
+        {raw(html.replace(LINK, "$2").replace(/(?<=<\/?h)[3-6]/g, "2"))}
+      </article>
+    </Dialog>,
+    { nav: "docs" },
+  );

@@ -46,5 +46,5 @@ export const HELP_PATH = "/console/help";
 /** Null: this visitor's documentation does not cover the topic. */
 export function hrefOf({ guide, portal }: Topic, inPortal: boolean): string | null {
   if (!inPortal) return `/docs/guides/${guide}`;
-  return portal === undefined ? null : `${HELP_PATH}#${portal}`;
+  return portal === undefined ? null : `${HELP_PATH}?section=${portal}`;
 }
