@@ -217,14 +217,15 @@ Deno.test(
     });
     const customer = await portal("manage"), before = await newest();
     assert.doesNotMatch((await customer.get(add)).text, /value="slack"|name="(auth|filter|ordering|bucket)"/);
-    assert.equal((await submit(customer, add, { kind: "slack", url: URL_OK })).status, 400);
+    assert.equal((await submit(customer, add, { kind: "slack", url: URL_OK })).status, 403);
     assert.deepEqual(sectionsOf((await customer.get(`${base}/settings`)).text), [
       "/settings",
       "/settings/events",
       "/settings/signing",
     ]);
     assert.equal((await customer.post(`${base}/settings/authentication`, { auth: "" })).status, 403);
-    await submit(customer, `${base}/settings/events`, { events: "order.sent", filter: "" });
+    assert.equal((await submit(customer, `${base}/settings/events`, { filter: "" })).status, 403);
+    await submit(customer, `${base}/settings/events`, { events: "order.sent" });
     assert.deepEqual(await newest(), { ...before, events: ["order.sent"] });
     assert.equal((await submit(customer, add, { url: URL_OK })).status, 200);
   }),
@@ -266,5 +267,60 @@ Deno.test(
     for (const [from, to] of Object.entries(moves)) {
       assert.deepEqual([(await operator.get(from)).location, (await operator.get(to)).status], [to, 200]);
     }
+  }),
+);
+
+Deno.test(
+  "portal: a form that was open when its feature was withdrawn is refused, and keeps what was typed",
+  withApi(async (api) => {
+    const { add, call, portal, create, newest } = await setUp(api), base = await create(EVERYTHING);
+    const customer = await portal("manage"), before = await newest();
+    async function submitLate(path: string, typed: Record<string, string>) {
+      await call("PUT", "/v1/portal-options", { disabled_features: [], disabled_kinds: [] });
+      const shown = fieldsOf((await customer.get(path)).text);
+      await call("PUT", "/v1/portal-options", {
+        disabled_features: FEATURE_NAMES,
+        disabled_kinds: ["slack", "s3"],
+      });
+      return await customer.post(path, { ...shown, ...typed });
+    }
+    const cases: [string, Record<string, string>][] = [
+      [add, { url: URL_OK, filter: '{"a":1}' }],
+      [add, { url: URL_OK, max_per_second: "3" }],
+      [add, { url: URL_OK, auth: "bearer", token: "typed" }],
+      [add, { url: URL_OK, kind: "slack" }],
+      [add, { kind: "s3", bucket: "typed" }],
+      [`${base}/settings/events`, { channels: "south" }],
+      [`${base}/settings/delivery`, { timeout_seconds: "7" }],
+      [`${base}/settings/request`, { headers: "x-a: b" }],
+      [`${base}/settings/certificates`, { ca: issue("Other Root").cert.trim() }],
+      [`${base}/settings/signing`, { v2a: "1" }],
+      [`${base}/email-alerts`, {}],
+      [`${base}/settings/transformation`, { code: "export default () => ({});" }],
+    ];
+    for (const [path, typed] of cases) {
+      const { status, text } = await submitLate(path, typed), kept = fieldsOf(text);
+      assert.deepEqual(
+        [status, text.includes("this portal does not offer it")],
+        [403, true],
+        JSON.stringify(typed),
+      );
+      for (const [name, value] of Object.entries(typed)) assert.equal(kept[name]?.trim(), value);
+    }
+    assert.deepEqual(await newest(), before);
+    // Withdrawn fields that were left alone are no obstacle.
+    assert.equal((await submitLate(`${base}/settings/events`, { events: "order.sent" })).status, 303);
+    assert.equal((await submitLate(add, { url: URL_OK })).status, 200);
+  }),
+);
+
+Deno.test(
+  "add endpoint: without a tenant, one is added on the way",
+  withApi(async (api) => {
+    const operator = await signedIn(api, (await api.key()).secret);
+    const pathIn = async (path: string): Promise<string> =>
+      /\/console\/tenants\/new[^"]*/.exec((await operator.get(path)).text)![0];
+    const action = await pathIn(await pathIn("/console/platform/endpoints/new"));
+    assert.match((await operator.post(action, { name: "Acme" })).location!, /ten_\w+\/endpoints\/new$/);
   }),
 );

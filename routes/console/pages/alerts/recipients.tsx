@@ -4,7 +4,7 @@ import { MAX_ALERT_RECIPIENTS } from "../../../../actors/alerts/recipients.ts";
 import { ApiError, notFound } from "../../../../lib/errors.ts";
 import type { RecipientList } from "../../../api/alert_recipients.ts";
 import { fieldErrorsOf } from "../../field_errors.ts";
-import { ofFeature } from "../../offers.ts";
+import { ofFeature, offers } from "../../offers.ts";
 import { endpointOf, placeOf } from "../../reach.ts";
 import {
   type ConsoleContext,
@@ -99,7 +99,8 @@ async function act(c: ConsoleContext, action: Action): Promise<View> {
     else await c.api.call(`POST ${api}`, { params, body: { addresses: [c.form.get("addresses") ?? ""] } });
     return redirect(`${owner.here}?done=${action}`);
   } catch (thrown) {
-    if (!(thrown instanceof ApiError) || ![400, 409, 429].includes(thrown.status)) throw thrown;
+    if (!(thrown instanceof ApiError)) throw thrown;
+    if (offers(c, "email_alerts") && ![400, 409, 429].includes(thrown.status)) throw thrown;
     return { ...await show(c, owner, thrown), status: thrown.status };
   }
 }
@@ -202,12 +203,11 @@ function addForm(c: ConsoleContext, owner: Owner, text: string, error: string | 
   );
 }
 
-export const alertRecipientRows: readonly ConsoleRow[] = ofFeature(
-  "email_alerts",
-  [`${ENDPOINT}/email-alerts`, "/{scope}/email-alerts"].flatMap((path) => [
-    get(path, "webhooks:read", async (c) => await show(c, await ownerOf(c))),
+export const alertRecipientRows: readonly ConsoleRow[] = [`${ENDPOINT}/email-alerts`, "/{scope}/email-alerts"]
+  .flatMap((path) => [
+    ...ofFeature("email_alerts", [get(path, "webhooks:read", async (c) => await show(c, await ownerOf(c)))]),
+    // The API refuses these in a portal without the feature, and the page keeps what was typed.
     post(path, "webhooks:manage", (c) => act(c, "add")),
     post(`${path}/{recipient_id}/resend`, "webhooks:manage", (c) => act(c, "resend")),
     post(`${path}/{recipient_id}/remove`, "webhooks:manage", (c) => act(c, "remove")),
-  ]),
-);
+  ]);

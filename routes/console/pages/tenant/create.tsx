@@ -39,7 +39,8 @@ export async function createTenantPage(c: ConsoleContext): Promise<View> {
   let refusal: Refusal | null = null;
   if (form.size > 0) {
     try {
-      return redirect(`/console/${(await create(c)).id}/settings?done=created`);
+      const next = c.query.get("then") === "endpoint" ? "endpoints/new" : "settings?done=created";
+      return redirect(`/console/${(await create(c)).id}/${next}`);
     } catch (thrown) {
       refusal = refusalOf(thrown, LABELS);
     }
@@ -48,7 +49,13 @@ export async function createTenantPage(c: ConsoleContext): Promise<View> {
   const add = <button type="submit" class="button primary" data-busy="Adding…">Add tenant</button>;
   return page(
     "Add tenant",
-    <Dialog c={c} title="Add tenant" action="/console/tenants/new" back="/console/tenants" buttons={add}>
+    <Dialog
+      c={c}
+      title="Add tenant"
+      action={c.url.pathname + c.url.search}
+      back="/console/tenants"
+      buttons={add}
+    >
       <RefusalNote refusal={refusal} labels={LABELS} />
       <TextField {...state} id="name" label="Name" required />
       <TextField {...state} id="external_id" label="Your ID" hint={EXTERNAL_ID_HINT} />

@@ -49,7 +49,9 @@ export async function chooseTenantPage(c: ConsoleContext, place: Place): Promise
         {found.length === 0 && (
           <Empty
             title={tenants.length > 0 ? "No tenant matches" : "No tenants yet"}
-            action={<a class="button" href="/console/tenants">View tenants</a>}
+            action={holds(c.visitor.key, "tenants:manage")
+              ? <a class="button primary" href="/console/tenants/new?then=endpoint" data-dialog>Add tenant</a>
+              : <a class="button" href="/console/tenants">View tenants</a>}
           />
         )}
         <ul class="items">

@@ -1,14 +1,16 @@
 /** "Add endpoint": chooses the page to show, and creates the endpoint. */
+import { notOffered } from "../../../../../actors/accounts/portal/options.ts";
 import { INTEGRATIONS } from "../../../../../lib/destinations/chat/services.ts";
 import { DESTINATION_KINDS } from "../../../../../lib/destinations/kinds.ts";
 import { ApiError } from "../../../../../lib/errors.ts";
+import { offersKind } from "../../../offers.ts";
 import { placeOf } from "../../../reach.ts";
 import type { EndpointCreated } from "../../../shapes.ts";
 import { type ConsoleContext, page, type PageView } from "../../../table.ts";
 import { Head } from "../../../ui/kit.ts";
 import { typesFor } from "../../types.ts";
 import { withFilterTried } from "../form/filter.tsx";
-import { type EndpointForm, partsFor, readParts, refused } from "../form/part.ts";
+import { type EndpointForm, partsFor, readParts, refused, refusedStatus } from "../form/part.ts";
 import { mayCreate } from "../list.tsx";
 import { addedPage } from "./added.tsx";
 import { chooseTenantPage } from "./choose_tenant.tsx";
@@ -18,7 +20,8 @@ import { addPage, offeredKinds, PARTS, TITLE } from "./page.tsx";
 export async function addEndpoint(c: ConsoleContext): Promise<PageView> {
   const place = await placeOf({ kv: c.services.kv, key: c.visitor.key }, c.params.scope!),
     kinds = offeredKinds(c);
-  if (!mayCreate(place, c.visitor) || kinds.length === 0) {
+  if (kinds.length === 0) throw notOffered(TITLE);
+  if (!mayCreate(place, c.visitor)) {
     throw new ApiError(
       "scope_denied",
       "Cannot add an endpoint here with this key.",
@@ -42,12 +45,13 @@ export async function addEndpoint(c: ConsoleContext): Promise<PageView> {
   let made: EndpointCreated;
   try {
     if (kind !== asked) {
-      throw new ApiError("invalid_request", "This kind of endpoint is not offered here.", "Choose another.");
+      throw new ApiError("invalid_request", "This kind of endpoint does not exist.", "Choose another.");
     }
+    if (!offersKind(c, kind)) throw notOffered(DESTINATION_KINDS[kind].title);
     if (c.form.has("try")) return await addPage(await withFilterTried(f));
     made = await create(f);
   } catch (thrown) {
-    return { ...await addPage(refused(f, partsFor(f, PARTS), thrown)), status: 400 };
+    return { ...await addPage(refused(f, partsFor(f, PARTS), thrown)), status: refusedStatus(thrown) };
   }
   return await addedPage(f, made);
 }

@@ -37,8 +37,11 @@ export const PARTS: readonly Part[] = [allCustomersPart, ...TARGET, typesPart, .
 /** A longer example is cut (L1). */
 const MAX_EXAMPLE_CHARS = 2_000;
 
+/** A kind that was withdrawn while the form was open stays in it, with what was typed. */
 export const offeredKinds = (c: ConsoleContext): KindName[] =>
-  (Object.keys(DESTINATION_KINDS) as KindName[]).filter((kind) => offersKind(c, kind));
+  (Object.keys(DESTINATION_KINDS) as KindName[]).filter((kind) =>
+    offersKind(c, kind) || kind === c.form.get("kind")
+  );
 
 export async function addPage(f: EndpointForm): Promise<PageView> {
   const { c, place } = f, list = `/console/${place.path}/endpoints`, offered = offeredKinds(c);

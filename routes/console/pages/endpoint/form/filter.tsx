@@ -1,4 +1,5 @@
 /** The payload filter, its test on the latest events, and the warnings about a filter or types that may not match. */
+import { notOffered } from "../../../../../actors/accounts/portal/options.ts";
 import { holds } from "../../../../../actors/accounts/reach.ts";
 import { filterWarnings } from "../../../../../actors/accounts/subscriptions/filter_warnings.ts";
 import { typeWarnings } from "../../../../../actors/accounts/subscriptions/type_warnings.ts";
@@ -69,7 +70,9 @@ export const filterPart: Part = {
 export async function withFilterTried<F extends EndpointForm>(f: F): Promise<F> {
   const { c: { form, services, visitor: { key } }, place: { tenant, partner } } = f;
   demand(key, "events:read");
-  if (!offers(f.c, "filters")) return f;
+  if (!offers(f.c, "filters")) {
+    return { ...f, tried: <Note tone="bad" title={notOffered("Filters").message} /> };
+  }
   const endpoint: Receiver = {
     id: f.row?.id ?? "" as EndpointId,
     tenant_id: tenant?.id ?? null,

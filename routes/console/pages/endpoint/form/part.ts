@@ -47,8 +47,13 @@ export function isSet({ row }: EndpointForm, { setting }: Part): boolean {
   return (value ?? usual) !== usual && JSON.stringify(value) !== "{}";
 }
 
+/**
+ * A part that the operator withdrew while its form was open stays in that form, which its first field tells. The API then
+ * refuses a change to it, and nothing typed is dropped.
+ */
 export const isOffered = ({ c }: EndpointForm, part: Part): boolean =>
-  offersSetting(c, part.setting) && !(part.isInternal && c.visitor.portal);
+  (offersSetting(c, part.setting) || c.form.has(Object.keys(part.labels)[0]!)) &&
+  !(part.isInternal && c.visitor.portal);
 
 /** A setting that the kind does not need stays while it has a value, so that it can be removed. */
 export const partsFor = (f: EndpointForm, parts: readonly Part[] = []): Part[] =>
@@ -97,3 +102,7 @@ export function refused<F extends EndpointForm>(f: F, parts: readonly Part[], th
   };
   return { ...f, refusal: refusalOf(thrown, labels, locate) };
 }
+
+/** The status of the page that shows a refused form. */
+export const refusedStatus = (thrown: unknown): number =>
+  thrown instanceof ApiError && thrown.status === 403 ? 403 : 400;

@@ -28,6 +28,8 @@ export const versionsPart: Part = {
     const row = f.row!, versions = signatureVersionsOf(row), hasV2a = versions.includes("v2a");
     return (
       <div class="stack tight" id="signature_versions">
+        {/* Unticked boxes send nothing, so this tells that the form had them. */}
+        <input type="hidden" name="signature_versions" value="shown" />
         <p class="muted">Every request is signed with HMAC-SHA256. With Ed25519, a public key verifies it.</p>
         <Checkbox f={f} name="v2a" label="Also sign with Ed25519 (v2a)" isOn={hasV2a} />
         <Checkbox

@@ -81,7 +81,7 @@ export const destinationPart: Part = {
   labels: labelsFor(INPUTS),
   render: (f) =>
     SHARED_INPUTS.filter(({ kinds }) =>
-      kinds.some((kind) => f.row ? kind === f.kind : offersKind(f.c, kind as KindName))
+      kinds.some((kind) => kind === f.kind || !f.row && offersKind(f.c, kind as KindName))
     ).map((input) => (
       <When kinds={input.kinds}>
         <Input

@@ -1,4 +1,5 @@
 /** Shows and saves one section of an endpoint's settings. A visitor who may only read sees its values. */
+import { notOffered } from "../../../../../actors/accounts/portal/options.ts";
 import { live } from "../../../../../actors/accounts/endpoints/endpoints.ts";
 import { destinationWarnings } from "../../../../../actors/accounts/endpoints/settings/destination.ts";
 import { scopeDenied } from "../../../../server/scope.ts";
@@ -10,7 +11,7 @@ import { type ConsoleContext, type Html, type PageView, redirect, type View } fr
 import { Card, Facts, Fold, Form, Note, Time } from "../../../ui/kit.ts";
 import { typesFor } from "../../types.ts";
 import { matchWarnings, Warnings, withFilterTried } from "../form/filter.tsx";
-import { isInUse, labelsOf, partsFor, readParts, refused } from "../form/part.ts";
+import { isInUse, labelsOf, partsFor, readParts, refused, refusedStatus } from "../form/part.ts";
 import { baseOf } from "../frame.tsx";
 import { hasSection, type SettingsForm, settingsForm, settingsFrame } from "./frame.tsx";
 import { SecretCard } from "./secret.tsx";
@@ -25,6 +26,7 @@ export async function saveSection(c: ConsoleContext, name: string): Promise<View
   const f = await settingsForm(c), { parts: usual, rare } = SECTIONS[name]!;
   const parts = partsFor(f, [...usual, ...rare?.parts ?? []]);
   live(f.row);
+  if (c.visitor.portal && parts.length === 0) throw notOffered(SECTIONS[name]!.title);
   if (f.isReadOnly || parts.length === 0) throw scopeDenied("it cannot change these settings");
   try {
     if (c.form.has("try")) return await sectionPage(await withFilterTried(f), name);
@@ -33,7 +35,7 @@ export async function saveSection(c: ConsoleContext, name: string): Promise<View
       body: readParts(f, parts),
     });
   } catch (thrown) {
-    return { ...await sectionPage(refused(f, parts, thrown), name), status: 400 };
+    return { ...await sectionPage(refused(f, parts, thrown), name), status: refusedStatus(thrown) };
   }
   return redirect(`${c.url.pathname}?done=saved`);
 }

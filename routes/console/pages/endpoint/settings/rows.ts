@@ -18,8 +18,8 @@ export const endpointFormRows: readonly ConsoleRow[] = [
   ]),
   ...ofFeature("transformations", [
     get(`${ENDPOINT}/settings/transformation`, "webhooks:read", transformationPage),
-    post(`${ENDPOINT}/settings/transformation`, "webhooks:manage", changeTransformation),
   ]),
+  post(`${ENDPOINT}/settings/transformation`, "webhooks:manage", changeTransformation),
   post(`${ENDPOINT}/reveal`, "webhooks:manage", reveal),
   ...[get, post].flatMap((row) => [
     row(ADD, "webhooks:manage", addEndpoint),

@@ -1,4 +1,5 @@
 /** An endpoint's own code: write it, try it on real events, save it. A link with `ready` or `version` fills the editor, and saves nothing. */
+import { demandOffered } from "../../../../../../actors/accounts/portal/enforce.ts";
 import { holds } from "../../../../../../actors/accounts/reach.ts";
 import { MAX_CODE_CHARS } from "../../../../../../lib/runtime/sandbox/limits.ts";
 import { HelpLink } from "../../../../help/links.tsx";
@@ -8,6 +9,7 @@ import { ApiError, type FieldError } from "../../../../../../lib/errors.ts";
 import { readyWarnings } from "../../../../../api/endpoints/chat.ts";
 import type { TransformationShown } from "../../../../../api/transformations.ts";
 import { refusalAt } from "../../../../forms/refusal.tsx";
+import { offers } from "../../../../offers.ts";
 import { plural } from "../../../../format.ts";
 import { type ConsoleContext, type Html, type PageView, redirect, type View } from "../../../../table.ts";
 import { Card, Code, Empty, Fold, Form, Note } from "../../../../ui/kit.ts";
@@ -41,13 +43,15 @@ export async function changeTransformation(c: ConsoleContext): Promise<View> {
   const params = { webhook_id: c.params.webhook_id! }, act = c.form.get("act");
   const code = (c.form.get("code") ?? "").replaceAll("\r\n", "\n");
   try {
+    demandOffered(c.visitor.options, "transformations");
     if (act === "save") await c.api.call(`PUT ${ROW}`, { params, body: { code } });
     else if (act === "remove") await c.api.call(`DELETE ${ROW}`, { params });
     else return await transformationPage(c, { code, results: await tried(c, code) });
     return redirect(`${c.url.pathname}?done=${act}`);
   } catch (refusal) {
-    // What was typed is not lost, also when the sandbox is busy.
-    if (!(refusal instanceof ApiError) || ![400, 409, 429, 503].includes(refusal.status)) throw refusal;
+    // What was typed is not lost, also when the sandbox is busy or the portal no longer offers transformations.
+    if (!(refusal instanceof ApiError)) throw refusal;
+    if (offers(c, "transformations") && ![400, 409, 429, 503].includes(refusal.status)) throw refusal;
     const [field] = (refusal.details?.errors ?? []) as FieldError[];
     const error = field ? `The code ${field.message}` : `${refusal.message} ${refusal.fix}`;
     return { ...await transformationPage(c, { code, error }), status: refusal.status };
